@@ -169,18 +169,22 @@ TEST(Varlong, RoundTripsTheExtremesAndRefusesWhatDoesNotFit) {
     std::vector<uint8_t> bytes;
     PutVarlong(&bytes, value);
     ByteView rest = bytes;
-    EXPECT_EQ(TakeVarlong(&rest), value);
+    int64_t wide = 0;
+    EXPECT_TRUE(TakeVarlong(&rest, &wide));
+    EXPECT_EQ(wide, value);
     EXPECT_TRUE(rest.empty());
     rest = bytes;
-    EXPECT_EQ(TakeVarint(&rest).has_value(), value == static_cast<int32_t>(value)) << value;
+    int32_t narrow = 0;
+    EXPECT_EQ(TakeVarint(&rest, &narrow), value == static_cast<int32_t>(value)) << value;
   }
   const std::vector<uint8_t> endless(11, 0x80);
   ByteView rest = endless;
-  EXPECT_FALSE(TakeVarlong(&rest).has_value());
+  int64_t ignored = 0;
+  EXPECT_FALSE(TakeVarlong(&rest, &ignored));
   std::vector<uint8_t> too_large(10, 0xff);
   too_large[9] = 2;
   rest = too_large;
-  EXPECT_FALSE(TakeVarlong(&rest).has_value());
+  EXPECT_FALSE(TakeVarlong(&rest, &ignored));
 }
 
 TEST(AssignOffsets, LeavesTheCrcAloneUnlessItStampsATime) {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "kernel/base/endian.h"
+#include "kernel/records/capped_output.h"
 #include "kernel/records/snappy_framing.h"
 
 namespace chronik::records {
@@ -29,37 +30,9 @@ Error TooLarge(size_t max_bytes) {
   return Error{ErrorCode::kRecordTooLarge, "more than " + std::to_string(max_bytes) + " bytes once decompressed"};
 }
 
-// Output of a streaming decoder: grows by doubling, and up to one byte beyond the cap, so that a stream which ends
-// exactly at the cap is told from one that goes on.
-class CappedOutput {
- public:
-  CappedOutput(size_t compressed_bytes, size_t max_bytes)
-      : max_bytes_(max_bytes), limit_(max_bytes + (max_bytes < std::numeric_limits<size_t>::max() ? 1 : 0)) {
-    out_.resize(std::min(limit_, std::max<size_t>(4096, compressed_bytes * 4)));
-  }
-
-  // Room for the decoder's next bytes; never empty unless over().
-  MutableByteView Room() {
-    if (used_ == out_.size()) out_.resize(std::min(limit_, out_.size() * 2));
-    return MutableByteView(out_).subspan(used_);
-  }
-  void Use(size_t bytes) { used_ += bytes; }
-  bool over() const { return used_ > max_bytes_; }
-  std::vector<uint8_t> Take() && {
-    out_.resize(used_);
-    return std::move(out_);
-  }
-
- private:
-  size_t max_bytes_;
-  size_t limit_;
-  std::vector<uint8_t> out_;
-  size_t used_ = 0;
-};
-
 constexpr int kGzipWindow = 15 + 16;  // largest window; +16: gzip wrapper
 
-Result<std::vector<uint8_t>> GzipDecompress(ByteView in, size_t max_bytes) {
+Result<Bytes> GzipDecompress(ByteView in, size_t max_bytes) {
   z_stream stream{};
   if (inflateInit2(&stream, kGzipWindow) != Z_OK) return Error{ErrorCode::kInternal, "zlib did not start"};
   const std::unique_ptr<z_stream, int (*)(z_stream*)> closer(&stream, &inflateEnd);
@@ -84,7 +57,7 @@ Result<std::vector<uint8_t>> GzipDecompress(ByteView in, size_t max_bytes) {
   }
 }
 
-Result<std::vector<uint8_t>> Lz4Decompress(ByteView in, size_t max_bytes) {
+Result<Bytes> Lz4Decompress(ByteView in, size_t max_bytes) {
   LZ4F_dctx* raw = nullptr;
   if (LZ4F_isError(LZ4F_createDecompressionContext(&raw, LZ4F_VERSION)) != 0) {
     return Error{ErrorCode::kInternal, "lz4 did not start"};
@@ -109,7 +82,7 @@ Result<std::vector<uint8_t>> Lz4Decompress(ByteView in, size_t max_bytes) {
 // Frames that ask for a larger window are refused. zstd's own default, which every client's encoder stays within.
 constexpr int kZstdMaxWindowLog = 27;
 
-Result<std::vector<uint8_t>> ZstdDecompress(ByteView in, size_t max_bytes) {
+Result<Bytes> ZstdDecompress(ByteView in, size_t max_bytes) {
   const std::unique_ptr<ZSTD_DCtx, size_t (*)(ZSTD_DCtx*)> context(ZSTD_createDCtx(), &ZSTD_freeDCtx);
   if (!context || ZSTD_isError(ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, kZstdMaxWindowLog)) != 0) {
     return Error{ErrorCode::kInternal, "zstd did not start"};
@@ -166,13 +139,13 @@ Result<std::vector<uint8_t>> ZstdCompress(ByteView plain, int level) {
 
 }  // namespace
 
-Result<std::vector<uint8_t>> Decompress(Codec codec, ByteView compressed, size_t max_bytes) {
+Result<Bytes> Decompress(Codec codec, ByteView compressed, size_t max_bytes) {
   // A batch length is an int32, and zlib counts in 32 bits.
   if (compressed.size() > static_cast<size_t>(std::numeric_limits<int32_t>::max())) return Malformed(codec);
   switch (codec) {
     case Codec::kNone:
       if (compressed.size() > max_bytes) return TooLarge(max_bytes);
-      return std::vector<uint8_t>(compressed.begin(), compressed.end());
+      return Bytes::Copy(compressed);
     case Codec::kGzip: return GzipDecompress(compressed, max_bytes);
     case Codec::kSnappy: return SnappyDecompress(compressed, max_bytes);
     case Codec::kLz4: return Lz4Decompress(compressed, max_bytes);

@@ -13,10 +13,10 @@
 namespace chronik::records {
 
 // Decompresses a whole batch payload. gzip members, lz4 frames and zstd frames may follow one another; snappy may be
-// raw or in xerial framing (what Java clients write). Memory grows with what is really produced and never beyond
+// raw or in xerial framing (what Java clients write). Memory grows from a MiB with what is produced, never beyond
 // `max_bytes` plus the codec's own window. Errors: kRecordTooLarge if the output would exceed `max_bytes`;
 // kInvalidRecord if the stream is malformed, cut short or followed by other bytes. kNone copies.
-Result<std::vector<uint8_t>> Decompress(Codec codec, ByteView compressed, size_t max_bytes);
+Result<Bytes> Decompress(Codec codec, ByteView compressed, size_t max_bytes);
 
 // Whether lz4 data is one frame of independent blocks, without a dictionary: Java clients read nothing else.
 bool IsOneLz4Frame(ByteView compressed);

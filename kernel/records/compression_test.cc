@@ -27,7 +27,7 @@ class EachCodec : public testing::TestWithParam<Case> {
     EXPECT_TRUE(packed.ok());
     return *std::move(packed);
   }
-  Result<std::vector<uint8_t>> Unpack(ByteView packed, size_t max_bytes) const {
+  Result<Bytes> Unpack(ByteView packed, size_t max_bytes) const {
     return Decompress(GetParam().codec, packed, max_bytes);
   }
 };
@@ -43,15 +43,24 @@ std::vector<uint8_t> Text(size_t size) {
 TEST_P(EachCodec, RoundTrips) {
   for (const size_t size : {1u, 100u, 4095u, 4096u, 4097u, 32768u, 32769u, 1000000u}) {
     const std::vector<uint8_t> plain = Text(size);
-    const Result<std::vector<uint8_t>> again = Unpack(Pack(plain), size);  // the cap is exactly what is needed
+    const Result<Bytes> again = Unpack(Pack(plain), size);  // the cap is exactly what is needed
     ASSERT_TRUE(again.ok()) << size << ": " << again.error();
-    EXPECT_EQ(*again, plain) << size;
+    EXPECT_EQ(again->text(), AsText(plain)) << size;
   }
+}
+
+TEST_P(EachCodec, WhatIsManyTimesAsLargeAsExpectedComesOutWhole) {
+  const std::vector<uint8_t> piece = Text(1001);
+  std::vector<uint8_t> plain;
+  while (plain.size() < 5'000'000) plain.insert(plain.end(), piece.begin(), piece.end());
+  const Result<Bytes> again = Unpack(Pack(plain), plain.size());
+  ASSERT_TRUE(again.ok()) << again.error();
+  EXPECT_TRUE(again->text() == AsText(plain));
 }
 
 TEST_P(EachCodec, OneByteOverTheCapIsTooLarge) {
   for (const size_t size : {1u, 100u, 5000u, 100000u}) {
-    const Result<std::vector<uint8_t>> again = Unpack(Pack(Text(size)), size - 1);
+    const Result<Bytes> again = Unpack(Pack(Text(size)), size - 1);
     ASSERT_FALSE(again.ok()) << size;
     EXPECT_EQ(again.error().code, ErrorCode::kRecordTooLarge) << size;
   }
@@ -70,7 +79,7 @@ TEST_P(EachCodec, EveryCutIsRefused) {
   const std::vector<uint8_t> plain = Text(40000);
   const std::vector<uint8_t> packed = Pack(plain);
   for (size_t size = 0; size < packed.size(); size += size < 100 || packed.size() - size < 100 ? 1 : 97) {
-    const Result<std::vector<uint8_t>> cut = Unpack(ByteView(packed).first(size), 1 << 20);
+    const Result<Bytes> cut = Unpack(ByteView(packed).first(size), 1 << 20);
     // Xerial framing has no end mark either: a cut between its blocks leaves a shorter stream, which the record count
     // of the batch then gives away.
     if (cut.ok()) {
@@ -88,7 +97,7 @@ TEST_P(EachCodec, EveryFlippedByteIsHandled) {
     for (const uint8_t flip : {0x01, 0x80, 0xff}) {
       std::vector<uint8_t> damaged = packed;
       damaged[at] ^= flip;
-      const Result<std::vector<uint8_t>> out = Unpack(damaged, 1000);
+      const Result<Bytes> out = Unpack(damaged, 1000);
       if (out.ok()) {
         EXPECT_LE(out->size(), 1000u);
       }
@@ -110,7 +119,7 @@ TEST(Decompress, FramesMayFollowOneAnotherButOtherBytesMayNot) {
     std::vector<uint8_t> twice = *Compress(codec, AsBytes("abc"));
     const std::vector<uint8_t> second = *Compress(codec, AsBytes("defg"));
     twice.insert(twice.end(), second.begin(), second.end());
-    const Result<std::vector<uint8_t>> out = Decompress(codec, twice, 100);
+    const Result<Bytes> out = Decompress(codec, twice, 100);
     ASSERT_TRUE(out.ok()) << CodecName(codec) << out.error();
     EXPECT_EQ(AsText(*out), "abcdefg");
     twice.insert(twice.end(), {1, 2, 3, 4, 5, 6, 7, 8, 9});
@@ -165,7 +174,8 @@ TEST(Compress, TheLevelIsHonoured) {
     const auto strong = Compress(codec, plain, SnappyFraming::kXerial, high);
     ASSERT_TRUE(weak.ok() && strong.ok()) << CodecName(codec);
     EXPECT_LT(strong->size(), weak->size()) << CodecName(codec);
-    for (const auto& compressed : {*weak, *strong}) EXPECT_EQ(*Decompress(codec, compressed, plain.size()), plain);
+    for (const auto& compressed : {*weak, *strong})
+      EXPECT_EQ(Decompress(codec, compressed, plain.size())->text(), AsText(plain));
   }
 }
 

@@ -10,19 +10,19 @@
 namespace chronik::records {
 namespace {
 
-[[gnu::cold]] Error Malformed(const char* what) {
+[[gnu::cold, gnu::noinline]] Error Malformed(const char* what) {
   return Error{ErrorCode::kInvalidRecord, std::string("malformed record: ") + what};
 }
 
 // A length and that many bytes; -1 is null. false if malformed.
 inline bool TakeNullable(ByteView* rest, std::optional<ByteView>* out) {
-  const std::optional<int32_t> length = TakeVarint(rest);
-  if (!length || *length < -1) return false;
-  if (*length == -1) {
+  int32_t length = 0;
+  if (!TakeVarint(rest, &length) || length < -1) return false;
+  if (length == -1) {
     *out = std::nullopt;
     return true;
   }
-  const auto size = static_cast<size_t>(*length);
+  const auto size = static_cast<size_t>(length);
   if (size > rest->size()) return false;
   *out = rest->first(size);
   *rest = rest->subspan(size);
@@ -51,27 +51,25 @@ namespace {
 
 // As ParseRecord; what is malformed, or null. Every record of every produced batch comes through here.
 const char* Parse(ByteView* rest, RecordView* out) {
-  const std::optional<int32_t> length = TakeVarint(rest);
-  if (!length || *length < 0 || static_cast<size_t>(*length) > rest->size()) return "length";
-  ByteView body = rest->first(static_cast<size_t>(*length));
+  int32_t length = 0;
+  if (!TakeVarint(rest, &length) || length < 0 || static_cast<size_t>(length) > rest->size()) return "length";
+  ByteView body = rest->first(static_cast<size_t>(length));
   *rest = rest->subspan(body.size());
 
   if (body.empty()) return "no attributes";
   body = body.subspan(1);  // record attributes: unused in v2
-  const std::optional<int64_t> timestamp_delta = TakeVarlong(&body);
-  const std::optional<int32_t> offset_delta = TakeVarint(&body);
-  if (!timestamp_delta || !offset_delta) return "timestamp or offset delta";
-  out->timestamp_delta = *timestamp_delta;
-  out->offset_delta = *offset_delta;
+  if (!TakeVarlong(&body, &out->timestamp_delta) || !TakeVarint(&body, &out->offset_delta))
+    return "timestamp or offset delta";
   if (!TakeNullable(&body, &out->key)) return "key";
   if (!TakeNullable(&body, &out->value)) return "value";
-  const std::optional<int32_t> headers = TakeVarint(&body);
+  int32_t headers = 0;
   // A header takes two bytes at least, so this also bounds what Headers() allocates.
-  if (!headers || *headers < 0 || static_cast<size_t>(*headers) > body.size() / 2) return "header count";
-  out->header_count = *headers;
+  if (!TakeVarint(&body, &headers) || headers < 0 || static_cast<size_t>(headers) > body.size() / 2)
+    return "header count";
+  out->header_count = headers;
   out->raw_headers = body;
   RecordHeader header;
-  for (int32_t i = 0; i < *headers; ++i) {
+  for (int32_t i = 0; i < headers; ++i) {
     if (!TakeHeader(&body, &header)) return "header";
   }
   return body.empty() ? nullptr : "bytes after the headers";
@@ -85,7 +83,7 @@ Result<RecordView> ParseRecord(ByteView* rest) {
   return record;
 }
 
-RecordIterator::RecordIterator(BatchView batch, std::vector<uint8_t> plain)
+RecordIterator::RecordIterator(BatchView batch, Bytes plain)
     : plain_(std::move(plain)),
       rest_(batch.codec() == Codec::kNone ? batch.payload() : ByteView(plain_)),
       base_offset_(batch.base_offset()),
@@ -99,12 +97,13 @@ Result<RecordIterator> RecordIterator::Open(BatchView batch, size_t max_decompre
     return Error{ErrorCode::kUnsupportedCompression, "compression codec " + std::to_string(batch.codec_id())};
   }
   if (batch.codec() == Codec::kNone) return RecordIterator(batch, {});
-  Result<std::vector<uint8_t>> plain = Decompress(batch.codec(), batch.payload(), max_decompressed_bytes);
+  Result<Bytes> plain = Decompress(batch.codec(), batch.payload(), max_decompressed_bytes);
   if (!plain) return plain.error();
   return RecordIterator(batch, *std::move(plain));
 }
 
-Result<bool> RecordIterator::Next() {
+// With all that it calls inlined, the views stay in registers.
+[[gnu::flatten]] Result<bool> RecordIterator::Next() {
   if (left_ <= 0) {
     if (!rest_.empty()) return Malformed("bytes after the last one");
     return false;
@@ -112,14 +111,6 @@ Result<bool> RecordIterator::Next() {
   if (const char* const malformed = Parse(&rest_, &record_)) return Malformed(malformed);
   --left_;
   return true;
-}
-
-WallTime RecordIterator::timestamp() const {
-  if (timestamp_type_ == TimestampType::kLogAppendTime) return max_timestamp_;
-  // Both come from outside: a sum that overflows wraps, as it does for Java clients.
-  const auto base = static_cast<uint64_t>(base_timestamp_.time_since_epoch().count());
-  return WallTime(
-      std::chrono::milliseconds(static_cast<int64_t>(base + static_cast<uint64_t>(record_.timestamp_delta))));
 }
 
 }  // namespace chronik::records

@@ -58,9 +58,9 @@ class RecordIterator {
   RecordIterator& operator=(const RecordIterator&) = delete;
 
  private:
-  RecordIterator(BatchView batch, std::vector<uint8_t> plain);
+  RecordIterator(BatchView batch, Bytes plain);
 
-  std::vector<uint8_t> plain_;
+  Bytes plain_;
   ByteView rest_;
   RecordView record_;
   Offset base_offset_;
@@ -69,5 +69,13 @@ class RecordIterator {
   TimestampType timestamp_type_;
   int32_t left_;
 };
+
+inline WallTime RecordIterator::timestamp() const {
+  if (timestamp_type_ == TimestampType::kLogAppendTime) return max_timestamp_;
+  // Both come from outside: a sum that overflows wraps, as it does for Java clients.
+  const auto base = static_cast<uint64_t>(base_timestamp_.time_since_epoch().count());
+  return WallTime(
+      std::chrono::milliseconds(static_cast<int64_t>(base + static_cast<uint64_t>(record_.timestamp_delta))));
+}
 
 }  // namespace chronik::records

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "kernel/base/endian.h"
+#include "kernel/records/capped_output.h"
 
 namespace chronik::records {
 namespace {
@@ -23,16 +24,16 @@ const char* Chars(ByteView bytes) { return reinterpret_cast<const char*>(bytes.d
 
 Error Malformed() { return Error{ErrorCode::kInvalidRecord, "malformed snappy data"}; }
 
-Status AppendBlock(ByteView block, size_t max_bytes, std::vector<uint8_t>* out) {
+Status AppendBlock(ByteView block, size_t max_bytes, CappedOutput* out) {
   size_t length = 0;
   if (!snappy::GetUncompressedLength(Chars(block), block.size(), &length)) return Malformed();
-  if (length > max_bytes - out->size()) {
+  if (length > max_bytes - out->used()) {
     return Error{ErrorCode::kRecordTooLarge, "more than " + std::to_string(max_bytes) + " bytes once decompressed"};
   }
   if (length > block.size() * kMaxRatio) return Malformed();
-  const size_t at = out->size();
-  out->resize(at + length);
-  if (!snappy::RawUncompress(Chars(block), block.size(), reinterpret_cast<char*>(out->data() + at))) return Malformed();
+  auto* const room = reinterpret_cast<char*>(out->Room(length).data());
+  if (!snappy::RawUncompress(Chars(block), block.size(), room)) return Malformed();
+  out->Use(length);
   return {};
 }
 
@@ -42,11 +43,11 @@ bool HasXerialMagic(ByteView bytes) {
 
 }  // namespace
 
-Result<std::vector<uint8_t>> SnappyDecompress(ByteView compressed, size_t max_bytes) {
-  std::vector<uint8_t> out;
+Result<Bytes> SnappyDecompress(ByteView compressed, size_t max_bytes) {
+  CappedOutput out(compressed.size(), max_bytes);
   if (!HasXerialMagic(compressed)) {
     CHRONIK_RETURN_IF_ERROR(AppendBlock(compressed, max_bytes, &out));
-    return out;
+    return std::move(out).Take();
   }
   // Versions above 1 do not exist; snappy-java itself only looks at the oldest compatible one.
   if (LoadBig<int32_t>(compressed.data() + kXerialMagic.size() + sizeof(int32_t)) > kXerialVersion) return Malformed();
@@ -59,7 +60,7 @@ Result<std::vector<uint8_t>> SnappyDecompress(ByteView compressed, size_t max_by
     CHRONIK_RETURN_IF_ERROR(AppendBlock(rest.first(length), max_bytes, &out));
     rest = rest.subspan(length);
   }
-  return out;
+  return std::move(out).Take();
 }
 
 std::vector<uint8_t> SnappyCompressRaw(ByteView plain) {

@@ -13,7 +13,7 @@
 namespace chronik::records {
 
 // Errors as Decompress (compression.h).
-Result<std::vector<uint8_t>> SnappyDecompress(ByteView compressed, size_t max_bytes);
+Result<Bytes> SnappyDecompress(ByteView compressed, size_t max_bytes);
 std::vector<uint8_t> SnappyCompressRaw(ByteView plain);
 std::vector<uint8_t> SnappyCompressXerial(ByteView plain);
 

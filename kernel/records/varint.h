@@ -4,39 +4,45 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 #include "kernel/base/bytes.h"
 
 namespace chronik::records {
 
-// Takes one value from the front of `*rest`. nullopt if it is cut short or does not fit 64 bits.
-inline std::optional<int64_t> TakeVarlong(ByteView* rest) {
+// Takes one value from the front of `*rest`. False if it is cut short or does not fit 64 bits. (Not an optional: gcc
+// keeps those on the stack, and each record has six.)
+inline bool TakeVarlong(ByteView* rest, int64_t* out) {
   const uint8_t* const begin = rest->data();
   const size_t size = rest->size();
   uint64_t raw = 0;
   size_t taken = 0;
-  if (size >= 2 && (begin[0] & begin[1] & 0x80u) == 0) {  // most have one byte or two
-    const bool longer = begin[0] >= 0x80;
-    raw = (begin[0] & 0x7fu) | (longer ? uint64_t{begin[1]} << 7 : 0);
-    taken = longer ? 2 : 1;
+  // Most have one byte or two, and as many in each record of a batch: with branches that it foresees, the processor
+  // begins with the next field before this one is read.
+  if (size >= 1 && begin[0] < 0x80) [[likely]] {
+    raw = begin[0];
+    taken = 1;
+  } else if (size >= 2 && begin[1] < 0x80) [[likely]] {
+    raw = (begin[0] & 0x7fu) | uint64_t{begin[1]} << 7;
+    taken = 2;
   } else {
     for (size_t i = 0; taken == 0; ++i) {
-      if (i == size || i == 10 || (i == 9 && begin[i] > 1)) return std::nullopt;
+      if (i == size || i == 10 || (i == 9 && begin[i] > 1)) return false;
       raw |= uint64_t{begin[i] & 0x7fu} << (7 * i);
       if (begin[i] < 0x80) taken = i + 1;
     }
   }
   *rest = rest->subspan(taken);
-  return static_cast<int64_t>((raw >> 1) ^ (~(raw & 1) + 1));
+  *out = static_cast<int64_t>((raw >> 1) ^ (~(raw & 1) + 1));
+  return true;
 }
 
 // As TakeVarlong, for what must fit 32 bits.
-inline std::optional<int32_t> TakeVarint(ByteView* rest) {
-  const std::optional<int64_t> value = TakeVarlong(rest);
-  if (!value || *value != static_cast<int32_t>(*value)) return std::nullopt;
-  return static_cast<int32_t>(*value);
+inline bool TakeVarint(ByteView* rest, int32_t* out) {
+  int64_t value = 0;
+  if (!TakeVarlong(rest, &value)) return false;
+  *out = static_cast<int32_t>(value);
+  return *out == value;
 }
 
 inline void PutVarlong(std::vector<uint8_t>* out, int64_t value) {
