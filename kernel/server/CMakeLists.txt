@@ -6,5 +6,5 @@ chronik_library(chronik_server
 chronik_alone(round_trip.cc)
 
 chronik_test(server_test
-  SOURCES connection_test.cc server_test.cc shard_test.cc
+  SOURCES connection_pace_test.cc connection_test.cc server_test.cc shard_test.cc
   LIBS chronik_server)

@@ -7,9 +7,7 @@
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/completion_condition.hpp>
 #include <boost/asio/error.hpp>
-#include <boost/asio/write.hpp>
 #include <chrono>
 #include <cstring>
 #include <utility>
@@ -40,10 +38,18 @@ std::string Endpoint(const asio::ip::tcp::socket& socket) {
 }
 
 // The kernel waits 40 ms for an answer that could carry the acknowledgement of what arrived, and a client with Nagle's
-// algorithm (librdkafka's default) sends nothing before it has that. Behind a fetch that waits both would be idle.
+// algorithm (librdkafka's default) sends nothing before it has that: it would have one request under way where it
+// may have five, and each would cost a sync of its own (decision 32).
 void AcknowledgeNow(asio::ip::tcp::socket& socket) {
   const int on = 1;
   (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
+}
+
+// What is left of `parts` without their first bytes.
+std::span<asio::const_buffer> Behind(std::span<asio::const_buffer> parts, size_t bytes) {
+  for (; !parts.empty() && parts.front().size() <= bytes; parts = parts.subspan(1)) bytes -= parts.front().size();
+  if (!parts.empty()) parts.front() += bytes;
+  return parts;
 }
 
 }  // namespace
@@ -207,6 +213,7 @@ void Connection::GiveWay() {
 bool Connection::TakeFrames() {
   taking_frames_ = true;
   const auto began = SteadyClock::now();
+  const uint64_t first_id = next_id_;
   while (!closed_ && end_ - begin_ >= kLengthBytes && MayRead()) {
     const auto length = LoadBig<int32_t>(block_.data() + begin_);
     if (!CheckLength(length)) break;
@@ -238,6 +245,7 @@ bool Connection::TakeFrames() {
     begin_ = end_ = 0;
     Uncharge(std::exchange(block_charged_, 0));
   }
+  if (next_id_ != first_id && !slots_.empty()) AcknowledgeNow(socket_);
   taking_frames_ = false;
   return !closed_;
 }
@@ -295,7 +303,6 @@ void Connection::Dispatch(Bytes frame, bool large) {
   if (large) {
     origin.followed = followed_ = std::make_shared<WaitSignal>();
     origin.round_trip = RoundTrip(socket_.native_handle());
-    AcknowledgeNow(socket_);
     if (has_turn_) Followed();  // others wait for the turn, so this one does not wait for data
   }
   state_.dispatcher->Dispatch({std::move(frame), shard_.id, std::move(origin)}, std::move(responder));
@@ -346,22 +353,22 @@ void Connection::Write() {
     if (!taking_frames_ && TakeFrames()) Read();
     return;
   }
-  std::vector<asio::const_buffer> buffers;
-  size_t bytes = 0;
   for (const ByteChain& response : out_) {
-    for (const Bytes& part : response.parts()) buffers.emplace_back(part.data(), part.size());
-    bytes += response.size();
+    for (const Bytes& part : response.parts()) out_parts_.emplace_back(part.data(), part.size());
+    state_.bytes_out->Add(static_cast<double>(response.size()));
   }
-  state_.bytes_out->Add(static_cast<double>(bytes));
   writing_ = true;
-  // Asked before each part: from then on the peer has its time to read that.
-  const auto go_on = [this](const boost::system::error_code& error, size_t sent) {
-    last_sent_ = SteadyClock::now();
-    return asio::transfer_all()(error, sent);
-  };
-  asio::async_write(
-      socket_, buffers, go_on,
-      [self = shared_from_this()](const boost::system::error_code& error, size_t) { self->OnWritten(error); });
+  Send(out_parts_);
+}
+
+// As much as the socket takes: asio::async_write would offer it 64 KiB and 16 parts at a time.
+void Connection::Send(std::span<asio::const_buffer> parts) {
+  last_sent_ = SteadyClock::now();  // from now on the peer has its time to read
+  socket_.async_write_some(parts,
+                           [self = shared_from_this(), parts](const boost::system::error_code& error, size_t bytes) {
+                             const auto rest = Behind(parts, bytes);
+                             error || rest.empty() ? self->OnWritten(error) : self->Send(rest);
+                           });
 }
 
 void Connection::OnWritten(const boost::system::error_code& error) {
@@ -376,6 +383,7 @@ void Connection::OnWritten(const boost::system::error_code& error) {
 // What was in out_ costs nothing any more.
 void Connection::Sent() {
   out_.clear();
+  out_parts_ = std::vector<asio::const_buffer>();  // its memory, too
   Uncharge(std::exchange(out_charged_, 0));
   if (std::exchange(large_in_out_, false)) large_in_flight_ = large_waits_ = false;
 }

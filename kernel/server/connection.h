@@ -8,6 +8,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -62,6 +63,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void Followed();
   void OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response, const std::string& why);
   void Write();
+  void Send(std::span<boost::asio::const_buffer> parts);
   void OnWritten(const boost::system::error_code& error);
   bool MayRead() const;
   void Charge(size_t bytes);
@@ -107,6 +109,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::deque<Slot> slots_;
   size_t charged_ = 0;
   std::vector<ByteChain> out_;  // being written
+  std::vector<boost::asio::const_buffer> out_parts_;
   size_t out_charged_ = 0;
   bool large_in_flight_ = false;          // in slots_ or out_
   std::shared_ptr<WaitSignal> followed_;  // of the large one in flight, until something follows it
