@@ -27,7 +27,11 @@ struct FetchKey {
   std::string topic;
   TopicId topic_id;
   int32_t partition = 0;
-  friend auto operator<=>(const FetchKey&, const FetchKey&) = default;
+  friend bool operator==(const FetchKey&, const FetchKey&) = default;
+  // The number first: it is the cheapest to compare, and mostly decides.
+  friend bool operator<(const FetchKey& a, const FetchKey& b) {
+    return std::tie(a.partition, a.topic_id, a.topic) < std::tie(b.partition, b.topic_id, b.topic);
+  }
 };
 
 struct FetchedPartition {

@@ -315,6 +315,21 @@ TEST_F(ColdFetchTest, TheLimitsHoldForTheStoreAsForTheCache) {
   EXPECT_EQ(Sizes(Reply(request, kFetchVersion)), (BytesOf{{1, batch_bytes}, {0, 2 * batch_bytes}}));
 }
 
+TEST_F(ColdFetchTest, NothingIsReadForTheSmallRestOfAnAnswer) {
+  const std::string value(10000, 'x');
+  const size_t batch_bytes = Batch({value}).size();
+  FetchRequest request = FetchFrom("t", 1, 0);
+  for (const int partition : {2, 3}) AddFetch(request, "t", partition, 0);
+  for (const int partition : {1, 2, 3, 1, 2, 3}) Produce("t", partition, Batch({value}));
+  request.max_bytes = static_cast<int32_t>(batch_bytes + 100);
+  for (auto& topic : request.topics) {
+    for (auto& partition : topic.partitions) partition.partition_max_bytes = static_cast<int32_t>(batch_bytes);
+  }
+  const size_t reads = broker_->disk.reads();
+  EXPECT_EQ(Sizes(Reply(request, kFetchVersion)), (BytesOf{{1, batch_bytes}}));
+  EXPECT_EQ(broker_->disk.reads(), reads + 1);
+}
+
 TEST_F(ColdFetchTest, ADamagedReadIsAStorageErrorOfThatPartition) {
   broker_->disk.FailReadsWith(CHR_E_CORRUPT);
   const auto partition = OnlyPartition(Reply(FetchFrom("t", 0, 0, 60000), kFetchVersion));

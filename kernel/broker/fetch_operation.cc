@@ -67,11 +67,18 @@ void FetchOperation::ReadOn(ShardState& shard) {
   const std::vector<size_t>& items = visits_[visit_].items;
   cold_reads_ = 1;  // this loop
   for (; item_ < items.size(); ++item_) {
-    const uint64_t left = enough_ || bytes_ >= request_.max_bytes ? 0 : request_.max_bytes - bytes_;
+    const uint64_t left = Left();
     if (left == 0 && cold_reads_ > 1) break;
     ReadItem(shard, items[item_], left);
   }
   ReadDone(shard);
+}
+
+// A store reads one batch at least, also for a limit that it does not fit: a small rest is not worth asking it.
+uint64_t FetchOperation::Left() const {
+  if (enough_ || bytes_ >= request_.max_bytes) return 0;
+  const uint64_t left = request_.max_bytes - bytes_;
+  return left < request_.max_bytes / kSmallRestShare && bytes_ >= request_.min_bytes ? 0 : left;
 }
 
 void FetchOperation::ReadItem(ShardState& shard, size_t i, uint64_t left) {

@@ -23,6 +23,8 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   void OnData() override;  // on a partition's shard
 
  private:
+  static constexpr uint32_t kSmallRestShare = 8;
+
   struct Visit {
     ShardState* shard;
     std::vector<size_t> items;
@@ -31,6 +33,7 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   void ReadRound();
   void VisitNext();
   void ReadOn(ShardState& shard);
+  uint64_t Left() const;
   void ReadItem(ShardState& shard, size_t item, uint64_t left);
   void ReadDone(ShardState& shard);
   void Add(size_t item, uint64_t left, FetchOutcome outcome);
