@@ -2,7 +2,7 @@
 # log_wal_core is everything but the C face, so that tests link what the plugin links.
 chronik_library(log_wal_core
   SOURCES flush_mark.cc flusher.cc format.cc group.cc group_life.cc journal_pool.cc lane.cc packed.cc posix_file_system.cc reader.cc recovery.cc rewrite.cc
-    segment.cc store.cc submit.cc
+    segment.cc staging_pool.cc store.cc submit.cc
   PUBLIC chronik_interfaces isal zstd Threads::Threads)
 set_target_properties(log_wal_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)

@@ -45,6 +45,7 @@ int Store::AwaitFlusher(uint32_t lane) {
 
 void Store::RetireJournalFile(JournalFile file) {
   const std::scoped_lock lock(flush_mutex_);
+  file.retirement = ++retirements_;
   retired_.push_back(std::move(file));
   flush_wake_.notify_one();
 }
@@ -209,9 +210,17 @@ int Store::FlushFile(const JournalFile& file) {
     if (IsStopping()) return ECANCELED;  // the next start finds it in the journal; thousands of syncs would take long
     const GroupPtr group = Find(id);
     if (!group) continue;  // destroyed
+    // A flush takes all that the group has: the more files wait, the fewer syncs each of them costs.
+    if (file.retirement <= group->flushed_after) continue;
+    // Syncs of many groups take seconds, and free little memory meanwhile. On a full disk the file comes first: to
+    // free it makes room.
+    if (!shortage_.load() && tail_bytes_.load() > HurriedTailBytes()) (void)FlushTails();
+    if (fatal()) return 0;
     if (const int error = WriteTailSlowly(group)) return FlushFailed(error, group->directory);
     const uint64_t begun = host_.NowNs();
+    const uint64_t retirements = retirements_.load();
     if (const int error = FlushGroup(group)) return FlushFailed(error, group->directory);
+    group->flushed_after = retirements;
     RestAfterWork(begun);
   }
   // What replaces it, the states that a later file begins with, is not to be taken for torn.

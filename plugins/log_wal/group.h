@@ -56,6 +56,9 @@ class Group {
   std::optional<Leave> unrecorded_leave;
 
   Mutex flush_mutex;  // taken before `mutex`: whoever holds it may change the group's files
+  // The flusher's own. So many journal files had been retired when its last complete flush began: it needs none of
+  // them.
+  uint64_t flushed_after = 0;
 
   // The lane's submitting thread only: where the log will end once everything submitted has completed.
   struct Submitted {

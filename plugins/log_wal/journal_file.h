@@ -19,6 +19,7 @@ struct JournalFile {
   uint64_t ready = 0;         // [0, ready) is allocated and may be overwritten
   std::set<uint64_t> groups;  // whose records it holds
   bool asked_for_next = false;
+  uint64_t retirement = 0;  // it is the n-th that the flusher got in this run
 
   explicit operator bool() const { return file != nullptr; }
   // Fills it with zeros, so that small writes cost the disk no more than their bytes. An errno.

@@ -82,6 +82,28 @@ TEST_F(LanesTest, AGroupMovesWhileItsLanesRotateAndTheFlusherFreesTheirFiles) {
   }
 }
 
+TEST_F(LanesTest, OneFlushOfAGroupServesAllJournalFilesThatWaitedAndNoLaterOne) {
+  Options options = SmallOptions();
+  options.tail_bytes_max = 1 << 20;
+  Restart(options);
+  while (Journal().size() > 1) std::this_thread::yield();
+  for (const uint64_t id : {1, 2}) ASSERT_TRUE(rig_->Open(id).ok());
+  Append(2, 1);
+  disk_->LimitFiles("/groups/1-", 1);  // so that files pile up
+  while (Journal().size() < 4) Append(1, 1, 3000);
+  disk_->HoldNextWrite("/groups/2-");
+  disk_->LimitFiles("", 0);
+  disk_->AwaitHeld();  // group 1 was flushed for the first file
+  Append(1, 1, 500);
+  disk_->Release();
+  while (Journal().size() > 1) std::this_thread::yield();
+  EXPECT_EQ(rig_->store().tail_bytes(), 500);
+  FreeJournal();
+  PowerCut();
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  ExpectImage(1);
+}
+
 TEST_F(LanesTest, AGroupMayMoveWhileItsOldLaneWritesDownWhereItWas) {
   for (uint64_t cut = 0; cut <= 24; ++cut) {
     SCOPED_TRACE("cut " + std::to_string(cut));

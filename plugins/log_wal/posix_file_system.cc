@@ -9,12 +9,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <map>
+#include <span>
 
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/format.h"
+#include "plugins/log_wal/staging_pool.h"
 
 namespace chronik_log_wal {
 namespace {
@@ -87,35 +88,42 @@ class PosixFile : public File {
 // O_DIRECT: the kernel takes the bytes from memory that is aligned like the disk's blocks, so they are gathered there.
 class UncachedFile final : public PosixFile {
  public:
-  using PosixFile::PosixFile;
+  UncachedFile(int fd, StagingPool& staging) : PosixFile(fd), staging_(staging) {}
   int WriteAt(uint64_t position, std::vector<iovec>& parts) override {
-    // One for each thread that writes, a lane's for the most part: its pages stay warm.
-    thread_local const std::unique_ptr<uint8_t, decltype(&std::free)> block(
-        static_cast<uint8_t*>(std::aligned_alloc(kFrameAlign, kBlockBytes)), &std::free);
-    if (!block) return ENOMEM;
+    size_t bytes = 0;
+    for (const iovec& part : parts) bytes += part.iov_len;
+    // Lanes with little to do take no block, however many they are.
+    const StagingPool::Block block = bytes > kSmallBytes ? staging_.Take() : nullptr;
+    if (block) return WriteThrough({block.get(), StagingPool::kBlockBytes}, position, parts);
+    alignas(kFrameAlign) uint8_t small[kSmallBytes];
+    return WriteThrough(small, position, parts);
+  }
+
+ private:
+  static constexpr size_t kSmallBytes = 2 * kFrameAlign;
+
+  int WriteThrough(std::span<uint8_t> block, uint64_t position, std::vector<iovec>& parts) {
     size_t filled = 0;
     for (iovec& part : parts) {
       while (part.iov_len > 0) {
-        const size_t step = std::min(part.iov_len, kBlockBytes - filled);
-        std::memcpy(block.get() + filled, part.iov_base, step);
+        const size_t step = std::min(part.iov_len, block.size() - filled);
+        std::memcpy(block.data() + filled, part.iov_base, step);
         part = {static_cast<char*>(part.iov_base) + step, part.iov_len - step};
         filled += step;
-        if (filled < kBlockBytes) continue;
-        if (const int error = WriteBlock(position, block.get(), filled)) return error;
+        if (filled < block.size()) continue;
+        if (const int error = WriteBlock(position, block.data(), filled)) return error;
         position += filled;
         filled = 0;
       }
     }
-    return filled == 0 ? 0 : WriteBlock(position, block.get(), filled);
+    return filled == 0 ? 0 : WriteBlock(position, block.data(), filled);
   }
-
- private:
-  static constexpr size_t kBlockBytes = 1 << 20;
-
   int WriteBlock(uint64_t position, void* data, size_t size) {
     std::vector<iovec> whole{{data, size}};
     return PosixFile::WriteAt(position, whole);
   }
+
+  StagingPool& staging_;
 };
 
 class PosixFileSystem final : public FileSystem {
@@ -133,7 +141,7 @@ class PosixFileSystem final : public FileSystem {
   int OpenUncached(const std::string& path, FilePtr* out) override {
     const int fd = ::open(path.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_DIRECT, 0600);
     if (fd < 0) return errno == EINVAL ? Open(path, true, out) : errno;  // not every filesystem can
-    *out = std::make_shared<UncachedFile>(fd);
+    *out = std::make_shared<UncachedFile>(fd, staging_);
     return 0;
   }
   int HoldDirectory(const std::string& path) override {
@@ -191,6 +199,7 @@ class PosixFileSystem final : public FileSystem {
  private:
   static int Sync(int fd) { return ::fsync(fd) == 0 ? 0 : SyncError(errno); }
 
+  StagingPool staging_;
   int lock_fd_ = -1;
   std::map<std::string, int> held_;  // directories
 };

@@ -9,6 +9,7 @@
 
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/format.h"
+#include "plugins/log_wal/staging_pool.h"
 
 namespace chronik_log_wal {
 namespace {
@@ -80,6 +81,18 @@ TEST_F(PosixFileSystemTest, ADirectoryThatIsHeldCanBeSyncedWithoutADescriptor) {
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
   EXPECT_EQ(held, 0);
   EXPECT_EQ(other, EMFILE);
+}
+
+TEST(StagingPool, EachWriterHasABlockThatCanBeAHugePageAndLeavesItToTheNext) {
+  StagingPool pool;
+  const StagingPool::Block first = pool.Take();
+  StagingPool::Block second = pool.Take();
+  ASSERT_TRUE(first && second);
+  EXPECT_NE(first.get(), second.get());
+  EXPECT_EQ(reinterpret_cast<uintptr_t>(second.get()) % StagingPool::kBlockBytes, 0u);
+  second.get()[StagingPool::kBlockBytes - 1] = 7;
+  second.reset();
+  EXPECT_EQ(pool.Take().get()[StagingPool::kBlockBytes - 1], 7);
 }
 
 }  // namespace

@@ -248,7 +248,8 @@ class ColdRead {
   int ReadAt(uint64_t from, uint64_t max_bytes, uint64_t max_entries, std::vector<Entry>* out) {
     for (const SegmentPtr& segment : view_.segments) {
       if (segment->last_index() < from) continue;
-      if (const int error = reader_.Open(store_.fs(), *segment)) return error;
+      // Mostly it is the one in which the entry was found just now.
+      if (const int error = reader_.path() == segment->path ? 0 : reader_.Open(store_.fs(), *segment)) return error;
       return reader_.ReadEntries(from, std::min(segment->last_index() + 1, view_.end_index), max_bytes, max_entries,
                                  out);
     }

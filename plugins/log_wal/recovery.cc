@@ -56,7 +56,7 @@ Failure Recovery::Run() {
     // Others are used again. What is left of short lives may be many files, each with room for much more than it holds.
     if (found.file.size < store_.options().journal_file_bytes && found.file.file->Truncate(found.end) == 0)
       found.file.size = found.end;
-    store_.retired_.push_back(std::move(found.file));
+    store_.RetireJournalFile(std::move(found.file));
   }
   return {};
 }

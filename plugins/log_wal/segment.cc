@@ -53,6 +53,13 @@ int Shorten(File& rix, uint64_t end, Segment* segment, std::vector<chr_log_term>
   return 0;
 }
 
+// It is seldom longer, and to ask is far cheaper than to cut.
+int CutOffAt(File& file, uint64_t end) {
+  uint64_t size = 0;
+  if (const int error = file.Size(&size)) return error;
+  return size == end ? 0 : file.Truncate(end);
+}
+
 }  // namespace
 
 void Extend(Segment& segment, const Row& row, std::vector<chr_log_term>* terms) {
@@ -168,8 +175,8 @@ int WriteSegment(FileSystem& fs, const Segment& segment, const std::vector<Entry
   if (const int error = WritePayloads(*log, log_start, entries)) return error;
   if (const int error = rix->WriteAt(segment.rows * kRowBytes, rows.out().data(), rows.out().size())) return error;
   // Stale rows behind the new end would be believed after a restart.
-  if (const int error = log->Truncate(grown->log_bytes)) return error;
-  if (const int error = rix->Truncate(grown->rows * kRowBytes)) return error;
+  if (const int error = CutOffAt(*log, grown->log_bytes)) return error;
+  if (const int error = CutOffAt(*rix, grown->rows * kRowBytes)) return error;
   grown->unsynced = true;
   return 0;
 }

@@ -193,6 +193,7 @@ class Store {
   bool stopping_ = false;
   std::atomic<bool> shortage_{false};  // known, and logged
   std::atomic<int64_t> tail_bytes_{0};
+  std::atomic<uint64_t> retirements_{0};  // of journal files, so far
   Thread flusher_;
 
   Mutex background_mutex_;

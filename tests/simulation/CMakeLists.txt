@@ -12,7 +12,7 @@ endif()
 # The plugin's own list of sources, but for the operating system's files; with threads.h meaning ours. A program links this
 # or log_wal_core, never both.
 get_target_property(sources log_wal_core SOURCES)
-list(REMOVE_ITEM sources posix_file_system.cc)
+list(REMOVE_ITEM sources posix_file_system.cc staging_pool.cc)
 list(APPEND sources plugin.cc faulty_file_system.cc)
 list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/plugins/log_wal/)
 chronik_library(chronik_simulation
