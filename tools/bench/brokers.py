@@ -24,6 +24,8 @@ import kafka_process  # noqa: E402
 
 
 KINDS = ["chronik", "kafka-fsync", "kafka-default"]
+# chronik with its data in memory, where a sync costs nothing: no work on the store could give more than this reaches.
+NO_DISK = "chronik-no-disk"
 BENCH = chronik_process.BUILD / "bin/chronik-bench"
 
 
@@ -95,9 +97,8 @@ class Broker:
 
 
 class Chronik(Broker):
-    name = "chronik"
-
-    def __init__(self, size, directory):
+    def __init__(self, size, directory, name="chronik"):
+        self.name = name
         self.cluster = None
         if size == 1:
             node = chronik_process.Chronikd(data_dir=tempfile.mkdtemp(prefix="chronik-", dir=directory))
@@ -154,14 +155,19 @@ class Kafka(Broker, kafka_process.Kafka):
         chronik_process.wait_until(lambda: not list(self.root.glob("*/data/*-delete")), 120, f"{self.name} deletes files")
 
 
+def make(kind, size, directory):
+    if kind == NO_DISK:
+        return Chronik(size, "/dev/shm", "chronik, no disk")
+    return Chronik(size, directory) if kind == "chronik" else Kafka(size, directory, fsync=kind == "kafka-fsync")
+
+
 @contextlib.contextmanager
 def running(size, directory, kinds):
     """All of `kinds`, started and paused."""
     found = []
     try:
         for kind in kinds:
-            found.append(Chronik(size, directory) if kind == "chronik" else
-                         Kafka(size, directory, fsync=kind == "kafka-fsync"))
+            found.append(make(kind, size, directory))
             found[-1].start()
             found[-1].pause()
         yield found
@@ -210,7 +216,10 @@ def settle():
     """Before each measurement: the disk has nothing to write, and memory is there. A virtual machine gives memory that was free
     for some seconds back to its host, and whoever takes it again pays more for that than for all else he does with it."""
     os.sync()
-    mmap.mmap(-1, 1 << 30, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | mmap.MAP_POPULATE).close()
+    with mmap.mmap(-1, 1 << 30, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS) as memory:
+        with contextlib.suppress(OSError):
+            memory.madvise(mmap.MADV_HUGEPAGE)  # only to be done sooner
+        memory[::mmap.PAGESIZE] = bytes(len(memory) // mmap.PAGESIZE)
 
 
 @contextlib.contextmanager

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures chronik beside Apache Kafka on this machine, in turn (A B A B ...), with the same client, and prints ratios.
 
-    tools/bench/compare.py [--pairs 5] [--minutes N] [--only KIND,KIND] [--short] [--on DIRECTORY] [--write docs] [--read LOG]
+    tools/bench/compare.py [--pairs 5] [--minutes N] [--only KIND,KIND] [--brokers NAME,NAME] [--short]
+                           [--on DIRECTORY] [--write docs] [--read LOG]
 
 Kinds: produce (and consume), java (producing with Apache Kafka's own client), latency, journal, memory, start, partitions,
 cluster, catchup, failover. Apache Kafka comes from Maven Central (tests/peers/install_kafka_broker.sh). It is measured
@@ -35,10 +36,10 @@ from report import Report
 SELECTABLE = ["produce", "java", "latency", "journal", "memory", "start", "partitions", "cluster", "catchup", "failover"]
 
 
-def kinds(text):
+def some_of(known, text):
     chosen = text.split(",")
-    if unknown := set(chosen) - set(SELECTABLE):
-        raise argparse.ArgumentTypeError(f"{', '.join(sorted(unknown))}: there are {', '.join(SELECTABLE)}")
+    if unknown := set(chosen) - set(known):
+        raise argparse.ArgumentTypeError(f"{', '.join(sorted(unknown))}: there are {', '.join(known)}")
     return chosen
 
 
@@ -46,7 +47,10 @@ def parse():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--pairs", type=int, default=5, help="how many of each workload")
     parser.add_argument("--minutes", type=float, default=float("inf"), help="begin no pair later than that")
-    parser.add_argument("--only", default=SELECTABLE, type=kinds)
+    parser.add_argument("--only", default=SELECTABLE, type=functools.partial(some_of, SELECTABLE))
+    parser.add_argument("--brokers", default=brokers.KINDS, type=functools.partial(some_of, [*brokers.KINDS, brokers.NO_DISK]),
+                        help=f"default: {','.join(brokers.KINDS)}; {brokers.NO_DISK} has its data in /dev/shm, and shows what "
+                        "the client and the processors allow")
     parser.add_argument("--short", action="store_true")
     parser.add_argument("--on", default=None, help="a directory on the disk to measure; default: the temporary one")
     parser.add_argument("--write", type=pathlib.Path)
@@ -73,7 +77,7 @@ def workloads(options, stack, in_turn):
     """Functions of a report, in the order of a round. Brokers that several of them use run until `stack` ends; `in_turn` gets the
     lists of them, whose order is theirs to be measured."""
     def running(size):
-        found = stack.enter_context(brokers.running(size, options.on, brokers.KINDS))
+        found = stack.enter_context(brokers.running(size, options.on, options.brokers))
         warm_up(found, size)
         in_turn.append(found)
         return found
@@ -82,7 +86,7 @@ def workloads(options, stack, in_turn):
     three = running(3) if "cluster" in chosen else []
     on_one = (loads.throughputs(options) if "produce" in chosen else []) + (loads.latencies(options) if "latency" in chosen else [])
     on_one += java.workloads(options) if "java" in chosen else []
-    on_one += [loads.journal] * ("journal" in chosen) + [loads.memory] * ("memory" in chosen)
+    on_one += [functools.partial(loads.journal, options)] * ("journal" in chosen) + [loads.memory] * ("memory" in chosen)
     on_three = loads.throughputs(options, 3) + loads.latencies(options, 3) if three else []
     anew = [fresh.one_node] * bool(chosen & {"start", "partitions"}) + [fresh.three_nodes] * bool(chosen & {"catchup", "failover"})
     return [lambda report, run=run: run(report, one) for run in on_one] + \

@@ -24,7 +24,7 @@ def serving(size, options, kind):
 
 def one_node(options, report):
     """A node that has nothing to do; from exec on its data directory to the first ack; then with 1,000 partitions."""
-    for kind in brokers.KINDS:
+    for kind in options.brokers:
         with serving(1, options, kind) as broker:
             if "start" in options.only:
                 report.add("Memory, MiB", "idle", broker.name, broker.rss_mib())
@@ -49,7 +49,7 @@ def start(report, broker):
 
 
 def three_nodes(options, report):
-    for kind in brokers.KINDS:
+    for kind in options.brokers:
         with serving(3, options, kind) as broker:
             if "catchup" in options.only:
                 catch_up(options, report, broker)

@@ -4,10 +4,11 @@ one after the other: one pair.
 """
 
 import functools
+import tempfile
 
 import broker_metrics
 import targets
-from brokers import awake, bench, settle
+from brokers import Chronik, awake, bench, settle
 
 MESSAGES = {100: 1_000_000, 1024: 200_000, 16384: 20_000}
 # Apache Kafka with fsync writes each partition's batch by itself: with more messages a pair would take minutes.
@@ -94,12 +95,17 @@ def latency_at_half(options, report, found):
             broker.delete("half")
 
 
-def journal(report, found):
-    """What chronik's journal writes in a second, by what a loop of write and fdatasync reaches with groups of that size."""
+def journal(options, report, found):
+    for broker in found:
+        if isinstance(broker, Chronik):
+            report.add(targets.JOURNAL, "1,024 B, 1 partition", broker.name, journal_share(broker, options.on))
+
+
+def journal_share(broker, directory):
+    """What its journal writes in a second, by what a loop of write and fdatasync reaches there with groups of that size."""
     def counted():
         said = broker_metrics.scrape(broker.nodes[1])
         return [said[f"chronik_log_wal_{name}_total"][0][1] for name in ("syncs", "journal_bytes")]
-    broker = next(b for b in found if b.name == "chronik")
     flags = ["--topic", "journal", "--size", 1024]
     with awake(broker):
         bench(broker, "produce", *flags, "--messages", 1000)
@@ -108,9 +114,10 @@ def journal(report, found):
         syncs, written = (now - then for now, then in zip(counted(), before))
         broker.delete("journal")
         group = max(1, round(written / syncs / 4096)) * 4096  # whole blocks, as the journal writes them
-        bare = bench(broker, "probe", "--probe_dir", broker.nodes[1].root, "--probe_bytes", group, "--probe_writes",
-                     int(syncs), "--rate", 0)["disk_fdatasync"]["mb_per_second"]
-    report.add(targets.JOURNAL, "1,024 B, 1 partition", broker.name, written / seconds / 1e6 / bare)
+        with tempfile.TemporaryDirectory(dir=directory) as own:
+            bare = bench(broker, "probe", "--probe_dir", own, "--probe_bytes", group, "--probe_writes", int(syncs),
+                         "--rate", 0)["disk_fdatasync"]["mb_per_second"]
+    return written / seconds / 1e6 / bare
 
 
 def memory(report, found):

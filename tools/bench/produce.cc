@@ -68,7 +68,8 @@ class Producer {
 
 Json::Value RunProduce(const Workload& workload) {
   EnsureTopic(workload);
-  // Incompressible, so that a compressing client cannot flatter the broker.
+  // The same for all messages: a codec shrinks a batch of them to little more than one, so that what is measured then
+  // is how fast a broker unpacks and checks, and not its disk.
   std::string payload(workload.message_size, '\0');
   std::mt19937_64 random(1);
   for (char& c : payload) c = static_cast<char>(random());

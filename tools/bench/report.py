@@ -11,7 +11,12 @@ import svg
 
 FSYNC = "kafka, fsync"
 DEFAULT = "kafka, default"
+NO_DISK = "chronik, no disk"
 MORE_IS_BETTER = ("messages/s", "share of a bare loop")
+
+
+def in_digits(value):
+    return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
 
 
 class Report:
@@ -44,10 +49,10 @@ class Report:
         counts = [min(map(len, by_broker.values())) for workloads in self.figures.values() for by_broker in workloads.values()]
         return min(counts, default=0), max(counts, default=0)
 
-    def ratios(self, figure, workload, peer):
+    def ratios(self, figure, workload, peer, ours="chronik"):
         """How many times better chronik is, pair by pair."""
         by_broker = self.figures.get(figure, {}).get(workload, {})
-        pairs = zip(by_broker.get("chronik", []), by_broker.get(peer, []))
+        pairs = zip(by_broker.get(ours, []), by_broker.get(peer, []))
         return [a / b if self.higher_is_better(figure) else b / a for a, b in pairs if a and b]
 
     def tables(self):
@@ -66,7 +71,7 @@ class Report:
         cells = [workload]
         for broker in ["chronik", *peers]:
             values = by_broker.get(broker)
-            cells.append(f"{statistics.median(values):,.4g}" if values else "-")
+            cells.append(in_digits(statistics.median(values)) if values else "-")
             if broker != "chronik":
                 ratios = self.ratios(figure, workload, broker)
                 cells.append(f"**{statistics.median(ratios):.2f}** ({min(ratios):.2f}-{max(ratios):.2f})" if ratios else "-")

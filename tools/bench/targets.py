@@ -6,10 +6,11 @@ workloads: the worst median among them decides.
 import re
 import statistics
 
-from report import DEFAULT, FSYNC
+from report import DEFAULT, FSYNC, NO_DISK
 
 PRODUCE, CONSUME = "Produce, messages/s", "Consume, messages/s"
 JOURNAL = "Journal, share of a bare loop"
+NOTHING = (None, "")  # of a ratio and its workload
 
 # What; how many times better than Apache Kafka with fsync; the figure; which of its workloads, as a regular expression.
 BESIDE_KAFKA = [
@@ -29,11 +30,11 @@ BESIDE_KAFKA = [
 def worst(by_workload):
     """The lowest median and its workload, of those that have figures."""
     medians = [(statistics.median(ratios), workload) for workload, ratios in by_workload.items() if ratios]
-    return min(medians, default=(None, ""))
+    return min(medians, default=NOTHING)
 
 
-def beside(report, peer, figure, pattern):
-    return worst({workload: report.ratios(figure, workload, peer) for workload in report.figures.get(figure, {})
+def beside(report, peer, figure, pattern, ours="chronik"):
+    return worst({workload: report.ratios(figure, workload, peer, ours) for workload in report.figures.get(figure, {})
                   if re.search(pattern, workload)})
 
 
@@ -45,24 +46,26 @@ def replicated(report):
                   for workload, by_broker in produced.items() if workload.endswith(", RF 3")})
 
 
-def journal(report):
-    return worst({workload: by_broker["chronik"] for workload, by_broker in report.figures.get(JOURNAL, {}).items()})
+def journal(report, ours="chronik"):
+    return worst({workload: by_broker.get(ours) for workload, by_broker in report.figures.get(JOURNAL, {}).items()})
 
 
-def row(what, wanted, found, default="", unit="x"):
+def row(what, wanted, found, default=NOTHING, no_disk=NOTHING):
     reached, workload = found
+    others = " | ".join("" if ratio is None else f"{ratio:.2f} x" for ratio, _ in (default, no_disk))
     if reached is None:
-        return f"| {what} | {wanted:g} {unit} | not measured | | {default} |"
-    return f"| {what} | {wanted:g} {unit} | {reached:.2f} {unit} ({workload}) | {'met' if reached >= wanted else '**missed**'} | {default} |"
+        return f"| {what} | {wanted:g} x | not measured | | {others} |"
+    return f"| {what} | {wanted:g} x | {reached:.2f} x ({workload}) | {'met' if reached >= wanted else '**missed**'} | {others} |"
 
 
 def table(report):
     yield "\n## Targets\n"
     yield ("At least so many times better than Apache Kafka with fsync: the median of the pairs, of the workload where it is "
-           "lowest.\nIn the last column the same beside Apache Kafka without fsync, which promises less.\n")
-    yield "| what | target | reached | | without fsync |\n|---|---|---|---|---|"
+           "lowest.\nIn the last columns the same beside Apache Kafka without fsync, which promises less, and for a chronik "
+           "whose data are in\nmemory while Apache Kafka's and the bare loop's stay on the disk.\n")
+    yield "| what | target | reached | | Kafka without fsync | chronik without a disk |\n|---|---|---|---|---|---|"
     for what, wanted, figure, pattern in BESIDE_KAFKA:
-        default, _ = beside(report, DEFAULT, figure, pattern)
-        yield row(what, wanted, beside(report, FSYNC, figure, pattern), "" if default is None else f"{default:.2f} x")
+        yield row(what, wanted, beside(report, FSYNC, figure, pattern), beside(report, DEFAULT, figure, pattern),
+                  beside(report, FSYNC, figure, pattern, NO_DISK))
     yield row("bytes written to disk with RF 3, by those of a single node", 0.8, replicated(report))
-    yield row("journal bytes/s, by those of a bare write + fdatasync loop", 0.5, journal(report))
+    yield row("journal bytes/s, by those of a bare write + fdatasync loop", 0.5, journal(report), no_disk=journal(report, NO_DISK))
