@@ -85,7 +85,10 @@ class Broker:
         self.await_deleted()
 
     def await_deleted(self):
-        pass
+        self.await_quiet()
+
+    def await_quiet(self):
+        """Until it has done what a load left it to do, which is that load's cost and not the next one's."""
 
     def pause(self):
         for pid in self.pids():
@@ -119,6 +122,14 @@ class Chronik(Broker):
             self.cluster.start()
         else:
             self.nodes[1].start()
+
+    def await_quiet(self):
+        def done():
+            written = [pathlib.Path(f"/proc/{pid}/io").read_text().split("write_bytes:")[1] for pid in self.pids()]
+            return written, [len(os.listdir(f"{node.data_dir}/log_store/groups")) for node in self.nodes.values()]
+        before = None
+        while before != (before := done()):
+            time.sleep(0.2)  # longer than the flusher rests
 
     def launch(self, number):
         """Starts a process and does not wait for it."""

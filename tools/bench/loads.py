@@ -48,6 +48,8 @@ def throughput(cell, replicas, options, report, found):
                 settle()
                 before = broker.cpu_seconds()
                 reached = bench(broker, workload, *flags, "--messages", messages)["messages_per_second"]
+                if workload == "produce":
+                    broker.await_quiet()
                 report.add(f"{workload.capitalize()}, messages/s", label, broker.name, reached)
                 report.add(f"CPU of the broker to {workload}, s/GiB", label, broker.name,
                            (broker.cpu_seconds() - before) / (messages * size / 2**30))
