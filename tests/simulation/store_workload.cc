@@ -165,6 +165,10 @@ bool StoreWorkload::Find(Node& node, uint64_t id, ShardId lane, LogModel* found)
     return false;
   }
   node.groups[id] = {lane, opened->handle};
+  if (opened->checkpoint_damage) {
+    Refused("group " + std::to_string(id) + ": " + opened->checkpoint_damage->message);
+    return false;
+  }
   const log::Bounds& bounds = opened->bounds;
   found->previous = bounds.previous;
   found->empty_offset = bounds.first_offset;
