@@ -15,7 +15,7 @@ if(CHRONIK_TESTS)
   chronik_test(log_wal_store_test SOURCES store_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_lanes_test SOURCES lanes_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_rewrite_test SOURCES packed_test.cc rewrite_test.cc LIBS log_wal_rig)
-  chronik_test(log_wal_shortage_test SOURCES shortage_test.cc LIBS log_wal_rig)
+  chronik_test(log_wal_shortage_test SOURCES memory_test.cc shortage_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_golden_test SOURCES golden_test.cc LIBS log_wal_rig)
   chronik_fuzzer(recovery_fuzz SOURCES recovery_fuzz.cc LIBS log_wal_rig chronik_base
     CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

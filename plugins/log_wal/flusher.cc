@@ -38,9 +38,16 @@ int Store::AwaitFlusher(uint32_t lane) {
     retries_ = true;
     flush_wake_.notify_one();
   }
-  retired_room_.wait(lock, [&] { return fatal() || stopping_ || flush_error_ != 0 || has_room(); });
+  room_made_.wait(lock, [&] { return fatal() || stopping_ || flush_error_ != 0 || has_room(); });
   if (fatal()) return EIO;
   return stopping_ || has_room() ? 0 : flush_error_;
+}
+
+void Store::AwaitRoomInTails() {
+  memory_waits_.fetch_add(1);
+  counters_.Add(counters_.memory_waits, 1);
+  std::unique_lock lock(flush_mutex_);
+  room_made_.wait(lock, [&] { return fatal() || stopping_ || flush_error_ != 0 || !TailsAreFull(); });
 }
 
 void Store::RetireJournalFile(JournalFile file) {
@@ -69,6 +76,11 @@ void Store::MakeRoomToStart(uint32_t lane) {
 void Store::AddTailBytes(int64_t bytes) {
   if (bytes == 0) return;
   const int64_t before = tail_bytes_.fetch_add(bytes);
+  if (before + bytes <= TailBytesLimit()) recovered_tail_bytes_.store(0);
+  if (bytes < 0 && before > TailBytesLimit()) {
+    const std::scoped_lock lock(flush_mutex_);
+    room_made_.notify_all();
+  }
   for (const int64_t limit : {TailBytesMax(), HurriedTailBytes()}) {
     if (before > limit || before + bytes <= limit) continue;
     const std::scoped_lock lock(flush_mutex_);
@@ -77,6 +89,7 @@ void Store::AddTailBytes(int64_t bytes) {
 }
 
 void Store::RunFlusher() {
+  NameThisThread("wal-flusher");
   std::unique_lock lock(flush_mutex_);
   while (!stopping_) {
     if (fatal() || !FlushDue()) {
@@ -87,7 +100,7 @@ void Store::RunFlusher() {
     const int error = FlushOnce();
     lock.lock();
     flush_error_ = error;
-    retired_room_.notify_all();
+    room_made_.notify_all();
     retries_ = false;
     if (error == 0) {
       shortage_.store(false);
@@ -357,7 +370,7 @@ int Store::WriteTail(const GroupPtr& group, bool* again) {
     }
     *again = !group->tail.empty();
   }
-  tail_bytes_.fetch_sub(written);
+  AddTailBytes(-written);
   return 0;
 }
 

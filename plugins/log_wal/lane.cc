@@ -16,6 +16,10 @@ constexpr uint64_t kGrowBytes = 256ull << 10;    // of a file that was not prepa
 constexpr uint64_t kBulkGrowBytes = 4ull << 20;  // of one that large frames are written to
 constexpr uint64_t kReserveBytesMax = 1ull << 20;
 
+bool HasRecordsOfClients(const Lane::Operation& operation) {
+  return std::ranges::any_of(operation.record.entries, [](const Entry& entry) { return entry.meta.offset_count > 0; });
+}
+
 }  // namespace
 
 Lane::~Lane() { Stop(); }
@@ -72,15 +76,24 @@ void Lane::EnqueueOwn(Operation operation) {
 }
 
 void Lane::Run() {
+  NameThisThread(("wal-lane-" + std::to_string(id_)).c_str());
   for (;;) {
     std::vector<Operation> round = TakeRound();
     if (round.empty()) break;
+    AwaitMemory(round);
     Outcome outcome{CHR_E_FATAL, "an earlier write failed for good"};
     if (!store_.fatal()) outcome = Write(round);
     ApplyRound(round, outcome.status);
     CompleteRound(round, outcome.message);
   }
   if (unsynced_ && !store_.fatal()) (void)Sync();
+}
+
+// Clients that write faster than segments take it get the flusher's pace, in many short waits (decision 34).
+void Lane::AwaitMemory(const std::vector<Operation>& round) {
+  if (!store_.TailsAreFull() || std::ranges::none_of(round, HasRecordsOfClients)) return;
+  if (unsynced_ && !store_.fatal()) (void)Sync();  // it may take longer than sync_interval
+  store_.AwaitRoomInTails();
 }
 
 // Waits for work; empty at the end.
@@ -229,12 +242,9 @@ uint64_t Lane::LeavesFree(const Operation& operation) const {
                          record.hard_state->vote != known.vote || record.hard_state->commit != known.commit;
     return is_news ? for_what_makes_room : ReserveBytes();
   }
-  uint64_t leaves = for_what_makes_room;
-  for (const Entry& entry : record.entries) {
-    if (entry.meta.offset_count > 0) return ReserveBytes();
-    if (entry.meta.size > 0) leaves = 0;
-  }
-  return leaves;
+  if (HasRecordsOfClients(operation)) return ReserveBytes();
+  const bool has_payload = std::ranges::any_of(record.entries, [](const Entry& entry) { return entry.meta.size > 0; });
+  return has_payload ? 0 : for_what_makes_room;
 }
 
 // A file that was not prepared grows, by more than the next frame needs, so that the next syncs have it easier. A full

@@ -56,6 +56,7 @@ class Lane {
 
   void Run();
   std::vector<Operation> TakeRound();
+  void AwaitMemory(const std::vector<Operation>& round);
   Outcome Write(std::vector<Operation>& round);
   chr_status Prepare(Operation& operation, std::string* message);
   uint64_t ReserveBytes() const;

@@ -60,7 +60,9 @@ const chr_option kOptions[] = {
      "With sync = \"interval\": how long written data may wait for fdatasync.", 0},
     {"max_inflight", "bytes", "64MiB", "1MiB..4GiB", "Bytes a lane takes before it pushes back.", 0},
     {"tail_memory", "bytes", "32MiB", "1MiB..16GiB",
-     "Bytes of recent entries kept in memory before they are written to segments ahead of time.", 0},
+     "Bytes of recent entries kept in memory before they are written to segments ahead of time. At four times as much, "
+     "producers wait for that.",
+     0},
 };
 
 chr_status Create(const chr_host* host, const char* iface, void** self, chr_error* err) noexcept {
@@ -79,6 +81,7 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     options.segment_bytes = bytes("segment_size", options.segment_bytes);
     options.inflight_bytes_max = bytes("max_inflight", options.inflight_bytes_max);
     options.tail_bytes_max = bytes("tail_memory", options.tail_bytes_max);
+    options.tail_bytes_limit = kTailLimitFactor * options.tail_bytes_max;
     options.sync_always = view.Text("sync", "always") == "always";
     options.sync_interval_ns = bytes("sync_interval", 100'000'000);
     instance->store = std::make_unique<Store>(view, MakePosixFileSystem(), options);

@@ -13,7 +13,7 @@ namespace {
 
 class RewriteTest : public StoreTest {
  protected:
-  // Several closed segments, and nothing in memory.
+  // Several closed segments, nothing in memory, and no journal file that the flusher still has to free.
   void Fill(int operations = 60) {
     Options eager = SmallOptions();
     eager.tail_bytes_max = 0;
@@ -23,6 +23,7 @@ class RewriteTest : public StoreTest {
       Append(1, 2, 1000);
       AwaitFlusher();
     }
+    while (Journal().size() > 1) std::this_thread::yield();
     ASSERT_EQ(rig_->Rewritable(1), model_[1].last_index() + 1);
   }
   // What every second entry of [first, end) is to become.
@@ -271,6 +272,7 @@ TEST_F(RewriteTest, MendsARowToo) {
 TEST_F(RewriteTest, DamageInTheOldIndexStopsItAndNothingChanges) {
   Fill();
   disk_->FlipBit(disk_->Files(".rix").front(), 10);
+  ASSERT_EQ(rig_->Rewrite(1, {}), CHR_OK);  // waits in the rig's one thread until no journal file is being prepared
   const auto before = disk_->Snapshot();
   EXPECT_EQ(rig_->Rewrite(1, Smaller(2, 12)), CHR_E_CORRUPT);
   EXPECT_TRUE(disk_->Snapshot() == before);

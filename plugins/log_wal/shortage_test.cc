@@ -128,6 +128,7 @@ TEST_F(ShortageTest, AskingWhetherThereIsRoomDoesNotUseUpWhatIsKeptToMakeSome) {
   Append(1, 1);
   Append(2, 1);
   disk_->LimitBytes(disk_->BytesUsed() + 100'000);
+  disk_->LimitFiles("/groups/1-", 1);  // or a quick flusher frees a file of the journal, and there is room indeed
   ASSERT_EQ(AppendUntilItFails(1, 10), CHR_E_NO_SPACE);
   const chr_hard_state same{};
   chr_status status = CHR_OK;

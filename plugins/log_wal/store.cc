@@ -28,6 +28,8 @@ Counters HostView::DefineCounters() const {
   define(CHR_METRIC_COUNTER, "chronik_log_wal_journal_bytes_total", "bytes", "Bytes written to the journal",
          &c.written_bytes);
   define(CHR_METRIC_COUNTER, "chronik_log_wal_operations_total", "", "Operations completed", &c.appends);
+  define(CHR_METRIC_COUNTER, "chronik_log_wal_memory_waits_total", "",
+         "Commits that waited until entries had left memory for segments", &c.memory_waits);
   return c;
 }
 
@@ -68,6 +70,7 @@ Failure Store::Start(const chr_log_sink* sink) {
       return {CHR_E_IO, directory + ": " + std::strerror(error), error};
   }
   if (Failure recovered = Recovery(*this).Run(); !recovered.ok()) return recovered;
+  recovered_tail_bytes_ = tail_bytes_.load();
   if (!options_.sync_always) {
     host_.Log(CHR_LOG_WARN, "sync = \"interval\": a power cut may lose the acknowledged messages of the last interval");
   }
@@ -91,7 +94,7 @@ void Store::Stop() {
     stopping_ = true;
   }
   flush_wake_.notify_one();
-  retired_room_.notify_all();
+  room_made_.notify_all();
   {
     const std::scoped_lock lock(lanes_mutex_);
     for (auto& [id, lane] : lanes_) lane->Stop();
@@ -159,7 +162,7 @@ void Store::SetFatal(const std::string& why) {
     host_.Fatal(CHR_E_FATAL, why + "; the log store takes nothing more until a restart");
     const std::scoped_lock lock(flush_mutex_);
     fatal_.store(true, std::memory_order_release);
-    retired_room_.notify_all();
+    room_made_.notify_all();
     flush_wake_.notify_all();
   });
 }

@@ -28,14 +28,17 @@
 
 namespace chronik_log_wal {
 
+inline constexpr uint64_t kTailLimitFactor = 4;
+
 struct Options {
   std::string directory;
   uint64_t journal_file_bytes = 64ull << 20;
   // Frames from this size on get new space without zeros written to it first (decision 22).
   uint64_t bulk_frame_bytes = 64ull << 10;
   uint64_t segment_bytes = 128ull << 20;
-  uint64_t inflight_bytes_max = 64ull << 20;  // per lane
-  uint64_t tail_bytes_max = 32ull << 20;      // entries kept in memory until the flusher takes them
+  uint64_t inflight_bytes_max = 64ull << 20;                      // per lane
+  uint64_t tail_bytes_max = 32ull << 20;                          // entries kept in memory until the flusher takes them
+  uint64_t tail_bytes_limit = kTailLimitFactor * tail_bytes_max;  // beyond it records of clients wait for the flusher
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
   uint64_t flush_retry_ns = 1'000'000'000;  // after a full disk
@@ -101,6 +104,10 @@ class Store {
   void RetireJournalFile(JournalFile file);  // full, or found at start: back once its entries are in segments
   // Waits until the lane may retire one more file. An errno: the flusher cannot write.
   int AwaitFlusher(uint32_t lane);
+  bool TailsAreFull() const { return tail_bytes_.load() > TailBytesLimit() + recovered_tail_bytes_.load(); }
+  // Waits until they are not, or the flusher cannot write: then the journal's files are the bound.
+  void AwaitRoomInTails();
+  uint64_t memory_waits() const { return memory_waits_.load(); }
   void AddTailBytes(int64_t bytes);
   int64_t tail_bytes() const { return tail_bytes_.load(); }
   void NoteSync(uint64_t ns);
@@ -123,6 +130,7 @@ class Store {
   void RunFlusher();
   int64_t TailBytesMax() const { return static_cast<int64_t>(options_.tail_bytes_max); }
   int64_t HurriedTailBytes() const { return TailBytesMax() + TailBytesMax() / 2; }
+  int64_t TailBytesLimit() const { return static_cast<int64_t>(options_.tail_bytes_limit); }
   bool FlushDue() const;
   bool FlushHurried() const;
   bool IsStopping();
@@ -184,7 +192,7 @@ class Store {
 
   Mutex flush_mutex_;
   Condition flush_wake_;              // the flusher waits
-  Condition retired_room_;            // lanes wait
+  Condition room_made_;               // lanes wait
   std::vector<JournalFile> retired_;  // the front one may be with the flusher
   std::vector<std::string> doomed_;   // directories of destroyed groups
   std::set<uint64_t> dropped_;        // groups with files that a drop made superfluous
@@ -193,6 +201,9 @@ class Store {
   bool stopping_ = false;
   std::atomic<bool> shortage_{false};  // known, and logged
   std::atomic<int64_t> tail_bytes_{0};
+  // What the start read from the journal does not keep the first records waiting. 0 once the flusher has caught up.
+  std::atomic<int64_t> recovered_tail_bytes_{0};
+  std::atomic<uint64_t> memory_waits_{0};
   std::atomic<uint64_t> retirements_{0};  // of journal files, so far
   Thread flusher_;
 

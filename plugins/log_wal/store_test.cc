@@ -76,9 +76,13 @@ TEST_F(StoreTest, TheNewestEntryIsFoundThoughItsSegmentPromisesMoreThanTheReadMa
 }
 
 TEST_F(StoreTest, ALookUpByTimestampReadsManyRowsAtOnceAndAsksForTheNewestInOneSegmentOnly) {
-  ASSERT_TRUE(rig_->Open(1).ok());
-  for (int i = 0; i < 20; ++i) Append(1, 500, 30);
   EagerFlusher();
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int i = 0; i < 20; ++i) {
+    Append(1, 500, 30);
+    AwaitFlusher();  // one that lags puts all that has piled up into one segment
+  }
+  EagerFlusher();  // what a start knows of the segments is enough
   ASSERT_GT(disk_->Files(".rix").size(), 5u);
   const LogEntry& newest = model_[1].entries.back();
   ASSERT_GT(newest.offset_count, 0u);

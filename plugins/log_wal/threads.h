@@ -14,9 +14,12 @@ using Thread = chronik::sim::Thread;
 using OnceFlag = chronik::sim::OnceFlag;
 using RandomDevice = chronik::sim::RandomDevice;
 using chronik::sim::CallOnce;
+inline void NameThisThread(const char*) {}
 }  // namespace chronik_log_wal
 
 #else
+
+#include <pthread.h>
 
 #include <condition_variable>
 #include <mutex>
@@ -34,6 +37,8 @@ template <class F>
 void CallOnce(OnceFlag& flag, F&& f) {
   std::call_once(flag, std::forward<F>(f));
 }
+// For top and perf; at most 15 characters.
+inline void NameThisThread(const char* name) { ::pthread_setname_np(::pthread_self(), name); }
 }  // namespace chronik_log_wal
 
 #endif
