@@ -181,6 +181,7 @@ void Connection::OnReadError(const boost::system::error_code& error) {
 
 void Connection::OnRead(size_t bytes) {
   last_activity_ = SteadyClock::now();
+  if (rests_) ArmTimer();
   end_ += bytes;
   state_.bytes_in->Add(static_cast<double>(bytes));
   if (!TakeFrames()) return;
@@ -389,8 +390,13 @@ void Connection::Sent() {
 }
 
 void Connection::ArmTimer() {
-  timer_.expires_after(ending_ ? state_.limits.last_answers_timeout
-                               : std::min<SteadyClock::duration>(kTimerStep, state_.limits.partial_timeout));
+  rests_ = false;
+  WakeAt(SteadyClock::now() + (ending_ ? state_.limits.last_answers_timeout
+                                       : std::min<SteadyClock::duration>(kTimerStep, state_.limits.partial_timeout)));
+}
+
+void Connection::WakeAt(SteadyClock::time_point when) {
+  timer_.expires_at(when);
   timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
     const auto self = weak.lock();
     if (!error && self && !self->closed_) self->OnTimer();
@@ -407,6 +413,8 @@ void Connection::OnTimer() {
   if (!ending_ && reading_ && end_ > begin_ && now - half_since_ > state_.limits.partial_timeout)
     return RefuseInTurn("half a request, and little or nothing more for too long");
   if (slots_.empty() && !writing_ && now - last_activity_ > state_.limits.idle_timeout) return Close();
+  rests_ = slots_.empty() && !writing_ && begin_ == end_;
+  if (rests_) return WakeAt(last_activity_ + state_.limits.idle_timeout);
   ArmTimer();
   if (state_.bytes.load(std::memory_order_relaxed) > state_.limits.total_bytes_max) MakeWay();
 }

@@ -71,6 +71,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void Sent();
   void EndTurn();
   void ArmTimer();
+  void WakeAt(std::chrono::steady_clock::time_point when);
   void OnTimer();
   std::chrono::duration<double> HalfRequestTakes() const;
   std::chrono::duration<double> Unread() const;
@@ -100,6 +101,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool draining_ = false;
   bool ending_ = false;  // draining because of the client; the last answers have limits.last_answers_timeout
   bool writing_ = false;
+  bool rests_ = false;  // nothing is under way: only the idle timeout wakes it, or what arrives
   bool taking_frames_ = false;
   bool gives_way_ = false;  // other tasks of the shard run before the next request is taken
   std::optional<std::chrono::steady_clock::time_point> paused_since_;  // not reading, for reasons of ours

@@ -2,6 +2,8 @@
 // Goal: a connection answers in the order of its requests, takes no more than it may, and ends when its peer
 // misbehaves; whatever one peer does, the others are served. Method: raw sockets against a real server; requests are
 // held by the test, so that it decides what finishes first.
+#include <sys/resource.h>
+
 #include <gmock/gmock.h>
 #include <malloc.h>
 #include <poll.h>
@@ -303,7 +305,7 @@ TEST_F(ConnectionTest, AnswersThatNobodyReadsMakeWayWhileMemoryIsShort) {
   ASSERT_TRUE(Becomes("chronik_request_memory_bytes", kResponse + 4));
   const Client deaf_too(port_, 4096);
   ASSERT_TRUE(deaf_too.Ask("large one"));
-  ASSERT_TRUE(requests_.Came(2));
+  ASSERT_TRUE(Becomes("chronik_sent_bytes_total", 2 * (kResponse + 4)));  // its answer is in memory, too
   const Client waiting(port_);
   ASSERT_TRUE(waiting.Ask("large one"));
   EXPECT_THAT(waiting.Read(), SizeIs(kResponse));
@@ -436,23 +438,42 @@ TEST_F(ConnectionTest, AnIdleConnectionIsClosedWithoutAWord) {
   const CapturedLog log;
   Limits limits;
   limits.idle_timeout = std::chrono::milliseconds(30);
-  limits.partial_timeout = std::chrono::milliseconds(30);
+  limits.partial_timeout = std::chrono::milliseconds(5);  // it rests before that
   Start(limits);
   EXPECT_TRUE(Client(port_).Closed());
   EXPECT_THAT(CapturedLog::lines(), ElementsAre());
   EXPECT_EQ(Metric("chronik_connections_refused_total"), 0);
 }
 
+TEST_F(ConnectionTest, AnIdleConnectionWakesNobodyAndIsWatchedAgainWhenItSends) {
+  const CapturedLog log;
+  Limits limits;
+  limits.partial_timeout = std::chrono::milliseconds(1);  // so often a busy one is looked at
+  Start(limits);
+  const Client client(port_);
+  ASSERT_TRUE(Becomes("chronik_connections", 1));
+  const auto wake_ups = [] {
+    rusage use{};
+    ::getrusage(RUSAGE_SELF, &use);
+    return use.ru_nvcsw;
+  };
+  const auto before = wake_ups();
+  EXPECT_FALSE(client.ClosedWithin(std::chrono::milliseconds(300)));
+  EXPECT_LT(wake_ups() - before, 50);
+  ASSERT_TRUE(client.Send(Framed("a whole request").substr(0, 10)));
+  EXPECT_TRUE(client.Closed());
+}
+
 // A waiting Fetch is not idleness.
 TEST_F(ConnectionTest, ARequestInFlightKeepsTheConnection) {
   Limits limits;
-  limits.idle_timeout = std::chrono::milliseconds(10);
+  limits.idle_timeout = std::chrono::milliseconds(300);  // it is idle until it has asked
   limits.partial_timeout = std::chrono::milliseconds(10);
   Start(limits);
   const Client client(port_);
   ASSERT_TRUE(client.Ask("waits long"));
   ASSERT_TRUE(requests_.Came(1));
-  EXPECT_FALSE(client.ClosedWithin(std::chrono::milliseconds(100)));
+  EXPECT_FALSE(client.ClosedWithin(std::chrono::milliseconds(900)));
   Answer(0, "at last");
 }
 

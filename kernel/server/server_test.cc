@@ -64,7 +64,10 @@ TEST_F(ServerTest, AClosedConnectionGivesItsPlaceBackThoughItsRequestIsStillHeld
   bool served = false;
   while (!served && std::chrono::steady_clock::now() < until) {
     const Client next(port_);
-    if (!next.Ask("the next one") || next.ClosedWithin(std::chrono::milliseconds(20))) continue;
+    bool refused = !next.Ask("the next one");
+    while (!refused && requests_.count() < 2 && std::chrono::steady_clock::now() < until)
+      refused = next.ClosedWithin(std::chrono::milliseconds(20));
+    if (refused) continue;
     served = true;
     ASSERT_TRUE(requests_.Came(2));
     Answer(1, "welcome");

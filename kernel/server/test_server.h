@@ -6,6 +6,7 @@
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -154,8 +155,8 @@ class Client {
   bool Closed() const { return Read() == kEnd; }
   // Whether it ends within `time`.
   bool ClosedWithin(std::chrono::milliseconds time) const {
-    timeval limit{time.count() / 1000, time.count() % 1000 * 1000};
-    ::setsockopt(fd_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+    pollfd wait{fd_, POLLIN, 0};
+    if (::poll(&wait, 1, static_cast<int>(time.count())) <= 0) return false;
     uint8_t byte = 0;
     const ssize_t n = ::recv(fd_, &byte, 1, 0);
     return n == 0 || (n < 0 && errno == ECONNRESET);
