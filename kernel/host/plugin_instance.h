@@ -72,6 +72,8 @@ class PluginInstance {
   Status Reconfigure(const OptionValues& changed);
   // Waits until the plugin says that it delivered everything, at most `timeout` and 5 s of grace.
   Status Stop(Duration timeout);
+  // Start or Stop timed out: the plugin's threads may go on calling its sink and the host's services.
+  bool abandoned() const { return state_ == State::kAbandoned; }
 
  private:
   enum class State { kCreated, kRunning, kStopped, kAbandoned };

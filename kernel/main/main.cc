@@ -93,16 +93,21 @@ int Serve(chronik::main::Setup setup) {
   sigaction(SIGHUP, nullptr, &before);
   if (before.sa_handler != SIG_IGN) sigaction(SIGHUP, &action, nullptr);  // else it was started by nohup
   std::signal(SIGPIPE, SIG_IGN);
+  // Threads of a plugin that did not stop may use the node and their own statics until the process is gone.
+  const auto end = [](bool all_stopped, int code) {
+    if (!all_stopped) ::_exit(code);
+    return code;
+  };
   if (const chronik::Status started = node.Start(); !started.ok()) {
     CHRONIK_LOG(kError) << "cannot start: " << started.error();
-    node.Stop();
-    return node.exit_code() != 0 ? node.exit_code() : ExitCodeFor(started.error());
+    const bool all_stopped = node.Stop();
+    return end(all_stopped, node.exit_code() != 0 ? node.exit_code() : ExitCodeFor(started.error()));
   }
   const int code = node.WaitForStop();
   CHRONIK_LOG(kInfo) << "stopping";
-  node.Stop();
+  const bool all_stopped = node.Stop();
   CHRONIK_LOG(kInfo) << "stopped";
-  return code;
+  return end(all_stopped, code);
 }
 
 // Else the first files that are opened get the numbers of the closed ones, and log lines go there.

@@ -386,7 +386,7 @@ int Node::exit_code() const { return impl_->exit_code.load(); }
 
 void Node::RequestStop() { Impl::Raise(impl_->stop_event); }
 
-void Node::Stop() {
+bool Node::Stop() {
   Impl& n = *impl_;
   n.phase.store(Impl::Phase::kStopping);
   const auto deadline = std::chrono::duration_cast<std::chrono::milliseconds>(n.setup.settings.broker.shutdown_timeout);
@@ -414,12 +414,16 @@ void Node::Stop() {
   if (n.control) n.control->Stop();
   if (n.admin_thread) n.admin_thread->Stop();  // last: others answer to it
   n.tasks.Cancel(n.farewell.load());           // nobody retires this node any more
+  for (const auto* plugin : {n.discovery.get(), n.transport.get(), n.store_plugin.get(), n.exporter.get()}) {
+    if (plugin != nullptr && plugin->abandoned()) return false;
+  }
   n.server.reset();
   Impl::DestroyPlugin(&n.discovery, n.discovery_checks);
   Impl::DestroyPlugin(&n.transport, n.transport_checks);
   n.broker.reset();
   Impl::DestroyPlugin(&n.store_plugin, n.store_checks);
   Impl::DestroyPlugin(&n.exporter, n.exporter_checks);
+  return true;
 }
 
 }  // namespace chronik::main

@@ -23,8 +23,9 @@ class Node {
   // Of the part that failed for good; 0: none did.
   int exit_code() const;
   void RequestStop();  // async-signal-safe
-  // Drains clients, writes checkpoints, ends everything.
-  void Stop();
+  // Drains clients, writes checkpoints, ends everything. False: a plugin did not stop and may still call into this
+  // node, so the process has to end without destroying it.
+  [[nodiscard]] bool Stop();
 
  private:
   struct Impl;

@@ -133,7 +133,9 @@ class Hanging(Misbehaving):
         self.assertIsNone(broker.process.poll(), "it waits for its plugin")
 
     def test_in_stop_the_instance_is_given_up(self):
-        with self.exporter("hang_stop") as broker:
+        broker = self.exporter("hang_stop")  # it still reads metrics when the process ends
+        broker.env["MALLOC_PERTURB_"] = "165"  # what was freed by then is garbage
+        with broker:
             begin = time.monotonic()
             self.assertEqual(broker.terminate(within=40), 0, broker.log)
             self.assertGreaterEqual(time.monotonic() - begin, 10, "it was given the time that it was told")
