@@ -102,7 +102,8 @@ class Broken(PluginCheck):
         for lie, rule in (("twice", "LS-17"), ("inline", "LS-17"), ("wrong_lane", "LS-17"), ("unknown_submit", "LS-7"),
                           ("accepted", "LS-7"), ("small_checkpoints", "LS-15")):
             with self.subTest(lie):
-                self.expect_broken(FIXTURES / "fixture_liar.so", rule, options={"lie": lie})
+                report = self.expect_broken(FIXTURES / "fixture_liar.so", rule, options={"lie": lie})
+                self.assertEqual([c for c in report["checks"] if c["text"].startswith("the process ")], [])
 
     def test_what_its_exporter_does(self):
         kit = BUILD / "bin/chronik-metrics-exporter-conformance"
@@ -125,6 +126,26 @@ class Crashing(PluginCheck):
                 report = self.expect_broken(FIXTURES / "fixture_liar.so", options={"lie": lie})
                 texts = [check["text"] for check in report["checks"] if check["outcome"] == "broken"]
                 self.assertTrue(any("signal 11" in text for text in texts), texts)
+
+    def findings(self, lie):
+        """What the log store's kit says of the liar, a test each."""
+        _, report = self.check(FIXTURES / "fixture_liar.so", options={"lie": lie})
+        return [check for check in report["checks"] if check["name"].startswith("log store: ")]
+
+    def expect_alike_but_for_crashes(self, found, expected):
+        self.assertEqual([check["name"] for check in found], [check["name"] for check in expected])
+        finished = [pair for pair in zip(found, expected) if "signal 11" not in pair[0]["text"]]
+        self.assertTrue(0 < len(finished) < len(found), found)
+        for pair in finished:
+            self.assertEqual(*[(check["outcome"], check["rules"], bool(check["text"])) for check in pair], pair)
+
+    def test_the_tests_before_and_after_a_crash_are_in_the_report(self):
+        self.expect_alike_but_for_crashes(self.findings("crash_stats"), self.findings("none"))
+
+    def test_what_was_found_before_a_kit_is_given_up_is_in_the_report(self):
+        *found, last = self.findings("crash_terms")
+        self.assertEqual((last["outcome"], last["text"]), ("unchecked", "were given up"))
+        self.expect_alike_but_for_crashes(found, self.findings("none")[:len(found)])
 
     def test_a_hang_ends_with_the_timeout(self):
         code, report = self.check(FIXTURES / "fixture_liar.so", "--timeout", "3", options={"lie": "hang_start"})

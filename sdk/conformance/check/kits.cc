@@ -133,13 +133,23 @@ std::string RulesIn(const std::string& text) {
   return out;
 }
 
-// The test that a kit was in when it ended; "" before the first.
-std::string LastTest(const std::string& output) {
+struct Test {
+  std::string name;     // "Append.ReplacesTheSuffix"
+  std::string printed;  // from its beginning to that of the next
+};
+
+// The tests that a kit began, in their order.
+std::vector<Test> TestsIn(const std::string& output) {
   constexpr std::string_view kMark = "[ RUN      ] ";
-  const size_t at = output.rfind(kMark);
-  if (at == std::string::npos) return {};
-  const size_t begin = at + kMark.size();
-  return output.substr(begin, output.find('\n', begin) - begin);
+  std::vector<Test> tests;
+  for (size_t at = output.find(kMark); at != std::string::npos;) {
+    const size_t begin = at + kMark.size();
+    at = output.find(kMark, begin);
+    const std::string text = output.substr(begin, at - begin);
+    const size_t end_of_name = text.find('\n');
+    tests.push_back({text.substr(0, end_of_name), text.substr(end_of_name + 1)});
+  }
+  return tests;
 }
 
 std::string Tail(const std::string& output) {
@@ -159,27 +169,36 @@ std::string SkipReason(const std::string& output, const std::string& test) {
                        output.find('\n', reason + kSkipped.size()) - reason - kSkipped.size());
 }
 
-Finding OfTest(const Kit& kit, const Json::Value& test, const std::string& output) {
-  const std::string suite = test["classname"].asString();
-  Finding finding{std::string(kit.title) + ": " + suite + "." + test["name"].asString(), RulesOf(kit, suite)};
-  for (const Json::Value& failure : test["failures"]) {
+// `failures` is empty if the test had none.
+Finding OfTest(const Kit& kit, const std::string& test, const std::string& failures, const std::string& output) {
+  Finding finding{std::string(kit.title) + ": " + test, RulesIn(failures), Outcome::kKept, failures};
+  if (finding.rules.empty()) finding.rules = RulesOf(kit, test.substr(0, test.find('.')));
+  if (!failures.empty()) {
     finding.outcome = Outcome::kBroken;
-    finding.text += (finding.text.empty() ? "" : "\n") + failure["failure"].asString();
-  }
-  if (const std::string named = RulesIn(finding.text); !named.empty()) finding.rules = named;
-  if (test["result"].asString() == "SKIPPED") {
-    finding.text = SkipReason(output, suite + "." + test["name"].asString());
+  } else if (output.find("[  SKIPPED ] " + test + " ") != std::string::npos) {
+    finding.text = SkipReason(output, test);
     // So begins a reason that leaves open whether the plugin keeps the rule.
     finding.outcome = finding.text.starts_with("unchecked: ") ? Outcome::kUnchecked : Outcome::kSkipped;
   }
   return finding;
 }
 
+// Of a test that came to its end in a run that did not: that one wrote no report.
+Finding OfPrinted(const Kit& kit, const Test& test, const std::string& output) {
+  const size_t failed = test.printed.find("[  FAILED  ] " + test.name);
+  return OfTest(kit, test.name, failed == std::string::npos ? "" : test.printed.substr(0, failed), output);
+}
+
 Findings OfReport(const Kit& kit, const Json::Value& report, const std::string& output) {
   Findings out;
   for (const Json::Value& suite : report["testsuites"]) {
     for (const Json::Value& test : suite["testsuite"]) {
-      if (test["status"].asString() == "RUN") out.push_back(OfTest(kit, test, output));
+      if (test["status"].asString() != "RUN") continue;
+      std::string failures;
+      for (const Json::Value& failure : test["failures"]) {
+        failures += (failures.empty() ? "" : "\n") + failure["failure"].asString();
+      }
+      out.push_back(OfTest(kit, test["classname"].asString() + "." + test["name"].asString(), failures, output));
     }
   }
   return out;
@@ -197,15 +216,16 @@ Finding OfCrash(const Kit& kit, const std::string& test, const Ended& ended) {
   return finding;
 }
 
-// One run of the whole kit, again without the test in which the plugin crashed: so the others are still looked at.
+// One run of the whole kit. If the plugin crashes, a new process goes on with the next test.
 Findings RunOnce(const Kit& kit, std::vector<std::string> command, const KitRun& run) {
   const chronik::sdk::testing::TempDir scratch;
   const std::string report = scratch.path() + "/report.json";
   command.push_back("--gtest_output=json:" + report);
-  command.push_back("--gtest_color=no");
+  // The output is read, so no GTEST_* of the environment may change it.
+  command.insert(command.end(), {"--gtest_color=no", "--gtest_brief=0", "--gtest_print_time=1"});
   std::string without = run.level == Level::kQuick ? std::string(kit.slow) : "";
-  Findings crashed;
-  while (true) {
+  Findings out;
+  for (int crashes = 0; crashes < kCrashesMax; ++crashes) {
     std::filesystem::remove(report);
     std::vector<std::string> filtered = command;
     filtered.push_back("--gtest_filter=*" + (without.empty() ? "" : ":-" + without));
@@ -214,19 +234,20 @@ Findings RunOnce(const Kit& kit, std::vector<std::string> command, const KitRun&
     Json::Value parsed;
     std::string errors;
     if (in && Json::parseFromStream(Json::CharReaderBuilder(), in, &parsed, &errors) && ended.exit_code >= 0) {
-      Findings out = OfReport(kit, parsed, ended.output);
+      for (Finding& finding : OfReport(kit, parsed, ended.output)) out.push_back(std::move(finding));
       if (out.empty()) out.push_back({std::string(kit.title), "", Outcome::kUnchecked, "it ran no test at all"});
-      out.insert(out.end(), crashed.begin(), crashed.end());
       return out;
     }
-    const std::string test = LastTest(ended.output);
-    crashed.push_back(OfCrash(kit, test, ended));
-    if (test.empty() || ended.timed_out || crashed.size() >= kCrashesMax) {
-      crashed.push_back({std::string(kit.title) + ": the other tests", "", Outcome::kUnchecked, "were given up"});
-      return crashed;
+    const std::vector<Test> tests = TestsIn(ended.output);
+    for (const Test& test : tests) {
+      if (&test != &tests.back()) out.push_back(OfPrinted(kit, test, ended.output));
+      without += (without.empty() ? "" : ":") + test.name;
     }
-    without += (without.empty() ? "" : ":") + test;
+    out.push_back(OfCrash(kit, tests.empty() ? "" : tests.back().name, ended));
+    if (tests.empty() || ended.timed_out) break;
   }
+  out.push_back({std::string(kit.title) + ": the other tests", "", Outcome::kUnchecked, "were given up"});
+  return out;
 }
 
 }  // namespace

@@ -97,6 +97,7 @@ void Instance::CreateAndStart(const std::string& data_dir) {
 }
 
 Instance::~Instance() {
+  host_->PauseTasks(false);  // a test that failed may have left them paused, and stop waits for them
   if (self_ != nullptr) {
     try {
       while (!stopped_ && !open_.empty()) {
