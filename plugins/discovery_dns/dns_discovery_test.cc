@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: nodes are found through a real name server, their coming and going is reported, and its failure costs nothing.
 // Method: dnsmasq on loopback, restarted with other records on the same port.
+#include <gmock/gmock.h>
+
 #include "plugins/discovery_dns/options.h"
 #include "plugins/discovery_dns/test_rig.h"
 
@@ -32,6 +34,13 @@ class RealServer : public testing::Test {
   const uint16_t port_ = FreePort();
   std::unique_ptr<Dnsmasq> server_;
 };
+
+// The tests below would blame the plugin for a server that is not there.
+TEST_F(RealServer, OneThatCannotHaveItsPortSaysSo) {
+  Serve({});
+  EXPECT_THAT([&] { Dnsmasq second(port_, {}); },
+              testing::ThrowsMessage<std::runtime_error>(testing::HasSubstr("failed to create listening socket")));
+}
 
 TEST_F(RealServer, NamesThePodsOfAStatefulSet) {
   Serve(

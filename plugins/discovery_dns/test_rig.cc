@@ -9,8 +9,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <fstream>
+#include <random>
 #include <stdexcept>
+#include <system_error>
 
 #include "plugins/discovery_dns/options.h"
 
@@ -39,29 +42,36 @@ int Bound(int type, uint16_t port, uint16_t* got = nullptr) {
   return fd;
 }
 
-bool Connects(uint16_t port) {
-  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  const bool connected = ::connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0;
-  ::close(fd);
-  return connected;
+bool IsFree(int type, uint16_t port) {
+  const int fd = Bound(type, port);
+  if (fd >= 0) ::close(fd);
+  return fd >= 0;
+}
+
+// Adds to `text` until `wanted` is in it. False: the other end was closed first, or is silent.
+bool ReadUntil(int fd, std::string_view wanted, std::string* text) {
+  std::array<char, 1024> block{};
+  while (text->find(wanted) == std::string::npos) {
+    pollfd wait{fd, POLLIN, 0};
+    if (::poll(&wait, 1, std::chrono::milliseconds(kPatience).count()) <= 0) return false;
+    const ssize_t size = ::read(fd, block.data(), block.size());
+    if (size <= 0) return false;
+    text->append(block.data(), static_cast<size_t>(size));
+  }
+  return true;
 }
 
 }  // namespace
 
 uint16_t FreePort() {
+  constexpr unsigned kFirst = 10'000;
+  unsigned ephemeral = 0;
+  std::ifstream("/proc/sys/net/ipv4/ip_local_port_range") >> ephemeral;
+  const unsigned count = (ephemeral > kFirst ? ephemeral : UINT16_MAX) - kFirst;
+  static unsigned next = std::random_device()();  // processes that run beside each other begin far apart
   while (true) {
-    uint16_t port = 0;
-    const int udp = Bound(SOCK_DGRAM, 0, &port);
-    const int tcp = Bound(SOCK_STREAM, port);
-    ::close(udp);
-    if (tcp >= 0) {
-      ::close(tcp);
-      return port;
-    }
+    const auto port = static_cast<uint16_t>(kFirst + next++ % count);
+    if (IsFree(SOCK_DGRAM, port) && IsFree(SOCK_STREAM, port)) return port;
   }
 }
 
@@ -71,34 +81,36 @@ Dnsmasq::Dnsmasq(uint16_t port, const std::vector<std::string>& lines) {
   const std::string file = dir_.path() + "/dnsmasq.conf";
   {
     std::ofstream out(file);
-    out << "port=" << port << "\nlisten-address=127.0.0.1\nbind-interfaces\nno-resolv\nno-hosts\nno-poll\n"
-        << "pid-file=" << dir_.path() << "/pid\n";
-    if (::geteuid() == 0) out << "user=root\ngroup=root\n";
+    out << "port=" << port << "\nlisten-address=127.0.0.1\nbind-interfaces\nno-resolv\nno-hosts\nno-poll\n";
     for (const std::string& line : lines) out << line << "\n";
   }
   std::string program = kProgram;
-  std::string flag = "--keep-in-foreground";
+  // So it logs to stderr, and forks no child for a TCP connection, which would keep the port after its end.
+  std::string flag = "--no-daemon";
   std::string config = "--conf-file=" + file;
   char* argv[] = {program.data(), flag.data(), config.data(), nullptr};
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category(), "pipe2");
   pid_ = ::fork();
   if (pid_ == 0) {
-    const int null = ::open("/dev/null", O_WRONLY);
-    ::dup2(null, STDERR_FILENO);
+    ::dup2(ends[1], STDERR_FILENO);
     ::execv(kProgram, argv);
     ::_exit(127);
   }
-  // It says nowhere that it listens, so this asks until it does.
-  const auto deadline = steady_clock::now() + kPatience;
-  while (!Connects(port)) {
-    int status = 0;
-    if (::waitpid(pid_, &status, WNOHANG) == pid_ || steady_clock::now() > deadline) {
-      throw std::runtime_error("dnsmasq did not start");
-    }
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));
-  }
+  ::close(ends[1]);
+  log_fd_ = ends[0];
+  // It says this when it has its sockets. That the port takes a connection would not tell whose it is.
+  std::string log;
+  if (ReadUntil(log_fd_, "started, version", &log)) return;
+  Stop();
+  throw std::runtime_error("dnsmasq did not start: " + log);
 }
 
-Dnsmasq::~Dnsmasq() {
+Dnsmasq::~Dnsmasq() { Stop(); }
+
+void Dnsmasq::Stop() const {
+  ::close(log_fd_);
+  if (pid_ < 0) return;
   ::kill(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
 }

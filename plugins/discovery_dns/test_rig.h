@@ -23,10 +23,12 @@
 
 namespace chronik_discovery_dns {
 
-// A port of 127.0.0.1 that neither TCP nor UDP uses.
+// A port of 127.0.0.1 that neither TCP nor UDP uses, another one each time. It is below those that the system gives
+// out, so that no test beside this one gets it while a server restarts.
 uint16_t FreePort();
 
 // dnsmasq on 127.0.0.1 with these lines of configuration and nothing else; answers when the constructor returns.
+// That throws std::runtime_error with what dnsmasq said if it does not start.
 class Dnsmasq {
  public:
   static bool Installed();
@@ -36,8 +38,11 @@ class Dnsmasq {
   Dnsmasq& operator=(const Dnsmasq&) = delete;
 
  private:
+  void Stop() const;
+
   chronik::sdk::testing::TempDir dir_;
   pid_t pid_ = -1;
+  int log_fd_ = -1;
 };
 
 // A UDP server that hands each query to `answer` and sends back what that returns; nothing, if that is empty.

@@ -249,8 +249,9 @@ TEST_P(StopUnder, EndsByItsDeadline) {
   Network network;
   Flows flows(network);
   flows.Await(network, 100);
+  const std::string frame = Payload(0, 100'000);  // before the fault, which ends the connection if this takes long
   network.OnBoth(GetParam().fault);
-  for (uint64_t i = 0; i < 100; ++i) network.a->Send(2, CHR_LANE_REPLICATION, Payload(i, 100'000));
+  for (int i = 0; i < 100; ++i) network.a->Send(2, CHR_LANE_REPLICATION, frame);
   const auto stream = network.a->OpenStream(2, "s", nullptr);
   const auto start = Clock::now();
   network.a->Stop(milliseconds(500));

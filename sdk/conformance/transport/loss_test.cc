@@ -15,6 +15,13 @@ namespace {
 
 using std::chrono::milliseconds;
 
+// What Payload made it of.
+uint64_t NumberIn(const std::string& frame) {
+  uint64_t number = 0;
+  std::memcpy(&number, frame.data(), std::min(frame.size(), sizeof(number)));
+  return number;
+}
+
 // Two nodes; whatever a and b send to each other goes through one of two proxies.
 struct Wire {
   Node a{{.id = 1}};
@@ -80,14 +87,21 @@ INSTANTIATE_TEST_SUITE_P(Loss, Cuts, testing::Bool(),
 TEST(Loss, FramesComeInOrderAndAtMostOnceAcrossManyCuts) {
   Wire wire;
   std::atomic<bool> stop{false};
+  std::atomic<uint64_t> sent{0};
   std::thread cutter([&] {
-    for (int i = 0; i < 15; ++i) {
-      std::this_thread::sleep_for(milliseconds(60));  // anywhere in the flow
+    // Each cut meets a flow: a frame that was sent after the cut before has arrived, however long it took to connect.
+    bool flows = true;
+    for (int i = 0; i < 15 && flows; ++i) {
+      const auto arrived = [&, since = sent.load()] {
+        const auto& frames = wire.b.frames[{1, CHR_LANE_REPLICATION}];
+        return !frames.empty() && NumberIn(frames.back()) > since;
+      };
+      flows = wire.b.Becomes(arrived, kPatience);
       wire.to_b.Cut(i % 2 == 0);
     }
+    EXPECT_TRUE(flows) << "frames flow between cuts";
     stop = true;
   });
-  uint64_t sent = 0;
   while (!stop) {
     const chr_status status = wire.a.Send(2, CHR_LANE_REPLICATION, Payload(sent, 3000));
     if (status >= 0) ++sent;
@@ -98,13 +112,11 @@ TEST(Loss, FramesComeInOrderAndAtMostOnceAcrossManyCuts) {
   const auto guard = wire.b.lock();
   int64_t last = -1;
   for (const std::string& frame : wire.b.frames[{1, CHR_LANE_REPLICATION}]) {
-    uint64_t number = 0;
-    std::memcpy(&number, frame.data(), 8);
+    const uint64_t number = NumberIn(frame);
     ASSERT_GT(static_cast<int64_t>(number), last) << "a frame arrives at most once, and in order, across reconnects";
     ASSERT_TRUE(frame == Payload(number, 3000)) << "a frame arrives whole and unchanged, or not at all";
     last = static_cast<int64_t>(number);
   }
-  EXPECT_GE(last, 0) << "frames flow between cuts";
 }
 
 TEST(Loss, DamagedBytesAreNeverDelivered) {
@@ -122,8 +134,7 @@ TEST(Loss, DamagedBytesAreNeverDelivered) {
   const auto guard = wire.b.lock();
   for (const std::string& frame : wire.b.frames[{1, CHR_LANE_REPLICATION}]) {
     ASSERT_EQ(frame.size(), 500u) << "a frame arrives whole or not at all";
-    uint64_t number = 0;
-    std::memcpy(&number, frame.data(), 8);
+    const uint64_t number = NumberIn(frame);
     ASSERT_TRUE(frame == Payload(number, 500)) << "a frame arrives unchanged or not at all";
   }
 }
