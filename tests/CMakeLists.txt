@@ -86,7 +86,8 @@ if(TARGET transport_thrift)
   chronik_python_test(faults_test_thrift FILE cluster/faults_test.py TIMEOUT 300 LABEL cluster TRANSPORT transport_thrift
     TESTS Partitions.test_a_leader_that_is_cut_off_acks_nothing_and_all_logs_agree_afterwards)
 endif()
-if(TARGET transport_tcp AND TARGET chronikctl)
+# chronikctl uses librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
+if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(ctl_test FILE cli/ctl_test.py TIMEOUT 600 LABEL cluster)
 endif()
 chronik_python_test(hostile_test FILE cluster/hostile_test.py TIMEOUT 300 LABEL cluster)

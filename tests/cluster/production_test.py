@@ -73,8 +73,10 @@ class CommitLatency:
 
 
 def percentiles(seconds):
-    """In milliseconds: p50, p99, p99.9 and the maximum."""
+    """In milliseconds: p50, p99, p99.9 and the maximum. None of nothing: under ThreadSanitizer a short run is all exempt."""
     ordered = sorted(seconds)
+    if not ordered:
+        return None
     return [round(ordered[min(len(ordered) - 1, int(len(ordered) * share))] * 1000, 1) for share in (0.5, 0.99, 0.999, 1)]
 
 
