@@ -27,6 +27,7 @@ KINDS = ["chronik", "kafka-fsync", "kafka-default"]
 # chronik with its data in memory, where a sync costs nothing: no work on the store could give more than this reaches.
 NO_DISK = "chronik-no-disk"
 BENCH = chronik_process.BUILD / "bin/chronik-bench"
+REPORTING_SECONDS = 2  # PAGE_REPORTING_DELAY of Linux
 
 
 def end_on_sigterm():
@@ -223,14 +224,28 @@ def bench(broker, workload, *flags):
     return json.loads(run.stdout)
 
 
-def settle():
-    """Before each measurement: the disk has nothing to write, and memory is there. A virtual machine gives memory that was free
-    for some seconds back to its host, and whoever takes it again pays more for that than for all else he does with it."""
+def await_still():
+    """Until the disk has nothing to write, and a virtual machine gives no more free memory back to its host (Linux's free page
+    reporting): with Firecracker the disk stands still meanwhile, 0.5 s for a GiB, and that would be every broker's p99."""
+    def reports():
+        return [line for line in pathlib.Path("/proc/interrupts").read_text().splitlines() if line.endswith("reporting_vq")]
     os.sync()
+    before = []
+    for _ in range(5):  # on a machine with other work it never ends
+        if before == (before := reports()):
+            return
+        time.sleep(REPORTING_SECONDS * 1.1)
+
+
+def settle(still=False):
+    """Before a throughput is measured: the disk has nothing to write, and memory is there. Whoever takes memory again that a
+    virtual machine gave back pays more for that than for all else he does with it. What is not used of it is given back during the
+    measurement, at any time; with `still` not within REPORTING_SECONDS, which is fair only if all that are compared end by then."""
     with mmap.mmap(-1, 1 << 30, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS) as memory:
         with contextlib.suppress(OSError):
             memory.madvise(mmap.MADV_HUGEPAGE)  # only to be done sooner
         memory[::mmap.PAGESIZE] = bytes(len(memory) // mmap.PAGESIZE)
+        await_still() if still else os.sync()
 
 
 @contextlib.contextmanager
@@ -239,7 +254,7 @@ def awake(broker):
     await_writable(broker, "warm")
     if len(broker.processes()) > 1:
         await_in_sync(broker)
-    settle()
+    os.sync()
     try:
         yield broker
     finally:

@@ -34,6 +34,7 @@ def produce(partitions, options, report, found):
             settle()
             before = broker.cpu_seconds()
             reached = perform(broker, messages)
+            broker.await_quiet()
             label = f"1,024 B, {partitions:,} partition{'s' * (partitions > 1)}"
             report.add("Produce with Kafka's client, messages/s", label, broker.name, reached)
             report.add("CPU of the broker to produce with Kafka's client, s/GiB", label, broker.name,

@@ -6,13 +6,15 @@ one after the other: one pair.
 import functools
 import tempfile
 
+import bare
 import broker_metrics
 import targets
-from brokers import Chronik, awake, bench, settle
+from brokers import Chronik, await_still, awake, bench, settle
 
 MESSAGES = {100: 1_000_000, 1024: 200_000, 16384: 20_000}
 # Apache Kafka with fsync writes each partition's batch by itself: with more messages a pair would take minutes.
 MESSAGES_IN_1000_PARTITIONS = {100: 200_000, 1024: 50_000, 16384: 10_000}
+BESIDE_BARE_LOOPS = (1024, 6, "none")  # its batches are as large as their blocks
 GROUPED = ("linger.ms=5,enable.idempotence=true,queue.buffering.max.messages=1000000,"
            "queue.buffering.max.kbytes=1048576")  # as `chronik-bench produce` has it
 # Apache Kafka works on one request of a connection at a time. A client that sends each message by itself without a limit can
@@ -54,6 +56,10 @@ def throughput(cell, replicas, options, report, found):
                 report.add(f"CPU of the broker to {workload}, s/GiB", label, broker.name,
                            (broker.cpu_seconds() - before) / (messages * size / 2**30))
             broker.delete("load")
+    if cell == BESIDE_BARE_LOOPS and replicas == 1:
+        for name, file_flags in bare.LOOPS.items():
+            settle()
+            report.add("CPU of the broker to produce, s/GiB", label, name, bare.cpu_seconds_per_gib(options.on, file_flags))
 
 
 def add_latency(report, label, broker, run):
@@ -74,6 +80,7 @@ def latency(rates, replicas, options, report, found):
     for rate in rates:
         for broker in found:
             with awake(broker):
+                await_still()
                 run = bench(broker, "latency", "--rate", rate, "--seconds", 3 if options.short else 5, "--topic", "latency",
                             "--replication_factor", replicas, "--config", FEW_IN_FLIGHT)
                 add_latency(report, f"{rate:,}/s" + (", RF 3" if replicas > 1 else ""), broker, run)
@@ -85,12 +92,14 @@ def latency_at_half(options, report, found):
     peaks = []
     for broker in found:
         with awake(broker):
+            settle()
             for messages in (1000, 500_000):
                 run = bench(broker, "produce", "--topic", "peak", "--messages", messages)
             peaks.append(run["messages_per_second"])
             broker.delete("peak")
     for broker in found:
         with awake(broker):
+            await_still()
             run = bench(broker, "latency", "--rate", min(peaks) / 2, "--seconds", 3 if options.short else 5, "--topic", "half",
                         "--config", GROUPED)
             add_latency(report, "half of the lowest peak", broker, run)
@@ -111,15 +120,17 @@ def journal_share(broker, directory):
     flags = ["--topic", "journal", "--size", 1024]
     with awake(broker):
         bench(broker, "produce", *flags, "--messages", 1000)
+        settle(still=True)
         before = counted()
         seconds = bench(broker, "produce", *flags, "--messages", 200_000)["seconds"]
         syncs, written = (now - then for now, then in zip(counted(), before))
         broker.delete("journal")
         group = max(1, round(written / syncs / 4096)) * 4096  # whole blocks, as the journal writes them
+        settle(still=True)
         with tempfile.TemporaryDirectory(dir=directory) as own:
-            bare = bench(broker, "probe", "--probe_dir", own, "--probe_bytes", group, "--probe_writes", int(syncs),
+            loop = bench(broker, "probe", "--probe_dir", own, "--probe_bytes", group, "--probe_writes", int(syncs),
                          "--rate", 0)["disk_fdatasync"]["mb_per_second"]
-    return written / seconds / 1e6 / bare
+    return written / seconds / 1e6 / loop
 
 
 def memory(report, found):

@@ -1,15 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """How chronik alone scales on one node: with shards, connections, partitions and the size of a message. Prints a Markdown table a
-subject; the ratios are to its first row. Under 6 minutes on a quiet machine.
+subject; the ratios are to its first row. About 10 minutes on a quiet machine.
 
-    tools/bench/scaling.py [--short] [--only shards,idle,producers,partitions,sizes] [--on DIRECTORY]
+    tools/bench/scaling.py [--short] [--only shards,idle,producers,partitions,busy,sizes] [--on DIRECTORY]
 """
 
 import argparse
 import contextlib
 import socket
 import tempfile
+import time
 
 import brokers
 import cluster_nodes
@@ -43,9 +44,11 @@ def produced(broker, options, messages, size, used, *flags):
     """Messages per second, the best of three runs; and the broker's CPU seconds for one GiB, in that run."""
     runs = []
     for _ in range(1 if options.short else 3):
+        brokers.settle()
         before = broker.cpu_seconds()
         reached = bench(broker, "produce", "--topic", "load", "--partitions", used, "--size", size, "--messages", messages,
                         *flags)["messages_per_second"]
+        broker.await_quiet()
         runs.append((reached, (broker.cpu_seconds() - before) / (messages * size / 2**30)))
     return max(runs)
 
@@ -79,6 +82,7 @@ def idle(options):
                 connection.sendall(request)
                 connection.recv(4096)
                 opened += 1
+            time.sleep(5)  # then the broker looks at a new connection once, and nothing tells of it
             rss = broker.rss_mib()
             yield f"{count:,} | {broker.at_rest():.2f} % | {rss:.1f} | {max(0, rss - empty) * 1024 / count:.1f}", rss
 
@@ -86,22 +90,30 @@ def idle(options):
 def producers(options):
     """Clients that take turns with the same messages, each with a connection of its own."""
     with serving(options) as broker:
-        for count in (1, 10, 100):
+        for count in (1, 10, 100, 1000):
             reached, cpu = produced(broker, options, options.messages(1_000_000), 100, 6, "--clients", count)
             yield f"{count:,} | {reached:,.0f} | {cpu:.2f}", reached
 
 
 def partitions(options):
     """Most of which nobody uses."""
-    for count in (6, 100, 1000, 10000):
+    for count in (1, 100, 1000, 10000):
         with serving(options) as broker:
             empty = broker.rss_mib()
             admin = broker.admin()
             admin.create_topics([cluster_nodes.confluent_kafka.admin.NewTopic("load", count, 1)],
                                 operation_timeout=60)["load"].result(90)
             cpu, each = broker.at_rest(), (broker.rss_mib() - empty) * 1024 / count
-            reached, _ = produced(broker, options, options.messages(1_000_000), 100, 6)
+            reached, _ = produced(broker, options, options.messages(1_000_000), 100, 1)
             yield f"{count:,} | {cpu:.2f} % | {each:.1f} | {reached:,.0f}", reached
+
+
+def busy(options):
+    """Partitions that all get messages, in turn."""
+    for count in (1, 100, 1000, 10000):
+        with serving(options) as broker:
+            reached, cpu = produced(broker, options, options.messages(200_000), 1024, count)
+            yield f"{count:,} | {reached:,.0f} | {cpu:.2f} | {broker.rss_mib():.0f}", reached
 
 
 def sizes(options):
@@ -119,7 +131,8 @@ SUBJECTS = {
     "shards": ("shards | 1 KiB messages/s, 6 partitions | broker CPU s/GiB | messages/s", shards),
     "idle": ("idle connections | broker CPU | RSS MiB | KiB a connection | RSS", idle),
     "producers": ("connections that produce | 100 B messages/s, 6 partitions | broker CPU s/GiB | messages/s", producers),
-    "partitions": ("partitions | broker CPU at rest | KiB a partition | 100 B messages/s into 6 of them | messages/s", partitions),
+    "partitions": ("partitions | broker CPU at rest | KiB a partition | 100 B messages/s into one of them | messages/s", partitions),
+    "busy": ("partitions that are all written | 1 KiB messages/s | broker CPU s/GiB | RSS MiB | messages/s", busy),
     "sizes": ("message | messages/s, 1 partition | MB/s | broker CPU s/GiB | bytes/s", sizes),
 }
 

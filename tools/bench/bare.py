@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What it costs only to take bytes from a socket and have them on disk: no protocol, no checksum, no index, no answer. A broker's
+CPU time is read beside that.
+"""
+
+import contextlib
+import mmap
+import os
+import socket
+import subprocess
+import tempfile
+import time
+
+BLOCK = 1 << 20  # about the largest batch of librdkafka
+HUGE_PAGE = 2 << 20
+# With the flags of its file. The first one leaves the bytes in the page cache for consumers, as both brokers do.
+LOOPS = {"bare loop": 0, "bare loop, O_DIRECT": os.O_DIRECT}
+
+
+def cpu_seconds_per_gib(directory, flags, blocks=200):
+    """Of a loop of recv, write and fdatasync; another process sends."""
+    with contextlib.ExitStack() as stack:
+        listener = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+        with socket.create_connection(listener.getsockname()) as sending:
+            stack.enter_context(subprocess.Popen(["dd", "if=/dev/zero", f"bs={BLOCK}", f"count={blocks}", "status=none"],
+                                                 stdout=sending))
+        connection = stack.enter_context(listener.accept()[0])
+        own = stack.enter_context(tempfile.TemporaryDirectory(dir=directory))
+        file = os.open(f"{own}/log", os.O_WRONLY | os.O_CREAT | flags)
+        stack.callback(os.close, file)
+        memory = mmap.mmap(-1, HUGE_PAGE, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
+        with contextlib.suppress(OSError):
+            memory.madvise(mmap.MADV_HUGEPAGE)
+        block = memoryview(memory)[:BLOCK]
+        before = time.thread_time()
+        for _ in range(blocks):
+            if connection.recv_into(block, BLOCK, socket.MSG_WAITALL) != BLOCK or os.write(file, block) != BLOCK:
+                raise OSError("the bare loop got or wrote less than a block")
+            os.fdatasync(file)
+        return (time.thread_time() - before) / (blocks * BLOCK / 2**30)
