@@ -3,6 +3,7 @@ cmake_minimum_required(VERSION 3.25)
 project(chronik VERSION 0.1.0 LANGUAGES C CXX)
 
 option(CHRONIK_TESTS "Build the tests" ON)
+option(CHRONIK_WERROR "Treat compiler warnings as errors, as CI does" OFF)
 option(CHRONIK_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 set(CHRONIK_SANITIZE "" CACHE STRING "address (with undefined), thread, or empty")
 set(CHRONIK_ONLY "" CACHE STRING "Build these folders only, e.g. \"kernel/base;kernel/raft\" (empty: all)")

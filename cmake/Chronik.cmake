@@ -28,12 +28,24 @@ set(CMAKE_C_FLAGS_RELEASE "${CHRONIK_OPTIMIZE} -g1")
 find_program(CHRONIK_CCACHE ccache)
 if(CHRONIK_CCACHE)
   set(CMAKE_C_COMPILER_LAUNCHER ${CHRONIK_CCACHE})
-  # Precompiled headers carry times and defines that ccache must be told to look through.
+  # Precompiled headers carry times and defines that ccache must be told to look through. In depend mode a cache miss
+  # does not run the preprocessor a second time.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CHRONIK_CCACHE})
+      env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CHRONIK_CCACHE})
 endif()
 
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wcast-qual -Wformat=2 -Wimplicit-fallthrough -Wundef -Werror
+# mold links the programs, where it is installed and the compiler can use it. Plugins keep the default linker, which is the
+# one that vendors use.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=mold CHRONIK_HAS_MOLD)
+if(CHRONIK_HAS_MOLD)
+  string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=mold")
+endif()
+
+# A newer compiler or library may warn where ours do not, and that must not stop a user's build.
+set(CMAKE_COMPILE_WARNING_AS_ERROR ${CHRONIK_WERROR})
+
+add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wcast-qual -Wformat=2 -Wimplicit-fallthrough -Wundef
                     -fno-omit-frame-pointer -fstack-protector-strong)
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>
                     $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:-fno-gnu-unique>)
@@ -56,8 +68,11 @@ elseif(CHRONIK_SANITIZE STREQUAL "thread")
 elseif(CHRONIK_SANITIZE)
   message(FATAL_ERROR "CHRONIK_SANITIZE is address, thread or empty, not '${CHRONIK_SANITIZE}'")
 endif()
-# Tests spend their time in the libraries; their own sources compile in two thirds of the time so.
-set(CHRONIK_TEST_FLAGS $<$<CONFIG:Release>:-O1>)
+# Tests spend their run time in the libraries, so their own sources get the optimization level that compiles fastest.
+set(CHRONIK_TEST_FLAGS $<$<CONFIG:Release>:-Og>)
+if(NOT CHRONIK_SANITIZE)
+  list(APPEND CHRONIK_TEST_FLAGS $<$<CONFIG:Release>:-g0>)
+endif()
 # How many times longer a test may take.
 set(CHRONIK_SLOWDOWN 1)
 if(CHRONIK_SANITIZE)
@@ -74,6 +89,8 @@ if(CHRONIK_TESTS)
   find_package(GTest REQUIRED)
   include(GoogleTest)
 endif()
+
+include(PrecompiledHeaders)
 
 # Adds each folder that exists, or only those in CHRONIK_ONLY.
 function(chronik_folders)
@@ -106,14 +123,21 @@ function(chronik_library name)
   cmake_parse_arguments(A "" "" "SOURCES;PUBLIC;PRIVATE" ${ARGN})
   add_library(${name} STATIC ${A_SOURCES})
   _chronik_root(${name})
+  chronik_precompile(${name} product)
   target_link_libraries(${name} PUBLIC ${A_PUBLIC} PRIVATE ${A_PRIVATE})
 endfunction()
 
-# chronik_executable(name SOURCES ... [LIBS ...] [INSTALL component]) -> <build>/bin/name; component: broker or sdk
+# chronik_executable(name SOURCES ... [LIBS ...] [INSTALL component] [GTEST]) -> <build>/bin/name; component: broker or sdk.
+# GTEST: a GoogleTest program with its own main, compiled as tests are.
 function(chronik_executable name)
-  cmake_parse_arguments(A "" "INSTALL" "SOURCES;LIBS" ${ARGN})
+  cmake_parse_arguments(A "GTEST" "INSTALL" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${A_SOURCES})
   _chronik_root(${name})
+  if(A_GTEST)
+    chronik_precompile(${name} test)
+  else()
+    chronik_precompile(${name} product)
+  endif()
   target_link_libraries(${name} PRIVATE ${A_LIBS} Threads::Threads)
   if(A_INSTALL)
     install(TARGETS ${name} RUNTIME DESTINATION bin COMPONENT ${A_INSTALL})
@@ -127,6 +151,9 @@ function(chronik_plugin name)
   cmake_parse_arguments(A "" "DIR" "SOURCES;LIBS" ${ARGN})
   chronik_add_plugin(${name} ${A_SOURCES})
   _chronik_root(${name})
+  if(A_SOURCES MATCHES "\\.cc")
+    chronik_precompile(${name} product)
+  endif()
   target_link_libraries(${name} PRIVATE ${A_LIBS})
   if(A_DIR)
     set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${A_DIR})
@@ -137,7 +164,6 @@ function(chronik_plugin name)
 endfunction()
 
 # chronik_test(name SOURCES ... [LIBS ...] [TIMEOUT seconds] [LABELS ...]): a GoogleTest program, one ctest case a program.
-# All share one precompiled header.
 function(chronik_test name)
   if(NOT CHRONIK_TESTS)
     return()
@@ -154,18 +180,12 @@ function(chronik_test name)
     file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/test_main.cc CONTENT "${test_main}")  # written if it is another one
     add_library(chronik_test_main STATIC ${PROJECT_BINARY_DIR}/test_main.cc)
     target_link_libraries(chronik_test_main PUBLIC GTest::gtest GTest::gmock Threads::Threads)
-    # As the test programs are compiled, or the precompiled header does not fit them.
-    set_target_properties(chronik_test_main PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-    target_compile_options(chronik_test_main PRIVATE -fPIE ${CHRONIK_TEST_FLAGS})
-    target_precompile_headers(chronik_test_main PRIVATE
-      <gtest/gtest.h> <gmock/gmock.h> <algorithm> <chrono> <filesystem> <fstream> <functional> <map> <memory> <optional>
-      <random> <set> <span> <sstream> <string> <string_view> <thread> <variant> <vector>)
+    chronik_precompile(chronik_test_main test)
   endif()
   add_executable(${name} ${A_SOURCES})
   _chronik_root(${name})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CHRONIK_TEST_DIR})
-  target_compile_options(${name} PRIVATE ${CHRONIK_TEST_FLAGS})
-  target_precompile_headers(${name} REUSE_FROM chronik_test_main)
+  chronik_precompile(${name} test)
   target_link_libraries(${name} PRIVATE ${A_LIBS} chronik_test_main)
   add_test(NAME ${name} COMMAND ${name})
   set_tests_properties(${name} PROPERTIES TIMEOUT ${A_TIMEOUT} LABELS "${A_LABELS}"
@@ -187,6 +207,7 @@ function(chronik_fuzzer name)
     add_executable(${name} ${A_SOURCES} ${PROJECT_SOURCE_DIR}/tests/fuzz/replay_main.cc)
     add_test(NAME ${name} COMMAND ${name} ${A_CORPUS})
     set_tests_properties(${name} PROPERTIES TIMEOUT 120 LABELS fuzz)
+    chronik_precompile(${name} test)
   endif()
   _chronik_root(${name})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CHRONIK_TEST_DIR})

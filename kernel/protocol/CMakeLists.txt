@@ -17,7 +17,6 @@ foreach(api IN LISTS apis)
     COMMENT "Kafka codec: ${api}" VERBATIM)
   list(APPEND codecs ${generated}/${api}.h ${generated}/${api}.cc)
 endforeach()
-chronik_alone(${codecs})  # they have helpers of the same names
 set(index ${generated}/api_keys.h ${generated}/all_messages.h ${generated}/random_messages.h)
 add_custom_command(
   OUTPUT ${index} ${generated}/random_messages.cc

@@ -67,6 +67,11 @@ def write_header(api, directory):
 
 # ---- source ----
 
+def encoding_of(api):
+    """Names the function that maps a version to its encoding. Each API has its own name, so that codecs share a unity build."""
+    return "EncodingOf" + api.stem.title().replace("_", "")
+
+
 def decode_value(out, message, field, target, nullable):
     """Reads one value into `target`; a nullable one into its optional."""
     prefix = "Nullable" if nullable else ""
@@ -137,7 +142,7 @@ def decode_tagged_fields(out, message, struct):
 
 
 def decode_body(out, message, struct):
-    out.add(f"const Encoding encoding = EncodingOf(version);")
+    out.add(f"const Encoding encoding = {encoding_of(message.api)}(version);")
     for field in struct.fields:
         if field.tag is None:
             guarded(out, version_condition(field.versions, struct.scope),
@@ -231,7 +236,7 @@ def encode_tagged_fields(out, message, struct):
 
 
 def encode_body(out, message, struct):
-    out.add("const Encoding encoding = EncodingOf(version);")
+    out.add(f"const Encoding encoding = {encoding_of(message.api)}(version);")
     for field in struct.fields:
         if field.tag is None:
             guarded(out, version_condition(field.versions, struct.scope),
@@ -288,9 +293,9 @@ def write_source(api, directory):
             assert_memory_factor(out, message, struct)
     out.add()
     if api.flexible.low == api.versions.low:
-        out.add("constexpr Encoding EncodingOf(int16_t) { return Encoding::kFlexible; }")
+        out.add(f"constexpr Encoding {encoding_of(api)}(int16_t) {{ return Encoding::kFlexible; }}")
     else:
-        out.open("constexpr Encoding EncodingOf(int16_t version)")
+        out.open(f"constexpr Encoding {encoding_of(api)}(int16_t version)")
         out.add(f"return version >= {api.flexible.low} ? Encoding::kFlexible : Encoding::kClassic;")
         out.close()
     out.add("\n}  // namespace\n")

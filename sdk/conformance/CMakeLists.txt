@@ -33,7 +33,7 @@ chronik_executable(chronik-log-store-conformance
     log_store/sync_test.cc
     log_store/truncate_test.cc
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
-  INSTALL sdk)
+  INSTALL sdk GTEST)
 
 chronik_alone(log_store/sync_test.cc)  # defines functions of the C library
 
@@ -76,7 +76,7 @@ chronik_executable(chronik-transport-conformance
     transport/stream_test.cc
     transport/toxiproxy.cc
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
-  INSTALL sdk)
+  INSTALL sdk GTEST)
 
 chronik_executable(chronik-transport-bench
   SOURCES
@@ -143,7 +143,7 @@ chronik_executable(chronik-snapshot-sink-conformance
     snapshot_sink/reading.cc
     snapshot_sink/sink.cc
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
-  INSTALL sdk)
+  INSTALL sdk GTEST)
 
 chronik_executable(chronik-snapshot-sink-bench
   SOURCES
@@ -176,7 +176,7 @@ chronik_executable(chronik-discovery-conformance
     discovery/main.cc
     discovery/watcher.cc
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
-  INSTALL sdk)
+  INSTALL sdk GTEST)
 
 # chronik_discovery_conformance(target [options ...]): the suite on one plugin of this build, one ctest case.
 function(chronik_discovery_conformance plugin)
@@ -207,7 +207,7 @@ chronik_executable(chronik-metrics-exporter-conformance
     metrics_exporter/main.cc
     metrics_exporter/scrape_test.cc
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
-  INSTALL sdk)
+  INSTALL sdk GTEST)
 
 # chronik_metrics_exporter_conformance(target [options ...]): the suite on one plugin of this build, one ctest case.
 function(chronik_metrics_exporter_conformance plugin)
