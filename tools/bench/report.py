@@ -11,7 +11,6 @@ import svg
 
 FSYNC = "kafka, fsync"
 DEFAULT = "kafka, default"
-NO_DISK = "chronik, no disk"
 MORE_IS_BETTER = ("messages/s", "share of a bare loop")
 
 
@@ -49,19 +48,19 @@ class Report:
         counts = [min(map(len, by_broker.values())) for workloads in self.figures.values() for by_broker in workloads.values()]
         return min(counts, default=0), max(counts, default=0)
 
-    def ratios(self, figure, workload, peer, ours="chronik"):
+    def ratios(self, figure, workload, peer):
         """How many times better chronik is, pair by pair."""
         by_broker = self.figures.get(figure, {}).get(workload, {})
-        pairs = zip(by_broker.get(ours, []), by_broker.get(peer, []))
+        pairs = zip(by_broker.get("chronik", []), by_broker.get(peer, []))
         return [a / b if self.higher_is_better(figure) else b / a for a, b in pairs if a and b]
 
     def tables(self):
         for figure, workloads in self.figures.items():
             peers = sorted({broker for by_broker in workloads.values() for broker in by_broker if broker != "chronik"})
-            yield f"\n## {figure} ({'more' if self.higher_is_better(figure) else 'less'} is better)\n"
+            yield f"\n### {figure} ({'more' if self.higher_is_better(figure) else 'less'} is better)\n"
             columns = ["workload", "chronik"]
             for peer in peers:
-                columns += [peer, "chronik is better by (spread)"]
+                columns += [peer, "ratio (range)"]
             yield "| " + " | ".join(columns) + " |\n" + "|---" * len(columns) + "|"
             for workload in workloads:
                 yield "| " + " | ".join(self.row(figure, workload, peers)) + " |"

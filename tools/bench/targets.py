@@ -6,7 +6,7 @@ workloads: the worst median among them decides.
 import re
 import statistics
 
-from report import DEFAULT, FSYNC, NO_DISK
+from report import DEFAULT, FSYNC
 
 PRODUCE, CONSUME = "Produce, messages/s", "Consume, messages/s"
 JOURNAL = "Journal, share of a bare loop"
@@ -33,8 +33,8 @@ def worst(by_workload):
     return min(medians, default=NOTHING)
 
 
-def beside(report, peer, figure, pattern, ours="chronik"):
-    return worst({workload: report.ratios(figure, workload, peer, ours) for workload in report.figures.get(figure, {})
+def beside(report, peer, figure, pattern):
+    return worst({workload: report.ratios(figure, workload, peer) for workload in report.figures.get(figure, {})
                   if re.search(pattern, workload)})
 
 
@@ -46,26 +46,25 @@ def replicated(report):
                   for workload, by_broker in produced.items() if workload.endswith(", RF 3")})
 
 
-def journal(report, ours="chronik"):
-    return worst({workload: by_broker.get(ours) for workload, by_broker in report.figures.get(JOURNAL, {}).items()})
+def journal(report):
+    return worst({workload: by_broker.get("chronik") for workload, by_broker in report.figures.get(JOURNAL, {}).items()})
 
 
-def row(what, wanted, found, default=NOTHING, no_disk=NOTHING):
+def row(what, wanted, found, default=NOTHING):
     reached, workload = found
-    others = " | ".join("" if ratio is None else f"{ratio:.2f} x" for ratio, _ in (default, no_disk))
+    without_fsync = "" if default[0] is None else f"{default[0]:.2f} x"
     if reached is None:
-        return f"| {what} | {wanted:g} x | not measured | | {others} |"
-    return f"| {what} | {wanted:g} x | {reached:.2f} x ({workload}) | {'met' if reached >= wanted else '**missed**'} | {others} |"
+        return f"| {what} | {wanted:g} x | not measured | | {without_fsync} |"
+    verdict = "met" if reached >= wanted else "**missed**"
+    return f"| {what} | {wanted:g} x | {reached:.2f} x ({workload}) | {verdict} | {without_fsync} |"
 
 
 def table(report):
-    yield "\n## Targets\n"
-    yield ("At least so many times better than Apache Kafka with fsync: the median of the pairs, of the workload where it is "
-           "lowest.\nIn the last columns the same beside Apache Kafka without fsync, which promises less, and for a chronik "
-           "whose data are in\nmemory while Apache Kafka's and the bare loop's stay on the disk.\n")
-    yield "| what | target | reached | | Kafka without fsync | chronik without a disk |\n|---|---|---|---|---|---|"
+    yield "\n### Targets\n"
+    yield ("A target is a ratio to Apache Kafka with fsync, unless its row names another baseline. The workload with the lowest "
+           "median decides.\n")
+    yield "| measure | target | reached | | against Kafka without fsync |\n|---|---|---|---|---|"
     for what, wanted, figure, pattern in BESIDE_KAFKA:
-        yield row(what, wanted, beside(report, FSYNC, figure, pattern), beside(report, DEFAULT, figure, pattern),
-                  beside(report, FSYNC, figure, pattern, NO_DISK))
-    yield row("bytes written to disk with RF 3, by those of a single node", 0.8, replicated(report))
-    yield row("journal bytes/s, by those of a bare write + fdatasync loop", 0.5, journal(report), no_disk=journal(report, NO_DISK))
+        yield row(what, wanted, beside(report, FSYNC, figure, pattern), beside(report, DEFAULT, figure, pattern))
+    yield row("bytes written to disk with RF 3, against a single node", 0.8, replicated(report))
+    yield row("journal bytes/s, against a bare write + fdatasync loop", 0.5, journal(report))
