@@ -95,7 +95,7 @@ std::string EncodeFileHeader(const FileHeader& header) {
   out.Put(header.first_frame);
   out.Put(Crc32c(out.out().data(), out.out().size()));
   out.out().resize(kFileHeaderBytes, '\0');
-  return std::move(out.out());
+  return out.out();  // a move makes gcc 12 report an overflow that cannot happen
 }
 
 HeaderState DecodeFileHeader(const uint8_t* block, FileHeader* out, uint32_t* version) {

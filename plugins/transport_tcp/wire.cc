@@ -30,7 +30,7 @@ class Writer {
     out_.append(reinterpret_cast<const char*>(token.data()), token.size());
     return *this;
   }
-  std::string Finish() { return std::move(out_); }
+  std::string Finish() const { return out_; }  // a move makes gcc 12 report an overflow that cannot happen
 
  private:
   std::string out_;
