@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The releases that are recorded in releases/, and brokers that run either a release or the current build."""
+
+import functools
+import os
+import pathlib
+import subprocess
+import unittest
+
+from chronik_process import BUILD, Chronikd
+
+SOURCE = pathlib.Path(os.environ.get("CHRONIK_SOURCE", pathlib.Path(__file__).parents[2]))
+FOLDER = pathlib.Path(__file__).resolve().parent / "releases"
+RELEASES = sorted(path for path in FOLDER.glob("*") if path.is_dir())  # each is named after its commit
+SKIPPED = 77
+
+
+@functools.cache
+def build_of(commit):
+    """Returns the installation of a release, which is built on first use. Not for the default tests: it takes minutes."""
+    result = subprocess.run([SOURCE / "tests/peers/build_release.sh", commit], capture_output=True, text=True, check=False)
+    if result.returncode == SKIPPED:
+        raise unittest.SkipTest(result.stderr.strip())
+    assert result.returncode == 0, result.stderr
+    return pathlib.Path(result.stdout.strip())
+
+
+class Broker(Chronikd):
+    """A chronikd from `programs`, a folder with bin/ and lib/. Changing that attribute upgrades the node at its next start."""
+
+    def __init__(self, programs=BUILD, **arguments):
+        super().__init__(**arguments)
+        self.programs = programs
+
+    def command(self):
+        return [str(self.programs / "bin/chronikd"), *super().command()[1:]]
