@@ -90,7 +90,8 @@ Status StartLogging(const config::LogSettings& settings) {
   if (!settings.directory.empty()) {
     if (const std::error_code error = OpenDirectory(settings.directory))
       return Error{ErrorCode::kConfig, "log.directory: cannot write to " + settings.directory + ": " + error.message()};
-    for (google::LogSeverity s = google::GLOG_INFO; s < google::NUM_SEVERITIES; ++s) {
+    for (const google::LogSeverity s :
+         {google::GLOG_INFO, google::GLOG_WARNING, google::GLOG_ERROR, google::GLOG_FATAL}) {
       const std::string file = settings.directory + "/chronikd.log." + google::GetLogSeverityName(s) + ".";
       google::SetLogDestination(s, file.c_str());
       google::SetLogSymlink(s, kProgram);

@@ -15,9 +15,6 @@ namespace {
 using chronik::sdk::Error;
 using chronik::sdk::Guard;
 
-constexpr int kClassIn = 1;
-constexpr int kTypeSrv = 33;
-
 void InitialiseLibrary() {
   static std::once_flag once;  // never undone: the plugin is never unloaded
   std::call_once(once, [] {
@@ -47,24 +44,54 @@ SrvQuery::SrvQuery(const Settings& settings) : settings_(settings) {
   ares_options options{};
   options.timeout = static_cast<int>(settings_.timeout.count());
   options.tries = settings_.tries;
-  int status = ares_init_options(&channel_, &options, ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES);
+  options.sock_state_cb = &OnSocketState;
+  options.sock_state_cb_data = this;
+  options.flags = 0;  // newer versions of c-ares default to EDNS; this sends the same query with every version
+  int status = ares_init_options(&channel_, &options,
+                                 ARES_OPT_FLAGS | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES | ARES_OPT_SOCK_STATE_CB);
   if (status == ARES_SUCCESS && !settings_.servers.empty()) {
     status = ares_set_servers_ports_csv(channel_, settings_.servers.c_str());
     if (status != ARES_SUCCESS) ares_destroy(channel_);
   }
   if (status != ARES_SUCCESS) throw Error(StatusOf(status), std::string("c-ares: ") + ares_strerror(status));
-  ares_query(channel_, settings_.service.c_str(), kClassIn, kTypeSrv, &OnAnswer, this);
+  Send();
 }
 
 SrvQuery::~SrvQuery() { ares_destroy(channel_); }
 
+// Both variants report every outcome through the callback, also a failure to send.
+#if ARES_VERSION >= 0x011c00  // 1.28 deprecates ares_query
+void SrvQuery::Send() {
+  // Encodes the parsed response again, as ares_query does there, so that one parser serves every version of c-ares.
+  const auto on_response = [](void* self, ares_status_t status, size_t, const ares_dns_record_t* response) noexcept {
+    unsigned char* message = nullptr;
+    size_t size = 0;
+    if (status == ARES_SUCCESS) status = ares_dns_write(response, &message, &size);
+    OnAnswer(self, status, 0, message, static_cast<int>(size));
+    ares_free_string(message);
+  };
+  ares_query_dnsrec(channel_, settings_.service.c_str(), ARES_CLASS_IN, ARES_REC_TYPE_SRV, on_response, this, nullptr);
+}
+#else
+void SrvQuery::Send() {
+  constexpr int kClassIn = 1;
+  constexpr int kTypeSrv = 33;
+  ares_query(channel_, settings_.service.c_str(), kClassIn, kTypeSrv, &OnAnswer, this);
+}
+#endif
+
+void SrvQuery::OnSocketState(void* self, ares_socket_t socket, int readable, int writable) noexcept {
+  auto& sockets = static_cast<SrvQuery*>(self)->sockets_;
+  auto* slot = std::ranges::find_if(sockets, [&](const pollfd& fd) { return fd.events != 0 && fd.fd == socket; });
+  if (slot == sockets.end()) slot = std::ranges::find(sockets, 0, &pollfd::events);
+  if (slot == sockets.end()) return;  // the socket is not polled, so its try times out
+  const int events = (readable != 0 ? POLLIN : 0) | (writable != 0 ? POLLOUT : 0);
+  *slot = {socket, static_cast<short>(events), 0};  // NOLINT: poll's type
+}
+
 void SrvQuery::AddTo(std::vector<pollfd>* fds) const {
-  ares_socket_t sockets[ARES_GETSOCK_MAXNUM] = {};
-  const unsigned bits = static_cast<unsigned>(ares_getsock(channel_, sockets, ARES_GETSOCK_MAXNUM));
-  for (int i = 0; i < ARES_GETSOCK_MAXNUM; ++i) {
-    const int events =
-        (ARES_GETSOCK_READABLE(bits, i) != 0 ? POLLIN : 0) | (ARES_GETSOCK_WRITABLE(bits, i) != 0 ? POLLOUT : 0);
-    if (events != 0) fds->push_back({sockets[i], static_cast<short>(events), 0});  // NOLINT: poll's type
+  for (const pollfd& fd : sockets_) {
+    if (fd.events != 0) fds->push_back(fd);
   }
 }
 

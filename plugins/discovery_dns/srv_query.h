@@ -6,6 +6,7 @@
 #include <ares.h>
 #include <poll.h>
 
+#include <array>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -43,10 +44,15 @@ class SrvQuery {
   const std::optional<Answer>& Process(const std::vector<pollfd>& fds);
 
  private:
+  static constexpr size_t kSocketsMax = 16;  // as many as ares_getsock reports
+
+  void Send();
+  static void OnSocketState(void* self, ares_socket_t socket, int readable, int writable) noexcept;
   static void OnAnswer(void* self, int status, int timeouts, unsigned char* message, int size) noexcept;
 
   const Settings settings_;
   ares_channel channel_ = nullptr;
+  std::array<pollfd, kSocketsMax> sockets_{};  // a slot without events is free
   std::optional<Answer> answer_;
 };
 
