@@ -3,6 +3,10 @@
 if(NOT CHRONIK_TESTS)
   return()
 endif()
+# The ctest timeout of a suite: it ends a hang, and is out of reach of a loaded machine. Cached for sdk/examples.
+math(EXPR _timeout "900 * ${CHRONIK_SLOWDOWN}")
+set(CHRONIK_CONFORMANCE_TIMEOUT ${_timeout} CACHE INTERNAL "")
+
 chronik_executable(chronik-log-store-conformance
   SOURCES
     common/kit_child.cc
@@ -41,7 +45,7 @@ chronik_alone(log_store/sync_test.cc)  # defines functions of the C library
 function(chronik_log_store_conformance plugin)
   add_test(NAME ${plugin}_conformance
     COMMAND chronik-log-store-conformance --plugin $<TARGET_FILE:${plugin}> ${ARGN})
-  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT 300 LABELS conformance)
+  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS conformance)
 endfunction()
 
 if(TARGET log_memory)
@@ -90,7 +94,7 @@ chronik_alone(transport/names_test.cc)  # defines a function of the C library
 function(chronik_transport_conformance name plugin)
   add_test(NAME ${name}
     COMMAND chronik-transport-conformance --plugin $<TARGET_FILE:${plugin}> ${ARGN})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 300 LABELS conformance)
+  set_tests_properties(${name} PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS conformance)
 endfunction()
 
 # Certificates for the suites that run under TLS, made anew in each test run.
@@ -99,12 +103,19 @@ add_test(NAME transport_certificates
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/transport/make_certificates.sh ${CHRONIK_TEST_CERTIFICATES})
 set_tests_properties(transport_certificates PROPERTIES FIXTURES_SETUP transport_certificates)
 
-# Short timeouts, so that a test that waits for one does not wait long; small queues, so that they fill. The faulty
-# networks of Faults.* have round trips of a second, so theirs are longer.
+# Short pauses between attempts to connect; small queues, so that they fill.
 set(_transport_options --option reconnect_backoff_min=10ms --option reconnect_backoff_max=200ms
     --option max_queued_bytes=4MiB)
-set(_hasty --option idle_timeout=1s --option connect_timeout=1s --gtest_filter=-*Faults*)
-set(_patient --option idle_timeout=3s --option connect_timeout=3s --gtest_filter=*Faults*)
+# Only the tests that wait for a timeout get short ones, and they tolerate a connection that a stalled thread loses. In
+# all others no timeout can expire, which also shows that they wait for none.
+set(_timed Loss.ASilentPeer* Loss.AnIdleConnection* Loss.AReceiverThatTakesNothing* Loss.DamagedBytes*
+    Hostile.ACrowd* Names.* *Impostor*/OneByte *Impostor*/HalfAFrameAndSilence *OneWaySilence* Faults.FlippedBits*)
+list(JOIN _timed ":" _timed)
+set(_short_timeouts --option idle_timeout=1s --option connect_timeout=2s)
+set(_long_timeouts --option idle_timeout=10m --option connect_timeout=5m)
+set(_conformance ${_long_timeouts} --gtest_filter=-*Faults*:${_timed})
+set(_faults ${_long_timeouts} --gtest_filter=*Faults*-${_timed})
+set(_timeouts ${_short_timeouts} --gtest_filter=${_timed})
 set(_tls --option tls=required --option tls_ca_file=${CHRONIK_TEST_CERTIFICATES}/ca.pem
     --option tls_cert_file=${CHRONIK_TEST_CERTIFICATES}/node.pem
     --option tls_key_file=${CHRONIK_TEST_CERTIFICATES}/node.key)
@@ -116,12 +127,11 @@ endforeach()
 list(APPEND _refused --refused plain:tls=off --reloaded expired)
 foreach(_plugin transport_tcp transport_thrift)
   if(TARGET ${_plugin})
-    chronik_transport_conformance(${_plugin}_conformance ${_plugin} ${_transport_options} ${_hasty})
-    chronik_transport_conformance(${_plugin}_faults ${_plugin} ${_transport_options} ${_patient})
-    chronik_transport_conformance(${_plugin}_tls_conformance ${_plugin} ${_transport_options} ${_hasty} ${_tls} ${_refused})
-    chronik_transport_conformance(${_plugin}_tls_faults ${_plugin} ${_transport_options} ${_patient} ${_tls})
-    set_tests_properties(${_plugin}_tls_conformance ${_plugin}_tls_faults
-      PROPERTIES FIXTURES_REQUIRED transport_certificates)
+    foreach(_part conformance faults timeouts)
+      chronik_transport_conformance(${_plugin}_${_part} ${_plugin} ${_transport_options} ${_${_part}})
+      chronik_transport_conformance(${_plugin}_tls_${_part} ${_plugin} ${_transport_options} ${_${_part}} ${_tls} ${_refused})
+      set_tests_properties(${_plugin}_tls_${_part} PROPERTIES FIXTURES_REQUIRED transport_certificates)
+    endforeach()
   endif()
 endforeach()
 
@@ -159,7 +169,7 @@ chronik_executable(chronik-snapshot-sink-bench
 function(chronik_snapshot_sink_conformance plugin)
   add_test(NAME ${plugin}_conformance
     COMMAND chronik-snapshot-sink-conformance --plugin $<TARGET_FILE:${plugin}> ${ARGN})
-  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT 300 LABELS conformance)
+  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS conformance)
 endfunction()
 
 if(TARGET snapshot_local)
@@ -182,7 +192,7 @@ chronik_executable(chronik-discovery-conformance
 function(chronik_discovery_conformance plugin)
   add_test(NAME ${plugin}_conformance
     COMMAND chronik-discovery-conformance --plugin $<TARGET_FILE:${plugin}> ${ARGN})
-  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT 120 LABELS conformance)
+  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS conformance)
 endfunction()
 
 if(TARGET discovery_static)
@@ -213,7 +223,7 @@ chronik_executable(chronik-metrics-exporter-conformance
 function(chronik_metrics_exporter_conformance plugin)
   add_test(NAME ${plugin}_conformance
     COMMAND chronik-metrics-exporter-conformance --plugin $<TARGET_FILE:${plugin}> ${ARGN})
-  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT 120 LABELS conformance)
+  set_tests_properties(${plugin}_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS conformance)
 endfunction()
 
 if(TARGET metrics_prometheus)

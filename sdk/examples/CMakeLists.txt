@@ -8,5 +8,5 @@ add_subdirectory(store_rust)
 if(CHRONIK_TESTS AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   add_test(NAME frozen_1_0_conformance COMMAND chronik-log-store-conformance
     --plugin ${PROJECT_SOURCE_DIR}/tests/fixtures/frozen/1_0/store_c.so --option compact_bytes=256KiB)
-  set_tests_properties(frozen_1_0_conformance PROPERTIES TIMEOUT 300 LABELS "abi;conformance")
+  set_tests_properties(frozen_1_0_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS "abi;conformance")
 endif()

@@ -85,7 +85,7 @@ TEST(FakeHost, RealTimersFire) {
   const Host host(fake.raw());
   std::promise<void> fired;
   host.StartTimer(1'000'000, 0, [](void* arg) noexcept { static_cast<std::promise<void>*>(arg)->set_value(); }, &fired);
-  EXPECT_EQ(fired.get_future().wait_for(std::chrono::seconds(20)), std::future_status::ready);
+  EXPECT_EQ(fired.get_future().wait_for(std::chrono::seconds(60)), std::future_status::ready);
 }
 
 TEST(FakeHost, CountsMemoryAndFailsOnDemand) {

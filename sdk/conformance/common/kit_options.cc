@@ -11,6 +11,8 @@
 
 #include <gtest/gtest.h>
 
+#include "sdk/conformance/common/timing.h"
+
 namespace chronik_conformance {
 namespace {
 
@@ -45,6 +47,8 @@ void ParseKitFlags(int argc, char** argv, KitOptions* out, const std::vector<Kit
       {"--seed", "N", [out](const std::string& value) { out->seed = NumberOf("--seed", value); }},
       {"--crash-rounds", "N",
        [out](const std::string& value) { out->crash_rounds = NumberOf("--crash-rounds", value); }},
+      {"--grace-ms", "N",
+       [](const std::string& value) { Grace() = std::chrono::milliseconds(NumberOf("--grace-ms", value)); }},
       {"--child", nullptr, [out](const std::string& value) { out->child = value; }},
       {"--data-dir", nullptr, [out](const std::string& value) { out->data_dir = value; }}};
   flags.insert(flags.end(), more.begin(), more.end());

@@ -5,6 +5,7 @@
 
 #include <thread>
 
+#include "sdk/conformance/common/timing.h"
 #include "sdk/conformance/discovery/watcher.h"
 
 namespace chronik_conformance {
@@ -34,14 +35,16 @@ TEST(Descriptor, IsComplete) {
 TEST(Report, ComesWithinTenSecondsOfStart) {
   Watcher watcher(kNodes);
   ASSERT_GE(watcher.start_status(), 0) << watcher.start_message();
-  const Report report = watcher.Await(0, seconds(10));
+  const auto began = steady_clock::now();
+  const Report report = watcher.Await(0);
+  ExpectWithin(steady_clock::now() - began, seconds(10), "DI-4: the first report comes within 10 s of start");
   EXPECT_GE(report.status, 0) << "with nodes to fall back to there is always a set, not: " << report.message;
 }
 
 TEST(Report, OfTheFallbackIsTheConfiguredNodes) {
   Watcher watcher(kNodes);
   ASSERT_GE(watcher.start_status(), 0) << watcher.start_message();
-  const Report report = watcher.Await(0, seconds(10));
+  const Report report = watcher.Await(0, seconds(10) + Grace());
   if (report.origin != CHR_DISCOVERY_FALLBACK) GTEST_SKIP() << "the source answers";
   const std::vector<std::string> want{"1@127.0.0.1:65535", "2@b.example:9", "10@[::1]:1"};
   EXPECT_EQ(report.endpoints, want) << "the fallback is what \"nodes\" says";
@@ -50,7 +53,7 @@ TEST(Report, OfTheFallbackIsTheConfiguredNodes) {
 TEST(Report, IsAFailureWhereThereIsNothing) {
   Watcher watcher("");
   if (watcher.start_status() < 0) GTEST_SKIP() << "it does not start without nodes: " << watcher.start_message();
-  const Report report = watcher.Await(0, seconds(10));  // the sink refuses an empty set
+  const Report report = watcher.Await(0, seconds(10) + Grace());  // the sink refuses an empty set
   if (report.status >= 0) GTEST_SKIP() << "the source answers";
   const size_t before = watcher.count();
   EXPECT_GE(watcher.Refresh(), 0);
@@ -104,8 +107,8 @@ TEST(Stop, IsPromptAtAnyTime) {
     if (round % 3 == 1) watcher.Refresh();
     if (round % 3 == 2) watcher.Await(0);
     const auto began = steady_clock::now();
-    watcher.Stop(round % 2 == 0 ? seconds(0) : seconds(10));
-    EXPECT_LT(steady_clock::now() - began, seconds(5)) << "stop need not wait for the source";
+    watcher.Stop(round % 2 == 0 ? seconds(0) : seconds(3600));
+    ExpectWithin(steady_clock::now() - began, seconds(5), "stop need not wait for the source");
     EXPECT_LT(watcher.Refresh(), 0) << "refresh after stop is refused";
   }
 }

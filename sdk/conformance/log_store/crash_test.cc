@@ -27,8 +27,8 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// Lets a child append for a while and kills it. Positions never go back.
-void CrashOnce(const std::string& dir, std::mt19937_64& random, Positions& positions) {
+// Lets a child complete `operations`, append for a while longer, and kills it. Positions never go back.
+void CrashOnce(const std::string& dir, uint64_t operations, std::mt19937_64& random, Positions& positions) {
   KitChild child(ChildFlags("append", dir, positions.completed));
   positions.submitted = positions.completed;
   auto deadline = steady_clock::now() + std::chrono::seconds(60);  // until it has started
@@ -36,17 +36,18 @@ void CrashOnce(const std::string& dir, std::mt19937_64& random, Positions& posit
   Report report{};
   while (child.Next(&report, deadline)) {
     positions.Note(report);
-    if (first) {
+    if (report.kind == Report::kCompleted && operations > 0) --operations;
+    if (first && operations == 0) {
       first = false;
       deadline = steady_clock::now() + std::chrono::microseconds(Draw(random, 1'000, 60'000));
     }
   }
-  ASSERT_FALSE(first) << "the child did not start";
+  ASSERT_FALSE(first) << "the child did not start, or its operations do not complete";
   child.Kill();
   const int status = child.Wait();
   ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
       << "the child ended by itself, wait status " << status;
-  deadline = steady_clock::now() + std::chrono::seconds(10);
+  deadline = steady_clock::now() + kPatience;
   while (child.Next(&report, deadline)) positions.Note(report);  // what was left in the pipe
 }
 
@@ -62,7 +63,8 @@ TEST(Crash, EveryCompletedOperationSurvivesAKill) {
     // Five crashes in a row on the same directory.
     for (int crash = 0; crash < 5 && round < Options().crash_rounds; ++crash, ++round) {
       SCOPED_TRACE("crash " + std::to_string(round));
-      ASSERT_NO_FATAL_FAILURE(CrashOnce(dir.path(), random, positions));
+      // The first child leaves data for the others to recover, however slow the disk is.
+      ASSERT_NO_FATAL_FAILURE(CrashOnce(dir.path(), crash == 0 ? 10 : 0, random, positions));
       Instance store(dir.path());
       positions.Recover(store, seed);
       ASSERT_FALSE(testing::Test::HasFailure());

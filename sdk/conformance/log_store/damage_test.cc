@@ -19,8 +19,9 @@ constexpr uint64_t kGroups = 3;
 constexpr int kFlips = 40;
 
 std::vector<char> ReadFile(const fs::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), {}};
+  std::vector<char> bytes(fs::file_size(path));
+  std::ifstream(path, std::ios::binary).read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  return bytes;
 }
 
 std::vector<ModelLog> Fill(const std::string& dir) {
@@ -53,9 +54,11 @@ struct Flip {
   int bit;
 };
 
-Flip RandomFlip(std::mt19937_64& random, const fs::path& dir) {
-  std::vector<std::pair<fs::path, size_t>> files;
-  size_t total = 0;
+// Relative paths, each with the number of bytes that were written.
+using Files = std::vector<std::pair<fs::path, size_t>>;
+
+Files WrittenFiles(const fs::path& dir) {
+  Files files;
   for (const auto& entry : fs::recursive_directory_iterator(dir)) {
     if (!entry.is_regular_file()) continue;
     const std::vector<char> bytes = ReadFile(entry.path());
@@ -63,8 +66,13 @@ Flip RandomFlip(std::mt19937_64& random, const fs::path& dir) {
     while (used > 0 && bytes[used - 1] == 0) --used;
     if (used < 64) continue;
     files.emplace_back(fs::relative(entry.path(), dir), used);
-    total += used;
   }
+  return files;
+}
+
+Flip RandomFlip(std::mt19937_64& random, const Files& files) {
+  size_t total = 0;
+  for (const auto& [path, used] : files) total += used;
   // Half of the flips go to a file by size, half to any file, so that small ones are hit as well.
   size_t at = Draw(random, 0, files.size() - 1);
   if (Draw(random, 0, 1) == 0) {
@@ -119,9 +127,10 @@ TEST(Damage, AFlippedBitIsNeverSilent) {
   const sdk::testing::TempDir original;
   const std::vector<ModelLog> logs = Fill(original.path());
   std::mt19937_64 random(seed);
+  const Files files = WrittenFiles(original.path());
   int noticed = 0;
   for (int round = 0; round < kFlips; ++round) {
-    const Flip flip = RandomFlip(random, original.path());
+    const Flip flip = RandomFlip(random, files);
     SCOPED_TRACE("bit " + std::to_string(flip.bit) + " of byte " + std::to_string(flip.byte) + " of " +
                  flip.file.string());
     const sdk::testing::TempDir copy;

@@ -98,7 +98,7 @@ int RunFullDisk() {
 
     Check(::unlink(filler.c_str()) == 0, "the filler could not be removed");
     chr_status again = CHR_E_NO_SPACE;
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+    const auto deadline = std::chrono::steady_clock::now() + kPatience;
     while (again == CHR_E_NO_SPACE && std::chrono::steady_clock::now() < deadline) {
       again = AppendUntilFailure(store, group, log, 1);
       if (again != CHR_OK)
@@ -121,7 +121,7 @@ TEST(FullDisk, AppendsFailReadsGoOnAndSpaceHelps) {
   const sdk::testing::TempDir dir;
   KitChild child(ChildFlags("full-disk", dir.path(), {}));
   Report report{};
-  const bool answered = child.Next(&report, std::chrono::steady_clock::now() + std::chrono::seconds(90));
+  const bool answered = child.Next(&report, std::chrono::steady_clock::now() + 5 * kPatience);
   if (!answered) child.Kill();
   const int status = child.Wait();
   ASSERT_TRUE(answered) << "the child's message is above; wait status " << status;

@@ -3,6 +3,7 @@
 // instance, several groups; a second instance in the same process.
 #include <gtest/gtest.h>
 
+#include "sdk/conformance/common/timing.h"
 #include "sdk/conformance/log_store/instance.h"
 
 namespace chronik_conformance {
@@ -100,8 +101,8 @@ TEST(Groups, AThousandNewOnesAreCheap) {
   for (uint64_t id = 1; id <= 1000; ++id) {
     store.Open(id);
   }
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
-  EXPECT_LT(took.count(), 10.0) << "seconds; thousands may be created in a row";
+  ExpectWithin(std::chrono::steady_clock::now() - begin, std::chrono::seconds(10),
+               "a thousand groups may be created in a row");
 }
 
 TEST(Groups, TwoInstancesInOneProcessShareNothing) {

@@ -3,6 +3,7 @@
 #include "sdk/conformance/log_store/model.h"
 
 #include <algorithm>
+#include <cstring>
 
 namespace chronik_conformance {
 
@@ -108,10 +109,18 @@ uint64_t Draw(std::mt19937_64& random, uint64_t low, uint64_t high) { return low
 std::string Payload(uint64_t seed, size_t size) {
   std::string bytes(size, '\0');
   uint64_t state = seed * 0x9E3779B97F4A7C15u + size;
-  for (size_t i = 0; i < size; ++i) {
+  const auto next = [&state] {
     state = state * 6364136223846793005u + 1442695040888963407u;
-    bytes[i] = static_cast<char>(state >> 56);
+    return state ^ (state >> 32);
+  };
+  char* const out = bytes.data();
+  size_t at = 0;
+  for (; at + 8 <= size; at += 8) {
+    const uint64_t word = next();
+    std::memcpy(out + at, &word, 8);
   }
+  const uint64_t last = next();
+  std::memcpy(out + at, &last, size - at);
   return bytes;
 }
 

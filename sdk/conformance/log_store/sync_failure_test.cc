@@ -95,7 +95,7 @@ Verdict FailSync(int nth, const std::string& dir, Positions& positions) {
                   "inject=fsync,fdatasync:error=EIO:when=" + std::to_string(nth)});
   Verdict verdict = Verdict::kFailed;
   Report report{};
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+  const auto deadline = std::chrono::steady_clock::now() + 5 * kPatience;
   while (child.Next(&report, deadline)) {
     positions.Note(report);
     if (report.kind == Report::kVerdict) verdict = static_cast<Verdict>(report.position);

@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "sdk/conformance/common/timing.h"
 #include "sdk/conformance/metrics_exporter/exporter.h"
 
 namespace chronik_conformance {
@@ -21,7 +22,8 @@ constexpr seconds kProbeLimit{5};
 void ExpectProbeIsAnswered(const std::string& address, const char* while_what) {
   const auto began = steady_clock::now();
   EXPECT_EQ(HttpClient(address).Get("/livez").status(), 200u) << "ME-11: a probe is answered " << while_what;
-  EXPECT_LT(steady_clock::now() - began, kProbeLimit) << "ME-11: a probe is answered at once " << while_what;
+  ExpectWithin(steady_clock::now() - began, kProbeLimit,
+               std::string("ME-11: a probe is answered at once ") + while_what);
 }
 
 // About 2 MB of text.
@@ -87,7 +89,7 @@ TEST(Clients, ThatReadNothingDelayNobodyAndTakeBoundedMemory) {
   for (int i = 0; i < 200; ++i) requests += "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n";
   std::vector<std::unique_ptr<HttpClient>> readers_of_nothing;
   for (int i = 0; i < kClients; ++i) {
-    readers_of_nothing.push_back(std::make_unique<HttpClient>(address, seconds(20), 4096));
+    readers_of_nothing.push_back(std::make_unique<HttpClient>(address, kPatience, 4096));
     readers_of_nothing.back()->Send(requests);
     ExpectProbeIsAnswered(address, "while others do not read");
   }

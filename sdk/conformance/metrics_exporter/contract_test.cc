@@ -8,6 +8,9 @@
 #include <thread>
 #include <vector>
 
+#include <chronik/sdk/testing/reserved_port.h>
+
+#include "sdk/conformance/common/timing.h"
 #include "sdk/conformance/metrics_exporter/exporter.h"
 
 namespace chronik_conformance {
@@ -17,6 +20,8 @@ using std::chrono::seconds;
 using std::chrono::steady_clock;
 
 constexpr seconds kPrompt{5};
+
+std::string ReservedAddress() { return "127.0.0.1:" + std::to_string(sdk::testing::ReservePort()); }
 
 Family OneGauge(double value) { return {CHR_METRIC_GAUGE, "kit_gauge", "", "A gauge", {{{}, value}}}; }
 
@@ -67,7 +72,7 @@ TEST(Create, WithoutStartHasNoThread) {
 }
 
 TEST(Lifecycle, StartsAndStopsAgainAndAgainOnOnePort) {
-  std::string address = "127.0.0.1:0";
+  std::string address = ReservedAddress();
   size_t files = 0;
   for (int round = 0; round < 10; ++round) {
     const auto began = steady_clock::now();
@@ -83,7 +88,7 @@ TEST(Lifecycle, StartsAndStopsAgainAndAgainOnOnePort) {
       EXPECT_EQ(exporter.ThreadsLeft(), 0u) << "PLG-8: stop ends the instance's own threads";
       EXPECT_TRUE(client.IsClosed()) << "ME-12: stop ends the connections that are open";
     }
-    EXPECT_LT(steady_clock::now() - began, 2 * kPrompt) << "PLG-8: start and stop are prompt";
+    ExpectWithin(steady_clock::now() - began, 2 * kPrompt, "PLG-8: start and stop are prompt");
     if (round == 0) files = OpenFiles();
   }
   EXPECT_LE(OpenFiles(), files) << "PLG-9: nothing is left open, round for round";
@@ -99,12 +104,12 @@ TEST(Lifecycle, StopIsPromptWhateverClientsDo) {
   HttpClient silent(exporter.address());
   HttpClient half(exporter.address());
   half.Send("GET /livez HT");
-  HttpClient slow(exporter.address(), seconds(20), 4096);
+  HttpClient slow(exporter.address(), kPatience, 4096);
   slow.Send("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_EQ(HttpClient(exporter.address()).Get("/livez").status(), 200u);
   const auto began = steady_clock::now();
-  exporter.Stop();
-  EXPECT_LT(steady_clock::now() - began, kPrompt) << "ME-12: stop waits for no client";
+  exporter.Stop(std::chrono::hours(1));
+  ExpectWithin(steady_clock::now() - began, kPrompt, "ME-12: stop waits for no client");
   EXPECT_TRUE(silent.IsClosed());
   EXPECT_TRUE(half.IsClosed());
   slow.DrainToTheEnd();  // throws if there is none
@@ -113,7 +118,7 @@ TEST(Lifecycle, StopIsPromptWhateverClientsDo) {
 TEST(Lifecycle, NothingIsAskedAfterStop) {
   Feed feed;  // it reports a breach
   feed.Set(OneGauge(1));
-  Exporter exporter(&feed);
+  Exporter exporter(&feed, ReservedAddress());
   CHRONIK_SKIP_UNLESS_IT_PULLS(exporter);
   const std::string address = exporter.address();
   std::atomic<bool> end = false;

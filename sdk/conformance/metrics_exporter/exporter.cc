@@ -109,7 +109,7 @@ void Exporter::Stop(std::chrono::nanoseconds timeout) {
 
 size_t Exporter::ThreadsLeft() {
   // A thread that was joined may stand in /proc a moment longer.
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
   size_t now = EntriesOf("/proc/self/task");
   while (now > threads_before_ && std::chrono::steady_clock::now() < deadline) {
     std::this_thread::yield();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: descriptor and struct sizes are honoured; stop delivers every completion, in time, whatever is in flight.
 // Method: the raw table; stops with puts and gets in all states.
+#include "sdk/conformance/common/timing.h"
 #include "sdk/conformance/snapshot_sink/sink.h"
 
 namespace chronik_conformance {
@@ -78,7 +79,7 @@ class Stop : public SinkTest {
       flowing.Credit(UINT64_MAX);
       const auto began = steady_clock::now();
       sink_->Stop(timeout);
-      EXPECT_LT(steady_clock::now() - began, timeout + std::chrono::seconds(5)) << "stop keeps to its timeout";
+      ExpectWithin(steady_clock::now() - began, timeout + std::chrono::seconds(5), "stop keeps to its timeout");
       EXPECT_TRUE(without_credit.ended()) << "stop ends a get that waits for credit";
       EXPECT_TRUE(flowing.ended()) << "stop ends a get in the middle";
     }

@@ -41,7 +41,7 @@ class Crash : public SinkTest {
     child.Kill();
     const int status = child.Wait();
     ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) << "the child ended by itself: " << status;
-    while (child.Next(&report, steady_clock::now() + std::chrono::seconds(10))) Note(report, &state_);
+    while (child.Next(&report, steady_clock::now() + kPatience)) Note(report, &state_);
   }
 
   void Check(Sink& sink) {

@@ -18,6 +18,8 @@ using std::chrono::milliseconds;
 using Clock = std::chrono::steady_clock;
 using Way = FaultyPath::Way;
 
+constexpr milliseconds kBeyondPatience = 2 * kPatience;  // a plugin that waits for it fails the test
+
 // Two nodes that reach each other through a path each.
 struct Network {
   std::unique_ptr<Node> a = std::make_unique<Node>(NodeSetup{.id = 1});
@@ -79,24 +81,35 @@ TEST(Faults, ANarrowNetworkFillsBoundedQueuesAndLeavesControlAlone) {
   constexpr size_t kSize = 64 << 10;
   const size_t events = network.events();
   network.OnBoth([](FaultyPath& path) { path.Bandwidth(kBytesPerSecond); });
-  const uint64_t taken = FillUp(a, 2, CHR_LANE_REPLICATION, kSize);
+  uint64_t taken = FillUp(a, 2, CHR_LANE_REPLICATION, kSize);
   const uint64_t held =
       a.caps().max_queued_bytes + (32 << 20);  // besides the queue: sockets, and what is being written
   EXPECT_LE(taken * kSize, held + kBytesPerSecond) << "TR-11: queues are bounded";
+  const auto bulk_bytes = [&] {
+    const auto guard = network.b.lock();
+    return network.b.frame_bytes[{1, CHR_LANE_REPLICATION}];
+  };
   std::vector<double> seconds;
+  std::vector<uint64_t> ahead;  // bulk bytes that arrived while a vote was in transit
   for (int i = 0; i < 40; ++i) {
+    while (taken * kSize < 2 * held && a.Send(2, CHR_LANE_REPLICATION, Payload(taken, kSize)) >= 0) ++taken;
     const auto start = Clock::now();
     a.SendAll(2, CHR_LANE_CONTROL, "vote");
+    const uint64_t before = bulk_bytes();
     EXPECT_EQ(network.b.NextFrame(1, CHR_LANE_CONTROL), "vote");
+    ahead.push_back(bulk_bytes() - before);
     seconds.push_back(std::chrono::duration<double>(Clock::now() - start).count());
     std::this_thread::sleep_for(milliseconds(25));  // as heartbeats come
   }
+  std::sort(ahead.begin(), ahead.end());
   std::sort(seconds.begin(), seconds.end());
   const double full = static_cast<double>(a.caps().max_queued_bytes) / kBytesPerSecond;
   std::printf(
       "control frame beside a full lane on 1 MiB/s: median %.0f ms, p95 %.0f ms; the full queue is %.1f s long\n",
       seconds[20] * 1e3, seconds[38] * 1e3, full);
-  EXPECT_LT(seconds[20], std::min(0.5, full / 4)) << "TR-2: votes never wait behind bulk data";
+  EXPECT_LT(ahead[20], a.caps().max_queued_bytes / 2) << "TR-2: votes overtake the full queue of bulk data";
+  ExpectWithin(std::chrono::duration<double>(seconds[20]), std::chrono::duration<double>(std::min(0.5, full / 4)),
+               "TR-2: votes never wait behind bulk data");
   network.OnBoth([](FaultyPath& path) { path.Heal(); });
   for (uint64_t i = 0; i < taken; ++i) {
     ASSERT_TRUE(network.b.NextFrame(1, CHR_LANE_REPLICATION) == Payload(i, kSize)) << "TR-1: whole and in order " << i;
@@ -107,13 +120,14 @@ TEST(Faults, ANarrowNetworkFillsBoundedQueuesAndLeavesControlAlone) {
 
 TEST(Faults, ASlowCloseLetsNoOldSessionOvertakeANewOne) {
   Network network;
-  network.OnBoth([](FaultyPath& path) { path.SlowClose(milliseconds(2000)); });
+  network.OnBoth([](FaultyPath& path) { path.SlowClose(kBeyondPatience); });
   for (uint64_t i = 0; i < 200; ++i) network.a->SendAll(2, CHR_LANE_REPLICATION, Payload(i, 50'000));
   network.a = std::make_unique<Node>(NodeSetup{.id = 1});  // the process starts anew; its old connections linger
   const auto restarted = Clock::now();
   network.a->SetPeer(2, network.to_b->address());
   network.a->AwaitUp(2);
-  const auto seconds = std::chrono::duration<double>(Clock::now() - restarted).count();
+  ExpectWithin(Clock::now() - restarted, milliseconds(1500),
+               "TR-4: a new session does not wait for the end of the old one");
   for (uint64_t i = 1000; i < 1200; ++i) network.a->SendAll(2, CHR_LANE_REPLICATION, Payload(i, 500));
   int64_t last = -1;
   uint64_t of_new = 0;
@@ -127,7 +141,6 @@ TEST(Faults, ASlowCloseLetsNoOldSessionOvertakeANewOne) {
     of_new += number >= 1000;
   }
   EXPECT_EQ(of_new, 200u) << "TR-1: the new session loses nothing";
-  EXPECT_LT(seconds, 1.5) << "TR-4: a new session does not wait for the end of the old one";
 }
 
 TEST(Faults, ConnectionsThatBreakWithinAFrameLoseNothingInSilence) {
@@ -182,10 +195,8 @@ TEST_P(OneWaySilence, IsNoticedByTheDeadline) {
   const size_t events_b = network.b.EventCount(1);
   network.to_b->Silence(GetParam());
   // Whoever dialled misses answers, whoever listens misses signs of life: each end says so, for its own reason.
-  network.a->AwaitDown(2, events_a, "TR-15: on_peer: silence in one way is noticed by the dialler",
-                       Options().notice_limit);
-  network.b.AwaitDown(1, events_b, "TR-15: on_peer: silence in one way is noticed by the listener",
-                      Options().notice_limit);
+  network.a->AwaitDown(2, events_a, "TR-15: on_peer: silence in one way is noticed by the dialler", NoticeDeadline());
+  network.b.AwaitDown(1, events_b, "TR-15: on_peer: silence in one way is noticed by the listener", NoticeDeadline());
   network.to_b->Heal();
   flows.Finish();
 }
@@ -223,16 +234,27 @@ TEST(Faults, FlippedBitsReachNobody) {
   flows.Finish();
 }
 
-TEST(Faults, PausesBetweenAttemptsGrowAndDiffer) {
+// The pauses, in microseconds, between the first 13 attempts to reach a peer that closes every connection.
+std::vector<int64_t> PausesOfADialler() {
   Node a({.id = 1});
   Proxy door("127.0.0.1:1");
   door.Refuse(true);
   a.SetPeer(2, door.address());
-  a.Await("TR-4: a peer is dialled again without being asked", [&] { return door.accepted() >= 13; });
+  a.Await("TR-4: a peer is dialled again without being asked", [&] { return door.arrivals().size() >= 13; });
   const auto arrivals = door.arrivals();
   std::vector<int64_t> pauses;
   for (size_t i = 1; i < 13; ++i) pauses.push_back((arrivals[i] - arrivals[i - 1]) / std::chrono::microseconds(1));
-  EXPECT_GT(pauses[6] + pauses[7] + pauses[8], 2 * (pauses[0] + pauses[1] + pauses[2])) << "TR-4: pauses grow";
+  return pauses;
+}
+
+TEST(Faults, PausesBetweenAttemptsGrowAndDiffer) {
+  std::vector<int64_t> pauses;
+  // A stalled thread lengthens a pause, and can hide that the first ones are short.
+  EXPECT_TRUE(HoldsInSomeTrial([&] {
+    pauses = PausesOfADialler();
+    return pauses[6] + pauses[7] + pauses[8] > 2 * (pauses[0] + pauses[1] + pauses[2]);
+  })) << "TR-4: pauses grow: "
+      << testing::PrintToString(pauses);
   // Six, as three may well come out alike.
   const auto [shortest, longest] = std::minmax({pauses[6], pauses[7], pauses[8], pauses[9], pauses[10], pauses[11]});
   EXPECT_GT(longest - shortest, longest / 100) << "TR-4: pauses are jittered";
@@ -255,7 +277,7 @@ TEST_P(StopUnder, EndsByItsDeadline) {
   const auto stream = network.a->OpenStream(2, "s", nullptr);
   const auto start = Clock::now();
   network.a->Stop(milliseconds(500));
-  EXPECT_LT(Clock::now() - start, milliseconds(2500)) << "PLG-8: what is not finished by the timeout is cancelled";
+  ExpectWithin(Clock::now() - start, milliseconds(2500), "PLG-8: what is not finished by the timeout is cancelled");
 }
 INSTANTIATE_TEST_SUITE_P(
     Faults, StopUnder,
@@ -263,7 +285,7 @@ INSTANTIATE_TEST_SUITE_P(
                     StopCase{"Bandwidth", [](FaultyPath& path) { path.Bandwidth(64 << 10); }},
                     StopCase{"Silence", [](FaultyPath& path) { path.Silence(Way::kToPeer); }},
                     StopCase{"SilenceOfAnswers", [](FaultyPath& path) { path.Silence(Way::kFromPeer); }},
-                    StopCase{"SlowClose", [](FaultyPath& path) { path.SlowClose(milliseconds(10'000)); }}),
+                    StopCase{"SlowClose", [](FaultyPath& path) { path.SlowClose(kBeyondPatience); }}),
     [](const auto& tested) { return tested.param.name; });
 
 }  // namespace

@@ -62,7 +62,7 @@ TEST(Hostile, NonsenseIsCutOffAndPeersAreServedMeanwhile) {
     stranger.Say(bytes);
     if (i % 10 == 0) {
       stranger.Say(Payload(1, 1 << 16));
-      EXPECT_TRUE(stranger.AwaitClosed(Options().notice_limit)) << "a stranger is cut off";
+      EXPECT_TRUE(stranger.AwaitClosed(NoticeDeadline())) << "a stranger is cut off";
     }
     if (i % 50 == 0) {
       a.SendAll(2, CHR_LANE_CONTROL, "x");
@@ -79,10 +79,11 @@ TEST(Hostile, ACrowdThatSaysNothingKeepsNobodyOut) {
   for (int i = 0; i < 300; ++i) crowd.emplace_back(b.address());
   Node a({.id = 1});
   a.SetPeer(2, b.address());
-  a.Await("connections without a greeting keep no peer out", [&] { return a.IsUp(2); }, std::chrono::seconds(10));
+  a.Await(
+      "connections without a greeting keep no peer out", [&] { return a.IsUp(2); }, std::chrono::seconds(10) + Grace());
   EXPECT_LT(GrownSince(before), 64u << 20) << "connections without a greeting are cheap";
   for (Stranger& stranger : crowd) {
-    ASSERT_TRUE(stranger.AwaitClosed(Options().notice_limit)) << "a connection without a greeting is closed in time";
+    ASSERT_TRUE(stranger.AwaitClosed(NoticeDeadline())) << "a connection without a greeting is closed in time";
   }
 }
 

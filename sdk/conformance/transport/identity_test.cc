@@ -40,8 +40,7 @@ TEST(Identity, OfANodeThatProvesNothingIsRefusedInBothDirections) {
       from.SetPeer(to.id(), to.address());
       const PeerEvent down = from.AwaitDown(to.id(), 0, "TR-15: on_peer: a refused certificate is reported");
       EXPECT_NE(down.why, "") << "TR-15: on_peer: says why";
-      good.Await(
-          "the node that refuses says so in words", [&] { return NamesTls(Said(good, 2)); }, Options().notice_limit);
+      good.Await("the node that refuses says so in words", [&] { return NamesTls(Said(good, 2)); }, NoticeDeadline());
       EXPECT_FALSE(from.Becomes([&] { return from.IsUp(to.id()); }, std::chrono::milliseconds(300)))
           << "TR-13: a node that proves nothing is never connected";
       EXPECT_EQ(from.Send(to.id(), CHR_LANE_CONTROL, "x"), CHR_E_CLOSED) << "TR-10: send: not connected";

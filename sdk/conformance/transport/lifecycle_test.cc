@@ -25,7 +25,11 @@ TEST(Lifecycle, FiftyStartsAndStopsLeakNoThreadAndNoFile) {
   const size_t threads = Threads();
   for (int i = 0; i < 50; ++i) once();
   EXPECT_EQ(OpenFiles(), files) << "stop and destroy leave no file descriptor behind";
-  EXPECT_EQ(Threads(), threads) << "stop ends the instance's threads";
+  // A thread that was joined may stay in /proc a moment longer.
+  const auto deadline = Node::Clock::now() + kPatience;
+  while (Threads() > threads && Node::Clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  EXPECT_LE(Threads(), threads) << "stop ends the instance's threads";
 }
 
 TEST(Lifecycle, StopsWithEverythingUnderWay) {
@@ -48,7 +52,7 @@ TEST(Lifecycle, StopsWithEverythingUnderWay) {
     a->Stop(std::chrono::nanoseconds(round % 2 == 0 ? 0 : 1'000'000'000));
     EXPECT_EQ(a->Send(2, CHR_LANE_CONTROL, "x") < 0, true) << "send: nothing is taken after stop";
     a = nullptr;
-    b.AwaitDown(1, 0, "on_peer: a transport that stops is gone at once", std::chrono::milliseconds(500));
+    b.AwaitPromptDown(1, 0, "on_peer: a transport that stops is gone at once");
   }
 }
 

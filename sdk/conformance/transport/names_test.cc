@@ -53,7 +53,7 @@ TEST(Names, ThatNobodyAnswersHoldUpNeitherOtherPeersNorTheHost) {
   const Silence silence;
   for (const uint64_t id : {3, 4, 5}) a.SetPeer(id, std::string(kSilent) + std::to_string(id) + ".invalid:1");
   for (const uint64_t id : {3, 4, 5})
-    a.AwaitDown(id, 0, "on_peer: a name without an answer is a failure to connect", Options().notice_limit);
+    a.AwaitDown(id, 0, "on_peer: a name without an answer is a failure to connect", NoticeDeadline());
   a.SetPeer(2, b.address());
   a.AwaitUp(2);
   a.Stop();  // with a lookup under way
@@ -69,6 +69,8 @@ extern "C" __attribute__((visibility("default"))) int getaddrinfo(const char* no
   using namespace chronik_conformance;
   const bool name = hints == nullptr || (hints->ai_flags & AI_NUMERICHOST) == 0;
   if (name && node != nullptr && std::string_view(node).starts_with(kSilent)) return AskInVain();
+  // Reserved by RFC 6761, so no test needs to wait for the machine's name server to say so.
+  if (name && node != nullptr && std::string_view(node).ends_with(".invalid")) return EAI_NONAME;
   static const auto real = reinterpret_cast<decltype(&::getaddrinfo)>(::dlsym(RTLD_NEXT, "getaddrinfo"));
   return real(node, service, hints, out);
 }

@@ -2,9 +2,9 @@
 // The checking host: life cycle and calls. What the plugin calls back is in callbacks.cc.
 #include "sdk/conformance/transport/node.h"
 
+#include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <random>
 
 #include <chronik/sdk/guard.h>
 
@@ -194,6 +194,14 @@ PeerEvent Node::AwaitDown(uint64_t peer, size_t after_event, const std::string& 
   return found;
 }
 
+PeerEvent Node::AwaitPromptDown(uint64_t peer, size_t after_event, const std::string& rule) {
+  const auto began = Clock::now();
+  const PeerEvent down = AwaitDown(peer, after_event, rule);
+  ExpectWithin(Clock::now() - began, std::chrono::milliseconds(500), rule);
+  if (down.status == CHR_E_TIMEOUT) Breach(rule + ", not by a timeout: " + down.why);
+  return down;
+}
+
 std::string Node::NextFrame(uint64_t peer, uint32_t lane) {
   std::string frame;
   Await("send: a frame to a connected peer arrives", [&] {
@@ -230,6 +238,14 @@ void Connect(Node& a, Node& b) {
   b.AwaitUp(a.id());
 }
 
+bool HoldsInSomeTrial(const std::function<bool()>& trial) {
+  const auto deadline = Node::Clock::now() + kPatience;
+  while (!trial()) {
+    if (Node::Clock::now() >= deadline) return false;
+  }
+  return true;
+}
+
 uint64_t FillUp(Node& from, uint64_t peer, uint32_t lane, size_t size) {
   uint64_t taken = 0;
   for (;;) {
@@ -251,11 +267,17 @@ uint64_t FillUp(Node& from, uint64_t peer, uint32_t lane, size_t size) {
 
 std::string Payload(uint64_t number, size_t size) {
   std::string bytes(size, '\0');
-  std::mt19937_64 random(number * 0x9E3779B97F4A7C15u + Options().seed);
-  for (size_t i = 0; i < size; i += 8) {
-    const uint64_t word = i == 0 ? number : random();
-    std::memcpy(bytes.data() + i, &word, std::min<size_t>(8, size - i));
+  // A linear congruential generator: the tests make millions of payloads, most of them small.
+  uint64_t state = number * 0x9E3779B97F4A7C15u + Options().seed;
+  uint64_t word = number;
+  char* const out = bytes.data();
+  size_t at = 0;
+  for (; at + 8 <= size; at += 8) {
+    std::memcpy(out + at, &word, 8);
+    state = state * 6364136223846793005u + 1442695040888963407u;
+    word = state ^ (state >> 32);
   }
+  std::memcpy(out + at, &word, size - at);
   return bytes;
 }
 

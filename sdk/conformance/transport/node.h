@@ -21,6 +21,7 @@
 #include <chronik/transport.h>
 
 #include "sdk/conformance/common/calling.h"
+#include "sdk/conformance/common/timing.h"
 
 namespace chronik_conformance {
 
@@ -113,6 +114,8 @@ class Node {
   void AwaitUp(uint64_t peer);
   PeerEvent AwaitDown(uint64_t peer, size_t after_event, const std::string& rule,
                       std::chrono::milliseconds limit = kPatience);
+  // Waits for a loss that must be reported without a timeout of the plugin, and checks how long that took.
+  PeerEvent AwaitPromptDown(uint64_t peer, size_t after_event, const std::string& rule);
   std::string NextFrame(uint64_t peer, uint32_t lane);
   std::shared_ptr<StreamEnd> AwaitStream();
 
@@ -162,6 +165,11 @@ class Node {
 
 // Sets each as the other's peer, and waits until frames flow both ways.
 void Connect(Node& a, Node& b);
+
+// Runs `trial` until it returns true; false if it has not within kPatience. For observations that a stalled thread
+// spoils, because the plugin's short timeout then rightly ends a connection. A plugin that breaks the rule spoils
+// every trial.
+bool HoldsInSomeTrial(const std::function<bool()>& trial);
 
 // Sends frames of Payload(0, size) and on until the queue is full and stays so. Returns how many were taken.
 uint64_t FillUp(Node& from, uint64_t peer, uint32_t lane, size_t size);

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The command line of the suite. Give the plugin short timeouts: a test waits until a silent peer is noticed, at most
-// --notice-limit-ms. --toxiproxy: the tests Faults.* go through the Toxiproxy whose HTTP interface is there.
+// --notice-limit-ms and --grace-ms. --toxiproxy: the tests Faults.* go through the Toxiproxy whose HTTP interface is
+// there.
 // --refused: these options instead make a node whose certificate proves nothing to the others. --reloaded: the name of
 // one of those whose options are files that the plugin reads again once they were replaced; no rule asks that of it.
 #include "sdk/conformance/transport/options.h"
 
 #include <algorithm>
 #include <string_view>
+
+#include "sdk/conformance/common/timing.h"
 
 namespace chronik_conformance {
 namespace {
@@ -32,6 +35,8 @@ SuiteOptions& Options() {
   static SuiteOptions options;
   return options;
 }
+
+std::chrono::milliseconds NoticeDeadline() { return Options().notice_limit + Grace(); }
 
 void ParseOptions(int argc, char** argv) {
   SuiteOptions& options = Options();

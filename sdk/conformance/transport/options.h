@@ -26,6 +26,9 @@ struct SuiteOptions : KitOptions {
 
 SuiteOptions& Options();
 
+// The notice limit with the grace period: the deadline for an event that a timeout of the plugin causes.
+std::chrono::milliseconds NoticeDeadline();
+
 // Takes the suite's own flags; prints the usage and exits with 2 on what it does not know.
 void ParseOptions(int argc, char** argv);
 

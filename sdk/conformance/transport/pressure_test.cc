@@ -24,6 +24,7 @@ TEST(Pressure, ReachesTheSenderIsBoundedAndEnds) {
   const uint64_t bound = a.caps().max_queued_bytes + b.caps().max_queued_bytes + (32 << 20);
   EXPECT_LE(taken * kSize, bound) << "queues are bounded in bytes";
   EXPECT_GE(taken * kSize, a.caps().max_queued_bytes / 2) << "max_queued_bytes may be queued";
+  b.Await("on_frame: is called for a frame that arrived", [&] { return b.refused_frames > 0; });
   {
     const auto guard = b.lock();
     EXPECT_EQ(b.refused_frames, 1u) << "on_frame: after CHR_E_BUSY nothing more is read of that (peer, lane)";
@@ -109,8 +110,9 @@ TEST(Pressure, ALaneInFullFlightDelaysNoControlFrame) {
               milliseconds[198], static_cast<double>(bulk_bytes() - bulk_before) / (1 << 20));
   // On a busy machine both are slow: what counts is that no full queue is in front of it.
   const double full_queue = static_cast<double>(a.caps().max_queued_bytes) / bulk_rate;
-  EXPECT_LT(milliseconds[100], std::max(20.0, full_queue / 2))
-      << "what waits in one lane never delays a lane of a lower number; a full queue takes " << full_queue << " ms";
+  using Milliseconds = std::chrono::duration<double, std::milli>;
+  ExpectWithin(Milliseconds(milliseconds[100]), Milliseconds(std::max(20.0, full_queue / 2)),
+               "what waits in one lane never delays a lane of a lower number");
 }
 
 TEST(Pressure, ASlowReceiverCostsBoundedMemory) {

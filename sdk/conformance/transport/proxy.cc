@@ -230,15 +230,14 @@ bool Proxy::Silent(const Stretch& way) const {
 }
 
 void Proxy::Receive(Link& link, Stretch& way) {
-  std::string bytes(64 << 10, '\0');
-  const ssize_t got = ::recv(way.from, bytes.data(), bytes.size(), 0);
+  const ssize_t got = ::recv(way.from, received_.data(), received_.size(), 0);
   if (got == 0) {
     way.ended = true;
     way.end_due = Clock::now() + faults_.close_delay;
   } else if (got < 0) {
     if (errno != EAGAIN && errno != EINTR) Doom(link);
   } else if (!Silent(way)) {
-    bytes.resize(static_cast<size_t>(got));
+    std::string bytes(received_.data(), static_cast<size_t>(got));
     if (way.to_target) Spoil(bytes);
     way.bytes += bytes.size();
     way.chunks.push_back({Clock::now() + faults_.delay, std::move(bytes)});

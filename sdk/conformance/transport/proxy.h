@@ -120,6 +120,7 @@ class Proxy final : public FaultyPath {
   std::mt19937_64 random_{1};
   std::vector<Clock::time_point> arrivals_;
   std::list<Link> links_;
+  std::vector<char> received_ = std::vector<char>(64 << 10);  // the buffer of Receive
   std::thread thread_;
 };
 

@@ -179,7 +179,34 @@ TEST(Streams, InFullFlightDelayNoFrame) {
   stop = true;
   bulk.join();
   std::sort(milliseconds_each.begin(), milliseconds_each.end());
-  EXPECT_LT(milliseconds_each[25], 50) << "streams never delay a lane (median of 50, in ms, through the proxy)";
+  ExpectWithin(std::chrono::duration<double, std::milli>(milliseconds_each[25]), milliseconds(50),
+               "streams never delay a lane (median of 50, through the proxy)");
+  near->Close(CHR_E_CANCELLED);
+}
+
+// The same rule by order of arrival, which load does not change.
+TEST(Streams, OnANarrowNetworkAreOvertakenByFrames) {
+  Pair pair;
+  auto [near, far] = pair.Open();
+  far->keep = false;
+  far->Credit(UINT64_C(1) << 40);
+  const std::string piece = Payload(1, 64 << 10);
+  near->WriteAll(piece, piece.size());  // waits for the credit
+  uint64_t written = piece.size();
+  pair.to_b.Bandwidth(1 << 20);
+  const auto received = [&, far = far] {
+    const auto guard = pair.b.lock();
+    return far->received_bytes;
+  };
+  int overtook = 0;
+  for (int i = 0; i < 20; ++i) {
+    while (written < (256 << 20) && near->Write(piece) >= 0) written += piece.size();
+    pair.a.SendAll(2, CHR_LANE_CONTROL, "beat");
+    pair.b.NextFrame(1, CHR_LANE_CONTROL);
+    overtook += received() < written;
+  }
+  EXPECT_GE(overtook, 10) << "streams never delay a lane: a frame overtakes what a stream has queued";
+  pair.to_b.Heal();
   near->Close(CHR_E_CANCELLED);
 }
 

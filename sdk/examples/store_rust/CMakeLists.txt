@@ -34,5 +34,5 @@ if(CHRONIK_TESTS)
   # A small journal, so that it is rewritten often.
   add_test(NAME store_rust_conformance COMMAND chronik-log-store-conformance --plugin ${library}
     --option compact_bytes=256KiB --option max_inflight_bytes=1MiB)
-  set_tests_properties(store_rust_conformance PROPERTIES TIMEOUT 300 LABELS conformance)
+  set_tests_properties(store_rust_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS conformance)
 endif()

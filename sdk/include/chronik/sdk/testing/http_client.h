@@ -37,7 +37,7 @@ struct HttpAnswer {
 class HttpClient {
  public:
   // `receive_buffer` 0: as the system likes it; a small one makes a slow reader of this client.
-  explicit HttpClient(const std::string& address, std::chrono::seconds patience = std::chrono::seconds(20),
+  explicit HttpClient(const std::string& address, std::chrono::seconds patience = std::chrono::seconds(60),
                       int receive_buffer = 0) {
     const Address to = ParseAddress("address", address);
     addrinfo hints{};
