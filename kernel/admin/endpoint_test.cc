@@ -111,7 +111,7 @@ TEST_F(EndpointTest, WhatIsTooLargeOrNoHttpIsRefused) {
 TEST_F(EndpointTest, WhoSendsFarTooMuchMayFinishAndIsToldWhy) {
   const auto socket = ListenOnLoopback({"127.0.0.1", 0});
   ASSERT_TRUE(socket.ok()) << socket.error();
-  endpoint_ = std::make_unique<Endpoint>(thread_, Limits{}, &Echo);
+  endpoint_ = std::make_unique<Endpoint>(thread_, Limits{.linger = std::chrono::seconds(60)}, &Echo);
   endpoint_->Start(*socket);
   TestClient client(socket->address);
   const std::string body(20 << 20, 'x');  // more than the socket's buffers hold
@@ -127,8 +127,8 @@ TEST_F(EndpointTest, TheAnswerToHeadHasNoBody) {
   EXPECT_EQ(reply.status, 0u) << "the connection ends behind the head";
 }
 
-TEST_F(EndpointTest, SilentConnectionsAreClosedAndHoardedOnesMakeRoom) {
-  Start(&Echo, {.connections = 2, .idle_timeout = milliseconds(700)});
+TEST_F(EndpointTest, HoardedConnectionsMakeRoom) {
+  Start(&Echo, {.connections = 2, .idle_timeout = std::chrono::hours(1)});
   TestClient first(path_);
   EXPECT_EQ(first.Get("/").status, 200u);
   TestClient second(path_);
@@ -136,6 +136,10 @@ TEST_F(EndpointTest, SilentConnectionsAreClosedAndHoardedOnesMakeRoom) {
   TestClient third(path_);
   EXPECT_EQ(third.Get("/").status, 200u);
   EXPECT_TRUE(first.IsClosed());
+}
+
+TEST_F(EndpointTest, SilentConnectionsAreClosed) {
+  Start(&Echo, {.idle_timeout = milliseconds(100)});
   TestClient half(path_);
   half.Send("GET / HT");
   EXPECT_TRUE(half.IsClosed()) << "after idle_timeout";

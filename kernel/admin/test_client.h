@@ -27,7 +27,7 @@ class TestClient {
   explicit TestClient(const std::string& address) {
     const bool is_path = address.starts_with('/');
     fd_ = ::socket(is_path ? AF_UNIX : AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const timeval patience{20, 0};
+    const timeval patience{60, 0};
     ::setsockopt(fd_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
     sockaddr_un to_path{};
     to_path.sun_family = AF_UNIX;

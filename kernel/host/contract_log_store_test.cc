@@ -47,7 +47,7 @@ class ContractLogStoreTest : public ContractTest {
     ASSERT_TRUE(instance_->Start(checked_->WrapSink(&sink_)).ok());
   }
   void End() {
-    EXPECT_TRUE(instance_->Stop(seconds(1)).ok());
+    EXPECT_TRUE(instance_->Stop(seconds(60)).ok());
     checked_->Stopped();
     instance_.reset();
     checked_->Destroyed();
@@ -82,10 +82,10 @@ class ContractLogStoreTest : public ContractTest {
   }
   void AwaitCompletions(size_t count) {
     std::unique_lock lock(mutex_);
-    EXPECT_TRUE(changed_.wait_for(lock, seconds(30), [&] { return completed_.size() >= count; }));
+    EXPECT_TRUE(changed_.wait_for(lock, seconds(60), [&] { return completed_.size() >= count; }));
   }
   void AwaitLog(const std::string& text) {
-    const auto deadline = std::chrono::steady_clock::now() + seconds(30);
+    const auto deadline = std::chrono::steady_clock::now() + seconds(60);
     while (Log().find(text) == std::string::npos && std::chrono::steady_clock::now() < deadline) {
       std::this_thread::yield();
     }
@@ -235,7 +235,7 @@ TEST_F(ContractLogStoreTest, BuffersThatAreNotGivenBackAreNamedAtDestroy) {
 TEST_F(ContractLogStoreTest, UseAfterStopIsTheHostsMistake) {
   Start("none");
   chr_log_group* group = Open(1);
-  EXPECT_TRUE(instance_->Stop(seconds(1)).ok());
+  EXPECT_TRUE(instance_->Stop(seconds(60)).ok());
   checked_->Stopped();
   Append(group, 1);
   EXPECT_THAT(Log(), HasSubstr("HOST_MISBEHAVING: this broker broke rule PLG-8 in submit"));

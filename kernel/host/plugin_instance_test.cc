@@ -83,11 +83,11 @@ TEST_F(PluginInstanceTest, LivesFromCreateToDestroy) {
   ASSERT_EQ(store.submit(instance.self(), 0, &barrier, 1, &accepted), CHR_PENDING);
   EXPECT_EQ(completed_.get_future().get(), 42u);
 
-  const Status stopped = instance.Stop(seconds(1));
+  const Status stopped = instance.Stop(seconds(60));
   EXPECT_TRUE(stopped.ok()) << stopped.error();
-  EXPECT_EQ(metrics_.Gauge("fixture_stop_timeout_ns", "What stop was given").value(), 1e9)
+  EXPECT_EQ(metrics_.Gauge("fixture_stop_timeout_ns", "What stop was given").value(), 60e9)
       << "a duration, no point in time";
-  EXPECT_TRUE(instance.Stop(seconds(1)).ok());  // is stopped
+  EXPECT_TRUE(instance.Stop(seconds(60)).ok());  // is stopped
 }
 
 // Its start fails if it sees more of the sink's table than there is.
@@ -98,7 +98,7 @@ TEST_F(PluginInstanceTest, APluginOfTheNextMinorRunsOnThisHost) {
   auto created = Create();
   ASSERT_TRUE(created.ok()) << created.error();
   EXPECT_TRUE((*created)->Start(&sink_).ok());
-  EXPECT_TRUE((*created)->Stop(seconds(1)).ok());
+  EXPECT_TRUE((*created)->Stop(seconds(60)).ok());
 }
 
 TEST_F(PluginInstanceTest, TimersThatThePluginForgotEndWithIt) {

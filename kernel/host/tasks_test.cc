@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <future>
 #include <latch>
+#include <set>
 #include <thread>
 
 #include "kernel/host/tasks.h"
@@ -17,26 +18,28 @@ namespace {
 using std::chrono::hours;
 using std::chrono::milliseconds;
 
-ptrdiff_t ThreadsOfThisProcess() {
-  const std::filesystem::directory_iterator begin("/proc/self/task");
-  return std::distance(begin, std::filesystem::directory_iterator());
+std::set<std::filesystem::path> ThreadsOfThisProcess() {
+  return {std::filesystem::directory_iterator("/proc/self/task"), std::filesystem::directory_iterator()};
 }
 
 TEST(TaskPool, StartsNoThreadWithoutWork) {
   std::thread([] {}).join();  // ThreadSanitizer starts one of its own with the first
-  const ptrdiff_t before = ThreadsOfThisProcess();
+  // Compares ids, not counts: a thread that was joined may stay in /proc a moment longer.
+  const auto started = [before = ThreadsOfThisProcess()] {
+    return std::ranges::count_if(ThreadsOfThisProcess(), [&](const auto& thread) { return !before.contains(thread); });
+  };
   TaskPool pool;
-  EXPECT_EQ(ThreadsOfThisProcess(), before);
+  EXPECT_EQ(started(), 0);
   std::promise<void> ran;
   ASSERT_TRUE(pool.Post([&] { ran.set_value(); }));
   ran.get_future().wait();
-  EXPECT_EQ(ThreadsOfThisProcess(), before + 1);
+  EXPECT_EQ(started(), 1);
 }
 
 TEST(TaskPool, ShortTasksRunInOrder) {
   std::vector<int> order;  // written by the one short thread; read after it ended
   {
-    TaskPool pool;
+    TaskPool pool(4, hours(1));
     for (int i = 0; i < 1000; ++i) ASSERT_TRUE(pool.Post([&order, i] { order.push_back(i); }));
   }
   ASSERT_EQ(order.size(), 1000u);
@@ -64,7 +67,7 @@ TEST(TaskPool, RunsWhatItAcceptedBeforeItEndsAndRefusesTheRest) {
   std::atomic<int> ran = 0;
   int accepted = 0;
   {
-    TaskPool pool(2);
+    TaskPool pool(2, hours(1));
     std::latch first_runs(1);
     ASSERT_TRUE(pool.Post([&] {
       first_runs.count_down();
@@ -85,7 +88,7 @@ TEST(TaskPool, ATaskThatHangsDoesNotHoldUpTheEnd) {
   const std::weak_ptr<int> watched = queued;
   bool ran = false;
   {
-    TaskPool pool(1, milliseconds(50));
+    TaskPool pool(1, std::chrono::seconds(5));  // the short task must get the CPU within that time
     ASSERT_TRUE(pool.PostBlocking([&hangs, go_on, ended] {
       hangs.count_down();
       go_on->wait();
@@ -129,12 +132,13 @@ TEST(TaskPool, TimersFireInOrderOfTheirTimes) {
   TaskPool pool;
   std::vector<int> order;
   std::promise<void> last;
+  pool.Schedule(hours(1), Duration::zero(), [&] { order.push_back(3); });
+  pool.Schedule(milliseconds(10), Duration::zero(),
+                [&] { order.push_back(1); });  // wakes the thread that waits for the other
   pool.Schedule(milliseconds(30), Duration::zero(), [&] {
     order.push_back(2);
     last.set_value();
   });
-  pool.Schedule(milliseconds(10), Duration::zero(),
-                [&] { order.push_back(1); });  // wakes the thread that waits for the other
   last.get_future().wait();
   EXPECT_EQ(order, (std::vector<int>{1, 2}));
 }

@@ -9,7 +9,8 @@ namespace {
 using ConnectionPaceTest = ServerTest;
 
 // Such a client sends a small request only when the one before is acknowledged, which Linux delays by 40 ms once a
-// connection has seen requests and answers in turn. A busy machine delays some rounds, not most.
+// connection has seen requests and answers in turn. The acknowledgement must be there once the shard has taken the
+// request; Linux defers the delivery of a few packets on loopback, not of most.
 TEST_F(ConnectionPaceTest, AClientWithNaglesAlgorithmGetsItsNextRequestInWhileOneIsUnanswered) {
   constexpr size_t kRounds = 60;
   Start();
@@ -18,10 +19,10 @@ TEST_F(ConnectionPaceTest, AClientWithNaglesAlgorithmGetsItsNextRequestInWhileOn
   for (size_t first = 0; first < 2 * kRounds; first += 2) {
     ASSERT_TRUE(client.Ask("request-a"));
     ASSERT_TRUE(requests_.Came(first + 1));
-    const auto sent = std::chrono::steady_clock::now();
+    AwaitShards();
+    if (!client.Acknowledged()) ++delayed;
     ASSERT_TRUE(client.Ask("request-b"));
     ASSERT_TRUE(requests_.Came(first + 2));
-    if (std::chrono::steady_clock::now() - sent > std::chrono::milliseconds(30)) ++delayed;
     for (const size_t i : {first, first + 1}) {
       Answer(i, "answer");
       ASSERT_EQ(client.Read(), "answer");

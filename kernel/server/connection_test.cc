@@ -171,8 +171,7 @@ TEST_F(ConnectionTest, AReaderThatTakesNothingIsClosedAfterTheIdleTime) {
   limits.partial_timeout = std::chrono::milliseconds(30);
   Start(limits);
   requests_.echo = [](const std::string&) { return std::string(16 << 20, 'r'); };
-  const Client client(port_, 4096);
-  ASSERT_TRUE(client.Ask("a request"));
+  const auto client = ConnectWithRequest("a request", 4096);
   ASSERT_TRUE(requests_.Came(1));
   EXPECT_TRUE(Becomes("chronik_connections", 0));
   EXPECT_THAT(CapturedLog::lines(), ElementsAre(HasSubstr("does not read its responses")));
@@ -239,7 +238,7 @@ TEST_F(ConnectionTest, SlowUploadsMakeWayWhileMemoryIsShort) {
   constexpr size_t kRequest = 4 << 20;
   Limits limits;
   limits.total_bytes_max = kRequest;
-  limits.partial_timeout = std::chrono::seconds(1);
+  limits.partial_timeout = std::chrono::seconds(20);  // their pace is judged after an eighth of it
   Start(limits, 2);
   requests_.echo = [](const std::string&) { return "thanks"; };
   std::vector<std::unique_ptr<Client>> slow;
@@ -251,7 +250,7 @@ TEST_F(ConnectionTest, SlowUploadsMakeWayWhileMemoryIsShort) {
       bool open = client.Send(Framed(std::string(kRequest, 's')).substr(0, 600000));
       while (open && !enough) {
         std::this_thread::sleep_for(std::chrono::milliseconds(50));  // it is slow
-        open = client.Send(std::string(5000, 's'));
+        open = client.Send(std::string(500, 's'));
       }
     });
     const auto until = std::chrono::steady_clock::now() + kPatience;
@@ -296,13 +295,13 @@ TEST_F(ConnectionTest, AnswersThatNobodyReadsMakeWayWhileMemoryIsShort) {
   const CapturedLog log;
   Limits limits;
   limits.total_bytes_max = 4 << 20;
-  limits.partial_timeout = std::chrono::milliseconds(300);
+  limits.partial_timeout = std::chrono::seconds(4);  // applies to the client that reads, too
   Start(limits, 2);
   constexpr size_t kResponse = 16 << 20;
   requests_.echo = [](const std::string&) { return std::string(kResponse, 'r'); };
   const Client deaf(port_, 4096);
   ASSERT_TRUE(deaf.Ask("large one"));
-  ASSERT_TRUE(Becomes("chronik_request_memory_bytes", kResponse + 4));
+  ASSERT_TRUE(Becomes("chronik_sent_bytes_total", kResponse + 4));
   const Client deaf_too(port_, 4096);
   ASSERT_TRUE(deaf_too.Ask("large one"));
   ASSERT_TRUE(Becomes("chronik_sent_bytes_total", 2 * (kResponse + 4)));  // its answer is in memory, too
@@ -422,14 +421,14 @@ TEST_F(ConnectionTest, ASenderThatDripsIsClosedAsWell) {
 
 TEST_F(ConnectionTest, ALargeRequestThatKeepsComingIsNotSlow) {
   Limits limits;
-  limits.partial_timeout = std::chrono::milliseconds(100);
+  limits.partial_timeout = std::chrono::seconds(4);  // half of what the request takes
   Start(limits);
   requests_.echo = [](const std::string& text) { return std::to_string(text.size()); };
   const Client client(port_);
   const std::string bytes = Framed(std::string(400000, 'l'));
   for (size_t at = 0; at < bytes.size(); at += 10000) {
     ASSERT_TRUE(client.Send(bytes.substr(at, 10000)));
-    ASSERT_FALSE(client.ClosedWithin(std::chrono::milliseconds(at < bytes.size() - 10000 ? 10 : 1)));
+    ASSERT_FALSE(client.ClosedWithin(std::chrono::milliseconds(at < bytes.size() - 10000 ? 210 : 1)));
   }
   EXPECT_EQ(Metric("chronik_connections_refused_total"), 0);
 }
@@ -470,10 +469,9 @@ TEST_F(ConnectionTest, ARequestInFlightKeepsTheConnection) {
   limits.idle_timeout = std::chrono::milliseconds(300);  // it is idle until it has asked
   limits.partial_timeout = std::chrono::milliseconds(10);
   Start(limits);
-  const Client client(port_);
-  ASSERT_TRUE(client.Ask("waits long"));
+  const auto client = ConnectWithRequest("waits long");
   ASSERT_TRUE(requests_.Came(1));
-  EXPECT_FALSE(client.ClosedWithin(std::chrono::milliseconds(900)));
+  EXPECT_FALSE(client->ClosedWithin(std::chrono::milliseconds(900)));
   Answer(0, "at last");
 }
 

@@ -143,7 +143,7 @@ TEST_F(ServerTest, StopClosesAtItsDeadlineWhatIsNotAnswered) {
   ASSERT_TRUE(requests_.Came(1));
   server_->Stop(std::chrono::milliseconds(1));
   EXPECT_TRUE(client.Closed());
-  EXPECT_EQ(Metric("chronik_connections"), 0);
+  EXPECT_TRUE(Becomes("chronik_connections", 0));
   Answer(0, "nobody hears it");
   EXPECT_TRUE(Becomes("chronik_request_memory_bytes", 0));
 }
@@ -186,6 +186,7 @@ TEST_F(ServerTest, AHeldRequestMayOutliveTheServer) {
   ASSERT_TRUE(client.Ask("never answered"));
   ASSERT_TRUE(requests_.Came(2));
   server_->Stop(std::chrono::milliseconds(0));
+  AwaitShards();
   server_.reset();
   Answer(0, "late");
   for (const auto& shard : shards_) shard->Stop();
@@ -199,7 +200,7 @@ TEST_F(ServerTest, AStuckShardDoesNotHoldUpStop) {
   const CapturedLog log;
   Start({}, 2);
   std::promise<void> release;
-  shards_[1]->Post([&] { release.get_future().wait(); });
+  shards_[1]->Post([released = release.get_future().share()] { released.wait(); });
   server_->Stop(std::chrono::milliseconds(1));
   EXPECT_THAT(CapturedLog::lines(), Contains(HasSubstr("a shard is stuck")));
   release.set_value();
@@ -227,10 +228,10 @@ TEST_F(ServerTest, ItsGaugesEndWithIt) {
 TEST_F(ServerTest, APortInUseIsSaidInOneLine) {
   Start();
   Server second({shards_[0].get()}, metrics_, {});
-  const auto port = second.Listen("127.0.0.1", port_);
+  const auto port = second.Listen(OwnAddress(), port_);
   ASSERT_FALSE(port.ok());
   EXPECT_EQ(port.error().code, ErrorCode::kConfig);
-  EXPECT_THAT(port.error().message, AllOf(HasSubstr("127.0.0.1:" + std::to_string(port_)),
+  EXPECT_THAT(port.error().message, AllOf(HasSubstr(OwnAddress() + ":" + std::to_string(port_)),
                                           HasSubstr("another program has this port"), Not(HasSubstr("\n"))));
   const auto nowhere = second.Listen("no.such.host.invalid", 1);
   ASSERT_FALSE(nowhere.ok());

@@ -37,12 +37,13 @@ TEST(Shard, TimersFireInOrderOfTimeAndACancelledOneDoesNot) {
   std::vector<int> fired;
   std::promise<void> last;
   shard.Post([&] {
+    shard.Schedule(std::chrono::hours(1), [&] { fired.push_back(3); });
+    shard.Schedule(std::chrono::milliseconds(1), [&] { fired.push_back(1); });
+    const Executor::TimerId cancelled = shard.Schedule(std::chrono::milliseconds(2), [&] { fired.push_back(0); });
     shard.Schedule(std::chrono::milliseconds(3), [&] {
       fired.push_back(2);
       last.set_value();
     });
-    const Executor::TimerId cancelled = shard.Schedule(std::chrono::milliseconds(2), [&] { fired.push_back(0); });
-    shard.Schedule(std::chrono::milliseconds(1), [&] { fired.push_back(1); });
     shard.Cancel(cancelled);
     shard.Cancel(12345);
   });

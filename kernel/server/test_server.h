@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// A Server with real shards and sockets on 127.0.0.1, its requests in the test's hand, blocking clients, and the log.
+// A Server with real shards and sockets on loopback, its requests in the test's hand, blocking clients, and the log.
 // Nothing here sleeps: whatever is waited for is an event with a generous limit.
 #pragma once
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
+#include <linux/sockios.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -29,7 +31,14 @@
 
 namespace chronik::server {
 
-inline constexpr std::chrono::seconds kPatience{20};
+inline constexpr std::chrono::seconds kPatience{60};
+
+// A loopback address of this process alone, so that a port that a server has released leads to no other test.
+inline std::string OwnAddress() {
+  const auto pid = static_cast<uint32_t>(::getpid());
+  return "127." + std::to_string(128 + (pid >> 16)) + "." + std::to_string(pid >> 8 & 255) + "." +
+         std::to_string(pid & 255);
+}
 
 // A frame with its length in front.
 inline std::string Framed(const std::string& payload) {
@@ -123,7 +132,7 @@ class Client {
     sockaddr_in to{};
     to.sin_family = AF_INET;
     to.sin_port = htons(port);
-    to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    ::inet_pton(AF_INET, OwnAddress().c_str(), &to.sin_addr);
     connected_ = ::connect(fd_, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0;
   }
   ~Client() { Close(); }
@@ -148,6 +157,11 @@ class Client {
     std::string out(static_cast<size_t>(LoadBig<int32_t>(length)), '\0');
     const std::string fault = Fill(reinterpret_cast<uint8_t*>(out.data()), out.size());
     return fault.empty() ? out : fault;
+  }
+  // Whether the server's side has acknowledged every byte that was sent.
+  bool Acknowledged() const {
+    int bytes = -1;
+    return ::ioctl(fd_, SIOCOUTQ, &bytes) == 0 && bytes == 0;
   }
   // Sends no more, but reads on.
   void EndInput() const { ::shutdown(fd_, SHUT_WR); }
@@ -215,18 +229,48 @@ class ServerTest : public testing::Test {
  protected:
   ~ServerTest() override {
     if (server_) server_->Stop(std::chrono::milliseconds(0));
+    if (server_) AwaitShards();  // Stop gives up on a slow shard, whose tasks still use the server
     server_.reset();
   }
 
   void Start(Limits limits = {}, size_t shard_count = 1) {
+    // A timeout that the test did not set is out of reach.
+    for (const auto timeout : {&Limits::partial_timeout, &Limits::last_answers_timeout}) {
+      if (limits.*timeout == Limits().*timeout) limits.*timeout = std::chrono::minutes(10);
+    }
     for (size_t i = 0; i < shard_count; ++i) shards_.push_back(std::make_unique<Shard>("test-" + std::to_string(i)));
     std::vector<Shard*> shards;
     for (const auto& shard : shards_) shards.push_back(shard.get());
     server_ = std::make_unique<Server>(shards, metrics_, limits);
-    const auto port = server_->Listen("127.0.0.1", 0);
+    const auto port = server_->Listen(OwnAddress(), 0);
     ASSERT_TRUE(port.ok()) << port.error();
     port_ = *port;
     server_->Accept(requests_);
+  }
+
+  // Waits until each shard has run the tasks that are queued now.
+  void AwaitShards() {
+    for (const auto& shard : shards_) {
+      auto ran = std::make_shared<std::promise<void>>();
+      const std::future<void> done = ran->get_future();
+      shard->Post([ran = std::move(ran)] { ran->set_value(); });
+      (void)done.wait_for(kPatience);
+    }
+  }
+
+  // A client whose first request is there before the server sees the connection, so that no idle timeout comes first.
+  std::unique_ptr<Client> ConnectWithRequest(const std::string& payload, int receive_buffer = 0) {
+    std::promise<void> sent;
+    std::promise<void> held;
+    shards_[0]->Post([&held, until = sent.get_future().share()] {
+      held.set_value();
+      until.wait();
+    });
+    held.get_future().wait();
+    auto client = std::make_unique<Client>(port_, receive_buffer);
+    EXPECT_TRUE(client->Ask(payload));
+    sent.set_value();
+    return client;
   }
 
   // Runs `call` on the shard of request `i`, and waits for it.

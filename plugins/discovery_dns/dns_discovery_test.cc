@@ -31,7 +31,10 @@ class RealServer : public testing::Test {
     return more;
   }
 
-  const uint16_t port_ = FreePort();
+  // For tests in which a query can be lost with its server.
+  static inline const std::pair<const std::string, std::string> kShortTimeout{"timeout", "500ms"};
+
+  const uint16_t port_ = ReservePort();
   std::unique_ptr<Dnsmasq> server_;
 };
 
@@ -55,7 +58,7 @@ TEST_F(RealServer, NamesThePodsOfAStatefulSet) {
 
 TEST_F(RealServer, ReportsWhoComesAndGoes) {
   Serve({Srv("n1.test", 1), Srv("n2.test", 2)});
-  Instance instance(Options({{"ordinal_base", "0"}}));
+  Instance instance(Options({{"ordinal_base", "0"}, kShortTimeout}));
   instance.AwaitSet({"1@n1.test:1", "2@n2.test:2"}, kFresh);
   Serve({Srv("n1.test", 1), Srv("n2.test", 2), Srv("n3.test", 3)});
   instance.AwaitSet({"1@n1.test:1", "2@n2.test:2", "3@n3.test:3"}, kFresh);
@@ -65,18 +68,18 @@ TEST_F(RealServer, ReportsWhoComesAndGoes) {
 
 TEST_F(RealServer, KeepsTheLastSetWhileTheServerIsAway) {
   Serve({Srv("n1.test", 1)});
-  Instance instance(Options({{"ordinal_base", "0"}, {"nodes", "9@z.test:9"}}));
+  Instance instance(Options({{"ordinal_base", "0"}, {"nodes", "9@z.test:9"}, kShortTimeout}));
   instance.AwaitSet({"1@n1.test:1"}, kFresh);
   server_ = nullptr;
-  const Report cached = instance.AwaitSet({"1@n1.test:1"}, kCached);
+  const Report cached = instance.AwaitNext(kCached);
+  EXPECT_EQ(cached.endpoints, std::vector<std::string>{"1@n1.test:1"});
   EXPECT_NE(cached.message.find("_chronik._tcp.test"), std::string::npos) << cached.message;
-  const size_t before = instance.count();
   Serve({Srv("n1.test", 1)});
-  instance.Await([](const Report& r) { return r.origin == kFresh; }, before);
+  instance.AwaitNext(kFresh);
 }
 
 TEST_F(RealServer, FallsBackToTheConfiguredNodesUntilItAnswers) {
-  Instance instance(Options({{"ordinal_base", "0"}, {"nodes", "7@seven.test:7,1@one.test:1"}}));
+  Instance instance(Options({{"ordinal_base", "0"}, {"nodes", "7@seven.test:7,1@one.test:1"}, kShortTimeout}));
   const Report first = instance.Await([](const Report&) { return true; });
   EXPECT_EQ(first.origin, kFallback);
   EXPECT_EQ(first.endpoints, (std::vector<std::string>{"1@one.test:1", "7@seven.test:7"}));
@@ -109,8 +112,8 @@ TEST_F(RealServer, ALargeSetComesOverTcp) {
 
 TEST_F(RealServer, TheNextServerIsAskedWhenTheFirstIsAway) {
   Serve({Srv("n1.test", 1)});
-  auto options = Options({{"ordinal_base", "0"}});
-  options["servers"] = "127.0.0.1:" + std::to_string(FreePort()) + "," + options["servers"];
+  auto options = Options({{"ordinal_base", "0"}, kShortTimeout});
+  options["servers"] = "127.0.0.1:" + std::to_string(ReservePort()) + "," + options["servers"];
   Instance instance(options);
   instance.AwaitSet({"1@n1.test:1"}, kFresh);
 }

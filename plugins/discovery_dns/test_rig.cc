@@ -11,7 +11,6 @@
 
 #include <array>
 #include <fstream>
-#include <random>
 #include <stdexcept>
 #include <system_error>
 
@@ -23,7 +22,7 @@ namespace {
 using std::chrono::seconds;
 using std::chrono::steady_clock;
 
-constexpr seconds kPatience(30);
+constexpr seconds kPatience(60);
 constexpr const char* kProgram = "/usr/sbin/dnsmasq";
 
 int Bound(int type, uint16_t port, uint16_t* got = nullptr) {
@@ -42,12 +41,6 @@ int Bound(int type, uint16_t port, uint16_t* got = nullptr) {
   return fd;
 }
 
-bool IsFree(int type, uint16_t port) {
-  const int fd = Bound(type, port);
-  if (fd >= 0) ::close(fd);
-  return fd >= 0;
-}
-
 // Adds to `text` until `wanted` is in it. False: the other end was closed first, or is silent.
 bool ReadUntil(int fd, std::string_view wanted, std::string* text) {
   std::array<char, 1024> block{};
@@ -62,18 +55,6 @@ bool ReadUntil(int fd, std::string_view wanted, std::string* text) {
 }
 
 }  // namespace
-
-uint16_t FreePort() {
-  constexpr unsigned kFirst = 10'000;
-  unsigned ephemeral = 0;
-  std::ifstream("/proc/sys/net/ipv4/ip_local_port_range") >> ephemeral;
-  const unsigned count = (ephemeral > kFirst ? ephemeral : UINT16_MAX) - kFirst;
-  static unsigned next = std::random_device()();  // processes that run beside each other begin far apart
-  while (true) {
-    const auto port = static_cast<uint16_t>(kFirst + next++ % count);
-    if (IsFree(SOCK_DGRAM, port) && IsFree(SOCK_STREAM, port)) return port;
-  }
-}
 
 bool Dnsmasq::Installed() { return ::access(kProgram, X_OK) == 0; }
 
@@ -196,11 +177,12 @@ std::string AnswerTo(const std::string& query, const std::vector<std::string>& r
   return answer;
 }
 
-Instance::Instance(std::map<std::string, std::string> options)
+Instance::Instance(std::map<std::string, std::string> options, bool simulated_time)
     : fake_([&] {
-        options.insert({{"refresh_min", "50ms"}, {"refresh_max", "100ms"}, {"timeout", "100ms"}, {"retries", "1"}});
+        options.insert({{"refresh_min", "50ms"}, {"refresh_max", "100ms"}, {"timeout", "60s"}, {"retries", "1"}});
         options.insert({"service", "_chronik._tcp.test"});
-        return chronik::sdk::testing::FakeHostSetup{.option_table = kOptions, .options = options};
+        return chronik::sdk::testing::FakeHostSetup{
+            .option_table = kOptions, .options = options, .simulated_time = simulated_time};
       }()),
       host_(fake_.raw()),
       discovery_(host_) {
@@ -241,11 +223,16 @@ Report Instance::Await(const std::function<bool(const Report&)>& fits, size_t fr
   });
   EXPECT_TRUE(found) << "no such report among " << reports_.size()
                      << "; the last says: " << (reports_.empty() ? "" : reports_.back().message);
+  if (found) awaited_ = next + 1;
   return found ? reports_[next] : Report{CHR_E_INTERNAL, {}, 0, ""};
 }
 
 Report Instance::AwaitSet(const std::vector<std::string>& endpoints, uint32_t origin) {
   return Await([&](const Report& report) { return report.endpoints == endpoints && report.origin == origin; });
+}
+
+Report Instance::AwaitNext(uint32_t origin) {
+  return Await([&](const Report& report) { return report.origin == origin; }, awaited_);
 }
 
 size_t Instance::count() {

@@ -17,15 +17,14 @@
 #include <vector>
 
 #include <chronik/sdk/testing/fake_host.h>
+#include <chronik/sdk/testing/reserved_port.h>
 #include <gtest/gtest.h>
 
 #include "plugins/discovery_dns/dns_discovery.h"
 
 namespace chronik_discovery_dns {
 
-// A port of 127.0.0.1 that neither TCP nor UDP uses, another one each time. It is below those that the system gives
-// out, so that no test beside this one gets it while a server restarts.
-uint16_t FreePort();
+using chronik::sdk::testing::ReservePort;
 
 // dnsmasq on 127.0.0.1 with these lines of configuration and nothing else; answers when the constructor returns.
 // That throws std::runtime_error with what dnsmasq said if it does not start.
@@ -91,8 +90,9 @@ struct Report {
 
 class Instance {
  public:
-  // Small intervals and timeouts, unless `options` say otherwise.
-  explicit Instance(std::map<std::string, std::string> options);
+  // Small intervals and a timeout that no test reaches, unless `options` say otherwise. With `simulated_time` the
+  // host's clock moves only in Advance.
+  explicit Instance(std::map<std::string, std::string> options, bool simulated_time = false);
   ~Instance();
   Instance(const Instance&) = delete;
   Instance& operator=(const Instance&) = delete;
@@ -101,6 +101,10 @@ class Instance {
   // in time.
   Report Await(const std::function<bool(const Report&)>& fits, size_t from = 0);
   Report AwaitSet(const std::vector<std::string>& endpoints, uint32_t origin);
+  // The next report of this origin after the one that the last Await returned. Skips the reports that a query causes
+  // when it times out on a loaded machine.
+  Report AwaitNext(uint32_t origin);
+  void Advance(std::chrono::nanoseconds time) { fake_.Advance(static_cast<uint64_t>(time.count())); }
   size_t count();
   std::vector<Report> reports();
   void Refresh() { EXPECT_EQ(discovery_.Refresh(), CHR_OK); }
@@ -115,6 +119,7 @@ class Instance {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<Report> reports_;
+  size_t awaited_ = 0;  // reports up to the one that the last Await returned
 };
 
 }  // namespace chronik_discovery_dns

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <optional>
+
 #include <chronik/sdk/guard.h>
 #include <chronik/sdk/testing/http_client.h>
 
@@ -25,11 +27,15 @@ TEST(HttpServer, AConnectionThatSaysNothingIsClosed) {
   Client silent(FormatAddress(server.bound()));
   Client half(FormatAddress(server.bound()));
   half.Send("GET /x HT");
-  Client between(FormatAddress(server.bound()));
-  EXPECT_EQ(between.Get("/x?y").body, "hello /x");
+  std::optional<Client> between;
+  Response answer;
+  do {  // the server rightly closes the connection if this thread stalls for a second before it sends the request
+    answer = between.emplace(FormatAddress(server.bound())).Get("/x?y");
+  } while (answer.closed && std::chrono::steady_clock::now() < start + std::chrono::seconds(60));
+  EXPECT_EQ(answer.body, "hello /x");
   EXPECT_TRUE(silent.IsClosed());
   EXPECT_TRUE(half.IsClosed());
-  EXPECT_TRUE(between.IsClosed());
+  EXPECT_TRUE(between->IsClosed());
   EXPECT_GE(std::chrono::steady_clock::now() - start, std::chrono::seconds(1));
 }
 

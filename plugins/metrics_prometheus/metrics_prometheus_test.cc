@@ -9,6 +9,7 @@
 
 #include <chronik/sdk/testing/exposition.h>
 #include <chronik/sdk/testing/http_client.h>
+#include <chronik/sdk/testing/reserved_port.h>
 
 #include "kernel/host/plugin_host.h"
 
@@ -63,8 +64,8 @@ class MetricsPrometheusTest : public testing::Test {
     return address;
   }
   // Starts the one that most tests use.
-  const std::string& Up() {
-    auto instance = Launch("127.0.0.1:0");
+  const std::string& Up(uint16_t port = 0) {
+    auto instance = Launch("127.0.0.1:" + std::to_string(port));
     EXPECT_TRUE(instance.ok()) << instance.error();
     instance_ = std::move(*instance);
     return address_ = AddressOf(*instance_);
@@ -272,12 +273,12 @@ TEST_F(MetricsPrometheusTest, AMalformedAddressIsAConfigurationError) {
 }
 
 TEST_F(MetricsPrometheusTest, StopEndsOpenConnectionsAndFreesThePort) {
-  Up();
+  Up(sdk::testing::ReservePort());
   Client idle(address_);
   ASSERT_EQ(idle.Get("/livez").status(), 200u);
   Client half(address_);
   half.Send("GET /livez HT");
-  EXPECT_TRUE(instance_->Stop(std::chrono::seconds(5)).ok());
+  EXPECT_TRUE(instance_->Stop(std::chrono::seconds(60)).ok());
   EXPECT_TRUE(idle.IsClosed());
   EXPECT_TRUE(half.IsClosed());
   instance_.reset();
