@@ -4,6 +4,7 @@
 // kind, then random ones by fixed seeds; and the edges of the table itself.
 #include "kernel/api/table.h"
 
+#include <cstdlib>
 #include <set>
 #include <type_traits>
 
@@ -226,7 +227,10 @@ TEST_F(TableTest, EveryAdvertisedVersionAnswersASensibleRequest) {
   EXPECT_EQ(seen.size(), Apis().size()) << "a row without a codec";
 }
 
+// Ten minutes of timers cost far more than a request. They follow a request that waits and every tenth other one; with
+// CHRONIK_TEST_LONG, every request.
 TEST_F(TableTest, EveryWellFormedRequestIsAnswered) {
+  const bool at_length = std::getenv("CHRONIK_TEST_LONG") != nullptr;
   protocol::ForEachRequest([&]<class Request>(std::type_identity<Request>) {
     const ApiEntry* api = FindApi(Request::kApiKey);
     for (int16_t v = std::max(api->min_version, Request::kLowestVersion); v <= api->max_version; ++v) {
@@ -236,7 +240,9 @@ TEST_F(TableTest, EveryWellFormedRequestIsAnswered) {
         protocol::RandomValues random(seed);
         protocol::FillRandom(request, v, random);
         auto asked = Begin(request, v, ShardId(static_cast<uint32_t>(seed % 2)));
-        broker_->threads.Advance(std::chrono::minutes(10));  // a Fetch may wait for five
+        broker_->threads.Advance(std::chrono::milliseconds(1));
+        if (at_length || !asked.answered() || seed % 10 == 9)
+          broker_->threads.Advance(std::chrono::minutes(10));  // a Fetch may wait for five
         ASSERT_TRUE(asked.answered());
         if constexpr (Request::kApiKey == protocol::ProduceRequest::kApiKey) {
           if (request.acks == 0) continue;  // silence, or the connection closes

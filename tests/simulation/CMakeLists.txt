@@ -1,6 +1,15 @@
 # The lower half of chronik-sim: a virtual clock, simulated threads and a simulated disk, and on them the log_wal plugin as
 # it is shipped. scheduler.h says how a run works.
 find_package(Boost 1.81 REQUIRED COMPONENTS context)
+
+# chronik_long_test(name [property value ...]): the same test program once more, with CHRONIK_TEST_LONG, for
+# `ctest -C long -L long`.
+function(chronik_long_test name)
+  add_test(NAME ${name}_long CONFIGURATIONS long COMMAND ${name})
+  set_tests_properties(${name}_long PROPERTIES TIMEOUT 3600 LABELS long ${ARGN}
+    ENVIRONMENT "CHRONIK_TEST_LONG=1;CHRONIK_BUILD=${CMAKE_BINARY_DIR};CHRONIK_SOURCE=${PROJECT_SOURCE_DIR}")
+endfunction()
+
 chronik_library(chronik_simulated_threads
   SOURCES executor.cc fiber.cc process.cc scheduler.cc simulated_threads.cc trace.cc
   PUBLIC chronik_base chronik_interfaces Boost::context)
@@ -23,7 +32,7 @@ target_compile_options(chronik_simulation PUBLIC "SHELL:-iquote ${CMAKE_CURRENT_
 chronik_test(simulated_disk_test SOURCES disk_test.cc LIBS chronik_simulation)
 if(CHRONIK_TESTS)
   chronik_library(chronik_store_workload SOURCES store_workload.cc PUBLIC chronik_simulation chronik_log)
-  chronik_test(simulated_store_test SOURCES simulated_store_test.cc LIBS chronik_store_workload TIMEOUT 300)
+  chronik_test(simulated_store_test SOURCES simulated_store_test.cc LIBS chronik_store_workload TIMEOUT 600)
 endif()
 
 # The upper half: clusters of the kernel on it; in brokers/ of whole brokers.
@@ -39,17 +48,29 @@ chronik_library(chronik_simulated_cluster
 chronik_alone(brokers/workload.cc)
 chronik_executable(chronik-sim SOURCES sim_main.cc LIBS chronik_simulated_cluster gflags)
 if(CHRONIK_TESTS)
-  chronik_test(simulation_test SOURCES simulation_test.cc LIBS chronik_simulated_cluster)
-  # Under a sanitizer a seed costs ten times as much.
-  set(seeds 300)
-  if(CHRONIK_SANITIZE)
-    set(seeds 40)
+  chronik_test(simulation_test SOURCES simulation_test.cc LIBS chronik_simulated_cluster TIMEOUT 600)
+  chronik_test(availability_test SOURCES brokers/availability_test.cc LIBS chronik_simulated_cluster chronik_config
+    TIMEOUT 600)
+  chronik_long_test(availability_test)
+  if(TARGET api_test)  # runs a broker on a virtual clock, too
+    chronik_long_test(api_test)
   endif()
-  add_test(NAME simulation_campaign COMMAND chronik-sim --seeds 1..${seeds} --jobs 2)
-  set_tests_properties(simulation_campaign PROPERTIES TIMEOUT 600 LABELS simulation PROCESSORS 2)
-  math(EXPR seeds "${seeds} / 2")
-  add_test(NAME simulation_brokers COMMAND chronik-sim --cluster --seeds 1..${seeds} --jobs 2)
-  set_tests_properties(simulation_brokers PROPERTIES TIMEOUT 600 LABELS simulation PROCESSORS 2)
+  # Under a sanitizer a seed costs ten times as much.
+  set(seeds 60)
+  set(long_seeds 300)
+  if(CHRONIK_SANITIZE)
+    set(seeds 20)
+    set(long_seeds 40)
+  endif()
+  math(EXPR timeout "600 * ${CHRONIK_SLOWDOWN}")
+  math(EXPR broker_seeds "${long_seeds} / 2")
+  add_test(NAME simulation_campaign COMMAND chronik-sim --seeds 1..${seeds} --jobs 1)
+  add_test(NAME simulation_brokers COMMAND chronik-sim --cluster --seeds 1..${seeds} --jobs 1)
+  set_tests_properties(simulation_campaign simulation_brokers PROPERTIES TIMEOUT ${timeout} LABELS simulation)
+  add_test(NAME simulation_campaign_long CONFIGURATIONS long COMMAND chronik-sim --seeds 1..${long_seeds} --jobs 2)
+  add_test(NAME simulation_brokers_long CONFIGURATIONS long
+    COMMAND chronik-sim --cluster --seeds 1..${broker_seeds} --jobs 2)
+  set_tests_properties(simulation_campaign_long simulation_brokers_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
   add_test(NAME simulation_same_hash COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/same_hash_test.py)
   set_tests_properties(simulation_same_hash PROPERTIES TIMEOUT 600 LABELS simulation PROCESSORS 2 SKIP_RETURN_CODE 77)
 endif()
@@ -74,5 +95,5 @@ add_library(chronik_mutants OBJECT mutants.cc ${mutated})
 _chronik_root(chronik_mutants)
 target_compile_definitions(chronik_mutants PRIVATE CHRONIK_MUTATIONS)
 target_link_libraries(chronik_mutants PUBLIC chronik_simulated_cluster)
-chronik_test(mutation_test SOURCES mutation_test.cc LIBS chronik_mutants TIMEOUT 600)
-set_tests_properties(mutation_test PROPERTIES PROCESSORS 2)
+chronik_test(mutation_test SOURCES mutation_test.cc LIBS chronik_mutants TIMEOUT 1800)
+chronik_long_test(mutation_test PROCESSORS 2)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: the simulator finds bugs. Method: each mutant, a known bug built in behind CHRONIK_MUTANT, is switched on and
-// has to be found within its number of seeds; with none switched on the same seeds find nothing. Prints for each what
-// found it, and when. CHRONIK_SIM_SCENARIO=<name> and CHRONIK_SIM_SEEDS=<number> look elsewhere, and longer.
+// has to be found; with none switched on the same seeds find nothing. Prints for each what found it, and when.
+// By default a seed that is known to find the mutant runs first, and a search follows only if it no longer does. With
+// CHRONIK_TEST_LONG or CHRONIK_SIM_SEED=<first> each mutant has to be found within its number of seeds.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -13,6 +14,8 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <string_view>
+#include <utility>
 
 #include "tests/simulation/campaign.h"
 #include "tests/simulation/mutants.h"
@@ -21,7 +24,7 @@ namespace chronik::sim {
 namespace {
 
 constexpr unsigned kJobs = 2;
-constexpr std::chrono::minutes kWallTime(10);
+constexpr std::chrono::minutes kWallTime(60);
 
 class EachMutant : public testing::TestWithParam<Mutant> {};
 
@@ -30,22 +33,45 @@ uint64_t FirstSeed() {
   return text == nullptr ? 1 : std::strtoull(text, nullptr, 10);
 }
 
+bool FullSearch() { return std::getenv("CHRONIK_TEST_LONG") != nullptr || std::getenv("CHRONIK_SIM_SEED") != nullptr; }
+
+CampaignResult Search(const Mutant& mutant) {
+  const RunOptions options = OptionsOf(mutant.scenario);
+  if (FullSearch()) return RunCampaign(options, FirstSeed(), FirstSeed() + mutant.seeds - 1, kJobs, kWallTime);
+  CampaignResult known = RunCampaign(options, mutant.known_seed, mutant.known_seed, 1, kWallTime);
+  if (known.failed) return known;
+  std::printf("known_seed %llu in mutants.cc is stale; searching\n",
+              static_cast<unsigned long long>(mutant.known_seed));
+  // Every change of the product deals the seeds again, so the limit is far beyond what a search usually takes.
+  return RunCampaign(options, 1, 10 * mutant.seeds, 1, kWallTime);
+}
+
+// Shows that the seed failed because of the mutant. Runs once for each scenario and seed.
+void ExpectTrueProgramPasses(std::string_view scenario, uint64_t seed) {
+  static std::set<std::pair<std::string_view, uint64_t>> checked;
+  if (!checked.emplace(scenario, seed).second) return;
+  RunOptions options = OptionsOf(scenario);
+  options.seed = seed;
+  EXPECT_EQ(RunApart(options), "") << scenario << ", seed " << seed << ", without a mutant";
+}
+
 TEST_P(EachMutant, IsFound) {
   const Mutant& mutant = GetParam();
   const uint64_t first = FirstSeed();
   SwitchOn(mutant.name);
-  const CampaignResult result =
-      RunCampaign(OptionsOf(mutant.scenario), first, first + mutant.seeds - 1, kJobs, kWallTime);
+  const CampaignResult result = Search(mutant);
   SwitchOn("");
   ASSERT_TRUE(result.failed) << result.seeds << " seeds find nothing";
   std::printf("found by seed %llu of %llu: %s\n", static_cast<unsigned long long>(result.failed_seed - first + 1),
               static_cast<unsigned long long>(mutant.seeds), result.violation.c_str());
+  ExpectTrueProgramPasses(mutant.scenario, result.failed_seed);
 }
 
 INSTANTIATE_TEST_SUITE_P(Simulator, EachMutant, testing::ValuesIn(Mutants().begin(), Mutants().end()),
                          [](const auto& mutant) { return std::string(mutant.param.name); });
 
 TEST(MutationTest, FindsNothingInTheTrueProgram) {
+  if (!FullSearch()) GTEST_SKIP() << "only with CHRONIK_TEST_LONG; IsFound checks the seeds that it uses";
   const uint64_t first = FirstSeed();
   for (const Scenario& scenario : Scenarios()) {
     uint64_t seeds = 0;

@@ -3,10 +3,12 @@
 // and what must hold of their metadata and their groups at any time.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "kernel/metadata/image.h"
@@ -19,6 +21,8 @@ class Cluster {
   Cluster(Scheduler& scheduler, size_t nodes, bool fetch_from_followers);
   ~Cluster();
 
+  // Before Start.
+  void AdjustSettings(std::function<void(broker::Settings&)> adjust) { context_.adjust_settings = std::move(adjust); }
   void Start();
   // Ends all processes and takes them down.
   void Stop();

@@ -103,6 +103,7 @@ broker::Settings Node::MakeSettings() const {
   settings.replica_lag_max = seconds(2);
   settings.replica_lag_max_entries = 200;
   settings.join_timeout = seconds(20);
+  if (context_.adjust_settings) context_.adjust_settings(settings);
   return settings;
 }
 

@@ -29,6 +29,8 @@ struct NodeContext {
   bool fetch_from_followers = false;
   // The process would end with this. Any thread.
   std::function<void(size_t slot, uint64_t boot, const Error& why)> on_fatal;
+  // Optional: changes the settings of each process before it starts.
+  std::function<void(broker::Settings&)> adjust_settings = {};
 };
 
 class Node {

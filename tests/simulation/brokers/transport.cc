@@ -12,7 +12,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr Duration kSilence = milliseconds(1500);  // until a connection is given up
 constexpr uint64_t kFrameBytesMax = 8 << 20;
 constexpr uint32_t kHelloBytesMax = 4096;
 
@@ -37,7 +36,7 @@ void LinkNetwork::Detach(size_t slot, uint64_t seen_percent) {
       End(other, slot, CHR_E_CLOSED, "connection closed by the peer");
       continue;
     }
-    scheduler_.After(kSilence, [this, slot, other, number = link(other, slot).number] {
+    scheduler_.After(idle_timeout_, [this, slot, other, number = link(other, slot).number] {
       if (link(other, slot).up && link(other, slot).number == number) End(other, slot, CHR_E_TIMEOUT, "silent");
     });
   }
@@ -111,7 +110,7 @@ void LinkNetwork::Cut(size_t from, size_t to, bool cut) {
 void LinkNetwork::Watch() {
   for (size_t from = 0; from < kSlotsMax; ++from) {
     for (size_t to = 0; to < kSlotsMax; ++to) {
-      const auto silent = [this](const Link& l) { return l.cut && scheduler_.Now() - l.cut_since > kSilence; };
+      const auto silent = [this](const Link& l) { return l.cut && scheduler_.Now() - l.cut_since > idle_timeout_; };
       if (link(from, to).up && (silent(link(from, to)) || silent(link(to, from))))
         End(from, to, CHR_E_TIMEOUT, "silent");
     }

@@ -51,6 +51,7 @@ class LinkNetwork {
   void Break(size_t a, size_t b);
   void FillQueues(bool full) { full_ = full; }  // whoever sends finds the queue full
   void Heal();
+  void SetIdleTimeout(Duration timeout) { idle_timeout_ = timeout; }
   // Gives up connections that are silent for too long. Now and then.
   void Watch();
 
@@ -81,6 +82,7 @@ class LinkNetwork {
   Scheduler& scheduler_;
   NetworkSettings settings_;
   LinkCounts counts_;
+  Duration idle_timeout_ = std::chrono::milliseconds(1500);  // until a silent connection is given up
   bool full_ = false;
   uint64_t connections_ = 0;
   std::array<Endpoint*, kSlotsMax> endpoints_{};
