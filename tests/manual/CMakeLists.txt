@@ -1,0 +1,5 @@
+# Runs the commands of the manual (deployment, operations, recovery, migration) against real brokers.
+# Not under ThreadSanitizer, where chronikctl crashes in librdkafka's threads.
+if(TARGET chronikctl AND TARGET transport_tcp AND TARGET discovery_dns AND NOT CHRONIK_SANITIZE STREQUAL "thread")
+  chronik_python_test(manual_test FILE manual_test.py TIMEOUT 900 LABEL cluster)
+endif()

@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: the commands of the deployment, operations, recovery and migration pages work as they are written.
+
+Method: a scenario is a list of the pages' `sh` blocks, with failures and checks in between. It runs as one bash script in an
+empty home directory, with free ports in place of the documented ones. prelude.sh has the stand-ins and the added steps.
+"""
+
+import contextlib
+import dataclasses
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import textwrap
+import unittest
+
+from chronik_process import BUILD, free_ports
+
+HERE = pathlib.Path(__file__).resolve().parent
+PAGES = ("deployment", "operations", "recovery", "migration")
+PORTS = ("9092", "19092", "9644")
+SCENARIO_TIMEOUT_S = 600
+HEADING_OR_BLOCK = re.compile(r"^#+ (?P<heading>[^\n]*)|^ *```(?P<kind>\w*)(?: exit=(?P<exit>\d+))?\n(?P<text>.*?)^ *```$",
+                              re.DOTALL | re.MULTILINE)
+
+
+@dataclasses.dataclass(frozen=True)
+class Block:
+    page: str
+    heading: str
+    line: int
+    text: str
+    exit_code: int
+
+    def script(self):
+        label = f"echo '--- docs/{self.page}.md:{self.line}'\n"
+        if self.exit_code == 0:
+            return label + self.text
+        return f"{label}status=0\n{{\n{self.text}}} || status=$?\n[ $status = {self.exit_code} ]"
+
+
+def read_blocks(page):
+    text = (HERE.parents[1] / f"docs/{page}.md").read_text()
+    heading = ""
+    for match in HEADING_OR_BLOCK.finditer(text):
+        if match["heading"]:
+            heading = match["heading"]
+        elif match["kind"] == "sh":
+            line = text.count("\n", 0, match.start()) + 1
+            yield Block(page, heading, line, textwrap.dedent(match["text"]), int(match["exit"] or 0))
+
+
+BLOCKS = [block for page in PAGES for block in read_blocks(page)]
+
+
+def section(page, heading):
+    blocks = [block for block in BLOCKS if (block.page, block.heading) == (page, heading)]
+    assert blocks, f"docs/{page}.md has no commands under '{heading}'"
+    return blocks
+
+
+INSTALL = section("deployment", "Install")
+ONE_NODE = section("deployment", "One node")
+THREE_NODES = section("deployment", "Three nodes")
+FUNCTIONS = THREE_NODES[:2]
+# `chronikctl consume` starts the creation of __consumer_offsets. Finish it, so that it does not race with a later step.
+AWAIT_OFFSETS_TOPIC = """python3 -c 'from confluent_kafka import Consumer, TopicPartition
+client = Consumer({"bootstrap.servers": "127.0.0.1:9092", "group.id": "manual"})
+client.committed([TopicPartition("orders", 0)], timeout=200)
+client.close()'
+for n in 1 2 3; do
+  until ctl $n partitions list --topic __consumer_offsets > /dev/null; do sleep 1; done
+  await_healthy $n
+done"""
+CLUSTER = [*INSTALL, *THREE_NODES, AWAIT_OFFSETS_TOPIC]
+REPLACE_A_DISK = section("recovery", "Replace a disk")
+CAUGHT_UP = REPLACE_A_DISK[-1]
+
+DEPLOYMENT = [
+    *CLUSTER,
+    *section("deployment", "TLS between nodes"),
+    "expect_records 3 orders 1000",
+    *section("deployment", "DNS discovery"),
+]
+OPERATIONS = [
+    *CLUSTER,
+    *section("operations", "Check the cluster"),
+    *section("operations", "Restart a node"),
+    *section("operations", "Rebalance leaders"),
+    *section("operations", "Add a node"),
+    *section("operations", "Reassign partitions"),
+    """await_that 1 'p[0]["replicas"] == [4, 2, 3] and "previous" not in p[0]'""",
+    *section("operations", "Decommission a node"),
+    """holds 1 '[m["id"] for m in c["members"]] == [1, 2, 3]'""",
+    *section("operations", "Upgrade"),
+    "await_healthy 1; expect_records 1 orders 1000",
+]
+BACKUP_AND_GROWTH = [
+    *INSTALL,
+    *ONE_NODE,
+    *section("operations", "Back up and restore"),
+    "rm -r $BASE/single; mv $BASE/restored $BASE/single",
+    *FUNCTIONS,
+    *section("migration", "From one node to a cluster"),
+    """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
+    '[ "$(ctl 3 consume greetings)" = hello ]',
+]
+LOST_DISK = [
+    *CLUSTER,
+    *REPLACE_A_DISK,
+    """await_that 3 'sum(x["local"]["log_end_offset"] for x in p) == 1000'""",
+    *section("recovery", "Corrupt data"),
+    *section("recovery", "Full disk"),
+    "expect_records 3 orders 1000",
+]
+LOST_MAJORITY = [
+    *CLUSTER,
+    CAUGHT_UP,
+    # The survivor may lack the newest records, so wait until it has them all.
+    """await_that 1 'sum(x["local"]["log_end_offset"] for x in p) == 1000'""",
+    "lose_disk 2; lose_disk 3",
+    """await_that 1 'c["metadata"]["leader"] is None and all(x["leader"] is None for x in p)'""",
+    *section("recovery", "Recover a lost majority"),
+    "seq 1001 1100 | ctl 3 produce orders; expect_records 3 orders 1100",
+]
+LOST_PARTITION = [
+    *CLUSTER,
+    """python3 -c 'from confluent_kafka.admin import *
+client = AdminClient({"bootstrap.servers": "127.0.0.1:9092"})
+client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operation_timeout=200,
+                     request_timeout=200)["audit"].result()'""",
+    """await_that 1 'p[0]["topic"] == "audit" and len(p[0]["isr"]) == 2'""",
+    "seq 100 | ctl 1 produce audit; lose_disk 2",
+    """await_that 1 'p[0]["leader"] is None'""",
+    *section("recovery", "Recover one partition"),
+    "start_node 2; await_ready 2",
+    CAUGHT_UP,
+    "expect_records 2 audit 100",
+]
+SCENARIOS = [DEPLOYMENT, OPERATIONS, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
+
+
+def script_of(steps):
+    ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
+    text = "\n".join(step.script() if isinstance(step, Block) else step for step in steps)
+    return 'source "$MANUAL_TEST/prelude.sh"\n' + re.sub(rf"(?<=:)({'|'.join(PORTS)})\b", lambda port: str(ports[port[0]]), text)
+
+
+def run(script, home):
+    """Returns the exit code of the script, or None after a timeout. Ends every process that the script started."""
+    env = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+    env |= {"PATH": f"{pathlib.Path(sys.executable).parent}:/usr/bin:/bin", "HOME": str(home), "LANG": "C.UTF-8",
+            "BUILD": str(BUILD.resolve()), "MANUAL_TEST": str(HERE), "PYTHONPATH": str(HERE.parent),
+            "PYTHONDONTWRITEBYTECODE": "1"}
+    with open(home / "output", "wb") as output:
+        shell = subprocess.Popen(["bash", "-c", script], env=env, cwd=home, stdin=subprocess.DEVNULL, stdout=output,
+                                 stderr=output, start_new_session=True)
+    try:
+        return shell.wait(SCENARIO_TIMEOUT_S)
+    except subprocess.TimeoutExpired:
+        return None
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(shell.pid, signal.SIGKILL)
+        shell.wait()
+
+
+class Manual(unittest.TestCase):
+    def follow(self, steps):
+        with tempfile.TemporaryDirectory(prefix="chronik-manual-", ignore_cleanup_errors=True) as directory:
+            home = pathlib.Path(directory)
+            code = run(script_of(steps), home)
+            if code != 0:
+                logs = [*sorted(home.glob("chronik-nodes/*/log")), home / "output"]
+                tails = "".join(f"\n=== {log}\n{log.read_text(errors='replace')[-4000:]}" for log in logs)
+                self.fail(f"{tails}\nthe script {'timed out' if code is None else f'exited with {code}'}")
+
+    def test_every_block_is_in_a_scenario(self):
+        self.assertEqual([block for block in BLOCKS if not any(block in steps for steps in SCENARIOS)], [])
+
+    def test_deployment(self):
+        self.follow(DEPLOYMENT)
+
+    def test_operations(self):
+        self.follow(OPERATIONS)
+
+    def test_a_restored_node_grows_into_a_cluster(self):
+        self.follow(BACKUP_AND_GROWTH)
+
+    def test_a_disk_is_replaced(self):
+        self.follow(LOST_DISK)
+
+    def test_a_lost_majority_is_recovered(self):
+        self.follow(LOST_MAJORITY)
+
+    def test_a_partition_with_two_replicas_is_recovered(self):
+        self.follow(LOST_PARTITION)
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that run() ends the brokers
+    unittest.main(verbosity=2)

@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+# Sourced by manual_test.py before the manual's commands: stand-ins for some programs, and the steps that a scenario adds.
+# The manual itself defines BASE, PREFIX and ctl.
+set -eo pipefail
+
+# Links the build instead of copying it. tests/sdk/guide_test.py runs the real installation.
+cmake() {
+  [ "$*" = "--install build/release --prefix $PREFIX --component broker" ]
+  mkdir -p "$PREFIX"
+  ln -s "$BUILD/bin" "$PREFIX/bin"
+}
+
+kafka-reassign-partitions.sh() { python3 "$MANUAL_TEST/kafka_tools.py" reassign-partitions "$@"; }
+kafka-leader-election.sh() { python3 "$MANUAL_TEST/kafka_tools.py" leader-election "$@"; }
+
+# A loaded machine may need more than the default of 15 seconds.
+chronikctl() { command chronikctl --timeout 200 "$@"; }
+
+# The manual sleeps only between polls. Polls faster, and stops waiting if a node has exited.
+sleep() {
+  local file
+  for file in "$BASE"/*/pid; do
+    if [ -e "$file" ] && ! kill -0 "$(cat "$file")"; then
+      echo "the node of $file has exited"
+      exit 1
+    fi
+  done
+  command sleep 0.1
+}
+
+lose_disk() {
+  local pid
+  pid=$(cat "$BASE/$1/pid")
+  rm "$BASE/$1/pid"
+  kill -KILL "$pid"
+  wait "$pid" || true
+  rm -r "${BASE:?}/$1/data"
+}
+
+# holds NODE EXPRESSION: evaluates Python on the node's view. `p` lists the partitions of user topics and `c` is its cluster.
+holds() {
+  { ctl "$1" --format json partitions list && ctl "$1" --format json cluster status; } | python3 -c '
+import json, sys
+text = sys.stdin.read()
+first, end = json.JSONDecoder().raw_decode(text)
+partitions = [x for x in first["partitions"] if not x["topic"].startswith("__")]
+sys.exit(not eval(sys.argv[1], {"p": partitions, "c": json.loads(text[end:])["cluster"]}))' "$2"
+}
+
+await_that() { until holds "$@"; do sleep 1; done; }
+
+# expect_records NODE TOPIC COUNT: the topic holds exactly the numbers 1 to COUNT.
+expect_records() { ctl "$1" consume "$2" | sort -n | diff - <(seq "$3"); }
