@@ -2,6 +2,8 @@
 """A chronikd process for tests: started on free loopback ports, waited for by its own readiness, ended for sure.
 
 CHRONIK_TEST_LOG_STORE: path of a plugin that every broker without a [plugins.log_store] of its own uses as its log store.
+CHRONIK_TEST_LONG: tests run at full length, and with a random seed.
+CHRONIK_TEST_SEED: the seed of the tests' random choices.
 """
 
 import atexit
@@ -11,6 +13,7 @@ import http.client
 import itertools
 import os
 import pathlib
+import random
 import shutil
 import signal
 import socket
@@ -21,38 +24,58 @@ import time
 BUILD = pathlib.Path(os.environ.get("CHRONIK_BUILD", pathlib.Path(__file__).parents[1] / "build/release"))
 CHRONIKD = BUILD / "bin/chronikd"
 LOG_STORE = os.environ.get("CHRONIK_TEST_LOG_STORE")
-# ThreadSanitizer makes everything slower: then tests wait longer, and promises of speed are checked loosely or not at all.
+LONG = bool(os.environ.get("CHRONIK_TEST_LONG"))
+SEED = int(os.environ.get("CHRONIK_TEST_SEED", random.randrange(1 << 30) if LONG else 1))
+# ThreadSanitizer makes everything slower, so tests wait longer.
 UNDER_TSAN = "CHRONIK_SANITIZE:STRING=thread" in (BUILD / "CMakeCache.txt").read_text()
 SLOWDOWN = 5 if UNDER_TSAN else 1
+# Added to deadlines, so that a busy machine or a stalled disk fails no test. Only a failing test waits so long.
+STALL_SECONDS = 90
 
 
 PORTS = range(10000, int(pathlib.Path("/proc/sys/net/ipv4/ip_local_port_range").read_text().split()[0]))
 next_port = itertools.count(os.getpid() * 211)  # processes that run beside each other begin far apart
+reservations = []  # file descriptors
 
 
 def free_ports(count):
-    """Ports that nobody listens on now and that this process was not given before: their brokers may start, or start again,
-    much later. Below those that the system gives to outgoing connections."""
+    """Ports that nobody listens on now, reserved until this process ends: their brokers may start, or start again, much
+    later. Below those that the system gives to outgoing connections. A reservation is an abstract Unix socket that is named
+    after the port, so that tests beside this one skip it."""
     ports = []
     while len(ports) < count:
         port = PORTS[next(next_port) % len(PORTS)]
-        with socket.socket() as s, contextlib.suppress(OSError):
-            s.bind(("127.0.0.1", port))
+        with socket.socket(socket.AF_UNIX) as reservation, socket.socket() as probe, contextlib.suppress(OSError):
+            reservation.bind(f"\0chronik-test-port-{port}")
+            probe.bind(("127.0.0.1", port))
+            reservations.append(reservation.detach())
             ports.append(port)
     return ports
 
 
+def seeded_random():
+    """A generator for one test's choices; the seed is printed, so that a failure can be repeated."""
+    print(f"CHRONIK_TEST_SEED={SEED}")
+    return random.Random(SEED)
+
+
+def deadline_for(seconds):
+    """How long to wait for something that takes at most `seconds` on a quiet machine."""
+    return seconds * SLOWDOWN + STALL_SECONDS
+
+
 def wait_until(condition, seconds, what):
-    """Polls `condition` every few milliseconds; its first true value is returned."""
-    seconds *= SLOWDOWN
-    deadline = time.monotonic() + seconds
+    """Polls `condition` until `deadline_for(seconds)`; its first true value is returned. The polls get rarer, to leave the
+    processors to what is waited for."""
+    begin = time.monotonic()
     while True:
         value = condition()
         if value:
             return value
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {seconds} s: {what}")
-        time.sleep(0.005)
+        waited = time.monotonic() - begin
+        if waited > deadline_for(seconds):
+            raise AssertionError(f"not within {waited:.0f} s: {what}")
+        time.sleep(min(0.1, 0.005 + waited / 20))
 
 
 @functools.cache
@@ -120,22 +143,36 @@ class Chronikd:
         return self.prefix + [str(CHRONIKD), "--data-dir", str(self.data_dir), "--listen", self.address,
                               "--http-listen", f"{self.host}:{self.http_port}", *self.args]
 
-    def start(self, ready_within=20):
+    def launch(self):
+        """Starts the process and does not wait for it."""
         with open(self.root / "chronikd.log", "ab") as log:
             self.process = subprocess.Popen(self.command(), stdout=log, stderr=log, stdin=subprocess.DEVNULL,
                                             env=self.env, start_new_session=True)
+
+    def start(self, ready_within=20):
+        self.launch()
         begin = time.monotonic()
-        wait_until(self._ready_or_dead, ready_within, f"broker ready; its log:\n{self.log}")
-        if self.process.poll() is not None:
-            raise AssertionError(f"chronikd ended with {self.process.returncode}:\n{self.log}")
+        self.await_event(self._ready, ready_within, "broker ready")
         return time.monotonic() - begin
 
-    def _ready_or_dead(self):
-        return self.process.poll() is not None or self.http("/readyz")[0] == 200
+    def await_event(self, condition, seconds, what):
+        """As wait_until, but fails at once if the broker ends, and shows its log."""
+        try:
+            wait_until(lambda: self.process.poll() is not None or condition(), seconds, what)
+        except AssertionError as late:
+            raise AssertionError(f"{late}; its log:\n{self.log}") from None
+        if self.process.poll() is not None:
+            raise AssertionError(f"chronikd ended with {self.process.returncode}:\n{self.log}")
+
+    def await_log(self, text, seconds=20):
+        self.await_event(lambda: text in self.log, seconds, f"a log line with '{text}'")
+
+    def _ready(self):
+        return self.http("/readyz")[0] == 200
 
     def http(self, path):
         """(status, body); status 0 if nobody answers."""
-        connection = http.client.HTTPConnection(self.host, self.http_port, timeout=5)
+        connection = http.client.HTTPConnection(self.host, self.http_port, timeout=STALL_SECONDS)
         try:
             connection.request("GET", path)
             response = connection.getresponse()
@@ -153,7 +190,7 @@ class Chronikd:
 
     def terminate(self, within=30):
         self.process.send_signal(signal.SIGTERM)
-        return self.process.wait(within)
+        return self.process.wait(deadline_for(within))
 
     def restart(self):
         self.kill()

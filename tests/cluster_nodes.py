@@ -5,6 +5,7 @@ CHRONIK_TEST_TRANSPORT: the plugin that carries the messages between the nodes.
 """
 
 import concurrent.futures
+import contextlib
 import http.client
 import json
 import os
@@ -19,16 +20,26 @@ import unittest
 import confluent_kafka
 import confluent_kafka.admin
 
-from chronik_process import Chronikd, free_ports, wait_until
+from chronik_process import LONG, Chronikd, deadline_for, free_ports, wait_until
+from timing import BENCHMARK
 
 TRANSPORT = os.environ.get("CHRONIK_TEST_TRANSPORT", "transport_tcp")
+STEADY_ELECTION_TIMEOUT_MS = 5000
+
+
+def default_directory():
+    """Where a cluster's data goes: into memory if there is room, as its nodes would otherwise wait for each other's syncs and
+    for those of all other tests. Long runs and the benchmark use the disk."""
+    memory = pathlib.Path("/dev/shm")
+    fits = os.access(memory, os.W_OK) and shutil.disk_usage(memory).free > 4 << 30
+    return memory if fits and not LONG and not BENCHMARK else None
 
 
 class Cluster:
     """Nodes 1 to `size`, which share one configuration file. `directory`: where their data is."""
 
     def __init__(self, size=3, more="", racks=False, directory=None):
-        self.root = pathlib.Path(tempfile.mkdtemp(prefix="chronik-cluster-", dir=directory))
+        self.root = pathlib.Path(tempfile.mkdtemp(prefix="chronik-cluster-", dir=directory or default_directory()))
         self.more, self.racks, self.peers, self.nodes = more, racks, [], {}
         addresses = self.free_addresses(range(1, size + 1))
         for number, (client, rpc) in addresses.items():
@@ -82,20 +93,36 @@ class Cluster:
         admin = confluent_kafka.admin.AdminClient(
             {"bootstrap.servers": self.nodes[through].address if through else self.addresses, "log_level": 0})
         new = confluent_kafka.admin.NewTopic(topic, partitions, replicas)
-        admin.create_topics([new], operation_timeout=20)[topic].result(30)
+        admin.create_topics([new], operation_timeout=deadline_for(20))[topic].result(deadline_for(30))
 
     def partitions(self, topic, through):
         """By number: what one node's metadata says of them (leader, replicas, isrs)."""
         admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": self.nodes[through].address, "log_level": 0})
-        return admin.list_topics(topic, timeout=10).topics[topic].partitions
+        return admin.list_topics(topic, timeout=deadline_for(10)).topics[topic].partitions
 
     def leaders(self, topic, through):
         """By partition, as one node tells it; -1 where there is none."""
         found = self.partitions(topic, through)
         return {p: found[p].leader for p in sorted(found)}
 
+    def await_formed(self):
+        """Waits until every node is connected to all others, and a majority of the metadata group outlives any one of them.
+        A founder that starts late serves before it votes."""
+        def formed(node):
+            told = admin(node, "GET", "/v1/cluster")[1]
+            alive = {member["id"] for member in told["members"] if member["registered"] and member["alive"]}
+            reasons = admin(node, "GET", "/v1/broker/safe-to-stop")[1]["reasons"]
+            safe = len(self.nodes) < 3 or all(reason["kind"] != "metadata_loses_majority" for reason in reasons)
+            return alive == set(self.nodes) and "next_voters" not in told["metadata"] and safe
+        for number, node in self.nodes.items():
+            node.await_event(lambda node=node: formed(node), 30, f"node {number} sees the whole cluster")
+
     def __enter__(self):
-        self.start()
+        with contextlib.ExitStack() as on_failure:
+            on_failure.push(self)
+            self.start()
+            self.await_formed()
+            on_failure.pop_all()
         return self
 
     def __exit__(self, exc_type, exc, trace):
@@ -107,9 +134,20 @@ class Cluster:
         shutil.rmtree(self.root, ignore_errors=True)
 
 
+class SteadyCluster(Cluster):
+    """A cluster for tests that rely on who leads. Its election timeout is so long that a busy machine causes no election;
+    a killed node is still noticed at once, by its closed connections. The benchmark keeps the default timeout."""
+
+    def make_node(self, number, client, config):
+        node = super().make_node(number, client, config)
+        if not BENCHMARK:
+            node.env["CHRONIK_RAFT_ELECTION_TIMEOUT_MS"] = str(STEADY_ELECTION_TIMEOUT_MS)
+        return node
+
+
 class UnixConnection(http.client.HTTPConnection):
     def __init__(self, path):
-        super().__init__("localhost", timeout=30)
+        super().__init__("localhost", timeout=deadline_for(30))
         self.path = path
 
     def connect(self):
@@ -151,7 +189,7 @@ class Writer:
     def __init__(self, addresses, topic, partition=0, size=0):
         self.producer = confluent_kafka.Producer({
             "bootstrap.servers": addresses, "acks": "all", "enable.idempotence": True, "linger.ms": 0,
-            "message.timeout.ms": 60000, "retry.backoff.ms": 20, "topic.metadata.refresh.fast.interval.ms": 20,
+            "message.timeout.ms": 180000, "retry.backoff.ms": 20, "topic.metadata.refresh.fast.interval.ms": 20,
             # Its default is up to 10 s after some failures within 10 s: nodes that die again and again are known to it as bad.
             "reconnect.backoff.ms": 20, "reconnect.backoff.max.ms": 100,
             # A first connection to a new leader may wait for a timer of librdkafka's (2.0.2) for a whole second.
@@ -176,7 +214,7 @@ class Writer:
             self.producer.produce(self.topic, value.ljust(self.size), partition=self.partition, on_delivery=self.delivered)
             number += 1
             self.producer.poll(0.002)
-        self.producer.flush(60)
+        self.producer.flush(180)
 
     def stop(self):
         self.stopping = True
@@ -195,7 +233,7 @@ def read_records(addresses, topic, partition=0, more=()):
     consumer.assign([confluent_kafka.TopicPartition(topic, partition, confluent_kafka.OFFSET_BEGINNING)])
     records = []
     while True:
-        message = consumer.poll(30)
+        message = consumer.poll(deadline_for(30))
         if message is None:
             raise AssertionError("silence")
         if message.error():

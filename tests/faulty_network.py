@@ -19,7 +19,7 @@ import sys
 import threading
 import time
 
-from cluster_nodes import Cluster
+from cluster_nodes import Cluster, SteadyCluster
 
 INSIDE = "CHRONIK_TEST_IN_NAMESPACE"
 CLONE_NEWNET = 0x40000000
@@ -155,6 +155,10 @@ class NetworkCluster(Cluster):
     def __exit__(self, exc_type, exc, trace):
         super().__exit__(exc_type, exc, trace)
         self.network.close()
+
+
+class SteadyNetworkCluster(NetworkCluster, SteadyCluster):
+    """For faults that must cause no election."""
 
 
 def carry(tuns):

@@ -8,14 +8,11 @@ import json
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
 from chronik_process import BUILD, Chronikd, wait_until
-
-sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "cluster"))
-from cluster_test import Cluster  # pylint: disable=wrong-import-position
+from cluster_nodes import SteadyCluster
 
 CTL = BUILD / "bin/chronikctl"
 ENVIRONMENT = {key: value for key, value in os.environ.items() if not key.startswith("CHRONIK_")}
@@ -276,7 +273,7 @@ class OneNode(CtlTest):
 
 class ThreeNodes(CtlTest):
     def test_an_acked_message_is_in_three_logs(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             cluster.create("t", 2)
             self.ok("--bootstrap", cluster.addresses, "produce", "t", "--partition", 1, stdin="in all three\n")
             node = cluster.nodes[1]
@@ -305,7 +302,7 @@ class ThreeNodes(CtlTest):
             self.assertEqual(self.ok("--bootstrap", cluster.addresses, "consume", "t", "--partition", 1).out, "in all three\n")
 
     def test_health_follows_a_death_and_a_return(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             cluster.create("t", 3)
             node = cluster.nodes[1]
 
@@ -314,6 +311,7 @@ class ThreeNodes(CtlTest):
 
             wait_until(healthy, 20, "a new cluster is healthy")
             for other in cluster.nodes.values():
+                wait_until(lambda n=other: ctl("--data-dir", n.data_dir, "cluster", "safe-to-stop").code == 0, 20, "it may stop")
                 self.assertTrue(self.ask(other, "cluster", "safe-to-stop")["safe"])
             cluster.nodes[3].kill()
             wait_until(lambda: not healthy(), 20, "a death is noticed")
@@ -328,7 +326,7 @@ class ThreeNodes(CtlTest):
             wait_until(healthy, 30, "healthy again")
 
     def test_a_leadership_is_moved_through_any_node(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             cluster.create("t")
             for asked in cluster.nodes.values():
                 before = wait_until(lambda n=asked: self.ask(n, "partitions", "list", "--topic", "t")["partitions"][0]["leader"],
@@ -347,7 +345,7 @@ class ThreeNodes(CtlTest):
             self.assertEqual(ctl(*base, "x", "--partition", 0, "--to", 1).code, 4)
 
     def test_a_node_joins_with_what_cluster_add_says_and_another_leaves(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             cluster.create("t", 4)
             through = ["--data-dir", cluster.nodes[2].data_dir, "cluster"]
             client, rpc = cluster.free_addresses([4])[4]
@@ -386,7 +384,7 @@ class ThreeNodes(CtlTest):
             self.assertIn("2 brokers would be left", refused.err)
 
     def test_a_decommission_is_called_off(self):
-        with Cluster(size=4) as cluster:
+        with SteadyCluster(size=4) as cluster:
             cluster.create("t", 1, replicas=3)
             held = wait_until(lambda: self.ask(cluster.nodes[1], "partitions", "list")["partitions"][0]["replicas"], 20, "replicas")
             asked, leaving = cluster.nodes[held[0]], held[1]

@@ -13,9 +13,10 @@ import confluent_kafka.admin
 import kafka
 import kafka.admin
 
-from chronik_process import Chronikd
+from chronik_process import Chronikd, deadline_for
 
 MESSAGES = 200
+WAIT_S = deadline_for(20)
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
 
 
@@ -31,7 +32,7 @@ def consume_confluent(address, topic, count, partitions=1):
     out = {p: [] for p in range(partitions)}
     got = 0
     while got < count:
-        message = consumer.poll(15)
+        message = consumer.poll(WAIT_S)
         if message is None:
             raise AssertionError(f"{got} of {count} messages, then silence")
         if message.error():
@@ -49,13 +50,13 @@ class Confluent(unittest.TestCase):
             for acks in ("0", "1", "all"):
                 for codec in CODECS:
                     topic = f"confluent-{acks}-{codec}"
-                    admin.create_topics([confluent_kafka.admin.NewTopic(topic, 1, 1)])[topic].result(20)
+                    admin.create_topics([confluent_kafka.admin.NewTopic(topic, 1, 1)])[topic].result(WAIT_S)
                     producer = confluent_kafka.Producer({"bootstrap.servers": broker.address, "acks": acks,
                                                          "compression.type": codec, "linger.ms": 5})
                     failed = []
                     for value in payloads(topic):
                         producer.produce(topic, value, partition=0, on_delivery=lambda e, m: failed.append(e) if e else None)
-                    self.assertEqual(producer.flush(20), 0)
+                    self.assertEqual(producer.flush(WAIT_S), 0)
                     self.assertEqual(failed, [])
                     read = consume_confluent(broker.address, topic, MESSAGES)[0]
                     self.assertEqual(read, list(enumerate(payloads(topic))), topic)
@@ -69,7 +70,7 @@ class Confluent(unittest.TestCase):
                 for i in range(100):
                     producer.produce("idempotent", f"{part}-{i}".encode(), partition=0,
                                      on_delivery=lambda e, m: errors.append(e) if e else None)
-                self.assertEqual(producer.flush(30), 0)
+                self.assertEqual(producer.flush(WAIT_S), 0)
                 if part < 2:
                     broker.restart()
             self.assertEqual(errors, [])
@@ -82,38 +83,38 @@ class Confluent(unittest.TestCase):
             producer = confluent_kafka.Producer({"bootstrap.servers": broker.address, "enable.idempotence": True,
                                                  "topic.metadata.refresh.interval.ms": 100, "linger.ms": 1})
             for part in range(3):
-                admin.create_topics([confluent_kafka.admin.NewTopic("again", 1, 1)])["again"].result(20)
+                admin.create_topics([confluent_kafka.admin.NewTopic("again", 1, 1)])["again"].result(WAIT_S)
                 errors = []
                 for i in range(100):
                     producer.produce("again", f"{part}-{i}".encode(), partition=0,
                                      on_delivery=lambda e, m, errors=errors: errors.append(e) if e else None)
-                self.assertEqual(producer.flush(30), 0)
+                self.assertEqual(producer.flush(WAIT_S), 0)
                 self.assertEqual(errors, [])
                 read = consume_confluent(broker.address, "again", 100)[0]
                 self.assertEqual([v.decode() for _, v in read], [f"{part}-{i}" for i in range(100)])
-                admin.delete_topics(["again"])["again"].result(20)
+                admin.delete_topics(["again"])["again"].result(WAIT_S)
 
     def test_topics_partitions_and_configs_survive_a_restart(self):
         with Chronikd() as broker:
             admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address})
             new = confluent_kafka.admin.NewTopic("kept", 3, 1, config={"max.message.bytes": "2000"})
-            admin.create_topics([new])["kept"].result(20)
-            admin.create_partitions([confluent_kafka.admin.NewPartitions("kept", 5)])["kept"].result(20)
-            admin.create_topics([confluent_kafka.admin.NewTopic("gone", 2, 1)])["gone"].result(20)
-            admin.delete_topics(["gone"])["gone"].result(20)
-            before = admin.list_topics(timeout=10)
+            admin.create_topics([new])["kept"].result(WAIT_S)
+            admin.create_partitions([confluent_kafka.admin.NewPartitions("kept", 5)])["kept"].result(WAIT_S)
+            admin.create_topics([confluent_kafka.admin.NewTopic("gone", 2, 1)])["gone"].result(WAIT_S)
+            admin.delete_topics(["gone"])["gone"].result(WAIT_S)
+            before = admin.list_topics(timeout=WAIT_S)
             broker.restart()
-            after = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address}).list_topics(timeout=10)
+            after = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address}).list_topics(timeout=WAIT_S)
             self.assertEqual(sorted(after.topics), ["kept"])
             self.assertEqual(len(after.topics["kept"].partitions), 5)
             self.assertEqual(before.cluster_id, after.cluster_id)
             resource = confluent_kafka.admin.ConfigResource("topic", "kept")
-            configs = admin.describe_configs([resource])[resource].result(20)
+            configs = admin.describe_configs([resource])[resource].result(WAIT_S)
             self.assertEqual(configs["max.message.bytes"].value, "2000")
             producer = confluent_kafka.Producer({"bootstrap.servers": broker.address, "message.max.bytes": 100000})
             outcome = []
             producer.produce("kept", b"z" * 5000, partition=0, on_delivery=lambda e, m: outcome.append(e))
-            producer.flush(20)
+            producer.flush(WAIT_S)
             self.assertEqual(outcome[0].code(), confluent_kafka.KafkaError.MSG_SIZE_TOO_LARGE)
 
     def test_what_streams_and_connect_set_is_accepted_and_shown(self):
@@ -121,9 +122,9 @@ class Confluent(unittest.TestCase):
                  "message.timestamp.type": "CreateTime", "retention.ms": "-1"}
         with Chronikd() as broker:
             admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address})
-            admin.create_topics([confluent_kafka.admin.NewTopic("repartition", 1, 1, config=hints)])["repartition"].result(20)
+            admin.create_topics([confluent_kafka.admin.NewTopic("repartition", 1, 1, config=hints)])["repartition"].result(WAIT_S)
             resource = confluent_kafka.admin.ConfigResource("topic", "repartition")
-            configs = admin.describe_configs([resource])[resource].result(20)
+            configs = admin.describe_configs([resource])[resource].result(WAIT_S)
             self.assertEqual({name: configs[name].value for name in hints}, hints)
             self.assertEqual({configs[name].source for name in hints}, {1}, "set for the topic")
 
@@ -137,11 +138,11 @@ class Confluent(unittest.TestCase):
                      (new("no-effect", 1, 1, config={"remote.storage.enable": "true"}), confluent_kafka.KafkaError.INVALID_CONFIG)]
             for topic, code in cases:
                 with self.assertRaises(confluent_kafka.KafkaException, msg=topic.topic) as raised:
-                    admin.create_topics([topic])[topic.topic].result(20)
+                    admin.create_topics([topic])[topic.topic].result(WAIT_S)
                 self.assertEqual(raised.exception.args[0].code(), code, topic.topic)
-            admin.create_topics([new("twice", 1, 1)])["twice"].result(20)
+            admin.create_topics([new("twice", 1, 1)])["twice"].result(WAIT_S)
             with self.assertRaises(confluent_kafka.KafkaException) as raised:
-                admin.create_topics([new("twice", 1, 1)])["twice"].result(20)
+                admin.create_topics([new("twice", 1, 1)])["twice"].result(WAIT_S)
             self.assertEqual(raised.exception.args[0].code(), confluent_kafka.KafkaError.TOPIC_ALREADY_EXISTS)
 
 
@@ -156,12 +157,12 @@ class KafkaPython(unittest.TestCase):
                     producer = kafka.KafkaProducer(bootstrap_servers=broker.address, acks=acks, linger_ms=5,
                                                    compression_type=None if codec == "none" else codec)
                     futures = [producer.send(topic, value, partition=0) for value in payloads(topic)]
-                    producer.flush(20)
+                    producer.flush(WAIT_S)
                     for future in futures:
-                        future.get(20)
+                        future.get(WAIT_S)
                     producer.close()
                     consumer = kafka.KafkaConsumer(bootstrap_servers=broker.address, auto_offset_reset="earliest",
-                                                   consumer_timeout_ms=15000)
+                                                   consumer_timeout_ms=WAIT_S * 1000)
                     consumer.assign([kafka.TopicPartition(topic, 0)])
                     read = []
                     for message in consumer:
@@ -177,7 +178,7 @@ class KafkaPython(unittest.TestCase):
             producer = kafka.KafkaProducer(bootstrap_servers=broker.address, acks="all")
             base = 1_700_000_000_000
             for i in range(10):
-                producer.send("times", f"{i}".encode(), partition=0, timestamp_ms=base + i * 1000).get(20)
+                producer.send("times", f"{i}".encode(), partition=0, timestamp_ms=base + i * 1000).get(WAIT_S)
             consumer = kafka.KafkaConsumer(bootstrap_servers=broker.address)
             partition = kafka.TopicPartition("times", 0)
             found = consumer.offsets_for_times({partition: base + 4500})[partition]
@@ -197,11 +198,11 @@ class Kcat(unittest.TestCase):
                     topic = f"kcat-{acks}-{codec}"
                     text = "\n".join(f"{topic} {i}" for i in range(MESSAGES)) + "\n"
                     subprocess.run(["kcat", "-b", broker.address, "-P", "-t", topic, "-p", "0", "-X", f"acks={acks}",
-                                    "-z", codec], input=text.encode(), check=True, timeout=30)
+                                    "-z", codec], input=text.encode(), check=True, timeout=WAIT_S)
                     out = subprocess.run(["kcat", "-b", broker.address, "-C", "-t", topic, "-o", "beginning",
-                                          "-c", str(MESSAGES), "-q"], check=True, timeout=30, capture_output=True)
+                                          "-c", str(MESSAGES), "-q"], check=True, timeout=WAIT_S, capture_output=True)
                     self.assertEqual(out.stdout.decode(), text)
-            listing = subprocess.run(["kcat", "-b", broker.address, "-L"], check=True, timeout=30, capture_output=True)
+            listing = subprocess.run(["kcat", "-b", broker.address, "-L"], check=True, timeout=WAIT_S, capture_output=True)
             self.assertIn("15 topics", listing.stdout.decode())
 
 

@@ -15,7 +15,7 @@ import confluent_kafka.admin
 import kafka
 
 from chronik_process import Chronikd, wait_until
-from cluster_nodes import Cluster, ClusterTest
+from cluster_nodes import ClusterTest, SteadyCluster
 
 CONFIG = '[groups]\ninitial_rebalance_delay = "100ms"\noffsets_topic_partitions = 5\n'
 PARTITIONS = 4
@@ -31,7 +31,7 @@ def produce(address, first, count):
 
 def create_topic(address):
     admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": address, "log_level": 0})
-    admin.create_topics([confluent_kafka.admin.NewTopic("t", PARTITIONS)], operation_timeout=20)["t"].result(30)
+    admin.create_topics([confluent_kafka.admin.NewTopic("t", PARTITIONS)], operation_timeout=90)["t"].result(120)
 
 
 class Member:
@@ -40,7 +40,7 @@ class Member:
     def __init__(self, address):
         self.consumer = confluent_kafka.Consumer({
             "bootstrap.servers": address, "group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False,
-            "session.timeout.ms": 6000, "heartbeat.interval.ms": 200, "reconnect.backoff.max.ms": 200, "log_level": 0})
+            "session.timeout.ms": 120000, "heartbeat.interval.ms": 200, "reconnect.backoff.max.ms": 200, "log_level": 0})
         self.consumer.subscribe(["t"])
         self.seen, self.committed, self.stopping = [], set(), False
         self.thread = threading.Thread(target=self.run, daemon=True)
@@ -101,7 +101,7 @@ class OneNode(unittest.TestCase):
             member.leave()
 
     def test_a_stop_does_not_wait_for_members_that_wait(self):
-        with Chronikd(config='[groups]\ninitial_rebalance_delay = "60s"\n[broker]\nshutdown_timeout = "60s"\n') as broker:
+        with Chronikd(config='[groups]\ninitial_rebalance_delay = "10m"\n[broker]\nshutdown_timeout = "10m"\n') as broker:
             create_topic(broker.address)
             member = Member(broker.address)
             admin = kafka.KafkaAdminClient(bootstrap_servers=broker.address)
@@ -158,12 +158,13 @@ class OneNode(unittest.TestCase):
 
 class ThreeNodes(ClusterTest):
     def test_a_group_outlives_its_coordinator(self):
-        with Cluster(more=CONFIG) as cluster:
+        with SteadyCluster(more=CONFIG) as cluster:
             cluster.create("t", PARTITIONS)
             first, second = Member(cluster.addresses), Member(cluster.addresses)
             wait_until(lambda: len(first.partitions) == len(second.partitions) == PARTITIONS // 2, 60, "two partitions each")
             produce(cluster.addresses, 0, 40)
             wait_until(lambda: first.committed | second.committed == numbers(0, 40), 60, "all is committed")
+            self.await_in_sync(cluster, "__consumer_offsets", 1, [1, 2, 3])
             internal = cluster.partitions("__consumer_offsets", 1)
             self.assertEqual({len(p.replicas) for p in internal.values()}, {3})
             coordinator = internal[ord("g") % len(internal)].leader

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: a waiting Fetch is answered by the append that satisfies it, not by a timer: within 5 ms of that append's ack.
+"""Goal: a waiting Fetch is answered by the append that satisfies it, not by a timer.
 
-Method: raw sockets against the real broker, one producer and one consumer at the end of the log, many samples. A busy
-machine delays single samples by any time, so the median is what is promised; the maximum is only printed.
+Method: raw sockets against the real broker, one producer and one consumer at the end of the log, many samples. A Fetch
+may wait much longer than the test does, so no timer can have answered it. The delay after the append's ack is reported.
 """
 
 import select
@@ -12,11 +12,12 @@ import struct
 import time
 import unittest
 
-from chronik_process import UNDER_TSAN, Chronikd
+import timing
+from chronik_process import STALL_SECONDS, Chronikd
 
-SAMPLES = 200
+SAMPLES = 200 if timing.BENCHMARK else 50
 PROMISED_MS = 5
-MAX_WAIT_MS = 10000
+MAX_WAIT_MS = 3_600_000
 DELAYED_ACKNOWLEDGEMENT_MS = 40
 CRC32C = []
 for byte in range(256):
@@ -47,7 +48,7 @@ def batch(value):
 
 class Connection:
     def __init__(self, port):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=60)
+        self.socket = socket.create_connection(("127.0.0.1", port), timeout=STALL_SECONDS)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.asked = 0
 
@@ -77,7 +78,7 @@ class LongPoll(unittest.TestCase):
 
     def produce(self, connection, value):  # v3, acks=all
         records = batch(value)
-        connection.ask(0, 3, struct.pack(">hhi", -1, -1, 10000) + struct.pack(">i", 1) + text(self.TOPIC) +
+        connection.ask(0, 3, struct.pack(">hhi", -1, -1, STALL_SECONDS * 1000) + struct.pack(">i", 1) + text(self.TOPIC) +
                        struct.pack(">iii", 1, 0, len(records)) + records)
 
     def fetch(self, connection, offset):  # v4
@@ -96,7 +97,7 @@ class LongPoll(unittest.TestCase):
         at = {}
         while len(at) < 2:
             waiting = [c.socket for c in (producer, consumer) if c not in at]
-            ready = select.select(waiting, [], [], MAX_WAIT_MS / 1000)[0]
+            ready = select.select(waiting, [], [], STALL_SECONDS)[0]
             self.assertTrue(ready, "neither ack nor data")
             for connection in (producer, consumer):
                 if connection.socket in ready:
@@ -119,15 +120,11 @@ class LongPoll(unittest.TestCase):
             producer.answer()
             self.produce(producer, b"first")
             producer.answer()
-            delays = []
-            for offset in range(1, SAMPLES + 1):
-                delays.append(self.sample(producer, consumer, others, offset))
-                self.assertLess(sum(d > MAX_WAIT_MS / 2 for d in delays), 3, "it is a timer that answers")
+            delays = [self.sample(producer, consumer, others, offset) for offset in range(1, SAMPLES + 1)]
         median = statistics.median(delays)
         print(f"{shards} shards: data after ack, ms: median {median:.3f}, p90 {statistics.quantiles(delays, n=10)[-1]:.3f}, "
               f"max {max(delays):.3f}", flush=True)
-        if not UNDER_TSAN:
-            self.assertLess(median, PROMISED_MS)
+        timing.report(f"median delay of a waiting Fetch after the ack, {shards} shards", median, target=PROMISED_MS, unit="ms")
 
     def test_a_fetch_on_the_partitions_own_shard(self):
         self.measure(1)
@@ -140,14 +137,12 @@ class LongPoll(unittest.TestCase):
             client = self.connect(broker.port)
             client.ask(3, 1, struct.pack(">i", 1) + text(self.TOPIC))
             client.answer()
-            begin = time.monotonic()
             self.fetch(client, 0)
             client.ask(18, 0, b"")
             self.fetch(client, 0)
             self.fetch(client, 0)
             client.ask(18, 0, b"")
             self.assertEqual([client.frame()[0] for _ in range(5)], [2, 3, 4, 5, 6])
-            self.assertLess(time.monotonic() - begin, MAX_WAIT_MS / 2000, "a Fetch waited for its timer")
 
     def test_nor_does_it_when_the_client_waits_for_acknowledgements_of_tcp(self):
         """As librdkafka does unless it is told otherwise: it has Nagle's algorithm, and Linux acknowledges after 40 ms."""
@@ -163,9 +158,8 @@ class LongPoll(unittest.TestCase):
                 client.ask(18, 0, b"")
                 self.assertEqual([client.frame()[0] for _ in range(2)], [client.asked - 1, client.asked])
                 delays.append((time.monotonic() - begin) * 1000)
-        print(f"a request behind a Fetch, ms: median {statistics.median(delays):.3f}, max {max(delays):.3f}", flush=True)
-        if not UNDER_TSAN:
-            self.assertLess(statistics.median(delays), DELAYED_ACKNOWLEDGEMENT_MS / 2)
+        timing.report("median delay of a request behind a Fetch, with Nagle's algorithm", statistics.median(delays),
+                      target=DELAYED_ACKNOWLEDGEMENT_MS / 2, unit="ms")
 
 
 if __name__ == "__main__":

@@ -53,9 +53,9 @@ def write(producer, prefix, count, topic="t"):
 
 def create(address, *topics):
     admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": address, "log_level": 0})
-    created = admin.create_topics([confluent_kafka.admin.NewTopic(t, PARTITIONS) for t in topics], operation_timeout=20)
+    created = admin.create_topics([confluent_kafka.admin.NewTopic(t, PARTITIONS) for t in topics], operation_timeout=90)
     for future in created.values():
-        future.result(30)
+        future.result(120)
 
 
 def coordinator_of(cluster, name, topic="__transaction_state"):
@@ -64,7 +64,8 @@ def coordinator_of(cluster, name, topic="__transaction_state"):
     for char in name:
         code = (code * 31 + ord(char)) & 0xFFFFFFFF
     code = code - 2**32 if code >= 2**31 else code
-    leaders = cluster.leaders(topic, 1 if cluster.nodes[1].process.poll() is None else 2)
+    through = 1 if cluster.nodes[1].process.poll() is None else 2
+    leaders = wait_until(lambda: ClusterTest.settled(cluster.leaders(topic, through)), 20, "coordinators")
     return leaders[abs(code) % len(leaders)]
 
 
@@ -80,11 +81,11 @@ class OneNode(unittest.TestCase):
             producer.begin_transaction()
             written = write(producer, f"round{round_number}", 20)
             if round_number % 3 == 1:
-                producer.abort_transaction(30)
+                producer.abort_transaction(120)
             else:
-                producer.commit_transaction(30)
+                producer.commit_transaction(120)
                 committed += written
-        self.assertEqual(values(self.node.address), sorted(committed))
+        wait_until(lambda: values(self.node.address) == sorted(committed), 20, "what was committed is seen, nothing else")
         self.assertEqual(len(values(self.node.address, isolation="read_uncommitted")), 200)
 
     def test_an_open_transaction_is_seen_by_nobody_who_reads_committed(self):
@@ -94,9 +95,9 @@ class OneNode(unittest.TestCase):
         other = transactional(self.node.address, "other")
         other.begin_transaction()
         behind = write(other, "other", 6)
-        other.commit_transaction(30)
+        other.commit_transaction(120)
         self.assertEqual(values(self.node.address), [])
-        open_one.commit_transaction(30)
+        open_one.commit_transaction(120)
         wait_until(lambda: values(self.node.address) == sorted(hidden + behind), 20, "both are seen")
 
     def test_a_second_instance_ends_what_the_first_left_open_and_fences_it(self):
@@ -107,9 +108,9 @@ class OneNode(unittest.TestCase):
         second.begin_transaction()
         kept = write(second, "second", 6)
         with self.assertRaises(confluent_kafka.KafkaException) as refused:
-            first.commit_transaction(30)
+            first.commit_transaction(120)
         self.assertTrue(refused.exception.args[0].fatal())
-        second.commit_transaction(30)
+        second.commit_transaction(120)
         wait_until(lambda: values(self.node.address) == sorted(kept), 20, "only the second instance's are seen")
 
     def test_a_transaction_that_takes_too_long_is_aborted(self):
@@ -119,10 +120,10 @@ class OneNode(unittest.TestCase):
         other = transactional(self.node.address, "other")
         other.begin_transaction()
         kept = write(other, "kept", 3)
-        other.commit_transaction(30)
+        other.commit_transaction(120)
         wait_until(lambda: values(self.node.address) == sorted(kept), 60, "it was aborted")
         with self.assertRaises(confluent_kafka.KafkaException):
-            producer.commit_transaction(30)
+            producer.commit_transaction(120)
 
     def test_a_restart_forgets_no_transaction(self):
         producer = transactional(self.node.address)

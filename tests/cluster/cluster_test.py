@@ -5,33 +5,32 @@ node, loses nothing that was acked and doubles nothing when leaders die, and tak
 Method: real processes on loopback, kill -9, librdkafka with idempotence, kcat.
 """
 
-import random
 import subprocess
 import time
 import unittest
 
 import confluent_kafka
 
-from chronik_process import SLOWDOWN, UNDER_TSAN, Chronikd, wait_until
-from cluster_nodes import Cluster, ClusterTest, Writer, read_all
+import timing
+from chronik_process import Chronikd, seeded_random, wait_until
+from cluster_nodes import Cluster, ClusterTest, SteadyCluster, Writer, read_all
 
 
 class ThreeNodes(ClusterTest):
     def test_any_node_takes_topics_and_messages_and_leaders_are_spread(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             for through in cluster.nodes:
                 cluster.create(f"topic-{through}", 9, through)
             for through in cluster.nodes:
                 leaders = wait_until(lambda t=through: self.settled(cluster.leaders("topic-1", t)), 10, "leaders everywhere")
-                if not UNDER_TSAN:  # a node that is slow to stand for election leaves it to another
-                    self.assertEqual(sorted(list(leaders.values()).count(node) for node in cluster.nodes), [3, 3, 3])
+                self.assertEqual(sorted(list(leaders.values()).count(node) for node in cluster.nodes), [3, 3, 3])
             for through, node in cluster.nodes.items():
                 subprocess.run(["kcat", "-P", "-b", node.address, "-t", "topic-1", "-p", "4", "-X", "acks=all"],
                                input=f"through {through}".encode(), check=True)
             self.assertEqual(read_all(cluster.nodes[2].address, "topic-1", 4), [b"through 1", b"through 2", b"through 3"])
 
     def test_five_nodes_lead_ten_partitions_two_each_and_survive_two_deaths(self):
-        with Cluster(size=5) as cluster:
+        with SteadyCluster(size=5) as cluster:
             cluster.create("t", 10, 5)
             leaders = wait_until(lambda: self.settled(cluster.leaders("t", 3)), 10, "leaders")
             self.assertEqual(sorted(list(leaders.values()).count(node) for node in cluster.nodes), [2, 2, 2, 2, 2])
@@ -67,10 +66,10 @@ class ThreeNodes(ClusterTest):
             print(f"{len(writer.acked)} acked, gaps {[f'{gap * 1000:.0f} ms' for gap in gaps]}")
             self.assertEqual(writer.failed, [])
             self.check_exactly(writer.acked, read_all(cluster.addresses, "t"))
-            self.assertLess(max(gaps), 2.0 * SLOWDOWN, "S3: a new leader in less than two seconds")
+            timing.report("longest gap between acks when the leader is killed", max(gaps), target=2)
 
     def test_partitions_that_others_lead_do_not_notice(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             cluster.create("t", 3)
             leaders = wait_until(lambda: self.settled(cluster.leaders("t", 1)), 10, "leaders")
             writers = {p: Writer(cluster.addresses, "t", p) for p in leaders}
@@ -84,10 +83,11 @@ class ThreeNodes(ClusterTest):
                 self.assertEqual(writer.failed, [])
                 self.check_exactly(writer.acked, read_all(cluster.addresses, "t", p))
                 if leaders[p] != leaders[0]:
-                    self.assertLess(writer.longest_gap(killed), 1.0 * SLOWDOWN, f"partition {p}, led by node {leaders[p]}")
+                    self.assertEqual(cluster.leaders("t", leaders[p])[p], leaders[p], "a needless election")
+                    timing.report("gap between acks when a follower is killed", writer.longest_gap(killed), target=1)
 
     def test_a_consumer_is_sent_to_the_follower_in_its_rack_and_gets_everything_from_it(self):
-        with Cluster(more="[broker]\nfetch_from_followers = true\n", racks=True) as cluster:
+        with SteadyCluster(more="[broker]\nfetch_from_followers = true\n", racks=True) as cluster:
             cluster.create("t")
             leader = wait_until(lambda: self.settled(cluster.leaders("t", 1)), 10, "a leader")[0]
             near = leader % 3 + 1
@@ -106,7 +106,7 @@ class ThreeNodes(ClusterTest):
     def test_a_node_that_was_away_learns_what_happened(self):
         with Cluster() as cluster:
             cluster.create("before")
-            away = random.choice(list(cluster.nodes))
+            away = seeded_random().choice(list(cluster.nodes))
             through = away % 3 + 1
             self.assertEqual(cluster.nodes[away].terminate(), 0)
             cluster.create("meanwhile", 3, through)
@@ -136,8 +136,7 @@ class ThreeNodes(ClusterTest):
                 self.assertEqual(writer.failed, [])
                 self.check_exactly(writer.acked, read_all(cluster.nodes[1].address, "t", p))
             gaps = [writer.longest_gap(stopped) for writer in writers]
-            print("gaps", [f"{gap * 1000:.0f} ms" for gap in gaps])
-            self.assertLess(max(gaps), 1.0 * SLOWDOWN)
+            timing.report("longest gap between acks in a controlled shutdown", max(gaps), target=1)
 
     def test_all_killed_at_once_come_back_with_everything(self):
         with Cluster() as cluster:
@@ -146,7 +145,7 @@ class ThreeNodes(ClusterTest):
             wait_until(lambda: min(len(w.acked) for w in writers) > 200, 30, "messages flow")
             for node in cluster.nodes.values():
                 node.kill()
-            cluster.start(random.sample(list(cluster.nodes), 3))
+            cluster.start(seeded_random().sample(list(cluster.nodes), 3))
             counts = [len(w.acked) for w in writers]
             wait_until(lambda: all(len(w.acked) > n + 50 for w, n in zip(writers, counts)), 60, "messages flow again")
             for p, writer in enumerate(writers):
@@ -156,7 +155,7 @@ class ThreeNodes(ClusterTest):
 
 class Startup(unittest.TestCase):
     def test_a_lone_node_says_for_whom_it_waits_and_gives_up(self):
-        cluster = Cluster(more='join_timeout = "7s"\n')
+        cluster = Cluster(more='join_timeout = "12s"\n')
         node = cluster.nodes[2]
         with self.assertRaises(AssertionError):
             node.start(20)

@@ -85,7 +85,7 @@ class Compaction(ClusterTest):
             writer = Versions(cluster.addresses, "lz4")
             wait_until(lambda: writer.written > 5000 and len(writer.newest) == KEYS, 60, "messages flow")
             for lost_disk in (False, True):
-                node = cluster.leaders("t", 1)[0]
+                node = wait_until(lambda: self.settled(cluster.leaders("t", 1)), 20, "a leader")[0]
                 cluster.nodes[node].kill()
                 before = writer.written
                 wait_until(lambda b=before: writer.written > b + 3000, 60, f"messages flow without node {node}")
@@ -94,6 +94,7 @@ class Compaction(ClusterTest):
                     shutil.rmtree(cluster.nodes[node].root / "data")
                 cluster.nodes[node].start(30)
                 self.await_in_sync(cluster, "t", node, [1, 2, 3])
+                cluster.await_formed()
             writer.stop()
             self.assertEqual(writer.failed, [])
             expected = sorted((key, offset, value) for key, (offset, value) in writer.newest.items())

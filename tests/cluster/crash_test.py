@@ -7,7 +7,6 @@ failing fdatasync (strace) or a full disk (tmpfs). After each restart everything
 
 import os
 import pathlib
-import random
 import shutil
 import subprocess
 import tempfile
@@ -17,7 +16,8 @@ import unittest
 import confluent_kafka
 import confluent_kafka.admin
 
-from chronik_process import BUILD, SLOWDOWN, Chronikd, wait_until
+import timing
+from chronik_process import BUILD, LONG, SLOWDOWN, Chronikd, deadline_for, seeded_random, wait_until
 
 
 class Writer:
@@ -25,12 +25,12 @@ class Writer:
 
     def __init__(self, address, topic, partitions=3, size=100):
         admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": address})
-        admin.create_topics([confluent_kafka.admin.NewTopic(topic, partitions, 1)])[topic].result(20)
+        admin.create_topics([confluent_kafka.admin.NewTopic(topic, partitions, 1)])[topic].result(deadline_for(20))
         self.acked = {p: [] for p in range(partitions)}
         self.errors = []
         self.topic, self.partitions, self.size = topic, partitions, size
         self.producer = confluent_kafka.Producer({
-            "bootstrap.servers": address, "enable.idempotence": True, "linger.ms": 1, "message.timeout.ms": 60000,
+            "bootstrap.servers": address, "enable.idempotence": True, "linger.ms": 1, "message.timeout.ms": 300000,
             "reconnect.backoff.ms": 10, "reconnect.backoff.max.ms": 50, "retry.backoff.ms": 10,
             "topic.metadata.refresh.interval.ms": 1000, "log_level": 0})
         self.stopping = threading.Event()
@@ -63,7 +63,7 @@ class Writer:
     def stop(self):
         self.stopping.set()
         self.thread.join()
-        return self.producer.flush(60)
+        return self.producer.flush(deadline_for(60))
 
     def __exit__(self, *_):
         self.stopping.set()
@@ -77,7 +77,7 @@ def read_all(address, topic, partitions):
     consumer.assign([confluent_kafka.TopicPartition(topic, p, confluent_kafka.OFFSET_BEGINNING) for p in range(partitions)])
     out, ended = {p: [] for p in range(partitions)}, set()
     while len(ended) < partitions:
-        message = consumer.poll(20)
+        message = consumer.poll(deadline_for(20))
         if message is None:
             raise AssertionError("the consumer got neither messages nor the end of the log")
         if message.error():
@@ -102,9 +102,7 @@ class Crash(unittest.TestCase):
             self.assertEqual(numbers, sorted(set(numbers)), f"partition {partition}: duplicates or wrong order")
 
     def test_kill_9_at_random_moments_loses_no_acked_message(self):
-        seed = int(os.environ.get("CHRONIK_TEST_SEED", random.randrange(1 << 30)))
-        rng = random.Random(seed)
-        print(f"seed {seed}")
+        rng = seeded_random()
         with Chronikd() as broker, Writer(broker.address, "crash") as writer:
             for _ in range(20):
                 reached = writer.count() + rng.randrange(1, 3000)
@@ -128,19 +126,18 @@ class Crash(unittest.TestCase):
             self.assertEqual(writer.errors, [])
             self.check_nothing_acked_is_lost(writer.acked, read_all(broker.address, "term", 3))
 
-    def test_restart_with_one_gib_of_log_serves_within_three_seconds(self):
+    def test_restart_with_a_large_log_serves_all_of_it(self):
+        messages = 1_050_000 if LONG else 150_000  # of 1 KiB; more than two journal files hold
         bench = BUILD / "bin/chronik-bench"
         if not bench.exists():
             self.skipTest("a build with ThreadSanitizer has no chronik-bench: the time of a restart is NOT covered")
         with Chronikd() as broker:
-            subprocess.run([bench, "produce", "--brokers", broker.address, "--topic", "big", "--messages", "1050000",
+            subprocess.run([bench, "produce", "--brokers", broker.address, "--topic", "big", "--messages", str(messages),
                             "--size", "1024", "--partitions", "3"], check=True, timeout=300, stdout=subprocess.DEVNULL)
-            seconds = broker.restart()
-            print(f"serving {seconds:.2f} s after the start, 1 GiB of log")
-            self.assertLess(seconds, 3)
+            timing.report(f"restart with {messages >> 10} MiB of log", broker.restart(), target=3)
             consumer = confluent_kafka.Consumer({"bootstrap.servers": broker.address, "group.id": "unused"})
             ends = [consumer.get_watermark_offsets(confluent_kafka.TopicPartition("big", p), timeout=20) for p in range(3)]
-            self.assertEqual(sum(high for _, high in ends), 1050000)
+            self.assertEqual(sum(high for _, high in ends), messages)
             consumer.close()
 
     @unittest.skipUnless(shutil.which("strace"), "strace is not installed")
@@ -151,8 +148,8 @@ class Crash(unittest.TestCase):
             tracer = subprocess.Popen(["strace", "-f", "-qq", "-p", str(broker.process.pid), "-o", "/dev/null", "-e",
                                        "trace=fdatasync,fsync", "-e", "inject=fdatasync,fsync:error=EIO"],
                                       stderr=subprocess.PIPE)
-            code = broker.process.wait(30 * SLOWDOWN)
-            tracer.wait(10)
+            code = broker.process.wait(deadline_for(30))
+            tracer.wait(deadline_for(10))
             tracer.stderr.close()
             self.assertEqual(code, 74, f"EX_IOERR is what the operator is promised; log:\n{broker.log[-2000:]}")
             acked = {p: list(a) for p, a in writer.acked.items()}
@@ -170,8 +167,8 @@ class Crash(unittest.TestCase):
         config = '[plugins.log_store]\njournal_file_size = "4MiB"\n'
         try:
             with Chronikd(data_dir=root, config=config) as broker:
-                producer = confluent_kafka.Producer({"bootstrap.servers": broker.address, "message.timeout.ms": 4000 * SLOWDOWN,
-                                                     "acks": "all", "linger.ms": 0, "log_level": 0})
+                settings = {"bootstrap.servers": broker.address, "acks": "all", "linger.ms": 0, "log_level": 0}
+                producer = confluent_kafka.Producer(settings)
                 acked, failed = [], []
 
                 def delivered(error, message):
@@ -185,6 +182,8 @@ class Crash(unittest.TestCase):
                 filler = pathlib.Path(root) / "filler"
                 produce(10)
                 self.assertEqual((len(acked), failed), (10, []))
+                # A full disk is a retriable error, so only a short timeout brings it to the application.
+                producer = confluent_kafka.Producer(settings | {"message.timeout.ms": 4000 * SLOWDOWN})
                 with open(filler, "wb") as f:
                     try:
                         while f.write(b"x" * 65536):
@@ -221,7 +220,7 @@ def read_all_offsets(address, topic):
     consumer.assign([confluent_kafka.TopicPartition(topic, 0, confluent_kafka.OFFSET_BEGINNING)])
     offsets = []
     while True:
-        message = consumer.poll(20)
+        message = consumer.poll(deadline_for(20))
         if message is None:
             raise AssertionError("silence")
         if message.error():

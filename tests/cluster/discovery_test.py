@@ -75,16 +75,17 @@ class Discovery(ClusterTest):
         cluster.publish(1, 2)
         with contextlib.ExitStack() as stack:
             starting = [node for number, node in cluster.nodes.items()]
-            stack.callback(lambda: cluster.__exit__(None, None, None))
+            stack.push(cluster)
             for node in starting[:2]:
-                self.assertIsNone(self.start_only(node))
-            wait_until(lambda: all("cluster.discovery.founders = 3 are needed" in n.log for n in starting[:2]), PATIENCE,
-                       "nodes 1 and 2 say what they wait for")
+                node.launch()
+            for node in starting[:2]:
+                node.await_log("cluster.discovery.founders = 3 are needed", PATIENCE)
             self.assertFalse(any("founding" in node.log for node in starting[:2]), "two of three do not know who the third is")
             cluster.publish(1, 2, 3)
             starting[2].start(PATIENCE)
             for node in starting[:2]:
                 wait_until(lambda node=node: node.http("/readyz")[0] == 200, PATIENCE, f"the cluster is there: {node.log}")
+            cluster.await_formed()
             self.assertEqual(len(cluster.cluster_ids()), 1)
             cluster.create("t")
             writer = Writer(cluster.nodes[1].address, "t")
@@ -166,16 +167,6 @@ class Discovery(ClusterTest):
             writer.stop()
             self.assertEqual(writer.failed, [])
             self.check_exactly(writer.acked, read_all(cluster.addresses, "t"))
-
-    @staticmethod
-    def start_only(node):
-        """Starts it without waiting for its cluster."""
-        patience, node._ready_or_dead = node._ready_or_dead, lambda: True
-        try:
-            node.start(PATIENCE)
-        finally:
-            node._ready_or_dead = patience
-        return node.process.poll()
 
 
 if __name__ == "__main__":

@@ -9,8 +9,6 @@ CHRONIK_TEST_LONG: more rounds, and the tests that take minutes.
 
 import contextlib
 import json
-import os
-import random
 import shutil
 import statistics
 import subprocess
@@ -19,11 +17,11 @@ import time
 import unittest
 
 import faulty_network
-from chronik_process import BUILD, SLOWDOWN, wait_until
+import timing
+from chronik_process import BUILD, LONG, SLOWDOWN, seeded_random, wait_until
 from cluster_nodes import Cluster, ClusterTest, Writer, admin, read_all, read_records
-from faulty_network import NetworkCluster
+from faulty_network import NetworkCluster, SteadyNetworkCluster
 
-LONG = bool(os.environ.get("CHRONIK_TEST_LONG"))
 NODES = [1, 2, 3]
 at_length = unittest.skipUnless(LONG, "only with CHRONIK_TEST_LONG; another test of this kind runs always")
 QUICK = "[raft.advanced]\nreplica_lag_max_ms = 700\n"
@@ -99,16 +97,15 @@ class Partitions(FaultTest):
             self.await_more([writer])
             attempts += [self.produce_where_only(cluster, old, f"later {i}") for i in range(3)]
             for attempt in attempts:
-                said = attempt.communicate(timeout=30)[0]
+                said = attempt.communicate(timeout=120)[0]
                 self.assertNotEqual(attempt.returncode, 0, said)
             self.await_more([writer])
             cluster.network.heal()
             self.await_in_sync(cluster, "t", new, NODES)
             self.await_more([writer])
             writer.stop()
-            print(f"{len(writer.acked)} acked, gap {writer.longest_gap(cut - 0.05):.2f} s")
             self.assertEqual([v for v in self.check_histories(cluster, writer) if not v.isdigit()], [])
-            self.assertLess(writer.longest_gap(cut), 5 * SLOWDOWN)
+            timing.report("gap between acks when the leader is cut off", writer.longest_gap(cut - 0.05), target=5)
 
     @staticmethod
     def produce_where_only(cluster, node, value):
@@ -138,8 +135,7 @@ class Partitions(FaultTest):
             self.await_in_sync(cluster, "t", leader, NODES)
             self.assertEqual(self.epoch(cluster, leader), epoch, "a needless election")
             writer.stop()
-            print(f"gap {writer.longest_gap(cut):.2f} s")
-            self.assertLess(writer.longest_gap(cut), 1 * SLOWDOWN)
+            timing.report("gap between acks when a follower is cut off", writer.longest_gap(cut), target=1)
             self.check_histories(cluster, writer)
 
     def check_one_way(self, lost):
@@ -157,8 +153,7 @@ class Partitions(FaultTest):
             cluster.network.heal()
             self.await_more([writer])
             writer.stop()
-            print(f"gap {writer.longest_gap(begin):.2f} s")
-            self.assertLess(writer.longest_gap(begin), 8 * SLOWDOWN)
+            timing.report("gap between acks when the leader is cut off one way", writer.longest_gap(begin), target=8)
             self.check_histories(cluster, writer)
 
     def test_a_leader_that_nobody_hears_is_replaced(self):
@@ -169,7 +164,7 @@ class Partitions(FaultTest):
         self.check_one_way(lambda leader, other: (other, leader))
 
     def test_a_follower_half_a_second_away_leaves_the_isr_and_returns(self):
-        with NetworkCluster(more=QUICK) as cluster:
+        with SteadyNetworkCluster(more=QUICK) as cluster:
             cluster.create("t")
             writer = Writer(cluster.addresses, "t")
             self.await_more([writer])
@@ -184,12 +179,11 @@ class Partitions(FaultTest):
             self.await_in_sync(cluster, "t", leader, NODES)
             self.assertEqual(self.epoch(cluster, leader), epoch, "a needless election")
             writer.stop()
-            print(f"gap {writer.longest_gap(begin):.2f} s")
-            self.assertLess(writer.longest_gap(begin), 1 * SLOWDOWN)
+            timing.report("gap between acks when a follower is 500 ms away", writer.longest_gap(begin), target=1)
             self.check_histories(cluster, writer)
 
     def test_a_tenth_of_all_packets_lost_elects_nobody(self):
-        with NetworkCluster() as cluster:
+        with SteadyNetworkCluster() as cluster:
             cluster.create("t")
             writer = Writer(cluster.addresses, "t")
             self.await_more([writer])
@@ -222,7 +216,7 @@ class Deaths(FaultTest):
                 cluster.nodes[node].kill()
             attempt = subprocess.run(["kcat", "-P", "-b", cluster.nodes[leader].address, "-t", "t", "-p", "0", "-X", "acks=all",
                                       "-X", "retries=0", "-X", "message.timeout.ms=5000"], input="alone", text=True,
-                                     capture_output=True, timeout=30, check=False)
+                                     capture_output=True, timeout=120, check=False)
             self.assertNotEqual(attempt.returncode, 0)
             # In flight when the leader gave up; before that; after that; much later, when the broker sends clients elsewhere.
             self.assertRegex(attempt.stderr, "Request timed out|Not enough in-sync replicas|Not leader for partition|Disconnected")
@@ -250,14 +244,14 @@ class Deaths(FaultTest):
                 writer.stop()
                 self.assertEqual(writer.failed, [])
                 self.check_exactly(writer.acked, read_all(cluster.addresses, "t", p))
-            print("gaps", [f"{gap * 1000:.0f} ms" for gap in gaps])
-            self.assertLess(max(gaps), 1.0 * SLOWDOWN)
+            timing.report("longest gap between acks in a rolling restart", max(gaps), target=1)
 
     def test_two_of_three_restarted_at_once_again_and_again_serve_again_in_bounded_memory(self):
         with Cluster(more=QUICK + '[plugins.log_store]\ntail_memory = "4MiB"\n') as cluster:
             cluster.create("t", 3)
             writers = [Writer(cluster.addresses, "t", p, size=1000) for p in range(3)]
             self.await_more(writers)
+            random = seeded_random()
             for round_ in range(10 if LONG else 2):
                 both = random.sample(NODES, 2)
                 for node in both:
@@ -289,12 +283,10 @@ class Deaths(FaultTest):
                 gaps.append(writer.longest_gap(killed - 0.05))
                 cluster.nodes[leader].start(30)
                 self.await_in_sync(cluster, "t", leader, NODES)
-            print(f"{len(writer.acked)} acked, gaps: median {statistics.median(gaps) * 1000:.0f} ms, "
-                  f"worst {max(gaps) * 1000:.0f} ms")
             writer.stop()
             self.check_histories(cluster, writer)
-            self.assertLess(statistics.median(gaps), 1.0 * SLOWDOWN)
-            self.assertLess(max(gaps), 3.0 * SLOWDOWN)
+            timing.report("median gap between acks of 30 killed leaders", statistics.median(gaps), target=1)
+            timing.report("longest gap between acks of 30 killed leaders", max(gaps), target=3)
 
 
 class Disks(FaultTest):
@@ -352,7 +344,7 @@ class Disks(FaultTest):
                 writer.stop()
             self.check_histories(cluster, writers[0])
             # Four timeouts until it takes the disk for broken, and two of an election, should the one it chose not win.
-            self.assertLess(max(gaps), 6 * timeout + 1 * SLOWDOWN)
+            timing.report("longest gap between acks when the leader's disk hangs", max(gaps), target=6 * timeout + 1)
 
 
 if __name__ == "__main__":

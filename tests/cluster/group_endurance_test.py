@@ -11,16 +11,14 @@ CHRONIK_TEST_LONG: 50 members in place of 12, and more rounds.
 """
 
 import itertools
-import os
 import time
 import unittest
 
-from chronik_process import SLOWDOWN, wait_until
+from chronik_process import LONG, SLOWDOWN, wait_until
 from cluster_nodes import Cluster, ClusterTest
 from group_members import HEARTBEAT_MS, SESSION_MS, Ledger, MemberProcess, run_librdkafka_member
 from load_processes import Process, write_until_told
 
-LONG = bool(os.environ.get("CHRONIK_TEST_LONG"))
 LARGE = 50 if LONG else 12
 LARGE_PROCESSES = 5 if LONG else 3
 ROUNDS = 5 if LONG else 1
@@ -59,7 +57,7 @@ class GroupUnderTest:
         self.figures["join"].append(self.await_shared(self.size) - begin)
 
     def coordinator(self, through):
-        internal = self.cluster.leaders("__consumer_offsets", through)
+        internal = wait_until(lambda: ClusterTest.settled(self.cluster.leaders("__consumer_offsets", through)), 20, "leaders")
         return internal[ord(self.name) % len(internal)]
 
     def await_commit_begun_after(self, when):

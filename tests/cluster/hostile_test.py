@@ -12,7 +12,7 @@ import subprocess
 import time
 import unittest
 
-from chronik_process import UNDER_TSAN, Chronikd, wait_until
+from chronik_process import UNDER_TSAN, Chronikd, deadline_for, wait_until
 
 ALLOWED_GROWTH_KIB = 48 * 1024  # far below what the attacks ask for, each in its own way
 REFUSAL = " closed: "           # what the one line about a closed connection holds
@@ -52,13 +52,13 @@ class Hostile(unittest.TestCase):
         self.lines_before = self.broker.log.count(REFUSAL)
 
     def connect(self):
-        s = socket.create_connection(("127.0.0.1", self.broker.port), timeout=20)
+        s = socket.create_connection(("127.0.0.1", self.broker.port), timeout=deadline_for(20))
         self.addCleanup(s.close)
         return s
 
     def attack(self, sent):
         """Sends bytes that end the connection, and waits for that."""
-        with socket.create_connection(("127.0.0.1", self.broker.port), timeout=20) as s:
+        with socket.create_connection(("127.0.0.1", self.broker.port), timeout=deadline_for(20)) as s:
             try:
                 s.sendall(sent)
                 while s.recv(65536):
@@ -68,14 +68,13 @@ class Hostile(unittest.TestCase):
 
     def assert_serves(self, grown_at_most=ALLOWED_GROWTH_KIB):
         self.assertIsNone(self.broker.process.poll(), self.broker.log[-3000:])
-        subprocess.run(["kcat", "-b", self.broker.address, "-P", "-t", "alive"], input=b"yes\n", check=True, timeout=20)
+        subprocess.run(["kcat", "-b", self.broker.address, "-P", "-t", "alive"], input=b"yes\n", check=True, timeout=deadline_for(20))
         if grown_at_most is not None and not UNDER_TSAN:  # its shadow memory is no memory of ours
             self.assertLess(self.broker.rss_kib() - self.rss_before, grown_at_most)
 
     def assert_few_lines(self):
         """At least one line about what was closed, and no more than one a second."""
-        lines = self.broker.log.count(REFUSAL) - self.lines_before
-        self.assertGreaterEqual(lines, 1)
+        lines = wait_until(lambda: self.broker.log.count(REFUSAL) - self.lines_before, 5, "a log line about it")
         self.assertLessEqual(lines, time.monotonic() - self.began + 2)
 
     def refusals(self):
@@ -97,7 +96,7 @@ class Hostile(unittest.TestCase):
     def test_random_bytes(self):
         rng = random.Random(7)
         for _ in range(300):
-            with socket.create_connection(("127.0.0.1", self.broker.port), timeout=20) as s:
+            with socket.create_connection(("127.0.0.1", self.broker.port), timeout=deadline_for(20)) as s:
                 try:
                     s.sendall(rng.randbytes(rng.randrange(1, 2000)))
                 except (ConnectionResetError, BrokenPipeError):
@@ -108,7 +107,7 @@ class Hostile(unittest.TestCase):
     def test_random_bodies_behind_every_header(self):
         rng = random.Random(11)
         for key in (0, 1, 2, 3, 10, 18, 19, 20, 22, 23, 32, 37, 60):
-            with socket.create_connection(("127.0.0.1", self.broker.port), timeout=20) as s:
+            with socket.create_connection(("127.0.0.1", self.broker.port), timeout=deadline_for(20)) as s:
                 for version in range(14):
                     try:
                         s.sendall(request(key, version, rng.randbytes(rng.randrange(200))))
@@ -148,7 +147,7 @@ class Hostile(unittest.TestCase):
         s = self.connect()
         s.settimeout(2)
         s.sendall(struct.pack(">i", 1000) + b"\0\x03\0\x01")
-        end = time.monotonic() + 60
+        end = time.monotonic() + deadline_for(60)
         closed = False
         while not closed and time.monotonic() < end:
             try:

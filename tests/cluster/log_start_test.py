@@ -8,7 +8,7 @@ import confluent_kafka
 import confluent_kafka.admin
 
 from chronik_process import wait_until
-from cluster_nodes import Cluster, ClusterTest, Writer, admin, read_records
+from cluster_nodes import Cluster, ClusterTest, SteadyCluster, Writer, admin, read_records
 
 RETENTION_BYTES = 200_000
 OPTIONS = 'replication_factor = 3\n[broker]\nlog_retention_check_interval = "100ms"\nfetch_from_followers = true\n'
@@ -44,7 +44,7 @@ class Retention(ClusterTest):
         return max(offsets)
 
     def test_a_node_that_missed_what_was_deleted_pulls_a_snapshot_and_serves_the_rest(self):
-        with Cluster(more=OPTIONS) as cluster:
+        with SteadyCluster(more=OPTIONS) as cluster:
             client = confluent_kafka.admin.AdminClient({"bootstrap.servers": cluster.addresses, "log_level": 0})
             new = confluent_kafka.admin.NewTopic("t", 1, 3, config={"retention.bytes": str(RETENTION_BYTES)})
             client.create_topics([new], operation_timeout=20)["t"].result(30)
@@ -61,15 +61,16 @@ class Retention(ClusterTest):
             cluster.nodes[away].start()
             wait_until(lambda: local(cluster.nodes[away], "t").get("high_watermark") == last + 1, 30, "it has caught up")
             self.assertGreaterEqual(snapshots(cluster.nodes[away]), 1)
-            kept = wait_until(lambda: self.same_everywhere(cluster), 20, "all nodes agree on where the log starts")
-            self.assertGreaterEqual((last + 1 - kept) * 1000, RETENTION_BYTES - 50_000)
-            self.assertLess((last + 1 - kept) * 1000, 2 * RETENTION_BYTES)
+            wait_until(lambda: (last + 1 - (self.same_everywhere(cluster) or 0)) * 1000 < 2 * RETENTION_BYTES, 20,
+                       "all nodes agree on a start of the log that retention.bytes allows")
 
             # It leads, and serves clients what is left and nothing else.
             status, answer = admin(cluster.nodes[leader], "POST", "/v1/partitions/t/0/transfer", {"to": away})
             self.assertEqual(status, 200, answer)
             wait_until(lambda: cluster.leaders("t", away)[0] == away, 10, "it leads")
             offsets = [offset for offset, _, _ in read_records(cluster.nodes[away].address, "t")]
+            kept = wait_until(lambda: self.same_everywhere(cluster), 20, "all nodes agree on where the log starts")
+            self.assertGreaterEqual((last + 1 - kept) * 1000, RETENTION_BYTES - 50_000)
             self.assertEqual(offsets, list(range(kept, last + 1)))
 
     def same_everywhere(self, cluster):

@@ -69,7 +69,9 @@ class LostMajority(ClusterTest):
             wait_until(lambda: min(len(w.acked) for w in writers) > 200, 30, "messages flow")
             for writer in writers:
                 writer.stop()
-            self.await_in_sync(cluster, "t", 1, [1, 2, 3])
+            # A replica in the ISR may still lack the last records.
+            ends = lambda: [p["local"]["high_watermark"] for p in admin(cluster.nodes[1], "GET", "/v1/partitions")[1]["partitions"]]
+            wait_until(lambda: ends() == [len(w.acked) for w in writers], 30, "node 1 has everything")
             for number in (2, 3):
                 self.lose_disk(cluster.nodes[number])
             survivor = cluster.nodes[1]

@@ -9,16 +9,16 @@ import unittest
 
 from broker_metrics import scrape, total
 from chronik_process import wait_until
-from cluster_nodes import Cluster, Writer
+from cluster_nodes import SteadyCluster, Writer
 
 
 class Metrics(unittest.TestCase):
     def test_leaders_followers_lag_and_elections_are_told_as_they_are(self):
-        with Cluster(more="[raft.advanced]\nreplica_lag_max_ms = 1000\n") as cluster:
+        with SteadyCluster(more="[raft.advanced]\nreplica_lag_max_ms = 1000\n") as cluster:
             nodes = list(cluster.nodes.values())
             cluster.create("t", 6)
             wait_until(lambda: total(nodes, "chronik_raft_leader_count") == 6, 20, "six leaders")
-            self.assertEqual(total(nodes, "chronik_raft_follower_count"), 12)
+            wait_until(lambda: total(nodes, "chronik_raft_follower_count") == 12, 20, "twelve followers")
             for number, node in cluster.nodes.items():
                 self.assertEqual(total([node], "chronik_raft_leader_count", node_id=str(number)), 2)
             for partition in map(str, range(6)):

@@ -128,8 +128,11 @@ class Crashing(Misbehaving):
 class Hanging(Misbehaving):
     def test_in_start_the_broker_never_gets_ready(self):
         broker = self.exporter("hang_start")
-        with self.assertRaisesRegex(AssertionError, "broker ready"):
-            broker.start(ready_within=3)
+        broker.launch()
+        broker.await_log("plugin chronik.fixture.exporter is held to its contract")  # the last line before the call
+        time.sleep(3)  # nothing is to happen meanwhile
+        self.assertNotIn("] Kafka: ", broker.log)
+        self.assertNotEqual(broker.http("/readyz")[0], 200)
         self.assertIsNone(broker.process.poll(), "it waits for its plugin")
 
     def test_in_stop_the_instance_is_given_up(self):

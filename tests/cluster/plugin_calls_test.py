@@ -18,8 +18,8 @@ from misbehaving_test import plugin_directory
 class Broker(Chronikd):
     """An exporter that pushes answers nobody who asks whether its broker is ready: the log tells."""
 
-    def _ready_or_dead(self):
-        return self.process.poll() is not None or "] Kafka: " in self.log
+    def _ready(self):
+        return "] Kafka: " in self.log
 
 
 def plugins(node):

@@ -10,28 +10,27 @@ commit after every poll. The leader of partition 0 gets kill -9, then another no
 The group processes every message that is in the log. It reads one twice only if the commit that covered it was not known to
 have succeeded when its partition changed hands (group_members.py); its offsets are there afterwards, from every node.
 
-The promises: nobody waits 3 s or longer for an ack; a message is read within 100 ms of being sent, and committed within 50 ms
-of its append, 99 times out of 100. The last two do not count around the two failovers (`EXEMPT_BEFORE` and `EXEMPT_AFTER`), for
-which the first one stands, nor does lag in the first second (`WARM_UP_S`), in which the clients connect; the figures with all
-of it are printed, too. Starting a node again is not exempt.
+The targets, which tools/bench/time_targets.py judges: nobody waits 3 s or longer for an ack; a message is read within 100 ms
+of being sent, and committed within 50 ms of its append, 99 times out of 100. The last two do not count around the two failovers
+(`EXEMPT_BEFORE` and `EXEMPT_AFTER`), for which the first one stands, nor does lag in the first second (`WARM_UP_S`), in which the
+clients connect; the figures with all of it are printed, too. Starting a node again is not exempt.
 CHRONIK_TEST_LONG: 1,000,000 messages in place of 60,000.
 """
 
 import collections
 import itertools
-import os
 import time
 import unittest
 
 import kafka
 
+import timing
 from broker_metrics import buckets
-from chronik_process import SLOWDOWN, wait_until
+from chronik_process import LONG, SLOWDOWN, deadline_for, wait_until
 from cluster_nodes import Cluster, ClusterTest
 from group_members import Ledger, MemberProcess, run_kafka_python_member
 from load_processes import Load, Process, parse, read_afterwards, read_along, write_idempotent, write_with_retries
 
-LONG = bool(os.environ.get("CHRONIK_TEST_LONG"))
 MESSAGES = (1_000_000 if LONG else 60_000) // SLOWDOWN
 RATE = 5000 / SLOWDOWN  # of all writers together: what two cores carry besides the Python of the clients
 WRITERS = [write_with_retries] * 3 + [write_idempotent] * 2
@@ -121,7 +120,7 @@ class Production(ClusterTest):
             writers = [Process(write, Load(cluster.addresses, "t", PARTITIONS, number, self.begin, RATE / len(WRITERS), each))
                        for number, write in enumerate(WRITERS)]
             self.inject_faults(cluster)
-            within = MESSAGES / RATE + 60
+            within = deadline_for(2 * MESSAGES / RATE + 60)
             written = [writer.result(within) for writer in writers]
             self.commits.take(steady=True)
             log = Process(read_afterwards, cluster.addresses, "t", PARTITIONS).result(180)
@@ -132,7 +131,7 @@ class Production(ClusterTest):
             self.assertEqual({p: len(of) for p, of in seen.items()}, {p: len(records) for p, records in log.items()})
             for p, records in log.items():
                 self.assertEqual([(offset, value) for offset, value, _ in seen[p]], records)
-            self.check_promises(written, seen)
+            self.report_times(written, seen)
 
     def inject_faults(self, cluster):
         killed = cluster.leaders("t", 1)[0]
@@ -176,7 +175,7 @@ class Production(ClusterTest):
                 self.assertEqual(parse(log[p][offset][1])[:2], (writer, number), f"partition {p}, offset {offset}")
         print(f"{each * len(WRITERS)} messages acked, {sum(map(len, log.values()))} in the log: {doubled} doubled by kafka-python")
 
-    def check_promises(self, written, seen):
+    def report_times(self, written, seen):
         gaps = [max(gap for write, result in zip(WRITERS, written) if write is kind for gap in self.gaps(result, fault))
                 for fault in self.faults for kind in (write_with_retries, write_idempotent)]
         print("longest without an ack of a partition: kill -9: kafka-python {:.2f} s, librdkafka {:.2f} s; "
@@ -192,13 +191,13 @@ class Production(ClusterTest):
         counted = self.commits.steady
         print(f"commit latency p99: at most {CommitLatency.p99(counted):g} ms of {max(counted.values())}; "
               f"with the failovers {CommitLatency.p99(self.commits.whole):g} ms of {max(self.commits.whole.values())}")
-        if not LONG:  # the figures of a few seconds beside whatever else runs promise nothing; that all went on does
-            self.assertLess(max(gaps), 5 * FAILOVER_S)
+        if not LONG:  # a few seconds have too few steady samples
             return
-        self.assertLess(max(gaps), FAILOVER_S)
-        self.assertLess(max(whole), FAILOVER_S + LAG_S)
-        self.assertLess(percentiles(steady)[1], LAG_S * 1000)
-        self.assertGreaterEqual(counted[COMMIT_MS], 0.99 * max(counted.values()))
+        timing.report("production: longest gap between acks", max(gaps), target=FAILOVER_S)
+        timing.report("production: longest lag", max(whole), target=FAILOVER_S + LAG_S)
+        timing.report("production: lag p99", percentiles(steady)[1], target=LAG_S * 1000, unit="ms")
+        slow = 100 * (1 - counted[COMMIT_MS] / max(counted.values()))
+        timing.report(f"production: commits slower than {COMMIT_MS} ms", slow, target=1, unit="%")
 
     @staticmethod
     def gaps(result, fault):

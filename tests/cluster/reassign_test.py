@@ -10,7 +10,7 @@ import struct
 import unittest
 
 from chronik_process import wait_until
-from cluster_nodes import Cluster, ClusterTest, Writer, read_all
+from cluster_nodes import ClusterTest, SteadyCluster, Writer, read_all
 
 INVALID_REPLICA_ASSIGNMENT, PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED, NO_REASSIGNMENT_IN_PROGRESS = 39, 80, 84, 85
 TIMEOUT_MS = 20000
@@ -163,7 +163,7 @@ def elect(node, topics):
 
 class Reassignment(ClusterTest):
     def test_partitions_move_and_are_called_off_while_messages_flow(self):
-        with Cluster(size=4) as cluster:
+        with SteadyCluster(size=4) as cluster:
             cluster.create("t", 2, replicas=3)
             asked = cluster.nodes[1]
             before = {p: list(found.replicas) for p, found in cluster.partitions("t", 1).items()}
@@ -181,11 +181,12 @@ class Reassignment(ClusterTest):
             self.assertEqual(reassign(cluster.nodes[4], {("t", 0): target}), {("t", 0): 0})
             wait_until(lambda: sorted(cluster.partitions("t", 1)[0].replicas) == sorted(target), 60, "it has moved")
             wait_until(lambda: sorted(cluster.partitions("t", 1)[0].isrs) == sorted(target), 60, "all are in sync")
-            self.assertEqual(reassignments(asked), {})
+            wait_until(lambda: reassignments(asked) == {}, 60, "the reassignment has ended")
             led = wait_until(lambda: self.settled(cluster.leaders("t", 1)), 30, "leaders")
             expected = ELECTION_NOT_NEEDED if led[0] == target[0] else 0
             self.assertEqual(elect(asked, {"t": [0]}), {("t", 0): expected})
             wait_until(lambda: cluster.leaders("t", 1)[0] == target[0], 10, "it leads")
+            wait_until(lambda: cluster.leaders("t", 2)[0] == target[0], 10, "node 2 knows it, too")
             self.assertEqual(elect(cluster.nodes[2], {"t": [0, 9]}), {("t", 0): ELECTION_NOT_NEEDED, ("t", 9): 3})
 
             # To a node that is away: under way for as long as nobody calls it off.
@@ -211,8 +212,9 @@ class Reassignment(ClusterTest):
                 self.check_exactly(writer.acked, read_all(cluster.addresses, "t", p))
 
     def test_preferred_leaders_come_back_when_they_are_asked_for(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             cluster.create("t", 3)
+            self.await_in_sync(cluster, "t", 1, [1, 2, 3])
             preferred = {p: found.replicas[0] for p, found in cluster.partitions("t", 1).items()}
             gone = preferred[0]
             other = gone % 3 + 1

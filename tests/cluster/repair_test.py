@@ -6,7 +6,7 @@ import subprocess
 import unittest
 
 from chronik_process import BUILD, wait_until
-from cluster_nodes import Cluster, ClusterTest, Writer, admin, read_records
+from cluster_nodes import ClusterTest, SteadyCluster, Writer, admin, read_records
 
 # Little of the log is in memory or in the journal.
 OPTIONS = """replication_factor = 3
@@ -38,7 +38,7 @@ class Repair(ClusterTest):
         self.check_repair(lambda node: node.kill())
 
     def check_repair(self, stop):
-        with Cluster(more=OPTIONS) as cluster:
+        with SteadyCluster(more=OPTIONS) as cluster:
             cluster.create("t")
             writer = Writer(cluster.addresses, "t", size=1000)
             wait_until(lambda: len(writer.acked) > 6000, 60, "enough is written")

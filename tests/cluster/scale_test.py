@@ -6,32 +6,31 @@ Method: three nodes, 300 partitions of three replicas, kill -9 of one node, its 
 
 import os
 import pathlib
-import random
 import time
 import unittest
 
 import confluent_kafka
 
+import timing
 from broker_metrics import total
-from chronik_process import SLOWDOWN, UNDER_TSAN, wait_until
-from cluster_nodes import Cluster, ClusterTest
+from chronik_process import deadline_for, seeded_random, wait_until
+from cluster_nodes import STEADY_ELECTION_TIMEOUT_MS, ClusterTest, SteadyCluster
 
 PARTITIONS = 300
-IDLE_S = 5
+IDLE_S = 2 * STEADY_ELECTION_TIMEOUT_MS / 1000 + 1  # every randomized election timeout runs out
 NEW_LEADERS_WITHIN_S = 2
 FOLLOWS_WITHIN_S = 5
 
 
 class Scale(ClusterTest):
     def test_three_hundred_partitions_rest_in_peace_and_outlive_a_node(self):
-        with Cluster() as cluster:
+        with SteadyCluster() as cluster:
             nodes = list(cluster.nodes.values())
             begin = time.monotonic()
             cluster.create("t", PARTITIONS)
             wait_until(lambda: self.led(nodes) == PARTITIONS, 20, "all have leaders")
             print(f"{PARTITIONS} partitions of three replicas created and led after {time.monotonic() - begin:.2f} s")
-            if not UNDER_TSAN:  # a node that is slow to stand for election leaves it to another
-                self.assertEqual([self.led([node]) for node in nodes], [PARTITIONS / 3] * 3)
+            self.assertEqual([self.led([node]) for node in nodes], [PARTITIONS / 3] * 3)
             self.await_in_sync(cluster, "t", 1, [1, 2, 3])
             self.check_idle(nodes)
             self.write_to_each(cluster)
@@ -64,12 +63,12 @@ class Scale(ClusterTest):
         for p in range(PARTITIONS):
             producer.produce("t", b"x" * 100, partition=p,
                              on_delivery=lambda error, message: (failed if error else acked).append(message.partition()))
-        producer.flush(30)
+        producer.flush(deadline_for(30))
         self.assertEqual((failed, sorted(acked)), ([], list(range(PARTITIONS))))
         return time.monotonic() - begin
 
     def check_death(self, cluster):
-        gone = random.choice(list(cluster.nodes))
+        gone = seeded_random().choice(list(cluster.nodes))
         others = [node for number, node in cluster.nodes.items() if number != gone]
         through = gone % 3 + 1
         cluster.nodes[gone].kill()
@@ -77,10 +76,10 @@ class Scale(ClusterTest):
         for number in set(cluster.nodes) - {gone}:
             wait_until(lambda n=number: not {-1, gone} & set(cluster.leaders("t", n).values()), 20, "all have living leaders")
         took = time.monotonic() - killed
-        self.assertEqual(self.led(others), PARTITIONS)
+        wait_until(lambda: self.led(others) == PARTITIONS, 20, "the others lead everything")
         print(f"node {gone} killed: both others know {PARTITIONS / 3:.0f} new leaders after {took:.2f} s, "
               f"every partition took a message within {self.write_to_each(cluster):.2f} s more")
-        self.assertLess(took, NEW_LEADERS_WITHIN_S * SLOWDOWN)
+        timing.report(f"new leaders of {PARTITIONS // 3} partitions", took, target=NEW_LEADERS_WITHIN_S)
         cluster.nodes[gone].start(30)
         started = time.monotonic()
         wait_until(lambda: total([cluster.nodes[gone]], "chronik_raft_follower_count") + self.led([cluster.nodes[gone]]) ==
@@ -88,8 +87,7 @@ class Scale(ClusterTest):
         wait_until(lambda: total(others, "chronik_raft_follower_lag_entries") == 0, 20, "it has everything")
         self.await_in_sync(cluster, "t", through, [1, 2, 3])
         took = time.monotonic() - started
-        print(f"in sync in all {took:.2f} s after its start")
-        self.assertLess(took, FOLLOWS_WITHIN_S * SLOWDOWN)
+        timing.report(f"a restarted node is in sync in {PARTITIONS} partitions", took, target=FOLLOWS_WITHIN_S)
 
 
 if __name__ == "__main__":
