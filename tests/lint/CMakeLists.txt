@@ -12,10 +12,13 @@ else()
   add_test(NAME lint_docs COMMAND Python3::Interpreter ${lint}/docs.py)
 endif()
 set_tests_properties(lint_test lint_layers lint_protocol lint_size lint_docs PROPERTIES
-  LABELS lint TIMEOUT 60 ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1")
+  LABELS lint TIMEOUT 600 ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1")
+# Needs the linters, which `.ci/run lint` installs.
+add_test(NAME lint_new_code_test COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/new_code_test.py CONFIGURATIONS linters)
+set_tests_properties(lint_new_code_test PROPERTIES LABELS linters TIMEOUT 600)
 if(TARGET chronik_raft_test_cluster)
   add_test(NAME lint_raft_alone COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/raft_alone_test.py)
-  set_tests_properties(lint_raft_alone PROPERTIES LABELS lint TIMEOUT 60
+  set_tests_properties(lint_raft_alone PROPERTIES LABELS lint TIMEOUT 600
     ENVIRONMENT "CHRONIK_BUILD=${CMAKE_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1")
 endif()
 

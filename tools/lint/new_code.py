@@ -1,0 +1,96 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the linters on every file that unlinted.txt does not list: clang-tidy on C and C++, shellcheck on shell scripts, ruff on
+Python, and mypy in strict mode on Python that is not a test. One remark fails it, and so does a missing linter.
+
+`.ci/run lint` installs the linters, prepares the compile commands and calls this.
+"""
+
+import argparse
+import concurrent.futures
+import os
+import pathlib
+import re
+import subprocess
+from collections.abc import Iterator
+
+import tree
+
+RELEASE = "e8fb092"
+UNLINTED = pathlib.Path("tools/lint/unlinted.txt")
+SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
+
+Command = list[str]
+
+
+def unlinted(root: pathlib.Path) -> set[pathlib.Path]:
+    lines = (root / UNLINTED).read_text().splitlines()
+    return {pathlib.Path(line) for line in lines if not line.startswith("#")}
+
+
+def check_exemptions(root: pathlib.Path) -> Iterator[str]:
+    """Rejects an exemption for a file that the release did not have. A shallow clone cannot tell, and rejects none."""
+    git = subprocess.run(["git", "ls-tree", "-r", "--name-only", RELEASE], cwd=root, capture_output=True, text=True, check=False)
+    if git.returncode == 0:
+        for path in sorted(unlinted(root) - set(map(pathlib.Path, git.stdout.splitlines()))):
+            yield f"{UNLINTED}:1: {path} is not a file of {RELEASE}, so it must be linted"
+
+
+def is_shell_script(path: pathlib.Path) -> bool:
+    with path.open("rb") as file:
+        return path.suffix == ".sh" or SHELL_SHEBANG.match(file.readline(100)) is not None
+
+
+def is_test(path: pathlib.Path) -> bool:
+    return path.parts[0] == "tests" or path.stem.endswith("_test")
+
+
+def commands(root: pathlib.Path, build: pathlib.Path) -> Iterator[Command]:
+    exempt = unlinted(root)
+    new: list[pathlib.Path] = [path for path in tree.files("", root=root) if path not in exempt]
+
+    # A header is also read as a file of its own, since only old sources may include it.
+    headers = "|".join(re.escape(str(path)) for path in new if path.suffix == ".h")
+    for path in new:
+        if path.suffix in (".h", ".c", ".cc"):
+            yield ["clang-tidy-19", "-p", str(build), "--quiet", "--warnings-as-errors=*", f"--header-filter=/({headers})$",
+                   "--extra-arg=-Wno-pragma-once-outside-header", str(path)]
+
+    if scripts := [str(path) for path in new if is_shell_script(root / path)]:
+        yield ["shellcheck", "--format=gcc", *scripts]
+
+    python = [path for path in new if path.suffix == ".py"]
+    if python:
+        yield ["ruff", "check", "--no-cache", "--output-format=concise", *map(str, python)]
+
+    # Scripts import their neighbours by bare name, so each folder is checked by itself. Old modules have no annotations and
+    # count as Any.
+    typed = [path for path in python if not is_test(path)]
+    for folder in sorted({path.parent for path in typed}):
+        yield ["mypy", "--strict", "--follow-imports=skip", "--ignore-missing-imports", f"--cache-dir={build / 'mypy' / folder}",
+               *(str(path) for path in typed if path.parent == folder)]
+
+
+def remarks(command: Command, root: pathlib.Path) -> str:
+    """Returns the linter's output if it objects, and an empty string otherwise."""
+    try:
+        run = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    except FileNotFoundError:
+        return f"{command[0]} is not installed; `.ci/run lint` installs it"
+    return f"{run.stdout}{command[0]} ended with {run.returncode}" if run.returncode else ""
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--root", type=pathlib.Path, default=tree.ROOT)
+    parser.add_argument("--build", type=pathlib.Path, default=tree.ROOT / "build/lint", help="has compile_commands.json")
+    arguments = parser.parse_args()
+    root = arguments.root.resolve()
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        found = pool.map(lambda command: remarks(command, root), commands(root, arguments.build.resolve()))
+        problems = [*check_exemptions(root), *filter(None, found)]
+    tree.finish("new code", problems)
+
+
+if __name__ == "__main__":
+    main()
