@@ -161,12 +161,20 @@ struct ContractTransport::Slots {
       return me->real_.set_peer(me->self_, peer, address, guarded.get());
     }();
     guarded.Return(me->monitor_, "set_peer");
+    if (status >= 0) {
+      const std::scoped_lock lock(me->mutex_);
+      me->settled_peers_.try_emplace(peer, ++me->settlements_);
+    }
     return me->monitor_->FinalStatus("set_peer", status);
   }
 
   static chr_status RemovePeer(void* self, uint64_t peer) noexcept {
     ContractTransport* me = Me(self);
     me->CheckUse("remove_peer");
+    {
+      const std::scoped_lock lock(me->mutex_);
+      me->settled_peers_.erase(peer);
+    }
     const chr_status status = [&] {
       const ContractMonitor::Call scope(me->monitor_, "remove_peer", Kind::kControl);
       return me->real_.remove_peer(me->self_, peer);
@@ -179,11 +187,7 @@ struct ContractTransport::Slots {
   static chr_status Send(void* self, uint64_t peer, uint32_t lane, const chr_buf* bufs, size_t count) noexcept {
     ContractTransport* me = Me(self);
     me->CheckUse("send");
-    bool known = false;
-    {
-      const std::scoped_lock lock(me->mutex_);
-      known = me->peers_.contains(peer);
-    }
+    const uint64_t settlement = me->SettlementOf(peer);
     std::vector<LentBuffers::Owner*> owners;
     std::vector<chr_buf> mine;
     for (const chr_buf& buf : std::span(bufs, count)) mine.push_back(me->lent_.Lend(buf, &owners));
@@ -193,6 +197,7 @@ struct ContractTransport::Slots {
     }();
     LentBuffers::Drop(&owners);
     const chr_status status = me->monitor_->FinalStatus("send", raw);
+    const bool known = settlement != 0 && settlement == me->SettlementOf(peer);
     me->CheckSend(peer, lane, SizeOf(bufs, count), known, status);
     return status;
   }
@@ -281,9 +286,15 @@ const chr_transport& ContractTransport::Table() {
   return kTable;
 }
 
+uint64_t ContractTransport::SettlementOf(uint64_t peer) {
+  const std::scoped_lock lock(mutex_);
+  const auto settled = settled_peers_.find(peer);
+  return settled == settled_peers_.end() ? 0 : settled->second;
+}
+
 void ContractTransport::CheckSend(uint64_t peer, uint32_t lane, uint64_t size, bool known, chr_status status) {
   const std::scoped_lock lock(mutex_);
-  if (status == CHR_E_NOT_FOUND && known && peers_.contains(peer)) {
+  if (status == CHR_E_NOT_FOUND && known) {
     monitor_->Violation("TR-10", "send", "it knows no peer " + std::to_string(peer) + ", which is set");
   }
   const bool sound = size > 0 && size <= caps_.max_frame_bytes && lane < CHR_LANE_COUNT;

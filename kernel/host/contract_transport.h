@@ -57,6 +57,7 @@ class ContractTransport {
   void FrameBegins(PeerLane from, uint32_t crc);
   void FrameEnds(PeerLane from, uint32_t crc, uint64_t resumes, chr_status answer);
   void ConnectionsChanged(uint64_t peer);
+  uint64_t SettlementOf(uint64_t peer);  // 0 if the peer is not in settled_peers_
   void CheckSend(uint64_t peer, uint32_t lane, uint64_t size, bool known, chr_status status);
   Stream* AddStream(const chr_stream_events* kernel);
   Stream* FindStream(chr_stream* handle);
@@ -69,8 +70,12 @@ class ContractTransport {
 
   std::mutex mutex_;  // not held while the plugin or the kernel is called
   bool stopped_ = false;
-  chr_transport_caps caps_{};           // as the plugin told, if the kernel asked
-  std::set<uint64_t> peers_;            // set and not removed
+  chr_transport_caps caps_{};  // as the plugin told, if the kernel asked
+  std::set<uint64_t> peers_;   // set and not removed
+  // Peers that send must know: set_peer has returned and remove_peer has not begun. Shards send while the control
+  // thread is inside those calls. The value changes when a peer is removed and set again.
+  std::map<uint64_t, uint64_t> settled_peers_;
+  uint64_t settlements_ = 0;
   std::map<uint64_t, int> peer_calls_;  // on_peer in progress
   std::map<PeerLane, Inbound> inbound_;
   std::map<chr_stream*, Stream*> open_streams_;

@@ -4,6 +4,7 @@
 #include "kernel/host/contract_transport.h"
 
 #include <functional>
+#include <thread>
 
 #include "kernel/host/contract_test_support.h"
 
@@ -30,8 +31,8 @@ class ContractTransportTest : public ContractTest {
       std::strcpy(out, "127.0.0.1:1");
       return CHR_OK;
     };
-    real.set_peer = [](void*, uint64_t, chr_str, chr_error*) noexcept -> chr_status { return CHR_OK; };
-    real.remove_peer = [](void*, uint64_t) noexcept -> chr_status { return CHR_OK; };
+    real.set_peer = [](void* self, uint64_t, chr_str, chr_error*) noexcept { return Me(self)->ChangePeer(); };
+    real.remove_peer = [](void* self, uint64_t) noexcept { return Me(self)->ChangePeer(); };
     real.send = [](void* self, uint64_t, uint32_t, const chr_buf* bufs, size_t) noexcept {
       if (Me(self)->keep_bytes) bufs[0].owner->retain(bufs[0].owner);
       if (Me(self)->in_send) Me(self)->in_send();
@@ -86,6 +87,10 @@ class ContractTransportTest : public ContractTest {
   }
   static ContractTransportTest* Me(void* self) { return static_cast<ContractTransportTest*>(self); }
 
+  chr_status ChangePeer() const {
+    if (in_peer_change) in_peer_change();
+    return peer_status;
+  }
   chr_status Send(const char* text = "x", uint32_t lane = 0) {
     const chr_buf buf{text, std::strlen(text), &bytes_};
     return table_.send(checked_.get(), kPeer, lane, &buf, 1);
@@ -117,7 +122,9 @@ class ContractTransportTest : public ContractTest {
   bool keep_bytes = false;
   chr_status send_status = CHR_OK;
   chr_status open_status = CHR_OK;
+  chr_status peer_status = CHR_OK;
   std::function<void()> in_send;
+  std::function<void()> in_peer_change;
   const chr_stream_events* events = nullptr;
   // The kernel's side.
   chr_transport_sink kernel_{};
@@ -242,6 +249,27 @@ TEST_F(ContractTransportTest, NewsOfAPeerThatIsNotSetIsNamedAndKeptFromTheKernel
   table_.set_peer(checked_.get(), kPeer, Text("a:1"), nullptr);
   Peer(0, CHR_OK);
   EXPECT_THAT(Log(), HasSubstr(Broke("TR-15", "on_peer") + "up is 0, and the status 0"));
+}
+
+// A node answers a peer that dialled it while its control thread is still setting that peer.
+TEST_F(ContractTransportTest, SendNeedNotKnowAPeerThatIsBeingSetOrRemoved) {
+  send_status = CHR_E_NOT_FOUND;
+  in_peer_change = [this] { std::thread([this] { EXPECT_EQ(Send(), CHR_E_NOT_FOUND); }).join(); };
+  table_.remove_peer(checked_.get(), kPeer);
+  EXPECT_THAT(TakeLog(), IsEmpty());
+  table_.set_peer(checked_.get(), kPeer, Text("a:1"), nullptr);
+  EXPECT_THAT(TakeLog(), IsEmpty());
+  table_.set_peer(checked_.get(), kPeer, Text("b:1"), nullptr);
+  EXPECT_THAT(Log(), HasSubstr(Broke("TR-10", "send"))) << "a peer stays known while its address changes";
+}
+
+TEST_F(ContractTransportTest, SendNeedNotKnowAPeerThatWasRejected) {
+  table_.remove_peer(checked_.get(), kPeer);
+  peer_status = CHR_E_INVALID;
+  table_.set_peer(checked_.get(), kPeer, Text("no address"), nullptr);
+  send_status = CHR_E_NOT_FOUND;
+  EXPECT_EQ(Send(), CHR_E_NOT_FOUND);
+  EXPECT_THAT(Log(), IsEmpty());
 }
 
 TEST_F(ContractTransportTest, AnswersOfSendThatCannotBeAreNamed) {
