@@ -109,7 +109,7 @@ class Chronik(Broker):
             node.args = []  # a plugin's calls are checked in tests, not here
             self.nodes = {1: node}
         else:
-            self.cluster = cluster_nodes.Cluster(size, directory=directory)
+            self.cluster = cluster_nodes.Cluster(size, directory=directory or tempfile.gettempdir())
             self.nodes = self.cluster.nodes
             for node in self.nodes.values():
                 node.args = [arg for arg in node.args if arg not in ("--check-plugins", "full")]

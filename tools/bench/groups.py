@@ -13,6 +13,7 @@ import os
 import pathlib
 import statistics
 import sys
+import tempfile
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "tests"))
@@ -70,7 +71,7 @@ def restart(cluster, topic):
 
 
 def measure(partitions, seconds):
-    with cluster_nodes.Cluster() as cluster:
+    with cluster_nodes.Cluster(directory=tempfile.gettempdir()) as cluster:
         nodes = list(cluster.nodes.values())
         empty = at_rest(nodes, seconds)
         begin = time.monotonic()
