@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: no answer, however broken or late, makes the set wrong or the plugin stall; the TTL decides when to ask again.
 // Method: a UDP server in the test, whose answers are made by hand.
+#include <ares_version.h>
+
 #include "plugins/discovery_dns/test_rig.h"
 
 namespace chronik_discovery_dns {
@@ -147,8 +149,10 @@ TEST_F(FakeServerTest, GarbageIsNoAnswer) {
       [](const std::string& query) { return query.substr(0, 5); },
       [](const std::string& query) { return AnswerTo(query, {std::string(40, '\xFF')}); },
       [=](const std::string& query) { return AnswerTo(query, {Record(kTypeSrv, 0, right.substr(0, 9))}); },
+#if ARES_VERSION < 0x011c00  // later versions drop the bytes behind the target before the plugin sees the record
       [=](const std::string& query) { return AnswerTo(query, {Record(kTypeSrv, 0, right + "more")}); },
       [=](const std::string& query) { return AnswerTo(query, {Record(kTypeSrv, 0, loop)}); },
+#endif
       [=](const std::string& query) { return AnswerTo(query, {Record(kTypeSrv, 0, right), "\xC0\x0C"}); },
       [](const std::string& query) { return AnswerTo(query, {Record(kTypeSrv, 0, "")}); },
   };

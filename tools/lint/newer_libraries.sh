@@ -49,7 +49,5 @@ fi
 exec 9>&-
 
 check glog_sink_test kernel/main/glog_sink{,_test}.cc kernel/base/{invariant,log,result}.cc -lglog
-# GarbageIsNoAnswer expects an SRV record with bytes behind its target to be rejected. c-ares 1.34 drops those bytes before the
-# plugin sees the response, through ares_query too, so the record counts as valid there.
-GTEST_FILTER=-FakeServerTest.GarbageIsNoAnswer check discovery_dns_test plugins/discovery_dns/*.cc -lcares
+check discovery_dns_test plugins/discovery_dns/*.cc -lcares
 echo "newer libraries: ok with glog $glog and c-ares $cares"
