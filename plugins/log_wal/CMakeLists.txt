@@ -9,7 +9,7 @@ chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)
 
 if(CHRONIK_TESTS)
   chronik_library(log_wal_rig SOURCES faulty_file_system.cc store_rig.cc PUBLIC log_wal_core)
-  chronik_test(log_wal_crash_test SOURCES crash_test.cc LIBS log_wal_rig TIMEOUT 300)
+  chronik_test(log_wal_crash_test SOURCES crash_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_damage_test SOURCES damage_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_posix_file_system_test SOURCES posix_file_system_test.cc LIBS log_wal_core)
   chronik_test(log_wal_store_test SOURCES store_test.cc LIBS log_wal_rig)
