@@ -61,7 +61,7 @@ int Print(const chronik::Result<std::string>& text) {
   return 0;
 }
 
-// What docs/upgrading.md compares: a release that changes one of these, if only by one more field, raises its number.
+// What docs/operations.md compares: a release that changes one of these, if only by one more field, raises its number.
 // Log stores have versions of their own.
 void PrintFormats() {
   std::cout << "metadata commands   " << chronik::metadata::kCommandVersion << "\n"

@@ -19,7 +19,7 @@ namespace chronik::metadata {
 
 using ConfigMap = std::map<std::string, std::string>;  // explicitly set values only
 
-inline constexpr uint16_t kCommandVersion = 3;  // counts changes of any command, for docs/upgrading.md
+inline constexpr uint16_t kCommandVersion = 3;  // counts changes of any command, for docs/operations.md
 inline constexpr size_t kMaxPartitionsPerCommand = 100000;
 inline constexpr size_t kMaxPartitionsPerTopic = 1000000;
 inline constexpr uint64_t kMaxGroupId = uint64_t{1} << 62;
