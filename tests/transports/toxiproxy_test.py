@@ -16,8 +16,9 @@ import chronik_process
 PEERS = pathlib.Path(os.environ.get("CHRONIK_PEERS", pathlib.Path.home() / ".cache/chronik-peers"))
 SOURCE = pathlib.Path(os.environ.get("CHRONIK_SOURCE", pathlib.Path(__file__).parents[2]))
 KIT = chronik_process.BUILD / "bin/chronik-transport-conformance"
-OPTIONS = ["idle_timeout=3s", "connect_timeout=3s", "reconnect_backoff_min=10ms", "reconnect_backoff_max=200ms",
-           "max_queued_bytes=4MiB"]
+OPTIONS = ["reconnect_backoff_min=10ms", "reconnect_backoff_max=200ms", "max_queued_bytes=4MiB"]
+TIMED = "*OneWaySilence*:Faults.FlippedBits*"  # these wait for a timeout; no other test may meet one
+PARTS = {TIMED: ["idle_timeout=3s", "connect_timeout=3s"], f"*Faults*-{TIMED}": ["idle_timeout=10m", "connect_timeout=5m"]}
 
 
 class ToxiproxyTest(unittest.TestCase):
@@ -44,11 +45,12 @@ class ToxiproxyTest(unittest.TestCase):
         chronik_process.wait_until(answers, 30, f"{programs[0].name} answers")
 
     def expect_pass(self, plugin, *more):
-        options = [word for option in [*OPTIONS, *more] for word in ("--option", option)]
-        run = subprocess.run([KIT, "--plugin", chronik_process.BUILD / f"lib/chronik/plugins/{plugin}.so", *options,
-                              "--toxiproxy", self.api, "--gtest_filter=*Faults*"],
-                             capture_output=True, text=True, timeout=300, check=False)
-        self.assertEqual(run.returncode, 0, (run.stdout + run.stderr)[-5000:])
+        for tests, timeouts in PARTS.items():
+            options = [word for option in [*OPTIONS, *timeouts, *more] for word in ("--option", option)]
+            run = subprocess.run([KIT, "--plugin", chronik_process.BUILD / f"lib/chronik/plugins/{plugin}.so", *options,
+                                  "--toxiproxy", self.api, f"--gtest_filter={tests}"],
+                                 capture_output=True, text=True, timeout=300, check=False)
+            self.assertEqual(run.returncode, 0, (run.stdout + run.stderr)[-5000:])
 
     def expect_pass_under_tls(self, plugin):
         with tempfile.TemporaryDirectory() as folder:
