@@ -17,13 +17,13 @@ HUGE_PAGE = 2 << 20
 LOOPS = {"bare loop": 0, "bare loop, O_DIRECT": os.O_DIRECT}
 
 
-def cpu_seconds_per_gib(directory, flags, blocks=200):
+def cpu_seconds_per_gib(directory: str | None, flags: int, blocks: int = 200) -> float:
     """Of a loop of recv, write and fdatasync; another process sends."""
     with contextlib.ExitStack() as stack:
         listener = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
         with socket.create_connection(listener.getsockname()) as sending:
             stack.enter_context(subprocess.Popen(["dd", "if=/dev/zero", f"bs={BLOCK}", f"count={blocks}", "status=none"],
-                                                 stdout=sending))
+                                                 stdout=sending.fileno()))
         connection = stack.enter_context(listener.accept()[0])
         own = stack.enter_context(tempfile.TemporaryDirectory(dir=directory))
         file = os.open(f"{own}/log", os.O_WRONLY | os.O_CREAT | flags)
