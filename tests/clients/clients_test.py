@@ -83,7 +83,10 @@ class Confluent(unittest.TestCase):
             producer = confluent_kafka.Producer({"bootstrap.servers": broker.address, "enable.idempotence": True,
                                                  "topic.metadata.refresh.interval.ms": 100, "linger.ms": 1})
             for part in range(3):
-                admin.create_topics([confluent_kafka.admin.NewTopic("again", 1, 1)])["again"].result(WAIT_S)
+                # The producer's metadata refresh may create it first. It is a new, empty topic either way.
+                refusal = admin.create_topics([confluent_kafka.admin.NewTopic("again", 1, 1)])["again"].exception(WAIT_S)
+                if refusal is not None:
+                    self.assertEqual(refusal.args[0].code(), confluent_kafka.KafkaError.TOPIC_ALREADY_EXISTS)
                 errors = []
                 for i in range(100):
                     producer.produce("again", f"{part}-{i}".encode(), partition=0,
