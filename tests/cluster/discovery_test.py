@@ -138,6 +138,8 @@ class Discovery(ClusterTest):
             cluster.publish(1, 2, 3, more={9: stranger.getsockname()[1]})
             for _ in range(6):
                 self.assertTrue(tries_to_connect(stranger, PATIENCE), "it is looked for, again and again")
+            for node in cluster.nodes.values():
+                node.await_log(", 9 at ", PATIENCE)  # each asks the DNS in its own time
             cluster.publish(1, 2, 3)
             for node in cluster.nodes.values():
                 wait_until(lambda node=node: "node 9 is not named any more" in node.log, PATIENCE, "it is forgotten")
