@@ -89,17 +89,6 @@ class Cluster:
             for started in [pool.submit(self.nodes[i].start, 30) for i in order]:
                 started.result()
 
-    def bootstrap(self):
-        """Starts a bare majority, and the others once it serves. If all start at once, chance decides who founds the cluster,
-        and a node that is admitted just after the founding can wait indefinitely (docs/compatibility.md)."""
-        if any(node.data_dir.exists() for node in self.nodes.values()):
-            return self.start()
-        numbers = list(self.nodes)
-        majority = len(numbers) // 2 + 1
-        self.start(numbers[:majority])
-        for number in numbers[majority:]:
-            self.start([number])
-
     def create(self, topic, partitions=1, through=None, replicas=-1):
         admin = confluent_kafka.admin.AdminClient(
             {"bootstrap.servers": self.nodes[through].address if through else self.addresses, "log_level": 0})
@@ -131,7 +120,7 @@ class Cluster:
     def __enter__(self):
         with contextlib.ExitStack() as on_failure:
             on_failure.push(self)
-            self.bootstrap()
+            self.start()
             self.await_formed()
             on_failure.pop_all()
         return self

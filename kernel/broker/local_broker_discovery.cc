@@ -110,6 +110,7 @@ void LocalBroker::UseNewestAddress(NodeId node) {
 }
 
 void LocalBroker::UseAddress(NodeId node, const std::string& address) {
+  if (stopping_) return;  // the transport is about to stop, and takes no calls then
   if (std::exchange(addresses_[node], address) == address) return;
   environment_.control->Post([this, node, address] {
     const Status set = links_->SetPeer(node, address);
@@ -142,6 +143,7 @@ bool LocalBroker::IsNamed(NodeId node) const {
 
 // Who is there stays, too.
 void LocalBroker::ForgetUnnamed() {
+  if (stopping_) return;                      // the transport is about to stop, and takes no calls then
   if (life_.generation && !serving_) return;  // who is a member is not known yet
   for (auto next = unnamed_.begin(); next != unnamed_.end();) {
     const auto [node, until] = *next;

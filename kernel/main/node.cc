@@ -322,7 +322,7 @@ void Node::Impl::Summary() const {
     CHRONIK_LOG(kInfo) << "HTTP: http://" << where << "/metrics, /livez, /readyz";
   }
   if (transport) {
-    const auto bound = broker->links()->bound_address();
+    const auto bound = OnControlThread([this] { return broker->links()->bound_address(); });
     CHRONIK_LOG(kInfo) << "other nodes: " << (bound.ok() ? *bound : bound.error().message);
   }
   if (admin) CHRONIK_LOG(kInfo) << "admin: " << admin_address;
@@ -360,7 +360,7 @@ Status Node::Start() {
   n.port = *port;
   CHRONIK_RETURN_IF_ERROR(n.StartDiscovery());
   CHRONIK_RETURN_IF_ERROR(n.MakeBroker());
-  CHRONIK_RETURN_IF_ERROR(n.StartTransport());
+  CHRONIK_RETURN_IF_ERROR(n.OnControlThread([&n] { return n.StartTransport(); }));
   n.Announce();
   n.FollowDiscovery();
   CHRONIK_RETURN_IF_ERROR(n.StartAdmin());

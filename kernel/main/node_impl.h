@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <future>
 #include <memory>
 #include <string>
 #include <type_traits>
@@ -136,6 +137,16 @@ struct Node::Impl {
   void Retire();
   bool HandOver();
   void Summary() const;
+
+  // Runs `call` on the control thread and waits for its result. The broker makes its [control] calls of the transport
+  // there from the first hello on, and such calls must not overlap (GEN-7).
+  template <class Call>
+  auto OnControlThread(Call call) const {
+    auto task = std::make_shared<std::packaged_task<decltype(call())()>>(std::move(call));
+    auto result = task->get_future();
+    control->Post([task] { (*task)(); });
+    return result.get();
+  }
 
   // "off", "report" or "full"
   std::string CheckLevel() const;

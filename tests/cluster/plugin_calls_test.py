@@ -77,6 +77,21 @@ class Calls(unittest.TestCase):
         wait_until(lambda: plugins(broker)["discovery"]["failed"] == "the registry is gone", 10, "it is marked")
         self.assertEqual(broker.terminate(), 0, broker.log)
 
+    def test_a_node_that_greets_while_the_transport_starts_is_dialled(self):
+        client, rpc = free_ports(2)
+        broker = self.broker(f"""
+            [cluster]
+            enabled = true
+            [cluster.peers]
+            nodes = [{{ id = 1, addr = "127.0.0.1:{client}", rpc_addr = "127.0.0.1:{rpc}" }}]
+            [plugins.transport]
+            plugin = "fixture_slow_start"
+            """)
+        broker.start()
+        self.assertNotIn("HOST_MISBEHAVING", broker.log)
+        broker.await_log("[transport] dials node 7")
+        self.assertEqual(broker.terminate(), 0, broker.log)
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
