@@ -61,7 +61,7 @@ int Print(const chronik::Result<std::string>& text) {
   return 0;
 }
 
-// What docs/operations.md compares: a release that changes one of these, if only by one more field, raises its number.
+// Prints the format versions that docs/operations.md compares. Any change to a format, even a new field, raises one.
 // Log stores have versions of their own.
 void PrintFormats() {
   std::cout << "metadata commands   " << chronik::metadata::kCommandVersion << "\n"

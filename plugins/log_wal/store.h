@@ -201,7 +201,7 @@ class Store {
   bool stopping_ = false;
   std::atomic<bool> shortage_{false};  // known, and logged
   std::atomic<int64_t> tail_bytes_{0};
-  // What the start read from the journal does not keep the first records waiting. 0 once the flusher has caught up.
+  // Bytes replayed from the journal at startup. New records do not wait for them; 0 once the flusher has caught up.
   std::atomic<int64_t> recovered_tail_bytes_{0};
   std::atomic<uint64_t> memory_waits_{0};
   std::atomic<uint64_t> retirements_{0};  // of journal files, so far

@@ -183,7 +183,7 @@ Finding OfTest(const Kit& kit, const std::string& test, const std::string& failu
   return finding;
 }
 
-// Of a test that came to its end in a run that did not: that one wrote no report.
+// The finding of a finished test, taken from its printed output: a run that crashed later wrote no report.
 Finding OfPrinted(const Kit& kit, const Test& test, const std::string& output) {
   const size_t failed = test.printed.find("[  FAILED  ] " + test.name);
   return OfTest(kit, test.name, failed == std::string::npos ? "" : test.printed.substr(0, failed), output);

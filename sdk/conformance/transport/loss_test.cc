@@ -15,7 +15,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// What Payload made it of.
+// The number that Payload encoded in the frame.
 uint64_t NumberIn(const std::string& frame) {
   uint64_t number = 0;
   std::memcpy(&number, frame.data(), std::min(frame.size(), sizeof(number)));
