@@ -225,5 +225,40 @@ TEST_F(DamageTest, ANewerFormatIsRefused) {
   EXPECT_EQ(RefusedStart(), CHR_E_UNSUPPORTED);
 }
 
+TEST_F(DamageTest, AJournalFileThatWasCutShortIsNotTakenForATornWrite) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int i = 0; i < 6; ++i) Append(1, 1, 1000);
+  disk_->Disconnect();
+  rig_.reset();
+  const std::string path = Journal().back();
+  const std::string whole = disk_->Content(path);
+  const uint64_t frame = Frames(path)[3];
+  for (const uint64_t size : {frame - 1, frame + 30, frame + kFrameHeaderBytes + 100}) {
+    disk_->Put(path, whole.substr(0, size));
+    EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+    EXPECT_NE(message_.find("cut short"), std::string::npos) << message_;
+  }
+  disk_->Put(path, whole.substr(0, frame));
+  Boot();
+  ASSERT_EQ(rig_->host().warnings().size(), 1u) << "a power failure may end a file at a block, too";
+  EXPECT_NE(rig_->host().warnings()[0].find(path), std::string::npos);
+  PowerCut();
+  EXPECT_TRUE(rig_->host().warnings().empty());
+}
+
+TEST_F(DamageTest, NoSegmentIsClosedBeforeItsWriteBackErrorsAreKnown) {
+  Options options = SmallOptions();
+  options.tail_bytes_max = 0;
+  options.unsynced_segments_open_max = 2;
+  Restart(options);
+  for (uint64_t group = 1; group <= 5; ++group) {
+    ASSERT_TRUE(rig_->Open(group).ok());
+    Append(group, 2);
+    AwaitFlusher();
+  }
+  FreeJournal();
+  EXPECT_EQ(disk_->unchecked_closes(), 0u);
+}
+
 }  // namespace
 }  // namespace chronik_log_wal

@@ -10,7 +10,16 @@ namespace chronik_log_wal {
 class FaultyFile final : public File {
  public:
   FaultyFile(std::shared_ptr<FaultyDisk> disk, uint64_t epoch, std::string path, FaultyDisk::InodePtr inode)
-      : disk_(std::move(disk)), epoch_(epoch), path_(std::move(path)), inode_(std::move(inode)) {}
+      : disk_(std::move(disk)), epoch_(epoch), path_(std::move(path)), inode_(std::move(inode)) {
+    ++inode_->descriptors;  // the disk's mutex is held
+  }
+  ~FaultyFile() override {
+    const std::scoped_lock lock(disk_->mutex_);
+    if (--inode_->descriptors == 0 && inode_->written && path_.find("/groups/") != std::string::npos)
+      ++disk_->unchecked_closes_;
+  }
+  FaultyFile(const FaultyFile&) = delete;
+  FaultyFile& operator=(const FaultyFile&) = delete;
 
   int WriteAt(uint64_t position, std::vector<iovec>& parts) override {
     std::string bytes;
@@ -23,6 +32,7 @@ class FaultyFile final : public File {
     uint64_t size_max = UINT64_MAX;
     if (!disk_->full_for_.empty() && path_.find(disk_->full_for_) != std::string::npos) size_max = disk_->full_at_;
     const int error = disk_->Write(*inode_, position, bytes, size_max);
+    inode_->written = true;
     if (torn) disk_->Die();
     return torn ? EIO : error;
   }
@@ -50,10 +60,12 @@ class FaultyFile final : public File {
       return EIO;
     }
     disk_->SyncInode(*inode_);
+    inode_->written = false;
     return 0;
   }
-  int WriteBack(uint64_t, uint64_t) override {
+  int WriteBack(uint64_t, uint64_t size) override {
     const std::scoped_lock lock(disk_->mutex_);
+    if (size == 0) inode_->written = false;
     return std::exchange(disk_->next_write_back_, 0);
   }
   int Allocate(uint64_t size) override {
@@ -96,6 +108,7 @@ class FaultyMount final : public FileSystem {
   FaultyMount(std::shared_ptr<FaultyDisk> disk, uint64_t epoch) : disk_(std::move(disk)), epoch_(epoch) {}
 
   int Open(const std::string& path, bool create, FilePtr* out) override {
+    const FilePtr replaced = *out;  // closes after the lock is released
     std::unique_lock lock(disk_->mutex_);
     disk_->PassGate(lock, FaultyDisk::Held::kOpen, path);
     if (disk_->dead_ || epoch_ != disk_->epoch_) return EIO;
@@ -312,6 +325,11 @@ bool FaultyDisk::crashed() const {
 uint64_t FaultyDisk::operations() const {
   const std::scoped_lock lock(mutex_);
   return operations_;
+}
+
+uint64_t FaultyDisk::unchecked_closes() const {
+  const std::scoped_lock lock(mutex_);
+  return unchecked_closes_;
 }
 
 uint64_t FaultyDisk::reads() const {

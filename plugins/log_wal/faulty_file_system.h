@@ -29,7 +29,9 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   void CrashAfter(uint64_t operations);
   void Crash();
   bool crashed() const;
-  uint64_t operations() const;         // so far
+  uint64_t operations() const;  // so far
+  // How often a segment file lost its last descriptor with writes whose errors nobody had collected.
+  uint64_t unchecked_closes() const;
   uint64_t reads() const;              // so far
   void Reboot();                       // a random outcome of the crash becomes the disk
   void Disconnect();                   // what is mounted fails from now on; the page cache stays (kill -9)
@@ -73,6 +75,8 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
     std::string platter;
     std::set<uint64_t> dirty;  // sectors
     bool directory = false;
+    size_t descriptors = 0;
+    bool written = false;  // since the last sync, or write-back of the whole file
   };
   using InodePtr = std::shared_ptr<Inode>;
   struct NameChange {
@@ -108,6 +112,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t descriptors_until_ = UINT64_MAX;  // operation
   int next_write_back_ = 0;
   uint64_t reads_ = 0;
+  uint64_t unchecked_closes_ = 0;
   bool next_sync_fails_ = false;
   bool next_sync_misdirected_ = false;
   uint64_t torn_percent_ = 0;

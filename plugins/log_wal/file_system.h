@@ -34,7 +34,7 @@ class File {
   virtual int ReadAt(uint64_t position, void* out, size_t size) = 0;
   virtual int SyncData() = 0;  // fdatasync
   // Brings this part to the disk now, so that the next sync has less to do. Promises nothing by itself, but an error is
-  // as final as one of a sync: that need not tell it again.
+  // as final as one of a sync: that need not tell it again. Size 0: up to the end of the file.
   virtual int WriteBack(uint64_t /*position*/, uint64_t /*size*/) { return 0; }
   // Makes the file at least this long, with room on the disk, so that a write cannot meet a full one. Reads as zeros,
   // and costs less than writing them; the first write to each part costs more. EOPNOTSUPP: not on this filesystem.

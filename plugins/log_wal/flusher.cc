@@ -329,7 +329,7 @@ int Store::WriteTail(const GroupPtr& group, bool* again) {
     if (const int error = fs_->MakeDirectory(group->directory)) return error;
   }
   auto grown = std::make_shared<Segment>();
-  if (const int error = WriteSegment(*fs_, *segment, entries, grown.get())) {
+  if (const int error = WriteSegment(*fs_, unsynced_files_, *segment, entries, grown.get())) {
     // Part of it may be there. Unless it is written after all it is no segment, and a restart must not find it.
     bool dropped = false;
     {
@@ -399,6 +399,7 @@ int Store::SyncSegments(const GroupPtr& group) {
       auto synced = std::make_shared<Segment>(*segment);
       synced->unsynced = false;
       synced->fresh = false;
+      synced->held_open.reset();
       current = std::move(synced);
     }
   }

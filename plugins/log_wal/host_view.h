@@ -41,6 +41,11 @@ class HostView {
   void Fatal(chr_status status, const std::string& why) const {
     if (log_ != nullptr) log_->fatal(host_, status, {why.data(), why.size()});
   }
+  // The memory that this instance may hold; unlimited if the host does not say.
+  uint64_t BudgetBytes() const {
+    const auto* const memory = static_cast<const chr_host_mem*>(host_->get_service(host_, CHR_HOST_MEM_1));
+    return memory != nullptr && memory->budget_bytes != nullptr ? memory->budget_bytes(host_) : UINT64_MAX;
+  }
   uint64_t NowNs() const { return task_->mono_ns(host_); }
   uint64_t WallNs() const { return task_->wall_ns(host_); }
   // Work that may block, on a thread of the host. False: it was not taken.

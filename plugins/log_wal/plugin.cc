@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The plugin's face: descriptor, options, and the C table over Store. No exception leaves this file.
+#include <sys/resource.h>
+
 #include <chronik/log_store.h>
 
 #include <cstdio>
@@ -61,7 +63,7 @@ const chr_option kOptions[] = {
     {"max_inflight", "bytes", "64MiB", "1MiB..4GiB", "Bytes a lane takes before it pushes back.", 0},
     {"tail_memory", "bytes", "32MiB", "1MiB..16GiB",
      "Bytes of recent entries kept in memory before they are written to segments ahead of time. At four times as much, "
-     "producers wait for that.",
+     "producers wait for that. Capped at an eighth of the store's share of the memory budget.",
      0},
 };
 
@@ -80,8 +82,12 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     options.journal_file_bytes = AlignUp(bytes("journal_file_size", options.journal_file_bytes));
     options.segment_bytes = bytes("segment_size", options.segment_bytes);
     options.inflight_bytes_max = bytes("max_inflight", options.inflight_bytes_max);
-    options.tail_bytes_max = bytes("tail_memory", options.tail_bytes_max);
+    // The other half of the budget is for journal buffers and the groups' own state.
+    const uint64_t affordable = std::max<uint64_t>(view.BudgetBytes() / 2 / kTailLimitFactor, 1 << 20);
+    options.tail_bytes_max = std::min(bytes("tail_memory", options.tail_bytes_max), affordable);
     options.tail_bytes_limit = kTailLimitFactor * options.tail_bytes_max;
+    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0)  // leaves enough to open them again for the sync
+      options.unsynced_segments_open_max = std::min<size_t>(options.unsynced_segments_open_max, files.rlim_cur / 32);
     options.sync_always = view.Text("sync", "always") == "always";
     options.sync_interval_ns = bytes("sync_interval", 100'000'000);
     instance->store = std::make_unique<Store>(view, MakePosixFileSystem(), options);

@@ -176,13 +176,17 @@ class PosixFileSystem final : public FileSystem {
   int List(const std::string& path, std::vector<std::string>* names) override {
     DIR* dir = ::opendir(path.c_str());
     if (dir == nullptr) return errno;
+    // readdir returns null both at the end and on an error. A short list would hide journal files.
+    errno = 0;
     while (const dirent* entry = ::readdir(dir)) {
       const std::string name = entry->d_name;
       if (name != "." && name != "..") names->push_back(name);
+      errno = 0;
     }
+    const int error = errno;
     ::closedir(dir);
     std::sort(names->begin(), names->end());
-    return 0;
+    return error;
   }
   int FreeBytes(const std::string& path, uint64_t* out) override {
     struct statvfs st{};

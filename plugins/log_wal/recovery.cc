@@ -110,13 +110,16 @@ Failure Recovery::ReadFrames(FoundFile& found) {
   while (at + kFrameHeaderBytes <= content.size()) {
     const auto header = DecodeFrameHeader(content.data() + at, found.file.header.file_id);
     if (!header || header->sequence != found.file.header.first_frame + found.frames.size()) break;
-    if (header->body_bytes > content.size() - at - kFrameHeaderBytes) break;
+    found.ends_in_frame = header->body_bytes > content.size() - at - kFrameHeaderBytes;
+    if (found.ends_in_frame) break;
     std::vector<Record> records;
     if (!DecodeFrameBody(*header, content.Slice(at + kFrameHeaderBytes, header->body_bytes), &records)) break;
     found.frames.push_back({at, *header});
     at = AlignUp(at + kFrameHeaderBytes + header->body_bytes);
   }
   found.end = std::min<uint64_t>(at, content.size());
+  const bool ends_in_header = at < content.size() && content.size() < at + kFrameHeaderBytes && content.data()[at] != 0;
+  found.ends_in_frame |= ends_in_header || content.size() < at;
   found.later_frames = HasSyncedFrameBehind(found, content);
   KeepWindow(found, content);
   return {};
@@ -182,11 +185,31 @@ Failure Recovery::CheckMark() {
     const auto mark = marked.find(journal);
     const bool is_last = i + 1 == files_.size() || files_[i + 1].file.header.run != journal.run ||
                          files_[i + 1].file.header.lane != journal.lane;
-    if (is_last && mark != marked.end() && mark->second > found.last_frame()) {
+    if (!is_last) continue;
+    if (mark != marked.end() && mark->second > found.last_frame()) {
       return Corrupt(found.file.path + " at " + std::to_string(found.end) +
                      ": a frame is damaged that had reached the disk");
     }
+    if (Failure f = CheckLength(found, mark != marked.end() && mark->second == found.last_frame()); !f.ok()) return f;
   }
+  return {};
+}
+
+// A lane extends its file ahead of its frames, in whole blocks, so the last file of a journal normally ends in free
+// space. A file that was cut short (by fsck, or a copy that broke off) does not, and may have lost any number of
+// frames.
+Failure Recovery::CheckLength(const FoundFile& found, bool last_frame_is_marked) {
+  constexpr uint64_t kSectorBytes = 512;
+  const bool ends_at_frame = found.end == found.file.size;
+  // A start marks all frames, then cuts the free space off.
+  if (!found.ends_in_frame && (!ends_at_frame || last_frame_is_marked || found.frames.empty())) return {};
+  const std::string what = found.file.path + " ends at byte " + std::to_string(found.file.size);
+  if (found.file.size % kSectorBytes != 0)
+    return Corrupt(what + ", inside a frame and a sector: it was cut short, and acknowledged records may be missing");
+  store_.host().Log(CHR_LOG_WARN,
+                    what +
+                        " without free space behind its last frame. A power failure can cause that, "
+                        "and loses nothing that was acknowledged; but if the file was cut short, records are missing");
   return {};
 }
 

@@ -26,10 +26,11 @@ class Recovery {
   struct FoundFile {
     JournalFile file;
     std::vector<Frame> frames;
-    uint64_t end = 0;           // position after the last valid frame
-    bool later_frames = false;  // frames that were written after the one at `end` was synced exist behind it
-    uint64_t unvouched = 0;     // position of the first frame that no later one tells to be on disk
-    Buffer window;              // what is from there to `end`
+    uint64_t end = 0;            // position after the last valid frame
+    bool ends_in_frame = false;  // the file ends before its last frame does
+    bool later_frames = false;   // frames that were written after the one at `end` was synced exist behind it
+    uint64_t unvouched = 0;      // position of the first frame that no later one tells to be on disk
+    Buffer window;               // what is from there to `end`
     uint64_t last_frame() const { return file.header.first_frame + frames.size() - 1; }
   };
 
@@ -40,6 +41,7 @@ class Recovery {
   bool HasSyncedFrameBehind(const FoundFile& found, const Buffer& content) const;
   Failure CheckChains();
   Failure CheckMark();
+  Failure CheckLength(const FoundFile& found, bool last_frame_is_marked);
   Failure Replay();
   Failure ReplayFrame(FoundFile& found, const Frame& frame);
   Failure ApplyRecord(const Record& record);

@@ -193,6 +193,7 @@ int Store::RewriteSegment(const GroupPtr& group, const SegmentPtr& old, const En
   }
   rewritten->path = path;
   rewritten->unsynced = false;
+  rewritten->held_open.reset();
   // Whoever has the old files open reads on in them; whoever opens them too late looks again (reader.cc).
   const std::scoped_lock flush_lock(group->flush_mutex);
   const std::string& gone = PutInPlace(group, old, rewritten) ? old->path : path;
@@ -232,7 +233,8 @@ int Store::CopySegment(const Segment& old, const Entry* begin, const Entry* end,
       entry = *begin++;
     }
     Segment grown;
-    const int error = packed != nullptr ? packed->Add(entries) : WriteSegment(*fs_, *copy, entries, &grown);
+    const int error =
+        packed != nullptr ? packed->Add(entries) : WriteSegment(*fs_, unsynced_files_, *copy, entries, &grown);
     if (error != 0) return error;
     if (packed == nullptr) *copy = std::move(grown);
     next += entries.size();

@@ -148,7 +148,8 @@ int LoadSegment(FileSystem& fs, const std::string& path, uint64_t first_index, u
   return 0;
 }
 
-int WriteSegment(FileSystem& fs, const Segment& segment, const std::vector<Entry>& entries, Segment* grown) {
+int WriteSegment(FileSystem& fs, UnsyncedFiles& unsynced, const Segment& segment, const std::vector<Entry>& entries,
+                 Segment* grown) {
   *grown = segment;
   FilePtr log;
   FilePtr rix;
@@ -178,6 +179,11 @@ int WriteSegment(FileSystem& fs, const Segment& segment, const std::vector<Entry
   if (const int error = CutOffAt(*log, grown->log_bytes)) return error;
   if (const int error = CutOffAt(*rix, grown->rows * kRowBytes)) return error;
   grown->unsynced = true;
+  if (!grown->held_open) grown->held_open = unsynced.Hold(log, rix);
+  if (grown->held_open) return 0;
+  for (const FilePtr& file : {log, rix}) {
+    if (const int error = file->WriteBack(0, 0)) return SyncError(error);
+  }
   return 0;
 }
 

@@ -13,6 +13,7 @@
 
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/format.h"
+#include "plugins/log_wal/unsynced_files.h"
 
 namespace chronik_log_wal {
 
@@ -39,7 +40,8 @@ struct Segment {
   bool fresh = false;        // its files' names are not synced yet
   bool closed = false;       // it is being rewritten, or packed: what comes goes into the next one
   bool stays_plain = false;  // packing it met damage
-  std::shared_ptr<const std::vector<uint64_t>> blocks;  // where they begin in a packed .rix; null: plain rows
+  std::shared_ptr<const std::vector<uint64_t>> blocks;   // where they begin in a packed .rix; null: plain rows
+  std::shared_ptr<const UnsyncedFiles::Held> held_open;  // while unsynced, if there was a place
 
   uint64_t last_index() const { return first_index + rows - 1; }
 };
@@ -60,7 +62,8 @@ int LoadSegment(FileSystem& fs, const std::string& path, uint64_t first_index, u
 
 // Writes `entries` behind the rows that count and cuts what lay there before. On success `*grown` is the segment's new
 // description; the given one is left alone.
-int WriteSegment(FileSystem& fs, const Segment& segment, const std::vector<Entry>& entries, Segment* grown);
+int WriteSegment(FileSystem& fs, UnsyncedFiles& unsynced, const Segment& segment, const std::vector<Entry>& entries,
+                 Segment* grown);
 // Back to back, and on their way to the disk.
 int WritePayloads(File& log, uint64_t position, const std::vector<Entry>& entries);
 // What the segment's description says is there. EBADMSG: it is not.

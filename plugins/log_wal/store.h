@@ -39,6 +39,7 @@ struct Options {
   uint64_t inflight_bytes_max = 64ull << 20;                      // per lane
   uint64_t tail_bytes_max = 32ull << 20;                          // entries kept in memory until the flusher takes them
   uint64_t tail_bytes_limit = kTailLimitFactor * tail_bytes_max;  // beyond it records of clients wait for the flusher
+  size_t unsynced_segments_open_max = 64;                         // two descriptors each
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
   uint64_t flush_retry_ns = 1'000'000'000;  // after a full disk
@@ -187,6 +188,7 @@ class Store {
   Lane* LaneOf(uint32_t id, Failure* why = nullptr);
   std::atomic<Lane*> lane_table_[kLanesMax] = {};
 
+  UnsyncedFiles unsynced_files_{options_.unsynced_segments_open_max};
   JournalPool pool_{*this};
   FlushMark mark_{*fs_, journal_directory()};
 

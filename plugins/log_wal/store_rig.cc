@@ -94,7 +94,10 @@ FakeHost::FakeHost() {
       }};
   log_.struct_size = sizeof log_;
   log_.enabled = [](const chr_host*, int32_t) noexcept { return 0; };
-  log_.write = [](const chr_host*, int32_t, chr_str, const char*, int32_t) noexcept {};
+  log_.write = [](const chr_host* host, int32_t level, chr_str text, const char*, int32_t) noexcept {
+    const std::scoped_lock lock(Of(host).mutex_);
+    if (level == CHR_LOG_WARN) Of(host).warnings_.emplace_back(text.data, text.size);
+  };
   log_.fatal = [](const chr_host* host, chr_status, chr_str why) noexcept {
     std::function<void()> hook;
     {
@@ -126,6 +129,11 @@ FakeHost::~FakeHost() {
   }
   wake_.notify_one();
   thread_.join();
+}
+
+std::vector<std::string> FakeHost::warnings() {
+  const std::scoped_lock lock(mutex_);
+  return warnings_;
 }
 
 std::vector<std::string> FakeHost::fatal_reports() {

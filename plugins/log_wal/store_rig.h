@@ -61,6 +61,7 @@ class FakeHost {
   ~FakeHost();
   const chr_host* get() const { return &host_; }
   std::vector<std::string> fatal_reports();
+  std::vector<std::string> warnings();
   void OnFatal(std::function<void()> hook);  // runs inside the report
   // Whatever the store does takes so long from now on, by its clock.
   void EverythingTakes(std::chrono::nanoseconds step) { clock_step_ns_ = static_cast<uint64_t>(step.count()); }
@@ -77,6 +78,7 @@ class FakeHost {
   std::condition_variable wake_;
   std::deque<std::function<void()>> tasks_;
   std::vector<std::string> fatal_;
+  std::vector<std::string> warnings_;
   std::function<void()> on_fatal_;
   bool stopping_ = false;
   std::atomic<uint64_t> clock_step_ns_{0};

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps written segment files open until they are synced. Linux records a write-back error in the inode, and may evict
+// the inode of a closed file; an fdatasync after reopening would then succeed although data was lost.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <utility>
+
+#include "plugins/log_wal/file_system.h"
+
+namespace chronik_log_wal {
+
+// Thread-safe.
+class UnsyncedFiles {
+ public:
+  struct Held {
+    FilePtr log;
+    FilePtr rix;
+  };
+
+  explicit UnsyncedFiles(size_t segments_max) : segments_max_(segments_max) {}
+
+  // The files stay open as long as the result lives. Null if too many are open: the caller must then write them back
+  // before it closes them.
+  std::shared_ptr<const Held> Hold(FilePtr log, FilePtr rix) {
+    if (segments_->fetch_add(1) >= segments_max_) {
+      segments_->fetch_sub(1);
+      return nullptr;
+    }
+    return {new Held{std::move(log), std::move(rix)}, [segments = segments_](const Held* held) {
+              delete held;
+              segments->fetch_sub(1);
+            }};
+  }
+
+ private:
+  const size_t segments_max_;
+  // Shared, as a reader may keep a segment beyond the life of the store.
+  const std::shared_ptr<std::atomic<size_t>> segments_ = std::make_shared<std::atomic<size_t>>(0);
+};
+
+}  // namespace chronik_log_wal
