@@ -105,6 +105,23 @@ class Broken(PluginCheck):
                 report = self.expect_broken(FIXTURES / "fixture_liar.so", rule, options={"lie": lie})
                 self.assertEqual([c for c in report["checks"] if c["text"].startswith("the process ")], [])
 
+    def store_kit(self, fixture, test):
+        """The output of one test of the log store kit, which must fail."""
+        result = subprocess.run([BUILD / "bin/chronik-log-store-conformance", "--plugin", BUILD / f"test/faulty_stores/{fixture}.so",
+                                 f"--gtest_filter={test}"], capture_output=True, text=True, timeout=300)
+        if "strace is missing" in result.stdout:
+            self.skipTest("strace is missing or may not trace")
+        self.assertEqual(result.returncode, 1, result.stdout + result.stderr)
+        return result.stdout
+
+    def test_a_store_that_does_not_sync_votes(self):
+        output = self.store_kit("fixture_skips_small_syncs", "Sync.*")
+        self.assertIn("LS-16: 10 of 10 operations of kind 'vote'", output)
+        self.assertNotIn("'append'", output)
+
+    def test_a_store_that_ignores_a_failed_sync(self):
+        self.assertIn("LS-21: a sync failed", self.store_kit("fixture_ignores_failed_syncs", "SyncFailure.*"))
+
     def test_what_its_exporter_does(self):
         kit = BUILD / "bin/chronik-metrics-exporter-conformance"
         for lie, test, rule in (("no_escape", "Scrape.Escapes*", "ME-9"), ("no_infinity", "Scrape.Shows*", "ME-9"),

@@ -4,10 +4,13 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <filesystem>
 #include <system_error>
 
@@ -31,9 +34,12 @@ KitChild::KitChild(std::vector<std::string> flags, std::vector<std::string> wrap
   argv.push_back(nullptr);
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category(), "pipe2");
+  errors_ = ::memfd_create("stderr", MFD_CLOEXEC);
+  if (errors_ < 0) throw std::system_error(errno, std::generic_category(), "memfd_create");
   pid_ = ::fork();
   if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
   if (pid_ == 0) {
+    ::dup2(errors_, STDERR_FILENO);
     if (ends[1] == kReportFd) {
       ::fcntl(kReportFd, F_SETFD, 0);
     } else {
@@ -51,7 +57,16 @@ KitChild::~KitChild() {
     Kill();
     Wait();
   }
+  std::fputs(Errors().c_str(), stderr);
+  ::close(errors_);
   ::close(pipe_);
+}
+
+std::string KitChild::Errors() const {
+  constexpr size_t kBytesMax = 64 << 10;
+  std::string text(kBytesMax, '\0');
+  text.resize(static_cast<size_t>(std::max<ssize_t>(0, ::pread(errors_, text.data(), text.size(), 0))));
+  return text;
 }
 
 bool KitChild::Receive(void* report, size_t size, std::chrono::steady_clock::time_point deadline) {

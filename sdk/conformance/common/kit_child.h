@@ -30,12 +30,15 @@ class KitChild {
   }
   void Kill();
   int Wait();  // the wait status
+  // What the child has written to its standard error, for the message of a failed test.
+  std::string Errors() const;
 
  private:
   bool Receive(void* report, size_t size, std::chrono::steady_clock::time_point deadline);
 
   pid_t pid_ = -1;
   int pipe_ = -1;
+  int errors_ = -1;  // a file in memory
 };
 
 }  // namespace chronik_conformance

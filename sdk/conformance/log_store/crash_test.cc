@@ -42,7 +42,7 @@ void CrashOnce(const std::string& dir, uint64_t operations, std::mt19937_64& ran
       deadline = steady_clock::now() + std::chrono::microseconds(Draw(random, 1'000, 60'000));
     }
   }
-  ASSERT_FALSE(first) << "the child did not start, or its operations do not complete";
+  ASSERT_FALSE(first) << child.Errors() << "the child did not start, or its operations do not complete";
   child.Kill();
   const int status = child.Wait();
   ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)

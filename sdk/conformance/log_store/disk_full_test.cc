@@ -124,12 +124,12 @@ TEST(FullDisk, AppendsFailReadsGoOnAndSpaceHelps) {
   const bool answered = child.Next(&report, std::chrono::steady_clock::now() + 5 * kPatience);
   if (!answered) child.Kill();
   const int status = child.Wait();
-  ASSERT_TRUE(answered) << "the child's message is above; wait status " << status;
+  ASSERT_TRUE(answered) << child.Errors() << "wait status " << status;
   if (static_cast<Verdict>(report.position) == Verdict::kNotPermitted) {
     GTEST_SKIP() << "mounting a tmpfs is not permitted: a full disk is NOT covered";
   }
-  EXPECT_EQ(static_cast<Verdict>(report.position), Verdict::kPassed);
-  EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0) << "wait status " << status;
+  EXPECT_EQ(static_cast<Verdict>(report.position), Verdict::kPassed) << child.Errors();
+  EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0) << child.Errors() << "wait status " << status;
 }
 
 }  // namespace

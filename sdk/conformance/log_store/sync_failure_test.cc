@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <fstream>
 #include <map>
 #include <string>
 
@@ -88,10 +89,10 @@ int RunSyncFailure() {
 
 namespace {
 
-// Returns the child's verdict.
-Verdict FailSync(int nth, const std::string& dir, Positions& positions) {
+// Returns the child's verdict. strace lists the child's syncs in the file `trace`.
+Verdict FailSync(int nth, const std::string& dir, const std::string& trace, Positions& positions) {
   KitChild child(ChildFlags("sync-failure", dir, {}),
-                 {"strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fsync,fdatasync", "-e",
+                 {"strace", "-f", "-qq", "-o", trace, "-e", "trace=fsync,fdatasync", "-e",
                   "inject=fsync,fdatasync:error=EIO:when=" + std::to_string(nth)});
   Verdict verdict = Verdict::kFailed;
   Report report{};
@@ -102,24 +103,39 @@ Verdict FailSync(int nth, const std::string& dir, Positions& positions) {
   }
   child.Kill();
   const int status = child.Wait();
-  EXPECT_NE(verdict, Verdict::kFailed) << "the child's message is above; wait status " << status;
+  EXPECT_NE(verdict, Verdict::kFailed) << child.Errors() << "wait status " << status;
   return verdict;
+}
+
+bool HasFailedSync(const std::string& trace) {
+  std::ifstream lines(trace);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.find("(INJECTED)") != std::string::npos) return true;
+  }
+  return false;
 }
 
 TEST(SyncFailure, PoisonsTheInstanceForGood) {
   if (!Instance().durable()) GTEST_SKIP() << "the store is volatile";
   if (!HaveStrace()) GTEST_SKIP() << "strace is missing or may not trace: failed fsyncs are NOT covered";
   int reached = 0;
+  int ignored = 0;
   for (const int nth : {1, 2, 5, 9, 17, 40, 80}) {
     SCOPED_TRACE("fsync number " + std::to_string(nth) + " of a thread fails, --seed " +
                  std::to_string(Options().seed));
     const sdk::testing::TempDir dir;
     Positions positions;
-    const Verdict verdict = FailSync(nth, dir.path(), positions);
+    const sdk::testing::TempDir trace_dir;
+    const std::string trace = trace_dir.path() + "/syncs";
+    const Verdict verdict = FailSync(nth, dir.path(), trace, positions);
+    ignored += verdict == Verdict::kNotReached && HasFailedSync(trace);
     reached += verdict == Verdict::kPassed;
     Instance store(dir.path());
     positions.Recover(store, Options().seed);
   }
+  // A store may survive the failed sync of a file that holds nothing yet, but not every failed sync.
+  if (reached == 0 && ignored > 0)
+    FAIL() << "LS-21: a sync failed in " << ignored << " runs, and the store went on in all";
   if (reached == 0) GTEST_SKIP() << "unchecked: the store calls neither fsync nor fdatasync";
 }
 

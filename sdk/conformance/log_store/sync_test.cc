@@ -10,7 +10,10 @@
 #include <atomic>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
+#include <map>
 #include <string>
+#include <vector>
 
 #include "sdk/conformance/log_store/instance.h"
 
@@ -40,25 +43,64 @@ bool MaySyncOtherwise() {
   return false;
 }
 
+// The `round`-th operation of each kind that changes a group. Stores treat kinds differently, so each is tried alone.
+std::vector<std::pair<std::string, std::function<Op(const ModelLog&)>>> EveryKindOfChange(uint64_t round) {
+  const uint64_t term = 2 * round + 1;
+  return {
+      {"append", [=](const ModelLog& log) { return AppendOp(log, log.last_index() + 1, 3, 100, term); }},
+      {"vote", [=](const ModelLog&) { return Op{.entries = {}, .hard_state = HardState{term + 1, 2, 0}, .blob = {}}; }},
+      {"replaced suffix", [=](const ModelLog& log) { return AppendOp(log, log.last_index(), 1, 100, term + 1); }},
+      {"checkpoint",
+       [=](const ModelLog&) {
+         return Op{.opcode = CHR_LOG_CHECKPOINT, .entries = {}, .hard_state = {}, .blob = Payload(round, 50)};
+       }},
+      {"truncation",
+       [](const ModelLog& log) {
+         return Op{.opcode = CHR_LOG_TRUNCATE_PREFIX,
+                   .entries = {},
+                   .hard_state = {},
+                   .index = log.first_index() + 1,
+                   .blob = {}};
+       }},
+      {"reset",
+       [=](const ModelLog& log) {
+         return Op{.opcode = CHR_LOG_RESET,
+                   .entries = {},
+                   .hard_state = {},
+                   .index = log.last_index() + 10,
+                   .term = term + 1,
+                   .offset = log.next_offset() + 10,
+                   .blob = {}};
+       }},
+  };
+}
+
 TEST(Sync, ComesBeforeTheCompletion) {
   Instance store;
   if (!store.durable()) GTEST_SKIP() << "the store is volatile";
   std::atomic<uint64_t> submitted{0};
-  std::atomic<int> early{0};
-  store.OnComplete([&](uint64_t, chr_status) { early += g_synced < submitted ? 1 : 0; });
-  constexpr int kAppends = 20;
+  std::atomic<bool> synced{false};
+  store.OnComplete([&](uint64_t, chr_status) { synced = g_synced >= submitted; });
+  constexpr uint64_t kRounds = 10;
   const Group group = store.Open(5);
   ModelLog log;
-  for (int i = 0; i < kAppends; ++i) {
-    const Op op = AppendOp(log, 1, 100);
-    submitted = ++g_clock;
-    EXPECT_EQ(store.Run(group, op).status, CHR_OK);
-    log.Apply(op);
+  std::map<std::string, int> early;
+  for (uint64_t round = 0; round < kRounds; ++round) {
+    for (const auto& [kind, make] : EveryKindOfChange(round)) {
+      const Op op = make(log);
+      submitted = ++g_clock;
+      ASSERT_EQ(store.Run(group, op).status, CHR_OK) << kind;
+      log.Apply(op);
+      if (!synced) ++early[kind];
+    }
   }
-  if (early > 0 && (g_synced == 0 || MaySyncOtherwise())) {
+  if (!early.empty() && (g_synced == 0 || MaySyncOtherwise())) {
     GTEST_SKIP() << "unchecked: the store syncs by other means than fsync and fdatasync, or not at all";
   }
-  EXPECT_EQ(early, 0) << "LS-16: of " << kAppends << " appends to a durable store so many completed without a sync";
+  for (const auto& [kind, count] : early) {
+    ADD_FAILURE() << "LS-16: " << count << " of " << kRounds << " operations of kind '" << kind
+                  << "' completed without a sync";
+  }
 }
 
 }  // namespace

@@ -37,10 +37,11 @@ class Crash : public SinkTest {
       if (!started) deadline = steady_clock::now() + std::chrono::microseconds(Draw(random, 0, 80'000));
       started = true;
     }
-    ASSERT_TRUE(started) << "the child did not start";
+    ASSERT_TRUE(started) << child.Errors() << "the child did not start";
     child.Kill();
     const int status = child.Wait();
-    ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) << "the child ended by itself: " << status;
+    ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+        << child.Errors() << "the child ended by itself: " << status;
     while (child.Next(&report, steady_clock::now() + kPatience)) Note(report, &state_);
   }
 
