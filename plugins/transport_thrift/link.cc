@@ -40,6 +40,9 @@ Link::Link(Env& env, std::shared_ptr<TSocket> socket) : env_(env), socket_(std::
   socket_->setNoDelay(true);
   const auto max_bytes = static_cast<int>(MessageBytesMax(env.settings));
   const auto limits = std::make_shared<TConfiguration>(max_bytes, max_bytes, 8);
+  // The socket counts against a limit of its own, 100 MiB by default.
+  socket_->setConfiguration(limits);
+  socket_->updateKnownMessageSize(-1);  // not known: the configured maximum applies
   framed_ = std::make_shared<TFramedTransport>(socket_, 4096, kKeptBufferBytes, limits);
   framed_->setMaxFrameSize(kGreetingBytesMax);
   const auto protocol = std::make_shared<TBinaryProtocol>(framed_, static_cast<int>(kGreetingBytesMax), 16, true, true);
