@@ -86,5 +86,20 @@ TEST(Document, ALetterThatIsNoAsciiInABareKeyIsAnErrorWithItsLine) {
   }
 }
 
+TEST(Toml, RefusesAKeyWithTooManyParts) {
+  for (const std::string part : {"a.", "\"a,=#\".", "'\\' . "}) {
+    std::string key;
+    for (int i = 0; i < 100000; ++i) key += part;
+    for (const std::string& text :
+         {"\n[" + key + "a]", "\n" + key + "a = 1", "\nx = {s = \"\"\"'\"\"\"\", " + key + "a = 1}"}) {
+      const Result<Node> root = ParseToml(text);
+      ASSERT_FALSE(root.ok());
+      EXPECT_EQ(root.error().message, "2: a key or table name has more than 32 dotted parts");
+    }
+  }
+  const std::string dots(100, '.');
+  EXPECT_TRUE(ParseToml("# " + dots + "\na = \"" + dots + "\"\nb = '''\n" + dots + "'''").ok());
+}
+
 }  // namespace
 }  // namespace chronik::config

@@ -7,8 +7,10 @@
 // Its parse_key asserts what nobody has checked ("[.a]" is enough), and then reports the same as an error, with its
 // line.
 #define TOML_ASSERT(expression) static_assert(true)
+#include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <optional>
 
 #include <toml++/impl/preprocessor.h>
 // Its test for white space promises the compiler that no other character from U+00A1 to U+0499 is asked about; one in a
@@ -24,6 +26,8 @@
 
 namespace chronik::config {
 namespace {
+
+constexpr int kKeyPartsMax = 32;
 
 Node Convert(std::string name, const toml::node& toml) {
   Node node;
@@ -49,9 +53,44 @@ Node Convert(std::string name, const toml::node& toml) {
   return node;
 }
 
+// Returns the position behind the string or comment that begins at `at`.
+size_t SkipText(std::string_view text, size_t at) {
+  if (text[at] == '#') return std::min(text.find('\n', at), text.size());
+  const char quote = text[at];
+  const std::string triple(3, quote);
+  const bool multiline = text.substr(at).starts_with(triple);
+  for (size_t i = at + (multiline ? triple.size() : 1); i < text.size(); ++i) {
+    if (text[i] == '\\' && quote == '"') {
+      ++i;
+    } else if (multiline && text.substr(i).starts_with(triple)) {
+      return std::min(text.find_first_not_of(quote, i), text.size());  // the string may end with quotes
+    } else if (!multiline && (text[i] == quote || text[i] == '\n')) {
+      return i + 1;
+    }
+  }
+  return text.size();
+}
+
+// toml++ bounds the nesting of values but not the parts of a dotted key, and walks the tables recursively. Returns the
+// line of the first key with too many parts.
+std::optional<size_t> LineWithTooDeepKey(std::string_view text) {
+  int dots = 0;
+  for (size_t i = 0; i < text.size();) {
+    const char c = text[i];
+    if (c == '\n' || c == '=' || c == ',') dots = 0;
+    if (c == '.' && ++dots >= kKeyPartsMax) return 1 + std::ranges::count(text.substr(0, i), '\n');
+    i = c == '"' || c == '\'' || c == '#' ? SkipText(text, i) : i + 1;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Result<Node> ParseToml(std::string_view text) {
+  if (const auto line = LineWithTooDeepKey(text)) {
+    return Error{ErrorCode::kConfig, std::to_string(*line) + ": a key or table name has more than " +
+                                         std::to_string(kKeyPartsMax) + " dotted parts"};
+  }
   const toml::parse_result result = toml::parse(text);
   if (!result) {
     const toml::parse_error& error = result.error();
