@@ -73,12 +73,21 @@ TEST_F(ClusterTest, TopicsOfOneRequestAreLedEvenly) {
   EXPECT_THAT(led, testing::ElementsAre(std::pair(1, 3), std::pair(2, 3), std::pair(3, 3)));
 }
 
-TEST_F(ClusterTest, NoTopicIsPromisedLargerMessagesThanTheOtherNodesCanBeSent) {
+TEST_F(ClusterTest, AMessageThatIsLargerThanAFrameIsReplicated) {
+  StartAll();
+  ASSERT_FALSE(CreateTopic(1, "t", 1, {{"max.message.bytes", "20000000"}}));
+  EXPECT_FALSE(Produce(Leader(1, "t", 0), Ref(1, "t", 0), std::string(19'000'000, 'x')).error);
+  for (uint64_t id = 1; id <= 3; ++id)
+    Until([&] { return At(id).replica(Ref(1, "t", 0).group)->high_watermark() == Offset(1); });
+}
+
+TEST_F(ClusterTest, NoTopicIsPromisedLargerMessagesThanTheStoreTakes) {
+  for (const auto& [id, node] : nodes_) node->disk->TakeEntriesUpTo(8 << 20);
   StartAll();
   const auto refused = CreateTopic(1, "t", 1, {{"max.message.bytes", "9000000"}});
   ASSERT_TRUE(refused);
   EXPECT_EQ(refused->code, ErrorCode::kInvalidConfig);
-  EXPECT_THAT(refused->message, HasSubstr("max_frame_bytes"));
+  EXPECT_THAT(refused->message, HasSubstr("log store"));
   ASSERT_FALSE(CreateTopic(1, "t", 1, {{"max.message.bytes", "8000000"}}));
   std::optional<std::vector<std::optional<Error>>> altered;
   At(1).ChangeTopicConfigs(kHome, {{"t", false, {{"max.message.bytes", ConfigChange::How::kSet, "9000000"}}}}, false,

@@ -109,7 +109,7 @@ class ClusterTest : public testing::Test {
     node.broker = std::make_unique<LocalBroker>(settings, std::move(environment));
     if (coordinators_ != nullptr) node.broker->CoordinateTransactionsBy(*coordinators_);
     if (cluster::Links* const links = node.broker->links()) {
-      ASSERT_TRUE(links->Attach(cluster::TestTransport::table(), network_.Instance(node.id), 1 << 20).ok());
+      ASSERT_TRUE(links->Attach(cluster::TestTransport::table(), network_.Instance(node.id)).ok());
       network_.Start(node.id, links->sink());
     }
     node.started.reset();

@@ -15,12 +15,13 @@
 #include "kernel/base/bytes.h"
 #include "kernel/base/result.h"
 #include "kernel/cluster/message_wire.h"
+#include "kernel/cluster/pieces.h"
 
 namespace chronik::cluster {
 
 struct Hello {
   uint16_t version_min = kFrameVersion;
-  uint16_t version_max = kFrameVersion;
+  uint16_t version_max = kPiecesVersion;
   // Drawn when a data directory is made: a node that lost its disk is another one than it was (KIP-853).
   uint64_t incarnation = 0;
   std::string cluster_id;              // empty: not known yet, the cluster is being formed

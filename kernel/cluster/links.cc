@@ -31,7 +31,7 @@ Error FromAbi(chr_status status, NodeId to, size_t frame_bytes) {
     case CHR_E_INVALID:
       return {ErrorCode::kPlugin, what + ": a frame of " + std::to_string(frame_bytes) +
                                       " bytes is too large for the transport of one of us; max_frame_bytes must be "
-                                      "the same on all nodes"};
+                                      "the same on all nodes until they all run a release that splits frames"};
     default: return {ErrorCode::kPlugin, what + ": the transport says " + std::to_string(status)};
   }
 }
@@ -153,7 +153,15 @@ Links::Links(Options options, LinkEvents& events) : options_(std::move(options))
   sink_.on_frame = [](void* ctx, uint64_t peer, uint32_t lane, const chr_buf* bufs, size_t count) noexcept {
     return static_cast<Links*>(ctx)->OnFrame(NodeId(peer), lane, bufs, count);
   };
-  sink_.on_writable = [](void*, uint64_t, uint32_t) noexcept {};  // what was dropped is sent again by its sender
+  sink_.on_writable = [](void* ctx, uint64_t peer, uint32_t lane) noexcept {
+    // Only a backlog waits for room. A frame that was dropped is sent again by its sender.
+    auto* const links = static_cast<Links*>(ctx);
+    if (!links->has_backlog_.load()) return;
+    links->options_.shards.front()->Post([links, to = PeerLane(NodeId(peer), lane)] {
+      const std::lock_guard lock(links->pieces_mutex_);
+      links->SendBacklog(to);
+    });
+  };
   sink_.on_stream = [](void*, uint64_t, chr_str, chr_stream*, const chr_stream_events**) noexcept -> chr_status {
     return CHR_E_UNSUPPORTED;  // snapshots are pulled in chunks, as messages
   };
@@ -161,25 +169,14 @@ Links::Links(Options options, LinkEvents& events) : options_(std::move(options))
 
 Links::~Links() = default;
 
-Result<size_t> Links::FrameBytesMax(const chr_transport& table, void* self, uint64_t message_bytes_max) {
+Status Links::Attach(const chr_transport& table, void* self) {
+  table_ = table;
+  self_ = self;
   chr_transport_caps caps{};
   caps.struct_size = sizeof caps;
   if (const chr_status status = table.caps(self, &caps); status < 0)
     return Error{ErrorCode::kPlugin, "the transport does not tell its capabilities: status " + std::to_string(status)};
-  if (caps.max_frame_bytes < message_bytes_max + kFrameOverheadBytes) {
-    return Error{ErrorCode::kConfig, "the transport carries frames of " + std::to_string(caps.max_frame_bytes) +
-                                         " bytes, but broker.message_max_bytes is " +
-                                         std::to_string(message_bytes_max) + ": raise the former or lower the latter"};
-  }
-  return caps.max_frame_bytes;
-}
-
-Status Links::Attach(const chr_transport& table, void* self, uint64_t message_bytes_max) {
-  table_ = table;
-  self_ = self;
-  const auto frame_bytes_max = FrameBytesMax(table, self, message_bytes_max);
-  if (!frame_bytes_max.ok()) return frame_bytes_max.error();
-  frame_bytes_max_ = *frame_bytes_max;
+  frame_bytes_max_ = caps.max_frame_bytes;
   return {};
 }
 
@@ -204,6 +201,7 @@ Status Links::SetPeer(NodeId peer, const std::string& address) {
 
 void Links::RemovePeer(NodeId peer) {
   static_cast<void>(table_.remove_peer(self_, peer.value));
+  ForgetPieces(peer);
   const std::lock_guard lock(mutex_);
   std::erase_if(refused_frames_, [peer](const auto& refused) { return refused.first.second == peer; });
   // Which of its lives are over is never forgotten.
@@ -218,11 +216,64 @@ void Links::SetClusterId(const std::string& cluster_id) {
 
 replica::Peers& Links::peers(ShardId shard) { return *outboxes_[shard.value]; }
 
-Status Links::Send(NodeId to, Lane lane, const ByteChain& frame) {
+chr_status Links::SendWhole(PeerLane to, const ByteChain& frame) {
   std::vector<chr_buf> bufs;
   bufs.reserve(frame.parts().size());
   for (const Bytes& part : frame.parts()) bufs.push_back(part.abi());
-  const chr_status status = table_.send(self_, to.value, static_cast<uint32_t>(lane), bufs.data(), bufs.size());
+  return table_.send(self_, to.first.value, to.second, bufs.data(), bufs.size());
+}
+
+bool Links::TakesPieces(NodeId peer) {
+  const std::lock_guard lock(mutex_);
+  const auto known = known_.find(peer);
+  return known != known_.end() && known->second.takes_pieces;
+}
+
+// Sends a frame behind the lane's backlog, and in pieces if this transport or the peer's finds it too large.
+chr_status Links::SendInOrder(PeerLane to, const ByteChain& frame) {
+  if (has_backlog_.load()) {
+    const std::lock_guard lock(pieces_mutex_);
+    const auto backlog = backlogs_.find(to);
+    if (backlog != backlogs_.end())
+      return frame.size() <= frame_bytes_max_ && backlog->second.AddBehind(frame) ? CHR_OK : CHR_E_BUSY;
+  }
+  const chr_status status = frame.size() > frame_bytes_max_ ? CHR_E_INVALID : SendWhole(to, frame);
+  if (status != CHR_E_INVALID || frame.size() > kWholeFrameBytesMax || !TakesPieces(to.first)) return status;
+  const std::lock_guard lock(pieces_mutex_);
+  if (!backlogs_.try_emplace(to, SplitIntoPieces(frame)).second) return CHR_E_BUSY;
+  has_backlog_.store(true);
+  SendBacklog(to);
+  return CHR_OK;
+}
+
+// With pieces_mutex_ held. After CHR_E_BUSY the transport calls on_writable, or reports the peer as down.
+void Links::SendBacklog(PeerLane to) {
+  const auto found = backlogs_.find(to);
+  if (found == backlogs_.end()) return;
+  for (LaneBacklog& backlog = found->second; !backlog.empty(); backlog.pop_front()) {
+    const chr_status status = SendWhole(to, backlog.front());
+    if (status == CHR_E_BUSY) return;
+    if (status < 0) counters_.frames_dropped.fetch_add(1, std::memory_order_relaxed);
+  }
+  backlogs_.erase(found);
+  has_backlog_.store(!backlogs_.empty());
+}
+
+void Links::ForgetPieces(NodeId peer) {
+  const auto of_peer = [peer](const auto& lane) { return lane.first.first == peer; };
+  const std::lock_guard lock(pieces_mutex_);
+  std::erase_if(assemblers_, of_peer);
+  std::erase_if(backlogs_, of_peer);
+  has_backlog_.store(!backlogs_.empty());
+}
+
+Result<Bytes> Links::Assemble(PeerLane from, ByteView piece) {
+  const std::lock_guard lock(pieces_mutex_);
+  return assemblers_[from].Add(piece);
+}
+
+Status Links::Send(NodeId to, Lane lane, const ByteChain& frame) {
+  const chr_status status = SendInOrder({to, static_cast<uint32_t>(lane)}, frame);
   if (status >= 0) {
     counters_.frames_sent.fetch_add(1, std::memory_order_relaxed);
     return {};
@@ -272,6 +323,7 @@ void Links::OnPeer(NodeId id, bool up, chr_status status, std::string why) {
     if (!up && status == CHR_E_DENIED && peer.connected) return;
     if (std::exchange(peer.connected, up) && !up) peer.greeting_until = {};
   }
+  if (!up) ForgetPieces(id);
   options_.shards.front()->Post(
       [this, id, up, gone = status == CHR_E_CLOSED, text = std::move(why)] { events_.OnPeer(id, up, gone, text); });
 }
@@ -310,6 +362,7 @@ Status Links::OnHello(NodeId id, chr_str identity, chr_str hello) {
   if (newcomer) peer.newcomer = true;
   peer.refusal.clear();
   peer.incarnation = theirs->incarnation;
+  peer.takes_pieces = theirs->version_max >= kPiecesVersion;
   peer.greeting_until = options_.shards.front()->Now() + kGreetingTime;
   options_.shards.front()->Post([this, id, theirs = *theirs] { events_.OnHello(id, theirs); });
   return {};
@@ -340,7 +393,13 @@ chr_status Links::OnFrame(NodeId from, uint32_t lane, const chr_buf* bufs, size_
     }
   }
   counters_.frames_received.fetch_add(1, std::memory_order_relaxed);
-  Deliver(from, OnePiece(bufs, count));
+  Result<Bytes> frame = OnePiece(bufs, count);
+  if (IsPiece(*frame)) frame = Assemble({from, lane}, *frame);
+  if (!frame.ok()) {
+    Refused(from, frame.error());
+  } else if (!frame->empty()) {
+    Deliver(from, *std::move(frame));
+  }
   return CHR_OK;
 }
 

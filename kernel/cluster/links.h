@@ -4,7 +4,7 @@
 //
 // What a shard sends within one task leaves together, as one frame a peer and lane: replicas' heartbeats of a tick are
 // coalesced without knowing of each other. Nothing is promised: a frame that cannot be sent now is dropped and counted,
-// as Raft sends again what matters.
+// as Raft sends again what matters. A frame that is too large for the transport travels in pieces (pieces.h).
 #pragma once
 
 #include <chronik/transport.h>
@@ -23,7 +23,9 @@
 #include "kernel/base/function.h"
 #include "kernel/base/result.h"
 #include "kernel/cluster/hello.h"
+#include "kernel/cluster/lane_backlog.h"
 #include "kernel/cluster/message_wire.h"
+#include "kernel/cluster/pieces.h"
 #include "kernel/replica/peers.h"
 
 namespace chronik::cluster {
@@ -66,13 +68,11 @@ class Links {
 
   // The sink to start the plugin instance with; lives as long as this object.
   const chr_transport_sink* sink() const { return &sink_; }
-  // What frames a created instance carries. kConfig if they cannot hold a message of `message_bytes_max`.
-  static Result<size_t> FrameBytesMax(const chr_transport& table, void* self, uint64_t message_bytes_max);
-  // The created (not yet started) instance; errors as above.
-  Status Attach(const chr_transport& table, void* self, uint64_t message_bytes_max);
+  // The created (not yet started) instance.
+  Status Attach(const chr_transport& table, void* self);
   Result<std::string> bound_address() const;
-  // The largest log entry that can travel to another node. After Attach; any thread.
-  size_t entry_bytes_max() const { return frame_bytes_max_ - kFrameOverheadBytes; }
+  // The largest log entry that can travel to another node.
+  static constexpr size_t entry_bytes_max() { return kWholeFrameBytesMax - kFrameOverheadBytes; }
 
   // Control thread.
   Status SetPeer(NodeId peer, const std::string& address);
@@ -114,10 +114,19 @@ class Links {
     Instant greeting_until;    // that process was let in and may be about to connect; until then no other is
     uint64_t present_incarnation = 0;
     std::optional<uint32_t> present_generation;
-    std::string refusal;    // what was logged last of its hello
+    std::string refusal;  // what was logged last of its hello
+    bool takes_pieces = false;
     bool newcomer = false;  // it greeted before anybody named it
   };
 
+  using PeerLane = std::pair<NodeId, uint32_t>;
+
+  chr_status SendWhole(PeerLane to, const ByteChain& frame);
+  chr_status SendInOrder(PeerLane to, const ByteChain& frame);
+  bool TakesPieces(NodeId peer);
+  void SendBacklog(PeerLane to);
+  void ForgetPieces(NodeId peer);
+  Result<Bytes> Assemble(PeerLane from, ByteView piece);
   size_t OnHelloAsked(void* out, size_t cap);
   Status CheckLife(const Peer& peer, const Hello& theirs) const;
   Status CheckRoom() const;
@@ -138,6 +147,11 @@ class Links {
   size_t frame_bytes_max_ = SIZE_MAX;  // what the transport carries
   std::vector<std::unique_ptr<Outbox>> outboxes_;
   Counters counters_;
+
+  std::mutex pieces_mutex_;  // never held together with mutex_
+  std::map<PeerLane, LaneBacklog> backlogs_;
+  std::atomic<bool> has_backlog_{false};  // lets the usual frame pass without the lock
+  std::map<PeerLane, PieceAssembler> assemblers_;
 
   std::mutex mutex_;
   Hello hello_;

@@ -31,7 +31,7 @@ struct TestNode : LinkEvents {
     options.hello = std::move(hello);
     options.backlog_bytes_max = kBacklogMax;
     links = std::make_unique<Links>(std::move(options), *this);
-    EXPECT_TRUE(links->Attach(TestTransport::table(), transport.Instance(self), 1 << 20).ok());
+    EXPECT_TRUE(links->Attach(TestTransport::table(), transport.Instance(self)).ok());
     calls = std::make_unique<Calls>(*shards[0], *links);
     transport.Start(self, links->sink());
   }
@@ -132,34 +132,69 @@ chr_transport TransportWithALimit() {
   return table;
 }
 
-TEST_F(LinksTest, TheLargestEntryTravelsWhateverElseWaitsForItsFrame) {
-  ASSERT_TRUE(one_.links->Attach(TransportWithALimit(), network_.Instance(NodeId(1)), 1 << 20).ok());
-  const size_t largest = one_.links->entry_bytes_max();
-  EXPECT_GT(largest, kFrameMax - (100 << 10));
-  one_.shards[0]->Post([&] {
-    for (const size_t size : {size_t{500'000}, largest, size_t{500'000}}) {
+// Sends entries of these sizes from node 1 to node 2 in one task.
+void SendEntriesOfSizes(TestNode& from, const std::vector<size_t>& sizes) {
+  from.shards[0]->Post([&from, sizes] {
+    for (const size_t size : sizes) {
       log::Entry entry;
-      entry.meta.kind = raft::EntryKind::kCommand;
-      entry.meta.bytes = static_cast<uint32_t>(size);
+      entry.meta = {LogIndex(1), Term(3), Offset(0), 0, static_cast<uint32_t>(size), raft::EntryKind::kCommand};
       entry.body = Bytes::Copy(std::string(size, 'x'));
-      one_.links->peers(ShardId(0))
-          .Send(GroupId(2),
-                {ReplicaId(1), ReplicaId(2),
-                 replica::RaftMessage{{ReplicaId(1), ReplicaId(2), Term(3), raft::AppendRequest{}}, {entry}}});
+      raft::AppendRequest request;
+      request.previous_next_offset = Offset(0);
+      from.links->peers(ShardId(0))
+          .Send(GroupId(2), {ReplicaId(1), ReplicaId(2),
+                             replica::RaftMessage{{ReplicaId(1), ReplicaId(2), Term(3), request}, {entry}}});
     }
   });
-  threads_.Run();
-  EXPECT_EQ(one_.links->counters().frames_dropped, 0u);
-  EXPECT_EQ(one_.links->counters().messages_sent, 3u);
 }
 
-TEST_F(LinksTest, AFrameThatTheTransportCannotCarryIsLoggedNowAndThen) {
-  ASSERT_TRUE(one_.links->Attach(TransportWithALimit(), network_.Instance(NodeId(1)), 1 << 20).ok());
+std::vector<size_t> ReceivedSizes(const TestNode& node) {
+  std::vector<size_t> sizes;
+  sizes.reserve(node.received.size());
+  for (const GroupMessage& received : node.received)
+    sizes.push_back(std::get<replica::RaftMessage>(received.message.body).entries.at(0).body.size());
+  return sizes;
+}
+
+TEST_F(LinksTest, AnEntryThatIsLargerThanAFrameTravelsInPieces) {
+  ASSERT_TRUE(one_.links->Attach(TransportWithALimit(), network_.Instance(NodeId(1))).ok());
+  for (const size_t size : {kFrameMax - 100, kFrameMax, 5 * kFrameMax}) {
+    two_.received.clear();
+    SendEntriesOfSizes(one_, {5000, size});
+    threads_.Run();
+    EXPECT_THAT(ReceivedSizes(two_), ElementsAre(5000, size));
+  }
+}
+
+TEST_F(LinksTest, PiecesWaitForRoomAndNothingOvertakesThem) {
+  ASSERT_TRUE(one_.links->Attach(TransportWithALimit(), network_.Instance(NodeId(1))).ok());
+  network_.FillQueues(true);
+  SendEntriesOfSizes(one_, {2 * kFrameMax});
+  threads_.Run();
+  network_.FillQueues(false);
+  SendEntriesOfSizes(one_, {100, 3 * kFrameMax});
+  threads_.Run();
+  EXPECT_THAT(two_.received, IsEmpty());
+  std::vector<bool> pieces;
+  network_.tamper = [&](NodeId, uint32_t, uint8_t* frame, size_t size) { pieces.push_back(IsPiece({frame, size})); };
+  two_.shards[0]->Post([this] { one_.links->sink()->on_writable(one_.links->sink()->ctx, 2, CHR_LANE_REPLICATION); });
+  threads_.Run();
+  EXPECT_THAT(pieces, ElementsAre(true, true, true, true, true, false));
+  EXPECT_EQ(ReceivedSizes(two_).at(0), 2 * kFrameMax);
+  EXPECT_EQ(one_.links->counters().frames_dropped, 1u) << "a lane holds one large frame at a time";
+}
+
+TEST_F(LinksTest, AFrameThatAnOlderPeerCannotTakeIsLoggedNowAndThen) {
+  Hello older;
+  older.version_max = 1;
+  const TestNode three(threads_, network_, NodeId(3), older);
+  threads_.Run();
+  ASSERT_TRUE(one_.links->Attach(TransportWithALimit(), network_.Instance(NodeId(1))).ok());
   static int lines = 0;
   SetLogSink([](LogLevel, const char*, int, std::string_view text) { lines += text.find("too large") != text.npos; });
   ByteChain frame;
   frame.Append(Bytes::Copy(std::string(kFrameMax + 1, 'x')));
-  for (int i = 0; i < 10; ++i) EXPECT_FALSE(one_.links->Send(NodeId(2), Lane::kForward, frame).ok());
+  for (int i = 0; i < 10; ++i) EXPECT_FALSE(one_.links->Send(NodeId(3), Lane::kForward, frame).ok());
   SetLogSink(nullptr);
   EXPECT_EQ(lines, 4) << "the 1st, 2nd, 4th and 8th";
 }
@@ -225,7 +260,7 @@ TEST_F(LinksTest, NodesWithoutACommonVersionDoNotTalk) {
   TestNode three(threads_, network_, NodeId(3), newer);
   threads_.Run();
   EXPECT_THAT(three.events, IsEmpty());
-  EXPECT_THAT(network_.last_refusal, testing::AllOf(HasSubstr("9 to 9"), HasSubstr("1 to 1")));
+  EXPECT_THAT(network_.last_refusal, testing::AllOf(HasSubstr("9 to 9"), HasSubstr("1 to 2")));
 }
 
 class LivesTest : public LinksTest {

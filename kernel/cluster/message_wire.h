@@ -33,6 +33,7 @@ enum class FrameKind : uint8_t {
   kRequest = 2,   // calls.h
   kResponse = 3,  // calls.h
   kNotice = 4,    // calls.h
+  kPiece = 5,     // pieces.h
 };
 
 struct GroupMessage {

@@ -32,10 +32,7 @@ Status CheckPlugin(const Setup& setup, const Interface& interface, host::HostSer
   if (!instance.ok()) return instance.error();
   if (interface.settings == &config::Settings::transport) {
     const auto table = plugin->second->transport();
-    if (!table.ok()) return table.error();
-    const auto frames =
-        cluster::Links::FrameBytesMax(*table, (*instance)->self(), setup.settings.broker.message_bytes_max);
-    return frames.ok() ? Status() : Status(frames.error());
+    return table.ok() ? Status() : Status(table.error());
   }
   if (interface.settings != &config::Settings::log_store) return {};
   const auto table = plugin->second->log_store();

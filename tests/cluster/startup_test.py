@@ -98,7 +98,6 @@ class Startup(unittest.TestCase):
         for config, words in (('[plugins.log_store]\nplugin = "log_memory"\n', ["plugins.allow_volatile_log_store = true"]),
                               ('[broker]\nadvertised_listener = "example.org:0"\n', ["chronik.toml:2", "port 0"]),
                               (alone + '[plugins.transport]\ntls = "required"\n', ["chronik.transport.tcp", "tls"]),
-                              (alone + '[broker]\nmessage_max_bytes = "64MiB"\n', ["the transport carries", "message_max_bytes"]),
                               (volatile + 'max_entry_bytes = "4KiB"\n', ["log_memory", "message_max_bytes"])):
             with self.subTest(words):
                 self.refused(self.config(config), "--check-config", words=words)

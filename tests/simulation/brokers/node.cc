@@ -72,7 +72,7 @@ Status Node::OpenParts() {
   CHRONIK_RETURN_IF_ERROR(log_->Attach(store_->table(), store_->self()));
   CHRONIK_RETURN_IF_ERROR(store_->Start(log_->sink()));
   broker_ = std::make_unique<broker::LocalBroker>(MakeSettings(), MakeEnvironment());
-  return broker_->links()->Attach(Endpoint::table(), &endpoint_, 1 << 20);
+  return broker_->links()->Attach(Endpoint::table(), &endpoint_);
 }
 
 broker::Settings Node::MakeSettings() const {
