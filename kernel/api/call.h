@@ -11,6 +11,7 @@
 #include "kernel/base/function.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/origin.h"
+#include "kernel/base/response_source.h"
 #include "kernel/broker/broker.h"
 #include "kernel/protocol/header.h"
 #include "kernel/protocol/reader.h"
@@ -24,6 +25,7 @@ struct Answer {
   Kind kind = Kind::kClose;
   ByteChain frame;
   std::string why;
+  std::unique_ptr<ResponseSource> source = {};  // of `frame`, if it can be built again
 };
 
 // Moved along by its handler; answered exactly once. Dropped without an answer, it closes the connection.
@@ -68,13 +70,16 @@ class Call {
   void ReplyInVersion(const Response& response, int16_t version) {
     Send(protocol::EncodeResponseFrame(header, response, version));
   }
+  void ReplyEncoded(ByteChain frame, std::unique_ptr<ResponseSource> source) {
+    Send(std::move(frame), std::move(source));
+  }
   void NoReply() { Fire({Answer::Kind::kNothing, {}, {}}); }
   void Close(std::string why) { Fire({Answer::Kind::kClose, {}, std::move(why)}); }
 
  private:
-  void Send(ByteChain frame) {
+  void Send(ByteChain frame, std::unique_ptr<ResponseSource> source = nullptr) {
     if (frame.empty()) return Close("the answer to it is larger than a frame can be");
-    Fire({Answer::Kind::kReply, std::move(frame), {}});
+    Fire({Answer::Kind::kReply, std::move(frame), {}, std::move(source)});
   }
   void Fire(Answer answer) {
     auto sink = std::exchange(sink_, nullptr);

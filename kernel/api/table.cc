@@ -61,7 +61,9 @@ constexpr std::array kApis = {
 };
 static_assert(std::ranges::is_sorted(kApis, {}, &ApiEntry::key));
 
+constexpr int16_t kProduceKey = 0;
 constexpr int16_t kFetchKey = 1;
+constexpr int16_t kOffsetCommitKey = 8;
 constexpr int16_t kSaslHandshakeKey = 17;
 constexpr int16_t kApiVersionsKey = 18;
 
@@ -71,6 +73,12 @@ std::span<const ApiEntry> Apis() { return kApis; }
 
 bool AnswerMayBeLarge(ByteView frame) {
   return frame.size() >= sizeof(int16_t) && LoadBig<int16_t>(frame.data()) == kFetchKey;
+}
+
+std::optional<int> PipelineOf(ByteView frame) {
+  if (frame.size() < sizeof(int16_t)) return std::nullopt;
+  const auto key = LoadBig<int16_t>(frame.data());
+  return key == kProduceKey || key == kOffsetCommitKey ? std::optional<int>(key) : std::nullopt;
 }
 
 void Dispatch(Services& services, ShardId shard, Bytes frame, Call::AnswerSink sink, Origin origin) {

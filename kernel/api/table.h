@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 #include <string_view>
@@ -24,6 +25,10 @@ std::span<const ApiEntry> Apis();  // ascending by key
 
 // Whether the answer to a request may be far larger than the request: true for Fetch, whatever follows its key.
 bool AnswerMayBeLarge(ByteView frame);
+
+// See server::Dispatcher. Produce and OffsetCommit each have a pipeline, so that the requests of one connection can
+// share a sync.
+std::optional<int> PipelineOf(ByteView frame);
 
 // Decodes the header and runs the handler, on the call's shard.
 void Dispatch(Services& services, ShardId shard, Bytes frame, Call::AnswerSink sink, Origin origin = {});

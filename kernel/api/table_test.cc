@@ -278,6 +278,9 @@ TEST_F(TableTest, FetchAloneMayAnswerFarMoreThanItIsAsked) {
     header.Encode(frame.writer());
     const Bytes bytes = std::move(frame).Finish().Flatten();
     EXPECT_EQ(AnswerMayBeLarge(bytes.Slice(4, bytes.size() - 4)), api.name == "Fetch") << api.name;
+    EXPECT_EQ(PipelineOf(bytes.Slice(4, bytes.size() - 4)).has_value(),
+              api.name == "Produce" || api.name == "OffsetCommit")
+        << api.name;
   }
   EXPECT_FALSE(AnswerMayBeLarge(ByteView()));
 }

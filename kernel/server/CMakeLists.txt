@@ -1,10 +1,10 @@
 # Shard threads, the Kafka listener and its connections.
 chronik_library(chronik_server
-  SOURCES asio_impl.cc connection.cc round_trip.cc server.cc server_state.cc shard.cc
+  SOURCES asio_impl.cc connection.cc evictable_write.cc round_trip.cc server.cc server_state.cc shard.cc
   PUBLIC chronik_base chronik_host chronik_api
   PRIVATE Boost::boost)
 chronik_alone(round_trip.cc)
 
 chronik_test(server_test
-  SOURCES connection_pace_test.cc connection_test.cc server_test.cc shard_test.cc
+  SOURCES connection_order_test.cc connection_pace_test.cc connection_test.cc evictable_write_test.cc server_test.cc shard_test.cc
   LIBS chronik_server)

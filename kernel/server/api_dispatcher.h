@@ -14,12 +14,13 @@ class ApiDispatcher final : public Dispatcher {
   explicit ApiDispatcher(api::Services& services) : services_(services) {}
 
   bool AnswerMayBeLarge(ByteView frame) const override { return api::AnswerMayBeLarge(frame); }
+  std::optional<int> PipelineOf(ByteView frame) const override { return api::PipelineOf(frame); }
   void Dispatch(Request request, Responder responder) override {
     api::Dispatch(
         services_, request.shard, std::move(request.frame),
         [responder = std::move(responder)](api::Answer answer) mutable {
           switch (answer.kind) {
-            case api::Answer::Kind::kReply: return responder.Reply(std::move(answer.frame));
+            case api::Answer::Kind::kReply: return responder.Reply(std::move(answer.frame), std::move(answer.source));
             case api::Answer::Kind::kNothing: return responder.NoReply();
             case api::Answer::Kind::kClose: return responder.Close(std::move(answer.why));
           }

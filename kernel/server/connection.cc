@@ -14,6 +14,8 @@
 
 #include "kernel/base/endian.h"
 #include "kernel/base/log.h"
+#include "kernel/server/buffers.h"
+#include "kernel/server/evictable_write.h"
 #include "kernel/server/round_trip.h"
 
 namespace chronik::server {
@@ -45,13 +47,6 @@ void AcknowledgeNow(asio::ip::tcp::socket& socket) {
   (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
 }
 
-// What is left of `parts` without their first bytes.
-std::span<asio::const_buffer> Behind(std::span<asio::const_buffer> parts, size_t bytes) {
-  for (; !parts.empty() && parts.front().size() <= bytes; parts = parts.subspan(1)) bytes -= parts.front().size();
-  if (!parts.empty()) parts.front() += bytes;
-  return parts;
-}
-
 }  // namespace
 
 Connection::Connection(std::shared_ptr<ServerState> state, ShardState& shard, asio::ip::tcp::socket socket)
@@ -65,12 +60,14 @@ Connection::Connection(std::shared_ptr<ServerState> state, ShardState& shard, as
 
 Connection::~Connection() {
   Uncharge(charged_);
+  if (holds_large_answer_) --state_.large_answers;
   if (!closed_) state_.Leave();
 }
 
 void Connection::Start() {
   boost::system::error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
+  socket_.non_blocking(true, ignored);  // for EvictableWrite
   ArmTimer();
   Read();
 }
@@ -86,7 +83,7 @@ void Connection::Uncharge(size_t bytes) {
 }
 
 bool Connection::MayRead() const {
-  return !closed_ && !draining_ && !large_waits_ && !gives_way_ &&
+  return !closed_ && !draining_ && !next_waits_ && !gives_way_ &&
          slots_.size() < state_.limits.requests_in_flight_max &&
          (charged_ < state_.limits.connection_bytes_max || slots_.empty());
 }
@@ -115,7 +112,7 @@ void Connection::WaitForMemory() {
   Pause();
   if (std::exchange(waits_for_memory_, true)) return;
   shard_.shard->Schedule(kMemoryRetry, [self = shared_from_this()] {
-    self->waits_for_memory_ = self->large_waits_ = false;
+    self->waits_for_memory_ = self->next_waits_ = false;
     if (self->TakeFrames()) self->Read();
   });
 }
@@ -221,21 +218,19 @@ bool Connection::TakeFrames() {
     const auto size = static_cast<size_t>(length);
     if (end_ - begin_ - kLengthBytes < size) break;
     const size_t start = begin_ + kLengthBytes;
-    const bool large = state_.dispatcher->AnswerMayBeLarge({block_.data() + start, size});
-    large_waits_ = large && (large_in_flight_ || !MayTake(1));  // how much it will take, nobody knows
-    if (large_waits_) {
-      Followed();
-      if (!large_in_flight_) WaitForMemory();
-      break;
-    }
+    const ByteView frame(block_.data() + start, size);
+    const bool large = state_.dispatcher->AnswerMayBeLarge(frame);
+    const std::optional<int> pipeline = state_.dispatcher->PipelineOf(frame);
+    next_waits_ = MustWait(large, pipeline);
+    if (next_waits_) break;
     begin_ = start + size;
     // The broker patches record batches in place, so a request's bytes must be its own: they are, as slices do not
     // overlap.
     if (size < kSliceBytesMin) {
-      Dispatch(Bytes::Copy({block_.data() + start, size}), large);
+      Dispatch(Bytes::Copy(frame), large, pipeline);
     } else {
       block_shared_ = true;
-      Dispatch(block_.Slice(start, size), large);
+      Dispatch(block_.Slice(start, size), large, pipeline);
     }
     if (begin_ < end_ && SteadyClock::now() - began > kTaskTime) GiveWay();
   }
@@ -249,6 +244,20 @@ bool Connection::TakeFrames() {
   if (next_id_ != first_id && !slots_.empty()) AcknowledgeNow(socket_);
   taking_frames_ = false;
   return !closed_;
+}
+
+// Whether the next request has to wait for earlier ones, or for memory.
+bool Connection::MustWait(bool large, std::optional<int> pipeline) {
+  // A fetch does not end the wait of another: two consumers on one connection would do that to each other without end.
+  if (!large) Followed();
+  if (!slots_.empty() && (!pipeline || pipeline != slots_.back().pipeline)) return true;
+  if (!large) return false;
+  if (large_in_flight_) return true;
+  // The size of the answer is not known yet. Only answers that cannot be evicted hold a fetch back, so that producers
+  // that fill the memory do not starve consumers.
+  if (state_.large_answers.load() == 0 || MayTake(1)) return false;
+  WaitForMemory();
+  return true;
 }
 
 bool Connection::CheckLength(int32_t length) {
@@ -289,17 +298,17 @@ void Connection::TakeNoMore() {
   ArmTimer();
 }
 
-void Connection::Dispatch(Bytes frame, bool large) {
+void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) {
   state_.requests->Increment();
   const uint64_t id = next_id_++;
   large_in_flight_ |= large;
   half_then_ = 0;
-  slots_.push_back({id, large, false, {}, frame.size()});
+  slots_.push_back({id, large, false, {}, frame.size(), std::nullopt, pipeline});
   Charge(frame.size());
-  Responder responder([self = shared_from_this(), id](Responder::Kind kind, ByteChain response, std::string why) {
-    self->OnAnswer(id, kind, std::move(response), why);
+  Responder responder([self = shared_from_this(), id](Responder::Kind kind, ByteChain response, const std::string& why,
+                                                      std::unique_ptr<ResponseSource> source) {
+    self->OnAnswer(id, kind, std::move(response), why, std::move(source));
   });
-  Followed();
   Origin origin{.peer = peer_};
   if (large) {
     origin.followed = followed_ = std::make_shared<WaitSignal>();
@@ -314,22 +323,30 @@ void Connection::Followed() {
   if (const auto followed = std::exchange(followed_, nullptr)) followed->End();
 }
 
-void Connection::OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response, const std::string& why) {
+void Connection::OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response, const std::string& why,
+                          std::unique_ptr<ResponseSource> source) {
   if (closed_) return;
   CHRONIK_CHECK(!slots_.empty() && id >= slots_.front().id && id - slots_.front().id < slots_.size())
       << "an answer to a request that is not in flight";
   Slot& slot = slots_[id - slots_.front().id];
   slot.answered = true;
+  const bool evictable = source && response.size() > std::max(kReadAheadBytes, source->kept_bytes()) &&
+                         response.size() <= state_.limits.evictable_bytes_max;
+  size_t kept = evictable ? source->kept_bytes() : response.size();
   if (kind == Responder::Kind::kClose) {
     slot.end = why;
-  } else if (response.size() > kReadAheadBytes && !has_turn_ && OthersHoldFarTooMuch()) {
+  } else if (kept > kReadAheadBytes && !has_turn_ && OthersHoldFarTooMuch()) {
     slot.end =
         "no memory is left for an answer of " + std::to_string(response.size()) + " bytes (broker.max_request_memory)";
+    kept = 0;
   } else {
     slot.response = std::move(response);
+    if (evictable) slot.source = std::move(source);
+    if (slot.large && kept > kReadAheadBytes && !std::exchange(holds_large_answer_, true)) ++state_.large_answers;
   }
+  source.reset();  // it shares the response's memory
   // The request's memory is free; the response's is taken until it is sent.
-  Uncharge(std::exchange(slot.charged, slot.response.size()));
+  Uncharge(std::exchange(slot.charged, kept));
   Charge(slot.charged);
   if (slot.end) TakeNoMore();
   Write();
@@ -340,6 +357,8 @@ void Connection::Write() {
   if (writing_ || closed_) return;
   while (!slots_.empty() && slots_.front().answered && !slots_.front().end && out_.size() < 64) {
     Slot& slot = slots_.front();
+    if (slot.source && out_.empty()) return WriteEvictable();
+    if (slot.source) break;
     large_in_out_ |= slot.large;
     out_charged_ += slot.charged;
     if (!slot.response.empty()) out_.push_back(std::move(slot.response));
@@ -351,6 +370,7 @@ void Connection::Write() {
     if (has_turn_ && slots_.empty()) EndTurn();
     if (draining_ && slots_.empty()) return Close();
     // Unless this request was over before Dispatch returned: then the loop there goes on.
+    next_waits_ = false;  // TakeFrames decides again
     if (!taking_frames_ && TakeFrames()) Read();
     return;
   }
@@ -362,18 +382,39 @@ void Connection::Write() {
   Send(out_parts_);
 }
 
+// Sends the response at the head of the queue, which has a source.
+void Connection::WriteEvictable() {
+  Slot slot = std::move(slots_.front());
+  slots_.pop_front();
+  large_in_out_ |= slot.large;
+  out_charged_ += slot.charged;
+  state_.bytes_out->Add(static_cast<double>(slot.response.size()));
+  writing_ = true;
+  auto done = [self = shared_from_this()](EvictableWrite::Outcome outcome) {
+    using enum EvictableWrite::Outcome;
+    if (outcome == kRecordsGone && !self->closed_)
+      self->Refuse("it did not read a Fetch response before its records were deleted, compacted or moved");
+    self->OnWritten(outcome == kSent ? boost::system::error_code() : asio::error::connection_aborted);
+  };
+  const auto write = std::make_shared<EvictableWrite>(socket_, state_, shard_, std::move(slot.response),
+                                                      std::move(slot.source), std::move(done));
+  evictable_ = write;
+  write->Start();
+}
+
 // As much as the socket takes: asio::async_write would offer it 64 KiB and 16 parts at a time.
 void Connection::Send(std::span<asio::const_buffer> parts) {
   last_sent_ = SteadyClock::now();  // from now on the peer has its time to read
   socket_.async_write_some(parts,
                            [self = shared_from_this(), parts](const boost::system::error_code& error, size_t bytes) {
-                             const auto rest = Behind(parts, bytes);
+                             const auto rest = SkipBytes(parts, bytes);
                              error || rest.empty() ? self->OnWritten(error) : self->Send(rest);
                            });
 }
 
 void Connection::OnWritten(const boost::system::error_code& error) {
   writing_ = false;
+  evictable_.reset();
   Sent();
   if (closed_) return;
   if (error) return Close();
@@ -386,7 +427,9 @@ void Connection::Sent() {
   out_.clear();
   out_parts_ = std::vector<asio::const_buffer>();  // its memory, too
   Uncharge(std::exchange(out_charged_, 0));
-  if (std::exchange(large_in_out_, false)) large_in_flight_ = large_waits_ = false;
+  if (!std::exchange(large_in_out_, false)) return;
+  large_in_flight_ = false;
+  if (std::exchange(holds_large_answer_, false)) --state_.large_answers;
 }
 
 void Connection::ArmTimer() {
@@ -428,14 +471,23 @@ std::chrono::duration<double> Connection::HalfRequestTakes() const {
 
 std::chrono::duration<double> Connection::Unread() const {
   if (!writing_) return {};
-  return SteadyClock::now() - last_sent_;
+  const auto evictable = evictable_.lock();
+  return SteadyClock::now() - (evictable ? evictable->last_progress() : last_sent_);
 }
 
-std::chrono::duration<double> Connection::KeepsMemory() const { return std::max(HalfRequestTakes(), Unread()); }
+// An evictable response gives its memory back without closing the connection.
+std::chrono::duration<double> Connection::UnreadKeepsMemory() const {
+  return evictable_.expired() || out_charged_ > kReadAheadBytes ? Unread() : std::chrono::duration<double>();
+}
+
+std::chrono::duration<double> Connection::KeepsMemory() const {
+  return std::max(HalfRequestTakes(), UnreadKeepsMemory());
+}
 
 void Connection::MakeWay() {
   constexpr const char* kShort = " while memory is short (broker.max_request_memory)";
-  if (Unread() > state_.limits.partial_timeout) return Refuse(std::string("it does not read its responses") + kShort);
+  if (UnreadKeepsMemory() > state_.limits.partial_timeout)
+    return Refuse(std::string("it does not read its responses") + kShort);
   if (HalfRequestTakes() > state_.limits.partial_timeout)
     RefuseInTurn(std::string("half a request that comes slowly") + kShort);
 }

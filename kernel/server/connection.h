@@ -17,6 +17,8 @@
 
 namespace chronik::server {
 
+class EvictableWrite;
+
 // The shard's thread only. It has a place of the server (ServerState::Enter) until it is closed; its memory counts
 // until the last request in flight lets go of it.
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -42,7 +44,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     bool answered = false;
     ByteChain response;
     size_t charged = 0;
-    std::optional<std::string> end = {};  // the connection ends here, for this reason
+    std::optional<std::string> end = {};          // the connection ends here, for this reason
+    std::optional<int> pipeline = {};             // Dispatcher::PipelineOf
+    std::unique_ptr<ResponseSource> source = {};  // set if the response is evictable
   };
 
   void Read();
@@ -59,10 +63,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void GiveWay();
   void NoteProgress();
   bool CheckLength(int32_t length);
-  void Dispatch(Bytes frame, bool large);
+  bool MustWait(bool large, std::optional<int> pipeline);
+  void Dispatch(Bytes frame, bool large, std::optional<int> pipeline);
   void Followed();
-  void OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response, const std::string& why);
+  void OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response, const std::string& why,
+                std::unique_ptr<ResponseSource> source);
   void Write();
+  void WriteEvictable();
   void Send(std::span<boost::asio::const_buffer> parts);
   void OnWritten(const boost::system::error_code& error);
   bool MayRead() const;
@@ -75,6 +82,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void OnTimer();
   std::chrono::duration<double> HalfRequestTakes() const;
   std::chrono::duration<double> Unread() const;
+  std::chrono::duration<double> UnreadKeepsMemory() const;
   void TakeNoMore();
   void RefuseInTurn(std::string why);   // after the answers to what was asked before
   void Refuse(const std::string& why);  // closes, and says so in the log
@@ -116,7 +124,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool large_in_flight_ = false;          // in slots_ or out_
   std::shared_ptr<WaitSignal> followed_;  // of the large one in flight, until something follows it
   bool large_in_out_ = false;
-  bool large_waits_ = false;  // the next request in the block; nothing is read until it was taken
+  bool holds_large_answer_ = false;          // counted in ServerState::large_answers
+  bool next_waits_ = false;                  // the next request in the block; nothing is read until it was taken
+  std::weak_ptr<EvictableWrite> evictable_;  // being written, in place of out_
   std::chrono::steady_clock::time_point last_activity_;
   std::chrono::steady_clock::time_point last_sent_;  // of out_, something
 };

@@ -142,26 +142,17 @@ TEST_F(ConnectionTest, ASlowReaderIsHeldBackAndOthersAreServed) {
 // A Fetch of a few bytes may be answered with 50 MiB: 64 of them at a time would be 3 GiB.
 TEST_F(ConnectionTest, OneRequestWithALargeAnswerIsInFlightAtATime) {
   Start();
-  const Client client(port_);
-  ASSERT_TRUE(client.Send(Framed("small-one") + Framed("large-one") + Framed("small-two") + Framed("large-two") +
-                          Framed("small-three") + Framed("large-three")));
-  ASSERT_TRUE(requests_.Came(3));
-  Answer(0, "0");
-  EXPECT_EQ(client.Read(), "0");
-  Answer(2, "2");
-  EXPECT_EQ(requests_.count(), 3u);
+  const Client client(port_, 64 << 10);
+  ASSERT_TRUE(client.Send(Framed("large-one") + Framed("large-two")));
+  ASSERT_TRUE(requests_.Came(1));
+  const std::string large(16 << 20, 'l');
+  Answer(0, large);
+  AwaitShards();
+  EXPECT_EQ(requests_.count(), 1u) << "the first answer is not sent yet";
+  EXPECT_EQ(client.Read(), large);
+  ASSERT_TRUE(requests_.Came(2));
   Answer(1, "1");
   EXPECT_EQ(client.Read(), "1");
-  EXPECT_EQ(client.Read(), "2");
-  ASSERT_TRUE(requests_.Came(5));
-  Answer(4, "4");
-  EXPECT_EQ(requests_.count(), 5u);
-  Answer(3, "3");
-  EXPECT_EQ(client.Read(), "3");
-  EXPECT_EQ(client.Read(), "4");
-  ASSERT_TRUE(requests_.Came(6));
-  Answer(5, "5");
-  EXPECT_EQ(client.Read(), "5");
 }
 
 TEST_F(ConnectionTest, AReaderThatTakesNothingIsClosedAfterTheIdleTime) {
@@ -273,9 +264,10 @@ TEST_F(ConnectionTest, RequestsWithLargeAnswersWaitWhileMemoryIsShort) {
   Limits limits;
   limits.total_bytes_max = 1000;
   Start(limits);
-  const Client greedy(port_);
-  ASSERT_TRUE(greedy.Ask(std::string(2000, 'g')));
+  const Client deaf(port_, 4096);
+  ASSERT_TRUE(deaf.Ask("large-unread"));
   ASSERT_TRUE(requests_.Came(1));
+  Answer(0, std::string(16 << 20, 'l'));
   const Client first(port_);
   ASSERT_TRUE(first.Ask("large-one"));
   ASSERT_TRUE(requests_.Came(2));
@@ -288,7 +280,6 @@ TEST_F(ConnectionTest, RequestsWithLargeAnswersWaitWhileMemoryIsShort) {
   ASSERT_TRUE(requests_.Came(3));
   Answer(2, "2");
   EXPECT_EQ(second.Read(), "2");
-  Answer(0, "0");
 }
 
 TEST_F(ConnectionTest, AnswersThatNobodyReadsMakeWayWhileMemoryIsShort) {

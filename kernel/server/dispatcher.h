@@ -2,6 +2,8 @@
 // What a connection hands over for each request, and what it wants back.
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -9,6 +11,7 @@
 #include "kernel/base/function.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/origin.h"
+#include "kernel/base/response_source.h"
 
 namespace chronik::server {
 
@@ -17,25 +20,27 @@ namespace chronik::server {
 class Responder {
  public:
   enum class Kind : uint8_t { kReply, kNothing, kClose };
-  using Sink = UniqueFunction<void(Kind, ByteChain, std::string)>;
+  using Sink = UniqueFunction<void(Kind, ByteChain, std::string, std::unique_ptr<ResponseSource>)>;
 
   explicit Responder(Sink sink) : sink_(std::move(sink)) {}
   Responder(Responder&&) = default;
   Responder& operator=(Responder&&) = default;
   ~Responder() {
-    if (sink_) sink_(Kind::kClose, {}, "a request was dropped");
+    if (sink_) sink_(Kind::kClose, {}, "a request was dropped", nullptr);
   }
 
-  // A whole response frame, its size included.
-  void Reply(ByteChain response) { Fire(Kind::kReply, std::move(response), {}); }
+  // A whole response frame, its size included, and optionally the means to build it again.
+  void Reply(ByteChain response, std::unique_ptr<ResponseSource> source = nullptr) {
+    Fire(Kind::kReply, std::move(response), {}, std::move(source));
+  }
   void NoReply() { Fire(Kind::kNothing, {}, {}); }  // acks = 0
   // For what cannot be answered; `why` goes to the log.
   void Close(std::string why) { Fire(Kind::kClose, {}, std::move(why)); }
 
  private:
-  void Fire(Kind kind, ByteChain response, std::string why) {
+  void Fire(Kind kind, ByteChain response, std::string why, std::unique_ptr<ResponseSource> source = nullptr) {
     auto sink = std::exchange(sink_, nullptr);
-    sink(kind, std::move(response), std::move(why));
+    sink(kind, std::move(response), std::move(why), std::move(source));
   }
 
   Sink sink_;
@@ -52,6 +57,9 @@ class Dispatcher {
   virtual ~Dispatcher() = default;
   // Whether the answer to this frame may be far larger than the frame: a connection has at most one of these in flight.
   virtual bool AnswerMayBeLarge(ByteView frame) const = 0;
+  // Requests of one pipeline take effect in the order of their dispatch, so several may be in flight. Any other
+  // request, and one without a pipeline, is dispatched only after all earlier ones were answered.
+  virtual std::optional<int> PipelineOf(ByteView frame) const = 0;
   // On the connection's shard.
   virtual void Dispatch(Request request, Responder responder) = 0;
 };

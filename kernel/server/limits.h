@@ -17,6 +17,9 @@ struct Limits {
   // All connections of the process together. Beyond it they read no further, except for one connection at a time, and
   // for small requests (kReadAheadBytes) of connections that have nothing in flight.
   uint64_t total_bytes_max = 1ull << 30;
+  // The part of that which responses with a ResponseSource keep while their sockets are full; beyond it they are
+  // evicted. A single response that is larger counts like any other.
+  uint64_t evictable_bytes_max = 256u << 20;
   std::chrono::milliseconds idle_timeout{600000};  // nothing received, nothing in flight
   // Half a request, and less than kProgressBytes more of it. While memory is short, also for a whole request at its
   // pace so far, and for an answer of which nothing is read.

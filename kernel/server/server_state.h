@@ -17,6 +17,7 @@
 #include "kernel/host/metrics.h"
 #include "kernel/server/dispatcher.h"
 #include "kernel/server/limits.h"
+#include "kernel/server/response_memory.h"
 #include "kernel/server/shard.h"
 
 namespace chronik::server {
@@ -28,6 +29,7 @@ struct ShardState {
   Shard* shard;
   std::unordered_set<std::shared_ptr<Connection>> connections;  // the shard's thread only
   bool draining = false;
+  ResponseMemory responses = {};
 };
 
 // Members and functions: any thread, but for what belongs to a shard.
@@ -35,7 +37,10 @@ struct ServerState {
   Limits limits;
   Dispatcher* dispatcher = nullptr;
   std::vector<std::unique_ptr<ShardState>> shards;
-  std::atomic<uint64_t> bytes{0};  // of requests, half of them too, and responses in memory
+  std::atomic<uint64_t> bytes{0};            // of requests, half of them too, and responses in memory
+  std::atomic<uint64_t> evictable_bytes{0};  // the part of `bytes` that is in the shards' ResponseMemory
+  std::atomic<size_t> large_answers{0};      // unsent answers to fetches that cannot be evicted
+  host::Metric* evictions = nullptr;
   host::Metric* requests = nullptr;
   host::Metric* bytes_in = nullptr;
   host::Metric* bytes_out = nullptr;

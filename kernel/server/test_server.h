@@ -54,6 +54,10 @@ class HeldRequests final : public Dispatcher {
 
   // For frames that begin with "large".
   bool AnswerMayBeLarge(ByteView frame) const override { return AsText(frame).starts_with("large"); }
+  // All frames share one, except those that begin with "large" or "alone".
+  std::optional<int> PipelineOf(ByteView frame) const override {
+    return AnswerMayBeLarge(frame) || AsText(frame).starts_with("alone") ? std::nullopt : std::optional(1);
+  }
 
   void Dispatch(Request request, Responder responder) override {
     std::unique_lock lock(mutex_);

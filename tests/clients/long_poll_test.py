@@ -140,9 +140,8 @@ class LongPoll(unittest.TestCase):
             self.fetch(client, 0)
             client.ask(18, 0, b"")
             self.fetch(client, 0)
-            self.fetch(client, 0)
             client.ask(18, 0, b"")
-            self.assertEqual([client.frame()[0] for _ in range(5)], [2, 3, 4, 5, 6])
+            self.assertEqual([client.frame()[0] for _ in range(4)], [2, 3, 4, 5])
 
     def test_nor_does_it_when_the_client_waits_for_acknowledgements_of_tcp(self):
         """As librdkafka does unless it is told otherwise: it has Nagle's algorithm, and Linux acknowledges after 40 ms."""
