@@ -22,6 +22,7 @@ ErrorCode ToErrorCode(TxnError error) {
     case TxnError::kCoordinatorLoadInProgress: return ErrorCode::kCoordinatorLoadInProgress;
     case TxnError::kCoordinatorNotAvailable: return ErrorCode::kCoordinatorNotAvailable;
     case TxnError::kNotCoordinator: return ErrorCode::kNotCoordinator;
+    case TxnError::kPolicyViolation: return ErrorCode::kPolicyViolation;
     case TxnError::kInvalidRequest: return ErrorCode::kInvalidArgument;
     case TxnError::kInvalidTxnState:
     case TxnError::kTransactionalIdNotFound: return ErrorCode::kInvalidTransaction;

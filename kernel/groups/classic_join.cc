@@ -71,6 +71,10 @@ void ClassicProtocol::Join(uint64_t token, const JoinGroup& request) {
     FailJoin(token, request.member, error != GroupError::kNone ? error : GroupError::kUnknownMemberId);
     return core_.End(nullptr);
   }
+  if (group == nullptr && !core_.HasRoomForGroup()) {
+    FailJoin(token, request.member, GroupError::kPolicyViolation);
+    return core_.End(nullptr);
+  }
   if (group == nullptr) group = &core_.FindOrMake(request.group);
   if (group->consumer() != nullptr && !group->HasMembers()) core_.EmitTombstones(*group);  // becomes a classic one
   if (group->classic() == nullptr) {

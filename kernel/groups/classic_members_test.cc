@@ -253,5 +253,28 @@ TEST(DeleteGroups, OnlyWithoutMembers) {
   EXPECT_EQ(c.coordinator().group_count(), 0u);
 }
 
+TEST(GroupLimit, RefusesNewGroupsOfEveryKindAndServesThoseThatExist) {
+  Options options;
+  options.max_groups = 1;
+  TestCoordinator c(options);
+  const auto commit_to = [&c](const std::string& group) {
+    OffsetCommit commit = CommitOf("t", 1, 42);
+    commit.group = group;
+    return c.Ask<OffsetCommitReply>(commit).partitions.at(0).error;
+  };
+  EXPECT_EQ(commit_to("first"), GroupError::kNone);
+  EXPECT_EQ(commit_to("g"), GroupError::kPolicyViolation);
+  EXPECT_EQ(c.Ask<JoinGroupReply>(JoinOf("")).error, GroupError::kPolicyViolation);
+  ConsumerGroupHeartbeat beat;
+  beat.group = "g";
+  beat.rebalance_timeout = std::chrono::seconds(1);
+  beat.topics.emplace();
+  beat.owned.emplace();
+  EXPECT_EQ(c.Ask<ConsumerGroupHeartbeatReply>(beat).error, GroupError::kPolicyViolation);
+  EXPECT_EQ(commit_to("first"), GroupError::kNone);
+  c.Ask<DeleteGroupsReply>(DeleteGroups{{"first"}});
+  EXPECT_EQ(commit_to("g"), GroupError::kNone);
+}
+
 }  // namespace
 }  // namespace chronik::groups

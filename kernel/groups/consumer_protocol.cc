@@ -26,7 +26,7 @@ bool NamesFit(const ConsumerGroupHeartbeat& request) {
 
 ConsumerProtocol::Refusal ConsumerProtocol::CheckRequest(const ConsumerGroupHeartbeat& request) {
   const auto invalid = [](std::string why) { return Refusal{GroupError::kInvalidRequest, std::move(why)}; };
-  if (request.group.empty()) return {GroupError::kInvalidGroupId, "the group id is empty"};
+  if (request.group.empty()) return invalid("the group id is empty");
   if (request.group.size() > kMaxGroupNameBytes)
     return {GroupError::kInvalidGroupId, "the group id is longer than 1000 bytes"};
   if (!NamesFit(request)) return invalid("a name is longer than 32767 bytes");
@@ -125,6 +125,8 @@ void ConsumerProtocol::Beat(uint64_t token, const ConsumerGroupHeartbeat& reques
       if (members.deadlines.at(request.member).rebalance) ExpectRevocation(*group, request.member);
     }
   }
+  if (refusal.error == GroupError::kNone && group == nullptr && !core_.HasRoomForGroup())
+    refusal = {GroupError::kPolicyViolation, "this coordinator takes no more groups (broker.max_groups)"};
   if (refusal.error != GroupError::kNone) {
     Refuse(token, std::move(refusal));
     return core_.End(group);

@@ -73,7 +73,7 @@ TEST_F(Consumers, AMemberWithoutAnIdGetsOne) { EXPECT_EQ(Beat(JoinConsumer("")).
 TEST_F(Consumers, ChecksTheRequest) {
   HeartbeatOf beat = JoinConsumer("a");
   beat.group = "";
-  EXPECT_EQ(ErrorOf(beat), GroupError::kInvalidGroupId);
+  EXPECT_EQ(ErrorOf(beat), GroupError::kInvalidRequest);
   beat = JoinConsumer("a");
   beat.rebalance_timeout.reset();
   EXPECT_EQ(ErrorOf(beat), GroupError::kInvalidRequest);
@@ -430,6 +430,12 @@ TEST_F(Consumers, AStaticMemberThatStaysAwayIsOut) {
 }
 
 // ---- offsets, admin, moves ----
+
+TEST_F(Consumers, ATransactionMayCommitOffsetsWithoutNamingAMember) {
+  Join("a");
+  TxnOffsetCommit commit{CommitOf("t", 1, 42), ProducerId(9), 1, "id", false};
+  EXPECT_EQ(c.Ask<OffsetCommitReply>(commit).partitions[0].error, GroupError::kNone);
+}
 
 TEST_F(Consumers, OffsetsNeedTheMembersEpoch) {
   Join("a");

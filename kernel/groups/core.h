@@ -54,6 +54,7 @@ class Core {
 
   Group* Find(const std::string& name);
   Group& FindOrMake(const std::string& name);
+  bool HasRoomForGroup() const { return groups_.size() < options.max_groups; }
   const std::map<std::string, std::unique_ptr<Group>>& groups() const { return groups_; }
 
   // ---- a step's output ----

@@ -24,6 +24,7 @@ enum class GroupError : int16_t {
   kInvalidCommitOffsetSize = 28,
   kUnsupportedVersion = 35,
   kInvalidRequest = 42,
+  kPolicyViolation = 44,  // the coordinator has Options::max_groups
   kInvalidProducerEpoch = 47,
   kInvalidTransactionState = 48,
   kInvalidProducerIdMapping = 49,

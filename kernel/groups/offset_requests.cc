@@ -45,10 +45,13 @@ GroupError OffsetRequests::Check(const OffsetCommit& request, bool transactional
   if (request.group.empty() || request.group.size() > kMaxGroupNameBytes) return GroupError::kInvalidGroupId;
   const bool knows_group_errors = transactional || request.version >= kKnowsGroupErrors;
   if (group == nullptr) {
-    if (request.generation < 0) return GroupError::kNone;  // begins a simple group
+    // Without a generation it begins a simple group.
+    if (request.generation < 0) return core_.HasRoomForGroup() ? GroupError::kNone : GroupError::kPolicyViolation;
     return knows_group_errors && !transactional ? GroupError::kGroupIdNotFound : GroupError::kIllegalGeneration;
   }
   if (group->classic() != nullptr) return CheckClassic(request, transactional, *group);
+  const bool names_member = request.generation >= 0 || !request.member.empty() || request.instance;
+  if (transactional && !names_member) return GroupError::kNone;  // KIP-447: older clients name no member
   const auto member = group->consumer()->members.find(request.member);
   const bool speaks_consumer = member != group->consumer()->members.end() && !member->second.classic;
   if (speaks_consumer && !knows_group_errors) return GroupError::kUnsupportedVersion;

@@ -29,6 +29,7 @@ struct Options {
 
   // Bounds of memory. A group takes at most max_group_bytes of what its members sent (ids, protocols, assignments) plus
   // some 300 bytes a member, and max_group_offsets times (max_offset_metadata_bytes plus some 200 bytes and the name).
+  size_t max_groups = SIZE_MAX;  // of this coordinator; requests create no more, but its log may hold more
   size_t max_group_bytes = 16u << 20;
   size_t max_group_offsets = 100000;  // committed and pending ones
   // Of an Append's records: what the partition takes as one batch. At least a record with the largest group.

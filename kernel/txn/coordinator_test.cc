@@ -31,6 +31,15 @@ TEST(InitProducerId, GivesANewIdAndThenNewEpochs) {
   EXPECT_NE(c.Init("y").producer.id, first.producer.id);
 }
 
+TEST(InitProducerId, IsRefusedForANewIdBeyondTheLimit) {
+  Options options;
+  options.max_ids = 1;
+  TestCoordinator c(options);
+  EXPECT_EQ(c.Init("x").error, TxnError::kNone);
+  EXPECT_EQ(c.Init("y").error, TxnError::kPolicyViolation);
+  EXPECT_EQ(c.Init("x").error, TxnError::kNone);
+}
+
 TEST(InitProducerId, IsRefusedWithoutNameOrWithATimeoutOutOfBounds) {
   TestCoordinator c;
   EXPECT_EQ(c.Init("").error, TxnError::kInvalidRequest);

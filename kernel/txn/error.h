@@ -13,6 +13,7 @@ enum class TxnError : int16_t {
   kCoordinatorNotAvailable = 15,
   kNotCoordinator = 16,
   kInvalidRequest = 42,
+  kPolicyViolation = 44,  // the coordinator has Options::max_ids
   kInvalidTxnState = 48,
   kInvalidProducerIdMapping = 49,
   kInvalidTransactionTimeout = 50,

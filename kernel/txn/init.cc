@@ -40,6 +40,7 @@ Response Coordinator::Init(const InitProducer& request) {
   Entry* const entry = Find(request.id);
   if (entry == nullptr) {
     if (request.id.size() > kMaxNewIdBytes) return InitProducerReply{TxnError::kInvalidRequest, {}};
+    if (size() >= options_.max_ids) return InitProducerReply{TxnError::kPolicyViolation, {}};
     if (!request.new_producer) return InitProducerReply{TxnError::kConcurrentTransactions, {}};
     Transaction fresh;
     fresh.producer = *request.new_producer;

@@ -16,6 +16,7 @@ struct Options {
                                                                          //   cleanup.interval.ms
   Duration expiry_interval = std::chrono::hours(1);                      // transaction.remove.expired.transaction.
                                                                          //   cleanup.interval.ms
+  size_t max_ids = SIZE_MAX;                                             // of this coordinator; its log may hold more
   size_t max_partitions = 100000;                                        // ours: of one transaction
   size_t renewal_bytes = 1u << 20;                                       // written anew at once, about
 };
