@@ -129,5 +129,10 @@ TEST_F(OffsetsTest, APartitionNamedMoreThanOnceIsRefused) {
   EXPECT_EQ(response.topics.at(1).partitions.at(0).error_code, Code(KafkaError::kInvalidRequest));
 }
 
+TEST_F(OffsetsTest, TheEarliestOffsetComesWithTheEpochOfItsRecord) {
+  EXPECT_EQ(List(broker::kEarliestTimestamp).leader_epoch, 1);
+  EXPECT_EQ(List(broker::kEarliestTimestamp, 1).leader_epoch, 2) << "an empty partition has the current epoch";
+}
+
 }  // namespace
 }  // namespace chronik::api

@@ -45,14 +45,24 @@ TEST_F(ProduceTest, AcksDecideWhatIsWaitedFor) {
   const auto none = Ask(ProduceTo("t", 0, Batch({"a"}), 0), kProduceVersion);
   const auto leader = Ask(ProduceTo("t", 0, Batch({"b"}), 1), kProduceVersion);
   const auto all = Ask(ProduceTo("t", 0, Batch({"c"}), -1), kProduceVersion);
-  EXPECT_TRUE(none.is(Answer::Kind::kNothing));
+  EXPECT_FALSE(none.answered()) << "its memory counts against its connection until it is written";
   EXPECT_FALSE(leader.answered()) << "acks=1 means durable on the leader";
   EXPECT_FALSE(all.answered());
   broker_->disk_thread.Hold(false);
   broker_->threads.Run();
+  EXPECT_TRUE(none.is(Answer::Kind::kNothing));
   EXPECT_EQ(leader.Get().responses[0].partition_responses[0].base_offset, 1);
   EXPECT_EQ(all.Get().responses[0].partition_responses[0].base_offset, 2);
   EXPECT_EQ(HighWatermark(0), 3);
+}
+
+TEST_F(ProduceTest, TheTopicDecidesHowLargeABatchMayBeOnceDecompressed) {
+  CreateTopic("small", 1, {{"max.decompressed.message.bytes", "1000"}});
+  records::BatchOptions zstd;
+  zstd.codec = records::Codec::kZstd;
+  EXPECT_EQ(Produce("t", 0, Batch({std::string(20 << 20, 'x')}, zstd)).error_code, 0);
+  EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x')}, zstd)).error_code, 0);
+  EXPECT_EQ(Produce("small", 0, Batch({std::string(1001, 'x')}, zstd)).error_code, Code(KafkaError::kMessageTooLarge));
 }
 
 TEST_F(ProduceTest, AFailureWithoutAcksClosesTheConnection) {

@@ -361,8 +361,10 @@ TEST_F(TransactionsTest, NothingUndecidedIsDeleted) {
   EXPECT_EQ(Write(Of(kPid, 0, 0)).error_code, 0);
   protocol::DeleteRecordsRequest request;
   request.timeout_ms = 1000;
-  request.topics.push_back({"t", {{0, 2}}});
+  request.topics.push_back({"t", {{0, 3}}});
   EXPECT_EQ(Reply(request, 2).topics[0].partitions[0].error_code, Code(KafkaError::kOffsetOutOfRange));
+  request.topics[0].partitions[0].offset = 2;
+  EXPECT_EQ(Reply(request, 2).topics[0].partitions[0].low_watermark, 1) << "the latest offset, as tools ask for it";
   request.topics[0].partitions[0].offset = -1;
   EXPECT_EQ(Reply(request, 2).topics[0].partitions[0].low_watermark, 1);
 }

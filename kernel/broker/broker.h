@@ -255,7 +255,13 @@ struct Settings {
   int16_t default_replication_factor = 1;
   uint32_t message_max_bytes = 1048588;    // a topic's max.message.bytes unless set
   uint32_t request_max_bytes = 100 << 20;  // the listener's limit; only shown to clients
+  uint32_t fetch_max_bytes = 57671680;     // of the records of one response, unless its first batch is larger
   uint64_t tail_cache_bytes_per_shard = 64 << 20;
+  uint64_t read_bytes_per_shard = 64 << 20;                // that fetches are reading from the log store at a time
+  uint64_t peer_backlog_bytes = 64 << 20;                  // received from other nodes and not yet handled
+  uint64_t max_partitions_per_node = UINT64_MAX;           // replicas; checked when clients create partitions
+  std::string listener;                                    // where clients connect, "host:port"; only shown to clients
+  std::chrono::milliseconds connections_max_idle{600000};  // likewise
   std::chrono::milliseconds tick{100};
   uint32_t election_ticks = 10;
   uint32_t heartbeat_ticks = 1;
@@ -316,12 +322,12 @@ class Broker {
   // This node, and every other one that it is connected to.
   virtual bool IsAlive(ShardId here, NodeId node) const = 0;
 
-  // acks = kNone: the callback comes once the batches were taken over or refused; its outcome is not sent to the
-  // client.
+  // A partition with too much uncommitted data makes the request wait, in arrival order; its timeout starts after that.
+  // acks = kNone: like kLeader, so that memory stays accounted for, but without a timeout. The outcome is not sent.
   virtual void Produce(ShardId here, ProduceRequest request, Callback<std::vector<ProduceOutcome>> done) = 0;
   // Waits until min_bytes are there, no more fits into max_bytes, an item has an error or diverges, or max_wait passed.
-  // The limits are used up in the order of the items (of one shard after the other, beginning with the first item's);
-  // the first batch found is given even if it is larger than they are (KIP-74).
+  // The limits are used up in the order of the items; the first batch found is given even if it is larger than they
+  // are (KIP-74).
   virtual void Fetch(ShardId here, FetchRequest request, Callback<std::vector<FetchOutcome>> done) = 0;
   virtual void ListOffsets(ShardId here, std::vector<ListOffsetItem> items,
                            Callback<std::vector<ListOffsetOutcome>> done) = 0;

@@ -5,6 +5,15 @@
 #include <utility>
 
 namespace chronik::broker {
+namespace {
+
+FetchOutcome NotOpenHere() {
+  FetchOutcome outcome;
+  outcome.error = Error{ErrorCode::kNotLeader, "the partition is not open on this broker"};
+  return outcome;
+}
+
+}  // namespace
 
 FetchOperation::FetchOperation(const ShardMap& shards, ShardState& home, FetchRequest request,
                                Callback<std::vector<FetchOutcome>> done)
@@ -43,35 +52,83 @@ void FetchOperation::Start() {
 void FetchOperation::ReadRound() {
   if (!done_ || reading_) return;
   reading_ = true;
-  visit_ = 0;
+  item_ = 0;
   bytes_ = 0;
   enough_ = false;
   full_ = false;
   outcomes_.resize(request_.items.size());
-  VisitNext();
-}
-
-void FetchOperation::VisitNext() {
-  if (visit_ == visits_.size()) return RoundDone();
-  ShardState& shard = *visits_[visit_].shard;
-  item_ = 0;
-  if (&shard == &home_) return ReadOn(shard);
-  shard.executor.Post([self = shared_from_this(), &shard] { self->ReadOn(shard); });
-}
-
-// On the visited shard: its items in order, each with what the earlier ones left of the limit. What is not in memory is
-// read for several of them at once; until such a read is back it counts with the most that it may bring. If that leaves
-// nothing for the others, they wait for what it did bring, and have their turn if that was less than half of the limit:
-// to read of each the little that still fits would cost more than it is worth.
-void FetchOperation::ReadOn(ShardState& shard) {
-  const std::vector<size_t>& items = visits_[visit_].items;
-  cold_reads_ = 1;  // this loop
-  for (; item_ < items.size(); ++item_) {
-    const uint64_t left = Left();
-    if (left == 0 && cold_reads_ > 1) break;
-    ReadItem(shard, items[item_], left);
+  cold_.assign(request_.items.size(), 0);
+  pending_ = visits_.size() + 1;  // one is for this call
+  for (const Visit& visit : visits_) {
+    if (visit.shard == &home_) continue;
+    visit.shard->executor.Post([self = shared_from_this(), &visit] {
+      self->ReadCachedOn(visit);
+      self->home_.executor.Post([self] { self->OnShardRead(); });
+    });
   }
-  ReadDone(shard);
+  for (const Visit& visit : visits_) {
+    if (visit.shard != &home_) continue;
+    ReadCachedOn(visit);
+    --pending_;
+  }
+  OnShardRead();
+}
+
+// On the visited shard. Each shard may fill the whole limit: cached batches are shared, not copied.
+void FetchOperation::ReadCachedOn(const Visit& visit) {
+  uint64_t bytes = 0;
+  for (const size_t i : visit.items) {
+    const FetchItem& item = request_.items[i];
+    Partition* const partition = visit.shard->Find(item.partition.group);
+    if (partition == nullptr) {
+      outcomes_[i] = NotOpenHere();
+      continue;
+    }
+    const uint64_t left = request_.max_bytes - std::min<uint64_t>(bytes, request_.max_bytes);
+    cold_[i] = partition->Fetch(item, {left, bytes == 0}, outcomes_[i]) ? 0 : 1;
+    bytes += outcomes_[i].records.size();
+  }
+}
+
+void FetchOperation::OnShardRead() {
+  if (--pending_ > 0) return;
+  quota_ = StoreBytesWanted();
+  if (quota_ == 0) return Allot();
+  home_.reads.Acquire(quota_, [self = shared_from_this()] { self->Allot(); });
+}
+
+uint64_t FetchOperation::StoreBytesWanted() const {
+  uint64_t wanted = 0;
+  for (size_t i = 0; i < cold_.size(); ++i) {
+    if (cold_[i] != 0 && !outcomes_[i].error) wanted += std::max<uint64_t>(request_.items[i].max_bytes, 1);
+  }
+  return wanted == 0 ? 0 : std::max(std::min<uint64_t>(wanted, request_.max_bytes), kQuotaMin);
+}
+
+// Gives each item what the earlier ones left of the limit. Several reads run at once; until one is back it counts with
+// the most that it may bring. If that leaves nothing for the next items, they wait for what it did bring.
+void FetchOperation::Allot() {
+  for (; item_ < outcomes_.size(); ++item_) {
+    FetchOutcome& outcome = outcomes_[item_];
+    const bool cold = cold_[item_] != 0;
+    if (!cold && outcome.records.empty() && !outcome.more) continue;
+    const uint64_t left = Left();
+    const bool fits =
+        bytes_ == 0 || outcome.records.size() <= std::min<uint64_t>(left, request_.items[item_].max_bytes);
+    if (!cold && fits) {
+      Count(item_, left);
+    } else if (left > 0 || bytes_ == 0 || outcome.error) {  // an error here: the leader has to confirm it
+      ReadAgain(item_, left);
+    } else if (pending_ > 0) {
+      break;
+    } else {
+      outcome.records = ByteChain();
+      outcome.aborted.clear();
+      outcome.more = true;
+      Count(item_, left);
+    }
+  }
+  if (pending_ == 0) RoundDone();
 }
 
 // A store reads one batch at least, also for a limit that it does not fit: a small rest is not worth asking it.
@@ -81,47 +138,43 @@ uint64_t FetchOperation::Left() const {
   return left < request_.max_bytes / kSmallRestShare && bytes_ >= request_.min_bytes ? 0 : left;
 }
 
-void FetchOperation::ReadItem(ShardState& shard, size_t i, uint64_t left) {
+// Reads the item on its shard with its final limit, from the log store if need be.
+void FetchOperation::ReadAgain(size_t i, uint64_t left) {
   const FetchItem& item = request_.items[i];
-  Partition* partition = shard.Find(item.partition.group);
-  if (partition == nullptr) {
-    outcomes_[i] = FetchOutcome{};
-    outcomes_[i].error = Error{ErrorCode::kNotLeader, "the partition is not open on this broker"};
-    return;
-  }
   const replica::DataLimit limit{left, bytes_ == 0};
-  FetchOutcome outcome;
-  if (partition->Fetch(item, limit, outcome)) return Add(i, left, std::move(outcome));
-  const uint64_t reserved = std::min<uint64_t>(left, item.max_bytes);
+  // At least a byte, so that only one read may exceed the limits.
+  const uint64_t reserved = outcomes_[i].error ? 0 : std::max<uint64_t>(std::min<uint64_t>(left, item.max_bytes), 1);
   bytes_ += reserved;
-  ++cold_reads_;
-  partition->FetchCold(item, limit, std::move(outcome),
-                       [self = shared_from_this(), &shard, i, left, reserved](FetchOutcome read) {
-                         self->bytes_ -= reserved;
-                         self->Add(i, left, std::move(read));
-                         self->ReadDone(shard);
-                       });
+  ++pending_;
+  auto report = [self = shared_from_this(), i, left, reserved](FetchOutcome read) {
+    self->home_.executor.Post([self, i, left, reserved, read = std::move(read)]() mutable {
+      self->OnReadAgain(i, left, reserved, std::move(read));
+    });
+  };
+  ShardState& shard = shards_.of(item.partition.group);
+  shard.executor.Post([&shard, &item, limit, report = std::move(report)]() mutable {
+    Partition* const partition = shard.Find(item.partition.group);
+    if (partition == nullptr) return report(NotOpenHere());
+    FetchOutcome outcome;
+    if (partition->Fetch(item, limit, outcome)) return report(std::move(outcome));
+    partition->FetchCold(item, limit, std::move(outcome), std::move(report));
+  });
 }
 
-void FetchOperation::ReadDone(ShardState& shard) {
-  if (--cold_reads_ > 0) return;
-  if (item_ < visits_[visit_].items.size()) {
-    enough_ = bytes_ >= request_.max_bytes / 2;
-    return ReadOn(shard);
-  }
-  VisitDone();
-}
-
-void FetchOperation::Add(size_t item, uint64_t left, FetchOutcome outcome) {
-  bytes_ += outcome.records.size();
-  full_ |= outcome.more && left < request_.items[item].max_bytes;
+// The remaining items get a turn only if the reads brought less than half of the limit: to read of each the little that
+// still fits would cost more than it is worth.
+void FetchOperation::OnReadAgain(size_t item, uint64_t left, uint64_t reserved, FetchOutcome outcome) {
+  bytes_ -= reserved;
   outcomes_[item] = std::move(outcome);
+  Count(item, left);
+  if (--pending_ > 0) return;
+  enough_ = bytes_ > 0 && bytes_ >= request_.max_bytes / 2;
+  Allot();
 }
 
-void FetchOperation::VisitDone() {
-  ++visit_;
-  if (visits_[visit_ - 1].shard == &home_) return VisitNext();
-  home_.executor.Post([self = shared_from_this()] { self->VisitNext(); });
+void FetchOperation::Count(size_t item, uint64_t left) {
+  bytes_ += outcomes_[item].records.size();
+  full_ |= outcomes_[item].more && left < request_.items[item].max_bytes;
 }
 
 bool FetchOperation::ShouldAnswer() const {
@@ -133,8 +186,9 @@ bool FetchOperation::ShouldAnswer() const {
 
 void FetchOperation::RoundDone() {
   reading_ = false;
-  if (ShouldAnswer()) return Finish();
-  WatchAll();
+  ShouldAnswer() ? Finish() : WatchAll();
+  // By now the connection has sent the records or accounts for them.
+  if (quota_ > 0) home_.reads.Release(std::exchange(quota_, 0));
 }
 
 // Each partition is asked to tell when it has more than this round saw; one that has already wakes at once. Hence what

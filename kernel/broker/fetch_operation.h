@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One Fetch request: visits the shards of its partitions one after the other, so that the byte limit holds over all of
-// them; if that gave too little, waits until a partition has more or the time is up, and reads again.
+// One Fetch request. A round has two phases. First all shards of its partitions read what they have in memory. Then the
+// home shard hands out the byte limit in the order of the request (KIP-74), and has the rest read from the log store.
+// If a round gave too little, the request waits until a partition has more or the time is up, and reads again.
 #pragma once
 
 #include <atomic>
@@ -24,6 +25,8 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
 
  private:
   static constexpr uint32_t kSmallRestShare = 8;
+  // A read returns a whole batch whatever its limit, and this is the usual largest one.
+  static constexpr uint64_t kQuotaMin = 1 << 20;
 
   struct Visit {
     ShardState* shard;
@@ -31,13 +34,14 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   };
 
   void ReadRound();
-  void VisitNext();
-  void ReadOn(ShardState& shard);
+  void ReadCachedOn(const Visit& visit);
+  void OnShardRead();
+  uint64_t StoreBytesWanted() const;
+  void Allot();
   uint64_t Left() const;
-  void ReadItem(ShardState& shard, size_t item, uint64_t left);
-  void ReadDone(ShardState& shard);
-  void Add(size_t item, uint64_t left, FetchOutcome outcome);
-  void VisitDone();
+  void ReadAgain(size_t item, uint64_t left);
+  void OnReadAgain(size_t item, uint64_t left, uint64_t reserved, FetchOutcome outcome);
+  void Count(size_t item, uint64_t left);
   void RoundDone();
   void WatchAll();
   void EndWait();
@@ -48,12 +52,13 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   ShardState& home_;
   const FetchRequest request_;
   Callback<std::vector<FetchOutcome>> done_;
-  std::vector<Visit> visits_;           // in the order in which the request first names a partition of theirs
+  std::vector<Visit> visits_;           // one for each shard of its partitions
   std::vector<FetchOutcome> outcomes_;  // empty while it waits
-  size_t visit_ = 0;                    // index in visits_ of the shard being read
-  size_t item_ = 0;                     // index in its items of the next to read
+  std::vector<uint8_t> cold_;           // by item: its records are not in memory. Bytes, as shards write in parallel
+  size_t item_ = 0;                     // the next to get its part of the limit
+  size_t pending_ = 0;                  // shards or reads that have not reported back
   uint64_t bytes_ = 0;                  // gathered in this round, or reserved for what is being read
-  size_t cold_reads_ = 0;               // of the visited shard, under way
+  uint64_t quota_ = 0;                  // held of the home shard's ReadQuota
   bool enough_ = false;                 // what comes next in this round waits for another request
   bool full_ = false;                   // max_bytes kept batches out of this round
   bool reading_ = false;

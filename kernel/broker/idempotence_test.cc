@@ -48,8 +48,24 @@ TEST_F(ClusterTest, ABatchDoesNotOvertakeOneOfItsProducerThatWasRefused) {
   EXPECT_EQ(produce(77, 1), ErrorCode::kNotLeader) << "0 is still to come";
   EXPECT_EQ(produce(77, 0), std::nullopt);
   EXPECT_EQ(produce(77, 1), std::nullopt);
-  EXPECT_EQ(produce(78, 5), ErrorCode::kUnknownProducer) << "whoever had the others has not told this leader";
-  EXPECT_EQ(produce(70, 9), ErrorCode::kUnknownProducer) << "it is no longer remembered what was refused";
+  EXPECT_EQ(produce(78, 5), ErrorCode::kNotLeader) << "its earlier batches may be on their way to the former leader";
+  EXPECT_EQ(produce(78, 0), std::nullopt);
+  EXPECT_EQ(produce(70, 3), ErrorCode::kNotLeader) << "it is no longer remembered what was refused";
+}
+
+TEST_F(ClusterTest, AProducerGoesOnInATopicThatWasCreatedAgainOnceItRetriesItsOldestBatch) {
+  StartAll();
+  ASSERT_FALSE(CreateTopic(1, "t", 1));
+  const auto produce = [&](int32_t sequence) {
+    records::BatchOptions options;
+    options.producer_id = ProducerId(7);
+    options.producer_epoch = 0;
+    options.base_sequence = sequence;
+    return Produce(Leader(1, "t", 0), Ref(1, "t", 0), "value", seconds(30), options);
+  };
+  for (const int32_t sequence : {40, 41, 42})
+    EXPECT_EQ(produce(sequence).error.value_or(Error{}).code, ErrorCode::kNotLeader);
+  for (const int32_t sequence : {40, 41, 42}) EXPECT_EQ(produce(sequence).base_offset, Offset(sequence - 40));
 }
 
 // librdkafka takes an error of sequence for final if the refused one had been sent before, to a leader that was lost.

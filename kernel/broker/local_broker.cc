@@ -43,9 +43,10 @@ LocalBroker::LocalBroker(Settings settings, Environment environment)
       map_(shards_) {
   CHRONIK_CHECK(!environment_.shards.empty()) << "a broker needs a shard";
   for (size_t i = 0; i < environment_.shards.size(); ++i) {
-    shards_.push_back(std::make_unique<ShardState>(
-        ShardId(static_cast<uint32_t>(i)), *environment_.shards[i], settings_.tail_cache_bytes_per_shard,
-        settings_.recovery_bytes_per_second / environment_.shards.size(), [this, i] { StartTicking(*shards_[i]); }));
+    shards_.push_back(std::make_unique<ShardState>(ShardId(static_cast<uint32_t>(i)), *environment_.shards[i],
+                                                   settings_.tail_cache_bytes_per_shard, settings_.read_bytes_per_shard,
+                                                   settings_.recovery_bytes_per_second / environment_.shards.size(),
+                                                   [this, i] { StartTicking(*shards_[i]); }));
     cleaners_.push_back(std::make_unique<LogCleaner>(
         *shards_[i],
         LogCleaner::Options{settings_.cleaner_backoff, settings_.cleaner_memory_bytes / environment_.shards.size(),
@@ -98,7 +99,7 @@ Result<log::OpenedGroup> LocalBroker::OpenMetadata(bool established, bool fresh)
 
 size_t LocalBroker::EntryBytesMax() const {
   const size_t stored = environment_.store->caps().max_entry_bytes;
-  return links_ ? std::min(stored, links_->entry_bytes_max()) : stored;
+  return links_ ? std::min(stored, cluster::Links::entry_bytes_max()) : stored;
 }
 
 replica::Options LocalBroker::ReplicaOptions(GroupId group, ShardId shard_id, std::vector<ReplicaId> voters,
@@ -212,6 +213,7 @@ void LocalBroker::OpenKnownPartitions() {
   std::vector<ToOpen> partitions;
   std::set<GroupId> groups;
   image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    WarnIfNeverCompacted(*topic);
     for (ToOpen& p : LocalPartitions(*topic, 0)) partitions.push_back(std::move(p));
   });
   // In a cluster the others may be down: clients are served what can be served.
@@ -287,33 +289,17 @@ void LocalBroker::CarryOut(const metadata::Effect& effect) {
   } else if (const auto* created = std::get_if<metadata::TopicCreated>(&effect)) {
     CHRONIK_LOG(kInfo) << "topic '" << created->topic->name << "' created with " << created->topic->partitions.size()
                        << " partitions, id " << created->topic->id.ToString();
+    WarnIfNeverCompacted(*created->topic);
     OpenPartitions(LocalPartitions(*created->topic, 0));
   } else if (const auto* added = std::get_if<metadata::PartitionsAdded>(&effect)) {
     OpenPartitions(LocalPartitions(*added->topic, static_cast<size_t>(added->first.value)));
   } else if (const auto* changed = std::get_if<metadata::TopicConfigsChanged>(&effect)) {
+    WarnIfNeverCompacted(*changed->topic);
     Align(LocalPartitions(*changed->topic, 0));
   } else if (const auto* deleted = std::get_if<metadata::TopicDeleted>(&effect)) {
     CHRONIK_LOG(kInfo) << "topic '" << deleted->topic->name << "' deleted";
     EndPartitions(*deleted->topic);
   }
-}
-
-metadata::TopicSettings LocalBroker::SettingsOf(const metadata::Topic& topic) const {
-  metadata::TopicSettings defaults;
-  defaults.retention_ms = settings_.retention_ms;
-  defaults.retention_bytes = settings_.retention_bytes;
-  defaults.max_message_bytes = static_cast<int32_t>(settings_.message_max_bytes);
-  defaults.min_insync_replicas = settings_.min_insync_replicas;
-  metadata::TopicSettings settings = metadata::SettingsOf(topic.configs, defaults);
-  settings.max_message_bytes = static_cast<int32_t>(std::min<size_t>(settings.max_message_bytes, EntryBytesMax()));
-  return settings;
-}
-
-// Never more than there are, else acks=all were refused for ever; nor than there were, until a move is done.
-int32_t LocalBroker::MinInSync(const metadata::Partition& partition, const metadata::TopicSettings& settings) {
-  size_t replicas = partition.replicas.size();
-  if (partition.moving()) replicas = std::min(replicas, partition.previous.size());
-  return std::min(settings.min_insync_replicas, static_cast<int32_t>(replicas));
 }
 
 std::vector<LocalBroker::ToOpen> LocalBroker::LocalPartitions(const metadata::Topic& topic, size_t first,
@@ -363,6 +349,8 @@ void LocalBroker::OpenOn(ShardState& target, const ToOpen& to_open, log::OpenedG
   PartitionEvents& events = *this;
   replica::Options options = ReplicaOptions(group, target.id, to_open.founders, to_open.priority);
   options.raft.self = to_open.self;
+  // The partition's WriteQueue makes producers wait, where Raft would refuse.
+  options.raft.max_uncommitted_bytes = UINT64_MAX;
   auto partition = std::make_unique<Partition>(
       target.executor, *environment_.store, target.cache, events, metrics_, target.refused, to_open.ref, to_open.topic,
       to_open.settings, std::move(options),

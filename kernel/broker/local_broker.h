@@ -24,6 +24,7 @@
 #include "kernel/broker/log_cleaner.h"
 #include "kernel/broker/metadata_group.h"
 #include "kernel/broker/partition.h"
+#include "kernel/broker/partition_limits.h"
 #include "kernel/broker/produce_operation.h"
 #include "kernel/broker/raft_metrics.h"
 #include "kernel/broker/shard_state.h"
@@ -380,6 +381,7 @@ class LocalBroker final : public Broker,
   void RetainLater(ShardState& shard);
   // The largest log entry that the log store takes and the transport carries.
   size_t EntryBytesMax() const;
+  void WarnIfNeverCompacted(const metadata::Topic& topic) const;
   replica::Options ReplicaOptions(GroupId group, ShardId shard, std::vector<ReplicaId> voters, uint32_t priority = 0);
 
   const Settings settings_;
@@ -425,6 +427,7 @@ class LocalBroker final : public Broker,
   std::unique_ptr<MetadataGroup> metadata_;
   std::set<MetadataProposalPtr, Earlier> proposals_;
   uint64_t next_proposal_ = 0;
+  ReplicaLimit replica_limit_{settings_.max_partitions_per_node};
   uint64_t groups_planned_ = 0;           // ids up to here: the leaders of topics planned together go round robin, too
   std::map<GroupId, int32_t> led_;        // partitions that this node leads, by epoch
   std::map<GroupId, int32_t> announced_;  // of those: not told to the others yet

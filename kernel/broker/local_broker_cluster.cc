@@ -34,6 +34,7 @@ void LocalBroker::MakeLinks() {
   options.self = settings_.node_id;
   for (const auto& s : shards_) options.shards.push_back(&s->executor);
   options.shard_of = [this](GroupId group) { return shard_of(group).id; };
+  options.backlog_bytes_max = settings_.peer_backlog_bytes;
   options.hello.incarnation = life_.incarnation;
   options.hello.generation = life_.generation;
   options.hello.rpc_address = settings_.rpc_address;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/log.h"
 #include "kernel/broker/answers.h"
 #include "kernel/broker/config_plan.h"
 #include "kernel/broker/local_broker.h"
@@ -33,6 +34,27 @@ bool MayBeOutdated(ErrorCode refusal) {
          refusal == ErrorCode::kInvalidReplicaAssignment;
 }
 
+// Counts that are invalid for a single topic are left to that topic's own error.
+int64_t PartitionsOf(const std::vector<NewTopic>& topics, const Settings& settings) {
+  int64_t partitions = 0;
+  for (const NewTopic& topic : topics) {
+    int64_t count = topic.partition_count == -1 ? settings.default_partitions : topic.partition_count;
+    if (!topic.assignment.empty()) count = static_cast<int64_t>(topic.assignment.size());
+    if (count > 0 && count <= kPartitionsPerTopicMax) partitions += count;
+  }
+  return partitions;
+}
+
+int64_t PartitionsAddedBy(const std::vector<NewPartitions>& requests, const metadata::MetadataImage& image) {
+  int64_t partitions = 0;
+  for (const NewPartitions& request : requests) {
+    const metadata::TopicPtr topic = image.FindTopic(request.topic);
+    if (!topic || request.count > kPartitionsPerTopicMax) continue;
+    partitions += std::max<int64_t>(0, request.count - static_cast<int64_t>(topic->partitions.size()));
+  }
+  return partitions;
+}
+
 }  // namespace
 
 void LocalBroker::CreateTopics(ShardId here, std::vector<NewTopic> topics, bool validate_only,
@@ -41,6 +63,11 @@ void LocalBroker::CreateTopics(ShardId here, std::vector<NewTopic> topics, bool 
   home().executor.Post(
       [this, topics = std::move(topics), validate_only, timeout, answer = std::move(answer)]() mutable {
         if (topics.empty()) return answer({});
+        if (const Status allowed = CheckPartitionsOfRequest(PartitionsOf(topics, settings_)); !allowed.ok()) {
+          CreateTopicOutcome refused;
+          refused.error = allowed.error();
+          return answer(std::vector<CreateTopicOutcome>(topics.size(), refused));
+        }
         auto gather = std::make_shared<Gather<CreateTopicOutcome>>(topics.size(), std::move(answer));
         for (size_t i = 0; i < topics.size(); ++i) {
           CreateTopic(topics[i], validate_only, timeout,
@@ -57,6 +84,9 @@ void LocalBroker::CreateTopic(const NewTopic& topic, bool validate_only, std::ch
     groups_planned_ = std::max(groups_planned_, image.next_group_id().value);
     auto command = PlanTopic(image, Alive(), settings_, topic, environment_.random_id(), groups_planned_);
     if (command.ok()) CHRONIK_RETURN_IF_ERROR(CheckMessageBytes(command->configs));
+    // Groups and transactions must work on a full node, too.
+    if (command.ok() && !metadata::IsInternalTopic(topic.name))
+      CHRONIK_RETURN_IF_ERROR(replica_limit_.Check(image, command->partitions));
     return command;
   };
   auto command = plan();
@@ -67,12 +97,37 @@ void LocalBroker::CreateTopic(const NewTopic& topic, bool validate_only, std::ch
   });
 }
 
+metadata::TopicSettings LocalBroker::SettingsOf(const metadata::Topic& topic) const {
+  metadata::TopicSettings defaults;
+  defaults.retention_ms = settings_.retention_ms;
+  defaults.retention_bytes = settings_.retention_bytes;
+  defaults.max_message_bytes = static_cast<int32_t>(settings_.message_max_bytes);
+  defaults.min_insync_replicas = settings_.min_insync_replicas;
+  metadata::TopicSettings settings = metadata::SettingsOf(topic.configs, defaults);
+  settings.max_message_bytes = static_cast<int32_t>(std::min<size_t>(settings.max_message_bytes, EntryBytesMax()));
+  return settings;
+}
+
+// Never more than there are, else acks=all were refused for ever; nor than there were, until a move is done.
+int32_t LocalBroker::MinInSync(const metadata::Partition& partition, const metadata::TopicSettings& settings) {
+  size_t replicas = partition.replicas.size();
+  if (partition.moving()) replicas = std::min(replicas, partition.previous.size());
+  return std::min(settings.min_insync_replicas, static_cast<int32_t>(replicas));
+}
+
+// Internal topics are exempt: their coordinators shorten their logs themselves.
+void LocalBroker::WarnIfNeverCompacted(const metadata::Topic& topic) const {
+  if (environment_.store->can_rewrite() || metadata::IsInternalTopic(topic.name) || !SettingsOf(topic).compact) return;
+  CHRONIK_LOG(kWarn) << "topic '" << topic.name << "' has cleanup.policy=compact, but the log store cannot rewrite "
+                     << "entries: this node never compacts it. Use a store that can, such as log_wal";
+}
+
 // Of configs that are set now: what is there already is cut in SettingsOf.
 Status LocalBroker::CheckMessageBytes(const metadata::ConfigMap& configs) const {
   const auto wanted = static_cast<size_t>(metadata::SettingsOf(configs, {.max_message_bytes = 0}).max_message_bytes);
   if (wanted <= EntryBytesMax()) return {};
   return Error{ErrorCode::kInvalidConfig, "max.message.bytes can be at most " + std::to_string(EntryBytesMax()) +
-                                              ": the transport's max_frame_bytes, or the log store, allows no more"};
+                                              ": the log store allows no more"};
 }
 
 void LocalBroker::CreatePlanned(const Result<metadata::CreateTopic>& command, bool validate_only,
@@ -89,22 +144,24 @@ void LocalBroker::CreatePlanned(const Result<metadata::CreateTopic>& command, bo
     return done(std::move(outcome));
   }
   groups_planned_ += command->partitions.size();
-  ProposeMetadata(
-      *command, timeout,
-      [this, id = command->id, outcome, timeout, done = std::move(done)](Result<metadata::Effect> effect) mutable {
-        if (!effect.ok()) {
-          outcome.error = effect.error();
-          return done(std::move(outcome));
-        }
-        outcome.id = id;
-        std::set<GroupId> groups;
-        for (const metadata::Partition& p : std::get<metadata::TopicCreated>(*effect).topic->partitions)
-          groups.insert(p.group);
-        WaitReady(std::move(groups), timeout, [outcome, done = std::move(done)](Status status) mutable {
-          outcome.error = ErrorOf(status);
-          done(std::move(outcome));
-        });
-      });
+  replica_limit_.OnProposed(command->partitions);
+  ProposeMetadata(*command, timeout,
+                  [this, id = command->id, added = command->partitions, outcome, timeout,
+                   done = std::move(done)](Result<metadata::Effect> effect) mutable {
+                    replica_limit_.OnDecided(added);
+                    if (!effect.ok()) {
+                      outcome.error = effect.error();
+                      return done(std::move(outcome));
+                    }
+                    outcome.id = id;
+                    std::set<GroupId> groups;
+                    for (const metadata::Partition& p : std::get<metadata::TopicCreated>(*effect).topic->partitions)
+                      groups.insert(p.group);
+                    WaitReady(std::move(groups), timeout, [outcome, done = std::move(done)](Status status) mutable {
+                      outcome.error = ErrorOf(status);
+                      done(std::move(outcome));
+                    });
+                  });
 }
 
 void LocalBroker::DeleteTopics(ShardId here, std::vector<TopicId> topics, std::chrono::milliseconds timeout,
@@ -138,8 +195,10 @@ void LocalBroker::ChangeEach(ShardId here, std::vector<Item> items, Callback<std
 void LocalBroker::CreatePartitions(ShardId here, std::vector<NewPartitions> topics, bool validate_only,
                                    std::chrono::milliseconds timeout,
                                    Callback<std::vector<std::optional<Error>>> done) {
+  const Status allowed = CheckPartitionsOfRequest(PartitionsAddedBy(topics, *shard(here).image));
   ChangeEach(here, std::move(topics), std::move(done),
-             [this, validate_only, timeout](const NewPartitions& request, Callback<std::optional<Error>> one) {
+             [this, allowed, validate_only, timeout](const NewPartitions& request, Callback<std::optional<Error>> one) {
+               if (!allowed.ok()) return one(allowed.error());
                AddPartitions(request, validate_only, timeout, std::move(one));
              });
 }
@@ -151,15 +210,22 @@ void LocalBroker::AddPartitions(const NewPartitions& request, bool validate_only
     return done(Error{ErrorCode::kInvalidTopicName, "'" + request.topic + "' is an internal topic"});
   auto command = PlanPartitions(*metadata_->image(), Alive(), request);
   if (!command.ok()) return done(command.error());
+  if (const Status fits = replica_limit_.Check(*metadata_->image(), command->partitions); !fits.ok())
+    return done(fits.error());
   if (validate_only) return done(WhyNot(*metadata_->image(), *command));
-  ProposeMetadata(*command, timeout, [this, timeout, done = std::move(done)](Result<metadata::Effect> effect) mutable {
-    if (!effect.ok()) return done(effect.error());
-    const auto& added = std::get<metadata::PartitionsAdded>(*effect);
-    std::set<GroupId> groups;
-    for (auto i = static_cast<size_t>(added.first.value); i < added.topic->partitions.size(); ++i)
-      groups.insert(added.topic->partitions[i].group);
-    WaitReady(std::move(groups), timeout, [done = std::move(done)](Status status) mutable { done(ErrorOf(status)); });
-  });
+  replica_limit_.OnProposed(command->partitions);
+  ProposeMetadata(*command, timeout,
+                  [this, timeout, partitions = command->partitions,
+                   done = std::move(done)](Result<metadata::Effect> effect) mutable {
+                    replica_limit_.OnDecided(partitions);
+                    if (!effect.ok()) return done(effect.error());
+                    const auto& added = std::get<metadata::PartitionsAdded>(*effect);
+                    std::set<GroupId> groups;
+                    for (auto i = static_cast<size_t>(added.first.value); i < added.topic->partitions.size(); ++i)
+                      groups.insert(added.topic->partitions[i].group);
+                    WaitReady(std::move(groups), timeout,
+                              [done = std::move(done)](Status status) mutable { done(ErrorOf(status)); });
+                  });
 }
 
 void LocalBroker::ChangeTopicConfigs(ShardId here, std::vector<TopicConfigChange> changes, bool validate_only,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/records/validate.h"
 
 namespace chronik::broker {
 namespace {
@@ -14,7 +15,6 @@ using log::Entry;
 
 constexpr uint64_t kReadBytes = 256 << 10;
 constexpr uint64_t kRewriteBytes = 32 << 20;  // a store may copy a whole segment for one call
-constexpr size_t kDecompressedBytesMax = 64 << 20;
 // Others are compacted meanwhile; longer after each failure in a row. Nothing: the log's new part is in a transaction
 // that is open, or too young.
 constexpr Duration kAfterNothing = std::chrono::seconds(15);
@@ -159,7 +159,7 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   }
   const auto batch = records::BatchView::Parse(entry.body);
   if (batch.ok() && !IsAborted(*batch)) {
-    const auto added = records::AddKeys(*batch, kDecompressedBytesMax, &*pass_->keys);
+    const auto added = records::AddKeys(*batch, records::kStoredDecompressedBytesMax, &*pass_->keys);
     if (added.ok() && !*added && pass_->keys->size() > 0) return false;  // the next pass takes it
     if (!added.ok() || !*added) {
       CHRONIK_LOG(kWarn) << name_ << ": the batch at offset " << entry.meta.base_offset << " is not compacted: "
@@ -202,7 +202,7 @@ Status LogCompaction::CompactOne(const Entry& entry) {
   if (!batch.ok()) return batch.error();
   const records::CompactionRules rules{*pass_->keys, pass_->now,
                                        std::chrono::milliseconds(settings_.delete_retention_ms), IsAborted(*batch),
-                                       kDecompressedBytesMax};
+                                       records::kStoredDecompressedBytesMax};
   auto compacted = records::CompactBatch(*batch, rules);
   if (!compacted.ok()) return {};  // it stays as it is: AddKeysOf has said why
   if (compacted->delete_horizon)

@@ -14,11 +14,16 @@
 namespace chronik::broker {
 namespace {
 
-constexpr uint32_t kTicksBetweenLooks = 10;         // at who is in sync
-constexpr size_t kDecompressedBytesMax = 64 << 20;  // to store it otherwise
+constexpr uint32_t kTicksBetweenLooks = 10;  // at who is in sync
+constexpr uint64_t kCacheExcessBytesMax = 4 << 20;
 
-// All partitions of the shard wait while a batch is unpacked: one that holds far more than messages do is refused.
-size_t DecompressedMax(size_t bytes) { return std::clamp<size_t>(bytes * 64, 16 << 20, kDecompressedBytesMax); }
+// Fewer uncommitted batches than a follower may lag by. Otherwise a burst would empty the ISR, and producers with
+// acks=all would be refused.
+WriteQueue::Limits WriteLimits(const replica::InSyncReplicas::Limits& in_sync) {
+  WriteQueue::Limits limits;
+  limits.batches = std::clamp<uint64_t>(in_sync.lag_max_entries / 2, 1, limits.batches);
+  return limits;
+}
 
 int64_t Milliseconds(WallTime time) { return time.time_since_epoch().count(); }
 
@@ -33,11 +38,13 @@ Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& c
       metrics_(metrics),
       refused_(refused),
       ticks_(*options.ticks),
+      cache_(cache),
       ref_(ref),
       topic_(std::move(topic)),
       self_(options.raft.self.node()),
       settings_(settings),
       producers_end_(opened.bounds.first_offset),
+      writes_(WriteLimits(in_sync)),
       in_sync_(in_sync),
       compaction_(executor, topic_ + "-" + std::to_string(ref_.partition.value), replica_, producers_, settings_),
       replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {}
@@ -60,6 +67,17 @@ ProduceOutcome Partition::Accepted(Offset base_offset, int64_t log_append_time_m
           .leader = leader()};
 }
 
+bool Partition::MemoryIsShort() const { return cache_.excess_bytes() > kCacheExcessBytesMax; }
+
+// The writes run in a task of their own, not inside the replica's step that made room.
+void Partition::ResumeWrites() {
+  if (writes_.empty() || resume_timer_ != 0) return;
+  resume_timer_ = executor_.Schedule(Duration(0), [this] {
+    resume_timer_ = 0;
+    while (WriteQueue::Write write = writes_.PopIfRoom(MemoryIsShort())) write(true);
+  });
+}
+
 void Partition::Produce(Bytes records, Acks acks, bool zstd_allowed, const ProduceTransaction& transaction,
                         Callback<ProduceOutcome> done) {
   if (Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
@@ -71,7 +89,7 @@ void Partition::Produce(Bytes records, Acks acks, bool zstd_allowed, const Produ
   }
   records::ValidationLimits limits;
   limits.max_message_bytes = static_cast<size_t>(settings_.max_message_bytes);
-  limits.max_decompressed_bytes = DecompressedMax(records.size());
+  limits.max_decompressed_bytes = static_cast<size_t>(settings_.max_decompressed_bytes);
   limits.allow_zstd = zstd_allowed;
   limits.require_keys = settings_.compact;
   if (!settings_.log_append_time) {
@@ -109,6 +127,15 @@ bool Partition::AnswerKnown(const records::BatchInfo& info, Callback<ProduceOutc
       return true;
     }
   }
+  if (!check.ok() && check.error().code == ErrorCode::kUnknownProducer) {
+    // Either its earlier batches are still on their way, or the topic was created again. A client retries its oldest
+    // unacknowledged batch first, so a retry of this one rules out the former (decision 26).
+    if (refused_.IsRetryOfOldest(ref_.group, {info.producer_id, info.base_sequence, info.producer_epoch},
+                                 executor_.Now()))
+      return false;
+    done(Refusal({ErrorCode::kNotLeader, check.error().message + "; retry, oldest batch first"}));
+    return true;
+  }
   if (!check.ok()) {
     RefuseSequence(check.error(), std::move(done));
     return true;
@@ -135,7 +162,7 @@ void Partition::RefuseSequence(Error error, Callback<ProduceOutcome> done) {
 void Partition::Append(Bytes records, const records::BatchInfo& info, Acks acks, Callback<ProduceOutcome> done) {
   // Markers stay as they are: followers read them.
   if (settings_.compression != metadata::CompressionType::kProducer && !info.marker) {
-    auto stored = AsStored(std::move(records), settings_, kDecompressedBytesMax);
+    auto stored = AsStored(std::move(records), settings_, static_cast<size_t>(settings_.max_decompressed_bytes));
     if (!stored.ok()) return done(Refusal(stored.error()));
     records = *std::move(stored);
   }
@@ -151,15 +178,14 @@ void Partition::Append(Bytes records, const records::BatchInfo& info, Acks acks,
   } else if (records::BatchView::Parse(records)->max_timestamp() != info.max_timestamp) {
     records::SetMaxTimestamp({records.unsafe_mutable_data(), records.size()}, info.max_timestamp);
   }
+  const size_t bytes = records.size();
   proposal.body = std::move(records);
 
   const Offset base_offset = replica_.log_end_offset();
   // Shared by the two ways out: refused at once, or answered later.
   auto shared_done = std::make_shared<Callback<ProduceOutcome>>(std::move(done));
   const bool all = acks == Acks::kAll && !CHRONIK_MUTANT(acks_before_commit);
-  const auto wait = all                   ? replica::WaitFor::kCommitted
-                    : acks != Acks::kNone ? replica::WaitFor::kDurable
-                                          : replica::WaitFor::kNothing;
+  const auto wait = all ? replica::WaitFor::kCommitted : replica::WaitFor::kDurable;
   // Known once Propose returned; the waiter runs later. Hardly ever needed, so hardly ever allocated.
   const bool beyond_majority = wait == replica::WaitFor::kCommitted && NeedsMoreThanMajority();
   const auto index = beyond_majority ? std::make_shared<LogIndex>() : nullptr;
@@ -181,7 +207,7 @@ void Partition::Append(Bytes records, const records::BatchInfo& info, Acks acks,
     producers_.AppendPending(records::ToProducerBatch(info, base_offset, now));
   }
   producers_end_ = base_offset + info.record_count;
-  if (wait == replica::WaitFor::kNothing) (*shared_done)(Accepted(base_offset, log_append_time_ms));
+  writes_.OnAppended(bytes);
 }
 
 void Partition::Receive(replica::PeerMessage message) {
@@ -328,6 +354,8 @@ void Partition::Close(Task done) {
   WakeAllWatchers();
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "this partition is closing"});
   executor_.Cancel(std::exchange(campaign_timer_, 0));
+  executor_.Cancel(std::exchange(resume_timer_, 0));
+  writes_.Close();
   compaction_.Stop();
   replica_.Close(std::move(done));
 }
@@ -353,6 +381,7 @@ Status Partition::RecoverAlone(raft::RecoverAlone how) {
 void Partition::Apply(const log::Entry& entry) {
   compaction_.Applied(entry);
   if (entry.meta.kind == raft::EntryKind::kLogStart) return ApplyLogStart(entry);
+  if (entry.meta.kind == raft::EntryKind::kData) writes_.OnCommitted(entry.meta.bytes);
   // What this leader appended itself is in producers_ already; the rest comes from before a restart.
   if (entry.meta.kind != raft::EntryKind::kData || entry.meta.base_offset < producers_end_) return;
   const auto batch = records::BatchView::Parse(entry.body);
@@ -374,6 +403,7 @@ void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
 
 void Partition::OnHighWatermark(Offset high_watermark) {
   producers_.Commit(high_watermark);
+  ResumeWrites();
   while (!duplicates_.empty() && duplicates_.front().base_offset < high_watermark) {
     PendingDuplicate duplicate = std::move(duplicates_.front());
     duplicates_.pop_front();
@@ -393,6 +423,8 @@ void Partition::OnHighWatermark(Offset high_watermark) {
 
 void Partition::OnPendingLost() {
   producers_.DropPending();
+  writes_.OnUncommittedLost();
+  ResumeWrites();
   producers_end_ = std::min(producers_end_, std::max(producers_.committed_end(), replica_.first_offset()));
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "leadership changed before the transaction was found right"});
   for (PendingDuplicate& duplicate : std::exchange(duplicates_, {})) {

@@ -17,6 +17,7 @@
 #include "kernel/broker/refused_batches.h"
 #include "kernel/broker/transaction_gate.h"
 #include "kernel/broker/transactions.h"
+#include "kernel/broker/write_queue.h"
 #include "kernel/log/log_store.h"
 #include "kernel/log/tail_cache.h"
 #include "kernel/metadata/topic_config.h"
@@ -88,6 +89,9 @@ class Partition final : public replica::StateMachine {
     gate_ = std::make_shared<TransactionGate>(executor_, here, coordinators);
   }
 
+  // Back-pressure: a client's batch for which MustWait is true goes to WaitForRoom, and is produced from there.
+  bool MustWait(size_t bytes) const { return !replica_.closing() && writes_.MustWait(bytes, MemoryIsShort()); }
+  void WaitForRoom(size_t bytes, WriteQueue::Write write) { writes_.Push(bytes, std::move(write)); }
   // `done` runs once, possibly inside the call.
   void Produce(Bytes records, Acks acks, bool zstd_allowed, const ProduceTransaction& transaction,
                Callback<ProduceOutcome> done);
@@ -159,6 +163,8 @@ class Partition final : public replica::StateMachine {
   void Append(Bytes records, const records::BatchInfo& info, Acks acks, Callback<ProduceOutcome> done);
   ProduceOutcome Refusal(Error error) const;
   bool AnswerKnown(const records::BatchInfo& info, Callback<ProduceOutcome>& done);
+  bool MemoryIsShort() const;
+  void ResumeWrites();
   SequenceGap RefusedBefore(const records::BatchInfo& info) const;
   void AnswerWhenCommitted(Offset base_offset, Callback<ProduceOutcome> done);
   void RefuseSequence(Error error, Callback<ProduceOutcome> done);
@@ -178,6 +184,7 @@ class Partition final : public replica::StateMachine {
   bool FollowsALeader() const;
   void FillIn(const FetchItem& item, Offset end, replica::DataRead read, FetchOutcome& out) const;
   EpochEnd EndOfEpoch(int32_t epoch) const;
+  int32_t EpochAt(Offset offset) const;
   Error OutOfRange(Offset offset) const;
   void AnswerTimestamp(const ListOffsetItem& item, Result<std::optional<log::Entry>> entry, ListOffsetOutcome out,
                        Callback<ListOffsetOutcome> done);
@@ -210,6 +217,7 @@ class Partition final : public replica::StateMachine {
   RaftMetrics& metrics_;
   const RefusedBatches& refused_;
   const replica::TickSchedule& ticks_;
+  const log::TailCache& cache_;
   std::unique_ptr<LedPartitionMetrics> led_metrics_;  // while it leads
   std::optional<Instant> leaderless_since_;
   Term led_term_;  // the newest in which this replica heard from a leader, or was it
@@ -231,6 +239,8 @@ class Partition final : public replica::StateMachine {
   std::list<PendingDuplicate> duplicates_;  // ascending base_offset
   std::map<const DataWatcher*, Watching> watchers_;
   Executor::TimerId campaign_timer_ = 0;
+  WriteQueue writes_;
+  Executor::TimerId resume_timer_ = 0;
   replica::InSyncReplicas in_sync_;
   uint64_t looked_ = 0;                       // when it looked who is in sync, in ticks
   std::list<PendingInSync> pending_in_sync_;  // ascending

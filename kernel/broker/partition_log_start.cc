@@ -55,14 +55,15 @@ Offset Partition::log_start_offset() const { return std::max(log_start_, replica
 void Partition::DeleteRecords(Offset before, Callback<DeleteRecordsOutcome> done) {
   if (const Status writable = replica_.writable(); !writable.ok())
     return done({writable.error().code == ErrorCode::kNotLeader ? WhyNotServing() : writable.error(), Offset(-1)});
-  const Offset end = last_stable_offset();  // what is not decided yet is not deleted
+  const Offset end = replica_.high_watermark();
   if (before == kAllRecords) before = end;
   if (before < Offset(0) || before > end) {
-    return done(
-        {Error{ErrorCode::kOffsetOutOfRange, "offset " + std::to_string(before.value) +
-                                                 " is not below the last stable offset " + std::to_string(end.value)},
-         Offset(-1)});
+    return done({Error{ErrorCode::kOffsetOutOfRange, "offset " + std::to_string(before.value) +
+                                                         " is not between 0 and the high watermark " +
+                                                         std::to_string(end.value)},
+                 Offset(-1)});
   }
+  before = std::min(before, last_stable_offset());  // an open transaction stays whole (decision 29)
   if (before <= log_start_offset()) return done({std::nullopt, log_start_offset()});
   MoveLogStart(before, [this, done = std::move(done)](Status status) mutable {
     done({status.ok() ? std::nullopt : std::optional<Error>(status.error()),

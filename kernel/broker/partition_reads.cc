@@ -10,7 +10,6 @@
 namespace chronik::broker {
 namespace {
 
-constexpr size_t kSearchedBytesMax = 64 << 20;  // of one batch, decompressed
 constexpr uint64_t kSearchedAtOnce = 1 << 20;
 constexpr std::chrono::seconds kSearchPatience{30};  // clients wait no longer
 
@@ -24,7 +23,7 @@ struct FoundRecord {
 Result<FoundRecord> FindRecord(ByteView bytes, int64_t timestamp_ms, Offset from, bool newest) {
   auto batch = records::BatchView::Parse(bytes);
   if (!batch.ok()) return batch.error();
-  auto it = records::RecordIterator::Open(*batch, kSearchedBytesMax);
+  auto it = records::RecordIterator::Open(*batch, records::kStoredDecompressedBytesMax);
   if (!it.ok()) return it.error();
   FoundRecord found;
   for (;;) {
@@ -87,6 +86,15 @@ EpochEnd Partition::EndOfEpoch(int32_t epoch) const {
   if (next == terms.begin()) return {epoch, next->first_offset};
   const auto known = static_cast<int32_t>(std::prev(next)->term.value);
   return {known, next == terms.end() ? replica_.log_end_offset() : next->first_offset};
+}
+
+// The epoch in which the record at `offset` was written, or will be.
+int32_t Partition::EpochAt(Offset offset) const {
+  int32_t epoch = leader().epoch;
+  for (const raft::TermStart& term : replica_.term_table()) {
+    if (term.first_offset <= offset) epoch = static_cast<int32_t>(term.term.value);
+  }
+  return epoch;
 }
 
 Error Partition::OutOfRange(Offset offset) const {
@@ -176,6 +184,7 @@ void Partition::ListOffset(const ListOffsetItem& item, Callback<ListOffsetOutcom
   }
   if (item.timestamp == kEarliestTimestamp || item.timestamp == kEarliestLocalTimestamp) {
     out.offset = log_start_offset();
+    out.leader_epoch = EpochAt(out.offset);
     return done(std::move(out));
   }
   constexpr int64_t kLatestTiered = -5;   // KIP-1005

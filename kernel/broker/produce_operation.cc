@@ -15,7 +15,7 @@ void CheckExpiry(ShardState& home) {
   const Instant now = home.executor.Now();
   for (auto at = home.produces.begin(); at != home.produces.end();) {
     const std::shared_ptr<ProduceOperation> operation = *at++;  // Expire takes it off the list
-    if (operation->deadline() <= now) operation->Expire();
+    if (operation->IsOverdue(now)) operation->Expire();
   }
   if (!home.produces.empty()) {
     home.produce_timer = home.executor.Schedule(kExpiryCheckInterval, [&home] { CheckExpiry(home); });
@@ -30,7 +30,7 @@ ProduceOperation::ProduceOperation(const ShardMap& shards, ShardState& home, Pro
       home_(home),
       request_(std::move(request)),
       done_(std::move(done)),
-      deadline_(home.executor.Now() + std::max(request_.timeout, std::chrono::milliseconds(1))),
+      deadline_(DeadlineFrom(home.executor.Now())),
       outcomes_(request_.items.size()),
       missing_(request_.items.size()) {}
 
@@ -60,28 +60,53 @@ void ProduceOperation::Start() {
   }
 }
 
+Instant ProduceOperation::DeadlineFrom(Instant now) const {
+  return now + std::max(request_.timeout, std::chrono::milliseconds(1));
+}
+
+// An answer to a queued request would let its client send more, and the queue would grow without bound. With acks=0 a
+// failure closes the connection and loses what the client has sent behind it.
+bool ProduceOperation::IsOverdue(Instant now) const {
+  return request_.acks != Acks::kNone && queued_.load() == 0 && deadline_.load() <= now;
+}
+
+// Only an item's own shard touches it from here on.
 void ProduceOperation::AppendOn(ShardState& shard, const std::vector<size_t>& items) {
   for (const size_t i : items) {
-    // Only the item's own shard touches it from here on.
-    ProduceItem& item = request_.items[i];
-    const auto answer = [self = shared_from_this(), i, &shard,
-                         sent = SentBatch::Of(item.records)](ProduceOutcome outcome) {
-      if (outcome.error) {
-        shard.refused.Note(self->request_.items[i].partition.group, sent, outcome.error->code, shard.executor.Now());
-        self->BoundBadRecords(outcome.bad_records);
-      }
-      if (&shard == &self->home_) return self->Answered(i, std::move(outcome));
-      self->home_.executor.Post(
-          [self, i, outcome = std::move(outcome)]() mutable { self->Answered(i, std::move(outcome)); });
-    };
-    if (Partition* partition = shard.Find(item.partition.group)) {
-      partition->Produce(std::move(item.records), request_.acks, request_.zstd_allowed, request_.transaction, answer);
-    } else {
-      answer({.error = Error{ErrorCode::kNotLeader, "the partition is not open on this broker"},
-              .base_offset = Offset(-1),
-              .log_start_offset = Offset(-1),
-              .leader = {}});
+    const size_t bytes = request_.items[i].records.size();
+    Partition* const partition = shard.Find(request_.items[i].partition.group);
+    if (partition == nullptr || !partition->MustWait(bytes)) {
+      Append(shard, partition, i);
+      continue;
     }
+    ++queued_;
+    partition->WaitForRoom(bytes, [self = shared_from_this(), &shard, partition, i](bool open) {
+      self->deadline_ = self->DeadlineFrom(shard.executor.Now());
+      --self->queued_;
+      self->Append(shard, open ? partition : nullptr, i);
+    });
+  }
+}
+
+void ProduceOperation::Append(ShardState& shard, Partition* partition, size_t i) {
+  ProduceItem& item = request_.items[i];
+  const auto answer = [self = shared_from_this(), i, &shard,
+                       sent = SentBatch::Of(item.records)](ProduceOutcome outcome) {
+    if (outcome.error) {
+      shard.refused.Note(self->request_.items[i].partition.group, sent, outcome.error->code, shard.executor.Now());
+      self->BoundBadRecords(outcome.bad_records);
+    }
+    if (&shard == &self->home_) return self->Answered(i, std::move(outcome));
+    self->home_.executor.Post(
+        [self, i, outcome = std::move(outcome)]() mutable { self->Answered(i, std::move(outcome)); });
+  };
+  if (partition != nullptr) {
+    partition->Produce(std::move(item.records), request_.acks, request_.zstd_allowed, request_.transaction, answer);
+  } else {
+    answer({.error = Error{ErrorCode::kNotLeader, "the partition is not open on this broker"},
+            .base_offset = Offset(-1),
+            .log_start_offset = Offset(-1),
+            .leader = {}});
   }
 }
 

@@ -31,12 +31,14 @@ class ProduceOperation : public std::enable_shared_from_this<ProduceOperation> {
 
   // On the home shard; `done` comes later, never inside.
   void Start();
-  Instant deadline() const { return deadline_; }
+  bool IsOverdue(Instant now) const;
   // Time is up: whatever is not answered has an unknown outcome.
   void Expire();
 
  private:
   void AppendOn(ShardState& shard, const std::vector<size_t>& items);
+  void Append(ShardState& shard, Partition* partition, size_t item);
+  Instant DeadlineFrom(Instant now) const;
   void BoundBadRecords(std::vector<records::BadRecord>& bad);
   void Answered(size_t item, ProduceOutcome outcome);
   void Finish();
@@ -45,7 +47,8 @@ class ProduceOperation : public std::enable_shared_from_this<ProduceOperation> {
   ShardState& home_;
   ProduceRequest request_;
   Callback<std::vector<ProduceOutcome>> done_;
-  const Instant deadline_;
+  std::atomic<Instant> deadline_;   // any shard
+  std::atomic<size_t> queued_ = 0;  // items that wait for room in their partitions; any shard
   std::vector<std::optional<ProduceOutcome>> outcomes_;
   size_t missing_;
   std::atomic<size_t> bad_records_ = 0;  // of all items; any shard

@@ -54,6 +54,11 @@ const RefusedBatches::Refused* RefusedBatches::Find(GroupId group, const SentBat
   return nullptr;
 }
 
+bool RefusedBatches::IsRetryOfOldest(GroupId group, const SentBatch& batch, Instant now) const {
+  const Refused* const refused = Find(group, batch, now);
+  return refused != nullptr && refused->lowest == batch.sequence && refused->newest != kFinal;
+}
+
 SequenceGap RefusedBatches::GapBefore(GroupId group, const SentBatch& batch, Instant now) const {
   const Refused* const refused = Find(group, batch, now);
   if (refused == nullptr || refused->lowest >= batch.sequence) return SequenceGap::kNone;

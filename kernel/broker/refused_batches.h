@@ -42,6 +42,8 @@ class RefusedBatches {
   void Note(GroupId group, const SentBatch& batch, ErrorCode why, Instant now);
   // Of refused ones with the same producer and epoch and a lower sequence; they may have come since.
   SequenceGap GapBefore(GroupId group, const SentBatch& batch, Instant now) const;
+  // Whether this batch was refused with a retriable error, and is the oldest of its producer that was refused.
+  bool IsRetryOfOldest(GroupId group, const SentBatch& batch, Instant now) const;
 
  private:
   static constexpr size_t kMax = 10000;

@@ -13,6 +13,7 @@
 #include "kernel/base/clock.h"
 #include "kernel/broker/group_host.h"
 #include "kernel/broker/partition.h"
+#include "kernel/broker/read_quota.h"
 #include "kernel/broker/refused_batches.h"
 #include "kernel/broker/transaction_scans.h"
 #include "kernel/broker/txn_host.h"
@@ -32,19 +33,21 @@ struct InSync {
 };
 
 struct ShardState {
-  ShardState(ShardId shard_id, Executor& shard_executor, uint64_t tail_cache_bytes, uint64_t recovery_bytes_per_second,
-             Task ticks_needed)
+  ShardState(ShardId shard_id, Executor& shard_executor, uint64_t tail_cache_bytes, uint64_t read_bytes,
+             uint64_t recovery_bytes_per_second, Task ticks_needed)
       : id(shard_id),
         executor(shard_executor),
         ticks(std::move(ticks_needed)),
         recovery(shard_executor, recovery_bytes_per_second),
-        cache(tail_cache_bytes) {}
+        cache(tail_cache_bytes),
+        reads(read_bytes) {}
 
   const ShardId id;
   Executor& executor;
   replica::TickSchedule ticks;
   replica::RecoveryThrottle recovery;
   log::TailCache cache;
+  ReadQuota reads;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;
   std::unordered_map<GroupId, std::shared_ptr<GroupHost>> group_hosts;  // of partitions of __consumer_offsets
   std::unordered_map<GroupId, std::shared_ptr<TxnHost>> txn_hosts;      // of partitions of __transaction_state

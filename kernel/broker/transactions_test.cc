@@ -180,7 +180,7 @@ TEST_F(ClusterTransactionsTest, ASnapshotBringsThem) {
   ASSERT_EQ(Write(leader, ref, 0, 0).base_offset, Offset(8));
   ASSERT_FALSE(End(leader, ref, 1, false));
   ASSERT_EQ(Write(leader, ref, 1, 0).base_offset, Offset(10));
-  EXPECT_EQ(DeleteRecords(leader, ref, Offset(11)).error->code, ErrorCode::kOffsetOutOfRange);
+  EXPECT_EQ(DeleteRecords(leader, ref, Offset(12)).error->code, ErrorCode::kOffsetOutOfRange);
   ASSERT_FALSE(DeleteRecords(leader, ref, Offset(8)).error);
   Until([&] { return Partitions(leader, "t")->at(0).local->first_index > LogIndex(5); });
   Start(away);

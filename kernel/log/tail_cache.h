@@ -60,6 +60,8 @@ class TailCache {
   explicit TailCache(uint64_t budget_bytes) : budget_bytes_(budget_bytes) {}
 
   uint64_t bytes() const { return bytes_; }
+  // Only pinned entries take the cache beyond its budget.
+  uint64_t excess_bytes() const { return bytes_ > budget_bytes_ ? bytes_ - budget_bytes_ : 0; }
 
  private:
   friend class CachedTail;

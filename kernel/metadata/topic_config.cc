@@ -73,6 +73,7 @@ ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change)
 TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults) {
   TopicSettings settings = defaults;
   ReadInteger(configs, "max.message.bytes", &settings.max_message_bytes);
+  ReadInteger(configs, "max.decompressed.message.bytes", &settings.max_decompressed_bytes);
   ReadInteger(configs, "min.insync.replicas", &settings.min_insync_replicas);
   ReadInteger(configs, "message.timestamp.before.max.ms", &settings.timestamp_before_max_ms);
   ReadInteger(configs, "message.timestamp.after.max.ms", &settings.timestamp_after_max_ms);

@@ -123,7 +123,6 @@ TEST(CheckTopicConfig, AcceptsOthersAtTheirDefaultHoweverItIsWritten) {
 TEST(CheckTopicConfig, RefusesTheRestWithAReason) {
   const std::vector<std::tuple<const char*, const char*, const char*>> cases{
       {"no.such", "1", "unknown topic config 'no.such'"},
-      {"max.decompressed.message.bytes", "1000", "has no effect in this release yet"},
       {"remote.storage.enable", "true", "has no effect in this release yet"},
       {"flush.ms", "soon", "not an integer"},
       {"compression.type", "none", "must be one of"},

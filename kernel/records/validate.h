@@ -16,6 +16,9 @@
 
 namespace chronik::records {
 
+// The bound for unpacking a batch that is in the log. It passed its topic's limit once, which may be lower by now.
+inline constexpr size_t kStoredDecompressedBytesMax = std::numeric_limits<int32_t>::max();
+
 struct ValidationLimits {
   size_t max_message_bytes = 1048588;  // whole batch as sent; topic config max.message.bytes
   bool allow_zstd = true;              // Produce version >= 7 (KIP-110)

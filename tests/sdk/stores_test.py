@@ -10,6 +10,8 @@ import subprocess
 import tempfile
 import unittest
 
+import confluent_kafka.admin
+
 import chronik_process
 
 EXAMPLES = chronik_process.BUILD / "lib/chronik/examples"
@@ -31,6 +33,17 @@ class Stores(unittest.TestCase):
                     self.kcat(broker, "-P", "-X", "acks=all", input="\n".join(new))
                     written += new
                     self.assertEqual(broker.terminate(), 0)
+
+    def test_a_compacted_topic_on_a_store_that_cannot_rewrite_is_reported(self):
+        plugins = chronik_process.plugins_with(EXAMPLES / "store_c.so")
+        with chronik_process.Chronikd(["--plugin-dir", str(plugins)], '[plugins.log_store]\nplugin = "store_c"\n') as broker:
+            admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address})
+            topics = [confluent_kafka.admin.NewTopic(policy, 2, 1, config={"cleanup.policy": policy})
+                      for policy in ("delete", "compact")]
+            for created in admin.create_topics(topics).values():
+                created.result()
+            broker.await_log("topic 'compact' has cleanup.policy=compact, but the log store cannot rewrite")
+            self.assertEqual(broker.log.count("never compacts"), 1)
 
     def read(self, broker):
         return self.kcat(broker, "-C", "-o", "beginning", "-e", "-q").splitlines()
