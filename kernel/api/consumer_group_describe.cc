@@ -32,7 +32,7 @@ ConsumerGroupDescribeResponse::Member ToWire(const groups::ConsumerGroupDescribe
   out.client_id = member.client_id;
   out.client_host = member.client_host;
   out.subscribed_topic_names = member.topics;
-  out.subscribed_topic_regex = member.topic_pattern;
+  out.subscribed_topic_regex = member.topic_pattern.value_or("");
   out.assignment = ToWire(member.assignment);
   out.target_assignment = ToWire(member.target);
   out.member_type = member.classic ? kClassicMember : kConsumerMember;

@@ -40,12 +40,15 @@ Result<std::vector<std::vector<NodeId>>> Assignment(const CreateTopicsRequest::C
   return out;
 }
 
-void AddConfigs(const broker::Broker& broker, ShardId shard, CreateTopicsResponse::CreatableTopicResult& out) {
-  const metadata::TopicPtr topic = broker.image(shard)->FindTopic(out.name);
-  if (!topic) return;
+// From the request rather than the metadata, so that validate_only shows the configs, too.
+void AddConfigs(const broker::Broker& broker, const CreateTopicsRequest::CreatableTopic& asked,
+                CreateTopicsResponse::CreatableTopicResult& out) {
+  metadata::Topic topic;
+  topic.partitions.emplace_back().replicas.resize(static_cast<size_t>(out.replication_factor));
+  for (const auto& config : asked.configs) topic.configs[config.name] = config.value.value_or("");
   out.configs.emplace();
   for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
-    ConfigValue value = TopicConfigValue(broker.settings(), *topic, key);
+    ConfigValue value = TopicConfigValue(broker.settings(), topic, key);
     out.configs->push_back(
         {std::string(key.name), std::move(value.value), false, static_cast<int8_t>(value.source), false});
   }
@@ -80,7 +83,7 @@ void HandleCreateTopics(CallPtr call) {
   broker::Broker& broker = call->broker;
   const ShardId shard = call->shard;
   broker.CreateTopics(shard, std::move(topics), request.validate_only, std::chrono::milliseconds(request.timeout_ms),
-                      [call = std::move(call), response = std::move(response),
+                      [call = std::move(call), response = std::move(response), asked = std::move(request.topics),
                        places = std::move(places)](std::vector<broker::CreateTopicOutcome> outcomes) mutable {
                         for (size_t i = 0; i < outcomes.size(); ++i) {
                           auto& out = response.topics[places[i]];
@@ -90,7 +93,7 @@ void HandleCreateTopics(CallPtr call) {
                           out.topic_id = outcomes[i].id;
                           out.num_partitions = outcomes[i].partition_count;
                           out.replication_factor = outcomes[i].replication_factor;
-                          AddConfigs(call->broker, call->shard, out);
+                          AddConfigs(call->broker, asked[places[i]], out);
                         }
                         call->Reply(response);
                       });

@@ -2,6 +2,7 @@
 // DeleteTopics (key 20): by name, from version 6 on also by id.
 #include "kernel/protocol/generated/delete_topics.h"
 
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -12,18 +13,30 @@
 namespace chronik::api {
 namespace {
 
+Result<metadata::TopicPtr> FindToDelete(const metadata::MetadataImage& image,
+                                        const protocol::DeleteTopicsRequest::DeleteTopicState& topic) {
+  // With both, the name might stand for a newer topic than the one that the client means.
+  if (topic.name.has_value() != topic.topic_id.IsZero())
+    return Error{ErrorCode::kInvalidArgument, "give either the name or the id of a topic"};
+  return NotInternal(FindTopic(image, !topic.name, topic.topic_id, topic.name.value_or("")));
+}
+
 // `known`: whether the image is up to date.
 void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& known) {
   protocol::DeleteTopicsResponse response;
   std::vector<TopicId> topics;
   std::vector<size_t> places;
   const metadata::ImagePtr image = call->broker.image(call->shard);
+  const auto key_of = [](const auto& topic) { return std::pair(topic.name, topic.topic_id); };
+  std::map<std::pair<std::optional<std::string>, TopicId>, int> times;
+  for (const auto& topic : request.topics) ++times[key_of(topic)];
+  DropRepeated(request.topics, key_of);
   for (const auto& topic : request.topics) {
     auto& out = response.responses.emplace_back();
     out.name = topic.name;
     out.topic_id = topic.topic_id;
-    const auto found = known.ok() ? NotInternal(FindTopic(*image, !topic.name, topic.topic_id, topic.name.value_or("")))
-                                  : Result<metadata::TopicPtr>(known.error());
+    auto found = known.ok() ? FindToDelete(*image, topic) : Result<metadata::TopicPtr>(known.error());
+    if (times[key_of(topic)] > 1) found = Error{ErrorCode::kInvalidArgument, "the topic is named more than once"};
     if (!found.ok()) {
       out.error_code = ToCode(found.error().code);
       out.error_message = found.error().message;

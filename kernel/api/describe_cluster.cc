@@ -15,9 +15,12 @@ void HandleDescribeCluster(CallPtr call) {
   if (!call->Decode(&request)) return;
   protocol::DescribeClusterResponse response;
   constexpr int8_t kBrokers = 1;
+  constexpr int8_t kControllers = 2;
   response.endpoint_type = request.endpoint_type;
   if (request.endpoint_type != kBrokers) {
-    response.error_code = protocol::ToInt16(protocol::KafkaError::kMismatchedEndpointType);
+    response.error_code =
+        protocol::ToInt16(request.endpoint_type == kControllers ? protocol::KafkaError::kMismatchedEndpointType
+                                                                : protocol::KafkaError::kUnsupportedEndpointType);
     response.error_message = "this listener is a broker's";
     return call->Reply(response);
   }

@@ -9,8 +9,10 @@
 #include "kernel/api/config_values.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/config_value.h"
 #include "kernel/metadata/image.h"
 #include "kernel/metadata/topic_config.h"
+#include "kernel/metadata/topic_name.h"
 
 namespace chronik::api {
 namespace {
@@ -28,7 +30,9 @@ void Describe(const Call& call, const DescribeConfigsRequest& request, const met
       topic != nullptr ? TopicConfigValue(settings, *topic, key) : BrokerConfigValue(settings, key);
   auto& config = out.configs.emplace_back();
   config.name = std::string(key.name);
-  config.value = value.value;
+  // As Kafka shows it: parsed and printed again.
+  config.value = key.type == metadata::ConfigType::kList ? metadata::ChangeConfigList("", value.value, false)
+                                                         : std::string(metadata::TrimConfigValue(value.value));
   config.read_only = topic == nullptr;
   config.config_source = static_cast<int8_t>(value.source);
   config.config_type = static_cast<int8_t>(key.type);
@@ -76,7 +80,9 @@ void HandleDescribeConfigs(CallPtr call) {
     if (resource.resource_type == kTopicResource) {
       const metadata::TopicPtr topic = image->FindTopic(resource.resource_name);
       if (!topic) {
-        Refuse(out, ErrorCode::kUnknownTopic, "there is no topic '" + resource.resource_name + "'");
+        const Status valid = metadata::ValidateTopicName(resource.resource_name);
+        valid.ok() ? Refuse(out, ErrorCode::kUnknownTopic, "there is no topic '" + resource.resource_name + "'")
+                   : Refuse(out, valid.error().code, valid.error().message);
         continue;
       }
       for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {

@@ -19,6 +19,13 @@ using protocol::DescribeTopicPartitionsResponse;
 
 constexpr int32_t kPartitionsMax = 2000;
 
+bool HasValidCursor(const DescribeTopicPartitionsRequest& request) {
+  if (!request.cursor) return true;
+  const auto is_at_cursor = [&](const auto& topic) { return topic.name == request.cursor->topic_name; };
+  return request.cursor->partition_index >= 0 &&
+         (request.topics.empty() || std::ranges::any_of(request.topics, is_at_cursor));
+}
+
 // Those asked for, or all, that the cursor has not passed.
 std::set<std::string> TopicsOf(const DescribeTopicPartitionsRequest& request, const metadata::MetadataImage& image) {
   std::set<std::string> names;
@@ -62,10 +69,10 @@ void HandleDescribeTopicPartitions(CallPtr call) {
   DescribeTopicPartitionsRequest request;
   if (!call->Decode(&request)) return;
   DescribeTopicPartitionsResponse response;
-  if (request.cursor && request.cursor->partition_index < 0) {
-    auto& out = response.topics.emplace_back();
-    out.name = request.cursor->topic_name;
-    out.error_code = ToCode(ErrorCode::kInvalidArgument);
+  if (!HasValidCursor(request)) {
+    for (const auto& topic : request.topics) response.topics.emplace_back().name = topic.name;
+    if (request.topics.empty()) response.topics.emplace_back().name = request.cursor->topic_name;
+    for (auto& out : response.topics) out.error_code = ToCode(ErrorCode::kInvalidArgument);
     return call->Reply(response);
   }
   const metadata::ImagePtr image = call->broker.image(call->shard);

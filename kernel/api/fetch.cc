@@ -9,6 +9,7 @@
 
 #include "kernel/api/errors.h"
 #include "kernel/api/fetch_session.h"
+#include "kernel/api/fetch_source.h"
 #include "kernel/api/lookup.h"
 #include "kernel/api/table.h"
 
@@ -23,7 +24,6 @@ constexpr int8_t kReadCommitted = 1;
 constexpr int16_t kFirstWithTopicIds = 13;
 constexpr int16_t kFirstWithEndpoints = 16;
 constexpr std::chrono::milliseconds kLongestWait{300000};
-constexpr int32_t kLargestResponse = 57671680;  // fetch.max.bytes
 constexpr int64_t kUsualResponse = 2 << 20;
 constexpr int64_t kBytesPerPartition = 16 << 10;
 constexpr int64_t kBytesPerMicrosecond = 1000;  // of the fastest network that clients are expected on
@@ -31,11 +31,12 @@ constexpr int64_t kBytesPerMicrosecond = 1000;  // of the fastest network that c
 // Clients take whatever they allow as a whole into new memory, and work on nothing meanwhile: with 2 MiB instead of 50
 // a consumer of 100 partitions is 1.4 times as fast. An answer is larger if the client wants that, to be worth a
 // request with many partitions, and to fill the way to a client far off.
-uint32_t EnoughBytes(const FetchRequest& request, size_t partitions, std::chrono::microseconds round_trip) {
+uint32_t EnoughBytes(const FetchRequest& request, size_t partitions, std::chrono::microseconds round_trip,
+                     uint32_t largest) {
   const int64_t enough = std::max({kUsualResponse, static_cast<int64_t>(request.min_bytes),
                                    static_cast<int64_t>(partitions) * kBytesPerPartition,
                                    static_cast<int64_t>(round_trip.count()) * kBytesPerMicrosecond});
-  return static_cast<uint32_t>(std::clamp<int64_t>(request.max_bytes, 0, std::min<int64_t>(enough, kLargestResponse)));
+  return static_cast<uint32_t>(std::clamp<int64_t>(request.max_bytes, 0, std::min<int64_t>(enough, largest)));
 }
 
 // Some of what the broker was asked for, in its order: up to `end`, all of one topic.
@@ -163,7 +164,10 @@ void Finish(Work work, std::vector<broker::FetchOutcome> outcomes) {
   if (moved && work.call->version() >= kFirstWithEndpoints) {
     response.node_endpoints = Endpoints<FetchResponse::NodeEndpoint>(*work.call->broker.image(work.call->shard));
   }
-  work.call->Reply(response);
+  Call& call = *work.call;
+  ByteChain frame = protocol::EncodeResponseFrame(call.header, response);
+  call.ReplyEncoded(std::move(frame),
+                    std::make_unique<FetchSource>(call.broker, call.shard, call.header, std::move(response)));
 }
 
 }  // namespace
@@ -207,7 +211,8 @@ void HandleFetch(CallPtr call) {
   }
   if (work.session->id == 0 && !work.incremental) work.session->partitions.clear();  // nobody asks for it again
   if (!work.refused.empty() || !work.elsewhere.empty()) ask.max_wait = std::chrono::milliseconds(0);
-  ask.max_bytes = EnoughBytes(request, ask.items.size(), call->origin.round_trip);
+  ask.max_bytes =
+      EnoughBytes(request, ask.items.size(), call->origin.round_trip, call->broker.settings().fetch_max_bytes);
   ask.followed = call->origin.followed;
   broker::Broker& broker = call->broker;
   const ShardId shard = call->shard;

@@ -348,5 +348,30 @@ TEST_F(ColdFetchTest, ATopicMayBeDeletedWhileItIsRead) {
   EXPECT_EQ(broker_->image().topic_count(), 0u);
 }
 
+TEST_F(FetchTest, AnEvictedResponseIsRebuiltByteForByteUntilItsRecordsAreGone) {
+  FetchRequest request;
+  request.max_bytes = 50 << 20;
+  for (int32_t p = 0; p < 4; ++p) {
+    for (int32_t i = 0; i < p; ++i) Produce("t", p, Batch({"a", std::string(1000, 'b')}));
+    AddFetch(request, "t", p, p == 0 ? 0 : 1, 1 << 20);
+  }
+  const auto fetch = Ask(request, kFetchVersion);
+  ResponseSource& source = *fetch.answer().source;
+  const auto rebuild = [&] {
+    source.Release();
+    ByteChain rebuilt;
+    source.Rebuild([&](ByteChain frame) { rebuilt = std::move(frame); });
+    broker_->threads.Run();
+    return rebuilt;
+  };
+  for (int32_t p = 0; p < 4; ++p) Produce("t", p, Batch({"later"}));
+  EXPECT_TRUE(rebuild() == fetch.answer().frame);
+  EXPECT_TRUE(rebuild() == fetch.answer().frame) << "and once more";
+  protocol::DeleteRecordsRequest deletion;
+  deletion.topics.push_back({"t", {{2, 2}}});
+  Reply(deletion, 2);
+  EXPECT_TRUE(rebuild().empty());
+}
+
 }  // namespace
 }  // namespace chronik::api

@@ -19,6 +19,7 @@ using protocol::MetadataRequest;
 using protocol::MetadataResponse;
 
 constexpr std::chrono::seconds kAutoCreateTimeout{15};
+constexpr int16_t kFirstThatAsksById = 12;
 
 void AddTopic(const Call& call, const metadata::Topic& topic, bool with_operations, MetadataResponse& response) {
   auto& out = response.topics.emplace_back();
@@ -107,6 +108,13 @@ void Respond(CallPtr call, const MetadataRequest& request, const std::map<std::s
   call->Reply(response);
 }
 
+// A topic id wins over a name: the Java client sends an empty name, not null, when it asks by id.
+void PreferIds(std::vector<MetadataRequest::MetadataRequestTopic>& topics) {
+  for (auto& topic : topics) {
+    if (!topic.topic_id.IsZero()) topic.name.reset();
+  }
+}
+
 // Versions before 4 cannot say whether they allow it, and expect it.
 std::vector<broker::NewTopic> TopicsToCreate(const Call& call, const MetadataRequest& request) {
   std::vector<broker::NewTopic> out;
@@ -126,6 +134,7 @@ std::vector<broker::NewTopic> TopicsToCreate(const Call& call, const MetadataReq
 void HandleMetadata(CallPtr call) {
   MetadataRequest request;
   if (!call->Decode(&request)) return;
+  if (request.topics && call->version() >= kFirstThatAsksById) PreferIds(*request.topics);
   if (request.topics) DropRepeated(*request.topics, [](const auto& t) { return std::pair(t.name, t.topic_id); });
   std::vector<broker::NewTopic> create = TopicsToCreate(*call, request);
   if (create.empty()) return Respond(std::move(call), request, {});

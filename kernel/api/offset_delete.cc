@@ -42,8 +42,9 @@ void HandleOffsetDelete(CallPtr call) {
     out.name = topic.name;
     if (found.ok()) remove.topics.push_back({topic.name, {}});
     for (const auto& p : topic.partitions) {
-      out.partitions.push_back({p.partition_index, found.ok() ? int16_t{0} : ToCode(found.error().code)});
-      if (!found.ok()) continue;
+      const auto known = found.ok() ? FindPartition(**found, p.partition_index) : found.error();
+      out.partitions.push_back({p.partition_index, known.ok() ? int16_t{0} : ToCode(known.error().code)});
+      if (!known.ok()) continue;
       places.emplace_back(response.topics.size() - 1, out.partitions.size() - 1);
       remove.topics.back().partitions.push_back(p.partition_index);
     }

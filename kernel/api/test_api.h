@@ -37,6 +37,7 @@ class Asked {
   bool answered() const { return answer_->has_value(); }
   bool is(Answer::Kind kind) const { return answered() && (*answer_)->kind == kind; }
   const std::string& why_closed() const { return (*answer_)->why; }
+  const Answer& answer() const { return **answer_; }
   size_t frame_bytes() const { return (*answer_)->frame.size(); }
 
   // The decoded answer; fails the test if there is none, or a byte of it is left. `body_version` if it is not the one

@@ -62,6 +62,7 @@ void HandleTxnOffsetCommit(CallPtr call) {
           {p.partition_index, p.committed_offset, p.committed_leader_epoch, p.committed_metadata});
     }
   }
+  if (places.empty()) return call->Reply(response);  // the coordinator would begin a transaction for nothing
   AskGroup<groups::OffsetCommitReply>(std::move(call), request.group_id, std::move(txn),
                                       [response = std::move(response), places = std::move(places)](
                                           CallPtr asked, const groups::OffsetCommitReply& reply) mutable {
