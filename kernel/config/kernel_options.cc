@@ -35,7 +35,8 @@ Specs BrokerOptions() {
        .doc = "Where plugins are looked for.", .flag = "plugin-dir",
        .default_doc = "`../lib/chronik/plugins` beside the binary's folder", .may_be_empty = true},
       {.section = "broker", .key = "shards", .type = kInt, .default_text = "0", .range = "0..1024",
-       .doc = "Threads that serve partitions and connections; 0: one for each core."},
+       .doc = "Threads that serve partitions and connections; 0: one for each core that CPU affinity and the "
+              "cgroup's quota allow, but at most 64, and one for each 32 MiB of `memory_budget`."},
       {.section = "broker", .key = "auto_create_topics", .type = kBool, .default_text = "true", .range = "",
        .doc = "Creates a topic when a client first asks for it."},
       {.section = "broker", .key = "default_partitions", .type = kInt, .default_text = "1", .range = "1..10000",
@@ -44,6 +45,20 @@ Specs BrokerOptions() {
        .doc = "Serves committed records from followers, too, and sends consumers with a client.rack to one in their rack "
               "(KIP-392).",
        .environment = "CHRONIK_FETCH_FROM_FOLLOWERS"},
+  };
+}
+
+Specs MemoryOptions() {
+  return {
+      {.section = "broker", .key = "memory_budget", .type = kBytes, .default_text = "0", .range = "0..16TiB",
+       .doc = "The ceiling that caches, requests, responses, compaction and the log store share; at least 64 MiB are used. "
+              "0: three quarters of the cgroup's memory limit, or half of the machine's memory."},
+      {.section = "broker", .key = "max_partitions", .type = kInt, .default_text = "0", .range = "0..100000000",
+       .doc = "Replicas on one node beyond which clients cannot create topics or partitions. 0: one for each 24 KiB of "
+              "`memory_budget`. The node that receives the request applies its value to all nodes."},
+      {.section = "broker", .key = "max_groups", .type = kInt, .default_text = "0", .range = "0..1000000000",
+       .doc = "Consumer groups beyond which clients cannot create more, and likewise transactional ids. Each partition of "
+              "the internal topics takes an equal part. 0: one for each 4 KiB of `memory_budget`."},
   };
 }
 
@@ -63,11 +78,12 @@ Specs BrokerLimits() {
       {.section = "broker", .key = "max_request_memory", .type = kBytes, .default_text = "512MiB",
        .range = "1KiB..1TiB",
        .doc = "The same of all connections together; beyond it only one of them at a time is read from, besides small "
-              "requests, and requests that come slowly or answers that nobody reads end their connections. At least "
-              "`max_request_memory_per_connection`."},
+              "requests, and requests that come slowly or answers that nobody reads end their connections; unread Fetch "
+              "responses are freed instead. At least `max_request_memory_per_connection`; capped at an eighth of "
+              "`memory_budget`."},
       {.section = "broker", .key = "message_max_bytes", .type = kBytes, .default_text = "1048588",
        .range = "1KiB..1GiB",
-       .doc = "The largest record batch, compressed as it comes. At most `socket_request_max_bytes`, and what the log store and the transport take."},
+       .doc = "The largest record batch, compressed as it comes. At most `socket_request_max_bytes`, and what the log store takes."},
       {.section = "broker", .key = "log_cleaner_backoff", .type = kDuration, .default_text = "15s",
        .range = "100ms..24h",
        .doc = "How long a shard waits before it looks again which topics with `cleanup.policy=compact` are to be "
@@ -75,7 +91,7 @@ Specs BrokerLimits() {
       {.section = "broker", .key = "log_cleaner_dedupe_buffer_size", .type = kBytes, .default_text = "128MiB",
        .range = "1MiB..1TiB",
        .doc = "Memory for keys while logs are compacted, all shards together, 24 to 48 bytes a key. What has more new "
-              "keys takes several passes."},
+              "keys takes several passes. Capped at an eighth of `memory_budget`."},
       {.section = "broker", .key = "log_retention_bytes", .type = kInt, .default_text = "-1",
        .range = "-1..9223372036854775807",
        .doc = "Size of a partition from which on its oldest records are deleted; -1: any. A topic's `retention.bytes` "
@@ -284,8 +300,8 @@ Specs RaftOptions() {
 const std::vector<OptionSpec>& KernelOptions() {
   static const Specs options = [] {
     Specs all;
-    for (Specs part : {BrokerOptions(), BrokerLimits(), AdminOptions(), LogOptions(), ClusterOptions(), GroupOptions(),
-                       TransactionOptions(), RaftOptions(), PluginOptions()}) {
+    for (Specs part : {BrokerOptions(), MemoryOptions(), BrokerLimits(), AdminOptions(), LogOptions(), ClusterOptions(),
+                       GroupOptions(), TransactionOptions(), RaftOptions(), PluginOptions()}) {
       for (OptionSpec& spec : part) all.push_back(std::move(spec));
     }
     return all;

@@ -34,6 +34,9 @@ BrokerSettings MakeBrokerSettings(const Config& config) {
   broker.fetch_from_followers = config.Get<bool>("broker.fetch_from_followers");
   broker.auto_create_topics = config.Get<bool>("broker.auto_create_topics");
   broker.default_partitions = Whole<int32_t>(config, "broker.default_partitions");
+  broker.memory_budget_bytes = Whole<uint64_t>(config, "broker.memory_budget");
+  broker.max_partitions = Whole<uint64_t>(config, "broker.max_partitions");
+  broker.max_groups = Whole<uint64_t>(config, "broker.max_groups");
   broker.max_connections = Whole<uint32_t>(config, "broker.max_connections");
   broker.socket_request_bytes_max = Whole<uint32_t>(config, "broker.socket_request_max_bytes");
   broker.connection_request_bytes_max = Whole<uint64_t>(config, "broker.max_request_memory_per_connection");

@@ -29,6 +29,9 @@ struct BrokerSettings {
   bool fetch_from_followers = false;
   bool auto_create_topics = true;
   int32_t default_partitions = 1;
+  uint64_t memory_budget_bytes = 0;  // 0: from the cgroup or the machine
+  uint64_t max_partitions = 0;       // 0: from the budget
+  uint64_t max_groups = 0;           // likewise
   uint32_t max_connections = 0;
   uint32_t socket_request_bytes_max = 0;      // one request
   uint64_t connection_request_bytes_max = 0;  // requests of one connection that are not answered yet

@@ -2,7 +2,7 @@
 find_package(glog REQUIRED)
 find_package(jsoncpp REQUIRED)
 # From the command line to a checked configuration with its plugins; chronikctl reads logs with it.
-chronik_library(chronik_setup SOURCES setup.cc PUBLIC chronik_host chronik_config)
+chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC chronik_host chronik_config)
 chronik_executable(chronikd
   SOURCES check_plugins.cc glog_sink.cc heartbeat.cc identity.cc main.cc node.cc node_cluster.cc node_discovery.cc
   LIBS chronik_setup chronik_admin chronik_server chronik_api chronik_broker chronik_log glog::glog jsoncpp_lib
@@ -14,4 +14,5 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug" OR CHRONIK_SANITIZE)
 endif()
 
 chronik_test(glog_sink_test SOURCES glog_sink_test.cc glog_sink.cc LIBS chronik_base chronik_config glog::glog)
+chronik_test(resources_test SOURCES machine_test.cc resources_test.cc LIBS chronik_setup)
 chronik_test(main_test SOURCES heartbeat_test.cc heartbeat.cc identity_test.cc identity.cc LIBS chronik_base jsoncpp_lib)

@@ -2,7 +2,6 @@
 // chronikd.
 #include <chronik/abi.h>
 #include <fcntl.h>
-#include <malloc.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -72,16 +71,7 @@ void PrintFormats() {
             << "plugin ABI epoch    " << CHR_ABI_EPOCH << "\n";
 }
 
-// Requests and reads are blocks of a MiB or more that live for milliseconds. By default glibc gives such memory back to
-// the kernel at once, and to have it zeroed and mapped again costs more than all that is done with it.
-void KeepMemory() {
-  mallopt(M_MMAP_THRESHOLD, 32 << 20);  // the most that it takes
-  mallopt(M_TRIM_THRESHOLD, 64 << 20);
-  mallopt(M_TOP_PAD, 1 << 20);
-}
-
 int Serve(chronik::main::Setup setup) {
-  KeepMemory();
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
     return Refuse(logging.error(), kExitConfig);
   chronik::main::Node node(std::move(setup));

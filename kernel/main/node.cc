@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/main/node.h"
 
+#include <malloc.h>
 #include <poll.h>
 #include <sys/random.h>
 #include <sys/resource.h>
@@ -8,7 +9,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <future>
-#include <thread>
 
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/glog_sink.h"
@@ -83,6 +83,26 @@ std::string Address(const config::HostPort& where, uint16_t port) {
   return (where.host.find(':') != std::string::npos ? "[" + where.host + "]" : where.host) + ":" + std::to_string(port);
 }
 
+// Requests and reads are blocks of a MiB or more that live for milliseconds. By default glibc gives such memory back to
+// the kernel at once, and to have it zeroed and mapped again costs more than all that is done with it.
+void KeepFreeHeap(uint64_t bytes) {
+  mallopt(M_MMAP_THRESHOLD, static_cast<int>(bytes / 2));
+  mallopt(M_TRIM_THRESHOLD, static_cast<int>(bytes));
+  mallopt(M_TOP_PAD, 1 << 20);
+}
+
+void SetMemoryLimits(const Resources& resources, broker::Settings& settings) {
+  settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
+  settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
+  settings.fetch_max_bytes = resources.fetch_bytes;
+  settings.peer_backlog_bytes = resources.peer_bytes;
+  settings.cleaner_memory_bytes = resources.cleaner_bytes;
+  settings.max_partitions_per_node = resources.partitions;
+  const auto part = [&](int32_t partitions) { return (resources.groups - 1) / static_cast<uint64_t>(partitions) + 1; };
+  settings.groups.max_groups = part(settings.offsets_topic_partitions);
+  settings.transactions.max_ids = part(settings.transactions_topic_partitions);
+}
+
 admin::ProgramFacts Facts(const Setup& setup) {
   admin::ProgramFacts out{CHRONIK_VERSION, {}};
   for (const auto& [kind, plugin] : setup.plugins) {
@@ -110,9 +130,8 @@ std::string Node::Impl::FailureOf(const std::string& kind) const {
 }
 
 void Node::Impl::StartThreads() {
-  uint32_t count = setup.settings.broker.shards;
-  if (count == 0) count = std::clamp(std::thread::hardware_concurrency(), 1u, 64u);
-  for (uint32_t i = 0; i < count; ++i) shards.push_back(std::make_unique<server::Shard>("shard-" + std::to_string(i)));
+  for (uint32_t i = 0; i < resources.shards; ++i)
+    shards.push_back(std::make_unique<server::Shard>("shard-" + std::to_string(i)));
   control = std::make_unique<server::Shard>("control");
   std::vector<Executor*> beating;
   for (const auto& shard : shards) beating.push_back(shard.get());
@@ -217,7 +236,8 @@ Status Node::Impl::MakeBroker() {
   settings.retention_check_interval =
       std::chrono::duration_cast<std::chrono::milliseconds>(b.log_retention_check_interval);
   settings.cleaner_backoff = b.log_cleaner_backoff;
-  settings.cleaner_memory_bytes = b.log_cleaner_dedupe_buffer_bytes;
+  settings.listener = Address(b.listen, port);
+  settings.connections_max_idle = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
   const config::GroupSettings& groups = setup.settings.groups;
   settings.offsets_topic_partitions = groups.offsets_topic_partitions;
   settings.groups.initial_rebalance_delay = groups.initial_rebalance_delay;
@@ -233,6 +253,7 @@ Status Node::Impl::MakeBroker() {
   const std::filesystem::path data_dir = std::filesystem::absolute(b.data_dir);
   settings.log_dir = data_dir.string();
   settings.disk_space = [data_dir] { return SpaceOf(data_dir); };
+  SetMemoryLimits(resources, settings);
   SetClusterSettings(setup.settings, settings);
   SetOwnRpcAddress(&settings);
   broker::LocalBroker::Environment environment;
@@ -311,6 +332,12 @@ void Node::Impl::Summary() const {
   const config::Settings& s = setup.settings;
   CHRONIK_LOG(kInfo) << "chronikd " CHRONIK_VERSION ", node " << s.broker.node_id << ", " << shards.size()
                      << " shards, process " << ::getpid();
+  constexpr int kMiBShift = 20;
+  CHRONIK_LOG(kInfo) << "memory budget " << (resources.budget_bytes >> kMiBShift) << " MiB: requests and responses "
+                     << (resources.request_bytes >> kMiBShift) << ", cache " << (resources.cache_bytes >> kMiBShift)
+                     << ", compaction " << (resources.cleaner_bytes >> kMiBShift) << ", log store "
+                     << (resources.log_store_bytes >> kMiBShift) << "; at most " << resources.partitions
+                     << " partitions";
   for (const auto& [kind, plugin] : setup.plugins) {
     CHRONIK_LOG(kInfo) << "plugin " << kind << ": " << plugin->id << " " << plugin->version << " from "
                        << plugin->path.string();
@@ -338,6 +365,7 @@ Status Node::Start() {
   auto identity = ReadOrMakeIdentity(b.data_dir, b.node_id, RandomValue<uint64_t>() >> 1);
   if (!identity.ok()) return identity.error();
   n.identity = *identity;
+  KeepFreeHeap(n.resources.free_heap_bytes);
   n.StartThreads();
   CHRONIK_RETURN_IF_ERROR(n.StartExporter());
   CHRONIK_RETURN_IF_ERROR(n.StartStore());
@@ -352,7 +380,8 @@ Status Node::Start() {
   limits.connections_max = ConnectionsThatFit(b.max_connections);
   limits.request_bytes_max = b.socket_request_bytes_max;
   limits.connection_bytes_max = b.connection_request_bytes_max;
-  limits.total_bytes_max = b.request_bytes_max;
+  limits.total_bytes_max = n.resources.request_bytes;
+  limits.evictable_bytes_max = n.resources.evictable_bytes;
   limits.idle_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
   n.server = std::make_unique<server::Server>(shards, n.metrics, limits);
   auto port = n.server->Listen(b.listen.host, b.listen.port);

@@ -31,6 +31,7 @@
 #include "kernel/main/heartbeat.h"
 #include "kernel/main/identity.h"
 #include "kernel/main/node.h"
+#include "kernel/main/resources.h"
 #include "kernel/server/api_dispatcher.h"
 #include "kernel/server/server.h"
 #include "kernel/server/shard.h"
@@ -64,6 +65,7 @@ struct Node::Impl {
   }
 
   Setup setup;
+  const Resources resources = PlanResources(setup.settings.broker, ThisMachine());
   int stop_event = -1;
   int started_event = -1;  // the broker has called back
   std::atomic<int> exit_code{0};

@@ -14,6 +14,7 @@
 #include "kernel/config/option.h"
 #include "kernel/config/source.h"
 #include "kernel/host/plugin_path.h"
+#include "kernel/main/resources.h"
 
 namespace chronik::main {
 namespace {
@@ -139,9 +140,8 @@ host::InstanceSettings InstanceOf(const config::Settings& all, const config::Plu
   out.kind = settings.kind;
   out.options = ToOptionValues(settings);
   out.data_dir = fs::path(all.broker.data_dir) / settings.kind;
-  // How much of it a plugin takes is for its own options to say.
-  out.memory_budget_bytes =
-      static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(::sysconf(_SC_PAGE_SIZE));
+  const Resources resources = PlanResources(all.broker, ThisMachine());
+  out.memory_budget_bytes = settings.kind == "log_store" ? resources.log_store_bytes : resources.budget_bytes;
   return out;
 }
 

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/main/resources.h"
+
+#include <algorithm>
+
+namespace chronik::main {
+namespace {
+
+constexpr uint64_t kMiB = 1 << 20;
+constexpr uint64_t kBudgetMin = 64 * kMiB;
+constexpr uint64_t kBudgetPerShard = 32 * kMiB;  // a shard has a thread, a journal buffer and a malloc arena
+constexpr uint32_t kDefaultShardsMax = 64;
+constexpr uint64_t kBudgetPerPartition = 24 << 10;  // an idle replica takes half of it
+constexpr uint64_t kBudgetPerGroup = 4 << 10;
+constexpr uint64_t kKafkaFetchMaxBytes = 57671680;
+
+// The rest is left to the page cache, which serves consumers that lag.
+uint64_t DefaultBudget(const Machine& machine) {
+  return machine.memory_limit_bytes ? *machine.memory_limit_bytes / 4 * 3 : machine.physical_memory_bytes / 2;
+}
+
+}  // namespace
+
+Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine) {
+  const uint64_t budget =
+      std::max(kBudgetMin, settings.memory_budget_bytes != 0 ? settings.memory_budget_bytes : DefaultBudget(machine));
+  Resources resources;
+  resources.budget_bytes = budget;
+  resources.shards = settings.shards;
+  if (resources.shards == 0)
+    resources.shards =
+        static_cast<uint32_t>(std::min<uint64_t>({machine.cpus, kDefaultShardsMax, budget / kBudgetPerShard}));
+  resources.cache_bytes = std::min(128 * kMiB, budget / 8);
+  resources.request_bytes = std::min(settings.request_bytes_max, budget / 8);
+  resources.evictable_bytes = resources.request_bytes / 4;
+  resources.fetch_bytes =
+      static_cast<uint32_t>(std::clamp(resources.evictable_bytes / 2, 2 * kMiB, kKafkaFetchMaxBytes));
+  resources.read_bytes = std::min(256 * kMiB, budget / 16);
+  resources.peer_bytes = std::min(64 * kMiB, budget / 16);
+  resources.cleaner_bytes = std::min(settings.log_cleaner_dedupe_buffer_bytes, budget / 8);
+  resources.log_store_bytes = budget / 4;
+  resources.free_heap_bytes = std::min(64 * kMiB, budget / 16 / resources.shards);
+  resources.partitions = settings.max_partitions != 0 ? settings.max_partitions : budget / kBudgetPerPartition;
+  resources.groups = settings.max_groups != 0 ? settings.max_groups : budget / kBudgetPerGroup;
+  return resources;
+}
+
+}  // namespace chronik::main

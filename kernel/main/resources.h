@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Divides the node's memory budget among its users, and chooses the number of shards. A pure function of the settings
+// and the machine; docs/operations.md shows the shares.
+#pragma once
+
+#include <cstdint>
+
+#include "kernel/config/settings.h"
+#include "kernel/main/machine.h"
+
+namespace chronik::main {
+
+// Sizes are for the whole node, so they do not grow with the number of shards.
+struct Resources {
+  uint32_t shards = 1;
+  uint64_t budget_bytes = 0;
+  uint64_t cache_bytes = 0;
+  uint64_t request_bytes = 0;    // requests and responses
+  uint64_t evictable_bytes = 0;  // the part of them for Fetch responses that wait for their client
+  uint32_t fetch_bytes = 0;      // of one Fetch response
+  uint64_t read_bytes = 0;       // reads from the log store in progress
+  uint64_t peer_bytes = 0;       // messages of other nodes not yet handled
+  uint64_t cleaner_bytes = 0;
+  uint64_t log_store_bytes = 0;
+  uint64_t free_heap_bytes = 0;  // that each arena of malloc may keep
+  uint64_t partitions = 0;       // replicas on one node
+  uint64_t groups = 0;           // consumer groups, and likewise transactional ids
+};
+
+Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine);
+
+}  // namespace chronik::main

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: the shares of the memory budget stay within it on any machine. Method: plans for machines of many sizes.
+#include "kernel/main/resources.h"
+
+#include <gtest/gtest.h>
+
+namespace chronik::main {
+namespace {
+
+constexpr uint64_t kOneMiB = 1 << 20;
+constexpr uint64_t kOneGiB = 1 << 30;
+
+config::BrokerSettings Defaults() {
+  config::BrokerSettings settings;
+  settings.request_bytes_max = 512 * kOneMiB;
+  settings.log_cleaner_dedupe_buffer_bytes = 128 * kOneMiB;
+  return settings;
+}
+
+TEST(Resources, TheBudgetComesFromTheSettingTheCgroupOrTheMachine) {
+  config::BrokerSettings settings = Defaults();
+  EXPECT_EQ(PlanResources(settings, {4, 16 * kOneGiB, std::nullopt}).budget_bytes, 8 * kOneGiB);
+  EXPECT_EQ(PlanResources(settings, {4, 16 * kOneGiB, 4 * kOneGiB}).budget_bytes, 3 * kOneGiB);
+  settings.memory_budget_bytes = kOneGiB;
+  EXPECT_EQ(PlanResources(settings, {4, 16 * kOneGiB, 4 * kOneGiB}).budget_bytes, kOneGiB);
+}
+
+TEST(Resources, TheSharesFitTheBudgetWhateverTheNumberOfCpus) {
+  for (const uint32_t cpus : {1, 2, 64, 256}) {
+    for (uint64_t limit = 32 * kOneMiB; limit < 1024 * kOneGiB; limit *= 2) {
+      const Resources r = PlanResources(Defaults(), {cpus, 1024 * kOneGiB, limit});
+      EXPECT_LE(r.cache_bytes + r.request_bytes + r.read_bytes + r.peer_bytes + r.cleaner_bytes + r.log_store_bytes +
+                    r.free_heap_bytes * r.shards,
+                r.budget_bytes);
+      EXPECT_LE(r.cache_bytes, 128 * kOneMiB);
+      EXPECT_LE(r.fetch_bytes, r.evictable_bytes);
+      EXPECT_TRUE(r.shards >= 1 && r.shards <= cpus) << r.shards;
+    }
+  }
+}
+
+TEST(Resources, ExplicitShardsAndPartitionsWin) {
+  config::BrokerSettings settings = Defaults();
+  settings.memory_budget_bytes = 256 * kOneMiB;
+  const Machine machine{64, 16 * kOneGiB, std::nullopt};
+  EXPECT_EQ(PlanResources(settings, machine).shards, 8u);
+  EXPECT_GE(PlanResources(settings, machine).partitions, 10000u);
+  settings.shards = 20;
+  settings.max_partitions = 5;
+  EXPECT_EQ(PlanResources(settings, machine).shards, 20u);
+  EXPECT_EQ(PlanResources(settings, machine).partitions, 5u);
+}
+
+}  // namespace
+}  // namespace chronik::main
