@@ -3,7 +3,7 @@
 # and whose network fails (faulty_network.py) or whose DNS server changes its mind (dns_server.py). fixtures/: plugins for the tests of kernel/host,
 # which adds them. fuzz/: replays what fuzzing found. scenario/: what the Raft core does step by step, as text. simulation/:
 # nodes on a virtual clock and disk. peers/: fetches or builds what is compared and talked with. chronik_process.py starts a broker
-# for the tests in Python. abi/: what the headers promise. sdk/: what is installed is enough to build a plugin. sinks/:
+# for the tests in Python. abi/: what the headers promise. sdk/: what is installed is enough to build a plugin. differential/: responses compared with Apache Kafka's. sinks/:
 # snapshot sinks against real servers. transports/: transports through Toxiproxy. cli/: chronikctl. bench/: what the ABI,
 # plugins and hot paths cost.
 if(NOT CHRONIK_TESTS)
@@ -51,6 +51,7 @@ chronik_python_test(clients_test FILE clients/clients_test.py TIMEOUT 600 LABEL 
 chronik_python_test(groups_test FILE clients/groups_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(transactions_test FILE clients/transactions_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(long_poll_test FILE clients/long_poll_test.py TIMEOUT 600 LABEL clients)
+chronik_python_test(differential_test FILE differential/replay_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL cluster)
 
 # Every example of configs/ is accepted as it is.
@@ -65,6 +66,7 @@ chronik_python_test(plugins_test FILE cluster/plugins_test.py TIMEOUT 600 LABEL 
 chronik_python_test(misbehaving_test FILE cluster/misbehaving_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(startup_test FILE cluster/startup_test.py TIMEOUT 600 LABEL cluster)
 if(TARGET transport_tcp)
+  chronik_python_test(overload_test FILE clients/overload_test.py TIMEOUT 600 LABEL clients)
   chronik_python_test(plugin_calls_test FILE cluster/plugin_calls_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(cluster_test FILE cluster/cluster_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(metrics_test FILE cluster/metrics_test.py TIMEOUT 600 LABEL cluster)
@@ -88,6 +90,8 @@ if(TARGET transport_thrift)
     TESTS ThreeNodes.test_any_node_takes_topics_and_messages_and_leaders_are_spread
           ThreeNodes.test_killed_leaders_cost_no_acked_message_and_no_long_gap
           ThreeNodes.test_a_node_that_is_told_to_stop_hands_over_first)
+  chronik_python_test(overload_test_thrift FILE clients/overload_test.py TIMEOUT 600 LABEL clients TRANSPORT transport_thrift
+    TESTS LargeMessages)
   chronik_python_test(membership_test_thrift FILE cluster/membership_test.py TIMEOUT 600 LABEL cluster TRANSPORT transport_thrift
     TESTS Lives.test_a_node_that_lost_its_disk_gets_everything_back_while_messages_flow)
   chronik_python_test(faults_test_thrift FILE cluster/faults_test.py TIMEOUT 600 LABEL cluster TRANSPORT transport_thrift
