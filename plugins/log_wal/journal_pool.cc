@@ -16,6 +16,7 @@ namespace {
 // Kept of what comes back. With one a lane too many would be deleted while a lane waits for the next to be made: under
 // load each lane has one asked for and one on its way back.
 constexpr size_t kFreeFilesPerLane = 2;
+constexpr size_t kLanesWithFullSizeMax = 8;
 constexpr uint64_t kFirstFileBytes = 4ull << 20;   // of a lane that finds none prepared, so that it may start at once
 constexpr uint64_t kFillStepBytes = 256ull << 10;  // between syncs, as the disk is shared with the lanes
 
@@ -56,7 +57,17 @@ std::string JournalPool::NewName() {
   return store_.journal_directory() + name;
 }
 
-int JournalPool::Take(JournalFile* out, bool to_begin) {
+// With many lanes, full-sized files would take gigabytes for hardly any data. A lane then earns its size by what it
+// writes. A retired file costs syncs for each of its groups, so many groups earn a larger file, too.
+uint64_t JournalPool::FileBytesFor(uint64_t written_bytes, size_t groups, uint64_t reserve) {
+  const uint64_t usual = store_.options().journal_file_bytes;
+  const std::scoped_lock lock(mutex_);
+  if (lanes_ <= kLanesWithFullSizeMax) return usual;
+  const uint64_t earned = std::max<uint64_t>({usual / 64, written_bytes / 4, groups * (usual / 256)});
+  return std::min(usual, AlignUp(earned + reserve));
+}
+
+int JournalPool::Take(JournalFile* out, uint64_t wanted, bool to_begin) {
   const uint64_t usual = store_.options().journal_file_bytes;
   bool fresh = true;
   {
@@ -76,7 +87,8 @@ int JournalPool::Take(JournalFile* out, bool to_begin) {
   }
   // Old frames serve as well as zeros: their file id is another one.
   if (const int error = out->file->Size(&out->ready)) return error;
-  const uint64_t wanted = fresh && to_begin ? std::min(usual, kFirstFileBytes) : usual;
+  if (!fresh) wanted = usual;
+  if (fresh && to_begin) wanted = std::min(wanted, kFirstFileBytes);
   out->size = std::max({out->size, wanted, out->ready});
   return fresh && to_begin ? out->ZeroUpTo(out->size) : 0;
 }

@@ -23,9 +23,11 @@ class JournalPool {
 
   void AddFound(std::vector<std::string> paths);  // of an earlier run
   void AddLane();
-  // A file for a lane to write next, under a name that recovery does not look at, for at least out->size bytes. With
-  // `to_begin` a new one is small, but filled. An errno; out->path is set in any case.
-  int Take(JournalFile* out, bool to_begin);
+  // The size of the next file of a lane that has written so much and holds so many groups: journal_file_bytes, or less.
+  uint64_t FileBytesFor(uint64_t written_bytes, size_t groups, uint64_t reserve);
+  // A file for a lane to write next, under a name that recovery does not look at, for at least out->size bytes. A new
+  // one has `wanted` bytes; with `to_begin` it is small, but filled. An errno; out->path is set in any case.
+  int Take(JournalFile* out, uint64_t wanted, bool to_begin);
   // Somebody will Take soon.
   void PrepareSoon();
   bool has_free() {

@@ -265,11 +265,16 @@ int Lane::MakeRoom(JournalFile* file, uint64_t position, uint64_t frame_bytes, u
   return error;
 }
 
-// Zeros written ahead are worth it for small frames only.
+uint64_t Lane::NextFileBytes(size_t groups) {
+  return store_.pool().FileBytesFor(written_bytes_, groups, ReserveBytes());
+}
+
+// Zeros written ahead are worth it for small frames only. The pool keeps files of the full size only.
 void Lane::PrepareNextFile() {
   if (position_ < file_.size / 4 || std::exchange(file_.asked_for_next, true)) return;
   const uint64_t frames = frame_sequence_ - file_.header.first_frame;
-  if (position_ / frames < store_.options().bulk_frame_bytes) store_.pool().PrepareSoon();
+  const bool full_size = NextFileBytes(file_.groups.size()) == store_.options().journal_file_bytes;
+  if (full_size && position_ / frames < store_.options().bulk_frame_bytes) store_.pool().PrepareSoon();
 }
 
 Lane::Outcome Lane::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
@@ -293,6 +298,7 @@ Lane::Outcome Lane::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
     return {CHR_E_FATAL, "the journal cannot be written"};
   }
   position_ += bytes;
+  written_bytes_ += bytes;
   ++frame_sequence_;
   unsynced_ = true;
   store_.counters().Add(store_.counters().written_bytes, static_cast<double>(bytes));
@@ -344,7 +350,7 @@ Lane::Outcome Lane::Rotate(uint64_t frame_bytes, uint64_t reserve, bool to_begin
   const uint64_t start_bytes = kFileHeaderBytes + (states.record_count() > 0 ? states.padded_bytes() : 0);
   next.header = {store_.NextFileId(), store_.run(), id_, file_sequence_ + 1, frame_sequence_};
   next.size = start_bytes + frame_bytes + reserve;
-  int error = store_.pool().Take(&next, to_begin);
+  int error = store_.pool().Take(&next, NextFileBytes(next.groups.size()), to_begin);
   if (error == 0) error = MakeRoom(&next, start_bytes, frame_bytes, reserve);
   if (error != 0) {
     (void)store_.fs().Remove(next.path);

@@ -62,6 +62,7 @@ class Lane {
   uint64_t ReserveBytes() const;
   uint64_t LeavesFree(const Operation& operation) const;
   int MakeRoom(JournalFile* file, uint64_t position, uint64_t frame_bytes, uint64_t reserve);
+  uint64_t NextFileBytes(size_t groups);
   void PrepareNextFile();
   Outcome WriteFrame(FrameBuilder& frame, uint64_t reserve);
   Outcome Rotate(uint64_t frame_bytes, uint64_t reserve, bool to_begin = false);
@@ -86,6 +87,7 @@ class Lane {
   // The committing thread's own.
   JournalFile file_;
   uint64_t position_ = 0;
+  uint64_t written_bytes_ = 0;  // of frames, since the start
   uint64_t file_sequence_ = 0;
   uint64_t round_ = 0;
   uint64_t frame_sequence_ = 1;

@@ -368,5 +368,30 @@ TEST_F(LanesTest, WhenTwoLanesFailAtOnceTheHostIsToldOnceAndBeforeAnybodyElse) {
   EXPECT_EQ(rig_->host().fatal_reports().size(), 1u);
 }
 
+using ManyLanesTest = StoreTest;
+
+TEST_F(ManyLanesTest, TheJournalGrowsWithWhatIsWrittenAndNotWithTheLanes) {
+  constexpr uint32_t kLanes = 40;
+  Options options = SmallOptions();
+  options.journal_file_bytes = 1 << 20;
+  Restart(options);
+  const auto journal_bytes = [this] {
+    uint64_t bytes = 0;
+    for (const auto& [path, content] : disk_->Snapshot())
+      bytes += path.find("/journal/") == path.npos ? 0 : content.size();
+    return bytes;
+  };
+  for (uint32_t lane = 0; lane < kLanes; ++lane) ASSERT_TRUE(rig_->Open(lane + 1, lane).ok());
+  for (uint64_t group = 1; group <= kLanes; ++group) {
+    for (int i = 0; i < 12; ++i) Append(group, 1);
+  }
+  EXPECT_LT(journal_bytes(), kLanes / 2 * options.journal_file_bytes);
+  PowerCut(options);
+  for (uint32_t lane = 0; lane < kLanes; ++lane) {
+    ASSERT_TRUE(rig_->Open(lane + 1, lane, false).ok());
+    ExpectImage(lane + 1);
+  }
+}
+
 }  // namespace
 }  // namespace chronik_log_wal

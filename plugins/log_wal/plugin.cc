@@ -51,7 +51,9 @@ Store& Of(void* self) { return *static_cast<Instance*>(self)->store; }
 
 const chr_option kOptions[] = {
     {"journal_file_size", "bytes", "64MiB", "1MiB..1GiB",
-     "Size of one journal file; each lane has a few. Larger files mean fewer segment syncs and a longer recovery.", 0},
+     "Size of one journal file; each lane has a few. Larger files mean fewer segment syncs and a longer recovery. With "
+     "more than 8 lanes, files start small and reach this size as their lane is written to.",
+     0},
     {"segment_size", "bytes", "128MiB", "1MiB..8GiB",
      "Size at which a partition's segment file is closed and a new one begun.", 0},
     {"sync", "enum:always,interval", "always", nullptr,
