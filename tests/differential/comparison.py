@@ -33,7 +33,11 @@ class Difference:
     chronik: object
     beside_error: bool  # both brokers report the same error in the field's struct
     request: dict
-    step: int
+    earlier: list  # the APIs of the requests before it
+
+    @property
+    def step(self):
+        return len(self.earlier)
 
     def __str__(self):
         return f"{self.api} {self.path}: Kafka {json.dumps(self.kafka)[:90]}, chronik {json.dumps(self.chronik)[:90]}"
@@ -58,7 +62,7 @@ def compare(of_kafka, of_chronik):
     unlisted, listed = [], []
     for step, ((api, version, request, expected), (_, _, _, answered)) in enumerate(zip(of_kafka, of_chronik, strict=False)):
         for found in differing(expected, answered):
-            difference = Difference(api, version, *found, request, step)
+            difference = Difference(api, version, *found, request, [before[0] for before in of_kafka[:step]])
             known = next((entry for entry in KNOWN if entry.matches(difference)), None)
             listed.append(known) if known else unlisted.append(difference)
         if any(d.path.endswith("error_code") or not d.path for d in unlisted) or any(entry.diverges for entry in listed):

@@ -78,6 +78,15 @@ KNOWN = [
         lambda d: d.chronik == [] and d.kafka[0]["protocol_type"] == "",
         True,
     ),
+    Known("Failed first request of a group", r"DescribeGroups groups.group_state", codes(("Empty", "Dead")), True),
+    Known(
+        "Failed first request of a group", r"OffsetCommit .*error_code", lambda d: d.kafka == 25 and d.chronik in (22, 69), True
+    ),
+    Known(
+        "Largest timestamp",
+        r"ListOffsets .*(?<!error_code)",
+        lambda d: "DeleteRecords" in d.earlier and d.request["topics"][0]["partitions"][0]["timestamp"] == -3,
+    ),
     Known(
         "Fenced producer", r"EndTxn error_code", lambda d: d.version >= 5 and (d.kafka, d.chronik) in ((0, 90), (48, 90)), True
     ),

@@ -106,5 +106,6 @@ class Target:
         if self.pool is None or self.pool["name"] != name:
             if self.pool is not None:
                 self.ask("DeleteTopics", 5, topic_names=[self.pool["name"]], timeout_ms=30000)
-            self.pool = self.create(name, POOL_PARTITIONS, {"max.message.bytes": "2000"})
+            # Kafka ends a Fetch response at the end of a segment, and old timestamps would roll one.
+            self.pool = self.create(name, POOL_PARTITIONS, {"max.message.bytes": "2000", "segment.ms": str(2**62)})
         return self.pool, seed % POOL_PARTITIONS
