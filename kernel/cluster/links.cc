@@ -233,6 +233,7 @@ bool Links::TakesPieces(NodeId peer) {
 chr_status Links::SendInOrder(PeerLane to, const ByteChain& frame) {
   if (has_backlog_.load()) {
     const std::lock_guard lock(pieces_mutex_);
+    SendBacklog(to);  // so that a missed on_writable cannot block the lane
     const auto backlog = backlogs_.find(to);
     if (backlog != backlogs_.end())
       return frame.size() <= frame_bytes_max_ && backlog->second.AddBehind(frame) ? CHR_OK : CHR_E_BUSY;

@@ -171,9 +171,9 @@ TEST_F(LinksTest, PiecesWaitForRoomAndNothingOvertakesThem) {
   network_.FillQueues(true);
   SendEntriesOfSizes(one_, {2 * kFrameMax});
   threads_.Run();
-  network_.FillQueues(false);
   SendEntriesOfSizes(one_, {100, 3 * kFrameMax});
   threads_.Run();
+  network_.FillQueues(false);
   EXPECT_THAT(two_.received, IsEmpty());
   std::vector<bool> pieces;
   network_.tamper = [&](NodeId, uint32_t, uint8_t* frame, size_t size) { pieces.push_back(IsPiece({frame, size})); };
@@ -182,6 +182,17 @@ TEST_F(LinksTest, PiecesWaitForRoomAndNothingOvertakesThem) {
   EXPECT_THAT(pieces, ElementsAre(true, true, true, true, true, false));
   EXPECT_EQ(ReceivedSizes(two_).at(0), 2 * kFrameMax);
   EXPECT_EQ(one_.links->counters().frames_dropped, 1u) << "a lane holds one large frame at a time";
+}
+
+TEST_F(LinksTest, TheNextFrameMovesWaitingPiecesOnIfTheTransportReportsNoRoom) {
+  ASSERT_TRUE(one_.links->Attach(TransportWithALimit(), network_.Instance(NodeId(1))).ok());
+  network_.FillQueues(true);
+  SendEntriesOfSizes(one_, {2 * kFrameMax});
+  threads_.Run();
+  network_.FillQueues(false);
+  SendEntriesOfSizes(one_, {100});
+  threads_.Run();
+  EXPECT_EQ(ReceivedSizes(two_).at(0), 2 * kFrameMax);
 }
 
 TEST_F(LinksTest, AFrameThatAnOlderPeerCannotTakeIsLoggedNowAndThen) {
