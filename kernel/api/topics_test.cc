@@ -226,17 +226,19 @@ TEST_F(TopicsTest, TopicsAreDeletedByNameAndById) {
   request.timeout_ms = 1000;
   TopicId unknown;
   unknown.bytes[2] = 9;
-  request.topics = {{"a", {}}, {std::nullopt, b->id}, {"missing", {}}, {std::nullopt, unknown}, {"a", {}}};
+  request.topics = {{"a", {}},     {std::nullopt, b->id}, {"missing", {}}, {std::nullopt, unknown},
+                    {"twice", {}}, {"twice", {}}};
   const auto response = Reply(request, 6);
   std::vector<int16_t> codes;
   for (const auto& r : response.responses) codes.push_back(r.error_code);
+  ASSERT_EQ(codes.size(), 5u);
   EXPECT_EQ(codes[0], 0);
   EXPECT_EQ(codes[1], 0);
   EXPECT_EQ(response.responses[1].name, "b");
   EXPECT_EQ(codes[2], Code(KafkaError::kUnknownTopicOrPartition));
   EXPECT_EQ(codes[3], Code(KafkaError::kUnknownTopicId));
   EXPECT_EQ(response.responses[3].name, std::nullopt);
-  EXPECT_NE(codes[4], 0) << "deleted already by the same request";
+  EXPECT_EQ(codes[4], Code(KafkaError::kInvalidRequest));
   EXPECT_EQ(broker_->image().topic_count(), 0u);
   for (const metadata::Partition& p : b->partitions) EXPECT_FALSE(broker_->disk.Holds(p.group.value));
   EXPECT_EQ(Produce("b", 0, Batch({"x"})).error_code, Code(KafkaError::kUnknownTopicOrPartition));

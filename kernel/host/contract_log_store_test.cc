@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include <condition_variable>
+#include <csignal>
 #include <set>
 
 #include "kernel/host/contract_test_support.h"
@@ -282,9 +283,16 @@ TEST_F(ContractLogStoreTest, LevelFullEndsTheProcess) {
 
 // What a crash does is documented in docs/plugin-guide.md: the broker goes down with its plugin.
 TEST_F(ContractLogStoreTest, ACrashInACallTakesTheHostDown) {
-  EXPECT_EXIT(Start("crash_start"), testing::KilledBySignal(SIGSEGV), "");
+  // AddressSanitizer's handler would turn the signal into an exit code.
   EXPECT_EXIT(
       {
+        std::signal(SIGSEGV, SIG_DFL);
+        Start("crash_start");
+      },
+      testing::KilledBySignal(SIGSEGV), "");
+  EXPECT_EXIT(
+      {
+        std::signal(SIGSEGV, SIG_DFL);
         Start("crash_call");
         Append(Open(1), 1);
       },

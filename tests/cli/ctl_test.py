@@ -10,6 +10,7 @@ import pathlib
 import subprocess
 import tempfile
 import unittest
+import unittest.mock
 
 from chronik_process import BUILD, Chronikd, wait_until
 from cluster_nodes import SteadyCluster
@@ -232,7 +233,9 @@ class OneNode(CtlTest):
                 self.ok("--bootstrap", node.address, "topic", "create", "t")
                 self.ok("--bootstrap", node.address, "produce", "t", stdin="here\n")
                 node.kill()
-                self.ok("--data-dir", node.data_dir, "log", "verify")
+                # LeakSanitizer cannot inspect a process that has changed its user.
+                with unittest.mock.patch.dict(ENVIRONMENT, ASAN_OPTIONS="detect_leaks=0"):
+                    self.ok("--data-dir", node.data_dir, "log", "verify")
                 node.start()
                 self.assertEqual(self.ok("--bootstrap", node.address, "consume", "t").out, "here\n")
 
@@ -364,7 +367,9 @@ class ThreeNodes(CtlTest):
             self.assertEqual(ctl(*add, "--out", config).code, 0)
             self.assertEqual(config.read_text(), late.out)
             self.assertEqual(ctl(*add, "--out", config).code, 1, "a file is not overwritten")
-            waiting = subprocess.Popen([str(CTL), *map(str, add), "--wait"], stdout=subprocess.DEVNULL, env=ENVIRONMENT)
+            waiting = subprocess.Popen([str(CTL), *map(str, add), "--wait"], stdout=subprocess.PIPE, env=ENVIRONMENT)
+            self.addCleanup(waiting.stdout.close)
+            self.assertTrue(waiting.stdout.readline(), "it has checked that node 4 is new, and prints its configuration")
             (cluster.root / "4").mkdir()
             cluster.nodes[4] = joining = Chronikd(args=["--config", str(config)], data_dir=cluster.root / "4")
             joining.host, joining.port = client.split(":")[0], int(client.split(":")[1])
