@@ -11,8 +11,8 @@ cmake() {
   ln -s "$BUILD/bin" "$PREFIX/bin"
 }
 
-kafka-reassign-partitions.sh() { python3 "$MANUAL_TEST/kafka_tools.py" reassign-partitions "$@"; }
-kafka-leader-election.sh() { python3 "$MANUAL_TEST/kafka_tools.py" leader-election "$@"; }
+kafka-reassign-partitions.sh() { CHRONIK_BUILD=$BUILD python3 "$MANUAL_TEST/kafka_tools.py" reassign-partitions "$@"; }
+kafka-leader-election.sh() { CHRONIK_BUILD=$BUILD python3 "$MANUAL_TEST/kafka_tools.py" leader-election "$@"; }
 
 # A loaded machine may need more than the default of 15 seconds.
 chronikctl() { command chronikctl --timeout 200 "$@"; }

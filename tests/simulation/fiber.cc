@@ -25,6 +25,10 @@ constexpr size_t kStackBytes = 256 << 10;  // AddressSanitizer wipes its notes o
 }  // namespace
 
 Fiber::Fiber() : stacks_(kStackBytes), stack_(stacks_.allocate()) {
+#ifdef __SANITIZE_ADDRESS__
+  // The mapping may lie where an earlier fiber's frames never returned, and AddressSanitizer still has their marks.
+  __asan_unpoison_memory_region(static_cast<char*>(stack_.sp) - stack_.size, stack_.size);
+#endif
   inside_ = boost::context::fiber(std::allocator_arg, boost::context::preallocated(stack_.sp, stack_.size, stack_),
                                   stacks_, [this](boost::context::fiber&& caller) {
                                     outside_ = std::move(caller);
