@@ -255,6 +255,20 @@ TEST_F(ClusterTest, LosesNothingAndGoesOnWhenALeaderDiesAndComesBack) {
   EXPECT_TRUE(At(witness).IsAlive(kHome, NodeId(first)));
 }
 
+// The connection is made after each number of tasks in turn.
+TEST_F(ClusterTest, ANodeThatConnectsWhileALeaderIsElectedLearnsWhoIsInSync) {
+  StartAll();
+  for (int tasks = 0; tasks < 80; ++tasks) {
+    const std::string name = "t" + std::to_string(tasks);
+    network_.Cut(NodeId(1), NodeId(3));
+    threads_.Run();
+    At(1).CreateTopics(kHome, {{name, -1, -1, {{NodeId(1)}}, {}}}, false, seconds(5), [](const auto&) {});
+    for (int i = 0; i < tasks; ++i) threads_.RunOne();
+    network_.Heal(NodeId(1), NodeId(3));
+    Until([&] { return At(3).image(kHome)->FindTopic(name) && !At(3).in_sync(kHome, Ref(3, name, 0).group).empty(); });
+  }
+}
+
 TEST_F(ClusterTest, EveryNodeKnowsWhoIsInSync) {
   using testing::ElementsAre;
   StartAll();

@@ -275,13 +275,15 @@ void LocalBroker::OnMessages(ShardId here, std::vector<cluster::GroupMessage> me
 void LocalBroker::OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) {
   const bool was_up = home().connected.contains(peer);
   for (const auto& s : shards_) {
-    s->executor.Post(
-        [&state = *s, peer, up] { up ? void(state.connected.insert(peer)) : void(state.connected.erase(peer)); });
+    const auto note = [&state = *s, peer, up] {
+      up ? void(state.connected.insert(peer)) : void(state.connected.erase(peer));
+    };
+    // At once on this shard: an announcement in a task that is queued already must reach the peer, too.
+    s.get() == &home() ? note() : s->executor.Post(note);
   }
   if (up) {
     if (!was_up) CHRONIK_LOG(kInfo) << "node " << peer << " is connected";
     Announce(peer, led_);
-    for (const auto& [group, epoch] : led_) AnnounceInSync(peer, group);
     // It may have announced what it leads before this node forgot it.
     calls_->Notify(peer, cluster::Topic::kLeaders, {});
     return;
@@ -387,6 +389,8 @@ void LocalBroker::Announce(NodeId to, const std::map<GroupId, int32_t>& led) {
     }
     calls_->Notify(to, cluster::Topic::kLeaders, out.bytes());
   }
+  // A leader reports its ISR just before its leadership, so a peer that connected in between has not heard it.
+  for (const auto& [group, epoch] : led) AnnounceInSync(to, group);
 }
 
 // An empty one asks what this node leads.
