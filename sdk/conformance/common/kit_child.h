@@ -30,7 +30,7 @@ class KitChild {
   }
   void Kill();
   int Wait();  // the wait status
-  // What the child has written to its standard error, for the message of a failed test.
+  // Returns the child's standard error output, for the message of a failed test.
   std::string Errors() const;
 
  private:
