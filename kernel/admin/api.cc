@@ -58,8 +58,8 @@ Response Failed(const Error& error) {
   return ErrorResponse(StatusOf(error.code), code, error.message);
 }
 
-broker::Callback<Result<broker::LeaderInfo>> AnswerLeader(Respond respond) {
-  return [respond = std::move(respond)](const Result<broker::LeaderInfo>& leader) mutable {
+Callback<Result<model::LeaderInfo>> AnswerLeader(Respond respond) {
+  return [respond = std::move(respond)](const Result<model::LeaderInfo>& leader) mutable {
     respond(leader.ok() ? Response{200, RenderLeader(*leader)} : Failed(leader.error()));
   };
 }
@@ -107,17 +107,17 @@ void Api::Handle(Request request, Respond respond) {
 }
 
 void Api::Cluster(Call call) {
-  broker_.DescribeCluster([respond = std::move(call.respond)](const broker::ClusterReport& report) mutable {
+  broker_.DescribeCluster([respond = std::move(call.respond)](const model::ClusterReport& report) mutable {
     respond({200, RenderCluster(report)});
   });
 }
 
 void Api::AskForAll(Respond respond, Judge judge) {
   broker_.DescribeCluster(
-      [this, respond = std::move(respond), judge = std::move(judge)](broker::ClusterReport cluster) mutable {
+      [this, respond = std::move(respond), judge = std::move(judge)](model::ClusterReport cluster) mutable {
         broker_.DescribePartitions(
             "", [respond = std::move(respond), judge = std::move(judge),
-                 cluster = std::move(cluster)](const Result<std::vector<broker::PartitionReport>>& reports) mutable {
+                 cluster = std::move(cluster)](const Result<std::vector<model::PartitionReport>>& reports) mutable {
               respond(reports.ok() ? judge(cluster, *reports) : Failed(reports.error()));
             });
       });

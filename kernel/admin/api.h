@@ -46,7 +46,7 @@ class Api {
   void Plugins(Call call);
   void Version(Call call);
   // The cluster and all partitions, one after the other; an error is answered right away.
-  using Judge = UniqueFunction<Response(const broker::ClusterReport&, const std::vector<broker::PartitionReport>&)>;
+  using Judge = UniqueFunction<Response(const model::ClusterReport&, const std::vector<model::PartitionReport>&)>;
   void AskForAll(Respond respond, Judge judge);
 
   broker::Admin& broker_;

@@ -94,8 +94,8 @@ TEST_F(ApiTest, AStuckBrokerIsWaitedForWithoutBlocking) {
   EXPECT_EQ(broker_.held.size(), 1u);
 }
 
-broker::PartitionReport Partition(const std::string& topic, int32_t number, std::vector<NodeId> replicas) {
-  broker::PartitionReport out;
+model::PartitionReport Partition(const std::string& topic, int32_t number, std::vector<NodeId> replicas) {
+  model::PartitionReport out;
   out.topic = topic;
   out.topic_id.bytes[0] = 1;
   out.partition = PartitionId(number);
@@ -107,14 +107,14 @@ broker::PartitionReport Partition(const std::string& topic, int32_t number, std:
 }
 
 TEST_F(ApiTest, PartitionsAreToldWithTheirFollowersWhereTheyAreLed) {
-  broker::PartitionReport led = Partition("t", 0, {NodeId(1), NodeId(2)});
+  model::PartitionReport led = Partition("t", 0, {NodeId(1), NodeId(2)});
   led.min_in_sync = 2;
-  led.local = broker::ReplicaReport{};
+  led.local = model::ReplicaReport{};
   led.local->role = raft::Role::kLeader;
   led.local->last_index = LogIndex(10);
   led.local->high_watermark = Offset(90);
   led.local->followers = {{NodeId(2), LogIndex(7), 3, true, false}};
-  broker::PartitionReport elsewhere = Partition("t", 1, {NodeId(2), NodeId(3)});
+  model::PartitionReport elsewhere = Partition("t", 1, {NodeId(2), NodeId(3)});
   elsewhere.leader = {};
   elsewhere.previous = {NodeId(1)};
   broker_.partitions = std::vector{led, elsewhere};

@@ -8,12 +8,12 @@
 namespace chronik::admin {
 namespace {
 
-using broker::ClusterReport;
-using broker::PartitionReport;
+using model::ClusterReport;
+using model::PartitionReport;
 
 std::set<NodeId> Alive(const ClusterReport& cluster) {
   std::set<NodeId> alive;
-  for (const broker::MemberReport& member : cluster.members) {
+  for (const model::MemberReport& member : cluster.members) {
     if (member.alive) alive.insert(member.id);
   }
   return alive;
@@ -98,7 +98,7 @@ void AddStopReasons(const PartitionReport& p, const std::set<NodeId>& others, st
 std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions) {
   std::vector<Reason> out;
   AddClusterReasons(cluster, &out);
-  for (const broker::MemberReport& member : cluster.members) {
+  for (const model::MemberReport& member : cluster.members) {
     if (member.alive) continue;
     out.push_back({"dead_broker",
                    "node " + std::to_string(member.id.value) +

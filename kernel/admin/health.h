@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/broker/admin.h"
+#include "kernel/model/reports.h"
 
 namespace chronik::admin {
 
@@ -19,12 +19,12 @@ struct Reason {
 };
 
 // Empty: healthy, as far as the broker that reports can see.
-std::vector<Reason> WhatIsWrong(const broker::ClusterReport& cluster,
-                                const std::vector<broker::PartitionReport>& partitions);
+std::vector<Reason> WhatIsWrong(const model::ClusterReport& cluster,
+                                const std::vector<model::PartitionReport>& partitions);
 
 // Empty: if the reporting broker stopped now, every partition would keep a majority and min.insync.replicas in-sync
 // replicas, and the metadata its majority. What is not known counts as unsafe.
-std::vector<Reason> WhyNotStop(const broker::ClusterReport& cluster,
-                               const std::vector<broker::PartitionReport>& partitions);
+std::vector<Reason> WhyNotStop(const model::ClusterReport& cluster,
+                               const std::vector<model::PartitionReport>& partitions);
 
 }  // namespace chronik::admin

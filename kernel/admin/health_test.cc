@@ -33,9 +33,9 @@ class HealthTest : public testing::Test {
     for (const uint64_t id : ids) out.emplace_back(id);
     return out;
   }
-  broker::PartitionReport& Add(const std::vector<uint64_t>& replicas, const std::vector<uint64_t>& in_sync,
-                               int32_t min_in_sync) {
-    broker::PartitionReport& out = partitions_.emplace_back();
+  model::PartitionReport& Add(const std::vector<uint64_t>& replicas, const std::vector<uint64_t>& in_sync,
+                              int32_t min_in_sync) {
+    model::PartitionReport& out = partitions_.emplace_back();
     out.topic = "t" + std::to_string(partitions_.size());
     out.partition = PartitionId(0);
     out.replicas = Nodes(replicas);
@@ -53,8 +53,8 @@ class HealthTest : public testing::Test {
     return out;
   }
 
-  broker::ClusterReport cluster_;
-  std::vector<broker::PartitionReport> partitions_;
+  model::ClusterReport cluster_;
+  std::vector<model::PartitionReport> partitions_;
 };
 
 TEST_F(HealthTest, AWholeClusterIsHealthyAndSpares) {
@@ -90,13 +90,13 @@ TEST_F(HealthTest, AStuckShardAndAFailedDiskAreNamed) {
   partitions_[0].stuck = true;
   EXPECT_THAT(Wrong(), ElementsAre("t1 stuck"));
   partitions_[0].stuck = false;
-  partitions_[0].local = broker::ReplicaReport{};
+  partitions_[0].local = model::ReplicaReport{};
   partitions_[0].local->failed = true;
   EXPECT_THAT(Wrong(), ElementsAre("t1 failed_disk"));
 }
 
 TEST_F(HealthTest, AFullDiskIsNamedAndNotTakenForALackOfALeader) {
-  partitions_[0].local = broker::ReplicaReport{};
+  partitions_[0].local = model::ReplicaReport{};
   partitions_[0].local->disk_full = true;
   EXPECT_THAT(Wrong(), ElementsAre("t1 full_disk"));
   partitions_[0].leader = {};
@@ -107,7 +107,7 @@ TEST_F(HealthTest, AFullDiskIsNamedAndNotTakenForALackOfALeader) {
 }
 
 TEST_F(HealthTest, ALogStoreThatIsLateIsNotTakenForAFullDisk) {
-  partitions_[0].local = broker::ReplicaReport{};
+  partitions_[0].local = model::ReplicaReport{};
   partitions_[0].local->writes_refused = true;
   EXPECT_THAT(Wrong(), ElementsAre("t1 refused_writes"));
 }
@@ -152,7 +152,7 @@ TEST_F(HealthTest, PartitionsElsewhereAreNoReasonAndUnknownOnesHereAre) {
 
 // Until the move has ended, the old replicas have the data and decide together with the new ones.
 TEST_F(HealthTest, WhoHoldsAPartitionThatMovesAwayIsNotSafeToStop) {
-  broker::PartitionReport& moving = Add({2}, {1}, 1);
+  model::PartitionReport& moving = Add({2}, {1}, 1);
   moving.previous = Nodes({1});
   moving.leader.leader = NodeId(1);
   EXPECT_THAT(NotStop(), ElementsAre("t2 loses_majority"));
@@ -167,7 +167,7 @@ TEST_F(HealthTest, WhoHoldsAPartitionThatMovesAwayIsNotSafeToStop) {
 }
 
 TEST_F(HealthTest, APartitionWhoseOldReplicasDiedWhileItMovedIsOffline) {
-  broker::PartitionReport& moving = Add({2}, {3}, 1);
+  model::PartitionReport& moving = Add({2}, {3}, 1);
   moving.previous = Nodes({3});
   moving.leader.leader = NodeId(3);
   EXPECT_THAT(Wrong(), IsEmpty());

@@ -30,7 +30,7 @@ Json::Value Nodes(const std::vector<NodeId>& nodes) {
   return out;
 }
 
-Json::Value Member(const broker::MemberReport& member) {
+Json::Value Member(const model::MemberReport& member) {
   Json::Value out;
   out["id"] = Number(member.id);
   out["registered"] = !member.host.empty();
@@ -57,7 +57,7 @@ const char* RoleName(raft::Role role) {
   return "";
 }
 
-Json::Value Replica(const broker::ReplicaReport& replica) {
+Json::Value Replica(const model::ReplicaReport& replica) {
   Json::Value out;
   out["role"] = RoleName(replica.role);
   out["term"] = Number(replica.term);
@@ -72,7 +72,7 @@ Json::Value Replica(const broker::ReplicaReport& replica) {
   out["disk_full"] = replica.disk_full;
   if (replica.role != raft::Role::kLeader) return out;
   out["followers"] = Json::Value(Json::arrayValue);
-  for (const broker::FollowerReport& follower : replica.followers) {
+  for (const model::FollowerReport& follower : replica.followers) {
     Json::Value& one = out["followers"].append(Json::Value());
     one["node"] = Number(follower.node);
     one["match_index"] = Number(follower.match);
@@ -95,7 +95,7 @@ Response ErrorResponse(unsigned status, const std::string& code, const std::stri
   return {status, Text(out)};
 }
 
-std::string RenderCluster(const broker::ClusterReport& report) {
+std::string RenderCluster(const model::ClusterReport& report) {
   Json::Value out;
   out["cluster_id"] = report.cluster_id;
   out["node_id"] = Number(report.self);
@@ -106,7 +106,7 @@ std::string RenderCluster(const broker::ClusterReport& report) {
   out["metadata"]["voters"] = Nodes(report.metadata_voters);
   if (!report.metadata_next_voters.empty()) out["metadata"]["next_voters"] = Nodes(report.metadata_next_voters);
   out["members"] = Json::Value(Json::arrayValue);
-  for (const broker::MemberReport& member : report.members) out["members"].append(Member(member));
+  for (const model::MemberReport& member : report.members) out["members"].append(Member(member));
   return Text(out);
 }
 
@@ -129,10 +129,10 @@ std::string RenderReasons(const char* verdict, const std::vector<Reason>& reason
   return Text(out);
 }
 
-std::string RenderPartitions(const std::vector<broker::PartitionReport>& reports) {
+std::string RenderPartitions(const std::vector<model::PartitionReport>& reports) {
   Json::Value out;
   out["partitions"] = Json::Value(Json::arrayValue);
-  for (const broker::PartitionReport& report : reports) {
+  for (const model::PartitionReport& report : reports) {
     Json::Value& one = out["partitions"].append(Json::Value());
     one["topic"] = report.topic;
     one["topic_id"] = report.topic_id.ToString();
@@ -150,7 +150,7 @@ std::string RenderPartitions(const std::vector<broker::PartitionReport>& reports
   return Text(out);
 }
 
-std::string RenderLeader(const broker::LeaderInfo& leader) {
+std::string RenderLeader(const model::LeaderInfo& leader) {
   Json::Value out;
   out["leader"] = NodeOrNull(leader.leader);
   out["epoch"] = leader.epoch;

@@ -11,7 +11,8 @@
 
 #include "kernel/admin/health.h"
 #include "kernel/base/result.h"
-#include "kernel/broker/admin.h"
+#include "kernel/model/partition_ref.h"
+#include "kernel/model/reports.h"
 
 namespace chronik::admin {
 
@@ -35,12 +36,12 @@ struct ProgramFacts {
   std::vector<PluginFacts> plugins;
 };
 
-std::string RenderCluster(const broker::ClusterReport& report);
+std::string RenderCluster(const model::ClusterReport& report);
 // {"<verdict>": whether there are no reasons, "counts": by kind, "reasons": the first 1,000}
 std::string RenderReasons(const char* verdict, const std::vector<Reason>& reasons);
-std::string RenderPartitions(const std::vector<broker::PartitionReport>& reports);
+std::string RenderPartitions(const std::vector<model::PartitionReport>& reports);
 std::string RenderLeaving(bool leaving);
-std::string RenderLeader(const broker::LeaderInfo& leader);
+std::string RenderLeader(const model::LeaderInfo& leader);
 std::string RenderPlugins(const ProgramFacts& facts);
 std::string RenderVersion(const ProgramFacts& facts);
 

@@ -12,42 +12,42 @@ namespace chronik::admin {
 
 class TestBrokerAdmin final : public broker::Admin {
  public:
-  void DescribeCluster(broker::Callback<broker::ClusterReport> done) override {
+  void DescribeCluster(Callback<model::ClusterReport> done) override {
     if (!stuck) return done(cluster);
     held.push_back(std::move(done));
   }
   void DescribePartitions(const std::string& topic,
-                          broker::Callback<Result<std::vector<broker::PartitionReport>>> done) override {
+                          Callback<Result<std::vector<model::PartitionReport>>> done) override {
     asked = "partitions of '" + topic + "'";
     done(partitions);
   }
   void TransferLeadership(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
-                          broker::Callback<Result<broker::LeaderInfo>> done) override {
+                          Callback<Result<model::LeaderInfo>> done) override {
     asked = topic + "-" + std::to_string(partition.value) + " to " + std::to_string(to.value) + " in " +
             std::to_string(timeout.count());
     done(transferred);
   }
   void RecoverPartition(const std::string& topic, PartitionId partition, bool accept_loss,
-                        broker::Callback<Result<broker::LeaderInfo>> done) override {
+                        Callback<Result<model::LeaderInfo>> done) override {
     asked = "recover " + topic + "-" + std::to_string(partition.value) + (accept_loss ? ", accept loss" : "");
     done(transferred);
   }
-  void RecoverMetadata(bool accept_loss, broker::Callback<Result<broker::LeaderInfo>> done) override {
+  void RecoverMetadata(bool accept_loss, Callback<Result<model::LeaderInfo>> done) override {
     asked = std::string("recover the metadata") + (accept_loss ? ", accept loss" : "");
     done(transferred);
   }
-  void SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds, broker::Callback<Status> done) override {
+  void SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds, Callback<Status> done) override {
     asked = std::to_string(node.value) + (leaving ? " leaves" : " stays");
     done(left);
   }
 
   Status left;
-  broker::ClusterReport cluster;
-  Result<std::vector<broker::PartitionReport>> partitions = std::vector<broker::PartitionReport>();
-  Result<broker::LeaderInfo> transferred = broker::LeaderInfo{NodeId(2), 5};
+  model::ClusterReport cluster;
+  Result<std::vector<model::PartitionReport>> partitions = std::vector<model::PartitionReport>();
+  Result<model::LeaderInfo> transferred = model::LeaderInfo{NodeId(2), 5};
   std::string asked;
   bool stuck = false;  // questions about the cluster are kept in `held`
-  std::vector<broker::Callback<broker::ClusterReport>> held;
+  std::vector<Callback<model::ClusterReport>> held;
 };
 
 }  // namespace chronik::admin

@@ -21,7 +21,7 @@ constexpr int8_t kTopicResource = 2;
 constexpr int8_t kBrokerResource = 4;
 constexpr std::chrono::seconds kPatience{30};  // the requests have no timeout of their own
 
-using How = broker::ConfigChange::How;
+using How = model::ConfigChange::How;
 
 Error Refusal(std::string why) { return {ErrorCode::kInvalidArgument, std::move(why)}; }
 
@@ -39,14 +39,14 @@ Status CheckResource(int8_t type, const std::string& name) {
   return {};
 }
 
-Result<broker::TopicConfigChange> Read(const protocol::AlterConfigsRequest::AlterConfigsResource& resource) {
-  broker::TopicConfigChange out{resource.resource_name, true, {}};
+Result<model::TopicConfigChange> Read(const protocol::AlterConfigsRequest::AlterConfigsResource& resource) {
+  model::TopicConfigChange out{resource.resource_name, true, {}};
   for (const auto& config : resource.configs) out.changes.push_back({config.name, How::kSet, config.value});
   return out;
 }
 
-Result<broker::TopicConfigChange> Read(const protocol::IncrementalAlterConfigsRequest::AlterConfigsResource& resource) {
-  broker::TopicConfigChange out{resource.resource_name, false, {}};
+Result<model::TopicConfigChange> Read(const protocol::IncrementalAlterConfigsRequest::AlterConfigsResource& resource) {
+  model::TopicConfigChange out{resource.resource_name, false, {}};
   for (const auto& config : resource.configs) {
     const auto how = Operation(config.config_operation);
     if (!how.ok()) return how.error();
@@ -73,7 +73,7 @@ void Alter(CallPtr call) {
   Response response;
   std::map<std::pair<int8_t, std::string>, int> named;
   for (const auto& resource : request.resources) ++named[{resource.resource_type, resource.resource_name}];
-  std::vector<broker::TopicConfigChange> changes;
+  std::vector<model::TopicConfigChange> changes;
   std::vector<size_t> places;
   for (const auto& resource : request.resources) {
     auto& out = response.responses.emplace_back();
@@ -83,7 +83,7 @@ void Alter(CallPtr call) {
     Status known = CheckResource(resource.resource_type, resource.resource_name);
     if (known.ok() && named[{resource.resource_type, resource.resource_name}] > 1)
       known = Refusal("the resource is named more than once");
-    auto change = known.ok() ? Read(resource) : Result<broker::TopicConfigChange>(known.error());
+    auto change = known.ok() ? Read(resource) : Result<model::TopicConfigChange>(known.error());
     if (!change.ok()) {
       out.error_code = ToCode(change.error().code);
       out.error_message = change.error().message;

@@ -17,14 +17,14 @@ using protocol::AlterPartitionReassignmentsRequest;
 using protocol::AlterPartitionReassignmentsResponse;
 
 // A move that can be asked for, or why not.
-Result<broker::PartitionMove> MoveOf(const metadata::MetadataImage& image, const std::string& topic_name,
-                                     const AlterPartitionReassignmentsRequest::ReassignablePartition& asked,
-                                     bool may_change_factor) {
+Result<model::PartitionMove> MoveOf(const metadata::MetadataImage& image, const std::string& topic_name,
+                                    const AlterPartitionReassignmentsRequest::ReassignablePartition& asked,
+                                    bool may_change_factor) {
   const auto topic = FindTopic(image, false, {}, topic_name);
   if (!topic.ok()) return topic.error();
   const auto ref = FindPartition(**topic, asked.partition_index);
   if (!ref.ok()) return ref.error();
-  broker::PartitionMove move{ref->topic, ref->partition, std::nullopt};
+  model::PartitionMove move{ref->topic, ref->partition, std::nullopt};
   if (!asked.replicas) return move;
   move.replicas.emplace();
   for (const int32_t id : *asked.replicas) {
@@ -48,7 +48,7 @@ void HandleAlterPartitionReassignments(CallPtr call) {
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
   const metadata::ImagePtr image = call->broker.image(call->shard);
-  std::vector<broker::PartitionMove> moves;
+  std::vector<model::PartitionMove> moves;
   std::vector<std::pair<size_t, size_t>> places;  // of the moves in the response
   for (const auto& topic : request.topics) {
     auto& answers = response.responses.emplace_back();

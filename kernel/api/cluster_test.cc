@@ -36,7 +36,7 @@ class ClusterTest : public ApiTest {
 };
 
 TEST_F(ClusterTest, ATopicsConfigComesFromTheTopicTheBrokerOrKafka) {
-  broker::Settings settings;
+  model::Settings settings;
   settings.message_max_bytes = 2000000;
   StartBroker(settings);
   CreateTopic("plain");
@@ -71,7 +71,7 @@ TEST_F(ClusterTest, AConfigWithoutEffectIsShownAsSetAndSaysThatItHasNone) {
 }
 
 TEST_F(ClusterTest, ABrokersConfigIsWhatItRunsWith) {
-  broker::Settings settings;
+  model::Settings settings;
   settings.node_id = NodeId(7);
   settings.rack = "r1";
   settings.auto_create_topics = false;

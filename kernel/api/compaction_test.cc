@@ -4,7 +4,7 @@
 #include <map>
 
 #include "kernel/api/test_api.h"
-#include "kernel/broker/transactions.h"
+#include "kernel/partition/transactions.h"
 #include "kernel/records/record.h"
 
 namespace chronik::api {
@@ -16,8 +16,8 @@ using Keyed = std::pair<std::string, std::optional<std::string>>;
 constexpr std::chrono::seconds kBackoff{10};
 
 // Every transaction is right.
-struct Trusting final : broker::TransactionCoordinators {
-  void AskTransaction(ShardId here, broker::TransactionQuestion, broker::Callback<Status> done) override {
+struct Trusting final : partition::TransactionCoordinators {
+  void AskTransaction(ShardId here, model::TransactionQuestion, Callback<Status> done) override {
     broker->shards[here.value]->Post([done = std::move(done)]() mutable { done({}); });
   }
   broker::TestBroker* broker = nullptr;
@@ -29,7 +29,7 @@ class CompactionTest : public ApiTest {
     ApiTest::SetUp();
     Start({});
   }
-  void Start(broker::Settings settings) {
+  void Start(model::Settings settings) {
     broker_->Stop();
     settings.cleaner_backoff = kBackoff;
     StartBroker(settings);
@@ -256,7 +256,7 @@ TEST_F(CompactionTest, TheMaximumLagDoesNotBeginAnewWithEveryStart) {
 }
 
 TEST_F(CompactionTest, MoreKeysThanFitIntoMemoryTakeSeveralPasses) {
-  broker::Settings settings;
+  model::Settings settings;
   settings.cleaner_memory_bytes = 2 * 64 * 24;  // 48 keys a shard
   Start(settings);
   CreateCompacted({{"min.cleanable.dirty.ratio", "0.01"}});
@@ -279,7 +279,7 @@ TEST_F(CompactionTest, ARecordWithoutAKeyIsRefused) {
 
 TEST_F(CompactionTest, RetentionDeletesFromACompactedTopicOnlyIfItsPolicySaysSo) {
   for (const char* const policy : {"compact", "compact,delete"}) {
-    broker::Settings settings;
+    model::Settings settings;
     settings.retention_check_interval = std::chrono::minutes(1);
     Start(settings);
     CreateTopic("t", 1, {{"cleanup.policy", policy}, {"retention.ms", "60000"}});
@@ -290,7 +290,7 @@ TEST_F(CompactionTest, RetentionDeletesFromACompactedTopicOnlyIfItsPolicySaysSo)
 }
 
 TEST_F(CompactionTest, RecordsWithoutATimestampAreAsOldAsTheirEntry) {
-  broker::Settings settings;
+  model::Settings settings;
   settings.retention_check_interval = std::chrono::minutes(1);
   Start(settings);
   CreateTopic("t", 1, {{"cleanup.policy", "compact,delete"}, {"segment.ms", "1000"}, {"retention.ms", "600000"}});

@@ -12,7 +12,7 @@ std::string TextIn(Duration duration) {
   return std::to_string(std::chrono::duration_cast<Unit>(duration).count());
 }
 
-std::optional<std::string> CoordinatorSettingOf(const broker::Settings& settings, std::string_view name) {
+std::optional<std::string> CoordinatorSettingOf(const model::Settings& settings, std::string_view name) {
   const groups::Options& groups = settings.groups;
   if (name == "group.consumer.heartbeat.interval.ms") return TextIn(groups.consumer_heartbeat_interval);
   if (name == "group.consumer.session.timeout.ms") return TextIn(groups.consumer_session_timeout);
@@ -29,13 +29,13 @@ std::optional<std::string> CoordinatorSettingOf(const broker::Settings& settings
   return std::nullopt;
 }
 
-std::string AdvertisedListener(const broker::Settings& settings) {
+std::string AdvertisedListener(const model::Settings& settings) {
   const bool ipv6 = settings.host.find(':') != std::string::npos;
   return "PLAINTEXT://" + (ipv6 ? "[" + settings.host + "]" : settings.host) + ":" + std::to_string(settings.port);
 }
 
 // nullopt: nothing here can be set, so Kafka's default is what it is.
-std::optional<std::string> SettingOf(const broker::Settings& settings, std::string_view name) {
+std::optional<std::string> SettingOf(const model::Settings& settings, std::string_view name) {
   if (name == "auto.create.topics.enable") return settings.auto_create_topics ? "true" : "false";
   if (name == "advertised.listeners") return AdvertisedListener(settings);
   if (name == "connections.max.idle.ms") return TextIn(settings.connections_max_idle);
@@ -63,19 +63,19 @@ std::optional<std::string> SettingOf(const broker::Settings& settings, std::stri
 
 }  // namespace
 
-ConfigValue BrokerConfigValue(const broker::Settings& settings, const metadata::ConfigKey& key) {
+ConfigValue BrokerConfigValue(const model::Settings& settings, const metadata::ConfigKey& key) {
   const std::string standard(key.default_value);
   const std::string value = SettingOf(settings, key.name).value_or(standard);
   return {value, value == standard ? ConfigSource::kDefault : ConfigSource::kStaticBroker};
 }
 
-ConfigValue InheritedConfigValue(const broker::Settings& settings, const metadata::ConfigKey& key) {
+ConfigValue InheritedConfigValue(const model::Settings& settings, const metadata::ConfigKey& key) {
   const metadata::ConfigKey* const synonym = metadata::FindBrokerConfig(key.broker_name);
   if (synonym == nullptr) return {std::string(key.default_value), ConfigSource::kDefault};
   return BrokerConfigValue(settings, *synonym);
 }
 
-ConfigValue TopicConfigValue(const broker::Settings& settings, const metadata::Topic& topic,
+ConfigValue TopicConfigValue(const model::Settings& settings, const metadata::Topic& topic,
                              const metadata::ConfigKey& key) {
   const auto set = topic.configs.find(std::string(key.name));
   if (set != topic.configs.end()) return {set->second, ConfigSource::kTopic};

@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "kernel/broker/broker.h"
 #include "kernel/metadata/image.h"
 #include "kernel/metadata/topic_config.h"
+#include "kernel/model/settings.h"
 
 namespace chronik::api {
 
@@ -23,10 +23,10 @@ struct ConfigValue {
 };
 
 // Of a broker config: what the broker runs with.
-ConfigValue BrokerConfigValue(const broker::Settings& settings, const metadata::ConfigKey& key);
+ConfigValue BrokerConfigValue(const model::Settings& settings, const metadata::ConfigKey& key);
 // Of a topic's config that the topic does not set: its synonym of the broker, if there is one.
-ConfigValue InheritedConfigValue(const broker::Settings& settings, const metadata::ConfigKey& key);
-ConfigValue TopicConfigValue(const broker::Settings& settings, const metadata::Topic& topic,
+ConfigValue InheritedConfigValue(const model::Settings& settings, const metadata::ConfigKey& key);
+ConfigValue TopicConfigValue(const model::Settings& settings, const metadata::Topic& topic,
                              const metadata::ConfigKey& key);
 
 }  // namespace chronik::api

@@ -14,10 +14,10 @@ void HandleCreatePartitions(CallPtr call) {
   protocol::CreatePartitionsRequest request;
   if (!call->Decode(&request)) return;
   protocol::CreatePartitionsResponse response;
-  std::vector<broker::NewPartitions> topics;
+  std::vector<model::NewPartitions> topics;
   for (const auto& topic : request.topics) {
     response.results.emplace_back().name = topic.name;
-    broker::NewPartitions wanted{topic.name, topic.count, {}};
+    model::NewPartitions wanted{topic.name, topic.count, {}};
     if (topic.assignments) {
       for (const auto& assigned : *topic.assignments) {
         auto& nodes = wanted.assignment.emplace_back();

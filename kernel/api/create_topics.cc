@@ -60,7 +60,7 @@ void HandleCreateTopics(CallPtr call) {
   CreateTopicsRequest request;
   if (!call->Decode(&request)) return;
   CreateTopicsResponse response;
-  std::vector<broker::NewTopic> topics;
+  std::vector<model::NewTopic> topics;
   std::vector<size_t> places;
   std::map<std::string, int> times;
   for (const auto& topic : request.topics) ++times[topic.name];
@@ -75,7 +75,7 @@ void HandleCreateTopics(CallPtr call) {
       out.error_message = assignment.ok() ? "the topic is named more than once" : assignment.error().message;
       continue;
     }
-    broker::NewTopic wanted{topic.name, topic.num_partitions, topic.replication_factor, *std::move(assignment), {}};
+    model::NewTopic wanted{topic.name, topic.num_partitions, topic.replication_factor, *std::move(assignment), {}};
     for (const auto& config : topic.configs) wanted.configs.emplace_back(config.name, config.value);
     topics.push_back(std::move(wanted));
     places.push_back(response.topics.size() - 1);
@@ -84,7 +84,7 @@ void HandleCreateTopics(CallPtr call) {
   const ShardId shard = call->shard;
   broker.CreateTopics(shard, std::move(topics), request.validate_only, std::chrono::milliseconds(request.timeout_ms),
                       [call = std::move(call), response = std::move(response), asked = std::move(request.topics),
-                       places = std::move(places)](std::vector<broker::CreateTopicOutcome> outcomes) mutable {
+                       places = std::move(places)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
                         for (size_t i = 0; i < outcomes.size(); ++i) {
                           auto& out = response.topics[places[i]];
                           out.error_code = ToCode(outcomes[i].error);

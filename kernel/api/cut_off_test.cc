@@ -52,7 +52,7 @@ TEST_F(CutOffTest, WhatHasALeaderThatItSeesIsAnswered) {
 
 // Whoever is asked names who leads; and nobody whom it cannot see.
 TEST_F(CutOffTest, ACoordinatorIsWhoeverLeadsAndIsInReach) {
-  fake_.coordinator = broker::PartitionRef{topic_->id, PartitionId(1), topic_->partitions[1].group};
+  fake_.coordinator = model::PartitionRef{topic_->id, PartitionId(1), topic_->partitions[1].group};
   protocol::FindCoordinatorRequest request;
   request.key = "group";
   const auto found = Reply(request, 3);

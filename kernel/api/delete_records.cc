@@ -28,7 +28,7 @@ void HandleDeleteRecords(CallPtr call) {
   if (!call->Decode(&request)) return;
   protocol::DeleteRecordsResponse response;
   std::vector<std::pair<size_t, size_t>> places;
-  std::vector<broker::DeleteRecordsItem> items;
+  std::vector<model::DeleteRecordsItem> items;
   const metadata::ImagePtr image = call->broker.image(call->shard);
   for (const auto& topic : request.topics) {
     auto& out_topic = response.topics.emplace_back();
@@ -39,7 +39,7 @@ void HandleDeleteRecords(CallPtr call) {
       out.partition_index = partition.partition_index;
       out.low_watermark = -1;
       const auto ref =
-          found.ok() ? FindPartition(**found, partition.partition_index) : Result<broker::PartitionRef>(found.error());
+          found.ok() ? FindPartition(**found, partition.partition_index) : Result<model::PartitionRef>(found.error());
       if (!ref.ok()) {
         out.error_code = ToCode(ref.error().code);
         continue;
@@ -52,7 +52,7 @@ void HandleDeleteRecords(CallPtr call) {
   const ShardId shard = call->shard;
   broker.DeleteRecords(shard, std::move(items),
                        [call = std::move(call), response = std::move(response),
-                        places = std::move(places)](std::vector<broker::DeleteRecordsOutcome> outcomes) mutable {
+                        places = std::move(places)](std::vector<model::DeleteRecordsOutcome> outcomes) mutable {
                          for (size_t i = 0; i < outcomes.size(); ++i) {
                            auto& out = response.topics[places[i].first].partitions[places[i].second];
                            out.error_code = ToCode(outcomes[i].error);

@@ -140,7 +140,7 @@ class RetentionTest : public DeleteRecordsTest {
   // Checked every minute; the virtual clock begins at kNow.
   void Start(int64_t retention_ms, int64_t retention_bytes) {
     broker_->Stop();
-    broker::Settings settings;
+    model::Settings settings;
     settings.retention_ms = retention_ms;
     settings.retention_bytes = retention_bytes;
     settings.retention_check_interval = std::chrono::minutes(1);

@@ -25,7 +25,7 @@ constexpr int8_t kBrokerResource = 4;
 // `topic` null: the broker's own.
 void Describe(const Call& call, const DescribeConfigsRequest& request, const metadata::ConfigKey& key,
               const metadata::Topic* topic, DescribeConfigsResponse::DescribeConfigsResult& out) {
-  const broker::Settings& settings = call.broker.settings();
+  const model::Settings& settings = call.broker.settings();
   const ConfigValue value =
       topic != nullptr ? TopicConfigValue(settings, *topic, key) : BrokerConfigValue(settings, key);
   auto& config = out.configs.emplace_back();

@@ -19,9 +19,9 @@ using protocol::DescribeLogDirsResponse;
 
 // Whether it is asked for, of each replica here. The request may be far longer than their list, and repeat itself.
 std::map<std::pair<std::string_view, int32_t>, bool> AskedFor(const DescribeLogDirsRequest& request,
-                                                              const std::vector<broker::ReplicaSize>& replicas) {
+                                                              const std::vector<model::ReplicaSize>& replicas) {
   std::map<std::pair<std::string_view, int32_t>, bool> asked;
-  for (const broker::ReplicaSize& replica : replicas)
+  for (const model::ReplicaSize& replica : replicas)
     asked.emplace(std::pair(std::string_view(replica.topic), replica.partition.value), !request.topics);
   if (!request.topics) return asked;
   for (const auto& topic : *request.topics) {
@@ -32,18 +32,18 @@ std::map<std::pair<std::string_view, int32_t>, bool> AskedFor(const DescribeLogD
   return asked;
 }
 
-void Respond(CallPtr call, const DescribeLogDirsRequest& request, const std::vector<broker::ReplicaSize>& replicas) {
+void Respond(CallPtr call, const DescribeLogDirsRequest& request, const std::vector<model::ReplicaSize>& replicas) {
   DescribeLogDirsResponse response;
   auto& directory = response.results.emplace_back();
   directory.log_dir = call->broker.settings().log_dir;
   if (const auto& space = call->broker.settings().disk_space) {
-    const broker::DiskSpace found = space();
+    const model::DiskSpace found = space();
     directory.total_bytes = found.total_bytes;
     directory.usable_bytes = found.usable_bytes;
   }
   std::map<std::string, DescribeLogDirsResponse::DescribeLogDirsTopic> topics;
   const auto asked = AskedFor(request, replicas);
-  for (const broker::ReplicaSize& replica : replicas) {
+  for (const model::ReplicaSize& replica : replicas) {
     if (!asked.at({replica.topic, replica.partition.value})) continue;
     auto& topic = topics[replica.topic];
     topic.name = replica.topic;
@@ -61,7 +61,7 @@ void HandleDescribeLogDirs(CallPtr call) {
   broker::Broker& broker = call->broker;
   const ShardId shard = call->shard;
   broker.SizesOfReplicas(shard, [call = std::move(call), request = std::move(request)](
-                                    const std::vector<broker::ReplicaSize>& replicas) mutable {
+                                    const std::vector<model::ReplicaSize>& replicas) mutable {
     Respond(std::move(call), request, replicas);
   });
 }

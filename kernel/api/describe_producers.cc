@@ -16,7 +16,7 @@ namespace {
 
 using protocol::DescribeProducersResponse;
 
-void Fill(DescribeProducersResponse::PartitionResponse& out, const broker::ProducersOutcome& outcome) {
+void Fill(DescribeProducersResponse::PartitionResponse& out, const model::ProducersOutcome& outcome) {
   out.error_code = ToCode(outcome.error);
   out.error_message = ToMessage(outcome.error);
   for (const auto& producer : outcome.producers) {
@@ -33,7 +33,7 @@ void HandleDescribeProducers(CallPtr call) {
   if (!call->Decode(&request)) return;
   DescribeProducersResponse response;
   std::vector<std::pair<size_t, size_t>> places;
-  std::vector<broker::PartitionRef> refs;
+  std::vector<model::PartitionRef> refs;
   std::set<GroupId> seen;  // thousands of producers may be named for the four bytes of a partition's number
   const metadata::ImagePtr image = call->broker.image(call->shard);
   for (const auto& topic : request.topics) {
@@ -41,7 +41,7 @@ void HandleDescribeProducers(CallPtr call) {
     out_topic.name = topic.name;
     const auto found = FindTopic(*image, false, {}, topic.name);
     for (const int32_t index : topic.partition_indexes) {
-      const auto ref = found.ok() ? FindPartition(**found, index) : Result<broker::PartitionRef>(found.error());
+      const auto ref = found.ok() ? FindPartition(**found, index) : Result<model::PartitionRef>(found.error());
       if (ref.ok() && !seen.insert(ref->group).second) continue;
       auto& out = out_topic.partitions.emplace_back();
       out.partition_index = index;
@@ -58,7 +58,7 @@ void HandleDescribeProducers(CallPtr call) {
   const ShardId shard = call->shard;
   broker.DescribeProducers(shard, std::move(refs),
                            [call = std::move(call), response = std::move(response),
-                            places = std::move(places)](const std::vector<broker::ProducersOutcome>& outcomes) mutable {
+                            places = std::move(places)](const std::vector<model::ProducersOutcome>& outcomes) mutable {
                              for (size_t i = 0; i < outcomes.size(); ++i)
                                Fill(response.topics[places[i].first].partitions[places[i].second], outcomes[i]);
                              call->Reply(response);

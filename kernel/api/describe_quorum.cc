@@ -19,7 +19,7 @@ using protocol::DescribeQuorumResponse;
 constexpr const char* kMetadataTopic = "__cluster_metadata";
 constexpr const char* kListener = "PLAINTEXT";
 
-DescribeQuorumResponse::ReplicaState ToWire(const broker::QuorumMember& member) {
+DescribeQuorumResponse::ReplicaState ToWire(const model::QuorumMember& member) {
   DescribeQuorumResponse::ReplicaState out;
   out.replica_id = static_cast<int32_t>(member.node.value);
   out.log_end_offset = static_cast<int64_t>(member.match.value) + 1;
@@ -27,11 +27,11 @@ DescribeQuorumResponse::ReplicaState ToWire(const broker::QuorumMember& member) 
   return out;
 }
 
-void FillQuorum(const broker::QuorumReport& report, DescribeQuorumResponse::PartitionData& out) {
+void FillQuorum(const model::QuorumReport& report, DescribeQuorumResponse::PartitionData& out) {
   out.leader_id = static_cast<int32_t>(report.leader.leader.value);
   out.leader_epoch = report.leader.epoch;
   out.high_watermark = static_cast<int64_t>(report.commit_index.value) + 1;
-  for (const broker::QuorumMember& member : report.members)
+  for (const model::QuorumMember& member : report.members)
     (member.votes ? out.current_voters : out.observers).push_back(ToWire(member));
 }
 
@@ -40,7 +40,7 @@ void AddNodes(const metadata::MetadataImage& image, DescribeQuorumResponse& resp
     response.nodes.push_back({static_cast<int32_t>(broker.id.value), {{kListener, broker.host, broker.port}}});
 }
 
-void Respond(const CallPtr& call, const DescribeQuorumRequest& request, const Result<broker::QuorumReport>& report) {
+void Respond(const CallPtr& call, const DescribeQuorumRequest& request, const Result<model::QuorumReport>& report) {
   DescribeQuorumResponse response;
   if (!report.ok()) {
     response.error_code = ToCode(report.error().code);
@@ -72,7 +72,7 @@ void HandleDescribeQuorum(CallPtr call) {
   broker::Broker& broker = call->broker;
   const ShardId shard = call->shard;
   broker.DescribeMetadataQuorum(
-      shard, [call = std::move(call), request = std::move(request)](const Result<broker::QuorumReport>& report) {
+      shard, [call = std::move(call), request = std::move(request)](const Result<model::QuorumReport>& report) {
         Respond(call, request, report);
       });
 }

@@ -18,9 +18,9 @@ class DescribeTest : public ApiTest {
  protected:
   void SetUp() override {
     SetLogLevel(LogLevel::kError);
-    broker::Settings settings;
+    model::Settings settings;
     settings.log_dir = "/var/lib/chronik";
-    settings.disk_space = [] { return broker::DiskSpace{1000, 400}; };
+    settings.disk_space = [] { return model::DiskSpace{1000, 400}; };
     StartBroker(settings);
   }
 };

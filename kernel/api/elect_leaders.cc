@@ -22,7 +22,7 @@ constexpr int8_t kUnclean = 1;
 // The elections that can be asked for, each with its answer's place; the other answers are complete.
 struct Asked {
   ElectLeadersResponse response;
-  std::vector<broker::PartitionElection> elections;
+  std::vector<model::PartitionElection> elections;
   std::vector<std::pair<size_t, size_t>> places;
 
   void Add(const metadata::MetadataImage& image, const std::string& topic_name, int32_t partition, bool unclean) {
@@ -30,7 +30,7 @@ struct Asked {
     auto& answer = answers.emplace_back();
     answer.partition_id = partition;
     const auto topic = FindTopic(image, false, {}, topic_name);
-    const auto ref = topic.ok() ? FindPartition(**topic, partition) : Result<broker::PartitionRef>(topic.error());
+    const auto ref = topic.ok() ? FindPartition(**topic, partition) : Result<model::PartitionRef>(topic.error());
     if (!ref.ok()) {
       answer.error_code = ToCode(ref.error().code);
       answer.error_message = ref.error().message;

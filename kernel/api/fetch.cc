@@ -68,7 +68,7 @@ void AddAsked(Work& work, const FetchKey& key) {
 
 // Whether a consumer in `rack` had better ask an in-sync follower there: only the leader says so (KIP-392). 0: no.
 NodeId NearerReplica(const Call& call, const metadata::MetadataImage& image, GroupId group, const std::string& rack) {
-  const broker::Settings& settings = call.broker.settings();
+  const model::Settings& settings = call.broker.settings();
   if (!settings.fetch_from_followers || rack.empty() || rack == settings.rack) return {};
   if (call.broker.leader(call.shard, group).leader != settings.node_id) return {};
   for (const NodeId node : call.broker.in_sync(call.shard, group)) {
@@ -85,7 +85,7 @@ std::vector<FetchResponse::AbortedTransaction> ToWire(const std::vector<records:
   return out;
 }
 
-FetchResponse::PartitionData ToWire(const FetchKey& key, broker::FetchOutcome& outcome) {
+FetchResponse::PartitionData ToWire(const FetchKey& key, model::FetchOutcome& outcome) {
   FetchResponse::PartitionData out;
   out.partition_index = key.partition;
   out.error_code = ToCode(outcome.error);
@@ -126,7 +126,7 @@ void Add(FetchResponse& response, const FetchKey& key, FetchResponse::PartitionD
 }
 
 // Whether somebody else leads.
-bool AddOutcome(Work& work, const FetchKey& key, broker::FetchOutcome& outcome, FetchResponse& response) {
+bool AddOutcome(Work& work, const FetchKey& key, model::FetchOutcome& outcome, FetchResponse& response) {
   FetchResponse::PartitionData data = ToWire(key, outcome);
   if (work.read_committed) data.aborted_transactions = ToWire(outcome.aborted);
   if (work.call->version() < kFirstWithRacks && data.error_code == ToCode(ErrorCode::kOffsetNotAvailable))
@@ -136,7 +136,7 @@ bool AddOutcome(Work& work, const FetchKey& key, broker::FetchOutcome& outcome, 
   return moved;
 }
 
-void Finish(Work work, std::vector<broker::FetchOutcome> outcomes) {
+void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
   FetchResponse response;
   response.session_id = work.session->id;
   bool moved = false;
@@ -186,14 +186,14 @@ void HandleFetch(CallPtr call) {
   Work work;
   work.session = std::move(begun.session);
   work.incremental = begun.incremental;
-  broker::FetchRequest ask;
+  model::FetchRequest ask;
   ask.max_wait = std::clamp(std::chrono::milliseconds(request.max_wait_ms), std::chrono::milliseconds(0), kLongestWait);
   ask.min_bytes = static_cast<uint32_t>(std::max(request.min_bytes, 0));
   work.read_committed = request.isolation_level == kReadCommitted;
   const metadata::ImagePtr image = call->broker.image(call->shard);
   for (const auto& [key, p] : work.session->InTurn()) {
     const auto topic = FindTopic(*image, by_id, key.topic_id, key.topic);
-    const auto ref = topic.ok() ? FindPartition(**topic, key.partition) : Result<broker::PartitionRef>(topic.error());
+    const auto ref = topic.ok() ? FindPartition(**topic, key.partition) : Result<model::PartitionRef>(topic.error());
     if (!ref.ok()) {
       work.refused.emplace_back(key, ref.error());
       continue;
@@ -217,7 +217,7 @@ void HandleFetch(CallPtr call) {
   broker::Broker& broker = call->broker;
   const ShardId shard = call->shard;
   work.call = std::move(call);
-  broker.Fetch(shard, std::move(ask), [work = std::move(work)](std::vector<broker::FetchOutcome> outcomes) mutable {
+  broker.Fetch(shard, std::move(ask), [work = std::move(work)](std::vector<model::FetchOutcome> outcomes) mutable {
     Finish(std::move(work), std::move(outcomes));
   });
 }

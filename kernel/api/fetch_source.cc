@@ -54,7 +54,7 @@ void FetchSource::Release() {
 }
 
 void FetchSource::Rebuild(UniqueFunction<void(ByteChain)> done) {
-  broker::FetchRequest request;
+  model::FetchRequest request;
   request.max_wait = std::chrono::milliseconds(0);
   request.max_bytes = UINT32_MAX;
   const metadata::ImagePtr image = broker_.image(shard_);
@@ -69,12 +69,12 @@ void FetchSource::Rebuild(UniqueFunction<void(ByteChain)> done) {
         {.partition = *ref, .offset = released.offset, .max_bytes = static_cast<uint32_t>(max_bytes)});
   }
   broker_.Fetch(shard_, std::move(request),
-                [this, done = std::move(done)](const std::vector<broker::FetchOutcome>& outcomes) mutable {
+                [this, done = std::move(done)](const std::vector<model::FetchOutcome>& outcomes) mutable {
                   done(Encode(outcomes));
                 });
 }
 
-ByteChain FetchSource::Encode(const std::vector<broker::FetchOutcome>& outcomes) const {
+ByteChain FetchSource::Encode(const std::vector<model::FetchOutcome>& outcomes) const {
   if (outcomes.size() != released_.size()) return {};
   FetchResponse response = response_;
   for (size_t i = 0; i < outcomes.size(); ++i) {

@@ -32,7 +32,7 @@ class FetchSource final : public ResponseSource {
     uint32_t fingerprint;
   };
 
-  ByteChain Encode(const std::vector<broker::FetchOutcome>& outcomes) const;
+  ByteChain Encode(const std::vector<model::FetchOutcome>& outcomes) const;
 
   broker::Broker& broker_;
   const ShardId shard_;

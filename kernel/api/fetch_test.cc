@@ -290,7 +290,7 @@ class ColdFetchTest : public FetchTest {
  protected:
   void SetUp() override {
     SetLogLevel(LogLevel::kError);
-    broker::Settings settings;
+    model::Settings settings;
     settings.tail_cache_bytes_per_shard = 0;
     StartBroker(settings);
     CreateTopic("t", 4);

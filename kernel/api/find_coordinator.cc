@@ -30,7 +30,7 @@ Coordinator Refusal(const std::string& key, KafkaError error, std::string why) {
   return {key, -1, "", -1, protocol::ToInt16(error), std::move(why)};
 }
 
-std::optional<broker::PartitionRef> PartitionOf(const Call& call, const std::string& key, int8_t key_type) {
+std::optional<model::PartitionRef> PartitionOf(const Call& call, const std::string& key, int8_t key_type) {
   return key_type == kTransaction ? call.broker.TransactionCoordinatorOf(call.shard, key)
                                   : call.broker.CoordinatorOf(call.shard, key);
 }
@@ -41,7 +41,7 @@ Coordinator Find(const Call& call, const std::string& key, int8_t key_type) {
                                     : Refusal(key, KafkaError::kInvalidGroupId, "a group has a name");
   }
   const auto partition = PartitionOf(call, key, key_type);
-  const broker::LeaderInfo leader = partition ? call.broker.leader(call.shard, partition->group) : broker::LeaderInfo{};
+  const model::LeaderInfo leader = partition ? call.broker.leader(call.shard, partition->group) : model::LeaderInfo{};
   const metadata::ImagePtr image = call.broker.image(call.shard);
   const metadata::Broker* node = image->FindBroker(leader.leader);
   if (node == nullptr || !call.broker.IsAlive(call.shard, leader.leader))

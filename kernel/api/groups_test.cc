@@ -17,7 +17,7 @@ class GroupsTest : public ApiTest {
  protected:
   void SetUp() override {
     SetLogLevel(LogLevel::kError);
-    broker::Settings settings;
+    model::Settings settings;
     settings.offsets_topic_partitions = 3;
     StartBroker(settings);
     CreateTopic("t", 2);

@@ -46,7 +46,7 @@ void HandleListOffsets(CallPtr call) {
   if (!call->Decode(&request)) return;
   protocol::ListOffsetsResponse response;
   std::vector<std::pair<size_t, size_t>> places;
-  std::vector<broker::ListOffsetItem> items;
+  std::vector<model::ListOffsetItem> items;
   const std::set<Name> named_again = NamedAgain(request);
   const metadata::ImagePtr image = call->broker.image(call->shard);
   for (const auto& topic : request.topics) {
@@ -61,7 +61,7 @@ void HandleListOffsets(CallPtr call) {
         continue;
       }
       const auto ref =
-          found.ok() ? FindPartition(**found, partition.partition_index) : Result<broker::PartitionRef>(found.error());
+          found.ok() ? FindPartition(**found, partition.partition_index) : Result<model::PartitionRef>(found.error());
       if (!ref.ok()) {
         out.error_code = ToCode(ref.error().code);
         continue;
@@ -74,7 +74,7 @@ void HandleListOffsets(CallPtr call) {
   const ShardId shard = call->shard;
   broker.ListOffsets(shard, std::move(items),
                      [call = std::move(call), response = std::move(response),
-                      places = std::move(places)](std::vector<broker::ListOffsetOutcome> outcomes) mutable {
+                      places = std::move(places)](std::vector<model::ListOffsetOutcome> outcomes) mutable {
                        for (size_t i = 0; i < outcomes.size(); ++i) {
                          auto& out = response.topics[places[i].first].partitions[places[i].second];
                          out.error_code = CodeFor(call->version(), outcomes[i].error);

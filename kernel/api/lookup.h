@@ -28,12 +28,12 @@ inline Result<metadata::TopicPtr> NotInternal(Result<metadata::TopicPtr> found) 
   return Error{ErrorCode::kInvalidTopicName, "'" + (*found)->name + "' is an internal topic"};
 }
 
-inline Result<broker::PartitionRef> FindPartition(const metadata::Topic& topic, int32_t partition) {
+inline Result<model::PartitionRef> FindPartition(const metadata::Topic& topic, int32_t partition) {
   if (partition < 0 || static_cast<size_t>(partition) >= topic.partitions.size()) {
     return Error{ErrorCode::kUnknownPartition,
                  "topic '" + topic.name + "' has no partition " + std::to_string(partition)};
   }
-  return broker::PartitionRef{topic.id, PartitionId(partition), topic.partitions[static_cast<size_t>(partition)].group};
+  return model::PartitionRef{topic.id, PartitionId(partition), topic.partitions[static_cast<size_t>(partition)].group};
 }
 
 // For the KIP-951 hints: the addresses of the brokers named as leaders.

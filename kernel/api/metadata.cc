@@ -116,8 +116,8 @@ void PreferIds(std::vector<MetadataRequest::MetadataRequestTopic>& topics) {
 }
 
 // Versions before 4 cannot say whether they allow it, and expect it.
-std::vector<broker::NewTopic> TopicsToCreate(const Call& call, const MetadataRequest& request) {
-  std::vector<broker::NewTopic> out;
+std::vector<model::NewTopic> TopicsToCreate(const Call& call, const MetadataRequest& request) {
+  std::vector<model::NewTopic> out;
   const bool allowed = call.version() < 4 || request.allow_auto_topic_creation;
   if (!allowed || !request.topics || !call.broker.settings().auto_create_topics) return out;
   const metadata::ImagePtr image = call.broker.image(call.shard);
@@ -136,16 +136,16 @@ void HandleMetadata(CallPtr call) {
   if (!call->Decode(&request)) return;
   if (request.topics && call->version() >= kFirstThatAsksById) PreferIds(*request.topics);
   if (request.topics) DropRepeated(*request.topics, [](const auto& t) { return std::pair(t.name, t.topic_id); });
-  std::vector<broker::NewTopic> create = TopicsToCreate(*call, request);
+  std::vector<model::NewTopic> create = TopicsToCreate(*call, request);
   if (create.empty()) return Respond(std::move(call), request, {});
   std::vector<std::string> names;
   names.reserve(create.size());
-  for (const broker::NewTopic& topic : create) names.push_back(topic.name);
+  for (const model::NewTopic& topic : create) names.push_back(topic.name);
   broker::Broker& broker = call->broker;
   const ShardId shard = call->shard;
   broker.CreateTopics(shard, std::move(create), false, kAutoCreateTimeout,
                       [call = std::move(call), request = std::move(request),
-                       names = std::move(names)](std::vector<broker::CreateTopicOutcome> outcomes) mutable {
+                       names = std::move(names)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
                         std::map<std::string, Error> failed;
                         for (size_t i = 0; i < outcomes.size(); ++i) {
                           // Somebody else may have created it at the same time.

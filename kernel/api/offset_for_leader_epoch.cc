@@ -16,7 +16,7 @@ void HandleOffsetForLeaderEpoch(CallPtr call) {
   if (!call->Decode(&request)) return;
   protocol::OffsetForLeaderEpochResponse response;
   std::vector<std::pair<size_t, size_t>> places;
-  std::vector<broker::EpochQuery> items;
+  std::vector<model::EpochQuery> items;
   const metadata::ImagePtr image = call->broker.image(call->shard);
   for (const auto& topic : request.topics) {
     auto& out_topic = response.topics.emplace_back();
@@ -26,7 +26,7 @@ void HandleOffsetForLeaderEpoch(CallPtr call) {
       auto& out = out_topic.partitions.emplace_back();
       out.partition = partition.partition;
       const auto ref =
-          found.ok() ? FindPartition(**found, partition.partition) : Result<broker::PartitionRef>(found.error());
+          found.ok() ? FindPartition(**found, partition.partition) : Result<model::PartitionRef>(found.error());
       if (!ref.ok()) {
         out.error_code = ToCode(ref.error().code);
         continue;
@@ -39,7 +39,7 @@ void HandleOffsetForLeaderEpoch(CallPtr call) {
   const ShardId shard = call->shard;
   broker.OffsetForLeaderEpoch(shard, std::move(items),
                               [call = std::move(call), response = std::move(response),
-                               places = std::move(places)](std::vector<broker::EpochOutcome> outcomes) mutable {
+                               places = std::move(places)](std::vector<model::EpochOutcome> outcomes) mutable {
                                 for (size_t i = 0; i < outcomes.size(); ++i) {
                                   auto& out = response.topics[places[i].first].partitions[places[i].second];
                                   out.error_code = ToCode(outcomes[i].error);

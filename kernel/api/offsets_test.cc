@@ -130,8 +130,8 @@ TEST_F(OffsetsTest, APartitionNamedMoreThanOnceIsRefused) {
 }
 
 TEST_F(OffsetsTest, TheEarliestOffsetComesWithTheEpochOfItsRecord) {
-  EXPECT_EQ(List(broker::kEarliestTimestamp).leader_epoch, 1);
-  EXPECT_EQ(List(broker::kEarliestTimestamp, 1).leader_epoch, 2) << "an empty partition has the current epoch";
+  EXPECT_EQ(List(model::kEarliestTimestamp).leader_epoch, 1);
+  EXPECT_EQ(List(model::kEarliestTimestamp, 1).leader_epoch, 2) << "an empty partition has the current epoch";
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ inline std::vector<int32_t> Ids(const std::vector<NodeId>& nodes) {
 
 template <class WirePartition>
 void FillPartition(const Call& call, const metadata::Partition& partition, int32_t index, WirePartition& out) {
-  const broker::LeaderInfo leader = call.broker.leader(call.shard, partition.group);
+  const model::LeaderInfo leader = call.broker.leader(call.shard, partition.group);
   // One that is gone is not named, else producers without keys go on writing to it.
   const bool led = leader.leader != NodeId(0) && call.broker.IsAlive(call.shard, leader.leader);
   out.error_code = led ? int16_t{0} : ToCode(ErrorCode::kLeaderNotAvailable);

@@ -32,7 +32,7 @@ struct Work {
   CallPtr call;
   ProduceResponse response;
   std::vector<Place> places;
-  broker::Acks acks = broker::Acks::kAll;
+  model::Acks acks = model::Acks::kAll;
 };
 
 // Versions 0 to 2 carry message sets of an older magic. No client sends them after it has seen the table: see there.
@@ -40,7 +40,7 @@ void RefuseOldVersion(CallPtr call) {
   call->Close("Produce version " + std::to_string(call->version()) + ": record batches need version 3 or later");
 }
 
-void Fill(ProduceResponse::PartitionProduceResponse& out, const broker::ProduceOutcome& outcome) {
+void Fill(ProduceResponse::PartitionProduceResponse& out, const model::ProduceOutcome& outcome) {
   out.error_code = ToCode(outcome.error);
   out.error_message = ToMessage(outcome.error);
   for (const records::BadRecord& bad : outcome.bad_records) out.record_errors.push_back({bad.index, bad.why});
@@ -52,7 +52,7 @@ void Fill(ProduceResponse::PartitionProduceResponse& out, const broker::ProduceO
   }
 }
 
-void Finish(Work work, std::vector<broker::ProduceOutcome> outcomes) {
+void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   bool failed = false;
   bool moved = false;
   for (size_t i = 0; i < outcomes.size(); ++i) {
@@ -63,7 +63,7 @@ void Finish(Work work, std::vector<broker::ProduceOutcome> outcomes) {
   for (const auto& topic : work.response.responses) {
     for (const auto& partition : topic.partition_responses) failed |= partition.error_code != 0;
   }
-  if (work.acks == broker::Acks::kNone) {
+  if (work.acks == model::Acks::kNone) {
     // The client hears nothing; a closed connection is the only sign that something went wrong, as with Apache Kafka.
     if (failed) return work.call->Close("a Produce request with acks=0 failed");
     return work.call->NoReply();
@@ -81,7 +81,7 @@ void HandleProduce(CallPtr call) {
   ProduceRequest request;
   if (!call->Decode(&request)) return;
   Work work;
-  broker::ProduceRequest ask;
+  model::ProduceRequest ask;
   std::optional<Error> refused;
   if (request.acks != 0 && request.acks != 1 && request.acks != -1) {
     refused = Error{ErrorCode::kInvalidArgument, "acks is 0, 1 or -1"};
@@ -98,7 +98,7 @@ void HandleProduce(CallPtr call) {
       out.index = partition.index;
       out.base_offset = -1;
       const auto ref =
-          found.ok() ? FindPartition(**found, partition.index) : Result<broker::PartitionRef>(found.error());
+          found.ok() ? FindPartition(**found, partition.index) : Result<model::PartitionRef>(found.error());
       if (refused || !ref.ok()) {
         const Error& error = refused ? *refused : ref.error();
         out.error_code = request.acks < -1 || request.acks > 1
@@ -112,8 +112,8 @@ void HandleProduce(CallPtr call) {
     }
   }
   // The log caches them for long.
-  for (broker::ProduceItem& item : ask.items) DetachIfSmall(item.records, call->reader.position() / ask.items.size());
-  work.acks = refused ? broker::Acks::kAll : static_cast<broker::Acks>(request.acks);
+  for (model::ProduceItem& item : ask.items) DetachIfSmall(item.records, call->reader.position() / ask.items.size());
+  work.acks = refused ? model::Acks::kAll : static_cast<model::Acks>(request.acks);
   ask.acks = work.acks;
   ask.timeout = std::chrono::milliseconds(request.timeout_ms);
   ask.zstd_allowed = call->version() >= kFirstWithZstd;
@@ -122,7 +122,7 @@ void HandleProduce(CallPtr call) {
   broker::Broker& broker = call->broker;
   const ShardId shard = call->shard;
   work.call = std::move(call);
-  broker.Produce(shard, std::move(ask), [work = std::move(work)](std::vector<broker::ProduceOutcome> outcomes) mutable {
+  broker.Produce(shard, std::move(ask), [work = std::move(work)](std::vector<model::ProduceOutcome> outcomes) mutable {
     Finish(std::move(work), std::move(outcomes));
   });
 }

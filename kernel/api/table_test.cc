@@ -189,7 +189,7 @@ class TableTest : public ApiTest {
  protected:
   void SetUp() override {
     SetLogLevel(LogLevel::kError);
-    broker::Settings settings;
+    model::Settings settings;
     settings.groups.initial_rebalance_delay = Duration(0);
     StartBroker(settings);
     topic_ = CreateTopic("t", 2);

@@ -144,7 +144,7 @@ class ApiTest : public ::testing::Test {
     if (broker_) broker_->Stop();
   }
 
-  void StartBroker(const broker::Settings& settings) {
+  void StartBroker(const model::Settings& settings) {
     services_.reset();
     broker_ = std::make_unique<broker::TestBroker>(2, settings);
     broker_->coordinators = coordinators_;
@@ -242,7 +242,7 @@ class ApiTest : public ::testing::Test {
     request.topics.back().partitions.push_back(p);
   }
 
-  broker::TransactionCoordinators* coordinators_ = nullptr;  // set it before the broker starts
+  partition::TransactionCoordinators* coordinators_ = nullptr;  // set it before the broker starts
   std::unique_ptr<broker::TestBroker> broker_;
   std::unique_ptr<Services> services_;
   std::chrono::microseconds round_trip_{0};  // to the client

@@ -35,95 +35,93 @@ class FakeBroker final : public broker::Broker {
     return topic;
   }
 
-  const broker::Settings& settings() const override { return settings_; }
+  const model::Settings& settings() const override { return settings_; }
   metadata::ImagePtr image(ShardId) const override { return image_; }
-  broker::LeaderInfo leader(ShardId, GroupId group) const override {
+  model::LeaderInfo leader(ShardId, GroupId group) const override {
     const auto found = leaders.find(group);
-    return found == leaders.end() ? broker::LeaderInfo{} : found->second;
+    return found == leaders.end() ? model::LeaderInfo{} : found->second;
   }
   std::vector<NodeId> in_sync(ShardId, GroupId) const override { return {}; }
   bool IsAlive(ShardId, NodeId node) const override { return alive.contains(node); }
 
   using Outcomes = std::vector<std::optional<Error>>;
-  void ReassignPartitions(ShardId, std::vector<broker::PartitionMove> asked, std::chrono::milliseconds,
-                          broker::Callback<Outcomes> done) override {
+  void ReassignPartitions(ShardId, std::vector<model::PartitionMove> asked, std::chrono::milliseconds,
+                          Callback<Outcomes> done) override {
     moves = std::move(asked);
     done(Answer(moves.size()));
   }
-  void ElectLeaders(ShardId, std::vector<broker::PartitionElection> asked, std::chrono::milliseconds,
-                    broker::Callback<Outcomes> done) override {
+  void ElectLeaders(ShardId, std::vector<model::PartitionElection> asked, std::chrono::milliseconds,
+                    Callback<Outcomes> done) override {
     elections = std::move(asked);
     done(Answer(elections.size()));
   }
 
-  void Produce(ShardId, broker::ProduceRequest, broker::Callback<std::vector<broker::ProduceOutcome>>) override {}
-  void Fetch(ShardId, broker::FetchRequest asked, broker::Callback<std::vector<broker::FetchOutcome>> done) override {
+  void Produce(ShardId, model::ProduceRequest, Callback<std::vector<model::ProduceOutcome>>) override {}
+  void Fetch(ShardId, model::FetchRequest asked, Callback<std::vector<model::FetchOutcome>> done) override {
     fetched = std::move(asked.items);
-    std::vector<broker::FetchOutcome> answers(fetched.size());
+    std::vector<model::FetchOutcome> answers(fetched.size());
     const Outcomes errors = Answer(answers.size());
     for (size_t i = 0; i < answers.size(); ++i) answers[i].error = errors[i];
     done(std::move(answers));
   }
-  void ListOffsets(ShardId, std::vector<broker::ListOffsetItem> asked,
-                   broker::Callback<std::vector<broker::ListOffsetOutcome>> done) override {
-    std::vector<broker::ListOffsetOutcome> answers(asked.size());
+  void ListOffsets(ShardId, std::vector<model::ListOffsetItem> asked,
+                   Callback<std::vector<model::ListOffsetOutcome>> done) override {
+    std::vector<model::ListOffsetOutcome> answers(asked.size());
     const Outcomes errors = Answer(answers.size());
     for (size_t i = 0; i < answers.size(); ++i) answers[i].error = errors[i];
     done(std::move(answers));
   }
-  void OffsetForLeaderEpoch(ShardId, std::vector<broker::EpochQuery>,
-                            broker::Callback<std::vector<broker::EpochOutcome>>) override {}
-  void DeleteRecords(ShardId, std::vector<broker::DeleteRecordsItem>,
-                     broker::Callback<std::vector<broker::DeleteRecordsOutcome>>) override {}
-  void CreateTopics(ShardId, std::vector<broker::NewTopic> asked, bool, std::chrono::milliseconds,
-                    broker::Callback<std::vector<broker::CreateTopicOutcome>> done) override {
-    std::vector<broker::CreateTopicOutcome> answers(asked.size());
+  void OffsetForLeaderEpoch(ShardId, std::vector<model::EpochQuery>,
+                            Callback<std::vector<model::EpochOutcome>>) override {}
+  void DeleteRecords(ShardId, std::vector<model::DeleteRecordsItem>,
+                     Callback<std::vector<model::DeleteRecordsOutcome>>) override {}
+  void CreateTopics(ShardId, std::vector<model::NewTopic> asked, bool, std::chrono::milliseconds,
+                    Callback<std::vector<model::CreateTopicOutcome>> done) override {
+    std::vector<model::CreateTopicOutcome> answers(asked.size());
     const Outcomes errors = Answer(answers.size());
     for (size_t i = 0; i < answers.size(); ++i) answers[i].error = errors[i];
     done(std::move(answers));
   }
-  void CatchUpWithMetadata(ShardId, broker::Callback<Status> done) override {
+  void CatchUpWithMetadata(ShardId, Callback<Status> done) override {
     if (news) std::exchange(news, nullptr)();
     done({});
   }
-  void DeleteTopics(ShardId, std::vector<TopicId> asked, std::chrono::milliseconds,
-                    broker::Callback<Outcomes> done) override {
+  void DeleteTopics(ShardId, std::vector<TopicId> asked, std::chrono::milliseconds, Callback<Outcomes> done) override {
     deleted = std::move(asked);
     done(Answer(deleted.size()));
   }
-  void CreatePartitions(ShardId, std::vector<broker::NewPartitions>, bool, std::chrono::milliseconds,
-                        broker::Callback<Outcomes>) override {}
-  void ChangeTopicConfigs(ShardId, std::vector<broker::TopicConfigChange>, bool, std::chrono::milliseconds,
-                          broker::Callback<Outcomes>) override {}
-  std::optional<broker::PartitionRef> CoordinatorOf(ShardId, const std::string&) const override { return coordinator; }
-  void PrepareGroups(ShardId, broker::Callback<Status>) override {}
-  void SizesOfReplicas(ShardId, broker::Callback<std::vector<broker::ReplicaSize>>) override {}
-  void DescribeMetadataQuorum(ShardId, broker::Callback<Result<broker::QuorumReport>>) override {}
-  void ListGroups(ShardId, groups::ListGroups, broker::Callback<groups::ListGroupsReply>) override {}
-  void AskGroup(ShardId, const std::string&, groups::Request request,
-                broker::Callback<groups::Response> done) override {
+  void CreatePartitions(ShardId, std::vector<model::NewPartitions>, bool, std::chrono::milliseconds,
+                        Callback<Outcomes>) override {}
+  void ChangeTopicConfigs(ShardId, std::vector<model::TopicConfigChange>, bool, std::chrono::milliseconds,
+                          Callback<Outcomes>) override {}
+  std::optional<model::PartitionRef> CoordinatorOf(ShardId, const std::string&) const override { return coordinator; }
+  void PrepareGroups(ShardId, Callback<Status>) override {}
+  void SizesOfReplicas(ShardId, Callback<std::vector<model::ReplicaSize>>) override {}
+  void DescribeMetadataQuorum(ShardId, Callback<Result<model::QuorumReport>>) override {}
+  void ListGroups(ShardId, groups::ListGroups, Callback<groups::ListGroupsReply>) override {}
+  void AskGroup(ShardId, const std::string&, groups::Request request, Callback<groups::Response> done) override {
     group_requests.emplace_back(std::move(request), std::move(done));
   }
-  std::optional<broker::PartitionRef> TransactionCoordinatorOf(ShardId, const std::string&) const override {
+  std::optional<model::PartitionRef> TransactionCoordinatorOf(ShardId, const std::string&) const override {
     return coordinator;
   }
-  void PrepareTransactions(ShardId, broker::Callback<Status>) override {}
-  void ListTransactions(ShardId, txn::ListTransactions, broker::Callback<txn::ListTransactionsReply>) override {}
-  void AskTransactionCoordinator(ShardId, const std::string&, txn::Request, broker::Callback<txn::Response>) override {}
-  void DescribeProducers(ShardId, std::vector<broker::PartitionRef>,
-                         broker::Callback<std::vector<broker::ProducersOutcome>>) override {}
-  void AllocateProducerId(ShardId, broker::Callback<Result<broker::NewProducerId>> done) override {
+  void PrepareTransactions(ShardId, Callback<Status>) override {}
+  void ListTransactions(ShardId, txn::ListTransactions, Callback<txn::ListTransactionsReply>) override {}
+  void AskTransactionCoordinator(ShardId, const std::string&, txn::Request, Callback<txn::Response>) override {}
+  void DescribeProducers(ShardId, std::vector<model::PartitionRef>,
+                         Callback<std::vector<model::ProducersOutcome>>) override {}
+  void AllocateProducerId(ShardId, Callback<Result<model::NewProducerId>> done) override {
     done(Error{ErrorCode::kTimedOut, "the metadata group has no leader"});
   }
 
   std::set<NodeId> alive;
-  std::map<GroupId, broker::LeaderInfo> leaders;
-  std::optional<broker::PartitionRef> coordinator;                                            // of every group
-  std::vector<broker::PartitionMove> moves;                                                   // asked for last
-  std::vector<broker::PartitionElection> elections;                                           // likewise
-  std::vector<TopicId> deleted;                                                               // likewise
-  std::vector<broker::FetchItem> fetched;                                                     // likewise
-  std::deque<std::pair<groups::Request, broker::Callback<groups::Response>>> group_requests;  // for a test to answer
+  std::map<GroupId, model::LeaderInfo> leaders;
+  std::optional<model::PartitionRef> coordinator;                                     // of every group
+  std::vector<model::PartitionMove> moves;                                            // asked for last
+  std::vector<model::PartitionElection> elections;                                    // likewise
+  std::vector<TopicId> deleted;                                                       // likewise
+  std::vector<model::FetchItem> fetched;                                              // likewise
+  std::deque<std::pair<groups::Request, Callback<groups::Response>>> group_requests;  // for a test to answer
   std::function<void()> news;  // of other nodes, not heard here yet
   Outcomes outcomes;           // the answers to come; none: all went well
 
@@ -133,7 +131,7 @@ class FakeBroker final : public broker::Broker {
     return std::exchange(outcomes, {});
   }
 
-  broker::Settings settings_;
+  model::Settings settings_;
   metadata::ImagePtr image_;
   uint8_t topics_ = 0;
 };

@@ -75,7 +75,7 @@ TEST_F(TopicsTest, ACreatedTopicIsDescribedAndReady) {
 }
 
 TEST_F(TopicsTest, DefaultsFillInWhatTheClientLeavesOut) {
-  broker::Settings settings;
+  model::Settings settings;
   settings.default_partitions = 5;
   StartBroker(settings);
   EXPECT_EQ(Create(New("d", -1, -1)).num_partitions, 5);
@@ -326,7 +326,7 @@ TEST_F(TopicsTest, MetadataCreatesWhatItMay) {
   old.topics.emplace().emplace_back().name = "by-version-1";
   EXPECT_EQ(Reply(old, 1).topics[0].error_code, 0) << "older versions cannot say whether they want it";
 
-  broker::Settings settings;
+  model::Settings settings;
   settings.auto_create_topics = false;
   StartBroker(settings);
   EXPECT_EQ(Metadata(std::vector<std::string>{"new"}, true).topics[0].error_code,

@@ -5,22 +5,22 @@
 #include <list>
 
 #include "kernel/api/test_api.h"
-#include "kernel/broker/transactions.h"
+#include "kernel/partition/transactions.h"
 
 namespace chronik::api {
 namespace {
 
-using broker::TransactionMarker;
-using broker::TransactionQuestion;
+using model::TransactionMarker;
+using model::TransactionQuestion;
 
 constexpr int64_t kPid = 4000;
 constexpr int16_t kLastV1 = 11;  // of Produce
 constexpr int16_t kV2 = 12;
 
 // Keeps every question until the test answers it.
-class FakeCoordinator final : public broker::TransactionCoordinators {
+class FakeCoordinator final : public partition::TransactionCoordinators {
  public:
-  void AskTransaction(ShardId, TransactionQuestion question, broker::Callback<Status> done) override {
+  void AskTransaction(ShardId, TransactionQuestion question, Callback<Status> done) override {
     questions.push_back(std::move(question));
     answers_.push_back(std::move(done));
     if (answers_at_once) Answer({});
@@ -41,7 +41,7 @@ class FakeCoordinator final : public broker::TransactionCoordinators {
   std::vector<TransactionQuestion> questions;
 
  private:
-  std::list<broker::Callback<Status>> answers_;
+  std::list<Callback<Status>> answers_;
   std::list<UniqueFunction<void()>> pending_;
 };
 
@@ -78,7 +78,7 @@ class TransactionsTest : public ApiTest {
     Run();
     return asked.Get().responses.at(0).partition_responses.at(0);
   }
-  broker::PartitionRef Ref(const std::string& topic = "t", int32_t partition = 0) {
+  model::PartitionRef Ref(const std::string& topic = "t", int32_t partition = 0) {
     const auto found = broker_->image().FindTopic(topic);
     return {found->id, PartitionId(partition), found->partitions[static_cast<size_t>(partition)].group};
   }
@@ -445,7 +445,7 @@ class TransactionalOffsetsTest : public TransactionsTest {
     Run();
     return asked.Get().topics.at(0).partitions.at(0).error_code;
   }
-  broker::PartitionRef GroupPartition() { return *broker_->broker->CoordinatorOf(ShardId(0), "g"); }
+  model::PartitionRef GroupPartition() { return *broker_->broker->CoordinatorOf(ShardId(0), "g"); }
   std::optional<Error> EndOffsets(int16_t epoch, bool commit, bool epoch_is_new = false) {
     return Mark({GroupPartition(), ProducerId(kPid), epoch, 1, commit, epoch_is_new});
   }

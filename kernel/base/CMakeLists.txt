@@ -5,4 +5,4 @@ chronik_library(chronik_base
   SOURCES bytes.cc crc32c.cc ids.cc invariant.cc log.cc record_wire.cc regular_expression.cc result.cc wire.cc
   PUBLIC chronik_interfaces
   PRIVATE isal PkgConfig::RE2)
-chronik_test(base_test SOURCES base_test.cc LIBS chronik_base)
+chronik_test(base_test SOURCES async_test.cc base_test.cc LIBS chronik_base)

@@ -35,7 +35,8 @@ class TestThreads {
     void Cancel(TimerId id) override {
       std::erase_if(all_.timers_, [&](const auto& timer) { return timer.first.second == id; });
     }
-    bool InThread() const override { return all_.running_ == this; }
+    // Between tasks, the test itself may act for any thread.
+    bool InThread() const override { return all_.running_ == this || all_.running_ == nullptr; }
 
     // While held, what was posted here waits: the way to let other threads win a race.
     void Hold(bool held) { held_ = held; }

@@ -19,17 +19,17 @@ class BackPressureTest : public ClusterTest {
   void HoldDisks(bool held) {
     for (const auto& [id, node] : nodes_) node->disk_thread.Hold(held);
   }
-  void Send(size_t count, size_t bytes, Acks acks, milliseconds timeout = seconds(30)) {
+  void Send(size_t count, size_t bytes, model::Acks acks, milliseconds timeout = seconds(30)) {
     for (size_t i = 0; i < count; ++i) {
       records::BatchBuilder builder;
       builder.Add(nodes_.at(1)->shards[0]->WallNow(), std::nullopt, AsBytes(std::string(bytes, 'x')));
-      ProduceRequest request;
+      model::ProduceRequest request;
       request.acks = acks;
       request.timeout = timeout;
       request.items.push_back({partition_, builder.Build()});
       nodes_.at(1)->shards[0]->Post([this, number = sent_++, request = std::move(request)]() mutable {
         At(1).Produce(ShardId(0), std::move(request),
-                      [this, number](std::vector<ProduceOutcome> outcomes) { outcomes_[number] = outcomes[0]; });
+                      [this, number](std::vector<model::ProduceOutcome> outcomes) { outcomes_[number] = outcomes[0]; });
       });
     }
     threads_.Run();
@@ -43,13 +43,13 @@ class BackPressureTest : public ClusterTest {
   }
   int64_t Appended() { return At(1).replica(partition_.group)->log_end_offset().value; }
 
-  PartitionRef partition_;
+  model::PartitionRef partition_;
   size_t sent_ = 0;
-  std::map<size_t, ProduceOutcome> outcomes_;
+  std::map<size_t, model::ProduceOutcome> outcomes_;
 };
 
 TEST_F(BackPressureTest, BatchesBeyondTheLimitWaitInOrderForEveryAcksValue) {
-  for (const Acks acks : {Acks::kNone, Acks::kLeader, Acks::kAll}) {
+  for (const model::Acks acks : {model::Acks::kNone, model::Acks::kLeader, model::Acks::kAll}) {
     const size_t before = sent_;
     HoldDisks(true);
     Send(20, 1'000'000, acks);
@@ -64,17 +64,17 @@ TEST_F(BackPressureTest, BatchesBeyondTheLimitWaitInOrderForEveryAcksValue) {
 
 TEST_F(BackPressureTest, ABurstOfSmallBatchesDoesNotEmptyTheIsr) {
   HoldDisks(true);
-  Send(1500, 10, Acks::kAll);
+  Send(1500, 10, model::Acks::kAll);
   threads_.Advance(seconds(1));
-  Send(10, 10, Acks::kAll);
+  Send(10, 10, model::Acks::kAll);
   HoldDisks(false);
   ExpectAllInOrder();
 }
 
 TEST_F(BackPressureTest, TheTimeoutOfAQueuedBatchStartsWhenItIsAppended) {
   HoldDisks(true);
-  Send(16, 1'000'000, Acks::kNone, milliseconds(100));
-  Send(2, 1'000'000, Acks::kLeader, milliseconds(100));
+  Send(16, 1'000'000, model::Acks::kNone, milliseconds(100));
+  Send(2, 1'000'000, model::Acks::kLeader, milliseconds(100));
   threads_.Advance(milliseconds(800));
   EXPECT_TRUE(outcomes_.empty());
   HoldDisks(false);
@@ -83,7 +83,7 @@ TEST_F(BackPressureTest, TheTimeoutOfAQueuedBatchStartsWhenItIsAppended) {
 
 TEST_F(BackPressureTest, QueuedBatchesAreRefusedWhenLeadershipIsLost) {
   CutOff(1);
-  Send(20, 1'000'000, Acks::kAll);
+  Send(20, 1'000'000, model::Acks::kAll);
   Until([this] { return outcomes_.size() == sent_; });
   for (size_t number = 16; number < sent_; ++number)
     EXPECT_EQ(outcomes_[number].error.value_or(Error{}).code, ErrorCode::kNotLeader);
@@ -91,7 +91,7 @@ TEST_F(BackPressureTest, QueuedBatchesAreRefusedWhenLeadershipIsLost) {
 
 TEST_F(BackPressureTest, QueuedBatchesAreAnsweredWhenTheBrokerStops) {
   CutOff(1);
-  Send(20, 1'000'000, Acks::kAll);
+  Send(20, 1'000'000, model::Acks::kAll);
   Stop(1);
   ASSERT_EQ(outcomes_.size(), sent_);
   for (const auto& [number, outcome] : outcomes_) EXPECT_TRUE(outcome.error) << number;

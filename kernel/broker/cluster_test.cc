@@ -62,13 +62,13 @@ TEST_F(ClusterTest, ATopicMadeAnywhereIsKnownEverywhereAndLedEvenly) {
 
 TEST_F(ClusterTest, TopicsOfOneRequestAreLedEvenly) {
   StartAll();
-  std::vector<NewTopic> topics(9);
+  std::vector<model::NewTopic> topics(9);
   for (size_t i = 0; i < topics.size(); ++i) topics[i].name = "t" + std::to_string(i);
-  std::optional<std::vector<CreateTopicOutcome>> outcomes;
+  std::optional<std::vector<model::CreateTopicOutcome>> outcomes;
   At(1).CreateTopics(kHome, topics, false, seconds(10), [&](auto said) { outcomes = std::move(said); });
   Until([&] { return outcomes.has_value(); });
   std::map<uint64_t, int> led;
-  for (const NewTopic& topic : topics)
+  for (const model::NewTopic& topic : topics)
     ++led[At(1).image(kHome)->FindTopic(topic.name)->partitions[0].replicas[0].value];
   EXPECT_THAT(led, testing::ElementsAre(std::pair(1, 3), std::pair(2, 3), std::pair(3, 3)));
 }
@@ -90,8 +90,8 @@ TEST_F(ClusterTest, NoTopicIsPromisedLargerMessagesThanTheStoreTakes) {
   EXPECT_THAT(refused->message, HasSubstr("log store"));
   ASSERT_FALSE(CreateTopic(1, "t", 1, {{"max.message.bytes", "8000000"}}));
   std::optional<std::vector<std::optional<Error>>> altered;
-  At(1).ChangeTopicConfigs(kHome, {{"t", false, {{"max.message.bytes", ConfigChange::How::kSet, "9000000"}}}}, false,
-                           seconds(5), [&](auto outcomes) { altered = std::move(outcomes); });
+  At(1).ChangeTopicConfigs(kHome, {{"t", false, {{"max.message.bytes", model::ConfigChange::How::kSet, "9000000"}}}},
+                           false, seconds(5), [&](auto outcomes) { altered = std::move(outcomes); });
   Until([&] { return altered.has_value(); });
   ASSERT_TRUE(altered->front());
   EXPECT_EQ(altered->front()->code, ErrorCode::kInvalidConfig);
@@ -101,18 +101,18 @@ TEST_F(ClusterTest, APartitionIsServedByItsLeaderAndTheOthersSayWhoThatIs) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 3));
   for (int32_t p = 0; p < 3; ++p) {
-    const PartitionRef partition = Ref(1, "t", p);
+    const model::PartitionRef partition = Ref(1, "t", p);
     const uint64_t leader = Leader(1, "t", p);
     const uint64_t other = leader % 3 + 1;
-    const ProduceOutcome refused = Produce(other, partition, "elsewhere");
+    const model::ProduceOutcome refused = Produce(other, partition, "elsewhere");
     ASSERT_TRUE(refused.error);
     EXPECT_EQ(refused.error->code, ErrorCode::kNotLeader);
     EXPECT_EQ(refused.leader.leader, NodeId(leader));
-    const ProduceOutcome taken = Produce(leader, partition, "here");
+    const model::ProduceOutcome taken = Produce(leader, partition, "here");
     EXPECT_FALSE(taken.error);
     EXPECT_EQ(taken.base_offset, Offset(0));
     EXPECT_GT(Fetch(leader, partition, Offset(0)).records.size(), 0u);
-    const FetchOutcome away = Fetch(other, partition, Offset(0));
+    const model::FetchOutcome away = Fetch(other, partition, Offset(0));
     ASSERT_TRUE(away.error);
     EXPECT_EQ(away.error->code, ErrorCode::kNotLeader);
     EXPECT_EQ(away.leader.leader, NodeId(leader));
@@ -122,7 +122,7 @@ TEST_F(ClusterTest, APartitionIsServedByItsLeaderAndTheOthersSayWhoThatIs) {
 TEST_F(ClusterTest, OnlyALeaderThatIsProvenToBeOneSaysThatAnOffsetIsAboveTheEnd) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   ASSERT_FALSE(Produce(leader, partition, "value").error);
   EXPECT_EQ(Fetch(leader, partition, Offset(2)).error->code, ErrorCode::kOffsetOutOfRange);
@@ -134,7 +134,7 @@ TEST_F(ClusterTest, AFollowerServesWhatIsCommittedAndNoMoreWhileItHearsFromALead
   follower_reads_ = true;
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t follower = leader % 3 + 1;
   const uint64_t other = follower % 3 + 1;
@@ -160,14 +160,14 @@ TEST_F(ClusterTest, AFollowerDoesNotServeAClientThatKnowsOnlyLeaders) {
   follower_reads_ = true;
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   ASSERT_FALSE(Produce(leader, partition, "x").error);
   Until([&] { return !Fetch(leader % 3 + 1, partition, Offset(0)).error; });
-  FetchItem item{partition, Offset(0)};
+  model::FetchItem item{partition, Offset(0)};
   item.leader_only = true;
   EXPECT_FALSE(Fetch(leader, item).error);
-  const FetchOutcome refused = Fetch(leader % 3 + 1, item);
+  const model::FetchOutcome refused = Fetch(leader % 3 + 1, item);
   ASSERT_TRUE(refused.error);
   EXPECT_EQ(refused.error->code, ErrorCode::kNotLeader);
 }
@@ -175,7 +175,7 @@ TEST_F(ClusterTest, AFollowerDoesNotServeAClientThatKnowsOnlyLeaders) {
 TEST_F(ClusterTest, ALeaderWhoseDiskIsFullAnswersNoReaderInPlaceOfItsSuccessor) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t full = Leader(1, "t", 0);
   ASSERT_FALSE(Produce(full, partition, "before").error);
   nodes_.at(full)->disk->FailWith(CHR_E_NO_SPACE);
@@ -183,7 +183,7 @@ TEST_F(ClusterTest, ALeaderWhoseDiskIsFullAnswersNoReaderInPlaceOfItsSuccessor) 
   const uint64_t witness = full % 3 + 1;
   Until([&] { return Leader(witness, "t", 0) != full && Leader(witness, "t", 0) != 0; });
   ASSERT_FALSE(Produce(Leader(witness, "t", 0), partition, "after").error);
-  const FetchOutcome stale = Fetch(full, partition, Offset(0));
+  const model::FetchOutcome stale = Fetch(full, partition, Offset(0));
   ASSERT_TRUE(stale.error) << "it would say that the log ends at " << stale.high_watermark;
   EXPECT_EQ(stale.error->code, ErrorCode::kNotLeader);
   nodes_.at(full)->disk->FailWith(CHR_OK);
@@ -192,7 +192,7 @@ TEST_F(ClusterTest, ALeaderWhoseDiskIsFullAnswersNoReaderInPlaceOfItsSuccessor) 
 TEST_F(ClusterTest, WhileAllDisksAreFullRecordsCanBeDeleted) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   for (int i = 0; i < 5; ++i) ASSERT_FALSE(Produce(Leader(1, "t", 0), partition, "before").error);
   for (auto& [id, node] : nodes_) node->disk->FailClientsWith(CHR_E_NO_SPACE);
   const auto leader = [&] { return Leader(1, "t", 0) == 0 ? 1 : Leader(1, "t", 0); };
@@ -206,7 +206,7 @@ TEST_F(ClusterTest, WhileAllDisksAreFullRecordsCanBeDeleted) {
     threads_.Advance(std::chrono::seconds(1));
   }
   EXPECT_EQ(nodes_.at(1)->disk->appends(), written) << "there is only so much room for elections";
-  const DeleteRecordsOutcome deleted = DeleteRecords(leader(), partition, Offset(4));
+  const model::DeleteRecordsOutcome deleted = DeleteRecords(leader(), partition, Offset(4));
   EXPECT_FALSE(deleted.error) << *deleted.error;
   for (auto& [id, node] : nodes_) node->disk->FailClientsWith(CHR_OK);
   threads_.Advance(std::chrono::seconds(2));
@@ -216,7 +216,7 @@ TEST_F(ClusterTest, WhileAllDisksAreFullRecordsCanBeDeleted) {
 TEST_F(ClusterTest, APartitionIsLedByOneWhoseDiskHasRoom) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t full = Leader(1, "t", 0);
   const uint64_t witness = full % 3 + 1;
   nodes_.at(full)->disk->FailClientsWith(CHR_E_NO_SPACE);
@@ -232,7 +232,7 @@ TEST_F(ClusterTest, APartitionIsLedByOneWhoseDiskHasRoom) {
 TEST_F(ClusterTest, LosesNothingAndGoesOnWhenALeaderDiesAndComesBack) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t first = Leader(1, "t", 0);
   for (int i = 0; i < 5; ++i) ASSERT_FALSE(Produce(first, partition, "before").error);
   const Instant death = network_thread_.Now();
@@ -242,7 +242,7 @@ TEST_F(ClusterTest, LosesNothingAndGoesOnWhenALeaderDiesAndComesBack) {
   EXPECT_LT(network_thread_.Now() - death, milliseconds(500)) << "a broken connection must start an election at once";
   const uint64_t second = Leader(witness, "t", 0);
   Until([&] { return Fetch(second, partition, Offset(0)).high_watermark == Offset(5); });
-  const ProduceOutcome after = Produce(second, partition, "after");
+  const model::ProduceOutcome after = Produce(second, partition, "after");
   EXPECT_FALSE(after.error);
   EXPECT_EQ(after.base_offset, Offset(5));
   ASSERT_FALSE(CreateTopic(second, "made without one node", 1).has_value() == false)
@@ -273,7 +273,7 @@ TEST_F(ClusterTest, EveryNodeKnowsWhoIsInSync) {
   using testing::ElementsAre;
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   for (uint64_t at = 1; at <= 3; ++at) {
     Until([&] { return At(at).in_sync(kHome, partition.group).size() == 3; });
@@ -314,7 +314,7 @@ TEST_F(ClusterTest, ALeaderThatIsBusySinceItsElectionSeesWhoIsGoneAsWell) {
 TEST_F(ClusterTest, AnOperatorMovesALeadershipThroughAnyNode) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 2));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   for (uint64_t at = 1; at <= 3; ++at) {
     const uint64_t before = Leader(at, "t", 0);
     const uint64_t to = before % 3 + 1;
@@ -340,7 +340,7 @@ TEST_F(ClusterTest, AnOperatorMovesALeadershipThroughAnyNode) {
 TEST_F(ClusterTest, AnOperatorSeesEachPartitionAndAStuckShardHidesOnlyItsOwn) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 2));
-  const PartitionRef first = Ref(1, "t", 0);
+  const model::PartitionRef first = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   ASSERT_FALSE(Produce(leader, first, "one").error);
   threads_.Advance(seconds(1));
@@ -348,7 +348,7 @@ TEST_F(ClusterTest, AnOperatorSeesEachPartitionAndAStuckShardHidesOnlyItsOwn) {
     const auto reports = Partitions(at, "");
     ASSERT_TRUE(reports.ok()) << reports.error();
     ASSERT_EQ(reports->size(), 2u);
-    const PartitionReport& report = reports->front();
+    const model::PartitionReport& report = reports->front();
     EXPECT_EQ(report.leader.leader, NodeId(leader));
     EXPECT_EQ(report.in_sync.size(), 3u);
     EXPECT_EQ(report.min_in_sync, 2);
@@ -356,7 +356,7 @@ TEST_F(ClusterTest, AnOperatorSeesEachPartitionAndAStuckShardHidesOnlyItsOwn) {
     EXPECT_EQ(report.local->high_watermark, Offset(1));
     EXPECT_EQ(report.local->last_index, LogIndex(2)) << "the leader's no-op, and the record";
     EXPECT_EQ(report.local->followers.size(), at == leader ? 2u : 0u);
-    for (const FollowerReport& follower : report.local->followers) {
+    for (const model::FollowerReport& follower : report.local->followers) {
       EXPECT_EQ(follower.match, LogIndex(2));
       EXPECT_EQ(follower.lag_entries, 0u);
     }
@@ -367,7 +367,7 @@ TEST_F(ClusterTest, AnOperatorSeesEachPartitionAndAStuckShardHidesOnlyItsOwn) {
   nodes_.at(2)->shards[1]->Hold(false);
   ASSERT_TRUE(reports.ok()) << reports.error();
   int stuck = 0;
-  for (const PartitionReport& report : *reports) {
+  for (const model::PartitionReport& report : *reports) {
     EXPECT_EQ(report.stuck, !report.local.has_value());
     stuck += report.stuck ? 1 : 0;
   }
@@ -378,15 +378,15 @@ TEST_F(ClusterTest, EveryNodeTellsTheSameOfTheMetadatasQuorum) {
   StartAll();
   for (uint64_t at = 1; at <= 3; ++at) {
     SCOPED_TRACE("asked at node " + std::to_string(at));
-    std::optional<Result<QuorumReport>> report;
-    At(at).DescribeMetadataQuorum(kHome, [&report](Result<QuorumReport> said) { report = std::move(said); });
+    std::optional<Result<model::QuorumReport>> report;
+    At(at).DescribeMetadataQuorum(kHome, [&report](Result<model::QuorumReport> said) { report = std::move(said); });
     Until([&report] { return report.has_value(); });
     ASSERT_TRUE(report->ok()) << report->error();
     EXPECT_GE((*report)->leader.epoch, 1);
     EXPECT_GE((*report)->commit_index, LogIndex(1));
     ASSERT_EQ((*report)->members.size(), 3u);
     for (uint64_t i = 0; i < 3; ++i) {
-      const QuorumMember& member = (*report)->members[i];
+      const model::QuorumMember& member = (*report)->members[i];
       EXPECT_EQ(member.node, NodeId(i + 1));
       EXPECT_TRUE(member.votes);
       EXPECT_GE(member.match, LogIndex(1));
@@ -398,15 +398,16 @@ TEST_F(ClusterTest, EveryNodeTellsTheSameOfTheMetadatasQuorum) {
 TEST_F(ClusterTest, MinInsyncReplicasAboveAMajorityIsWaitedForAndRefusedOnceItIsOutOfReach) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "all", 1, {{"min.insync.replicas", "3"}}));
-  const PartitionRef partition = Ref(1, "all", 0);
+  const model::PartitionRef partition = Ref(1, "all", 0);
   const uint64_t leader = Leader(1, "all", 0);
   EXPECT_FALSE(Produce(leader, partition, "all three have it").error);
   Stop(leader % 3 + 1);
-  const ProduceOutcome waited = Produce(leader, partition, "committed by two, and not answered", milliseconds(500));
+  const model::ProduceOutcome waited =
+      Produce(leader, partition, "committed by two, and not answered", milliseconds(500));
   ASSERT_TRUE(waited.error);
   EXPECT_EQ(waited.error->code, ErrorCode::kTimedOut);
   Until([&] { return At(leader).in_sync(kHome, partition.group).size() == 2; });
-  const ProduceOutcome refused = Produce(leader, partition, "refused");
+  const model::ProduceOutcome refused = Produce(leader, partition, "refused");
   ASSERT_TRUE(refused.error);
   EXPECT_EQ(refused.error->code, ErrorCode::kNotEnoughReplicas);
   EXPECT_EQ(Fetch(leader, partition, Offset(0)).high_watermark, Offset(2)) << "what was refused was not appended";
@@ -449,7 +450,7 @@ TEST_F(ClusterTest, ANodeCanStopWhileItStillDropsATopic) {
 TEST_F(ClusterTest, TwoOfThreeGoneMakesItUnavailableAndNotWrong) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   ASSERT_FALSE(Produce(leader, partition, "acked").error);
   for (uint64_t id = 1; id <= 3; ++id) {
@@ -472,14 +473,14 @@ TEST_F(ClusterTest, TwoOfThreeGoneMakesItUnavailableAndNotWrong) {
 TEST_F(ClusterTest, ANodeThatWasAwayWhileRecordsWereDeletedPullsASnapshotAndGoesOn) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t away = leader % 3 + 1;
   ASSERT_FALSE(Produce(leader, ref, "seen by all").error);
   Until([&] { return Partitions(away, "t")->at(0).local->applied_index >= LogIndex(2); });
   Stop(away);
   for (int i = 0; i < 10; ++i) ASSERT_FALSE(Produce(leader, ref, "missed").error);
-  const DeleteRecordsOutcome deleted = DeleteRecords(leader, ref, Offset(8));
+  const model::DeleteRecordsOutcome deleted = DeleteRecords(leader, ref, Offset(8));
   ASSERT_FALSE(deleted.error);
   EXPECT_EQ(deleted.log_start_offset, Offset(8));
   Until([&] { return Partitions(leader, "t")->at(0).local->first_index > LogIndex(5); });
@@ -501,10 +502,10 @@ TEST_F(ClusterTest, ANodeThatWasAwayWhileRecordsWereDeletedPullsASnapshotAndGoes
 TEST_F(ClusterTest, RecordsAreNotCutOffUnderAFollowerThatIsAboutToGetThem) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   for (int i = 0; i < 10; ++i) ASSERT_FALSE(Produce(leader, ref, "x").error);
-  ASSERT_FALSE(DeleteRecords(leader, ref, kAllRecords).error);
+  ASSERT_FALSE(DeleteRecords(leader, ref, model::kAllRecords).error);
   for (uint64_t node = 1; node <= 3; ++node)
     Until([&] { return Partitions(node, "t")->at(0).local->log_start_offset == Offset(10); });
   for (uint64_t node = 1; node <= 3; ++node)
@@ -517,7 +518,7 @@ TEST_F(ClusterTest, AFollowerThatMissedMuchIsFedAtTheRateThatIsSetAndNewMessages
   tail_cache_bytes_ = 10'000;
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t away = leader % 3 + 1;
   Stop(away);

@@ -18,8 +18,8 @@ constexpr size_t kBatchesPerPartition = 4;
 // The parameter is the size of a shard's cache.
 class FetchOrderTest : public testing::TestWithParam<uint64_t> {
  protected:
-  static Settings WithCache() {
-    Settings settings;
+  static model::Settings WithCache() {
+    model::Settings settings;
     settings.tail_cache_bytes_per_shard = GetParam();
     settings.read_bytes_per_shard = 1;  // one fetch at a time
     return settings;
@@ -34,30 +34,31 @@ class FetchOrderTest : public testing::TestWithParam<uint64_t> {
     }
     node_.disk.MakeReadsPend();
   }
-  void Produce(const PartitionRef& partition) {
-    ProduceRequest request;
+  void Produce(const model::PartitionRef& partition) {
+    model::ProduceRequest request;
     request.items.push_back(
         {partition, records::BatchBuilder()
                         .Add(node_.shards[0]->WallNow(), std::nullopt, AsBytes(std::string(1000, 'x')))
                         .Build()});
     batch_bytes_ = static_cast<uint32_t>(request.items[0].records.size());
-    node_.broker->Produce(ShardId(0), std::move(request), [](const std::vector<ProduceOutcome>&) {});
+    node_.broker->Produce(ShardId(0), std::move(request), [](const std::vector<model::ProduceOutcome>&) {});
     node_.threads.Run();
   }
   // Limits count batches. `batches` gets how many each partition returned.
-  void Begin(const std::vector<PartitionRef>& order, uint32_t limit, uint32_t each, std::vector<size_t>& batches) {
-    FetchRequest request;
+  void Begin(const std::vector<model::PartitionRef>& order, uint32_t limit, uint32_t each,
+             std::vector<size_t>& batches) {
+    model::FetchRequest request;
     request.max_wait = std::chrono::milliseconds(0);
     request.max_bytes = limit * batch_bytes_;
-    for (const PartitionRef& partition : order)
+    for (const model::PartitionRef& partition : order)
       request.items.push_back({.partition = partition, .offset = Offset(0), .max_bytes = each * batch_bytes_});
-    node_.broker->Fetch(ShardId(0), std::move(request), [&batches](const std::vector<FetchOutcome>& outcomes) {
-      for (const FetchOutcome& outcome : outcomes) batches.push_back(outcome.records.parts().size());
+    node_.broker->Fetch(ShardId(0), std::move(request), [&batches](const std::vector<model::FetchOutcome>& outcomes) {
+      for (const model::FetchOutcome& outcome : outcomes) batches.push_back(outcome.records.parts().size());
     });
   }
 
   TestBroker node_{3, WithCache()};
-  std::vector<PartitionRef> partitions_;
+  std::vector<model::PartitionRef> partitions_;
   uint32_t batch_bytes_ = 0;
 };
 
@@ -69,7 +70,7 @@ TEST_P(FetchOrderTest, NoPartitionGetsRecordsWhileAnEarlierOneIsShortOfItsLimit)
     const auto each = static_cast<uint32_t>(1 + random() % kBatchesPerPartition);
     std::vector<size_t> expected;
     size_t left = limit;
-    for (const PartitionRef& partition : partitions_) {
+    for (const model::PartitionRef& partition : partitions_) {
       expected.push_back(partition.partition.value % 4 == 0 ? 0 : std::min<size_t>(left, each));
       left -= expected.back();
     }

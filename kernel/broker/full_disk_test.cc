@@ -3,8 +3,8 @@
 // deletions. Method: whole brokers over stores and a network to order, on one virtual clock.
 #include <gtest/gtest.h>
 
-#include "kernel/broker/group_host.h"
 #include "kernel/broker/test_cluster.h"
+#include "kernel/coordinator/group_host.h"
 
 namespace chronik::broker {
 namespace {
@@ -15,7 +15,7 @@ class FullDiskTest : public ClusterTest {
  protected:
   template <class Reply>
   Reply Ask(const groups::Request& request) {
-    const uint64_t leader = std::max<uint64_t>(Leader(1, kOffsetsTopic, 0), 1);
+    const uint64_t leader = std::max<uint64_t>(Leader(1, coordinator::kOffsetsTopic, 0), 1);
     std::optional<groups::Response> answer;
     nodes_.at(leader)->shards[0]->Post([&] {
       At(leader).AskGroup(ShardId(0), "g", request, [&](groups::Response response) { answer = std::move(response); });
@@ -52,7 +52,7 @@ class FullDiskTest : public ClusterTest {
 
 TEST_F(FullDiskTest, OffsetsOfADeletedTopicWaitForRoom) {
   StartAll();
-  for (const char* topic : {kOffsetsTopic, "kept", "gone"}) ASSERT_FALSE(CreateTopic(1, topic, 1));
+  for (const char* topic : {coordinator::kOffsetsTopic, "kept", "gone"}) ASSERT_FALSE(CreateTopic(1, topic, 1));
   Until([&] { return Commit("kept") == groups::GroupError::kNone; });
   ASSERT_EQ(Commit("gone"), groups::GroupError::kNone);
   for (auto& [id, node] : nodes_) node->disk->FailClientsWith(CHR_E_NO_SPACE);
@@ -103,16 +103,16 @@ TEST_F(FullDiskTest, AStartWithoutRoomForTheMetadataFails) {
 // error, would meet the next start each time, and never learn that it has read everything.
 TEST_F(FullDiskTest, WhoeverWaitsAtTheEndOfAPartitionOfOneReplicaHearsOfNoError) {
   StartAll();
-  const PartitionRef partition = CreateOn("t", {NodeId(1)}, {{"min.insync.replicas", "1"}});
+  const model::PartitionRef partition = CreateOn("t", {NodeId(1)}, {{"min.insync.replicas", "1"}});
   Until([&] { return Leader(1, "t", 0) == 1; });
   ASSERT_FALSE(Produce(1, partition, "before").error);
   nodes_.at(1)->disk->FailWith(CHR_E_NO_SPACE);
   EXPECT_TRUE(Produce(1, partition, "no room").error);
   for (int i = 0; i < 20; ++i) {
-    FetchRequest request;
+    model::FetchRequest request;
     request.max_wait = std::chrono::milliseconds(1300);
-    request.items.push_back(FetchItem{partition, Offset(1)});
-    std::optional<FetchOutcome> outcome;
+    request.items.push_back(model::FetchItem{partition, Offset(1)});
+    std::optional<model::FetchOutcome> outcome;
     nodes_.at(1)->shards[0]->Post(
         [&] { At(1).Fetch(ShardId(0), std::move(request), [&](auto outcomes) { outcome = std::move(outcomes[0]); }); });
     Until([&] { return outcome.has_value(); });

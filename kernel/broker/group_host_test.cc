@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: a coordinator of groups that begins again knows what holds, and drops what was committed for topics that went
 // while no coordinator was there. Method: a whole broker over a store to order, which is started again.
-#include "kernel/broker/group_host.h"
+#include "kernel/coordinator/group_host.h"
 
 #include <gtest/gtest.h>
 
@@ -117,7 +117,7 @@ TEST_F(GroupHostTest, OffsetsOfATopicThatWentUnheardOfGoOnceTheMetadataAreConfir
 }
 
 TEST_F(GroupHostTest, TheLogOfACoordinatorStaysAsShortAsWhatItSays) {
-  const PartitionRef partition = *broker_.broker->CoordinatorOf(kHome, "g");
+  const model::PartitionRef partition = *broker_.broker->CoordinatorOf(kHome, "g");
   const replica::Replica* const replica = broker_.broker->replica(partition.group);
   groups::OffsetCommit commit;
   commit.group = "g";
@@ -146,7 +146,7 @@ TEST_F(GroupHostTest, ABurstWaitsUntilRaftTakesIt) {
 }
 
 TEST_F(GroupHostTest, MoreThanRaftTakesAtOnceIsWrittenAnew) {
-  const PartitionRef partition = *broker_.broker->CoordinatorOf(kHome, "g");
+  const model::PartitionRef partition = *broker_.broker->CoordinatorOf(kHome, "g");
   for (int64_t offset = 0; offset < 3; ++offset) {
     for (int32_t i = 0; i < 50; ++i) {
       const auto reply = Ask<groups::OffsetCommitReply>(Large(i * 125, offset));

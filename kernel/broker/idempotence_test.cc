@@ -11,7 +11,7 @@ using std::chrono::seconds;
 TEST_F(ClusterTest, OnlyALeaderThatIsProvenToBeOneRefusesASequenceForGood) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   records::BatchOptions of_producer;
   of_producer.producer_id = ProducerId(77);
@@ -31,7 +31,7 @@ TEST_F(ClusterTest, OnlyALeaderThatIsProvenToBeOneRefusesASequenceForGood) {
 TEST_F(ClusterTest, ABatchDoesNotOvertakeOneOfItsProducerThatWasRefused) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t next = Leader(1, "t", 0) % 3 + 1;
   const auto produce = [&](int64_t producer, int32_t sequence) {
     records::BatchOptions options;
@@ -42,7 +42,7 @@ TEST_F(ClusterTest, ABatchDoesNotOvertakeOneOfItsProducerThatWasRefused) {
     return error ? std::optional(error->code) : std::nullopt;
   };
   EXPECT_EQ(produce(70, 3), ErrorCode::kNotLeader);
-  threads_.Advance(RefusedBatches::kRemembered);
+  threads_.Advance(partition::RefusedBatches::kRemembered);
   EXPECT_EQ(produce(77, 0), ErrorCode::kNotLeader);
   ASSERT_TRUE(Transfer(1, "t", 0, next).ok());
   EXPECT_EQ(produce(77, 1), ErrorCode::kNotLeader) << "0 is still to come";
@@ -72,7 +72,7 @@ TEST_F(ClusterTest, AProducerGoesOnInATopicThatWasCreatedAgainOnceItRetriesItsOl
 TEST_F(ClusterTest, ABatchBehindOneThatWasRefusedIsToBeSentAgainWhoeverSentIt) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t first = Leader(1, "t", 0);
   const uint64_t next = first % 3 + 1;
   const auto produce = [&](uint64_t at, int32_t sequence, size_t bytes = 1) {
@@ -93,7 +93,7 @@ TEST_F(ClusterTest, ABatchBehindOneThatWasRefusedIsToBeSentAgainWhoeverSentIt) {
   EXPECT_EQ(produce(next, 5), ErrorCode::kOutOfOrderSequence) << "its client has given up what was before";
   EXPECT_EQ(produce(next, 3, 2 << 20), ErrorCode::kRecordTooLarge);
   EXPECT_EQ(produce(next, 4), ErrorCode::kOutOfOrderSequence) << "3 will not come";
-  threads_.Advance(2 * RefusedBatches::kRemembered);
+  threads_.Advance(2 * partition::RefusedBatches::kRemembered);
   EXPECT_EQ(produce(next, 6), ErrorCode::kOutOfOrderSequence) << "nothing was refused that could still come";
 }
 
@@ -101,7 +101,7 @@ TEST_F(ClusterTest, ABatchBehindOneThatWasRefusedIsToBeSentAgainWhoeverSentIt) {
 TEST_F(ClusterTest, AProducerOfOldRecordsIsNotForgottenSooner) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1, {{"retention.ms", "-1"}}));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   records::BatchOptions options;
   options.producer_id = ProducerId(77);

@@ -36,21 +36,22 @@ std::vector<ReplicaId> MembersOf(const metadata::Partition& partition, const met
 
 }  // namespace
 
-LocalBroker::LocalBroker(Settings settings, Environment environment)
+LocalBroker::LocalBroker(model::Settings settings, Environment environment)
     : settings_(std::move(settings)),
       environment_(std::move(environment)),
       metrics_(environment_.metrics, settings_.node_id),
       map_(shards_) {
   CHRONIK_CHECK(!environment_.shards.empty()) << "a broker needs a shard";
   for (size_t i = 0; i < environment_.shards.size(); ++i) {
-    shards_.push_back(std::make_unique<ShardState>(ShardId(static_cast<uint32_t>(i)), *environment_.shards[i],
-                                                   settings_.tail_cache_bytes_per_shard, settings_.read_bytes_per_shard,
-                                                   settings_.recovery_bytes_per_second / environment_.shards.size(),
-                                                   [this, i] { StartTicking(*shards_[i]); }));
-    cleaners_.push_back(std::make_unique<LogCleaner>(
-        *shards_[i],
-        LogCleaner::Options{settings_.cleaner_backoff, settings_.cleaner_memory_bytes / environment_.shards.size(),
-                            [this](GroupId group) { return environment_.random_seed(group); }}));
+    shards_.push_back(std::make_unique<partition::ShardState>(
+        ShardId(static_cast<uint32_t>(i)), *environment_.shards[i], settings_.tail_cache_bytes_per_shard,
+        settings_.read_bytes_per_shard, settings_.recovery_bytes_per_second / environment_.shards.size(),
+        [this, i] { StartTicking(*shards_[i]); }));
+    hosts_.push_back(std::make_unique<Coordinators>(*environment_.shards[i]));
+    cleaners_.push_back(std::make_unique<partition::LogCleaner>(
+        *shards_[i], partition::LogCleaner::Options{
+                         settings_.cleaner_backoff, settings_.cleaner_memory_bytes / environment_.shards.size(),
+                         [this](GroupId group) { return environment_.random_seed(group); }}));
   }
   life_ = environment_.life;
   addresses_ = settings_.peer_addresses;
@@ -68,7 +69,7 @@ void LocalBroker::Start(Callback<Status> done) {
     if (links_) LookElsewhere();
     if (life_.generation) return BeginLife(life_);
     if (clustered()) return Enter();
-    Life alone = life_;
+    model::Life alone = life_;
     alone.generation = 0;
     alone.founders = {settings_.node_id};
     BeginLife(std::move(alone));
@@ -129,14 +130,15 @@ replica::Options LocalBroker::ReplicaOptions(GroupId group, ShardId shard_id, st
 }
 
 void LocalBroker::StartMetadata(log::OpenedGroup opened) {
-  ShardState& h = home();
-  MetadataEvents& events = *this;
+  partition::ShardState& h = home();
+  controller::MetadataEvents& events = *this;
   std::vector<ReplicaId> founders;
   for (const NodeId node : life_.founders) founders.emplace_back(node, 0);
-  metadata_ = std::make_unique<MetadataGroup>(
+  metadata_ = std::make_unique<controller::MetadataGroup>(
       h.executor, *environment_.store, h.cache, events, ReplicaOptions(kMetaGroup, h.id, std::move(founders)),
       std::move(opened),
-      MetadataGroup::CutOffAfter{settings_.snapshot_max_log_bytes, settings_.snapshot_min_interval_entries});
+      controller::MetadataGroup::CutOffAfter{settings_.snapshot_max_log_bytes,
+                                             settings_.snapshot_min_interval_entries});
   if (Status started = metadata_->Start(); !started.ok()) {
     const bool damaged = started.error().code == ErrorCode::kCorrupt;
     return StartFailed(
@@ -331,7 +333,7 @@ void LocalBroker::OpenPartitions(std::vector<ToOpen> partitions) {
   if (partitions.empty() || stopping_) return;
   environment_.control->Post([this, partitions = std::move(partitions)]() mutable {
     for (ToOpen& partition : partitions) {
-      ShardState& target = map_.of(partition.ref.group);
+      partition::ShardState& target = map_.of(partition.ref.group);
       auto opened = environment_.store->OpenGroup(partition.ref.group, target.id, true);
       if (!opened.ok()) {
         home().executor.Post([this, group = partition.ref.group, error = opened.error()] { OpenFailed(group, error); });
@@ -344,28 +346,28 @@ void LocalBroker::OpenPartitions(std::vector<ToOpen> partitions) {
   });
 }
 
-void LocalBroker::OpenOn(ShardState& target, const ToOpen& to_open, log::OpenedGroup opened) {
+void LocalBroker::OpenOn(partition::ShardState& target, const ToOpen& to_open, log::OpenedGroup opened) {
   const GroupId group = to_open.ref.group;
-  PartitionEvents& events = *this;
+  partition::PartitionEvents& events = *this;
   replica::Options options = ReplicaOptions(group, target.id, to_open.founders, to_open.priority);
   options.raft.self = to_open.self;
   // The partition's WriteQueue makes producers wait, where Raft would refuse.
   options.raft.max_uncommitted_bytes = UINT64_MAX;
-  auto partition = std::make_unique<Partition>(
+  auto partition = std::make_unique<partition::Partition>(
       target.executor, *environment_.store, target.cache, events, metrics_, target.refused, to_open.ref, to_open.topic,
       to_open.settings, std::move(options),
       replica::InSyncReplicas::Limits{settings_.replica_lag_max, settings_.replica_lag_max_entries}, std::move(opened));
-  Partition* const started = partition.get();
+  partition::Partition* const started = partition.get();
   started->SetMembers(to_open.members, to_open.move);
-  if (to_open.topic == kOffsetsTopic) {
-    target.group_hosts[group] =
-        std::make_shared<GroupHost>(target.executor, target.image, *started, settings_.groups,
-                                    environment_.random_seed(group), MetadataConfirmerFor(target));
+  if (to_open.topic == coordinator::kOffsetsTopic) {
+    On(target).group_hosts[group] =
+        std::make_shared<coordinator::GroupHost>(target.executor, target.image, *started, settings_.groups,
+                                                 environment_.random_seed(group), MetadataConfirmerFor(target));
   }
-  if (to_open.topic == kTransactionsTopic) {
-    TxnHostServices& services = *this;
-    target.txn_hosts[group] =
-        std::make_shared<TxnHost>(target.id, target.executor, services, *started, settings_.transactions);
+  if (to_open.topic == coordinator::kTransactionsTopic) {
+    coordinator::TxnHostServices& services = *this;
+    On(target).txn_hosts[group] =
+        std::make_shared<coordinator::TxnHost>(target.id, target.executor, services, *started, settings_.transactions);
   }
   if (settings_.fetch_from_followers) started->ServeFollowerReads();
   started->AskAboutTransactions(target.id, *coordinators_);
@@ -418,10 +420,12 @@ void LocalBroker::OpenFailed(GroupId group, const Error& error) {
   GroupSettled(group, others_wait ? Status() : Error{error.code, name + ": " + error.message});
 }
 
-void LocalBroker::OnReady(const PartitionRef& partition) {
-  ShardState& here = map_.of(partition.group);
-  if (const auto host = here.group_hosts.find(partition.group); host != here.group_hosts.end()) host->second->OnReady();
-  if (const auto host = here.txn_hosts.find(partition.group); host != here.txn_hosts.end()) host->second->OnReady();
+void LocalBroker::OnReady(const model::PartitionRef& partition) {
+  partition::ShardState& here = map_.of(partition.group);
+  if (const auto host = On(here).group_hosts.find(partition.group); host != On(here).group_hosts.end())
+    host->second->OnReady();
+  if (const auto host = On(here).txn_hosts.find(partition.group); host != On(here).txn_hosts.end())
+    host->second->OnReady();
   home().executor.Post([this, group = partition.group] {
     if (IsDeleted(group)) return;
     ready_.insert(group);
@@ -475,11 +479,11 @@ void LocalBroker::DropReplica(GroupId group) {
   announced_.erase(group);
   metrics_.led() = static_cast<int64_t>(led_.size());
   if (stopping_ || !dropping_.insert(group).second) return;
-  ShardState& target = map_.of(group);
+  partition::ShardState& target = map_.of(group);
   // Opening goes through the control thread to the shard; going the same way, ending cannot overtake it.
   environment_.control->Post([this, &target, group] {
     target.executor.Post([this, &target, group] {
-      Partition* const partition = target.Find(group);
+      partition::Partition* const partition = target.Find(group);
       if (partition == nullptr) return Destroy(group, nullptr);  // it could not be opened
       if (partition->replica().closing()) return;                // the broker stops
       StopGroupHost(target, group);
@@ -493,25 +497,25 @@ void LocalBroker::DropReplica(GroupId group) {
   });
 }
 
-void LocalBroker::RetainLater(ShardState& target) {
+void LocalBroker::RetainLater(partition::ShardState& target) {
   target.retain_timer = target.executor.Schedule(settings_.retention_check_interval, [this, &target] {
     for (const auto& [group, partition] : target.partitions) partition->Retain();
     RetainLater(target);
   });
 }
 
-void LocalBroker::StartTicking(ShardState& target) {
+void LocalBroker::StartTicking(partition::ShardState& target) {
   if (target.tick_timer == 0)
     target.tick_timer = target.executor.Schedule(settings_.tick, [this, &target] { Tick(target); });
 }
 
 // One tick source a shard. It rests while no group needs ticks.
-void LocalBroker::Tick(ShardState& target) {
+void LocalBroker::Tick(partition::ShardState& target) {
   target.tick_timer = 0;
   if (target.ticks.Advance()) StartTicking(target);
 }
 
-void LocalBroker::CloseShard(ShardState& target, Task done) {
+void LocalBroker::CloseShard(partition::ShardState& target, Task done) {
   target.executor.Post([this, &target, done = std::move(done)]() mutable {
     cleaners_[target.id.value]->Stop();
     if (&target == &home()) EndProposals();
@@ -520,7 +524,7 @@ void LocalBroker::CloseShard(ShardState& target, Task done) {
 }
 
 // Those that are being dropped end by themselves.
-void LocalBroker::CloseAll(ShardState& target, Task done) {
+void LocalBroker::CloseAll(partition::ShardState& target, Task done) {
   const bool dropping = std::any_of(target.partitions.begin(), target.partitions.end(),
                                     [](const auto& p) { return p.second->replica().closing(); });
   if (dropping) {
@@ -528,8 +532,8 @@ void LocalBroker::CloseAll(ShardState& target, Task done) {
                              [this, &target, done = std::move(done)]() mutable { CloseAll(target, std::move(done)); });
     return;
   }
-  for (const auto& [group, host] : target.group_hosts) host->Stop();
-  target.group_hosts.clear();
+  for (const auto& [group, host] : On(target).group_hosts) host->Stop();
+  On(target).group_hosts.clear();
   StopTxnHosts(target);
   auto closed = std::make_shared<std::pair<size_t, Task>>(target.partitions.size() + 1, std::move(done));
   const auto one = [closed] {

@@ -19,33 +19,35 @@
 #include <vector>
 
 #include "kernel/base/clock.h"
+#include "kernel/base/gather.h"
 #include "kernel/broker/admin.h"
 #include "kernel/broker/broker.h"
-#include "kernel/broker/log_cleaner.h"
-#include "kernel/broker/metadata_group.h"
-#include "kernel/broker/partition.h"
-#include "kernel/broker/partition_limits.h"
-#include "kernel/broker/produce_operation.h"
-#include "kernel/broker/raft_metrics.h"
-#include "kernel/broker/shard_state.h"
-#include "kernel/broker/transactions.h"
 #include "kernel/cluster/calls.h"
 #include "kernel/cluster/discovery.h"
 #include "kernel/cluster/links.h"
+#include "kernel/controller/metadata_group.h"
+#include "kernel/coordinator/group_host.h"
+#include "kernel/coordinator/transaction_scans.h"
+#include "kernel/coordinator/txn_host.h"
 #include "kernel/log/log_store.h"
+#include "kernel/model/life.h"
+#include "kernel/partition/log_cleaner.h"
+#include "kernel/partition/partition.h"
+#include "kernel/partition/produce_operation.h"
+#include "kernel/partition/raft_metrics.h"
+#include "kernel/partition/shard_state.h"
+#include "kernel/partition/transactions.h"
+#include "kernel/planner/partition_limits.h"
 
 namespace chronik::broker {
 
-template <class Outcome>
-class Gather;  // answers.h
-
 class LocalBroker final : public Broker,
                           public Admin,
-                          public TransactionCoordinators,
-                          private TxnHostServices,
-                          public TransactionMarkers,
-                          private MetadataEvents,
-                          private PartitionEvents,
+                          public partition::TransactionCoordinators,
+                          private coordinator::TxnHostServices,
+                          public partition::TransactionMarkers,
+                          private controller::MetadataEvents,
+                          private partition::PartitionEvents,
                           private cluster::LinkEvents {
  public:
   // What it needs from outside. All of it outlives the broker.
@@ -59,11 +61,11 @@ class LocalBroker final : public Broker,
     UniqueFunction<void()> on_retired;              // it was decommissioned, and holds nothing; shard 0; may be empty
     host::MetricsRegistry* metrics = nullptr;       // outlives the broker; null: nobody looks
     std::string software;                           // what other nodes call this one in their messages
-    Life life;                                      // as it was remembered last
-    UniqueFunction<Status(const Life&)> remember;   // durably; control thread. May be empty, for a volatile store
+    model::Life life;                               // as it was remembered last
+    UniqueFunction<Status(const model::Life&)> remember;  // durably; control thread. May be empty, for a volatile store
   };
 
-  LocalBroker(Settings settings, Environment environment);
+  LocalBroker(model::Settings settings, Environment environment);
   ~LocalBroker() override;
 
   // Of a node of a cluster, else null. A transport must be attached and started before Start, and stopped before Stop.
@@ -71,8 +73,8 @@ class LocalBroker final : public Broker,
 
   // Before Start, for tests of one side of transactions: who writes the markers of partitions on this broker, and whom
   // they ask. They outlive the broker, which otherwise does both itself.
-  void WriteMarkersBy(TransactionMarkers& markers) { markers_ = &markers; }
-  void CoordinateTransactionsBy(TransactionCoordinators& coordinators) { coordinators_ = &coordinators; }
+  void WriteMarkersBy(partition::TransactionMarkers& markers) { markers_ = &markers; }
+  void CoordinateTransactionsBy(partition::TransactionCoordinators& coordinators) { coordinators_ = &coordinators; }
 
   // From any thread, once. Calls back on shard 0 when every partition that the metadata knows is open and serves, or
   // with what prevents it.
@@ -86,69 +88,70 @@ class LocalBroker final : public Broker,
   // partition with a checkpoint. Calls back on the control thread; until then the shards must run.
   void Stop(Task done);
 
-  const Settings& settings() const override { return settings_; }
+  const model::Settings& settings() const override { return settings_; }
   metadata::ImagePtr image(ShardId here) const override { return shards_[here.value]->image; }
-  LeaderInfo leader(ShardId here, GroupId group) const override;
+  model::LeaderInfo leader(ShardId here, GroupId group) const override;
   std::vector<NodeId> in_sync(ShardId here, GroupId group) const override;
   bool IsAlive(ShardId here, NodeId node) const override;
   size_t partition_count(ShardId here) const { return shards_[here.value]->partitions.size(); }
   // This broker's replica of a group, null if it has none. For tests; on the thread of the group's shard.
   const replica::Replica* replica(GroupId group) const;
 
-  void Produce(ShardId here, ProduceRequest request, Callback<std::vector<ProduceOutcome>> done) override;
-  void Fetch(ShardId here, FetchRequest request, Callback<std::vector<FetchOutcome>> done) override;
-  void ListOffsets(ShardId here, std::vector<ListOffsetItem> items,
-                   Callback<std::vector<ListOffsetOutcome>> done) override;
-  void OffsetForLeaderEpoch(ShardId here, std::vector<EpochQuery> items,
-                            Callback<std::vector<EpochOutcome>> done) override;
-  void DeleteRecords(ShardId here, std::vector<DeleteRecordsItem> items,
-                     Callback<std::vector<DeleteRecordsOutcome>> done) override;
+  void Produce(ShardId here, model::ProduceRequest request, Callback<std::vector<model::ProduceOutcome>> done) override;
+  void Fetch(ShardId here, model::FetchRequest request, Callback<std::vector<model::FetchOutcome>> done) override;
+  void ListOffsets(ShardId here, std::vector<model::ListOffsetItem> items,
+                   Callback<std::vector<model::ListOffsetOutcome>> done) override;
+  void OffsetForLeaderEpoch(ShardId here, std::vector<model::EpochQuery> items,
+                            Callback<std::vector<model::EpochOutcome>> done) override;
+  void DeleteRecords(ShardId here, std::vector<model::DeleteRecordsItem> items,
+                     Callback<std::vector<model::DeleteRecordsOutcome>> done) override;
   void CatchUpWithMetadata(ShardId here, Callback<Status> done) override;
-  void CreateTopics(ShardId here, std::vector<NewTopic> topics, bool validate_only, std::chrono::milliseconds timeout,
-                    Callback<std::vector<CreateTopicOutcome>> done) override;
+  void CreateTopics(ShardId here, std::vector<model::NewTopic> topics, bool validate_only,
+                    std::chrono::milliseconds timeout, Callback<std::vector<model::CreateTopicOutcome>> done) override;
   void DeleteTopics(ShardId here, std::vector<TopicId> topics, std::chrono::milliseconds timeout,
                     Callback<std::vector<std::optional<Error>>> done) override;
-  void CreatePartitions(ShardId here, std::vector<NewPartitions> topics, bool validate_only,
+  void CreatePartitions(ShardId here, std::vector<model::NewPartitions> topics, bool validate_only,
                         std::chrono::milliseconds timeout, Callback<std::vector<std::optional<Error>>> done) override;
-  void ChangeTopicConfigs(ShardId here, std::vector<TopicConfigChange> changes, bool validate_only,
+  void ChangeTopicConfigs(ShardId here, std::vector<model::TopicConfigChange> changes, bool validate_only,
                           std::chrono::milliseconds timeout, Callback<std::vector<std::optional<Error>>> done) override;
-  void ReassignPartitions(ShardId here, std::vector<PartitionMove> moves, std::chrono::milliseconds timeout,
+  void ReassignPartitions(ShardId here, std::vector<model::PartitionMove> moves, std::chrono::milliseconds timeout,
                           Callback<std::vector<std::optional<Error>>> done) override;
-  void ElectLeaders(ShardId here, std::vector<PartitionElection> elections, std::chrono::milliseconds timeout,
+  void ElectLeaders(ShardId here, std::vector<model::PartitionElection> elections, std::chrono::milliseconds timeout,
                     Callback<std::vector<std::optional<Error>>> done) override;
-  void AllocateProducerId(ShardId here, Callback<Result<NewProducerId>> done) override;
-  void SizesOfReplicas(ShardId here, Callback<std::vector<ReplicaSize>> done) override;
-  void DescribeMetadataQuorum(ShardId here, Callback<Result<QuorumReport>> done) override;
-  std::optional<PartitionRef> CoordinatorOf(ShardId here, const std::string& group) const override;
+  void AllocateProducerId(ShardId here, Callback<Result<model::NewProducerId>> done) override;
+  void SizesOfReplicas(ShardId here, Callback<std::vector<model::ReplicaSize>> done) override;
+  void DescribeMetadataQuorum(ShardId here, Callback<Result<model::QuorumReport>> done) override;
+  std::optional<model::PartitionRef> CoordinatorOf(ShardId here, const std::string& group) const override;
   void PrepareGroups(ShardId here, Callback<Status> done) override;
   void ListGroups(ShardId here, groups::ListGroups request, Callback<groups::ListGroupsReply> done) override;
   void AskGroup(ShardId here, const std::string& group, groups::Request request,
                 Callback<groups::Response> done) override;
-  std::optional<PartitionRef> TransactionCoordinatorOf(ShardId here, const std::string& id) const override;
+  std::optional<model::PartitionRef> TransactionCoordinatorOf(ShardId here, const std::string& id) const override;
   void PrepareTransactions(ShardId here, Callback<Status> done) override;
   void ListTransactions(ShardId here, txn::ListTransactions request,
                         Callback<txn::ListTransactionsReply> done) override;
   void AskTransactionCoordinator(ShardId here, const std::string& id, txn::Request request,
                                  Callback<txn::Response> done) override;
-  void AskTransaction(ShardId here, TransactionQuestion question, Callback<Status> done) override;
+  void AskTransaction(ShardId here, model::TransactionQuestion question, Callback<Status> done) override;
 
-  void DescribeProducers(ShardId here, std::vector<PartitionRef> partitions,
-                         Callback<std::vector<ProducersOutcome>> done) override;
-  void WriteMarkersHere(ShardId here, std::vector<TransactionMarker> markers,
+  void DescribeProducers(ShardId here, std::vector<model::PartitionRef> partitions,
+                         Callback<std::vector<model::ProducersOutcome>> done) override;
+  void WriteMarkersHere(ShardId here, std::vector<model::TransactionMarker> markers,
                         Callback<std::vector<std::optional<Error>>> done) override;
 
-  void DescribeCluster(Callback<ClusterReport> done) override;
-  void DescribePartitions(const std::string& topic, Callback<Result<std::vector<PartitionReport>>> done) override;
+  void DescribeCluster(Callback<model::ClusterReport> done) override;
+  void DescribePartitions(const std::string& topic,
+                          Callback<Result<std::vector<model::PartitionReport>>> done) override;
   void TransferLeadership(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
-                          Callback<Result<LeaderInfo>> done) override;
+                          Callback<Result<model::LeaderInfo>> done) override;
   void SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void RecoverPartition(const std::string& topic, PartitionId partition, bool accept_loss,
-                        Callback<Result<LeaderInfo>> done) override;
-  void RecoverMetadata(bool accept_loss, Callback<Result<LeaderInfo>> done) override;
+                        Callback<Result<model::LeaderInfo>> done) override;
+  void RecoverMetadata(bool accept_loss, Callback<Result<model::LeaderInfo>> done) override;
 
  private:
   struct ToOpen {
-    PartitionRef ref;
+    model::PartitionRef ref;
     std::string topic;
     metadata::TopicSettings settings;
     ReplicaId self;                   // as a member of the group
@@ -178,7 +181,7 @@ class LocalBroker final : public Broker,
     GroupId group;
     NodeId to;
     int32_t epoch;  // of this node's leadership
-    Callback<Result<LeaderInfo>> done;
+    Callback<Result<model::LeaderInfo>> done;
     Executor::TimerId timer = 0;
   };
 
@@ -201,20 +204,20 @@ class LocalBroker final : public Broker,
   void OnMetadataFatal(const Error& error) override { environment_.on_fatal(error); }
   void OnMetadataFailed(const Error& error) override;
   void OnMetadataRefused(const Error& error) override;
-  void OnLeader(const PartitionRef& partition, LeaderInfo leader) override;
-  void OnReady(const PartitionRef& partition) override;
-  void OnInSync(const PartitionRef& partition, int32_t epoch, std::vector<NodeId> in_sync) override;
-  void OnSettled(const PartitionRef& partition, uint32_t move) override;
-  void OnMembersInDoubt(const PartitionRef& partition, Term led) override;
+  void OnLeader(const model::PartitionRef& partition, model::LeaderInfo leader) override;
+  void OnReady(const model::PartitionRef& partition) override;
+  void OnInSync(const model::PartitionRef& partition, int32_t epoch, std::vector<NodeId> in_sync) override;
+  void OnSettled(const model::PartitionRef& partition, uint32_t move) override;
+  void OnMembersInDoubt(const model::PartitionRef& partition, Term led) override;
   void OnMessages(ShardId shard, std::vector<cluster::GroupMessage> messages) override;
   void OnHello(NodeId peer, const cluster::Hello& hello) override;
   void OnFrame(NodeId from, cluster::FrameKind kind, Bytes frame) override { calls_->OnFrame(from, kind, frame); }
   void OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) override;
 
   bool clustered() const { return settings_.by_discovery || !settings_.founders.empty(); }
-  ShardState& shard_of(GroupId group) const { return group == kMetaGroup ? home() : map_.of(group); }
-  ShardState& home() const { return *shards_.front(); }  // of metadata
-  ShardState& shard(ShardId id) const { return *shards_[id.value]; }
+  partition::ShardState& shard_of(GroupId group) const { return group == kMetaGroup ? home() : map_.of(group); }
+  partition::ShardState& home() const { return *shards_.front(); }  // of metadata
+  partition::ShardState& shard(ShardId id) const { return *shards_[id.value]; }
   template <class Item, class Outcome, class Ask>
   void Scatter(ShardId here, std::vector<Item> items, Callback<std::vector<Outcome>> done, Ask ask);
 
@@ -223,9 +226,9 @@ class LocalBroker final : public Broker,
   void AskToJoin();
   void OnJoinAnswer(NodeId peer, const Result<Bytes>& answer);
   void FoundIfAllAgree();
-  void BeginLife(Life life);
+  void BeginLife(model::Life life);
   void CampaignToFound(uint32_t attempts);
-  void Remember(const Life& life);
+  void Remember(const model::Life& life);
   void AnswerJoin(NodeId from, ByteView request, cluster::Calls::Answer answer);
   void Join();
   void SayWhoIsMissing();
@@ -252,10 +255,11 @@ class LocalBroker final : public Broker,
 
   // local_broker_reassign.cc
   using NumberedMove = std::pair<size_t, metadata::Reassignment>;  // by its place in the request
-  Status CheckMove(const PartitionMove& move) const;
+  Status CheckMove(const model::PartitionMove& move) const;
   void Reassign(const TopicId& topic, std::vector<NumberedMove> moves, std::chrono::milliseconds timeout,
                 const std::shared_ptr<Gather<std::optional<Error>>>& gather);
-  void Elect(const PartitionElection& election, std::chrono::milliseconds timeout, Callback<std::optional<Error>> done);
+  void Elect(const model::PartitionElection& election, std::chrono::milliseconds timeout,
+             Callback<std::optional<Error>> done);
 
   // local_broker_moves.cc
   void ChangeHoldings(const metadata::Topic& before, const metadata::Topic& topic);
@@ -278,66 +282,68 @@ class LocalBroker final : public Broker,
   void Await(const MetadataProposalPtr& proposal, raft::EntryId id);
   void OnRefused(const MetadataProposalPtr& proposal, const Error& error);
   void TryLater(const MetadataProposalPtr& proposal);
-  void HandOverShard(ShardState& shard, Instant deadline, Task done);
+  void HandOverShard(partition::ShardState& shard, Instant deadline, Task done);
   void EndProposals();
   void Finish(const MetadataProposalPtr& proposal, Result<metadata::Effect> effect);
   void OnLeadersNotice(NodeId from, ByteView notice);
   void OnInSyncNotice(ByteView notice);
   void AnnounceInSync(NodeId to, GroupId group);
-  void SetInSync(GroupId group, InSync in_sync);
+  void SetInSync(GroupId group, partition::InSync in_sync);
   void Announce(NodeId to, const std::map<GroupId, int32_t>& led);
   void AnnounceSoon(GroupId group, int32_t epoch);
   bool IsDeleted(GroupId group) const;
-  void SetLeader(GroupId group, LeaderInfo leader, bool first_hand);
+  void SetLeader(GroupId group, model::LeaderInfo leader, bool first_hand);
   void ForgetLed(NodeId gone);
   void Reconcile(const metadata::MetadataImage& before, const metadata::MetadataImage& image);
 
   Result<log::OpenedGroup> OpenMetadata(bool established, bool fresh);
   // local_broker_admin.cc
-  ClusterReport ReportCluster() const;
-  Result<std::vector<PartitionReport>> ReportPartitions(const std::string& topic) const;
-  Result<QuorumReport> ReportQuorum() const;
+  model::ClusterReport ReportCluster() const;
+  Result<std::vector<model::PartitionReport>> ReportPartitions(const std::string& topic) const;
+  Result<model::QuorumReport> ReportQuorum() const;
   void OnQuorumAsked(cluster::Calls::Answer answer) const;
-  void AddLocalReports(std::vector<PartitionReport> reports, Callback<Result<std::vector<PartitionReport>>> done);
+  void AddLocalReports(std::vector<model::PartitionReport> reports,
+                       Callback<Result<std::vector<model::PartitionReport>>> done);
   Result<metadata::Partition> FindPartition(const std::string& topic, PartitionId partition) const;
   Result<GroupId> FindTransferable(const std::string& topic, PartitionId partition, NodeId to) const;
-  void TransferHere(GroupId group, NodeId to, Duration timeout, Callback<Result<LeaderInfo>> done);
+  void TransferHere(GroupId group, NodeId to, Duration timeout, Callback<Result<model::LeaderInfo>> done);
   void TransferElsewhere(GroupId group, NodeId leader, NodeId to, std::chrono::milliseconds timeout,
-                         Callback<Result<LeaderInfo>> done);
+                         Callback<Result<model::LeaderInfo>> done);
   void OnTransferAsked(ByteView request, cluster::Calls::Answer answer);
-  void SettleTransfers(GroupId group, LeaderInfo leader);
-  void FinishTransfer(std::list<TransferWait>::iterator wait, Result<LeaderInfo> outcome);
+  void SettleTransfers(GroupId group, model::LeaderInfo leader);
+  void FinishTransfer(std::list<TransferWait>::iterator wait, Result<model::LeaderInfo> outcome);
 
   // local_broker_recover.cc
   bool IsPresent(NodeId node) const;
   Status MayRecoverMetadata(bool accept_loss) const;
   void OnMetadataEndAsked(cluster::Calls::Answer answer) const;
   Status CheckMetadataEnd(NodeId node, const Result<Bytes>& end) const;
-  void AwaitLeading(GroupId group, Callback<Result<LeaderInfo>> done);
+  void AwaitLeading(GroupId group, Callback<Result<model::LeaderInfo>> done);
 
   // local_broker_groups.cc
-  std::optional<PartitionRef> CoordinatingPartition(ShardId here, const char* topic, const std::string& key) const;
+  std::optional<model::PartitionRef> CoordinatingPartition(ShardId here, const char* topic,
+                                                           const std::string& key) const;
   void PrepareCoordinators(ShardId here, const char* topic, int32_t partitions, std::vector<Callback<Status>>& waiters,
                            Callback<Status> done);
   void CreateCoordinatorsTopic(const char* name, int32_t partitions, std::vector<Callback<Status>>& waiters);
   void ForgetOffsetsOf(const metadata::Topic& topic);
   // `done` once this node has applied all that was committed before the call.
   void CatchUpWithMetadata(Callback<Status> done);
-  ConfirmMetadata MetadataConfirmerFor(ShardState& target);
-  static void StopGroupHost(ShardState& target, GroupId group);
+  coordinator::ConfirmMetadata MetadataConfirmerFor(partition::ShardState& target);
+  void StopGroupHost(partition::ShardState& target, GroupId group);
 
   // local_broker_txn.cc
-  void AskTransactionHere(ShardId here, TransactionQuestion question, Callback<Status> done);
+  void AskTransactionHere(ShardId here, model::TransactionQuestion question, Callback<Status> done);
   void OnTransactionAsked(ByteView request, cluster::Calls::Answer answer);
-  void NewProducer(ShardId shard_id, Callback<Result<NewProducerId>> done) override;
-  static void StopTxnHosts(ShardState& target);
+  void NewProducer(ShardId shard_id, Callback<Result<model::NewProducerId>> done) override;
+  void StopTxnHosts(partition::ShardState& target);
 
   // local_broker_markers.cc
   void WriteMarkers(ShardId shard_id, const txn::Markers& markers, int32_t coordinator_epoch,
                     MarkersDone done) override;
-  void WriteMarkersAt(NodeId to, ShardId here, std::vector<TransactionMarker> markers,
+  void WriteMarkersAt(NodeId to, ShardId here, std::vector<model::TransactionMarker> markers,
                       Callback<std::vector<std::optional<Error>>> done);
-  void CallToWriteMarkers(NodeId to, cluster::Method method, std::vector<TransactionMarker> markers,
+  void CallToWriteMarkers(NodeId to, cluster::Method method, std::vector<model::TransactionMarker> markers,
                           Callback<std::vector<std::optional<Error>>> done);
   void OnMarkersToWrite(ByteView request, cluster::Calls::Answer answer);
 
@@ -352,52 +358,60 @@ class LocalBroker final : public Broker,
   std::vector<ToOpen> LocalPartitions(const metadata::Topic& topic, size_t first,
                                       const metadata::Topic* before = nullptr) const;
   void OpenPartitions(std::vector<ToOpen> partitions);
-  void OpenOn(ShardState& shard, const ToOpen& partition, log::OpenedGroup opened);
+  void OpenOn(partition::ShardState& shard, const ToOpen& partition, log::OpenedGroup opened);
   void OpenFailed(GroupId group, const Error& error);
   void EndPartitions(const metadata::Topic& topic);
   void DropReplica(GroupId group);
   void Destroy(GroupId group, log::GroupHandle open);
   void EndOnceDestroyed();
   void CloseShards(Task done);
-  void CloseShard(ShardState& shard, Task done);
-  void CloseAll(ShardState& shard, Task done);
+  void CloseShard(partition::ShardState& shard, Task done);
+  void CloseAll(partition::ShardState& shard, Task done);
   void WaitReady(std::set<GroupId> groups, std::optional<Duration> timeout, Callback<Status> done);
   void GroupSettled(GroupId group, const Status& status);
-  void CreateTopic(const NewTopic& topic, bool validate_only, std::chrono::milliseconds timeout,
-                   Callback<CreateTopicOutcome> done);
+  void CreateTopic(const model::NewTopic& topic, bool validate_only, std::chrono::milliseconds timeout,
+                   Callback<model::CreateTopicOutcome> done);
   void CreatePlanned(const Result<metadata::CreateTopic>& command, bool validate_only,
-                     std::chrono::milliseconds timeout, Callback<CreateTopicOutcome> done);
+                     std::chrono::milliseconds timeout, Callback<model::CreateTopicOutcome> done);
   Status CheckMessageBytes(const metadata::ConfigMap& configs) const;
   template <class Item, class Change>
   void ChangeEach(ShardId here, std::vector<Item> items, Callback<std::vector<std::optional<Error>>> done,
                   Change change);
-  void AddPartitions(const NewPartitions& request, bool validate_only, std::chrono::milliseconds timeout,
+  void AddPartitions(const model::NewPartitions& request, bool validate_only, std::chrono::milliseconds timeout,
                      Callback<std::optional<Error>> done);
-  void ChangeConfigs(const TopicConfigChange& change, bool validate_only, std::chrono::milliseconds timeout,
+  void ChangeConfigs(const model::TopicConfigChange& change, bool validate_only, std::chrono::milliseconds timeout,
                      Callback<std::optional<Error>> done);
   void GiveProducerIds();
-  void Tick(ShardState& shard);
-  void StartTicking(ShardState& shard);
-  void RetainLater(ShardState& shard);
+  void Tick(partition::ShardState& shard);
+  void StartTicking(partition::ShardState& shard);
+  void RetainLater(partition::ShardState& shard);
   // The largest log entry that the log store takes and the transport carries.
   size_t EntryBytesMax() const;
   void WarnIfNeverCompacted(const metadata::Topic& topic) const;
   replica::Options ReplicaOptions(GroupId group, ShardId shard, std::vector<ReplicaId> voters, uint32_t priority = 0);
 
-  const Settings settings_;
+  const model::Settings settings_;
   Environment environment_;
-  TransactionMarkers* markers_ = this;  // tests have others
-  TransactionCoordinators* coordinators_ = this;
-  RaftMetrics metrics_;
-  std::vector<std::unique_ptr<ShardState>> shards_;
-  std::vector<std::unique_ptr<LogCleaner>> cleaners_;  // one a shard
-  ShardMap map_;
+  partition::TransactionMarkers* markers_ = this;  // tests have others
+  partition::TransactionCoordinators* coordinators_ = this;
+  partition::RaftMetrics metrics_;
+  std::vector<std::unique_ptr<partition::ShardState>> shards_;
+  struct Coordinators {
+    explicit Coordinators(Executor& executor) : transaction_scans(executor) {}
+    std::unordered_map<GroupId, std::shared_ptr<coordinator::GroupHost>> group_hosts;
+    std::unordered_map<GroupId, std::shared_ptr<coordinator::TxnHost>> txn_hosts;
+    coordinator::TransactionScans transaction_scans;
+  };
+  Coordinators& On(const partition::ShardState& shard) const { return *hosts_[shard.id.value]; }
+  std::vector<std::unique_ptr<Coordinators>> hosts_;              // by shard
+  std::vector<std::unique_ptr<partition::LogCleaner>> cleaners_;  // one a shard
+  partition::ShardMap map_;
   std::unique_ptr<cluster::Links> links_;
 
   ReplicaId self_;  // set before the first replica is made
 
   // Shard 0 only from here on.
-  Life life_;
+  model::Life life_;
   std::unique_ptr<Entering> entering_;
   std::map<NodeId, uint64_t> founding_with_;  // incarnations that took part in the founding, until it is done
   std::set<GroupId> finishing_;               // moves whose end is being proposed
@@ -424,10 +438,10 @@ class LocalBroker final : public Broker,
   // It no longer names them, or they were decommissioned, or nobody ever named them: looked for until then.
   std::map<NodeId, Instant> unnamed_;
   std::unique_ptr<cluster::Calls> calls_;
-  std::unique_ptr<MetadataGroup> metadata_;
+  std::unique_ptr<controller::MetadataGroup> metadata_;
   std::set<MetadataProposalPtr, Earlier> proposals_;
   uint64_t next_proposal_ = 0;
-  ReplicaLimit replica_limit_{settings_.max_partitions_per_node};
+  planner::ReplicaLimit replica_limit_{settings_.max_partitions_per_node};
   uint64_t groups_planned_ = 0;           // ids up to here: the leaders of topics planned together go round robin, too
   std::map<GroupId, int32_t> led_;        // partitions that this node leads, by epoch
   std::map<GroupId, int32_t> announced_;  // of those: not told to the others yet
@@ -444,7 +458,7 @@ class LocalBroker final : public Broker,
   ProducerId next_producer_id_{0};
   ProducerId producer_ids_end_{0};
   bool allocating_producer_ids_ = false;
-  std::vector<Callback<Result<NewProducerId>>> producer_id_waiters_;
+  std::vector<Callback<Result<model::NewProducerId>>> producer_id_waiters_;
   std::vector<Callback<Status>> offsets_topic_waiters_;
   std::vector<Callback<Status>> transactions_topic_waiters_;
 };

@@ -6,7 +6,7 @@
 
 #include "kernel/base/wire.h"
 #include "kernel/broker/local_broker.h"
-#include "kernel/metadata/drain.h"
+#include "kernel/planner/drain.h"
 
 namespace chronik::broker {
 namespace {
@@ -15,9 +15,9 @@ constexpr std::chrono::seconds kShardPatience{2};  // for what another shard say
 constexpr std::chrono::seconds kCallSlack{1};      // beyond the deadline of the node that is asked
 constexpr uint64_t kTransferMaxMs = 600'000;
 
-ReplicaReport Describe(const Partition& partition) {
+model::ReplicaReport Describe(const partition::Partition& partition) {
   const replica::Replica& replica = partition.replica();
-  ReplicaReport out;
+  model::ReplicaReport out;
   const raft::SoftState state = replica.soft_state();
   out.role = state.role;
   out.term = state.term;
@@ -48,11 +48,11 @@ std::vector<NodeId> NodesOf(const std::vector<ReplicaId>& replicas) {
 
 }  // namespace
 
-ClusterReport LocalBroker::ReportCluster() const {
-  ClusterReport out;
+model::ClusterReport LocalBroker::ReportCluster() const {
+  model::ClusterReport out;
   out.self = settings_.node_id;
   out.serving = serving_;
-  std::map<NodeId, MemberReport> members;
+  std::map<NodeId, model::MemberReport> members;
   for (const NodeId founder : founders_) {
     const bool left = metadata_ && metadata_->image()->FindBroker(founder) == nullptr &&
                       metadata_->image()->RetiredGeneration(founder);
@@ -76,7 +76,7 @@ ClusterReport LocalBroker::ReportCluster() const {
       if (now.joint()) out.metadata_next_voters = NodesOf(now.next_voters);
     }
     for (const metadata::Broker& broker : image->Brokers()) {
-      MemberReport& member = members[broker.id];
+      model::MemberReport& member = members[broker.id];
       member.incarnation = broker.incarnation;
       member.generation = broker.generation;
       member.leaving = broker.leaving;
@@ -94,19 +94,19 @@ ClusterReport LocalBroker::ReportCluster() const {
   return out;
 }
 
-void LocalBroker::DescribeCluster(Callback<ClusterReport> done) {
+void LocalBroker::DescribeCluster(Callback<model::ClusterReport> done) {
   home().executor.Post([this, done = std::move(done)]() mutable { done(ReportCluster()); });
 }
 
 // --- partitions
 
-Result<std::vector<PartitionReport>> LocalBroker::ReportPartitions(const std::string& name) const {
-  std::vector<PartitionReport> out;
+Result<std::vector<model::PartitionReport>> LocalBroker::ReportPartitions(const std::string& name) const {
+  std::vector<model::PartitionReport> out;
   const auto add = [&](const metadata::TopicPtr& topic) {
     const metadata::TopicSettings settings = SettingsOf(*topic);
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const metadata::Partition& partition = topic->partitions[i];
-      PartitionReport& report = out.emplace_back();
+      model::PartitionReport& report = out.emplace_back();
       report.topic = topic->name;
       report.topic_id = topic->id;
       report.partition = PartitionId(static_cast<int32_t>(i));
@@ -132,12 +132,12 @@ Result<std::vector<PartitionReport>> LocalBroker::ReportPartitions(const std::st
 }
 
 // Each shard that has replicas is asked; what did not come in time stays marked as stuck.
-void LocalBroker::AddLocalReports(std::vector<PartitionReport> reports,
-                                  Callback<Result<std::vector<PartitionReport>>> done) {
+void LocalBroker::AddLocalReports(std::vector<model::PartitionReport> reports,
+                                  Callback<Result<std::vector<model::PartitionReport>>> done) {
   struct Gather {
-    std::vector<PartitionReport> reports;
+    std::vector<model::PartitionReport> reports;
     size_t missing = 0;
-    Callback<Result<std::vector<PartitionReport>>> done;
+    Callback<Result<std::vector<model::PartitionReport>>> done;
     Executor::TimerId timer = 0;
   };
   std::map<ShardId, std::vector<std::pair<size_t, GroupId>>> questions;
@@ -153,9 +153,9 @@ void LocalBroker::AddLocalReports(std::vector<PartitionReport> reports,
   gather->timer = home().executor.Schedule(kShardPatience, finish);
   for (auto& [id, asked] : questions) {
     shard(id).executor.Post([this, &target = shard(id), asked = std::move(asked), gather, finish] {
-      std::vector<std::pair<size_t, std::optional<ReplicaReport>>> said;
+      std::vector<std::pair<size_t, std::optional<model::ReplicaReport>>> said;
       for (const auto& [at, group] : asked) {
-        const Partition* partition = target.Find(group);
+        const partition::Partition* partition = target.Find(group);
         said.emplace_back(at, partition == nullptr ? std::nullopt : std::optional(Describe(*partition)));
       }
       home().executor.Post([this, gather, finish, said = std::move(said)]() mutable {
@@ -171,7 +171,8 @@ void LocalBroker::AddLocalReports(std::vector<PartitionReport> reports,
   }
 }
 
-void LocalBroker::DescribePartitions(const std::string& topic, Callback<Result<std::vector<PartitionReport>>> done) {
+void LocalBroker::DescribePartitions(const std::string& topic,
+                                     Callback<Result<std::vector<model::PartitionReport>>> done) {
   home().executor.Post([this, topic, done = std::move(done)]() mutable {
     auto reports = ReportPartitions(topic);
     if (!reports.ok()) return done(reports.error());
@@ -206,11 +207,11 @@ Result<GroupId> LocalBroker::FindTransferable(const std::string& name, Partition
 }
 
 void LocalBroker::TransferLeadership(const std::string& topic, PartitionId partition, NodeId to,
-                                     std::chrono::milliseconds timeout, Callback<Result<LeaderInfo>> done) {
+                                     std::chrono::milliseconds timeout, Callback<Result<model::LeaderInfo>> done) {
   home().executor.Post([this, topic, partition, to, timeout, done = std::move(done)]() mutable {
     const auto group = FindTransferable(topic, partition, to);
     if (!group.ok()) return done(group.error());
-    const LeaderInfo now = leader(home().id, *group);
+    const model::LeaderInfo now = leader(home().id, *group);
     if (now.leader == to) return done(now);
     if (now.leader == NodeId(0))
       return done(Error{ErrorCode::kLeaderNotAvailable, "the partition has no leader that could hand over"});
@@ -220,7 +221,7 @@ void LocalBroker::TransferLeadership(const std::string& topic, PartitionId parti
 }
 
 // The raft core gives a transfer up after an election timeout; then the old leader stays, and the deadline says so.
-void LocalBroker::TransferHere(GroupId group, NodeId to, Duration timeout, Callback<Result<LeaderInfo>> done) {
+void LocalBroker::TransferHere(GroupId group, NodeId to, Duration timeout, Callback<Result<model::LeaderInfo>> done) {
   const auto led = led_.find(group);
   if (led == led_.end()) {
     return done(Error{ErrorCode::kNotLeader,
@@ -232,20 +233,20 @@ void LocalBroker::TransferHere(GroupId group, NodeId to, Duration timeout, Callb
                                                          " did not take over in time; the old leader goes on unless "
                                                          "it still does"});
   });
-  ShardState& target = shard_of(group);
+  partition::ShardState& target = shard_of(group);
   target.executor.Post([&target, group, to, timeout] {
-    if (Partition* partition = target.Find(group)) partition->TransferLeadership(to, timeout);
+    if (partition::Partition* partition = target.Find(group)) partition->TransferLeadership(to, timeout);
   });
 }
 
-void LocalBroker::FinishTransfer(std::list<TransferWait>::iterator wait, Result<LeaderInfo> outcome) {
+void LocalBroker::FinishTransfer(std::list<TransferWait>::iterator wait, Result<model::LeaderInfo> outcome) {
   home().executor.Cancel(wait->timer);
   auto done = std::move(wait->done);
   transfers_.erase(wait);
   done(std::move(outcome));
 }
 
-void LocalBroker::SettleTransfers(GroupId group, LeaderInfo leader) {
+void LocalBroker::SettleTransfers(GroupId group, model::LeaderInfo leader) {
   for (auto at = transfers_.begin(); at != transfers_.end();) {
     const auto wait = at++;
     if (wait->group != group || leader.leader == NodeId(0) || leader.epoch <= wait->epoch) continue;
@@ -260,7 +261,7 @@ void LocalBroker::SettleTransfers(GroupId group, LeaderInfo leader) {
 
 // Request: varints of group, node, milliseconds. Answer: varints of the new leader and its epoch.
 void LocalBroker::TransferElsewhere(GroupId group, NodeId now, NodeId to, std::chrono::milliseconds timeout,
-                                    Callback<Result<LeaderInfo>> done) {
+                                    Callback<Result<model::LeaderInfo>> done) {
   WireWriter out;
   out.PutVarint(group.value);
   out.PutVarint(to.value);
@@ -272,7 +273,7 @@ void LocalBroker::TransferElsewhere(GroupId group, NodeId now, NodeId to, std::c
                  const NodeId leader(in.TakeVarint());
                  const uint64_t epoch = in.TakeVarint();
                  if (!in.done()) return done(Error{ErrorCode::kInternal, "an answer that cannot be read"});
-                 done(LeaderInfo{leader, static_cast<int32_t>(epoch)});
+                 done(model::LeaderInfo{leader, static_cast<int32_t>(epoch)});
                });
 }
 
@@ -282,7 +283,7 @@ void LocalBroker::OnTransferAsked(ByteView request, cluster::Calls::Answer answe
   const NodeId to(in.TakeVarint());
   const std::chrono::milliseconds timeout(std::min<uint64_t>(in.TakeVarint(), kTransferMaxMs));
   if (!in.done()) return answer(Error{ErrorCode::kInvalidArgument, "a request that cannot be read"});
-  TransferHere(group, to, timeout, [answer = std::move(answer)](const Result<LeaderInfo>& outcome) mutable {
+  TransferHere(group, to, timeout, [answer = std::move(answer)](const Result<model::LeaderInfo>& outcome) mutable {
     if (!outcome.ok()) return answer(outcome.error());
     WireWriter out;
     out.PutVarint(outcome->leader.value);
@@ -298,8 +299,8 @@ void LocalBroker::SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milli
   home().executor.Post([this, node, leaving, timeout, done = std::move(done)]() mutable {
     if (!metadata_ || !serving_) return done(Error{ErrorCode::kShuttingDown, "the node is starting or stopping"});
     const metadata::ImagePtr& image = metadata_->image();
-    if (const Status can = metadata::CheckLeaving(*image, node); leaving && !can.ok()) return done(can);
-    const NodeId successor = leaving ? metadata::MetadataSuccessor(*image, Alive(), node) : NodeId{};
+    if (const Status can = planner::CheckLeaving(*image, node); leaving && !can.ok()) return done(can);
+    const NodeId successor = leaving ? planner::MetadataSuccessor(*image, Alive(), node) : NodeId{};
     ProposeMetadata(metadata::SetBrokerLeaving{node, leaving, successor}, timeout,
                     [done = std::move(done)](const Result<metadata::Effect>& effect) mutable {
                       done(effect.ok() ? Status() : Status(effect.error()));

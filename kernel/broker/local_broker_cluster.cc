@@ -100,13 +100,13 @@ void LocalBroker::HandOver(Duration timeout, Task done) {
 
 // Asked again until it is so: a transfer is given up if its target does not make it in time. At its end the
 // coordinators stop: a member may wait in one for longer than a stop may take, and is told to look for another.
-void LocalBroker::HandOverShard(ShardState& target, Instant deadline, Task done) {
+void LocalBroker::HandOverShard(partition::ShardState& target, Instant deadline, Task done) {
   bool leads = false;
   for (const auto& [group, partition] : target.partitions) leads |= partition->HandOver();
   if (&target == &home() && metadata_) leads |= metadata_->HandOver();
   if (!leads || target.executor.Now() >= deadline) {
-    for (const auto& [group, host] : target.group_hosts) host->Stop();
-    target.group_hosts.clear();
+    for (const auto& [group, host] : On(target).group_hosts) host->Stop();
+    On(target).group_hosts.clear();
     StopTxnHosts(target);
     return done();
   }
@@ -249,7 +249,7 @@ void LocalBroker::Align(std::vector<ToOpen> changed) {
     environment_.control->Post([this, target = &shard(id), partitions = std::move(partitions)]() mutable {
       target->executor.Post([this, target, partitions = std::move(partitions)]() mutable {
         for (ToOpen& p : partitions) {
-          Partition* const partition = target->Find(p.ref.group);
+          partition::Partition* const partition = target->Find(p.ref.group);
           if (partition == nullptr) continue;
           partition->SetMembers(std::move(p.members), p.move);
           partition->SetSettings(p.settings);
@@ -262,11 +262,11 @@ void LocalBroker::Align(std::vector<ToOpen> changed) {
 // --- what the other nodes say
 
 void LocalBroker::OnMessages(ShardId here, std::vector<cluster::GroupMessage> messages) {
-  ShardState& target = shard(here);
+  partition::ShardState& target = shard(here);
   for (cluster::GroupMessage& message : messages) {
     if (message.group == kMetaGroup) {
       if (metadata_) metadata_->Receive(std::move(message.message));
-    } else if (Partition* partition = target.Find(message.group)) {
+    } else if (partition::Partition* partition = target.Find(message.group)) {
       partition->Receive(std::move(message.message));
     }
   }
@@ -315,13 +315,13 @@ bool LocalBroker::IsAlive(ShardId here, NodeId node) const {
   return node == settings_.node_id || shard(here).connected.contains(node);
 }
 
-void LocalBroker::OnLeader(const PartitionRef& partition, LeaderInfo leader) {
+void LocalBroker::OnLeader(const model::PartitionRef& partition, model::LeaderInfo leader) {
   if (leader.leader != settings_.node_id) {
-    ShardState& here = map_.of(partition.group);
-    const auto host = here.group_hosts.find(partition.group);
-    if (host != here.group_hosts.end()) host->second->OnLeadershipLost();
-    const auto txn_host = here.txn_hosts.find(partition.group);
-    if (txn_host != here.txn_hosts.end()) txn_host->second->OnLeadershipLost();
+    partition::ShardState& here = map_.of(partition.group);
+    const auto host = On(here).group_hosts.find(partition.group);
+    if (host != On(here).group_hosts.end()) host->second->OnLeadershipLost();
+    const auto txn_host = On(here).txn_hosts.find(partition.group);
+    if (txn_host != On(here).txn_hosts.end()) txn_host->second->OnLeadershipLost();
   }
   home().executor.Post([this, group = partition.group, leader] {
     if (dropping_.contains(group)) return;  // it was elected before it heard of its end
@@ -341,11 +341,11 @@ void LocalBroker::OnLeader(const PartitionRef& partition, LeaderInfo leader) {
 bool LocalBroker::IsDeleted(GroupId group) const { return metadata_ && metadata_->image()->IsDeleted(group); }
 
 // Second-hand news may be older than what this node's own replica knows.
-void LocalBroker::SetLeader(GroupId group, LeaderInfo leader, bool first_hand) {
+void LocalBroker::SetLeader(GroupId group, model::LeaderInfo leader, bool first_hand) {
   if (IsDeleted(group)) return;
   for (const auto& s : shards_) {
     s->executor.Post([&state = *s, group, leader, first_hand] {
-      LeaderInfo& known = state.leaders[group];
+      model::LeaderInfo& known = state.leaders[group];
       if (leader.epoch > known.epoch || (leader.epoch == known.epoch && (first_hand || known.leader == NodeId(0))))
         known = leader;
     });
@@ -411,8 +411,8 @@ std::vector<NodeId> LocalBroker::in_sync(ShardId here, GroupId group) const {
   return found == shard(here).in_sync.end() ? std::vector<NodeId>{} : found->second.nodes;
 }
 
-void LocalBroker::OnInSync(const PartitionRef& partition, int32_t epoch, std::vector<NodeId> in_sync) {
-  home().executor.Post([this, group = partition.group, said = InSync{epoch, std::move(in_sync)}]() mutable {
+void LocalBroker::OnInSync(const model::PartitionRef& partition, int32_t epoch, std::vector<NodeId> in_sync) {
+  home().executor.Post([this, group = partition.group, said = partition::InSync{epoch, std::move(in_sync)}]() mutable {
     if (IsDeleted(group)) return;
     home().in_sync[group] = said;  // before it is announced
     SetInSync(group, std::move(said));
@@ -420,10 +420,10 @@ void LocalBroker::OnInSync(const PartitionRef& partition, int32_t epoch, std::ve
   });
 }
 
-void LocalBroker::SetInSync(GroupId group, InSync in_sync) {
+void LocalBroker::SetInSync(GroupId group, partition::InSync in_sync) {
   for (const auto& s : shards_) {
     s->executor.Post([&state = *s, group, in_sync] {
-      InSync& known = state.in_sync[group];
+      partition::InSync& known = state.in_sync[group];
       if (in_sync.epoch >= known.epoch) known = in_sync;
     });
   }
@@ -443,7 +443,7 @@ void LocalBroker::OnInSyncNotice(ByteView notice) {
   WireReader in(notice);
   const GroupId group(in.TakeVarint());
   const uint64_t epoch = in.TakeVarint();
-  InSync said{static_cast<int32_t>(std::min<uint64_t>(epoch, INT32_MAX)), {}};
+  partition::InSync said{static_cast<int32_t>(std::min<uint64_t>(epoch, INT32_MAX)), {}};
   while (in.ok() && in.left() > 0) said.nodes.emplace_back(in.TakeVarint());
   if (in.ok() && !IsDeleted(group)) SetInSync(group, std::move(said));
 }

@@ -4,7 +4,8 @@
 #include <memory>
 #include <utility>
 
-#include "kernel/broker/answers.h"
+#include "kernel/base/async.h"
+#include "kernel/base/gather.h"
 #include "kernel/broker/local_broker.h"
 
 namespace chronik::broker {
@@ -14,13 +15,13 @@ constexpr std::chrono::seconds kAnswerWithin{5};
 
 // Varints: leader, epoch, commit index, count of members; of each its node, match index, whether it votes, and 0 or 1
 // more than the milliseconds at which it was heard of.
-Bytes Encode(const QuorumReport& report) {
+Bytes Encode(const model::QuorumReport& report) {
   WireWriter out;
   out.PutVarint(report.leader.leader.value);
   out.PutVarint(static_cast<uint64_t>(report.leader.epoch));
   out.PutVarint(report.commit_index.value);
   out.PutVarint(report.members.size());
-  for (const QuorumMember& member : report.members) {
+  for (const model::QuorumMember& member : report.members) {
     out.PutVarint(member.node.value);
     out.PutVarint(member.match.value);
     out.PutVarint(member.votes ? 1 : 0);
@@ -29,16 +30,16 @@ Bytes Encode(const QuorumReport& report) {
   return Bytes::Copy(out.bytes());
 }
 
-Result<QuorumReport> DecodeQuorum(ByteView bytes) {
+Result<model::QuorumReport> DecodeQuorum(ByteView bytes) {
   constexpr uint64_t kMembersMax = 10000;
   WireReader in(bytes);
-  QuorumReport report;
+  model::QuorumReport report;
   report.leader.leader = NodeId(in.TakeVarint());
   report.leader.epoch = static_cast<int32_t>(in.TakeVarint());
   report.commit_index = LogIndex(in.TakeVarint());
   const uint64_t count = in.TakeVarint();
   for (uint64_t i = 0; i < std::min(count, kMembersMax) && in.ok(); ++i) {
-    QuorumMember& member = report.members.emplace_back();
+    model::QuorumMember& member = report.members.emplace_back();
     member.node = NodeId(in.TakeVarint());
     member.match = LogIndex(in.TakeVarint());
     member.votes = in.TakeVarint() != 0;
@@ -50,8 +51,8 @@ Result<QuorumReport> DecodeQuorum(ByteView bytes) {
 
 }  // namespace
 
-void LocalBroker::SizesOfReplicas(ShardId here, Callback<std::vector<ReplicaSize>> done) {
-  using Sizes = std::vector<ReplicaSize>;
+void LocalBroker::SizesOfReplicas(ShardId here, Callback<std::vector<model::ReplicaSize>> done) {
+  using Sizes = std::vector<model::ReplicaSize>;
   auto all =
       std::make_shared<Gather<Sizes>>(shards_.size(), [done = std::move(done)](std::vector<Sizes> parts) mutable {
         Sizes sizes;
@@ -69,35 +70,35 @@ void LocalBroker::SizesOfReplicas(ShardId here, Callback<std::vector<ReplicaSize
   }
 }
 
-void LocalBroker::DescribeMetadataQuorum(ShardId here, Callback<Result<QuorumReport>> done) {
+void LocalBroker::DescribeMetadataQuorum(ShardId here, Callback<Result<model::QuorumReport>> done) {
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   home().executor.Post([this, answer = std::move(answer)]() mutable {
     const NodeId leader = metadata_ ? metadata_->soft_state().leader.node() : NodeId(0);
     if (leader == NodeId(0) || leader == settings_.node_id) return answer(ReportQuorum());
     calls_->Call(leader, cluster::Method::kDescribeQuorum, {}, kAnswerWithin,
                  [answer = std::move(answer)](const Result<Bytes>& encoded) mutable {
-                   answer(encoded.ok() ? DecodeQuorum(*encoded) : Result<QuorumReport>(encoded.error()));
+                   answer(encoded.ok() ? DecodeQuorum(*encoded) : Result<model::QuorumReport>(encoded.error()));
                  });
   });
 }
 
 void LocalBroker::OnQuorumAsked(cluster::Calls::Answer answer) const {
-  const Result<QuorumReport> report = ReportQuorum();
+  const Result<model::QuorumReport> report = ReportQuorum();
   answer(report.ok() ? Result<Bytes>(Encode(*report)) : Result<Bytes>(report.error()));
 }
 
-Result<QuorumReport> LocalBroker::ReportQuorum() const {
+Result<model::QuorumReport> LocalBroker::ReportQuorum() const {
   if (!metadata_ || !metadata_->is_ready())
     return Error{ErrorCode::kNotController, "this node does not lead the cluster's metadata"};
   const raft::RaftGroup& raft = *metadata_->replica().raft();
   const int64_t now = home().executor.WallNow().time_since_epoch().count();
-  QuorumReport report;
+  model::QuorumReport report;
   report.leader = {settings_.node_id, static_cast<int32_t>(metadata_->soft_state().term.value)};
   report.commit_index = raft.commit_index();
   report.members.push_back({settings_.node_id, raft.last_index(), true, now});
   for (const raft::PeerStatus& peer : raft.peers())
     report.members.push_back({peer.peer.node(), peer.match, !peer.learner, peer.recently_active ? now : -1});
-  std::ranges::sort(report.members, {}, &QuorumMember::node);
+  std::ranges::sort(report.members, {}, &model::QuorumMember::node);
   return report;
 }
 

@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "kernel/broker/answers.h"
-#include "kernel/broker/group_host.h"
+#include "kernel/base/async.h"
+#include "kernel/base/gather.h"
 #include "kernel/broker/local_broker.h"
+#include "kernel/coordinator/group_host.h"
 
 namespace chronik::broker {
 namespace {
@@ -25,17 +26,17 @@ void AddTo(const groups::Response& response, groups::ListGroupsReply* all) {
 
 }  // namespace
 
-std::optional<PartitionRef> LocalBroker::CoordinatorOf(ShardId here, const std::string& group) const {
-  return CoordinatingPartition(here, kOffsetsTopic, group);
+std::optional<model::PartitionRef> LocalBroker::CoordinatorOf(ShardId here, const std::string& group) const {
+  return CoordinatingPartition(here, coordinator::kOffsetsTopic, group);
 }
 
-std::optional<PartitionRef> LocalBroker::CoordinatingPartition(ShardId here, const char* name,
-                                                               const std::string& key) const {
+std::optional<model::PartitionRef> LocalBroker::CoordinatingPartition(ShardId here, const char* name,
+                                                                      const std::string& key) const {
   const metadata::ImagePtr& known = shard(here).image;
   const metadata::TopicPtr topic = known ? known->FindTopic(name) : nullptr;
   if (!topic) return std::nullopt;
-  const PartitionId partition = OffsetsPartition(key, topic->partitions.size());
-  return PartitionRef{topic->id, partition, topic->partitions[static_cast<size_t>(partition.value)].group};
+  const PartitionId partition = coordinator::OffsetsPartition(key, topic->partitions.size());
+  return model::PartitionRef{topic->id, partition, topic->partitions[static_cast<size_t>(partition.value)].group};
 }
 
 void LocalBroker::AskGroup(ShardId here, const std::string& group, groups::Request request,
@@ -43,11 +44,11 @@ void LocalBroker::AskGroup(ShardId here, const std::string& group, groups::Reque
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   const auto coordinator = CoordinatorOf(here, group);
   if (!coordinator) return answer(groups::Refused(request, groups::GroupError::kNotCoordinator));
-  ShardState& target = map_.of(coordinator->group);
+  partition::ShardState& target = map_.of(coordinator->group);
   target.executor.Post(
-      [&target, id = coordinator->group, request = std::move(request), answer = std::move(answer)]() mutable {
-        const auto host = target.group_hosts.find(id);
-        if (host == target.group_hosts.end())
+      [this, &target, id = coordinator->group, request = std::move(request), answer = std::move(answer)]() mutable {
+        const auto host = On(target).group_hosts.find(id);
+        if (host == On(target).group_hosts.end())
           return answer(groups::Refused(request, groups::GroupError::kNotCoordinator));
         host->second->Ask(request, std::move(answer));
       });
@@ -64,21 +65,22 @@ void LocalBroker::ListGroups(ShardId here, groups::ListGroups request, Callback<
       });
   Executor& asking = shard(here).executor;
   for (size_t i = 0; i < shards_.size(); ++i) {
-    shards_[i]->executor.Post([&state = *shards_[i], &asking, request, all, i] {
+    shards_[i]->executor.Post([this, &state = *shards_[i], &asking, request, all, i] {
       const auto answer = [&asking, all, i](std::vector<groups::Response> responses) {
         asking.Post([all, i, responses = std::move(responses)]() mutable { all->Put(i, std::move(responses)); });
       };
-      if (state.group_hosts.empty()) return answer({});
-      auto gather = std::make_shared<Gather<groups::Response>>(state.group_hosts.size(), answer);
+      if (On(state).group_hosts.empty()) return answer({});
+      auto gather = std::make_shared<Gather<groups::Response>>(On(state).group_hosts.size(), answer);
       size_t next = 0;
-      for (const auto& [group, host] : state.group_hosts)
+      for (const auto& [group, host] : On(state).group_hosts)
         host->Ask(request, [gather, k = next++](groups::Response response) { gather->Put(k, std::move(response)); });
     });
   }
 }
 
 void LocalBroker::PrepareGroups(ShardId here, Callback<Status> done) {
-  PrepareCoordinators(here, kOffsetsTopic, settings_.offsets_topic_partitions, offsets_topic_waiters_, std::move(done));
+  PrepareCoordinators(here, coordinator::kOffsetsTopic, settings_.offsets_topic_partitions, offsets_topic_waiters_,
+                      std::move(done));
 }
 
 // `waiters` are those for this topic.
@@ -100,7 +102,7 @@ void LocalBroker::CreateCoordinatorsTopic(const char* name, int32_t partitions,
   const metadata::MetadataImage& image = *metadata_->image();
   size_t brokers = 0;
   for (const metadata::Broker& broker : image.Brokers()) brokers += broker.leaving ? 0 : 1;
-  NewTopic topic;
+  model::NewTopic topic;
   topic.name = name;
   topic.partition_count = partitions;
   topic.replication_factor =
@@ -111,7 +113,7 @@ void LocalBroker::CreateCoordinatorsTopic(const char* name, int32_t partitions,
       {"max.message.bytes", std::to_string(std::min<size_t>(settings_.request_max_bytes, EntryBytesMax()))},
       {"message.timestamp.type", "CreateTime"},
       {"min.insync.replicas", "1"}};
-  CreateTopic(topic, false, kCreateTimeout, [&waiters](const CreateTopicOutcome& outcome) {
+  CreateTopic(topic, false, kCreateTimeout, [&waiters](const model::CreateTopicOutcome& outcome) {
     const bool is_there = !outcome.error || outcome.error->code == ErrorCode::kTopicExists;
     for (auto& waiter : std::exchange(waiters, {})) waiter(is_there ? Status() : Status(*outcome.error));
   });
@@ -119,8 +121,8 @@ void LocalBroker::CreateCoordinatorsTopic(const char* name, int32_t partitions,
 
 void LocalBroker::ForgetOffsetsOf(const metadata::Topic& topic) {
   for (const auto& s : shards_) {
-    s->executor.Post([&state = *s, name = topic.name, id = topic.id] {
-      for (const auto& [group, host] : state.group_hosts) host->TopicDeleted(name, id);
+    s->executor.Post([this, &state = *s, name = topic.name, id = topic.id] {
+      for (const auto& [group, host] : On(state).group_hosts) host->TopicDeleted(name, id);
     });
   }
 }
@@ -134,7 +136,7 @@ void LocalBroker::CatchUpWithMetadata(Callback<Status> done) {
                   });
 }
 
-ConfirmMetadata LocalBroker::MetadataConfirmerFor(ShardState& target) {
+coordinator::ConfirmMetadata LocalBroker::MetadataConfirmerFor(partition::ShardState& target) {
   return [this, &target](Callback<Status> done) {
     home().executor.Post([this, answer = AnswerOn(target.executor, std::move(done))]() mutable {
       CatchUpWithMetadata(std::move(answer));
@@ -142,14 +144,14 @@ ConfirmMetadata LocalBroker::MetadataConfirmerFor(ShardState& target) {
   };
 }
 
-void LocalBroker::StopGroupHost(ShardState& target, GroupId group) {
-  if (const auto host = target.group_hosts.find(group); host != target.group_hosts.end()) {
+void LocalBroker::StopGroupHost(partition::ShardState& target, GroupId group) {
+  if (const auto host = On(target).group_hosts.find(group); host != On(target).group_hosts.end()) {
     host->second->Stop();
-    target.group_hosts.erase(host);
+    On(target).group_hosts.erase(host);
   }
-  if (const auto host = target.txn_hosts.find(group); host != target.txn_hosts.end()) {
+  if (const auto host = On(target).txn_hosts.find(group); host != On(target).txn_hosts.end()) {
     host->second->Stop();
-    target.txn_hosts.erase(host);
+    On(target).txn_hosts.erase(host);
   }
 }
 

@@ -105,7 +105,7 @@ void LocalBroker::OnJoinAnswer(NodeId peer, const Result<Bytes>& answer) {
     const uint64_t generation = in.TakeVarint();
     if (!in.done() || generation == 0 || generation > UINT32_MAX) return;
     CHRONIK_LOG(kInfo) << "node " << peer << " has let this one join, as its life " << generation;
-    Life life = life_;
+    model::Life life = life_;
     life.generation = static_cast<uint32_t>(generation);
     return BeginLife(std::move(life));
   }
@@ -135,7 +135,7 @@ void LocalBroker::FoundIfAllAgree() {
   const auto agreed = static_cast<size_t>(std::count_if(founders_.begin(), founders_.end(), agrees));
   if (agreed <= founders_.size() / 2) return;
   CHRONIK_LOG(kInfo) << "founding a cluster of nodes " << Names(founders_);
-  Life life = life_;
+  model::Life life = life_;
   life.generation = 0;
   life.founders = founders_;
   BeginLife(std::move(life));
@@ -153,7 +153,7 @@ void LocalBroker::CampaignToFound(uint32_t attempts) {
   found_timer_ = home().executor.Schedule(settings_.tick, [this, attempts] { CampaignToFound(attempts - 1); });
 }
 
-void LocalBroker::BeginLife(Life life) {
+void LocalBroker::BeginLife(model::Life life) {
   if (stopping_) return;
   // The lowest of those that found together.
   const bool first = entering_ && life.generation == 0u &&
@@ -179,7 +179,7 @@ void LocalBroker::BeginLife(Life life) {
 }
 
 // What is lost if this fails is only that a lost disk would be noticed.
-void LocalBroker::Remember(const Life& life) {
+void LocalBroker::Remember(const model::Life& life) {
   environment_.control->Post([this, life] {
     const Status remembered = environment_.remember ? environment_.remember(life) : Status();
     if (!remembered.ok()) CHRONIK_LOG(kWarn) << remembered.error();

@@ -4,8 +4,9 @@
 #include <memory>
 #include <utility>
 
+#include "kernel/base/async.h"
+#include "kernel/base/gather.h"
 #include "kernel/base/wire.h"
-#include "kernel/broker/answers.h"
 #include "kernel/broker/local_broker.h"
 
 namespace chronik::broker {
@@ -20,7 +21,7 @@ constexpr size_t kNameMax = 32767;
 constexpr uint8_t kCommits = 1;
 constexpr uint8_t kEpochIsNew = 2;
 
-void Put(WireWriter* out, const TransactionMarker& marker, uint8_t known_flags) {
+void Put(WireWriter* out, const model::TransactionMarker& marker, uint8_t known_flags) {
   out->Put(marker.partition.topic);
   out->Put(marker.partition.partition);
   out->Put(marker.partition.group);
@@ -31,8 +32,8 @@ void Put(WireWriter* out, const TransactionMarker& marker, uint8_t known_flags) 
   out->Put(static_cast<uint8_t>(flags & known_flags));
 }
 
-TransactionMarker TakeMarker(WireReader& in) {
-  TransactionMarker marker;
+model::TransactionMarker TakeMarker(WireReader& in) {
+  model::TransactionMarker marker;
   marker.partition.topic = in.TakeTopicId();
   marker.partition.partition = in.TakeId<PartitionId>();
   marker.partition.group = in.TakeId<GroupId>();
@@ -72,7 +73,7 @@ void LocalBroker::WriteMarkers(ShardId shard_id, const txn::Markers& markers, in
   auto round = std::make_shared<Round>();
   round->done = std::move(done);
   struct Batch {
-    std::vector<TransactionMarker> markers;
+    std::vector<model::TransactionMarker> markers;
     std::vector<txn::PartitionName> names;
   };
   std::map<NodeId, Batch> by_leader;
@@ -109,7 +110,7 @@ void LocalBroker::WriteMarkers(ShardId shard_id, const txn::Markers& markers, in
 }
 
 // No outcomes: nothing is known.
-void LocalBroker::WriteMarkersAt(NodeId to, ShardId here, std::vector<TransactionMarker> markers,
+void LocalBroker::WriteMarkersAt(NodeId to, ShardId here, std::vector<model::TransactionMarker> markers,
                                  Callback<std::vector<std::optional<Error>>> done) {
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   if (to == settings_.node_id) return markers_->WriteMarkersHere(here, std::move(markers), std::move(answer));
@@ -120,12 +121,12 @@ void LocalBroker::WriteMarkersAt(NodeId to, ShardId here, std::vector<Transactio
 }
 
 // A node of the release before is told what it knows. It takes late markers as those of V1 until it is of this one.
-void LocalBroker::CallToWriteMarkers(NodeId to, cluster::Method method, std::vector<TransactionMarker> markers,
+void LocalBroker::CallToWriteMarkers(NodeId to, cluster::Method method, std::vector<model::TransactionMarker> markers,
                                      Callback<std::vector<std::optional<Error>>> done) {
   const bool in_old_words = method == cluster::Method::kWriteMarkersV1;
   WireWriter out;
   out.PutCount(markers.size());
-  for (const TransactionMarker& marker : markers) Put(&out, marker, in_old_words ? kCommits : UINT8_MAX);
+  for (const model::TransactionMarker& marker : markers) Put(&out, marker, in_old_words ? kCommits : UINT8_MAX);
   calls_->Call(to, method, out.bytes(), kCallTimeout,
                [this, to, in_old_words, markers = std::move(markers),
                 done = std::move(done)](const Result<Bytes>& said) mutable {
@@ -137,7 +138,7 @@ void LocalBroker::CallToWriteMarkers(NodeId to, cluster::Method method, std::vec
 
 void LocalBroker::OnMarkersToWrite(ByteView request, cluster::Calls::Answer answer) {
   WireReader in(request);
-  std::vector<TransactionMarker> markers;
+  std::vector<model::TransactionMarker> markers;
   for (size_t left = in.TakeCount(kMarkersMax, kMarkerBytes); left > 0; --left) markers.push_back(TakeMarker(in));
   if (!in.done()) return answer(Error{ErrorCode::kInvalidArgument, "a request that cannot be read"});
   markers_->WriteMarkersHere(home().id, std::move(markers),

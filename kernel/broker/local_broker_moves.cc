@@ -9,7 +9,7 @@
 #include "kernel/base/log.h"
 #include "kernel/base/wire.h"
 #include "kernel/broker/local_broker.h"
-#include "kernel/metadata/drain.h"
+#include "kernel/planner/drain.h"
 
 namespace chronik::broker {
 namespace {
@@ -47,7 +47,7 @@ void LocalBroker::ChangeHoldings(const metadata::Topic& before, const metadata::
 }
 
 // What the shard says may be of an earlier move than the one that the metadata knows by now.
-void LocalBroker::OnSettled(const PartitionRef& partition, uint32_t move) {
+void LocalBroker::OnSettled(const model::PartitionRef& partition, uint32_t move) {
   home().executor.Post([this, partition, move] {
     if (!metadata_) return;
     const metadata::TopicPtr topic = metadata_->image()->FindTopic(partition.topic);
@@ -60,7 +60,7 @@ void LocalBroker::OnSettled(const PartitionRef& partition, uint32_t move) {
   });
 }
 
-void LocalBroker::OnMembersInDoubt(const PartitionRef& partition, Term led) {
+void LocalBroker::OnMembersInDoubt(const model::PartitionRef& partition, Term led) {
   home().executor.Post([this, group = partition.group, led] {
     in_doubt_[group] = led;
     if (!confirming_ && !stopping_) ConfirmMembers();
@@ -77,7 +77,7 @@ void LocalBroker::ConfirmMembers() {
     environment_.control->Post([this, asked] {
       for (const auto& [group, led] : asked) {
         map_.of(group).executor.Post([&target = map_.of(group), group = group, led = led] {
-          if (Partition* const partition = target.Find(group)) partition->ConfirmMembers(led);
+          if (partition::Partition* const partition = target.Find(group)) partition->ConfirmMembers(led);
         });
       }
     });
@@ -97,8 +97,8 @@ void LocalBroker::Drain() {
   const metadata::ImagePtr image = metadata_->image();
   const std::vector<metadata::Broker> brokers = image->Brokers();
   if (std::none_of(brokers.begin(), brokers.end(), [](const metadata::Broker& b) { return b.leaving; })) return;
-  const metadata::DrainPlan plan =
-      metadata::PlanDrain(*image, Alive(), [this](GroupId group) { return HasLivingLeader(group); }, kMovingMax);
+  const planner::DrainPlan plan =
+      planner::PlanDrain(*image, Alive(), [this](GroupId group) { return HasLivingLeader(group); }, kMovingMax);
   if (plan.waiting > 0) {
     CHRONIK_LOG(kWarn) << plan.waiting
                        << " partitions of leaving brokers wait for a leader, or for a broker that can take them";

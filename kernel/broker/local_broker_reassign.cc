@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "kernel/broker/answers.h"
+#include "kernel/base/async.h"
+#include "kernel/base/gather.h"
 #include "kernel/broker/local_broker.h"
 
 namespace chronik::broker {
@@ -33,8 +34,8 @@ bool Contains(const std::vector<NodeId>& nodes, NodeId node) {
 
 }  // namespace
 
-void LocalBroker::ReassignPartitions(ShardId here, std::vector<PartitionMove> moves, std::chrono::milliseconds timeout,
-                                     Callback<Outcomes> done) {
+void LocalBroker::ReassignPartitions(ShardId here, std::vector<model::PartitionMove> moves,
+                                     std::chrono::milliseconds timeout, Callback<Outcomes> done) {
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   home().executor.Post([this, moves = std::move(moves), timeout, answer = std::move(answer)]() mutable {
     if (moves.empty()) return answer({});
@@ -57,7 +58,7 @@ void LocalBroker::ReassignPartitions(ShardId here, std::vector<PartitionMove> mo
 }
 
 // What the metadata itself would take.
-Status LocalBroker::CheckMove(const PartitionMove& move) const {
+Status LocalBroker::CheckMove(const model::PartitionMove& move) const {
   if (!metadata_) return Error{ErrorCode::kShuttingDown, "the broker is shutting down"};
   if (move.replicas && move.replicas->empty())
     return Error{ErrorCode::kInvalidReplicaAssignment, "a partition needs a replica"};
@@ -90,7 +91,7 @@ void LocalBroker::Reassign(const TopicId& topic, std::vector<NumberedMove> moves
                   });
 }
 
-void LocalBroker::ElectLeaders(ShardId here, std::vector<PartitionElection> elections,
+void LocalBroker::ElectLeaders(ShardId here, std::vector<model::PartitionElection> elections,
                                std::chrono::milliseconds timeout, Callback<Outcomes> done) {
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   home().executor.Post([this, elections = std::move(elections), timeout, answer = std::move(answer)]() mutable {
@@ -103,7 +104,7 @@ void LocalBroker::ElectLeaders(ShardId here, std::vector<PartitionElection> elec
   });
 }
 
-void LocalBroker::Elect(const PartitionElection& election, std::chrono::milliseconds timeout,
+void LocalBroker::Elect(const model::PartitionElection& election, std::chrono::milliseconds timeout,
                         Callback<std::optional<Error>> done) {
   if (!metadata_ || !serving_) return done(Error{ErrorCode::kShuttingDown, "the broker is starting or stopping"});
   const auto found = Find(*metadata_->image(), election.topic, election.partition);
@@ -125,7 +126,7 @@ void LocalBroker::Elect(const PartitionElection& election, std::chrono::millisec
   if (!known.empty() && !Contains(known, preferred))
     return done(Error{ErrorCode::kPreferredLeaderNotAvailable, who + "is not in sync"});
   TransferLeadership(topic->name, election.partition, preferred, timeout,
-                     [done = std::move(done)](const Result<LeaderInfo>& outcome) mutable {
+                     [done = std::move(done)](const Result<model::LeaderInfo>& outcome) mutable {
                        done(outcome.ok() ? std::nullopt : std::optional<Error>(outcome.error()));
                      });
 }

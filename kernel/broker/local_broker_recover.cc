@@ -4,8 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/async.h"
+#include "kernel/base/gather.h"
 #include "kernel/base/wire.h"
-#include "kernel/broker/answers.h"
 #include "kernel/broker/local_broker.h"
 #include "kernel/raft/quorum.h"
 
@@ -87,11 +88,11 @@ bool LocalBroker::IsPresent(NodeId node) const {
 }
 
 void LocalBroker::RecoverPartition(const std::string& topic, PartitionId number, bool accept_loss,
-                                   Callback<Result<LeaderInfo>> done) {
+                                   Callback<Result<model::LeaderInfo>> done) {
   home().executor.Post([this, topic, number, accept_loss, done = std::move(done)]() mutable {
     const auto found = FindPartition(topic, number);
     if (!found.ok()) return done(found.error());
-    const LeaderInfo now = leader(home().id, found->group);
+    const model::LeaderInfo now = leader(home().id, found->group);
     if (now.leader != NodeId(0) && IsAlive(home().id, now.leader))
       return done(Error{ErrorCode::kElectionNotNeeded, "node " + std::to_string(now.leader.value) + " leads it"});
     std::vector<ReplicaId> present;
@@ -100,11 +101,11 @@ void LocalBroker::RecoverPartition(const std::string& topic, PartitionId number,
     }
     // Then also a replica that does not vote, or has nothing, may go on: nobody else is to have it, nor is there.
     const bool only = found->replicas == std::vector{settings_.node_id} && present.size() == 1;
-    ShardState& target = shard_of(found->group);
+    partition::ShardState& target = shard_of(found->group);
     std::string anew = HowToBeginAnew(*found, settings_.node_id, present);
     target.executor.Post([this, &target, group = found->group, present = std::move(present), accept_loss, only,
                           anew = std::move(anew), done = std::move(done)]() mutable {
-      Partition* const partition = target.Find(group);
+      partition::Partition* const partition = target.Find(group);
       Status told = partition != nullptr
                         ? MayRecover(partition->replica(), settings_.node_id, present, accept_loss, only)
                         : Error{ErrorCode::kEligibleLeadersNotAvailable,
@@ -134,7 +135,7 @@ Status LocalBroker::MayRecoverMetadata(bool accept_loss) const {
 
 // Every broker has the metadata. Whoever has more of it than the one that goes on would have to end, and take with it
 // what only it holds.
-void LocalBroker::RecoverMetadata(bool accept_loss, Callback<Result<LeaderInfo>> done) {
+void LocalBroker::RecoverMetadata(bool accept_loss, Callback<Result<model::LeaderInfo>> done) {
   home().executor.Post([this, accept_loss, done = std::move(done)]() mutable {
     if (const Status may = MayRecoverMetadata(true); !may.ok()) return done(may.error());
     const std::vector<NodeId> others(home().connected.begin(), home().connected.end());
@@ -182,7 +183,7 @@ Status LocalBroker::CheckMetadataEnd(NodeId node, const Result<Bytes>& end) cons
                name + " has more of the metadata than this one: recover it there, and nothing of it is lost"};
 }
 
-void LocalBroker::AwaitLeading(GroupId group, Callback<Result<LeaderInfo>> done) {
+void LocalBroker::AwaitLeading(GroupId group, Callback<Result<model::LeaderInfo>> done) {
   const int32_t epoch = leader(home().id, group).epoch;
   const auto wait = transfers_.insert(transfers_.end(), {group, settings_.node_id, epoch, std::move(done), 0});
   wait->timer = home().executor.Schedule(kLeadsWithin, [this, wait] {

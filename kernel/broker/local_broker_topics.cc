@@ -4,23 +4,20 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/async.h"
+#include "kernel/base/gather.h"
 #include "kernel/base/log.h"
-#include "kernel/broker/answers.h"
-#include "kernel/broker/config_plan.h"
 #include "kernel/broker/local_broker.h"
-#include "kernel/broker/topic_plan.h"
 #include "kernel/metadata/apply.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/planner/config_plan.h"
+#include "kernel/planner/topic_plan.h"
 
 namespace chronik::broker {
 namespace {
 
 constexpr int32_t kProducerIdBlock = 1000;  // as Kafka's brokers take them
 constexpr std::chrono::seconds kProducerIdTimeout{15};
-
-std::optional<Error> ErrorOf(const Status& status) {
-  return status.ok() ? std::nullopt : std::optional<Error>(status.error());
-}
 
 // What would come of the command; for requests that are to be validated only.
 std::optional<Error> WhyNot(const metadata::MetadataImage& image, const metadata::Command& command) {
@@ -35,21 +32,21 @@ bool MayBeOutdated(ErrorCode refusal) {
 }
 
 // Counts that are invalid for a single topic are left to that topic's own error.
-int64_t PartitionsOf(const std::vector<NewTopic>& topics, const Settings& settings) {
+int64_t PartitionsOf(const std::vector<model::NewTopic>& topics, const model::Settings& settings) {
   int64_t partitions = 0;
-  for (const NewTopic& topic : topics) {
+  for (const model::NewTopic& topic : topics) {
     int64_t count = topic.partition_count == -1 ? settings.default_partitions : topic.partition_count;
     if (!topic.assignment.empty()) count = static_cast<int64_t>(topic.assignment.size());
-    if (count > 0 && count <= kPartitionsPerTopicMax) partitions += count;
+    if (count > 0 && count <= planner::kPartitionsPerTopicMax) partitions += count;
   }
   return partitions;
 }
 
-int64_t PartitionsAddedBy(const std::vector<NewPartitions>& requests, const metadata::MetadataImage& image) {
+int64_t PartitionsAddedBy(const std::vector<model::NewPartitions>& requests, const metadata::MetadataImage& image) {
   int64_t partitions = 0;
-  for (const NewPartitions& request : requests) {
+  for (const model::NewPartitions& request : requests) {
     const metadata::TopicPtr topic = image.FindTopic(request.topic);
-    if (!topic || request.count > kPartitionsPerTopicMax) continue;
+    if (!topic || request.count > planner::kPartitionsPerTopicMax) continue;
     partitions += std::max<int64_t>(0, request.count - static_cast<int64_t>(topic->partitions.size()));
   }
   return partitions;
@@ -57,32 +54,33 @@ int64_t PartitionsAddedBy(const std::vector<NewPartitions>& requests, const meta
 
 }  // namespace
 
-void LocalBroker::CreateTopics(ShardId here, std::vector<NewTopic> topics, bool validate_only,
-                               std::chrono::milliseconds timeout, Callback<std::vector<CreateTopicOutcome>> done) {
+void LocalBroker::CreateTopics(ShardId here, std::vector<model::NewTopic> topics, bool validate_only,
+                               std::chrono::milliseconds timeout,
+                               Callback<std::vector<model::CreateTopicOutcome>> done) {
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   home().executor.Post(
       [this, topics = std::move(topics), validate_only, timeout, answer = std::move(answer)]() mutable {
         if (topics.empty()) return answer({});
-        if (const Status allowed = CheckPartitionsOfRequest(PartitionsOf(topics, settings_)); !allowed.ok()) {
-          CreateTopicOutcome refused;
+        if (const Status allowed = planner::CheckPartitionsOfRequest(PartitionsOf(topics, settings_)); !allowed.ok()) {
+          model::CreateTopicOutcome refused;
           refused.error = allowed.error();
-          return answer(std::vector<CreateTopicOutcome>(topics.size(), refused));
+          return answer(std::vector<model::CreateTopicOutcome>(topics.size(), refused));
         }
-        auto gather = std::make_shared<Gather<CreateTopicOutcome>>(topics.size(), std::move(answer));
+        auto gather = std::make_shared<Gather<model::CreateTopicOutcome>>(topics.size(), std::move(answer));
         for (size_t i = 0; i < topics.size(); ++i) {
           CreateTopic(topics[i], validate_only, timeout,
-                      [gather, i](CreateTopicOutcome outcome) { gather->Put(i, std::move(outcome)); });
+                      [gather, i](model::CreateTopicOutcome outcome) { gather->Put(i, std::move(outcome)); });
         }
       });
 }
 
-void LocalBroker::CreateTopic(const NewTopic& topic, bool validate_only, std::chrono::milliseconds timeout,
-                              Callback<CreateTopicOutcome> done) {
+void LocalBroker::CreateTopic(const model::NewTopic& topic, bool validate_only, std::chrono::milliseconds timeout,
+                              Callback<model::CreateTopicOutcome> done) {
   const auto plan = [this, topic]() -> Result<metadata::CreateTopic> {
     if (!metadata_) return Error{ErrorCode::kShuttingDown, "the broker is shutting down"};
     const metadata::MetadataImage& image = *metadata_->image();
     groups_planned_ = std::max(groups_planned_, image.next_group_id().value);
-    auto command = PlanTopic(image, Alive(), settings_, topic, environment_.random_id(), groups_planned_);
+    auto command = planner::PlanTopic(image, Alive(), settings_, topic, environment_.random_id(), groups_planned_);
     if (command.ok()) CHRONIK_RETURN_IF_ERROR(CheckMessageBytes(command->configs));
     // Groups and transactions must work on a full node, too.
     if (command.ok() && !metadata::IsInternalTopic(topic.name))
@@ -131,8 +129,8 @@ Status LocalBroker::CheckMessageBytes(const metadata::ConfigMap& configs) const 
 }
 
 void LocalBroker::CreatePlanned(const Result<metadata::CreateTopic>& command, bool validate_only,
-                                std::chrono::milliseconds timeout, Callback<CreateTopicOutcome> done) {
-  CreateTopicOutcome outcome;
+                                std::chrono::milliseconds timeout, Callback<model::CreateTopicOutcome> done) {
+  model::CreateTopicOutcome outcome;
   if (!command.ok()) {
     outcome.error = command.error();
     return done(std::move(outcome));
@@ -192,23 +190,24 @@ void LocalBroker::ChangeEach(ShardId here, std::vector<Item> items, Callback<std
   });
 }
 
-void LocalBroker::CreatePartitions(ShardId here, std::vector<NewPartitions> topics, bool validate_only,
+void LocalBroker::CreatePartitions(ShardId here, std::vector<model::NewPartitions> topics, bool validate_only,
                                    std::chrono::milliseconds timeout,
                                    Callback<std::vector<std::optional<Error>>> done) {
-  const Status allowed = CheckPartitionsOfRequest(PartitionsAddedBy(topics, *shard(here).image));
-  ChangeEach(here, std::move(topics), std::move(done),
-             [this, allowed, validate_only, timeout](const NewPartitions& request, Callback<std::optional<Error>> one) {
-               if (!allowed.ok()) return one(allowed.error());
-               AddPartitions(request, validate_only, timeout, std::move(one));
-             });
+  const Status allowed = planner::CheckPartitionsOfRequest(PartitionsAddedBy(topics, *shard(here).image));
+  ChangeEach(
+      here, std::move(topics), std::move(done),
+      [this, allowed, validate_only, timeout](const model::NewPartitions& request, Callback<std::optional<Error>> one) {
+        if (!allowed.ok()) return one(allowed.error());
+        AddPartitions(request, validate_only, timeout, std::move(one));
+      });
 }
 
-void LocalBroker::AddPartitions(const NewPartitions& request, bool validate_only, std::chrono::milliseconds timeout,
-                                Callback<std::optional<Error>> done) {
+void LocalBroker::AddPartitions(const model::NewPartitions& request, bool validate_only,
+                                std::chrono::milliseconds timeout, Callback<std::optional<Error>> done) {
   if (!metadata_) return done(Error{ErrorCode::kShuttingDown, "the broker is shutting down"});
   if (metadata::IsInternalTopic(request.topic))  // their number says where a group is
     return done(Error{ErrorCode::kInvalidTopicName, "'" + request.topic + "' is an internal topic"});
-  auto command = PlanPartitions(*metadata_->image(), Alive(), request);
+  auto command = planner::PlanPartitions(*metadata_->image(), Alive(), request);
   if (!command.ok()) return done(command.error());
   if (const Status fits = replica_limit_.Check(*metadata_->image(), command->partitions); !fits.ok())
     return done(fits.error());
@@ -228,19 +227,20 @@ void LocalBroker::AddPartitions(const NewPartitions& request, bool validate_only
                   });
 }
 
-void LocalBroker::ChangeTopicConfigs(ShardId here, std::vector<TopicConfigChange> changes, bool validate_only,
+void LocalBroker::ChangeTopicConfigs(ShardId here, std::vector<model::TopicConfigChange> changes, bool validate_only,
                                      std::chrono::milliseconds timeout,
                                      Callback<std::vector<std::optional<Error>>> done) {
-  ChangeEach(here, std::move(changes), std::move(done),
-             [this, validate_only, timeout](const TopicConfigChange& change, Callback<std::optional<Error>> one) {
-               ChangeConfigs(change, validate_only, timeout, std::move(one));
-             });
+  ChangeEach(
+      here, std::move(changes), std::move(done),
+      [this, validate_only, timeout](const model::TopicConfigChange& change, Callback<std::optional<Error>> one) {
+        ChangeConfigs(change, validate_only, timeout, std::move(one));
+      });
 }
 
-void LocalBroker::ChangeConfigs(const TopicConfigChange& change, bool validate_only, std::chrono::milliseconds timeout,
-                                Callback<std::optional<Error>> done) {
+void LocalBroker::ChangeConfigs(const model::TopicConfigChange& change, bool validate_only,
+                                std::chrono::milliseconds timeout, Callback<std::optional<Error>> done) {
   if (!metadata_) return done(Error{ErrorCode::kShuttingDown, "the broker is shutting down"});
-  auto command = PlanConfigs(*metadata_->image(), change);
+  auto command = planner::PlanConfigs(*metadata_->image(), change);
   if (!command.ok()) return done(command.error());
   if (const Status bytes = CheckMessageBytes(command->set); !bytes.ok()) return done(bytes.error());
   if (validate_only) return done(WhyNot(*metadata_->image(), *command));
@@ -249,7 +249,7 @@ void LocalBroker::ChangeConfigs(const TopicConfigChange& change, bool validate_o
   });
 }
 
-void LocalBroker::AllocateProducerId(ShardId here, Callback<Result<NewProducerId>> done) {
+void LocalBroker::AllocateProducerId(ShardId here, Callback<Result<model::NewProducerId>> done) {
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   home().executor.Post([this, answer = std::move(answer)]() mutable {
     if (!metadata_) return answer(Error{ErrorCode::kShuttingDown, "the broker is shutting down"});
@@ -263,7 +263,7 @@ void LocalBroker::GiveProducerIds() {
   while (!producer_id_waiters_.empty() && next_producer_id_ < producer_ids_end_) {
     auto waiter = std::move(producer_id_waiters_.back());
     producer_id_waiters_.pop_back();
-    waiter(NewProducerId{std::exchange(next_producer_id_, next_producer_id_ + 1), 0});
+    waiter(model::NewProducerId{std::exchange(next_producer_id_, next_producer_id_ + 1), 0});
   }
   if (producer_id_waiters_.empty() || allocating_producer_ids_) return;
   allocating_producer_ids_ = true;

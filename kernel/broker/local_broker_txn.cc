@@ -4,8 +4,9 @@
 #include <map>
 #include <utility>
 
+#include "kernel/base/async.h"
+#include "kernel/base/gather.h"
 #include "kernel/base/wire.h"
-#include "kernel/broker/answers.h"
 #include "kernel/broker/local_broker.h"
 
 namespace chronik::broker {
@@ -48,13 +49,13 @@ Status ToStatus(const txn::Response& response) {
 
 // ---- requests ----
 
-std::optional<PartitionRef> LocalBroker::TransactionCoordinatorOf(ShardId here, const std::string& id) const {
-  return CoordinatingPartition(here, kTransactionsTopic, id);
+std::optional<model::PartitionRef> LocalBroker::TransactionCoordinatorOf(ShardId here, const std::string& id) const {
+  return CoordinatingPartition(here, coordinator::kTransactionsTopic, id);
 }
 
 void LocalBroker::PrepareTransactions(ShardId here, Callback<Status> done) {
-  PrepareCoordinators(here, kTransactionsTopic, settings_.transactions_topic_partitions, transactions_topic_waiters_,
-                      std::move(done));
+  PrepareCoordinators(here, coordinator::kTransactionsTopic, settings_.transactions_topic_partitions,
+                      transactions_topic_waiters_, std::move(done));
 }
 
 void LocalBroker::AskTransactionCoordinator(ShardId here, const std::string& id, txn::Request request,
@@ -62,11 +63,11 @@ void LocalBroker::AskTransactionCoordinator(ShardId here, const std::string& id,
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   const auto coordinator = TransactionCoordinatorOf(here, id);
   if (!coordinator) return answer(txn::Refused(request, TxnError::kNotCoordinator));
-  ShardState& target = map_.of(coordinator->group);
+  partition::ShardState& target = map_.of(coordinator->group);
   target.executor.Post(
-      [&target, group = coordinator->group, request = std::move(request), answer = std::move(answer)]() mutable {
-        const auto host = target.txn_hosts.find(group);
-        if (host == target.txn_hosts.end()) return answer(txn::Refused(request, TxnError::kNotCoordinator));
+      [this, &target, group = coordinator->group, request = std::move(request), answer = std::move(answer)]() mutable {
+        const auto host = On(target).txn_hosts.find(group);
+        if (host == On(target).txn_hosts.end()) return answer(txn::Refused(request, TxnError::kNotCoordinator));
         host->second->Ask(std::move(request), std::move(answer));
       });
 }
@@ -74,7 +75,7 @@ void LocalBroker::AskTransactionCoordinator(ShardId here, const std::string& id,
 void LocalBroker::ListTransactions(ShardId here, txn::ListTransactions request,
                                    Callback<txn::ListTransactionsReply> done) {
   Executor& asking = shard(here).executor;
-  TransactionScans& scans = shard(here).transaction_scans;
+  coordinator::TransactionScans& scans = On(shard(here)).transaction_scans;
   auto all = std::make_shared<Gather<std::vector<txn::Response>>>(
       shards_.size(), [&scans, pattern = std::exchange(request.pattern, nullptr),
                        done = std::move(done)](const std::vector<std::vector<txn::Response>>& shards) mutable {
@@ -91,14 +92,14 @@ void LocalBroker::ListTransactions(ShardId here, txn::ListTransactions request,
         scans.Add(pattern, std::move(list), std::move(done));
       });
   for (size_t i = 0; i < shards_.size(); ++i) {
-    shards_[i]->executor.Post([&state = *shards_[i], &asking, request, all, i] {
+    shards_[i]->executor.Post([this, &state = *shards_[i], &asking, request, all, i] {
       const auto answer = [&asking, all, i](std::vector<txn::Response> responses) {
         asking.Post([all, i, responses = std::move(responses)]() mutable { all->Put(i, std::move(responses)); });
       };
-      if (state.txn_hosts.empty()) return answer({});
-      auto gather = std::make_shared<Gather<txn::Response>>(state.txn_hosts.size(), answer);
+      if (On(state).txn_hosts.empty()) return answer({});
+      auto gather = std::make_shared<Gather<txn::Response>>(On(state).txn_hosts.size(), answer);
       size_t next = 0;
-      for (const auto& [group, host] : state.txn_hosts)
+      for (const auto& [group, host] : On(state).txn_hosts)
         host->Ask(request, [gather, k = next++](txn::Response response) { gather->Put(k, std::move(response)); });
     });
   }
@@ -106,10 +107,10 @@ void LocalBroker::ListTransactions(ShardId here, txn::ListTransactions request,
 
 // ---- what partitions ask ----
 
-void LocalBroker::AskTransaction(ShardId here, TransactionQuestion question, Callback<Status> done) {
+void LocalBroker::AskTransaction(ShardId here, model::TransactionQuestion question, Callback<Status> done) {
   auto answer = AnswerOn(shard(here).executor, std::move(done));
   const auto coordinator = TransactionCoordinatorOf(here, question.transactional_id);
-  const LeaderInfo leads = coordinator ? leader(here, coordinator->group) : LeaderInfo{};
+  const model::LeaderInfo leads = coordinator ? leader(here, coordinator->group) : model::LeaderInfo{};
   if (leads.leader == settings_.node_id) return AskTransactionHere(here, std::move(question), std::move(answer));
   if (leads.leader == NodeId{} || !calls_)
     return answer(Error{ErrorCode::kNotCoordinator, "the transactional id has no coordinator now"});
@@ -134,7 +135,7 @@ void LocalBroker::AskTransaction(ShardId here, TransactionQuestion question, Cal
 }
 
 // A partition is in a transaction by its topic's name, as in the records of Kafka.
-void LocalBroker::AskTransactionHere(ShardId here, TransactionQuestion question, Callback<Status> done) {
+void LocalBroker::AskTransactionHere(ShardId here, model::TransactionQuestion question, Callback<Status> done) {
   const metadata::TopicPtr topic = shard(here).image ? shard(here).image->FindTopic(question.topic) : nullptr;
   if (!topic) return done(Error{ErrorCode::kNotCoordinator, "the coordinator does not know the topic (yet)"});
   const txn::ProducerAndEpoch producer{question.producer_id, question.producer_epoch};
@@ -152,7 +153,7 @@ void LocalBroker::AskTransactionHere(ShardId here, TransactionQuestion question,
 
 void LocalBroker::OnTransactionAsked(ByteView request, cluster::Calls::Answer answer) {
   WireReader in(request);
-  TransactionQuestion question;
+  model::TransactionQuestion question;
   question.transactional_id = in.TakeString(kNameMax);
   question.producer_id = in.TakeId<ProducerId>();
   question.producer_epoch = in.Take<int16_t>();
@@ -165,7 +166,7 @@ void LocalBroker::OnTransactionAsked(ByteView request, cluster::Calls::Answer an
   });
 }
 
-void LocalBroker::NewProducer(ShardId shard_id, Callback<Result<NewProducerId>> done) {
+void LocalBroker::NewProducer(ShardId shard_id, Callback<Result<model::NewProducerId>> done) {
   AllocateProducerId(shard_id, std::move(done));
 }
 
@@ -175,10 +176,10 @@ void LocalBroker::CatchUpWithMetadata(ShardId shard_id, Callback<Status> done) {
 
 // ---- hosts ----
 
-void LocalBroker::StopTxnHosts(ShardState& target) {
-  for (const auto& [group, host] : target.txn_hosts) host->Stop();
-  target.txn_hosts.clear();
-  target.transaction_scans.Stop();
+void LocalBroker::StopTxnHosts(partition::ShardState& target) {
+  for (const auto& [group, host] : On(target).txn_hosts) host->Stop();
+  On(target).txn_hosts.clear();
+  On(target).transaction_scans.Stop();
 }
 
 }  // namespace chronik::broker

@@ -17,17 +17,17 @@ class LostMajorityTest : public ClusterTest {
     if (nodes_.at(id)->broker) Stop(id);
     nodes_.at(id)->NewDisk();
   }
-  Result<LeaderInfo> Answer(const std::optional<Result<LeaderInfo>>& outcome) {
+  Result<model::LeaderInfo> Answer(const std::optional<Result<model::LeaderInfo>>& outcome) {
     Until([&] { return outcome.has_value(); });
     return *outcome;
   }
-  Result<LeaderInfo> Recover(uint64_t at, const std::string& topic, bool accept_loss) {
-    std::optional<Result<LeaderInfo>> outcome;
+  Result<model::LeaderInfo> Recover(uint64_t at, const std::string& topic, bool accept_loss) {
+    std::optional<Result<model::LeaderInfo>> outcome;
     At(at).RecoverPartition(topic, PartitionId(0), accept_loss, [&](auto said) { outcome = std::move(said); });
     return Answer(outcome);
   }
-  Result<LeaderInfo> RecoverMetadata(uint64_t at, bool accept_loss) {
-    std::optional<Result<LeaderInfo>> outcome;
+  Result<model::LeaderInfo> RecoverMetadata(uint64_t at, bool accept_loss) {
+    std::optional<Result<model::LeaderInfo>> outcome;
     At(at).RecoverMetadata(accept_loss, [&](auto said) { outcome = std::move(said); });
     return Answer(outcome);
   }
@@ -42,26 +42,26 @@ class LostMajorityTest : public ClusterTest {
     Until([&] { return Started(1) && Started(3); });
   }
   ProducerId NewProducer(uint64_t at) {
-    std::optional<Result<NewProducerId>> outcome;
+    std::optional<Result<model::NewProducerId>> outcome;
     nodes_.at(at)->shards[0]->Post(
         [&] { At(at).AllocateProducerId(ShardId(0), [&](auto said) { outcome = std::move(said); }); });
     Until([&] { return outcome.has_value(); });
     return outcome->value().id;
   }
   std::vector<NodeId> MetadataVoters(uint64_t at) {
-    std::optional<ClusterReport> report;
-    At(at).DescribeCluster([&](ClusterReport said) { report = std::move(said); });
+    std::optional<model::ClusterReport> report;
+    At(at).DescribeCluster([&](model::ClusterReport said) { report = std::move(said); });
     Until([&] { return report.has_value(); });
     return report->metadata_voters;
   }
-  void AwaitInSync(uint64_t at, const PartitionRef& partition, size_t replicas) {
+  void AwaitInSync(uint64_t at, const model::PartitionRef& partition, size_t replicas) {
     Until([&] { return At(at).in_sync(ShardId(0), partition.group).size() == replicas; }, seconds(60));
   }
 };
 
 TEST_F(LostMajorityTest, OfTwoReplicasTheOneThatIsLeftGoesOnWithEverythingAndTheOtherGetsIt) {
   StartAll();
-  const PartitionRef partition = CreateOn("t", {NodeId(1), NodeId(2)});
+  const model::PartitionRef partition = CreateOn("t", {NodeId(1), NodeId(2)});
   Until([&] { return Leader(1, "t", 0) != 0; });
   for (int i = 0; i < 5; ++i) ASSERT_FALSE(Produce(Leader(1, "t", 0), partition, "value").error);
   const auto led = Recover(1, "t", true);
@@ -96,8 +96,8 @@ TEST_F(LostMajorityTest, OfTwoReplicasTheOneThatIsLeftGoesOnWithEverythingAndThe
 // Nobody can have any of it, so it begins anew; with several, who has nothing must not take the place of who has.
 TEST_F(LostMajorityTest, APartitionOfWhichNothingIsLeftBeginsAnewWhereItAloneIs) {
   StartAll();
-  const PartitionRef partition = CreateOn("t", {NodeId(1)}, {{"min.insync.replicas", "1"}});
-  const PartitionRef of_two = CreateOn("of-two", {NodeId(1), NodeId(2)}, {{"min.insync.replicas", "1"}});
+  const model::PartitionRef partition = CreateOn("t", {NodeId(1)}, {{"min.insync.replicas", "1"}});
+  const model::PartitionRef of_two = CreateOn("of-two", {NodeId(1), NodeId(2)}, {{"min.insync.replicas", "1"}});
   Until([&] { return Leader(2, "t", 0) == 1 && Leader(2, "of-two", 0) != 0; });
   ASSERT_FALSE(Produce(1, partition, "lost").error);
   LoseDisk(1);
@@ -108,7 +108,7 @@ TEST_F(LostMajorityTest, APartitionOfWhichNothingIsLeftBeginsAnewWhereItAloneIs)
   EXPECT_THAT(Recover(1, "t", false).error().message, HasSubstr("offsets below 0"));
   const auto recovered = Recover(1, "t", true);
   ASSERT_TRUE(recovered.ok()) << recovered.error();
-  const ProduceOutcome produced = Produce(1, partition, "new");
+  const model::ProduceOutcome produced = Produce(1, partition, "new");
   ASSERT_FALSE(produced.error);
   EXPECT_EQ(produced.base_offset, Offset(0));
   Until([&] { return Leader(2, "t", 0) == 1; });
@@ -143,7 +143,8 @@ TEST_F(LostMajorityTest, WhoComesBackWithWhatTheRecoveredOneLacksIsNotTakenForAC
     Start(id);
     Until([&] { return Started(id); });
   }
-  const PartitionRef partition = CreateOn("t", {NodeId(5), NodeId(6), NodeId(4)}, {{"min.insync.replicas", "1"}});
+  const model::PartitionRef partition =
+      CreateOn("t", {NodeId(5), NodeId(6), NodeId(4)}, {{"min.insync.replicas", "1"}});
   Until([&] { return Leader(1, "t", 0) == 5; });
   ASSERT_FALSE(Produce(5, partition, "all have it").error);
   threads_.Advance(seconds(1));
@@ -197,7 +198,8 @@ TEST_F(LostMajorityTest, WhoHasTheStateOfWhatTheRecoveredOneLacksIsNoCopyEither)
     Start(id);
     Until([&] { return Started(id); });
   }
-  const PartitionRef partition = CreateOn("t", {NodeId(5), NodeId(6), NodeId(4)}, {{"min.insync.replicas", "1"}});
+  const model::PartitionRef partition =
+      CreateOn("t", {NodeId(5), NodeId(6), NodeId(4)}, {{"min.insync.replicas", "1"}});
   Until([&] { return Leader(1, "t", 0) == 5; });
   ASSERT_FALSE(Produce(5, partition, "deleted").error);
   ASSERT_FALSE(DeleteRecords(5, partition, Offset(1)).error);
@@ -291,7 +293,7 @@ TEST_F(LostMajorityTest, TheMetadataIsRecoveredWhereMostOfItIsAndEndsNobody) {
 
 TEST_F(LostMajorityTest, TheMetadataWithTwoOfThreeDisksLostGoesOnWithTheThird) {
   StartAll();
-  const PartitionRef partition = CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});
+  const model::PartitionRef partition = CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});
   Until([&] { return Leader(1, "t", 0) != 0; });
   for (int i = 0; i < 5; ++i) ASSERT_FALSE(Produce(Leader(1, "t", 0), partition, "value").error);
   threads_.Advance(seconds(1));

@@ -18,7 +18,7 @@ class MembershipTest : public ClusterTest {
  protected:
   // Of the topic's only partition; nullopt: it is under way. No replicas: it is called off.
   std::optional<Error> Move(const std::string& topic, const std::vector<NodeId>& replicas, uint64_t at = 1) {
-    PartitionMove move{At(at).image(kHome)->FindTopic(topic)->id, PartitionId(0), std::nullopt};
+    model::PartitionMove move{At(at).image(kHome)->FindTopic(topic)->id, PartitionId(0), std::nullopt};
     if (!replicas.empty()) move.replicas = replicas;
     std::optional<std::vector<std::optional<Error>>> outcome;
     At(at).ReassignPartitions(kHome, {move}, seconds(5), [&](auto outcomes) { outcome = std::move(outcomes); });
@@ -35,7 +35,7 @@ class MembershipTest : public ClusterTest {
 TEST_F(MembershipTest, WhoLostItsDiskCannotHelpToElectALeaderThatLacksWhatItAcknowledged) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t away = leader % 3 + 1;
   const uint64_t loses = away % 3 + 1;
@@ -115,7 +115,7 @@ TEST_F(MembershipTest, WhoLostItsDiskComesBackAsAnotherLifeAndHasEverythingAgain
 TEST_F(MembershipTest, ALogThatIsGoneUnderAKnownIdentityIsNotTakenForAnEmptyOne) {
   StartAll();
   Stop(3);
-  const Life life = nodes_.at(3)->life;
+  const model::Life life = nodes_.at(3)->life;
   nodes_.at(3)->NewDisk();
   nodes_.at(3)->life = life;
   Start(3);
@@ -129,7 +129,7 @@ TEST_F(MembershipTest, AnOldDiskThatComesBackAfterItWasReplacedIsRefused) {
   Stop(3);
   auto disk = std::make_unique<log::TestLogStore>(nodes_.at(3)->disk_thread);
   std::swap(disk, nodes_.at(3)->disk);
-  const Life life = std::exchange(nodes_.at(3)->life, {99, std::nullopt, {}, false});
+  const model::Life life = std::exchange(nodes_.at(3)->life, {99, std::nullopt, {}, false});
   Start(3);
   Until([this] { return Started(3); });
   Stop(3);
@@ -145,12 +145,12 @@ TEST_F(MembershipTest, AnOldDiskThatComesBackAfterItWasReplacedIsRefused) {
 TEST_F(MembershipTest, AReplicaWithoutItsCheckpointSaysSoAndIsWholeAgainOnceItWasAway) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t loses = leader == 3 ? 2 : 3;
   const log::TestLogStore& disk = *nodes_.at(loses)->disk;
   ASSERT_FALSE(Produce(leader, partition, "value").error);
-  ASSERT_FALSE(DeleteRecords(leader, partition, kAllRecords).error);
+  ASSERT_FALSE(DeleteRecords(leader, partition, model::kAllRecords).error);
   Until([&] { return disk.first_index(partition.group.value) > 1; });
   Stop(loses);
   nodes_.at(loses)->disk->DamageCheckpoint(partition.group.value);
@@ -174,8 +174,8 @@ TEST_F(MembershipTest, ANodeThatIsAloneServesTheOthersWhenOnePartitionCannotBeOp
     ASSERT_FALSE(CreateTopic(1, topic, 1, {}, 1));
     ASSERT_FALSE(Produce(1, Ref(1, topic, 0), "value").error);
   }
-  const PartitionRef damaged = Ref(1, "damaged", 0);
-  ASSERT_FALSE(DeleteRecords(1, damaged, kAllRecords).error);
+  const model::PartitionRef damaged = Ref(1, "damaged", 0);
+  ASSERT_FALSE(DeleteRecords(1, damaged, model::kAllRecords).error);
   Until([&] { return nodes_.at(1)->disk->first_index(damaged.group.value) > 1; });
   Stop(1);
   nodes_.at(1)->disk->DamageCheckpoint(damaged.group.value);
@@ -258,7 +258,7 @@ TEST_F(MembershipTest, ADecommissionedBrokerGivesAllItHasToOthersWhileItIsServed
   for (const auto& [partition, end] : ends) {
     const uint64_t leader = Leader(2, partition.first, partition.second);
     ASSERT_GT(leader, 1u) << partition.first << partition.second;
-    const FetchOutcome all = Fetch(leader, Ref(2, partition.first, partition.second), Offset(0));
+    const model::FetchOutcome all = Fetch(leader, Ref(2, partition.first, partition.second), Offset(0));
     EXPECT_GE(all.high_watermark, Offset(end)) << partition.first << partition.second;
     EXPECT_GT(end, 1) << "it was served while it moved";
   }
@@ -417,7 +417,7 @@ TEST_F(MembershipTest, ABrokerThatLeavesIsAssignedNoNewTopic) {
   At(1).SetBrokerLeaving(NodeId(3), true, seconds(5), [&](Status status) { leaving = std::move(status); });
   Until([&] { return leaving.has_value(); });
   ASSERT_TRUE(leaving->ok()) << leaving->error();
-  std::optional<std::vector<CreateTopicOutcome>> outcomes;
+  std::optional<std::vector<model::CreateTopicOutcome>> outcomes;
   At(1).CreateTopics(kHome, {{"t", -1, -1, {{NodeId(3), NodeId(1)}}, {}}}, false, seconds(5),
                      [&](auto said) { outcomes = std::move(said); });
   Until([&] { return outcomes.has_value(); });
@@ -428,7 +428,7 @@ TEST_F(MembershipTest, ABrokerThatLeavesIsAssignedNoNewTopic) {
 TEST_F(MembershipTest, AMoveOntoADeadBrokerWaitsAndCanBeCalledOff) {
   StartAll();
   CreateOn("t", {NodeId(1), NodeId(3), NodeId(2)});
-  const PartitionRef partition = Ref(1, "t", 0);
+  const model::PartitionRef partition = Ref(1, "t", 0);
   Stop(2);
   threads_.Advance(seconds(3));
   ASSERT_FALSE(Move("t", {NodeId(1), NodeId(2)}));
@@ -476,8 +476,8 @@ TEST_F(MembershipTest, ALeaderThatHasNotHeardOfAFinishedMoveDoesNotUndoIt) {
     Start(id);
     Until([&] { return Started(id); });
   }
-  std::optional<ClusterReport> cluster;
-  At(1).DescribeCluster([&](ClusterReport report) { cluster = std::move(report); });
+  std::optional<model::ClusterReport> cluster;
+  At(1).DescribeCluster([&](model::ClusterReport report) { cluster = std::move(report); });
   Until([&] { return cluster.has_value(); });
   const uint64_t metadata = cluster->metadata_leader.value;
   const uint64_t stays = metadata % 3 + 1;

@@ -22,7 +22,7 @@ TEST_F(ClusterTest, WhatWasDoneThroughAnotherNodeCountsAtOnce) {
         [&](auto done) { At(at).CreatePartitions(ShardId(0), {{"t", count, {}}}, false, seconds(5), done); });
   };
   const auto alter = [&](uint64_t at) {
-    const TopicConfigChange change{"t", false, {{"retention.ms", ConfigChange::How::kSet, "5000"}}};
+    const model::TopicConfigChange change{"t", false, {{"retention.ms", model::ConfigChange::How::kSet, "5000"}}};
     return first_of([&](auto done) { At(at).ChangeTopicConfigs(ShardId(0), {change}, false, seconds(5), done); });
   };
   // Node 3 has not heard of what node 1 did when it is asked.
@@ -46,17 +46,17 @@ TEST_F(ClusterTest, WhatWasDoneThroughAnotherNodeCountsAtOnce) {
 
 TEST_F(ClusterTest, WhatDoesNoHarmTwiceIsAskedAgainIfTheAnswerIsLost) {
   StartAll();
-  std::optional<ClusterReport> cluster;
-  At(1).DescribeCluster([&](ClusterReport said) { cluster = std::move(said); });
+  std::optional<model::ClusterReport> cluster;
+  At(1).DescribeCluster([&](model::ClusterReport said) { cluster = std::move(said); });
   Until([&] { return cluster.has_value(); });
   const NodeId leader = cluster->metadata_leader;
   const uint64_t asked = leader.value % 3 + 1;
   TestThreads::Thread& leading = *nodes_.at(leader.value)->shards[0];
 
   leading.Hold(true);
-  std::optional<std::vector<CreateTopicOutcome>> created;
+  std::optional<std::vector<model::CreateTopicOutcome>> created;
   At(asked).CreateTopics(ShardId(0), {{"t", 1, 3, {}, {}}}, false, seconds(20), [&](auto said) { created = said; });
-  std::optional<Result<NewProducerId>> producer;
+  std::optional<Result<model::NewProducerId>> producer;
   At(asked).AllocateProducerId(ShardId(0), [&](auto said) { producer = said; });
   threads_.Run();
   network_.Cut(NodeId(asked), leader);

@@ -10,8 +10,8 @@ namespace {
 
 class PartitionLimitsTest : public testing::Test {
  protected:
-  static Settings WithLimit() {
-    Settings settings;
+  static model::Settings WithLimit() {
+    model::Settings settings;
     settings.max_partitions_per_node = 10;
     return settings;
   }
@@ -19,11 +19,11 @@ class PartitionLimitsTest : public testing::Test {
 
   // The error message of each topic; empty if it was created.
   std::vector<std::string> Create(size_t topics, int32_t partitions) {
-    std::vector<NewTopic> wanted(topics);
-    for (NewTopic& topic : wanted) topic = {"t" + std::to_string(names_++), partitions, -1, {}, {}};
+    std::vector<model::NewTopic> wanted(topics);
+    for (model::NewTopic& topic : wanted) topic = {"t" + std::to_string(names_++), partitions, -1, {}, {}};
     std::vector<std::string> errors;
     node_.broker->CreateTopics(ShardId(0), std::move(wanted), false, std::chrono::seconds(10),
-                               [&](const std::vector<CreateTopicOutcome>& outcomes) {
+                               [&](const std::vector<model::CreateTopicOutcome>& outcomes) {
                                  for (const auto& outcome : outcomes)
                                    errors.push_back(outcome.error ? outcome.error->message : "");
                                });

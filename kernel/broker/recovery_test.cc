@@ -71,7 +71,7 @@ class RecoveryTest : public ClusterTest {
     ASSERT_TRUE(leads == leader_ || Transfer(leads, "t", 0, leader_, seconds(10)).ok());
   }
 
-  PartitionRef ref_;
+  model::PartitionRef ref_;
   uint64_t leader_ = 0;
   uint64_t laggard_ = 0;
   uint64_t sound_ = 0;
@@ -88,7 +88,7 @@ TEST_F(RecoveryTest, WhatIsDamagedAtTheLeaderComesFromTheReplicaThatHasIt) {
   ASSERT_TRUE(Transfer(sound_, "t", 0, leader_, seconds(10)).ok());
   Offset next(0);
   while (next < Offset(20)) {
-    const FetchOutcome got = Fetch(leader_, ref_, next);
+    const model::FetchOutcome got = Fetch(leader_, ref_, next);
     ASSERT_FALSE(got.error) << next;
     next = next + static_cast<int64_t>(got.records.size() / 10'000);
   }
@@ -210,7 +210,7 @@ TEST_F(RecoveryTest, AReaderGetsPastDamageAtTheLeader) {
   nodes_.at(leader_)->disk->Damage(ref_.group.value, 10);
   Offset next(0);
   for (int asked = 0; next < Offset(20) && asked < 100; ++asked) {
-    const FetchOutcome got = Fetch(Leader(sound_, "t", 0), ref_, next);
+    const model::FetchOutcome got = Fetch(Leader(sound_, "t", 0), ref_, next);
     if (got.error) {
       threads_.Advance(milliseconds(100));
     } else {
@@ -222,7 +222,7 @@ TEST_F(RecoveryTest, AReaderGetsPastDamageAtTheLeader) {
 
 TEST_F(RecoveryTest, DamageInTheOldestBatchesDoesNotEndRetentionBySize) {
   StartAll();
-  const PartitionRef partition =
+  const model::PartitionRef partition =
       CreateOn("t", {NodeId(1)}, {{"min.insync.replicas", "1"}, {"retention.bytes", "50000"}});
   Until([&] { return Leader(1, "t", 0) == 1; });
   for (int i = 0; i < 20; ++i) ASSERT_FALSE(Produce(1, partition, std::string(10'000, 'x')).error);
@@ -235,7 +235,7 @@ TEST_F(RecoveryTest, ALaggardKeepsNobodyFromFreeingTheirDisks) {
   recovery_bytes_per_second_ = 200'000;
   MakeOneLag(100);
   Until([this] { return End(laggard_) > Offset(0); });
-  ASSERT_FALSE(DeleteRecords(leader_, ref_, kAllRecords).error);
+  ASSERT_FALSE(DeleteRecords(leader_, ref_, model::kAllRecords).error);
   Until([this] { return Partitions(leader_, "t")->at(0).local->first_index > LogIndex(100); }, seconds(2));
   ASSERT_FALSE(Produce(leader_, ref_, "after").error);
   Until([this] { return End(laggard_) == Offset(101); }, seconds(5));
@@ -246,9 +246,9 @@ TEST_F(RecoveryTest, ATransferToALaggardWaitsUntilItIsLevelAndProducersDoNot) {
   MakeOneLag(50);
   Until([this] { return End(laggard_) > Offset(0); });
   EXPECT_EQ(Transfer(leader_, "t", 0, laggard_, seconds(1)).error().code, ErrorCode::kTimedOut);
-  std::optional<Result<LeaderInfo>> moved;
+  std::optional<Result<model::LeaderInfo>> moved;
   At(leader_).TransferLeadership("t", PartitionId(0), NodeId(laggard_), seconds(25),
-                                 [&](Result<LeaderInfo> said) { moved = std::move(said); });
+                                 [&](Result<model::LeaderInfo> said) { moved = std::move(said); });
   threads_.Run();
   const Instant begin = network_thread_.Now();
   while (End(laggard_) < Offset(40)) ASSERT_FALSE(Produce(leader_, ref_, "meanwhile").error);

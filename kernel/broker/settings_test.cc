@@ -18,7 +18,7 @@ TEST_F(SettingsTest, AFollowerCatchesUpThoughAnAppendMayBeLargerThanAFrame) {
   tail_cache_bytes_ = 10'000;
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t away = leader % 3 + 1;
   Stop(away);
@@ -34,9 +34,9 @@ TEST_F(SettingsTest, AMessageThatIsTooLargeForTheLogStoreIsRefusedAndNothingElse
   for (const auto& [id, node] : nodes_) node->disk->TakeEntriesUpTo(10'000);
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
-  const ProduceOutcome refused = Produce(leader, ref, std::string(20'000, 'x'));
+  const model::ProduceOutcome refused = Produce(leader, ref, std::string(20'000, 'x'));
   ASSERT_TRUE(refused.error);
   EXPECT_EQ(refused.error->code, ErrorCode::kRecordTooLarge);
   EXPECT_FALSE(Produce(leader, ref, "small").error);

@@ -17,7 +17,7 @@ namespace chronik::broker {
 
 class TestBroker {
  public:
-  explicit TestBroker(size_t shard_count = 2, Settings settings = {})
+  explicit TestBroker(size_t shard_count = 2, model::Settings settings = {})
       : settings_(std::move(settings)), disk_thread(threads.Add()), control(threads.Add()), disk(disk_thread) {
     for (size_t i = 0; i < shard_count; ++i) shards.push_back(&threads.Add());
   }
@@ -40,7 +40,7 @@ class TestBroker {
     };
     environment.random_seed = [](GroupId group) { return group.value; };
     environment.life = life_;
-    environment.remember = [this](const Life& life) {
+    environment.remember = [this](const model::Life& life) {
       life_ = life;
       return Status();
     };
@@ -67,11 +67,12 @@ class TestBroker {
   // Null if it was refused, or is not ready yet because something is held.
   metadata::TopicPtr CreateTopic(const std::string& name, int32_t partitions = 1,
                                  std::vector<std::pair<std::string, std::optional<std::string>>> configs = {}) {
-    std::vector<NewTopic> topics{{name, partitions, -1, {}, std::move(configs)}};
+    std::vector<model::NewTopic> topics{{name, partitions, -1, {}, std::move(configs)}};
     bool created = false;
-    broker->CreateTopics(
-        ShardId(0), std::move(topics), false, std::chrono::seconds(10),
-        [&created](const std::vector<CreateTopicOutcome>& outcomes) { created = !outcomes[0].error.has_value(); });
+    broker->CreateTopics(ShardId(0), std::move(topics), false, std::chrono::seconds(10),
+                         [&created](const std::vector<model::CreateTopicOutcome>& outcomes) {
+                           created = !outcomes[0].error.has_value();
+                         });
     threads.Run();
     return created ? image().FindTopic(name) : nullptr;
   }
@@ -79,10 +80,10 @@ class TestBroker {
   const metadata::MetadataImage& image() const { return *broker->image(ShardId(0)); }
 
  private:
-  Settings settings_;
+  model::Settings settings_;
   std::optional<Status> started_;
   uint8_t topic_ids_ = 0;
-  Life life_;
+  model::Life life_;
 
  public:
   TestThreads threads;
@@ -92,8 +93,8 @@ class TestBroker {
   log::TestLogStore disk;
   std::unique_ptr<log::LogStore> store;
   std::unique_ptr<LocalBroker> broker;
-  TransactionMarkers* markers = nullptr;            // of the next Start
-  TransactionCoordinators* coordinators = nullptr;  // of the next Start
+  partition::TransactionMarkers* markers = nullptr;            // of the next Start
+  partition::TransactionCoordinators* coordinators = nullptr;  // of the next Start
 };
 
 }  // namespace chronik::broker

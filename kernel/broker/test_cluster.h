@@ -41,7 +41,7 @@ class ClusterTest : public testing::Test {
     host::MetricsRegistry metrics;
     std::unique_ptr<LocalBroker> broker;
     std::optional<Status> started;
-    Life life;
+    model::Life life;
     std::optional<Error> fatal;
   };
 
@@ -58,7 +58,7 @@ class ClusterTest : public testing::Test {
   void Start(uint64_t id) {
     if (!nodes_.contains(id)) nodes_.emplace(id, std::make_unique<Node>(threads_, NodeId(id)));
     Node& node = *nodes_.at(id);
-    Settings settings;
+    model::Settings settings;
     settings.node_id = node.id;
     settings.port = static_cast<uint16_t>(9000 + id);
     settings.founders = {NodeId(1), NodeId(2), NodeId(3)};
@@ -101,7 +101,7 @@ class ClusterTest : public testing::Test {
     };
     environment.random_seed = [id](GroupId group) { return id * 1000 + group.value; };
     environment.life = node.life;
-    environment.remember = [&node](const Life& life) {
+    environment.remember = [&node](const model::Life& life) {
       node.life = life;
       return Status();
     };
@@ -154,8 +154,9 @@ class ClusterTest : public testing::Test {
 
   using Configs = std::vector<std::pair<std::string, std::optional<std::string>>>;
   // A topic of one partition, which these nodes are to have.
-  PartitionRef CreateOn(const std::string& topic, const std::vector<NodeId>& replicas, const Configs& configs = {}) {
-    std::optional<std::vector<CreateTopicOutcome>> outcomes;
+  model::PartitionRef CreateOn(const std::string& topic, const std::vector<NodeId>& replicas,
+                               const Configs& configs = {}) {
+    std::optional<std::vector<model::CreateTopicOutcome>> outcomes;
     At(1).CreateTopics(ShardId(0), {{topic, -1, -1, {replicas}, configs}}, false, std::chrono::seconds(5),
                        [&](auto said) { outcomes = std::move(said); });
     Until([&] { return outcomes.has_value(); });
@@ -164,70 +165,70 @@ class ClusterTest : public testing::Test {
   }
   std::optional<Error> CreateTopic(uint64_t at, const std::string& name, int32_t partitions, Configs configs = {},
                                    int16_t replicas = -1) {
-    std::optional<CreateTopicOutcome> outcome;
+    std::optional<model::CreateTopicOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&] {
-      At(at).CreateTopics(ShardId(0), {NewTopic{name, partitions, replicas, {}, configs}}, false,
+      At(at).CreateTopics(ShardId(0), {model::NewTopic{name, partitions, replicas, {}, configs}}, false,
                           std::chrono::seconds(10),
-                          [&](const std::vector<CreateTopicOutcome>& outcomes) { outcome = outcomes[0]; });
+                          [&](const std::vector<model::CreateTopicOutcome>& outcomes) { outcome = outcomes[0]; });
     });
     Until([&] { return outcome.has_value(); });
     return outcome ? outcome->error : std::nullopt;
   }
-  PartitionRef Ref(uint64_t at, const std::string& topic, int32_t partition) {
+  model::PartitionRef Ref(uint64_t at, const std::string& topic, int32_t partition) {
     const metadata::TopicPtr found = At(at).image(ShardId(0))->FindTopic(topic);
     return {found->id, PartitionId(partition), found->partitions[static_cast<size_t>(partition)].group};
   }
   uint64_t Leader(uint64_t at, const std::string& topic, int32_t partition) {
     return At(at).leader(ShardId(0), Ref(at, topic, partition).group).leader.value;
   }
-  ProduceOutcome Produce(uint64_t at, const PartitionRef& partition, const std::string& value,
-                         std::chrono::milliseconds timeout = std::chrono::seconds(30),
-                         records::BatchOptions options = {}, std::chrono::hours age = {}) {
+  model::ProduceOutcome Produce(uint64_t at, const model::PartitionRef& partition, const std::string& value,
+                                std::chrono::milliseconds timeout = std::chrono::seconds(30),
+                                records::BatchOptions options = {}, std::chrono::hours age = {}) {
     records::BatchBuilder builder(options);
     builder.Add(nodes_.at(at)->shards[0]->WallNow() - age, std::nullopt, AsBytes(value));
-    ProduceRequest request;
+    model::ProduceRequest request;
     request.items.push_back({partition, builder.Build()});
     request.timeout = timeout;
-    std::optional<ProduceOutcome> outcome;
+    std::optional<model::ProduceOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
       At(at).Produce(ShardId(0), std::move(request),
-                     [&](std::vector<ProduceOutcome> outcomes) { outcome = outcomes[0]; });
+                     [&](std::vector<model::ProduceOutcome> outcomes) { outcome = outcomes[0]; });
     });
     Until([&] { return outcome.has_value(); }, std::chrono::seconds(40));
     return *outcome;
   }
   // Waits for nothing.
-  void ProduceUnheard(uint64_t at, const PartitionRef& partition, const std::string& value) {
+  void ProduceUnheard(uint64_t at, const model::PartitionRef& partition, const std::string& value) {
     records::BatchBuilder builder;
     builder.Add(nodes_.at(at)->shards[0]->WallNow(), std::nullopt, AsBytes(value));
-    auto request = std::make_shared<ProduceRequest>();
+    auto request = std::make_shared<model::ProduceRequest>();
     request->items.push_back({partition, builder.Build()});
     request->timeout = std::chrono::seconds(30);
     nodes_.at(at)->shards[0]->Post([this, at, request] {
-      At(at).Produce(ShardId(0), std::move(*request), [](const std::vector<ProduceOutcome>&) {});
+      At(at).Produce(ShardId(0), std::move(*request), [](const std::vector<model::ProduceOutcome>&) {});
     });
   }
-  FetchOutcome Fetch(uint64_t at, const PartitionRef& partition, Offset offset) {
-    return Fetch(at, FetchItem{partition, offset});
+  model::FetchOutcome Fetch(uint64_t at, const model::PartitionRef& partition, Offset offset) {
+    return Fetch(at, model::FetchItem{partition, offset});
   }
-  FetchOutcome Fetch(uint64_t at, const FetchItem& item) {
-    FetchRequest request;
+  model::FetchOutcome Fetch(uint64_t at, const model::FetchItem& item) {
+    model::FetchRequest request;
     request.max_wait = std::chrono::milliseconds(0);
     request.items.push_back(item);
-    std::optional<FetchOutcome> outcome;
+    std::optional<model::FetchOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
       At(at).Fetch(ShardId(0), std::move(request),
-                   [&](std::vector<FetchOutcome> outcomes) { outcome = std::move(outcomes[0]); });
+                   [&](std::vector<model::FetchOutcome> outcomes) { outcome = std::move(outcomes[0]); });
     });
     Until([&] { return outcome.has_value(); });
     return std::move(*outcome);
   }
 
-  DeleteRecordsOutcome DeleteRecords(uint64_t at, const PartitionRef& partition, Offset before) {
-    std::optional<DeleteRecordsOutcome> outcome;
+  model::DeleteRecordsOutcome DeleteRecords(uint64_t at, const model::PartitionRef& partition, Offset before) {
+    std::optional<model::DeleteRecordsOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
       At(at).DeleteRecords(ShardId(0), {{partition, before}},
-                           [&](std::vector<DeleteRecordsOutcome> outcomes) { outcome = outcomes[0]; });
+                           [&](std::vector<model::DeleteRecordsOutcome> outcomes) { outcome = outcomes[0]; });
     });
     Until([&] { return outcome.has_value(); });
     return *outcome;
@@ -235,16 +236,16 @@ class ClusterTest : public testing::Test {
   // The first entry of `__meta` on a node's disk.
   uint64_t MetadataLogBegin(uint64_t at) { return nodes_.at(at)->disk->first_index(kMetaGroup.value); }
 
-  Result<LeaderInfo> Transfer(uint64_t at, const std::string& topic, int32_t partition, uint64_t to,
-                              std::chrono::milliseconds timeout = std::chrono::seconds(10)) {
-    std::optional<Result<LeaderInfo>> outcome;
+  Result<model::LeaderInfo> Transfer(uint64_t at, const std::string& topic, int32_t partition, uint64_t to,
+                                     std::chrono::milliseconds timeout = std::chrono::seconds(10)) {
+    std::optional<Result<model::LeaderInfo>> outcome;
     At(at).TransferLeadership(topic, PartitionId(partition), NodeId(to), timeout,
-                              [&](Result<LeaderInfo> said) { outcome = std::move(said); });
+                              [&](Result<model::LeaderInfo> said) { outcome = std::move(said); });
     Until([&] { return outcome.has_value(); });
     return *outcome;
   }
-  Result<std::vector<PartitionReport>> Partitions(uint64_t at, const std::string& topic) {
-    std::optional<Result<std::vector<PartitionReport>>> outcome;
+  Result<std::vector<model::PartitionReport>> Partitions(uint64_t at, const std::string& topic) {
+    std::optional<Result<std::vector<model::PartitionReport>>> outcome;
     At(at).DescribePartitions(topic, [&](auto said) { outcome = std::move(said); });
     Until([&] { return outcome.has_value(); });
     return *outcome;
@@ -255,7 +256,7 @@ class ClusterTest : public testing::Test {
   cluster::TestTransport network_;
   std::map<uint64_t, std::unique_ptr<Node>> nodes_;
   uint8_t random_ids_ = 0;
-  TransactionCoordinators* coordinators_ = nullptr;
+  partition::TransactionCoordinators* coordinators_ = nullptr;
   bool follower_reads_ = false;
   uint64_t recovery_bytes_per_second_ = 0;
   uint64_t tail_cache_bytes_ = 64 << 20;

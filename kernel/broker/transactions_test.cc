@@ -12,10 +12,10 @@ namespace {
 
 constexpr ProducerId kPid{4000};
 
-class EverythingIsRight final : public TransactionCoordinators {
+class EverythingIsRight final : public partition::TransactionCoordinators {
  public:
   explicit EverythingIsRight(Executor& executor) : executor_(executor) {}
-  void AskTransaction(ShardId, TransactionQuestion, Callback<Status> done) override {
+  void AskTransaction(ShardId, model::TransactionQuestion, Callback<Status> done) override {
     ++questions;
     executor_.Post([done = std::move(done)]() mutable { done({}); });
   }
@@ -29,8 +29,8 @@ class ClusterTransactionsTest : public ClusterTest {
  protected:
   ClusterTransactionsTest() : coordinator_(network_thread_) { coordinators_ = &coordinator_; }
 
-  ProduceOutcome Write(uint64_t at, const PartitionRef& partition, int16_t epoch, int32_t sequence,
-                       ProducerId producer = kPid, bool v2 = true) {
+  model::ProduceOutcome Write(uint64_t at, const model::PartitionRef& partition, int16_t epoch, int32_t sequence,
+                              ProducerId producer = kPid, bool v2 = true) {
     records::BatchOptions options;
     options.transactional = true;
     options.producer_id = producer;
@@ -38,18 +38,18 @@ class ClusterTransactionsTest : public ClusterTest {
     options.base_sequence = sequence;
     records::BatchBuilder builder(options);
     builder.Add(nodes_.at(at)->shards[0]->WallNow(), std::nullopt, AsBytes("in a transaction"));
-    ProduceRequest request;
+    model::ProduceRequest request;
     request.transaction = {"txn", v2, true};
     request.items.push_back({partition, builder.Build()});
-    std::optional<ProduceOutcome> outcome;
+    std::optional<model::ProduceOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
       At(at).Produce(ShardId(0), std::move(request),
-                     [&](std::vector<ProduceOutcome> outcomes) { outcome = outcomes[0]; });
+                     [&](std::vector<model::ProduceOutcome> outcomes) { outcome = outcomes[0]; });
     });
     Until([&] { return outcome.has_value(); }, std::chrono::seconds(40));
     return *outcome;
   }
-  std::optional<Error> End(uint64_t at, const PartitionRef& partition, int16_t epoch, bool commit,
+  std::optional<Error> End(uint64_t at, const model::PartitionRef& partition, int16_t epoch, bool commit,
                            bool epoch_is_new = true) {
     std::optional<std::vector<std::optional<Error>>> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
@@ -59,14 +59,14 @@ class ClusterTransactionsTest : public ClusterTest {
     Until([&] { return outcome.has_value(); });
     return outcome->at(0);
   }
-  FetchOutcome FetchCommitted(uint64_t at, const PartitionRef& partition, Offset offset) {
-    FetchRequest request;
+  model::FetchOutcome FetchCommitted(uint64_t at, const model::PartitionRef& partition, Offset offset) {
+    model::FetchRequest request;
     request.max_wait = std::chrono::milliseconds(0);
     request.items.push_back({.partition = partition, .offset = offset, .read_committed = true});
-    std::optional<FetchOutcome> outcome;
+    std::optional<model::FetchOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
       At(at).Fetch(ShardId(0), std::move(request),
-                   [&](std::vector<FetchOutcome> outcomes) { outcome = std::move(outcomes[0]); });
+                   [&](std::vector<model::FetchOutcome> outcomes) { outcome = std::move(outcomes[0]); });
     });
     Until([&] { return outcome.has_value(); });
     return std::move(*outcome);
@@ -89,7 +89,7 @@ class ClusterTransactionsTest : public ClusterTest {
     At(1).PrepareTransactions(ShardId(0), [&](const Status& status) { prepared = status; });
     Until([&] { return prepared.has_value(); });
     EXPECT_TRUE(prepared->ok());
-    const PartitionRef coordinating = *At(1).TransactionCoordinatorOf(ShardId(0), "txn");
+    const model::PartitionRef coordinating = *At(1).TransactionCoordinatorOf(ShardId(0), "txn");
     const auto leader = [&] { return At(1).leader(ShardId(0), coordinating.group).leader.value; };
     Until([&] { return leader() != 0; });
     return leader();
@@ -101,7 +101,7 @@ class ClusterTransactionsTest : public ClusterTest {
 TEST_F(ClusterTransactionsTest, AMarkerIsNotCompressedWithItsTopic) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1, {{"compression.type", "zstd"}}));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   ASSERT_FALSE(Write(leader, ref, 0, 0).error);
   ASSERT_FALSE(End(leader, ref, 1, true));
@@ -116,7 +116,7 @@ TEST_F(ClusterTransactionsTest, AMarkerIsNotCompressedWithItsTopic) {
 TEST_F(ClusterTransactionsTest, TheNextLeaderKnowsWhatIsOpenAndWhatWasAborted) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t next = leader % 3 + 1;
   ASSERT_FALSE(Write(leader, ref, 0, 0).error);
@@ -126,7 +126,7 @@ TEST_F(ClusterTransactionsTest, TheNextLeaderKnowsWhatIsOpenAndWhatWasAborted) {
   ASSERT_FALSE(Produce(leader, ref, "behind").error);
   ASSERT_TRUE(Transfer(1, "t", 0, next).ok());
   threads_.Advance(std::chrono::milliseconds(100));
-  const FetchOutcome committed = FetchCommitted(next, ref, Offset(0));
+  const model::FetchOutcome committed = FetchCommitted(next, ref, Offset(0));
   EXPECT_EQ(committed.last_stable_offset, Offset(2));
   EXPECT_EQ(committed.high_watermark, Offset(4));
   ASSERT_EQ(committed.aborted.size(), 1u);
@@ -141,7 +141,7 @@ TEST_F(ClusterTransactionsTest, TheNextLeaderKnowsWhatIsOpenAndWhatWasAborted) {
 TEST_F(ClusterTransactionsTest, AMarkerThatComesAgainLateEndsNoLaterTransaction) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   ASSERT_FALSE(Write(leader, ref, 0, 0).error);
   ASSERT_FALSE(End(leader, ref, 1, true));
@@ -158,7 +158,7 @@ TEST_F(ClusterTransactionsTest, AMarkerThatComesAgainLateEndsNoLaterTransaction)
 TEST_F(ClusterTransactionsTest, WithV1EachMarkerEndsWhatIsOpen) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   for (int32_t i = 0; i < 3; ++i) {
     ASSERT_EQ(Write(leader, ref, 0, i, kPid, false).base_offset, Offset(2 * i));
@@ -170,7 +170,7 @@ TEST_F(ClusterTransactionsTest, WithV1EachMarkerEndsWhatIsOpen) {
 TEST_F(ClusterTransactionsTest, ASnapshotBringsThem) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
-  const PartitionRef ref = Ref(1, "t", 0);
+  const model::PartitionRef ref = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   const uint64_t away = leader % 3 + 1;
   ASSERT_FALSE(Produce(leader, ref, "seen by all").error);
@@ -192,7 +192,7 @@ TEST_F(ClusterTransactionsTest, ASnapshotBringsThem) {
   });
   ASSERT_TRUE(Transfer(1, "t", 0, away).ok());
   threads_.Advance(std::chrono::milliseconds(100));
-  const FetchOutcome committed = FetchCommitted(away, ref, Offset(8));
+  const model::FetchOutcome committed = FetchCommitted(away, ref, Offset(8));
   EXPECT_EQ(committed.last_stable_offset, Offset(10));
   ASSERT_EQ(committed.aborted.size(), 1u);
   EXPECT_EQ(committed.aborted[0].first_offset, Offset(8));
@@ -232,7 +232,7 @@ TEST_F(ClusterTransactionsTest, ANodeOfTheReleaseBeforeIsToldOfMarkersInItsOwnWo
   ASSERT_FALSE(CreateTopic(1, "t", 3));
   const uint64_t coordinator = Coordinator();
   const int32_t partition = Leader(1, "t", 0) == coordinator ? 1 : 0;
-  const PartitionRef ref = Ref(1, "t", partition);
+  const model::PartitionRef ref = Ref(1, "t", partition);
   const uint64_t old = Leader(1, "t", partition);
   ASSERT_NE(old, coordinator);
 

@@ -14,13 +14,13 @@ using txn::TxnError;
 constexpr ShardId kHome(0);
 
 // Answers on the shard that asked, as a broker does.
-class FakeMarkers final : public TransactionMarkers {
+class FakeMarkers final : public partition::TransactionMarkers {
  public:
   explicit FakeMarkers(TestBroker& broker) : broker_(broker) {}
-  void WriteMarkersHere(ShardId here, std::vector<TransactionMarker> markers,
+  void WriteMarkersHere(ShardId here, std::vector<model::TransactionMarker> markers,
                         Callback<std::vector<std::optional<Error>>> done) override {
     std::vector<std::optional<Error>> errors;
-    for (const TransactionMarker& marker : markers) {
+    for (const model::TransactionMarker& marker : markers) {
       if (failures > 0) {
         --failures;
         errors.push_back(Error{ErrorCode::kNotLeader, "not yet"});
@@ -33,7 +33,7 @@ class FakeMarkers final : public TransactionMarkers {
         [done = std::move(done), errors = std::move(errors)]() mutable { done(std::move(errors)); });
   }
   int failures = 0;
-  std::vector<TransactionMarker> written;
+  std::vector<model::TransactionMarker> written;
 
  private:
   TestBroker& broker_;
@@ -104,7 +104,7 @@ TEST_F(TxnHostTest, MarkersAreRepeatedUntilAllAreWritten) {
   broker_.threads.Advance(seconds(1));
   EXPECT_EQ(State(), txn::State::kCompleteCommit);
   ASSERT_EQ(markers_.written.size(), 2u);
-  for (const TransactionMarker& marker : markers_.written) {
+  for (const model::TransactionMarker& marker : markers_.written) {
     EXPECT_TRUE(marker.commit);
     EXPECT_EQ(marker.producer_id, producer.id);
     EXPECT_EQ(marker.producer_epoch, producer.epoch + 1);
@@ -195,7 +195,7 @@ TEST_F(TxnHostTest, MoreThanRaftTakesAtOnceIsWrittenAnew) {
       ASSERT_EQ(Ask<txn::AddPartitionsReply>(add).error, TxnError::kNone) << i << " of round " << round;
     }
   }
-  const PartitionRef partition = *broker_.broker->TransactionCoordinatorOf(kHome, "x");
+  const model::PartitionRef partition = *broker_.broker->TransactionCoordinatorOf(kHome, "x");
   EXPECT_GT(broker_.broker->replica(partition.group)->first_index(), LogIndex(100));
 }
 

@@ -7,13 +7,13 @@
 
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
-#include "kernel/broker/broker.h"
+#include "kernel/model/life.h"
 
 namespace chronik::main {
 
 struct Identity {
   NodeId node;
-  broker::Life life;
+  model::Life life;
   bool retired = false;  // decommissioned
 };
 

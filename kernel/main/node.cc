@@ -40,7 +40,7 @@ constexpr bool kDebugBuild = true;
 constexpr bool kDebugBuild = false;
 #endif
 
-broker::DiskSpace SpaceOf(const std::filesystem::path& directory) {
+model::DiskSpace SpaceOf(const std::filesystem::path& directory) {
   std::error_code error;
   const std::filesystem::space_info space = std::filesystem::space(directory, error);
   if (error) return {};
@@ -91,7 +91,7 @@ void KeepFreeHeap(uint64_t bytes) {
   mallopt(M_TOP_PAD, 1 << 20);
 }
 
-void SetMemoryLimits(const Resources& resources, broker::Settings& settings) {
+void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
   settings.fetch_max_bytes = resources.fetch_bytes;
@@ -221,7 +221,7 @@ void Node::Impl::BeginChecks(const host::PluginInstance& instance, std::unique_p
 
 Status Node::Impl::MakeBroker() {
   const config::BrokerSettings& b = setup.settings.broker;
-  broker::Settings settings;
+  model::Settings settings;
   settings.node_id = b.node_id;
   const config::HostPort advertised = b.advertised_listener.value_or(config::HostPort{b.listen.host, port});
   settings.host = advertised.host;
@@ -268,7 +268,7 @@ Status Node::Impl::MakeBroker() {
   environment.software = "chronik " CHRONIK_VERSION;
   environment.life = identity.life;
   if (store->durable()) {
-    environment.remember = [this](const broker::Life& life) {
+    environment.remember = [this](const model::Life& life) {
       identity.life = life;
       return WriteIdentity(setup.settings.broker.data_dir, identity);
     };

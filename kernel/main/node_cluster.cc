@@ -13,7 +13,7 @@ constexpr uint32_t kTicksPerHeartbeat = 4;
 
 }  // namespace
 
-void SetClusterSettings(const config::Settings& from, broker::Settings& to) {
+void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   const config::RaftSettings& raft = from.raft;
   const uint32_t per_heartbeat = from.cluster.enabled ? kTicksPerHeartbeat : 1;
   const Duration tick = std::max(raft.heartbeat_interval / per_heartbeat, Duration(std::chrono::milliseconds(1)));

@@ -34,7 +34,7 @@ Status Node::Impl::StartDiscovery() {
 
 // Before its own entry in cluster.peers what discovery is sure of; after it an address to listen on that others can
 // use. A source that is told by the nodes comes last: it may still say where this one was.
-void Node::Impl::SetOwnRpcAddress(broker::Settings* settings) {
+void Node::Impl::SetOwnRpcAddress(model::Settings* settings) {
   if (!discovery) return;
   const cluster::Discovered first = discovered.AwaitFirst(kFirstReport);
   using Origin = cluster::Discovered::Origin;
@@ -50,7 +50,7 @@ void Node::Impl::SetOwnRpcAddress(broker::Settings* settings) {
 // Once: while this node runs, its address changes only if discovery itself says so.
 void Node::Impl::Announce() {
   if (!discovery || !discovered.takes_announcements() || !discovery->failure().empty()) return;
-  const broker::Settings& self = broker->settings();
+  const model::Settings& self = broker->settings();
   if (self.rpc_address.empty()) {
     CHRONIK_LOG(kWarn) << "discovery is not told where this node is, as it does not know itself: set broker.rpc_listen "
                           "to an address that others can use";

@@ -41,7 +41,7 @@ namespace chronik::main {
 inline constexpr std::chrono::seconds kPluginStop{10};
 
 // node_cluster.cc: who is in the cluster, and the pace of Raft; node_discovery.cc: where the nodes are.
-void SetClusterSettings(const config::Settings& from, broker::Settings& to);
+void SetClusterSettings(const config::Settings& from, model::Settings& to);
 
 // The layer that holds one instance to its contract; empty where nothing is checked.
 template <class Layer>
@@ -129,7 +129,7 @@ struct Node::Impl {
   Status StartStore();
   Status MakeBroker();
   Status StartDiscovery();
-  void SetOwnRpcAddress(broker::Settings* settings);
+  void SetOwnRpcAddress(model::Settings* settings);
   void Announce();
   void FollowDiscovery();
   void StopDiscovery();

@@ -1,11 +1,11 @@
 # L1: the cluster's metadata as a state machine (the `__meta` Raft group) - commands, image, snapshot - and the rules for
-# topic names, topic configs and replica placement. Pure: no I/O, thread, clock or log.
+# topic names and topic configs. Pure: no I/O, thread, clock or log.
 chronik_library(chronik_metadata
-  SOURCES apply.cc assignment.cc broker_config.cc command.cc config_value.cc drain.cc image.cc image_editor.cc snapshot.cc
+  SOURCES apply.cc broker_config.cc command.cc config_value.cc image.cc image_editor.cc snapshot.cc
           topic_config.cc topic_config_keys.cc topic_name.cc
   PUBLIC chronik_base)
 chronik_test(metadata_test
   SOURCES apply_test.cc command_test.cc replay_test.cc sorted_map_test.cc
   LIBS chronik_metadata)
-chronik_test(metadata_rules_test SOURCES assignment_test.cc drain_test.cc topic_config_test.cc topic_name_test.cc LIBS chronik_metadata)
+chronik_test(metadata_rules_test SOURCES topic_config_test.cc topic_name_test.cc LIBS chronik_metadata)
 chronik_fuzzer(metadata_fuzz SOURCES metadata_fuzz.cc LIBS chronik_metadata CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

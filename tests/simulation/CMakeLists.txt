@@ -81,14 +81,14 @@ if(NOT CHRONIK_TESTS OR CHRONIK_SANITIZE)
   return()
 endif()
 set(mutated
-  kernel/broker/partition.cc kernel/metadata/apply.cc
+  kernel/partition/partition.cc kernel/metadata/apply.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/follower.cc kernel/raft/membership.cc kernel/raft/raft.cc
   kernel/raft/read_barrier.cc kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
   kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
   plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
 list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
 # So that each has an object of its own in those libraries, too.
-set(owners kernel/broker kernel/metadata kernel/raft kernel/replica tests/simulation)
+set(owners kernel/partition kernel/metadata kernel/raft kernel/replica tests/simulation)
 list(TRANSFORM owners PREPEND ${PROJECT_SOURCE_DIR}/)
 set_source_files_properties(${mutated} DIRECTORY ${owners} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 add_library(chronik_mutants OBJECT mutants.cc ${mutated})

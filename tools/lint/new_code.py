@@ -23,16 +23,17 @@ SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 Command = list[str]
 
 
-def unlinted(root: pathlib.Path) -> set[pathlib.Path]:
-    lines = (root / UNLINTED).read_text().splitlines()
-    return {pathlib.Path(line) for line in lines if not line.startswith("#")}
+def unlinted(root: pathlib.Path) -> dict[pathlib.Path, pathlib.Path]:
+    """Maps each exempt file to its path in the release."""
+    rows = [line.split() for line in (root / UNLINTED).read_text().splitlines() if not line.startswith("#")]
+    return {pathlib.Path(row[0]): pathlib.Path(row[-1]) for row in rows}
 
 
 def check_exemptions(root: pathlib.Path) -> Iterator[str]:
     """Rejects an exemption for a file that the release did not have. A shallow clone cannot tell, and rejects none."""
     git = subprocess.run(["git", "ls-tree", "-r", "--name-only", RELEASE], cwd=root, capture_output=True, text=True, check=False)
     if git.returncode == 0:
-        for path in sorted(unlinted(root) - set(map(pathlib.Path, git.stdout.splitlines()))):
+        for path in sorted(set(unlinted(root).values()) - set(map(pathlib.Path, git.stdout.splitlines()))):
             yield f"{UNLINTED}:1: {path} is not a file of {RELEASE}, so it must be linted"
 
 

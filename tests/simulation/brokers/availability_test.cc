@@ -38,7 +38,7 @@ int64_t DefaultOf(const std::string& key) {
 }
 
 // Derives the ticks from the default configuration, as chronikd does.
-void UseDefaultTiming(broker::Settings& settings) {
+void UseDefaultTiming(model::Settings& settings) {
   settings.heartbeat_ticks = 4;
   settings.tick = milliseconds(DefaultOf("heartbeat_interval_ms")) / settings.heartbeat_ticks;
   settings.election_ticks = static_cast<uint32_t>(milliseconds(DefaultOf("election_timeout_ms")) / settings.tick);
@@ -53,7 +53,7 @@ int64_t InMilliseconds(Duration time) { return std::chrono::ceil<milliseconds>(t
 // leader, as a Kafka client does.
 class Writer {
  public:
-  Writer(Cluster& cluster, broker::PartitionRef partition)
+  Writer(Cluster& cluster, model::PartitionRef partition)
       : cluster_(cluster), caller_(cluster), partition_(partition) {}
 
   // Called every few milliseconds.
@@ -85,10 +85,10 @@ class Writer {
     const auto produce = [partition = partition_](Node& node, ShardId here, auto respond) {
       records::BatchBuilder builder;
       builder.Add(node.process().WallNow(), std::nullopt, AsBytes("value"));
-      broker::ProduceRequest request;
+      model::ProduceRequest request;
       request.timeout = kRequestTimeout;
       request.items.push_back({partition, builder.Build()});
-      node.broker().Produce(here, std::move(request), [respond](std::vector<broker::ProduceOutcome> outcomes) mutable {
+      node.broker().Produce(here, std::move(request), [respond](std::vector<model::ProduceOutcome> outcomes) mutable {
         respond(!outcomes[0].error);
       });
     };
@@ -109,7 +109,7 @@ class Writer {
 
   Cluster& cluster_;
   Caller caller_;
-  const broker::PartitionRef partition_;
+  const model::PartitionRef partition_;
   std::optional<size_t> leader_;  // its slot
   bool in_flight_ = false;
   uint64_t request_ = 0;  // responses to earlier requests are ignored
@@ -147,8 +147,8 @@ class AvailabilityTest : public testing::TestWithParam<uint64_t> {
 
   void StartWriters() {
     for (size_t i = 0; i < topic_->partitions.size(); ++i) {
-      const broker::PartitionRef partition{topic_->id, PartitionId(static_cast<int32_t>(i)),
-                                           topic_->partitions[i].group};
+      const model::PartitionRef partition{topic_->id, PartitionId(static_cast<int32_t>(i)),
+                                          topic_->partitions[i].group};
       writers_.push_back(std::make_unique<Writer>(*cluster_, partition));
     }
     AwaitAcks();
@@ -179,7 +179,7 @@ class AvailabilityTest : public testing::TestWithParam<uint64_t> {
     scheduler_.RunFor(seconds(1));
   }
 
-  broker::LeaderInfo LeaderSeenBy(size_t slot, size_t partition) {
+  model::LeaderInfo LeaderSeenBy(size_t slot, size_t partition) {
     return cluster_->serving(slot)->broker().leader(kShardZero, topic_->partitions[partition].group);
   }
   size_t LeaderSlot(size_t partition) { return LeaderSeenBy(0, partition).leader.value - 1; }

@@ -22,7 +22,7 @@ class Cluster {
   ~Cluster();
 
   // Before Start.
-  void AdjustSettings(std::function<void(broker::Settings&)> adjust) { context_.adjust_settings = std::move(adjust); }
+  void AdjustSettings(std::function<void(model::Settings&)> adjust) { context_.adjust_settings = std::move(adjust); }
   void Start();
   // Ends all processes and takes them down.
   void Stop();

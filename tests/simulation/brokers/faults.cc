@@ -174,7 +174,7 @@ bool Faults::Transfer() {
       AnySlot(), kHome, seconds(2),
       [name = topic.name, partition, to = NodeId(AnySlot() + 1)](Node& node, ShardId, auto answer) {
         node.broker().TransferLeadership(name, partition, to, seconds(1),
-                                         [answer](const Result<broker::LeaderInfo>&) mutable { answer(Status()); });
+                                         [answer](const Result<model::LeaderInfo>&) mutable { answer(Status()); });
       },
       [](const Status*) {});
   return true;

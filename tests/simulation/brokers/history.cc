@@ -31,7 +31,7 @@ uint64_t History::NewRecord(GroupId group, uint64_t producer) {
   return last_number_;
 }
 
-void History::OnLeader(GroupId group, NodeId by, const broker::LeaderInfo& leader) {
+void History::OnLeader(GroupId group, NodeId by, const model::LeaderInfo& leader) {
   if (leader.leader != by) return;  // it led when it took the request, and does not any more
   const auto [known, added] = partitions_[group].leaders.try_emplace(leader.epoch, by);
   if (!added && known->second != by) {
@@ -41,7 +41,7 @@ void History::OnLeader(GroupId group, NodeId by, const broker::LeaderInfo& leade
 }
 
 void History::OnAcked(GroupId group, const std::vector<uint64_t>& numbers, Offset base, NodeId by,
-                      const broker::LeaderInfo& leader) {
+                      const model::LeaderInfo& leader) {
   Partition& p = partitions_[group];
   OnLeader(group, by, leader);
   for (size_t i = 0; i < numbers.size(); ++i) {
@@ -69,7 +69,7 @@ Known History::known(GroupId group) const {
 }
 
 Offset History::OnRead(GroupId group, NodeId at, uint64_t boot, Offset from, const Known& before,
-                       const broker::FetchOutcome& outcome) {
+                       const model::FetchOutcome& outcome) {
   Partition& p = partitions_[group];
   if (outcome.leader.leader == at) {
     OnLeader(group, at, outcome.leader);

@@ -17,7 +17,8 @@
 #include <string>
 #include <vector>
 
-#include "kernel/broker/broker.h"
+#include "kernel/model/data_requests.h"
+#include "kernel/model/partition_ref.h"
 
 namespace chronik::sim::brokers {
 
@@ -38,11 +39,11 @@ class History {
   uint64_t NewRecord(GroupId group, uint64_t producer);
   // Told by broker `by`. The numbers stand from `base` on.
   void OnAcked(GroupId group, const std::vector<uint64_t>& numbers, Offset base, NodeId by,
-               const broker::LeaderInfo& leader);
+               const model::LeaderInfo& leader);
   Known known(GroupId group) const;
   // `boot`: of the process that answered; `before`: when it was asked. Returns where to read on.
   Offset OnRead(GroupId group, NodeId at, uint64_t boot, Offset from, const Known& before,
-                const broker::FetchOutcome& outcome);
+                const model::FetchOutcome& outcome);
   // The partition was read from its beginning to `end` after everything had settled.
   void CheckComplete(GroupId group, Offset end);
 
@@ -65,7 +66,7 @@ class History {
   };
 
   std::string Name(GroupId group, Offset offset) const;
-  void OnLeader(GroupId group, NodeId by, const broker::LeaderInfo& leader);
+  void OnLeader(GroupId group, NodeId by, const model::LeaderInfo& leader);
   void OnRecord(GroupId group, Offset offset, ByteView value);
 
   const Violate violate_;

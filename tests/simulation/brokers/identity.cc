@@ -19,7 +19,7 @@ constexpr char kFresh[] = "/data/identity.new";
 
 Error Failed(int error) { return {ErrorCode::kStorage, "identity: errno " + std::to_string(error)}; }
 
-std::vector<uint8_t> Encode(const broker::Life& life) {
+std::vector<uint8_t> Encode(const model::Life& life) {
   WireWriter out;
   out.Put(life.incarnation);
   out.Put(static_cast<uint8_t>(life.generation ? 1 : 0));
@@ -30,9 +30,9 @@ std::vector<uint8_t> Encode(const broker::Life& life) {
   return {out.bytes().begin(), out.bytes().end()};
 }
 
-Result<broker::Life> Decode(ByteView bytes) {
+Result<model::Life> Decode(ByteView bytes) {
   WireReader in(bytes);
-  broker::Life life;
+  model::Life life;
   life.incarnation = in.Take<uint64_t>();
   const bool generation = in.Take<uint8_t>() != 0;
   const auto number = in.Take<uint32_t>();
@@ -46,11 +46,11 @@ Result<broker::Life> Decode(ByteView bytes) {
 
 }  // namespace
 
-Result<broker::Life> ReadOrMakeLife(FileSystem& files, uint64_t fresh_incarnation) {
+Result<model::Life> ReadOrMakeLife(FileSystem& files, uint64_t fresh_incarnation) {
   FilePtr file;
   const int opened = files.Open(kPath, false, &file);
   if (opened == ENOENT) {
-    const broker::Life made{fresh_incarnation, std::nullopt, {}, false};
+    const model::Life made{fresh_incarnation, std::nullopt, {}, false};
     CHRONIK_RETURN_IF_ERROR(WriteLife(files, made));
     return made;
   }
@@ -62,7 +62,7 @@ Result<broker::Life> ReadOrMakeLife(FileSystem& files, uint64_t fresh_incarnatio
   return Decode(bytes);
 }
 
-Status WriteLife(FileSystem& files, const broker::Life& life) {
+Status WriteLife(FileSystem& files, const model::Life& life) {
   const std::vector<uint8_t> bytes = Encode(life);
   FilePtr file;
   if (const int error = files.Open(kFresh, true, &file)) return Failed(error);

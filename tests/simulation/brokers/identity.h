@@ -4,13 +4,13 @@
 #pragma once
 
 #include "kernel/base/result.h"
-#include "kernel/broker/broker.h"
+#include "kernel/model/life.h"
 #include "plugins/log_wal/file_system.h"
 
 namespace chronik::sim::brokers {
 
 // On a simulated thread. One that is not there is made, durably.
-Result<broker::Life> ReadOrMakeLife(chronik_log_wal::FileSystem& files, uint64_t fresh_incarnation);
-Status WriteLife(chronik_log_wal::FileSystem& files, const broker::Life& life);
+Result<model::Life> ReadOrMakeLife(chronik_log_wal::FileSystem& files, uint64_t fresh_incarnation);
+Status WriteLife(chronik_log_wal::FileSystem& files, const model::Life& life);
 
 }  // namespace chronik::sim::brokers

@@ -75,8 +75,8 @@ Status Node::OpenParts() {
   return broker_->links()->Attach(Endpoint::table(), &endpoint_);
 }
 
-broker::Settings Node::MakeSettings() const {
-  broker::Settings settings;
+model::Settings Node::MakeSettings() const {
+  model::Settings settings;
   settings.node_id = id_;
   settings.port = static_cast<uint16_t>(9000 + id_.value);
   settings.by_discovery = joins_only_;
@@ -121,7 +121,7 @@ broker::LocalBroker::Environment Node::MakeEnvironment() {
   environment.on_fatal = [this](const Error& error) { Fatal(error); };
   environment.software = "chronik-sim";
   environment.life = life_;
-  environment.remember = [this](const broker::Life& life) {
+  environment.remember = [this](const model::Life& life) {
     Status written = WriteLife(*files_, life);
     if (written.ok() && !dead_) life_ = life;
     return written;

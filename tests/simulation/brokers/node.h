@@ -30,7 +30,7 @@ struct NodeContext {
   // The process would end with this. Any thread.
   std::function<void(size_t slot, uint64_t boot, const Error& why)> on_fatal;
   // Optional: changes the settings of each process before it starts.
-  std::function<void(broker::Settings&)> adjust_settings = {};
+  std::function<void(model::Settings&)> adjust_settings = {};
 };
 
 class Node {
@@ -53,12 +53,12 @@ class Node {
   bool serving() const { return serving_ && !dead_; }
   broker::LocalBroker& broker() { return *broker_; }
   SimExecutor& shard(ShardId id) { return *shards_[id.value]; }
-  const broker::Life& life() const { return life_; }
+  const model::Life& life() const { return life_; }
 
  private:
   void Open();  // on the control thread
   Status OpenParts();
-  broker::Settings MakeSettings() const;
+  model::Settings MakeSettings() const;
   broker::LocalBroker::Environment MakeEnvironment();
   void OnStarted(const Status& status);
   void Fatal(const Error& error);
@@ -80,7 +80,7 @@ class Node {
   std::unique_ptr<SimStore> store_;
   std::unique_ptr<log::LogStore> log_;
   std::unique_ptr<broker::LocalBroker> broker_;
-  broker::Life life_;  // as it is on the disk
+  model::Life life_;  // as it is on the disk
   bool opening_ = true;
   bool started_ = false;  // the broker called back
   bool serving_ = false;

@@ -17,7 +17,7 @@ constexpr size_t kInFlightMax = 5;
 constexpr Duration kPatience = seconds(3);
 constexpr milliseconds kTimeout(2000);  // of what brokers do for it
 
-Bytes Build(const std::vector<uint64_t>& numbers, const broker::NewProducerId& id, int32_t sequence, WallTime now) {
+Bytes Build(const std::vector<uint64_t>& numbers, const model::NewProducerId& id, int32_t sequence, WallTime now) {
   records::BatchOptions options;
   options.producer_id = id.id;
   options.producer_epoch = id.epoch;
@@ -89,17 +89,17 @@ void Workload::CreateTopic() {
   auto topic = std::make_shared<Topic>();
   topic->name = "topic" + std::to_string(++last_name_);
   ++creating_;
-  broker::NewTopic wanted;
+  model::NewTopic wanted;
   wanted.name = topic->name;
   wanted.partition_count = static_cast<int32_t>(s_.random().Between(1, 3));
   wanted.replication_factor = static_cast<int16_t>(
       s_.random().Between(static_cast<uint64_t>(limits_.replicas_min), static_cast<uint64_t>(limits_.replicas_max)));
-  using Answer = Answered<broker::CreateTopicOutcome>;
+  using Answer = Answered<model::CreateTopicOutcome>;
   admin_.Call<Answer>(
       admin_.AnySlot(), kHome, kPatience,
       [wanted](Node& node, ShardId here, auto answer) {
         node.broker().CreateTopics(here, {wanted}, false, kTimeout,
-                                   [&node, here, answer](std::vector<broker::CreateTopicOutcome> outcomes) mutable {
+                                   [&node, here, answer](std::vector<model::CreateTopicOutcome> outcomes) mutable {
                                      answer({std::move(outcomes[0]), node.broker().image(here), node.boot()});
                                    });
       },
@@ -107,7 +107,7 @@ void Workload::CreateTopic() {
 }
 
 // One whose outcome is not known is not used: it may be there or not.
-void Workload::OnCreated(const TopicState& topic, const Answered<broker::CreateTopicOutcome>* answer) {
+void Workload::OnCreated(const TopicState& topic, const Answered<model::CreateTopicOutcome>* answer) {
   --creating_;
   if (!answer) return;
   if (answer->outcome.error) {
@@ -211,13 +211,13 @@ void Workload::CheckView(const metadata::MetadataImage& image) {
 
 // --- producers
 
-void Workload::Turn(size_t* slot, const broker::LeaderInfo& leader) {
+void Workload::Turn(size_t* slot, const model::LeaderInfo& leader) {
   if (leader.leader != NodeId(0)) *slot = leader.leader.value - 1;
 }
 
 void Workload::AskId(const std::shared_ptr<Producer>& producer) {
   if (std::exchange(producer->asking_id, true)) return;
-  using Answer = Result<broker::NewProducerId>;
+  using Answer = Result<model::NewProducerId>;
   admin_.Call<Answer>(
       admin_.AnySlot(), admin_.AnyShard(), kPatience,
       [](Node& node, ShardId here, auto answer) {
@@ -263,30 +263,30 @@ void Workload::Send(const std::shared_ptr<Producer>& producer, const std::shared
   batch->in_flight = true;
   const bool first = batch == producer->batches.front();
   const size_t slot = producer->slot % c_.size();
-  producing_.Call<broker::ProduceOutcome>(
+  producing_.Call<model::ProduceOutcome>(
       slot, producing_.AnyShard(), kPatience,
       [id = *producer->id, batch,
-       ref = broker::PartitionRef{producer->topic->made->id, producer->partition, producer->group}](
+       ref = model::PartitionRef{producer->topic->made->id, producer->partition, producer->group}](
           Node& node, ShardId here, auto answer) {
-        broker::ProduceRequest request;
+        model::ProduceRequest request;
         request.timeout = kTimeout;
         if (!node.broker().image(here)->FindTopic(ref.topic)) {
-          broker::ProduceOutcome unknown;
+          model::ProduceOutcome unknown;
           unknown.error = Error{ErrorCode::kUnknownTopicId, "not here yet, or not any more"};
           return answer(std::move(unknown));
         }
         request.items.push_back({ref, Build(batch->numbers, id, batch->base_sequence, node.process().WallNow())});
-        node.broker().Produce(here, std::move(request), [answer](std::vector<broker::ProduceOutcome> outcomes) mutable {
+        node.broker().Produce(here, std::move(request), [answer](std::vector<model::ProduceOutcome> outcomes) mutable {
           answer(std::move(outcomes[0]));
         });
       },
-      [this, producer, batch, slot, first](const broker::ProduceOutcome* outcome) {
+      [this, producer, batch, slot, first](const model::ProduceOutcome* outcome) {
         OnProduced(producer, batch, slot, first, outcome);
       });
 }
 
 void Workload::OnProduced(const std::shared_ptr<Producer>& producer, const std::shared_ptr<Batch>& batch, size_t slot,
-                          bool first, const broker::ProduceOutcome* outcome) {
+                          bool first, const model::ProduceOutcome* outcome) {
   batch->in_flight = false;
   if (s_.trace().recording()) {
     s_.trace().Line(s_.Now(), "producer " + std::to_string(producer->number) + " group " +
@@ -332,15 +332,15 @@ void Workload::Fetch(const std::shared_ptr<Consumer>& consumer) {
   consumer->busy = true;
   if (consumer->end < Offset(0) && s_.random().OneIn(20)) consumer->position = Offset(0);
   const size_t slot = consumer->slot % c_.size();
-  using Answer = Answered<broker::FetchOutcome>;
-  broker::FetchRequest request;
+  using Answer = Answered<model::FetchOutcome>;
+  model::FetchRequest request;
   request.max_wait = milliseconds(consumer->may_wait ? s_.random().Below(300) : 0);
-  request.items.push_back({broker::PartitionRef{consumer->topic->made->id, consumer->partition, consumer->group},
+  request.items.push_back({model::PartitionRef{consumer->topic->made->id, consumer->partition, consumer->group},
                            consumer->position, -1, -1, static_cast<uint32_t>(s_.random().Between(100, 20'000))});
   consuming_.Call<Answer>(
       slot, consuming_.AnyShard(), kPatience,
       [request](Node& node, ShardId here, auto answer) {
-        node.broker().Fetch(here, request, [&node, answer](std::vector<broker::FetchOutcome> outcomes) mutable {
+        node.broker().Fetch(here, request, [&node, answer](std::vector<model::FetchOutcome> outcomes) mutable {
           answer({std::move(outcomes[0]), nullptr, node.boot()});
         });
       },
@@ -351,7 +351,7 @@ void Workload::Fetch(const std::shared_ptr<Consumer>& consumer) {
 }
 
 void Workload::OnFetched(const std::shared_ptr<Consumer>& consumer, size_t slot, const Known& before,
-                         const Answered<broker::FetchOutcome>* answer) {
+                         const Answered<model::FetchOutcome>* answer) {
   const bool final_read = consumer->end >= Offset(0);
   if (answer && !answer->outcome.error) {
     consumer->position =

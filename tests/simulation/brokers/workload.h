@@ -67,7 +67,7 @@ class Workload {
     PartitionId partition;
     GroupId group;
     size_t slot = 0;  // where it believes the leader to be
-    std::optional<broker::NewProducerId> id;
+    std::optional<model::NewProducerId> id;
     bool asking_id = false;
     int32_t next_sequence = 0;
     int32_t epoch = -1;  // of the newest leader that acknowledged one
@@ -94,7 +94,7 @@ class Workload {
   void Later(Duration most, Task task);
   void Next();
   void CreateTopic();
-  void OnCreated(const TopicState& topic, const Answered<broker::CreateTopicOutcome>* answer);
+  void OnCreated(const TopicState& topic, const Answered<model::CreateTopicOutcome>* answer);
   void DeleteTopic(const TopicState& topic);
   void OnDeleted(const TopicState& topic, const Answered<std::optional<Error>>* answer, bool first);
   void AddClients(const TopicState& topic);
@@ -105,11 +105,11 @@ class Workload {
   void Pump(const std::shared_ptr<Producer>& producer);
   void Send(const std::shared_ptr<Producer>& producer, const std::shared_ptr<Batch>& batch);
   void OnProduced(const std::shared_ptr<Producer>& producer, const std::shared_ptr<Batch>& batch, size_t slot,
-                  bool first, const broker::ProduceOutcome* outcome);
+                  bool first, const model::ProduceOutcome* outcome);
   void Fetch(const std::shared_ptr<Consumer>& consumer);
   void OnFetched(const std::shared_ptr<Consumer>& consumer, size_t slot, const Known& before,
-                 const Answered<broker::FetchOutcome>* answer);
-  void Turn(size_t* slot, const broker::LeaderInfo& leader);
+                 const Answered<model::FetchOutcome>* answer);
+  void Turn(size_t* slot, const model::LeaderInfo& leader);
   std::vector<TopicState> Living() const;
 
   Cluster& c_;

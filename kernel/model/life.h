@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// The identity of a node's data directory.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "kernel/base/ids.h"
+
+namespace chronik::model {
+
+// Which life of its node this broker is (ids.h: ReplicaId), as it is remembered outside of the log store: a store that
+// lost its disk must not be taken for what it was.
+struct Life {
+  uint64_t incarnation = 0;            // of the data directory
+  std::optional<uint32_t> generation;  // nullopt: it takes no part yet, and has promised nothing
+  std::vector<NodeId> founders;        // generation 0: the metadata group's first voters, as they were then
+  bool established = false;            // the log store has held the metadata
+  friend bool operator==(const Life&, const Life&) = default;
+};
+
+}  // namespace chronik::model

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reports on the cluster, its partitions and the local disk, for operators and admin clients.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kernel/base/ids.h"
+#include "kernel/model/partition_ref.h"
+#include "kernel/raft/types.h"
+
+namespace chronik::model {
+
+// A replica on this broker and what its log takes on disk, about.
+struct ReplicaSize {
+  std::string topic;
+  PartitionId partition;
+  uint64_t bytes = 0;
+};
+
+struct DiskSpace {
+  int64_t total_bytes = -1;  // -1: not known
+  int64_t usable_bytes = -1;
+};
+
+// One who holds the cluster's metadata, as its leader sees it.
+struct QuorumMember {
+  NodeId node;
+  LogIndex match;
+  bool votes = false;
+  int64_t caught_up_ms = -1;  // when it last was heard of, since the epoch; -1: not within an election timeout
+};
+
+struct QuorumReport {
+  LeaderInfo leader;
+  LogIndex commit_index;
+  std::vector<QuorumMember> members;  // ascending
+};
+
+struct MemberReport {
+  NodeId id;
+  std::string host;  // as advertised to clients; empty: it has not registered yet
+  uint16_t port = 0;
+  std::string rack;
+  bool founder = false;
+  bool alive = false;                   // this broker itself, or one that it is connected to
+  std::optional<uint64_t> incarnation;  // if known here
+  uint32_t generation = 0;              // of its life, see ReplicaId
+  bool leaving = false;                 // it is being decommissioned
+  std::string rpc_address = {};         // where other nodes reach it, "host:port"; empty: not known here
+};
+
+struct ClusterReport {
+  std::string cluster_id;  // empty: not formed yet
+  NodeId self;
+  bool serving = false;    // has joined
+  NodeId metadata_leader;  // 0: none known
+  Term metadata_term;      // of the `__meta` group
+  uint64_t metadata_version = 0;
+  std::vector<NodeId> metadata_voters;       // who decides on it now, whoever shall
+  std::vector<NodeId> metadata_next_voters;  // while they change: who has to agree, too
+  std::vector<MemberReport> members;         // ascending id
+};
+
+// A follower as the leader of its partition sees it.
+struct FollowerReport {
+  NodeId node;
+  LogIndex match;                // has everything up to here, durably
+  uint64_t lag_entries = 0;      // behind the leader's last one
+  bool recently_active = false;  // answered within an election timeout
+  bool learner = false;
+};
+
+// What the replica on this broker says.
+struct ReplicaReport {
+  raft::Role role = raft::Role::kFollower;
+  Term term;
+  LogIndex first_index;
+  LogIndex last_index;
+  LogIndex commit_index;
+  LogIndex applied_index;
+  Offset log_start_offset;
+  Offset high_watermark;
+  Offset log_end_offset;
+  bool failed = false;                    // its disk, or it returned damaged data
+  bool writes_refused = false;            // it takes no records until its log store does
+  bool disk_full = false;                 // likewise, as there is no room
+  std::vector<FollowerReport> followers;  // of a leader
+};
+
+struct PartitionReport {
+  std::string topic;
+  TopicId topic_id;
+  PartitionId partition;
+  GroupId group;
+  std::vector<NodeId> replicas;  // the first is the preferred leader; while it moves: where to
+  std::vector<NodeId> previous;  // while it moves: who had it before, and has it still; else empty
+  LeaderInfo leader;             // leader 0: none known
+  std::vector<NodeId> in_sync;   // as the leader said last; empty: not known
+  int32_t min_in_sync = 1;
+  std::optional<ReplicaReport> local;  // if this broker has a replica and its shard answered
+  bool stuck = false;                  // it has one, and its shard did not answer
+};
+
+}  // namespace chronik::model

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// One Fetch request. A round has two phases. First all shards of its partitions read what they have in memory. Then the
+// home shard hands out the byte limit in the order of the request (KIP-74), and has the rest read from the log store.
+// If a round gave too little, the request waits until a partition has more or the time is up, and reads again.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <vector>
+
+#include "kernel/base/async.h"
+#include "kernel/model/data_requests.h"
+#include "kernel/partition/produce_operation.h"
+#include "kernel/partition/shard_state.h"
+
+namespace chronik::partition {
+
+class FetchOperation : public DataWatcher, public std::enable_shared_from_this<FetchOperation> {
+ public:
+  FetchOperation(const ShardMap& shards, ShardState& home, model::FetchRequest request,
+                 Callback<std::vector<model::FetchOutcome>> done);
+
+  // On the home shard; `done` comes later, never inside.
+  void Start();
+  void OnData() override;  // on a partition's shard
+
+ private:
+  static constexpr uint32_t kSmallRestShare = 8;
+  // A read returns a whole batch whatever its limit, and this is the usual largest one.
+  static constexpr uint64_t kQuotaMin = 1 << 20;
+
+  struct Visit {
+    ShardState* shard;
+    std::vector<size_t> items;
+  };
+
+  void ReadRound();
+  void ReadCachedOn(const Visit& visit);
+  void OnShardRead();
+  uint64_t StoreBytesWanted() const;
+  void Allot();
+  uint64_t Left() const;
+  void ReadAgain(size_t item, uint64_t left);
+  void OnReadAgain(size_t item, uint64_t left, uint64_t reserved, model::FetchOutcome outcome);
+  void Count(size_t item, uint64_t left);
+  void RoundDone();
+  void WatchAll();
+  void EndWait();
+  void Finish();
+  bool ShouldAnswer() const;
+
+  const ShardMap shards_;
+  ShardState& home_;
+  const model::FetchRequest request_;
+  Callback<std::vector<model::FetchOutcome>> done_;
+  std::vector<Visit> visits_;                  // one for each shard of its partitions
+  std::vector<model::FetchOutcome> outcomes_;  // empty while it waits
+  std::vector<uint8_t> cold_;  // by item: its records are not in memory. Bytes, as shards write in parallel
+  size_t item_ = 0;            // the next to get its part of the limit
+  size_t pending_ = 0;         // shards or reads that have not reported back
+  uint64_t bytes_ = 0;         // gathered in this round, or reserved for what is being read
+  uint64_t quota_ = 0;         // held of the home shard's ReadQuota
+  bool enough_ = false;        // what comes next in this round waits for another request
+  bool full_ = false;          // max_bytes kept batches out of this round
+  bool reading_ = false;
+  bool timed_out_ = false;
+  bool watching_ = false;
+  std::atomic<bool> woken_{false};  // since it began to watch
+  Executor::TimerId timer_ = 0;
+};
+
+}  // namespace chronik::partition

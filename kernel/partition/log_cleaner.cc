@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/log_cleaner.h"
+
+#include <utility>
+
+namespace chronik::partition {
+
+void LogCleaner::Stop() {
+  stopped_ = true;
+  if (timer_ != 0) shard_.executor.Cancel(std::exchange(timer_, 0));
+}
+
+void LogCleaner::LookLater(Duration delay) {
+  if (stopped_) return;
+  timer_ = shard_.executor.Schedule(delay, [this] {
+    timer_ = 0;
+    Look();
+  });
+}
+
+void LogCleaner::Look() {
+  Partition* filthiest = nullptr;
+  double most = 0;
+  for (const auto& [group, partition] : shard_.partitions) {
+    const double urgency = partition->compaction().Urgency();
+    // Not by the order of a hash table: a simulated run is the same every time.
+    if (urgency == 0 || urgency < most) continue;
+    if (urgency == most && filthiest != nullptr && filthiest->ref().group < group) continue;
+    most = urgency;
+    filthiest = partition.get();
+  }
+  if (filthiest == nullptr) return LookLater(options_.backoff);
+  const GroupId group = filthiest->ref().group;
+  const records::KeyHash seed{options_.random(group), options_.random(group)};
+  filthiest->compaction().Run({seed, options_.map_bytes}, [this] { LookLater(Duration(0)); });
+}
+
+}  // namespace chronik::partition

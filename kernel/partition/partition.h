@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+// One partition on its shard: what produce, fetch and offset queries mean in terms of its replica's log, and the state
+// of its idempotent producers, which is a function of that log.
+#pragma once
+
+#include <cstdint>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "kernel/base/async.h"
+#include "kernel/base/clock.h"
+#include "kernel/log/log_store.h"
+#include "kernel/log/tail_cache.h"
+#include "kernel/metadata/topic_config.h"
+#include "kernel/model/data_requests.h"
+#include "kernel/model/partition_ref.h"
+#include "kernel/model/transaction_requests.h"
+#include "kernel/partition/log_compaction.h"
+#include "kernel/partition/log_start.h"
+#include "kernel/partition/raft_metrics.h"
+#include "kernel/partition/refused_batches.h"
+#include "kernel/partition/transaction_gate.h"
+#include "kernel/partition/transactions.h"
+#include "kernel/partition/write_queue.h"
+#include "kernel/records/producer_state.h"
+#include "kernel/records/validate.h"
+#include "kernel/replica/replica.h"
+#include "kernel/replica/state_machine.h"
+
+namespace chronik::partition {
+
+// What a partition tells its shard.
+class PartitionEvents {
+ public:
+  virtual ~PartitionEvents() = default;
+  virtual void OnLeader(const model::PartitionRef& partition, model::LeaderInfo leader) = 0;
+  virtual void OnReady(const model::PartitionRef& partition) = 0;
+  // The leader's word on who is in sync, itself included, ascending.
+  virtual void OnInSync(const model::PartitionRef& partition, int32_t epoch, std::vector<NodeId> in_sync) = 0;
+  // While it moves: those that shall vote do, and nobody else. Repeated until SetMembers says that it moves no more.
+  virtual void OnSettled(const model::PartitionRef& partition, uint32_t move) = 0;
+  // It leads since that term, and is to change who votes. Repeated until ConfirmMembers.
+  virtual void OnMembersInDoubt(const model::PartitionRef& partition, Term led) = 0;
+};
+
+// Woken once when a partition gets more committed data; see Partition::Watch.
+class DataWatcher {
+ public:
+  virtual ~DataWatcher() = default;
+  virtual void OnData() = 0;
+};
+
+// Shard thread only.
+class Partition final : public replica::StateMachine {
+ public:
+  Partition(Executor& executor, log::LogStore& store, log::TailCache& cache, PartitionEvents& events,
+            RaftMetrics& metrics, const RefusedBatches& refused, model::PartitionRef ref, std::string topic,
+            metadata::TopicSettings settings, replica::Options options, replica::InSyncReplicas::Limits in_sync,
+            log::OpenedGroup opened);
+
+  Status Start() { return replica_.Start(); }
+  void Receive(replica::PeerMessage message);
+  void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
+  // Committed data is served while another replica leads, too (KIP-392).
+  void ServeFollowerReads() { follower_reads_ = true; }
+  // Who shall vote, ascending; while this replica leads, it sees to that.
+  void SetMembers(std::vector<ReplicaId> members, std::optional<uint32_t> move);
+  // What SetMembers said last is not older than this replica's leadership in that term.
+  void ConfirmMembers(Term led);
+  // See replica.h.
+  Status RecoverAlone(raft::RecoverAlone how);
+  // What is waited for counts from now on by these, too.
+  void SetSettings(const metadata::TopicSettings& settings);
+  bool HandOver() { return replica_.HandOver(); }
+  // Well: this replica leads, also as most others see it.
+  void ProveLeadership(Callback<Status> done) { replica_.ReadBarrier(std::move(done)); }
+  // Begins once that node's replica is level, if it is in time.
+  void TransferLeadership(NodeId to, Duration patience);
+  const replica::Replica& replica() const { return replica_; }  // for reports
+  // The preferred leader of a new partition does not wait until nobody was heard for long: it asks for votes every
+  // `pause` until the others have opened it, too, or somebody was elected.
+  void CampaignSoon(std::chrono::milliseconds pause, uint32_t attempts);
+  const model::PartitionRef& ref() const { return ref_; }
+  const metadata::TopicSettings& settings() const { return settings_; }
+  const std::string& topic() const { return topic_; }
+  log::GroupHandle handle() const { return replica_.handle(); }
+
+  // Whom to ask about transactions that write here for the first time. Without it they are refused.
+  void AskAboutTransactions(ShardId here, TransactionCoordinators& coordinators) {
+    gate_ = std::make_shared<TransactionGate>(executor_, here, coordinators);
+  }
+
+  // Back-pressure: a client's batch for which MustWait is true goes to WaitForRoom, and is produced from there.
+  bool MustWait(size_t bytes) const { return !replica_.closing() && writes_.MustWait(bytes, MemoryIsShort()); }
+  void WaitForRoom(size_t bytes, WriteQueue::Write write) { writes_.Push(bytes, std::move(write)); }
+  // `done` runs once, possibly inside the call.
+  void Produce(Bytes records, model::Acks acks, bool zstd_allowed, const model::ProduceTransaction& transaction,
+               Callback<model::ProduceOutcome> done);
+  // Committed batches from item.offset on. False: they are not in memory, or the offset is above the end; `out` has the
+  // rest, and FetchCold, called at once, completes it.
+  bool Fetch(const model::FetchItem& item, replica::DataLimit limit, model::FetchOutcome& out);
+  void FetchCold(const model::FetchItem& item, replica::DataLimit limit, model::FetchOutcome out,
+                 Callback<model::FetchOutcome> done);
+  void ListOffset(const model::ListOffsetItem& item, Callback<model::ListOffsetOutcome> done);
+  model::EpochOutcome OffsetForLeaderEpoch(const model::EpochQuery& query) const;
+
+  // --- transactions: partition_transactions.cc
+  // `done` once a majority has the marker, also if it had it before.
+  void WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done);
+  // Whether WriteMarker would append something, would just answer well, or would refuse.
+  Result<records::SequenceCheck> CheckMarker(const model::TransactionMarker& marker) const;
+  // A batch that a coordinator on this partition wrote as part of a producer's transaction, which was found open.
+  void AppendForProducer(Bytes batch, Callback<model::ProduceOutcome> done);
+  // Answers at once if the producer has written in this transaction before, else once the coordinator said so.
+  void VerifyTransaction(ProducerId producer, int16_t epoch, const model::ProduceTransaction& transaction,
+                         Callback<Status> done);
+  Offset last_stable_offset() const { return producers_.transactions().LastStableOffset(replica_.high_watermark()); }
+  std::vector<records::ProducerStateTable::Description> DescribeProducers() const { return producers_.Describe(); }
+
+  // Of the first record that is there for readers.
+  Offset log_start_offset() const;
+  // Answers once a majority has decided it, or with what is known of it when leadership is lost.
+  void DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done);
+  // Called every so often: drops what is older or more than is to be retained, if this replica leads.
+  void Retain();
+  LogCompaction& compaction() { return compaction_; }
+
+  // `watcher` is told once when the high watermark, for `read_committed` the last stable offset, passes `offset` or the
+  // role changes. False: it has passed already.
+  bool Watch(Offset offset, bool read_committed, std::shared_ptr<DataWatcher> watcher);
+  void Unwatch(const DataWatcher* watcher) { watchers_.erase(watcher); }
+
+  // Calls back once nothing is in flight; then the partition may be destroyed and its group closed.
+  void Close(Task done);
+
+  Status RestoreCheckpoint(ByteView checkpoint) override;
+  Bytes EncodeCheckpoint() const override { return EncodePartitionState(log_start_, producers_.Encode()); }
+  void Apply(const log::Entry& entry) override;
+  void OnHighWatermark(Offset high_watermark) override;
+  void OnPendingLost() override;
+  void OnReadOnly() override;
+  void OnSoftState(const raft::SoftState& state) override;
+  void OnReady() override;
+  void OnTicked() override;
+  void OnSnapshotInstalled(uint64_t bytes, Duration took) override;
+  void OnRoundTrip(Duration took) override { metrics_.OnRoundTrip(took); }
+
+ private:
+  // Committed, and waits for more voters than a majority (min.insync.replicas).
+  struct PendingInSync {
+    LogIndex index;
+    Callback<model::ProduceOutcome> done;
+    model::ProduceOutcome outcome;
+  };
+  struct PendingDuplicate {
+    Offset base_offset;
+    Callback<model::ProduceOutcome> done;
+  };
+  struct Watching {
+    Offset offset;
+    bool read_committed;
+    std::shared_ptr<DataWatcher> watcher;
+  };
+
+  void Append(Bytes records, const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome> done);
+  model::ProduceOutcome Refusal(Error error) const;
+  bool AnswerKnown(const records::BatchInfo& info, Callback<model::ProduceOutcome>& done);
+  bool MemoryIsShort() const;
+  void ResumeWrites();
+  SequenceGap RefusedBefore(const records::BatchInfo& info) const;
+  void AnswerWhenCommitted(Offset base_offset, Callback<model::ProduceOutcome> done);
+  void RefuseSequence(Error error, Callback<model::ProduceOutcome> done);
+  model::ProduceOutcome Accepted(Offset base_offset, int64_t log_append_time_ms) const;
+  Error WhyNotServing() const;
+  void KeepTicking();
+  void AlignMembers();
+  void LookWhoIsInSync();
+  void TransferIfLevel();
+  size_t CopiesOf(LogIndex index) const;
+  bool NeedsMoreThanMajority() const;
+  void AnswerInSync();
+
+  // partition_reads.cc
+  Status CheckEpoch(int32_t current_leader_epoch) const;
+  Status CheckReadable(int32_t current_leader_epoch, bool as_follower = false) const;
+  bool FollowsALeader() const;
+  void FillIn(const model::FetchItem& item, Offset end, replica::DataRead read, model::FetchOutcome& out) const;
+  model::EpochEnd EndOfEpoch(int32_t epoch) const;
+  int32_t EpochAt(Offset offset) const;
+  Error OutOfRange(Offset offset) const;
+  void AnswerTimestamp(const model::ListOffsetItem& item, Result<std::optional<log::Entry>> entry,
+                       model::ListOffsetOutcome out, Callback<model::ListOffsetOutcome> done);
+  Status LookInto(const log::Entry& entry, const model::ListOffsetItem& item, model::ListOffsetOutcome& out) const;
+  void SearchOn(const model::ListOffsetItem& item, LogIndex next, Instant until, model::ListOffsetOutcome out,
+                Callback<model::ListOffsetOutcome> done);
+  void AnswerFound(const model::ListOffsetItem& item, const Status& status, model::ListOffsetOutcome out,
+                   Callback<model::ListOffsetOutcome> done) const;
+
+  // partition_transactions.cc
+  void ProduceInTransaction(Bytes records, const records::BatchInfo& info, model::Acks acks,
+                            const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done);
+  bool MayBegin(const records::BatchInfo& info, const model::ProduceTransaction& transaction,
+                Callback<model::ProduceOutcome>& done);
+  Offset EndFor(bool read_committed) const { return read_committed ? last_stable_offset() : replica_.high_watermark(); }
+
+  // partition_log_start.cc
+  void MoveLogStart(Offset to, log::DoneCallback done);
+  void ApplyLogStart(const log::Entry& entry);
+  void RetainBySize(Offset start);
+  void DropOldest(LogIndex next, uint64_t dropped, Offset start);
+  void DropDamaged(LogIndex damaged, Offset start);
+  void RetainFrom(Offset start);
+  void CutOff();
+  void CutOffBefore(LogIndex first, Offset start);
+  model::LeaderInfo leader() const;
+  void WakeAllWatchers();
+
+  Executor& executor_;
+  PartitionEvents& events_;
+  RaftMetrics& metrics_;
+  const RefusedBatches& refused_;
+  const replica::TickSchedule& ticks_;
+  const log::TailCache& cache_;
+  std::unique_ptr<LedPartitionMetrics> led_metrics_;  // while it leads
+  std::optional<Instant> leaderless_since_;
+  Term led_term_;  // the newest in which this replica heard from a leader, or was it
+  const model::PartitionRef ref_;
+  const std::string topic_;
+  const NodeId self_;
+  std::vector<ReplicaId> members_;
+  std::optional<uint32_t> move_;  // the one under way, to members_
+  Term confirmed_in_;             // see ConfirmMembers
+  bool follower_reads_ = false;
+  metadata::TopicSettings settings_;
+  Offset log_start_{0};  // what was decided; the log may begin earlier, until it is cut off
+  Offset cut_off_{0};    // the log begins as late as this allows
+  bool cutting_off_ = false;
+  bool retaining_ = false;
+  std::shared_ptr<TransactionGate> gate_;  // questions under way hold on to it
+  records::ProducerStateTable producers_;
+  Offset producers_end_{0};                 // batches below are in producers_, pending ones included
+  std::list<PendingDuplicate> duplicates_;  // ascending base_offset
+  std::map<const DataWatcher*, Watching> watchers_;
+  Executor::TimerId campaign_timer_ = 0;
+  WriteQueue writes_;
+  Executor::TimerId resume_timer_ = 0;
+  replica::InSyncReplicas in_sync_;
+  uint64_t looked_ = 0;                       // when it looked who is in sync, in ticks
+  std::list<PendingInSync> pending_in_sync_;  // ascending
+  NodeId successor_;                          // who shall lead instead; 0: nobody
+  Instant successor_until_{};
+  LogCompaction compaction_;
+  replica::Replica replica_;  // last: it calls the rest
+};
+
+}  // namespace chronik::partition

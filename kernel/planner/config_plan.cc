@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/planner/config_plan.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "kernel/metadata/topic_config.h"
+#include "kernel/metadata/topic_name.h"
+
+namespace chronik::planner {
+namespace {
+
+using How = model::ConfigChange::How;
+
+// Of internal topics, what does not decide which of their records are kept: they hold the broker's own state.
+constexpr std::array<std::string_view, 4> kOfInternalTopics = {"compression.type", "max.message.bytes",
+                                                               "min.insync.replicas", "segment.bytes"};
+
+Status CheckChange(const model::ConfigChange& change) {
+  if (change.how != How::kDelete && !change.value)
+    return Error{ErrorCode::kInvalidArgument, "config '" + change.name + "' has no value"};
+  if (change.how != How::kAppend && change.how != How::kSubtract) return {};
+  const metadata::ConfigKey* key = metadata::FindTopicConfig(change.name);
+  if (key == nullptr) return Error{ErrorCode::kInvalidConfig, "unknown topic config '" + change.name + "'"};
+  if (key->type == metadata::ConfigType::kList) return {};
+  return Error{ErrorCode::kInvalidConfig, change.name + " is not a list: nothing can be added or taken away"};
+}
+
+void Add(const model::ConfigChange& change, metadata::SetTopicConfigs* command) {
+  switch (change.how) {
+    case How::kSet: command->set.emplace(change.name, *change.value); return;
+    case How::kDelete: command->remove.push_back(change.name); return;
+    case How::kAppend:
+    case How::kSubtract:
+      command->lists.push_back({change.name, *change.value, change.how == How::kSubtract,
+                                std::string(metadata::FindTopicConfig(change.name)->default_value)});
+      return;
+  }
+}
+
+}  // namespace
+
+Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& image,
+                                              const model::TopicConfigChange& change) {
+  const metadata::TopicPtr topic = image.FindTopic(change.topic);
+  if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + change.topic + "'"};
+  const bool internal = metadata::IsInternalTopic(topic->name);
+  if (internal && change.replace)
+    return Error{ErrorCode::kInvalidConfig, "the configs of an internal topic can be changed singly only"};
+  metadata::SetTopicConfigs command{.id = topic->id, .set = {}, .remove = {}};
+  command.replace = change.replace;
+  std::set<std::string_view> names;
+  for (const model::ConfigChange& one : change.changes) {
+    if (!names.insert(one.name).second)
+      return Error{ErrorCode::kInvalidArgument, "config '" + one.name + "' is named twice"};
+    CHRONIK_RETURN_IF_ERROR(CheckChange(one));
+    if (internal && std::find(kOfInternalTopics.begin(), kOfInternalTopics.end(), one.name) == kOfInternalTopics.end())
+      return Error{ErrorCode::kInvalidConfig, one.name + " of an internal topic is the broker's own to decide"};
+    Add(one, &command);
+  }
+  // Only what is touched: what another release has left there does not prevent a change of the rest.
+  const metadata::ConfigMap after = metadata::ChangedConfigs(topic->configs, command);
+  for (const std::string_view name : names) {
+    const auto value = after.find(std::string(name));
+    if (value != after.end()) CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second));
+  }
+  return command;
+}
+
+}  // namespace chronik::planner

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// How the partitions of leaving brokers find other ones: a few at a time, so that what is copied does not crowd out
+// what is served.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <set>
+#include <vector>
+
+#include "kernel/base/ids.h"
+#include "kernel/base/result.h"
+#include "kernel/metadata/command.h"
+#include "kernel/metadata/image.h"
+
+namespace chronik::planner {
+
+struct DrainPlan {
+  std::vector<metadata::ReassignPartitions> moves;  // one a topic
+  std::vector<NodeId> empty;                        // leaving brokers that hold nothing any more
+  size_t waiting = 0;                               // partitions without a leader, or that no living broker can take
+};
+
+// At most `moving_max` partitions move at once, those under way included unless they wait for a dead broker. A replica
+// goes to the living broker with the fewest replicas, in a rack that the partition does not use as long as there is
+// one, and takes the old one's position: the preferred leader stays the first. What has no leader stays where it is:
+// nobody could copy it, and who recovers it would find holders that never had anything.
+DrainPlan PlanDrain(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
+                    const std::function<bool(GroupId)>& has_leader, size_t moving_max);
+
+// Whether the broker can leave at all: kInvalidReplicationFactor names a topic that has more replicas than brokers
+// would be left, kNotFound.
+Status CheckLeaving(const metadata::MetadataImage& image, NodeId node);
+
+// Who is to vote on the metadata in place of a broker that leaves: the lowest living one that does not yet. 0: nobody
+// can, or has to.
+NodeId MetadataSuccessor(const metadata::MetadataImage& image, const std::set<NodeId>& alive, NodeId leaving);
+
+}  // namespace chronik::planner

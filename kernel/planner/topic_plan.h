@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns what a client asked for into a metadata command, or says why not. Pure: image and settings in, command out.
+#pragma once
+
+#include <optional>
+#include <set>
+
+#include "kernel/base/result.h"
+#include "kernel/metadata/command.h"
+#include "kernel/metadata/image.h"
+#include "kernel/model/settings.h"
+#include "kernel/model/topic_requests.h"
+
+namespace chronik::planner {
+
+// Most partitions of one topic; the same as the metadata command's own bound would allow is far too many for one node.
+inline constexpr int32_t kPartitionsPerTopicMax = 20000;
+
+// `alive`: the brokers that can be reached. `id` becomes the topic's id. `start`: see metadata::AssignReplicas. Errors
+// as CreateTopics answers them.
+Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
+                                        const model::Settings& settings, const model::NewTopic& topic, TopicId id,
+                                        uint64_t start);
+Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
+                                               const model::NewPartitions& request);
+
+}  // namespace chronik::planner
