@@ -14,8 +14,8 @@ namespace {
 constexpr KnownErrors kKnown{.fenced_since = 2, .abortable_since = 4};
 
 void Add(CallPtr call, const protocol::AddOffsetsToTxnRequest& request) {
-  const auto partition = call->broker.CoordinatorOf(call->shard, request.group_id);
-  const metadata::TopicPtr topic = partition ? call->broker.image(call->shard)->FindTopic(partition->topic) : nullptr;
+  const auto partition = call->broker.groups.CoordinatorOf(request.group_id);
+  const metadata::TopicPtr topic = partition ? call->broker.cluster.image()->FindTopic(partition->topic) : nullptr;
   if (!topic) {
     protocol::AddOffsetsToTxnResponse response;
     response.error_code = protocol::ToInt16(protocol::KafkaError::kCoordinatorNotAvailable);
@@ -40,12 +40,10 @@ void Add(CallPtr call, const protocol::AddOffsetsToTxnRequest& request) {
 void HandleAddOffsetsToTxn(CallPtr call) {
   protocol::AddOffsetsToTxnRequest request;
   if (!call->Decode(&request)) return;
-  if (call->broker.CoordinatorOf(call->shard, request.group_id)) return Add(std::move(call), request);
+  if (call->broker.groups.CoordinatorOf(request.group_id)) return Add(std::move(call), request);
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.PrepareGroups(shard, [call = std::move(call), request = std::move(request)](const Status&) mutable {
-    Add(std::move(call), request);
-  });
+  broker.groups.PrepareGroups(
+      [call = std::move(call), request = std::move(request)](const Status&) mutable { Add(std::move(call), request); });
 }
 
 }  // namespace chronik::api

@@ -102,7 +102,6 @@ void OnAnswer(Gathering& all, Asked& asked, const txn::Response& response) {
 
 void AskAll(CallPtr call, std::vector<Asked> asked) {
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
   auto all = std::make_shared<Gathering>(Gathering{std::move(call), std::move(asked), 1});
   for (Asked& one : all->asked) {
     if (one.unknown || one.again) {
@@ -117,8 +116,8 @@ void AskAll(CallPtr call, std::vector<Asked> asked) {
     } else {
       request = txn::AddPartitions{one.id, one.producer, one.partitions, 0};
     }
-    broker.AskTransactionCoordinator(shard, one.id, std::move(request),
-                                     [all, &one](const txn::Response& response) { OnAnswer(*all, one, response); });
+    broker.transactions.AskTransactionCoordinator(
+        one.id, std::move(request), [all, &one](const txn::Response& response) { OnAnswer(*all, one, response); });
   }
   if (--all->missing == 0) all->Finish();
 }
@@ -128,7 +127,7 @@ void AskAll(CallPtr call, std::vector<Asked> asked) {
 void HandleAddPartitionsToTxn(CallPtr call) {
   AddPartitionsToTxnRequest request;
   if (!call->Decode(&request)) return;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   std::vector<Asked> asked;
   if (call->version() < kFirstOfBrokers) {
     const txn::ProducerAndEpoch producer{ProducerId(request.v3_and_below_producer_id),

@@ -93,16 +93,15 @@ void Alter(CallPtr call) {
     places.push_back(response.responses.size() - 1);
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.ChangeTopicConfigs(shard, std::move(changes), request.validate_only, kPatience,
-                            [call = std::move(call), response = std::move(response),
-                             places = std::move(places)](std::vector<std::optional<Error>> outcomes) mutable {
-                              for (size_t i = 0; i < outcomes.size(); ++i) {
-                                response.responses[places[i]].error_code = ToCode(outcomes[i]);
-                                response.responses[places[i]].error_message = ToMessage(outcomes[i]);
-                              }
-                              call->Reply(response);
-                            });
+  broker.topics.ChangeTopicConfigs(std::move(changes), request.validate_only, kPatience,
+                                   [call = std::move(call), response = std::move(response),
+                                    places = std::move(places)](std::vector<std::optional<Error>> outcomes) mutable {
+                                     for (size_t i = 0; i < outcomes.size(); ++i) {
+                                       response.responses[places[i]].error_code = ToCode(outcomes[i]);
+                                       response.responses[places[i]].error_message = ToMessage(outcomes[i]);
+                                     }
+                                     call->Reply(response);
+                                   });
 }
 
 }  // namespace

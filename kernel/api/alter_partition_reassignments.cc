@@ -47,7 +47,7 @@ void HandleAlterPartitionReassignments(CallPtr call) {
   if (!call->Decode(&request)) return;
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   std::vector<model::PartitionMove> moves;
   std::vector<std::pair<size_t, size_t>> places;  // of the moves in the response
   for (const auto& topic : request.topics) {
@@ -67,17 +67,16 @@ void HandleAlterPartitionReassignments(CallPtr call) {
     }
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.ReassignPartitions(shard, std::move(moves), std::chrono::milliseconds(std::max(request.timeout_ms, 0)),
-                            [call = std::move(call), response = std::move(response),
-                             places = std::move(places)](std::vector<std::optional<Error>> outcomes) mutable {
-                              for (size_t i = 0; i < outcomes.size(); ++i) {
-                                auto& answer = response.responses[places[i].first].partitions[places[i].second];
-                                answer.error_code = ToCode(outcomes[i]);
-                                answer.error_message = ToMessage(outcomes[i]);
-                              }
-                              call->Reply(response);
-                            });
+  broker.topics.ReassignPartitions(std::move(moves), std::chrono::milliseconds(std::max(request.timeout_ms, 0)),
+                                   [call = std::move(call), response = std::move(response),
+                                    places = std::move(places)](std::vector<std::optional<Error>> outcomes) mutable {
+                                     for (size_t i = 0; i < outcomes.size(); ++i) {
+                                       auto& answer = response.responses[places[i].first].partitions[places[i].second];
+                                       answer.error_code = ToCode(outcomes[i]);
+                                       answer.error_message = ToMessage(outcomes[i]);
+                                     }
+                                     call->Reply(response);
+                                   });
 }
 
 }  // namespace chronik::api

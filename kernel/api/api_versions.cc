@@ -46,7 +46,7 @@ void HandleApiVersions(CallPtr call) {
     return call->Reply(response);
   }
   for (const ApiEntry& api : Apis()) response.api_keys.push_back({api.key, api.min_version, api.max_version});
-  AddFeatures(*call->broker.image(call->shard), response);
+  AddFeatures(*call->broker.cluster.image(), response);
   call->Reply(response);
 }
 

@@ -35,7 +35,7 @@ class Call {
 
   Call(Services& services_used, ShardId on_shard, Bytes frame, AnswerSink sink, Origin from = {})
       : services(services_used),
-        broker(services_used.broker),
+        broker(services_used.broker(on_shard)),
         shard(on_shard),
         origin(std::move(from)),
         reader(std::move(frame)),

@@ -27,9 +27,8 @@ void HandleCreatePartitions(CallPtr call) {
     topics.push_back(std::move(wanted));
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.CreatePartitions(
-      shard, std::move(topics), request.validate_only, std::chrono::milliseconds(request.timeout_ms),
+  broker.topics.CreatePartitions(
+      std::move(topics), request.validate_only, std::chrono::milliseconds(request.timeout_ms),
       [call = std::move(call), response = std::move(response)](std::vector<std::optional<Error>> outcomes) mutable {
         for (size_t i = 0; i < outcomes.size(); ++i) {
           response.results[i].error_code = ToCode(outcomes[i]);

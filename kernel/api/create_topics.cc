@@ -48,7 +48,7 @@ void AddConfigs(const broker::Broker& broker, const CreateTopicsRequest::Creatab
   for (const auto& config : asked.configs) topic.configs[config.name] = config.value.value_or("");
   out.configs.emplace();
   for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
-    ConfigValue value = TopicConfigValue(broker.settings(), topic, key);
+    ConfigValue value = TopicConfigValue(broker.cluster.settings(), topic, key);
     out.configs->push_back(
         {std::string(key.name), std::move(value.value), false, static_cast<int8_t>(value.source), false});
   }
@@ -81,22 +81,21 @@ void HandleCreateTopics(CallPtr call) {
     places.push_back(response.topics.size() - 1);
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.CreateTopics(shard, std::move(topics), request.validate_only, std::chrono::milliseconds(request.timeout_ms),
-                      [call = std::move(call), response = std::move(response), asked = std::move(request.topics),
-                       places = std::move(places)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
-                        for (size_t i = 0; i < outcomes.size(); ++i) {
-                          auto& out = response.topics[places[i]];
-                          out.error_code = ToCode(outcomes[i].error);
-                          out.error_message = ToMessage(outcomes[i].error);
-                          if (outcomes[i].error) continue;
-                          out.topic_id = outcomes[i].id;
-                          out.num_partitions = outcomes[i].partition_count;
-                          out.replication_factor = outcomes[i].replication_factor;
-                          AddConfigs(call->broker, asked[places[i]], out);
-                        }
-                        call->Reply(response);
-                      });
+  broker.topics.CreateTopics(std::move(topics), request.validate_only, std::chrono::milliseconds(request.timeout_ms),
+                             [call = std::move(call), response = std::move(response), asked = std::move(request.topics),
+                              places = std::move(places)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
+                               for (size_t i = 0; i < outcomes.size(); ++i) {
+                                 auto& out = response.topics[places[i]];
+                                 out.error_code = ToCode(outcomes[i].error);
+                                 out.error_message = ToMessage(outcomes[i].error);
+                                 if (outcomes[i].error) continue;
+                                 out.topic_id = outcomes[i].id;
+                                 out.num_partitions = outcomes[i].partition_count;
+                                 out.replication_factor = outcomes[i].replication_factor;
+                                 AddConfigs(call->broker, asked[places[i]], out);
+                               }
+                               call->Reply(response);
+                             });
 }
 
 }  // namespace chronik::api

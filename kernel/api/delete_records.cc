@@ -29,7 +29,7 @@ void HandleDeleteRecords(CallPtr call) {
   protocol::DeleteRecordsResponse response;
   std::vector<std::pair<size_t, size_t>> places;
   std::vector<model::DeleteRecordsItem> items;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   for (const auto& topic : request.topics) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.name = topic.name;
@@ -49,17 +49,16 @@ void HandleDeleteRecords(CallPtr call) {
     }
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.DeleteRecords(shard, std::move(items),
-                       [call = std::move(call), response = std::move(response),
-                        places = std::move(places)](std::vector<model::DeleteRecordsOutcome> outcomes) mutable {
-                         for (size_t i = 0; i < outcomes.size(); ++i) {
-                           auto& out = response.topics[places[i].first].partitions[places[i].second];
-                           out.error_code = ToCode(outcomes[i].error);
-                           out.low_watermark = outcomes[i].log_start_offset.value;
-                         }
-                         call->Reply(response);
-                       });
+  broker.data.DeleteRecords(std::move(items),
+                            [call = std::move(call), response = std::move(response),
+                             places = std::move(places)](std::vector<model::DeleteRecordsOutcome> outcomes) mutable {
+                              for (size_t i = 0; i < outcomes.size(); ++i) {
+                                auto& out = response.topics[places[i].first].partitions[places[i].second];
+                                out.error_code = ToCode(outcomes[i].error);
+                                out.low_watermark = outcomes[i].log_start_offset.value;
+                              }
+                              call->Reply(response);
+                            });
 }
 
 }  // namespace chronik::api

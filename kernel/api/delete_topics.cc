@@ -26,7 +26,7 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
   protocol::DeleteTopicsResponse response;
   std::vector<TopicId> topics;
   std::vector<size_t> places;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   const auto key_of = [](const auto& topic) { return std::pair(topic.name, topic.topic_id); };
   std::map<std::pair<std::optional<std::string>, TopicId>, int> times;
   for (const auto& topic : request.topics) ++times[key_of(topic)];
@@ -48,19 +48,19 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
     places.push_back(response.responses.size() - 1);
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
   const std::chrono::milliseconds timeout(request.timeout_ms);
-  broker.DeleteTopics(shard, std::move(topics), timeout,
-                      [call = std::move(call), request = std::move(request), response = std::move(response),
-                       places = std::move(places)](std::vector<std::optional<Error>> outcomes) mutable {
-                        for (size_t i = 0; i < outcomes.size(); ++i) {
-                          const bool gone = outcomes[i] && outcomes[i]->code == ErrorCode::kUnknownTopicId;
-                          if (gone && request.topics[places[i]].name) outcomes[i]->code = ErrorCode::kUnknownTopic;
-                          response.responses[places[i]].error_code = ToCode(outcomes[i]);
-                          response.responses[places[i]].error_message = ToMessage(outcomes[i]);
-                        }
-                        call->Reply(response);
-                      });
+  broker.topics.DeleteTopics(std::move(topics), timeout,
+                             [call = std::move(call), request = std::move(request), response = std::move(response),
+                              places = std::move(places)](std::vector<std::optional<Error>> outcomes) mutable {
+                               for (size_t i = 0; i < outcomes.size(); ++i) {
+                                 const bool gone = outcomes[i] && outcomes[i]->code == ErrorCode::kUnknownTopicId;
+                                 if (gone && request.topics[places[i]].name)
+                                   outcomes[i]->code = ErrorCode::kUnknownTopic;
+                                 response.responses[places[i]].error_code = ToCode(outcomes[i]);
+                                 response.responses[places[i]].error_message = ToMessage(outcomes[i]);
+                               }
+                               call->Reply(response);
+                             });
 }
 
 }  // namespace
@@ -71,11 +71,10 @@ void HandleDeleteTopics(CallPtr call) {
   for (std::string& name : request.topic_names) request.topics.push_back({std::move(name), {}});
   // A name may have come to stand for another topic through another node.
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.CatchUpWithMetadata(shard,
-                             [call = std::move(call), request = std::move(request)](const Status& known) mutable {
-                               Delete(std::move(call), std::move(request), known);
-                             });
+  broker.cluster.CatchUpWithMetadata(
+      [call = std::move(call), request = std::move(request)](const Status& known) mutable {
+        Delete(std::move(call), std::move(request), known);
+      });
 }
 
 }  // namespace chronik::api

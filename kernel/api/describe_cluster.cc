@@ -24,12 +24,12 @@ void HandleDescribeCluster(CallPtr call) {
     response.error_message = "this listener is a broker's";
     return call->Reply(response);
   }
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   response.cluster_id = image->cluster_id();
-  response.controller_id = static_cast<int32_t>(call->broker.settings().node_id.value);
+  response.controller_id = static_cast<int32_t>(call->broker.cluster.settings().node_id.value);
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
   for (const metadata::Broker& b : image->Brokers()) {
-    const bool alive = call->broker.IsAlive(call->shard, b.id);
+    const bool alive = call->broker.cluster.IsAlive(b.id);
     if (!alive && !request.include_fenced_brokers) continue;
     auto& out = response.brokers.emplace_back();
     out.is_fenced = !alive;

@@ -25,7 +25,7 @@ constexpr int8_t kBrokerResource = 4;
 // `topic` null: the broker's own.
 void Describe(const Call& call, const DescribeConfigsRequest& request, const metadata::ConfigKey& key,
               const metadata::Topic* topic, DescribeConfigsResponse::DescribeConfigsResult& out) {
-  const model::Settings& settings = call.broker.settings();
+  const model::Settings& settings = call.broker.cluster.settings();
   const ConfigValue value =
       topic != nullptr ? TopicConfigValue(settings, *topic, key) : BrokerConfigValue(settings, key);
   auto& config = out.configs.emplace_back();
@@ -72,7 +72,7 @@ void HandleDescribeConfigs(CallPtr call) {
   if (!call->Decode(&request)) return;
   DropRepeated(request.resources, [](const auto& r) { return std::pair(r.resource_type, r.resource_name); });
   DescribeConfigsResponse response;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   for (const auto& resource : request.resources) {
     auto& out = response.results.emplace_back();
     out.resource_type = resource.resource_type;
@@ -90,7 +90,7 @@ void HandleDescribeConfigs(CallPtr call) {
       }
     } else if (resource.resource_type == kBrokerResource) {
       if (!resource.resource_name.empty() &&
-          resource.resource_name != std::to_string(call->broker.settings().node_id.value)) {
+          resource.resource_name != std::to_string(call->broker.cluster.settings().node_id.value)) {
         Refuse(out, ErrorCode::kInvalidArgument, "ask broker " + resource.resource_name + " itself");
         continue;
       }

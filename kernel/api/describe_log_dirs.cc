@@ -35,8 +35,8 @@ std::map<std::pair<std::string_view, int32_t>, bool> AskedFor(const DescribeLogD
 void Respond(CallPtr call, const DescribeLogDirsRequest& request, const std::vector<model::ReplicaSize>& replicas) {
   DescribeLogDirsResponse response;
   auto& directory = response.results.emplace_back();
-  directory.log_dir = call->broker.settings().log_dir;
-  if (const auto& space = call->broker.settings().disk_space) {
+  directory.log_dir = call->broker.cluster.settings().log_dir;
+  if (const auto& space = call->broker.cluster.settings().disk_space) {
     const model::DiskSpace found = space();
     directory.total_bytes = found.total_bytes;
     directory.usable_bytes = found.usable_bytes;
@@ -59,11 +59,10 @@ void HandleDescribeLogDirs(CallPtr call) {
   DescribeLogDirsRequest request;
   if (!call->Decode(&request)) return;
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.SizesOfReplicas(shard, [call = std::move(call), request = std::move(request)](
-                                    const std::vector<model::ReplicaSize>& replicas) mutable {
-    Respond(std::move(call), request, replicas);
-  });
+  broker.data.SizesOfReplicas(
+      [call = std::move(call), request = std::move(request)](const std::vector<model::ReplicaSize>& replicas) mutable {
+        Respond(std::move(call), request, replicas);
+      });
 }
 
 }  // namespace chronik::api

@@ -35,7 +35,7 @@ void HandleDescribeProducers(CallPtr call) {
   std::vector<std::pair<size_t, size_t>> places;
   std::vector<model::PartitionRef> refs;
   std::set<GroupId> seen;  // thousands of producers may be named for the four bytes of a partition's number
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   for (const auto& topic : request.topics) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.name = topic.name;
@@ -55,14 +55,13 @@ void HandleDescribeProducers(CallPtr call) {
     }
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.DescribeProducers(shard, std::move(refs),
-                           [call = std::move(call), response = std::move(response),
-                            places = std::move(places)](const std::vector<model::ProducersOutcome>& outcomes) mutable {
-                             for (size_t i = 0; i < outcomes.size(); ++i)
-                               Fill(response.topics[places[i].first].partitions[places[i].second], outcomes[i]);
-                             call->Reply(response);
-                           });
+  broker.data.DescribeProducers(
+      std::move(refs), [call = std::move(call), response = std::move(response),
+                        places = std::move(places)](const std::vector<model::ProducersOutcome>& outcomes) mutable {
+        for (size_t i = 0; i < outcomes.size(); ++i)
+          Fill(response.topics[places[i].first].partitions[places[i].second], outcomes[i]);
+        call->Reply(response);
+      });
 }
 
 }  // namespace chronik::api

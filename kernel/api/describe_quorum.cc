@@ -60,7 +60,7 @@ void Respond(const CallPtr& call, const DescribeQuorumRequest& request, const Re
       }
     }
   }
-  AddNodes(*call->broker.image(call->shard), response);
+  AddNodes(*call->broker.cluster.image(), response);
   call->Reply(response);
 }
 
@@ -70,9 +70,8 @@ void HandleDescribeQuorum(CallPtr call) {
   DescribeQuorumRequest request;
   if (!call->Decode(&request)) return;
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.DescribeMetadataQuorum(
-      shard, [call = std::move(call), request = std::move(request)](const Result<model::QuorumReport>& report) {
+  broker.cluster.DescribeMetadataQuorum(
+      [call = std::move(call), request = std::move(request)](const Result<model::QuorumReport>& report) {
         Respond(call, request, report);
       });
 }

@@ -75,7 +75,7 @@ void HandleDescribeTopicPartitions(CallPtr call) {
     for (auto& out : response.topics) out.error_code = ToCode(ErrorCode::kInvalidArgument);
     return call->Reply(response);
   }
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   int32_t left = std::clamp(request.response_partition_limit, 1, kPartitionsMax);
   for (const std::string& name : TopicsOf(request, *image)) {
     if (left <= 0) {

@@ -49,12 +49,11 @@ void HandleDescribeTransactions(CallPtr call) {
   const std::vector<std::string> ids = Distinct(request.transactional_ids);
   if (ids.empty()) return call->Reply(DescribeTransactionsResponse());
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
   auto all = std::make_shared<Gathering>(Gathering{std::move(call), {}, ids.size()});
   all->response.transaction_states.resize(ids.size());
   for (size_t i = 0; i < ids.size(); ++i) {
-    broker.AskTransactionCoordinator(
-        shard, ids[i], txn::DescribeTransaction{ids[i]}, [all, i, id = ids[i]](const txn::Response& response) {
+    broker.transactions.AskTransactionCoordinator(
+        ids[i], txn::DescribeTransaction{ids[i]}, [all, i, id = ids[i]](const txn::Response& response) {
           all->response.transaction_states[i] = ToWire(id, std::get<txn::DescribeTransactionReply>(response));
           if (--all->missing == 0) all->call->Reply(all->response);
         });

@@ -79,21 +79,20 @@ void HandleElectLeaders(CallPtr call) {
     return call->Reply(response);
   }
   const bool all = !request.topic_partitions;
-  Asked asked = Read(*call->broker.image(call->shard), request, request.election_type == kUnclean);
+  Asked asked = Read(*call->broker.cluster.image(), request, request.election_type == kUnclean);
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.ElectLeaders(shard, std::move(asked.elections), std::chrono::milliseconds(std::max(request.timeout_ms, 0)),
-                      [call = std::move(call), all, response = std::move(asked.response),
-                       places = std::move(asked.places)](std::vector<std::optional<Error>> outcomes) mutable {
-                        for (size_t i = 0; i < outcomes.size(); ++i) {
-                          auto& answer =
-                              response.replica_election_results[places[i].first].partition_result[places[i].second];
-                          answer.error_code = ToCode(outcomes[i]);
-                          answer.error_message = ToMessage(outcomes[i]);
-                        }
-                        if (all) LeaveOutNotNeeded(response);
-                        call->Reply(response);
-                      });
+  broker.topics.ElectLeaders(
+      std::move(asked.elections), std::chrono::milliseconds(std::max(request.timeout_ms, 0)),
+      [call = std::move(call), all, response = std::move(asked.response),
+       places = std::move(asked.places)](std::vector<std::optional<Error>> outcomes) mutable {
+        for (size_t i = 0; i < outcomes.size(); ++i) {
+          auto& answer = response.replica_election_results[places[i].first].partition_result[places[i].second];
+          answer.error_code = ToCode(outcomes[i]);
+          answer.error_message = ToMessage(outcomes[i]);
+        }
+        if (all) LeaveOutNotNeeded(response);
+        call->Reply(response);
+      });
 }
 
 }  // namespace chronik::api

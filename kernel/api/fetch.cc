@@ -68,12 +68,12 @@ void AddAsked(Work& work, const FetchKey& key) {
 
 // Whether a consumer in `rack` had better ask an in-sync follower there: only the leader says so (KIP-392). 0: no.
 NodeId NearerReplica(const Call& call, const metadata::MetadataImage& image, GroupId group, const std::string& rack) {
-  const model::Settings& settings = call.broker.settings();
+  const model::Settings& settings = call.broker.cluster.settings();
   if (!settings.fetch_from_followers || rack.empty() || rack == settings.rack) return {};
-  if (call.broker.leader(call.shard, group).leader != settings.node_id) return {};
-  for (const NodeId node : call.broker.in_sync(call.shard, group)) {
+  if (call.broker.cluster.leader(group).leader != settings.node_id) return {};
+  for (const NodeId node : call.broker.cluster.in_sync(group)) {
     const metadata::Broker* known = image.FindBroker(node);
-    if (known != nullptr && known->rack == rack && call.broker.IsAlive(call.shard, node)) return node;
+    if (known != nullptr && known->rack == rack && call.broker.cluster.IsAlive(node)) return node;
   }
   return {};
 }
@@ -162,12 +162,11 @@ void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
     Add(response, key, std::move(data));
   }
   if (moved && work.call->version() >= kFirstWithEndpoints) {
-    response.node_endpoints = Endpoints<FetchResponse::NodeEndpoint>(*work.call->broker.image(work.call->shard));
+    response.node_endpoints = Endpoints<FetchResponse::NodeEndpoint>(*work.call->broker.cluster.image());
   }
   Call& call = *work.call;
   ByteChain frame = protocol::EncodeResponseFrame(call.header, response);
-  call.ReplyEncoded(std::move(frame),
-                    std::make_unique<FetchSource>(call.broker, call.shard, call.header, std::move(response)));
+  call.ReplyEncoded(std::move(frame), std::make_unique<FetchSource>(call.broker, call.header, std::move(response)));
 }
 
 }  // namespace
@@ -190,7 +189,7 @@ void HandleFetch(CallPtr call) {
   ask.max_wait = std::clamp(std::chrono::milliseconds(request.max_wait_ms), std::chrono::milliseconds(0), kLongestWait);
   ask.min_bytes = static_cast<uint32_t>(std::max(request.min_bytes, 0));
   work.read_committed = request.isolation_level == kReadCommitted;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   for (const auto& [key, p] : work.session->InTurn()) {
     const auto topic = FindTopic(*image, by_id, key.topic_id, key.topic);
     const auto ref = topic.ok() ? FindPartition(**topic, key.partition) : Result<model::PartitionRef>(topic.error());
@@ -212,12 +211,11 @@ void HandleFetch(CallPtr call) {
   if (work.session->id == 0 && !work.incremental) work.session->partitions.clear();  // nobody asks for it again
   if (!work.refused.empty() || !work.elsewhere.empty()) ask.max_wait = std::chrono::milliseconds(0);
   ask.max_bytes =
-      EnoughBytes(request, ask.items.size(), call->origin.round_trip, call->broker.settings().fetch_max_bytes);
+      EnoughBytes(request, ask.items.size(), call->origin.round_trip, call->broker.cluster.settings().fetch_max_bytes);
   ask.followed = call->origin.followed;
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
   work.call = std::move(call);
-  broker.Fetch(shard, std::move(ask), [work = std::move(work)](std::vector<model::FetchOutcome> outcomes) mutable {
+  broker.data.Fetch(std::move(ask), [work = std::move(work)](std::vector<model::FetchOutcome> outcomes) mutable {
     Finish(std::move(work), std::move(outcomes));
   });
 }

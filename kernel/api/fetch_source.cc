@@ -26,8 +26,8 @@ uint32_t Fingerprint(std::span<const Bytes> batches) {
 
 }  // namespace
 
-FetchSource::FetchSource(broker::Broker& broker, ShardId shard, protocol::RequestHeader header, FetchResponse response)
-    : broker_(broker), shard_(shard), header_(std::move(header)), response_(std::move(response)) {}
+FetchSource::FetchSource(broker::Broker& broker, protocol::RequestHeader header, FetchResponse response)
+    : broker_(broker), header_(std::move(header)), response_(std::move(response)) {}
 
 size_t FetchSource::kept_bytes() const {
   size_t bytes = sizeof *this;
@@ -57,7 +57,7 @@ void FetchSource::Rebuild(UniqueFunction<void(ByteChain)> done) {
   model::FetchRequest request;
   request.max_wait = std::chrono::milliseconds(0);
   request.max_bytes = UINT32_MAX;
-  const metadata::ImagePtr image = broker_.image(shard_);
+  const metadata::ImagePtr image = broker_.cluster.image();
   for (const Released& released : released_) {
     const auto& topic = response_.responses[released.topic];
     const auto found = FindTopic(*image, topic.topic.empty(), topic.topic_id, topic.topic);
@@ -68,10 +68,10 @@ void FetchSource::Rebuild(UniqueFunction<void(ByteChain)> done) {
     request.items.push_back(
         {.partition = *ref, .offset = released.offset, .max_bytes = static_cast<uint32_t>(max_bytes)});
   }
-  broker_.Fetch(shard_, std::move(request),
-                [this, done = std::move(done)](const std::vector<model::FetchOutcome>& outcomes) mutable {
-                  done(Encode(outcomes));
-                });
+  broker_.data.Fetch(std::move(request),
+                     [this, done = std::move(done)](const std::vector<model::FetchOutcome>& outcomes) mutable {
+                       done(Encode(outcomes));
+                     });
 }
 
 ByteChain FetchSource::Encode(const std::vector<model::FetchOutcome>& outcomes) const {

@@ -15,7 +15,7 @@ namespace chronik::api {
 
 class FetchSource final : public ResponseSource {
  public:
-  FetchSource(broker::Broker& broker, ShardId shard, protocol::RequestHeader header, protocol::FetchResponse response);
+  FetchSource(broker::Broker& broker, protocol::RequestHeader header, protocol::FetchResponse response);
 
   size_t kept_bytes() const override;
   void Release() override;
@@ -35,7 +35,6 @@ class FetchSource final : public ResponseSource {
   ByteChain Encode(const std::vector<model::FetchOutcome>& outcomes) const;
 
   broker::Broker& broker_;
-  const ShardId shard_;
   const protocol::RequestHeader header_;
   protocol::FetchResponse response_;
   std::vector<Released> released_;

@@ -31,8 +31,8 @@ Coordinator Refusal(const std::string& key, KafkaError error, std::string why) {
 }
 
 std::optional<model::PartitionRef> PartitionOf(const Call& call, const std::string& key, int8_t key_type) {
-  return key_type == kTransaction ? call.broker.TransactionCoordinatorOf(call.shard, key)
-                                  : call.broker.CoordinatorOf(call.shard, key);
+  return key_type == kTransaction ? call.broker.transactions.TransactionCoordinatorOf(key)
+                                  : call.broker.groups.CoordinatorOf(key);
 }
 
 Coordinator Find(const Call& call, const std::string& key, int8_t key_type) {
@@ -41,10 +41,10 @@ Coordinator Find(const Call& call, const std::string& key, int8_t key_type) {
                                     : Refusal(key, KafkaError::kInvalidGroupId, "a group has a name");
   }
   const auto partition = PartitionOf(call, key, key_type);
-  const model::LeaderInfo leader = partition ? call.broker.leader(call.shard, partition->group) : model::LeaderInfo{};
-  const metadata::ImagePtr image = call.broker.image(call.shard);
+  const model::LeaderInfo leader = partition ? call.broker.cluster.leader(partition->group) : model::LeaderInfo{};
+  const metadata::ImagePtr image = call.broker.cluster.image();
   const metadata::Broker* node = image->FindBroker(leader.leader);
-  if (node == nullptr || !call.broker.IsAlive(call.shard, leader.leader))
+  if (node == nullptr || !call.broker.cluster.IsAlive(leader.leader))
     return Refusal(key, KafkaError::kCoordinatorNotAvailable, "the coordinator's partition has no leader yet");
   return {key, static_cast<int32_t>(node->id.value), node->host, node->port, 0, std::nullopt};
 }
@@ -104,13 +104,12 @@ void HandleFindCoordinator(CallPtr call) {
   if (key_type != kGroup && key_type != kTransaction) return RefuseKind(std::move(call), keys, key_type);
   if (keys.empty() || PartitionOf(*call, keys.front(), key_type)) return FindAll(std::move(call), keys, key_type);
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
   auto answer = [call = std::move(call), keys = std::move(keys), key_type](const Status& prepared) mutable {
     if (prepared.ok()) return FindAll(std::move(call), keys, key_type);
     RefuseAll(std::move(call), keys, KafkaError::kCoordinatorNotAvailable, prepared.error().message);
   };
-  if (key_type == kTransaction) return broker.PrepareTransactions(shard, std::move(answer));
-  broker.PrepareGroups(shard, std::move(answer));
+  if (key_type == kTransaction) return broker.transactions.PrepareTransactions(std::move(answer));
+  broker.groups.PrepareGroups(std::move(answer));
 }
 
 }  // namespace chronik::api

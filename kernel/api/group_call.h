@@ -26,11 +26,10 @@ inline groups::Client ClientOf(const Call& call) {
 template <class ReplyType, class Then>
 void AskGroup(CallPtr call, const std::string& group, groups::Request request, Then then) {
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.AskGroup(shard, group, std::move(request),
-                  [call = std::move(call), then = std::move(then)](groups::Response response) mutable {
-                    then(std::move(call), std::get<ReplyType>(std::move(response)));
-                  });
+  broker.groups.AskGroup(group, std::move(request),
+                         [call = std::move(call), then = std::move(then)](groups::Response response) mutable {
+                           then(std::move(call), std::get<ReplyType>(std::move(response)));
+                         });
 }
 
 // About how much an answer takes.
@@ -61,8 +60,8 @@ class GroupsCall : public std::enable_shared_from_this<GroupsCall<ReplyType, The
 
   void AskNext() {
     const size_t i = next_++;
-    call_->broker.AskGroup(
-        call_->shard, requests_[i].first, std::move(requests_[i].second),
+    call_->broker.groups.AskGroup(
+        requests_[i].first, std::move(requests_[i].second),
         [self = this->shared_from_this(), i](groups::Response response) { self->Answered(i, std::move(response)); });
   }
   void Answered(size_t i, groups::Response response) {

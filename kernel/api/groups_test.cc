@@ -312,7 +312,7 @@ TEST_F(GroupsTest, ABrokerThatStopsAnswersThoseWhoWait) {
 TEST_F(GroupsTest, AGroupIsWhereKafkaWouldPutIt) {
   ASSERT_EQ(Find("g").error_code, 0);
   const auto partition_of = [&](const std::string& group) {
-    return broker_->broker->CoordinatorOf(ShardId(0), group)->partition.value;
+    return broker_->broker->on(ShardId(0)).groups.CoordinatorOf(group)->partition.value;
   };
   EXPECT_EQ(partition_of("g"), 103 % 3);
   EXPECT_EQ(partition_of("polygenelubricants"), 0);

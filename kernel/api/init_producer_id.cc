@@ -40,9 +40,8 @@ void HandleInitProducerId(CallPtr call) {
   if (!call->Decode(&request)) return;
   if (request.transactional_id) return InitTransactional(std::move(call), request);
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
   // A producer that asks again with its old id gets a new one: it starts a new sequence (KIP-360).
-  broker.AllocateProducerId(shard, [call = std::move(call)](Result<model::NewProducerId> id) mutable {
+  broker.transactions.AllocateProducerId([call = std::move(call)](Result<model::NewProducerId> id) mutable {
     protocol::InitProducerIdResponse response;
     if (id.ok()) {
       response.producer_id = id->id.value;

@@ -39,7 +39,7 @@ void HandleListConfigResources(CallPtr call) {
     return call->Reply(response);
   }
   const auto wants = [&asked](int8_t type) { return asked.empty() || std::ranges::find(asked, type) != asked.end(); };
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   if (wants(kTopic)) {
     image->ForEachTopic(
         [&](const metadata::TopicPtr& topic) { response.config_resources.push_back({topic->name, kTopic}); });

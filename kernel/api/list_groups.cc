@@ -42,8 +42,7 @@ void HandleListGroups(CallPtr call) {
   groups::ListGroups list{Filter(request.states_filter, groups::kGroupStates),
                           Filter(request.types_filter, groups::kGroupTypes)};
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.ListGroups(shard, std::move(list), [call = std::move(call)](const groups::ListGroupsReply& reply) {
+  broker.groups.ListGroups(std::move(list), [call = std::move(call)](const groups::ListGroupsReply& reply) {
     protocol::ListGroupsResponse response;
     response.error_code = ToCode(reply.error);
     for (const auto& group : reply.groups)

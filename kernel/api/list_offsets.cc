@@ -48,7 +48,7 @@ void HandleListOffsets(CallPtr call) {
   std::vector<std::pair<size_t, size_t>> places;
   std::vector<model::ListOffsetItem> items;
   const std::set<Name> named_again = NamedAgain(request);
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   for (const auto& topic : request.topics) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.name = topic.name;
@@ -71,19 +71,18 @@ void HandleListOffsets(CallPtr call) {
     }
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.ListOffsets(shard, std::move(items),
-                     [call = std::move(call), response = std::move(response),
-                      places = std::move(places)](std::vector<model::ListOffsetOutcome> outcomes) mutable {
-                       for (size_t i = 0; i < outcomes.size(); ++i) {
-                         auto& out = response.topics[places[i].first].partitions[places[i].second];
-                         out.error_code = CodeFor(call->version(), outcomes[i].error);
-                         out.offset = outcomes[i].offset.value;
-                         out.timestamp = outcomes[i].timestamp_ms;
-                         out.leader_epoch = outcomes[i].leader_epoch;
-                       }
-                       call->Reply(response);
-                     });
+  broker.data.ListOffsets(std::move(items),
+                          [call = std::move(call), response = std::move(response),
+                           places = std::move(places)](std::vector<model::ListOffsetOutcome> outcomes) mutable {
+                            for (size_t i = 0; i < outcomes.size(); ++i) {
+                              auto& out = response.topics[places[i].first].partitions[places[i].second];
+                              out.error_code = CodeFor(call->version(), outcomes[i].error);
+                              out.offset = outcomes[i].offset.value;
+                              out.timestamp = outcomes[i].timestamp_ms;
+                              out.leader_epoch = outcomes[i].leader_epoch;
+                            }
+                            call->Reply(response);
+                          });
 }
 
 }  // namespace chronik::api

@@ -50,7 +50,7 @@ void HandleListPartitionReassignments(CallPtr call) {
   ListPartitionReassignmentsRequest request;
   if (!call->Decode(&request)) return;
   ListPartitionReassignmentsResponse response;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   if (!request.topics) {
     image->ForEachTopic([&](const metadata::TopicPtr& topic) { AddTopic(*topic, nullptr, response); });
   } else {

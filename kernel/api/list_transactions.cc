@@ -42,16 +42,14 @@ void HandleListTransactions(CallPtr call) {
   }
   if (request.duration_filter >= 0) list.longer_than = std::chrono::milliseconds(request.duration_filter);
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.ListTransactions(
-      shard, std::move(list),
-      [call = std::move(call), response = std::move(response)](const txn::ListTransactionsReply& reply) mutable {
-        response.error_code = static_cast<int16_t>(reply.error);
-        for (const auto& one : reply.transactions) {
-          response.transaction_states.push_back({one.id, one.producer.value, std::string(txn::StateName(one.state))});
-        }
-        call->Reply(response);
-      });
+  broker.transactions.ListTransactions(std::move(list), [call = std::move(call), response = std::move(response)](
+                                                            const txn::ListTransactionsReply& reply) mutable {
+    response.error_code = static_cast<int16_t>(reply.error);
+    for (const auto& one : reply.transactions) {
+      response.transaction_states.push_back({one.id, one.producer.value, std::string(txn::StateName(one.state))});
+    }
+    call->Reply(response);
+  });
 }
 
 }  // namespace chronik::api

@@ -68,10 +68,10 @@ ErrorCode WhyMissing(ErrorCode failure) {
 
 // `failed`: why topics could not be created, by name.
 void Respond(CallPtr call, const MetadataRequest& request, const std::map<std::string, Error>& failed) {
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   MetadataResponse response;
   for (const metadata::Broker& b : image->Brokers()) {
-    if (!call->broker.IsAlive(call->shard, b.id)) continue;
+    if (!call->broker.cluster.IsAlive(b.id)) continue;
     auto& out = response.brokers.emplace_back();
     out.node_id = static_cast<int32_t>(b.id.value);
     out.host = b.host;
@@ -79,7 +79,7 @@ void Respond(CallPtr call, const MetadataRequest& request, const std::map<std::s
     if (!b.rack.empty()) out.rack = b.rack;
   }
   response.cluster_id = image->cluster_id();
-  response.controller_id = static_cast<int32_t>(call->broker.settings().node_id.value);
+  response.controller_id = static_cast<int32_t>(call->broker.cluster.settings().node_id.value);
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
   const bool cut_off = IsCutOff(*image, response);
   const bool all = !request.topics || (call->version() == 0 && request.topics->empty());
@@ -119,8 +119,8 @@ void PreferIds(std::vector<MetadataRequest::MetadataRequestTopic>& topics) {
 std::vector<model::NewTopic> TopicsToCreate(const Call& call, const MetadataRequest& request) {
   std::vector<model::NewTopic> out;
   const bool allowed = call.version() < 4 || request.allow_auto_topic_creation;
-  if (!allowed || !request.topics || !call.broker.settings().auto_create_topics) return out;
-  const metadata::ImagePtr image = call.broker.image(call.shard);
+  if (!allowed || !request.topics || !call.broker.cluster.settings().auto_create_topics) return out;
+  const metadata::ImagePtr image = call.broker.cluster.image();
   for (const auto& asked : *request.topics) {
     if (!asked.name || image->FindTopic(*asked.name) || !metadata::ValidateTopicName(*asked.name).ok()) continue;
     if (metadata::IsInternalTopic(*asked.name)) continue;  // it is created with its own settings when it is needed
@@ -142,18 +142,17 @@ void HandleMetadata(CallPtr call) {
   names.reserve(create.size());
   for (const model::NewTopic& topic : create) names.push_back(topic.name);
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.CreateTopics(shard, std::move(create), false, kAutoCreateTimeout,
-                      [call = std::move(call), request = std::move(request),
-                       names = std::move(names)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
-                        std::map<std::string, Error> failed;
-                        for (size_t i = 0; i < outcomes.size(); ++i) {
-                          // Somebody else may have created it at the same time.
-                          if (outcomes[i].error && outcomes[i].error->code != ErrorCode::kTopicExists)
-                            failed.emplace(names[i], *outcomes[i].error);
-                        }
-                        Respond(std::move(call), request, failed);
-                      });
+  broker.topics.CreateTopics(std::move(create), false, kAutoCreateTimeout,
+                             [call = std::move(call), request = std::move(request),
+                              names = std::move(names)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
+                               std::map<std::string, Error> failed;
+                               for (size_t i = 0; i < outcomes.size(); ++i) {
+                                 // Somebody else may have created it at the same time.
+                                 if (outcomes[i].error && outcomes[i].error->code != ErrorCode::kTopicExists)
+                                   failed.emplace(names[i], *outcomes[i].error);
+                               }
+                               Respond(std::move(call), request, failed);
+                             });
 }
 
 }  // namespace chronik::api

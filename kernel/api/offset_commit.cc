@@ -42,7 +42,7 @@ void Respond(CallPtr call, OffsetCommitResponse response, const Places& places,
 void HandleOffsetCommit(CallPtr call) {
   OffsetCommitRequest request;
   if (!call->Decode(&request)) return;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   groups::OffsetCommit commit = ToCommit(*call, request);
   OffsetCommitResponse response;
   Places places;

@@ -32,7 +32,7 @@ void Respond(CallPtr call, OffsetDeleteResponse response, const Places& places,
 void HandleOffsetDelete(CallPtr call) {
   protocol::OffsetDeleteRequest request;
   if (!call->Decode(&request)) return;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   groups::OffsetDelete remove{request.group_id, {}};
   OffsetDeleteResponse response;
   Places places;

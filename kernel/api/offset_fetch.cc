@@ -91,7 +91,7 @@ OutGroup Fill(const Call& call, Asked asked, const groups::OffsetFetchReply& rep
   OutGroup& out = asked.answer;
   out.error_code = ToCode(reply.error);
   if (asked.all) {
-    AddAll(*call.broker.image(call.shard), call.version() >= kFirstWithTopicIds, reply, &out);
+    AddAll(*call.broker.cluster.image(), call.version() >= kFirstWithTopicIds, reply, &out);
   } else if (reply.error != groups::GroupError::kNone) {
     if (call.version() >= kFirstWithGroupError) {
       out.topics.clear();
@@ -135,7 +135,7 @@ void HandleOffsetFetch(CallPtr call) {
   if (!call->Decode(&request)) return;
   if (call->version() < kFirstWithGroups) request.groups = {OnlyGroup(request)};
   DropRepeated(request.groups, [](const auto& group) { return group.group_id; });
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   std::vector<Asked> asked;
   std::vector<std::pair<std::string, groups::Request>> requests;
   for (auto& group : request.groups) {

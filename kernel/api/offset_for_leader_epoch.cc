@@ -17,7 +17,7 @@ void HandleOffsetForLeaderEpoch(CallPtr call) {
   protocol::OffsetForLeaderEpochResponse response;
   std::vector<std::pair<size_t, size_t>> places;
   std::vector<model::EpochQuery> items;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   for (const auto& topic : request.topics) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.topic = topic.topic;
@@ -36,18 +36,17 @@ void HandleOffsetForLeaderEpoch(CallPtr call) {
     }
   }
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
-  broker.OffsetForLeaderEpoch(shard, std::move(items),
-                              [call = std::move(call), response = std::move(response),
-                               places = std::move(places)](std::vector<model::EpochOutcome> outcomes) mutable {
-                                for (size_t i = 0; i < outcomes.size(); ++i) {
-                                  auto& out = response.topics[places[i].first].partitions[places[i].second];
-                                  out.error_code = ToCode(outcomes[i].error);
-                                  out.leader_epoch = outcomes[i].end.epoch;
-                                  out.end_offset = outcomes[i].end.end_offset.value;
-                                }
-                                call->Reply(response);
-                              });
+  broker.data.OffsetForLeaderEpoch(std::move(items),
+                                   [call = std::move(call), response = std::move(response),
+                                    places = std::move(places)](std::vector<model::EpochOutcome> outcomes) mutable {
+                                     for (size_t i = 0; i < outcomes.size(); ++i) {
+                                       auto& out = response.topics[places[i].first].partitions[places[i].second];
+                                       out.error_code = ToCode(outcomes[i].error);
+                                       out.leader_epoch = outcomes[i].end.epoch;
+                                       out.end_offset = outcomes[i].end.end_offset.value;
+                                     }
+                                     call->Reply(response);
+                                   });
 }
 
 }  // namespace chronik::api

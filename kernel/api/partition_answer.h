@@ -20,19 +20,19 @@ inline std::vector<int32_t> Ids(const std::vector<NodeId>& nodes) {
 
 template <class WirePartition>
 void FillPartition(const Call& call, const metadata::Partition& partition, int32_t index, WirePartition& out) {
-  const model::LeaderInfo leader = call.broker.leader(call.shard, partition.group);
+  const model::LeaderInfo leader = call.broker.cluster.leader(partition.group);
   // One that is gone is not named, else producers without keys go on writing to it.
-  const bool led = leader.leader != NodeId(0) && call.broker.IsAlive(call.shard, leader.leader);
+  const bool led = leader.leader != NodeId(0) && call.broker.cluster.IsAlive(leader.leader);
   out.error_code = led ? int16_t{0} : ToCode(ErrorCode::kLeaderNotAvailable);
   out.partition_index = index;
   out.leader_id = led ? static_cast<int32_t>(leader.leader.value) : -1;
   out.leader_epoch = leader.epoch;
   const std::vector<NodeId> holders = partition.Holders();
   out.replica_nodes = Ids(holders);
-  out.isr_nodes = Ids(call.broker.in_sync(call.shard, partition.group));
+  out.isr_nodes = Ids(call.broker.cluster.in_sync(partition.group));
   if (out.isr_nodes.empty() && led) out.isr_nodes.push_back(out.leader_id);
   for (const NodeId node : holders) {
-    if (!call.broker.IsAlive(call.shard, node)) out.offline_replicas.push_back(static_cast<int32_t>(node.value));
+    if (!call.broker.cluster.IsAlive(node)) out.offline_replicas.push_back(static_cast<int32_t>(node.value));
   }
 }
 

@@ -69,7 +69,7 @@ void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
     return work.call->NoReply();
   }
   if (moved) {
-    work.response.node_endpoints = Endpoints<ProduceResponse::NodeEndpoint>(*work.call->broker.image(work.call->shard));
+    work.response.node_endpoints = Endpoints<ProduceResponse::NodeEndpoint>(*work.call->broker.cluster.image());
   }
   work.call->Reply(work.response);
 }
@@ -87,7 +87,7 @@ void HandleProduce(CallPtr call) {
     refused = Error{ErrorCode::kInvalidArgument, "acks is 0, 1 or -1"};
   }
   const bool by_id = call->version() >= kFirstWithTopicIds;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   for (ProduceRequest::TopicProduceData& topic : request.topic_data) {
     auto& out_topic = work.response.responses.emplace_back();
     out_topic.name = topic.name;
@@ -120,9 +120,8 @@ void HandleProduce(CallPtr call) {
   ask.transaction = {std::move(request.transactional_id), call->version() >= kFirstThatAdds,
                      call->version() >= kFirstWithAbortable};
   broker::Broker& broker = call->broker;
-  const ShardId shard = call->shard;
   work.call = std::move(call);
-  broker.Produce(shard, std::move(ask), [work = std::move(work)](std::vector<model::ProduceOutcome> outcomes) mutable {
+  broker.data.Produce(std::move(ask), [work = std::move(work)](std::vector<model::ProduceOutcome> outcomes) mutable {
     Finish(std::move(work), std::move(outcomes));
   });
 }

@@ -20,14 +20,15 @@ class Services {
   // Kafka's default is 1,000 sessions a broker.
   static constexpr size_t kFetchSessions = 1000;
 
-  Services(broker::Broker& broker_used, std::vector<const Clock*> shard_clocks, const RandomNumber& random)
-      : broker(broker_used), clocks_(std::move(shard_clocks)) {
+  // `brokers` and `shard_clocks` are by shard.
+  Services(std::vector<broker::Broker> brokers, std::vector<const Clock*> shard_clocks, const RandomNumber& random)
+      : brokers_(std::move(brokers)), clocks_(std::move(shard_clocks)) {
     const size_t shards = clocks_.size();
     for (size_t i = 0; i < shards; ++i)
       sessions_.push_back(std::make_unique<FetchSessionCache>(std::max<size_t>(1, kFetchSessions / shards), random));
   }
 
-  broker::Broker& broker;
+  broker::Broker& broker(ShardId shard) { return brokers_[shard.value]; }
   FetchSessionCache& sessions(ShardId shard) { return *sessions_[shard.value]; }  // that shard's thread only
   // True once a minute at most, over all shards: for log lines that any client can cause.
   bool MayComplain(ShardId shard) {
@@ -39,6 +40,7 @@ class Services {
   Instant Now(ShardId shard) const { return clocks_[shard.value]->Now(); }
 
  private:
+  std::vector<broker::Broker> brokers_;
   const std::vector<const Clock*> clocks_;
   std::atomic<int64_t> next_complaint_ns_{INT64_MIN};
   std::vector<std::unique_ptr<FetchSessionCache>> sessions_;

@@ -159,7 +159,7 @@ class ApiTest : public ::testing::Test {
     const auto started = broker_->Start();
     ASSERT_TRUE(started && started->ok());
     const std::vector<const Clock*> clocks(broker_->shards.begin(), broker_->shards.end());
-    services_ = std::make_unique<Services>(*broker_->broker, clocks, CountFrom(1));
+    services_ = std::make_unique<Services>(broker_->broker->on_each_shard(), clocks, CountFrom(1));
   }
 
   // Dispatches; runs nothing but the handler itself.

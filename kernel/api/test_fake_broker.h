@@ -16,7 +16,11 @@
 
 namespace chronik::api {
 
-class FakeBroker final : public broker::Broker {
+class FakeBroker final : public broker::ClusterView,
+                         public broker::DataPlane,
+                         public broker::TopicAdmin,
+                         public broker::GroupRouter,
+                         public broker::TxnRouter {
  public:
   // Node 1 of a cluster of `nodes`.
   explicit FakeBroker(uint64_t nodes) : image_(metadata::WithBrokers(nodes)) {
@@ -36,81 +40,77 @@ class FakeBroker final : public broker::Broker {
   }
 
   const model::Settings& settings() const override { return settings_; }
-  metadata::ImagePtr image(ShardId) const override { return image_; }
-  model::LeaderInfo leader(ShardId, GroupId group) const override {
+  metadata::ImagePtr image() const override { return image_; }
+  model::LeaderInfo leader(GroupId group) const override {
     const auto found = leaders.find(group);
     return found == leaders.end() ? model::LeaderInfo{} : found->second;
   }
-  std::vector<NodeId> in_sync(ShardId, GroupId) const override { return {}; }
-  bool IsAlive(ShardId, NodeId node) const override { return alive.contains(node); }
+  std::vector<NodeId> in_sync(GroupId) const override { return {}; }
+  bool IsAlive(NodeId node) const override { return alive.contains(node); }
 
   using Outcomes = std::vector<std::optional<Error>>;
-  void ReassignPartitions(ShardId, std::vector<model::PartitionMove> asked, std::chrono::milliseconds,
+  void ReassignPartitions(std::vector<model::PartitionMove> asked, std::chrono::milliseconds,
                           Callback<Outcomes> done) override {
     moves = std::move(asked);
     done(Answer(moves.size()));
   }
-  void ElectLeaders(ShardId, std::vector<model::PartitionElection> asked, std::chrono::milliseconds,
+  void ElectLeaders(std::vector<model::PartitionElection> asked, std::chrono::milliseconds,
                     Callback<Outcomes> done) override {
     elections = std::move(asked);
     done(Answer(elections.size()));
   }
 
-  void Produce(ShardId, model::ProduceRequest, Callback<std::vector<model::ProduceOutcome>>) override {}
-  void Fetch(ShardId, model::FetchRequest asked, Callback<std::vector<model::FetchOutcome>> done) override {
+  void Produce(model::ProduceRequest, Callback<std::vector<model::ProduceOutcome>>) override {}
+  void Fetch(model::FetchRequest asked, Callback<std::vector<model::FetchOutcome>> done) override {
     fetched = std::move(asked.items);
     std::vector<model::FetchOutcome> answers(fetched.size());
     const Outcomes errors = Answer(answers.size());
     for (size_t i = 0; i < answers.size(); ++i) answers[i].error = errors[i];
     done(std::move(answers));
   }
-  void ListOffsets(ShardId, std::vector<model::ListOffsetItem> asked,
+  void ListOffsets(std::vector<model::ListOffsetItem> asked,
                    Callback<std::vector<model::ListOffsetOutcome>> done) override {
     std::vector<model::ListOffsetOutcome> answers(asked.size());
     const Outcomes errors = Answer(answers.size());
     for (size_t i = 0; i < answers.size(); ++i) answers[i].error = errors[i];
     done(std::move(answers));
   }
-  void OffsetForLeaderEpoch(ShardId, std::vector<model::EpochQuery>,
-                            Callback<std::vector<model::EpochOutcome>>) override {}
-  void DeleteRecords(ShardId, std::vector<model::DeleteRecordsItem>,
+  void OffsetForLeaderEpoch(std::vector<model::EpochQuery>, Callback<std::vector<model::EpochOutcome>>) override {}
+  void DeleteRecords(std::vector<model::DeleteRecordsItem>,
                      Callback<std::vector<model::DeleteRecordsOutcome>>) override {}
-  void CreateTopics(ShardId, std::vector<model::NewTopic> asked, bool, std::chrono::milliseconds,
+  void CreateTopics(std::vector<model::NewTopic> asked, bool, std::chrono::milliseconds,
                     Callback<std::vector<model::CreateTopicOutcome>> done) override {
     std::vector<model::CreateTopicOutcome> answers(asked.size());
     const Outcomes errors = Answer(answers.size());
     for (size_t i = 0; i < answers.size(); ++i) answers[i].error = errors[i];
     done(std::move(answers));
   }
-  void CatchUpWithMetadata(ShardId, Callback<Status> done) override {
+  void CatchUpWithMetadata(Callback<Status> done) override {
     if (news) std::exchange(news, nullptr)();
     done({});
   }
-  void DeleteTopics(ShardId, std::vector<TopicId> asked, std::chrono::milliseconds, Callback<Outcomes> done) override {
+  void DeleteTopics(std::vector<TopicId> asked, std::chrono::milliseconds, Callback<Outcomes> done) override {
     deleted = std::move(asked);
     done(Answer(deleted.size()));
   }
-  void CreatePartitions(ShardId, std::vector<model::NewPartitions>, bool, std::chrono::milliseconds,
+  void CreatePartitions(std::vector<model::NewPartitions>, bool, std::chrono::milliseconds,
                         Callback<Outcomes>) override {}
-  void ChangeTopicConfigs(ShardId, std::vector<model::TopicConfigChange>, bool, std::chrono::milliseconds,
+  void ChangeTopicConfigs(std::vector<model::TopicConfigChange>, bool, std::chrono::milliseconds,
                           Callback<Outcomes>) override {}
-  std::optional<model::PartitionRef> CoordinatorOf(ShardId, const std::string&) const override { return coordinator; }
-  void PrepareGroups(ShardId, Callback<Status>) override {}
-  void SizesOfReplicas(ShardId, Callback<std::vector<model::ReplicaSize>>) override {}
-  void DescribeMetadataQuorum(ShardId, Callback<Result<model::QuorumReport>>) override {}
-  void ListGroups(ShardId, groups::ListGroups, Callback<groups::ListGroupsReply>) override {}
-  void AskGroup(ShardId, const std::string&, groups::Request request, Callback<groups::Response> done) override {
+  std::optional<model::PartitionRef> CoordinatorOf(const std::string&) const override { return coordinator; }
+  void PrepareGroups(Callback<Status>) override {}
+  void SizesOfReplicas(Callback<std::vector<model::ReplicaSize>>) override {}
+  void DescribeMetadataQuorum(Callback<Result<model::QuorumReport>>) override {}
+  void ListGroups(groups::ListGroups, Callback<groups::ListGroupsReply>) override {}
+  void AskGroup(const std::string&, groups::Request request, Callback<groups::Response> done) override {
     group_requests.emplace_back(std::move(request), std::move(done));
   }
-  std::optional<model::PartitionRef> TransactionCoordinatorOf(ShardId, const std::string&) const override {
-    return coordinator;
-  }
-  void PrepareTransactions(ShardId, Callback<Status>) override {}
-  void ListTransactions(ShardId, txn::ListTransactions, Callback<txn::ListTransactionsReply>) override {}
-  void AskTransactionCoordinator(ShardId, const std::string&, txn::Request, Callback<txn::Response>) override {}
-  void DescribeProducers(ShardId, std::vector<model::PartitionRef>,
-                         Callback<std::vector<model::ProducersOutcome>>) override {}
-  void AllocateProducerId(ShardId, Callback<Result<model::NewProducerId>> done) override {
+  std::optional<model::PartitionRef> TransactionCoordinatorOf(const std::string&) const override { return coordinator; }
+  void PrepareTransactions(Callback<Status>) override {}
+  void ListTransactions(txn::ListTransactions, Callback<txn::ListTransactionsReply>) override {}
+  void AskTransactionCoordinator(const std::string&, txn::Request, Callback<txn::Response>) override {}
+  void DescribeProducers(std::vector<model::PartitionRef>, Callback<std::vector<model::ProducersOutcome>>) override {}
+  void AllocateProducerId(Callback<Result<model::NewProducerId>> done) override {
     done(Error{ErrorCode::kTimedOut, "the metadata group has no leader"});
   }
 
@@ -143,7 +143,8 @@ class FakeBrokerTest : public ApiTest {
   void SetUp() override {
     ApiTest::SetUp();
     const std::vector<const Clock*> clocks(broker_->shards.begin(), broker_->shards.end());
-    services_ = std::make_unique<Services>(fake_, clocks, CountFrom(1));
+    services_ = std::make_unique<Services>(
+        std::vector(clocks.size(), broker::Broker{fake_, fake_, fake_, fake_, fake_}), clocks, CountFrom(1));
   }
 
   FakeBroker fake_;

@@ -175,7 +175,7 @@ TEST_F(TopicsTest, ATopicThatIsDeletedWhileItsLeaderIsElectedHasNone) {
   broker_->control.Hold(false);
   broker_->threads.Run();
   for (const metadata::Partition& p : topic->partitions)
-    EXPECT_EQ(broker_->broker->leader(ShardId(0), p.group).leader, NodeId(0));
+    EXPECT_EQ(broker_->broker->on(ShardId(0)).cluster.leader(p.group).leader, NodeId(0));
 }
 
 TEST_F(TopicsTest, PartitionsAreAddedAndNeverTakenAway) {

@@ -88,7 +88,8 @@ class TransactionsTest : public ApiTest {
   std::optional<Error> Mark(const TransactionMarker& marker) {
     std::optional<std::vector<std::optional<Error>>> outcome;
     broker_->shards[0]->Post([&] {
-      broker_->broker->WriteMarkersHere(ShardId(0), {marker}, [&outcome](auto errors) { outcome = std::move(errors); });
+      broker_->broker->markers().WriteMarkersHere(ShardId(0), {marker},
+                                                  [&outcome](auto errors) { outcome = std::move(errors); });
     });
     Run();
     if (!outcome || outcome->size() != 1) {
@@ -328,7 +329,7 @@ TEST_F(TransactionsTest, AMarkerThatIsRepeatedBeforeItIsOnDiskWaitsForIt) {
   int answers = 0;
   for (int i = 0; i < 2; ++i) {
     broker_->shards[0]->Post([&] {
-      broker_->broker->WriteMarkersHere(ShardId(0), {marker}, [&answers](const auto& errors) {
+      broker_->broker->markers().WriteMarkersHere(ShardId(0), {marker}, [&answers](const auto& errors) {
         EXPECT_FALSE(errors[0]);
         ++answers;
       });
@@ -445,7 +446,7 @@ class TransactionalOffsetsTest : public TransactionsTest {
     Run();
     return asked.Get().topics.at(0).partitions.at(0).error_code;
   }
-  model::PartitionRef GroupPartition() { return *broker_->broker->CoordinatorOf(ShardId(0), "g"); }
+  model::PartitionRef GroupPartition() { return *broker_->broker->on(ShardId(0)).groups.CoordinatorOf("g"); }
   std::optional<Error> EndOffsets(int16_t epoch, bool commit, bool epoch_is_new = false) {
     return Mark({GroupPartition(), ProducerId(kPid), epoch, 1, commit, epoch_is_new});
   }

@@ -44,7 +44,7 @@ void Respond(CallPtr call, TxnOffsetCommitResponse response, const Places& place
 void HandleTxnOffsetCommit(CallPtr call) {
   TxnOffsetCommitRequest request;
   if (!call->Decode(&request)) return;
-  const metadata::ImagePtr image = call->broker.image(call->shard);
+  const metadata::ImagePtr image = call->broker.cluster.image();
   groups::TxnOffsetCommit txn = ToCommit(*call, request);
   TxnOffsetCommitResponse response;
   Places places;

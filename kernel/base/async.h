@@ -40,6 +40,12 @@ std::optional<Error> ErrorOf(const Result<T>& result) {
   return result.ok() ? std::nullopt : std::optional<Error>(result.error());
 }
 
+// Adapts a callback that needs only the error of a result.
+template <class T>
+Callback<Result<T>> ToError(Callback<std::optional<Error>> done) {
+  return [done = std::move(done)](const Result<T>& result) mutable { done(ErrorOf(result)); };
+}
+
 template <class T>
 Status StatusOf(const Result<T>& result) {
   return result.ok() ? Status() : Status(result.error());

@@ -1,8 +1,8 @@
-# The use cases of a broker: produce, fetch, offsets, topics; the partitions of each shard and the metadata group.
+# The interfaces that the Kafka API and the admin API use, and BrokerNode, which assembles the layers below.
 chronik_library(chronik_broker
-  SOURCES local_broker.cc local_broker_admin.cc local_broker_cluster.cc local_broker_data.cc local_broker_describe.cc local_broker_discovery.cc local_broker_groups.cc local_broker_join.cc local_broker_markers.cc local_broker_moves.cc local_broker_reassign.cc local_broker_recover.cc local_broker_topics.cc local_broker_transactions.cc local_broker_txn.cc
+  SOURCES admin_service.cc broker_node.cc shard_control_plane.cc shard_coordinators.cc shard_data_plane.cc
   PUBLIC chronik_controller chronik_coordinator)
-chronik_alone(local_broker_join.cc local_broker_moves.cc local_broker_txn.cc membership_test.cc)
+chronik_alone(membership_test.cc)
 
 chronik_test(broker_cluster_test SOURCES cluster_test.cc discovery_test.cc full_disk_test.cc idempotence_test.cc lost_majority_test.cc membership_test.cc metadata_changes_test.cc recovery_test.cc settings_test.cc
   transactions_test.cc

@@ -14,7 +14,9 @@ class BackPressureTest : public ClusterTest {
   void SetUp() override {
     StartAll();
     partition_ = CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});
-    Until([this] { return Leader(1, "t", 0) == 1 && At(1).in_sync(ShardId(0), partition_.group).size() == 3; });
+    Until([this] {
+      return Leader(1, "t", 0) == 1 && At(1).on(ShardId(0)).cluster.in_sync(partition_.group).size() == 3;
+    });
   }
   void HoldDisks(bool held) {
     for (const auto& [id, node] : nodes_) node->disk_thread.Hold(held);
@@ -28,8 +30,11 @@ class BackPressureTest : public ClusterTest {
       request.timeout = timeout;
       request.items.push_back({partition_, builder.Build()});
       nodes_.at(1)->shards[0]->Post([this, number = sent_++, request = std::move(request)]() mutable {
-        At(1).Produce(ShardId(0), std::move(request),
-                      [this, number](std::vector<model::ProduceOutcome> outcomes) { outcomes_[number] = outcomes[0]; });
+        At(1)
+            .on(ShardId(0))
+            .data.Produce(std::move(request), [this, number](std::vector<model::ProduceOutcome> outcomes) {
+              outcomes_[number] = outcomes[0];
+            });
       });
     }
     threads_.Run();

@@ -25,12 +25,12 @@ TEST_F(ClusterTest, FormsWhateverTheOrderAndAgreesOnItsIdAndItsBrokers) {
   Start(2);
   Until([this] { return Started(2); });
   threads_.Advance(seconds(1));
-  const std::string id = At(1).image(kHome)->cluster_id();
+  const std::string id = At(1).on(kHome).cluster.image()->cluster_id();
   EXPECT_FALSE(id.empty());
   for (uint64_t node = 1; node <= 3; ++node) {
-    EXPECT_EQ(At(node).image(kHome)->cluster_id(), id);
-    EXPECT_EQ(At(node).image(kHome)->broker_count(), 3u);
-    EXPECT_TRUE(At(1).IsAlive(kHome, NodeId(node)));
+    EXPECT_EQ(At(node).on(kHome).cluster.image()->cluster_id(), id);
+    EXPECT_EQ(At(node).on(kHome).cluster.image()->broker_count(), 3u);
+    EXPECT_TRUE(At(1).on(kHome).cluster.IsAlive(NodeId(node)));
   }
 }
 
@@ -48,7 +48,7 @@ TEST_F(ClusterTest, ATopicMadeAnywhereIsKnownEverywhereAndLedEvenly) {
   threads_.Advance(seconds(2));
   for (uint64_t at = 1; at <= 3; ++at) {
     for (const std::string topic : {"t1", "t2", "t3"}) {
-      ASSERT_TRUE(At(at).image(kHome)->FindTopic(topic)) << topic << " at " << at;
+      ASSERT_TRUE(At(at).on(kHome).cluster.image()->FindTopic(topic)) << topic << " at " << at;
       std::map<uint64_t, int> led;
       for (int32_t p = 0; p < 9; ++p) {
         EXPECT_EQ(Leader(at, topic, p), Leader(1, topic, p));
@@ -65,11 +65,11 @@ TEST_F(ClusterTest, TopicsOfOneRequestAreLedEvenly) {
   std::vector<model::NewTopic> topics(9);
   for (size_t i = 0; i < topics.size(); ++i) topics[i].name = "t" + std::to_string(i);
   std::optional<std::vector<model::CreateTopicOutcome>> outcomes;
-  At(1).CreateTopics(kHome, topics, false, seconds(10), [&](auto said) { outcomes = std::move(said); });
+  At(1).on(kHome).topics.CreateTopics(topics, false, seconds(10), [&](auto said) { outcomes = std::move(said); });
   Until([&] { return outcomes.has_value(); });
   std::map<uint64_t, int> led;
   for (const model::NewTopic& topic : topics)
-    ++led[At(1).image(kHome)->FindTopic(topic.name)->partitions[0].replicas[0].value];
+    ++led[At(1).on(kHome).cluster.image()->FindTopic(topic.name)->partitions[0].replicas[0].value];
   EXPECT_THAT(led, testing::ElementsAre(std::pair(1, 3), std::pair(2, 3), std::pair(3, 3)));
 }
 
@@ -90,8 +90,9 @@ TEST_F(ClusterTest, NoTopicIsPromisedLargerMessagesThanTheStoreTakes) {
   EXPECT_THAT(refused->message, HasSubstr("log store"));
   ASSERT_FALSE(CreateTopic(1, "t", 1, {{"max.message.bytes", "8000000"}}));
   std::optional<std::vector<std::optional<Error>>> altered;
-  At(1).ChangeTopicConfigs(kHome, {{"t", false, {{"max.message.bytes", model::ConfigChange::How::kSet, "9000000"}}}},
-                           false, seconds(5), [&](auto outcomes) { altered = std::move(outcomes); });
+  At(1).on(kHome).topics.ChangeTopicConfigs(
+      {{"t", false, {{"max.message.bytes", model::ConfigChange::How::kSet, "9000000"}}}}, false, seconds(5),
+      [&](auto outcomes) { altered = std::move(outcomes); });
   Until([&] { return altered.has_value(); });
   ASSERT_TRUE(altered->front());
   EXPECT_EQ(altered->front()->code, ErrorCode::kInvalidConfig);
@@ -250,9 +251,9 @@ TEST_F(ClusterTest, LosesNothingAndGoesOnWhenALeaderDiesAndComesBack) {
   ASSERT_FALSE(CreateTopic(second, "later", 1));
   Start(first);
   Until([&] { return Started(first); });
-  Until([&] { return At(first).image(kHome)->FindTopic("later") != nullptr; });
-  EXPECT_FALSE(At(witness).IsAlive(kHome, NodeId(9)));
-  EXPECT_TRUE(At(witness).IsAlive(kHome, NodeId(first)));
+  Until([&] { return At(first).on(kHome).cluster.image()->FindTopic("later") != nullptr; });
+  EXPECT_FALSE(At(witness).on(kHome).cluster.IsAlive(NodeId(9)));
+  EXPECT_TRUE(At(witness).on(kHome).cluster.IsAlive(NodeId(first)));
 }
 
 // The connection is made after each number of tasks in turn.
@@ -262,10 +263,13 @@ TEST_F(ClusterTest, ANodeThatConnectsWhileALeaderIsElectedLearnsWhoIsInSync) {
     const std::string name = "t" + std::to_string(tasks);
     network_.Cut(NodeId(1), NodeId(3));
     threads_.Run();
-    At(1).CreateTopics(kHome, {{name, -1, -1, {{NodeId(1)}}, {}}}, false, seconds(5), [](const auto&) {});
+    At(1).on(kHome).topics.CreateTopics({{name, -1, -1, {{NodeId(1)}}, {}}}, false, seconds(5), [](const auto&) {});
     for (int i = 0; i < tasks; ++i) threads_.RunOne();
     network_.Heal(NodeId(1), NodeId(3));
-    Until([&] { return At(3).image(kHome)->FindTopic(name) && !At(3).in_sync(kHome, Ref(3, name, 0).group).empty(); });
+    Until([&] {
+      return At(3).on(kHome).cluster.image()->FindTopic(name) &&
+             !At(3).on(kHome).cluster.in_sync(Ref(3, name, 0).group).empty();
+    });
   }
 }
 
@@ -276,19 +280,19 @@ TEST_F(ClusterTest, EveryNodeKnowsWhoIsInSync) {
   const model::PartitionRef partition = Ref(1, "t", 0);
   const uint64_t leader = Leader(1, "t", 0);
   for (uint64_t at = 1; at <= 3; ++at) {
-    Until([&] { return At(at).in_sync(kHome, partition.group).size() == 3; });
-    EXPECT_THAT(At(at).in_sync(kHome, partition.group), ElementsAre(NodeId(1), NodeId(2), NodeId(3))) << at;
+    Until([&] { return At(at).on(kHome).cluster.in_sync(partition.group).size() == 3; });
+    EXPECT_THAT(At(at).on(kHome).cluster.in_sync(partition.group), ElementsAre(NodeId(1), NodeId(2), NodeId(3))) << at;
   }
   const uint64_t gone = leader % 3 + 1;
   const uint64_t left = gone % 3 + 1;
   Stop(gone);
   threads_.Advance(seconds(1));
-  EXPECT_EQ(At(left).in_sync(kHome, partition.group).size(), 3u) << "it was there a moment ago";
+  EXPECT_EQ(At(left).on(kHome).cluster.in_sync(partition.group).size(), 3u) << "it was there a moment ago";
   threads_.Advance(seconds(5));  // two election timeouts until it counts as silent, two seconds of patience
-  EXPECT_EQ(At(left).in_sync(kHome, partition.group).size(), 2u);
+  EXPECT_EQ(At(left).on(kHome).cluster.in_sync(partition.group).size(), 2u);
   EXPECT_FALSE(Produce(leader, partition, "two are enough").error);
   Start(gone);
-  Until([&] { return At(left).in_sync(kHome, partition.group).size() == 3; });
+  Until([&] { return At(left).on(kHome).cluster.in_sync(partition.group).size() == 3; });
   EXPECT_FALSE(Produce(leader, partition, "and all are there again").error);
 }
 
@@ -298,7 +302,8 @@ TEST_F(ClusterTest, ALeaderThatIsBusySinceItsElectionSeesWhoIsGoneAsWell) {
   ASSERT_FALSE(CreateTopic(1, "t", 12));
   const uint64_t gone = Leader(1, "t", 0);
   const uint64_t left = gone % 3 + 1;
-  for (int32_t p = 0; p < 12; ++p) Until([&] { return At(left).in_sync(kHome, Ref(left, "t", p).group).size() == 3; });
+  for (int32_t p = 0; p < 12; ++p)
+    Until([&] { return At(left).on(kHome).cluster.in_sync(Ref(left, "t", p).group).size() == 3; });
   Stop(gone);
   const Instant begin = network_thread_.Now();
   while (network_thread_.Now() - begin < seconds(7)) {
@@ -308,7 +313,8 @@ TEST_F(ClusterTest, ALeaderThatIsBusySinceItsElectionSeesWhoIsGoneAsWell) {
     }
     threads_.Advance(milliseconds(5));
   }
-  for (int32_t p = 0; p < 12; ++p) EXPECT_EQ(At(left).in_sync(kHome, Ref(left, "t", p).group).size(), 2u) << p;
+  for (int32_t p = 0; p < 12; ++p)
+    EXPECT_EQ(At(left).on(kHome).cluster.in_sync(Ref(left, "t", p).group).size(), 2u) << p;
 }
 
 TEST_F(ClusterTest, AnOperatorMovesALeadershipThroughAnyNode) {
@@ -379,7 +385,8 @@ TEST_F(ClusterTest, EveryNodeTellsTheSameOfTheMetadatasQuorum) {
   for (uint64_t at = 1; at <= 3; ++at) {
     SCOPED_TRACE("asked at node " + std::to_string(at));
     std::optional<Result<model::QuorumReport>> report;
-    At(at).DescribeMetadataQuorum(kHome, [&report](Result<model::QuorumReport> said) { report = std::move(said); });
+    At(at).on(kHome).cluster.DescribeMetadataQuorum(
+        [&report](Result<model::QuorumReport> said) { report = std::move(said); });
     Until([&report] { return report.has_value(); });
     ASSERT_TRUE(report->ok()) << report->error();
     EXPECT_GE((*report)->leader.epoch, 1);
@@ -406,7 +413,7 @@ TEST_F(ClusterTest, MinInsyncReplicasAboveAMajorityIsWaitedForAndRefusedOnceItIs
       Produce(leader, partition, "committed by two, and not answered", milliseconds(500));
   ASSERT_TRUE(waited.error);
   EXPECT_EQ(waited.error->code, ErrorCode::kTimedOut);
-  Until([&] { return At(leader).in_sync(kHome, partition.group).size() == 2; });
+  Until([&] { return At(leader).on(kHome).cluster.in_sync(partition.group).size() == 2; });
   const model::ProduceOutcome refused = Produce(leader, partition, "refused");
   ASSERT_TRUE(refused.error);
   EXPECT_EQ(refused.error->code, ErrorCode::kNotEnoughReplicas);
@@ -435,9 +442,11 @@ TEST_F(ClusterTest, ANodeCanStopWhileItStillDropsATopic) {
   ASSERT_FALSE(Produce(Leader(1, "t", 0), Ref(1, "t", 0), "a checkpoint will be written").error);
   threads_.Advance(seconds(1));
   nodes_.at(3)->disk_thread.Hold(true);
-  nodes_.at(1)->shards[0]->Post(
-      [this] { At(1).DeleteTopics(kHome, {At(1).image(kHome)->FindTopic("t")->id}, seconds(5), [](const auto&) {}); });
-  Until([this] { return At(3).image(kHome)->FindTopic("t") == nullptr; });
+  nodes_.at(1)->shards[0]->Post([this] {
+    At(1).on(kHome).topics.DeleteTopics({At(1).on(kHome).cluster.image()->FindTopic("t")->id}, seconds(5),
+                                        [](const auto&) {});
+  });
+  Until([this] { return At(3).on(kHome).cluster.image()->FindTopic("t") == nullptr; });
   network_.Stop(NodeId(3));
   bool stopped = false;
   At(3).Stop([&stopped] { stopped = true; });
@@ -546,7 +555,7 @@ TEST_F(ClusterTest, TheMetadatasLogIsCutOffAndANewNodeGetsASnapshotOfIt) {
   Start(4);
   Until([this] { return Started(4); });
   threads_.Advance(seconds(1));
-  for (int i = 0; i < 40; ++i) EXPECT_TRUE(At(4).image(kHome)->FindTopic("t" + std::to_string(i))) << i;
+  for (int i = 0; i < 40; ++i) EXPECT_TRUE(At(4).on(kHome).cluster.image()->FindTopic("t" + std::to_string(i))) << i;
   EXPECT_GT(MetadataLogBegin(1), 10u);
   EXPECT_GT(MetadataLogBegin(4), 10u) << "it never had what lies before";
 }

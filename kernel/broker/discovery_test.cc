@@ -45,7 +45,7 @@ TEST_F(FoundingTest, TheFirstAnswerWithAsManyNodesAsExpectedNamesTheFounders) {
   for (uint64_t id = 1; id <= 3; ++id) Discover(id, {1, 2, 3});
   Until([this] { return Started(1) && Started(2) && Started(3); });
   EXPECT_EQ(nodes_.at(1)->life.founders, (std::vector<NodeId>{NodeId(1), NodeId(2), NodeId(3)}));
-  EXPECT_EQ(At(1).image(ShardId(0))->cluster_id(), At(3).image(ShardId(0))->cluster_id());
+  EXPECT_EQ(At(1).on(ShardId(0)).cluster.image()->cluster_id(), At(3).on(ShardId(0)).cluster.image()->cluster_id());
 }
 
 TEST_F(FoundingTest, NodesThatWereNamedDifferentFoundersFoundNothing) {
@@ -67,7 +67,7 @@ TEST_F(FoundingTest, AMajorityThatAgreesFoundsAndWhoDoesNotKnowYetJoins) {
   Start(3);
   Until([this] { return Started(3); });
   EXPECT_EQ(nodes_.at(3)->life.generation, 1u) << "discovery told it nothing: it asked";
-  EXPECT_EQ(At(1).image(ShardId(0))->cluster_id(), At(3).image(ShardId(0))->cluster_id());
+  EXPECT_EQ(At(1).on(ShardId(0)).cluster.image()->cluster_id(), At(3).on(ShardId(0)).cluster.image()->cluster_id());
 }
 
 TEST_F(FoundingTest, ANodeThatIsToFoundAloneDoesUnlessItHearsOfItsCluster) {
@@ -105,7 +105,7 @@ TEST_F(FoundingTest, ANewAddressOfItsOwnIsRegistered) {
     At(2).OnDiscovered(
         {Origin::kFresh, {{NodeId(1), "test:1"}, {NodeId(2), "moved:2"}, {NodeId(3), "test:3"}}, false, ""});
   });
-  Until([this] { return At(1).image(ShardId(0))->FindBroker(NodeId(2))->rpc_address == "moved:2"; });
+  Until([this] { return At(1).on(ShardId(0)).cluster.image()->FindBroker(NodeId(2))->rpc_address == "moved:2"; });
 }
 
 }  // namespace

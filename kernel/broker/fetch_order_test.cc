@@ -41,7 +41,7 @@ class FetchOrderTest : public testing::TestWithParam<uint64_t> {
                         .Add(node_.shards[0]->WallNow(), std::nullopt, AsBytes(std::string(1000, 'x')))
                         .Build()});
     batch_bytes_ = static_cast<uint32_t>(request.items[0].records.size());
-    node_.broker->Produce(ShardId(0), std::move(request), [](const std::vector<model::ProduceOutcome>&) {});
+    node_.broker->on(ShardId(0)).data.Produce(std::move(request), [](const std::vector<model::ProduceOutcome>&) {});
     node_.threads.Run();
   }
   // Limits count batches. `batches` gets how many each partition returned.
@@ -52,9 +52,10 @@ class FetchOrderTest : public testing::TestWithParam<uint64_t> {
     request.max_bytes = limit * batch_bytes_;
     for (const model::PartitionRef& partition : order)
       request.items.push_back({.partition = partition, .offset = Offset(0), .max_bytes = each * batch_bytes_});
-    node_.broker->Fetch(ShardId(0), std::move(request), [&batches](const std::vector<model::FetchOutcome>& outcomes) {
-      for (const model::FetchOutcome& outcome : outcomes) batches.push_back(outcome.records.parts().size());
-    });
+    node_.broker->on(ShardId(0))
+        .data.Fetch(std::move(request), [&batches](const std::vector<model::FetchOutcome>& outcomes) {
+          for (const model::FetchOutcome& outcome : outcomes) batches.push_back(outcome.records.parts().size());
+        });
   }
 
   TestBroker node_{3, WithCache()};

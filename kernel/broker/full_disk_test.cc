@@ -18,7 +18,9 @@ class FullDiskTest : public ClusterTest {
     const uint64_t leader = std::max<uint64_t>(Leader(1, coordinator::kOffsetsTopic, 0), 1);
     std::optional<groups::Response> answer;
     nodes_.at(leader)->shards[0]->Post([&] {
-      At(leader).AskGroup(ShardId(0), "g", request, [&](groups::Response response) { answer = std::move(response); });
+      At(leader).on(ShardId(0)).groups.AskGroup("g", request, [&](groups::Response response) {
+        answer = std::move(response);
+      });
     });
     Until([&] { return answer.has_value(); });
     return std::get<Reply>(*answer);
@@ -38,7 +40,7 @@ class FullDiskTest : public ClusterTest {
   bool Delete(const std::string& topic) {
     std::optional<std::vector<std::optional<Error>>> deleted;
     nodes_.at(1)->shards[0]->Post([&, id = Ref(1, topic, 0).topic] {
-      At(1).DeleteTopics(ShardId(0), {id}, seconds(10), [&](auto errors) { deleted = std::move(errors); });
+      At(1).on(ShardId(0)).topics.DeleteTopics({id}, seconds(10), [&](auto errors) { deleted = std::move(errors); });
     });
     Until([&] { return deleted.has_value(); });
     return !deleted->front();
@@ -113,8 +115,9 @@ TEST_F(FullDiskTest, WhoeverWaitsAtTheEndOfAPartitionOfOneReplicaHearsOfNoError)
     request.max_wait = std::chrono::milliseconds(1300);
     request.items.push_back(model::FetchItem{partition, Offset(1)});
     std::optional<model::FetchOutcome> outcome;
-    nodes_.at(1)->shards[0]->Post(
-        [&] { At(1).Fetch(ShardId(0), std::move(request), [&](auto outcomes) { outcome = std::move(outcomes[0]); }); });
+    nodes_.at(1)->shards[0]->Post([&] {
+      At(1).on(ShardId(0)).data.Fetch(std::move(request), [&](auto outcomes) { outcome = std::move(outcomes[0]); });
+    });
     Until([&] { return outcome.has_value(); });
     ASSERT_FALSE(outcome->error) << i << ": " << *outcome->error;
   }

@@ -20,7 +20,7 @@ class GroupHostTest : public testing::Test {
     CHRONIK_CHECK(broker_.Start()->ok()) << "start";
     topic_ = broker_.CreateTopic("t", 1);
     bool prepared = false;
-    broker_.broker->PrepareGroups(kHome, [&prepared](const Status& status) { prepared = status.ok(); });
+    broker_.broker->on(kHome).groups.PrepareGroups([&prepared](const Status& status) { prepared = status.ok(); });
     broker_.threads.Run();
     CHRONIK_CHECK(prepared) << "no topic for offsets";
   }
@@ -29,8 +29,8 @@ class GroupHostTest : public testing::Test {
   template <class Reply>
   Reply Ask(groups::Request request) {
     std::optional<groups::Response> answer;
-    broker_.broker->AskGroup(kHome, "g", std::move(request),
-                             [&answer](groups::Response response) { answer = std::move(response); });
+    broker_.broker->on(kHome).groups.AskGroup("g", std::move(request),
+                                              [&answer](groups::Response response) { answer = std::move(response); });
     broker_.threads.Run();
     CHRONIK_CHECK(answer.has_value()) << "no answer";
     return std::get<Reply>(*answer);
@@ -84,8 +84,8 @@ class GroupHostTest : public testing::Test {
   }
   bool Delete(const metadata::Topic& topic) {
     std::optional<std::vector<std::optional<Error>>> deleted;
-    broker_.broker->DeleteTopics(kHome, {topic.id}, seconds(5),
-                                 [&deleted](auto errors) { deleted = std::move(errors); });
+    broker_.broker->on(kHome).topics.DeleteTopics({topic.id}, seconds(5),
+                                                  [&deleted](auto errors) { deleted = std::move(errors); });
     broker_.threads.Run();
     return deleted && !deleted->front();
   }
@@ -117,7 +117,7 @@ TEST_F(GroupHostTest, OffsetsOfATopicThatWentUnheardOfGoOnceTheMetadataAreConfir
 }
 
 TEST_F(GroupHostTest, TheLogOfACoordinatorStaysAsShortAsWhatItSays) {
-  const model::PartitionRef partition = *broker_.broker->CoordinatorOf(kHome, "g");
+  const model::PartitionRef partition = *broker_.broker->on(kHome).groups.CoordinatorOf("g");
   const replica::Replica* const replica = broker_.broker->replica(partition.group);
   groups::OffsetCommit commit;
   commit.group = "g";
@@ -136,7 +136,7 @@ TEST_F(GroupHostTest, TheLogOfACoordinatorStaysAsShortAsWhatItSays) {
 TEST_F(GroupHostTest, ABurstWaitsUntilRaftTakesIt) {
   int committed = 0;
   for (int i = 0; i < 60; ++i) {
-    broker_.broker->AskGroup(kHome, "g", Large(0, i), [&committed](const groups::Response& response) {
+    broker_.broker->on(kHome).groups.AskGroup("g", Large(0, i), [&committed](const groups::Response& response) {
       committed += std::get<groups::OffsetCommitReply>(response).partitions.back().error == groups::GroupError::kNone;
     });
   }
@@ -146,7 +146,7 @@ TEST_F(GroupHostTest, ABurstWaitsUntilRaftTakesIt) {
 }
 
 TEST_F(GroupHostTest, MoreThanRaftTakesAtOnceIsWrittenAnew) {
-  const model::PartitionRef partition = *broker_.broker->CoordinatorOf(kHome, "g");
+  const model::PartitionRef partition = *broker_.broker->on(kHome).groups.CoordinatorOf("g");
   for (int64_t offset = 0; offset < 3; ++offset) {
     for (int32_t i = 0; i < 50; ++i) {
       const auto reply = Ask<groups::OffsetCommitReply>(Large(i * 125, offset));

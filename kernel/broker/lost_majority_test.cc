@@ -23,12 +23,12 @@ class LostMajorityTest : public ClusterTest {
   }
   Result<model::LeaderInfo> Recover(uint64_t at, const std::string& topic, bool accept_loss) {
     std::optional<Result<model::LeaderInfo>> outcome;
-    At(at).RecoverPartition(topic, PartitionId(0), accept_loss, [&](auto said) { outcome = std::move(said); });
+    At(at).admin().RecoverPartition(topic, PartitionId(0), accept_loss, [&](auto said) { outcome = std::move(said); });
     return Answer(outcome);
   }
   Result<model::LeaderInfo> RecoverMetadata(uint64_t at, bool accept_loss) {
     std::optional<Result<model::LeaderInfo>> outcome;
-    At(at).RecoverMetadata(accept_loss, [&](auto said) { outcome = std::move(said); });
+    At(at).admin().RecoverMetadata(accept_loss, [&](auto said) { outcome = std::move(said); });
     return Answer(outcome);
   }
   // On node 1, which was away: what 2 and 3 wrote meanwhile is lost.
@@ -44,18 +44,18 @@ class LostMajorityTest : public ClusterTest {
   ProducerId NewProducer(uint64_t at) {
     std::optional<Result<model::NewProducerId>> outcome;
     nodes_.at(at)->shards[0]->Post(
-        [&] { At(at).AllocateProducerId(ShardId(0), [&](auto said) { outcome = std::move(said); }); });
+        [&] { At(at).on(ShardId(0)).transactions.AllocateProducerId([&](auto said) { outcome = std::move(said); }); });
     Until([&] { return outcome.has_value(); });
     return outcome->value().id;
   }
   std::vector<NodeId> MetadataVoters(uint64_t at) {
     std::optional<model::ClusterReport> report;
-    At(at).DescribeCluster([&](model::ClusterReport said) { report = std::move(said); });
+    At(at).admin().DescribeCluster([&](model::ClusterReport said) { report = std::move(said); });
     Until([&] { return report.has_value(); });
     return report->metadata_voters;
   }
   void AwaitInSync(uint64_t at, const model::PartitionRef& partition, size_t replicas) {
-    Until([&] { return At(at).in_sync(ShardId(0), partition.group).size() == replicas; }, seconds(60));
+    Until([&] { return At(at).on(ShardId(0)).cluster.in_sync(partition.group).size() == replicas; }, seconds(60));
   }
 };
 
@@ -122,8 +122,10 @@ TEST_F(LostMajorityTest, APartitionOfWhichNothingIsLeftBeginsAnewWhereItAloneIs)
   EXPECT_THAT(refused.message,
               HasSubstr("assign it to node 1 alone (AlterPartitionReassignments), stop its other nodes: 2"));
   std::optional<std::vector<std::optional<Error>>> moved;
-  At(1).ReassignPartitions(ShardId(0), {{of_two.topic, PartitionId(0), {{NodeId(1)}}}}, seconds(5),
-                           [&](auto outcomes) { moved = std::move(outcomes); });
+  At(1)
+      .on(ShardId(0))
+      .topics.ReassignPartitions({{of_two.topic, PartitionId(0), {{NodeId(1)}}}}, seconds(5),
+                                 [&](auto outcomes) { moved = std::move(outcomes); });
   Until([&] { return moved.has_value(); });
   ASSERT_FALSE(moved->front());
   EXPECT_EQ(Recover(1, "of-two", true).error().code, ErrorCode::kEligibleLeadersNotAvailable);
@@ -180,8 +182,10 @@ TEST_F(LostMajorityTest, WhoComesBackWithWhatTheRecoveredOneLacksIsNotTakenForAC
   // Away from it, and back with an empty log.
   for (const std::vector<NodeId>& to : {std::vector{NodeId(4), NodeId(6)}, {NodeId(4), NodeId(6), NodeId(5)}}) {
     std::optional<std::vector<std::optional<Error>>> moved;
-    At(1).ReassignPartitions(ShardId(0), {{partition.topic, PartitionId(0), {to}}}, seconds(5),
-                             [&](auto outcomes) { moved = std::move(outcomes); });
+    At(1)
+        .on(ShardId(0))
+        .topics.ReassignPartitions({{partition.topic, PartitionId(0), {to}}}, seconds(5),
+                                   [&](auto outcomes) { moved = std::move(outcomes); });
     Until([&] { return moved.has_value(); });
     EXPECT_FALSE(moved->front());
     AwaitInSync(1, partition, to.size());
@@ -210,9 +214,10 @@ TEST_F(LostMajorityTest, WhoHasTheStateOfWhatTheRecoveredOneLacksIsNoCopyEither)
   Stop(4);
   for (int i = 0; i < 20; ++i) ASSERT_FALSE(Produce(5, partition, "node 4 misses it").error);
   std::optional<std::vector<std::optional<Error>>> moved;
-  At(1).ReassignPartitions(ShardId(0),
-                           {{partition.topic, PartitionId(0), {{NodeId(5), NodeId(6), NodeId(4), NodeId(7)}}}},
-                           seconds(5), [&](auto outcomes) { moved = std::move(outcomes); });
+  At(1)
+      .on(ShardId(0))
+      .topics.ReassignPartitions({{partition.topic, PartitionId(0), {{NodeId(5), NodeId(6), NodeId(4), NodeId(7)}}}},
+                                 seconds(5), [&](auto outcomes) { moved = std::move(outcomes); });
   Until([&] { return moved.has_value(); });
   const auto replica = [&] { return At(7).replica(partition.group); };
   Until([&] { return replica() != nullptr && replica()->applied().index > LogIndex(70); });
@@ -234,7 +239,7 @@ TEST_F(LostMajorityTest, ABrokerWhoseMetadataWasNotRecoveredDoesNotTakePartWithI
   ASSERT_FALSE(CreateTopic(2, "lost", 1, {}, 2));
   threads_.Advance(seconds(1));
   ASSERT_NO_FATAL_FAILURE(RecoverMetadataWithout2());
-  EXPECT_EQ(At(1).image(ShardId(0))->FindTopic("lost"), nullptr);
+  EXPECT_EQ(At(1).on(ShardId(0)).cluster.image()->FindTopic("lost"), nullptr);
   Start(2);
   Until([&] { return nodes_.at(2)->started.has_value(); }, seconds(70));
   ASSERT_FALSE(nodes_.at(2)->started->ok());
@@ -284,7 +289,7 @@ TEST_F(LostMajorityTest, TheMetadataIsRecoveredWhereMostOfItIsAndEndsNobody) {
   Start(2);
   Start(3);
   Until([&] { return Started(1) && Started(2) && Started(3); }, seconds(60));
-  EXPECT_NE(At(1).image(ShardId(0))->FindTopic("t"), nullptr);
+  EXPECT_NE(At(1).on(ShardId(0)).cluster.image()->FindTopic("t"), nullptr);
   // The three vote again.
   Stop(4);
   threads_.Advance(seconds(5));

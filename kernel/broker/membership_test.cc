@@ -18,15 +18,16 @@ class MembershipTest : public ClusterTest {
  protected:
   // Of the topic's only partition; nullopt: it is under way. No replicas: it is called off.
   std::optional<Error> Move(const std::string& topic, const std::vector<NodeId>& replicas, uint64_t at = 1) {
-    model::PartitionMove move{At(at).image(kHome)->FindTopic(topic)->id, PartitionId(0), std::nullopt};
+    model::PartitionMove move{At(at).on(kHome).cluster.image()->FindTopic(topic)->id, PartitionId(0), std::nullopt};
     if (!replicas.empty()) move.replicas = replicas;
     std::optional<std::vector<std::optional<Error>>> outcome;
-    At(at).ReassignPartitions(kHome, {move}, seconds(5), [&](auto outcomes) { outcome = std::move(outcomes); });
+    At(at).on(kHome).topics.ReassignPartitions({move}, seconds(5),
+                                               [&](auto outcomes) { outcome = std::move(outcomes); });
     Until([&] { return outcome.has_value(); });
     return outcome->front();
   }
   bool Moving(uint64_t at, const std::string& topic) {
-    return At(at).image(kHome)->FindTopic(topic)->partitions[0].moving();
+    return At(at).on(kHome).cluster.image()->FindTopic(topic)->partitions[0].moving();
   }
 };
 
@@ -90,10 +91,10 @@ TEST_F(MembershipTest, WhoLostItsDiskComesBackAsAnotherLifeAndHasEverythingAgain
   Until([this] { return Started(3); });
   EXPECT_EQ(nodes_.at(3)->life.generation, 1u);
   EXPECT_TRUE(nodes_.at(3)->life.established);
-  EXPECT_EQ(At(1).image(kHome)->ReplicaOf(NodeId(3)), ReplicaId(NodeId(3), 1));
+  EXPECT_EQ(At(1).on(kHome).cluster.image()->ReplicaOf(NodeId(3)), ReplicaId(NodeId(3), 1));
   threads_.Advance(seconds(3));  // until then its former life counts as in sync
   for (int32_t p = 0; p < 3; ++p)
-    Until([&] { return At(1).in_sync(kHome, Ref(1, "t", p).group).size() == 3; }, seconds(60));
+    Until([&] { return At(1).on(kHome).cluster.in_sync(Ref(1, "t", p).group).size() == 3; }, seconds(60));
   // It counts again: with one of the others gone, it is needed for every majority, and may lead.
   Stop(1);
   for (int32_t p = 0; p < 3; ++p) {
@@ -163,7 +164,7 @@ TEST_F(MembershipTest, AReplicaWithoutItsCheckpointSaysSoAndIsWholeAgainOnceItWa
   EXPECT_FALSE(Move("t", {NodeId(leader), NodeId(6 - leader - loses)}));
   Until([&] { return !disk.Holds(partition.group.value); });
   EXPECT_FALSE(Move("t", {NodeId(1), NodeId(2), NodeId(3)}));
-  Until([&] { return At(1).in_sync(kHome, partition.group).size() == 3; });
+  Until([&] { return At(1).on(kHome).cluster.in_sync(partition.group).size() == 3; });
   EXPECT_FALSE(Partitions(loses, "t")->at(0).local->failed);
 }
 
@@ -204,9 +205,9 @@ TEST_F(MembershipTest, AFourthNodeJoinsLearnsTheMetadataAndTakesPartInNewTopics)
   ASSERT_FALSE(CreateTopic(1, "before", 3));
   Start(4);
   Until([this] { return Started(4); });
-  EXPECT_NE(At(4).image(kHome)->FindTopic("before"), nullptr);
-  EXPECT_EQ(At(1).image(kHome)->broker_count(), 4u);
-  EXPECT_EQ(At(1).image(kHome)->metadata_voters().size(), 3u) << "four voters are no better than three";
+  EXPECT_NE(At(4).on(kHome).cluster.image()->FindTopic("before"), nullptr);
+  EXPECT_EQ(At(1).on(kHome).cluster.image()->broker_count(), 4u);
+  EXPECT_EQ(At(1).on(kHome).cluster.image()->metadata_voters().size(), 3u) << "four voters are no better than three";
   ASSERT_FALSE(CreateTopic(4, "after", 8));
   threads_.Advance(seconds(1));
   std::map<uint64_t, int> led;
@@ -239,19 +240,19 @@ TEST_F(MembershipTest, ADecommissionedBrokerGivesAllItHasToOthersWhileItIsServed
   };
   produce(1);
   std::optional<Status> refused;
-  At(2).SetBrokerLeaving(NodeId(9), true, seconds(5), [&](Status status) { refused = std::move(status); });
+  At(2).admin().SetBrokerLeaving(NodeId(9), true, seconds(5), [&](Status status) { refused = std::move(status); });
   Until([&] { return refused.has_value(); });
   EXPECT_FALSE(refused->ok());
   std::optional<Status> decided;
-  At(2).SetBrokerLeaving(NodeId(1), true, seconds(5), [&](Status status) { decided = std::move(status); });
+  At(2).admin().SetBrokerLeaving(NodeId(1), true, seconds(5), [&](Status status) { decided = std::move(status); });
   Until([&] { return decided.has_value(); });
   ASSERT_TRUE(decided->ok()) << decided->error();
-  for (int round = 0; round < 60 && At(2).image(kHome)->FindBroker(NodeId(1)) != nullptr; ++round) {
+  for (int round = 0; round < 60 && At(2).on(kHome).cluster.image()->FindBroker(NodeId(1)) != nullptr; ++round) {
     produce(2);
     threads_.Advance(milliseconds(500));
   }
-  ASSERT_EQ(At(2).image(kHome)->FindBroker(NodeId(1)), nullptr) << "it is retired";
-  EXPECT_EQ(At(2).image(kHome)->metadata_voters(), (std::vector<NodeId>{NodeId(2), NodeId(3), NodeId(4)}));
+  ASSERT_EQ(At(2).on(kHome).cluster.image()->FindBroker(NodeId(1)), nullptr) << "it is retired";
+  EXPECT_EQ(At(2).on(kHome).cluster.image()->metadata_voters(), (std::vector<NodeId>{NodeId(2), NodeId(3), NodeId(4)}));
   EXPECT_EQ(At(1).partition_count(ShardId(0)) + At(1).partition_count(ShardId(1)), 0u);
   Stop(1);
   threads_.Advance(seconds(3));
@@ -276,23 +277,24 @@ TEST_F(MembershipTest, AVoterOfTheMetadataLeavesThoughTheNextInLineIsDead) {
   }
   Stop(4);
   threads_.Advance(seconds(3));
-  At(1).SetBrokerLeaving(NodeId(3), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
-  Until([this] { return At(1).image(kHome)->FindBroker(NodeId(3)) == nullptr; });
-  EXPECT_EQ(At(1).image(kHome)->metadata_voters(), (std::vector<NodeId>{NodeId(1), NodeId(2), NodeId(5)}));
+  At(1).admin().SetBrokerLeaving(NodeId(3), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
+  Until([this] { return At(1).on(kHome).cluster.image()->FindBroker(NodeId(3)) == nullptr; });
+  EXPECT_EQ(At(1).on(kHome).cluster.image()->metadata_voters(), (std::vector<NodeId>{NodeId(1), NodeId(2), NodeId(5)}));
 }
 
 TEST_F(MembershipTest, TheOnlyVoterOfTheMetadataLeavesAClusterOfTwo) {
   StartAll();
   for (const uint64_t id : {3, 2}) {
-    At(1).SetBrokerLeaving(NodeId(id), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
-    Until([&] { return At(1).image(kHome)->FindBroker(NodeId(id)) == nullptr; });
+    At(1).admin().SetBrokerLeaving(NodeId(id), true, seconds(5),
+                                   [](const Status& status) { EXPECT_TRUE(status.ok()); });
+    Until([&] { return At(1).on(kHome).cluster.image()->FindBroker(NodeId(id)) == nullptr; });
     Stop(id);
   }
   Start(4);
   Until([this] { return Started(4); });
-  ASSERT_EQ(At(4).image(kHome)->metadata_voters(), std::vector{NodeId(1)});
-  At(4).SetBrokerLeaving(NodeId(1), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
-  Until([this] { return At(4).image(kHome)->FindBroker(NodeId(1)) == nullptr; });
+  ASSERT_EQ(At(4).on(kHome).cluster.image()->metadata_voters(), std::vector{NodeId(1)});
+  At(4).admin().SetBrokerLeaving(NodeId(1), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
+  Until([this] { return At(4).on(kHome).cluster.image()->FindBroker(NodeId(1)) == nullptr; });
   Stop(1);
   threads_.Advance(seconds(3));
   EXPECT_FALSE(CreateTopic(4, "t", 1, {}, 1));
@@ -302,8 +304,8 @@ TEST_F(MembershipTest, ADecommissionedBrokerThatNobodyNamedIsNotLookedForAnyMore
   StartAll();
   Start(4);
   Until([this] { return Started(4); });
-  At(2).SetBrokerLeaving(NodeId(4), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
-  Until([this] { return At(2).image(kHome)->FindBroker(NodeId(4)) == nullptr; });
+  At(2).admin().SetBrokerLeaving(NodeId(4), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
+  Until([this] { return At(2).on(kHome).cluster.image()->FindBroker(NodeId(4)) == nullptr; });
   Stop(4);
   for (const uint64_t node : {1, 2, 3}) Until([&] { return network_.forgotten.contains({NodeId(node), NodeId(4)}); });
 }
@@ -336,7 +338,7 @@ TEST_F(MembershipTest, AReplicaThatMovedAwayAndBackAtOnceIsOpenedAgain) {
   Until([this] { return Started(4); });
   ASSERT_FALSE(CreateTopic(1, "t", 1));
   ASSERT_FALSE(Produce(Leader(1, "t", 0), Ref(1, "t", 0), "value").error);
-  const auto moved = [&] { return !At(1).image(kHome)->FindTopic("t")->partitions[0].moving(); };
+  const auto moved = [&] { return !At(1).on(kHome).cluster.image()->FindTopic("t")->partitions[0].moving(); };
   const auto held_by_four = [&] { return At(4).partition_count(ShardId(0)) + At(4).partition_count(ShardId(1)); };
   ASSERT_FALSE(Move("t", {NodeId(1), NodeId(2), NodeId(4)}));
   Until(moved);
@@ -375,7 +377,7 @@ TEST_F(MembershipTest, TheLagOfAReplicaThatWasReplacedIsNoLongerExported) {
   ASSERT_FALSE(CreateTopic(1, "t", 1, {}, 3));
   threads_.Advance(seconds(2));
   const uint64_t leader = Leader(1, "t", 0);
-  const std::vector<NodeId> before = At(1).image(kHome)->FindTopic("t")->partitions[0].replicas;
+  const std::vector<NodeId> before = At(1).on(kHome).cluster.image()->FindTopic("t")->partitions[0].replicas;
   std::vector<NodeId> replicas = before;
   const auto replaced = std::find_if(replicas.begin(), replicas.end(), [&](NodeId n) { return n.value != leader; });
   const uint64_t gone = replaced->value;
@@ -392,7 +394,7 @@ TEST_F(MembershipTest, TheLagOfAReplicaThatWasReplacedIsNoLongerExported) {
   };
   EXPECT_TRUE(exported(gone));
   ASSERT_FALSE(Move("t", replicas));
-  Until([&] { return !At(1).image(kHome)->FindTopic("t")->partitions[0].moving(); });
+  Until([&] { return !At(1).on(kHome).cluster.image()->FindTopic("t")->partitions[0].moving(); });
   threads_.Advance(seconds(2));
   ASSERT_EQ(Leader(1, "t", 0), leader);
   EXPECT_FALSE(exported(gone));
@@ -404,7 +406,7 @@ TEST_F(MembershipTest, NoMoreReplicasHaveToBeInSyncThanThePartitionHas) {
   EXPECT_FALSE(Produce(Leader(1, "one", 0), Ref(1, "one", 0), "value").error);
   ASSERT_FALSE(CreateTopic(1, "t", 2));
   ASSERT_FALSE(Move("t", {NodeId(2)}));
-  Until([&] { return !At(1).image(kHome)->FindTopic("t")->partitions[0].moving(); });
+  Until([&] { return !At(1).on(kHome).cluster.image()->FindTopic("t")->partitions[0].moving(); });
   Until([&] { return Leader(1, "t", 0) == 2; });
   EXPECT_FALSE(Produce(2, Ref(1, "t", 0), "value").error);
   EXPECT_EQ(Partitions(1, "t")->at(0).min_in_sync, 1);
@@ -414,12 +416,12 @@ TEST_F(MembershipTest, NoMoreReplicasHaveToBeInSyncThanThePartitionHas) {
 TEST_F(MembershipTest, ABrokerThatLeavesIsAssignedNoNewTopic) {
   StartAll();
   std::optional<Status> leaving;
-  At(1).SetBrokerLeaving(NodeId(3), true, seconds(5), [&](Status status) { leaving = std::move(status); });
+  At(1).admin().SetBrokerLeaving(NodeId(3), true, seconds(5), [&](Status status) { leaving = std::move(status); });
   Until([&] { return leaving.has_value(); });
   ASSERT_TRUE(leaving->ok()) << leaving->error();
   std::optional<std::vector<model::CreateTopicOutcome>> outcomes;
-  At(1).CreateTopics(kHome, {{"t", -1, -1, {{NodeId(3), NodeId(1)}}, {}}}, false, seconds(5),
-                     [&](auto said) { outcomes = std::move(said); });
+  At(1).on(kHome).topics.CreateTopics({{"t", -1, -1, {{NodeId(3), NodeId(1)}}, {}}}, false, seconds(5),
+                                      [&](auto said) { outcomes = std::move(said); });
   Until([&] { return outcomes.has_value(); });
   ASSERT_TRUE(outcomes->front().error);
   EXPECT_EQ(outcomes->front().error->code, ErrorCode::kInvalidReplicaAssignment);
@@ -477,7 +479,7 @@ TEST_F(MembershipTest, ALeaderThatHasNotHeardOfAFinishedMoveDoesNotUndoIt) {
     Until([&] { return Started(id); });
   }
   std::optional<model::ClusterReport> cluster;
-  At(1).DescribeCluster([&](model::ClusterReport report) { cluster = std::move(report); });
+  At(1).admin().DescribeCluster([&](model::ClusterReport report) { cluster = std::move(report); });
   Until([&] { return cluster.has_value(); });
   const uint64_t metadata = cluster->metadata_leader.value;
   const uint64_t stays = metadata % 3 + 1;
@@ -494,7 +496,7 @@ TEST_F(MembershipTest, ALeaderThatHasNotHeardOfAFinishedMoveDoesNotUndoIt) {
     ASSERT_TRUE(Transfer(joins, "t", 0, 4).ok());
   }
   const auto has_heard = [&](uint64_t id) {
-    return At(id).image(kHome)->FindTopic("t")->partitions[0].replicas.back() == NodeId(joins);
+    return At(id).on(kHome).cluster.image()->FindTopic("t")->partitions[0].replicas.back() == NodeId(joins);
   };
   EXPECT_FALSE(has_heard(4));
   EXPECT_FALSE(Produce(4, Ref(4, "t", 0), "value").error);
@@ -515,12 +517,12 @@ TEST_F(MembershipTest, AMoveThatIsCalledOffLeavesEverythingWhereItWas) {
   Stop(4);  // nothing can be moved to it, and what it has cannot be moved from it at once
   for (const bool leaving : {true, false}) {
     std::optional<Status> decided;
-    At(2).SetBrokerLeaving(NodeId(3), leaving, seconds(5), [&](Status status) { decided = std::move(status); });
+    At(2).admin().SetBrokerLeaving(NodeId(3), leaving, seconds(5), [&](Status status) { decided = std::move(status); });
     Until([&] { return decided.has_value(); });
     ASSERT_TRUE(decided->ok()) << decided->error();
     threads_.Advance(seconds(3));
   }
-  EXPECT_FALSE(At(1).image(kHome)->FindBroker(NodeId(3))->leaving);
+  EXPECT_FALSE(At(1).on(kHome).cluster.image()->FindBroker(NodeId(3))->leaving);
   for (int32_t p = 0; p < 4; ++p) {
     Until([&] { return Leader(1, "t", p) != 0 && Leader(1, "t", p) != 4; });
     EXPECT_FALSE(Produce(Leader(1, "t", p), Ref(1, "t", p), "again").error);

@@ -19,27 +19,29 @@ TEST_F(ClusterTest, WhatWasDoneThroughAnotherNodeCountsAtOnce) {
   };
   const auto grow = [&](uint64_t at, int32_t count) {
     return first_of(
-        [&](auto done) { At(at).CreatePartitions(ShardId(0), {{"t", count, {}}}, false, seconds(5), done); });
+        [&](auto done) { At(at).on(ShardId(0)).topics.CreatePartitions({{"t", count, {}}}, false, seconds(5), done); });
   };
   const auto alter = [&](uint64_t at) {
     const model::TopicConfigChange change{"t", false, {{"retention.ms", model::ConfigChange::How::kSet, "5000"}}};
-    return first_of([&](auto done) { At(at).ChangeTopicConfigs(ShardId(0), {change}, false, seconds(5), done); });
+    return first_of(
+        [&](auto done) { At(at).on(ShardId(0)).topics.ChangeTopicConfigs({change}, false, seconds(5), done); });
   };
   // Node 3 has not heard of what node 1 did when it is asked.
   const auto behind = [&](const auto& act) {
     CutOff(3);
     EXPECT_FALSE(act());
     Reconnect(3);
-    nodes_.at(3)->shards[0]->Post(
-        [this, known = At(3).image(ShardId(0))] { EXPECT_EQ(At(3).image(ShardId(0)), known); });
+    nodes_.at(3)->shards[0]->Post([this, known = At(3).on(ShardId(0)).cluster.image()] {
+      EXPECT_EQ(At(3).on(ShardId(0)).cluster.image(), known);
+    });
   };
   behind([&] { return CreateTopic(1, "t", 1); });
   EXPECT_FALSE(alter(3));
   behind([&] { return grow(1, 2); });
   EXPECT_FALSE(grow(3, 3));
   behind([&] {
-    const TopicId id = At(1).image(ShardId(0))->FindTopic("t")->id;
-    return first_of([&](auto done) { At(1).DeleteTopics(ShardId(0), {id}, seconds(5), done); });
+    const TopicId id = At(1).on(ShardId(0)).cluster.image()->FindTopic("t")->id;
+    return first_of([&](auto done) { At(1).on(ShardId(0)).topics.DeleteTopics({id}, seconds(5), done); });
   });
   EXPECT_FALSE(CreateTopic(3, "t", 1));
 }
@@ -47,7 +49,7 @@ TEST_F(ClusterTest, WhatWasDoneThroughAnotherNodeCountsAtOnce) {
 TEST_F(ClusterTest, WhatDoesNoHarmTwiceIsAskedAgainIfTheAnswerIsLost) {
   StartAll();
   std::optional<model::ClusterReport> cluster;
-  At(1).DescribeCluster([&](model::ClusterReport said) { cluster = std::move(said); });
+  At(1).admin().DescribeCluster([&](model::ClusterReport said) { cluster = std::move(said); });
   Until([&] { return cluster.has_value(); });
   const NodeId leader = cluster->metadata_leader;
   const uint64_t asked = leader.value % 3 + 1;
@@ -55,14 +57,16 @@ TEST_F(ClusterTest, WhatDoesNoHarmTwiceIsAskedAgainIfTheAnswerIsLost) {
 
   leading.Hold(true);
   std::optional<std::vector<model::CreateTopicOutcome>> created;
-  At(asked).CreateTopics(ShardId(0), {{"t", 1, 3, {}, {}}}, false, seconds(20), [&](auto said) { created = said; });
+  At(asked).on(ShardId(0)).topics.CreateTopics({{"t", 1, 3, {}, {}}}, false, seconds(20), [&](auto said) {
+    created = said;
+  });
   std::optional<Result<model::NewProducerId>> producer;
-  At(asked).AllocateProducerId(ShardId(0), [&](auto said) { producer = said; });
+  At(asked).on(ShardId(0)).transactions.AllocateProducerId([&](auto said) { producer = said; });
   threads_.Run();
   network_.Cut(NodeId(asked), leader);
   leading.Hold(false);
   threads_.Advance(milliseconds(300));
-  ASSERT_TRUE(At(leader.value).image(ShardId(0))->FindTopic("t")) << "it did not get there";
+  ASSERT_TRUE(At(leader.value).on(ShardId(0)).cluster.image()->FindTopic("t")) << "it did not get there";
   EXPECT_FALSE(producer);
   network_.Heal(NodeId(asked), leader);
   Until([&] { return created && producer; });

@@ -22,19 +22,21 @@ class PartitionLimitsTest : public testing::Test {
     std::vector<model::NewTopic> wanted(topics);
     for (model::NewTopic& topic : wanted) topic = {"t" + std::to_string(names_++), partitions, -1, {}, {}};
     std::vector<std::string> errors;
-    node_.broker->CreateTopics(ShardId(0), std::move(wanted), false, std::chrono::seconds(10),
-                               [&](const std::vector<model::CreateTopicOutcome>& outcomes) {
-                                 for (const auto& outcome : outcomes)
-                                   errors.push_back(outcome.error ? outcome.error->message : "");
-                               });
+    node_.broker->on(ShardId(0))
+        .topics.CreateTopics(std::move(wanted), false, std::chrono::seconds(10),
+                             [&](const std::vector<model::CreateTopicOutcome>& outcomes) {
+                               for (const auto& outcome : outcomes)
+                                 errors.push_back(outcome.error ? outcome.error->message : "");
+                             });
     node_.threads.Run();
     return errors;
   }
   std::string Grow(const std::string& topic, int32_t count) {
     std::string error = "no answer";
-    node_.broker->CreatePartitions(
-        ShardId(0), {{topic, count, {}}}, false, std::chrono::seconds(10),
-        [&](const std::vector<std::optional<Error>>& errors) { error = errors[0] ? errors[0]->message : ""; });
+    node_.broker->on(ShardId(0))
+        .topics.CreatePartitions(
+            {{topic, count, {}}}, false, std::chrono::seconds(10),
+            [&](const std::vector<std::optional<Error>>& errors) { error = errors[0] ? errors[0]->message : ""; });
     node_.threads.Run();
     return error;
   }

@@ -24,7 +24,7 @@ class RecoveryTest : public ClusterTest {
     sound_ = laggard_ % 3 + 1;
     Stop(laggard_);
     for (int i = 0; i < missed; ++i) ASSERT_FALSE(Produce(leader_, ref_, std::string(10'000, 'x')).error);
-    Until([this] { return At(leader_).in_sync(ShardId(0), ref_.group).size() == 2; });
+    Until([this] { return At(leader_).on(ShardId(0)).cluster.in_sync(ref_.group).size() == 2; });
     Start(laggard_);
   }
   // What it leaves has no checkpoint: the next start reads all of the log.
@@ -37,7 +37,7 @@ class RecoveryTest : public ClusterTest {
     const auto partitions = Partitions(node, "t");
     return partitions.ok() && partitions->at(0).local && !partitions->at(0).local->failed;
   }
-  uint64_t LeaderAsSeenBy(uint64_t node) { return At(node).leader(ShardId(0), ref_.group).leader.value; }
+  uint64_t LeaderAsSeenBy(uint64_t node) { return At(node).on(ShardId(0)).cluster.leader(ref_.group).leader.value; }
   Offset End(uint64_t node) {
     const auto local = Partitions(node, "t")->at(0).local;
     return local ? local->log_end_offset : Offset(0);
@@ -51,7 +51,7 @@ class RecoveryTest : public ClusterTest {
     Damage(leader_, 10);
     Until([this] { return LeaderAsSeenBy(sound_) != 0 && LeaderAsSeenBy(sound_) != leader_; });
     const uint64_t leads = LeaderAsSeenBy(sound_);
-    Until([&] { return At(leads).in_sync(ShardId(0), ref_.group).size() == 2; });
+    Until([&] { return At(leads).on(ShardId(0)).cluster.in_sync(ref_.group).size() == 2; });
     ASSERT_FALSE(Produce(leads, ref_, "missed").error);
     ASSERT_FALSE(DeleteRecords(leads, ref_, before).error);
     for (const uint64_t node : {laggard_, sound_})
@@ -247,8 +247,8 @@ TEST_F(RecoveryTest, ATransferToALaggardWaitsUntilItIsLevelAndProducersDoNot) {
   Until([this] { return End(laggard_) > Offset(0); });
   EXPECT_EQ(Transfer(leader_, "t", 0, laggard_, seconds(1)).error().code, ErrorCode::kTimedOut);
   std::optional<Result<model::LeaderInfo>> moved;
-  At(leader_).TransferLeadership("t", PartitionId(0), NodeId(laggard_), seconds(25),
-                                 [&](Result<model::LeaderInfo> said) { moved = std::move(said); });
+  At(leader_).admin().TransferLeadership("t", PartitionId(0), NodeId(laggard_), seconds(25),
+                                         [&](Result<model::LeaderInfo> said) { moved = std::move(said); });
   threads_.Run();
   const Instant begin = network_thread_.Now();
   while (End(laggard_) < Offset(40)) ASSERT_FALSE(Produce(leader_, ref_, "meanwhile").error);

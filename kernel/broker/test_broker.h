@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A LocalBroker over a TestLogStore, all on the test's own thread and clock. The store outlives restarts.
+// A BrokerNode over a TestLogStore, all on the test's own thread and clock. The store outlives restarts.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "kernel/base/test_executor.h"
-#include "kernel/broker/local_broker.h"
+#include "kernel/broker/broker_node.h"
 #include "kernel/log/log_store.h"
 #include "kernel/log/test_log_store.h"
 
@@ -25,7 +25,7 @@ class TestBroker {
 
   // Runs until the broker serves, or says why not; nullopt: neither, something is held.
   std::optional<Status> Start() {
-    LocalBroker::Environment environment;
+    BrokerNode::Environment environment;
     for (TestThreads::Thread* shard : shards) environment.shards.push_back(shard);
     store = std::make_unique<log::LogStore>(environment.shards);
     CHRONIK_CHECK(store->Attach(log::TestLogStore::table(), &disk).ok()) << "attach";
@@ -45,9 +45,8 @@ class TestBroker {
       return Status();
     };
     environment.on_fatal = [](const Error& error) { CHRONIK_CHECK(false) << error; };
-    broker = std::make_unique<LocalBroker>(settings_, std::move(environment));
-    if (markers != nullptr) broker->WriteMarkersBy(*markers);
-    if (coordinators != nullptr) broker->CoordinateTransactionsBy(*coordinators);
+    broker =
+        std::make_unique<BrokerNode>(settings_, std::move(environment), TransactionOverrides{markers, coordinators});
     started_.reset();
     broker->Start([this](Status status) { started_ = std::move(status); });
     threads.Run();
@@ -69,15 +68,16 @@ class TestBroker {
                                  std::vector<std::pair<std::string, std::optional<std::string>>> configs = {}) {
     std::vector<model::NewTopic> topics{{name, partitions, -1, {}, std::move(configs)}};
     bool created = false;
-    broker->CreateTopics(ShardId(0), std::move(topics), false, std::chrono::seconds(10),
-                         [&created](const std::vector<model::CreateTopicOutcome>& outcomes) {
-                           created = !outcomes[0].error.has_value();
-                         });
+    broker->on(ShardId(0))
+        .topics.CreateTopics(std::move(topics), false, std::chrono::seconds(10),
+                             [&created](const std::vector<model::CreateTopicOutcome>& outcomes) {
+                               created = !outcomes[0].error.has_value();
+                             });
     threads.Run();
     return created ? image().FindTopic(name) : nullptr;
   }
 
-  const metadata::MetadataImage& image() const { return *broker->image(ShardId(0)); }
+  const metadata::MetadataImage& image() const { return *broker->on(ShardId(0)).cluster.image(); }
 
  private:
   model::Settings settings_;
@@ -92,7 +92,7 @@ class TestBroker {
   std::vector<TestThreads::Thread*> shards;
   log::TestLogStore disk;
   std::unique_ptr<log::LogStore> store;
-  std::unique_ptr<LocalBroker> broker;
+  std::unique_ptr<BrokerNode> broker;
   partition::TransactionMarkers* markers = nullptr;            // of the next Start
   partition::TransactionCoordinators* coordinators = nullptr;  // of the next Start
 };

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "kernel/base/test_executor.h"
-#include "kernel/broker/local_broker.h"
+#include "kernel/broker/broker_node.h"
 #include "kernel/cluster/test_transport.h"
 #include "kernel/log/test_log_store.h"
 #include "kernel/records/builder.h"
@@ -39,7 +39,7 @@ class ClusterTest : public testing::Test {
     std::unique_ptr<log::TestLogStore> disk;
     std::unique_ptr<log::LogStore> store;
     host::MetricsRegistry metrics;
-    std::unique_ptr<LocalBroker> broker;
+    std::unique_ptr<BrokerNode> broker;
     std::optional<Status> started;
     model::Life life;
     std::optional<Error> fatal;
@@ -85,7 +85,7 @@ class ClusterTest : public testing::Test {
       settings.snapshot_max_log_bytes = snapshot_after_bytes_;
       settings.snapshot_min_interval_entries = snapshot_after_entries_;
     }
-    LocalBroker::Environment environment;
+    BrokerNode::Environment environment;
     environment.shards.assign(node.shards.begin(), node.shards.end());
     node.store = std::make_unique<log::LogStore>(environment.shards);
     ASSERT_TRUE(node.store->Attach(log::TestLogStore::table(), node.disk.get()).ok());
@@ -106,8 +106,8 @@ class ClusterTest : public testing::Test {
       return Status();
     };
     environment.on_fatal = [&node](const Error& error) { node.fatal = error; };
-    node.broker = std::make_unique<LocalBroker>(settings, std::move(environment));
-    if (coordinators_ != nullptr) node.broker->CoordinateTransactionsBy(*coordinators_);
+    node.broker =
+        std::make_unique<BrokerNode>(settings, std::move(environment), TransactionOverrides{nullptr, coordinators_});
     if (cluster::Links* const links = node.broker->links()) {
       ASSERT_TRUE(links->Attach(cluster::TestTransport::table(), network_.Instance(node.id)).ok());
       network_.Start(node.id, links->sink());
@@ -150,15 +150,17 @@ class ClusterTest : public testing::Test {
       threads_.Advance(std::chrono::milliseconds(10));
     }
   }
-  LocalBroker& At(uint64_t id) { return *nodes_.at(id)->broker; }
+  BrokerNode& At(uint64_t id) { return *nodes_.at(id)->broker; }
 
   using Configs = std::vector<std::pair<std::string, std::optional<std::string>>>;
   // A topic of one partition, which these nodes are to have.
   model::PartitionRef CreateOn(const std::string& topic, const std::vector<NodeId>& replicas,
                                const Configs& configs = {}) {
     std::optional<std::vector<model::CreateTopicOutcome>> outcomes;
-    At(1).CreateTopics(ShardId(0), {{topic, -1, -1, {replicas}, configs}}, false, std::chrono::seconds(5),
-                       [&](auto said) { outcomes = std::move(said); });
+    At(1)
+        .on(ShardId(0))
+        .topics.CreateTopics({{topic, -1, -1, {replicas}, configs}}, false, std::chrono::seconds(5),
+                             [&](auto said) { outcomes = std::move(said); });
     Until([&] { return outcomes.has_value(); });
     EXPECT_FALSE(outcomes->front().error) << *outcomes->front().error;
     return Ref(1, topic, 0);
@@ -167,19 +169,21 @@ class ClusterTest : public testing::Test {
                                    int16_t replicas = -1) {
     std::optional<model::CreateTopicOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&] {
-      At(at).CreateTopics(ShardId(0), {model::NewTopic{name, partitions, replicas, {}, configs}}, false,
-                          std::chrono::seconds(10),
-                          [&](const std::vector<model::CreateTopicOutcome>& outcomes) { outcome = outcomes[0]; });
+      At(at)
+          .on(ShardId(0))
+          .topics.CreateTopics({model::NewTopic{name, partitions, replicas, {}, configs}}, false,
+                               std::chrono::seconds(10),
+                               [&](const std::vector<model::CreateTopicOutcome>& outcomes) { outcome = outcomes[0]; });
     });
     Until([&] { return outcome.has_value(); });
     return outcome ? outcome->error : std::nullopt;
   }
   model::PartitionRef Ref(uint64_t at, const std::string& topic, int32_t partition) {
-    const metadata::TopicPtr found = At(at).image(ShardId(0))->FindTopic(topic);
+    const metadata::TopicPtr found = At(at).on(ShardId(0)).cluster.image()->FindTopic(topic);
     return {found->id, PartitionId(partition), found->partitions[static_cast<size_t>(partition)].group};
   }
   uint64_t Leader(uint64_t at, const std::string& topic, int32_t partition) {
-    return At(at).leader(ShardId(0), Ref(at, topic, partition).group).leader.value;
+    return At(at).on(ShardId(0)).cluster.leader(Ref(at, topic, partition).group).leader.value;
   }
   model::ProduceOutcome Produce(uint64_t at, const model::PartitionRef& partition, const std::string& value,
                                 std::chrono::milliseconds timeout = std::chrono::seconds(30),
@@ -191,8 +195,9 @@ class ClusterTest : public testing::Test {
     request.timeout = timeout;
     std::optional<model::ProduceOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
-      At(at).Produce(ShardId(0), std::move(request),
-                     [&](std::vector<model::ProduceOutcome> outcomes) { outcome = outcomes[0]; });
+      At(at).on(ShardId(0)).data.Produce(std::move(request), [&](std::vector<model::ProduceOutcome> outcomes) {
+        outcome = outcomes[0];
+      });
     });
     Until([&] { return outcome.has_value(); }, std::chrono::seconds(40));
     return *outcome;
@@ -205,7 +210,7 @@ class ClusterTest : public testing::Test {
     request->items.push_back({partition, builder.Build()});
     request->timeout = std::chrono::seconds(30);
     nodes_.at(at)->shards[0]->Post([this, at, request] {
-      At(at).Produce(ShardId(0), std::move(*request), [](const std::vector<model::ProduceOutcome>&) {});
+      At(at).on(ShardId(0)).data.Produce(std::move(*request), [](const std::vector<model::ProduceOutcome>&) {});
     });
   }
   model::FetchOutcome Fetch(uint64_t at, const model::PartitionRef& partition, Offset offset) {
@@ -217,8 +222,9 @@ class ClusterTest : public testing::Test {
     request.items.push_back(item);
     std::optional<model::FetchOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
-      At(at).Fetch(ShardId(0), std::move(request),
-                   [&](std::vector<model::FetchOutcome> outcomes) { outcome = std::move(outcomes[0]); });
+      At(at).on(ShardId(0)).data.Fetch(std::move(request), [&](std::vector<model::FetchOutcome> outcomes) {
+        outcome = std::move(outcomes[0]);
+      });
     });
     Until([&] { return outcome.has_value(); });
     return std::move(*outcome);
@@ -227,8 +233,10 @@ class ClusterTest : public testing::Test {
   model::DeleteRecordsOutcome DeleteRecords(uint64_t at, const model::PartitionRef& partition, Offset before) {
     std::optional<model::DeleteRecordsOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
-      At(at).DeleteRecords(ShardId(0), {{partition, before}},
-                           [&](std::vector<model::DeleteRecordsOutcome> outcomes) { outcome = outcomes[0]; });
+      At(at)
+          .on(ShardId(0))
+          .data.DeleteRecords({{partition, before}},
+                              [&](std::vector<model::DeleteRecordsOutcome> outcomes) { outcome = outcomes[0]; });
     });
     Until([&] { return outcome.has_value(); });
     return *outcome;
@@ -239,14 +247,14 @@ class ClusterTest : public testing::Test {
   Result<model::LeaderInfo> Transfer(uint64_t at, const std::string& topic, int32_t partition, uint64_t to,
                                      std::chrono::milliseconds timeout = std::chrono::seconds(10)) {
     std::optional<Result<model::LeaderInfo>> outcome;
-    At(at).TransferLeadership(topic, PartitionId(partition), NodeId(to), timeout,
-                              [&](Result<model::LeaderInfo> said) { outcome = std::move(said); });
+    At(at).admin().TransferLeadership(topic, PartitionId(partition), NodeId(to), timeout,
+                                      [&](Result<model::LeaderInfo> said) { outcome = std::move(said); });
     Until([&] { return outcome.has_value(); });
     return *outcome;
   }
   Result<std::vector<model::PartitionReport>> Partitions(uint64_t at, const std::string& topic) {
     std::optional<Result<std::vector<model::PartitionReport>>> outcome;
-    At(at).DescribePartitions(topic, [&](auto said) { outcome = std::move(said); });
+    At(at).admin().DescribePartitions(topic, [&](auto said) { outcome = std::move(said); });
     Until([&] { return outcome.has_value(); });
     return *outcome;
   }

@@ -6,6 +6,7 @@
 
 #include "kernel/base/wire.h"
 #include "kernel/broker/test_cluster.h"
+#include "kernel/txn/coordinator.h"
 
 namespace chronik::broker {
 namespace {
@@ -43,8 +44,9 @@ class ClusterTransactionsTest : public ClusterTest {
     request.items.push_back({partition, builder.Build()});
     std::optional<model::ProduceOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
-      At(at).Produce(ShardId(0), std::move(request),
-                     [&](std::vector<model::ProduceOutcome> outcomes) { outcome = outcomes[0]; });
+      At(at).on(ShardId(0)).data.Produce(std::move(request), [&](std::vector<model::ProduceOutcome> outcomes) {
+        outcome = outcomes[0];
+      });
     });
     Until([&] { return outcome.has_value(); }, std::chrono::seconds(40));
     return *outcome;
@@ -53,8 +55,8 @@ class ClusterTransactionsTest : public ClusterTest {
                            bool epoch_is_new = true) {
     std::optional<std::vector<std::optional<Error>>> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
-      At(at).WriteMarkersHere(ShardId(0), {{partition, kPid, epoch, 1, commit, epoch_is_new}},
-                              [&](std::vector<std::optional<Error>> errors) { outcome = std::move(errors); });
+      At(at).markers().WriteMarkersHere(ShardId(0), {{partition, kPid, epoch, 1, commit, epoch_is_new}},
+                                        [&](std::vector<std::optional<Error>> errors) { outcome = std::move(errors); });
     });
     Until([&] { return outcome.has_value(); });
     return outcome->at(0);
@@ -65,8 +67,9 @@ class ClusterTransactionsTest : public ClusterTest {
     request.items.push_back({.partition = partition, .offset = offset, .read_committed = true});
     std::optional<model::FetchOutcome> outcome;
     nodes_.at(at)->shards[0]->Post([&, this] {
-      At(at).Fetch(ShardId(0), std::move(request),
-                   [&](std::vector<model::FetchOutcome> outcomes) { outcome = std::move(outcomes[0]); });
+      At(at).on(ShardId(0)).data.Fetch(std::move(request), [&](std::vector<model::FetchOutcome> outcomes) {
+        outcome = std::move(outcomes[0]);
+      });
     });
     Until([&] { return outcome.has_value(); });
     return std::move(*outcome);
@@ -76,8 +79,10 @@ class ClusterTransactionsTest : public ClusterTest {
   Reply Ask(uint64_t at, txn::Request request) {
     std::optional<txn::Response> answer;
     nodes_.at(at)->shards[0]->Post([&, this] {
-      At(at).AskTransactionCoordinator(ShardId(0), "txn", std::move(request),
-                                       [&](txn::Response response) { answer = std::move(response); });
+      At(at)
+          .on(ShardId(0))
+          .transactions.AskTransactionCoordinator("txn", std::move(request),
+                                                  [&](txn::Response response) { answer = std::move(response); });
     });
     Until([&] { return answer.has_value(); });
     return std::get<Reply>(*answer);
@@ -86,11 +91,11 @@ class ClusterTransactionsTest : public ClusterTest {
   // The node that coordinates "txn".
   uint64_t Coordinator() {
     std::optional<Status> prepared;
-    At(1).PrepareTransactions(ShardId(0), [&](const Status& status) { prepared = status; });
+    At(1).on(ShardId(0)).transactions.PrepareTransactions([&](const Status& status) { prepared = status; });
     Until([&] { return prepared.has_value(); });
     EXPECT_TRUE(prepared->ok());
-    const model::PartitionRef coordinating = *At(1).TransactionCoordinatorOf(ShardId(0), "txn");
-    const auto leader = [&] { return At(1).leader(ShardId(0), coordinating.group).leader.value; };
+    const model::PartitionRef coordinating = *At(1).on(ShardId(0)).transactions.TransactionCoordinatorOf("txn");
+    const auto leader = [&] { return At(1).on(ShardId(0)).cluster.leader(coordinating.group).leader.value; };
     Until([&] { return leader() != 0; });
     return leader();
   }
@@ -216,8 +221,9 @@ TEST_F(ClusterTransactionsTest, OnlyACoordinatorThatIsProvenToBeOneRefusesAProdu
   CutOff(coordinator);
   std::optional<txn::Response> fenced;
   At(coordinator)
-      .AskTransactionCoordinator(ShardId(0), "txn", txn::VerifyPartitions{"txn", next, partitions},
-                                 [&](txn::Response response) { fenced = std::move(response); });
+      .on(ShardId(0))
+      .transactions.AskTransactionCoordinator("txn", txn::VerifyPartitions{"txn", next, partitions},
+                                              [&](txn::Response response) { fenced = std::move(response); });
   const auto missing = verify(producer);
   EXPECT_EQ(missing.error, txn::TxnError::kNotCoordinator) << "its successor may know of a later transaction";
   EXPECT_TRUE(missing.missing.empty());

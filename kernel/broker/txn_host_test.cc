@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "kernel/broker/test_broker.h"
+#include "kernel/txn/coordinator.h"
 
 namespace chronik::broker {
 namespace {
@@ -46,7 +47,8 @@ class TxnHostTest : public testing::Test {
     CHRONIK_CHECK(broker_.Start()->ok()) << "start";
     topic_ = broker_.CreateTopic("t", 4);
     bool prepared = false;
-    broker_.broker->PrepareTransactions(kHome, [&prepared](const Status& status) { prepared = status.ok(); });
+    broker_.broker->on(kHome).transactions.PrepareTransactions(
+        [&prepared](const Status& status) { prepared = status.ok(); });
     broker_.threads.Run();
     CHRONIK_CHECK(prepared) << "no topic for transactions";
   }
@@ -55,8 +57,8 @@ class TxnHostTest : public testing::Test {
   template <class Reply>
   Reply Ask(txn::Request request) {
     std::optional<txn::Response> answer;
-    broker_.broker->AskTransactionCoordinator(kHome, "x", std::move(request),
-                                              [&answer](txn::Response response) { answer = std::move(response); });
+    broker_.broker->on(kHome).transactions.AskTransactionCoordinator(
+        "x", std::move(request), [&answer](txn::Response response) { answer = std::move(response); });
     broker_.threads.Run();
     CHRONIK_CHECK(answer.has_value()) << "no answer";
     return std::get<Reply>(*answer);
@@ -69,8 +71,9 @@ class TxnHostTest : public testing::Test {
   // nullopt: it is so.
   std::optional<ErrorCode> Question(txn::ProducerAndEpoch producer, int32_t partition, bool add) {
     std::optional<Status> answer;
-    broker_.broker->AskTransaction(kHome, {"x", producer.id, producer.epoch, topic_->id, PartitionId(partition), add},
-                                   [&answer](Status status) { answer = std::move(status); });
+    broker_.broker->verifier().AskTransaction(
+        kHome, {"x", producer.id, producer.epoch, topic_->id, PartitionId(partition), add},
+        [&answer](Status status) { answer = std::move(status); });
     broker_.threads.Run();
     CHRONIK_CHECK(answer.has_value()) << "no answer";
     return answer->ok() ? std::nullopt : std::optional(answer->error().code);
@@ -173,8 +176,8 @@ TEST_F(TxnHostTest, APartitionThatIsGoneHoldsNothingUp) {
   const auto producer = Init();
   Question(producer, 0, true);
   std::optional<std::vector<std::optional<Error>>> deleted;
-  broker_.broker->DeleteTopics(kHome, {topic_->id}, seconds(5),
-                               [&deleted](auto errors) { deleted = std::move(errors); });
+  broker_.broker->on(kHome).topics.DeleteTopics({topic_->id}, seconds(5),
+                                                [&deleted](auto errors) { deleted = std::move(errors); });
   broker_.threads.Run();
   ASSERT_TRUE(deleted && !deleted->front());
   EXPECT_EQ(End(producer, true), TxnError::kNone);
@@ -195,14 +198,15 @@ TEST_F(TxnHostTest, MoreThanRaftTakesAtOnceIsWrittenAnew) {
       ASSERT_EQ(Ask<txn::AddPartitionsReply>(add).error, TxnError::kNone) << i << " of round " << round;
     }
   }
-  const model::PartitionRef partition = *broker_.broker->TransactionCoordinatorOf(kHome, "x");
+  const model::PartitionRef partition = *broker_.broker->on(kHome).transactions.TransactionCoordinatorOf("x");
   EXPECT_GT(broker_.broker->replica(partition.group)->first_index(), LogIndex(100));
 }
 
 TEST_F(TxnHostTest, ListsWhatItCoordinates) {
   Init();
   std::optional<txn::ListTransactionsReply> list;
-  broker_.broker->ListTransactions(kHome, {}, [&list](txn::ListTransactionsReply reply) { list = std::move(reply); });
+  broker_.broker->on(kHome).transactions.ListTransactions(
+      {}, [&list](txn::ListTransactionsReply reply) { list = std::move(reply); });
   broker_.threads.Run();
   ASSERT_TRUE(list.has_value());
   ASSERT_EQ(list->transactions.size(), 1u);
@@ -221,7 +225,7 @@ class ScansTest : public TxnHostTest {
   void List(Callback<txn::ListTransactionsReply> done) {
     txn::ListTransactions request;
     request.pattern = *CompileExpression("1.*");
-    broker_.broker->ListTransactions(kHome, request, std::move(done));
+    broker_.broker->on(kHome).transactions.ListTransactions(request, std::move(done));
   }
 };
 

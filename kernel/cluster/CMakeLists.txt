@@ -1,8 +1,8 @@
 # What nodes say to each other, over a transport plugin: frames, hello, links between shards, calls. And where they are, by a
 # discovery plugin.
 chronik_library(chronik_cluster
-  SOURCES calls.cc discovery.cc hello.cc links.cc message_wire.cc pieces.cc
-  PUBLIC chronik_base chronik_replica
+  SOURCES calls.cc discovery.cc hello.cc links.cc message_wire.cc pieces.cc rpc_messages.cc
+  PUBLIC chronik_base chronik_model chronik_replica
   PRIVATE chronik_records)
 
 chronik_alone(links.cc)
@@ -12,7 +12,7 @@ if(CHRONIK_TESTS)
   target_compile_options(chronik_test_transport PRIVATE "SHELL:-iquote ${PROJECT_SOURCE_DIR}")
   target_link_libraries(chronik_test_transport PUBLIC chronik_base)
 endif()
-chronik_test(cluster_wire_test SOURCES message_wire_test.cc pieces_test.cc LIBS chronik_cluster chronik_records)
+chronik_test(cluster_wire_test SOURCES message_wire_test.cc pieces_test.cc rpc_messages_test.cc LIBS chronik_cluster chronik_records)
 chronik_test(cluster_links_test SOURCES links_test.cc LIBS chronik_cluster chronik_test_transport)
 chronik_test(cluster_discovery_test SOURCES discovery_test.cc LIBS chronik_cluster)
 chronik_fuzzer(cluster_fuzz SOURCES cluster_fuzz.cc LIBS chronik_cluster CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

@@ -1,118 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
-// The driver of a transaction coordinator (kernel/txn/coordinator.h): one for each replica of a partition of
-// `__transaction_state`. While the replica leads, it replays the partition, serves requests, appends what the
-// coordinator decides, releases answers once that is committed, and has markers written until all are; otherwise it
-// refuses.
-//
-// Shard thread only. Callbacks may run inside the calls.
+// The runtime of a transaction coordinator (kernel/txn/coordinator.h). It adds producer ids, and writes the markers of
+// each decided transaction until all partitions have them.
 #pragma once
 
 #include <cstdint>
 #include <map>
-#include <memory>
-#include <optional>
-#include <set>
-#include <string>
-#include <unordered_map>
-#include <vector>
 
-#include "kernel/base/async.h"
-#include "kernel/base/clock.h"
-#include "kernel/coordinator/append_queue.h"
-#include "kernel/coordinator/coordinator_log.h"
-#include "kernel/coordinator/deferred_writes.h"
-#include "kernel/coordinator/log_renewal.h"
-#include "kernel/model/topic_requests.h"
-#include "kernel/partition/partition.h"
+#include "kernel/controller/controller.h"
+#include "kernel/coordinator/marker_channel.h"
+#include "kernel/coordinator/runtime.h"
 #include "kernel/txn/coordinator.h"
 
 namespace chronik::coordinator {
 
 inline constexpr const char* kTransactionsTopic = "__transaction_state";
 
-// What a host asks of its broker.
-class TxnHostServices {
- public:
-  virtual ~TxnHostServices() = default;
-  struct MarkersWritten {
-    std::set<txn::PartitionName> written;
-    std::set<txn::PartitionName> unknown;  // no such partition in the metadata as it is known here
-  };
-  using MarkersDone = Callback<MarkersWritten>;
-  // Calls back on the host's shard, never inside the call.
-  virtual void WriteMarkers(ShardId shard, const txn::Markers& markers, int32_t coordinator_epoch,
-                            MarkersDone done) = 0;
-  virtual void NewProducer(ShardId shard, Callback<Result<model::NewProducerId>> done) = 0;
-  // Calls back on the host's shard, which knows then all metadata that was committed before.
-  virtual void CatchUpWithMetadata(ShardId shard, Callback<Status> done) = 0;
+struct TxnTraits {
+  using Coordinator = txn::Coordinator;
+  using Request = txn::Request;
+  using Response = txn::Response;
+  using Reply = txn::Reply;
+  using Append = txn::Append;
+  using Output = txn::Output;
+  using Code = txn::TxnError;
+  using Now = txn::Now;
+  using Tick = txn::Tick;
+  using Renew = txn::Renew;
+  static constexpr const char* kTopic = kTransactionsTopic;
+  static constexpr const char* kKeys = "transactional ids";
 };
 
-class TxnHost final : public std::enable_shared_from_this<TxnHost> {
+class TxnHost final : public CoordinatorRuntime<TxnTraits> {
  public:
-  // `services` and `partition` outlive the host's Stop.
-  TxnHost(ShardId shard, Executor& executor, TxnHostServices& services, partition::Partition& partition,
-          txn::Options options)
-      : shard_(shard),
-        executor_(executor),
-        services_(services),
-        partition_(&partition),
-        options_(options),
-        deferred_(executor, partition) {}
-
-  // The partition's replica leads, and all that was committed before is known.
-  void OnReady();
-  void OnLeadershipLost();
-  // Before the partition closes.
-  void Stop();
-
-  // `done` runs once.
-  void Ask(txn::Request request, Callback<txn::Response> done);
+  TxnHost(controller::Controller& controller, MarkerChannel& markers, const partition::ShardState& shard,
+          partition::Partition& partition)
+      : CoordinatorRuntime(shard.executor, partition), controller_(controller), markers_(markers), shard_(shard.id) {}
 
  private:
-  enum class State : uint8_t { kIdle, kLoading, kServing, kUnreadable };
+  CoordinatorReplay CreateCoordinator() override;
+  void StartCoordinator() override;
+  bool Writes(const txn::Request& request) const override;
+  void Serve(txn::Request request, Callback<txn::Response> done) override;
+  void Append(const txn::Append& append) override;
+  void Hold(txn::Output& output) override;
+  void OnCommitted() override;
+  void Respond(txn::Response response, Callback<txn::Response> done) override;
+  void Abandon(txn::TxnError, txn::Output&) override { held_markers_.clear(); }
 
-  void Load(bool again);  // CoordinatorLog::Start
-  void OnLoaded(const Status& loaded);
-  void Serve(const txn::Request& request, Callback<txn::Response> done);
-  template <class RequestType>
-  bool WaitsForProducer(const RequestType& request, Callback<txn::Response>& done);
-  void Step(uint64_t token, const txn::Request& request);
-  void CarryOut(txn::Output output);
-  void Append(const txn::Append& append);
-  void RenewLog();
-  void OnAppended(uint64_t sequence, const std::optional<Error>& error);
-  void Release();
-  void Answer(uint64_t token, txn::Response response);
-  // confirmed: a partition that is not known was deleted; the metadata is not behind.
-  void WriteMarkers(txn::Markers markers, bool confirmed);
-  void OnMarkers(txn::Markers markers, bool confirmed, TxnHostServices::MarkersWritten outcome);
-  void Fail(txn::TxnError error, State next);
-  void SetTimer();
-  void CancelTimer();
-  txn::Now Now() const { return {executor_.Now(), executor_.WallNow()}; }
+  template <class Kind>
+  void ServeWithProducerId(const Kind& request, Callback<txn::Response> done);
+  // `metadata_current`: a partition that is unknown has been deleted.
+  void WriteMarkers(const txn::Markers& markers, bool metadata_current);
+  void OnMarkersWritten(txn::Markers markers, bool metadata_current, MarkerChannel::Outcome outcome);
 
+  controller::Controller& controller_;
+  MarkerChannel& markers_;
   const ShardId shard_;
-  Executor& executor_;
-  TxnHostServices& services_;
-  partition::Partition* partition_;  // null once stopped
-  const txn::Options options_;
-
-  State state_ = State::kIdle;
-  uint64_t life_ = 0;  // of the coordinator: answers to an earlier one are stale
-  int32_t epoch_ = 0;  // of the leadership that it serves in
-  std::shared_ptr<CoordinatorLog> loading_;
-  std::unique_ptr<txn::Coordinator> coordinator_;
-
-  uint64_t last_token_ = 0;
-  std::unordered_map<uint64_t, Callback<txn::Response>> asked_;  // by token
-  std::multimap<uint64_t, txn::Reply> held_;                     // by the append that they wait for, as are the next
-  std::multimap<uint64_t, txn::Markers> held_markers_;
-  uint64_t committed_ = 0;  // the last append that is
-  AppendQueue appends_;
-  DeferredWrites deferred_;
-  LogRenewal renewal_;
-  Executor::TimerId timer_ = 0;
-  std::optional<Instant> timer_due_;
+  int32_t epoch_ = 0;                                   // the leader epoch in which the coordinator was loaded
+  std::multimap<uint64_t, txn::Markers> held_markers_;  // by the append that they wait for
 };
 
 }  // namespace chronik::coordinator

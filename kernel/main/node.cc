@@ -256,7 +256,7 @@ Status Node::Impl::MakeBroker() {
   SetMemoryLimits(resources, settings);
   SetClusterSettings(setup.settings, settings);
   SetOwnRpcAddress(&settings);
-  broker::LocalBroker::Environment environment;
+  broker::BrokerNode::Environment environment;
   for (const auto& shard : shards) environment.shards.push_back(shard.get());
   environment.control = control.get();
   environment.store = store.get();
@@ -275,7 +275,7 @@ Status Node::Impl::MakeBroker() {
   } else {
     environment.life = {RandomValue<uint64_t>() >> 1, std::nullopt, {}, false};  // every start is a new life
   }
-  broker = std::make_unique<broker::LocalBroker>(settings, std::move(environment));
+  broker = std::make_unique<broker::BrokerNode>(settings, std::move(environment));
   return {};
 }
 
@@ -292,7 +292,7 @@ Status Node::Impl::StartAdmin() {
   admin::ProgramFacts facts = Facts(setup);
   for (admin::PluginFacts& plugin : facts.plugins)
     plugin.failure = [this, kind = plugin.kind] { return FailureOf(kind); };
-  admin_api = std::make_unique<admin::Api>(*broker, std::move(facts));
+  admin_api = std::make_unique<admin::Api>(broker->admin(), std::move(facts));
   admin = std::make_unique<admin::Endpoint>(*admin_thread, admin::Limits{},
                                             [api = admin_api.get()](admin::Request request, admin::Respond respond) {
                                               api->Handle(std::move(request), std::move(respond));
@@ -396,7 +396,7 @@ Status Node::Start() {
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
-  n.api = std::make_unique<api::Services>(*n.broker, clocks, &RandomValue<uint32_t>);
+  n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), clocks, &RandomValue<uint32_t>);
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api);
   n.server->Accept(*n.dispatcher);
   n.phase.store(Impl::Phase::kServing);

@@ -18,7 +18,7 @@
 #include "kernel/admin/endpoint.h"
 #include "kernel/api/services.h"
 #include "kernel/base/log.h"
-#include "kernel/broker/local_broker.h"
+#include "kernel/broker/broker_node.h"
 #include "kernel/cluster/discovery.h"
 #include "kernel/host/contract_discovery.h"
 #include "kernel/host/contract_log_store.h"
@@ -95,7 +95,7 @@ struct Node::Impl {
   std::vector<uint64_t> discovery_timers;
   std::unique_ptr<log::LogStore> store;
   std::unique_ptr<host::PluginInstance> store_plugin;
-  std::unique_ptr<broker::LocalBroker> broker;
+  std::unique_ptr<broker::BrokerNode> broker;
   std::unique_ptr<api::Services> api;
   std::unique_ptr<server::ApiDispatcher> dispatcher;
   std::unique_ptr<server::Server> server;

@@ -18,6 +18,8 @@
 namespace chronik::model {
 
 struct Settings {
+  bool clustered() const { return by_discovery || !founders.empty(); }
+
   NodeId node_id{1};
   std::string host = "127.0.0.1";  // as advertised
   uint16_t port = 9092;

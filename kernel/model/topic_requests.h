@@ -13,6 +13,9 @@
 
 namespace chronik::model {
 
+// One entry for each element of a request; empty if it succeeded.
+using Errors = std::vector<std::optional<Error>>;
+
 struct NewTopic {
   std::string name;
   int32_t partition_count = -1;  // -1: the broker's default

@@ -10,8 +10,7 @@
 
 #include "kernel/base/async.h"
 #include "kernel/model/data_requests.h"
-#include "kernel/partition/produce_operation.h"
-#include "kernel/partition/shard_state.h"
+#include "kernel/partition/shard_map.h"
 
 namespace chronik::partition {
 

@@ -245,7 +245,7 @@ void Partition::ConfirmMembers(Term led) {
 void Partition::AlignMembers() {
   if (!replica_.NeedsAlignment(members_, {})) return;
   const Term led = replica_.soft_state().term;
-  if (confirmed_in_ != led) return events_.OnMembersInDoubt(ref_, led);
+  if (confirmed_in_ != led) return events_.OnMembersInDoubt(ref_.group, led);
   replica_.AlignConfiguration(members_, {});
 }
 
@@ -297,7 +297,7 @@ void Partition::LookWhoIsInSync() {
   std::sort(all.begin(), all.end());
   all.erase(std::unique(all.begin(), all.end()), all.end());  // two lives of a node, while one replaces the other
   led_metrics_->SetInSync(all.size());
-  events_.OnInSync(ref_, static_cast<int32_t>(raft.soft_state().term.value), std::move(all));
+  events_.OnInSync(ref_.group, static_cast<int32_t>(raft.soft_state().term.value), std::move(all));
 }
 
 bool Partition::NeedsMoreThanMajority() const {
@@ -441,7 +441,7 @@ void Partition::OnPendingLost() {
 }
 
 void Partition::OnReadOnly() {
-  events_.OnLeader(ref_, {self_, static_cast<int32_t>(replica_.soft_state().term.value)});
+  events_.OnLeader(ref_.group, {self_, static_cast<int32_t>(replica_.soft_state().term.value)});
 }
 
 void Partition::OnSoftState(const raft::SoftState& state) {
@@ -459,7 +459,7 @@ void Partition::OnSoftState(const raft::SoftState& state) {
   // A term without a leader only says that those before it are over: others may have announced its leader already, of
   // whom a replica that was moved away never hears.
   if (state.leader != ReplicaId{}) led_term_ = state.term;
-  events_.OnLeader(ref_, {self_leads ? NodeId(0) : state.leader.node(), static_cast<int32_t>(led_term_.value)});
+  events_.OnLeader(ref_.group, {self_leads ? NodeId(0) : state.leader.node(), static_cast<int32_t>(led_term_.value)});
 }
 
 void Partition::OnReady() {
@@ -469,8 +469,8 @@ void Partition::OnReady() {
   in_sync_.Begin(executor_.Now());
   LookWhoIsInSync();
   KeepTicking();
-  events_.OnLeader(ref_, {self_, static_cast<int32_t>(replica_.soft_state().term.value)});
-  events_.OnReady(ref_);
+  events_.OnLeader(ref_.group, {self_, static_cast<int32_t>(replica_.soft_state().term.value)});
+  events_.OnReady(ref_.group);
 }
 
 }  // namespace chronik::partition

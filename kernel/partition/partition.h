@@ -19,6 +19,7 @@
 #include "kernel/model/transaction_requests.h"
 #include "kernel/partition/log_compaction.h"
 #include "kernel/partition/log_start.h"
+#include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
 #include "kernel/partition/refused_batches.h"
 #include "kernel/partition/transaction_gate.h"
@@ -30,20 +31,6 @@
 #include "kernel/replica/state_machine.h"
 
 namespace chronik::partition {
-
-// What a partition tells its shard.
-class PartitionEvents {
- public:
-  virtual ~PartitionEvents() = default;
-  virtual void OnLeader(const model::PartitionRef& partition, model::LeaderInfo leader) = 0;
-  virtual void OnReady(const model::PartitionRef& partition) = 0;
-  // The leader's word on who is in sync, itself included, ascending.
-  virtual void OnInSync(const model::PartitionRef& partition, int32_t epoch, std::vector<NodeId> in_sync) = 0;
-  // While it moves: those that shall vote do, and nobody else. Repeated until SetMembers says that it moves no more.
-  virtual void OnSettled(const model::PartitionRef& partition, uint32_t move) = 0;
-  // It leads since that term, and is to change who votes. Repeated until ConfirmMembers.
-  virtual void OnMembersInDoubt(const model::PartitionRef& partition, Term led) = 0;
-};
 
 // Woken once when a partition gets more committed data; see Partition::Watch.
 class DataWatcher {

@@ -11,14 +11,13 @@ namespace {
 constexpr Duration kExpiryCheckInterval = std::chrono::milliseconds(250);
 
 void CheckExpiry(ShardState& home) {
-  home.produce_timer = 0;
   const Instant now = home.executor.Now();
   for (auto at = home.produces.begin(); at != home.produces.end();) {
     const std::shared_ptr<ProduceOperation> operation = *at++;  // Expire takes it off the list
     if (operation->IsOverdue(now)) operation->Expire();
   }
   if (!home.produces.empty()) {
-    home.produce_timer = home.executor.Schedule(kExpiryCheckInterval, [&home] { CheckExpiry(home); });
+    home.produce_timer.Start(kExpiryCheckInterval, [&home] { CheckExpiry(home); });
   }
 }
 
@@ -55,8 +54,8 @@ void ProduceOperation::Start() {
     return;
   }
   listed_ = home_.produces.insert(home_.produces.end(), self);
-  if (home_.produce_timer == 0) {
-    home_.produce_timer = home_.executor.Schedule(kExpiryCheckInterval, [&home = home_] { CheckExpiry(home); });
+  if (!home_.produce_timer.pending()) {
+    home_.produce_timer.Start(kExpiryCheckInterval, [&home = home_] { CheckExpiry(home); });
   }
 }
 

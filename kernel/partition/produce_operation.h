@@ -9,21 +9,9 @@
 
 #include "kernel/base/async.h"
 #include "kernel/model/data_requests.h"
-#include "kernel/partition/shard_state.h"
+#include "kernel/partition/shard_map.h"
 
 namespace chronik::partition {
-
-// Which shard serves a group.
-class ShardMap {
- public:
-  explicit ShardMap(std::vector<std::unique_ptr<ShardState>>& shards) : shards_(shards) {}
-  ShardState& of(GroupId group) const { return *shards_[group.value % shards_.size()]; }
-  ShardState& at(ShardId id) const { return *shards_[id.value]; }
-  size_t size() const { return shards_.size(); }
-
- private:
-  std::vector<std::unique_ptr<ShardState>>& shards_;
-};
 
 class ProduceOperation : public std::enable_shared_from_this<ProduceOperation> {
  public:

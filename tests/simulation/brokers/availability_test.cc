@@ -63,7 +63,7 @@ class Writer {
     if (leader_) return Send();
     Node* const node = cluster_.serving(caller_.AnySlot());
     if (node == nullptr) return;
-    const NodeId leader = node->broker().leader(kShardZero, partition_.group).leader;
+    const NodeId leader = node->broker().on(kShardZero).cluster.leader(partition_.group).leader;
     if (leader != NodeId(0)) leader_ = leader.value - 1;
   }
 
@@ -88,9 +88,9 @@ class Writer {
       model::ProduceRequest request;
       request.timeout = kRequestTimeout;
       request.items.push_back({partition, builder.Build()});
-      node.broker().Produce(here, std::move(request), [respond](std::vector<model::ProduceOutcome> outcomes) mutable {
-        respond(!outcomes[0].error);
-      });
+      node.broker().on(here).data.Produce(
+          std::move(request),
+          [respond](std::vector<model::ProduceOutcome> outcomes) mutable { respond(!outcomes[0].error); });
     };
     caller_.Call<bool>(*leader_, caller_.AnyShard(), kRequestTimeout, produce,
                        [this, request = request_](const bool* acked) {
@@ -138,9 +138,10 @@ class AvailabilityTest : public testing::TestWithParam<uint64_t> {
     cluster_->Start();
     Poll();
     Await([&] { return cluster_->Settled(); });
-    broker::LocalBroker& first = cluster_->serving(0)->broker();
+    broker::BrokerNode& first = cluster_->serving(0)->broker();
     cluster_->serving(0)->shard(kShardZero).Post([&first, partitions] {
-      first.CreateTopics(kShardZero, {{"t", partitions, 3, {}, {}}}, false, kRequestTimeout, [](const auto&) {});
+      first.on(kShardZero).topics.CreateTopics({{"t", partitions, 3, {}, {}}}, false, kRequestTimeout, [](const auto&) {
+      });
     });
     Await([&] { return (topic_ = cluster_->NewestImage()->FindTopic("t")) && cluster_->Settled(); });
   }
@@ -180,7 +181,7 @@ class AvailabilityTest : public testing::TestWithParam<uint64_t> {
   }
 
   model::LeaderInfo LeaderSeenBy(size_t slot, size_t partition) {
-    return cluster_->serving(slot)->broker().leader(kShardZero, topic_->partitions[partition].group);
+    return cluster_->serving(slot)->broker().on(kShardZero).cluster.leader(topic_->partitions[partition].group);
   }
   size_t LeaderSlot(size_t partition) { return LeaderSeenBy(0, partition).leader.value - 1; }
   size_t Next(size_t slot) const { return (slot + 1) % cluster_->size(); }
@@ -337,7 +338,7 @@ TEST_P(AvailabilityTest, DecommissioningLeavesNoGapOfThreeSeconds) {
   const Instant began = scheduler_.Now();
   Node* const other = cluster_->serving(Next(slot));
   other->shard(kShardZero).Post([other, leaving] {
-    other->broker().SetBrokerLeaving(leaving, true, kRequestTimeout, [](const Status&) {});
+    other->broker().admin().SetBrokerLeaving(leaving, true, kRequestTimeout, [](const Status&) {});
   });
   Await([&] { return cluster_->NewestImage()->FindBroker(leaving) == nullptr; });
   scheduler_.RunFor(seconds(1));

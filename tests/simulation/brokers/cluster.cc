@@ -101,7 +101,7 @@ metadata::ImagePtr Cluster::NewestImage() {
   for (size_t i = 0; i < size(); ++i) {
     Node* const n = serving(i);
     if (n == nullptr) continue;
-    metadata::ImagePtr image = n->broker().image(ShardId(0));
+    metadata::ImagePtr image = n->broker().on(ShardId(0)).cluster.image();
     if (image && (!newest || image->version() > newest->version())) newest = std::move(image);
   }
   return newest;
@@ -121,7 +121,7 @@ std::string Cluster::WhyNotSettled() {
   const metadata::ImagePtr image = NewestImage();
   if (!image || image->broker_count() != size()) return "not all brokers are registered";
   for (size_t i = 0; i < size(); ++i) {
-    if (serving(i)->broker().image(ShardId(0))->version() != image->version())
+    if (serving(i)->broker().on(ShardId(0)).cluster.image()->version() != image->version())
       return "broker " + std::to_string(i + 1) + " does not have the newest metadata";
   }
   std::vector<ReplicaId> voters;
@@ -179,7 +179,7 @@ void Cluster::CheckImages() {
   for (size_t i = 0; i < size(); ++i) {
     Node* const n = serving(i);
     if (n == nullptr) continue;
-    const metadata::ImagePtr image = n->broker().image(ShardId(0));
+    const metadata::ImagePtr image = n->broker().on(ShardId(0)).cluster.image();
     const auto [known, added] = images_.try_emplace(image->version(), image);
     if (!added && known->second != image && !(*known->second == *image)) {
       Violate("metadata: broker " + std::to_string(i + 1) + " has another version " + std::to_string(image->version()) +
@@ -202,7 +202,7 @@ std::string Cluster::Describe() {
     Node* const n = node(i);
     out << "broker " << i + 1 << (n == nullptr ? ": down" : n->serving() ? ": serves" : ": starts");
     if (n != nullptr && n->serving()) {
-      out << ", metadata " << n->broker().image(ShardId(0))->version();
+      out << ", metadata " << n->broker().on(ShardId(0)).cluster.image()->version();
       const auto show = [&](GroupId group) {
         const replica::Replica* r = n->broker().replica(group);
         if (r == nullptr || r->raft() == nullptr) return;

@@ -173,8 +173,8 @@ bool Faults::Transfer() {
   operator_.Call<Status>(
       AnySlot(), kHome, seconds(2),
       [name = topic.name, partition, to = NodeId(AnySlot() + 1)](Node& node, ShardId, auto answer) {
-        node.broker().TransferLeadership(name, partition, to, seconds(1),
-                                         [answer](const Result<model::LeaderInfo>&) mutable { answer(Status()); });
+        node.broker().admin().TransferLeadership(
+            name, partition, to, seconds(1), [answer](const Result<model::LeaderInfo>&) mutable { answer(Status()); });
       },
       [](const Status*) {});
   return true;
@@ -212,7 +212,8 @@ void Faults::Ask(size_t slot, bool leave) {
   operator_.Call<Status>(
       AnySlot(), kHome, seconds(3),
       [id = NodeId(slot + 1), leave](Node& node, ShardId, auto answer) {
-        node.broker().SetBrokerLeaving(id, leave, seconds(2), [answer](Status status) mutable { answer(status); });
+        node.broker().admin().SetBrokerLeaving(id, leave, seconds(2),
+                                               [answer](Status status) mutable { answer(status); });
       },
       [this](const Status* status) {
         asked_ = false;

@@ -71,7 +71,7 @@ Status Node::OpenParts() {
   life_ = *life;
   CHRONIK_RETURN_IF_ERROR(log_->Attach(store_->table(), store_->self()));
   CHRONIK_RETURN_IF_ERROR(store_->Start(log_->sink()));
-  broker_ = std::make_unique<broker::LocalBroker>(MakeSettings(), MakeEnvironment());
+  broker_ = std::make_unique<broker::BrokerNode>(MakeSettings(), MakeEnvironment());
   return broker_->links()->Attach(Endpoint::table(), &endpoint_);
 }
 
@@ -107,8 +107,8 @@ model::Settings Node::MakeSettings() const {
   return settings;
 }
 
-broker::LocalBroker::Environment Node::MakeEnvironment() {
-  broker::LocalBroker::Environment environment;
+broker::BrokerNode::Environment Node::MakeEnvironment() {
+  broker::BrokerNode::Environment environment;
   for (const auto& shard : shards_) environment.shards.push_back(shard.get());
   environment.control = &control_;
   environment.store = log_.get();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One process of a whole broker: what kernel/main/node.cc puts together, but for the sockets. A LocalBroker with its
+// One process of a whole broker: what kernel/main/node.cc puts together, but for the sockets. A BrokerNode with its
 // metadata group and its partitions, over the log_wal plugin on a simulated disk and over a simulated transport.
 //
 // A killed process is cut off from network and disk at once. What it still does nobody sees; it is then taken down in
@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/broker/local_broker.h"
+#include "kernel/broker/broker_node.h"
 #include "tests/simulation/brokers/transport.h"
 #include "tests/simulation/executor.h"
 #include "tests/simulation/sim_store.h"
@@ -51,7 +51,7 @@ class Node {
   bool dead() const { return dead_; }
   // It has joined the cluster, and clients may ask it.
   bool serving() const { return serving_ && !dead_; }
-  broker::LocalBroker& broker() { return *broker_; }
+  broker::BrokerNode& broker() { return *broker_; }
   SimExecutor& shard(ShardId id) { return *shards_[id.value]; }
   const model::Life& life() const { return life_; }
 
@@ -59,7 +59,7 @@ class Node {
   void Open();  // on the control thread
   Status OpenParts();
   model::Settings MakeSettings() const;
-  broker::LocalBroker::Environment MakeEnvironment();
+  broker::BrokerNode::Environment MakeEnvironment();
   void OnStarted(const Status& status);
   void Fatal(const Error& error);
   bool Quiet() const;
@@ -79,7 +79,7 @@ class Node {
   Endpoint endpoint_;
   std::unique_ptr<SimStore> store_;
   std::unique_ptr<log::LogStore> log_;
-  std::unique_ptr<broker::LocalBroker> broker_;
+  std::unique_ptr<broker::BrokerNode> broker_;
   model::Life life_;  // as it is on the disk
   bool opening_ = true;
   bool started_ = false;  // the broker called back

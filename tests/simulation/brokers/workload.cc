@@ -98,10 +98,10 @@ void Workload::CreateTopic() {
   admin_.Call<Answer>(
       admin_.AnySlot(), kHome, kPatience,
       [wanted](Node& node, ShardId here, auto answer) {
-        node.broker().CreateTopics(here, {wanted}, false, kTimeout,
-                                   [&node, here, answer](std::vector<model::CreateTopicOutcome> outcomes) mutable {
-                                     answer({std::move(outcomes[0]), node.broker().image(here), node.boot()});
-                                   });
+        node.broker().on(here).topics.CreateTopics(
+            {wanted}, false, kTimeout, [&node, here, answer](std::vector<model::CreateTopicOutcome> outcomes) mutable {
+              answer({std::move(outcomes[0]), node.broker().on(here).cluster.image(), node.boot()});
+            });
       },
       [this, topic](const Answer* answer) { OnCreated(topic, answer); });
 }
@@ -158,10 +158,10 @@ void Workload::DeleteTopic(const TopicState& topic) {
   admin_.Call<Answer>(
       admin_.AnySlot(), kHome, kPatience,
       [id = topic->made->id](Node& node, ShardId here, auto answer) {
-        node.broker().DeleteTopics(here, {id}, kTimeout,
-                                   [&node, here, answer](std::vector<std::optional<Error>> outcomes) mutable {
-                                     answer({std::move(outcomes[0]), node.broker().image(here), node.boot()});
-                                   });
+        node.broker().on(here).topics.DeleteTopics(
+            {id}, kTimeout, [&node, here, answer](std::vector<std::optional<Error>> outcomes) mutable {
+              answer({std::move(outcomes[0]), node.broker().on(here).cluster.image(), node.boot()});
+            });
       },
       [this, topic, first](const Answer* answer) { OnDeleted(topic, answer, first); });
 }
@@ -185,8 +185,9 @@ void Workload::ReadMetadata() {
   admin_.Call<metadata::ImagePtr>(
       admin_.AnySlot(), shard, kPatience,
       [this](Node& node, ShardId here, auto answer) {
-        for (const auto& producer : producers_) Turn(&producer->slot, node.broker().leader(here, producer->group));
-        answer(node.broker().image(here));
+        for (const auto& producer : producers_)
+          Turn(&producer->slot, node.broker().on(here).cluster.leader(producer->group));
+        answer(node.broker().on(here).cluster.image());
       },
       [this](const metadata::ImagePtr* image) {
         if (image && *image) CheckView(**image);
@@ -221,7 +222,7 @@ void Workload::AskId(const std::shared_ptr<Producer>& producer) {
   admin_.Call<Answer>(
       admin_.AnySlot(), admin_.AnyShard(), kPatience,
       [](Node& node, ShardId here, auto answer) {
-        node.broker().AllocateProducerId(here, [answer](Answer id) mutable { answer(std::move(id)); });
+        node.broker().on(here).transactions.AllocateProducerId([answer](Answer id) mutable { answer(std::move(id)); });
       },
       [this, producer](const Answer* id) {
         producer->asking_id = false;
@@ -270,15 +271,15 @@ void Workload::Send(const std::shared_ptr<Producer>& producer, const std::shared
           Node& node, ShardId here, auto answer) {
         model::ProduceRequest request;
         request.timeout = kTimeout;
-        if (!node.broker().image(here)->FindTopic(ref.topic)) {
+        if (!node.broker().on(here).cluster.image()->FindTopic(ref.topic)) {
           model::ProduceOutcome unknown;
           unknown.error = Error{ErrorCode::kUnknownTopicId, "not here yet, or not any more"};
           return answer(std::move(unknown));
         }
         request.items.push_back({ref, Build(batch->numbers, id, batch->base_sequence, node.process().WallNow())});
-        node.broker().Produce(here, std::move(request), [answer](std::vector<model::ProduceOutcome> outcomes) mutable {
-          answer(std::move(outcomes[0]));
-        });
+        node.broker().on(here).data.Produce(
+            std::move(request),
+            [answer](std::vector<model::ProduceOutcome> outcomes) mutable { answer(std::move(outcomes[0])); });
       },
       [this, producer, batch, slot, first](const model::ProduceOutcome* outcome) {
         OnProduced(producer, batch, slot, first, outcome);
@@ -340,7 +341,7 @@ void Workload::Fetch(const std::shared_ptr<Consumer>& consumer) {
   consuming_.Call<Answer>(
       slot, consuming_.AnyShard(), kPatience,
       [request](Node& node, ShardId here, auto answer) {
-        node.broker().Fetch(here, request, [&node, answer](std::vector<model::FetchOutcome> outcomes) mutable {
+        node.broker().on(here).data.Fetch(request, [&node, answer](std::vector<model::FetchOutcome> outcomes) mutable {
           answer({std::move(outcomes[0]), nullptr, node.boot()});
         });
       },

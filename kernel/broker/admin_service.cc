@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/broker/admin_service.h"
+
+#include <utility>
+
+namespace chronik::broker {
+
+void AdminService::DescribeCluster(Callback<model::ClusterReport> done) {
+  executor_.Post([this, done = std::move(done)]() mutable { done(controller_.reporter().DescribeCluster()); });
+}
+
+void AdminService::DescribePartitions(const std::string& topic,
+                                      Callback<Result<std::vector<model::PartitionReport>>> done) {
+  executor_.Post([this, topic, done = std::move(done)]() mutable {
+    controller_.reporter().DescribePartitions(topic, std::move(done));
+  });
+}
+
+void AdminService::TransferLeadership(const std::string& topic, PartitionId partition, NodeId to,
+                                      std::chrono::milliseconds timeout, LeaderCallback done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.transfers().Transfer(topic, partition, to, timeout, std::move(done));
+  });
+}
+
+void AdminService::RecoverPartition(const std::string& topic, PartitionId partition, bool accept_loss,
+                                    LeaderCallback done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.recovery().RecoverPartition(topic, partition, accept_loss, std::move(done));
+  });
+}
+
+void AdminService::RecoverMetadata(bool accept_loss, LeaderCallback done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.recovery().RecoverMetadata(accept_loss, std::move(done));
+  });
+}
+
+void AdminService::SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds timeout,
+                                    Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.decommissioner().SetLeaving(node, leaving, timeout, std::move(done));
+  });
+}
+
+}  // namespace chronik::broker

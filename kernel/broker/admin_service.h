@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Implements Admin: takes each call from any thread to the controller's service on shard 0.
+#pragma once
+
+#include <string>
+
+#include "kernel/broker/admin.h"
+#include "kernel/controller/controller.h"
+
+namespace chronik::broker {
+
+class AdminService final : public Admin {
+ public:
+  using LeaderCallback = Callback<Result<model::LeaderInfo>>;
+
+  explicit AdminService(controller::Controller& controller)
+      : controller_(controller), executor_(controller.context().executor) {}
+
+  void DescribeCluster(Callback<model::ClusterReport> done) override;
+  void DescribePartitions(const std::string& topic,
+                          Callback<Result<std::vector<model::PartitionReport>>> done) override;
+  void TransferLeadership(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
+                          LeaderCallback done) override;
+  void RecoverPartition(const std::string& topic, PartitionId partition, bool accept_loss,
+                        LeaderCallback done) override;
+  void RecoverMetadata(bool accept_loss, LeaderCallback done) override;
+  void SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds timeout, Callback<Status> done) override;
+
+ private:
+  controller::Controller& controller_;
+  Executor& executor_;
+};
+
+}  // namespace chronik::broker

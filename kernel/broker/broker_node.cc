@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/broker/broker_node.h"
+
+#include <utility>
+
+#include "kernel/base/gather.h"
+#include "kernel/broker/admin_service.h"
+#include "kernel/broker/shard_control_plane.h"
+#include "kernel/broker/shard_coordinators.h"
+#include "kernel/broker/shard_data_plane.h"
+#include "kernel/partition/partition_listeners.h"
+
+namespace chronik::broker {
+namespace {
+
+using ShardStates = std::vector<std::unique_ptr<partition::ShardState>>;
+
+ShardStates MakeShards(const model::Settings& settings, const std::vector<Executor*>& executors) {
+  CHRONIK_CHECK(!executors.empty()) << "a broker needs a shard";
+  ShardStates shards;
+  for (Executor* executor : executors) {
+    shards.push_back(
+        std::make_unique<partition::ShardState>(ShardId(shards.size()), *executor, settings, executors.size()));
+  }
+  return shards;
+}
+
+}  // namespace
+
+struct ShardInterfaces {
+  ShardInterfaces(controller::Controller& controller, coordinator::Coordinators& all, ShardId id)
+      : control(controller, id), data(controller.context().shards, id), coordinators(controller, all, id) {}
+
+  ShardControlPlane control;
+  ShardDataPlane data;
+  ShardCoordinators coordinators;
+  Broker broker{control, data, control, coordinators, coordinators};
+};
+
+// In the order of construction.
+struct BrokerNode::Parts {
+  Parts(model::Settings given, Environment process, partition::TransactionMarkers* marker_writer)
+      : settings(std::move(given)), environment(std::move(process)), coordinators(controller, marker_writer) {}
+
+  const model::Settings settings;
+  Environment environment;
+  partition::RaftMetrics metrics{environment.metrics, settings.node_id};
+  partition::PartitionListeners listeners;
+  const ShardStates shards = MakeShards(settings, environment.shards);
+  partition::PartitionManagers managers;
+  controller::Controller controller{settings, environment, partition::ShardMap(shards), managers, metrics};
+  coordinator::Coordinators coordinators;
+  AdminService admin{controller};
+  std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
+  Executor& home = *environment.shards.front();
+};
+
+BrokerNode::BrokerNode(model::Settings settings, Environment environment, TransactionOverrides overrides)
+    : parts_(std::make_unique<Parts>(std::move(settings), std::move(environment), overrides.markers)) {
+  Parts& p = *parts_;
+  p.listeners.Add(p.coordinators);
+  p.listeners.Add(p.controller.leaders());
+  p.listeners.Add(p.controller.reassignments());
+  for (const auto& shard : p.shards) {
+    p.managers.push_back(std::make_unique<partition::PartitionManager>(
+        *shard, partition::PartitionManager::Dependencies{
+                    .settings = p.settings,
+                    .store = *p.environment.store,
+                    .control = *p.environment.control,
+                    .metrics = p.metrics,
+                    .events = p.listeners,
+                    .transactions = overrides.coordinators != nullptr ? *overrides.coordinators : verifier(),
+                    .peers = links() != nullptr ? &links()->peers(shard->id) : nullptr,
+                    .entry_bytes_max = p.controller.context().topic_defaults.entry_bytes_max,
+                    .cleaner_bytes = p.settings.cleaner_memory_bytes / p.shards.size(),
+                    .random_seed = p.environment.random_seed}));
+    p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, shard->id));
+  }
+}
+
+BrokerNode::~BrokerNode() = default;
+
+cluster::Links* BrokerNode::links() const {
+  return parts_->settings.clustered() ? &parts_->controller.context().links : nullptr;
+}
+
+const model::Settings& BrokerNode::settings() const { return parts_->settings; }
+Broker& BrokerNode::on(ShardId shard) const { return parts_->interfaces[shard.value]->broker; }
+Admin& BrokerNode::admin() const { return parts_->admin; }
+
+std::vector<Broker> BrokerNode::on_each_shard() const {
+  std::vector<Broker> all;
+  for (const auto& shard : parts_->interfaces) all.push_back(shard->broker);
+  return all;
+}
+
+void BrokerNode::Start(Callback<Status> done) {
+  parts_->home.Post([this, done = std::move(done)]() mutable { parts_->controller.Start(std::move(done)); });
+}
+
+void BrokerNode::OnDiscovered(const cluster::Discovered& found) { parts_->controller.OnDiscovered(found); }
+
+void BrokerNode::HandOver(Duration timeout, Task done) {
+  parts_->home.Post([this, timeout, done = std::move(done)]() mutable {
+    const Instant deadline = parts_->home.Now() + (parts_->settings.clustered() ? timeout : Duration(0));
+    GatherAll<bool>(
+        parts_->shards.size(), [done = std::move(done)](const auto&) mutable { done(); },
+        [&](size_t i, Callback<bool> slot) {
+          CallOn(parts_->shards[i]->executor, parts_->home, std::move(slot),
+                 [this, i, deadline](auto answer) { HandOverShard(ShardId(i), deadline, std::move(answer)); });
+        });
+  });
+}
+
+// Repeats every tick, because Raft gives up a transfer whose target is late. The coordinators stop at the end: a
+// member could otherwise wait in one for longer than a shutdown may take.
+void BrokerNode::HandOverShard(ShardId shard, Instant deadline, Callback<bool> done) {
+  partition::ShardState& state = *parts_->shards[shard.value];
+  bool leads = false;
+  for (const auto& [group, partition] : state.partitions) leads |= partition->HandOver();
+  if (shard == ShardId(0) && parts_->controller.metadata().group() != nullptr)
+    leads |= parts_->controller.metadata().group()->HandOver();
+  if (!leads || state.executor.Now() >= deadline) {
+    parts_->interfaces[shard.value]->coordinators.Stop();
+    return done(true);
+  }
+  state.executor.Schedule(parts_->settings.tick, [this, shard, deadline, done = std::move(done)]() mutable {
+    HandOverShard(shard, deadline, std::move(done));
+  });
+}
+
+void BrokerNode::Stop(Task done) {
+  Parts& p = *parts_;
+  p.home.Post([&p, done = std::move(done)]() mutable {
+    const auto stopped = std::make_shared<Gather<bool>>(
+        p.shards.size() + 1,
+        [&p, done = std::move(done)](const auto&) mutable { p.environment.control->Post(std::move(done)); });
+    p.controller.Stop([slot = stopped->Slot(p.shards.size())]() mutable { slot(true); });
+    for (size_t i = 0; i < p.shards.size(); ++i) {
+      CallOn(p.shards[i]->executor, p.home, stopped->Slot(i), [&p, i](auto answer) {
+        p.interfaces[i]->coordinators.Stop();
+        p.managers[i]->Stop([answer = std::move(answer)]() mutable { answer(true); });
+      });
+    }
+  });
+}
+
+const replica::Replica* BrokerNode::replica(GroupId group) const {
+  if (group == kMetaGroup) {
+    const controller::MetadataGroup* const metadata = parts_->controller.metadata().group();
+    return metadata != nullptr ? &metadata->replica() : nullptr;
+  }
+  const partition::Partition* const partition = partition::ShardMap(parts_->shards).of(group).Find(group);
+  return partition != nullptr ? &partition->replica() : nullptr;
+}
+
+size_t BrokerNode::partition_count(ShardId shard) const { return parts_->shards[shard.value]->partitions.size(); }
+partition::TransactionMarkers& BrokerNode::markers() const { return parts_->coordinators.markers(); }
+partition::TransactionCoordinators& BrokerNode::verifier() const { return parts_->coordinators.verifier(); }
+
+}  // namespace chronik::broker

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/broker/shard_data_plane.h"
+
+#include <iterator>
+#include <memory>
+#include <utility>
+
+#include "kernel/base/gather.h"
+#include "kernel/partition/fetch_operation.h"
+#include "kernel/partition/produce_operation.h"
+
+namespace chronik::broker {
+namespace {
+
+GroupId GroupOf(const model::PartitionRef& partition) { return partition.group; }
+GroupId GroupOf(const auto& item) { return item.partition.group; }
+
+template <class Outcome>
+Outcome NotLeader(const char* why) {
+  Outcome outcome;
+  outcome.error = Error{ErrorCode::kNotLeader, why};
+  return outcome;
+}
+
+}  // namespace
+
+void ShardDataPlane::Produce(model::ProduceRequest request, Callback<std::vector<model::ProduceOutcome>> done) {
+  CHRONIK_CHECK_THREAD(here_.executor);
+  std::make_shared<partition::ProduceOperation>(shards_, here_, std::move(request), std::move(done))->Start();
+}
+
+void ShardDataPlane::Fetch(model::FetchRequest request, Callback<std::vector<model::FetchOutcome>> done) {
+  CHRONIK_CHECK_THREAD(here_.executor);
+  std::make_shared<partition::FetchOperation>(shards_, here_, std::move(request), std::move(done))->Start();
+}
+
+// Calls `ask(partition, item, answer)` on the shard of each item whose partition is open.
+template <class Item, class Outcome, class Ask>
+void ShardDataPlane::Scatter(const std::vector<Item>& items, Callback<std::vector<Outcome>> done, Ask ask) {
+  CHRONIK_CHECK_THREAD(here_.executor);
+  if (items.empty()) return AnswerOn(here_.executor, std::move(done))({});
+  GatherAll(items.size(), std::move(done), [&](size_t i, Callback<Outcome> slot) {
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the callback frees its heap storage
+    shards_.Post(GroupOf(items[i]), [item = items[i], ask, answer = AnswerOn(here_.executor, std::move(slot))](
+                                        partition::Partition* partition) mutable {
+      if (partition != nullptr) return ask(*partition, item, std::move(answer));
+      answer(NotLeader<Outcome>("the partition is not open on this broker"));
+    });
+  });
+}
+
+void ShardDataPlane::ListOffsets(std::vector<model::ListOffsetItem> items,
+                                 Callback<std::vector<model::ListOffsetOutcome>> done) {
+  Scatter(items, std::move(done),
+          [](auto& partition, const auto& item, auto answer) { partition.ListOffset(item, std::move(answer)); });
+}
+
+void ShardDataPlane::OffsetForLeaderEpoch(std::vector<model::EpochQuery> items,
+                                          Callback<std::vector<model::EpochOutcome>> done) {
+  Scatter(items, std::move(done),
+          [](auto& partition, const auto& item, auto answer) { answer(partition.OffsetForLeaderEpoch(item)); });
+}
+
+void ShardDataPlane::DeleteRecords(std::vector<model::DeleteRecordsItem> items,
+                                   Callback<std::vector<model::DeleteRecordsOutcome>> done) {
+  Scatter(items, std::move(done), [](auto& partition, const auto& item, auto answer) {
+    partition.DeleteRecords(item.before, std::move(answer));
+  });
+}
+
+void ShardDataPlane::DescribeProducers(std::vector<model::PartitionRef> partitions,
+                                       Callback<std::vector<model::ProducersOutcome>> done) {
+  Scatter(partitions, std::move(done), [](auto& partition, const auto&, auto answer) {
+    if (partition.replica().is_ready()) return answer({std::nullopt, partition.DescribeProducers()});
+    answer(NotLeader<model::ProducersOutcome>("this broker does not lead the partition"));
+  });
+}
+
+void ShardDataPlane::SizesOfReplicas(Callback<std::vector<model::ReplicaSize>> done) {
+  using Sizes = std::vector<model::ReplicaSize>;
+  auto concatenate = [done = std::move(done)](std::vector<Sizes> by_shard) mutable {
+    Sizes all;
+    for (Sizes& sizes : by_shard) std::move(sizes.begin(), sizes.end(), std::back_inserter(all));
+    done(std::move(all));
+  };
+  GatherAll<Sizes>(shards_.size(), std::move(concatenate), [this](size_t i, Callback<Sizes> slot) {
+    const partition::ShardState& shard = shards_.at(ShardId(i));
+    CallOn(shard.executor, here_.executor, std::move(slot), [&shard](auto answer) {
+      Sizes sizes;
+      for (const auto& [group, partition] : shard.partitions)
+        sizes.push_back({partition->topic(), partition->ref().partition, partition->replica().log_bytes()});
+      answer(std::move(sizes));
+    });
+  });
+}
+
+}  // namespace chronik::broker

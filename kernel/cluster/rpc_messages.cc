@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/cluster/rpc_messages.h"
+
+#include <algorithm>
+#include <string>
+
+namespace chronik::cluster {
+namespace {
+
+constexpr size_t kHostBytesMax = 255;
+constexpr size_t kNameBytesMax = 32767;
+constexpr uint64_t kTransferMillisecondsMax = 600'000;
+constexpr size_t kMarkersMax = 1 << 20;
+constexpr size_t kMarkerBytes = 16 + 4 + 8 + 8 + 2 + 4 + 1;
+
+constexpr uint8_t kMarkerCommits = 1;
+constexpr uint8_t kMarkerEpochIsNew = 2;  // not in kWriteMarkersV1
+
+uint64_t TakeAtMost(WireReader& in, uint64_t most) {
+  const uint64_t value = in.TakeVarint();
+  if (value <= most) return value;
+  in.Fail();
+  return 0;
+}
+
+// Every element takes at least one byte, which bounds what a count can allocate.
+size_t TakeLength(WireReader& in) { return TakeAtMost(in, in.left()); }
+int32_t TakeEpoch(WireReader& in) { return static_cast<int32_t>(TakeAtMost(in, INT32_MAX)); }
+void PutEpoch(WireWriter& out, int32_t epoch) { out.PutVarint(static_cast<uint64_t>(epoch)); }
+
+template <class IdType>
+void PutIds(WireWriter& out, const std::vector<IdType>& ids) {
+  out.PutVarint(ids.size());
+  for (const IdType id : ids) out.PutVarint(id.value);
+}
+
+template <class IdType>
+void TakeIds(WireReader& in, std::vector<IdType>& ids) {
+  for (size_t left = TakeLength(in); left > 0; --left) ids.emplace_back(in.TakeVarint());
+}
+
+}  // namespace
+
+void Write(WireWriter&, const Empty&) {}
+void Read(WireReader&, Empty&) {}
+
+void Write(WireWriter& out, const Proposed& message) {
+  out.PutVarint(message.entry.index.value);
+  out.PutVarint(message.entry.term.value);
+}
+
+void Read(WireReader& in, Proposed& message) {
+  message.entry.index = LogIndex(in.TakeVarint());
+  message.entry.term = Term(in.TakeVarint());
+}
+
+void Write(WireWriter& out, const TransferRequest& message) {
+  out.PutVarint(message.group.value);
+  out.PutVarint(message.to.value);
+  out.PutVarint(static_cast<uint64_t>(message.timeout.count()));
+}
+
+void Read(WireReader& in, TransferRequest& message) {
+  message.group = GroupId(in.TakeVarint());
+  message.to = NodeId(in.TakeVarint());
+  message.timeout = std::chrono::milliseconds(std::min(in.TakeVarint(), kTransferMillisecondsMax));
+}
+
+void Write(WireWriter& out, const LogEnd& message) {
+  out.PutVarint(message.term.value);
+  out.PutVarint(message.index.value);
+}
+
+void Read(WireReader& in, LogEnd& message) {
+  message.term = Term(in.TakeVarint());
+  message.index = LogIndex(in.TakeVarint());
+}
+
+void Write(WireWriter& out, const WriteMarkersRequest& message) {
+  out.PutCount(message.markers.size());
+  for (const model::TransactionMarker& marker : message.markers) {
+    out.Put(marker.partition.topic);
+    out.Put(marker.partition.partition);
+    out.Put(marker.partition.group);
+    out.Put(marker.producer_id);
+    out.Put(marker.producer_epoch);
+    out.Put(marker.coordinator_epoch);
+    out.Put(static_cast<uint8_t>((marker.commit ? kMarkerCommits : 0) | (marker.epoch_is_new ? kMarkerEpochIsNew : 0)));
+  }
+}
+
+void Read(WireReader& in, WriteMarkersRequest& message) {
+  message.markers.resize(in.TakeCount(kMarkersMax, kMarkerBytes));
+  for (model::TransactionMarker& marker : message.markers) {
+    marker.partition.topic = in.TakeTopicId();
+    marker.partition.partition = in.TakeId<PartitionId>();
+    marker.partition.group = in.TakeId<GroupId>();
+    marker.producer_id = in.TakeId<ProducerId>();
+    marker.producer_epoch = in.Take<int16_t>();
+    marker.coordinator_epoch = in.Take<int32_t>();
+    const auto flags = in.Take<uint8_t>();
+    marker.commit = (flags & kMarkerCommits) != 0;
+    marker.epoch_is_new = (flags & kMarkerEpochIsNew) != 0;
+  }
+}
+
+void Write(WireWriter& out, const WriteMarkersResponse& message) {
+  out.PutCount(message.errors.size());
+  for (const auto& error : message.errors) out.Put(error ? ErrorCodeName(error->code) : std::string_view());
+}
+
+void Read(WireReader& in, WriteMarkersResponse& message) {
+  message.errors.resize(in.TakeCount(kMarkersMax, sizeof(uint32_t)));
+  for (auto& error : message.errors) {
+    const std::string code = in.TakeString(kNameBytesMax);
+    if (!code.empty()) error = Error{ErrorCodeNamed(code), ""};
+  }
+}
+
+void Write(WireWriter& out, const LeadersNotice& message) {
+  for (const auto& [group, epoch] : message.epochs) {
+    out.PutVarint(group.value);
+    PutEpoch(out, epoch);
+  }
+}
+
+void Read(WireReader& in, LeadersNotice& message) {
+  while (in.ok() && in.left() > 0) {
+    const GroupId group(in.TakeVarint());
+    message.epochs[group] = TakeEpoch(in);
+  }
+}
+
+void Write(WireWriter& out, const InSyncNotice& message) {
+  out.PutVarint(message.group.value);
+  PutEpoch(out, message.epoch);
+  for (const NodeId node : message.nodes) out.PutVarint(node.value);
+}
+
+void Read(WireReader& in, InSyncNotice& message) {
+  message.group = GroupId(in.TakeVarint());
+  message.epoch = TakeEpoch(in);
+  while (in.ok() && in.left() > 0) message.nodes.emplace_back(in.TakeVarint());
+}
+
+void Write(WireWriter& out, const RetiredNotice& message) { out.PutVarint(message.generation); }
+void Read(WireReader& in, RetiredNotice& message) { message.generation = in.TakeVarint(); }
+
+void Write(WireWriter& out, const model::JoinRequest& message) {
+  out.Put(message.incarnation);
+  out.Put(message.host);
+  out.Put(message.port);
+  out.Put(message.rack);
+  out.Put(message.rpc_address);
+}
+
+void Read(WireReader& in, model::JoinRequest& message) {
+  message.incarnation = in.Take<uint64_t>();
+  message.host = in.TakeString(kHostBytesMax);
+  message.port = in.Take<uint16_t>();
+  message.rack = in.TakeString(kHostBytesMax);
+  message.rpc_address = in.TakeString(kHostBytesMax);
+}
+
+void Write(WireWriter& out, const model::JoinResponse& message) {
+  out.Put(static_cast<uint8_t>(message.standing));
+  if (message.standing != model::JoinResponse::Standing::kMember) return PutIds(out, message.founders);
+  out.PutVarint(message.generation);
+}
+
+void Read(WireReader& in, model::JoinResponse& message) {
+  using Standing = model::JoinResponse::Standing;
+  message.standing = static_cast<Standing>(in.Take<uint8_t>());
+  if (message.standing > Standing::kMember) return in.Fail();
+  if (message.standing != Standing::kMember) return TakeIds(in, message.founders);
+  message.generation = static_cast<uint32_t>(TakeAtMost(in, UINT32_MAX));
+}
+
+void Write(WireWriter& out, const model::LeaderInfo& message) {
+  out.PutVarint(message.leader.value);
+  PutEpoch(out, message.epoch);
+}
+
+void Read(WireReader& in, model::LeaderInfo& message) {
+  message.leader = NodeId(in.TakeVarint());
+  message.epoch = TakeEpoch(in);
+}
+
+void Write(WireWriter& out, const model::QuorumReport& message) {
+  Write(out, message.leader);
+  out.PutVarint(message.commit_index.value);
+  out.PutVarint(message.members.size());
+  for (const model::QuorumMember& member : message.members) {
+    out.PutVarint(member.node.value);
+    out.PutVarint(member.match.value);
+    out.PutVarint(member.votes ? 1 : 0);
+    out.PutVarint(static_cast<uint64_t>(member.caught_up_ms) + 1);
+  }
+}
+
+void Read(WireReader& in, model::QuorumReport& message) {
+  Read(in, message.leader);
+  message.commit_index = LogIndex(in.TakeVarint());
+  message.members.resize(TakeLength(in));
+  for (model::QuorumMember& member : message.members) {
+    member.node = NodeId(in.TakeVarint());
+    member.match = LogIndex(in.TakeVarint());
+    member.votes = in.TakeVarint() != 0;
+    member.caught_up_ms = static_cast<int64_t>(in.TakeVarint() - 1);
+  }
+}
+
+void Write(WireWriter& out, const model::TransactionQuestion& message) {
+  out.Put(message.transactional_id);
+  out.Put(message.producer_id);
+  out.Put(message.producer_epoch);
+  out.Put(message.topic);
+  out.Put(message.partition);
+  out.Put(static_cast<uint8_t>(message.add));
+}
+
+void Read(WireReader& in, model::TransactionQuestion& message) {
+  message.transactional_id = in.TakeString(kNameBytesMax);
+  message.producer_id = in.TakeId<ProducerId>();
+  message.producer_epoch = in.Take<int16_t>();
+  message.topic = in.TakeTopicId();
+  message.partition = in.TakeId<PartitionId>();
+  message.add = in.Take<uint8_t>() != 0;
+}
+
+}  // namespace chronik::cluster

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// The payloads of requests, responses and notices between nodes (calls.h). Released encodings never change; the test
+// holds their bytes.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "kernel/base/bytes.h"
+#include "kernel/base/result.h"
+#include "kernel/base/wire.h"
+#include "kernel/model/join.h"
+#include "kernel/model/partition_ref.h"
+#include "kernel/model/reports.h"
+#include "kernel/model/transaction_requests.h"
+#include "kernel/raft/types.h"
+
+namespace chronik::cluster {
+
+struct Empty {};
+
+// Response to kProposeMetadata: where the leader appended the command.
+struct Proposed {
+  raft::EntryId entry;
+};
+
+// Request of kTransferLeadership. The response is the new model::LeaderInfo.
+struct TransferRequest {
+  GroupId group;
+  NodeId to;
+  std::chrono::milliseconds timeout{0};
+};
+
+// Response to kMetadataEnd, ordered as Raft elections compare logs. Zero for a node that has not joined yet.
+struct LogEnd {
+  Term term;
+  LogIndex index;
+  friend auto operator<=>(const LogEnd&, const LogEnd&) = default;
+};
+
+struct WriteMarkersRequest {
+  std::vector<model::TransactionMarker> markers;
+};
+
+// One entry for each marker. Only the code of an error is sent.
+struct WriteMarkersResponse {
+  std::vector<std::optional<Error>> errors;
+};
+
+// Groups that the sender leads, with their epochs. An empty notice asks the receiver for its own.
+struct LeadersNotice {
+  std::map<GroupId, int32_t> epochs;
+};
+
+struct InSyncNotice {
+  GroupId group;
+  int32_t epoch = 0;
+  std::vector<NodeId> nodes;
+};
+
+struct RetiredNotice {
+  uint64_t generation = 0;
+};
+
+#define CHRONIK_RPC_MESSAGE(Message)                   \
+  void Write(WireWriter& out, const Message& message); \
+  void Read(WireReader& in, Message& message)
+
+CHRONIK_RPC_MESSAGE(Empty);
+CHRONIK_RPC_MESSAGE(Proposed);
+CHRONIK_RPC_MESSAGE(TransferRequest);
+CHRONIK_RPC_MESSAGE(LogEnd);
+CHRONIK_RPC_MESSAGE(WriteMarkersRequest);
+CHRONIK_RPC_MESSAGE(WriteMarkersResponse);
+CHRONIK_RPC_MESSAGE(LeadersNotice);
+CHRONIK_RPC_MESSAGE(InSyncNotice);
+CHRONIK_RPC_MESSAGE(RetiredNotice);
+CHRONIK_RPC_MESSAGE(model::JoinRequest);
+CHRONIK_RPC_MESSAGE(model::JoinResponse);
+CHRONIK_RPC_MESSAGE(model::LeaderInfo);
+CHRONIK_RPC_MESSAGE(model::QuorumReport);
+CHRONIK_RPC_MESSAGE(model::TransactionQuestion);
+
+#undef CHRONIK_RPC_MESSAGE
+
+template <class Message>
+Bytes Encode(const Message& message) {
+  WireWriter out;
+  Write(out, message);
+  return Bytes::Copy(out.bytes());
+}
+
+template <class Message>
+Result<Message> Decode(ByteView bytes) {
+  WireReader in(bytes);
+  Message message;
+  Read(in, message);
+  if (!in.done()) return Error{ErrorCode::kInternal, "a message from another node cannot be read"};
+  return message;
+}
+
+}  // namespace chronik::cluster

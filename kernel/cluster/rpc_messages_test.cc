@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: messages keep the bytes that released nodes send and expect. Method: each is encoded, compared, decoded and
+// encoded again; every truncation is decoded.
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "kernel/cluster/rpc_messages.h"
+
+namespace chronik::cluster {
+namespace {
+
+std::string HexOf(ByteView bytes) {
+  std::string text;
+  for (const uint8_t byte : bytes) text += {"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]};
+  return text;
+}
+
+template <class Message>
+void ExpectBytes(const Message& message, std::string hex) {
+  std::erase(hex, ' ');
+  const Bytes bytes = Encode(message);
+  EXPECT_EQ(HexOf(bytes), hex);
+  const Result<Message> decoded = Decode<Message>(bytes);
+  ASSERT_TRUE(decoded.ok()) << hex;
+  EXPECT_EQ(HexOf(Encode(*decoded)), hex);
+  for (size_t size = 0; size < bytes.size(); ++size) {
+    const Result<Message> part = Decode<Message>(bytes.view().first(size));
+    EXPECT_TRUE(!part.ok() || Encode(*part).size() == size) << hex << " cut to " << size;
+  }
+}
+
+const std::string kZeroTopicId(32, '0');
+
+TEST(RpcMessages, Metadata) {
+  ExpectBytes(Proposed{{.index = LogIndex(300), .term = Term(2)}}, "ac02 02");
+  ExpectBytes(LogEnd{Term(2), LogIndex(300)}, "02 ac02");
+  ExpectBytes(model::QuorumReport{{NodeId(1), 2}, LogIndex(3), {{NodeId(4), LogIndex(5), true, -1}}},
+              "01 02 03 01 04 05 01 00");
+  ExpectBytes(RetiredNotice{7}, "07");
+}
+
+TEST(RpcMessages, Join) {
+  using Standing = model::JoinResponse::Standing;
+  ExpectBytes(model::JoinRequest{1, "h", 9092, "r", "a"}, "0100000000000000 0100000068 8423 0100000072 0100000061");
+  ExpectBytes(model::JoinResponse{Standing::kFounding, {NodeId(1), NodeId(2)}, 0}, "01 02 01 02");
+  ExpectBytes(model::JoinResponse{Standing::kMember, {}, 3}, "02 03");
+}
+
+TEST(RpcMessages, Leadership) {
+  ExpectBytes(TransferRequest{GroupId(5), NodeId(2), std::chrono::milliseconds(300)}, "05 02 ac02");
+  ExpectBytes(model::LeaderInfo{NodeId(2), 7}, "02 07");
+  ExpectBytes(LeadersNotice{{{GroupId(5), 1}, {GroupId(6), 2}}}, "05 01 06 02");
+  ExpectBytes(InSyncNotice{GroupId(5), 1, {NodeId(2), NodeId(3)}}, "05 01 02 03");
+}
+
+TEST(RpcMessages, Transactions) {
+  ExpectBytes(model::TransactionQuestion{"t", ProducerId(1), 2, {}, PartitionId(3), true},
+              "0100000074 0100000000000000 0200" + kZeroTopicId + "03000000 01");
+  ExpectBytes(WriteMarkersRequest{{{{{}, PartitionId(1), GroupId(2)}, ProducerId(3), 4, 5, true, true}}},
+              "01000000" + kZeroTopicId + "01000000 0200000000000000 0300000000000000 0400 05000000 03");
+  ExpectBytes(WriteMarkersResponse{{std::nullopt, Error{ErrorCode::kNotLeader, ""}}},
+              "02000000 00000000 0a000000" + HexOf(AsBytes("not leader")));
+}
+
+}  // namespace
+}  // namespace chronik::cluster

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/controller.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/base/log.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kFullDiskWaitAtStart{5};
+constexpr std::chrono::seconds kAddressUpdateTimeout{10};
+
+cluster::Links::Options LinkOptions(const model::Settings& settings, const Environment& environment,
+                                    partition::ShardMap shards, partition::RaftMetrics& metrics) {
+  cluster::Links::Options options;
+  options.self = settings.node_id;
+  options.shards = environment.shards;
+  options.shard_of = [shards](GroupId group) { return shards.of(group).id; };
+  options.backlog_bytes_max = settings.peer_backlog_bytes;
+  options.hello.incarnation = environment.life.incarnation;
+  options.hello.generation = environment.life.generation;
+  options.hello.rpc_address = settings.rpc_address;
+  options.hello.software = environment.software;
+  options.on_dropped = [&metrics](cluster::Lane lane, ErrorCode error) { metrics.OnDropped(lane, error); };
+  return options;
+}
+
+size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store) {
+  const size_t stored = store.caps().max_entry_bytes;
+  return settings.clustered() ? std::min(stored, cluster::Links::entry_bytes_max()) : stored;
+}
+
+}  // namespace
+
+Controller::Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
+                       const partition::PartitionManagers& managers, partition::RaftMetrics& metrics)
+    : links_(LinkOptions(settings, environment, shards, metrics), *this),
+      calls_(*environment.shards.front(), links_),
+      context_{.settings = settings,
+               .environment = environment,
+               .executor = *environment.shards.front(),
+               .shards = shards,
+               .links = links_,
+               .calls = calls_,
+               .topic_defaults = {settings, EntryBytesMax(settings, *environment.store)},
+               .states = std::vector(shards.size(), ClusterState{settings.node_id})},
+      leaders_(context_, metrics),
+      reconciler_(context_, identity_, managers),
+      reporter_(context_, {identity_, metadata_, peers_, membership_, managers}) {
+  CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
+      << "a founder's list has to name it";
+  calls_.Observe([&metrics](cluster::Method method, Duration took, const std::optional<Error>& error) {
+    metrics.OnCall(method, took, error);
+  });
+}
+
+// --- starting and stopping
+
+void Controller::Start(Callback<Status> done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  started_ = std::move(done);
+  peers_.Start();
+  membership_.Start([this](const Result<std::vector<GroupId>>& stored_groups) {
+    stored_groups.ok() ? Serve(*stored_groups) : FinishStart(stored_groups.error());
+  });
+}
+
+void Controller::Serve(const std::vector<GroupId>& stored_groups) {
+  if (!started_) return;  // the start has failed meanwhile
+  context_.phase = Phase::kServing;
+  const metadata::ImagePtr image = metadata_.image();
+  reconciler_.Start(*image, stored_groups);
+  OnImage(image, nullptr);
+  // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
+  if (context_.settings.clustered()) return FinishStart({});
+  std::set<GroupId> groups;
+  image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      if (planner::IsHeldBy(partition, context_.self())) groups.insert(partition.group);
+    }
+  });
+  leaders_.AwaitStartup(std::move(groups), [this](Status status) { FinishStart(std::move(status)); });
+}
+
+void Controller::FinishStart(Status status) {
+  if (auto started = std::exchange(started_, nullptr)) started(std::move(status));
+}
+
+void Controller::Stop(Task done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  context_.phase = Phase::kStopping;
+  peers_.Stop();
+  decommissioner_.Stop();
+  membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
+}
+
+// --- requests from the shards
+
+void Controller::CatchUpWithMetadata(ShardId here, Callback<Status> done) {
+  CallFrom(here, std::move(done), [this](auto answer) { metadata_.CatchUp(std::move(answer)); });
+}
+
+void Controller::AllocateProducerId(ShardId here, Callback<Result<model::NewProducerId>> done) {
+  CallFrom(here, std::move(done), [this](auto answer) { producer_ids_.Allocate(std::move(answer)); });
+}
+
+// --- events of the metadata group
+
+void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
+  if (!image->cluster_id().empty()) links_.SetClusterId(image->cluster_id());
+  if (!context_.serving()) return;
+  const metadata::ImagePtr before = context_.state().image;
+  for (const metadata::TopicPtr& topic : reconciler_.OnImage(image, effect)) {
+    leaders_.OnTopicDeleted(*topic);
+    on_topic_deleted_(*topic);
+  }
+  peers_.OnImage(*before, *image);
+  decommissioner_.OnImage(*before, *image);
+  if (before->Brokers() != image->Brokers()) metadata_.AlignMembers();
+  const metadata::Broker* const registered = image->FindBroker(context_.self());
+  if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
+  context_.environment.on_fatal(
+      {ErrorCode::kReplacedBroker, "another data directory has taken the place of this one as node " +
+                                       std::to_string(context_.self().value) +
+                                       "; what this one holds is not used any more"});
+}
+
+void Controller::OnMetadataReady() {
+  const auto epoch = static_cast<int32_t>(metadata_.raft() != nullptr ? metadata_.raft()->soft_state().term.value : 0);
+  leaders_.waiters().OnElected(kMetaGroup, {context_.self(), epoch});
+  decommissioner_.Drain();
+  membership_.OnMetadataReady();
+}
+
+// kNotLeader: the group was recovered without this node, whose copy would contradict the others' from now on.
+void Controller::OnMetadataFailed(const Error& error) {
+  const bool diverged = error.code == ErrorCode::kNotLeader;
+  const std::string advice = diverged ? AdviceOnDamage(context_.settings.clustered()) : "";
+  const Error failure{error.code, "metadata group: " + error.message + advice};
+  diverged&& context_.serving() ? context_.environment.on_fatal(failure) : FinishStart(failure);
+}
+
+// The log store may free space by itself, but clients cannot delete anything through a node that does not serve.
+void Controller::OnMetadataRefused(const Error& error) {
+  const Instant now = context_.executor.Now();
+  if (!refused_since_) refused_since_ = now;
+  if (!context_.serving() && now - *refused_since_ >= kFullDiskWaitAtStart)
+    FinishStart(Error{error.code, "metadata group: " + error.message});
+}
+
+// --- events of discovery and of the transport
+
+void Controller::OnDiscovered(const cluster::Discovered& found) {
+  using Origin = cluster::Discovered::Origin;
+  CHRONIK_CHECK_THREAD(context_.executor);
+  membership_.OnDiscovered(found);
+  peers_.OnDiscovered(found);
+  const auto own = found.nodes.find(context_.self());
+  const bool confirmed = found.origin == Origin::kFresh || found.origin == Origin::kCached;
+  if (!confirmed || own == found.nodes.end() || own->second == identity_.rpc_address()) return;
+  identity_.SetRpcAddress(own->second);
+  if (!context_.serving()) return;  // it is about to register anyway
+  metadata_.Propose(identity_.registration(), kAddressUpdateTimeout, [](const Result<metadata::Effect>& effect) {
+    if (!effect.ok())
+      CHRONIK_LOG(kWarn) << "the other nodes were not told of this one's new address: " << effect.error();
+  });
+}
+
+// On the shard of the messages' groups.
+void Controller::OnMessages(ShardId shard, std::vector<cluster::GroupMessage> messages) {
+  const partition::ShardState& here = context_.shards.at(shard);
+  CHRONIK_CHECK_THREAD(here.executor);
+  for (cluster::GroupMessage& message : messages) {
+    if (message.group == kMetaGroup) {
+      if (MetadataGroup* const group = metadata_.group()) group->Receive(std::move(message.message));
+    } else if (partition::Partition* const partition = here.Find(message.group)) {
+      partition->Receive(std::move(message.message));
+    }
+  }
+}
+
+void Controller::OnFrame(NodeId from, cluster::FrameKind kind, Bytes frame) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  calls_.OnFrame(from, kind, frame);
+}
+
+void Controller::OnHello(NodeId peer, const cluster::Hello& hello) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  peers_.OnHello(peer, hello);
+}
+
+void Controller::OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  peers_.OnPeer(peer, up, why);
+  if (!up) calls_.OnPeerDown(peer);
+  leaders_.OnPeer(peer, up);
+  membership_.OnPeer(peer, up);
+  // A peer that is merely silent may only be slow, so elections then wait for their timeout.
+  if (up || !process_gone) return;
+  if (MetadataGroup* const group = metadata_.group()) group->PeerLost(peer);
+  for (const auto& shard : context_.shards) {
+    shard->executor.Post([&partitions = shard->partitions, peer] {
+      for (const auto& [group, partition] : partitions) partition->PeerLost(peer);
+    });
+  }
+}
+
+}  // namespace chronik::controller

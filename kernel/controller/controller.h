@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// The control plane of one node. It owns the services below and passes the events of the metadata group and of the
+// transport on to them. Shard 0 only, unless a method says otherwise.
+//
+// Reader's order: context.h, membership.h (startup), metadata_client.h, reconciler.h, leader_tracker.h.
+#pragma once
+
+#include <optional>
+
+#include "kernel/controller/decommissioner.h"
+#include "kernel/controller/forced_recovery.h"
+#include "kernel/controller/leader_tracker.h"
+#include "kernel/controller/leadership_transfers.h"
+#include "kernel/controller/membership.h"
+#include "kernel/controller/producer_id_allocator.h"
+#include "kernel/controller/reassignments.h"
+#include "kernel/controller/reconciler.h"
+#include "kernel/controller/reporter.h"
+#include "kernel/controller/topic_service.h"
+
+namespace chronik::controller {
+
+class Controller final : private MetadataEvents, private cluster::LinkEvents {
+ public:
+  // The arguments outlive the controller. `managers` may be filled until Start.
+  Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
+             const partition::PartitionManagers& managers, partition::RaftMetrics& metrics);
+
+  // Before Start.
+  void OnTopicDeleted(Callback<const metadata::Topic&> listener) { on_topic_deleted_ = std::move(listener); }
+
+  // `done` runs when the node can serve clients, or with what prevents that. It may never run if Stop comes first.
+  void Start(Callback<Status> done);
+  // No replica is assigned to a shard once this returns.
+  void Stop(Task done);
+  void OnDiscovered(const cluster::Discovered& found);
+
+  // On the shard `here`.
+  const ClusterState& state(ShardId here) const { return context_.states[here.value]; }
+  // Runs `work(answer)` on shard 0, and `done` back on the shard `here`.
+  template <class T, class Work>
+  void CallFrom(ShardId here, Callback<T> done, Work work) {
+    CallOn(context_.executor, context_.shards.at(here).executor, std::move(done), std::move(work));
+  }
+  // On the shard `here`. See MetadataClient::CatchUp; that shard's image is then current, too.
+  void CatchUpWithMetadata(ShardId here, Callback<Status> done);
+  void AllocateProducerId(ShardId here, Callback<Result<model::NewProducerId>> done);
+
+  Context& context() { return context_; }
+  MetadataClient& metadata() { return metadata_; }
+  LeaderTracker& leaders() { return leaders_; }
+  TopicService& topics() { return topics_; }
+  Reassignments& reassignments() { return reassignments_; }
+  Decommissioner& decommissioner() { return decommissioner_; }
+  LeadershipTransfers& transfers() { return transfers_; }
+  ForcedRecovery& recovery() { return recovery_; }
+  Reporter& reporter() { return reporter_; }
+
+ private:
+  void OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) override;
+  void OnMetadataReady() override;
+  void OnMetadataFatal(const Error& error) override { context_.environment.on_fatal(error); }
+  void OnMetadataFailed(const Error& error) override;
+  void OnMetadataRefused(const Error& error) override;
+
+  void OnMessages(ShardId shard, std::vector<cluster::GroupMessage> messages) override;
+  void OnFrame(NodeId from, cluster::FrameKind kind, Bytes frame) override;
+  void OnHello(NodeId peer, const cluster::Hello& hello) override;
+  void OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) override;
+
+  void Serve(const std::vector<GroupId>& stored_groups);
+  void FinishStart(Status status);
+
+  cluster::Links links_;
+  cluster::Calls calls_;
+  Context context_;
+  NodeIdentity identity_{context_};
+  MetadataClient metadata_{context_, identity_, *this};
+  PeerDirectory peers_{context_};
+  Membership membership_{context_, identity_, metadata_};
+  LeaderTracker leaders_;
+  Reconciler reconciler_;
+  TopicService topics_{context_, metadata_, leaders_};
+  ProducerIdAllocator producer_ids_{context_, metadata_};
+  Reassignments reassignments_{context_, metadata_};
+  Decommissioner decommissioner_{context_, identity_, metadata_};
+  LeadershipTransfers transfers_{context_, leaders_.waiters()};
+  ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
+  Reporter reporter_;
+  Callback<const metadata::Topic&> on_topic_deleted_;
+  Callback<Status> started_;
+  std::optional<Instant> refused_since_;  // when the log store first refused a metadata entry
+};
+
+}  // namespace chronik::controller

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Removes brokers from the cluster. The metadata's leader moves their partitions away, a few at a time, and then
+// retires them. Drives planner::PlanDrain.
+#pragma once
+
+#include "kernel/base/timer.h"
+#include "kernel/controller/metadata_client.h"
+#include "kernel/planner/drain.h"
+
+namespace chronik::controller {
+
+class Decommissioner {
+ public:
+  Decommissioner(Context& context, const NodeIdentity& identity, MetadataClient& metadata);
+
+  void SetLeaving(NodeId node, bool leaving, Duration timeout, Callback<Status> done);
+  void OnImage(const metadata::MetadataImage& before, const metadata::MetadataImage& after);
+  // Takes the next step now, and then every second for as long as a broker leaves and this node leads the metadata.
+  void Drain();
+  void Stop() { timer_.Cancel(); }
+
+  // What the metadata's leader would do next, judged from this node's view. Empty if no broker leaves.
+  std::optional<planner::DrainPlan> Plan() const;
+
+ private:
+  void OnSelfRetired(uint64_t generation);
+
+  Context& context_;
+  const NodeIdentity& identity_;
+  MetadataClient& metadata_;
+  Timer timer_;
+  bool retired_ = false;
+};
+
+}  // namespace chronik::controller

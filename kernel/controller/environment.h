@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a broker needs from its process. Everything that it points to outlives the broker.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "kernel/base/clock.h"
+#include "kernel/host/metrics.h"
+#include "kernel/log/log_store.h"
+#include "kernel/model/life.h"
+
+namespace chronik::controller {
+
+struct Environment {
+  std::vector<Executor*> shards;                        // one thread each
+  Executor* control = nullptr;                          // a thread that may block
+  log::LogStore* store = nullptr;                       // attached and started
+  UniqueFunction<TopicId()> random_id;                  // called on shard 0
+  std::function<uint64_t(GroupId)> random_seed;         // called on any shard
+  UniqueFunction<void(const Error&)> on_fatal;          // the node must stop; called on shard 0
+  UniqueFunction<void()> on_retired;                    // the node was decommissioned; called on shard 0; may be empty
+  host::MetricsRegistry* metrics = nullptr;             // null: none are exported
+  std::string software;                                 // name and version, for other nodes' messages
+  model::Life life;                                     // as last stored
+  UniqueFunction<Status(const model::Life&)> remember;  // stores it durably, on `control`; empty for a volatile store
+};
+
+}  // namespace chronik::controller

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lets an operator continue a group that has lost its majority for good, with the local replica as its only voter
+// (kernel/raft/recover.cc). The new leader then adds the other replicas as it would after any lost disk.
+#pragma once
+
+#include <string>
+
+#include "kernel/cluster/rpc_messages.h"
+#include "kernel/controller/leader_waiters.h"
+#include "kernel/controller/metadata_client.h"
+#include "kernel/controller/peer_directory.h"
+
+namespace chronik::controller {
+
+class ForcedRecovery {
+ public:
+  using LeaderCallback = Callback<Result<model::LeaderInfo>>;
+
+  ForcedRecovery(Context& context, const NodeIdentity& identity, MetadataClient& metadata, const PeerDirectory& peers,
+                 LeaderWaiters& waiters);
+
+  // See broker::Admin.
+  void RecoverPartition(const std::string& topic, PartitionId index, bool accept_loss, LeaderCallback done);
+  void RecoverMetadata(bool accept_loss, LeaderCallback done);
+
+ private:
+  bool IsPresent(NodeId node) const;
+  Status CheckMetadata(bool accept_loss) const;
+  Result<cluster::LogEnd> MetadataEnd() const;
+  Status CheckNotAhead(NodeId node, const Result<cluster::LogEnd>& theirs) const;
+  void AwaitLeadership(GroupId group, int32_t epoch, LeaderCallback done);
+
+  Context& context_;
+  const NodeIdentity& identity_;
+  MetadataClient& metadata_;
+  const PeerDirectory& peers_;
+  LeaderWaiters& waiters_;
+};
+
+}  // namespace chronik::controller

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Moves the leadership of partitions on request: to a chosen replica, or to the preferred one (KIP-460). Any node
+// accepts a request and forwards it to the partition's leader.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "kernel/cluster/rpc_messages.h"
+#include "kernel/controller/context.h"
+#include "kernel/controller/leader_waiters.h"
+#include "kernel/model/topic_requests.h"
+
+namespace chronik::controller {
+
+class LeadershipTransfers {
+ public:
+  using LeaderCallback = Callback<Result<model::LeaderInfo>>;
+
+  LeadershipTransfers(Context& context, LeaderWaiters& waiters);
+
+  // After kTimedOut, `to` may still take over.
+  void Transfer(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
+                LeaderCallback done);
+  void Elect(const std::vector<model::PartitionElection>& elections, std::chrono::milliseconds timeout,
+             Callback<model::Errors> done);
+
+ private:
+  void TransferHere(const cluster::TransferRequest& request, LeaderCallback done);
+  // Returns the preferred replica if it should take over.
+  Result<NodeId> CheckElection(const metadata::Partition& partition, bool unclean) const;
+
+  Context& context_;
+  LeaderWaiters& waiters_;
+};
+
+}  // namespace chronik::controller

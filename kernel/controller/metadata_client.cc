@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/metadata_client.h"
+
+#include <utility>
+
+#include "kernel/cluster/rpc_messages.h"
+#include "kernel/partition/replica_options.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::milliseconds kProposalRetryInterval{100};
+
+// Unused producer ids do no harm, and a repeated registration changes nothing. A repeated CreateTopic, in contrast,
+// could bring back a topic that was deleted in between.
+bool IsIdempotent(const metadata::Command& command) {
+  return std::holds_alternative<metadata::AllocateProducerIds>(command) ||
+         std::holds_alternative<metadata::RegisterBroker>(command);
+}
+
+}  // namespace
+
+MetadataClient::MetadataClient(Context& context, const NodeIdentity& identity, MetadataEvents& events)
+    : context_(context), identity_(identity), events_(events) {
+  context.calls.Handle(
+      cluster::Method::kProposeMetadata,
+      [this](NodeId, ByteView command, cluster::Calls::Answer answer) { answer(OnForwarded(command)); });
+}
+
+Status MetadataClient::Open(log::OpenedGroup log) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  const model::Settings& settings = context_.settings;
+  partition::ShardState& shard = context_.shards.of(kMetaGroup);
+  replica::Options options = partition::ReplicaOptions(
+      settings, shard, kMetaGroup, settings.clustered() ? &context_.links.peers(shard.id) : nullptr,
+      context_.topic_defaults.entry_bytes_max, context_.environment.random_seed(kMetaGroup));
+  options.raft.self = identity_.replica();
+  for (const NodeId node : identity_.life().founders) options.voters.emplace_back(node, 0);
+  group_ = std::make_unique<MetadataGroup>(
+      shard.executor, *context_.environment.store, shard.cache, events_, std::move(options), std::move(log),
+      MetadataGroup::CutOffAfter{settings.snapshot_max_log_bytes, settings.snapshot_min_interval_entries});
+  return group_->Start();
+}
+
+void MetadataClient::Close(Task done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  closed_ = true;
+  while (!proposals_.empty()) {
+    Finish(proposals_.begin()->first,
+           Error{ErrorCode::kShuttingDown, "the broker is shutting down; the outcome is unknown"});
+  }
+  if (!group_) return done();
+  auto close_log = [this, done = std::move(done)]() mutable {
+    const log::GroupHandle handle = group_->handle();
+    group_.reset();
+    context_.environment.control->Post([this, handle, done = std::move(done)]() mutable {
+      context_.environment.store->CloseGroup(handle);
+      context_.executor.Post(std::move(done));
+    });
+  };
+  // The replica calls back from inside itself, so it is destroyed by a task of its own.
+  group_->Close([this, close_log = std::move(close_log)]() mutable { context_.executor.Post(std::move(close_log)); });
+}
+
+void MetadataClient::Propose(const metadata::Command& command, Duration timeout, EffectCallback done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  if (group() == nullptr) return done(ShuttingDown());
+  const uint64_t id = ++last_proposal_;
+  Proposal& proposal = proposals_.try_emplace(id, context_.executor).first->second;
+  proposal.command = metadata::EncodeCommand(command);
+  proposal.idempotent = IsIdempotent(command);
+  proposal.done = std::move(done);
+  proposal.deadline.Start(timeout, [this, id] {
+    Finish(id, Error{ErrorCode::kTimedOut, "the metadata group has no leader: too few of its voters are there"});
+  });
+  Send(id);
+}
+
+// A node that sees its own registration applied has applied every earlier command, too.
+void MetadataClient::CatchUp(Callback<Status> done, Duration timeout) {
+  if (group() != nullptr && !context_.settings.clustered()) return done({});
+  Propose(identity_.registration(), timeout,
+          [done = std::move(done)](const Result<metadata::Effect>& effect) mutable { done(StatusOf(effect)); });
+}
+
+void MetadataClient::AlignMembers() {
+  context_.executor.Post([this] {
+    if (group() != nullptr) group_->AlignMembers();
+  });
+}
+
+void MetadataClient::Send(uint64_t id) {
+  const Bytes& command = proposals_.at(id).command;
+  const ReplicaId leader = group_->soft_state().leader;
+  if (leader == ReplicaId{} || leader == identity_.replica()) return OnAppended(id, group_->Propose(command));
+  context_.calls.Call(leader.node(), cluster::Method::kProposeMetadata, command, context_.settings.join_timeout,
+                      [this, id](const Result<Bytes>& response) {
+                        if (!response.ok()) return OnFailed(id, response.error());
+                        const auto proposed = cluster::Decode<cluster::Proposed>(*response);
+                        proposed.ok() ? OnAppended(id, proposed->entry) : Finish(id, proposed.error());
+                      });
+}
+
+void MetadataClient::OnAppended(uint64_t id, const Result<raft::EntryId>& entry) {
+  if (!proposals_.contains(id)) return;
+  if (!entry.ok()) return OnFailed(id, entry.error());
+  group_->Await(*entry, [this, id](Result<metadata::Effect> effect) {
+    effect.ok() ? Finish(id, std::move(effect)) : OnFailed(id, effect.error());
+  });
+}
+
+void MetadataClient::OnFailed(uint64_t id, const Error& error) {
+  const auto found = proposals_.find(id);
+  if (found == proposals_.end()) return;
+  const bool not_appended = error.code == ErrorCode::kNotController || error.code == ErrorCode::kNotLeader;
+  const bool repeatable = error.code == ErrorCode::kTimedOut && found->second.idempotent;
+  if (!not_appended && !repeatable) return Finish(id, error);
+  found->second.retry.Start(kProposalRetryInterval, [this, id] { Send(id); });
+}
+
+void MetadataClient::Finish(uint64_t id, Result<metadata::Effect> effect) {
+  if (auto proposal = proposals_.extract(id)) proposal.mapped().done(std::move(effect));
+}
+
+Result<Bytes> MetadataClient::OnForwarded(ByteView command) {
+  if (group() == nullptr) return Error{ErrorCode::kNotController, "the node is starting or stopping"};
+  CHRONIK_RETURN_IF_ERROR(metadata::DecodeCommand(command));
+  const Result<raft::EntryId> entry = group_->Propose(Bytes::Copy(command));
+  if (!entry.ok()) return entry.error();
+  return cluster::Encode(cluster::Proposed{*entry});
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/node_identity.h"
+
+#include <utility>
+
+#include "kernel/base/log.h"
+
+namespace chronik::controller {
+
+metadata::RegisterBroker NodeIdentity::registration() const {
+  const model::Settings& settings = context_.settings;
+  return {settings.node_id, life_.incarnation, life_.generation, settings.host,
+          settings.port,    settings.rack,     rpc_address_};
+}
+
+bool NodeIdentity::IsRegisteredIn(const metadata::MetadataImage& image) const {
+  const metadata::Broker* const known = image.FindBroker(context_.self());
+  return known != nullptr &&
+         registration() == metadata::RegisterBroker{known->id,   known->incarnation, known->generation, known->host,
+                                                    known->port, known->rack,        known->rpc_address};
+}
+
+void NodeIdentity::Update(model::Life life, Callback<Status> done) {
+  life_ = std::move(life);
+  context_.links.SetGeneration(*life_.generation);
+  if (!done) {
+    done = [](const Status& stored) {
+      if (!stored.ok()) CHRONIK_LOG(kWarn) << stored.error();
+    };
+  }
+  Environment& environment = context_.environment;
+  CallOn(*environment.control, context_.executor, std::move(done), [&environment, stored = life_](auto answer) {
+    answer(environment.remember ? environment.remember(stored) : Status());
+  });
+}
+
+void NodeIdentity::SetRpcAddress(const std::string& address) {
+  rpc_address_ = address;
+  context_.links.SetRpcAddress(address);
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/reconciler.h"
+
+#include <utility>
+
+#include "kernel/base/log.h"
+#include "kernel/metadata/topic_name.h"
+
+namespace chronik::controller {
+
+void Reconciler::Start(const metadata::MetadataImage& image, const std::vector<GroupId>& stored_groups) {
+  for (const auto& shard : context_.shards)
+    shard->executor.Post([&manager = *managers_[shard->id.value]] { manager.Start(); });
+  const planner::StrayGroups strays = planner::FindStrayGroups(image, stored_groups, context_.self());
+  for (const GroupId group : strays.unknown) {
+    CHRONIK_LOG(kWarn) << "the log store holds group " << group
+                       << ", which the metadata does not know; it is left alone";
+  }
+  Send(strays.obsolete, {});
+}
+
+std::vector<metadata::TopicPtr> Reconciler::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
+  planner::ReplicaPlan plan =
+      planner::PlanLocalReplicas(*context_.state().image, *image, effect, identity_.replica(), context_.topic_defaults);
+  context_.Publish([image](ClusterState& state) { state.image = image; });
+  Send(plan.removed, std::move(plan.assigned));
+  LogChange(*image, effect);
+  for (const metadata::TopicPtr& topic : plan.deleted_topics)
+    CHRONIK_LOG(kInfo) << "topic '" << topic->name << "' deleted";
+  return std::move(plan.deleted_topics);
+}
+
+void Reconciler::Send(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned) {
+  std::vector<planner::ReplicaPlan> by_shard(context_.shards.size());
+  for (const GroupId group : removed) by_shard[context_.shards.of(group).id.value].removed.push_back(group);
+  for (model::LocalReplica& replica : assigned)
+    by_shard[context_.shards.of(replica.ref.group).id.value].assigned.push_back(std::move(replica));
+  for (const auto& shard : context_.shards) {
+    planner::ReplicaPlan& part = by_shard[shard->id.value];
+    if (part.removed.empty() && part.assigned.empty()) continue;
+    shard->executor.Post([&manager = *managers_[shard->id.value], part = std::move(part)]() mutable {
+      manager.Apply(part.removed, std::move(part.assigned));
+    });
+  }
+}
+
+void Reconciler::LogChange(const metadata::MetadataImage& image, const metadata::Effect* effect) const {
+  if (effect == nullptr) {
+    image.ForEachTopic([this](const metadata::TopicPtr& topic) { WarnIfNeverCompacted(*topic); });
+  } else if (const auto* created = std::get_if<metadata::TopicCreated>(effect)) {
+    CHRONIK_LOG(kInfo) << "topic '" << created->topic->name << "' created with " << created->topic->partitions.size()
+                       << " partitions, id " << created->topic->id.ToString();
+    WarnIfNeverCompacted(*created->topic);
+  } else if (const auto* changed = std::get_if<metadata::TopicConfigsChanged>(effect)) {
+    WarnIfNeverCompacted(*changed->topic);
+  }
+}
+
+// Internal topics are exempt: their coordinators shorten their logs themselves.
+void Reconciler::WarnIfNeverCompacted(const metadata::Topic& topic) const {
+  if (context_.environment.store->can_rewrite() || metadata::IsInternalTopic(topic.name)) return;
+  if (!context_.topic_defaults.For(topic).compact) return;
+  CHRONIK_LOG(kWarn) << "topic '" << topic.name << "' has cleanup.policy=compact, but the log store cannot rewrite "
+                     << "entries: this node never compacts it. Use a store that can, such as log_wal";
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/reporter.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "kernel/base/gather.h"
+#include "kernel/cluster/rpc.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kShardTimeout{2};
+constexpr std::chrono::seconds kQuorumTimeout{5};
+
+model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
+  const replica::Replica& replica = partition.replica();
+  model::ReplicaReport out;
+  out.role = replica.soft_state().role;
+  out.term = replica.soft_state().term;
+  out.first_index = replica.first_index();
+  out.applied_index = replica.applied().index;
+  out.log_start_offset = partition.log_start_offset();
+  out.high_watermark = replica.high_watermark();
+  out.log_end_offset = replica.log_end_offset();
+  out.failed = replica.failed() || replica.damaged();
+  out.writes_refused = replica.writes_refused();
+  out.disk_full = replica.disk_full();
+  const raft::RaftGroup* const raft = replica.raft();
+  if (raft == nullptr) return out;  // it is still reading its log
+  out.last_index = raft->last_index();
+  out.commit_index = raft->commit_index();
+  for (const raft::PeerStatus& peer : raft->peers()) {
+    const uint64_t lag = peer.match >= out.last_index ? 0 : out.last_index - peer.match;
+    out.followers.push_back({peer.peer.node(), peer.match, lag, peer.recently_active, peer.learner});
+  }
+  return out;
+}
+
+std::optional<model::ReplicaReport> DescribeLocal(const partition::ShardState& shard,
+                                                  const partition::PartitionManager& manager, GroupId group) {
+  if (const partition::Partition* const partition = shard.Find(group)) return DescribeReplica(*partition);
+  if (!manager.FailedToOpen(group)) return std::nullopt;
+  model::ReplicaReport report;
+  report.failed = true;
+  return report;
+}
+
+std::vector<NodeId> NodesOf(const std::vector<ReplicaId>& replicas) {
+  std::vector<NodeId> out;
+  for (const ReplicaId replica : replicas) out.push_back(replica.node());
+  return out;
+}
+
+}  // namespace
+
+Reporter::Reporter(Context& context, Sources sources) : context_(context), from_(sources) {
+  cluster::Serve<cluster::Empty, model::QuorumReport>(
+      context.calls, cluster::Method::kDescribeQuorum,
+      [this](NodeId, cluster::Empty, auto respond) { respond(DescribeOwnQuorum()); });
+}
+
+model::ClusterReport Reporter::DescribeCluster() const {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  const metadata::MetadataImage& image = *from_.metadata.image();
+  model::ClusterReport out;
+  out.cluster_id = image.cluster_id();
+  out.self = context_.self();
+  out.serving = context_.serving();
+  out.metadata_leader = from_.metadata.leader();
+  out.metadata_version = image.version();
+  out.members = DescribeMembers();
+  if (const MetadataGroup* const group = from_.metadata.group()) out.metadata_term = group->soft_state().term;
+  if (const raft::RaftGroup* const raft = from_.metadata.raft()) {
+    const raft::Configuration& configuration = raft->configuration();
+    out.metadata_voters = NodesOf(configuration.voters);
+    if (configuration.joint()) out.metadata_next_voters = NodesOf(configuration.next_voters);
+  }
+  return out;
+}
+
+std::vector<model::MemberReport> Reporter::DescribeMembers() const {
+  const metadata::MetadataImage& image = *from_.metadata.image();
+  std::map<NodeId, model::MemberReport> members;
+  for (const NodeId founder : from_.membership.founders()) {
+    if (image.FindBroker(founder) == nullptr && image.RetiredGeneration(founder)) continue;
+    members[founder].founder = true;
+    members[founder].rpc_address = from_.peers.AddressOf(founder);
+  }
+  members[context_.self()].incarnation = from_.identity.life().incarnation;
+  members[context_.self()].rpc_address = from_.identity.rpc_address();
+  for (const metadata::Broker& broker : image.Brokers()) {
+    model::MemberReport& member = members[broker.id];
+    member.incarnation = broker.incarnation;
+    member.generation = broker.generation;
+    member.leaving = broker.leaving;
+    member.host = broker.host;
+    member.port = broker.port;
+    member.rack = broker.rack;
+    member.rpc_address = broker.rpc_address;
+  }
+  std::vector<model::MemberReport> out;
+  for (auto& [id, member] : members) {
+    member.id = id;
+    member.alive = context_.state().IsAlive(id);
+    out.push_back(std::move(member));
+  }
+  return out;
+}
+
+void Reporter::DescribePartitions(const std::string& topic, Callback<Result<PartitionReports>> done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  const metadata::MetadataImage& image = *from_.metadata.image();
+  PartitionReports reports;
+  if (topic.empty()) {
+    image.ForEachTopic([&](const metadata::TopicPtr& each) { DescribeTopic(*each, reports); });
+  } else if (const metadata::TopicPtr found = image.FindTopic(topic)) {
+    DescribeTopic(*found, reports);
+  } else if (from_.metadata.group() != nullptr) {
+    return done(Error{ErrorCode::kUnknownTopic, "there is no topic '" + topic + "'"});
+  }
+  AddLocalReplicas(std::move(reports), std::move(done));
+}
+
+void Reporter::DescribeTopic(const metadata::Topic& topic, PartitionReports& out) const {
+  const metadata::TopicSettings settings = context_.topic_defaults.For(topic);
+  for (size_t i = 0; i < topic.partitions.size(); ++i) {
+    const metadata::Partition& partition = topic.partitions[i];
+    model::PartitionReport& report = out.emplace_back();
+    report.topic = topic.name;
+    report.topic_id = topic.id;
+    report.partition = PartitionId(static_cast<int32_t>(i));
+    report.group = partition.group;
+    report.replicas = partition.replicas;
+    report.previous = partition.previous;
+    report.leader = context_.state().leader(partition.group);
+    report.in_sync = context_.state().in_sync(partition.group);
+    report.min_in_sync = planner::MinInSync(partition, settings);
+    report.stuck = planner::IsHeldBy(partition, context_.self());  // until its shard responds
+  }
+}
+
+void Reporter::AddLocalReplicas(PartitionReports reports, Callback<Result<PartitionReports>> done) {
+  struct Local {
+    size_t position;  // in `reports`
+    GroupId group;
+    std::optional<model::ReplicaReport> report = {};
+  };
+  using Locals = std::vector<Local>;
+  std::map<ShardId, Locals> by_shard;
+  for (size_t i = 0; i < reports.size(); ++i) {
+    if (reports[i].stuck) by_shard[context_.shards.of(reports[i].group).id].push_back({i, reports[i].group});
+  }
+  if (by_shard.empty()) return done(std::move(reports));
+  const auto gather = std::make_shared<Gather<Locals>>(
+      by_shard.size(), [reports = std::move(reports), done = std::move(done)](std::vector<Locals> shards) mutable {
+        for (Locals& locals : shards) {
+          for (Local& local : locals) {
+            reports[local.position].local = std::move(local.report);
+            reports[local.position].stuck = false;
+          }
+        }
+        done(std::move(reports));
+      });
+  gather->SetDeadline(context_.executor, kShardTimeout);
+  size_t slot = 0;
+  for (auto& entry : by_shard) {
+    const partition::ShardState& shard = context_.shards.at(entry.first);
+    CallOn(shard.executor, context_.executor, gather->Slot(slot++),
+           [&shard, &manager = *from_.managers[shard.id.value], locals = std::move(entry.second)](auto answer) mutable {
+             for (Local& local : locals) local.report = DescribeLocal(shard, manager, local.group);
+             answer(std::move(locals));
+           });
+  }
+}
+
+void Reporter::DescribeQuorum(Callback<Result<model::QuorumReport>> done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  const NodeId leader = from_.metadata.leader();
+  if (leader == NodeId(0) || leader == context_.self()) return done(DescribeOwnQuorum());
+  cluster::Call(context_.calls, leader, cluster::Method::kDescribeQuorum, cluster::Empty{}, kQuorumTimeout,
+                std::move(done));
+}
+
+Result<model::QuorumReport> Reporter::DescribeOwnQuorum() const {
+  if (!from_.metadata.leads())
+    return Error{ErrorCode::kNotController, "this node does not lead the cluster's metadata"};
+  const raft::RaftGroup& raft = *from_.metadata.raft();
+  const int64_t now = context_.executor.WallNow().time_since_epoch().count();
+  model::QuorumReport report;
+  report.leader = {context_.self(), static_cast<int32_t>(raft.soft_state().term.value)};
+  report.commit_index = raft.commit_index();
+  report.members.push_back({context_.self(), raft.last_index(), true, now});
+  for (const raft::PeerStatus& peer : raft.peers())
+    report.members.push_back({peer.peer.node(), peer.match, !peer.learner, peer.recently_active ? now : -1});
+  std::ranges::sort(report.members, {}, &model::QuorumMember::node);
+  return report;
+}
+
+}  // namespace chronik::controller

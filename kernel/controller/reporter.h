@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// Builds the reports for operators and admin clients from this node's view. It owns no state.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "kernel/controller/membership.h"
+#include "kernel/controller/metadata_client.h"
+#include "kernel/controller/peer_directory.h"
+#include "kernel/model/reports.h"
+#include "kernel/partition/partition_manager.h"
+
+namespace chronik::controller {
+
+class Reporter {
+ public:
+  using PartitionReports = std::vector<model::PartitionReport>;
+
+  struct Sources {
+    const NodeIdentity& identity;
+    const MetadataClient& metadata;
+    const PeerDirectory& peers;
+    const Membership& membership;
+    const partition::PartitionManagers& managers;
+  };
+
+  Reporter(Context& context, Sources sources);
+
+  model::ClusterReport DescribeCluster() const;
+  // Of one topic, or of all if `topic` is empty. A shard that does not respond leaves its partitions marked as stuck.
+  void DescribePartitions(const std::string& topic, Callback<Result<PartitionReports>> done);
+  // Asks the metadata's leader.
+  void DescribeQuorum(Callback<Result<model::QuorumReport>> done);
+
+ private:
+  std::vector<model::MemberReport> DescribeMembers() const;
+  void DescribeTopic(const metadata::Topic& topic, PartitionReports& out) const;
+  void AddLocalReplicas(PartitionReports reports, Callback<Result<PartitionReports>> done);
+  Result<model::QuorumReport> DescribeOwnQuorum() const;
+
+  Context& context_;
+  const Sources from_;
+};
+
+}  // namespace chronik::controller

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/topic_service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/base/gather.h"
+#include "kernel/metadata/topic_name.h"
+#include "kernel/planner/config_plan.h"
+#include "kernel/planner/topic_plan.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kInternalTopicTimeout{15};
+constexpr size_t kInternalTopicReplicas = 3;
+constexpr int32_t kInternalSegmentBytes = 100 << 20;  // as in Kafka
+
+// These refusals may only mean that this node has not yet applied what was done through another.
+bool MayBeOutdated(ErrorCode refusal) {
+  return refusal == ErrorCode::kTopicExists || refusal == ErrorCode::kInvalidReplicationFactor ||
+         refusal == ErrorCode::kInvalidReplicaAssignment;
+}
+
+// Counts that are invalid for a single topic are left to that topic's own error.
+int64_t PartitionsOf(const std::vector<model::NewTopic>& topics, const model::Settings& settings) {
+  int64_t partitions = 0;
+  for (const model::NewTopic& topic : topics) {
+    int64_t count = topic.partition_count == -1 ? settings.default_partitions : topic.partition_count;
+    if (!topic.assignment.empty()) count = static_cast<int64_t>(topic.assignment.size());
+    if (count > 0 && count <= planner::kPartitionsPerTopicMax) partitions += count;
+  }
+  return partitions;
+}
+
+int64_t PartitionsAddedBy(const std::vector<model::NewPartitions>& requests, const metadata::MetadataImage& image) {
+  int64_t partitions = 0;
+  for (const model::NewPartitions& request : requests) {
+    const metadata::TopicPtr topic = image.FindTopic(request.topic);
+    if (!topic || request.count > planner::kPartitionsPerTopicMax) continue;
+    partitions += std::max<int64_t>(0, request.count - static_cast<int64_t>(topic->partitions.size()));
+  }
+  return partitions;
+}
+
+}  // namespace
+
+void TopicService::CreateTopics(const std::vector<model::NewTopic>& topics, bool validate_only, Duration timeout,
+                                Callback<std::vector<model::CreateTopicOutcome>> done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  if (const Status allowed = planner::CheckPartitionsOfRequest(PartitionsOf(topics, context_.settings));
+      !allowed.ok()) {
+    model::CreateTopicOutcome refused;
+    refused.error = allowed.error();
+    return done(std::vector(topics.size(), refused));
+  }
+  GatherAll(topics.size(), std::move(done),
+            [&](size_t i, auto slot) { CreateTopic(topics[i], validate_only, timeout, std::move(slot)); });
+}
+
+void TopicService::CreateTopic(const model::NewTopic& topic, bool validate_only, Duration timeout,
+                               Callback<model::CreateTopicOutcome> done) {
+  const auto command = Plan(topic);
+  if (command.ok() || !MayBeOutdated(command.error().code))
+    return CreatePlanned(command, validate_only, timeout, std::move(done));
+  metadata_.CatchUp([this, topic, validate_only, timeout, done = std::move(done)](const Status&) mutable {
+    CreatePlanned(Plan(topic), validate_only, timeout, std::move(done));
+  });
+}
+
+Result<metadata::CreateTopic> TopicService::Plan(const model::NewTopic& topic) {
+  if (!context_.serving()) return ShuttingDown();
+  const metadata::MetadataImage& image = *metadata_.image();
+  groups_planned_ = std::max(groups_planned_, image.next_group_id().value);
+  auto command = planner::PlanTopic(image, context_.AliveNodes(), context_.settings, topic,
+                                    context_.environment.random_id(), groups_planned_);
+  if (!command.ok()) return command;
+  CHRONIK_RETURN_IF_ERROR(CheckMessageBytes(command->configs));
+  // Groups and transactions must work on a full node, too.
+  if (!metadata::IsInternalTopic(topic.name)) CHRONIK_RETURN_IF_ERROR(replica_limit_.Check(image, command->partitions));
+  return command;
+}
+
+void TopicService::CreatePlanned(const Result<metadata::CreateTopic>& command, bool validate_only, Duration timeout,
+                                 Callback<model::CreateTopicOutcome> done) {
+  model::CreateTopicOutcome outcome;
+  outcome.error = ErrorOf(command);
+  if (outcome.error) return done(std::move(outcome));
+  outcome.partition_count = static_cast<int32_t>(command->partitions.size());
+  outcome.replication_factor = static_cast<int16_t>(command->partitions.front().replicas.size());
+  if (validate_only) {
+    outcome.error = ErrorOf(metadata::Apply(*metadata_.image(), *command));
+    return done(std::move(outcome));
+  }
+  groups_planned_ += command->partitions.size();
+  replica_limit_.OnProposed(command->partitions);
+  metadata_.Propose(*command, timeout,
+                    [this, added = command->partitions, outcome, timeout,
+                     done = std::move(done)](const Result<metadata::Effect>& effect) mutable {
+                      replica_limit_.OnDecided(added);
+                      outcome.error = ErrorOf(effect);
+                      if (outcome.error) return done(std::move(outcome));
+                      const metadata::Topic& topic = *std::get<metadata::TopicCreated>(*effect).topic;
+                      outcome.id = topic.id;
+                      AwaitLeaders(topic, PartitionId(0), timeout,
+                                   [outcome, done = std::move(done)](std::optional<Error> error) mutable {
+                                     outcome.error = std::move(error);
+                                     done(std::move(outcome));
+                                   });
+                    });
+}
+
+void TopicService::AwaitLeaders(const metadata::Topic& topic, PartitionId first, Duration timeout, ErrorCallback done) {
+  std::set<GroupId> groups;
+  for (auto i = static_cast<size_t>(first.value); i < topic.partitions.size(); ++i)
+    groups.insert(topic.partitions[i].group);
+  leaders_.AwaitReady(std::move(groups), timeout, ToError<void>(std::move(done)));
+}
+
+// Applies to new values only. A stored value beyond the limit is capped by TopicDefaults.
+Status TopicService::CheckMessageBytes(const metadata::ConfigMap& configs) const {
+  const size_t limit = context_.topic_defaults.entry_bytes_max;
+  const auto wanted = static_cast<size_t>(metadata::SettingsOf(configs, {.max_message_bytes = 0}).max_message_bytes);
+  if (wanted <= limit) return {};
+  return Error{ErrorCode::kInvalidConfig,
+               "max.message.bytes can be at most " + std::to_string(limit) + ": the log store allows no more"};
+}
+
+void TopicService::DeleteTopics(const std::vector<TopicId>& topics, Duration timeout, Callback<model::Errors> done) {
+  GatherAll(topics.size(), std::move(done), [&](size_t i, ErrorCallback slot) {
+    metadata_.Propose(metadata::DeleteTopic{topics[i]}, timeout, ToError<metadata::Effect>(std::move(slot)));
+  });
+}
+
+// Changes are planned against the current state of a topic, which another node may have just changed.
+template <class Item, class Change>
+void TopicService::ForEachAfterCatchUp(std::vector<Item> items, Callback<model::Errors> done, Change change) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  metadata_.CatchUp([items = std::move(items), done = std::move(done), change](const Status& caught_up) mutable {
+    if (!caught_up.ok()) return done(model::Errors(items.size(), caught_up.error()));
+    GatherAll(items.size(), std::move(done), [&](size_t i, ErrorCallback slot) { change(items[i], std::move(slot)); });
+  });
+}
+
+void TopicService::CreatePartitions(std::vector<model::NewPartitions> topics, bool validate_only, Duration timeout,
+                                    Callback<model::Errors> done) {
+  const Status allowed = planner::CheckPartitionsOfRequest(PartitionsAddedBy(topics, *metadata_.image()));
+  if (!allowed.ok()) return done(model::Errors(topics.size(), allowed.error()));
+  ForEachAfterCatchUp(std::move(topics), std::move(done),
+                      [this, validate_only, timeout](const auto& request, auto slot) {
+                        AddPartitions(request, validate_only, timeout, std::move(slot));
+                      });
+}
+
+void TopicService::AddPartitions(const model::NewPartitions& request, bool validate_only, Duration timeout,
+                                 ErrorCallback done) {
+  // The number of partitions of an internal topic decides which coordinator a group belongs to.
+  if (metadata::IsInternalTopic(request.topic))
+    return done(Error{ErrorCode::kInvalidTopicName, "'" + request.topic + "' is an internal topic"});
+  const metadata::MetadataImage& image = *metadata_.image();
+  const auto command = planner::PlanPartitions(image, context_.AliveNodes(), request);
+  if (!command.ok()) return done(command.error());
+  if (const Status fits = replica_limit_.Check(image, command->partitions); !fits.ok()) return done(fits.error());
+  if (validate_only) return done(ErrorOf(metadata::Apply(image, *command)));
+  replica_limit_.OnProposed(command->partitions);
+  metadata_.Propose(*command, timeout,
+                    [this, timeout, partitions = command->partitions,
+                     done = std::move(done)](const Result<metadata::Effect>& effect) mutable {
+                      replica_limit_.OnDecided(partitions);
+                      if (!effect.ok()) return done(effect.error());
+                      const auto& added = std::get<metadata::PartitionsAdded>(*effect);
+                      AwaitLeaders(*added.topic, added.first, timeout, std::move(done));
+                    });
+}
+
+void TopicService::ChangeConfigs(std::vector<model::TopicConfigChange> changes, bool validate_only, Duration timeout,
+                                 Callback<model::Errors> done) {
+  ForEachAfterCatchUp(std::move(changes), std::move(done),
+                      [this, validate_only, timeout](const auto& change, auto slot) {
+                        ChangeConfig(change, validate_only, timeout, std::move(slot));
+                      });
+}
+
+void TopicService::ChangeConfig(const model::TopicConfigChange& change, bool validate_only, Duration timeout,
+                                ErrorCallback done) {
+  const auto command = planner::PlanConfigs(*metadata_.image(), change);
+  if (!command.ok()) return done(command.error());
+  if (const Status bytes = CheckMessageBytes(command->set); !bytes.ok()) return done(bytes.error());
+  if (validate_only) return done(ErrorOf(metadata::Apply(*metadata_.image(), *command)));
+  metadata_.Propose(*command, timeout, ToError<metadata::Effect>(std::move(done)));
+}
+
+// The replication factor counts the metadata's voters too, so that a new cluster waits for its founders to register.
+// min.insync.replicas is 1 because a commit needs a majority anyway.
+void TopicService::EnsureInternalTopic(const std::string& name, int32_t partitions, Callback<Status> done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  const metadata::MetadataImage& image = *metadata_.image();
+  if (image.FindTopic(name)) return done({});
+  std::vector<Callback<Status>>& waiters = internal_topic_waiters_[name];
+  waiters.push_back(std::move(done));
+  if (waiters.size() > 1) return;
+  size_t brokers = 0;
+  for (const metadata::Broker& broker : image.Brokers()) brokers += broker.leaving ? 0 : 1;
+  const size_t replicas = std::min(kInternalTopicReplicas, std::max(brokers, image.metadata_voters().size()));
+  const size_t message_bytes =
+      std::min<size_t>(context_.settings.request_max_bytes, context_.topic_defaults.entry_bytes_max);
+  const model::NewTopic topic{name,
+                              partitions,
+                              static_cast<int16_t>(replicas),
+                              {},
+                              {{"cleanup.policy", "compact"},
+                               {"segment.bytes", std::to_string(kInternalSegmentBytes)},
+                               {"max.message.bytes", std::to_string(message_bytes)},
+                               {"message.timestamp.type", "CreateTime"},
+                               {"min.insync.replicas", "1"}}};
+  CreateTopic(topic, false, kInternalTopicTimeout, [&waiters](const model::CreateTopicOutcome& outcome) {
+    const bool exists = !outcome.error || outcome.error->code == ErrorCode::kTopicExists;
+    for (auto& waiter : std::exchange(waiters, {})) waiter(exists ? Status() : Status(*outcome.error));
+  });
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/coordinator/coordinators.h"
+
+#include <memory>
+
+namespace chronik::coordinator {
+
+Coordinators::Coordinators(controller::Controller& controller, partition::TransactionMarkers* marker_writer)
+    : controller_(controller),
+      groups_(controller, controller.context().settings.offsets_topic_partitions),
+      transactions_(controller, controller.context().settings.transactions_topic_partitions),
+      markers_(controller, groups_, marker_writer),
+      verifier_(controller, transactions_) {
+  controller.OnTopicDeleted([this](const metadata::Topic& topic) { OnTopicDeleted(topic); });
+}
+
+void Coordinators::OnOpening(partition::Partition& partition) {
+  const GroupId group = partition.ref().group;
+  const partition::ShardState& shard = controller_.context().shards.of(group);
+  if (partition.topic() == kOffsetsTopic)
+    groups_.Add(group, std::make_shared<GroupHost>(controller_, shard, partition));
+  if (partition.topic() == kTransactionsTopic)
+    transactions_.Add(group, std::make_shared<TxnHost>(controller_, markers_, shard, partition));
+}
+
+void Coordinators::OnClosing(GroupId group) {
+  groups_.Remove(group);
+  transactions_.Remove(group);
+}
+
+void Coordinators::OnReady(GroupId group) {
+  if (GroupHost* const host = groups_.Find(group)) host->OnReady();
+  if (TxnHost* const host = transactions_.Find(group)) host->OnReady();
+}
+
+void Coordinators::OnLeader(GroupId group, model::LeaderInfo leader) {
+  if (leader.leader == controller_.context().self()) return;
+  if (GroupHost* const host = groups_.Find(group)) host->OnLeadershipLost();
+  if (TxnHost* const host = transactions_.Find(group)) host->OnLeadershipLost();
+}
+
+void Coordinators::Stop(ShardId shard) {
+  groups_.RemoveAll(shard);
+  transactions_.RemoveAll(shard);
+}
+
+void Coordinators::OnTopicDeleted(const metadata::Topic& topic) {
+  for (const auto& shard : controller_.context().shards) {
+    shard->executor.Post([&hosts = groups_.hosts(shard->id), name = topic.name, id = topic.id] {
+      for (const auto& [group, host] : hosts) host->OnTopicDeleted(name, id);
+    });
+  }
+}
+
+}  // namespace chronik::coordinator

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// The topics of a shard's metadata image, as the group coordinator asks for them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kernel/groups/coordinator.h"
+#include "kernel/metadata/image.h"
+#include "kernel/metadata/topic_name.h"
+
+namespace chronik::coordinator {
+
+class ImageTopics final : public groups::Topics {
+ public:
+  // Follows `image` as it is replaced.
+  explicit ImageTopics(const metadata::ImagePtr& image) : image_(image) {}
+
+  std::optional<Topic> Find(const std::string& name) const override { return ToTopic(image_->FindTopic(name)); }
+  std::optional<Topic> Find(const TopicId& id) const override { return ToTopic(image_->FindTopic(id)); }
+  int64_t Version() const override { return static_cast<int64_t>(image_->version()); }
+
+  std::vector<std::string> Names() const override {
+    std::vector<std::string> names;
+    image_->ForEachTopic([&names](const metadata::TopicPtr& topic) {
+      if (!metadata::IsInternalTopic(topic->name)) names.push_back(topic->name);
+    });
+    return names;
+  }
+
+ private:
+  static std::optional<Topic> ToTopic(const metadata::TopicPtr& topic) {
+    if (!topic) return std::nullopt;
+    return Topic{topic->id, topic->name, static_cast<int32_t>(topic->partitions.size())};
+  }
+
+  const metadata::ImagePtr& image_;
+};
+
+}  // namespace chronik::coordinator

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/coordinator/marker_channel.h"
+
+#include <map>
+#include <utility>
+
+#include "kernel/cluster/rpc.h"
+
+namespace chronik::coordinator {
+namespace {
+
+constexpr std::chrono::seconds kWriteMarkersTimeout{10};
+
+}  // namespace
+
+MarkerChannel::MarkerChannel(controller::Controller& controller, Router<GroupHost>& groups,
+                             TransactionMarkers* local_writer)
+    : controller_(controller), groups_(groups), local_writer_(local_writer != nullptr ? *local_writer : *this) {
+  for (const auto method : {cluster::Method::kWriteMarkersV1, cluster::Method::kWriteMarkers}) {
+    cluster::Serve<cluster::WriteMarkersRequest, cluster::WriteMarkersResponse>(
+        controller.context().calls, method, [this](NodeId, cluster::WriteMarkersRequest request, auto respond) {
+          local_writer_.WriteMarkersHere(ShardId(0), std::move(request.markers),
+                                         [respond = std::move(respond)](model::Errors errors) mutable {
+                                           respond(cluster::WriteMarkersResponse{std::move(errors)});
+                                         });
+        });
+  }
+}
+
+void MarkerChannel::Write(ShardId here, const txn::Markers& markers, int32_t coordinator_epoch,
+                          Callback<Outcome> done) {
+  const controller::ClusterState& state = controller_.state(here);
+  Outcome outcome;
+  std::map<NodeId, cluster::WriteMarkersRequest> requests;
+  std::map<NodeId, std::vector<txn::PartitionName>> names;
+  for (const txn::PartitionName& name : markers.partitions) {
+    const metadata::TopicPtr topic = state.image->FindTopic(name.first);
+    if (!topic || static_cast<size_t>(name.second) >= topic->partitions.size()) {
+      outcome.unknown.insert(name);
+      continue;
+    }
+    const model::PartitionRef partition{topic->id, PartitionId(name.second), topic->partitions[name.second].group};
+    const NodeId leader = state.leader(partition.group).leader;
+    if (leader == NodeId(0)) continue;
+    requests[leader].markers.push_back({partition, markers.producer.id, markers.producer.epoch, coordinator_epoch,
+                                        markers.commit, markers.epoch_is_new});
+    names[leader].push_back(name);
+  }
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the callback frees its heap storage
+  auto collect = [outcome = std::move(outcome), names = std::move(names),
+                  done = AnswerOn(controller_.context().shards.at(here).executor, std::move(done))](
+                     const std::vector<model::Errors>& responses) mutable {
+    auto response = responses.begin();
+    for (const auto& [leader, partitions] : names) {
+      const model::Errors& errors = *response++;
+      for (size_t i = 0; i < partitions.size() && i < errors.size(); ++i) {
+        if (!errors[i]) outcome.written.insert(partitions[i]);
+      }
+    }
+    done(std::move(outcome));
+  };
+  auto next = requests.begin();
+  GatherAll<model::Errors>(requests.size(), std::move(collect), [&](size_t, Callback<model::Errors> slot) {
+    WriteAt(next->first, here, std::move(next->second), std::move(slot));
+    ++next;
+  });
+}
+
+void MarkerChannel::WriteAt(NodeId leader, ShardId here, cluster::WriteMarkersRequest request,
+                            Callback<model::Errors> done) {
+  if (leader == controller_.context().self())
+    return local_writer_.WriteMarkersHere(here, std::move(request.markers), std::move(done));
+  controller_.CallFrom(here, std::move(done), [this, leader, request = std::move(request)](auto answer) mutable {
+    Send(leader, cluster::Method::kWriteMarkers, std::move(request), std::move(answer));
+  });
+}
+
+// A node that does not know kWriteMarkers gets the markers without `epoch_is_new`.
+void MarkerChannel::Send(NodeId leader, cluster::Method method, cluster::WriteMarkersRequest request,
+                         Callback<model::Errors> done) {
+  cluster::Call<cluster::WriteMarkersResponse>(
+      controller_.context().calls, leader, method, request, kWriteMarkersTimeout,
+      [this, leader, method, request, done = std::move(done)](Result<cluster::WriteMarkersResponse> response) mutable {
+        if (response.ok()) return done(std::move(response->errors));
+        if (response.error().code != ErrorCode::kUnsupportedVersion || method == cluster::Method::kWriteMarkersV1)
+          return done({});
+        for (model::TransactionMarker& marker : request.markers) marker.epoch_is_new = false;
+        Send(leader, cluster::Method::kWriteMarkersV1, std::move(request), std::move(done));
+      });
+}
+
+// In __consumer_offsets the group coordinator writes the marker, because it decides the fate of pending offsets.
+void MarkerChannel::WriteMarkersHere(ShardId here, std::vector<model::TransactionMarker> markers,
+                                     Callback<model::Errors> done) {
+  const partition::ShardMap& shards = controller_.context().shards;
+  Executor& caller = shards.at(here).executor;
+  CHRONIK_CHECK_THREAD(caller);
+  if (markers.empty()) return AnswerOn(caller, std::move(done))({});
+  GatherAll(markers.size(), std::move(done), [&](size_t i, auto slot) {
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the callback frees its heap storage
+    shards.Post(markers[i].partition.group, [this, marker = markers[i], answer = AnswerOn(caller, std::move(slot))](
+                                                partition::Partition* partition) mutable {
+      if (GroupHost* const host = groups_.Find(marker.partition.group))
+        return host->WriteMarker(marker, std::move(answer));
+      if (partition != nullptr) return partition->WriteMarker(marker, std::move(answer));
+      answer(Error{ErrorCode::kNotLeader, "the partition is not open on this broker"});
+    });
+  });
+}
+
+}  // namespace chronik::coordinator

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs a pure coordinator on one partition of its topic. While the local replica leads, the runtime replays the log,
+// steps the coordinator with requests and timers, appends its records and holds each response until they are committed.
+// If an append fails, the coordinator is discarded and loaded again.
+//
+// `Traits` names the coordinator's types; the subclass adds what only one kind of coordinator needs.
+//
+// The partition's shard only. Callbacks may run inside the calls.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+
+#include "kernel/base/async.h"
+#include "kernel/base/log.h"
+#include "kernel/base/timer.h"
+#include "kernel/coordinator/append_queue.h"
+#include "kernel/coordinator/coordinator_log.h"
+#include "kernel/coordinator/deferred_writes.h"
+#include "kernel/coordinator/log_renewal.h"
+#include "kernel/partition/partition.h"
+
+namespace chronik::coordinator {
+
+template <class Traits>
+class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntime<Traits>> {
+ public:
+  using Request = typename Traits::Request;
+  using Response = typename Traits::Response;
+  using Output = typename Traits::Output;
+  using Code = typename Traits::Code;
+  static constexpr const char* kTopic = Traits::kTopic;
+
+  virtual ~CoordinatorRuntime() = default;
+
+  // The replica leads, and has applied all committed entries.
+  void OnReady() {
+    if (partition_ != nullptr && (state_ == State::kIdle || state_ == State::kUnreadable)) Load(false);
+  }
+
+  void OnLeadershipLost() { Unload(Code::kNotCoordinator, State::kIdle); }
+
+  // Before the partition closes.
+  void Stop() {
+    OnLeadershipLost();
+    partition_ = nullptr;
+  }
+
+  void Ask(Request request, Callback<Response> done) {
+    CHRONIK_CHECK_THREAD(executor_);
+    if (const std::optional<Code> refusal = Refusal(Writes(request))) return done(Refused(request, *refusal));
+    if (appends_.empty()) return Serve(std::move(request), std::move(done));
+    appends_.Wait([self = this->shared_from_this(), request = std::move(request), done = std::move(done)]() mutable {
+      self->Ask(std::move(request), std::move(done));
+    });
+  }
+
+ protected:
+  // `partition` outlives Stop.
+  CoordinatorRuntime(Executor& executor, partition::Partition& partition)
+      : executor_(executor), partition_(&partition), deferred_(executor, partition), timer_(executor) {}
+
+  // Sets coordinator_, and returns how to replay the log into it.
+  virtual CoordinatorReplay CreateCoordinator() = 0;
+  // The log has been replayed.
+  virtual void StartCoordinator() = 0;
+  // Such a request is refused on a full disk, where a failed append would unload the whole coordinator.
+  virtual bool Writes(const Request& request) const = 0;
+  // Obtains whatever the request needs first, then calls Admit.
+  virtual void Serve(Request request, Callback<Response> done) = 0;
+  // Calls Enqueue or EnqueueBatch.
+  virtual void Append(const typename Traits::Append& append) = 0;
+  virtual void BeforeStep() {}
+  // Takes the parts of the output that wait for a commit and are not responses.
+  virtual void Hold(Output&) {}
+  virtual void OnCommitted() {}
+  virtual void Respond(Response response, Callback<Response> done) { done(std::move(response)); }
+  // The coordinator is about to be discarded. Adds the responses to the requests that wait inside it.
+  virtual void Abandon(Code code, Output& output) = 0;
+
+  bool serving() const { return state_ == State::kServing; }
+  // Why a request cannot be served now.
+  std::optional<Code> Refusal(bool writes) const {
+    if (state_ == State::kIdle) return Code::kNotCoordinator;
+    if (state_ == State::kLoading) return Code::kCoordinatorLoadInProgress;
+    if (!serving() || (writes && partition_->replica().writes_refused())) return Code::kCoordinatorNotAvailable;
+    return std::nullopt;
+  }
+
+  // Returns a function that keeps this object alive, and tells whether the present coordinator is still loaded.
+  auto StillLoaded() {
+    return [self = this->shared_from_this(), load = load_] { return self->load_ == load; };
+  }
+
+  void Admit(const Request& request, Callback<Response> done) {
+    asked_.emplace(++last_token_, std::move(done));
+    Step(last_token_, request);
+  }
+
+  // `token` is 0 for an input without a response.
+  void Step(uint64_t token, const Request& request) {
+    Output output;
+    BeforeStep();
+    coordinator_->Step(token, request, Now(), &output);
+    CarryOut(std::move(output));
+  }
+
+  void CarryOut(Output output) {
+    // Responses are held first, so that an append that fails at once fails them too.
+    for (typename Traits::Reply& reply : output.replies) {
+      const uint64_t after = reply.after;
+      held_.emplace(after, std::move(reply));
+    }
+    Hold(output);
+    const uint64_t load = load_;
+    for (const auto& append : output.appends) {
+      Append(append);
+      if (load != load_) return;
+    }
+    Release();
+    SetTimer();
+  }
+
+  // Runs `write(done)` in order, once the partition has room.
+  template <class Write>
+  void Enqueue(uint64_t sequence, size_t bytes, Write write) {
+    renewal_.Appended(bytes);
+    auto done = [this, loaded = StillLoaded(), sequence](const std::optional<Error>& error) {
+      if (loaded()) OnAppended(sequence, error);
+    };
+    appends_.Append(sequence, bytes,
+                    [write = std::move(write), done = std::move(done)]() mutable { write(std::move(done)); });
+  }
+
+  void EnqueueBatch(uint64_t sequence, Bytes batch, bool transactional) {
+    const size_t bytes = batch.size();
+    Enqueue(sequence, bytes, [this, batch = std::move(batch), transactional](auto done) mutable {
+      auto on_produced = [done = std::move(done)](const model::ProduceOutcome& outcome) { done(outcome.error); };
+      if (transactional) return partition_->AppendForProducer(std::move(batch), std::move(on_produced));
+      partition_->Produce(std::move(batch), model::Acks::kAll, true, {}, std::move(on_produced));
+    });
+  }
+
+  typename Traits::Now Now() const { return {executor_.Now(), executor_.WallNow()}; }
+  uint64_t committed() const { return committed_; }
+
+  Executor& executor_;
+  partition::Partition* partition_;  // null once stopped
+  std::unique_ptr<typename Traits::Coordinator> coordinator_;
+  AppendQueue appends_;
+  DeferredWrites deferred_;
+
+ private:
+  enum class State : uint8_t { kIdle, kLoading, kServing, kUnreadable };
+
+  void Load(bool after_failure) {
+    state_ = State::kLoading;
+    ++load_;
+    committed_ = 0;
+    loading_ = std::make_shared<CoordinatorLog>(executor_, *partition_, CreateCoordinator(),
+                                                [weak = this->weak_from_this()](const Status& loaded) {
+                                                  if (const auto self = weak.lock()) self->OnLoaded(loaded);
+                                                });
+    loading_->Start(after_failure);
+  }
+
+  void OnLoaded(const Status& loaded) {
+    loading_.reset();
+    if (!loaded.ok()) {
+      CHRONIK_LOG(kError) << kTopic << '-' << partition_->ref().partition.value << " cannot be read, its "
+                          << Traits::kKeys << " are not served: " << loaded.error();
+      return Unload(Code::kCoordinatorNotAvailable, State::kUnreadable);
+    }
+    state_ = State::kServing;
+    renewal_.Start(partition_->replica().log_bytes());
+    StartCoordinator();
+  }
+
+  void OnAppended(uint64_t sequence, const std::optional<Error>& error) {
+    if (error) {
+      const bool leads = partition_->replica().is_ready();
+      CHRONIK_LOG(kWarn) << kTopic << '-' << partition_->ref().partition.value
+                         << ": an append failed, the coordinator begins again: " << *error;
+      Unload(leads ? Code::kCoordinatorNotAvailable : Code::kNotCoordinator, State::kIdle);
+      if (leads) Load(true);
+      return;
+    }
+    const uint64_t load = load_;
+    committed_ = std::max(committed_, sequence);
+    Release();
+    if (load == load_) appends_.OnCommitted(committed_);
+    if (load != load_) return;
+    renewal_.OnCommitted(committed_, *partition_);
+    RenewLog();
+  }
+
+  void Release() {
+    while (!held_.empty() && held_.begin()->first <= committed_) {
+      auto held = held_.extract(held_.begin());
+      Answer(held.mapped().token, std::move(held.mapped().response));
+    }
+    OnCommitted();
+  }
+
+  void Answer(uint64_t token, Response response) {
+    if (auto asked = asked_.extract(token)) Respond(std::move(response), std::move(asked.mapped()));
+  }
+
+  // Decision 14.
+  void RenewLog() {
+    if (!serving() || !renewal_.IsDue(committed_)) return;
+    Output output;
+    const bool begins = renewal_.BeginPortion(partition_->replica().log_end_offset());
+    coordinator_->Step(0, typename Traits::Renew{begins}, Now(), &output);
+    renewal_.EndPortion(output.appends.empty() ? committed_ : output.appends.back().sequence, output.renewed);
+    CarryOut(std::move(output));
+  }
+
+  void SetTimer() {
+    if (!serving()) return;
+    const std::optional<Instant> due = coordinator_->next_deadline();
+    if (due == timer_due_) return;
+    timer_due_ = due;
+    if (!due) return timer_.Cancel();
+    timer_.Start(std::max(Duration(0), *due - executor_.Now()), [this] {
+      deferred_.Run([this] {
+        timer_due_.reset();
+        Step(0, typename Traits::Tick{});
+      });
+    });
+  }
+
+  void Unload(Code code, State next) {
+    ++load_;
+    state_ = next;
+    timer_.Cancel();
+    timer_due_.reset();
+    if (loading_) std::exchange(loading_, nullptr)->Cancel();
+    Output abandoned;
+    if (coordinator_) Abandon(code, abandoned);
+    coordinator_.reset();
+    for (auto& [after, reply] : std::exchange(held_, {})) Answer(reply.token, Failed(reply.response, code));
+    for (auto& reply : abandoned.replies) Answer(reply.token, std::move(reply.response));
+    CHRONIK_CHECK(asked_.empty()) << "a request to a coordinator of " << kTopic << " has no response";
+    deferred_.Clear();
+    appends_.Clear();
+  }
+
+  State state_ = State::kIdle;
+  uint64_t load_ = 0;  // changes with each load and unload, which makes earlier callbacks stale
+  std::shared_ptr<CoordinatorLog> loading_;
+  uint64_t last_token_ = 0;
+  std::unordered_map<uint64_t, Callback<Response>> asked_;  // by token
+  std::multimap<uint64_t, typename Traits::Reply> held_;    // by the append that they wait for
+  uint64_t committed_ = 0;                                  // the last committed append
+  LogRenewal renewal_;
+  Timer timer_;
+  std::optional<Instant> timer_due_;
+};
+
+}  // namespace chronik::coordinator

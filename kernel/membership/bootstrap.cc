@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/membership/bootstrap.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace chronik::membership {
+namespace {
+
+// A sole founder has nobody to ask. Members of an existing cluster dial it within this time.
+constexpr std::chrono::seconds kSoleFounderWait{3};
+
+}  // namespace
+
+std::string ListOf(const std::vector<NodeId>& nodes) {
+  std::string out;
+  for (const NodeId node : nodes) out += (out.empty() ? "" : ", ") + std::to_string(node.value);
+  return out.empty() ? "none" : out;
+}
+
+Bootstrap::Bootstrap(Options options, Instant now) : options_(std::move(options)), started_(now) {}
+
+void Bootstrap::Step(const Input& input, Instant now, Output& output) {
+  if (finished_) return;
+  if (const auto* up = std::get_if<PeerUp>(&input)) {
+    peers_[up->peer].connected = true;
+  } else if (const auto* down = std::get_if<PeerDown>(&input)) {
+    peers_[down->peer].connected = false;
+    peers_[down->peer].agrees = false;
+  } else if (const auto* responded = std::get_if<Responded>(&input)) {
+    OnResponse(responded->peer, responded->response, now, output);
+  } else if (const auto* discovered = std::get_if<FoundersDiscovered>(&input)) {
+    options_.founders = discovered->founders;
+    for (auto& [id, peer] : peers_) peer.agrees = false;
+  } else {
+    OnTick(now, output);
+  }
+  finished_ = output.decided || output.timed_out;
+}
+
+void Bootstrap::OnTick(Instant now, Output& output) {
+  if (options_.standalone || now - started_ >= kSoleFounderWait) MaybeFound(now, output);
+  if (output.decided) return;
+  output.timed_out = now - started_ >= options_.timeout;
+  if (output.timed_out) return;
+  for (auto& [id, peer] : peers_) {
+    if (peer.connected && !std::exchange(peer.asked, true)) output.ask.push_back(id);
+  }
+}
+
+void Bootstrap::OnResponse(NodeId id, const Result<model::JoinResponse>& response, Instant now, Output& output) {
+  Peer& peer = peers_[id];
+  peer.asked = false;
+  peer.agrees = false;
+  if (!response.ok()) {
+    peer.objection = response.error().message;
+    return;
+  }
+  if (response->standing == model::JoinResponse::Standing::kMember) {
+    if (response->generation != 0) output.decided = NewLife(response->generation);
+    return;
+  }
+  const std::vector<NodeId>& founders = options_.founders;
+  if (response->founders != founders && std::binary_search(founders.begin(), founders.end(), id)) {
+    const std::string theirs = response->founders.empty()
+                                   ? "it does not know yet who founds the cluster"
+                                   : "it would found a cluster of nodes " + ListOf(response->founders);
+    const std::string why = theirs + ", this node one of nodes " + ListOf(founders) +
+                            "; make cluster.peers, or what discovery names, the same";
+    if (std::exchange(peer.objection, why) != why)
+      output.warnings.push_back("node " + std::to_string(id.value) + ": " + why);
+    return;
+  }
+  peer.objection.clear();
+  peer.agrees = true;
+  MaybeFound(now, output);
+}
+
+// A connected peer that has not agreed may know of a cluster. An outstanding request may register this node with
+// another generation than a founder's.
+void Bootstrap::MaybeFound(Instant, Output& output) {
+  const std::vector<NodeId>& founders = options_.founders;
+  size_t agreeing = 1;
+  bool lowest = true;
+  for (const auto& [id, peer] : peers_) {
+    if (peer.asked || (peer.connected && !peer.agrees)) return;
+    if (!peer.agrees || !std::binary_search(founders.begin(), founders.end(), id)) continue;
+    ++agreeing;
+    lowest = lowest && options_.self < id;
+  }
+  if (founders.empty() || agreeing <= founders.size() / 2) return;
+  output.decided = NewLife(0);
+  output.decided->founders = founders;
+  output.campaign = lowest;
+}
+
+model::Life Bootstrap::NewLife(uint32_t generation) const {
+  model::Life life;
+  life.incarnation = options_.incarnation;
+  life.generation = generation;
+  return life;
+}
+
+std::string Bootstrap::Objections() const {
+  std::string out;
+  for (const auto& [id, peer] : peers_) {
+    if (!peer.objection.empty()) out += "; node " + std::to_string(id.value) + ": " + peer.objection;
+  }
+  return out;
+}
+
+}  // namespace chronik::membership

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// A replica that the metadata assigns to this node.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kernel/base/ids.h"
+#include "kernel/metadata/topic_config.h"
+#include "kernel/model/partition_ref.h"
+
+namespace chronik::model {
+
+struct LocalReplica {
+  PartitionRef ref;
+  std::string topic;
+  metadata::TopicSettings settings;
+  ReplicaId self;                   // this node as a member of the Raft group
+  std::vector<ReplicaId> founders;  // the group's first voters; empty if this replica joins later
+  std::vector<ReplicaId> members;   // the voters that the group should have, ascending
+  std::optional<uint32_t> move;     // the number of the reassignment in progress
+  uint32_t priority = 0;            // position in the assignment; 0 is the preferred leader
+};
+
+}  // namespace chronik::model

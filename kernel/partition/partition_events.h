@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the partitions of a shard tell the layers above. All calls run on the partition's shard.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "kernel/base/result.h"
+#include "kernel/model/partition_ref.h"
+
+namespace chronik::partition {
+
+class Partition;
+
+class PartitionEvents {
+ public:
+  virtual ~PartitionEvents() = default;
+
+  // The partition is about to start. It stays valid until OnClosing.
+  virtual void OnOpening(Partition&) {}
+  virtual void OnOpenFailed(GroupId, const Error&) {}
+  virtual void OnClosing(GroupId) {}
+
+  virtual void OnLeader(GroupId, model::LeaderInfo) {}
+  // The local replica leads and has applied all committed entries.
+  virtual void OnReady(GroupId) {}
+  // The leader's ISR, itself included, ascending.
+  virtual void OnInSync(GroupId, int32_t /*epoch*/, const std::vector<NodeId>&) {}
+
+  // The group has committed the voters of this reassignment. Repeated until SetMembers ends the reassignment.
+  virtual void OnSettled(const model::PartitionRef&, uint32_t /*move*/) {}
+  // The leader of this term wants to change the voters. Repeated until Partition::ConfirmMembers.
+  virtual void OnMembersInDoubt(GroupId, Term) {}
+};
+
+}  // namespace chronik::partition

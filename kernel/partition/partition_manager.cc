@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/partition_manager.h"
+
+#include <utility>
+
+#include "kernel/base/async.h"
+#include "kernel/base/log.h"
+#include "kernel/partition/replica_options.h"
+
+namespace chronik::partition {
+namespace {
+
+constexpr std::chrono::seconds kReopenInterval{10};
+
+}  // namespace
+
+PartitionManager::PartitionManager(ShardState& shard, Dependencies dependencies)
+    : shard_(shard),
+      with_(std::move(dependencies)),
+      cleaner_(shard, {with_.settings.cleaner_backoff, with_.cleaner_bytes, with_.random_seed}),
+      retry_timer_(shard.executor),
+      retention_timer_(shard.executor) {}
+
+void PartitionManager::Start() {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  cleaner_.Start();
+  RetainLater();
+}
+
+void PartitionManager::RetainLater() {
+  retention_timer_.Start(with_.settings.retention_check_interval, [this] {
+    for (const auto& [group, partition] : shard_.partitions) partition->Retain();
+    RetainLater();
+  });
+}
+
+void PartitionManager::Apply(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned) {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  for (const GroupId group : removed) Step(group, Input::kRemove);
+  for (model::LocalReplica& replica : assigned) {
+    const GroupId group = replica.ref.group;
+    slots_[group].assignment = std::make_unique<model::LocalReplica>(std::move(replica));
+    Step(group, Input::kAssign);
+  }
+}
+
+void PartitionManager::Stop(Task done) {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  cleaner_.Stop();
+  retention_timer_.Cancel();
+  if (slots_.empty()) return done();
+  stopped_ = std::move(done);
+  for (auto next = slots_.begin(); next != slots_.end();) Step((next++)->first, Input::kShutdown);
+}
+
+bool PartitionManager::FailedToOpen(GroupId group) const {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  const auto slot = slots_.find(group);
+  return slot != slots_.end() && slot->second.lifecycle.failed();
+}
+
+void PartitionManager::Step(GroupId group, Input input) {
+  using Action = ReplicaLifecycle::Action;
+  Slot& slot = slots_[group];
+  switch (slot.lifecycle.Step(input)) {
+    case Action::kOpenLog: return OpenLog(group);
+    case Action::kStart: return StartReplica(group, slot);
+    case Action::kClose: return Close(group, slot);
+    case Action::kDeleteLog: return DeleteLog(group);
+    case Action::kUpdate: {
+      const auto assignment = std::move(slot.assignment);
+      shard_.Find(group)->SetMembers(std::move(assignment->members), assignment->move);
+      shard_.Find(group)->SetSettings(assignment->settings);
+      return;
+    }
+    case Action::kNone: break;
+  }
+  if (slot.lifecycle.finished()) slots_.erase(group);
+  if (slots_.empty() && stopped_) std::exchange(stopped_, nullptr)();
+}
+
+void PartitionManager::OpenLog(GroupId group) {
+  with_.control.Post([this, group] {
+    shard_.executor.Post([this, group, opened = with_.store.OpenGroup(group, shard_.id, true)]() mutable {
+      if (!opened.ok()) return OnFailed(group, opened.error());
+      slots_.at(group).log = std::make_unique<log::OpenedGroup>(*std::move(opened));
+      Step(group, Input::kOpened);
+    });
+  });
+}
+
+void PartitionManager::StartReplica(GroupId group, Slot& slot) {
+  const model::Settings& settings = with_.settings;
+  const model::LocalReplica& assignment = *slot.assignment;
+  replica::Options options =
+      ReplicaOptions(settings, shard_, group, with_.peers, with_.entry_bytes_max, with_.random_seed(group));
+  options.voters = assignment.founders;
+  options.raft.self = assignment.self;
+  options.raft.priority = assignment.priority;
+  options.raft.max_uncommitted_bytes = UINT64_MAX;  // the WriteQueue makes producers wait where Raft would refuse
+  const auto log = std::move(slot.log);
+  auto& partition = shard_.partitions[group];
+  partition = std::make_unique<Partition>(
+      shard_.executor, with_.store, shard_.cache, with_.events, with_.metrics, shard_.refused, assignment.ref,
+      assignment.topic, assignment.settings, std::move(options),
+      replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log));
+  ++with_.metrics.held();
+  partition->SetMembers(assignment.members, assignment.move);
+  partition->AskAboutTransactions(shard_.id, with_.transactions);
+  if (settings.fetch_from_followers) partition->ServeFollowerReads();
+  with_.events.OnOpening(*partition);
+  if (const Status started = partition->Start(); !started.ok()) {
+    // A replica that did not start must not write a checkpoint, so only its log is closed.
+    with_.events.OnClosing(group);
+    slot.log = std::make_unique<log::OpenedGroup>();
+    slot.log->handle = partition->handle();
+    shard_.partitions.erase(group);
+    --with_.metrics.held();
+    return OnFailed(group, started.error());
+  }
+  if (assignment.priority == 0 && assignment.founders.size() > 1)
+    partition->CampaignSoon(settings.tick, settings.election_ticks);
+  slot.assignment.reset();
+}
+
+// Anything but corruption may pass, such as a full disk or too many open files.
+void PartitionManager::OnFailed(GroupId group, const Error& error) {
+  const model::LocalReplica& assignment = *slots_.at(group).assignment;
+  const std::string name = "partition " + assignment.topic + "-" + std::to_string(assignment.ref.partition.value);
+  CHRONIK_LOG(kError) << name << " cannot be opened: " << error;
+  with_.events.OnOpenFailed(group, {error.code, name + ": " + error.message});
+  if (error.code != ErrorCode::kCorrupt) to_retry_.insert(group);
+  if (!retry_timer_.pending()) {
+    retry_timer_.Start(kReopenInterval, [this] {
+      for (const GroupId failed : std::exchange(to_retry_, {})) Step(failed, Input::kRetry);
+    });
+  }
+  Step(group, Input::kFailed);
+}
+
+void PartitionManager::Close(GroupId group, Slot& slot) {
+  if (const auto log = std::move(slot.log)) return CloseLog(group, log->handle);
+  with_.events.OnClosing(group);
+  shard_.Find(group)->Close([this, group] {
+    // This runs inside the partition, which therefore is destroyed by a task of its own.
+    shard_.executor.Post([this, group] {
+      const log::GroupHandle handle = shard_.Find(group)->handle();
+      shard_.partitions.erase(group);
+      --with_.metrics.held();
+      CloseLog(group, handle);
+    });
+  });
+}
+
+void PartitionManager::CloseLog(GroupId group, log::GroupHandle handle) {
+  with_.control.Post([this, group, handle] {
+    with_.store.CloseGroup(handle);
+    shard_.executor.Post([this, group] { Step(group, Input::kClosed); });
+  });
+}
+
+void PartitionManager::DeleteLog(GroupId group) {
+  with_.control.Post([this, group] {
+    with_.store.DestroyGroup(group, [this, group](const Status& destroyed) {
+      if (!destroyed.ok()) CHRONIK_LOG(kWarn) << "deleting group " << group << ": " << destroyed.error();
+      shard_.executor.Post([this, group] { Step(group, Input::kDeleted); });
+    });
+  });
+}
+
+}  // namespace chronik::partition

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// Opens, closes and deletes the replicas of one shard, and runs their retention and compaction. It drives one
+// ReplicaLifecycle per replica, and is the only caller of the log store's blocking operations on their logs.
+//
+// The shard's thread only.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "kernel/base/timer.h"
+#include "kernel/log/log_store.h"
+#include "kernel/model/local_replica.h"
+#include "kernel/model/settings.h"
+#include "kernel/partition/log_cleaner.h"
+#include "kernel/partition/partition_events.h"
+#include "kernel/partition/raft_metrics.h"
+#include "kernel/partition/replica_lifecycle.h"
+#include "kernel/partition/shard_state.h"
+#include "kernel/partition/transactions.h"
+
+namespace chronik::partition {
+
+class PartitionManager {
+ public:
+  // Everything here outlives the manager.
+  struct Dependencies {
+    const model::Settings& settings;
+    log::LogStore& store;
+    Executor& control;  // may block
+    RaftMetrics& metrics;
+    PartitionEvents& events;
+    TransactionCoordinators& transactions;
+    replica::Peers* peers;  // null on a node without a cluster
+    size_t entry_bytes_max;
+    uint64_t cleaner_bytes;
+    std::function<uint64_t(GroupId)> random_seed;
+  };
+
+  PartitionManager(ShardState& shard, Dependencies dependencies);
+
+  // Begins retention and compaction.
+  void Start();
+  // Deletes `removed` with their data, then opens or updates `assigned`.
+  void Apply(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned);
+  // Closes every replica with a checkpoint, and finishes the deletions in progress. No Apply may follow.
+  void Stop(Task done);
+
+  bool FailedToOpen(GroupId group) const;
+
+ private:
+  using Input = ReplicaLifecycle::Input;
+
+  struct Slot {
+    ReplicaLifecycle lifecycle;
+    // What the replica starts with. Dropped once it runs, so that an idle partition takes less memory.
+    std::unique_ptr<model::LocalReplica> assignment;
+    std::unique_ptr<log::OpenedGroup> log;  // between opening the log and starting the replica
+  };
+
+  void Step(GroupId group, Input input);
+  void OpenLog(GroupId group);
+  void StartReplica(GroupId group, Slot& slot);
+  void OnFailed(GroupId group, const Error& error);
+  void Close(GroupId group, Slot& slot);
+  void CloseLog(GroupId group, log::GroupHandle handle);
+  void DeleteLog(GroupId group);
+  void RetainLater();
+
+  ShardState& shard_;
+  const Dependencies with_;
+  LogCleaner cleaner_;
+  std::map<GroupId, Slot> slots_;
+  std::set<GroupId> to_retry_;
+  Timer retry_timer_;
+  Timer retention_timer_;
+  Task stopped_;
+};
+
+using PartitionManagers = std::vector<std::unique_ptr<PartitionManager>>;  // by shard
+
+}  // namespace chronik::partition

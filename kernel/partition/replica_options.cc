@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/replica_options.h"
+
+#include <algorithm>
+
+namespace chronik::partition {
+
+replica::Options ReplicaOptions(const model::Settings& settings, ShardState& shard, GroupId group,
+                                replica::Peers* peers, size_t entry_bytes_max, uint64_t random_seed) {
+  replica::Options options;
+  options.group = group;
+  options.shard = shard.id;
+  options.peers = peers;
+  options.entry_bytes_max = entry_bytes_max;
+  options.ticks = &shard.ticks;
+  options.recovery = &shard.recovery;
+  options.snapshot_retry_ticks *= settings.heartbeat_ticks;
+  options.raft.election_ticks = settings.election_ticks;
+  options.raft.heartbeat_ticks = settings.heartbeat_ticks;
+  // An idle leader sends three heartbeats per election timeout (decision 7).
+  options.raft.idle_heartbeat_ticks = settings.election_ticks / 3 / settings.heartbeat_ticks * settings.heartbeat_ticks;
+  options.raft.max_inflight_messages = settings.max_inflight_messages;
+  // The headers of small entries can add half as much again to a frame.
+  options.raft.max_append_bytes =
+      static_cast<uint32_t>(std::min<size_t>(settings.max_append_bytes, entry_bytes_max / 2));
+  options.raft.random_seed = random_seed;
+  return options;
+}
+
+}  // namespace chronik::partition

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/planner/recovery.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "kernel/raft/quorum.h"
+
+namespace chronik::planner {
+namespace {
+
+std::string NodesOf(const std::vector<ReplicaId>& replicas) {
+  std::string out;
+  for (const ReplicaId replica : replicas) out += (out.empty() ? "" : ", ") + std::to_string(replica.node().value);
+  return out.empty() ? "none" : out;
+}
+
+}  // namespace
+
+Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
+  const auto is_present = [&request](ReplicaId member) {
+    return std::find(request.present.begin(), request.present.end(), member) != request.present.end();
+  };
+  const std::vector<ReplicaId> members =
+      request.learner_may_recover ? raft::Members(survivor.configuration) : raft::Voters(survivor.configuration);
+  std::vector<ReplicaId> left;
+  std::copy_if(members.begin(), members.end(), std::back_inserter(left), is_present);
+  const std::string who = "it has replicas on nodes " + NodesOf(members) + "; left with their data: " + NodesOf(left);
+  if (raft::QuorumHolds(survivor.configuration, is_present)) {
+    return Error{ErrorCode::kElectionNotNeeded,
+                 who +
+                     ". That is a majority, which elects a leader by itself; a node whose replica is beyond repair "
+                     "has to be stopped first"};
+  }
+  if (request.accept_loss) return {};
+  const bool joining = request.learner_may_recover && members.empty() && !request.present.empty();
+  const auto is_self = [&request](ReplicaId member) { return member.node() == request.self; };
+  if (!joining && std::none_of(left.begin(), left.end(), is_self))
+    return Error{ErrorCode::kEligibleLeadersNotAvailable, who + "; this node is not among them"};
+  return Error{ErrorCode::kInvalidArgument,
+               who + ". The replica on this node would go on alone, with entries up to " +
+                   std::to_string(survivor.last_index.value) + " and offsets below " +
+                   std::to_string(survivor.log_end_offset.value) +
+                   "; what only the others have is lost for good, acknowledged or not. If several are left, recover "
+                   "the one that has most, and no other. To do it, say accept_loss (--accept-loss)"};
+}
+
+// The other replicas must be stopped because an empty replica cannot tell whether they have data.
+std::string HowToRestartEmpty(const metadata::Partition& partition, const RecoveryRequest& request) {
+  std::vector<ReplicaId> others = request.present;
+  std::erase_if(others, [&request](ReplicaId replica) { return replica.node() == request.self; });
+  std::string steps;
+  if (partition.replicas != std::vector{request.self})
+    steps = "assign it to node " + std::to_string(request.self.value) + " alone (AlterPartitionReassignments)";
+  if (!others.empty()) steps += (steps.empty() ? "" : ", ") + ("stop its other nodes: " + NodesOf(others));
+  if (steps.empty()) return {};
+  return ". If no node has its data any more, it can begin anew here: " + steps + ", then recover it";
+}
+
+}  // namespace chronik::planner

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whether a replica may be forced to continue as the only voter of its group, and what to tell the operator if not.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "kernel/base/result.h"
+#include "kernel/metadata/image.h"
+#include "kernel/raft/configuration.h"
+
+namespace chronik::planner {
+
+struct RecoveryRequest {
+  NodeId self;
+  std::vector<ReplicaId> present;  // members whose node is connected and still has its data directory
+  bool accept_loss = false;
+  bool learner_may_recover = false;
+};
+
+// The local replica's view of its group.
+struct Survivor {
+  raft::Configuration configuration;
+  LogIndex last_index;
+  Offset log_end_offset;
+};
+
+// kElectionNotNeeded if a majority is present. Without accept_loss always an error, which describes what would be lost.
+Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor);
+
+// The steps that restart a partition empty on this node, as a sentence to append to an error; empty if none is needed.
+std::string HowToRestartEmpty(const metadata::Partition& partition, const RecoveryRequest& request);
+
+}  // namespace chronik::planner
