@@ -176,11 +176,10 @@ DescribeGroupsReply::Group ClassicProtocol::Describe(const std::string& name) {
   if (stable) described.protocol = classic->protocol.value_or("");
   for (const auto& [id, member] : classic->members) {
     DescribeGroupsReply::Member& m = described.members.emplace_back();
-    m = {id, member.instance, member.client.id, member.client.host, "", ""};
+    m = {id, member.instance, member.client.id, member.client.host, "", member.assignment};
     if (!stable) continue;
     const Protocol* const chosen = member.Find(described.protocol);
     m.metadata = chosen == nullptr ? "" : chosen->metadata;
-    m.assignment = member.assignment;
   }
   return described;
 }

@@ -44,12 +44,14 @@ def main():
     found, met = collections.defaultdict(list), collections.Counter()
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(dir=default_directory()))
-        chronik = Target(stack.enter_context(Chronikd(config=CHRONIK_CONFIG, data_dir=directory)).address, lags=False)
+        address = stack.enter_context(Chronikd(config=CHRONIK_CONFIG, data_dir=directory)).address
+        chronik = Target(address, lags=False)
         versions, expected = (
             recording.read(options.replay) if options.replay else ask_kafka(stack, range(first, last + 1), chronik.versions())
         )
         if options.record:
             recording.write(options.record, versions, expected)
+        chronik.connect(address)  # Kafka may have taken longer than a connection may be idle
         for seed, of_kafka in expected.items():
             unlisted, listed = compare(of_kafka, transcript(chronik, seed, versions))
             met.update({entry.area for entry in listed})

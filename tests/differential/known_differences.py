@@ -83,6 +83,33 @@ KNOWN = [
         "Failed first request of a group", r"OffsetCommit .*error_code", lambda d: d.kafka == 25 and d.chronik in (22, 69), True
     ),
     Known(
+        "Failed first request of a group", r"JoinGroup error_code", lambda d: (d.kafka, d.chronik) == (23, 25) and d.earlier, True
+    ),
+    Known(
+        "Failed first request of a group",
+        r"DescribeGroups groups.error_code",
+        lambda d: (d.kafka, d.chronik) == (69, 0) and "OffsetCommit" in d.earlier,
+        True,
+    ),
+    Known(
+        "Group without members and offsets",
+        r"DescribeGroups groups.error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 69) and "OffsetDelete" in d.earlier,
+        True,
+    ),
+    Known(
+        "Transaction without records",
+        r"Produce .*base_offset",
+        lambda d: d.kafka > d.chronik >= 0 and d.earlier.count("AddPartitionsToTxn") > 1,
+        True,
+    ),
+    Known(
+        "Strict requests",
+        r"TxnOffsetCommit .*error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 48) and d.request["transactional_id"] == "",
+        True,
+    ),
+    Known(
         "Largest timestamp",
         r"ListOffsets .*(?<!error_code)",
         lambda d: "DeleteRecords" in d.earlier and d.request["topics"][0]["partitions"][0]["timestamp"] == -3,

@@ -35,8 +35,8 @@ class Target:
     """`lags`: a change of metadata takes effect some time after its response, as with Apache Kafka."""
 
     def __init__(self, address, lags):
-        self.connection = Connection(address, deadline_for(10))
-        self.ask, self.lags, self.barriers = self.connection.ask, lags, itertools.count(1)
+        self.connect(address)
+        self.lags, self.barriers = lags, itertools.count(1)
         self.pool = None
         self.create("barrier", 1)
         self.fixed = self.create("fixed", 2)  # never written to
@@ -53,6 +53,10 @@ class Target:
                 30,
                 "transactions",
             )
+
+    def connect(self, address):
+        self.connection = Connection(address, deadline_for(10))
+        self.ask = self.connection.ask
 
     def coordinates(self, key_type):
         return self.ask("FindCoordinator", 1, key="0", key_type=key_type)["error_code"] == 0
