@@ -229,6 +229,7 @@ TEST_F(ContractLogStoreTest, AReadThatNobodyAskedForIsNamedAndKeptFromTheKernel)
 }
 
 TEST_F(ContractLogStoreTest, BuffersThatAreNotGivenBackAreNamedAtDestroy) {
+  [[maybe_unused]] const DeliberateLeak leak;
   EXPECT_THAT(LogOfAppends("leak"), HasSubstr(Broke("GEN-17", "destroy") + "2 references"));
   EXPECT_EQ(bytes_.held, 2);
 }

@@ -221,6 +221,7 @@ TEST_F(ContractSnapshotSinkTest, AListInDisorderIsNamed) {
 }
 
 TEST_F(ContractSnapshotSinkTest, BytesThatAreKeptAndStructsThatOverflowAreNamed) {
+  [[maybe_unused]] const DeliberateLeak leak;
   keep_bytes = true;
   chr_put* p = Begin();
   Write(p);
@@ -244,6 +245,7 @@ TEST_F(ContractSnapshotSinkTest, WhatIsLeftAtStopAndWhatComesLaterIsNamed) {
 }
 
 TEST_F(ContractSnapshotSinkTest, TheHostsOwnMistakesAreNamedAsItsOwn) {
+  [[maybe_unused]] const DeliberateLeak leak;
   chr_put* p = Begin();
   Write(p);
   Write(p);

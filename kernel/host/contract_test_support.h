@@ -6,6 +6,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/lsan_interface.h>
+#endif
+
 #include <atomic>
 #include <memory>
 #include <mutex>
@@ -18,6 +22,13 @@
 #include "kernel/host/contract_monitor.h"
 
 namespace chronik::host {
+
+// For a test whose plugin never gives its buffers back: LeakSanitizer ignores what this thread allocates meanwhile.
+struct DeliberateLeak {
+#ifdef __SANITIZE_ADDRESS__
+  __lsan::ScopedDisabler disabler;
+#endif
+};
 
 class ManualClock final : public Clock {
  public:

@@ -364,6 +364,7 @@ TEST_F(ContractTransportTest, AStreamOfThePeersIsHeldToTheRulesToo) {
 }
 
 TEST_F(ContractTransportTest, WhatIsLeftAtStopAndWhatComesLaterIsNamed) {
+  [[maybe_unused]] const DeliberateLeak leak;
   Open();
   keep_bytes = true;
   Send();
