@@ -100,6 +100,14 @@ std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<
   AddClusterReasons(cluster, &out);
   for (const model::MemberReport& member : cluster.members) {
     if (member.alive) continue;
+    if (!member.other_cluster.empty()) {
+      out.push_back({"other_cluster",
+                     "node " + std::to_string(member.id.value) + " belongs to cluster " + member.other_cluster +
+                         "; correct its address, or stop the nodes of the newer cluster, move their data directories "
+                         "aside and start them again",
+                     "", -1, member.id});
+      continue;
+    }
     out.push_back({"dead_broker",
                    "node " + std::to_string(member.id.value) +
                        (member.host.empty() ? " has never joined" : " is not connected to this broker"),

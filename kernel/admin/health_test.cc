@@ -70,6 +70,13 @@ TEST_F(HealthTest, ADeadBrokerIsNamedWithWhatItTakesAlong) {
   EXPECT_THAT(Wrong(), ElementsAre("dead_broker", "dead_broker", "t1 under_min_isr", "t2 offline"));
 }
 
+TEST_F(HealthTest, APeerOfAnotherClusterIsNotTakenForADeadOne) {
+  partitions_.clear();
+  Kill(3);
+  cluster_.members[2].other_cluster = "theirs";
+  EXPECT_THAT(Wrong(), ElementsAre("other_cluster"));
+}
+
 TEST_F(HealthTest, AFollowerThatLagsLeavesItsPartitionUnderReplicated) {
   partitions_[0].in_sync = Nodes({1, 2});
   EXPECT_THAT(Wrong(), ElementsAre("t1 under_replicated"));

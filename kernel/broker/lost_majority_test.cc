@@ -243,7 +243,7 @@ TEST_F(LostMajorityTest, ABrokerWhoseMetadataWasNotRecoveredDoesNotTakePartWithI
   Start(2);
   Until([&] { return nodes_.at(2)->started.has_value(); }, seconds(70));
   ASSERT_FALSE(nodes_.at(2)->started->ok());
-  EXPECT_THAT(nodes_.at(2)->started->error().message, HasSubstr("empty the whole data directory"));
+  EXPECT_THAT(nodes_.at(2)->started->error().message, HasSubstr("move the data directory aside"));
 }
 
 // It lacks the newest topic, and the newest block of producer ids.

@@ -76,6 +76,7 @@ class ClusterTest : public testing::Test {
     settings.election_ticks = 40;
     settings.min_insync_replicas = 2;
     settings.replica_lag_max = std::chrono::seconds(2);
+    settings.bootstrap_grace = bootstrap_grace_;
     settings.join_timeout = std::chrono::seconds(60);
     settings.default_replication_factor = 3;
     settings.recovery_bytes_per_second = recovery_bytes_per_second_;
@@ -265,6 +266,7 @@ class ClusterTest : public testing::Test {
   std::map<uint64_t, std::unique_ptr<Node>> nodes_;
   uint8_t random_ids_ = 0;
   partition::TransactionCoordinators* coordinators_ = nullptr;
+  std::chrono::seconds bootstrap_grace_{0};
   bool follower_reads_ = false;
   uint64_t recovery_bytes_per_second_ = 0;
   uint64_t tail_cache_bytes_ = 64 << 20;

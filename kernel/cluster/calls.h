@@ -36,9 +36,10 @@ enum class Method : uint8_t {
 };
 
 enum class Topic : uint8_t {
-  kLeaders = 1,  // which groups the sender leads; empty: it asks which the receiver does
-  kInSync = 2,   // who is in sync with it in one of them
-  kRetired = 3,  // the receiver, in the life given, is no broker any more
+  kLeaders = 1,    // which groups the sender leads; empty: it asks which the receiver does
+  kInSync = 2,     // who is in sync with it in one of them
+  kRetired = 3,    // the receiver, in the life given, is no broker any more
+  kClusterId = 4,  // the sender's, on a connection that may be older than it
 };
 
 class Calls {

@@ -35,6 +35,7 @@ std::vector<uint8_t> EncodeHello(const Hello& hello) {
   out.Put(std::string_view(hello.software).substr(0, kTextBytesMax));
   out.Put(std::string_view(hello.rpc_address).substr(0, kTextBytesMax));
   out.Put(hello.generation ? *hello.generation + 1 : 0);
+  out.Put(hello.revision);
   return {out.bytes().begin(), out.bytes().end()};
 }
 
@@ -49,6 +50,7 @@ Result<Hello> DecodeHello(ByteView bytes) {
   hello.software = TakeText(in);
   hello.rpc_address = TakeText(in);
   if (const auto generation = in.Take<uint32_t>(); generation > 0) hello.generation = generation - 1;
+  hello.revision = in.left() == 0 ? 0 : in.Take<uint16_t>();
   if (!ours || !in.ok() || hello.version_min > hello.version_max)
     return Error{ErrorCode::kCorrupt, "the other end's hello is not one of a chronik node"};
   return hello;

@@ -3,8 +3,8 @@
 // cluster they belong to, which life of theirs this is, and which versions of the wire format they speak.
 //
 // Bytes: u32 magic "CHKH", u16 lowest and u16 highest frame version, u64 incarnation, cluster id (u32 length, text),
-// software, rpc address (likewise), u32 generation + 1. Later versions append fields; what a reader does not know at
-// the end it ignores.
+// software, rpc address (likewise), u32 generation + 1, u16 revision. Later versions append fields; what a reader does
+// not know at the end it ignores.
 #pragma once
 
 #include <cstdint>
@@ -28,6 +28,8 @@ struct Hello {
   std::string software;                // "chronik 0.1.0"; for messages only
   std::string rpc_address;             // where this node can be reached, "host:port"; empty: not known
   std::optional<uint32_t> generation;  // of this life of the node (ids.h); nullopt: it takes no part yet
+  // Of the notices and responses that it understands. Release 0.1.0 sends none, which reads as 0.
+  uint16_t revision = 1;
   friend bool operator==(const Hello&, const Hello&) = default;
 };
 

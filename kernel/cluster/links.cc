@@ -298,7 +298,7 @@ size_t Links::OnHelloAsked(void* out, size_t cap) {
   return bytes.size();
 }
 
-void Links::SetGeneration(uint32_t generation) {
+void Links::SetGeneration(std::optional<uint32_t> generation) {
   const std::lock_guard lock(mutex_);
   hello_.generation = generation;
 }
@@ -340,10 +340,11 @@ Status Links::CheckLife(const Peer& peer, const Hello& theirs) const {
                        theirs.incarnation != peer.present_incarnation;
   if (!earlier) return {};
   if (peer.present_incarnation == 0)
-    return Error{ErrorCode::kReplacedBroker, "it was decommissioned; empty its data directory to join as a new broker"};
+    return Error{ErrorCode::kReplacedBroker,
+                 "it was decommissioned; move its data directory aside to join as a new broker"};
   return Error{
       ErrorCode::kReplacedBroker,
-      "another data directory has taken the place of its own in the cluster; empty that to join as a new broker, "
+      "another data directory has taken the place of its own in the cluster; move that aside to join as a new broker, "
       "under another node id unless the other one is gone"};
 }
 
@@ -353,6 +354,8 @@ Status Links::OnHello(NodeId id, chr_str identity, chr_str hello) {
   const auto known = known_.find(id);
   const bool newcomer = known == known_.end();
   Status status = theirs.ok() ? CheckHello(hello_, *theirs) : Status(theirs.error());
+  if (!status.ok() && status.error().code == ErrorCode::kConfig && !newcomer)
+    options_.shards.front()->Post([this, id, theirs = *theirs] { events_.OnOtherCluster(id, theirs); });
   if (status.ok()) status = CheckIdentity(id, Text(identity));
   if (status.ok()) status = newcomer ? CheckRoom() : CheckLife(known->second, *theirs);
   if (!status.ok()) {

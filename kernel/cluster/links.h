@@ -45,6 +45,8 @@ class LinkEvents {
   virtual void OnFrame(NodeId from, FrameKind kind, Bytes frame) = 0;
   // A connection begins: what the other end says of itself, and it is welcome. Before OnPeer.
   virtual void OnHello(NodeId peer, const Hello& hello) = 0;
+  // The handshake has refused a node of another cluster.
+  virtual void OnOtherCluster(NodeId /*peer*/, const Hello& /*hello*/) {}
   // kClosed in `why`: its process may be gone. Repeated with the same `up` when the reason changes.
   virtual void OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) = 0;
 };
@@ -81,7 +83,7 @@ class Links {
   // From now on presented and demanded. Any thread.
   void SetClusterId(const std::string& cluster_id);
   // This node takes part from now on. Any thread.
-  void SetGeneration(uint32_t generation);
+  void SetGeneration(std::optional<uint32_t> generation);
   // Where this node is found, if that has changed: said in hellos from now on. Any thread.
   void SetRpcAddress(const std::string& address);
   // Which life of a peer is the present one: earlier ones are refused from now on. Any thread.

@@ -398,7 +398,9 @@ TEST(HelloTest, SurvivesItsEncodingAndRefusesWhatIsNone) {
   bytes.push_back(0);  // a later version's field
   EXPECT_EQ(*DecodeHello(bytes), hello);
   bytes.pop_back();
-  for (size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(DecodeHello({bytes.data(), size}).ok()) << size;
+  const size_t released_size = bytes.size() - sizeof hello.revision;
+  EXPECT_EQ(DecodeHello({bytes.data(), released_size})->revision, 0);
+  for (size_t size = 0; size < released_size; ++size) EXPECT_FALSE(DecodeHello({bytes.data(), size}).ok()) << size;
   bytes[0] ^= 1;
   EXPECT_FALSE(DecodeHello(bytes).ok());
 }

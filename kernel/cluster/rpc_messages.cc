@@ -28,6 +28,13 @@ size_t TakeLength(WireReader& in) { return TakeAtMost(in, in.left()); }
 int32_t TakeEpoch(WireReader& in) { return static_cast<int32_t>(TakeAtMost(in, INT32_MAX)); }
 void PutEpoch(WireWriter& out, int32_t epoch) { out.PutVarint(static_cast<uint64_t>(epoch)); }
 
+// A cluster id appears in log lines, so it must be printable.
+std::string TakeClusterId(WireReader& in) {
+  std::string id = in.TakeString(kHostBytesMax);
+  if (std::any_of(id.begin(), id.end(), [](char c) { return c < ' ' || c > '~'; })) in.Fail();
+  return id;
+}
+
 template <class IdType>
 void PutIds(WireWriter& out, const std::vector<IdType>& ids) {
   out.PutVarint(ids.size());
@@ -146,6 +153,16 @@ void Read(WireReader& in, InSyncNotice& message) {
 void Write(WireWriter& out, const RetiredNotice& message) { out.PutVarint(message.generation); }
 void Read(WireReader& in, RetiredNotice& message) { message.generation = in.TakeVarint(); }
 
+void Write(WireWriter& out, const ClusterIdNotice& message) {
+  out.Put(message.cluster_id);
+  out.Put(static_cast<uint8_t>(message.reply_wanted));
+}
+
+void Read(WireReader& in, ClusterIdNotice& message) {
+  message.cluster_id = TakeClusterId(in);
+  message.reply_wanted = in.Take<uint8_t>() != 0;
+}
+
 void Write(WireWriter& out, const model::JoinRequest& message) {
   out.Put(message.incarnation);
   out.Put(message.host);
@@ -166,6 +183,7 @@ void Write(WireWriter& out, const model::JoinResponse& message) {
   out.Put(static_cast<uint8_t>(message.standing));
   if (message.standing != model::JoinResponse::Standing::kMember) return PutIds(out, message.founders);
   out.PutVarint(message.generation);
+  if (!message.cluster_id.empty()) out.Put(message.cluster_id);
 }
 
 void Read(WireReader& in, model::JoinResponse& message) {
@@ -174,6 +192,7 @@ void Read(WireReader& in, model::JoinResponse& message) {
   if (message.standing > Standing::kMember) return in.Fail();
   if (message.standing != Standing::kMember) return TakeIds(in, message.founders);
   message.generation = static_cast<uint32_t>(TakeAtMost(in, UINT32_MAX));
+  if (in.left() > 0) message.cluster_id = TakeClusterId(in);
 }
 
 void Write(WireWriter& out, const model::LeaderInfo& message) {

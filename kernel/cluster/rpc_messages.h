@@ -65,6 +65,11 @@ struct RetiredNotice {
   uint64_t generation = 0;
 };
 
+struct ClusterIdNotice {
+  std::string cluster_id;
+  bool reply_wanted = false;
+};
+
 #define CHRONIK_RPC_MESSAGE(Message)                   \
   void Write(WireWriter& out, const Message& message); \
   void Read(WireReader& in, Message& message)
@@ -78,6 +83,7 @@ CHRONIK_RPC_MESSAGE(WriteMarkersResponse);
 CHRONIK_RPC_MESSAGE(LeadersNotice);
 CHRONIK_RPC_MESSAGE(InSyncNotice);
 CHRONIK_RPC_MESSAGE(RetiredNotice);
+CHRONIK_RPC_MESSAGE(ClusterIdNotice);
 CHRONIK_RPC_MESSAGE(model::JoinRequest);
 CHRONIK_RPC_MESSAGE(model::JoinResponse);
 CHRONIK_RPC_MESSAGE(model::LeaderInfo);

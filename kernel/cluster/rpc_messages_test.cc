@@ -45,6 +45,8 @@ TEST(RpcMessages, Join) {
   ExpectBytes(model::JoinRequest{1, "h", 9092, "r", "a"}, "0100000000000000 0100000068 8423 0100000072 0100000061");
   ExpectBytes(model::JoinResponse{Standing::kFounding, {NodeId(1), NodeId(2)}, 0}, "01 02 01 02");
   ExpectBytes(model::JoinResponse{Standing::kMember, {}, 3}, "02 03");
+  ExpectBytes(model::JoinResponse{Standing::kMember, {}, 3, "c"}, "02 03 0100000063");
+  ExpectBytes(ClusterIdNotice{"c", true}, "0100000063 01");
 }
 
 TEST(RpcMessages, Leadership) {

@@ -188,6 +188,9 @@ Specs ClusterOptions() {
        .doc = "Replicas of a new partition, unless its creator says otherwise; 1 where `cluster.enabled` is false."},
       {.section = "cluster", .key = "join_timeout", .type = kDuration, .default_text = "5m", .range = "1s..24h",
        .doc = "How long a starting node waits for a majority of [cluster.peers] before it gives up."},
+      {.section = "cluster", .key = "bootstrap_grace", .type = kDuration, .default_text = "30s", .range = "0s..24h",
+       .doc = "How long a majority of empty nodes waits for the rest of [cluster.peers] before it founds a cluster. A "
+              "missing node may hold an existing one. It ends with `join_timeout` at the latest."},
       {.section = "cluster", .key = "min_insync_replicas", .type = kInt, .default_text = "2", .range = "1..15",
        .doc = "Replicas that must hold a record before a producer with acks=all is answered, unless the topic says "
               "otherwise; fewer in sync refuse it. At most `replication_factor`; no more than a topic has replicas."},

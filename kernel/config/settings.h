@@ -64,6 +64,7 @@ struct ClusterSettings {
   Duration replica_lag_max{};
   uint64_t replica_lag_max_entries = 1000;
   Duration join_timeout{};
+  Duration bootstrap_grace{};
   bool leadership_transfer = true;  // at a stop
   Duration leadership_transfer_timeout{};
   std::vector<Peer> peers;  // this node is among them if there are any

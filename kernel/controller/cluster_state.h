@@ -22,6 +22,7 @@ struct ClusterState {
   metadata::ImagePtr image = metadata::MetadataImage::Empty();  // empty until the node serves
   membership::LeaderTable leaders = {};
   std::set<NodeId> connected = {};
+  std::set<NodeId> foreign = {};  // peers of other clusters, whose messages are dropped
 };
 
 }  // namespace chronik::controller

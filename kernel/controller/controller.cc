@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/base/mutation.h"
 
 namespace chronik::controller {
 namespace {
@@ -21,10 +22,17 @@ cluster::Links::Options LinkOptions(const model::Settings& settings, const Envir
   options.backlog_bytes_max = settings.peer_backlog_bytes;
   options.hello.incarnation = environment.life.incarnation;
   options.hello.generation = environment.life.generation;
+  options.hello.cluster_id = environment.life.cluster_id;
   options.hello.rpc_address = settings.rpc_address;
   options.hello.software = environment.software;
   options.on_dropped = [&metrics](cluster::Lane lane, ErrorCode error) { metrics.OnDropped(lane, error); };
   return options;
+}
+
+bool ChangesBrokers(const metadata::Effect* effect) {
+  return effect == nullptr || std::holds_alternative<metadata::BrokerRegistered>(*effect) ||
+         std::holds_alternative<metadata::BrokerLeaving>(*effect) ||
+         std::holds_alternative<metadata::BrokerRetired>(*effect);
 }
 
 size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store) {
@@ -48,7 +56,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .states = std::vector(shards.size(), ClusterState{settings.node_id})},
       leaders_(context_, metrics),
       reconciler_(context_, identity_, managers),
-      reporter_(context_, {identity_, metadata_, peers_, membership_, managers}) {
+      reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
   calls_.Observe([&metrics](cluster::Method method, Duration took, const std::optional<Error>& error) {
@@ -92,6 +100,7 @@ void Controller::Stop(Task done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   context_.phase = Phase::kStopping;
   peers_.Stop();
+  guard_.Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
 }
@@ -109,7 +118,15 @@ void Controller::AllocateProducerId(ShardId here, Callback<Result<model::NewProd
 // --- events of the metadata group
 
 void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
-  if (!image->cluster_id().empty()) links_.SetClusterId(image->cluster_id());
+  if (!image->cluster_id().empty() && image->cluster_id() != identity_.life().cluster_id) {
+    model::Life life = identity_.life();
+    life.cluster_id = image->cluster_id();
+    identity_.Update(std::move(life));
+  }
+  guard_.OnImage(image);
+  // Also before the node serves: it may already admit others, and a group of one has no ticks that would do this later.
+  const bool early = !context_.serving() || effect == nullptr;
+  if (ChangesBrokers(effect) && !(early && CHRONIK_MUTANT(early_joiner_is_not_added))) metadata_.AlignMembers();
   if (!context_.serving()) return;
   const metadata::ImagePtr before = context_.state().image;
   for (const metadata::TopicPtr& topic : reconciler_.OnImage(image, effect)) {
@@ -118,7 +135,6 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   }
   peers_.OnImage(*before, *image);
   decommissioner_.OnImage(*before, *image);
-  if (before->Brokers() != image->Brokers()) metadata_.AlignMembers();
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
   context_.environment.on_fatal(
@@ -173,8 +189,10 @@ void Controller::OnMessages(ShardId shard, std::vector<cluster::GroupMessage> me
   const partition::ShardState& here = context_.shards.at(shard);
   CHRONIK_CHECK_THREAD(here.executor);
   for (cluster::GroupMessage& message : messages) {
+    const ReplicaId from = message.message.from;
+    if (state(shard).foreign.contains(from.node())) continue;
     if (message.group == kMetaGroup) {
-      if (MetadataGroup* const group = metadata_.group()) group->Receive(std::move(message.message));
+      if (metadata_.group() != nullptr && guard_.Admits(from)) metadata_.group()->Receive(std::move(message.message));
     } else if (partition::Partition* const partition = here.Find(message.group)) {
       partition->Receive(std::move(message.message));
     }
@@ -183,20 +201,38 @@ void Controller::OnMessages(ShardId shard, std::vector<cluster::GroupMessage> me
 
 void Controller::OnFrame(NodeId from, cluster::FrameKind kind, Bytes frame) {
   CHRONIK_CHECK_THREAD(context_.executor);
+  if (context_.state().foreign.contains(from)) return guard_.OnForeignFrame(from);
   calls_.OnFrame(from, kind, frame);
 }
 
 void Controller::OnHello(NodeId peer, const cluster::Hello& hello) {
   CHRONIK_CHECK_THREAD(context_.executor);
+  guard_.OnHello(peer, hello);
   peers_.OnHello(peer, hello);
 }
 
-void Controller::OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) {
+void Controller::OnOtherCluster(NodeId peer, const cluster::Hello& hello) {
   CHRONIK_CHECK_THREAD(context_.executor);
+  guard_.OnRefused(peer, hello);
+}
+
+void Controller::OnIdentified(NodeId peer) {
+  if (context_.state().foreign.contains(peer)) return SetConnected(peer, false, "it belongs to another cluster");
+  membership_.OnPeer(peer, true);
+}
+
+void Controller::SetConnected(NodeId peer, bool up, const std::string& why) {
   peers_.OnPeer(peer, up, why);
   if (!up) calls_.OnPeerDown(peer);
   leaders_.OnPeer(peer, up);
   membership_.OnPeer(peer, up);
+}
+
+void Controller::OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  guard_.OnPeer(peer, up);
+  if (up && context_.state().foreign.contains(peer)) return;
+  SetConnected(peer, up, why);
   // A peer that is merely silent may only be slow, so elections then wait for their timeout.
   if (up || !process_gone) return;
   if (MetadataGroup* const group = metadata_.group()) group->PeerLost(peer);

@@ -66,8 +66,11 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   void OnMessages(ShardId shard, std::vector<cluster::GroupMessage> messages) override;
   void OnFrame(NodeId from, cluster::FrameKind kind, Bytes frame) override;
   void OnHello(NodeId peer, const cluster::Hello& hello) override;
+  void OnOtherCluster(NodeId peer, const cluster::Hello& hello) override;
   void OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) override;
 
+  void OnIdentified(NodeId peer);
+  void SetConnected(NodeId peer, bool up, const std::string& why);
   void Serve(const std::vector<GroupId>& stored_groups);
   void FinishStart(Status status);
 
@@ -75,9 +78,10 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   cluster::Calls calls_;
   Context context_;
   NodeIdentity identity_{context_};
-  MetadataClient metadata_{context_, identity_, *this};
+  ClusterGuard guard_{context_, identity_, [this](NodeId peer) { OnIdentified(peer); }};
+  MetadataClient metadata_{context_, identity_, guard_, *this};
   PeerDirectory peers_{context_};
-  Membership membership_{context_, identity_, metadata_};
+  Membership membership_{context_, identity_, metadata_, guard_};
   LeaderTracker leaders_;
   Reconciler reconciler_;
   TopicService topics_{context_, metadata_, leaders_};

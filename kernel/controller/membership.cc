@@ -24,10 +24,11 @@ std::vector<NodeId> NodesIn(const cluster::Discovered& found) {
 
 }  // namespace
 
-Membership::Membership(Context& context, NodeIdentity& identity, MetadataClient& metadata)
+Membership::Membership(Context& context, NodeIdentity& identity, MetadataClient& metadata, const ClusterGuard& guard)
     : context_(context),
       identity_(identity),
       metadata_(metadata),
+      guard_(guard),
       founders_(context.settings.founders),
       tick_timer_(context.executor),
       report_timer_(context.executor) {
@@ -37,13 +38,17 @@ Membership::Membership(Context& context, NodeIdentity& identity, MetadataClient&
 
 void Membership::Start(Joined done) {
   joined_ = std::move(done);
+  if (context_.settings.clustered()) ReportWaiting();
+  identity_.life().generation ? OpenLog(false, false) : BeginBootstrap();
+}
+
+void Membership::BeginBootstrap() {
   const bool standalone = !context_.settings.clustered();
-  if (!standalone) ReportWaiting();
-  if (identity_.life().generation) return OpenLog(false, false);
   bootstrap_.emplace(Bootstrap::Options{.self = context_.self(),
                                         .incarnation = identity_.life().incarnation,
                                         .founders = standalone ? std::vector{context_.self()} : founders_,
                                         .standalone = standalone,
+                                        .grace = context_.settings.bootstrap_grace,
                                         .timeout = context_.settings.join_timeout},
                      context_.executor.Now());
   for (const NodeId peer : context_.state().connected) OnPeer(peer, true);
@@ -73,7 +78,9 @@ void Membership::OnDiscovered(const cluster::Discovered& found) {
   Step(Bootstrap::FoundersDiscovered{founders_});
 }
 
-void Membership::OnPeer(NodeId peer, bool up) { up ? Step(Bootstrap::PeerUp{peer}) : Step(Bootstrap::PeerDown{peer}); }
+void Membership::OnPeer(NodeId peer, bool up) {
+  up ? Step(Bootstrap::PeerUp{guard_.IdentityOf(peer)}) : Step(Bootstrap::PeerDown{peer});
+}
 
 void Membership::Tick() {
   tick_timer_.Start(Bootstrap::kTickInterval, [this] { Tick(); });
@@ -116,7 +123,10 @@ void Membership::OnDecided(model::Life life, bool campaign) {
 }
 
 void Membership::OpenLog(bool fresh, bool campaign) {
-  const LogExpectation expected{context_.settings.clustered(), fresh, identity_.life().established};
+  const model::Life& life = identity_.life();
+  const bool clustered = context_.settings.clustered();
+  const LogExpectation expected{clustered, fresh, life.established,
+                                clustered && !fresh && !life.established && life.generation == 0u};
   CallOn<Result<MetadataLog>>(
       *context_.environment.control, context_.executor,
       [this, campaign](Result<MetadataLog> opened) { OnLogOpened(std::move(opened), campaign); },
@@ -125,6 +135,7 @@ void Membership::OpenLog(bool fresh, bool campaign) {
 
 void Membership::OnLogOpened(Result<MetadataLog> opened, bool campaign) {
   if (!opened.ok()) return Finish(Error{opened.error().code, "metadata group: " + opened.error().message});
+  if (opened->revoked) return Revoke();
   if (context_.stopping()) {
     return context_.environment.control->Post(
         [store = context_.environment.store, handle = opened->log.handle] { store->CloseGroup(handle); });
@@ -139,6 +150,15 @@ void Membership::OnLogOpened(Result<MetadataLog> opened, bool campaign) {
   if (!clustered) return;  // OnMetadataReady goes on
   ProposeClusterId();
   if (campaign) Campaign(context_.settings.election_ticks);
+}
+
+void Membership::Revoke() {
+  if (context_.stopping()) return;
+  if (founders_.empty()) founders_ = identity_.life().founders;
+  model::Life life;
+  life.incarnation = identity_.life().incarnation;
+  identity_.Update(std::move(life));
+  BeginBootstrap();
 }
 
 // Saves the first election timeout: one founder asks for votes until the others have opened their logs.
@@ -178,7 +198,7 @@ Status Membership::AdoptStandaloneLog() {
 // Every founder proposes an id. The first that is committed stays.
 void Membership::ProposeClusterId() {
   const model::Life& life = identity_.life();
-  if (life.generation != 0u || !metadata_.image()->cluster_id().empty()) return Register();
+  if (life.generation != 0u || !life.cluster_id.empty()) return Register();
   metadata_.Propose(metadata::SetClusterId{context_.environment.random_id().ToString(), life.founders},
                     context_.settings.join_timeout, [this](const Result<metadata::Effect>& effect) {
                       if (!metadata_.image()->cluster_id().empty()) return Register();
@@ -227,9 +247,15 @@ void Membership::ReportWaiting() {
       missing += (missing.empty() ? "node " : ", node ") + std::to_string(node.value);
       --connected;
     }
+    const std::optional<Instant> grace_end = bootstrap_ ? bootstrap_->grace_end() : std::nullopt;
+    std::string state_of_others = missing.empty() ? "; an election is under way" : "; missing: " + missing;
+    if (grace_end && *grace_end > context_.executor.Now()) {
+      const auto left = std::chrono::ceil<std::chrono::seconds>(*grace_end - context_.executor.Now());
+      state_of_others +=
+          "; a new cluster is founded without them in " + std::to_string(left.count()) + " s (cluster.bootstrap_grace)";
+    }
     CHRONIK_LOG(kInfo) << "waiting for the cluster: " << connected << " of its " << founders_.size()
-                       << " founders are connected, " << founders_.size() / 2 + 1 << " are needed"
-                       << (missing.empty() ? "; an election is under way" : "; missing: " + missing);
+                       << " founders are connected, " << founders_.size() / 2 + 1 << " are needed" << state_of_others;
   });
 }
 
@@ -247,12 +273,11 @@ void Membership::OnJoinRequest(NodeId from, const model::JoinRequest& request,
                                Callback<Result<model::JoinResponse>> respond) {
   using Standing = model::JoinResponse::Standing;
   const metadata::MetadataImage& image = *metadata_.image();
-  const model::Life& life = identity_.life();
   if (image.cluster_id().empty()) {
-    if (!life.generation) return respond(model::JoinResponse{Standing::kNew, founders_});
-    if (cofounders_.try_emplace(from, request.incarnation).first->second != request.incarnation)
-      return respond(Error{ErrorCode::kNotController, "it founds a cluster with another data directory of this node"});
-    return respond(model::JoinResponse{Standing::kFounding, life.founders});
+    model::Life life = identity_.life();
+    auto response = membership::AnswerWithoutCluster(life, founders_, from, request.incarnation);
+    if (life != identity_.life()) identity_.Update(std::move(life));
+    return respond(std::move(response));
   }
   if (image.FindBroker(from) == nullptr && image.broker_count() >= raft::kMaxMembers) {
     return respond(Error{ErrorCode::kInvalidArgument,
@@ -260,11 +285,13 @@ void Membership::OnJoinRequest(NodeId from, const model::JoinRequest& request,
   }
   const metadata::RegisterBroker command{from,         request.incarnation, std::nullopt,       request.host,
                                          request.port, request.rack,        request.rpc_address};
-  metadata_.Propose(
-      command, kJoinRequestTimeout, [respond = std::move(respond)](const Result<metadata::Effect>& effect) mutable {
-        if (!effect.ok()) return respond(effect.error());
-        respond(model::JoinResponse{Standing::kMember, {}, std::get<metadata::BrokerRegistered>(*effect).generation});
-      });
+  const std::string cluster_id = guard_.RevisionOf(from) > 0 ? image.cluster_id() : "";
+  metadata_.Propose(command, kJoinRequestTimeout,
+                    [cluster_id, respond = std::move(respond)](const Result<metadata::Effect>& effect) mutable {
+                      if (!effect.ok()) return respond(effect.error());
+                      const uint32_t generation = std::get<metadata::BrokerRegistered>(*effect).generation;
+                      respond(model::JoinResponse{Standing::kMember, {}, generation, cluster_id});
+                    });
 }
 
 }  // namespace chronik::controller

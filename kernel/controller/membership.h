@@ -13,6 +13,7 @@
 
 #include "kernel/base/timer.h"
 #include "kernel/cluster/discovery.h"
+#include "kernel/controller/cluster_guard.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/controller/metadata_log.h"
 #include "kernel/membership/bootstrap.h"
@@ -24,7 +25,7 @@ class Membership {
   // The groups that the log store held at the start, or why the node cannot join.
   using Joined = Callback<Result<std::vector<GroupId>>>;
 
-  Membership(Context& context, NodeIdentity& identity, MetadataClient& metadata);
+  Membership(Context& context, NodeIdentity& identity, MetadataClient& metadata, const ClusterGuard& guard);
 
   void Start(Joined done);
   // `done` runs once no log is being opened. Start does not call back afterwards.
@@ -38,12 +39,14 @@ class Membership {
   const std::vector<NodeId>& founders() const { return founders_; }
 
  private:
+  void BeginBootstrap();
   void Step(const membership::Bootstrap::Input& input);
   void Tick();
   void Ask(NodeId peer);
   void OnDecided(model::Life life, bool campaign);
   void OpenLog(bool fresh, bool campaign);
   void OnLogOpened(Result<MetadataLog> opened, bool campaign);
+  void Revoke();
   void Campaign(uint32_t attempts);
   Status AdoptStandaloneLog();
   void ProposeClusterId();
@@ -56,10 +59,10 @@ class Membership {
   Context& context_;
   NodeIdentity& identity_;
   MetadataClient& metadata_;
+  const ClusterGuard& guard_;
   std::vector<NodeId> founders_;
   cluster::Discovered discovered_;  // the latest report
   std::optional<membership::Bootstrap> bootstrap_;
-  std::map<NodeId, uint64_t> cofounders_;  // the data directories that this node has agreed to found with
   std::vector<GroupId> stored_groups_;
   bool registering_ = false;
   Joined joined_;

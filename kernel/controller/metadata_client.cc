@@ -10,18 +10,21 @@ namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::milliseconds kProposalRetryInterval{100};
+constexpr std::chrono::seconds kIdempotentCallTimeout{2};  // the request or its response may be lost with a connection
 
-// Unused producer ids do no harm, and a repeated registration changes nothing. A repeated CreateTopic, in contrast,
-// could bring back a topic that was deleted in between.
+// Unused producer ids do no harm, and a repeated registration or cluster id changes nothing. A repeated CreateTopic, in
+// contrast, could bring back a topic that was deleted in between.
 bool IsIdempotent(const metadata::Command& command) {
   return std::holds_alternative<metadata::AllocateProducerIds>(command) ||
-         std::holds_alternative<metadata::RegisterBroker>(command);
+         std::holds_alternative<metadata::RegisterBroker>(command) ||
+         std::holds_alternative<metadata::SetClusterId>(command);
 }
 
 }  // namespace
 
-MetadataClient::MetadataClient(Context& context, const NodeIdentity& identity, MetadataEvents& events)
-    : context_(context), identity_(identity), events_(events) {
+MetadataClient::MetadataClient(Context& context, const NodeIdentity& identity, replica::Peers& peers,
+                               MetadataEvents& events)
+    : context_(context), identity_(identity), peers_(peers), events_(events) {
   context.calls.Handle(
       cluster::Method::kProposeMetadata,
       [this](NodeId, ByteView command, cluster::Calls::Answer answer) { answer(OnForwarded(command)); });
@@ -31,9 +34,9 @@ Status MetadataClient::Open(log::OpenedGroup log) {
   CHRONIK_CHECK_THREAD(context_.executor);
   const model::Settings& settings = context_.settings;
   partition::ShardState& shard = context_.shards.of(kMetaGroup);
-  replica::Options options = partition::ReplicaOptions(
-      settings, shard, kMetaGroup, settings.clustered() ? &context_.links.peers(shard.id) : nullptr,
-      context_.topic_defaults.entry_bytes_max, context_.environment.random_seed(kMetaGroup));
+  replica::Options options =
+      partition::ReplicaOptions(settings, shard, kMetaGroup, settings.clustered() ? &peers_ : nullptr,
+                                context_.topic_defaults.entry_bytes_max, context_.environment.random_seed(kMetaGroup));
   options.raft.self = identity_.replica();
   for (const NodeId node : identity_.life().founders) options.voters.emplace_back(node, 0);
   group_ = std::make_unique<MetadataGroup>(
@@ -93,7 +96,8 @@ void MetadataClient::Send(uint64_t id) {
   const Bytes& command = proposals_.at(id).command;
   const ReplicaId leader = group_->soft_state().leader;
   if (leader == ReplicaId{} || leader == identity_.replica()) return OnAppended(id, group_->Propose(command));
-  context_.calls.Call(leader.node(), cluster::Method::kProposeMetadata, command, context_.settings.join_timeout,
+  const Duration timeout = proposals_.at(id).idempotent ? kIdempotentCallTimeout : context_.settings.join_timeout;
+  context_.calls.Call(leader.node(), cluster::Method::kProposeMetadata, command, timeout,
                       [this, id](const Result<Bytes>& response) {
                         if (!response.ok()) return OnFailed(id, response.error());
                         const auto proposed = cluster::Decode<cluster::Proposed>(*response);

@@ -17,7 +17,7 @@ class MetadataClient {
  public:
   using EffectCallback = Callback<Result<metadata::Effect>>;
 
-  MetadataClient(Context& context, const NodeIdentity& identity, MetadataEvents& events);
+  MetadataClient(Context& context, const NodeIdentity& identity, replica::Peers& peers, MetadataEvents& events);
 
   Status Open(log::OpenedGroup log);
   // Fails all proposals, then closes the replica and its log.
@@ -59,6 +59,7 @@ class MetadataClient {
 
   Context& context_;
   const NodeIdentity& identity_;
+  replica::Peers& peers_;
   MetadataEvents& events_;
   const metadata::ImagePtr empty_ = metadata::MetadataImage::Empty();
   std::unique_ptr<MetadataGroup> group_;

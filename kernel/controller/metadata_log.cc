@@ -8,8 +8,8 @@ namespace chronik::controller {
 
 // In a cluster a backup must not be restored: it has forgotten the node's later votes and acknowledgements.
 std::string AdviceOnDamage(bool clustered) {
-  return clustered ? "; save what no other node has (chronikctl log dump), then empty the whole data directory: this "
-                     "node joins as a new one and gets the rest from the others"
+  return clustered ? "; move the data directory aside, and this node joins as a new one. Keep the directory until the "
+                     "cluster is healthy: it may hold the only copy of some records (chronikctl log dump)"
                    : "; restore the whole data directory from a backup";
 }
 
@@ -24,8 +24,8 @@ Result<MetadataLog> OpenMetadataLog(log::LogStore& store, LogExpectation expecte
   // A standalone node has promised nothing to others, and takes its identity from the log.
   if (exists && expected.fresh && expected.clustered) {
     return Error{ErrorCode::kCorrupt,
-                 "the log store holds a log, but identity.json, which says whose it is, was lost; restore it, or empty "
-                 "the whole data directory to join as a new broker"};
+                 "the log store holds a log, but identity.json, which says whose it is, was lost; restore it, or move "
+                 "the data directory aside to join as a new broker"};
   }
   if (!exists && expected.established) {
     return Error{ErrorCode::kCorrupt,
@@ -34,7 +34,11 @@ Result<MetadataLog> OpenMetadataLog(log::LogStore& store, LogExpectation expecte
   }
   auto opened = store.OpenGroup(kMetaGroup, ShardId(0), !exists);
   if (!opened.ok()) return opened.error();
-  return MetadataLog{*std::move(opened), *std::move(groups)};
+  const bool blank = opened->bounds.hard_state.term == Term(0) && opened->bounds.last_index == LogIndex(0);
+  if (!blank || !expected.revocable) return MetadataLog{*std::move(opened), *std::move(groups)};
+  store.CloseGroup(opened->handle);
+  CHRONIK_RETURN_IF_ERROR(store.DestroyGroup(kMetaGroup));
+  return MetadataLog{{}, {}, true};
 }
 
 }  // namespace chronik::controller

@@ -13,12 +13,16 @@ namespace chronik::controller {
 struct MetadataLog {
   log::OpenedGroup log;
   std::vector<GroupId> stored_groups;  // all that the log store held
+  bool revoked = false;                // see LogExpectation::revocable; then nothing is open
 };
 
 struct LogExpectation {
   bool clustered = false;
   bool fresh = false;        // the identity had no generation when the process started
   bool established = false;  // the identity says that the store has held the metadata
+  // A founder that has restarted before its cluster formed. If it has neither voted nor stored an entry, it has
+  // promised nothing: its log is deleted, so that it can also join a cluster that has formed without it.
+  bool revocable = false;
 };
 
 // Control thread.

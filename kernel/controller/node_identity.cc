@@ -22,7 +22,8 @@ bool NodeIdentity::IsRegisteredIn(const metadata::MetadataImage& image) const {
 
 void NodeIdentity::Update(model::Life life, Callback<Status> done) {
   life_ = std::move(life);
-  context_.links.SetGeneration(*life_.generation);
+  context_.links.SetGeneration(life_.generation);
+  context_.links.SetClusterId(life_.cluster_id);
   if (!done) {
     done = [](const Status& stored) {
       if (!stored.ok()) CHRONIK_LOG(kWarn) << stored.error();

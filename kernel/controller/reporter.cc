@@ -100,6 +100,7 @@ std::vector<model::MemberReport> Reporter::DescribeMembers() const {
     member.rack = broker.rack;
     member.rpc_address = broker.rpc_address;
   }
+  for (const auto& [node, cluster_id] : from_.guard.OtherClusters()) members[node].other_cluster = cluster_id;
   std::vector<model::MemberReport> out;
   for (auto& [id, member] : members) {
     member.id = id;

@@ -21,6 +21,7 @@ class Reporter {
     const NodeIdentity& identity;
     const MetadataClient& metadata;
     const PeerDirectory& peers;
+    const ClusterGuard& guard;
     const Membership& membership;
     const partition::PartitionManagers& managers;
   };

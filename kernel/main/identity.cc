@@ -57,8 +57,8 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
         ErrorCode::kCorrupt,
         path.string() +
             " is damaged. Without cluster.enabled, remove this file only: it is made anew, and nothing is lost. "
-            "In a cluster, empty the whole data directory: the node joins as a new one and gets everything from "
-            "the others"};
+            "In a cluster, move the data directory aside and keep it until the cluster is healthy: the node then joins "
+            "as a new one"};
   }
   if (root["version"].asUInt() != 1) {
     return Error{ErrorCode::kUnsupportedVersion, path.string() + " is of version " + root["version"].asString() +
@@ -70,6 +70,11 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
     if (founder.isUInt64()) identity.life.founders.emplace_back(founder.asUInt64());
   }
   identity.life.established = root["established"].isBool() && root["established"].asBool();
+  if (root["cluster_id"].isString()) identity.life.cluster_id = root["cluster_id"].asString();
+  for (const Json::Value& cofounder : root["cofounders"]) {
+    if (cofounder.isObject() && cofounder["node_id"].isUInt64() && cofounder["incarnation"].isUInt64())
+      identity.life.cofounders[NodeId(cofounder["node_id"].asUInt64())] = cofounder["incarnation"].asUInt64();
+  }
   identity.retired = root["retired"].isBool() && root["retired"].asBool();
   return identity;
 }
@@ -89,8 +94,8 @@ Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint6
     if (!in) return Failed(path, "cannot be read");
     auto identity = Parse(path, text.str());
     if (identity.ok() && identity->retired) {
-      return Error{ErrorCode::kConfig, "this node was decommissioned; empty the data directory " +
-                                           fs::absolute(data_dir).string() + " to join as a new broker"};
+      return Error{ErrorCode::kConfig, "this node was decommissioned; move the data directory " +
+                                           fs::absolute(data_dir).string() + " aside to join as a new broker"};
     }
     if (!identity.ok() || identity->node == node) return identity;
     return Error{ErrorCode::kConfig, "the data directory " + fs::absolute(data_dir).string() + " belongs to node " +
@@ -111,6 +116,12 @@ Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
   if (identity.life.generation) root["generation"] = *identity.life.generation;
   for (const NodeId founder : identity.life.founders) root["founders"].append(static_cast<Json::UInt64>(founder.value));
   if (identity.life.established) root["established"] = true;
+  if (!identity.life.cluster_id.empty()) root["cluster_id"] = identity.life.cluster_id;
+  for (const auto& [node, incarnation] : identity.life.cofounders) {
+    Json::Value& cofounder = root["cofounders"].append(Json::Value());
+    cofounder["node_id"] = static_cast<Json::UInt64>(node.value);
+    cofounder["incarnation"] = static_cast<Json::UInt64>(incarnation);
+  }
   if (identity.retired) root["retired"] = true;
   return WriteDurably(data_dir / "identity.json", Json::writeString(Json::StreamWriterBuilder(), root) + "\n");
 }

@@ -44,7 +44,9 @@ TEST_F(IdentityTest, IsDrawnOnceAndKept) {
 
 TEST_F(IdentityTest, WhichLifeOfTheNodeItIsIsKept) {
   ASSERT_TRUE(ReadOrMakeIdentity(directory_, NodeId(2), 77).ok());
-  for (const model::Life& life : {model::Life{77, 0, {NodeId(1), NodeId(2)}, false}, model::Life{77, 3, {}, true}}) {
+  for (const model::Life& life :
+       {model::Life{77, 0, {NodeId(1), NodeId(2)}, false}, model::Life{77, 3, {}, true},
+        model::Life{77, 0, {NodeId(1), NodeId(2)}, true, "cluster", {{NodeId(1), UINT64_MAX}}}}) {
     ASSERT_TRUE(WriteIdentity(directory_, {NodeId(2), life}).ok());
     const auto read = ReadOrMakeIdentity(directory_, NodeId(2), 99);
     ASSERT_TRUE(read.ok()) << read.error();
@@ -66,7 +68,7 @@ TEST_F(IdentityTest, ADecommissionedNodeIsToldToBeginAnew) {
   const auto again = ReadOrMakeIdentity(directory_, NodeId(2), 99);
   ASSERT_FALSE(again.ok());
   EXPECT_EQ(again.error().code, ErrorCode::kConfig);
-  EXPECT_THAT(again.error().message, AllOf(HasSubstr("decommissioned"), HasSubstr("empty"), HasSubstr(root_.string())));
+  EXPECT_THAT(again.error().message, AllOf(HasSubstr("decommissioned"), HasSubstr("aside"), HasSubstr(root_.string())));
 }
 
 TEST_F(IdentityTest, DamageAndLaterVersionsAreNamedAndKept) {

@@ -30,6 +30,7 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   to.min_insync_replicas = from.cluster.min_insync_replicas;
   to.replica_lag_max = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.replica_lag_max);
   to.replica_lag_max_entries = from.cluster.replica_lag_max_entries;
+  to.bootstrap_grace = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.bootstrap_grace);
   to.join_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.join_timeout);
   for (const config::Peer& peer : from.cluster.peers) {
     to.founders.emplace_back(peer.id);

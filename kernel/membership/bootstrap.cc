@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/mutation.h"
+
 namespace chronik::membership {
 namespace {
 
@@ -23,7 +25,8 @@ Bootstrap::Bootstrap(Options options, Instant now) : options_(std::move(options)
 void Bootstrap::Step(const Input& input, Instant now, Output& output) {
   if (finished_) return;
   if (const auto* up = std::get_if<PeerUp>(&input)) {
-    peers_[up->peer].connected = true;
+    peers_[up->peer.node].identity = up->peer;
+    peers_[up->peer.node].connected = true;
   } else if (const auto* down = std::get_if<PeerDown>(&input)) {
     peers_[down->peer].connected = false;
     peers_[down->peer].agrees = false;
@@ -39,13 +42,31 @@ void Bootstrap::Step(const Input& input, Instant now, Output& output) {
 }
 
 void Bootstrap::OnTick(Instant now, Output& output) {
-  if (options_.standalone || now - started_ >= kSoleFounderWait) MaybeFound(now, output);
+  if (options_.standalone || now - started_ >= std::min<Duration>(kSoleFounderWait, options_.timeout))
+    MaybeFound(now, output);
   if (output.decided) return;
   output.timed_out = now - started_ >= options_.timeout;
-  if (output.timed_out) return;
+  if (output.timed_out || SeesTwoClusters(output)) return;
   for (auto& [id, peer] : peers_) {
     if (peer.connected && !std::exchange(peer.asked, true)) output.ask.push_back(id);
   }
+}
+
+// Both would register this node, and both would then send it their logs.
+bool Bootstrap::SeesTwoClusters(Output& output) {
+  const PeerIdentity* first = nullptr;
+  for (auto& [id, peer] : peers_) {
+    if (!peer.connected || peer.identity.cluster_id.empty()) continue;
+    if (first == nullptr) first = &peer.identity;
+    if (peer.identity.cluster_id == first->cluster_id) continue;
+    const std::string why = "it belongs to cluster " + peer.identity.cluster_id + ", and node " +
+                            std::to_string(first->node.value) + " to cluster " + first->cluster_id +
+                            "; correct the addresses, or stop the nodes of the cluster that this node must not join";
+    if (std::exchange(peer.objection, why) != why)
+      output.warnings.push_back("node " + std::to_string(id.value) + ": " + why);
+    return true;
+  }
+  return false;
 }
 
 void Bootstrap::OnResponse(NodeId id, const Result<model::JoinResponse>& response, Instant now, Output& output) {
@@ -57,7 +78,9 @@ void Bootstrap::OnResponse(NodeId id, const Result<model::JoinResponse>& respons
     return;
   }
   if (response->standing == model::JoinResponse::Standing::kMember) {
-    if (response->generation != 0) output.decided = NewLife(response->generation);
+    if (response->generation == 0) return;
+    output.decided = NewLife(response->generation);
+    output.decided->cluster_id = response->cluster_id.empty() ? peer.identity.cluster_id : response->cluster_id;
     return;
   }
   const std::vector<NodeId>& founders = options_.founders;
@@ -72,26 +95,27 @@ void Bootstrap::OnResponse(NodeId id, const Result<model::JoinResponse>& respons
     return;
   }
   peer.objection.clear();
-  peer.agrees = true;
+  peer.agrees = peer.connected;
   MaybeFound(now, output);
 }
 
 // A connected peer that has not agreed may know of a cluster. An outstanding request may register this node with
 // another generation than a founder's.
-void Bootstrap::MaybeFound(Instant, Output& output) {
+void Bootstrap::MaybeFound(Instant now, Output& output) {
   const std::vector<NodeId>& founders = options_.founders;
-  size_t agreeing = 1;
-  bool lowest = true;
+  model::Life life = NewLife(0);
+  life.founders = founders;
   for (const auto& [id, peer] : peers_) {
-    if (peer.asked || (peer.connected && !peer.agrees)) return;
-    if (!peer.agrees || !std::binary_search(founders.begin(), founders.end(), id)) continue;
-    ++agreeing;
-    lowest = lowest && options_.self < id;
+    if (peer.asked || (peer.connected && !peer.agrees) || !peer.identity.cluster_id.empty()) return;
+    if (peer.agrees && std::binary_search(founders.begin(), founders.end(), id))
+      life.cofounders[id] = peer.identity.incarnation;
   }
+  const size_t agreeing = life.cofounders.size() + 1;
   if (founders.empty() || agreeing <= founders.size() / 2) return;
-  output.decided = NewLife(0);
-  output.decided->founders = founders;
-  output.campaign = lowest;
+  if (!grace_end_) grace_end_ = std::min(now + options_.grace, started_ + options_.timeout);
+  if (agreeing < founders.size() && now < *grace_end_ && !CHRONIK_MUTANT(majority_founds_at_once)) return;
+  output.campaign = life.cofounders.empty() || options_.self < life.cofounders.begin()->first;
+  output.decided = std::move(life);
 }
 
 model::Life Bootstrap::NewLife(uint32_t generation) const {

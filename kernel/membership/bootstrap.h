@@ -2,8 +2,9 @@
 // Decides how a node with an empty data directory enters its cluster.
 //
 // The node asks every connected peer. If one belongs to a cluster, that cluster registers the node with a new
-// generation, which no earlier quorum includes. If all are empty too, and a majority of the founders agrees on the same
-// list of founders, the node becomes an initial voter with generation 0.
+// generation, which no earlier quorum includes. If all are empty too and have the same list of founders, the node
+// becomes an initial voter with generation 0: at once if every founder agrees, and after a grace period if only a
+// majority does. A missing founder may hold a cluster's data, and the grace period gives it time to start.
 //
 // The driver must store the decision durably before the node votes or acknowledges an entry.
 #pragma once
@@ -17,6 +18,7 @@
 
 #include "kernel/base/clock.h"
 #include "kernel/base/result.h"
+#include "kernel/membership/admission.h"
 #include "kernel/model/join.h"
 #include "kernel/model/life.h"
 
@@ -29,12 +31,14 @@ class Bootstrap {
     uint64_t incarnation = 0;
     std::vector<NodeId> founders;  // ascending; empty until discovery names them
     bool standalone = false;       // the node has no transport, and so no peers
-    Duration timeout{};
+    Duration grace{};
+    Duration timeout{};  // also ends the grace period
   };
 
   struct Tick {};
+  // Repeated if the peer tells its cluster id later.
   struct PeerUp {
-    NodeId peer;
+    PeerIdentity peer;
   };
   struct PeerDown {
     NodeId peer;
@@ -65,9 +69,12 @@ class Bootstrap {
   void Step(const Input& input, Instant now, Output& output);
   // The peers' latest objections, each as "; node N: reason".
   std::string Objections() const;
+  // When a majority has agreed: until when the other founders are waited for.
+  std::optional<Instant> grace_end() const { return grace_end_; }
 
  private:
   struct Peer {
+    PeerIdentity identity;  // kept while it is away
     bool connected = false;
     bool asked = false;   // a response is outstanding
     bool agrees = false;  // it has no cluster, and no other list of founders
@@ -76,12 +83,14 @@ class Bootstrap {
 
   void OnTick(Instant now, Output& output);
   void OnResponse(NodeId id, const Result<model::JoinResponse>& response, Instant now, Output& output);
+  bool SeesTwoClusters(Output& output);
   void MaybeFound(Instant now, Output& output);
   model::Life NewLife(uint32_t generation) const;
 
   Options options_;
   const Instant started_;
   std::map<NodeId, Peer> peers_;
+  std::optional<Instant> grace_end_;
   bool finished_ = false;
 };
 

@@ -58,13 +58,14 @@ Result<uint32_t> GenerationOf(const MetadataImage& image, const RegisterBroker& 
     return same || CHRONIK_MUTANT(lost_disk_is_the_same_life) ? known->generation : known->generation + 1;
   }
   if (known == nullptr && retired) {
-    return Refuse(ErrorCode::kReplacedBroker, "node " + std::to_string(c.node.value) +
-                                                  " was decommissioned; empty its data directory to join as a new one");
+    return Refuse(ErrorCode::kReplacedBroker,
+                  "node " + std::to_string(c.node.value) +
+                      " was decommissioned; move its data directory aside to join as a new one");
   }
   if (same ? known->generation == *c.generation : known == nullptr && *c.generation == 0) return *c.generation;
   return Refuse(ErrorCode::kReplacedBroker,
                 "another data directory has taken the place of this one as node " + std::to_string(c.node.value) +
-                    ": if that was meant, empty this one to join as a new broker, under another node id; if not, "
+                    ": if that was meant, move this one aside to join as a new broker, under another node id; if not, "
                     "stop the other one");
 }
 

@@ -28,6 +28,7 @@ struct JoinResponse {
   Standing standing = Standing::kNew;
   std::vector<NodeId> founders;  // kNew, kFounding: the responder's list; empty if it has none yet
   uint32_t generation = 0;       // kMember: the sender's generation
+  std::string cluster_id = {};   // kMember; release 0.1.0 neither sends nor accepts it
 };
 
 }  // namespace chronik::model

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "kernel/base/ids.h"
@@ -13,10 +15,12 @@ namespace chronik::model {
 // Which life of its node this broker is (ids.h: ReplicaId), as it is remembered outside of the log store: a store that
 // lost its disk must not be taken for what it was.
 struct Life {
-  uint64_t incarnation = 0;            // of the data directory
-  std::optional<uint32_t> generation;  // nullopt: it takes no part yet, and has promised nothing
-  std::vector<NodeId> founders;        // generation 0: the metadata group's first voters, as they were then
-  bool established = false;            // the log store has held the metadata
+  uint64_t incarnation = 0;                    // of the data directory
+  std::optional<uint32_t> generation;          // nullopt: it takes no part yet, and has promised nothing
+  std::vector<NodeId> founders;                // generation 0: the metadata group's first voters, as they were then
+  bool established = false;                    // the log store has held the metadata
+  std::string cluster_id = {};                 // empty until the node has learned it
+  std::map<NodeId, uint64_t> cofounders = {};  // generation 0: the incarnations that agreed to found with this one
   friend bool operator==(const Life&, const Life&) = default;
 };
 

@@ -50,6 +50,7 @@ struct MemberReport {
   uint32_t generation = 0;              // of its life, see ReplicaId
   bool leaving = false;                 // it is being decommissioned
   std::string rpc_address = {};         // where other nodes reach it, "host:port"; empty: not known here
+  std::string other_cluster = {};       // its cluster id, if that is not this node's
 };
 
 struct ClusterReport {

@@ -62,13 +62,14 @@ struct Settings {
   // Who may found the cluster, this node included, ascending; one that is founded already is joined. Empty: this node
   // alone, no cluster, unless discovery finds the others.
   std::vector<NodeId> founders;
-  bool by_discovery = false;                       // a node of a cluster, whose founders are not listed here, but
-  uint32_t founders_to_discover = 0;               // the first fresh report with so many; 0: it only joins
-  std::string log_dir;                             // as clients are shown it
-  std::function<DiskSpace()> disk_space;           // of log_dir, from any thread, at once; empty: not known
-  std::string rpc_address;                         // where other nodes reach this one
-  std::map<NodeId, std::string> peer_addresses;    // where it looks for them until it hears better
-  std::chrono::milliseconds join_timeout{300000};  // for a majority of the founders to be there
+  bool by_discovery = false;                         // a node of a cluster, whose founders are not listed here, but
+  uint32_t founders_to_discover = 0;                 // the first fresh report with so many; 0: it only joins
+  std::string log_dir;                               // as clients are shown it
+  std::function<DiskSpace()> disk_space;             // of log_dir, from any thread, at once; empty: not known
+  std::string rpc_address;                           // where other nodes reach this one
+  std::map<NodeId, std::string> peer_addresses;      // where it looks for them until it hears better
+  std::chrono::milliseconds bootstrap_grace{30000};  // that a majority of empty founders waits for the others
+  std::chrono::milliseconds join_timeout{300000};    // for a majority of the founders to be there
 };
 
 }  // namespace chronik::model

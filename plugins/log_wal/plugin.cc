@@ -58,7 +58,7 @@ const chr_option kOptions[] = {
      "Size at which a partition's segment file is closed and a new one begun.", 0},
     {"sync", "enum:always,interval", "always", nullptr,
      "always: an operation completes after fdatasync. interval: after the write; a power cut loses up to "
-     "sync_interval. In a cluster a broker that lost power then has to join anew, with an empty data directory.",
+     "sync_interval. In a cluster a broker that lost power then has to join anew, with its data directory moved aside.",
      0},
     {"sync_interval", "duration", "100ms", "1ms..60s",
      "With sync = \"interval\": how long written data may wait for fdatasync.", 0},

@@ -19,12 +19,11 @@ Failure Io(const std::string& what, int error) {
 }
 
 Failure Corrupt(const std::string& what) {
-  return {
-      CHR_E_CORRUPT,
-      what +
-          "; nothing was changed. In a cluster, empty the whole data directory: the node joins as a new one and gets "
-          "everything from the others. A node that is alone needs a backup of all of it",
-      0};
+  return {CHR_E_CORRUPT,
+          what +
+              "; nothing was changed. In a cluster, move the data directory aside and keep it until the cluster is "
+              "healthy: the node joins as a new one. A node that is alone needs a backup of all of it",
+          0};
 }
 
 }  // namespace

@@ -103,7 +103,7 @@ class Lives(ClusterTest):
             wait_until(lambda: cluster.nodes[1].http("/readyz") == (503, '{"status":"decommissioned"}\n'), 10, "nobody is sent to it")
             wait_until(lambda: not self.listens(cluster.nodes[1]), 30, "who still asks it goes elsewhere")
             self.assertEqual(cluster.nodes[1].terminate(), 0)
-            with self.assertRaisesRegex(AssertionError, "ended with 78:(.|\n)*this node was decommissioned; empty"):
+            with self.assertRaisesRegex(AssertionError, "ended with 78:(.|\n)*this node was decommissioned; move"):
                 cluster.nodes[1].start(30)
             members = admin(cluster.nodes[2], "GET", "/v1/cluster")[1]["members"]
             self.assertEqual([member["id"] for member in members], [2, 3, 4], "a founder that left is missed by nobody")
