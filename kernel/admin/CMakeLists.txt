@@ -1,10 +1,13 @@
 # The admin endpoint: HTTP and JSON for operators and chronikctl over a unix socket. docs/admin-api.md has every path.
 find_package(jsoncpp REQUIRED)
 
+# The judgement of health alone, which the simulator checks too.
+chronik_library(chronik_health SOURCES health.cc PUBLIC chronik_model)
+
 # Beast is compiled once, in boost_impl.cc; Asio in chronik_server.
 chronik_library(chronik_admin
-  SOURCES api.cc boost_impl.cc endpoint.cc health.cc listen_socket.cc render.cc session.cc uri.cc
-  PUBLIC chronik_base chronik_config chronik_broker chronik_server
+  SOURCES api.cc boost_impl.cc endpoint.cc listen_socket.cc render.cc session.cc uri.cc
+  PUBLIC chronik_base chronik_config chronik_broker chronik_health chronik_server
   PRIVATE Boost::boost jsoncpp_lib)
 target_compile_definitions(chronik_admin PRIVATE BOOST_BEAST_SEPARATE_COMPILATION)
 

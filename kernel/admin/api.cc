@@ -112,28 +112,28 @@ void Api::Cluster(Call call) {
   });
 }
 
-void Api::AskForAll(Respond respond, Judge judge) {
-  broker_.DescribeCluster(
-      [this, respond = std::move(respond), judge = std::move(judge)](model::ClusterReport cluster) mutable {
-        broker_.DescribePartitions(
-            "", [respond = std::move(respond), judge = std::move(judge),
-                 cluster = std::move(cluster)](const Result<std::vector<model::PartitionReport>>& reports) mutable {
-              respond(reports.ok() ? judge(cluster, *reports) : Failed(reports.error()));
-            });
-      });
+Callback<model::ClusterReport> Api::JudgeWithPartitions(Respond respond, Judge judge) {
+  return [this, respond = std::move(respond), judge = std::move(judge)](model::ClusterReport cluster) mutable {
+    broker_.DescribePartitions(
+        "", [respond = std::move(respond), judge = std::move(judge),
+             cluster = std::move(cluster)](const Result<std::vector<model::PartitionReport>>& reports) mutable {
+          respond(reports.ok() ? judge(cluster, *reports) : Failed(reports.error()));
+        });
+  };
 }
 
 void Api::Health(Call call) {
-  AskForAll(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
+  broker_.DescribeCluster(JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
     return Response{200, RenderReasons("healthy", WhatIsWrong(cluster, partitions))};
-  });
+  }));
 }
 
 void Api::SafeToStop(Call call) {
-  AskForAll(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
-    const std::vector<Reason> reasons = WhyNotStop(cluster, partitions);
-    return Response{reasons.empty() ? 200u : 409u, RenderReasons("safe", reasons)};
-  });
+  broker_.DescribeConfirmedCluster(
+      JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
+        const std::vector<Reason> reasons = WhyNotStop(cluster, partitions);
+        return Response{reasons.empty() ? 200u : 409u, RenderReasons("safe", reasons)};
+      }));
 }
 
 void Api::Partitions(Call call) {

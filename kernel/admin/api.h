@@ -45,9 +45,9 @@ class Api {
   void SetLeaving(Call call, bool leaving);
   void Plugins(Call call);
   void Version(Call call);
-  // The cluster and all partitions, one after the other; an error is answered right away.
+  // Returns what takes the report of the cluster, asks for those of all partitions, and responds with the judgement.
   using Judge = UniqueFunction<Response(const model::ClusterReport&, const std::vector<model::PartitionReport>&)>;
-  void AskForAll(Respond respond, Judge judge);
+  Callback<model::ClusterReport> JudgeWithPartitions(Respond respond, Judge judge);
 
   broker::Admin& broker_;
   const ProgramFacts facts_;

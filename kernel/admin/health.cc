@@ -2,6 +2,7 @@
 #include "kernel/admin/health.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -9,15 +10,21 @@ namespace chronik::admin {
 namespace {
 
 using model::ClusterReport;
+using model::MemberReport;
 using model::PartitionReport;
+using model::ReplicaFault;
 
-std::set<NodeId> Alive(const ClusterReport& cluster) {
-  std::set<NodeId> alive;
-  for (const model::MemberReport& member : cluster.members) {
-    if (member.alive) alive.insert(member.id);
+template <class Predicate>
+std::set<NodeId> MembersWhere(const ClusterReport& cluster, Predicate holds) {
+  std::set<NodeId> nodes;
+  for (const MemberReport& member : cluster.members) {
+    if (holds(member)) nodes.insert(member.id);
   }
-  return alive;
+  return nodes;
 }
+
+bool HasItsData(const MemberReport& member) { return member.alive && !member.other_directory; }
+bool IsWorking(const MemberReport& member) { return HasItsData(member) && member.ready && !member.stuck; }
 
 size_t Majority(size_t voters) { return voters / 2 + 1; }
 
@@ -25,8 +32,7 @@ size_t CountIn(const std::vector<NodeId>& nodes, const std::set<NodeId>& set) {
   return static_cast<size_t>(std::count_if(nodes.begin(), nodes.end(), [&](NodeId n) { return set.contains(n); }));
 }
 
-// The replicas of which no majority is in `set`; null: there is none such. While a partition moves, the old ones have
-// to agree too.
+// The replicas of which no majority is in `set`; null if there are none such. A reassignment needs the old ones, too.
 const std::vector<NodeId>* WithoutMajority(const PartitionReport& partition, const std::set<NodeId>& set) {
   for (const std::vector<NodeId>* voters : {&partition.previous, &partition.replicas}) {
     if (!voters->empty() && CountIn(*voters, set) < Majority(voters->size())) return voters;
@@ -34,15 +40,16 @@ const std::vector<NodeId>* WithoutMajority(const PartitionReport& partition, con
   return nullptr;
 }
 
-bool IsHeldBy(const PartitionReport& partition, NodeId node) {
-  return CountIn(partition.replicas, {node}) + CountIn(partition.previous, {node}) != 0;
-}
-
-Reason Of(const PartitionReport& partition, const char* kind, std::string message) {
-  return {kind, std::move(message), partition.topic, partition.partition.value};
-}
-
 std::string OutOf(size_t part, size_t all) { return std::to_string(part) + " of " + std::to_string(all); }
+std::string Name(NodeId node) { return "node " + std::to_string(node.value); }
+
+Reason Of(const PartitionReport& partition, const char* kind, std::string message, NodeId node = {}) {
+  return {kind, std::move(message), partition.topic, partition.partition.value, node};
+}
+
+Reason Of(const MemberReport& member, const char* kind, const std::string& message) {
+  return {kind, Name(member.id) + " " + message, "", -1, member.id};
+}
 
 void AddClusterReasons(const ClusterReport& cluster, std::vector<Reason>* out) {
   if (!cluster.serving) out->push_back({"not_serving", "this broker has not joined its cluster yet"});
@@ -50,38 +57,78 @@ void AddClusterReasons(const ClusterReport& cluster, std::vector<Reason>* out) {
     out->push_back({"no_metadata_leader", "the metadata group has no leader that this broker knows"});
 }
 
-void AddPartitionReasons(const PartitionReport& p, const std::set<NodeId>& alive, std::vector<Reason>* out) {
-  const bool led = p.leader.leader != NodeId(0) && alive.contains(p.leader.leader);
-  if (p.stuck) out->push_back(Of(p, "stuck", "its shard on this broker does not answer"));
-  if (p.local && p.local->failed)
-    out->push_back(Of(p, "failed_disk", "the replica on this broker lost its disk, or some of its data is damaged"));
-  const bool full = p.local && p.local->disk_full;
-  if (full) out->push_back(Of(p, "full_disk", "the replica on this broker takes no records until its disk has room"));
-  const bool refused = p.local && p.local->writes_refused && !full;
-  if (refused) out->push_back(Of(p, "refused_writes", "the log store of this broker is late, busy or out of memory"));
-  if (const auto* voters = led ? nullptr : WithoutMajority(p, alive)) {
-    const std::string living = OutOf(CountIn(*voters, alive), voters->size());
-    return out->push_back(Of(p, "offline", "only " + living + " replicas are alive"));
+void AddMemberReasons(const ClusterReport& cluster, const MemberReport& member, const std::set<NodeId>& working,
+                      std::vector<Reason>* out) {
+  if (!member.other_cluster.empty()) {
+    out->push_back(Of(member, "other_cluster",
+                      "belongs to cluster " + member.other_cluster +
+                          "; correct its address, or stop the nodes of the newer cluster, move their data directories "
+                          "aside and start them again"));
+  } else if (!member.alive) {
+    out->push_back(
+        Of(member, "dead_broker", member.host.empty() ? "has never joined" : "is not connected to this broker"));
+  } else if (member.other_directory) {
+    out->push_back(Of(member, "not_serving", "has a new data directory, and has not joined with it yet"));
+  } else if (member.stuck) {
+    out->push_back(Of(member, "stuck", "has a shard that does not answer"));
+  } else if (!member.ready) {
+    if (member.id != cluster.self || cluster.serving)
+      out->push_back(Of(member, "not_serving", "is starting or stopping"));
+  } else {
+    for (const NodeId other : member.unreachable) {
+      if (working.contains(other)) out->push_back(Of(member, "broken_link", "is not connected to " + Name(other)));
+    }
   }
-  if (!led && (full || refused)) return;  // it does not hear who leads
-  if (!led) return out->push_back(Of(p, "leaderless", "it has no leader"));
+}
+
+void AddFault(const PartitionReport& p, ReplicaFault fault, NodeId node, std::vector<Reason>* out) {
+  const std::string replica = "the replica on " + Name(node);
+  switch (fault) {
+    case ReplicaFault::kFailed:
+      return out->push_back(Of(p, "failed_disk", replica + " lost its disk, or some of its data is damaged", node));
+    case ReplicaFault::kDiskFull:
+      return out->push_back(Of(p, "full_disk", replica + " takes no records until its disk has room", node));
+    case ReplicaFault::kWritesRefused:
+      return out->push_back(
+          Of(p, "refused_writes", "the log store of " + Name(node) + " is late, busy or out of memory", node));
+  }
+}
+
+void AddReplicaReasons(const PartitionReport& p, NodeId self, std::vector<Reason>* out) {
+  if (p.stuck) out->push_back(Of(p, "stuck", "its shard on this broker does not answer"));
+  if (p.local && p.local->failed) AddFault(p, ReplicaFault::kFailed, self, out);
+  if (p.local && (p.local->disk_full || p.local->writes_refused))
+    AddFault(p, p.local->disk_full ? ReplicaFault::kDiskFull : ReplicaFault::kWritesRefused, self, out);
+  for (const auto& [node, fault] : p.remote_faults) AddFault(p, fault, node, out);
+}
+
+void AddPartitionReasons(const PartitionReport& p, const std::set<NodeId>& present, std::vector<Reason>* out) {
+  if (!present.contains(p.leader.leader)) {
+    const auto* const voters = WithoutMajority(p, present);
+    if (voters == nullptr) return out->push_back(Of(p, "leaderless", "it has no leader"));
+    return out->push_back(
+        Of(p, "offline", "only " + OutOf(CountIn(*voters, present), voters->size()) + " replicas are alive"));
+  }
   if (p.in_sync.empty()) return out->push_back(Of(p, "unknown", "who is in sync is not known here yet"));
-  const size_t in_sync = CountIn(p.in_sync, alive);
-  if (in_sync >= p.replicas.size()) return;
+  if (p.move_stalled) out->push_back(Of(p, "move_stalled", "its reassignment makes no progress"));
+  const size_t in_sync = CountIn(p.in_sync, present);
   const std::string copies = OutOf(in_sync, p.replicas.size()) + " replicas are alive and in sync";
   if (in_sync < static_cast<size_t>(std::max(p.min_in_sync, 0))) {
     out->push_back(Of(p, "under_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
-  } else {
+  } else if (in_sync < p.replicas.size()) {
     out->push_back(Of(p, "under_replicated", copies));
+  } else if (p.reconfiguring) {
+    out->push_back(Of(p, "reconfiguring", "a change of its voters is not committed yet"));
   }
 }
 
 void AddStopReasons(const PartitionReport& p, const std::set<NodeId>& others, std::vector<Reason>* out) {
   if (p.leader.leader == NodeId(0) || p.in_sync.empty())
     return out->push_back(Of(p, "unknown", "its leader, or who is in sync with it, is not known here"));
+  if (p.reconfiguring) return out->push_back(Of(p, "reconfiguring", "a change of its voters is not committed yet"));
   std::set<NodeId> left;
   for (const NodeId node : p.in_sync) {
-    if (others.contains(node)) left.insert(node);
+    if (others.contains(node) && !p.remote_faults.contains(node)) left.insert(node);
   }
   const auto* voters = WithoutMajority(p, left);
   const std::vector<NodeId>& counted = voters != nullptr ? *voters : p.replicas;
@@ -93,46 +140,53 @@ void AddStopReasons(const PartitionReport& p, const std::set<NodeId>& others, st
   }
 }
 
+std::optional<Reason> MetadataStopReason(const ClusterReport& cluster, std::set<NodeId> others) {
+  for (const NodeId node : cluster.metadata_lost_voters) others.erase(node);
+  for (const std::vector<NodeId>* voters : {&cluster.metadata_voters, &cluster.metadata_next_voters}) {
+    const size_t left = CountIn(*voters, others);
+    if (CountIn(*voters, {cluster.self}) == 0 || left >= Majority(voters->size())) continue;
+    return Reason{"metadata_loses_majority",
+                  OutOf(left, voters->size()) + " voters of the metadata group would be left, no majority"};
+  }
+  if (cluster.metadata_reconfiguring)
+    return Reason{"reconfiguring", "a change of the metadata's voters is not committed yet"};
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions) {
   std::vector<Reason> out;
   AddClusterReasons(cluster, &out);
-  for (const model::MemberReport& member : cluster.members) {
-    if (member.alive) continue;
-    if (!member.other_cluster.empty()) {
-      out.push_back({"other_cluster",
-                     "node " + std::to_string(member.id.value) + " belongs to cluster " + member.other_cluster +
-                         "; correct its address, or stop the nodes of the newer cluster, move their data directories "
-                         "aside and start them again",
-                     "", -1, member.id});
-      continue;
-    }
-    out.push_back({"dead_broker",
-                   "node " + std::to_string(member.id.value) +
-                       (member.host.empty() ? " has never joined" : " is not connected to this broker"),
-                   "", -1, member.id});
+  const std::set<NodeId> working = MembersWhere(cluster, IsWorking);
+  for (const MemberReport& member : cluster.members) AddMemberReasons(cluster, member, working, &out);
+  if (cluster.serving && (cluster.metadata_reconfiguring || !cluster.metadata_voters_as_planned))
+    out.push_back({"reconfiguring", "the voters of the metadata group are being replaced"});
+  if (cluster.drain_blocked > 0) {
+    out.push_back({"decommission_blocked",
+                   std::to_string(cluster.drain_blocked) +
+                       " partitions of leaving brokers wait for a leader, or for a broker that can take them"});
   }
-  const std::set<NodeId> alive = Alive(cluster);
-  for (const PartitionReport& partition : partitions) AddPartitionReasons(partition, alive, &out);
+  const std::set<NodeId> present = MembersWhere(cluster, HasItsData);
+  for (const PartitionReport& partition : partitions) {
+    AddReplicaReasons(partition, cluster.self, &out);
+    AddPartitionReasons(partition, present, &out);
+  }
   return out;
 }
 
 std::vector<Reason> WhyNotStop(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions) {
   std::vector<Reason> out;
   AddClusterReasons(cluster, &out);
-  std::set<NodeId> others = Alive(cluster);
+  std::set<NodeId> others = MembersWhere(cluster, IsWorking);
   others.erase(cluster.self);
-  for (const std::vector<NodeId>* voters : {&cluster.metadata_voters, &cluster.metadata_next_voters}) {
-    const size_t left = CountIn(*voters, others);
-    if (CountIn(*voters, {cluster.self}) == 0 || left >= Majority(voters->size())) continue;
-    out.push_back({"metadata_loses_majority",
-                   OutOf(left, voters->size()) + " voters of the metadata group would be left, no majority"});
-    break;
-  }
+  if (auto reason = MetadataStopReason(cluster, others)) out.push_back(*std::move(reason));
   for (const PartitionReport& partition : partitions) {
-    if (IsHeldBy(partition, cluster.self)) AddStopReasons(partition, others, &out);
+    if (CountIn(partition.replicas, {cluster.self}) + CountIn(partition.previous, {cluster.self}) != 0)
+      AddStopReasons(partition, others, &out);
   }
+  if (out.empty() && !cluster.metadata_confirmed)
+    out.push_back({"unknown", "this broker could not confirm that its metadata is current"});
   return out;
 }
 

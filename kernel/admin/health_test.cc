@@ -102,12 +102,12 @@ TEST_F(HealthTest, AStuckShardAndAFailedDiskAreNamed) {
   EXPECT_THAT(Wrong(), ElementsAre("t1 failed_disk"));
 }
 
-TEST_F(HealthTest, AFullDiskIsNamedAndNotTakenForALackOfALeader) {
+TEST_F(HealthTest, AFullDiskIsNamedBesideALackOfALeader) {
   partitions_[0].local = model::ReplicaReport{};
   partitions_[0].local->disk_full = true;
   EXPECT_THAT(Wrong(), ElementsAre("t1 full_disk"));
   partitions_[0].leader = {};
-  EXPECT_THAT(Wrong(), ElementsAre("t1 full_disk"));
+  EXPECT_THAT(Wrong(), ElementsAre("t1 full_disk", "t1 leaderless"));
   Kill(2);
   Kill(3);
   EXPECT_THAT(Wrong(), Contains("t1 offline"));
@@ -117,6 +117,35 @@ TEST_F(HealthTest, ALogStoreThatIsLateIsNotTakenForAFullDisk) {
   partitions_[0].local = model::ReplicaReport{};
   partitions_[0].local->writes_refused = true;
   EXPECT_THAT(Wrong(), ElementsAre("t1 refused_writes"));
+}
+
+TEST_F(HealthTest, OnlyWorkingMembersWithTheirDataMakeAStopSafe) {
+  const model::ClusterReport whole = cluster_;
+  for (const auto flaw :
+       {&model::MemberReport::other_directory, &model::MemberReport::stuck, &model::MemberReport::ready}) {
+    cluster_ = whole;
+    cluster_.members[2].*flaw = !(cluster_.members[2].*flaw);
+    EXPECT_THAT(Wrong(), testing::Not(IsEmpty()));
+    EXPECT_THAT(NotStop(), ElementsAre("metadata_loses_majority", "t1 loses_majority"));
+  }
+  cluster_ = whole;
+  cluster_.metadata_lost_voters = Nodes({3});
+  partitions_[0].remote_faults[NodeId(3)] = model::ReplicaFault::kDiskFull;
+  EXPECT_THAT(NotStop(), ElementsAre("metadata_loses_majority", "t1 loses_majority"));
+}
+
+TEST_F(HealthTest, NoStopIsSafeWhileVotersChangeOrTheMetadataIsNotConfirmed) {
+  cluster_.metadata_confirmed = false;
+  EXPECT_THAT(NotStop(), ElementsAre("unknown"));
+  cluster_.metadata_reconfiguring = true;
+  partitions_[0].reconfiguring = true;
+  EXPECT_THAT(NotStop(), ElementsAre("reconfiguring", "t1 reconfiguring"));
+  EXPECT_THAT(Wrong(), ElementsAre("reconfiguring", "t1 reconfiguring"));
+}
+
+TEST_F(HealthTest, ABlockedDecommissionIsNamed) {
+  cluster_.drain_blocked = 1;
+  EXPECT_THAT(Wrong(), ElementsAre("decommission_blocked"));
 }
 
 TEST_F(HealthTest, TheOnlyCopyIsNotSafeToStop) {

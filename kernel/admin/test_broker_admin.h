@@ -16,6 +16,7 @@ class TestBrokerAdmin final : public broker::Admin {
     if (!stuck) return done(cluster);
     held.push_back(std::move(done));
   }
+  void DescribeConfirmedCluster(Callback<model::ClusterReport> done) override { DescribeCluster(std::move(done)); }
   void DescribePartitions(const std::string& topic,
                           Callback<Result<std::vector<model::PartitionReport>>> done) override {
     asked = "partitions of '" + topic + "'";

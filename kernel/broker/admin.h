@@ -25,6 +25,8 @@ class Admin {
   virtual ~Admin() = default;
 
   virtual void DescribeCluster(Callback<model::ClusterReport> done) = 0;
+  // The same, after trying to catch up with the metadata, so that the reports that follow know of every replaced disk.
+  virtual void DescribeConfirmedCluster(Callback<model::ClusterReport> done) = 0;
   // Of one topic, or of all if it is empty; in the order of names and numbers. kUnknownTopic.
   virtual void DescribePartitions(const std::string& topic,
                                   Callback<Result<std::vector<model::PartitionReport>>> done) = 0;

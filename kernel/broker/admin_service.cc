@@ -9,6 +9,11 @@ void AdminService::DescribeCluster(Callback<model::ClusterReport> done) {
   executor_.Post([this, done = std::move(done)]() mutable { done(controller_.reporter().DescribeCluster()); });
 }
 
+void AdminService::DescribeConfirmedCluster(Callback<model::ClusterReport> done) {
+  executor_.Post(
+      [this, done = std::move(done)]() mutable { controller_.reporter().DescribeConfirmedCluster(std::move(done)); });
+}
+
 void AdminService::DescribePartitions(const std::string& topic,
                                       Callback<Result<std::vector<model::PartitionReport>>> done) {
   executor_.Post([this, topic, done = std::move(done)]() mutable {

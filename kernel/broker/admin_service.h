@@ -17,6 +17,7 @@ class AdminService final : public Admin {
       : controller_(controller), executor_(controller.context().executor) {}
 
   void DescribeCluster(Callback<model::ClusterReport> done) override;
+  void DescribeConfirmedCluster(Callback<model::ClusterReport> done) override;
   void DescribePartitions(const std::string& topic,
                           Callback<Result<std::vector<model::PartitionReport>>> done) override;
   void TransferLeadership(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,

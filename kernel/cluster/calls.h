@@ -40,6 +40,8 @@ enum class Topic : uint8_t {
   kInSync = 2,     // who is in sync with it in one of them
   kRetired = 3,    // the receiver, in the life given, is no broker any more
   kClusterId = 4,  // the sender's, on a connection that may be older than it
+  kClaims = 5,     // what the sender leads; replaces kLeaders and kInSync where both nodes know it
+  kStatus = 6,     // the sender's model::NodeStatus
 };
 
 class Calls {

@@ -16,6 +16,14 @@ constexpr size_t kMarkerBytes = 16 + 4 + 8 + 8 + 2 + 4 + 1;
 constexpr uint8_t kMarkerCommits = 1;
 constexpr uint8_t kMarkerEpochIsNew = 2;  // not in kWriteMarkersV1
 
+// Readers ignore flags that they do not know.
+constexpr uint8_t kClaimLeads = 1;
+constexpr uint8_t kClaimReadOnly = 2;
+constexpr uint8_t kClaimReconfiguring = 4;
+constexpr uint8_t kClaimMoveStalled = 8;
+constexpr uint8_t kStatusReady = 1;
+constexpr uint8_t kStatusShardStuck = 2;
+
 uint64_t TakeAtMost(WireReader& in, uint64_t most) {
   const uint64_t value = in.TakeVarint();
   if (value <= most) return value;
@@ -121,6 +129,64 @@ void Read(WireReader& in, WriteMarkersResponse& message) {
   for (auto& error : message.errors) {
     const std::string code = in.TakeString(kNameBytesMax);
     if (!code.empty()) error = Error{ErrorCodeNamed(code), ""};
+  }
+}
+
+void Write(WireWriter& out, const ClaimsNotice& message) {
+  out.Put(static_cast<uint8_t>(message.kind));
+  out.Put(message.sequence);
+  out.PutVarint(message.claims.size());
+  for (const auto& [group, claim] : message.claims) {
+    out.PutVarint(group.value);
+    if (!claim) {
+      out.Put(uint8_t{0});
+      continue;
+    }
+    out.Put(static_cast<uint8_t>(kClaimLeads | (claim->read_only ? kClaimReadOnly : 0) |
+                                 (claim->reconfiguring ? kClaimReconfiguring : 0) |
+                                 (claim->move_stalled ? kClaimMoveStalled : 0)));
+    PutEpoch(out, claim->epoch);
+    PutIds(out, claim->in_sync);
+  }
+}
+
+void Read(WireReader& in, ClaimsNotice& message) {
+  message.kind = static_cast<ClaimsNotice::Kind>(in.Take<uint8_t>());
+  if (message.kind > ClaimsNotice::Kind::kRequest) return in.Fail();
+  message.sequence = in.Take<uint64_t>();
+  for (size_t left = TakeLength(in); left > 0; --left) {
+    std::optional<model::LeaderClaim>& claim = message.claims[GroupId(in.TakeVarint())];
+    const auto flags = in.Take<uint8_t>();
+    if ((flags & kClaimLeads) == 0) continue;
+    claim.emplace();
+    claim->read_only = (flags & kClaimReadOnly) != 0;
+    claim->reconfiguring = (flags & kClaimReconfiguring) != 0;
+    claim->move_stalled = (flags & kClaimMoveStalled) != 0;
+    claim->epoch = TakeEpoch(in);
+    TakeIds(in, claim->in_sync);
+  }
+}
+
+void Write(WireWriter& out, const model::NodeStatus& message) {
+  out.Put(static_cast<uint8_t>((message.ready ? kStatusReady : 0) | (message.shard_stuck ? kStatusShardStuck : 0)));
+  PutIds(out, message.connected);
+  out.PutVarint(message.faults.size());
+  for (const auto& [group, fault] : message.faults) {
+    out.PutVarint(group.value);
+    out.Put(static_cast<uint8_t>(fault));
+  }
+}
+
+void Read(WireReader& in, model::NodeStatus& message) {
+  const auto flags = in.Take<uint8_t>();
+  message.ready = (flags & kStatusReady) != 0;
+  message.shard_stuck = (flags & kStatusShardStuck) != 0;
+  TakeIds(in, message.connected);
+  for (size_t left = TakeLength(in); left > 0; --left) {
+    const GroupId group(in.TakeVarint());
+    const auto fault = static_cast<model::ReplicaFault>(in.Take<uint8_t>());
+    const bool known = fault == model::ReplicaFault::kDiskFull || fault == model::ReplicaFault::kWritesRefused;
+    message.faults[group] = known ? fault : model::ReplicaFault::kFailed;
   }
 }
 

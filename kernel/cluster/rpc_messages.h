@@ -13,6 +13,8 @@
 #include "kernel/base/result.h"
 #include "kernel/base/wire.h"
 #include "kernel/model/join.h"
+#include "kernel/model/leader_claim.h"
+#include "kernel/model/node_status.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/model/reports.h"
 #include "kernel/model/transaction_requests.h"
@@ -50,7 +52,21 @@ struct WriteMarkersResponse {
   std::vector<std::optional<Error>> errors;
 };
 
-// Groups that the sender leads, with their epochs. An empty notice asks the receiver for its own.
+struct ClaimsNotice {
+  enum class Kind : uint8_t {
+    kDelta = 0,    // with claims, the next sequence number; without, the last one again
+    kFull = 1,     // replaces all of the sender's claims
+    kRequest = 2,  // asks for kFull
+  };
+  using Claims = std::map<GroupId, std::optional<model::LeaderClaim>>;  // no claim: it is withdrawn
+
+  Kind kind = Kind::kDelta;
+  uint64_t sequence = 0;
+  Claims claims;
+};
+
+// For release 0.1.0, like the next: groups that the sender leads, with their epochs. An empty notice asks the receiver
+// for its own.
 struct LeadersNotice {
   std::map<GroupId, int32_t> epochs;
 };
@@ -80,6 +96,7 @@ CHRONIK_RPC_MESSAGE(TransferRequest);
 CHRONIK_RPC_MESSAGE(LogEnd);
 CHRONIK_RPC_MESSAGE(WriteMarkersRequest);
 CHRONIK_RPC_MESSAGE(WriteMarkersResponse);
+CHRONIK_RPC_MESSAGE(ClaimsNotice);
 CHRONIK_RPC_MESSAGE(LeadersNotice);
 CHRONIK_RPC_MESSAGE(InSyncNotice);
 CHRONIK_RPC_MESSAGE(RetiredNotice);
@@ -87,6 +104,7 @@ CHRONIK_RPC_MESSAGE(ClusterIdNotice);
 CHRONIK_RPC_MESSAGE(model::JoinRequest);
 CHRONIK_RPC_MESSAGE(model::JoinResponse);
 CHRONIK_RPC_MESSAGE(model::LeaderInfo);
+CHRONIK_RPC_MESSAGE(model::NodeStatus);
 CHRONIK_RPC_MESSAGE(model::QuorumReport);
 CHRONIK_RPC_MESSAGE(model::TransactionQuestion);
 

@@ -16,7 +16,7 @@ struct ClusterState {
   model::LeaderInfo leader(GroupId group) const { return leaders.leader(group); }
   bool HasLiveLeader(GroupId group) const { return IsAlive(leader(group).leader); }
   // The ISR, leader included; empty if it is not known.
-  std::vector<NodeId> in_sync(GroupId group) const { return leaders.in_sync(group); }
+  std::vector<NodeId> in_sync(GroupId group) const;
 
   NodeId self;
   metadata::ImagePtr image = metadata::MetadataImage::Empty();  // empty until the node serves

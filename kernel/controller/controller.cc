@@ -54,9 +54,10 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .calls = calls_,
                .topic_defaults = {settings, EntryBytesMax(settings, *environment.store)},
                .states = std::vector(shards.size(), ClusterState{settings.node_id})},
-      leaders_(context_, metrics),
+      leaders_(context_, guard_, metrics),
+      statuses_(context_, guard_, managers),
       reconciler_(context_, identity_, managers),
-      reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, managers}) {
+      reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
   calls_.Observe([&metrics](cluster::Method method, Duration took, const std::optional<Error>& error) {
@@ -70,6 +71,8 @@ void Controller::Start(Callback<Status> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   started_ = std::move(done);
   peers_.Start();
+  leaders_.Start();
+  statuses_.Start();
   membership_.Start([this](const Result<std::vector<GroupId>>& stored_groups) {
     stored_groups.ok() ? Serve(*stored_groups) : FinishStart(stored_groups.error());
   });
@@ -81,6 +84,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   const metadata::ImagePtr image = metadata_.image();
   reconciler_.Start(*image, stored_groups);
   OnImage(image, nullptr);
+  statuses_.OnServing();
   // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
   if (context_.settings.clustered()) return FinishStart({});
   std::set<GroupId> groups;
@@ -101,6 +105,8 @@ void Controller::Stop(Task done) {
   context_.phase = Phase::kStopping;
   peers_.Stop();
   guard_.Stop();
+  leaders_.Stop();
+  statuses_.Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
 }
@@ -225,6 +231,7 @@ void Controller::SetConnected(NodeId peer, bool up, const std::string& why) {
   peers_.OnPeer(peer, up, why);
   if (!up) calls_.OnPeerDown(peer);
   leaders_.OnPeer(peer, up);
+  statuses_.OnPeer(peer, up);
   membership_.OnPeer(peer, up);
 }
 

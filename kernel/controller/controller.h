@@ -83,6 +83,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   PeerDirectory peers_{context_};
   Membership membership_{context_, identity_, metadata_, guard_};
   LeaderTracker leaders_;
+  StatusExchange statuses_;
   Reconciler reconciler_;
   TopicService topics_{context_, metadata_, leaders_};
   ProducerIdAllocator producer_ids_{context_, metadata_};

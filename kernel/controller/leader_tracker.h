@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fills each shard's LeaderTable from the local replicas and from other nodes, and announces what this node leads.
+// Fills each shard's LeaderTable, and tells all other nodes what this one leads.
+//
+// Changes go out as numbered deltas, and the number is repeated every second. A node that finds a gap, because the
+// transport may drop any frame, asks for the sender's full set of claims.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 
+#include "kernel/base/timer.h"
 #include "kernel/cluster/rpc_messages.h"
-#include "kernel/controller/context.h"
+#include "kernel/controller/cluster_guard.h"
 #include "kernel/controller/leader_waiters.h"
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
@@ -15,14 +21,16 @@ namespace chronik::controller {
 
 class LeaderTracker final : public partition::PartitionEvents {
  public:
-  LeaderTracker(Context& context, partition::RaftMetrics& metrics);
+  LeaderTracker(Context& context, const ClusterGuard& guard, partition::RaftMetrics& metrics);
+
+  void Start();
+  void Stop() { heartbeat_timer_.Cancel(); }
 
   // On the partition's shard.
   void OnOpenFailed(GroupId group, const Error& error) override;
-  void OnClosing(GroupId group) override;
-  void OnLeader(GroupId group, model::LeaderInfo leader) override;
-  void OnReady(GroupId group) override;
-  void OnInSync(GroupId group, int32_t epoch, const std::vector<NodeId>& nodes) override;
+  void OnClosing(GroupId group) override { OnLeadershipLost(group); }
+  void OnLeading(GroupId group, const model::LeaderClaim& claim) override;
+  void OnLeadershipLost(GroupId group) override;
 
   void OnPeer(NodeId peer, bool up);
   void OnTopicDeleted(const metadata::Topic& topic);
@@ -34,19 +42,28 @@ class LeaderTracker final : public partition::PartitionEvents {
   LeaderWaiters& waiters() { return waiters_; }
 
  private:
-  bool IsDeleted(GroupId group) const { return context_.state().image->IsDeleted(group); }
-  void SetLeader(GroupId group, model::LeaderInfo leader, bool first_hand);
-  void SetReady(GroupId group);
-  void SetLed(GroupId group, std::optional<int32_t> epoch);
-  void Announce(NodeId to, const std::map<GroupId, int32_t>& led);
-  void AnnounceInSync(NodeId to, GroupId group, int32_t epoch);
+  using Claims = cluster::ClaimsNotice::Claims;
+  using Kind = cluster::ClaimsNotice::Kind;
+
+  void SetOwn(GroupId group, std::optional<model::LeaderClaim> claim);
+  void FlushOwn();
+  void Heartbeat();
+  void SendAll(NodeId to);
+  void Send(NodeId to, Kind kind, const Claims& claims);
+  void SendLegacy(NodeId to, const Claims& claims);
+  void OnClaims(NodeId from, cluster::ClaimsNotice notice);
+  void OnLegacyClaim(NodeId from, GroupId group, int32_t epoch, const std::vector<NodeId>* in_sync);
+  void Apply(NodeId from, Claims claims, bool replace);
+  const membership::LeaderTable& table() const { return context_.state().leaders; }
 
   Context& context_;
+  const ClusterGuard& guard_;
   partition::RaftMetrics& metrics_;
   LeaderWaiters waiters_;
-  std::map<GroupId, int32_t> led_;          // by this node, with their epochs
-  std::map<GroupId, int32_t> unannounced_;  // of those
-  std::set<GroupId> ready_;
+  Claims unsent_;                        // own changes; one task sends all that have gathered
+  uint64_t sequence_ = 0;                // of the last own delta
+  std::map<NodeId, uint64_t> received_;  // the last sequence of each peer whose claims are complete here
+  Timer heartbeat_timer_;
   bool starting_ = false;
 };
 

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::chrono::seconds kShardTimeout{2};
 constexpr std::chrono::seconds kQuorumTimeout{5};
+constexpr std::chrono::seconds kConfirmTimeout{2};
 
 model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
   const replica::Replica& replica = partition.replica();
@@ -72,12 +73,46 @@ model::ClusterReport Reporter::DescribeCluster() const {
   out.metadata_version = image.version();
   out.members = DescribeMembers();
   if (const MetadataGroup* const group = from_.metadata.group()) out.metadata_term = group->soft_state().term;
-  if (const raft::RaftGroup* const raft = from_.metadata.raft()) {
-    const raft::Configuration& configuration = raft->configuration();
-    out.metadata_voters = NodesOf(configuration.voters);
-    if (configuration.joint()) out.metadata_next_voters = NodesOf(configuration.next_voters);
-  }
+  if (const raft::RaftGroup* const raft = from_.metadata.raft()) AddMetadataVoters(*raft, out);
+  if (const auto plan = from_.decommissioner.Plan()) out.drain_blocked = plan->waiting;
   return out;
+}
+
+void Reporter::DescribeConfirmedCluster(Callback<model::ClusterReport> done) {
+  auto describe = [this, done = std::move(done)](const Status& caught_up) mutable {
+    model::ClusterReport report = DescribeCluster();
+    report.metadata_confirmed = caught_up.ok();
+    done(std::move(report));
+  };
+  if (!context_.serving() || from_.metadata.leader() == NodeId(0)) return describe(ShuttingDown());
+  from_.metadata.CatchUp(std::move(describe), kConfirmTimeout);
+}
+
+void Reporter::AddMetadataVoters(const raft::RaftGroup& raft, model::ClusterReport& out) const {
+  const metadata::MetadataImage& image = *from_.metadata.image();
+  const raft::Configuration& configuration = raft.configuration();
+  out.metadata_voters = NodesOf(configuration.voters);
+  if (configuration.joint()) out.metadata_next_voters = NodesOf(configuration.next_voters);
+  out.metadata_reconfiguring = configuration.joint() || raft.configurations().newest_index() > raft.commit_index();
+  for (const ReplicaId voter : configuration.voters) {
+    if (voter.generation() < image.ReplicaOf(voter.node()).generation())
+      out.metadata_lost_voters.push_back(voter.node());
+  }
+  out.metadata_voters_as_planned =
+      out.metadata_lost_voters.empty() && std::ranges::is_permutation(out.metadata_voters, image.metadata_voters());
+}
+
+void Reporter::AddStatus(model::MemberReport& member) const {
+  const metadata::MetadataImage& image = *from_.metadata.image();
+  member.other_directory = from_.peers.HasOtherDirectory(member.id, image);
+  member.ready = from_.statuses.IsReady(member.id);
+  const model::NodeStatus* const status = from_.statuses.StatusOf(member.id);
+  if (status == nullptr) return;
+  member.stuck = status->shard_stuck || from_.statuses.IsSilent(member.id);
+  for (const metadata::Broker& other : image.Brokers()) {
+    if (other.id != member.id && std::ranges::count(status->connected, other.id) == 0)
+      member.unreachable.push_back(other.id);
+  }
 }
 
 std::vector<model::MemberReport> Reporter::DescribeMembers() const {
@@ -105,6 +140,7 @@ std::vector<model::MemberReport> Reporter::DescribeMembers() const {
   for (auto& [id, member] : members) {
     member.id = id;
     member.alive = context_.state().IsAlive(id);
+    if (member.alive) AddStatus(member);
     out.push_back(std::move(member));
   }
   return out;
@@ -139,6 +175,15 @@ void Reporter::DescribeTopic(const metadata::Topic& topic, PartitionReports& out
     report.in_sync = context_.state().in_sync(partition.group);
     report.min_in_sync = planner::MinInSync(partition, settings);
     report.stuck = planner::IsHeldBy(partition, context_.self());  // until its shard responds
+    if (const model::LeaderClaim* const claim = context_.state().leaders.winner(partition.group)) {
+      report.reconfiguring = claim->reconfiguring;
+      report.move_stalled = claim->move_stalled && partition.moving();
+    }
+    for (const NodeId node : partition.Holders()) {
+      const model::NodeStatus* const status = node != context_.self() ? from_.statuses.StatusOf(node) : nullptr;
+      if (status != nullptr && status->faults.contains(partition.group))
+        report.remote_faults[node] = status->faults.at(partition.group);
+    }
   }
 }
 

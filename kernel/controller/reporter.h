@@ -5,9 +5,11 @@
 #include <string>
 #include <vector>
 
+#include "kernel/controller/decommissioner.h"
 #include "kernel/controller/membership.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/controller/peer_directory.h"
+#include "kernel/controller/status_exchange.h"
 #include "kernel/model/reports.h"
 #include "kernel/partition/partition_manager.h"
 
@@ -19,16 +21,20 @@ class Reporter {
 
   struct Sources {
     const NodeIdentity& identity;
-    const MetadataClient& metadata;
+    MetadataClient& metadata;
     const PeerDirectory& peers;
     const ClusterGuard& guard;
     const Membership& membership;
+    const StatusExchange& statuses;
+    const Decommissioner& decommissioner;
     const partition::PartitionManagers& managers;
   };
 
   Reporter(Context& context, Sources sources);
 
   model::ClusterReport DescribeCluster() const;
+  // The same after catching up with the metadata, if that succeeds within two seconds.
+  void DescribeConfirmedCluster(Callback<model::ClusterReport> done);
   // Of one topic, or of all if `topic` is empty. A shard that does not respond leaves its partitions marked as stuck.
   void DescribePartitions(const std::string& topic, Callback<Result<PartitionReports>> done);
   // Asks the metadata's leader.
@@ -36,6 +42,8 @@ class Reporter {
 
  private:
   std::vector<model::MemberReport> DescribeMembers() const;
+  void AddStatus(model::MemberReport& member) const;
+  void AddMetadataVoters(const raft::RaftGroup& raft, model::ClusterReport& out) const;
   void DescribeTopic(const metadata::Topic& topic, PartitionReports& out) const;
   void AddLocalReplicas(PartitionReports reports, Callback<Result<PartitionReports>> done);
   Result<model::QuorumReport> DescribeOwnQuorum() const;

@@ -33,8 +33,7 @@ void Coordinators::OnReady(GroupId group) {
   if (TxnHost* const host = transactions_.Find(group)) host->OnReady();
 }
 
-void Coordinators::OnLeader(GroupId group, model::LeaderInfo leader) {
-  if (leader.leader == controller_.context().self()) return;
+void Coordinators::OnLeadershipLost(GroupId group) {
   if (GroupHost* const host = groups_.Find(group)) host->OnLeadershipLost();
   if (TxnHost* const host = transactions_.Find(group)) host->OnLeadershipLost();
 }

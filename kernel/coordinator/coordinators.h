@@ -21,7 +21,7 @@ class Coordinators final : public partition::PartitionEvents {
   void OnOpening(partition::Partition& partition) override;
   void OnClosing(GroupId group) override;
   void OnReady(GroupId group) override;
-  void OnLeader(GroupId group, model::LeaderInfo leader) override;
+  void OnLeadershipLost(GroupId group) override;
 
   // On that shard. Requests that wait in its coordinators get kNotCoordinator.
   void Stop(ShardId shard);

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "kernel/base/ids.h"
+#include "kernel/model/node_status.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/raft/types.h"
 
@@ -45,12 +47,16 @@ struct MemberReport {
   uint16_t port = 0;
   std::string rack;
   bool founder = false;
-  bool alive = false;                   // this broker itself, or one that it is connected to
-  std::optional<uint64_t> incarnation;  // if known here
-  uint32_t generation = 0;              // of its life, see ReplicaId
-  bool leaving = false;                 // it is being decommissioned
-  std::string rpc_address = {};         // where other nodes reach it, "host:port"; empty: not known here
-  std::string other_cluster = {};       // its cluster id, if that is not this node's
+  bool alive = false;                    // this broker itself, or one that it is connected to
+  std::optional<uint64_t> incarnation;   // if known here
+  uint32_t generation = 0;               // of its life, see ReplicaId
+  bool leaving = false;                  // it is being decommissioned
+  std::string rpc_address = {};          // where other nodes reach it, "host:port"; empty: not known here
+  std::string other_cluster = {};        // its cluster id, if that is not this node's
+  bool other_directory = false;          // it is connected with another data directory than the registered one
+  bool ready = true;                     // see NodeStatus
+  bool stuck = false;                    // one of its shards does not respond
+  std::vector<NodeId> unreachable = {};  // the brokers that it is not connected to
 };
 
 struct ClusterReport {
@@ -62,6 +68,11 @@ struct ClusterReport {
   uint64_t metadata_version = 0;
   std::vector<NodeId> metadata_voters;       // who decides on it now, whoever shall
   std::vector<NodeId> metadata_next_voters;  // while they change: who has to agree, too
+  std::vector<NodeId> metadata_lost_voters;  // voters whose node has come back with another generation
+  bool metadata_voters_as_planned = true;    // they are those that the metadata names
+  bool metadata_reconfiguring = false;       // a change of voters is not committed yet
+  bool metadata_confirmed = true;            // false if Admin::DescribeConfirmedCluster could not catch up
+  size_t drain_blocked = 0;                  // partitions of leaving brokers that cannot be moved
   std::vector<MemberReport> members;         // ascending id
 };
 
@@ -103,6 +114,9 @@ struct PartitionReport {
   int32_t min_in_sync = 1;
   std::optional<ReplicaReport> local;  // if this broker has a replica and its shard answered
   bool stuck = false;                  // it has one, and its shard did not answer
+  bool reconfiguring = false;          // see LeaderClaim
+  bool move_stalled = false;           // likewise
+  std::map<NodeId, ReplicaFault> remote_faults;
 };
 
 }  // namespace chronik::model

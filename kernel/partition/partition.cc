@@ -2,6 +2,7 @@
 #include "kernel/partition/partition.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "kernel/base/log.h"
@@ -41,7 +42,7 @@ Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& c
       cache_(cache),
       ref_(ref),
       topic_(std::move(topic)),
-      self_(options.raft.self.node()),
+      self_(options.raft.self),
       settings_(settings),
       producers_end_(opened.bounds.first_offset),
       writes_(WriteLimits(in_sync)),
@@ -81,7 +82,8 @@ void Partition::ResumeWrites() {
 void Partition::Produce(Bytes records, model::Acks acks, bool zstd_allowed,
                         const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done) {
   if (Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
-  const auto in_sync = static_cast<int32_t>(in_sync_.followers().size() + 1);
+  // An awaited follower counts here only: the response still waits for enough copies.
+  const auto in_sync = static_cast<int32_t>(in_sync_.followers().size() + in_sync_.awaited() + 1);
   if (acks == model::Acks::kAll && in_sync < settings_.min_insync_replicas) {
     return done(Refusal({ErrorCode::kNotEnoughReplicas, std::to_string(in_sync) + " replicas are in sync, " +
                                                             std::to_string(settings_.min_insync_replicas) +
@@ -213,8 +215,10 @@ void Partition::Append(Bytes records, const records::BatchInfo& info, model::Ack
 }
 
 void Partition::Receive(replica::PeerMessage message) {
+  const ReplicaId from = message.from;
   replica_.Receive(std::move(message));
   AnswerInSync();
+  if (replica_.is_ready() && in_sync_.Awaits(from) && in_sync_.HasNews(replica_.raft()->peers())) LookWhoIsInSync();
 }
 
 void Partition::OnTicked() {
@@ -230,7 +234,7 @@ void Partition::OnTicked() {
 
 void Partition::SetMembers(std::vector<ReplicaId> members, std::optional<uint32_t> move) {
   members_ = std::move(members);
-  move_ = move;
+  if (std::exchange(move_, move) != move) move_progress_.Restart(executor_.Now());
   KeepTicking();
   AlignMembers();
 }
@@ -291,13 +295,19 @@ void Partition::LookWhoIsInSync() {
     led_metrics_->SetLag(peer.peer.node(), behind, behind == 0 ? Duration(0) : in_sync_.LagOf(peer.peer));
   }
   led_metrics_->DropLagsExceptOf(peers);
-  if (!changed) return;
-  std::vector<NodeId> all{self_};
-  for (const ReplicaId follower : in_sync_.followers()) all.push_back(follower.node());
-  std::sort(all.begin(), all.end());
-  all.erase(std::unique(all.begin(), all.end()), all.end());  // two lives of a node, while one replaces the other
-  led_metrics_->SetInSync(all.size());
-  events_.OnInSync(ref_.group, static_cast<int32_t>(raft.soft_state().term.value), std::move(all));
+  const bool reconfiguring = raft.configuration().joint() || raft.configurations().newest_index() > raft.commit_index();
+  const bool stalled =
+      move_ && move_progress_.Look(executor_.Now(), peers, members_, in_sync_.followers()) > in_sync_.lag_max();
+  if (!changed && reconfiguring == reconfiguring_ && stalled == move_stalled_) return;
+  claimed_ = true;
+  reconfiguring_ = reconfiguring;
+  move_stalled_ = stalled;
+  model::LeaderClaim claim{leader().epoch, in_sync_.followers(), false, reconfiguring, stalled};
+  claim.in_sync.push_back(self_);
+  std::set<NodeId> nodes;  // one node may be two members while its new generation replaces the old
+  for (const ReplicaId member : claim.in_sync) nodes.insert(member.node());
+  led_metrics_->SetInSync(nodes.size());
+  events_.OnLeading(ref_.group, claim);
 }
 
 bool Partition::NeedsMoreThanMajority() const {
@@ -441,35 +451,31 @@ void Partition::OnPendingLost() {
 }
 
 void Partition::OnReadOnly() {
-  events_.OnLeader(ref_.group, {self_, static_cast<int32_t>(replica_.soft_state().term.value)});
+  claimed_ = true;
+  events_.OnLeading(ref_.group, {leader().epoch, {self_}, true});
 }
 
 void Partition::OnSoftState(const raft::SoftState& state) {
   // A leader is announced once it may serve (OnReady); until then an election is under way.
   const bool self_leads = state.role == raft::Role::kLeader;
-  const bool led = std::exchange(led_metrics_, nullptr) != nullptr;  // until it is ready
+  led_metrics_.reset();
   successor_ = NodeId(0);
   if (state.leader == ReplicaId{}) {
     if (!leaderless_since_) leaderless_since_ = executor_.Now();
   } else if (!self_leads) {
     leaderless_since_.reset();
   }
-  // It hears nobody any more: whom others announce may lead all the same.
-  if (replica_.failed() && !led) return;
-  // A term without a leader only says that those before it are over: others may have announced its leader already, of
-  // whom a replica that was moved away never hears.
-  if (state.leader != ReplicaId{}) led_term_ = state.term;
-  events_.OnLeader(ref_.group, {self_leads ? NodeId(0) : state.leader.node(), static_cast<int32_t>(led_term_.value)});
+  if (std::exchange(claimed_, false)) events_.OnLeadershipLost(ref_.group);
 }
 
 void Partition::OnReady() {
   const auto since = std::exchange(leaderless_since_, std::nullopt);
   metrics_.OnElected(since ? std::optional<Duration>(executor_.Now() - *since) : std::nullopt);
   if (!led_metrics_) led_metrics_ = std::make_unique<LedPartitionMetrics>(metrics_, topic_, ref_.partition);
-  in_sync_.Begin(executor_.Now());
+  in_sync_.Begin(executor_.Now(), replica_.raft()->commit_index());
+  move_progress_.Restart(executor_.Now());
   LookWhoIsInSync();
   KeepTicking();
-  events_.OnLeader(ref_.group, {self_, static_cast<int32_t>(replica_.soft_state().term.value)});
   events_.OnReady(ref_.group);
 }
 

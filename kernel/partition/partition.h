@@ -19,6 +19,7 @@
 #include "kernel/model/transaction_requests.h"
 #include "kernel/partition/log_compaction.h"
 #include "kernel/partition/log_start.h"
+#include "kernel/partition/move_progress.h"
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
 #include "kernel/partition/refused_batches.h"
@@ -212,13 +213,16 @@ class Partition final : public replica::StateMachine {
   const log::TailCache& cache_;
   std::unique_ptr<LedPartitionMetrics> led_metrics_;  // while it leads
   std::optional<Instant> leaderless_since_;
-  Term led_term_;  // the newest in which this replica heard from a leader, or was it
   const model::PartitionRef ref_;
   const std::string topic_;
-  const NodeId self_;
+  const ReplicaId self_;
   std::vector<ReplicaId> members_;
   std::optional<uint32_t> move_;  // the one under way, to members_
   Term confirmed_in_;             // see ConfirmMembers
+  MoveProgress move_progress_;
+  bool claimed_ = false;  // others were told that this replica leads, with the next two
+  bool reconfiguring_ = false;
+  bool move_stalled_ = false;
   bool follower_reads_ = false;
   metadata::TopicSettings settings_;
   Offset log_start_{0};  // what was decided; the log may begin earlier, until it is cut off

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
-#include <vector>
 
 #include "kernel/base/result.h"
+#include "kernel/model/leader_claim.h"
 #include "kernel/model/partition_ref.h"
 
 namespace chronik::partition {
@@ -21,11 +21,11 @@ class PartitionEvents {
   virtual void OnOpenFailed(GroupId, const Error&) {}
   virtual void OnClosing(GroupId) {}
 
-  virtual void OnLeader(GroupId, model::LeaderInfo) {}
-  // The local replica leads and has applied all committed entries.
+  // The local replica leads; repeated when the claim changes.
+  virtual void OnLeading(GroupId, const model::LeaderClaim&) {}
+  // It leads, has applied all committed entries, and can write.
   virtual void OnReady(GroupId) {}
-  // The leader's ISR, itself included, ascending.
-  virtual void OnInSync(GroupId, int32_t /*epoch*/, const std::vector<NodeId>&) {}
+  virtual void OnLeadershipLost(GroupId) {}
 
   // The group has committed the voters of this reassignment. Repeated until SetMembers ends the reassignment.
   virtual void OnSettled(const model::PartitionRef&, uint32_t /*move*/) {}

@@ -16,11 +16,11 @@ class PartitionListeners final : public PartitionEvents {
   void OnOpening(Partition& partition) override { Tell(&PartitionEvents::OnOpening, partition); }
   void OnOpenFailed(GroupId group, const Error& error) override { Tell(&PartitionEvents::OnOpenFailed, group, error); }
   void OnClosing(GroupId group) override { Tell(&PartitionEvents::OnClosing, group); }
-  void OnLeader(GroupId group, model::LeaderInfo leader) override { Tell(&PartitionEvents::OnLeader, group, leader); }
-  void OnReady(GroupId group) override { Tell(&PartitionEvents::OnReady, group); }
-  void OnInSync(GroupId group, int32_t epoch, const std::vector<NodeId>& nodes) override {
-    Tell(&PartitionEvents::OnInSync, group, epoch, nodes);
+  void OnLeading(GroupId group, const model::LeaderClaim& claim) override {
+    Tell(&PartitionEvents::OnLeading, group, claim);
   }
+  void OnReady(GroupId group) override { Tell(&PartitionEvents::OnReady, group); }
+  void OnLeadershipLost(GroupId group) override { Tell(&PartitionEvents::OnLeadershipLost, group); }
   void OnSettled(const model::PartitionRef& partition, uint32_t move) override {
     Tell(&PartitionEvents::OnSettled, partition, move);
   }

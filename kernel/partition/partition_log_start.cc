@@ -176,7 +176,8 @@ void Partition::CutOffBefore(LogIndex first, Offset start) {
   if (replica_.is_ready()) {
     const std::vector<ReplicaId>& in_sync = in_sync_.followers();
     for (const raft::PeerStatus& peer : replica_.raft()->peers()) {
-      if (std::binary_search(in_sync.begin(), in_sync.end(), peer.peer)) needed = std::min(needed, peer.match + 1);
+      if (std::binary_search(in_sync.begin(), in_sync.end(), peer.peer) || in_sync_.Awaits(peer.peer))
+        needed = std::min(needed, peer.match + 1);
     }
   }
   if (needed <= replica_.first_index()) {

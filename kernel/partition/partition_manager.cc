@@ -53,6 +53,24 @@ void PartitionManager::Stop(Task done) {
   for (auto next = slots_.begin(); next != slots_.end();) Step((next++)->first, Input::kShutdown);
 }
 
+PartitionManager::Condition PartitionManager::Inspect() const {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  Condition condition;
+  for (const auto& [group, slot] : slots_) {
+    const Partition* const partition = shard_.Find(group);
+    const replica::Replica* const replica = partition != nullptr ? &partition->replica() : nullptr;
+    if (slot.lifecycle.failed() || (replica != nullptr && (replica->failed() || replica->damaged()))) {
+      condition.faults[group] = model::ReplicaFault::kFailed;
+    } else if (replica != nullptr && replica->writes_refused()) {
+      condition.faults[group] =
+          replica->disk_full() ? model::ReplicaFault::kDiskFull : model::ReplicaFault::kWritesRefused;
+    } else if (replica == nullptr || replica->raft() == nullptr) {
+      condition.opening = true;
+    }
+  }
+  return condition;
+}
+
 bool PartitionManager::FailedToOpen(GroupId group) const {
   CHRONIK_CHECK_THREAD(shard_.executor);
   const auto slot = slots_.find(group);

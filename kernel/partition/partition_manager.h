@@ -14,6 +14,7 @@
 #include "kernel/base/timer.h"
 #include "kernel/log/log_store.h"
 #include "kernel/model/local_replica.h"
+#include "kernel/model/node_status.h"
 #include "kernel/model/settings.h"
 #include "kernel/partition/log_cleaner.h"
 #include "kernel/partition/partition_events.h"
@@ -49,6 +50,11 @@ class PartitionManager {
   // Closes every replica with a checkpoint, and finishes the deletions in progress. No Apply may follow.
   void Stop(Task done);
 
+  struct Condition {
+    bool opening = false;  // some replica does not take part in its group yet
+    std::map<GroupId, model::ReplicaFault> faults;
+  };
+  Condition Inspect() const;
   bool FailedToOpen(GroupId group) const;
 
  private:

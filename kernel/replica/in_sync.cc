@@ -4,9 +4,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/mutation.h"
+
 namespace chronik::replica {
 
-void InSyncReplicas::Begin(Instant now) {
+void InSyncReplicas::Begin(Instant now, LogIndex committed) {
+  committed_ = committed;
+  awaited_ = 0;
   known_.clear();
   in_sync_.clear();
   began_ = now;
@@ -21,22 +25,30 @@ bool InSyncReplicas::Judge(Follower& follower, Instant now, LogIndex last_index,
   const bool had_all = has_all || (status.recently_active && last_index_ != LogIndex{} && status.match >= last_index_);
   follower.level = had_all;
   if (had_all) follower.caught_up = has_all ? now : looked_;
-  // What one has that this leader has not heard yet is not known, and hardly nothing: it has `lag_max` to say so.
-  const bool heard = status.match != LogIndex{};
-  const uint64_t behind = !heard || status.match >= last_index ? 0 : last_index - status.match;
+  if (follower.awaited) {
+    follower.in_sync = status.match >= committed_ || CHRONIK_MUTANT(unheard_follower_is_in_sync);
+    follower.awaited = !follower.in_sync && now - began_ <= limits_.lag_max;
+  }
+  const uint64_t behind = status.match >= last_index ? 0 : last_index - status.match;
   if (follower.in_sync) return now - follower.caught_up <= limits_.lag_max && behind <= limits_.lag_max_entries;
   return had_all && behind <= limits_.lag_max_entries / 2;
+}
+
+bool InSyncReplicas::HasNews(const std::vector<raft::PeerStatus>& followers) const {
+  return std::ranges::any_of(followers, [this](const auto& f) { return Awaits(f.peer) && f.match >= committed_; });
 }
 
 bool InSyncReplicas::Look(Instant now, LogIndex last_index, const std::vector<raft::PeerStatus>& followers) {
   std::map<ReplicaId, Follower> known;
   std::vector<ReplicaId> in_sync;
+  awaited_ = 0;
   for (const raft::PeerStatus& status : followers) {
     if (status.learner) continue;
     const auto before = known_.find(status.peer);
-    Follower follower = before != known_.end() ? before->second : Follower{began_};
+    Follower follower = before != known_.end() ? before->second : Follower{began_, fresh_};
     follower.in_sync = Judge(follower, now, last_index, status);
     if (follower.in_sync) in_sync.push_back(status.peer);
+    if (follower.awaited) ++awaited_;
     known.emplace(status.peer, follower);
   }
   std::sort(in_sync.begin(), in_sync.end());

@@ -27,8 +27,17 @@ class InSyncReplicas {
 
   explicit InSyncReplicas(Limits limits) : limits_(limits) {}
 
-  // This replica begins to lead: the others count until they had `lag_max` to prove it.
-  void Begin(Instant now);
+  // This replica begins to lead, with `committed` as its commit index. A follower is in sync once it has answered that
+  // it has those entries.
+  void Begin(Instant now, LogIndex committed);
+  // Followers that have not done so yet, but may still within `lag_max`, are awaited.
+  size_t awaited() const { return awaited_; }
+  bool Awaits(ReplicaId follower) const {
+    return awaited_ > 0 && known_.contains(follower) && known_.at(follower).awaited;
+  }
+  // The next Look would end the wait for one of them.
+  bool HasNews(const std::vector<raft::PeerStatus>& followers) const;
+  Duration lag_max() const { return limits_.lag_max; }
   // A look at the core. Returns whether the set changed since the last one; after Begin it has.
   bool Look(Instant now, LogIndex last_index, const std::vector<raft::PeerStatus>& followers);
   // The followers in it, ascending; the leader itself always is one more.
@@ -47,7 +56,8 @@ class InSyncReplicas {
  private:
   struct Follower {
     Instant caught_up;
-    bool in_sync = true;
+    bool awaited = false;
+    bool in_sync = false;
     bool level = false;
   };
   bool Judge(Follower& follower, Instant now, LogIndex last_index, const raft::PeerStatus& status) const;
@@ -58,6 +68,8 @@ class InSyncReplicas {
   Instant began_{};
   Instant looked_{};  // the last look, and what the leader had then
   LogIndex last_index_;
+  LogIndex committed_;  // at Begin
+  uint32_t awaited_ = 0;
   bool fresh_ = true;
 };
 

@@ -15,7 +15,7 @@ using testing::IsEmpty;
 
 class InSyncTest : public testing::Test {
  protected:
-  InSyncTest() : set_({.lag_max = milliseconds(1000), .lag_max_entries = 100}) { set_.Begin(now_); }
+  InSyncTest() : set_({.lag_max = milliseconds(1000), .lag_max_entries = 100}) { set_.Begin(now_, LogIndex(10)); }
 
   // Half a lag later the leader's log ends at `last`, and follower 2 and 3 have what is said of them.
   bool Look(uint64_t last, uint64_t two, uint64_t three, bool three_answers = true) {
@@ -66,20 +66,21 @@ TEST_F(InSyncTest, WhoIsSilentLeavesThoughNothingIsWritten) {
   EXPECT_TRUE(Look(10, 10, 10));
 }
 
-TEST_F(InSyncTest, ANewLeaderBelievesInTheOthersForALagAndNoLonger) {
-  Look(10, 0, 0);
+TEST_F(InSyncTest, ANewLeaderCountsAFollowerOnceItHasWhatWasCommitted) {
+  Look(10, 10, 9);
+  EXPECT_THAT(set_.followers(), ElementsAre(ReplicaId(2)));
+  EXPECT_TRUE(set_.Awaits(ReplicaId(3)));
+  EXPECT_TRUE(set_.HasNews({Status(3, 10, true)}));
+  Look(20, 20, 10);
   EXPECT_THAT(set_.followers(), ElementsAre(ReplicaId(2), ReplicaId(3)));
-  Look(10, 0, 0);
-  Look(10, 0, 0);
-  EXPECT_THAT(set_.followers(), IsEmpty());
 }
 
-TEST_F(InSyncTest, WhomANewLeaderHasNotHeardYetIsNotBehindByTheWholeLog) {
-  Look(5000, 5000, 0);
-  EXPECT_THAT(set_.followers(), ElementsAre(ReplicaId(2), ReplicaId(3)));
-  Look(5000, 5000, 0);
-  Look(5000, 5000, 0);
-  EXPECT_THAT(set_.followers(), ElementsAre(ReplicaId(2))) << "it had its time";
+TEST_F(InSyncTest, AFollowerIsAwaitedForOneLagOnly) {
+  Look(10, 10, 0, false);
+  Look(10, 10, 0, false);
+  EXPECT_EQ(set_.awaited(), 1u);
+  Look(10, 10, 0, false);
+  EXPECT_EQ(set_.awaited(), 0u);
 }
 
 TEST_F(InSyncTest, LearnersAreNotInIt) {

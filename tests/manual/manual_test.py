@@ -77,7 +77,6 @@ for n in 1 2 3; do
 done"""
 CLUSTER = [*INSTALL, *THREE_NODES, AWAIT_OFFSETS_TOPIC]
 REPLACE_A_DISK = section("recovery", "Replace a disk")
-CAUGHT_UP = REPLACE_A_DISK[-1]
 
 DEPLOYMENT = [
     *CLUSTER,
@@ -118,7 +117,7 @@ LOST_DISK = [
 ]
 LOST_MAJORITY = [
     *CLUSTER,
-    CAUGHT_UP,
+    "await_healthy 2",
     # The survivor may lack the newest records, so wait until it has them all.
     """await_that 1 'sum(x["local"]["log_end_offset"] for x in p) == 1000'""",
     "lose_disk 2; lose_disk 3",
@@ -137,7 +136,7 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
     """await_that 1 'p[0]["leader"] is None'""",
     *section("recovery", "Recover one partition"),
     "start_node 2; await_ready 2",
-    CAUGHT_UP,
+    "await_healthy 2",
     "expect_records 2 audit 100",
 ]
 SCENARIOS = [DEPLOYMENT, OPERATIONS, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends this node's NodeStatus to all peers, every second and when it changes, and keeps theirs.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "kernel/base/timer.h"
+#include "kernel/controller/cluster_guard.h"
+#include "kernel/model/node_status.h"
+#include "kernel/partition/partition_manager.h"
+
+namespace chronik::controller {
+
+class StatusExchange {
+ public:
+  StatusExchange(Context& context, const ClusterGuard& guard, const partition::PartitionManagers& managers);
+
+  void Start();
+  void Stop();
+  // The node has begun to serve, and its shards have been told which replicas to open.
+  void OnServing();
+  void OnPeer(NodeId peer, bool up);
+
+  // Null if the node has not sent one since it connected, or is of a release that sends none.
+  const model::NodeStatus* StatusOf(NodeId node) const;
+  bool IsReady(NodeId node) const;
+  // The node is connected, but its shard 0 has stopped sending.
+  bool IsSilent(NodeId node) const;
+
+ private:
+  struct Received {
+    model::NodeStatus status;
+    Instant time;
+  };
+  using Conditions = std::vector<std::optional<partition::PartitionManager::Condition>>;  // by shard
+
+  void Heartbeat();
+  void Inspect();
+  void OnInspected(Conditions shards);
+  void Broadcast();
+
+  Context& context_;
+  const ClusterGuard& guard_;
+  const partition::PartitionManagers& managers_;
+  model::NodeStatus own_;
+  std::map<NodeId, Received> received_;
+  Timer heartbeat_timer_;
+  Timer inspect_timer_;
+};
+
+}  // namespace chronik::controller
