@@ -54,7 +54,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .calls = calls_,
                .topic_defaults = {settings, EntryBytesMax(settings, *environment.store)},
                .states = std::vector(shards.size(), ClusterState{settings.node_id})},
-      leaders_(context_, guard_, metrics),
+      leaders_(context_, guard_, log_, metrics),
       statuses_(context_, guard_, managers),
       reconciler_(context_, identity_, managers),
       reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, managers}) {
@@ -85,6 +85,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   reconciler_.Start(*image, stored_groups);
   OnImage(image, nullptr);
   statuses_.OnServing();
+  log_.Start();
   // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
   if (context_.settings.clustered()) return FinishStart({});
   std::set<GroupId> groups;
@@ -107,6 +108,7 @@ void Controller::Stop(Task done) {
   guard_.Stop();
   leaders_.Stop();
   statuses_.Stop();
+  log_.Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
 }

@@ -82,6 +82,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   MetadataClient metadata_{context_, identity_, guard_, *this};
   PeerDirectory peers_{context_};
   Membership membership_{context_, identity_, metadata_, guard_};
+  ClusterLog log_{context_, metadata_};
   LeaderTracker leaders_;
   StatusExchange statuses_;
   Reconciler reconciler_;

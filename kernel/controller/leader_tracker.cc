@@ -14,9 +14,11 @@ constexpr std::chrono::seconds kClaimsHeartbeatInterval{1};
 
 }  // namespace
 
-LeaderTracker::LeaderTracker(Context& context, const ClusterGuard& guard, partition::RaftMetrics& metrics)
+LeaderTracker::LeaderTracker(Context& context, const ClusterGuard& guard, ClusterLog& log,
+                             partition::RaftMetrics& metrics)
     : context_(context),
       guard_(guard),
+      log_(log),
       metrics_(metrics),
       waiters_(context.executor),
       heartbeat_timer_(context.executor) {
@@ -71,8 +73,11 @@ void LeaderTracker::SetOwn(GroupId group, std::optional<model::LeaderClaim> clai
 void LeaderTracker::FlushOwn() {
   Claims changes = std::exchange(unsent_, {});
   std::erase_if(changes, [this](const auto& change) { return context_.state().image->IsDeleted(change.first); });
-  for (const auto& [group, claim] : changes)
-    metrics_.led() += (claim ? 1 : 0) - (table().ClaimOf(context_.self(), group) != nullptr ? 1 : 0);
+  for (const auto& [group, claim] : changes) {
+    const model::LeaderClaim* const before = table().ClaimOf(context_.self(), group);
+    metrics_.led() += (claim ? 1 : 0) - (before != nullptr ? 1 : 0);
+    log_.OnOwnClaim(group, before, claim ? &*claim : nullptr);
+  }
   Claims announced = changes;
   if (CHRONIK_MUTANT(lost_leadership_is_not_announced))
     std::erase_if(announced, [](const auto& c) { return !c.second; });

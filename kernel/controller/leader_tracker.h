@@ -13,6 +13,7 @@
 #include "kernel/base/timer.h"
 #include "kernel/cluster/rpc_messages.h"
 #include "kernel/controller/cluster_guard.h"
+#include "kernel/controller/cluster_log.h"
 #include "kernel/controller/leader_waiters.h"
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
@@ -21,7 +22,7 @@ namespace chronik::controller {
 
 class LeaderTracker final : public partition::PartitionEvents {
  public:
-  LeaderTracker(Context& context, const ClusterGuard& guard, partition::RaftMetrics& metrics);
+  LeaderTracker(Context& context, const ClusterGuard& guard, ClusterLog& log, partition::RaftMetrics& metrics);
 
   void Start();
   void Stop() { heartbeat_timer_.Cancel(); }
@@ -58,6 +59,7 @@ class LeaderTracker final : public partition::PartitionEvents {
 
   Context& context_;
   const ClusterGuard& guard_;
+  ClusterLog& log_;
   partition::RaftMetrics& metrics_;
   LeaderWaiters waiters_;
   Claims unsent_;                        // own changes; one task sends all that have gathered

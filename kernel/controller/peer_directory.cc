@@ -58,8 +58,11 @@ void PeerDirectory::OnHello(NodeId peer, const cluster::Hello& hello) {
 void PeerDirectory::OnPeer(NodeId peer, bool up, const std::string& why) {
   const bool was_up = context_.state().connected.contains(peer);
   if (up && !was_up) CHRONIK_LOG(kInfo) << "node " << peer << " is connected";
-  if (!up)
+  if (!up && was_up && context_.serving() && context_.state().image->FindBroker(peer) != nullptr) {
+    CHRONIK_LOG(kWarn) << "node " << peer << " is no longer connected: " << why;
+  } else if (!up) {
     CHRONIK_LOG(kInfo) << "node " << peer << (was_up ? " is no longer connected: " : " cannot be reached: ") << why;
+  }
   context_.Publish(
       [peer, up](ClusterState& state) { up ? void(state.connected.insert(peer)) : void(state.connected.erase(peer)); });
   addresses_.SetConnected(peer, up);
