@@ -30,6 +30,11 @@ constexpr Scenario kScenarios[] = {
     {"brokers-network", 3, 8, "partition one-way isolation clog slow-link loss repetition transfer pause", true},
     {"brokers-lose-disks", 3, 3, "disk-loss isolation partition process-kill", true},
     {"brokers-move", 4, 6, "membership power-loss isolation partition pause", true},
+    {"brokers-grow", 3, 1, "transfer", true, Origin::kGrownInTime},
+    {"brokers-grow-late", 3, 1, "transfer", true, Origin::kGrownLate},
+    {"brokers-replace-disks", 3, 3, "disk-loss disk-slow", true},
+    {"brokers-lose-notices", 4, 8, "loss repetition transfer", true},
+    {"brokers-lose-leaders", 5, 1, "transfer", true},
 };
 
 constexpr Mutant kMutants[] = {
@@ -41,11 +46,11 @@ constexpr Mutant kMutants[] = {
     {"vote_forgotten_at_restart", "P5", "crashes", 10, 2},
     {"vote_for_a_shorter_log", "paper 5.4.1", "everything", 10, 5},
     {"completion_covers_later_writes", "P4", "everything", 10, 1},
-    {"stale_completion_attests", "P7", "network", 15, 2},
+    {"stale_completion_attests", "P7", "network", 15, 5},
     {"answer_waits_for_no_write", "P8", "everything", 10, 2},
-    {"commits_what_was_not_compared", "P10", "network", 15, 2},
+    {"commits_what_was_not_compared", "P10", "network", 15, 1},
     {"heartbeat_commits_beyond_match", "P26", "network", 15, 2},
-    {"stale_term_is_accepted", "paper 5.1", "delays", 60, 42},
+    {"stale_term_is_accepted", "paper 5.1", "delays", 60, 1},
     {"configuration_not_rolled_back", "P28", "members", 20, 2},
     {"joint_needs_one_majority", "P20", "members", 20, 2},
     {"change_without_joint", "P20", "members", 20, 9},
@@ -53,20 +58,27 @@ constexpr Mutant kMutants[] = {
     {"barrier_without_round", "P19", "network", 15, 3},
     {"ready_before_own_entry", "P19", "network", 15, 3},
     {"applied_twice_after_restart", "P18", "everything", 10, 2},
-    {"pulled_flag_lost", "P34", "snapshots", 15, 4},
+    {"pulled_flag_lost", "P34", "snapshots", 15, 1},
     {"completes_before_fsync", "P35", "alone", 15, 1},
-    {"journal_name_not_synced", "P33", "alone", 40, 2},
-    {"recovered_tail_not_synced", "kill -9, then power loss", "alone", 15, 1},
-    {"torn_frame_is_believed", "P39", "alone", 15, 2},
-    {"damage_cut_like_a_torn_tail", "CTRL", "damage", 200, 6},
-    {"payload_checksum_ignored", "P39", "damage", 45, 7},
+    {"journal_name_not_synced", "P33", "alone", 40, 6},
+    {"recovered_tail_not_synced", "kill -9, then power loss", "alone", 15, 5},
+    {"torn_frame_is_believed", "P39", "alone", 15, 1},
+    {"damage_cut_like_a_torn_tail", "CTRL", "damage", 200, 50},
+    {"payload_checksum_ignored", "P39", "damage", 45, 2},
     {"journal_freed_before_segments_are_synced", "P33", "alone", 15, 2},
     {"suffix_stays_in_segments", "P29", "network", 15, 1},
     {"acks_before_commit", "acks=all is acks=1", "brokers-network", 20, 1},
     {"batches_of_other_leaders_are_unknown", "KIP-98", "brokers-network", 20, 1},
-    {"unknown_producers_begin_anywhere", "librdkafka's implicit acks", "brokers-network", 20, 4},
+    {"unknown_producers_begin_anywhere", "librdkafka's implicit acks", "brokers-network", 20, 1},
     {"lost_disk_is_the_same_life", "KIP-853", "brokers-lose-disks", 20, 5},
     {"move_ends_before_it_is_done", "KIP-455", "brokers-move", 20, 3},
+    {"majority_founds_at_once", "redpanda#333", "brokers-grow", 30, 4},
+    {"early_joiner_is_not_added", "redpanda#16161", "brokers-grow", 60, 1},
+    {"other_cluster_is_admitted", "one member id in two clusters", "brokers-grow-late", 30, 1},
+    {"unheard_follower_is_in_sync", "an ISR that is assumed", "brokers-network", 20, 1},
+    {"lost_disk_stays_in_sync", "KIP-903", "brokers-replace-disks", 20, 1},
+    {"lost_leadership_is_not_announced", "stale Metadata", "brokers-lose-leaders", 40, 1},
+    {"lost_claims_are_not_repeated", "stale Metadata", "brokers-lose-notices", 60, 1},
 };
 
 }  // namespace
@@ -82,6 +94,7 @@ RunOptions OptionsOf(std::string_view name) {
   CHRONIK_CHECK(scenario != std::end(kScenarios)) << "no scenario is called " << name;
   RunOptions options;
   options.brokers = scenario->brokers;
+  options.origin = scenario->origin;
   options.nodes = scenario->nodes;
   options.faults = 0;
   std::istringstream in{std::string(scenario->faults)};

@@ -31,6 +31,7 @@ struct Scenario {
   double per_second;  // faults
   std::string_view faults;
   bool brokers = false;  // whole ones
+  Origin origin = Origin::kBySeed;
 };
 std::span<const Scenario> Scenarios();
 RunOptions OptionsOf(std::string_view scenario);

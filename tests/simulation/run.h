@@ -12,6 +12,14 @@
 
 namespace chronik::sim {
 
+// How a cluster of whole brokers begins.
+enum class Origin : uint8_t {
+  kBySeed,
+  kEmptyNodes,   // in any order, with crashes
+  kGrownInTime,  // from one node with data, which starts within the others' grace period
+  kGrownLate,    // the same, but it starts as they found a cluster
+};
+
 struct RunOptions {
   uint64_t seed = 1;
   bool brokers = false;                          // whole brokers (brokers/run.h), not replicas of some groups
@@ -21,7 +29,8 @@ struct RunOptions {
   Duration liveness = std::chrono::seconds(60);  // within which a healed cluster has to work
   Duration fault_period = std::chrono::milliseconds(250);
   uint64_t faults = ~uint64_t{0};  // bits of Fault
-  size_t trace_lines = 0;          // kept for a report
+  Origin origin = Origin::kBySeed;
+  size_t trace_lines = 0;  // kept for a report
 };
 
 struct RunResult {

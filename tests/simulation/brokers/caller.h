@@ -34,7 +34,7 @@ class Caller {
       Node* const node = c_.serving(slot);
       if (node == nullptr) return s_.After(Delay(), [waiting] { waiting->Finish(nullptr); });
       node->shard(shard).Post([this, node, shard, waiting, ask = std::move(ask)]() mutable {
-        if (node->dead()) return;
+        if (!node->serving()) return;
         ask(*node, shard, [this, node, waiting](T answer) {
           if (node->dead()) return;
           s_.After(Delay(), [waiting, a = std::move(answer)] { waiting->Finish(&a); });

@@ -58,10 +58,23 @@ void Cluster::Kill(size_t slot, Loss loss, Duration down) {
   // A machine without power closes no connection.
   s.node->Kill(loss == Loss::kPower ? hint_percent_ / 4 : hint_percent_);
   dying_.push_back(std::move(s.node));
-  if (stopping_ || s.restart_due) return;
-  s.restart_due = true;
-  scheduler_.After(down, [this, slot] {
+  if (down != kUntilStarted) StartLater(slot, down);
+}
+
+void Cluster::StartLater(size_t slot, Duration delay) {
+  if (stopping_ || std::exchange(slots_[slot].restart_due, true)) return;
+  scheduler_.After(delay, [this, slot] {
     if (slots_[slot].restart_due && !stopping_) Boot(slot);
+  });
+}
+
+void Cluster::Shutdown(size_t slot, Duration down) {
+  if (node(slot) == nullptr) return;
+  scheduler_.Note("shutdown", {slot});
+  node(slot)->Shutdown([this, slot, down, boot = node(slot)->boot()] {
+    scheduler_.After(milliseconds(1), [this, slot, down, boot] {
+      if (node(slot) != nullptr && node(slot)->boot() == boot) Kill(slot, Loss::kProcess, down);
+    });
   });
 }
 
@@ -78,6 +91,7 @@ void Cluster::Renew(size_t slot) {
 
 void Cluster::Wipe(size_t slot) {
   scheduler_.Note("wipe", {slot});
+  ++wipes_;
   Kill(slot, Loss::kPower, milliseconds(500));
   slots_[slot].disk->Wipe();
 }
@@ -92,6 +106,11 @@ void Cluster::OnFatal(size_t slot, uint64_t boot, const Error& why) {
     if (stopping_ || dying == nullptr || dying->boot() != boot) return;
     if (why.code == ErrorCode::kCorrupt)
       Violate("broker " + std::to_string(slot + 1) + " finds its data damaged, and it was not: " + why.message);
+    // A supervisor's restart would hide it.
+    const bool all_are_up = std::ranges::all_of(slots_, [](const Slot& s) { return s.node != nullptr; });
+    if (why.code == ErrorCode::kTimedOut && all_are_up && dying->life().generation > 0u && !second_cluster_allowed_ &&
+        !disturbed_)
+      Violate("broker " + std::to_string(slot + 1) + " was admitted and never served: " + why.message);
     Kill(slot, Loss::kProcess, milliseconds(300));
   });
 }
@@ -176,10 +195,13 @@ std::string Cluster::WhyNotSettled(GroupId group, const std::vector<ReplicaId>& 
 
 // Every broker computes the same metadata from the same commands.
 void Cluster::CheckImages() {
+  if (second_cluster_allowed_) return;
   for (size_t i = 0; i < size(); ++i) {
     Node* const n = serving(i);
     if (n == nullptr) continue;
     const metadata::ImagePtr image = n->broker().on(ShardId(0)).cluster.image();
+    if (!images_.empty() && images_.begin()->second->cluster_id() != image->cluster_id())
+      return Violate("broker " + std::to_string(i + 1) + " serves a second cluster");
     const auto [known, added] = images_.try_emplace(image->version(), image);
     if (!added && known->second != image && !(*known->second == *image)) {
       Violate("metadata: broker " + std::to_string(i + 1) + " has another version " + std::to_string(image->version()) +
@@ -201,8 +223,8 @@ std::string Cluster::Describe() {
   for (size_t i = 0; i < size(); ++i) {
     Node* const n = node(i);
     out << "broker " << i + 1 << (n == nullptr ? ": down" : n->serving() ? ": serves" : ": starts");
-    if (n != nullptr && n->serving()) {
-      out << ", metadata " << n->broker().on(ShardId(0)).cluster.image()->version();
+    if (n != nullptr && n->has_broker()) {
+      if (n->serving()) out << ", metadata " << n->broker().on(ShardId(0)).cluster.image()->version();
       const auto show = [&](GroupId group) {
         const replica::Replica* r = n->broker().replica(group);
         if (r == nullptr || r->raft() == nullptr) return;
@@ -221,9 +243,11 @@ std::string Cluster::Describe() {
           out << " peer " << peer.peer << (peer.recently_active ? " active" : " silent") << " has " << peer.match;
       };
       show(kMetaGroup);
-      image->ForEachTopic([&](const metadata::TopicPtr& topic) {
-        for (const metadata::Partition& p : topic->partitions) show(p.group);
-      });
+      if (n->serving()) {
+        image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+          for (const metadata::Partition& p : topic->partitions) show(p.group);
+        });
+      }
     }
     out << '\n';
   }

@@ -23,12 +23,20 @@ class Cluster {
 
   // Before Start.
   void AdjustSettings(std::function<void(model::Settings&)> adjust) { context_.adjust_settings = std::move(adjust); }
+  // For the processes that start from now on.
+  void SetStandalone(bool standalone) { context_.standalone = standalone; }
+  void SetBootstrapGrace(std::chrono::milliseconds grace) { context_.bootstrap_grace = grace; }
   void Start();
+  // Starts a node that is down.
+  void StartLater(size_t slot, Duration delay);
+  // Otherwise two cluster ids are a violation.
+  void AllowSecondCluster(bool allowed) { second_cluster_allowed_ = allowed; }
   // Ends all processes and takes them down.
   void Stop();
 
   Scheduler& scheduler() { return scheduler_; }
   size_t size() const { return slots_.size(); }
+  size_t founders() const { return context_.founders.size(); }
   LinkNetwork& network() { return network_; }
   SimDisk& disk(size_t slot) { return *slots_[slot].disk; }
   bool fetch_from_followers() const { return context_.fetch_from_followers; }
@@ -41,12 +49,19 @@ class Cluster {
   void Violate(const std::string& what);
 
   enum class Loss : uint8_t { kProcess, kPower };
+  static constexpr Duration kUntilStarted = Duration::max();  // as `down`: until StartLater
   void Kill(size_t slot, Loss loss, Duration down);
+  void Shutdown(size_t slot, Duration down);
+  // Replaces the machine's disk, whatever depends on it.
+  void Wipe(size_t slot);
+  uint64_t wipes() const { return wipes_; }
   // The machine's disk goes, with all that the node knew of itself. False: not now, acked data might be lost with good
   // reason.
   bool LoseDisk(size_t slot);
   // Of a broker that was decommissioned: it holds nothing, and joins again with an empty disk.
   void Renew(size_t slot);
+  // From now on faults may keep an admitted node from serving in time.
+  void ExpectDisturbances() { disturbed_ = true; }
   // How many of the others see that a killed process's connections broke.
   void SetHints(uint64_t percent) { hint_percent_ = percent; }
 
@@ -67,7 +82,6 @@ class Cluster {
   };
 
   void Boot(size_t slot);
-  void Wipe(size_t slot);
   void OnFatal(size_t slot, uint64_t boot, const Error& why);
   void CheckImages();
   std::string WhyNotSettled();
@@ -80,6 +94,9 @@ class Cluster {
   std::vector<std::unique_ptr<Node>> dying_;
   uint64_t boots_ = 0;
   uint64_t hint_percent_ = 50;
+  uint64_t wipes_ = 0;
+  bool second_cluster_allowed_ = false;
+  bool disturbed_ = false;
   bool stopping_ = false;
   std::map<uint64_t, metadata::ImagePtr> images_;  // by version
   std::string violation_;

@@ -17,6 +17,7 @@ constexpr size_t kReplicasMax = 3;
 void Faults::Start(Duration period) {
   period_ = period;
   active_ = true;
+  c_.ExpectDisturbances();
   for (size_t i = 0; i < c_.size(); ++i) c_.disk(i).settings().torn_percent = 20;
   Next();
 }
@@ -72,7 +73,9 @@ bool Faults::InjectProcess(Fault fault) {
   const size_t slot = AnySlot();
   switch (fault) {
     case Fault::kPowerLoss: c_.Kill(slot, Cluster::Loss::kPower, down); return true;
-    case Fault::kProcessKill: c_.Kill(slot, Cluster::Loss::kProcess, down); return true;
+    case Fault::kProcessKill:
+      s_.random().OneIn(2) ? c_.Kill(slot, Cluster::Loss::kProcess, down) : c_.Shutdown(slot, down);
+      return true;
     case Fault::kPowerLossOfAll:
       for (size_t i = 0; i < c_.size(); ++i) c_.Kill(i, Cluster::Loss::kPower, down + milliseconds(50) * i);
       return true;
@@ -150,7 +153,8 @@ bool Faults::InjectDisk(Fault fault) {
   const size_t slot = AnySlot();
   SimDisk& disk = c_.disk(slot);
   switch (fault) {
-    case Fault::kDiskLoss: return may_lose_disk_ && !leaving_ && c_.LoseDisk(slot);
+    case Fault::kDiskLoss:
+      return may_lose_disk_ && !leaving_ && (s_.random().OneIn(2) ? ReplaceDisks() : c_.LoseDisk(slot));
     case Fault::kSyncError: disk.FailNextSync(); break;
     case Fault::kDiskStall: disk.Stall(s_.random().Between(milliseconds(10), seconds(1))); break;
     default:
@@ -181,15 +185,41 @@ bool Faults::Transfer() {
 }
 
 bool Faults::Decommission() {
-  if (leaving_ || c_.size() <= kReplicasMax) return false;
+  if (leaving_ || !to_replace_.empty() || c_.size() <= kReplicasMax) return false;
   leaving_ = AnySlot();
   if (s_.random().Percent(40)) Later(seconds(3), [this] { leaving_.reset(); });
   return true;
 }
 
+bool Faults::ReplaceDisks() {
+  if (!to_replace_.empty()) return false;
+  const size_t first = AnySlot();
+  to_replace_ = {OtherSlot(first), first};
+  return true;
+}
+
+// As the manual says: once the last replaced node is ready, and the next one says that it is safe to stop.
+void Faults::ReplaceNextDisk() {
+  if (to_replace_.empty() || inquiring_) return;
+  for (size_t slot = 0; slot < c_.size(); ++slot) {
+    if (c_.node(slot) == nullptr || !c_.node(slot)->life().established) return;
+  }
+  inquiring_ = true;
+  const size_t slot = to_replace_.back();
+  Inquire(operator_, slot, Question::kSafeToStop, [this, slot, wipes = c_.wipes()](const Reasons* reasons) {
+    inquiring_ = false;
+    if (!active_ || wipes != c_.wipes() || reasons == nullptr || !reasons->empty() || c_.serving(slot) == nullptr)
+      return;
+    oracle_.CheckSafeToStop(slot);
+    to_replace_.pop_back();
+    c_.Wipe(slot);
+  });
+}
+
 // Says what it wants until the metadata shows it, whatever a request whose outcome it does not know does later. A
 // broker that is gone joins again with an empty disk.
 void Faults::Operate() {
+  ReplaceNextDisk();
   const metadata::ImagePtr image = c_.NewestImage();
   if (asked_ || !image || image->broker_count() == 0) return;
   for (size_t slot = 0; slot < c_.size() && !asked_; ++slot) {
@@ -200,6 +230,8 @@ void Faults::Operate() {
       if (!retired || std::exchange(renewed_[slot], *retired + 1) == *retired + 1) continue;
       if (leaves) leaving_.reset();
       c_.Renew(slot);
+    } else if (c_.node(slot) != nullptr && c_.node(slot)->retired()) {
+      c_.Renew(slot);  // a delayed join request has registered it again
     } else if (broker->leaving != leaves && (!leaves || c_.serving(slot) != nullptr)) {
       // Nobody sends away a broker that is just joining.
       Ask(slot, leaves);
@@ -224,6 +256,7 @@ void Faults::Ask(size_t slot, bool leave) {
 
 void Faults::Heal() {
   active_ = false;
+  to_replace_.clear();
   leaving_.reset();
   c_.network().Heal();
   for (size_t i = 0; i < c_.size(); ++i) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What goes wrong in a run of whole brokers, of the kinds that faults.h of the folder above names, and what its
-// operator does: leaderships are moved, brokers are decommissioned and come back. Heal ends all.
+// operator does: leaderships are moved, brokers are decommissioned and come back, disks are replaced. Heal ends all.
 #pragma once
 
 #include <array>
 #include <optional>
 
-#include "tests/simulation/brokers/caller.h"
+#include "tests/simulation/brokers/oracle.h"
 #include "tests/simulation/faults.h"
 
 namespace chronik::sim::brokers {
@@ -14,8 +14,13 @@ namespace chronik::sim::brokers {
 class Faults {
  public:
   // `may_lose_disk`: every partition has enough replicas for that.
-  Faults(Cluster& cluster, uint64_t enabled, bool may_lose_disk)
-      : c_(cluster), s_(cluster.scheduler()), operator_(cluster), enabled_(enabled), may_lose_disk_(may_lose_disk) {}
+  Faults(Cluster& cluster, Oracle& oracle, uint64_t enabled, bool may_lose_disk)
+      : c_(cluster),
+        s_(cluster.scheduler()),
+        oracle_(oracle),
+        operator_(cluster),
+        enabled_(enabled),
+        may_lose_disk_(may_lose_disk) {}
 
   // Injects from now on, one fault per `period` on average.
   void Start(Duration period);
@@ -32,6 +37,8 @@ class Faults {
   bool InjectDisk(Fault fault);
   bool Transfer();
   bool Decommission();
+  bool ReplaceDisks();
+  void ReplaceNextDisk();
   void Ask(size_t slot, bool leave);
   void Partition();
   void Isolate(size_t slot);
@@ -41,6 +48,7 @@ class Faults {
 
   Cluster& c_;
   Scheduler& s_;
+  Oracle& oracle_;
   Caller operator_;
   const uint64_t enabled_;
   const bool may_lose_disk_;
@@ -48,6 +56,8 @@ class Faults {
   bool active_ = false;
   std::optional<size_t> leaving_;  // the broker that is being decommissioned
   bool asked_ = false;
+  std::vector<size_t> to_replace_;  // disks, from the back
+  bool inquiring_ = false;
   std::array<uint64_t, LinkNetwork::kSlotsMax> renewed_{};  // the life that was retired, and one
   std::array<uint64_t, kFaults> counts_{};
 };

@@ -27,6 +27,12 @@ std::vector<uint8_t> Encode(const model::Life& life) {
   out.Put(static_cast<uint8_t>(life.established));
   out.PutCount(life.founders.size());
   for (const NodeId node : life.founders) out.Put(node);
+  out.Put(life.cluster_id);
+  out.PutCount(life.cofounders.size());
+  for (const auto& [node, incarnation] : life.cofounders) {
+    out.Put(node);
+    out.Put(incarnation);
+  }
   return {out.bytes().begin(), out.bytes().end()};
 }
 
@@ -40,6 +46,11 @@ Result<model::Life> Decode(ByteView bytes) {
   life.established = in.Take<uint8_t>() != 0;
   const auto founders = in.Take<uint32_t>();
   for (uint32_t i = 0; i < founders && in.ok(); ++i) life.founders.emplace_back(in.Take<uint64_t>());
+  life.cluster_id = in.TakeString(UINT8_MAX);
+  for (auto left = in.Take<uint32_t>(); left > 0 && in.ok(); --left) {
+    const auto node = in.TakeId<NodeId>();
+    life.cofounders[node] = in.Take<uint64_t>();
+  }
   if (!in.done()) return Error{ErrorCode::kCorrupt, "identity: a damaged file"};
   return life;
 }

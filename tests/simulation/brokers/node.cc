@@ -57,7 +57,7 @@ void Node::Open() {
   opening_ = false;
   if (dead_) return;
   if (!status.ok()) return Fatal(status.error());
-  endpoint_.Start(broker_->links()->sink());
+  if (broker_->links() != nullptr) endpoint_.Start(broker_->links()->sink());
   for (const auto& [peer, address] : broker_->settings().peer_addresses) {
     const Status set = broker_->links()->SetPeer(peer, address);
     CHRONIK_CHECK(set.ok()) << set.error();
@@ -72,7 +72,7 @@ Status Node::OpenParts() {
   CHRONIK_RETURN_IF_ERROR(log_->Attach(store_->table(), store_->self()));
   CHRONIK_RETURN_IF_ERROR(store_->Start(log_->sink()));
   broker_ = std::make_unique<broker::BrokerNode>(MakeSettings(), MakeEnvironment());
-  return broker_->links()->Attach(Endpoint::table(), &endpoint_);
+  return broker_->links() != nullptr ? broker_->links()->Attach(Endpoint::table(), &endpoint_) : Status();
 }
 
 model::Settings Node::MakeSettings() const {
@@ -103,12 +103,19 @@ model::Settings Node::MakeSettings() const {
   settings.replica_lag_max = seconds(2);
   settings.replica_lag_max_entries = 200;
   settings.join_timeout = seconds(20);
+  settings.bootstrap_grace = context_.bootstrap_grace;
+  if (context_.standalone) {
+    settings.founders.clear();
+    settings.peer_addresses.clear();
+    settings.rpc_address.clear();
+  }
   if (context_.adjust_settings) context_.adjust_settings(settings);
   return settings;
 }
 
 broker::BrokerNode::Environment Node::MakeEnvironment() {
   broker::BrokerNode::Environment environment;
+  environment.on_retired = [this] { retired_ = true; };
   for (const auto& shard : shards_) environment.shards.push_back(shard.get());
   environment.control = &control_;
   environment.store = log_.get();
@@ -130,8 +137,7 @@ broker::BrokerNode::Environment Node::MakeEnvironment() {
 }
 
 void Node::OnStarted(const Status& status) {
-  started_ = true;
-  if (dead_) return;
+  if (dead_ || stop_ != Stop::kNot) return;
   if (!status.ok()) return Fatal(status.error());
   serving_ = true;
 }
@@ -142,6 +148,19 @@ void Node::Fatal(const Error& error) {
 }
 
 // --- the end
+
+void Node::Shutdown(Task done) {
+  if (opening_ || !broker_ || stop_ != Stop::kNot) return;
+  stop_ = Stop::kHandingOver;
+  broker_->HandOver(seconds(1), [this, done = std::move(done)]() mutable {
+    serving_ = false;
+    stop_ = Stop::kStopping;
+    broker_->Stop([this, done = std::move(done)]() mutable {
+      stop_ = Stop::kDone;
+      done();
+    });
+  });
+}
 
 void Node::Kill(uint64_t seen_percent) {
   CHRONIK_CHECK(!dead_) << "a process is killed twice";
@@ -158,13 +177,13 @@ bool Node::Quiet() const {
 
 bool Node::gone() {
   if (opening_ || !Quiet()) return false;
-  if (end_ == End::kNot && (!broker_ || started_)) TakeDown();
+  if (end_ == End::kNot && (stop_ == Stop::kNot || stop_ == Stop::kDone)) TakeDown();
   return end_ == End::kStopped && Quiet();
 }
 
 void Node::TakeDown() {
   end_ = End::kClosing;
-  if (!broker_) return StopStore();
+  if (!broker_ || stop_ == Stop::kDone) return StopStore();
   broker_->Stop([this] { StopStore(); });
 }
 

@@ -31,6 +31,8 @@ struct NodeContext {
   std::function<void(size_t slot, uint64_t boot, const Error& why)> on_fatal;
   // Optional: changes the settings of each process before it starts.
   std::function<void(model::Settings&)> adjust_settings = {};
+  bool standalone = false;  // processes start without a cluster
+  std::chrono::milliseconds bootstrap_grace = model::Settings().bootstrap_grace;
 };
 
 class Node {
@@ -40,6 +42,8 @@ class Node {
   ~Node();
 
   void Start();
+  // A controlled shutdown as in chronikd. `done` runs when the broker has stopped.
+  void Shutdown(Task done);
   // The disk was cut off before.
   void Kill(uint64_t seen_percent);
   // After Kill: nothing of it is under way any more.
@@ -51,7 +55,10 @@ class Node {
   bool dead() const { return dead_; }
   // It has joined the cluster, and clients may ask it.
   bool serving() const { return serving_ && !dead_; }
+  bool has_broker() const { return broker_ != nullptr; }
   broker::BrokerNode& broker() { return *broker_; }
+  // It has learned that it was decommissioned.
+  bool retired() const { return retired_; }
   SimExecutor& shard(ShardId id) { return *shards_[id.value]; }
   const model::Life& life() const { return life_; }
 
@@ -80,9 +87,10 @@ class Node {
   std::unique_ptr<SimStore> store_;
   std::unique_ptr<log::LogStore> log_;
   std::unique_ptr<broker::BrokerNode> broker_;
+  bool retired_ = false;
   model::Life life_;  // as it is on the disk
   bool opening_ = true;
-  bool started_ = false;  // the broker called back
+  enum class Stop : uint8_t { kNot, kHandingOver, kStopping, kDone } stop_ = Stop::kNot;
   bool serving_ = false;
   bool dead_ = false;
   bool fatal_ = false;

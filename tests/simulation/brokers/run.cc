@@ -4,12 +4,15 @@
 #include <memory>
 
 #include "tests/simulation/brokers/faults.h"
+#include "tests/simulation/brokers/formation.h"
 #include "tests/simulation/brokers/workload.h"
 
 namespace chronik::sim::brokers {
 namespace {
 
 using std::chrono::milliseconds;
+
+constexpr std::chrono::seconds kViewsAgreeWithin{6};
 
 class Simulation {
  public:
@@ -18,21 +21,25 @@ class Simulation {
         scheduler_(options.seed),
         cluster_(scheduler_, Nodes(options), options.seed % 2 == 0),
         workload_(cluster_, Limits(options)),
-        faults_(cluster_, options.faults, Limits(options).replicas_min == 3) {
+        oracle_(cluster_),
+        formation_(cluster_, [this](const auto& condition) { return Until(condition); }),
+        faults_(cluster_, oracle_, options.faults, Limits(options).replicas_min == 3) {
     scheduler_.trace().Record(options.trace_lines);
   }
 
   RunResult Run() {
     const Instant begin = scheduler_.Now();
-    cluster_.Start();
     Housekeep();
-    if (Until([this](std::string* why) { return cluster_.Settled(why); })) {
+    if (formation_.Run(OriginOf(options_))) {
+      for (size_t slot = 0; slot < cluster_.size(); ++slot) cluster_.disk(slot).settings() = DiskSettings{};
       workload_.Start();
       faults_.Start(options_.fault_period);
       RunFor(options_.safety);
       faults_.Heal();
       workload_.Quiesce();
       if (Until([this](std::string* why) { return Rested(why); })) ReadAll();
+      workload_.Stop();
+      if (cluster_.violation().empty()) CheckViews();
     }
     workload_.Stop();
     housekeeping_ = false;
@@ -55,6 +62,11 @@ class Simulation {
     constexpr size_t kSizes[] = {3, 4, 3, 5};
     return options.nodes != 0 ? std::max<size_t>(options.nodes, 2) : kSizes[options.seed % 4];
   }
+  static Origin OriginOf(const RunOptions& options) {
+    constexpr Origin kOrigins[] = {Origin::kEmptyNodes, Origin::kGrownInTime, Origin::kEmptyNodes, Origin::kGrownLate,
+                                   Origin::kEmptyNodes};
+    return options.origin != Origin::kBySeed ? options.origin : kOrigins[options.seed % std::size(kOrigins)];
+  }
   // A partition with fewer replicas may be lost with a disk.
   static Workload::Limits Limits(const RunOptions& options) {
     Workload::Limits limits;
@@ -66,6 +78,7 @@ class Simulation {
     scheduler_.After(milliseconds(100), [this] {
       if (!housekeeping_) return;
       cluster_.Housekeep();
+      oracle_.CheckInSync();
       faults_.Operate();
       Housekeep();
     });
@@ -94,9 +107,18 @@ class Simulation {
     });
   }
 
+  // With all brokers, and then with two gone for good, so that some partitions lose their leader and get no other.
+  void CheckViews() {
+    const auto agree = [this](std::string* why) { return (*why = oracle_.WhyViewsDiffer()).empty(); };
+    if (!Until(agree, kViewsAgreeWithin)) return;
+    for (size_t kills = std::min<size_t>(2, cluster_.size() - 1); kills > 0; --kills)
+      cluster_.Kill(scheduler_.random().Below(cluster_.size()), Cluster::Loss::kProcess, Cluster::kUntilStarted);
+    if (RunFor(std::chrono::seconds(1))) Until(agree, kViewsAgreeWithin);
+  }
+
   template <class Condition>
-  bool Until(Condition condition) {
-    const Instant end = scheduler_.Now() + options_.liveness;
+  bool Until(Condition condition, std::optional<Duration> limit = std::nullopt) {
+    const Instant end = scheduler_.Now() + limit.value_or(options_.liveness);
     for (std::string why; !condition(&why);) {
       if (!RunFor(milliseconds(200))) return false;
       if (scheduler_.Now() < end) continue;
@@ -111,6 +133,8 @@ class Simulation {
   Scheduler scheduler_;
   Cluster cluster_;
   Workload workload_;
+  Oracle oracle_;
+  Formation formation_;
   Faults faults_;
   bool housekeeping_ = true;
 };
