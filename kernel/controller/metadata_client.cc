@@ -12,11 +12,12 @@ namespace {
 constexpr std::chrono::milliseconds kProposalRetryInterval{100};
 constexpr std::chrono::seconds kIdempotentCallTimeout{2};  // the request or its response may be lost with a connection
 
-// Unused producer ids do no harm, and a repeated registration or cluster id changes nothing. A repeated CreateTopic, in
-// contrast, could bring back a topic that was deleted in between.
+// Unused producer ids do no harm, and a repeated cluster id or registration of a member changes nothing. A repeated
+// CreateTopic or join, in contrast, could bring back a topic or broker that was removed in between.
 bool IsIdempotent(const metadata::Command& command) {
+  if (const auto* const registration = std::get_if<metadata::RegisterBroker>(&command))
+    return registration->generation.has_value();
   return std::holds_alternative<metadata::AllocateProducerIds>(command) ||
-         std::holds_alternative<metadata::RegisterBroker>(command) ||
          std::holds_alternative<metadata::SetClusterId>(command);
 }
 
