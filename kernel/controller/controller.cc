@@ -135,7 +135,10 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   // Also before the node serves: it may already admit others, and a group of one has no ticks that would do this later.
   const bool early = !context_.serving() || effect == nullptr;
   if (ChangesBrokers(effect) && !(early && CHRONIK_MUTANT(early_joiner_is_not_added))) metadata_.AlignMembers();
-  if (!context_.serving()) return;
+  if (!context_.serving()) {
+    if (ChangesBrokers(effect)) peers_.OnStoredImage(*image);
+    return;
+  }
   const metadata::ImagePtr before = context_.state().image;
   for (const metadata::TopicPtr& topic : reconciler_.OnImage(image, effect)) {
     leaders_.OnTopicDeleted(*topic);

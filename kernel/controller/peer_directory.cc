@@ -69,6 +69,16 @@ void PeerDirectory::OnPeer(NodeId peer, bool up, const std::string& why) {
   Flush();
 }
 
+void PeerDirectory::OnStoredImage(const metadata::MetadataImage& image) {
+  if (!context_.settings.clustered()) return;
+  for (const metadata::Broker& broker : image.Brokers()) {
+    if (broker.id == context_.self()) continue;
+    addresses_.LearnAsLast(broker.id, broker.rpc_address);
+    addresses_.ExpireAfter(broker.id, context_.executor.Now());  // unless it is still a member when the node serves
+  }
+  Flush();
+}
+
 void PeerDirectory::OnImage(const metadata::MetadataImage& before, const metadata::MetadataImage& after) {
   if (!context_.settings.clustered()) return;
   for (const metadata::Broker& broker : after.Brokers()) {

@@ -23,6 +23,8 @@ class PeerDirectory {
   void OnDiscovered(const cluster::Discovered& found);
   void OnHello(NodeId peer, const cluster::Hello& hello);
   void OnPeer(NodeId peer, bool up, const std::string& why);
+  // An image from the local log, before the node serves. The voters that it names may be in no configuration.
+  void OnStoredImage(const metadata::MetadataImage& image);
   // Learns the brokers' addresses, and has the handshake refuse data directories that were replaced or retired.
   void OnImage(const metadata::MetadataImage& before, const metadata::MetadataImage& after);
 

@@ -29,6 +29,14 @@ void AddressBook::Learn(NodeId node, const std::string& address) {
   entry.unsettled = true;
 }
 
+void AddressBook::LearnAsLast(NodeId node, const std::string& address) {
+  if (node == self_ || address.empty()) return;
+  Entry& entry = nodes_[node];
+  if (entry.dialled.empty()) return Learn(node, address);
+  if (entry.known.size() < kAddressesPerNodeMax && std::ranges::count(entry.known, address) == 0)
+    entry.known.push_back(address);
+}
+
 void AddressBook::OnDiscovered(const Addresses& nodes, bool complete, Instant now) {
   for (const auto& [node, address] : nodes) {
     if (node != self_ && std::exchange(nodes_[node].discovered, address) != address) Learn(node, address);

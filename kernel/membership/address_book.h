@@ -27,6 +27,8 @@ class AddressBook {
   AddressBook(NodeId self, const Addresses& configured);
 
   void Learn(NodeId node, const std::string& address);
+  // For an address that may be older than the known ones: it is tried after them.
+  void LearnAsLast(NodeId node, const std::string& address);
   // A report that the source has confirmed. Only a `complete` one can withdraw a node.
   void OnDiscovered(const Addresses& nodes, bool complete, Instant now);
   // A report from the configuration, when discovery has no result.

@@ -28,6 +28,17 @@ bool Disturb(AddressBook& book, std::mt19937& random, bool connected) {
   return connected;
 }
 
+TEST(AddressBookTest, AStoredAddressIsDialledAfterTheConfiguredOne) {
+  constexpr NodeId kUnlisted(3);
+  AddressBook book(kSelf, {{kPeer, "configured"}});
+  book.LearnAsLast(kPeer, "stored");
+  book.LearnAsLast(kUnlisted, "unlisted");
+  book.Settle();
+  EXPECT_EQ(book.TakeChanges(), (AddressBook::Addresses{{kUnlisted, "unlisted"}}));
+  book.Rotate();
+  EXPECT_EQ(book.dialled(kPeer), "stored");
+}
+
 TEST(AddressBookTest, AConnectedNodeIsNotRedialledAndTheTransportHearsOfEveryChange) {
   std::mt19937 random(1);
   AddressBook book(kSelf, {{kPeer, "configured"}});

@@ -347,6 +347,22 @@ TEST_P(AvailabilityTest, DecommissioningLeavesNoGapOfThreeSeconds) {
   ExpectGapsBelow(seconds(3), began);
 }
 
+// Nodes 4 and 5 are configured with the founders 1, 2 and 3, and not with each other.
+TEST_P(AvailabilityTest, VotersThatOnlyTheMetadataNamesFindEachOtherAfterARestart) {
+  Start(5, 1);
+  for (const NodeId leaving : {NodeId(1), NodeId(2)}) {
+    Node* const node = cluster_->serving(4);
+    node->shard(kShardZero).Post([node, leaving] {
+      node->broker().admin().SetBrokerLeaving(leaving, true, kRequestTimeout, [](const Status&) {});
+    });
+    Await([&] { return cluster_->NewestImage()->FindBroker(leaving) == nullptr; });
+  }
+  scheduler_.RunFor(seconds(1));
+  for (size_t slot = 0; slot < 5; ++slot)
+    cluster_->Kill(slot, Cluster::Loss::kProcess, slot < 3 ? kDownForTest : seconds(1));
+  EXPECT_LT(Await([&] { return cluster_->serving(3) != nullptr && cluster_->serving(4) != nullptr; }), seconds(10));
+}
+
 TEST_P(AvailabilityTest, HundredsOfPartitionsHaveNewLeadersWithinTwoSecondsAndAreInSyncFiveAfterTheRestart) {
   constexpr size_t kPartitions = 300;
   Start(3, kPartitions);
