@@ -310,6 +310,22 @@ TEST_F(MembershipTest, ADecommissionedBrokerThatNobodyNamedIsNotLookedForAnyMore
   for (const uint64_t node : {1, 2, 3}) Until([&] { return network_.forgotten.contains({NodeId(node), NodeId(4)}); });
 }
 
+TEST_F(MembershipTest, ALateJoinRequestDoesNotRegisterADecommissionedBrokerAgain) {
+  StartAll();
+  const auto registered = [this] { return At(2).on(kHome).cluster.image()->FindBroker(NodeId(4)) != nullptr; };
+  Start(4);
+  Until([this] { return Started(4); });
+  At(2).admin().SetBrokerLeaving(NodeId(4), true, seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
+  Until([&] { return !registered(); });
+  Stop(4);
+  model::Life& life = nodes_.at(4)->life;
+  life = {life.incarnation, std::nullopt, {}, false};  // as when it first asked
+  Start(4);
+  threads_.Advance(seconds(10));
+  EXPECT_TRUE(At(4).on(kHome).cluster.image()->Brokers().empty());
+  EXPECT_FALSE(registered());
+}
+
 // The partition's leader hears of the second move late, and says meanwhile that the first has ended.
 TEST_F(MembershipTest, TheEndOfAMoveIsNotTakenForTheEndOfTheNext) {
   StartAll();

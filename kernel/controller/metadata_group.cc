@@ -78,7 +78,21 @@ metadata::Effect ForWhoAsksLate(const metadata::Effect& effect) {
 
 }  // namespace
 
+// A node asks every peer to let it join. A delayed request must not register it again after it was decommissioned.
+Status MetadataGroup::CheckJoin(ByteView command) const {
+  if (retired_incarnations_.empty()) return {};
+  const auto decoded = metadata::DecodeCommand(command);
+  const auto* const join = decoded.ok() ? std::get_if<metadata::RegisterBroker>(&*decoded) : nullptr;
+  if (join == nullptr || join->generation) return {};
+  const auto retired = retired_incarnations_.find(join->node);
+  if (retired == retired_incarnations_.end() || retired->second != join->incarnation) return {};
+  return Error{ErrorCode::kReplacedBroker,
+               "node " + std::to_string(join->node.value) +
+                   " was decommissioned; move its data directory aside to join as a new one"};
+}
+
 Result<raft::EntryId> MetadataGroup::Propose(Bytes command) {
+  CHRONIK_RETURN_IF_ERROR(CheckJoin(command));
   replica::Proposal proposal;
   proposal.kind = raft::EntryKind::kCommand;
   proposal.body = std::move(command);
@@ -142,6 +156,9 @@ void MetadataGroup::Apply(const log::Entry& entry) {
   }
   auto applied = metadata::Apply(*image_, *command);
   if (applied.ok()) {
+    const auto* const retire = std::get_if<metadata::RetireBroker>(&*command);
+    if (const metadata::Broker* const broker = retire != nullptr ? image_->FindBroker(retire->node) : nullptr)
+      retired_incarnations_[broker->id] = broker->incarnation;
     image_ = applied->image;
     events_.OnImage(image_, &applied->effect);
   }

@@ -96,10 +96,12 @@ class MetadataGroup final : public replica::StateMachine {
   void Answer(const log::Entry& entry, const Result<metadata::Effect>& effect);
   void CutOff(const log::Entry& applied);
   bool WasRecovered() const;
+  Status CheckJoin(ByteView command) const;
 
   const CutOffAfter cut_off_;
   uint64_t bytes_since_cut_ = 0;
   uint64_t snapshots_installed_ = 0;
+  std::map<NodeId, uint64_t> retired_incarnations_;  // since this process started; the image keeps none
 
   std::map<raft::EntryId, Callback<Result<metadata::Effect>>> awaited_;
   std::deque<std::pair<raft::EntryId, Result<metadata::Effect>>> recent_;  // applied; for who asks late
