@@ -79,7 +79,7 @@ TEST_F(GlogSinkTest, FilesHaveALimitAndOldOnesGo) {
     EXPECT_LT(entry.file_size(), 1'200'000u);
     files.push_back(entry.path());
   }
-  ASSERT_EQ(files.size(), 2u) << "one a process";
+  ASSERT_GE(files.size(), 2u) << "one for each process, and one more for each second in which a file was full";
   fs::last_write_time(files[0], fs::file_time_type::clock::now() - std::chrono::days(8));
   fs::last_write_time(files[1], fs::file_time_type::clock::now() - std::chrono::days(6));
   const fs::path former = settings_.directory + "/chronikd.host.user.log.INFO.20260101-000000.99999999";
