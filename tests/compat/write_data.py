@@ -223,7 +223,7 @@ def check_files(nodes, programs, killed):
             assert any(b"half 1 20 " in data for data in journal), "the second half is not in the journal"
             assert not any(b"half 1 20 " in data for data in segments), "the second half has left the journal"
         report = subprocess.run([programs / "bin/chronikctl", "--data-dir", node.data_dir, "--format", "json", "log", "verify",
-                                 "--group", "1"], capture_output=True, check=True)
+                                 "--group", "1"], env=node.env, capture_output=True, check=True)
         assert json.loads(report.stdout)["logs"][0]["first_index"] > 1, "the metadata log was not truncated to a snapshot"
 
 
