@@ -147,7 +147,7 @@ void HandleMetadata(CallPtr call) {
                               names = std::move(names)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
                                std::map<std::string, Error> failed;
                                for (size_t i = 0; i < outcomes.size(); ++i) {
-                                 // Somebody else may have created it at the same time.
+                                 // Another request may have created the topic meanwhile.
                                  if (outcomes[i].error && outcomes[i].error->code != ErrorCode::kTopicExists)
                                    failed.emplace(names[i], *outcomes[i].error);
                                }

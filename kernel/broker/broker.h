@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a Kafka API handler can ask of the broker, free of wire formats and sockets.
+// The broker interface of the Kafka API handlers, free of wire formats and sockets.
 //
 // Each shard has its own instance of these interfaces, and calls must run on that shard's thread. A callback runs later
 // on the same thread, exactly once, and never inside the call. Outcomes are in the order of the request's elements.

@@ -19,7 +19,7 @@ class GroupRouter {
   virtual std::optional<model::PartitionRef> CoordinatorOf(const std::string& group) const = 0;
   // Creates `__consumer_offsets` unless it exists.
   virtual void PrepareGroups(Callback<Status> done) = 0;
-  // Of all coordinators on this broker. kCoordinatorLoadInProgress if one is still loading.
+  // Lists the groups of all coordinators on this broker. kCoordinatorLoadInProgress if one is still loading.
   virtual void ListGroups(groups::ListGroups request, Callback<groups::ListGroupsReply> done) = 0;
   // kNotCoordinator unless the group's coordinator is on this broker.
   virtual void AskGroup(const std::string& group, groups::Request request, Callback<groups::Response> done) = 0;

@@ -28,7 +28,7 @@ struct Hello {
   std::string software;                // "chronik 0.1.0"; for messages only
   std::string rpc_address;             // where this node can be reached, "host:port"; empty: not known
   std::optional<uint32_t> generation;  // of this life of the node (ids.h); nullopt: it takes no part yet
-  // Of the notices and responses that it understands. Release 0.1.0 sends none, which reads as 0.
+  // The revision of notices and responses that the sender understands. Release 0.1.0 sends none, which reads as 0.
   uint16_t revision = 1;
   friend bool operator==(const Hello&, const Hello&) = default;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What all services of the controller share. They run on shard 0.
+// The state that the controller services share. They run on shard 0.
 #pragma once
 
 #include <set>

@@ -19,7 +19,7 @@ class Decommissioner {
   void Drain();
   void Stop() { timer_.Cancel(); }
 
-  // What the metadata's leader would do next, judged from this node's view. Empty if no broker leaves.
+  // Returns the metadata leader's next drain steps, from this node's view. Empty if no broker leaves.
   std::optional<planner::DrainPlan> Plan() const;
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a broker needs from its process. Everything that it points to outlives the broker.
+// The services that a process provides to its broker. Everything that it points to outlives the broker.
 #pragma once
 
 #include <functional>
