@@ -12,7 +12,7 @@ import unittest
 import confluent_kafka.admin
 
 from chronik_process import BUILD, wait_until
-from cluster_nodes import Cluster, ClusterTest, Writer, admin, read_all
+from cluster_nodes import Cluster, ClusterTest, SteadyCluster, Writer, admin, read_all
 
 QUICK = "[raft.advanced]\nreplica_lag_max_ms = 2000\n"
 
@@ -88,6 +88,20 @@ class LostMajority(ClusterTest):
             for p, writer in enumerate(writers):
                 self.assertEqual(writer.failed, [])
                 self.check_exactly(writer.acked, read_all(cluster.nodes[2].address, "t", p))
+
+    def test_partitions_that_the_survivor_still_leads_are_recovered_too(self):
+        with SteadyCluster() as cluster:  # a leader needs seconds to notice that its majority is gone
+            cluster.create("t", 6)
+            survivor = cluster.nodes[1]
+            self.await_in_sync(cluster, "t", 1, [1, 2, 3])
+            for number in (2, 3):
+                self.lose_disk(cluster.nodes[number])
+            alive = lambda: [m["id"] for m in admin(survivor, "GET", "/v1/cluster")[1]["members"] if m["alive"]]
+            wait_until(lambda: alive() == [1], 30, "node 1 has lost the others")
+            done = ctl(survivor, "--timeout", "50", "partitions", "recover", "--accept-loss")
+            self.assertEqual((done.returncode, done.stdout.count("is led by node 1")), (0, 6), done.stderr)
+            again = ctl(survivor, "partitions", "recover", "--accept-loss")
+            self.assertEqual((again.returncode, again.stdout), (0, "every partition with a replica there has a leader\n"))
 
 
 if __name__ == "__main__":

@@ -121,7 +121,7 @@ LOST_MAJORITY = [
     # The survivor may lack the newest records, so wait until it has them all.
     """await_that 1 'sum(x["local"]["log_end_offset"] for x in p) == 1000'""",
     "lose_disk 2; lose_disk 3",
-    """await_that 1 'c["metadata"]["leader"] is None and all(x["leader"] is None for x in p)'""",
+    """await_that 1 'c["metadata"]["leader"] is None and sum(m["alive"] for m in c["members"]) == 1'""",
     *section("recovery", "Recover a lost majority"),
     "seq 1001 1100 | ctl 3 produce orders; expect_records 3 orders 1100",
 ]

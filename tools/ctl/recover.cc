@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/recover.h"
 
+#include <chrono>
 #include <iostream>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -21,15 +23,44 @@ Group PartitionGroup(const std::string& topic, const std::string& partition) {
   return {topic + "-" + partition, "/v1/partitions/" + Escape(topic) + "/" + partition + "/recover"};
 }
 
-std::vector<Group> WithoutLeader(const Globals& globals, const std::string& topic) {
-  std::vector<Group> found;
-  const Json::Value said =
-      GetAdmin(globals, topic.empty() ? "/v1/partitions" : "/v1/partitions?topic=" + Escape(topic));
-  for (const Json::Value& partition : said["partitions"]) {
-    if (partition["leader"].isNull() && !partition["local"].isNull())
-      found.push_back(PartitionGroup(partition["topic"].asString(), partition["partition"].asString()));
+// True if the asked broker is still listed as the leader, but has stepped down or soon will for lack of live voters.
+bool IsAboutToLoseLeader(const Json::Value& partition, const Json::Value& cluster) {
+  if (partition["leader"] != cluster["node_id"] || partition["local"].isNull()) return false;
+  if (partition["local"]["role"].asString() != "leader") return true;
+  size_t voters = 1;
+  size_t alive = 1;
+  for (const Json::Value& follower : partition["local"]["followers"]) {
+    if (follower["learner"].asBool()) continue;
+    ++voters;
+    for (const Json::Value& member : cluster["members"])
+      alive += member["id"] == follower["node"] && member["alive"].asBool() ? 1 : 0;
   }
-  return found;
+  return alive <= voters / 2;
+}
+
+// A leader notices the loss of its majority only after an election timeout. Such partitions are waited for, because
+// skipping them would report success and leave them offline.
+std::vector<Group> WithoutLeader(const Globals& globals, const std::string& topic) {
+  constexpr std::chrono::milliseconds kPollInterval{100};
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_s);
+  for (;; std::this_thread::sleep_for(kPollInterval)) {
+    const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
+    const Json::Value said =
+        GetAdmin(globals, topic.empty() ? "/v1/partitions" : "/v1/partitions?topic=" + Escape(topic));
+    std::vector<Group> found;
+    std::string undecided;
+    for (const Json::Value& partition : said["partitions"]) {
+      Group group = PartitionGroup(partition["topic"].asString(), partition["partition"].asString());
+      if (IsAboutToLoseLeader(partition, cluster)) undecided = group.name;
+      if (partition["leader"].isNull() && !partition["local"].isNull()) found.push_back(std::move(group));
+    }
+    if (undecided.empty()) return found;
+    if (std::chrono::steady_clock::now() >= deadline) {
+      throw Failure(kFailed, undecided +
+                                 " has lost its majority, but its leader has not stepped down yet; nothing was "
+                                 "recovered. Try again with a longer --timeout");
+    }
+  }
 }
 
 // Goes on with the others if one is refused.
