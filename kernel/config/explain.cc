@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "kernel/config/kafka_names.h"
 #include "kernel/config/nearest.h"
 
 namespace chronik::config {
@@ -38,7 +39,8 @@ std::string ExplainEntry(const Entry& entry) {
     AppendRow(&out, "default", "none, the key is required");
   }
   AppendRow(&out, "range", spec.range);
-  AppendRow(&out, "variable", spec.environment);
+  const bool two_names = !spec.environment.empty() && spec.environment != spec.variable();
+  AppendRow(&out, "variable", (two_names ? spec.environment + ", " : "") + spec.variable());
   AppendRow(&out, "flag", spec.flag.empty() ? "" : "--" + spec.flag);
   AppendRow(&out, "", spec.doc);
   if (!spec.effective) AppendRow(&out, "", "Has no effect in this version: only the default is accepted.");
@@ -57,6 +59,8 @@ Result<std::string> Explain(const Config& config, std::string_view name) {
     names.push_back(entry.spec.name());
   }
   if (!out.empty()) return out;
+  if (const std::string hint = KafkaNameHint(name); same_key.empty() && !hint.empty())
+    return Error{ErrorCode::kConfig, "unknown key '" + std::string(name) + "'" + hint};
   if (!same_key.empty()) {
     std::string list;
     for (const std::string& full : same_key) list += (list.empty() ? "'" : ", '") + full + "'";

@@ -34,7 +34,7 @@ TEST(Explain, OneKeyWithItsOrigin) {
             "  type      an integer\n"
             "  default   1\n"
             "  range     1..2147483647\n"
-            "  variable  CHRONIK_NODE_ID\n"
+            "  variable  CHRONIK_NODE_ID, CHRONIK_CLUSTER_NODE_ID\n"
             "  flag      --node-id\n"
             "            This node's id, unique in the cluster and kept for life; clients see it as the broker id.\n");
   EXPECT_THAT(*Explain(*config, "cluster"), HasSubstr("cluster.replication_factor = 3\n"));

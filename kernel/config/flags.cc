@@ -15,6 +15,7 @@ DEFINE_string(config, "", "Read this configuration file: TOML, or JSON if it end
 DEFINE_string(cluster_config, "", "Read the cluster's keys from a second file.");
 DEFINE_string(node_id, "", "This node's id (cluster.node_id).");
 DEFINE_string(listen, "", "Where Kafka clients connect (broker.listen).");
+DEFINE_string(advertised_listener, "", "Where Kafka clients are told to connect (broker.advertised_listener).");
 DEFINE_string(rpc_listen, "", "Where other nodes connect (broker.rpc_listen).");
 DEFINE_string(http_listen, "", "Where health and metrics are served (broker.http_listen).");
 DEFINE_string(data_dir, "", "Where this node stores everything (broker.data_dir).");
@@ -40,10 +41,11 @@ struct FlagRow {
   bool overrides = false;  // a key of the registry
 };
 
-constexpr std::array<FlagRow, 17> kFlags = {{{"config", "FILE"},
+constexpr std::array<FlagRow, 18> kFlags = {{{"config", "FILE"},
                                              {"cluster-config", "FILE"},
                                              {"node-id", "N", Action::kServe, true},
                                              {"listen", "HOST:PORT", Action::kServe, true},
+                                             {"advertised-listener", "HOST:PORT", Action::kServe, true},
                                              {"rpc-listen", "HOST:PORT", Action::kServe, true},
                                              {"http-listen", "HOST:PORT", Action::kServe, true},
                                              {"data-dir", "DIR", Action::kServe, true},
@@ -150,7 +152,7 @@ std::string_view OwnDescription(const FlagRow& row) {
 Result<CommandLine> ParseCommandLine(int argc, const char* const* argv) { return Scanner(argc, argv).Scan(); }
 
 std::string HelpText() {
-  constexpr size_t kTextColumn = 28;
+  constexpr size_t kTextColumn = 36;
   std::string out =
       "chronikd - a broker that speaks the Kafka protocol\n\n"
       "usage: chronikd [flags]       without any: a single node on 127.0.0.1:9092, data in ./chronik-data\n\n";

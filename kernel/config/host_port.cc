@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "kernel/config/text.h"
+
 namespace chronik::config {
 namespace {
 
@@ -46,6 +48,13 @@ std::string HostPort::ToString() const {
 }
 
 Result<HostPort> ParseHostPort(std::string_view text) {
+  constexpr std::string_view kSchemeEnd = "://";
+  if (const size_t end = text.find(kSchemeEnd); end != std::string_view::npos) {
+    if (ToLower(text.substr(0, end)) != "plaintext") return Bad(text, "the only protocol is PLAINTEXT");
+    const std::string address(text.substr(end + kSchemeEnd.size()));
+    if (address.find(kSchemeEnd) != std::string::npos) return Bad(text, "only one listener is supported");
+    return ParseHostPort(address.starts_with(':') ? "0.0.0.0" + address : address);  // as in Kafka's `listeners`
+  }
   const size_t colon = text.rfind(':');
   if (colon == std::string_view::npos) return Bad(text, "the port is missing");
   std::string_view host = text.substr(0, colon);

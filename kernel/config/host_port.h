@@ -21,7 +21,8 @@ struct HostPort {
   std::string ToString() const;  // what ParseHostPort reads; "" if empty()
 };
 
-// "127.0.0.1:9092", "broker-1.example.org:9092", "[::1]:0". The name is checked for its form, not resolved.
+// "127.0.0.1:9092", "broker-1.example.org:9092", "[::1]:0", "PLAINTEXT://host:9092". The name is checked for its form,
+// not resolved.
 Result<HostPort> ParseHostPort(std::string_view text);
 
 }  // namespace chronik::config

@@ -14,13 +14,14 @@ Specs BrokerOptions() {
   return {
       {.section = "broker", .key = "listen", .type = kHostPort, .default_text = "127.0.0.1:9092", .range = "",
        .doc = "Where Kafka clients connect. Port 0 lets the system choose; 0.0.0.0 stands for every address of this "
-              "machine.",
+              "machine. Unless it is set, a node listens where it is advertised: at `advertised_listener`, or at the `addr` "
+              "of its peer entry. If that fails, it warns and uses the default.",
        .flag = "listen"},
       {.section = "broker", .key = "advertised_listener", .type = kHostPort, .default_text = "", .range = "",
        .doc = "The address that clients are told to connect to, if it is not the one this process listens on "
               "(containers, NAT). Required when `listen` is 0.0.0.0 or [::], unless `cluster.peers.nodes` has this "
               "node's `addr`.",
-       .may_be_empty = true},
+       .flag = "advertised-listener", .may_be_empty = true},
       {.section = "broker", .key = "rpc_listen", .type = kHostPort, .default_text = "", .range = "",
        .doc = "Where other nodes of the cluster connect; empty: the `rpc_addr` of this node's peer entry. What the "
               "transport's own key `listen` is, unless that is set.",
@@ -197,7 +198,7 @@ Specs ClusterOptions() {
       {.section = "cluster.peers", .key = "nodes", .type = kPeers, .default_text = "", .range = "",
        .doc = "All nodes, this one too: `{ id, addr = \"host:kafka_port\", rpc_addr = \"host:port\", rack, "
               "datacenter }`; `rpc_addr` is the Kafka port + 10000 unless it is given. As a variable: "
-              "`1@host:9092;rack=r1,2@host2:9092`.",
+              "`1@host:9092;rack=r1,2@host2:9092`, or `host:9092,host2:9092`, whose ids count from 1.",
        .environment = "CHRONIK_CLUSTER_PEERS"},
       {.section = "cluster.discovery", .key = "mode", .type = kEnum, .default_text = "static", .range = "",
        .choices = {"static", "dns"},

@@ -4,14 +4,21 @@
 #include <algorithm>
 
 #include "kernel/config/environment.h"
+#include "kernel/config/kafka_names.h"
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/settings.h"
+#include "kernel/config/text.h"
 
 namespace chronik::config {
 namespace {
 
 constexpr std::string_view kPluginSectionPrefix = "plugins.";
+
+// [raft.snapshots] holds the keys of [raft] that begin with "snapshot_", without that prefix.
+constexpr std::string_view kSnapshotsSection = "raft.snapshots";
+constexpr std::string_view kSnapshotsPrefix = "raft.snapshot_";
+constexpr std::string_view kListen = "broker.listen";
 
 // The broker has one HTTP address; an exporter that serves HTTP itself and calls its address `listen` takes it from
 // there. Likewise the transport and the address for other nodes, which may also stand in this node's peer entry.
@@ -102,6 +109,9 @@ std::string SameKeyElsewhere(std::string_view key, const std::vector<OptionSpec>
 }
 
 std::string SuggestKey(std::string_view section, std::string_view key, const std::vector<OptionSpec>& options) {
+  for (const std::string& name : {std::string(key), std::string(section) + '.' + std::string(key)}) {
+    if (std::string hint = KafkaNameHint(name); !hint.empty()) return hint;
+  }
   std::vector<std::string> keys;
   for (const OptionSpec& spec : options) {
     if (spec.section == section) keys.push_back(spec.key);
@@ -109,6 +119,20 @@ std::string SuggestKey(std::string_view section, std::string_view key, const std
   const std::string elsewhere = SameKeyElsewhere(key, options);
   if (NearestName(key, keys).empty() && !elsewhere.empty()) return "; did you mean '" + elsewhere + "'?";
   return Suggestion(key, keys);
+}
+
+// TOML reads `log.retention.ms = 1` as nested tables. Returns the hint for the first such key that Kafka knows.
+std::string KafkaHintWithin(const Node& node, const std::string& dotted) {
+  std::string hint = KafkaNameHint(dotted);
+  for (auto child = node.children.begin(); hint.empty() && node.IsTable() && child != node.children.end(); ++child)
+    hint = KafkaHintWithin(*child, dotted + '.' + child->name);
+  return hint;
+}
+
+std::string SuggestSection(const Node& table, const std::string& name) {
+  std::string hint = KafkaHintWithin(table, table.name);
+  if (hint.empty()) hint = KafkaHintWithin(table, name);
+  return hint.empty() ? Suggestion(name, SectionNames()) : hint;
 }
 
 std::string Join(const std::vector<std::string>& lines) {
@@ -122,7 +146,7 @@ std::string Join(const std::vector<std::string>& lines) {
 Loader::Loader(Inputs inputs) : inputs_(std::move(inputs)), problems_(inputs_.problems) {
   documents_read_ = inputs_.problems.empty();
   for (const FileText& file : inputs_.files) ReadFile(file);
-  ReadEnvironment();
+  for (const OptionSpec& spec : KernelOptions()) ReadVariables(spec);
   ReadFlags();
 }
 
@@ -135,14 +159,25 @@ void Loader::ReadFile(const FileText& file) {
   if (root.ok()) return ReadTable(file, *root, "");
   documents_read_ = false;
   problems_.push_back(file.path + ':' + root.error().message);
+  // The file may be a server.properties.
+  std::string_view rest = file.text;
+  for (int number = 1; !rest.empty(); ++number) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    const std::string_view name = line.substr(0, line.find('='));
+    const std::string hint = SameKeyElsewhere(Trim(name), KernelOptions()).empty() ? KafkaNameHint(name) : "";
+    if (!hint.empty()) Refuse(file.path + ':' + std::to_string(number), "", "unknown key" + hint);
+  }
 }
 
 // Sorts out sections; what is left are keys, known or not.
 void Loader::ReadTable(const FileText& file, const Node& table, const std::string& section) {
   for (const Node& member : table.children) {
-    const std::string name = section.empty() ? member.name : section + '.' + member.name;
+    std::string name = section.empty() ? member.name : section + '.' + member.name;
+    if (section == kSnapshotsSection && FindKernelOption(std::string(kSnapshotsPrefix) + member.name) != nullptr)
+      name = std::string(kSnapshotsPrefix) + member.name;
     const std::string where = file.path + ':' + std::to_string(member.line);
-    if (IsSection(name)) {
+    if (IsSection(name) || name == kSnapshotsSection) {
       if (member.IsTable()) {
         ReadTable(file, member, name);
       } else {
@@ -150,32 +185,51 @@ void Loader::ReadTable(const FileText& file, const Node& table, const std::strin
       }
     } else if (section.empty() && !member.IsTable()) {
       const std::string meant = SameKeyElsewhere(member.name, KernelOptions());
-      Refuse(where, name, "stands in no section" + (meant.empty() ? "" : "; did you mean '" + meant + "'?"));
+      Refuse(where, name,
+             "stands in no section" + (meant.empty() ? KafkaNameHint(name) : "; did you mean '" + meant + "'?"));
     } else if (member.IsTable() && FindKernelOption(name) == nullptr) {
       const bool kind = name.starts_with(kPluginSectionPrefix) && section + '.' == kPluginSectionPrefix;
       Refuse(where, name,
              kind ? "unknown kind of plugin" + Suggestion(member.name, Schema::PluginKinds())
-                  : "unknown section" + Suggestion(name, SectionNames()));
+                  : "unknown section" + SuggestSection(member, name));
     } else if (const auto [first, added] = file_values_.emplace(name, FileValue{member, &file.path}); !added) {
       Refuse(where, name, "stands at " + first->second.Where(first->second.node.line) + " too");
     }
   }
 }
 
-void Loader::ReadEnvironment() {
+void Loader::ReadVariables(const OptionSpec& spec) {
+  const auto full = inputs_.environment.find(spec.variable());
+  const auto brief = inputs_.environment.find(spec.environment);
+  const auto none = inputs_.environment.end();
+  if (full != none && brief != none && full->second != brief->second)
+    Refuse(full->first, spec.name(), brief->first + " sets another value; remove one of the two");
+  if (const auto found = full != none ? full : brief; found != none && !found->first.empty())
+    overrides_[spec.name()].push_back({{Origin::Layer::kEnvironment, found->first}, found->second});
+}
+
+void Loader::RefuseUnknownVariables(const std::vector<OptionSpec>& options) {
   std::vector<std::string> known;
-  for (const OptionSpec& spec : KernelOptions()) {
+  for (const OptionSpec& spec : options) {
     if (!spec.environment.empty()) known.push_back(spec.environment);
+    known.push_back(spec.variable());
   }
+  const auto is_of_refused_plugin = [this](const std::string& name) {
+    return std::ranges::any_of(refused_plugins_, [&name](const std::string& kind) {
+      return ToLower(name).starts_with("chronik_plugins_" + kind);
+    });
+  };
   for (const auto& [name, value] : inputs_.environment) {
-    if (!name.starts_with(kEnvironmentPrefix) || IsKubernetesServiceLink(name, value)) continue;
-    const auto spec = std::find_if(KernelOptions().begin(), KernelOptions().end(),
-                                   [&name](const OptionSpec& option) { return option.environment == name; });
-    if (spec == KernelOptions().end()) {
-      Refuse(name, "", "unknown environment variable" + Suggestion(name, known));
-    } else {
-      overrides_[spec->name()].push_back({{Origin::Layer::kEnvironment, name}, value});
-    }
+    if (!name.starts_with(kEnvironmentPrefix) || std::ranges::count(known, name) != 0) continue;
+    if (IsKubernetesServiceLink(name, value) || is_of_refused_plugin(name)) continue;
+    const std::string_view key = std::string_view(name).substr(kEnvironmentPrefix.size());
+    const OptionSpec* const same_key = FindKernelOption(SameKeyElsewhere(ToLower(key), options));
+    const std::string nearest = same_key != nullptr ? same_key->variable() : NearestName(name, known);
+    std::string hint = same_key != nullptr ? "" : KafkaNameHint(key);
+    if (hint.empty())
+      hint =
+          nearest.empty() ? "; the key SECTION.KEY is set by CHRONIK_SECTION_KEY" : "; did you mean '" + nearest + "'?";
+    Refuse(name, "", "unknown environment variable" + hint);
   }
 }
 
@@ -207,7 +261,8 @@ std::string Loader::PluginName(std::string_view kind) {
     const auto* text = std::get_if<std::string>(&found->second.node.value);
     plugin = text == nullptr ? "" : *text;
   }
-  if (plugin.empty() && name == kDiscoveryPlugin && !file_values_.contains(name)) {
+  if (const auto found = overrides_.find(name); found != overrides_.end()) plugin = found->second.back().text;
+  if (plugin.empty() && name == kDiscoveryPlugin && !file_values_.contains(name) && !overrides_.contains(name)) {
     if (const auto mode = Peek(kDiscoveryMode)) plugin = "discovery_" + std::get<std::string>(*mode);
   }
   return plugin == "none" ? "" : plugin;
@@ -216,7 +271,8 @@ std::string Loader::PluginName(std::string_view kind) {
 void Loader::RefusePlugin(std::string_view kind, std::string_view why, const std::vector<std::string>& known) {
   const std::string name = std::string(kPluginSectionPrefix).append(kind) + ".plugin";
   const auto found = file_values_.find(name);
-  const std::string where = found == file_values_.end() ? "" : found->second.Where(found->second.node.line);
+  std::string where = found == file_values_.end() ? "" : found->second.Where(found->second.node.line);
+  if (overrides_.contains(name)) where = overrides_[name].back().origin.where;
   const std::string plugin = PluginName(kind);
   Refuse(where, name, "'" + plugin + "': " + std::string(why) + (known.empty() ? "" : Suggestion(plugin, known)));
   refused_plugins_.emplace(kind);
@@ -249,8 +305,25 @@ void Loader::RefuseUnknownKeys(const std::vector<OptionSpec>& options) {
   }
 }
 
+// The address that clients are told and the key that sets it; empty if no key does.
+std::pair<std::string, std::string_view> Loader::AdvertisedAddress() {
+  constexpr std::string_view kAdvertised = "broker.advertised_listener";
+  constexpr std::string_view kPeers = "cluster.peers.nodes";
+  const auto advertised = Peek(kAdvertised);
+  if (!advertised || std::get<HostPort>(*advertised).IsWildcard()) return {};
+  if (!std::get<HostPort>(*advertised).empty()) return {std::get<HostPort>(*advertised).ToString(), kAdvertised};
+  const auto peers = Peek(kPeers);
+  if (!peers || Peek("cluster.enabled") != Value(true)) return {};
+  const auto self = Peek("cluster.node_id");
+  for (const Peer& peer : std::get<std::vector<Peer>>(*peers)) {
+    if (self == Value(static_cast<int64_t>(peer.id))) return {peer.address.ToString(), kPeers};
+  }
+  return {};
+}
+
 std::optional<Entry> Loader::ResolveDefault(const OptionSpec& spec, const std::vector<Entry>& resolved) {
-  if (const auto [text, key] = DerivedDefault(spec.name(), resolved); !text.empty()) {
+  const auto [text, key] = spec.name() == kListen ? AdvertisedAddress() : DerivedDefault(spec.name(), resolved);
+  if (!text.empty()) {
     const Result<Value> value = ParseValue(spec, text);
     if (value.ok()) return Entry{spec, *value, {Origin::Layer::kDefault, std::string(key)}};
   }
@@ -303,6 +376,10 @@ void Loader::RefuseWithoutEffect(const Entry& entry) {
 
 Result<Config> Loader::Finish() {
   const std::vector<OptionSpec> options = ActiveOptions();
+  for (const OptionSpec& spec : options) {
+    if (FindKernelOption(spec.name()) == nullptr) ReadVariables(spec);
+  }
+  RefuseUnknownVariables(options);
   RefuseUnknownKeys(options);
   std::vector<Entry> entries;
   for (const OptionSpec& spec : options) {

@@ -73,10 +73,12 @@ class Loader {
 
   void ReadFile(const FileText& file);
   void ReadTable(const FileText& file, const Node& table, const std::string& section);
-  void ReadEnvironment();
+  void ReadVariables(const OptionSpec& spec);
   void ReadFlags();
   std::vector<OptionSpec> ActiveOptions();
   void RefuseUnknownKeys(const std::vector<OptionSpec>& options);
+  void RefuseUnknownVariables(const std::vector<OptionSpec>& options);
+  std::pair<std::string, std::string_view> AdvertisedAddress();
   std::optional<Entry> Resolve(const OptionSpec& spec, const std::vector<Entry>& resolved);
   std::optional<Entry> ResolveDefault(const OptionSpec& spec, const std::vector<Entry>& resolved);
   void RefuseWithoutEffect(const Entry& entry);

@@ -101,8 +101,8 @@ TEST(Loader, UnknownVariablesAreRefusedButNotThoseOfOthers) {
 }
 
 TEST(Loader, WrongTypesAndRangesAreRefusedAtTheirLine) {
-  EXPECT_THAT(Problems("[broker]\nshards = \"4\"\n"),
-              ElementsAre("c.toml:2: broker.shards: expects an integer, got a string"));
+  EXPECT_THAT(Problems("[broker]\nshards = \"four\"\n"),
+              ElementsAre("c.toml:2: broker.shards: 'four' is not an integer"));
   EXPECT_THAT(Problems("[broker]\nshards = 1025\n"),
               ElementsAre("c.toml:2: broker.shards: 1025 is out of range 0..1024"));
   EXPECT_THAT(Problems("[broker]\nauto_create_topics = 1\n"),

@@ -19,8 +19,21 @@ nearest name that exists; so is a value out of range. `chronikd --check-config` 
 `--print-config` shows each value and where it comes from, `--explain KEY` what is known about one key. All of it is read
 at the start, the plugins' keys too: a change needs a restart.
 
-Sizes are integers or `"64MiB"` (B KiB MiB GiB TiB; KB MB GB TB are powers of 1000), durations are `"10ms"` (ns us ms s
-m h d). Keys marked *no effect yet* are accepted at their default only.
+Every key has an environment variable: `CHRONIK_`, its section and its name, in upper case with underscores. Examples are
+`CHRONIK_BROKER_LISTEN` and `CHRONIK_PLUGINS_TRANSPORT_TLS`. The tables list flags and additional variables. A name of Apache
+Kafka's, such as `num.partitions`, is refused with the key to use instead. Settings that are valid but risky get a warning at the
+start and from `--check-config`.
+
+| type | spellings, in any letter case |
+|---|---|
+| size | `1048576`, `"64MiB"`, `"64Mi"`, `"1.5 GB"`. KiB, MiB, GiB, TiB and Ki, Mi, Gi, Ti are powers of 1024; KB, MB, GB, TB and K, M, G, T of 1000. |
+| duration | `"10ms"`, `"1m30s"`, `"1.5h"`, `"7 days"`. The units are ns, us, ms, s, m, h, d and w. |
+| integer | `10` or `"10"`. A key that ends in `_ms` also takes a duration, and one that ends in `_bytes`, `_size` or `_mb` a size. |
+| boolean | `true`, `"yes"`, `"on"`, `"1"`; `false`, `"no"`, `"off"`, `"0"` |
+| host:port | `"host:9092"`, `"[::1]:9092"`, `"PLAINTEXT://host:9092"` |
+
+The `snapshot_` keys of `[raft]` may also stand in `[raft.snapshots]`, without that prefix. Keys marked *no effect yet* are accepted
+at their default only.
 )";
 
 // A table cell: a bar would end it.

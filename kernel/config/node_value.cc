@@ -59,10 +59,10 @@ bool IsWrittenAsString(OptionType type) {
     case OptionType::kDuration:
     case OptionType::kEnum:
     case OptionType::kPath:
-    case OptionType::kHostPort: return true;
-    case OptionType::kInt:
+    case OptionType::kInt:  // templates often quote numbers and booleans
     case OptionType::kBool:
     case OptionType::kFloat:
+    case OptionType::kHostPort: return true;
     case OptionType::kStringList:
     case OptionType::kPeers: return false;
   }

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "kernel/config/environment.h"
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/text.h"
@@ -68,9 +69,30 @@ Status CheckRange(const OptionSpec& spec, T number, const Result<Range<T>>& rang
 }
 
 Result<Value> ParseBool(std::string_view text) {
-  if (text == "true" || text == "1") return Value(true);
-  if (text == "false" || text == "0") return Value(false);
+  const std::string word = ToLower(Trim(text));
+  if (word == "true" || word == "1" || word == "yes" || word == "on") return Value(true);
+  if (word == "false" || word == "0" || word == "no" || word == "off") return Value(false);
   return Bad(Quoted(text) + " is neither true nor false");
+}
+
+// An integer key whose name states its unit also takes a size or a duration, such as log_retention_ms = "7d".
+Result<int64_t> ParseIntOf(std::string_view key, std::string_view text) {
+  const Result<int64_t> plain = ParseInt(Trim(text));
+  const bool is_time = key.ends_with("_ms");
+  const bool in_mebibytes = key.ends_with("_mb");
+  if (plain.ok() || !(is_time || in_mebibytes || key.ends_with("_bytes") || key.ends_with("_size"))) return plain;
+  const Result<int64_t> amount = is_time ? ParseDuration(text) : ParseBytes(text);
+  if (!amount.ok()) return Bad(plain.error().message + (is_time ? " or a duration" : " or a size"));
+  const int64_t unit = is_time ? 1'000'000 : in_mebibytes ? 1 << 20 : 1;
+  if (*amount % unit != 0) return Bad(Quoted(text) + " is not a whole number of " + (is_time ? "milliseconds" : "MiB"));
+  return *amount / unit;
+}
+
+// The choice that `text` names in any letter case; otherwise the text itself, which CheckValue refuses.
+std::string ChoiceOf(const OptionSpec& spec, std::string_view text) {
+  if (std::ranges::count(spec.choices, text) != 0) return std::string(text);
+  const auto found = std::ranges::find(spec.choices, ToLower(Trim(text)), ToLower);
+  return found == spec.choices.end() ? std::string(text) : *found;
 }
 
 template <class T>
@@ -84,9 +106,9 @@ Result<Value> ParseUnchecked(const OptionSpec& spec, std::string_view text) {
   switch (spec.type) {
     case OptionType::kString:
     case OptionType::kSecret:
-    case OptionType::kEnum:
     case OptionType::kPath: return Value(std::string(text));
-    case OptionType::kInt:
+    case OptionType::kEnum: return Value(ChoiceOf(spec, text));
+    case OptionType::kInt: return ToValue(ParseIntOf(spec.key, text));
     case OptionType::kBytes:
     case OptionType::kDuration: return ToValue(ParseWhole(spec.type, text));
     case OptionType::kBool: return ParseBool(text);
@@ -145,6 +167,12 @@ std::string FormatList(const std::vector<std::string>& items) {
 }
 
 }  // namespace
+
+std::string OptionSpec::variable() const {
+  std::string out = std::string(kEnvironmentPrefix) + name();
+  for (char& c : out) c = c == '.' ? '_' : c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return out;
+}
 
 Status CheckValue(const OptionSpec& spec, const Value& value) {
   if (const auto* text = std::get_if<std::string>(&value)) {

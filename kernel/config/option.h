@@ -51,13 +51,14 @@ struct OptionSpec {
   std::string range;                        // "1..65535", "1MiB..8GiB", inclusive; empty: any
   std::vector<std::string> choices = {};    // kEnum
   std::string doc;                          // what, unit, what a larger value costs
-  std::string environment = {};             // the variable that overrides the file, or empty
+  std::string environment = {};             // a second, shorter name of variable(), or empty
   std::string flag = {};                    // the flag that overrides all, "data-dir", or empty
   std::string default_doc = {};             // what stands in the manual for a default that depends on the machine
   bool may_be_empty = false;                // of kString, kSecret, kPath, kHostPort: is "" a value?
   bool effective = true;                    // false: accepted at its default only, in this version
 
   std::string name() const { return section + '.' + key; }
+  std::string variable() const;  // the one that every key has: CHRONIK_BROKER_LISTEN for broker.listen
 };
 
 // A plugin's own option, from the texts of its chr_option (<chronik/plugin.h>): type is "string" "int" "bytes"
@@ -81,8 +82,8 @@ std::string FormatValue(const OptionSpec& spec, const Value& value);
 // "int", "one of zstd, gzip, none"...: the type for people.
 std::string TypeText(const OptionSpec& spec);
 
-Result<int64_t> ParseBytes(std::string_view text);  // a count, or with B KiB MiB GiB TiB, KB MB GB TB (powers of 1000)
-Result<int64_t> ParseDuration(std::string_view text);  // nanoseconds; a count with ns us ms s m min h d
+Result<int64_t> ParseBytes(std::string_view text);     // "1048576", "64MiB", "64Mi", "1.5 GB"; in any letter case
+Result<int64_t> ParseDuration(std::string_view text);  // nanoseconds; "10ms", "1m30s", "7 days"
 std::string FormatBytes(int64_t bytes);                // the largest unit without loss: "64MiB"
 std::string FormatDuration(int64_t nanoseconds);
 

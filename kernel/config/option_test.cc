@@ -36,7 +36,7 @@ TEST(Bytes, ReadsUnitsAndWritesTheLargestWithoutLoss) {
   EXPECT_EQ(*ParseBytes("64MiB"), int64_t{64} << 20);
   EXPECT_EQ(*ParseBytes("2MB"), 2'000'000);
   EXPECT_EQ(*ParseBytes("8388607TiB"), int64_t{8388607} << 40);
-  for (const char* bad : {"", "MiB", "-1", "1.5GiB", "64 MiB", "64mib", "1x", "8388608TiB", "99999999999999999999"}) {
+  for (const char* bad : {"", "MiB", "-1", "1,5GiB", "1x", "8388608TiB", "99999999999999999999"}) {
     EXPECT_FALSE(ParseBytes(bad).ok()) << bad;
   }
   EXPECT_EQ(FormatBytes(int64_t{1} << 30), "1GiB");
@@ -51,7 +51,7 @@ TEST(Duration, ReadsUnitsAndRefusesANumberWithoutOne) {
   EXPECT_EQ(*ParseDuration("2m"), *ParseDuration("2min"));
   EXPECT_EQ(*ParseDuration("7d"), *ParseDuration("168h"));
   EXPECT_EQ(*ParseDuration("0"), 0);
-  for (const char* bad : {"", "5", "-5s", "1.5s", "5 s", "106752d", "s"}) EXPECT_FALSE(ParseDuration(bad).ok()) << bad;
+  for (const char* bad : {"", "5", "-5s", "1,5s", "106752d", "s"}) EXPECT_FALSE(ParseDuration(bad).ok()) << bad;
   EXPECT_EQ(FormatDuration(90'000'000'000), "90s");
   EXPECT_EQ(FormatDuration(600'000'000'000), "10m");
   EXPECT_EQ(FormatDuration(1'500), "1500ns");
@@ -82,7 +82,7 @@ TEST(Values, RangeIsInclusiveAndNamedInTheError) {
 TEST(Values, EachTypeRefusesWhatItIsNot) {
   EXPECT_EQ(ErrorOf(Spec(OptionType::kInt), "5x"), "'5x' is not an integer");
   EXPECT_EQ(ErrorOf(Spec(OptionType::kInt), "99999999999999999999"), "'99999999999999999999' is not an integer");
-  EXPECT_EQ(ErrorOf(Spec(OptionType::kBool), "yes"), "'yes' is neither true nor false");
+  EXPECT_EQ(ErrorOf(Spec(OptionType::kBool), "maybe"), "'maybe' is neither true nor false");
   EXPECT_EQ(ErrorOf(Spec(OptionType::kFloat), "inf"), "'inf' is not a number");
   EXPECT_EQ(ErrorOf(Spec(OptionType::kPath), ""), "must not be empty");
   OptionSpec level = Spec(OptionType::kEnum);
@@ -123,7 +123,7 @@ TEST(Peers, RefusesWhatCannotBeACluster) {
   EXPECT_EQ(error("1@a:60000"), "peer 1 needs an rpc_addr: port 60000 + 10000 is no port");
   EXPECT_EQ(error("1@0.0.0.0:1"), "addr: nobody can connect to 0.0.0.0");
   EXPECT_EQ(error("1@a:1;rpc_addr=[::]:2"), "rpc_addr: nobody can connect to ::");
-  EXPECT_THAT(error("a:1"), HasSubstr("is not a peer"));
+  EXPECT_THAT(error("a"), HasSubstr("the port is missing"));
   EXPECT_THAT(error("0@a:1"), HasSubstr("id must be 1.."));
   EXPECT_THAT(error("1@a:0"), HasSubstr("not 0"));
   EXPECT_THAT(error("1@a:1;rak=x"), HasSubstr("did you mean 'rack'?"));

@@ -69,15 +69,16 @@ Status CheckUnique(const std::vector<Peer>& others, const Peer& peer) {
   return {};
 }
 
-// "1@a:9092;rack=r1"
-Result<Peer> ParsePeer(std::string_view text) {
+bool HasId(std::string_view peer) { return peer.substr(0, peer.find(';')).find('@') != std::string_view::npos; }
+
+// "1@a:9092;rack=r1". Without an id, the peer has the number of its `position` in the list, from 1.
+Result<Peer> ParsePeer(std::string_view text, size_t position) {
   Peer peer;
+  peer.id = position;
   std::string_view head = text.substr(0, text.find(';'));
   const size_t at = head.find('@');
-  if (at == std::string_view::npos)
-    return BadPeer("'" + std::string(text) + "' is not a peer such as 1@host:9092;rack=r1");
-  CHRONIK_RETURN_IF_ERROR(SetField("id", head.substr(0, at), &peer));
-  CHRONIK_RETURN_IF_ERROR(SetField("addr", head.substr(at + 1), &peer));
+  if (HasId(text)) CHRONIK_RETURN_IF_ERROR(SetField("id", head.substr(0, at), &peer));
+  CHRONIK_RETURN_IF_ERROR(SetField("addr", HasId(text) ? head.substr(at + 1) : head, &peer));
   for (size_t begin = head.size(); begin < text.size();) {
     const size_t end = std::min(text.find(';', begin + 1), text.size());
     const std::string_view field = text.substr(begin + 1, end - begin - 1);
@@ -127,9 +128,12 @@ void PeerOfNode(const Node& node, std::vector<Peer>* peers, std::vector<NodeProb
 
 Result<std::vector<Peer>> ParsePeers(std::string_view text) {
   std::vector<Peer> peers;
-  for (const std::string& item : SplitList(text)) {
+  const std::vector<std::string> items = SplitList(text);
+  for (const std::string& item : items) {
+    if (HasId(item) != HasId(items.front()))
+      return BadPeer("'" + item + "' and '" + items.front() + "': give every peer an id, as in 1@host:9092, or none");
     if (peers.size() == kPeersMax) return BadPeer("more than " + std::to_string(kPeersMax) + " peers");
-    Result<Peer> peer = ParsePeer(item);
+    Result<Peer> peer = ParsePeer(item, peers.size() + 1);
     if (!peer.ok()) return peer.error();
     CHRONIK_RETURN_IF_ERROR(CheckUnique(peers, *peer));
     peers.push_back(std::move(peer).value());

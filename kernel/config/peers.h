@@ -2,6 +2,7 @@
 // The list of a cluster's nodes, as a table of a file and as the text of CHRONIK_CLUSTER_PEERS:
 //   nodes = [{ id = 1, addr = "a:9092", rack = "r1" }, { id = 2, addr = "b:9092", rpc_addr = "b:19000" }]
 //   1@a:9092;rack=r1,2@b:9092;rpc_addr=b:19000
+//   a:9092,b:9092
 #pragma once
 
 #include <string>

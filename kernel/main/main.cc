@@ -11,6 +11,7 @@
 #include "kernel/cluster/message_wire.h"
 #include "kernel/config/explain.h"
 #include "kernel/config/flags.h"
+#include "kernel/config/warnings.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/glog_sink.h"
 #include "kernel/main/node.h"
@@ -74,6 +75,7 @@ void PrintFormats() {
 int Serve(chronik::main::Setup setup) {
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
     return Refuse(logging.error(), kExitConfig);
+  for (const std::string& warning : chronik::config::Warnings(setup.config)) CHRONIK_LOG(kWarn) << warning;
   chronik::main::Node node(std::move(setup));
   g_node = &node;
   struct sigaction action{};
@@ -125,6 +127,8 @@ int Run(int argc, char** argv) {
   if (!setup.ok()) return Refuse(setup.error(), kExitConfig);
   switch (command_line->action) {
     case CommandLine::Action::kCheckConfig:
+      for (const std::string& warning : chronik::config::Warnings(setup->config))
+        std::cerr << "chronikd: warning: " << warning << "\n";
       if (const chronik::Status taken = chronik::main::CheckPlugins(*setup); !taken.ok())
         return Refuse(taken.error(), kExitConfig);
       std::cout << "the configuration is valid\n";

@@ -219,6 +219,22 @@ void Node::Impl::BeginChecks(const host::PluginInstance& instance, std::unique_p
   CHRONIK_LOG(kInfo) << "plugin " << instance.plugin().id << " is held to its contract, level " << level;
 }
 
+// An advertised address may belong to a proxy or a NAT. A node that only inferred its listener from one still starts.
+Status Node::Impl::Listen() {
+  config::HostPort& address = setup.settings.broker.listen;
+  Result<uint16_t> bound = server->Listen(address.host, address.port);
+  const config::Entry& entry = *setup.config.Find("broker.listen");
+  const config::HostPort standard = *config::ParseHostPort(*entry.spec.default_text);
+  if (!bound.ok() && entry.origin.layer == config::Origin::Layer::kDefault && address != standard) {
+    CHRONIK_LOG(kWarn) << bound.error().message << ". That is the advertised address; listening on "
+                       << standard.ToString() << " instead. Set broker.listen";
+    address = standard;
+    bound = server->Listen(address.host, address.port);
+  }
+  if (bound.ok()) port = *bound;
+  return StatusOf(bound);
+}
+
 Status Node::Impl::MakeBroker() {
   const config::BrokerSettings& b = setup.settings.broker;
   model::Settings settings;
@@ -384,9 +400,7 @@ Status Node::Start() {
   limits.evictable_bytes_max = n.resources.evictable_bytes;
   limits.idle_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
   n.server = std::make_unique<server::Server>(shards, n.metrics, limits);
-  auto port = n.server->Listen(b.listen.host, b.listen.port);
-  if (!port.ok()) return port.error();
-  n.port = *port;
+  CHRONIK_RETURN_IF_ERROR(n.Listen());
   CHRONIK_RETURN_IF_ERROR(n.StartDiscovery());
   CHRONIK_RETURN_IF_ERROR(n.MakeBroker());
   CHRONIK_RETURN_IF_ERROR(n.OnControlThread([&n] { return n.StartTransport(); }));

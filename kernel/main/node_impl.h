@@ -127,6 +127,7 @@ struct Node::Impl {
   Status StartExporter();
   void FlushExporter();
   Status StartStore();
+  Status Listen();
   Status MakeBroker();
   Status StartDiscovery();
   void SetOwnRpcAddress(model::Settings* settings);

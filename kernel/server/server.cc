@@ -139,6 +139,8 @@ Result<uint16_t> Server::Listen(const std::string& host, uint16_t port) {
   if (!error) impl_->acceptor.bind(endpoint, error);
   if (!error) impl_->acceptor.listen(1024, error);
   if (error) {
+    boost::system::error_code ignored;
+    impl_->acceptor.close(ignored);  // the caller may try another address
     return Error{ErrorCode::kConfig,
                  "cannot listen on " + where + ": " + error.message() +
                      (error == asio::error::address_in_use ? "; another program has this port" : "")};

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/config/kafka_names.h"
+
+#include <algorithm>
+
+#include "kernel/config/text.h"
+
+namespace chronik::config {
+namespace {
+
+struct KafkaName {
+  std::string_view theirs;
+  std::string_view ours;  // empty: chronik needs no such setting
+};
+
+constexpr KafkaName kKafkaNames[] = {
+    {"advertised.listeners", "broker.advertised_listener"},
+    {"auto.create.topics.enable", "broker.auto_create_topics"},
+    {"broker.id", "cluster.node_id"},
+    {"broker.rack", "the rack of this node in cluster.peers.nodes"},
+    {"connections.max.idle.ms", "broker.connections_max_idle"},
+    {"controller.listener.names", ""},
+    {"controller.quorum.bootstrap.servers", "cluster.peers.nodes"},
+    {"controller.quorum.election.timeout.ms", "raft.election_timeout_ms"},
+    {"controller.quorum.voters", "cluster.peers.nodes"},
+    {"default.replication.factor", "cluster.replication_factor"},
+    {"group.initial.rebalance.delay.ms", "groups.initial_rebalance_delay"},
+    {"group.max.session.timeout.ms", "groups.max_session_timeout"},
+    {"group.min.session.timeout.ms", "groups.min_session_timeout"},
+    {"inter.broker.listener.name", "broker.rpc_listen"},
+    {"listeners", "broker.listen"},
+    {"log.cleaner.backoff.ms", "broker.log_cleaner_backoff"},
+    {"log.cleaner.dedupe.buffer.size", "broker.log_cleaner_dedupe_buffer_size"},
+    {"log.dir", "broker.data_dir"},
+    {"log.dirs", "broker.data_dir"},
+    {"log.flush.interval.messages", ""},
+    {"log.flush.interval.ms", ""},
+    {"log.retention.bytes", "broker.log_retention_bytes"},
+    {"log.retention.check.interval.ms", "broker.log_retention_check_interval"},
+    {"log.retention.hours", "broker.log_retention_ms"},
+    {"log.retention.minutes", "broker.log_retention_ms"},
+    {"log.retention.ms", "broker.log_retention_ms"},
+    {"log.segment.bytes", "plugins.log_store.segment_size"},
+    {"max.connections", "broker.max_connections"},
+    {"message.max.bytes", "broker.message_max_bytes"},
+    {"min.insync.replicas", "cluster.min_insync_replicas"},
+    {"node.id", "cluster.node_id"},
+    {"num.io.threads", "broker.shards"},
+    {"num.network.threads", "broker.shards"},
+    {"num.partitions", "broker.default_partitions"},
+    {"offsets.retention.minutes", "groups.offsets_retention"},
+    {"offsets.topic.num.partitions", "groups.offsets_topic_partitions"},
+    {"offsets.topic.replication.factor", "cluster.replication_factor"},
+    {"process.roles", ""},
+    {"queued.max.request.bytes", "broker.max_request_memory"},
+    {"replica.lag.time.max.ms", "raft.advanced.replica_lag_max_ms"},
+    {"replica.selector.class", "broker.fetch_from_followers"},
+    {"socket.request.max.bytes", "broker.socket_request_max_bytes"},
+    {"transaction.max.timeout.ms", "transactions.max_timeout"},
+    {"transaction.state.log.num.partitions", "transactions.state_topic_partitions"},
+    {"transaction.state.log.replication.factor", "cluster.replication_factor"},
+    {"transactional.id.expiration.ms", "transactions.id_expiration"},
+    {"zookeeper.connect", ""},
+};
+
+}  // namespace
+
+std::string KafkaNameHint(std::string_view name) {
+  std::string dotted = ToLower(Trim(name));
+  std::ranges::replace_if(dotted, [](char c) { return c == '_' || c == '-'; }, '.');
+  const auto* const found = std::ranges::find(kKafkaNames, dotted, &KafkaName::theirs);
+  if (found == std::end(kKafkaNames)) return "";
+  return "; Kafka's " + dotted + " is " + std::string(found->ours.empty() ? "not needed" : found->ours) + " here";
+}
+
+}  // namespace chronik::config
