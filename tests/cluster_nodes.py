@@ -12,6 +12,7 @@ import os
 import pathlib
 import shutil
 import socket
+import struct
 import tempfile
 import threading
 import time
@@ -164,6 +165,14 @@ def admin(node, method, path, body=None):
         return answer.status, json.loads(answer.read())
     finally:
         connection.close()
+
+
+def request(node, key, version, body):
+    """Sends one Kafka request and returns the response. In a flexible version, `body` begins with the header's tagged fields."""
+    frame = struct.pack(">hhih", key, version, 1, -1) + body
+    with socket.create_connection((node.host, node.port), deadline_for(30)) as connection, connection.makefile("rb") as reader:
+        connection.sendall(struct.pack(">i", len(frame)) + frame)
+        return reader.read(*struct.unpack(">i", reader.read(4)))
 
 
 class ClusterTest(unittest.TestCase):

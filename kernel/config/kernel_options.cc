@@ -273,7 +273,8 @@ Specs RaftOptions() {
       {.section = "raft", .key = "snapshot_compression", .type = kEnum, .default_text = "zstd", .range = "",
        .choices = {"zstd", "gzip", "none"}, .doc = "How snapshots are compressed.", .effective = false},
       {.section = "raft", .key = "rpc_timeout_ms", .type = kInt, .default_text = "5000", .range = "10..600000",
-       .doc = "When a request to another node counts as lost.", .effective = false},
+       .doc = "When a request to another node counts as lost; twice as long for those of transactions, which wait for a "
+              "commit. Raft repeats its own messages by the heartbeat."},
       {.section = "raft", .key = "max_inflight_messages", .type = kInt, .default_text = "256", .range = "1..65536",
        .doc = "Appends on their way to one follower."},
       {.section = "raft.advanced", .key = "replica_lag_max_entries", .type = kInt, .default_text = "1000",
@@ -286,7 +287,7 @@ Specs RaftOptions() {
       {.section = "raft.advanced", .key = "leadership_transfer_timeout_ms", .type = kInt, .default_text = "5000",
        .range = "100..600000", .doc = "How long a stopping node waits until others have taken over all that it leads."},
       {.section = "raft.advanced", .key = "batch_append_entries", .type = kBool, .default_text = "true", .range = "",
-       .doc = "Sends several entries in one message.", .effective = false},
+       .doc = "Sends several entries in one message; false: one each, which is slower."},
       {.section = "raft.advanced", .key = "max_append_entries_size", .type = kInt, .default_text = "1048576",
        .range = "1024..67108864",
        .doc = "Bytes of entries in one message; one entry always goes. At most half of what the transport carries in a "

@@ -119,7 +119,10 @@ Settings MakeSettings(const Config& config) {
   settings.raft.recovery_bytes_per_second = Whole<uint64_t>(config, "raft.advanced.recovery_max_bytes_per_second");
   settings.raft.snapshot_max_log_bytes = Whole<uint64_t>(config, "raft.snapshot_max_log_size_mb") << 20;
   settings.raft.snapshot_min_interval_entries = Whole<uint64_t>(config, "raft.snapshot_min_interval_entries");
-  settings.raft.max_append_bytes = Whole<uint32_t>(config, "raft.advanced.max_append_entries_size");
+  settings.raft.rpc_timeout = Milliseconds(config, "raft.rpc_timeout_ms");
+  // A message always takes one entry, and further ones only within this limit.
+  const bool batches = config.Get<bool>("raft.advanced.batch_append_entries");
+  settings.raft.max_append_bytes = batches ? Whole<uint32_t>(config, "raft.advanced.max_append_entries_size") : 1;
   settings.cluster.enabled = config.Get<bool>("cluster.enabled");
   settings.cluster.replication_factor = Whole<int16_t>(config, "cluster.replication_factor");
   settings.cluster.min_insync_replicas = Whole<int32_t>(config, "cluster.min_insync_replicas");

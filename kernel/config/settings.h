@@ -49,6 +49,7 @@ struct BrokerSettings {
 struct RaftSettings {
   Duration election_timeout{};
   Duration heartbeat_interval{};
+  Duration rpc_timeout{};
   uint32_t max_inflight_messages = 256;
   uint32_t max_append_bytes = 1 << 20;
   uint64_t recovery_bytes_per_second = 0;

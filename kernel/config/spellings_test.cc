@@ -137,6 +137,13 @@ TEST(Listen, DefaultsToTheAdvertisedAddress) {
   EXPECT_EQ(Shown("broker.listen", kThreePeers), "\"127.0.0.1:9092\"");
 }
 
+TEST(RaftSettings, ReachTheBroker) {
+  const RaftSettings raft =
+      MakeSettings(*Load("[raft]\nrpc_timeout_ms = 70\n[raft.advanced]\nbatch_append_entries = false")).raft;
+  EXPECT_EQ(raft.rpc_timeout, std::chrono::milliseconds(70));
+  EXPECT_EQ(raft.max_append_bytes, 1U);
+}
+
 TEST(Warnings, NameRiskySettings) {
   const auto warnings = [](const std::string& toml) { return Warnings(*Load(toml)); };
   const std::string cluster = "[cluster]\nenabled = true\n" + kThreePeers;

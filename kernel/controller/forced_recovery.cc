@@ -14,7 +14,6 @@ namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kRecoveredElectionTimeout{10};
-constexpr std::chrono::seconds kLogEndTimeout{5};
 
 Status CheckReplica(const replica::Replica& replica, const planner::RecoveryRequest& request) {
   const raft::RaftGroup* const raft = replica.raft();
@@ -99,7 +98,7 @@ void ForcedRecovery::RecoverMetadata(bool accept_loss, LeaderCallback done) {
   };
   GatherAll<Status>(others.size(), std::move(on_answers), [&](size_t i, Callback<Status> slot) {
     cluster::Call<cluster::LogEnd>(
-        context_.calls, others[i], cluster::Method::kMetadataEnd, cluster::Empty{}, kLogEndTimeout,
+        context_.calls, others[i], cluster::Method::kMetadataEnd, cluster::Empty{}, context_.settings.rpc_timeout,
         [this, node = others[i], slot = std::move(slot)](const Result<cluster::LogEnd>& end) mutable {
           slot(CheckNotAhead(node, end));
         });

@@ -13,7 +13,6 @@ namespace {
 using membership::Bootstrap;
 using membership::ListOf;
 
-constexpr std::chrono::seconds kJoinRequestTimeout{5};
 constexpr std::chrono::seconds kWaitingReportInterval{5};
 
 std::vector<NodeId> NodesIn(const cluster::Discovered& found) {
@@ -104,7 +103,8 @@ void Membership::Ask(NodeId peer) {
   const metadata::RegisterBroker self = identity_.registration();
   cluster::Call<model::JoinResponse>(
       context_.calls, peer, cluster::Method::kJoin,
-      model::JoinRequest{self.incarnation, self.host, self.port, self.rack, self.rpc_address}, kJoinRequestTimeout,
+      model::JoinRequest{self.incarnation, self.host, self.port, self.rack, self.rpc_address},
+      context_.settings.rpc_timeout,
       [this, peer](Result<model::JoinResponse> response) { Step(Bootstrap::Responded{peer, std::move(response)}); });
 }
 
@@ -286,7 +286,7 @@ void Membership::OnJoinRequest(NodeId from, const model::JoinRequest& request,
   const metadata::RegisterBroker command{from,         request.incarnation, std::nullopt,       request.host,
                                          request.port, request.rack,        request.rpc_address};
   const std::string cluster_id = guard_.RevisionOf(from) > 0 ? image.cluster_id() : "";
-  metadata_.Propose(command, kJoinRequestTimeout,
+  metadata_.Propose(command, context_.settings.rpc_timeout,
                     [cluster_id, respond = std::move(respond)](const Result<metadata::Effect>& effect) mutable {
                       if (!effect.ok()) return respond(effect.error());
                       const uint32_t generation = std::get<metadata::BrokerRegistered>(*effect).generation;

@@ -12,7 +12,6 @@ namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kShardTimeout{2};
-constexpr std::chrono::seconds kQuorumTimeout{5};
 constexpr std::chrono::seconds kConfirmTimeout{2};
 
 model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
@@ -225,8 +224,8 @@ void Reporter::DescribeQuorum(Callback<Result<model::QuorumReport>> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   const NodeId leader = from_.metadata.leader();
   if (leader == NodeId(0) || leader == context_.self()) return done(DescribeOwnQuorum());
-  cluster::Call(context_.calls, leader, cluster::Method::kDescribeQuorum, cluster::Empty{}, kQuorumTimeout,
-                std::move(done));
+  cluster::Call(context_.calls, leader, cluster::Method::kDescribeQuorum, cluster::Empty{},
+                context_.settings.rpc_timeout, std::move(done));
 }
 
 Result<model::QuorumReport> Reporter::DescribeOwnQuorum() const {

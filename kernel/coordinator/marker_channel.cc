@@ -7,11 +7,6 @@
 #include "kernel/cluster/rpc.h"
 
 namespace chronik::coordinator {
-namespace {
-
-constexpr std::chrono::seconds kWriteMarkersTimeout{10};
-
-}  // namespace
 
 MarkerChannel::MarkerChannel(controller::Controller& controller, Router<GroupHost>& groups,
                              TransactionMarkers* local_writer)
@@ -79,7 +74,7 @@ void MarkerChannel::WriteAt(NodeId leader, ShardId here, cluster::WriteMarkersRe
 void MarkerChannel::Send(NodeId leader, cluster::Method method, cluster::WriteMarkersRequest request,
                          Callback<model::Errors> done) {
   cluster::Call<cluster::WriteMarkersResponse>(
-      controller_.context().calls, leader, method, request, kWriteMarkersTimeout,
+      controller_.context().calls, leader, method, request, controller_.context().settings.commit_rpc_timeout(),
       [this, leader, method, request, done = std::move(done)](Result<cluster::WriteMarkersResponse> response) mutable {
         if (response.ok()) return done(std::move(response->errors));
         if (response.error().code != ErrorCode::kUnsupportedVersion || method == cluster::Method::kWriteMarkersV1)

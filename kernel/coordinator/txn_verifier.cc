@@ -9,8 +9,6 @@
 namespace chronik::coordinator {
 namespace {
 
-constexpr std::chrono::seconds kVerificationTimeout{10};
-
 ErrorCode ToErrorCode(txn::TxnError error) {
   using txn::TxnError;
   switch (error) {
@@ -81,7 +79,8 @@ void TxnVerifier::AskLocally(ShardId here, const model::TransactionQuestion& que
 // A question without an answer becomes kNotCoordinator, so that it is retried: adding a partition twice is harmless.
 void TxnVerifier::AskRemotely(NodeId leader, const model::TransactionQuestion& question, Callback<Status> done) {
   cluster::Call<cluster::Empty>(
-      controller_.context().calls, leader, cluster::Method::kAskTransaction, question, kVerificationTimeout,
+      controller_.context().calls, leader, cluster::Method::kAskTransaction, question,
+      controller_.context().settings.commit_rpc_timeout(),
       [done = std::move(done)](const Result<cluster::Empty>& response) mutable {
         const bool unanswered = !response.ok() && (response.error().code == ErrorCode::kNotLeader ||
                                                    response.error().code == ErrorCode::kTimedOut);

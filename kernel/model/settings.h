@@ -19,6 +19,7 @@ namespace chronik::model {
 
 struct Settings {
   bool clustered() const { return by_discovery || !founders.empty(); }
+  Duration commit_rpc_timeout() const { return 2 * rpc_timeout; }  // of a request that also waits for a commit
 
   NodeId node_id{1};
   std::string host = "127.0.0.1";  // as advertised
@@ -42,6 +43,7 @@ struct Settings {
   uint32_t heartbeat_ticks = 1;
   uint32_t max_inflight_messages = 256;  // appends on their way to one follower
   uint32_t max_append_bytes = 1 << 20;
+  Duration rpc_timeout = std::chrono::seconds(5);  // of a request to another node
   int32_t min_insync_replicas = 1;  // a topic's min.insync.replicas unless set; never more than it has replicas
   std::chrono::milliseconds replica_lag_max{10000};
   uint64_t replica_lag_max_entries = 1000;
