@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/cluster/discovery.h"
 
+#include <set>
 #include <utility>
 
 #include "kernel/base/log.h"
@@ -17,13 +18,15 @@ Origin OriginOf(uint32_t origin) {
   return origin == CHR_DISCOVERY_CACHED ? Origin::kCached : Origin::kFallback;
 }
 
-// Of several addresses of a node the one of the lowest priority; among equals the first in the order of the report, so
-// that every node chooses alike.
-Discovered Read(const chr_endpoint* endpoints, size_t count, uint32_t origin, chr_str why) {
+// Of several addresses of a node the one of the lowest priority; among equals one with this node's own port, and then
+// the first in the order of the report, so that every node chooses alike.
+Discovered Read(const chr_endpoint* endpoints, size_t count, uint32_t origin, chr_str why, uint16_t own_port) {
   Discovered out;
   out.origin = OriginOf(origin);
   out.why = Text(why);
-  std::map<NodeId, uint32_t> priorities;
+  const std::string own_suffix = ":" + std::to_string(own_port);
+  std::map<NodeId, std::pair<uint32_t, bool>> ranks;
+  std::set<NodeId> tied;
   for (size_t i = 0; i < count; ++i) {
     const chr_endpoint& e = endpoints[i];
     if (e.node_id == 0) {
@@ -31,12 +34,15 @@ Discovered Read(const chr_endpoint* endpoints, size_t count, uint32_t origin, ch
       continue;
     }
     const NodeId node(e.node_id);
-    const auto [known, first] = priorities.emplace(node, e.priority);
-    if (!first && e.priority == known->second) out.ambiguous = true;
-    if (!first && e.priority >= known->second) continue;
-    known->second = e.priority;
+    const std::pair rank(e.priority, !Text(e.address).ends_with(own_suffix));
+    const auto [known, first] = ranks.emplace(node, rank);
+    if (!first && rank == known->second) tied.insert(node);
+    if (!first && rank >= known->second) continue;
+    known->second = rank;
+    tied.erase(node);
     out.nodes[node] = Text(e.address);
   }
+  out.ambiguous |= !tied.empty();
   return out;
 }
 
@@ -58,7 +64,8 @@ void Say(const Discovered& report) {
     case Origin::kNothing: CHRONIK_LOG(kWarn) << "discovery: names no nodes; " << report.why; break;
   }
   if (report.ambiguous)
-    CHRONIK_LOG(kWarn) << "discovery: an answer without node id, or with two addresses of one node, is not used";
+    CHRONIK_LOG(kWarn)
+        << "discovery: an answer without node id, or with two equal addresses of one node, founds no cluster";
 }
 
 }  // namespace
@@ -68,7 +75,8 @@ Discovery::Discovery() {
   sink_.ctx = this;
   sink_.on_endpoints = [](void* ctx, const chr_endpoint* endpoints, size_t count, uint32_t origin,
                           chr_str why) noexcept {
-    static_cast<Discovery*>(ctx)->Take(Read(endpoints, count, origin, why));
+    auto* const self = static_cast<Discovery*>(ctx);
+    self->Take(Read(endpoints, count, origin, why, self->own_port_));
   };
   sink_.on_failure = [](void* ctx, chr_status, chr_str why) noexcept {
     static_cast<Discovery*>(ctx)->Take({Origin::kNothing, {}, false, Text(why)});

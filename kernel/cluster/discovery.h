@@ -42,6 +42,9 @@ class Discovery {
   const chr_discovery_sink* sink() const { return &sink_; }
   // The created (not yet started) instance.
   void Attach(const chr_discovery& table, void* self);
+  // The port of this node's transport, before the plugin starts. The bare name of a headless service lists every port
+  // of every pod, and this tells which of them is meant.
+  void SetOwnPort(uint16_t port) { own_port_ = port; }
 
   // Waits for the first report: what it says, or kNothing after `timeout`. Any thread but the plugin's.
   Discovered AwaitFirst(Duration timeout);
@@ -61,6 +64,7 @@ class Discovery {
   chr_discovery_sink sink_{};
   chr_discovery table_{};
   void* self_ = nullptr;
+  uint16_t own_port_ = 0;
 
   std::mutex mutex_;
   std::condition_variable reported_;

@@ -87,6 +87,13 @@ TEST_F(DiscoveryTest, WhatHasNoIdOrTwoAddressesIsMarked) {
   EXPECT_EQ(discovery_.AwaitFirst({}), (Discovered{Origin::kFresh, {{NodeId(1), "a:1"}}, true, ""}));
 }
 
+TEST_F(DiscoveryTest, OfSeveralPortsTheOwnOneIsUsed) {
+  discovery_.SetOwnPort(19092);
+  Report({{1, "a:1"}, {1, "a:10"}, {1, "a:19092"}, {1, "a:9092"}, {2, "b:19092"}, {2, "b:9644"}});
+  EXPECT_EQ(discovery_.AwaitFirst({}),
+            (Discovered{Origin::kFresh, {{NodeId(1), "a:19092"}, {NodeId(2), "b:19092"}}, false, ""}));
+}
+
 TEST_F(DiscoveryTest, TheAddressOfTheLowestPriorityIsUsed) {
   Report({{1, "a:1", 20}, {1, "b:1", 10}});
   EXPECT_EQ(discovery_.AwaitFirst({}), (Discovered{Origin::kFresh, {{NodeId(1), "b:1"}}, false, ""}));

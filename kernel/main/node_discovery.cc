@@ -10,6 +10,16 @@ constexpr std::chrono::seconds kFirstReport{10};  // what interfaces/chronik/dis
 constexpr std::chrono::seconds kLookAgain{2};     // as long as no cluster is found
 constexpr std::chrono::seconds kAnnounce{5};      // how long the start waits for a source to take this node's address
 
+// 0 if the transport has no option `listen`.
+uint16_t TransportPort(const config::Settings& settings) {
+  for (const config::PluginSettings::OptionValue& option : settings.transport.options) {
+    const auto* const text = std::get_if<std::string>(&option.value);
+    if (option.key != "listen" || text == nullptr) continue;
+    if (const auto address = config::ParseHostPort(*text); address.ok()) return address->port;
+  }
+  return 0;
+}
+
 }  // namespace
 
 Status Node::Impl::StartDiscovery() {
@@ -24,6 +34,7 @@ Status Node::Impl::StartDiscovery() {
   Check(*table, *discovery, &discovery_checks);
   host::ContractDiscovery* layer = discovery_checks.layer.get();
   layer != nullptr ? discovered.Attach(layer->table(), layer) : discovered.Attach(*table, discovery->self());
+  discovered.SetOwnPort(TransportPort(setup.settings));
   CHRONIK_RETURN_IF_ERROR(StartPlugin(*discovery, discovered.sink(), &discovery_checks));
   if (layer == nullptr) return {};
   layer->Started();

@@ -49,6 +49,8 @@ const char* NameOf(uint32_t origin) {
 uint64_t NodeIdOf(const std::string& target, const NodeIds& ids) {
   if (!ids.by_ordinal) return 0;
   const std::string label = target.substr(0, target.find('.'));
+  // A pod without a host name is named after its address, as in 10-244-2-8.
+  if (label.find_first_not_of("0123456789-") == label.npos && std::ranges::count(label, '-') == 3) return 0;
   const size_t digits = label.find_last_not_of("0123456789") + 1;
   uint64_t ordinal = 0;
   const auto [end, code] = std::from_chars(label.data() + digits, label.data() + label.size(), ordinal);

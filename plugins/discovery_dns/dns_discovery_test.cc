@@ -147,5 +147,10 @@ TEST(NodeIds, AreReadFromTheFirstLabel) {
   EXPECT_EQ(NodeIdOf("n2", NodeIds{false, 0}), 0u);
 }
 
+TEST(NodeId, IsNotTakenFromAnAddress) {
+  EXPECT_EQ(NodeIdOf("10-244-2-8.brokers.test", {true, 1}), 0u);
+  EXPECT_EQ(NodeIdOf("a-b-c-8.brokers.test", {true, 1}), 9u);
+}
+
 }  // namespace
 }  // namespace chronik_discovery_dns
