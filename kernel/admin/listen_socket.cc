@@ -70,7 +70,9 @@ Result<ListenSocket> ListenOnPath(const std::string& path) {
   if (::bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     struct stat there{};
     if (errno != EADDRINUSE) return CannotListen(path);
-    if (::lstat(short_path.c_str(), &there) == 0 && !S_ISSOCK(there.st_mode))
+    // Some backup tools restore a socket as an empty file.
+    const bool found = ::lstat(short_path.c_str(), &there) == 0;
+    if (found && !S_ISSOCK(there.st_mode) && !(S_ISREG(there.st_mode) && there.st_size == 0))
       return CannotListen(path, "is there and is no socket; remove it");
     if (SomebodyListens(address)) return CannotListen(path, "another process listens there");
     if (::unlink(short_path.c_str()) != 0 && errno != ENOENT) return CannotListen(path);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/host/plugin_instance.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -76,8 +78,15 @@ Status MakePrivateDirectory(const fs::path& directory) {
   if (::mkdir(directory.c_str(), 0700) == 0) return {};
   if (errno != EEXIST) return failed({errno, std::generic_category()});
   if (!fs::is_directory(directory, ec)) return failed(std::make_error_code(std::errc::not_a_directory));
-  fs::permissions(directory, fs::perms::owner_all, ec);
-  return ec ? Status(failed(ec)) : Status();
+  // Only the owner may change the mode. A volume of Kubernetes may belong to another user and be ours by its group.
+  struct stat found{};
+  if (::stat(directory.c_str(), &found) != 0) return failed({errno, std::generic_category()});
+  if (found.st_uid == ::geteuid()) fs::permissions(directory, fs::perms::owner_all, ec);
+  if (::faccessat(AT_FDCWD, directory.c_str(), R_OK | W_OK | X_OK, AT_EACCESS) == 0) return {};
+  if (errno != EACCES) return failed({errno, std::generic_category()});
+  return Error{ErrorCode::kConfig, "data directory " + directory.string() + " belongs to user " +
+                                       std::to_string(found.st_uid) + "; run: chown -R " + std::to_string(::geteuid()) +
+                                       " " + directory.parent_path().string()};
 }
 
 }  // namespace

@@ -76,6 +76,7 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
       identity.life.cofounders[NodeId(cofounder["node_id"].asUInt64())] = cofounder["incarnation"].asUInt64();
   }
   identity.retired = root["retired"].isBool() && root["retired"].asBool();
+  if (root["log_store"].isString()) identity.log_store = root["log_store"].asString();
   return identity;
 }
 
@@ -91,6 +92,10 @@ Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint6
     std::ifstream in(path);
     std::ostringstream text;
     text << in.rdbuf();
+    if (!in && errno == EACCES) {
+      return Error{ErrorCode::kConfig, path.string() + " belongs to another user; run: chown -R " +
+                                           std::to_string(::geteuid()) + " " + fs::absolute(data_dir).string()};
+    }
     if (!in) return Failed(path, "cannot be read");
     auto identity = Parse(path, text.str());
     if (identity.ok() && identity->retired) {
@@ -108,6 +113,14 @@ Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint6
   return made;
 }
 
+std::string StoreThatWrote(const fs::path& data_dir, const Identity& identity) {
+  // Release 0.1.0 did not record its store, but only log_wal has these directories.
+  std::error_code ignored;
+  const bool is_wal = fs::is_directory(data_dir / "log_store/journal", ignored) &&
+                      fs::is_directory(data_dir / "log_store/groups", ignored);
+  return identity.log_store.empty() && is_wal ? "chronik.log.wal" : identity.log_store;
+}
+
 Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
   Json::Value root;
   root["version"] = 1;
@@ -122,6 +135,7 @@ Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
     cofounder["node_id"] = static_cast<Json::UInt64>(node.value);
     cofounder["incarnation"] = static_cast<Json::UInt64>(incarnation);
   }
+  if (!identity.log_store.empty()) root["log_store"] = identity.log_store;
   if (identity.retired) root["retired"] = true;
   return WriteDurably(data_dir / "identity.json", Json::writeString(Json::StreamWriterBuilder(), root) + "\n");
 }

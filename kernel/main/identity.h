@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <string>
 
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
@@ -14,13 +15,16 @@ namespace chronik::main {
 struct Identity {
   NodeId node;
   model::Life life;
-  bool retired = false;  // decommissioned
+  bool retired = false;        // decommissioned
+  std::string log_store = {};  // id of the plugin that first stored data here; empty if not recorded
 };
 
 // Reads it, or makes it durably with `fresh_incarnation`. kConfig if the directory is another node's or a
 // decommissioned one's, with the path and what to do; kCorrupt, kNoSpace or kStorage if the file cannot be read or
 // written.
 Result<Identity> ReadOrMakeIdentity(const std::filesystem::path& data_dir, NodeId node, uint64_t fresh_incarnation);
+// The id of the log store plugin whose files are in the directory; empty if that is not known.
+std::string StoreThatWrote(const std::filesystem::path& data_dir, const Identity& identity);
 // Replaces it, durably and as a whole.
 Status WriteIdentity(const std::filesystem::path& data_dir, const Identity& identity);
 

@@ -200,7 +200,18 @@ Status Node::Impl::StartStore() {
   CHRONIK_RETURN_IF_ERROR(store_checks.layer ? store->Attach(host::ContractLogStore::Table(), store_checks.layer.get())
                                              : store->Attach(*table, store_plugin->self()));
   CHRONIK_RETURN_IF_ERROR(CheckStore(setup.settings, *store));
-  return StartPlugin(*store_plugin, store->sink(), &store_checks);
+  // Another store may know how to read the files, so this is not refused.
+  const std::string& data_dir = setup.settings.broker.data_dir;
+  const std::string writer = StoreThatWrote(data_dir, identity);
+  if (!writer.empty() && writer != store_plugin->plugin().id) {
+    CHRONIK_LOG(kWarn) << "the data in " << data_dir << " was written by the log store " << writer
+                       << ", but plugins.log_store.plugin is " << store_plugin->plugin().id
+                       << ", which may not see it. Configure the former store, or use an empty data directory";
+  }
+  CHRONIK_RETURN_IF_ERROR(StartPlugin(*store_plugin, store->sink(), &store_checks));
+  // This goes to the disk with the next change of the identity, which a new directory has when it joins or founds.
+  if (store->durable()) identity.log_store = writer.empty() ? store_plugin->plugin().id : writer;
+  return {};
 }
 
 std::string Node::Impl::CheckLevel() const {
@@ -372,6 +383,16 @@ void Node::Impl::Summary() const {
   CHRONIK_LOG(kInfo) << "Kafka: " << Address(s.broker.listen, port);
 }
 
+// The watchdog follows /livez, so systemd restarts a process whose shard hangs.
+void Node::Impl::NotifyReady() {
+  notifier.Send("READY=1\nSTATUS=Serving Kafka clients at " + Address(setup.settings.broker.listen, port));
+  const std::optional<Duration> interval = notifier.watchdog_interval();
+  if (!interval) return;
+  watchdog_timer = tasks.Schedule(*interval, *interval, [this] {
+    if (Health(CHR_HEALTH_LIVE).first) notifier.Send("WATCHDOG=1");
+  });
+}
+
 Node::Node(Setup setup) : impl_(std::make_unique<Impl>(std::move(setup))) {}
 Node::~Node() = default;
 
@@ -384,6 +405,7 @@ Status Node::Start() {
   KeepFreeHeap(n.resources.free_heap_bytes);
   n.StartThreads();
   CHRONIK_RETURN_IF_ERROR(n.StartExporter());
+  n.notifier.Send("STATUS=Recovering the logs");
   CHRONIK_RETURN_IF_ERROR(n.StartStore());
   // The port is taken before the broker starts, as it may be part of what is advertised; clients are accepted after it.
   std::vector<server::Shard*> shards;
@@ -407,6 +429,7 @@ Status Node::Start() {
   n.Announce();
   n.FollowDiscovery();
   CHRONIK_RETURN_IF_ERROR(n.StartAdmin());
+  n.notifier.Send(n.transport ? "STATUS=Waiting for the cluster" : "STATUS=Opening the partitions");
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
@@ -415,6 +438,7 @@ Status Node::Start() {
   n.server->Accept(*n.dispatcher);
   n.phase.store(Impl::Phase::kServing);
   n.Summary();
+  n.NotifyReady();
   return {};
 }
 
@@ -432,6 +456,7 @@ void Node::RequestStop() { Impl::Raise(impl_->stop_event); }
 bool Node::Stop() {
   Impl& n = *impl_;
   n.phase.store(Impl::Phase::kStopping);
+  n.notifier.Send("STOPPING=1\nSTATUS=Handing over and closing the logs");
   const auto deadline = std::chrono::duration_cast<std::chrono::milliseconds>(n.setup.settings.broker.shutdown_timeout);
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);
   if (n.server) n.server->Stop(deadline);

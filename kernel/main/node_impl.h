@@ -32,6 +32,7 @@
 #include "kernel/main/identity.h"
 #include "kernel/main/node.h"
 #include "kernel/main/resources.h"
+#include "kernel/main/service_notifier.h"
 #include "kernel/server/api_dispatcher.h"
 #include "kernel/server/server.h"
 #include "kernel/server/shard.h"
@@ -59,6 +60,7 @@ struct Node::Impl {
     CHRONIK_CHECK(stop_event >= 0 && started_event >= 0) << "eventfd failed";
   }
   ~Impl() {
+    tasks.Cancel(watchdog_timer);
     tasks.Cancel(heartbeat_timer);
     ::close(stop_event);
     ::close(started_event);
@@ -74,6 +76,8 @@ struct Node::Impl {
   std::atomic<bool> retired{false};   // decommissioned
   std::atomic<uint64_t> farewell{0};  // the timer that ends service then
 
+  const ServiceNotifier notifier;
+  uint64_t watchdog_timer = 0;
   host::MetricsRegistry metrics;
   host::TaskPool tasks;
   host::HostServices services;
@@ -140,6 +144,7 @@ struct Node::Impl {
   void Retire();
   bool HandOver();
   void Summary() const;
+  void NotifyReady();
 
   // Runs `call` on the control thread and waits for its result. The broker makes its [control] calls of the transport
   // there from the first hello on, and such calls must not overlap (GEN-7).
