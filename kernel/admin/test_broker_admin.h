@@ -22,6 +22,7 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = "partitions of '" + topic + "'";
     done(partitions);
   }
+  void DescribeGroups(bool, Callback<model::GroupsReport> done) override { done(groups); }
   void TransferLeadership(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
                           Callback<Result<model::LeaderInfo>> done) override {
     asked = topic + "-" + std::to_string(partition.value) + " to " + std::to_string(to.value) + " in " +
@@ -44,6 +45,7 @@ class TestBrokerAdmin final : public broker::Admin {
 
   Status left;
   model::ClusterReport cluster;
+  model::GroupsReport groups;
   Result<std::vector<model::PartitionReport>> partitions = std::vector<model::PartitionReport>();
   Result<model::LeaderInfo> transferred = model::LeaderInfo{NodeId(2), 5};
   std::string asked;

@@ -2,9 +2,11 @@
 // One request on its way through a handler: what was asked, by whom, and the one way to answer.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "kernel/api/services.h"
 #include "kernel/base/bytes.h"
@@ -26,6 +28,7 @@ struct Answer {
   ByteChain frame;
   std::string why;
   std::unique_ptr<ResponseSource> source = {};  // of `frame`, if it can be built again
+  std::vector<int16_t> errors = {};             // the distinct error codes in `frame`, for metrics
 };
 
 // Moved along by its handler; answered exactly once. Dropped without an answer, it closes the connection.
@@ -64,11 +67,20 @@ class Call {
   }
   template <class Response>
   void Reply(const Response& response) {
-    Send(protocol::EncodeResponseFrame(header, response));
+    ReplyInVersion(response, header.api_version);
   }
   template <class Response>
   void ReplyInVersion(const Response& response, int16_t version) {
+    NoteErrors(response);
     Send(protocol::EncodeResponseFrame(header, response, version));
+  }
+  // The other Reply functions call this; ReplyEncoded, NoReply and Close leave it to the handler.
+  template <class Response>
+  void NoteErrors(const Response& response) {
+    auto note = [this](int16_t code) {
+      if (code != 0 && std::find(errors_.begin(), errors_.end(), code) == errors_.end()) errors_.push_back(code);
+    };
+    if constexpr (requires { response.ForEachError(note); }) response.ForEachError(note);
   }
   void ReplyEncoded(ByteChain frame, std::unique_ptr<ResponseSource> source) {
     Send(std::move(frame), std::move(source));
@@ -83,10 +95,12 @@ class Call {
   }
   void Fire(Answer answer) {
     auto sink = std::exchange(sink_, nullptr);
+    answer.errors = std::move(errors_);
     sink(std::move(answer));
   }
 
   AnswerSink sink_;
+  std::vector<int16_t> errors_;
 };
 using CallPtr = std::unique_ptr<Call>;
 

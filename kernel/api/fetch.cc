@@ -165,6 +165,7 @@ void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
     response.node_endpoints = Endpoints<FetchResponse::NodeEndpoint>(*work.call->broker.cluster.image());
   }
   Call& call = *work.call;
+  call.NoteErrors(response);
   ByteChain frame = protocol::EncodeResponseFrame(call.header, response);
   call.ReplyEncoded(std::move(frame), std::make_unique<FetchSource>(call.broker, call.header, std::move(response)));
 }

@@ -65,6 +65,7 @@ void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   }
   if (work.acks == model::Acks::kNone) {
     // The client hears nothing; a closed connection is the only sign that something went wrong, as with Apache Kafka.
+    work.call->NoteErrors(work.response);
     if (failed) return work.call->Close("a Produce request with acks=0 failed");
     return work.call->NoReply();
   }

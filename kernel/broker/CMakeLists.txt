@@ -1,6 +1,6 @@
 # The interfaces that the Kafka API and the admin API use, and BrokerNode, which assembles the layers below.
 chronik_library(chronik_broker
-  SOURCES admin_service.cc broker_node.cc shard_control_plane.cc shard_coordinators.cc shard_data_plane.cc
+  SOURCES admin_service.cc broker_node.cc group_reporter.cc shard_control_plane.cc shard_coordinators.cc shard_data_plane.cc
   PUBLIC chronik_controller chronik_coordinator)
 chronik_alone(membership_test.cc)
 

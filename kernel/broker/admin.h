@@ -30,6 +30,8 @@ class Admin {
   // Of one topic, or of all if it is empty; in the order of names and numbers. kUnknownTopic.
   virtual void DescribePartitions(const std::string& topic,
                                   Callback<Result<std::vector<model::PartitionReport>>> done) = 0;
+  // The consumer groups that this broker coordinates, or those of all brokers. It waits for every local shard.
+  virtual void DescribeGroups(bool of_all_brokers, Callback<model::GroupsReport> done) = 0;
   // Any broker may be asked; the one that leads the partition does it. Answers who leads once it is `to`. kTimedOut: it
   // may still become so.
   virtual void TransferLeadership(const std::string& topic, PartitionId partition, NodeId to,

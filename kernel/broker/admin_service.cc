@@ -21,6 +21,12 @@ void AdminService::DescribePartitions(const std::string& topic,
   });
 }
 
+void AdminService::DescribeGroups(bool of_all_brokers, Callback<model::GroupsReport> done) {
+  executor_.Post([this, of_all_brokers, done = std::move(done)]() mutable {
+    of_all_brokers ? groups_.DescribeAll(std::move(done)) : groups_.DescribeOwn(std::move(done));
+  });
+}
+
 void AdminService::TransferLeadership(const std::string& topic, PartitionId partition, NodeId to,
                                       std::chrono::milliseconds timeout, LeaderCallback done) {
   executor_.Post([=, this, done = std::move(done)]() mutable {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "kernel/broker/admin.h"
+#include "kernel/broker/group_reporter.h"
 #include "kernel/controller/controller.h"
 
 namespace chronik::broker {
@@ -13,13 +14,15 @@ class AdminService final : public Admin {
  public:
   using LeaderCallback = Callback<Result<model::LeaderInfo>>;
 
-  explicit AdminService(controller::Controller& controller)
-      : controller_(controller), executor_(controller.context().executor) {}
+  // `groups` is the router of shard 0.
+  AdminService(controller::Controller& controller, GroupRouter& groups)
+      : controller_(controller), executor_(controller.context().executor), groups_(controller.context(), groups) {}
 
   void DescribeCluster(Callback<model::ClusterReport> done) override;
   void DescribeConfirmedCluster(Callback<model::ClusterReport> done) override;
   void DescribePartitions(const std::string& topic,
                           Callback<Result<std::vector<model::PartitionReport>>> done) override;
+  void DescribeGroups(bool of_all_brokers, Callback<model::GroupsReport> done) override;
   void TransferLeadership(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
                           LeaderCallback done) override;
   void RecoverPartition(const std::string& topic, PartitionId partition, bool accept_loss,
@@ -30,6 +33,7 @@ class AdminService final : public Admin {
  private:
   controller::Controller& controller_;
   Executor& executor_;
+  GroupReporter groups_;
 };
 
 }  // namespace chronik::broker

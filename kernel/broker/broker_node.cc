@@ -50,8 +50,8 @@ struct BrokerNode::Parts {
   partition::PartitionManagers managers;
   controller::Controller controller{settings, environment, partition::ShardMap(shards), managers, metrics};
   coordinator::Coordinators coordinators;
-  AdminService admin{controller};
   std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
+  std::unique_ptr<AdminService> admin;
   Executor& home = *environment.shards.front();
 };
 
@@ -76,6 +76,7 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
                     .random_seed = p.environment.random_seed}));
     p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, shard->id));
   }
+  p.admin = std::make_unique<AdminService>(p.controller, p.interfaces.front()->coordinators);
 }
 
 BrokerNode::~BrokerNode() = default;
@@ -86,7 +87,7 @@ cluster::Links* BrokerNode::links() const {
 
 const model::Settings& BrokerNode::settings() const { return parts_->settings; }
 Broker& BrokerNode::on(ShardId shard) const { return parts_->interfaces[shard.value]->broker; }
-Admin& BrokerNode::admin() const { return parts_->admin; }
+Admin& BrokerNode::admin() const { return *parts_->admin; }
 
 std::vector<Broker> BrokerNode::on_each_shard() const {
   std::vector<Broker> all;

@@ -33,6 +33,8 @@ enum class Method : uint8_t {
   kDescribeQuorum = 6,  // to the leader of __meta
   kWriteMarkers = 7,    // to the leader of partitions, by such a coordinator
   kMetadataEnd = 8,     // to any node, by one that is to recover __meta
+  kHighWatermarks = 9,  // to the leader of partitions, for consumer lag
+  kGroupLags = 10,      // to any node, for the groups that it coordinates
 };
 
 enum class Topic : uint8_t {
@@ -88,7 +90,7 @@ class Calls {
   void Fail(uint64_t id, Error error);
   void Finish(Pending pending, Result<Bytes> answer);
 
-  static constexpr size_t kNumbers = 9;
+  static constexpr size_t kNumbers = 11;
 
   Executor& home_;
   Links& links_;

@@ -132,6 +132,50 @@ void Read(WireReader& in, WriteMarkersResponse& message) {
   }
 }
 
+void Write(WireWriter& out, const HighWatermarksRequest& message) { PutIds(out, message.groups); }
+void Read(WireReader& in, HighWatermarksRequest& message) { TakeIds(in, message.groups); }
+
+void Write(WireWriter& out, const HighWatermarksResponse& message) {
+  out.PutVarint(message.offsets.size());
+  for (const auto& [group, offset] : message.offsets) {
+    out.PutVarint(group.value);
+    out.PutVarint(static_cast<uint64_t>(offset.value));
+  }
+}
+
+void Read(WireReader& in, HighWatermarksResponse& message) {
+  for (size_t left = TakeLength(in); left > 0; --left) {
+    const GroupId group(in.TakeVarint());
+    message.offsets[group] = Offset(static_cast<int64_t>(TakeAtMost(in, INT64_MAX)));
+  }
+}
+
+void Write(WireWriter& out, const model::GroupsReport& message) {
+  out.PutVarint(message.complete ? 1 : 0);
+  out.PutVarint(message.groups.size());
+  for (const model::GroupReport& group : message.groups) {
+    for (const std::string* text : {&group.id, &group.type, &group.state}) out.Put(*text);
+    out.PutVarint(group.coordinator.value);
+    out.PutVarint(group.topics.size());
+    for (const model::TopicLag& lag : group.topics) {
+      out.Put(lag.topic);
+      out.PutVarint(lag.records);
+      out.PutVarint(lag.complete ? 1 : 0);
+    }
+  }
+}
+
+void Read(WireReader& in, model::GroupsReport& message) {
+  message.complete = in.TakeVarint() != 0;
+  for (size_t groups = TakeLength(in); groups > 0 && in.ok(); --groups) {
+    model::GroupReport& group = message.groups.emplace_back();
+    for (std::string* text : {&group.id, &group.type, &group.state}) *text = in.TakeString(kNameBytesMax);
+    group.coordinator = NodeId(in.TakeVarint());
+    for (size_t topics = TakeLength(in); topics > 0 && in.ok(); --topics)
+      group.topics.push_back({in.TakeString(kNameBytesMax), in.TakeVarint(), in.TakeVarint() != 0});
+  }
+}
+
 void Write(WireWriter& out, const ClaimsNotice& message) {
   out.Put(static_cast<uint8_t>(message.kind));
   out.Put(message.sequence);

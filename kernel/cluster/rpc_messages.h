@@ -52,6 +52,15 @@ struct WriteMarkersResponse {
   std::vector<std::optional<Error>> errors;
 };
 
+struct HighWatermarksRequest {
+  std::vector<GroupId> groups;
+};
+
+// Of those groups that the node leads.
+struct HighWatermarksResponse {
+  std::map<GroupId, Offset> offsets;
+};
+
 struct ClaimsNotice {
   enum class Kind : uint8_t {
     kDelta = 0,    // with claims, the next sequence number; without, the last one again
@@ -96,11 +105,14 @@ CHRONIK_RPC_MESSAGE(TransferRequest);
 CHRONIK_RPC_MESSAGE(LogEnd);
 CHRONIK_RPC_MESSAGE(WriteMarkersRequest);
 CHRONIK_RPC_MESSAGE(WriteMarkersResponse);
+CHRONIK_RPC_MESSAGE(HighWatermarksRequest);
+CHRONIK_RPC_MESSAGE(HighWatermarksResponse);
 CHRONIK_RPC_MESSAGE(ClaimsNotice);
 CHRONIK_RPC_MESSAGE(LeadersNotice);
 CHRONIK_RPC_MESSAGE(InSyncNotice);
 CHRONIK_RPC_MESSAGE(RetiredNotice);
 CHRONIK_RPC_MESSAGE(ClusterIdNotice);
+CHRONIK_RPC_MESSAGE(model::GroupsReport);
 CHRONIK_RPC_MESSAGE(model::JoinRequest);
 CHRONIK_RPC_MESSAGE(model::JoinResponse);
 CHRONIK_RPC_MESSAGE(model::LeaderInfo);

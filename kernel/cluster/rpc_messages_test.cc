@@ -40,6 +40,13 @@ TEST(RpcMessages, Metadata) {
   ExpectBytes(RetiredNotice{7}, "07");
 }
 
+TEST(RpcMessages, ConsumerLag) {
+  ExpectBytes(HighWatermarksRequest{{GroupId(2), GroupId(300)}}, "02 02 ac02");
+  ExpectBytes(HighWatermarksResponse{{{GroupId(2), Offset(300)}}}, "01 02 ac02");
+  ExpectBytes(model::GroupsReport{{{"g", "c", "E", NodeId(3), {{"t", 5, false}}}}, true},
+              "01 01 0100000067 0100000063 0100000045 03 01 0100000074 05 00");
+}
+
 TEST(RpcMessages, Join) {
   using Standing = model::JoinResponse::Standing;
   ExpectBytes(model::JoinRequest{1, "h", 9092, "r", "a"}, "0100000000000000 0100000068 8423 0100000072 0100000061");

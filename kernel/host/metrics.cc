@@ -87,8 +87,8 @@ MetricsRegistry::MetricsRegistry() {
 
 // Where the metric of this name and these labels is or belongs; counted already. Called under the lock.
 Result<std::shared_ptr<Metric>*> MetricsRegistry::Slot(MetricKind kind, const std::string& name,
-                                                       const std::string& unit, const std::string& help,
-                                                       Labels labels) {
+                                                       const std::string& unit, const std::string& help, Labels labels,
+                                                       size_t& count) {
   if (!IsName(name)) return Invalid("'" + name + "' is no metric name: [a-z_][a-z0-9_]*");
   if (unit.size() > kTextMax || help.size() > kTextMax) return Invalid("metric '" + name + "': its help is too long");
   std::sort(labels.begin(), labels.end());
@@ -102,11 +102,11 @@ Result<std::shared_ptr<Metric>*> MetricsRegistry::Slot(MetricKind kind, const st
     if (const auto found = family->second.series.find(labels); found != family->second.series.end())
       return &found->second;
   }
-  if (series_count_ >= kSeriesMax) {
+  if (count >= kSeriesMax) {
     return Error{ErrorCode::kOverloaded, "metric '" + name + "': there are " + std::to_string(kSeriesMax) +
                                              " series already; use labels with fewer values"};
   }
-  ++series_count_;
+  ++count;
   auto& series = families_.try_emplace(name, Family{kind, unit, help, {}}).first->second.series;
   return &series.emplace(std::move(labels), nullptr).first->second;
 }
@@ -114,7 +114,7 @@ Result<std::shared_ptr<Metric>*> MetricsRegistry::Slot(MetricKind kind, const st
 Result<Metric*> MetricsRegistry::Define(MetricKind kind, const std::string& name, const std::string& unit,
                                         const std::string& help, Labels labels) {
   const std::scoped_lock lock(mutex_);
-  const auto slot = Slot(kind, name, unit, help, labels);
+  const auto slot = Slot(kind, name, unit, help, labels, series_count_);
   if (!slot.ok()) return slot.error();
   std::shared_ptr<Metric>& metric = **slot;
   if (metric == nullptr) {
@@ -152,14 +152,24 @@ Metric& MetricsRegistry::Histogram(const std::string& name, const std::string& u
 
 ComputedGauge MetricsRegistry::GaugeFrom(const std::string& name, const std::string& help, Labels labels,
                                          UniqueFunction<double()> read) {
+  return Compute(MetricKind::kGauge, name, help, std::move(labels), std::move(read));
+}
+
+ComputedGauge MetricsRegistry::CounterFrom(const std::string& name, const std::string& help, Labels labels,
+                                           UniqueFunction<double()> read) {
+  return Compute(MetricKind::kCounter, name, help, std::move(labels), std::move(read));
+}
+
+ComputedGauge MetricsRegistry::Compute(MetricKind kind, const std::string& name, const std::string& help, Labels labels,
+                                       UniqueFunction<double()> read) {
   std::sort(labels.begin(), labels.end());
-  auto metric = std::make_shared<Metric>(MetricKind::kGauge, "", labels);
+  auto metric = std::make_shared<Metric>(kind, "", labels);
   metric->reader_ = std::make_unique<Metric::Reader>();
   metric->reader_->read = std::move(read);
   std::shared_ptr<Metric> replaced;
   {
     const std::scoped_lock lock(mutex_);
-    const auto slot = Slot(MetricKind::kGauge, name, "", help, std::move(labels));
+    const auto slot = Slot(kind, name, "", help, std::move(labels), CountOfComputed(kind));
     if (!slot.ok() || (**slot != nullptr && (**slot)->reader_ == nullptr)) {
       CHRONIK_LOG(kError) << "a metric is not exported: "
                           << (slot.ok() ? "'" + name + "' is defined already, as a stored gauge"
@@ -181,7 +191,7 @@ void MetricsRegistry::DropGauge(const std::string& name, const Metric& gauge) {
     const auto found = series.find(gauge.labels_);
     if (found != series.end() && found->second.get() == &gauge) {
       series.erase(found);
-      --series_count_;
+      --CountOfComputed(gauge.kind_);
     }
   }
   gauge.reader_->Stop();
@@ -227,6 +237,34 @@ void MetricsRegistry::Visit(const chr_metrics_visitor& visitor) {
         sample.counts = counts.data();
         sample.bucket_count = metric->bounds_->size();
       }
+      visitor.sample(visitor.ctx, &sample);
+    }
+  }
+  VisitCollected(visitor);
+}
+
+void MetricsRegistry::SetCollector(UniqueFunction<std::vector<GaugeFamily>()> collect) {
+  const std::scoped_lock lock(collector_mutex_);
+  collector_ = std::move(collect);
+}
+
+void MetricsRegistry::VisitCollected(const chr_metrics_visitor& visitor) {
+  std::vector<GaugeFamily> families;
+  {
+    const std::scoped_lock lock(collector_mutex_);
+    if (collector_) families = collector_();
+  }
+  {
+    const std::scoped_lock lock(mutex_);  // a plugin may have taken a name, and a family must appear once
+    std::erase_if(families, [this](const GaugeFamily& f) { return f.series.empty() || families_.contains(f.name); });
+  }
+  std::vector<chr_label> labels;
+  for (const GaugeFamily& family : families) {
+    visitor.family(visitor.ctx, CHR_METRIC_GAUGE, View(family.name), chr_str{"", 0}, View(family.help));
+    for (const auto& [names, value] : family.series) {
+      labels.clear();
+      for (const auto& [label, text] : names) labels.push_back({View(label), View(text)});
+      const chr_sample sample{labels.data(), labels.size(), value, nullptr, nullptr, 0};
       visitor.sample(visitor.ctx, &sample);
     }
   }

@@ -71,9 +71,17 @@ class Metric {
 // Keeps a gauge that MetricsRegistry::GaugeFrom made.
 using ComputedGauge = std::shared_ptr<const Metric>;
 
+// Gauges that are made anew for each visit.
+struct GaugeFamily {
+  std::string name;
+  std::string help;
+  std::vector<std::pair<Labels, double>> series;
+};
+
 // Thread-safe. Outlives everybody who holds a Metric or the source.
 class MetricsRegistry {
  public:
+  // Of computed gauges, and again of all others: the series of many partitions must not crowd out the rest.
   static constexpr size_t kSeriesMax = 50000;
 
   MetricsRegistry();
@@ -96,6 +104,11 @@ class MetricsRegistry {
   // once that is dropped, `read` neither runs nor will run.
   [[nodiscard]] ComputedGauge GaugeFrom(const std::string& name, const std::string& help, Labels labels,
                                         UniqueFunction<double()> read);
+  // The same for a counter.
+  [[nodiscard]] ComputedGauge CounterFrom(const std::string& name, const std::string& help, Labels labels,
+                                          UniqueFunction<double()> read);
+  // `collect` adds families at the end of each visit, on the visiting thread, one call at a time. Null removes it.
+  void SetCollector(UniqueFunction<std::vector<GaugeFamily>()> collect);
 
   // Families in order of name, each with its series in order of labels; no lock is held while the visitor runs. A
   // histogram's counts belong together; its sum may already hold an observation that they do not.
@@ -119,7 +132,11 @@ class MetricsRegistry {
   Metric& DefineOwn(MetricKind kind, const std::string& name, const std::string& unit, const std::string& help,
                     Labels labels);
   Result<std::shared_ptr<Metric>*> Slot(MetricKind kind, const std::string& name, const std::string& unit,
-                                        const std::string& help, Labels labels);
+                                        const std::string& help, Labels labels, size_t& count);
+  ComputedGauge Compute(MetricKind kind, const std::string& name, const std::string& help, Labels labels,
+                        UniqueFunction<double()> read);
+  size_t& CountOfComputed(MetricKind kind) { return kind == MetricKind::kGauge ? computed_gauges_ : series_count_; }
+  void VisitCollected(const chr_metrics_visitor& visitor);
   void DropGauge(const std::string& name, const Metric& gauge);
   static chr_status VisitAbi(void* ctx, const chr_metrics_visitor* visitor) noexcept;
   static int32_t HealthAbi(void* ctx, int32_t which, char* json, size_t cap) noexcept;
@@ -127,7 +144,10 @@ class MetricsRegistry {
   std::mutex mutex_;
   std::map<std::string, Family> families_;
   size_t series_count_ = 0;
+  size_t computed_gauges_ = 0;
   std::map<std::string, std::unique_ptr<Metric>> unexported_;  // by name: their labels may be without end
+  std::mutex collector_mutex_;
+  UniqueFunction<std::vector<GaugeFamily>()> collector_;
   std::mutex health_mutex_;
   Health health_;
   chr_metrics_source source_{};

@@ -118,6 +118,18 @@ TEST(Metrics, SeriesAreBounded) {
   EXPECT_EQ(Visited(registry.source()).samples.size(), MetricsRegistry::kSeriesMax);
 }
 
+TEST(Metrics, ComputedGaugesDoNotCrowdOutOtherSeries) {
+  MetricsRegistry registry;
+  std::vector<ComputedGauge> gauges;
+  for (size_t i = 0; i < MetricsRegistry::kSeriesMax; ++i)
+    gauges.push_back(registry.GaugeFrom("g", "", {{"i", std::to_string(i)}}, [] { return 1.0; }));
+  EXPECT_TRUE(registry.Define(MetricKind::kCounter, "errors_total", "", "").ok());
+  const ComputedGauge counter = registry.CounterFrom("bytes_total", "", {}, [] { return 2.0; });
+  registry.SetCollector(
+      [] { return std::vector<GaugeFamily>{{"collected", "", {{{}, 3.0}}}, {"g", "", {{{}, 4.0}}}}; });
+  EXPECT_EQ(Visited(registry.source()).samples.size(), MetricsRegistry::kSeriesMax + 3);
+}
+
 TEST(Metrics, CountersIgnoreWhatWouldMakeThemFall) {
   MetricsRegistry registry;
   Metric& counter = registry.Counter("c_total", "");

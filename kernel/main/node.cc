@@ -428,13 +428,14 @@ Status Node::Start() {
   CHRONIK_RETURN_IF_ERROR(n.OnControlThread([&n] { return n.StartTransport(); }));
   n.Announce();
   n.FollowDiscovery();
+  n.PublishStatus();
   CHRONIK_RETURN_IF_ERROR(n.StartAdmin());
   n.notifier.Send(n.transport ? "STATUS=Waiting for the cluster" : "STATUS=Opening the partitions");
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
   n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), clocks, &RandomValue<uint32_t>);
-  n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api);
+  n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);
   n.server->Accept(*n.dispatcher);
   n.phase.store(Impl::Phase::kServing);
   n.Summary();
@@ -460,6 +461,7 @@ bool Node::Stop() {
   const auto deadline = std::chrono::duration_cast<std::chrono::milliseconds>(n.setup.settings.broker.shutdown_timeout);
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);
   if (n.server) n.server->Stop(deadline);
+  n.WithdrawStatus();
   if (n.admin) n.admin->Stop();
   if (n.discovery) n.StopDiscovery();
   if (n.broker) {

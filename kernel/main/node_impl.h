@@ -139,6 +139,8 @@ struct Node::Impl {
   void FollowDiscovery();
   void StopDiscovery();
   Status StartTransport();
+  void PublishStatus();
+  void WithdrawStatus();
   Status StartAdmin();
   Result<bool> StartBroker();
   void Retire();

@@ -119,4 +119,26 @@ struct PartitionReport {
   std::map<NodeId, ReplicaFault> remote_faults;
 };
 
+struct TopicLag {
+  std::string topic;
+  uint64_t records = 0;  // summed over the partitions with a committed offset and a leader
+  bool complete = true;  // false if a partition's leader did not tell its high watermark
+  friend bool operator==(const TopicLag&, const TopicLag&) = default;
+};
+
+struct GroupReport {
+  std::string id;
+  std::string type;
+  std::string state;
+  NodeId coordinator;
+  std::vector<TopicLag> topics;  // ascending by name
+  friend bool operator==(const GroupReport&, const GroupReport&) = default;
+};
+
+struct GroupsReport {
+  std::vector<GroupReport> groups;  // ascending by id
+  bool complete = true;             // false if a coordinator is missing, or has more groups than it reports
+  friend bool operator==(const GroupsReport&, const GroupsReport&) = default;
+};
+
 }  // namespace chronik::model

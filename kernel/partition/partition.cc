@@ -212,6 +212,8 @@ void Partition::Append(Bytes records, const records::BatchInfo& info, model::Ack
   }
   producers_end_ = base_offset + info.record_count;
   writes_.OnAppended(bytes);
+  traffic().produced_bytes += bytes;
+  traffic().produced_records += static_cast<uint64_t>(info.record_count);
 }
 
 void Partition::Receive(replica::PeerMessage message) {
@@ -409,7 +411,7 @@ void Partition::Apply(const log::Entry& entry) {
 }
 
 void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
-  metrics_.OnSnapshotInstalled(bytes, took);
+  metrics_.OnSnapshotInstalled(topic_, ref_.partition, bytes, took);
   compaction_.StartOver();
 }
 
@@ -470,7 +472,7 @@ void Partition::OnSoftState(const raft::SoftState& state) {
 
 void Partition::OnReady() {
   const auto since = std::exchange(leaderless_since_, std::nullopt);
-  metrics_.OnElected(since ? std::optional<Duration>(executor_.Now() - *since) : std::nullopt);
+  metrics_.OnElected(topic_, ref_.partition, since ? std::optional<Duration>(executor_.Now() - *since) : std::nullopt);
   if (!led_metrics_) led_metrics_ = std::make_unique<LedPartitionMetrics>(metrics_, topic_, ref_.partition);
   in_sync_.Begin(executor_.Now(), replica_.raft()->commit_index());
   move_progress_.Restart(executor_.Now());

@@ -134,6 +134,7 @@ class Partition final : public replica::StateMachine {
   void OnTicked() override;
   void OnSnapshotInstalled(uint64_t bytes, Duration took) override;
   void OnRoundTrip(Duration took) override { metrics_.OnRoundTrip(took); }
+  void OnAppendFailed(bool rejected) override { metrics_.OnAppendFailed(rejected); }
 
  private:
   // Committed, and waits for more voters than a majority (min.insync.replicas).
@@ -204,6 +205,7 @@ class Partition final : public replica::StateMachine {
   void CutOffBefore(LogIndex first, Offset start);
   model::LeaderInfo leader() const;
   void WakeAllWatchers();
+  TopicTraffic& traffic() const { return *(traffic_ ? traffic_ : traffic_ = metrics_.traffic().Of(topic_)); }
 
   Executor& executor_;
   PartitionEvents& events_;
@@ -212,6 +214,7 @@ class Partition final : public replica::StateMachine {
   const replica::TickSchedule& ticks_;
   const log::TailCache& cache_;
   std::unique_ptr<LedPartitionMetrics> led_metrics_;  // while it leads
+  mutable std::shared_ptr<TopicTraffic> traffic_;     // from the first client on, so that idle topics have no series
   std::optional<Instant> leaderless_since_;
   const model::PartitionRef ref_;
   const std::string topic_;

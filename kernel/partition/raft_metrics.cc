@@ -7,6 +7,8 @@
 namespace chronik::partition {
 namespace {
 
+constexpr const char* kElections = "chronik_raft_election_count";
+constexpr const char* kSnapshots = "chronik_raft_snapshot_count";
 constexpr const char* kRpcLatency = "chronik_raft_rpc_latency_ms";
 constexpr const char* kRpcErrors = "chronik_raft_rpc_errors_total";
 constexpr const char* kRpcErrorsHelp = "Requests to other nodes that failed, and frames that were not sent";
@@ -22,6 +24,8 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kWriteMarkersV1:
     case cluster::Method::kWriteMarkers: return "write_markers";
     case cluster::Method::kMetadataEnd: return "metadata_end";
+    case cluster::Method::kHighWatermarks: return "high_watermarks";
+    case cluster::Method::kGroupLags: return "group_lags";
   }
   return "unknown";
 }
@@ -41,17 +45,20 @@ RaftMetrics::RaftMetrics(host::MetricsRegistry* registry, NodeId self)
     : own_(registry == nullptr ? std::make_unique<host::MetricsRegistry>() : nullptr),
       registry_(registry == nullptr ? *own_ : *registry),
       node_{{"node_id", std::to_string(self.value)}},
-      elections_(registry_.Counter("chronik_raft_election_count", "Elections that this node won", node_)),
+      elections_(registry_.Counter(kElections, "Elections that this node won", node_)),
       election_latency_(registry_.Histogram("chronik_raft_election_latency_ms", "ms",
                                             "From when this replica knew no leader until it led and could serve",
                                             node_)),
       commit_latency_(registry_.Histogram("chronik_raft_commit_latency_ms", "ms",
                                           "From a produce request's append until a majority had it on disk")),
-      snapshots_(registry_.Counter("chronik_raft_snapshot_count", "Snapshots pulled from other nodes and installed")),
+      snapshots_(registry_.Counter(kSnapshots, "Snapshots pulled from other nodes and installed")),
       snapshot_bytes_(registry_.Histogram("chronik_raft_snapshot_size_bytes", "bytes", "Their sizes")),
       snapshot_latency_(registry_.Histogram("chronik_raft_snapshot_apply_latency_ms", "ms",
                                             "From when one was here until it was durable and in place")),
-      append_latency_(registry_.Histogram(kRpcLatency, "ms", kRpcLatencyHelp, {{"rpc", "append_entries"}})) {
+      append_latency_(registry_.Histogram(kRpcLatency, "ms", kRpcLatencyHelp, {{"rpc", "append_entries"}})),
+      appends_rejected_(
+          registry_.Counter(kRpcErrors, kRpcErrorsHelp, {{"rpc", "AppendEntries"}, {"error", "rejected"}})),
+      appends_lost_(registry_.Counter(kRpcErrors, kRpcErrorsHelp, {{"rpc", "AppendEntries"}, {"error", "timeout"}})) {
   for (size_t lane = 0; lane < dropped_.size(); ++lane) {
     for (const bool full : {false, true}) {
       dropped_[lane][full ? 1 : 0] = &registry_.Counter(
@@ -66,15 +73,34 @@ RaftMetrics::RaftMetrics(host::MetricsRegistry* registry, NodeId self)
       [state = state_] { return static_cast<double>(state->held.load() - state->led.load()); });
 }
 
-void RaftMetrics::OnElected(std::optional<Duration> without_leader) {
-  elections_.Increment();
-  if (without_leader) election_latency_.Observe(Milliseconds(*without_leader));
+host::Labels RaftMetrics::LabelsOf(std::set<host::Labels>& known, const std::string& topic, PartitionId partition) {
+  host::Labels labels{{"topic", topic}, {"partition", std::to_string(partition.value)}};
+  const std::scoped_lock lock(labels_mutex_);
+  if (known.size() < kLabelledPartitionsMax) known.insert(labels);
+  return known.contains(labels) ? labels : host::Labels{};
 }
 
-void RaftMetrics::OnSnapshotInstalled(uint64_t bytes, Duration took) {
-  snapshots_.Increment();
+void RaftMetrics::OnElected(const std::string& topic, PartitionId partition, std::optional<Duration> without_leader) {
+  if (without_leader) election_latency_.Observe(Milliseconds(*without_leader));
+  host::Labels labels = LabelsOf(elected_, topic, partition);
+  if (labels.empty()) return elections_.Increment();
+  labels.push_back(node_.front());
+  registry_.Counter(kElections, "", labels).Increment();
+  if (!without_leader) return;
+  registry_.Gauge("chronik_raft_last_election_latency_ms", "Duration of the last election that this node won", labels)
+      .Set(Milliseconds(*without_leader));
+}
+
+void RaftMetrics::OnSnapshotInstalled(const std::string& topic, PartitionId partition, uint64_t bytes, Duration took) {
   snapshot_bytes_.Observe(static_cast<double>(bytes));
   snapshot_latency_.Observe(Milliseconds(took));
+  const host::Labels labels = LabelsOf(restored_, topic, partition);
+  if (labels.empty()) return snapshots_.Increment();
+  registry_.Counter(kSnapshots, "", labels).Increment();
+  registry_.Gauge("chronik_raft_last_snapshot_size_bytes", "Size of the last installed snapshot", labels)
+      .Set(static_cast<double>(bytes));
+  registry_.Gauge("chronik_raft_last_snapshot_apply_latency_ms", "Time to install the last snapshot", labels)
+      .Set(Milliseconds(took));
 }
 
 void RaftMetrics::OnCall(cluster::Method method, Duration took, const std::optional<Error>& error) {

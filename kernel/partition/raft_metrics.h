@@ -8,7 +8,9 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,27 +20,35 @@
 #include "kernel/cluster/calls.h"
 #include "kernel/cluster/links.h"
 #include "kernel/host/metrics.h"
+#include "kernel/partition/topic_traffic.h"
 #include "kernel/raft/raft.h"
 
 namespace chronik::partition {
 
 class RaftMetrics {
  public:
+  // Elections, and likewise snapshots, of further partitions are counted in the series without these labels. A series
+  // is never dropped, so that sums do not fall.
+  static constexpr size_t kLabelledPartitionsMax = 1000;
+
   // registry null: counted, and exported nowhere. Else it outlives this.
   RaftMetrics(host::MetricsRegistry* registry, NodeId self);
   RaftMetrics(const RaftMetrics&) = delete;
   RaftMetrics& operator=(const RaftMetrics&) = delete;
 
   // Any thread.
-  void OnElected(std::optional<Duration> without_leader);  // this node leads a group now
+  // This node leads the partition now.
+  void OnElected(const std::string& topic, PartitionId partition, std::optional<Duration> without_leader);
   void OnCommitted(Duration took) { commit_latency_.Observe(Milliseconds(took)); }
-  void OnSnapshotInstalled(uint64_t bytes, Duration took);
+  void OnSnapshotInstalled(const std::string& topic, PartitionId partition, uint64_t bytes, Duration took);
+  void OnAppendFailed(bool rejected) { (rejected ? appends_rejected_ : appends_lost_).Increment(); }
   void OnRoundTrip(Duration took) { append_latency_.Observe(Milliseconds(took)); }
   void OnCall(cluster::Method method, Duration took, const std::optional<Error>& error);
   void OnDropped(cluster::Lane lane, ErrorCode error);
   std::atomic<int64_t>& held() { return state_->held; }  // partitions with a replica here
   std::atomic<int64_t>& led() { return state_->led; }    // of those: led from here
 
+  TopicTrafficTable& traffic() { return traffic_; }
   host::MetricsRegistry& registry() { return registry_; }
   static double Milliseconds(Duration time) { return std::chrono::duration<double, std::milli>(time).count(); }
 
@@ -47,6 +57,9 @@ class RaftMetrics {
     std::atomic<int64_t> held{0};
     std::atomic<int64_t> led{0};
   };
+
+  // Empty if `known` is full and lacks the partition.
+  host::Labels LabelsOf(std::set<host::Labels>& known, const std::string& topic, PartitionId partition);
 
   std::unique_ptr<host::MetricsRegistry> own_;
   host::MetricsRegistry& registry_;
@@ -59,6 +72,12 @@ class RaftMetrics {
   host::Metric& snapshot_bytes_;
   host::Metric& snapshot_latency_;
   host::Metric& append_latency_;
+  host::Metric& appends_rejected_;
+  host::Metric& appends_lost_;
+  TopicTrafficTable traffic_{registry_};
+  std::mutex labels_mutex_;
+  std::set<host::Labels> elected_;
+  std::set<host::Labels> restored_;
   // [lane][the queue was full]: a dead peer drops every frame, so nothing is looked up then.
   std::array<std::array<host::Metric*, 2>, CHR_LANE_COUNT> dropped_{};
   host::ComputedGauge leaders_;

@@ -21,12 +21,32 @@ def declare_members(out, message, struct):
         out.add(f"{member_type(message, field)} {field.name}{member_default(message, field)};")
 
 
+def has_errors(struct):
+    return any(f.name.endswith("error_code") or (f.struct is not None and has_errors(f.struct)) for f in struct.fields)
+
+
+def define_for_each_error(out, struct):
+    """ForEachError(visit) calls visit with the value of every error code field, those of nested structs included."""
+    out.add("template <class Visit>")
+    out.open("void ForEachError(Visit& visit) const")
+    for field in struct.fields:
+        if field.name.endswith("error_code"):
+            out.add(f"visit({field.name});")
+        elif field.struct is not None and has_errors(field.struct):
+            present, value = (f"if ({field.name}) ", f"(*{field.name})") if field.nullable else ("", field.name)
+            out.add(present + (f"for (const auto& element : {value}) element" if field.is_array else value) +
+                    ".ForEachError(visit);")
+    out.close()
+
+
 def declare_struct(out, message, struct):
     out.open(f"struct {struct.name}")
     declare_members(out, message, struct)
     out.add()
     out.add("void Decode(Reader& reader, int16_t version);")
     out.add("void Encode(Writer& writer, int16_t version) const;")
+    if has_errors(struct):
+        define_for_each_error(out, struct)
     out.add(f"friend bool operator==(const {struct.name}&, const {struct.name}&) = default;")
     out.close("};")
 
@@ -48,6 +68,8 @@ def declare_message(out, message):
     out.add()
     out.add("Status Decode(Reader& reader, int16_t version);")
     out.add("void Encode(Writer& writer, int16_t version) const;")
+    if has_errors(message.root):
+        define_for_each_error(out, message.root)
     out.add(f"friend bool operator==(const {message.name}&, const {message.name}&) = default;")
     out.close("};")
 

@@ -45,12 +45,15 @@ void Replica::SendEntries(RaftMessage out) {
   constexpr std::chrono::seconds kGivenUp{10};  // the request or its answer was lost
   const Instant now = executor_.Now();
   const ReplicaId to = out.message.to;
-  if ((!watched_ || now - watched_->sent > kGivenUp) && !out.entries.empty())
+  if ((!watched_ || now - watched_->sent > kGivenUp) && !out.entries.empty()) {
+    if (watched_) machine_.OnAppendFailed(false);
     watched_ = Watched{to, out.entries.back().meta.index, now};
+  }
   Send(to, std::move(out));
 }
 
 void Replica::NoteRoundTrip(ReplicaId from, const raft::AppendResponse& response) {
+  if (response.rejected) machine_.OnAppendFailed(true);
   if (!watched_ || watched_->peer != from || response.rejected || response.match < watched_->through) return;
   machine_.OnRoundTrip(executor_.Now() - watched_->sent);
   watched_.reset();

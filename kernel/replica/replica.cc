@@ -426,6 +426,7 @@ void Replica::OnStepped(const std::optional<raft::SoftState>& soft_state, bool c
   if (soft_state) {
     ready_ = false;
     machine_.OnPendingLost();
+    if (soft_state->role != raft::Role::kLeader) watched_.reset();
     machine_.OnSoftState(*soft_state);
   }
   if (committed || soft_state) ApplyCommitted();

@@ -43,6 +43,8 @@ class StateMachine {
   // For metrics only: a follower acknowledged entries so long after they were sent. A sample: one request at a time is
   // watched.
   virtual void OnRoundTrip(Duration /*took*/) {}
+  // For metrics only: a follower rejected entries, or did not answer the watched request.
+  virtual void OnAppendFailed(bool /*rejected*/) {}
 };
 
 }  // namespace chronik::replica

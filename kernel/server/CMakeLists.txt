@@ -1,6 +1,6 @@
 # Shard threads, the Kafka listener and its connections.
 chronik_library(chronik_server
-  SOURCES asio_impl.cc connection.cc evictable_write.cc round_trip.cc server.cc server_state.cc shard.cc
+  SOURCES asio_impl.cc connection.cc evictable_write.cc request_metrics.cc round_trip.cc server.cc server_state.cc shard.cc
   PUBLIC chronik_base chronik_host chronik_api
   PRIVATE Boost::boost)
 chronik_alone(round_trip.cc)

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/admin/cluster_metrics.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+
+#include "kernel/base/printable.h"
+
+namespace chronik::admin {
+namespace {
+
+host::GaugeFamily Single(const char* name, const char* help, auto value) {
+  return {name, help, {{{}, static_cast<double>(value)}}};
+}
+
+host::GaugeFamily LagOfGroups(const model::GroupsReport& report) {
+  std::map<host::Labels, double> lags;  // ids that were shortened or escaped may coincide
+  for (const model::GroupReport& group : report.groups) {
+    for (const model::TopicLag& lag : group.topics)
+      lags[{{"group", Printable(group.id)}, {"topic", lag.topic}}] += static_cast<double>(lag.records);
+  }
+  host::GaugeFamily family{"chronik_consumer_group_lag",
+                           "Records between the group's committed offsets and the high watermarks",
+                           {lags.begin(), lags.end()}};
+  std::ranges::stable_sort(family.series, std::greater{}, [](const auto& series) { return series.second; });
+  family.series.resize(std::min(family.series.size(), kLagSeriesMax));
+  return family;
+}
+
+}  // namespace
+
+std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
+  std::map<std::string, size_t> kinds;
+  for (const Reason& reason : status.reasons) ++kinds[reason.kind];
+  host::GaugeFamily reasons{"chronik_cluster_health_reasons", "Reasons why the cluster is unhealthy, by kind", {}};
+  for (const auto& [kind, count] : kinds) reasons.series.push_back({{{"kind", kind}}, static_cast<double>(count)});
+  std::set<TopicId> topics;
+  for (const model::PartitionReport& partition : status.partitions) topics.insert(partition.topic_id);
+  const std::vector<model::MemberReport>& members = status.cluster.members;
+  return {
+      Single("chronik_cluster_healthy", "1 if this node sees nothing wrong", status.reasons.empty()),
+      std::move(reasons),
+      Single("chronik_cluster_brokers", "Members of the cluster", members.size()),
+      Single("chronik_cluster_live_brokers", "Members that are connected to this node, itself included",
+             std::ranges::count_if(members, &model::MemberReport::alive)),
+      Single("chronik_cluster_metadata_has_leader", "1 if this node knows a leader of the metadata",
+             status.cluster.metadata_leader != NodeId(0)),
+      Single("chronik_cluster_topics", "Topics, internal ones included", topics.size()),
+      Single("chronik_cluster_partitions", "Partitions of all topics", status.partitions.size()),
+      Single("chronik_cluster_offline_partitions", "Partitions without a live leader",
+             kinds["offline"] + kinds["leaderless"]),
+      Single("chronik_cluster_under_replicated_partitions",
+             "Partitions with a leader and a replica that is not in sync",
+             kinds["under_replicated"] + kinds["under_min_isr"]),
+      Single("chronik_cluster_under_min_isr_partitions",
+             "Partitions with fewer in-sync replicas than min.insync.replicas", kinds["under_min_isr"]),
+      Single("chronik_consumer_groups", "Groups that this node coordinates", status.groups.groups.size()),
+      LagOfGroups(status.groups),
+  };
+}
+
+}  // namespace chronik::admin

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reports consumer groups with their lag. A coordinator has the committed offsets, and asks the partitions' leaders for
+// their high watermarks. Shard 0 only.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "kernel/broker/group_router.h"
+#include "kernel/controller/context.h"
+#include "kernel/model/reports.h"
+
+namespace chronik::broker {
+
+class GroupReporter {
+ public:
+  // Bounds the work for a report and its size. A node with more groups reports the first ones by id.
+  static constexpr size_t kGroupsPerNodeMax = 2000;
+
+  // `router` is that of shard 0.
+  GroupReporter(controller::Context& context, GroupRouter& router);
+
+  // The groups that this node coordinates.
+  void DescribeOwn(Callback<model::GroupsReport> done);
+  // Those of all connected nodes.
+  void DescribeAll(Callback<model::GroupsReport> done);
+
+ private:
+  using Watermarks = std::map<GroupId, Offset>;
+
+  void AddLag(model::GroupsReport report, const std::vector<groups::Response>& offsets,
+              Callback<model::GroupsReport> done);
+  void AskLeaders(const std::map<NodeId, std::vector<GroupId>>& by_leader, Callback<Watermarks> done);
+  void ReadWatermarks(const std::vector<GroupId>& groups, Callback<Watermarks> done);
+
+  controller::Context& context_;
+  GroupRouter& router_;
+};
+
+}  // namespace chronik::broker

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Connects the broker's reports to the HTTP listener.
+#include "kernel/admin/cluster_metrics.h"
+#include "kernel/main/node_impl.h"
+
+namespace chronik::main {
+
+// Before the broker starts, so that a node that waits for its cluster shows why.
+void Node::Impl::PublishStatus() {
+  const auto for_metrics = std::make_shared<admin::StatusSource>(broker->admin(), admin::StatusSource::Options{});
+  metrics.SetCollector([for_metrics, disk_space = broker->settings().disk_space] {
+    std::vector<host::GaugeFamily> families;
+    if (const auto status = for_metrics->Get()) {
+      families = admin::ClusterMetrics(*status);
+      const std::chrono::duration<double> age = std::chrono::steady_clock::now() - status->taken;
+      families.push_back(
+          {"chronik_cluster_status_age_seconds", "Age of the cluster and group gauges", {{{}, age.count()}}});
+    }
+    if (const model::DiskSpace space = disk_space(); space.total_bytes >= 0) {
+      families.push_back({"chronik_disk_total_bytes",
+                          "Size of the data directory's file system",
+                          {{{}, static_cast<double>(space.total_bytes)}}});
+      families.push_back({"chronik_disk_available_bytes",
+                          "Free space of the data directory's file system",
+                          {{{}, static_cast<double>(space.usable_bytes)}}});
+    }
+    return families;
+  });
+}
+
+void Node::Impl::WithdrawStatus() { metrics.SetCollector(nullptr); }
+
+}  // namespace chronik::main
