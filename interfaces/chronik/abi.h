@@ -32,10 +32,10 @@
 /* The loader protocol; also the suffix of the entry symbol. */
 #define CHR_ABI_EPOCH 1u
 
-/* Slots and fields of a later minor version n stand in `#if CHR_TARGET_MINOR >= n`. Only the checks of the ABI itself look
- * back (interfaces/frozen); everybody else compiles with the newest. */
+/* Slots and fields of a later minor version n stand in `#if CHR_TARGET_MINOR >= n`. Only the checks of the ABI itself
+ * look back (interfaces/frozen); everybody else compiles with the newest. */
 #ifndef CHR_TARGET_MINOR
-#define CHR_TARGET_MINOR 0
+#define CHR_TARGET_MINOR 1
 #endif
 
 /* Is `field` present and non-null in the table `p` that the other side gave us? */

@@ -57,6 +57,14 @@ const chr_metrics_source* ContractMetricsExporter::WrapSink(const chr_metrics_so
     }
     return me->kernel_->health(me->kernel_->ctx, which, json, cap);
   };
+  if (!CHR_HAS(chr_metrics_source, kernel, page)) return &source_;
+  source_.page = [](void* ctx, chr_str path, void (*write)(void*, chr_str) noexcept, void* out) noexcept -> chr_status {
+    auto* me = static_cast<ContractMetricsExporter*>(ctx);
+    if (!me->MayAsk("page")) return CHR_E_CLOSED;
+    if (write != nullptr) return me->kernel_->page(me->kernel_->ctx, path, write, out);
+    me->monitor_->Violation("ME-13", "page", "there is no function to write with");
+    return CHR_E_INVALID;
+  };
   return &source_;
 }
 

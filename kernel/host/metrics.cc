@@ -83,6 +83,7 @@ MetricsRegistry::MetricsRegistry() {
   source_.ctx = this;
   source_.visit = &VisitAbi;
   source_.health = &HealthAbi;
+  source_.page = &PageAbi;
 }
 
 // Where the metric of this name and these labels is or belongs; counted already. Called under the lock.
@@ -273,6 +274,27 @@ void MetricsRegistry::VisitCollected(const chr_metrics_visitor& visitor) {
 void MetricsRegistry::SetHealth(Health health) {
   const std::scoped_lock lock(health_mutex_);
   health_ = std::move(health);
+}
+
+void MetricsRegistry::SetPages(Pages render) {
+  const std::scoped_lock lock(pages_mutex_);
+  pages_ = std::move(render);
+}
+
+chr_status MetricsRegistry::PageAbi(void* ctx, chr_str path, void (*write)(void*, chr_str) noexcept,
+                                    void* out) noexcept {
+  auto* self = static_cast<MetricsRegistry*>(ctx);
+  if (write == nullptr) return CHR_E_INVALID;
+  try {
+    const std::scoped_lock lock(self->pages_mutex_);
+    const auto html = self->pages_ ? self->pages_({path.data, path.size}) : std::nullopt;
+    if (html) write(out, View(*html));
+    return html ? CHR_OK : CHR_E_NOT_FOUND;
+  } catch (const std::bad_alloc&) {
+    return CHR_E_NO_MEMORY;
+  } catch (...) {
+    return CHR_E_INTERNAL;
+  }
 }
 
 chr_status MetricsRegistry::VisitAbi(void* ctx, const chr_metrics_visitor* visitor) noexcept {

@@ -10,7 +10,9 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -118,6 +120,9 @@ class MetricsRegistry {
   // thread, one call at a time. Without one the process counts as healthy.
   using Health = UniqueFunction<std::pair<bool, std::string>(int32_t which)>;
   void SetHealth(Health health);
+  // `render` returns the HTML at a path, if there is any; any thread, one call at a time. Null removes it.
+  using Pages = UniqueFunction<std::optional<std::string>(std::string_view path)>;
+  void SetPages(Pages render);
   const chr_metrics_source* source() const { return &source_; }
 
  private:
@@ -140,6 +145,7 @@ class MetricsRegistry {
   void DropGauge(const std::string& name, const Metric& gauge);
   static chr_status VisitAbi(void* ctx, const chr_metrics_visitor* visitor) noexcept;
   static int32_t HealthAbi(void* ctx, int32_t which, char* json, size_t cap) noexcept;
+  static chr_status PageAbi(void* ctx, chr_str path, void (*write)(void*, chr_str) noexcept, void* out) noexcept;
 
   std::mutex mutex_;
   std::map<std::string, Family> families_;
@@ -148,6 +154,8 @@ class MetricsRegistry {
   std::map<std::string, std::unique_ptr<Metric>> unexported_;  // by name: their labels may be without end
   std::mutex collector_mutex_;
   UniqueFunction<std::vector<GaugeFamily>()> collector_;
+  std::mutex pages_mutex_;
+  Pages pages_;
   std::mutex health_mutex_;
   Health health_;
   chr_metrics_source source_{};

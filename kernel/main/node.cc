@@ -103,16 +103,6 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.transactions.max_ids = part(settings.transactions_topic_partitions);
 }
 
-admin::ProgramFacts Facts(const Setup& setup) {
-  admin::ProgramFacts out{CHRONIK_VERSION, {}};
-  for (const auto& [kind, plugin] : setup.plugins) {
-    admin::PluginFacts facts{kind, plugin->path.string(), plugin->id, plugin->version, plugin->vendor, {}};
-    for (const host::PluginInterface& i : plugin->interfaces) facts.interfaces.push_back({i.id, i.size});
-    out.plugins.push_back(std::move(facts));
-  }
-  return out;
-}
-
 }  // namespace
 
 // HOST-4
@@ -316,10 +306,7 @@ Status Node::Impl::StartAdmin() {
   if (!socket.ok()) return socket.error();
   admin_address = socket->address;
   admin_thread = std::make_unique<server::Shard>("admin");
-  admin::ProgramFacts facts = Facts(setup);
-  for (admin::PluginFacts& plugin : facts.plugins)
-    plugin.failure = [this, kind = plugin.kind] { return FailureOf(kind); };
-  admin_api = std::make_unique<admin::Api>(broker->admin(), std::move(facts));
+  admin_api = std::make_unique<admin::Api>(broker->admin(), Facts());
   admin = std::make_unique<admin::Endpoint>(*admin_thread, admin::Limits{},
                                             [api = admin_api.get()](admin::Request request, admin::Respond respond) {
                                               api->Handle(std::move(request), std::move(respond));

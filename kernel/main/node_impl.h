@@ -139,6 +139,7 @@ struct Node::Impl {
   void FollowDiscovery();
   void StopDiscovery();
   Status StartTransport();
+  admin::ProgramFacts Facts() const;
   void PublishStatus();
   void WithdrawStatus();
   Status StartAdmin();

@@ -1,9 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the broker's reports to the HTTP listener.
 #include "kernel/admin/cluster_metrics.h"
+#include "kernel/admin/status_page.h"
 #include "kernel/main/node_impl.h"
 
 namespace chronik::main {
+
+admin::ProgramFacts Node::Impl::Facts() const {
+  admin::ProgramFacts out{CHRONIK_VERSION, {}};
+  for (const auto& [kind, plugin] : setup.plugins) {
+    admin::PluginFacts facts{kind, plugin->path.string(), plugin->id, plugin->version, plugin->vendor, {}};
+    for (const host::PluginInterface& i : plugin->interfaces) facts.interfaces.push_back({i.id, i.size});
+    facts.failure = [this, of = kind] { return FailureOf(of); };
+    out.plugins.push_back(std::move(facts));
+  }
+  return out;
+}
 
 // Before the broker starts, so that a node that waits for its cluster shows why.
 void Node::Impl::PublishStatus() {
@@ -26,8 +38,16 @@ void Node::Impl::PublishStatus() {
     }
     return families;
   });
+  const auto for_pages = std::make_shared<admin::StatusSource>(
+      broker->admin(), admin::StatusSource::Options{.groups_of_all_brokers = true});
+  metrics.SetPages([for_pages, facts = Facts()](std::string_view path) {
+    return admin::IsStatusPath(path) ? admin::RenderStatusPage(path, for_pages->Get().get(), facts) : std::nullopt;
+  });
 }
 
-void Node::Impl::WithdrawStatus() { metrics.SetCollector(nullptr); }
+void Node::Impl::WithdrawStatus() {
+  metrics.SetCollector(nullptr);
+  metrics.SetPages(nullptr);
+}
 
 }  // namespace chronik::main

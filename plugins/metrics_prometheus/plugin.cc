@@ -45,6 +45,7 @@ class PrometheusExporter {
     if (path == "/metrics") return Metrics();
     if (path == "/livez") return Health(CHR_HEALTH_LIVE);
     if (path == "/readyz") return Health(CHR_HEALTH_READY);
+    if (auto page = source_.GetPage(path)) return {200, "text/html; charset=utf-8", *std::move(page)};
     return {404, "text/plain; charset=utf-8", "here are /metrics, /livez and /readyz\n"};
   }
 

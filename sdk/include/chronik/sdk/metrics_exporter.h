@@ -5,6 +5,7 @@
 #include <array>
 #include <concepts>
 #include <cstring>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -58,6 +59,23 @@ class MetricsSource {
     const bool healthy = source_.health(source_.ctx, which, json.data(), json.size()) != 0;
     return {healthy, std::string(json.data(), strnlen(json.data(), json.size()))};
   }
+
+#if CHR_TARGET_MINOR >= 1
+  // The HTML page at this path; empty if the host has none.
+  std::optional<std::string> GetPage(std::string_view path) const {
+    if (source_.page == nullptr) return std::nullopt;
+    std::optional<std::string> html;
+    Visiting<std::optional<std::string>> context{html, nullptr};
+    const auto write = [](void* out, chr_str text) noexcept {
+      auto& c = *static_cast<Visiting<std::optional<std::string>>*>(out);
+      c.Run([&] { c.visitor.emplace(ToView(text)); });
+    };
+    const chr_status status = source_.page(source_.ctx, ToStr(path), write, &context);
+    if (context.thrown != nullptr) std::rethrow_exception(context.thrown);
+    if (status < 0 && status != CHR_E_NOT_FOUND) throw Error(status, "the host could not render the page");
+    return html;
+  }
+#endif
 
  private:
   // Carries an exception of the visitor across the host's C frames.

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/admin/status_page.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+
+#include "kernel/admin/html.h"
+
+namespace chronik::admin {
+namespace {
+
+using model::PartitionReport;
+
+constexpr std::string_view kTopicPath = "/topics/";
+// The overview lists this much, problems first, so that its size does not grow with the cluster.
+constexpr size_t kRowsMax = 500;
+constexpr size_t kReasonRowsMax = 20;
+constexpr size_t kTopicPartitionRowsMax = 10000;
+
+constexpr std::string_view kHead = R"html(<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:">
+<meta http-equiv="refresh" content="10"><link rel="icon" href="data:,">
+<style>
+:root{color-scheme:light dark;--page:#f6f7f9;--card:#fff;--text:#1b1f24;--dim:#59636e;--line:#dfe3e8;
+  --good:#17692f;--bad:#b3261e;--link:#0b57d0}
+@media(prefers-color-scheme:dark){:root{--page:#101317;--card:#191d23;--text:#e6e9ee;--dim:#9aa4b0;--line:#2d343d;
+  --good:#5fd07d;--bad:#ff8a80;--link:#8ab4f8}}
+body{margin:0 auto;padding:20px;max-width:1080px;font:14px/1.45 system-ui,sans-serif;background:var(--page);
+  color:var(--text)}
+h1{margin:0;font-size:24px}h2{margin:0 0 8px;font-size:16px}p{margin:4px 0;color:var(--dim)}a{color:var(--link)}
+section,.tiles div{margin-top:14px;padding:12px 16px;background:var(--card);border:1px solid var(--line);
+  border-radius:8px;overflow-x:auto}
+.tiles{display:flex;flex-wrap:wrap;gap:0 14px}.tiles div{flex:1 1 120px}.tiles b{font-size:22px}
+table{width:100%;border-collapse:collapse;font-variant-numeric:tabular-nums}
+th{color:var(--dim);font-weight:500}th,td{padding:4px 16px 4px 0;text-align:left;vertical-align:top}
+td{border-top:1px solid var(--line);max-width:480px;overflow-wrap:break-word}
+.good{color:var(--good)}.bad{color:var(--bad);font-weight:600}
+</style>
+)html";
+
+Html Judged(bool good, const Html& text) { return Html::Element(good ? "span class=good" : "span class=bad", text); }
+Html Problems(size_t count) { return count == 0 ? Html(count) : Judged(false, count); }
+Html TopicLink(const std::string& topic) { return Html::Link("topics/" + topic, topic); }
+
+std::string ListOf(const std::vector<NodeId>& nodes) {
+  std::string text;
+  for (const NodeId node : nodes) text += (text.empty() ? "" : ", ") + std::to_string(node.value);
+  return text;
+}
+
+// A titled table with the rows `row(item)` of the first `limit` items.
+template <class Items, class Row>
+Html Section(const Html& title, std::initializer_list<Html> header, const Items& items, size_t limit, Row row) {
+  Html table = Html::Row("th", header);
+  for (size_t i = 0; i < std::min(items.size(), limit); ++i) table += row(items[i]);
+  Html content = Html::Element("h2", title);
+  content += items.empty() ? Html::Element("p", "None.") : Html::Element("table", table);
+  if (items.size() > limit)
+    content += Html::Element("p", Html(items.size() - limit) + " more are not shown; chronikctl lists all.");
+  return Html::Element("section", content);
+}
+
+// The partitions that health names, so that the page, the metrics and chronikctl agree.
+struct Troubles {
+  explicit Troubles(const std::vector<Reason>& reasons) {
+    for (const Reason& reason : reasons) {
+      const std::string_view kind = reason.kind;
+      if (kind == "offline" || kind == "leaderless") offline.emplace(reason.topic, reason.partition);
+      if (kind == "under_replicated" || kind == "under_min_isr")
+        under_replicated.emplace(reason.topic, reason.partition);
+    }
+  }
+  bool IsOffline(const PartitionReport& p) const { return offline.contains({p.topic, p.partition.value}); }
+  bool IsUnderReplicated(const PartitionReport& p) const {
+    return under_replicated.contains({p.topic, p.partition.value});
+  }
+
+  std::set<std::pair<std::string_view, int32_t>> offline;
+  std::set<std::pair<std::string_view, int32_t>> under_replicated;
+};
+
+struct TopicSummary {
+  std::string name;
+  size_t partitions = 0;
+  size_t replicas = 0;
+  size_t offline = 0;
+  size_t under_replicated = 0;
+};
+
+std::vector<TopicSummary> SummarizeTopics(const std::vector<PartitionReport>& partitions, const Troubles& troubles) {
+  std::vector<TopicSummary> topics;
+  for (const PartitionReport& partition : partitions) {
+    if (topics.empty() || topics.back().name != partition.topic)
+      topics.push_back({partition.topic, 0, partition.replicas.size()});
+    ++topics.back().partitions;
+    topics.back().offline += troubles.IsOffline(partition) ? 1 : 0;
+    topics.back().under_replicated += troubles.IsUnderReplicated(partition) ? 1 : 0;
+  }
+  std::ranges::stable_sort(topics, std::greater{}, [](const TopicSummary& topic) {
+    return std::tuple(topic.offline > 0, topic.under_replicated > 0, !topic.name.starts_with("__"));
+  });
+  return topics;
+}
+
+Html Tiles(const ClusterStatus& status, size_t topics, const Troubles& troubles) {
+  const auto tile = [](const Html& value, const char* name) {
+    return Html::Element("div", Html::Element("b", value) + Html::Element("p", name));
+  };
+  const auto& members = status.cluster.members;
+  const auto alive = static_cast<size_t>(std::ranges::count_if(members, &model::MemberReport::alive));
+  const bool healthy = status.reasons.empty();
+  return Html::Element("div class=tiles", tile(Judged(healthy, healthy ? "Healthy" : "Unhealthy"), "cluster") +
+                                              tile(Html(alive) + " of " + members.size(), "nodes alive") +
+                                              tile(topics, "topics") + tile(status.partitions.size(), "partitions") +
+                                              tile(Problems(troubles.offline.size()), "offline") +
+                                              tile(Problems(troubles.under_replicated.size()), "under-replicated"));
+}
+
+// One row for each kind, with its first example.
+Html Reasons(const std::vector<Reason>& reasons) {
+  std::map<std::string, size_t> counts;
+  std::vector<const Reason*> shown;
+  for (const Reason& reason : reasons) {
+    if (++counts[reason.kind] == 1 || reason.topic.empty()) shown.push_back(&reason);
+  }
+  if (shown.empty()) return {};
+  return Section("Why the cluster is unhealthy", {"Reason", "Count", "Example"}, shown, kReasonRowsMax,
+                 [&counts](const Reason* r) {
+                   const Html where = r->topic.empty() ? Html() : TopicLink(r->topic) + "-" + r->partition + ": ";
+                   return Html::Row("td", {Judged(false, r->kind), counts[r->kind], where + r->message});
+                 });
+}
+
+Html Nodes(const ClusterStatus& status) {
+  std::map<NodeId, size_t> leaders;
+  std::map<NodeId, size_t> replicas;
+  for (const PartitionReport& partition : status.partitions) {
+    ++leaders[partition.leader.leader];
+    for (const NodeId node : partition.replicas) ++replicas[node];
+  }
+  const model::ClusterReport& cluster = status.cluster;
+  return Section("Nodes", {"Node", "State", "Address", "Rack", "Metadata", "Leaders", "Replicas"}, cluster.members,
+                 kRowsMax, [&](const model::MemberReport& m) {
+                   const char* state = !m.alive    ? "down"
+                                       : m.stuck   ? "stuck"
+                                       : !m.ready  ? "not ready"
+                                       : m.leaving ? "leaving"
+                                                   : "up";
+                   const bool votes = std::ranges::count(cluster.metadata_voters, m.id) != 0;
+                   const char* role = cluster.metadata_leader == m.id ? "leader" : votes ? "voter" : "observer";
+                   return Html::Row("td", {m.id.value, Judged(m.alive && m.ready && !m.stuck, state),
+                                           m.host.empty() ? Html() : Html(m.host) + ":" + m.port, m.rack, role,
+                                           leaders[m.id], replicas[m.id]});
+                 });
+}
+
+Html Groups(const model::GroupsReport& report) {
+  std::vector<std::pair<uint64_t, const model::GroupReport*>> by_lag;
+  for (const model::GroupReport& group : report.groups) {
+    by_lag.emplace_back(0, &group);
+    for (const model::TopicLag& lag : group.topics) by_lag.back().first += lag.records;
+  }
+  std::ranges::stable_sort(by_lag, std::greater{}, [](const auto& entry) { return entry.first; });
+  const auto row = [](const auto& entry) {
+    constexpr size_t kTopicsShown = 5;
+    const auto& [lag, group] = entry;
+    Html topics;
+    for (size_t i = 0; i < std::min(group->topics.size(), kTopicsShown); ++i)
+      topics += Html(i == 0 ? "" : ", ") + TopicLink(group->topics[i].topic);
+    if (group->topics.size() > kTopicsShown) topics += Html(" and ") + (group->topics.size() - kTopicsShown) + " more";
+    const bool complete = std::ranges::all_of(group->topics, &model::TopicLag::complete);
+    return Html::Row("td", {group->id, group->state, group->type, group->coordinator.value, topics,
+                            Html(complete ? "" : "at least ") + lag});
+  };
+  return Section(report.complete ? "Consumer groups" : "Consumer groups (some are missing)",
+                 {"Group", "State", "Type", "Coordinator", "Topics", "Lag"}, by_lag, kRowsMax, row);
+}
+
+Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
+  const Troubles troubles(status.reasons);
+  const std::vector<TopicSummary> topics = SummarizeTopics(status.partitions, troubles);
+  const auto topic_row = [](const TopicSummary& t) {
+    return Html::Row("td",
+                     {TopicLink(t.name), t.partitions, t.replicas, Problems(t.offline), Problems(t.under_replicated)});
+  };
+  const auto plugin_row = [](const PluginFacts& plugin) {
+    const std::string failure = plugin.failure ? plugin.failure() : "";
+    return Html::Row("td", {plugin.kind, plugin.id, plugin.version, plugin.vendor,
+                            Judged(failure.empty(), failure.empty() ? "running" : failure)});
+  };
+  return Tiles(status, topics.size(), troubles) + Reasons(status.reasons) + Nodes(status) +
+         Section("Topics", {"Topic", "Partitions", "Replicas", "Offline", "Under-replicated"}, topics, kRowsMax,
+                 topic_row) +
+         Groups(status.groups) +
+         Section("Plugins of this node", {"Kind", "Plugin", "Version", "Vendor", "State"}, facts.plugins, kRowsMax,
+                 plugin_row);
+}
+
+std::optional<Html> Partitions(const ClusterStatus& status, std::string_view topic) {
+  std::vector<const PartitionReport*> partitions;
+  for (const PartitionReport& partition : status.partitions) {
+    if (partition.topic == topic) partitions.push_back(&partition);
+  }
+  if (partitions.empty()) return std::nullopt;
+  const auto row = [troubles = Troubles(status.reasons)](const PartitionReport* p) {
+    const Html moving = p->previous.empty() ? "" : " (moving from " + ListOf(p->previous) + ")";
+    return Html::Row("td",
+                     {p->partition.value, troubles.IsOffline(*p) ? Judged(false, "none") : Html(p->leader.leader.value),
+                      p->leader.epoch, Html(ListOf(p->replicas)) + moving,
+                      Judged(!troubles.IsUnderReplicated(*p), ListOf(p->in_sync)),
+                      p->local ? Html(p->local->log_start_offset.value) : Html(),
+                      p->local ? Html(p->local->high_watermark.value) : Html()});
+  };
+  return Html::Element("p", Html::Link("../", "Back to the overview")) +
+         Section(Html("Partitions of ") + std::string(topic),
+                 {"Partition", "Leader", "Epoch", "Replicas", "In sync", "Log start here", "High watermark here"},
+                 partitions, kTopicPartitionRowsMax, row);
+}
+
+Html Subtitle(const ClusterStatus& status, const ProgramFacts& facts) {
+  constexpr int64_t kStaleSeconds = 3;
+  const int64_t age = std::chrono::floor<std::chrono::seconds>(std::chrono::steady_clock::now() - status.taken).count();
+  const std::string& id = status.cluster.cluster_id;
+  const Html stale =
+      age < kStaleSeconds ? Html() : Judged(false, Html(" The broker is slow; this is ") + age + " s old.");
+  return Html::Element("p", Html("Cluster ") + (id.empty() ? "(not formed yet)" : id) + " as node " +
+                                status.cluster.self.value + " sees it. Version " + facts.version + "." + stale);
+}
+
+}  // namespace
+
+bool IsStatusPath(std::string_view path) { return path == "/" || path.starts_with(kTopicPath); }
+
+std::optional<std::string> RenderStatusPage(std::string_view path, const ClusterStatus* status,
+                                            const ProgramFacts& facts) {
+  Html body = Html::Element("h1", "chronik");
+  if (status == nullptr) {
+    body += Html::Element("p", "The broker does not answer yet.");
+  } else {
+    const std::optional<Html> content =
+        path == "/" ? Overview(*status, facts) : Partitions(*status, path.substr(kTopicPath.size()));
+    if (!content) return std::nullopt;
+    body += Subtitle(*status, facts) + *content;
+  }
+  const Html title =
+      Html::Element("title", status != nullptr && status->reasons.empty() ? "chronik" : "chronik: unhealthy");
+  return std::string(kHead) + title.markup() + "</head>" + Html::Element("body", body).markup() + "</html>\n";
+}
+
+}  // namespace chronik::admin
