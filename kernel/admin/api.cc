@@ -85,6 +85,7 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/brokers/{}/recommission", &Api::Recommission},
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
       {"GET", "/v1/plugins", &Api::Plugins},
+      {"GET", "/v1/config", &Api::Config},
       {"GET", "/v1/version", &Api::Version},
   };
   return routes;
@@ -186,6 +187,8 @@ void Api::SetLeaving(Call call, bool leaving) {
 }
 
 void Api::Plugins(Call call) { call.respond({200, RenderPlugins(facts_)}); }
+
+void Api::Config(Call call) { call.respond({200, RenderConfig(facts_)}); }
 
 void Api::Version(Call call) { call.respond({200, RenderVersion(facts_)}); }
 

@@ -44,6 +44,7 @@ class Api {
   void Recommission(Call call);
   void SetLeaving(Call call, bool leaving);
   void Plugins(Call call);
+  void Config(Call call);
   void Version(Call call);
   // Returns what takes the report of the cluster, asks for those of all partitions, and responds with the judgement.
   using Judge = UniqueFunction<Response(const model::ClusterReport&, const std::vector<model::PartitionReport>&)>;

@@ -185,6 +185,21 @@ std::string RenderPlugins(const ProgramFacts& facts) {
   return Text(out);
 }
 
+std::string RenderConfig(const ProgramFacts& facts) {
+  Json::Value out;
+  out["settings"] = out["warnings"] = Json::Value(Json::arrayValue);
+  for (const ProgramFacts::Setting& setting : facts.settings) {
+    Json::Value& one = out["settings"].append(Json::Value());
+    one["key"] = setting.key;
+    one["value"] = setting.value;
+    one["origin"] = setting.origin;
+    one["default"] = setting.is_default;
+  }
+  for (const std::string& warning : facts.warnings) out["warnings"].append(warning);
+  out["http_address"] = facts.http_address;
+  return Text(out);
+}
+
 std::string RenderVersion(const ProgramFacts& facts) {
   Json::Value out;
   out["version"] = facts.version;

@@ -32,8 +32,17 @@ struct PluginFacts {
 
 // What does not change while the process runs.
 struct ProgramFacts {
+  struct Setting {
+    std::string key;
+    std::string value;  // as in a TOML file, without secrets
+    std::string origin;
+    bool is_default = false;
+  };
   std::string version;
   std::vector<PluginFacts> plugins;
+  std::vector<Setting> settings = {};
+  std::vector<std::string> warnings = {};
+  std::string http_address = {};  // as it was bound; empty if there is no HTTP listener
 };
 
 std::string RenderCluster(const model::ClusterReport& report);
@@ -43,6 +52,7 @@ std::string RenderPartitions(const std::vector<model::PartitionReport>& reports)
 std::string RenderLeaving(bool leaving);
 std::string RenderLeader(const model::LeaderInfo& leader);
 std::string RenderPlugins(const ProgramFacts& facts);
+std::string RenderConfig(const ProgramFacts& facts);
 std::string RenderVersion(const ProgramFacts& facts);
 
 // Whether the loss is accepted.

@@ -357,11 +357,8 @@ void Node::Impl::Summary() const {
                        << plugin->path.string();
   }
   CHRONIK_LOG(kInfo) << "data directory " << std::filesystem::absolute(s.broker.data_dir).string();
-  char where[128] = "";
-  if (exporter && exporter->failure().empty() &&
-      exporter_table.bound_address(exporter_self, where, sizeof where) >= 0) {
-    CHRONIK_LOG(kInfo) << "HTTP: http://" << where << "/metrics, /livez, /readyz";
-  }
+  if (const std::string where = HttpAddress(); !where.empty())
+    CHRONIK_LOG(kInfo) << "HTTP: http://" << where << "/metrics, /livez, /readyz, and the status page at /";
   if (transport) {
     const auto bound = OnControlThread([this] { return broker->links()->bound_address(); });
     CHRONIK_LOG(kInfo) << "other nodes: " << (bound.ok() ? *bound : bound.error().message);

@@ -140,6 +140,7 @@ struct Node::Impl {
   void StopDiscovery();
   Status StartTransport();
   admin::ProgramFacts Facts() const;
+  std::string HttpAddress() const;
   void PublishStatus();
   void WithdrawStatus();
   Status StartAdmin();

@@ -2,9 +2,24 @@
 // Connects the broker's reports to the HTTP listener.
 #include "kernel/admin/cluster_metrics.h"
 #include "kernel/admin/status_page.h"
+#include "kernel/config/warnings.h"
 #include "kernel/main/node_impl.h"
 
 namespace chronik::main {
+namespace {
+
+// A URL in an ordinary option may hold a password, as in https://user:password@host.
+std::string WithoutUserInfo(std::string text) {
+  constexpr std::string_view kSchemeEnd = "://";
+  for (size_t host = text.find(kSchemeEnd); host != text.npos; host = text.find(kSchemeEnd, host)) {
+    host += kSchemeEnd.size();
+    const size_t at = text.rfind('@', text.find(kSchemeEnd, host));
+    if (at != text.npos && at >= host) text.replace(host, at - host, "***");
+  }
+  return text;
+}
+
+}  // namespace
 
 admin::ProgramFacts Node::Impl::Facts() const {
   admin::ProgramFacts out{CHRONIK_VERSION, {}};
@@ -14,7 +29,19 @@ admin::ProgramFacts Node::Impl::Facts() const {
     facts.failure = [this, of = kind] { return FailureOf(of); };
     out.plugins.push_back(std::move(facts));
   }
+  for (const config::Entry& entry : setup.config.entries()) {
+    out.settings.push_back({entry.spec.name(), WithoutUserInfo(config::FormatValue(entry.spec, entry.value)),
+                            entry.origin.where, entry.origin.layer == config::Origin::Layer::kDefault});
+  }
+  out.warnings = config::Warnings(setup.config);
+  out.http_address = HttpAddress();
   return out;
+}
+
+std::string Node::Impl::HttpAddress() const {
+  char where[128] = "";
+  const bool works = exporter && exporter->failure().empty();
+  return works && exporter_table.bound_address(exporter_self, where, sizeof where) >= 0 ? where : "";
 }
 
 // Before the broker starts, so that a node that waits for its cluster shows why.

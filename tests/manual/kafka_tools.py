@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Stands in for Kafka's reassignment and leader election tools, which need Java and a download.
+"""Stands in for Kafka's reassignment tool, which needs Java and a download.
 
 Takes the options that the manual uses and sends the same requests. tests/clients/interop_tools_test.py runs the real tools.
 """
@@ -21,11 +21,7 @@ def parse():
     action = reassign.add_mutually_exclusive_group(required=True)
     action.add_argument("--execute", action="store_true")
     action.add_argument("--list", action="store_true")
-    elect = tools.add_parser("leader-election", allow_abbrev=False)
-    elect.add_argument("--election-type", choices=["preferred"], required=True)
-    elect.add_argument("--all-topic-partitions", action="store_true", required=True)
-    for tool in (reassign, elect):
-        tool.add_argument("--bootstrap-server", required=True)
+    reassign.add_argument("--bootstrap-server", required=True)
     return parser.parse_args()
 
 
@@ -34,14 +30,12 @@ def main():
     host, port = options.bootstrap_server.split(":")
     node = types.SimpleNamespace(host=host, port=int(port))
     errors = {}
-    if options.tool == "leader-election":
-        errors = requests.elect(node, None)
-    elif options.execute:
+    if options.execute:
         plan = json.loads(options.reassignment_json_file.read_text())["partitions"]
         errors = requests.reassign(node, {(row["topic"], row["partition"]): row["replicas"] for row in plan})
     else:
         print(requests.reassignments(node) or "No partition reassignments found.")
-    if set(errors.values()) - {0, requests.ELECTION_NOT_NEEDED}:
+    if any(errors.values()):
         sys.exit(f"{options.tool} failed: {errors}")
 
 

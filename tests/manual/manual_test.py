@@ -66,7 +66,7 @@ INSTALL = section("deployment", "Install")
 ONE_NODE = section("deployment", "One node")
 THREE_NODES = section("deployment", "Three nodes")
 FUNCTIONS = THREE_NODES[:2]
-# `chronikctl consume` starts the creation of __consumer_offsets. Finish it, so that it does not race with a later step.
+# Creates __consumer_offsets, so that the procedures cover internal topics too.
 AWAIT_OFFSETS_TOPIC = """python3 -c 'from confluent_kafka import Consumer, TopicPartition
 client = Consumer({"bootstrap.servers": "127.0.0.1:9092", "group.id": "manual"})
 client.committed([TopicPartition("orders", 0)], timeout=200)
@@ -94,6 +94,7 @@ OPERATIONS = [
     """await_that 1 'p[0]["replicas"] == [4, 2, 3] and "previous" not in p[0]'""",
     *section("operations", "Decommission a node"),
     """holds 1 '[m["id"] for m in c["members"]] == [1, 2, 3]'""",
+    *section("operations", "Consumer groups"),
     *section("operations", "Upgrade"),
     "await_healthy 1; expect_records 1 orders 1000",
 ]

@@ -12,7 +12,6 @@ cmake() {
 }
 
 kafka-reassign-partitions.sh() { CHRONIK_BUILD=$BUILD python3 "$MANUAL_TEST/kafka_tools.py" reassign-partitions "$@"; }
-kafka-leader-election.sh() { CHRONIK_BUILD=$BUILD python3 "$MANUAL_TEST/kafka_tools.py" leader-election "$@"; }
 
 # A loaded machine may need more than the default of 15 seconds.
 chronikctl() { command chronikctl --timeout 200 "$@"; }

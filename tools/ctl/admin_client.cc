@@ -56,9 +56,8 @@ Json::Value Parse(const std::string& text, const std::string& where) {
 
 }  // namespace
 
-AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const std::string& target,
-                     const std::string& body) {
-  const std::string where = AdminAddress(globals);
+std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& where, const std::string& method,
+                                     const std::string& target, const std::string& body) {
   const std::unique_ptr<CURL, CurlDeleter> curl(curl_easy_init());
   std::string text;
   int directory = -1;
@@ -91,10 +90,16 @@ AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const st
     throw Failure(kNotReachable, "no broker answers at " + where + ": " + curl_easy_strerror(code) +
                                      "; is it running, and is --data-dir, --config or --admin right?");
   }
-  AdminAnswer answer;
-  curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &answer.status);
-  answer.body = Parse(text, where);
-  return answer;
+  long status = 0;
+  curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
+  return {status, std::move(text)};
+}
+
+AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const std::string& target,
+                     const std::string& body) {
+  const std::string where = AdminAddress(globals);
+  const auto [status, text] = AskHttp(globals, where, method, target, body);
+  return {status, Parse(text, where)};
 }
 
 void ThrowRefused(const AdminAnswer& answer) {

@@ -5,6 +5,7 @@
 #include <json/value.h>
 
 #include <string>
+#include <utility>
 
 #include "tools/ctl/command.h"
 
@@ -15,6 +16,9 @@ struct AdminAnswer {
   Json::Value body;
 };
 
+// Status and body from `where`, the path of a socket or host:port. Failure(kNotReachable) if nobody answers.
+std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& where, const std::string& method,
+                                     const std::string& target, const std::string& body = "");
 // Any status that is JSON is an answer. Failure(kNotReachable) if nobody answers.
 AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const std::string& target,
                      const std::string& body = "");

@@ -15,15 +15,34 @@ std::string KafkaAddress(const Json::Value& member) {
 
 std::string YesNo(const Json::Value& value) { return value.asBool() ? "yes" : "no"; }
 
+std::string Describe(const Json::Value& reason) {
+  const bool of_partition = reason.isMember("topic");
+  return (of_partition ? Text(reason["topic"]) + "-" + Text(reason["partition"]) + ": " : "") + Text(reason["message"]);
+}
+
 void PrintReasons(const Json::Value& said) {
-  for (const Json::Value& reason : said["reasons"]) {
-    std::string about;
-    if (reason.isMember("topic")) about = reason["topic"].asString() + "-" + reason["partition"].asString() + ": ";
-    std::cout << "  " << reason["kind"].asString() << "  " << about << reason["message"].asString() << "\n";
-  }
+  for (const Json::Value& reason : said["reasons"])
+    std::cout << "  " << reason["kind"].asString() << "  " << Describe(reason) << "\n";
   Json::UInt64 all = 0;
   for (const Json::Value& count : said["counts"]) all += count.asUInt64();
   if (all > said["reasons"].size()) std::cout << "  ... and " << all - said["reasons"].size() << " more\n";
+}
+
+// One line for each kind, with its first example.
+void PrintKinds(const Json::Value& health) {
+  constexpr size_t kExampleMax = 60;
+  Table table({"REASON", "COUNT", "EXAMPLE"});
+  for (const std::string& kind : health["counts"].getMemberNames()) {
+    std::string example;
+    for (const Json::Value& reason : health["reasons"]) {
+      if (example.empty() && reason["kind"].asString() == kind) example = Describe(reason);
+    }
+    if (example.size() > kExampleMax) example.replace(kExampleMax - 3, example.npos, "...");
+    table.Add({kind, health["counts"][kind].asString(), example});
+  }
+  std::cout << "\n";
+  table.Print();
+  std::cout << "`chronikctl cluster health` lists the reasons in full.\n";
 }
 
 }  // namespace
@@ -53,7 +72,7 @@ int ClusterStatus(const Globals& globals) {
             << ", voters " << Text(metadata["voters"]) << "\n"
             << "partitions   " << led << " of " << partitions.size() << " have a leader\n"
             << "health       " << (health["healthy"].asBool() ? "healthy" : "unhealthy") << "\n";
-  PrintReasons(health);
+  if (!health["healthy"].asBool()) PrintKinds(health);
   return kOk;
 }
 

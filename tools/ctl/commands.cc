@@ -2,17 +2,23 @@
 #include "tools/ctl/commands.h"
 
 #include <CLI/CLI.hpp>
+#include <filesystem>
 #include <iostream>
 #include <utility>
 
+#include "kernel/config/nearest.h"
 #include "tools/ctl/cluster.h"
+#include "tools/ctl/group.h"
 #include "tools/ctl/log.h"
 #include "tools/ctl/membership.h"
 #include "tools/ctl/messages.h"
+#include "tools/ctl/placement.h"
 #include "tools/ctl/plugin.h"
 #include "tools/ctl/recover.h"
+#include "tools/ctl/support.h"
 #include "tools/ctl/topic.h"
 #include "tools/ctl/topic_config.h"
+#include "tools/ctl/where.h"
 
 namespace chronik::ctl {
 namespace {
@@ -32,6 +38,10 @@ struct Line {
   ConsumeOptions consume;
   DumpOptions dump;
   std::string plugin;
+  GroupOptions group;
+  PlacementOptions placement;
+  bool all = false;
+  std::string out;
 };
 using LinePtr = std::shared_ptr<Line>;
 
@@ -41,6 +51,35 @@ CLI::App* Command(CLI::App* parent, const std::string& name, const std::string& 
   CLI::App* command = parent->add_subcommand(name, what);
   command->callback([line, run] { *line->run = [line, run] { return run(*line); }; });
   return command;
+}
+
+// A command that asks one broker's admin endpoint.
+template <class F>
+CLI::App* AdminCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line, F run) {
+  return Command(parent, name, what, line, [run](Line& l) {
+    CheckBootstrapAgainstAdmin(l.globals);
+    return run(l);
+  });
+}
+
+// A command that reads files and asks no broker.
+template <class F>
+CLI::App* LocalCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line, F run) {
+  return Command(parent, name, what, line, [run](Line& l) {
+    if (!l.globals.bootstrap.empty()) std::cerr << "chronikctl: this command reads local files, not --bootstrap\n";
+    return run(l);
+  });
+}
+
+// Kafka's tools take a topic's configs as --config KEY=VALUE. Here that option also names the broker's files.
+int CreateWithConfigs(Line& line) {
+  std::erase_if(line.globals.configs, [&line](const std::string& value) {
+    std::error_code ignored;
+    const bool of_topic = value.find('=') != std::string::npos && !std::filesystem::exists(value, ignored);
+    if (of_topic) line.new_topic.configs.push_back(value);
+    return of_topic;
+  });
+  return TopicCreate(line.globals, line.new_topic);
 }
 
 CLI::App* Group(CLI::App* app, const std::string& name, const std::string& what) {
@@ -81,8 +120,9 @@ void AddWaiting(CLI::App* command, Waiting* waiting, const std::string& until) {
 }
 
 void AddMembership(CLI::App* cluster, const LinePtr& line) {
-  CLI::App* add = Command(cluster, "add", "Prints a configuration with which a new node joins; refuses what is in use",
-                          line, [](Line& l) { return ClusterAdd(l.globals, l.add); });
+  CLI::App* add =
+      AdminCommand(cluster, "add", "Prints a configuration with which a new node joins; refuses what is in use", line,
+                   [](Line& l) { return ClusterAdd(l.globals, l.add); });
   add->add_option("node", line->add.node, "Its id, new in the cluster")
       ->required()
       ->check(CLI::Range(1, INT32_MAX))
@@ -93,10 +133,10 @@ void AddMembership(CLI::App* cluster, const LinePtr& line) {
   add->add_option("--rack", line->add.rack, "Its rack")->type_name("NAME");
   add->add_option("--out", line->add.out, "Writes this new file in place of standard output")->type_name("FILE");
   AddWaiting(add, &line->add.waiting, "it has joined");
-  CLI::App* leave = Command(cluster, "decommission", "Has a broker give all it holds to others, and leave", line,
-                            [](Line& l) { return ClusterDecommission(l.globals, l.leave); });
-  CLI::App* stay = Command(cluster, "recommission", "Calls a decommission off; what has moved stays where it is", line,
-                           [](Line& l) { return ClusterRecommission(l.globals, l.leave); });
+  CLI::App* leave = AdminCommand(cluster, "decommission", "Has a broker give all it holds to others, and leave", line,
+                                 [](Line& l) { return ClusterDecommission(l.globals, l.leave); });
+  CLI::App* stay = AdminCommand(cluster, "recommission", "Calls a decommission off; what has moved stays where it is",
+                                line, [](Line& l) { return ClusterRecommission(l.globals, l.leave); });
   for (CLI::App* command : {leave, stay})
     command->add_option("node", line->leave.node, "The broker")
         ->required()
@@ -106,14 +146,16 @@ void AddMembership(CLI::App* cluster, const LinePtr& line) {
 }
 
 void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
-  CLI::App* metadata = Command(cluster, "recover-metadata",
-                               "If a majority of the metadata's voters is lost for good: the broker that is asked goes "
-                               "on with what it has, and the others join it again",
-                               line, [](Line& l) { return RecoverMetadata(l.globals, l.recover); });
-  CLI::App* partition = Command(partitions, "recover",
-                                "If a majority of a partition's replicas is lost for good: the one on the broker that "
-                                "is asked goes on with what it has, and the others get that",
-                                line, [](Line& l) { return RecoverPartitions(l.globals, l.recover); });
+  CLI::App* metadata =
+      AdminCommand(cluster, "recover-metadata",
+                   "If a majority of the metadata's voters is lost for good: the broker that is asked goes "
+                   "on with what it has, and the others join it again",
+                   line, [](Line& l) { return RecoverMetadata(l.globals, l.recover); });
+  CLI::App* partition =
+      AdminCommand(partitions, "recover",
+                   "If a majority of a partition's replicas is lost for good: the one on the broker that "
+                   "is asked goes on with what it has, and the others get that",
+                   line, [](Line& l) { return RecoverPartitions(l.globals, l.recover); });
   CLI::Option* topic = partition->add_option("--topic", line->recover.topic, "The topic; else all")->type_name("NAME");
   partition
       ->add_option("--partition", line->recover.partition,
@@ -125,24 +167,85 @@ void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
     command->add_flag("--accept-loss", line->recover.accept_loss, "Does it; without, it only says what would be lost");
 }
 
+void AddPartitionFilter(CLI::App* command, CLI::Option* topic, std::vector<int32_t>* partitions) {
+  command->add_option("--partition", *partitions, "Only this partition of the topic; may be repeated")
+      ->check(CLI::NonNegativeNumber)
+      ->needs(topic)
+      ->allow_extra_args(false)
+      ->type_name("N");
+}
+
+void AddPlacement(CLI::App* partitions, const LinePtr& line) {
+  PlacementOptions& p = line->placement;
+  CLI::App* move = Command(partitions, "move", "Reassigns the partitions of a topic to other nodes while they serve",
+                           line, [](Line& l) { return PartitionsMove(l.globals, l.placement); });
+  AddPartitionFilter(move, move->add_option("--topic", p.topic, "The topic")->required()->type_name("NAME"),
+                     &p.partitions);
+  CLI::Option* replicas = move->add_option("--replicas", p.replicas, "The nodes, with the preferred leader first")
+                              ->delimiter(',')
+                              ->check(CLI::PositiveNumber)
+                              ->type_name("NODE,NODE");
+  move->add_flag("--cancel", p.cancel, "Returns to the original replicas instead")->excludes(replicas);
+  AddWaiting(move, &p.waiting, "the partitions have moved");
+  CLI::App* elect = Command(partitions, "elect", "Makes the first replica of each partition its leader", line,
+                            [](Line& l) { return PartitionsElect(l.globals, l.placement); });
+  AddPartitionFilter(elect, elect->add_option("--topic", p.topic, "The topic; else all")->type_name("NAME"),
+                     &p.partitions);
+}
+
+void AddGroups(CLI::App* app, const LinePtr& line) {
+  GroupOptions& g = line->group;
+  CLI::App* groups = Group(app, "group", "Consumer groups");
+  Command(groups, "list", "All groups, with their state and lag", line, [](Line& l) { return GroupList(l.globals); });
+  CLI::App* describe = Command(groups, "describe", "Committed offset, lag and consumer of each partition", line,
+                               [](Line& l) { return GroupDescribe(l.globals, l.group); });
+  CLI::App* reset = Command(groups, "reset-offsets", "Moves the offsets of a group without members, within the logs",
+                            line, [](Line& l) { return GroupResetOffsets(l.globals, l.group); });
+  CLI::App* remove = Command(groups, "delete", "Deletes a group without members, and its offsets", line,
+                             [](Line& l) { return GroupDelete(l.globals, l.group); });
+  for (CLI::App* command : {describe, reset, remove})
+    command->add_option("name", g.id, "The group")->required()->type_name("NAME");
+  CLI::Option* topic = reset->add_option("--topic", g.topic, "The topic; else all that the group has offsets for");
+  AddPartitionFilter(reset, topic->type_name("NAME"), &g.partitions);
+  CLI::Option* to =
+      reset->add_option("--to", g.to, "earliest, latest, an offset, or a time such as 2030-01-31T12:00:00Z");
+  reset->add_option("--shift-by", g.shift_by, "Moves by so many records; back if negative")
+      ->excludes(to->type_name("WHERE"))
+      ->type_name("N");
+  reset->add_flag("--execute", g.execute, "Commits the offsets; without it they are only shown");
+}
+
+void AddSupport(CLI::App* app, const LinePtr& line) {
+  AdminCommand(Group(app, "config", "The configuration of a running broker"), "show",
+               "The settings that differ from the defaults, their origins, and warnings; secrets are hidden", line,
+               [](Line& l) { return ConfigShow(l.globals, l.all); })
+      ->add_flag("--all", line->all, "The defaults too");
+  AdminCommand(
+      app, "support-bundle",
+      "One JSON document with a broker's configuration, health, partitions, metrics and machine; no records or secrets",
+      line, [](Line& l) { return SupportBundle(l.globals, l.out); })
+      ->add_option("--out", line->out, "Writes this new file in place of standard output")
+      ->type_name("FILE");
+}
+
 void AddCluster(CLI::App* app, const LinePtr& line) {
   CLI::App* cluster = Group(app, "cluster", "The cluster as one broker sees it");
-  Command(cluster, "status", "A summary: members, metadata, partitions, health", line,
-          [](Line& l) { return ClusterStatus(l.globals); });
-  Command(cluster, "health", "Healthy, or why not; exit code 10 if not", line,
-          [](Line& l) { return ClusterHealth(l.globals); });
-  Command(cluster, "members", "The brokers", line, [](Line& l) { return ClusterMembers(l.globals); });
-  Command(cluster, "safe-to-stop", "Whether the broker that is asked may stop now; exit code 10 if not", line,
-          [](Line& l) { return SafeToStop(l.globals); });
+  AdminCommand(cluster, "status", "A summary: members, metadata, partitions, health", line,
+               [](Line& l) { return ClusterStatus(l.globals); });
+  AdminCommand(cluster, "health", "Healthy, or why not; exit code 10 if not", line,
+               [](Line& l) { return ClusterHealth(l.globals); });
+  AdminCommand(cluster, "members", "The brokers", line, [](Line& l) { return ClusterMembers(l.globals); });
+  AdminCommand(cluster, "safe-to-stop", "Whether the broker that is asked may stop now; exit code 10 if not", line,
+               [](Line& l) { return SafeToStop(l.globals); });
 
   AddMembership(cluster, line);
 
   CLI::App* partitions = Group(app, "partitions", "Replicas and leaders");
-  CLI::App* list = Command(partitions, "list", "Leader, replicas and in-sync replicas of each partition", line,
-                           [](Line& l) { return PartitionsList(l.globals, l.topic); });
+  CLI::App* list = AdminCommand(partitions, "list", "Leader, replicas and in-sync replicas of each partition", line,
+                                [](Line& l) { return PartitionsList(l.globals, l.topic); });
   list->add_option("--topic", line->topic, "Of this topic only")->type_name("NAME");
-  CLI::App* transfer = Command(partitions, "transfer", "Has another replica lead a partition, and waits for it", line,
-                               [](Line& l) { return PartitionsTransfer(l.globals, l.transfer); });
+  CLI::App* transfer = AdminCommand(partitions, "transfer", "Has another replica lead a partition, and waits for it",
+                                    line, [](Line& l) { return PartitionsTransfer(l.globals, l.transfer); });
   transfer->add_option("--topic", line->transfer.topic, "The topic")->required()->type_name("NAME");
   transfer->add_option("--partition", line->transfer.partition, "The partition")
       ->required()
@@ -152,6 +255,7 @@ void AddCluster(CLI::App* app, const LinePtr& line) {
       ->required()
       ->check(CLI::PositiveNumber)
       ->type_name("NODE");
+  AddPlacement(partitions, line);
   AddRecover(cluster, partitions, line);
 }
 
@@ -175,8 +279,7 @@ void AddTopicConfigs(CLI::App* topics, const LinePtr& line) {
 
 void AddTopics(CLI::App* app, const LinePtr& line) {
   CLI::App* topics = Group(app, "topic", "Topics");
-  CLI::App* create =
-      Command(topics, "create", "Creates a topic", line, [](Line& l) { return TopicCreate(l.globals, l.new_topic); });
+  CLI::App* create = Command(topics, "create", "Creates a topic", line, &CreateWithConfigs);
   create->add_option("name", line->new_topic.name, "The topic")->required()->type_name("NAME");
   create->add_option("--partitions", line->new_topic.partitions, "How many; else the broker's default")
       ->check(CLI::PositiveNumber)
@@ -186,12 +289,21 @@ void AddTopics(CLI::App* app, const LinePtr& line) {
                    "Replicas of each partition; else the broker's default")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
-  create->add_option("--topic-config", line->new_topic.configs, "A configuration of the topic; may be repeated")
+  create
+      ->add_option("--topic-config", line->new_topic.configs,
+                   "A configuration of the topic; may be repeated. --config KEY=VALUE does the same")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
+  CLI::App* grow = Command(topics, "add-partitions", "Adds partitions; keys may then map to other partitions", line,
+                           [](Line& l) { return TopicAddPartitions(l.globals, l.new_topic); });
+  grow->add_option("name", line->new_topic.name, "The topic")->required()->type_name("NAME");
+  grow->add_option("--partitions", line->new_topic.partitions, "How many the topic is to have in all")
+      ->required()
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
   Command(topics, "list", "All topics", line, [](Line& l) { return TopicList(l.globals); });
-  CLI::App* describe = Command(topics, "describe", "Partitions, leaders, replicas and set configurations", line,
-                               [](Line& l) { return TopicDescribe(l.globals, l.topic); });
+  CLI::App* describe = Command(topics, "describe", "Partitions, leaders, replicas, watermarks and set configurations",
+                               line, [](Line& l) { return TopicDescribe(l.globals, l.topic); });
   describe->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
   CLI::App* remove = Command(topics, "delete", "Deletes a topic with all its messages", line,
                              [](Line& l) { return TopicDelete(l.globals, l.topic); });
@@ -232,12 +344,14 @@ void AddMessages(CLI::App* app, const LinePtr& line) {
 
 void AddPlugins(CLI::App* app, const LinePtr& line) {
   CLI::App* plugins = Group(app, "plugin", "Plugins");
-  CLI::App* list = Command(plugins, "list", "The plugins that a broker runs, or those of --dir", line,
-                           [](Line& l) { return PluginList(l.globals, l.plugin); });
+  CLI::App* list = Command(plugins, "list", "The plugins that a broker runs, or those of --dir", line, [](Line& l) {
+    if (l.plugin.empty()) CheckBootstrapAgainstAdmin(l.globals);
+    return PluginList(l.globals, l.plugin);
+  });
   list->add_option("--dir", line->plugin, "Look into this directory instead of asking a broker")->type_name("DIR");
-  CLI::App* inspect =
-      Command(plugins, "inspect", "Identity, interfaces and options of one plugin. Loads the file into this process",
-              line, [](Line& l) { return PluginInspect(l.globals, l.plugin); });
+  CLI::App* inspect = LocalCommand(plugins, "inspect",
+                                   "Identity, interfaces and options of one plugin. Loads the file into this process",
+                                   line, [](Line& l) { return PluginInspect(l.globals, l.plugin); });
   inspect->add_option("file", line->plugin, "The plugin's file")->required()->type_name("FILE");
 }
 
@@ -251,20 +365,32 @@ void AddSelector(CLI::App* command, LogSelector* log) {
 
 void AddLog(CLI::App* app, const LinePtr& line) {
   CLI::App* log = Group(app, "log", "The logs in the data directory of a broker that does not run");
-  CLI::App* dump = Command(log, "dump", "Prints the entries of one log, in JSON one object a line", line,
-                           [](Line& l) { return LogDump(l.globals, l.dump); });
+  CLI::App* dump = LocalCommand(log, "dump", "Prints the entries of one log, in JSON one object a line", line,
+                                [](Line& l) { return LogDump(l.globals, l.dump); });
   AddSelector(dump, &line->dump.log);
   dump->add_option("--from", line->dump.from, "The first index")->default_val(1)->type_name("INDEX");
   dump->add_option("--count", line->dump.count, "At most so many entries; 0: all")->default_val(0)->type_name("N");
   dump->add_flag("--records", line->dump.records, "Keys and values too");
-  CLI::App* verify = Command(log, "verify",
-                             "Reads logs, all or one, and checks indexes, terms, offsets, every CRC and every record; "
-                             "exit code 11 if something is damaged",
-                             line, [](Line& l) { return LogVerify(l.globals, l.dump.log); });
+  CLI::App* verify =
+      LocalCommand(log, "verify",
+                   "Reads logs, all or one, and checks indexes, terms, offsets, every CRC and every record; "
+                   "exit code 11 if something is damaged",
+                   line, [](Line& l) { return LogVerify(l.globals, l.dump.log); });
   AddSelector(verify, &line->dump.log);
 }
 
 }  // namespace
+
+std::string UnknownCommand(const CLI::App& app) {
+  const CLI::App* last = &app;
+  while (!last->get_subcommands().empty()) last = last->get_subcommands().back();
+  std::vector<std::string> names;
+  for (const CLI::App* command : last->get_subcommands([](const CLI::App* c) { return !c->get_group().empty(); }))
+    names.push_back(command->get_name());
+  const std::vector<std::string> rest = app.remaining(true);
+  if (names.empty() || rest.empty() || rest.front().starts_with('-')) return "";
+  return "unknown command '" + rest.front() + "'" + config::Suggestion(rest.front(), names);
+}
 
 std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   auto app = std::make_shared<CLI::App>("Operates and looks into a chronik cluster.", "chronikctl");
@@ -277,7 +403,9 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddGlobals(app.get(), &line->globals);
   AddCluster(app.get(), line);
   AddTopics(app.get(), line);
+  AddGroups(app.get(), line);
   AddMessages(app.get(), line);
+  AddSupport(app.get(), line);
   AddPlugins(app.get(), line);
   AddLog(app.get(), line);
   Command(app.get(), "generate-docs", "Prints docs/chronikctl.md", line, [app = app.get()](Line&) {

@@ -13,18 +13,17 @@ namespace chronik::ctl {
 // unknown then.
 Bytes AskBroker(const Globals& globals, const ByteChain& frame);
 
-// In the newest version that is known here: brokers and chronikctl are of one release.
+// By default in the newest version that is known here: brokers and chronikctl are of one release.
 template <class Response, class Request>
-Response Ask(const Globals& globals, const Request& request) {
-  constexpr int16_t kVersion = Request::kHighestVersion;
-  const protocol::RequestHeader header{Request::kApiKey, kVersion, 1, "chronikctl"};
+Response Ask(const Globals& globals, const Request& request, int16_t version = Request::kHighestVersion) {
+  const protocol::RequestHeader header{Request::kApiKey, version, 1, "chronikctl"};
   protocol::Reader reader(AskBroker(globals, protocol::EncodeRequestFrame(header, request)));
   protocol::ResponseHeader answered;
-  Status read = answered.Decode(reader, protocol::ResponseHeaderVersion(Request::kApiKey, kVersion));
+  Status read = answered.Decode(reader, protocol::ResponseHeaderVersion(Request::kApiKey, version));
   if (read.ok() && answered.correlation_id != header.correlation_id)
     read = Error{ErrorCode::kInvalidArgument, "an answer to another request"};
   Response response;
-  if (read.ok()) read = response.Decode(reader, kVersion);
+  if (read.ok()) read = response.Decode(reader, version);
   if (!read.ok()) throw Failure(kFailed, "the broker's answer cannot be read: " + read.error().message);
   return response;
 }

@@ -3,6 +3,7 @@
 
 #include <iostream>
 
+#include "kernel/base/printable.h"
 #include "kernel/replica/checkpoint.h"
 #include "tools/ctl/log_entry.h"
 #include "tools/ctl/offline_store.h"
@@ -122,7 +123,7 @@ int LogDump(const Globals& globals, const DumpOptions& options) {
     if (globals.json()) {
       PrintJsonLine(described);
     } else {
-      std::cout << EntryLine(described) << "\n";
+      std::cout << Printable(EntryLine(described), "\n") << "\n";
     }
     return ++count != options.count;
   });

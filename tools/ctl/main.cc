@@ -7,6 +7,7 @@
 #include <exception>
 #include <iostream>
 
+#include "kernel/base/printable.h"
 #include "tools/ctl/command.h"
 #include "tools/ctl/commands.h"
 #include "tools/ctl/output.h"
@@ -19,6 +20,10 @@ int Run(int argc, char** argv) {
   try {
     app->parse(argc, argv);
   } catch (const CLI::ParseError& e) {
+    if (const std::string unknown = chronik::ctl::UnknownCommand(*app); e.get_exit_code() != 0 && !unknown.empty()) {
+      std::cerr << "chronikctl: " << chronik::Printable(unknown) << "\n";
+      return chronik::ctl::kUsage;
+    }
     return app->exit(e) == 0 ? chronik::ctl::kOk : chronik::ctl::kUsage;
   }
   try {
@@ -26,10 +31,10 @@ int Run(int argc, char** argv) {
     chronik::ctl::FlushOutput();
     return code;
   } catch (const chronik::ctl::Failure& failure) {
-    std::cerr << "chronikctl: " << failure.what() << "\n";
+    std::cerr << "chronikctl: " << chronik::Printable(failure.what(), "\n") << "\n";
     return failure.code;
   } catch (const std::exception& e) {
-    std::cerr << "chronikctl: " << e.what() << "\n";
+    std::cerr << "chronikctl: " << chronik::Printable(e.what(), "\n") << "\n";
     return chronik::ctl::kFailed;
   }
 }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/membership.h"
 
-#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <thread>
 
 #include "kernel/config/peers.h"
 #include "tools/ctl/admin_client.h"
@@ -13,10 +11,6 @@
 
 namespace chronik::ctl {
 namespace {
-
-using std::chrono::steady_clock;
-
-constexpr std::chrono::milliseconds kAskAgain{500};
 
 // --- the configuration of a new node
 
@@ -128,21 +122,6 @@ std::string WhatItHas(const Globals& globals, uint64_t node) {
     for (const Json::Value& voter : metadata[who]) votes = votes || voter.asUInt64() == node;
   }
   return std::to_string(HeldBy(globals, node)) + " partitions" + (votes ? " and a vote on the metadata" : "");
-}
-
-// Asks again and again, also while the broker that is asked restarts; false: not within the time.
-template <class Done>
-bool WaitUntil(const Waiting& waiting, Done done) {
-  const auto deadline = steady_clock::now() + std::chrono::seconds(waiting.within_s);
-  for (;; std::this_thread::sleep_for(kAskAgain)) {
-    const bool late = steady_clock::now() >= deadline;
-    try {
-      if (done()) return true;
-    } catch (const Failure& failure) {
-      if (late || failure.code != kNotReachable) throw;
-    }
-    if (late) return false;
-  }
 }
 
 int Say(const Globals& globals, uint64_t node, const char* field, bool value, const std::string& text) {

@@ -6,13 +6,9 @@
 #include <string>
 
 #include "tools/ctl/command.h"
+#include "tools/ctl/waiting.h"
 
 namespace chronik::ctl {
-
-struct Waiting {
-  bool wait = false;
-  int within_s = 600;
-};
 
 struct AddOptions {
   uint64_t node = 0;

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/messages.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <charconv>
 #include <iostream>
 #include <optional>
 #include <set>
 
+#include "kernel/base/printable.h"
 #include "tools/ctl/bytes_text.h"
 #include "tools/ctl/kafka.h"
 #include "tools/ctl/output.h"
@@ -65,13 +68,10 @@ int64_t StartOf(const std::string& from) {
   return offset;
 }
 
-using PartitionList =
-    std::unique_ptr<rd_kafka_topic_partition_list_t,
-                    Destroyer<rd_kafka_topic_partition_list_t, rd_kafka_topic_partition_list_destroy>>;
+using TopicHandle = std::unique_ptr<rd_kafka_topic_t, Destroyer<rd_kafka_topic_t, rd_kafka_topic_destroy>>;
 using Message = std::unique_ptr<rd_kafka_message_t, Destroyer<rd_kafka_message_t, rd_kafka_message_destroy>>;
 
-std::set<int32_t> Assign(const Globals& globals, const Client& client, const ConsumeOptions& options) {
-  const int64_t start = StartOf(options.from);
+std::set<int32_t> PartitionsToRead(const Globals& globals, const Client& client, const ConsumeOptions& options) {
   const Metadata metadata = ReadMetadata(globals, client);
   const rd_kafka_metadata_topic_t& topic = FindTopic(metadata, options.topic);
   std::set<int32_t> wanted(options.partitions.begin(), options.partitions.end());
@@ -80,13 +80,33 @@ std::set<int32_t> Assign(const Globals& globals, const Client& client, const Con
       throw Failure(kNotFound, "topic '" + options.topic + "' has no partition " + std::to_string(partition));
   }
   for (int32_t i = 0; options.partitions.empty() && i < topic.partition_cnt; ++i) wanted.insert(i);
-  const PartitionList list(rd_kafka_topic_partition_list_new(static_cast<int>(wanted.size())));
-  for (const int32_t partition : wanted)
-    rd_kafka_topic_partition_list_add(list.get(), options.topic.c_str(), partition)->offset = start;
-  if (const auto error = rd_kafka_assign(client.get(), list.get()); error != RD_KAFKA_RESP_ERR_NO_ERROR)
-    ThrowKafka(error, rd_kafka_err2str(error));
   return wanted;
 }
+
+// Fetches partitions into one queue. It uses librdkafka's simple consumer, because the other one needs a group id, and
+// looking for that group's coordinator would create __consumer_offsets.
+class PartitionReader {
+ public:
+  PartitionReader(const Client& client, const std::string& topic)
+      : topic_(rd_kafka_topic_new(client.get(), topic.c_str(), nullptr)), queue_(rd_kafka_queue_new(client.get())) {}
+  ~PartitionReader() {
+    for (const int32_t partition : started_) rd_kafka_consume_stop(topic_.get(), partition);
+  }
+  PartitionReader(const PartitionReader&) = delete;
+  PartitionReader& operator=(const PartitionReader&) = delete;
+
+  void Start(int32_t partition, int64_t offset) {
+    if (!topic_ || rd_kafka_consume_start_queue(topic_.get(), partition, offset, queue_.get()) != 0)
+      ThrowKafka(rd_kafka_last_error(), rd_kafka_err2str(rd_kafka_last_error()));
+    started_.push_back(partition);
+  }
+  Message Next(int timeout_ms) const { return Message(rd_kafka_consume_queue(queue_.get(), timeout_ms)); }
+
+ private:
+  const TopicHandle topic_;
+  const Queue queue_;
+  std::vector<int32_t> started_;
+};
 
 void Print(const Globals& globals, const ConsumeOptions& options, const rd_kafka_message_t& message) {
   const auto text = [](const void* data, size_t size) {
@@ -95,8 +115,13 @@ void Print(const Globals& globals, const ConsumeOptions& options, const rd_kafka
   const auto key = text(message.key, message.key_len);
   const auto value = text(message.payload, message.len);
   if (!globals.json()) {
-    if (options.keys) std::cout << key.value_or("") << "\t";
-    std::cout << value.value_or("") << "\n";
+    // A pipe or a file gets the bytes as they are.
+    static const bool on_terminal = ::isatty(STDOUT_FILENO) != 0;
+    const auto shown = [](std::string_view bytes) {
+      return on_terminal ? Printable(bytes, "\t\n") : std::string(bytes);
+    };
+    if (options.keys) std::cout << shown(key.value_or("")) << "\t";
+    std::cout << shown(value.value_or("")) << "\n";
     return;
   }
   Json::Value out;
@@ -145,16 +170,16 @@ int Produce(const Globals& globals, const ProduceOptions& options) {
 }
 
 int Consume(const Globals& globals, const ConsumeOptions& options) {
-  const Client client = MakeClient(globals, RD_KAFKA_CONSUMER,
-                                   {{"group.id", "chronikctl"},  // demanded by librdkafka; assign() joins nothing
-                                    {"enable.auto.commit", "false"},
-                                    {"auto.offset.reset", "error"},
-                                    {"enable.partition.eof", "true"}});
-  rd_kafka_poll_set_consumer(client.get());
-  std::set<int32_t> unfinished = Assign(globals, client, options);
+  const int64_t start = StartOf(options.from);
+  const Client client = MakeClient(
+      globals, RD_KAFKA_CONSUMER,
+      {{"topic.enable.auto.commit", "false"}, {"auto.offset.reset", "error"}, {"enable.partition.eof", "true"}});
+  std::set<int32_t> unfinished = PartitionsToRead(globals, client, options);
+  PartitionReader reader(client, options.topic);
+  for (const int32_t partition : unfinished) reader.Start(partition, start);
   int64_t count = 0;
   while ((options.follow || !unfinished.empty()) && (options.count == 0 || count < options.count)) {
-    const Message message(rd_kafka_consumer_poll(client.get(), globals.timeout_s * 1000));
+    const Message message = reader.Next(globals.timeout_s * 1000);
     if (!message) {
       if (options.follow) continue;
       throw Failure(kNotReachable, "nothing came for " + std::to_string(globals.timeout_s) + " s");
@@ -170,7 +195,6 @@ int Consume(const Globals& globals, const ConsumeOptions& options) {
       ++count;
     }
   }
-  rd_kafka_consumer_close(client.get());
   return kOk;
 }
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <iostream>
 
-#include "tools/ctl/command.h"
+#include "kernel/base/printable.h"
 
 namespace chronik::ctl {
 namespace {
@@ -15,7 +15,20 @@ std::string Written(const Json::Value& value, const char* indentation) {
   Json::StreamWriterBuilder builder;
   builder["indentation"] = indentation;
   builder["emitUTF8"] = true;
-  return Json::writeString(builder, value);
+  // JSON escapes only the controls below 0x20; terminals also obey DEL and U+0080 to U+009F.
+  const std::string json = Json::writeString(builder, value);
+  std::string out;
+  for (size_t i = 0; i < json.size(); ++i) {
+    const bool two_bytes = json[i] == '\xc2' && (json[i + 1] & 0xe0) == 0x80;
+    if (!two_bytes && json[i] != '\x7f') {
+      out += json[i];
+      continue;
+    }
+    constexpr std::string_view kHex = "0123456789abcdef";
+    const auto code = static_cast<uint8_t>(json[two_bytes ? ++i : i]);
+    out.append("\\u00").append({kHex[code >> 4], kHex[code & 15]});
+  }
+  return out;
 }
 
 }  // namespace
@@ -27,6 +40,11 @@ void FlushOutput() {
 void PrintJson(const Json::Value& value) { std::cout << Written(value, "  ") << "\n"; }
 
 void PrintJsonLine(const Json::Value& value) { std::cout << Written(value, "") << "\n"; }
+
+void Table::Add(std::vector<std::string> row) {
+  for (std::string& cell : row) cell = Printable(cell);
+  rows_.push_back(std::move(row));
+}
 
 void Table::Print() const {
   std::vector<size_t> widths(rows_.front().size());
@@ -45,10 +63,19 @@ void Table::Print() const {
 
 std::string Text(const Json::Value& value) {
   if (value.isNull()) return "-";
-  if (!value.isArray()) return value.asString();
+  if (!value.isArray()) return Printable(value.asString());
   std::string out;
   for (const Json::Value& element : value) out += (out.empty() ? "" : ",") + element.asString();
-  return out.empty() ? "-" : out;
+  return out.empty() ? "-" : Printable(out);
+}
+
+int PrintOutcome(const Globals& globals, const Json::Value& json, const std::string& text) {
+  if (globals.json()) {
+    PrintJson(json);
+  } else {
+    std::cout << Printable(text, "\n") << "\n";
+  }
+  return kOk;
 }
 
 }  // namespace chronik::ctl

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "tools/ctl/command.h"
+
 namespace chronik::ctl {
 
 // kFailed if what was printed until now could not be written: a full disk, or nobody reads it any more.
@@ -17,14 +19,17 @@ void PrintJsonLine(const Json::Value& value);  // on one line
 class Table {
  public:
   explicit Table(std::vector<std::string> header) { rows_.push_back(std::move(header)); }
-  void Add(std::vector<std::string> row) { rows_.push_back(std::move(row)); }
+  void Add(std::vector<std::string> row);  // escapes control characters
   void Print() const;
 
  private:
   std::vector<std::vector<std::string>> rows_;
 };
 
-// "1,2,3" of an array; "-" of null or an empty one; else its text.
+// "1,2,3" of an array; "-" of null or an empty one; else its text. Control characters are escaped.
 std::string Text(const Json::Value& value);
+
+// Prints one of the two, by --format, and returns kOk.
+int PrintOutcome(const Globals& globals, const Json::Value& json, const std::string& text);
 
 }  // namespace chronik::ctl

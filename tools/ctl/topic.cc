@@ -3,7 +3,9 @@
 
 #include <iostream>
 
+#include "kernel/protocol/generated/create_partitions.h"
 #include "tools/ctl/kafka.h"
+#include "tools/ctl/kafka_cluster.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
@@ -58,6 +60,18 @@ Json::Value Partitions(const rd_kafka_metadata_topic_t& topic) {
     one["isr"] = Ids(partition.isrs, partition.isr_cnt);
   }
   return out;
+}
+
+// Null for a partition whose leader does not answer.
+void AddWatermarks(const Globals& globals, const std::string& topic, Json::Value& partitions) {
+  const KafkaCluster cluster(globals);
+  for (const auto& [field, timestamp] : {std::pair("log_start_offset", kEarliest), {"high_watermark", kLatest}}) {
+    const auto offsets = cluster.Offsets(cluster.Partitions(topic), timestamp);
+    for (Json::Value& partition : partitions) {
+      const auto found = offsets.find({topic, partition["partition"].asInt()});
+      partition[field] = found != offsets.end() ? Json::Value(Json::Int64(found->second)) : Json::Value();
+    }
+  }
 }
 
 // Those that were set for the topic.
@@ -121,6 +135,18 @@ int TopicCreate(const Globals& globals, const NewTopicOptions& options) {
   return kOk;
 }
 
+int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options) {
+  protocol::CreatePartitionsRequest request;
+  request.topics.push_back({options.name, options.partitions, std::nullopt});
+  request.timeout_ms = globals.timeout_s * 900;
+  for (const auto& result : Ask<protocol::CreatePartitionsResponse>(globals, request).results)
+    CheckKafka(result.error_code, "topic '" + options.name + "'", result.error_message);
+  Json::Value out;
+  out["topic"] = options.name;
+  out["partitions"] = options.partitions;
+  return PrintOutcome(globals, out, "topic " + options.name + " has " + Text(out["partitions"]) + " partitions");
+}
+
 int TopicDelete(const Globals& globals, const std::string& name) {
   const Client client = MakeClient(globals, RD_KAFKA_PRODUCER);
   FindTopic(ReadMetadata(globals, client), name);
@@ -166,16 +192,18 @@ int TopicDescribe(const Globals& globals, const std::string& name) {
   Json::Value out;
   out["name"] = name;
   out["partitions"] = Partitions(FindTopic(metadata, name));
+  AddWatermarks(globals, name, out["partitions"]);
   out["configs"] = Configs(globals, client, name);
   if (globals.json()) {
     PrintJson(out);
     return kOk;
   }
   for (const std::string& key : out["configs"].getMemberNames())
-    std::cout << key << "=" << out["configs"][key].asString() << "\n";
-  Table table({"PARTITION", "LEADER", "REPLICAS", "ISR"});
+    std::cout << key << "=" << Text(out["configs"][key]) << "\n";
+  Table table({"PARTITION", "LEADER", "REPLICAS", "ISR", "LOG-START", "HIGH-WATERMARK"});
   for (const Json::Value& p : out["partitions"])
-    table.Add({p["partition"].asString(), Text(p["leader"]), Text(p["replicas"]), Text(p["isr"])});
+    table.Add({p["partition"].asString(), Text(p["leader"]), Text(p["replicas"]), Text(p["isr"]),
+               Text(p["log_start_offset"]), Text(p["high_watermark"])});
   table.Print();
   return kOk;
 }

@@ -17,6 +17,8 @@ struct NewTopicOptions {
 };
 
 int TopicCreate(const Globals& globals, const NewTopicOptions& options);
+// Raises the number of partitions to `options.partitions`.
+int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options);
 int TopicList(const Globals& globals);
 int TopicDescribe(const Globals& globals, const std::string& name);
 int TopicDelete(const Globals& globals, const std::string& name);

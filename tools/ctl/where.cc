@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/where.h"
 
+#include <unistd.h>
+
 #include <filesystem>
+#include <iostream>
 #include <optional>
 #include <variant>
 
 #include "kernel/config/loader.h"
 #include "kernel/config/settings.h"
 #include "kernel/config/source.h"
+#include "kernel/protocol/generated/metadata.h"
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/kafka_request.h"
 
 namespace chronik::ctl {
 namespace {
@@ -20,6 +25,10 @@ std::string AddressOfNamed(const Globals& globals) {
     return config::HostPort{member["host"].asString(), static_cast<uint16_t>(member["port"].asUInt())}.ToString();
   }
   throw Failure(kNotReachable, "the broker has not joined its cluster yet: it serves no clients");
+}
+
+bool NamesABroker(const Globals& globals) {
+  return !globals.configs.empty() || !globals.data_dir.empty() || !globals.admin.empty();
 }
 
 // One key of the configuration; the others are not looked at, so that no plugin has to be loaded for it.
@@ -39,6 +48,10 @@ T Peek(const Globals& globals, const char* key) {
 config::CommandLine BrokersCommandLine(const Globals& globals) {
   config::CommandLine out;
   out.config_files = globals.configs;
+  // The Debian package's broker, unless another one is named or keeps its data in this directory.
+  constexpr const char* kPackagedConfig = "/etc/chronik/chronik.toml";
+  if (!NamesABroker(globals) && ::access("chronik-data", F_OK) != 0 && ::access(kPackagedConfig, R_OK) == 0)
+    out.config_files = {kPackagedConfig};
   if (!globals.data_dir.empty()) out.overrides["data-dir"] = globals.data_dir;
   if (!globals.plugin_dir.empty()) out.overrides["plugin-dir"] = globals.plugin_dir;
   return out;
@@ -58,6 +71,39 @@ std::string AdminAddress(const Globals& globals) {
   if (!admin.ok()) throw Failure(kUsage, admin.error().message);
   if (!admin->enabled) throw Failure(kUsage, "admin.listen is off in this configuration");
   return admin->address.empty() ? DataDirectory(globals) + "/admin.sock" : admin->address.ToString();
+}
+
+void CheckBootstrapAgainstAdmin(const Globals& globals) {
+  if (globals.bootstrap.empty()) return;
+  const std::string advice =
+      "this command asks the admin endpoint of one broker, which --bootstrap cannot name; run it on "
+      "that broker's machine with --data-dir, --config or --admin";
+  Json::Value cluster;
+  try {
+    cluster = GetAdmin(globals, "/v1/cluster");
+  } catch (const Failure& failure) {
+    throw Failure(failure.code, failure.what() + ("\n" + advice));
+  }
+  if (!NamesABroker(globals)) {
+    const std::string own = AddressOfNamed(globals);
+    const std::string list = "," + globals.bootstrap + ",";
+    const bool as_localhost =
+        own.starts_with("127.0.0.1:") && list.find(",localhost" + own.substr(own.find(':')) + ",") != list.npos;
+    if (!as_localhost && list.find("," + own + ",") == list.npos)
+      throw Failure(kUsage, "the broker found here is " + own + ", not " + globals.bootstrap + ": " + advice);
+    return;
+  }
+  protocol::MetadataRequest request;
+  request.topics.emplace();
+  try {
+    const auto id = Ask<protocol::MetadataResponse>(globals, request).cluster_id;
+    if (!cluster["cluster_id"].asString().empty() && id != cluster["cluster_id"].asString())
+      throw Failure(kUsage,
+                    globals.bootstrap + " belongs to another cluster than the broker at " + AdminAddress(globals));
+  } catch (const Failure& failure) {
+    if (failure.code != kNotReachable) throw;
+    std::cerr << "chronikctl: --bootstrap does not answer; asking the broker at " << AdminAddress(globals) << "\n";
+  }
 }
 
 std::string BootstrapServers(const Globals& globals) {

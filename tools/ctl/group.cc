@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/group.h"
+
+#include <algorithm>
+#include <charconv>
+#include <ctime>
+#include <iostream>
+
+#include "kernel/protocol/errors.h"
+#include "kernel/protocol/generated/delete_groups.h"
+#include "tools/ctl/group_client.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+using OffsetMap = std::map<TopicPartition, int64_t>;
+
+Json::Value OffsetIn(const OffsetMap& offsets, const TopicPartition& partition) {
+  return offsets.contains(partition) ? Json::Value(Json::Int64(offsets.at(partition))) : Json::Value();
+}
+
+Json::Value LagOf(const TopicPartition& partition, const OffsetMap& committed, const OffsetMap& ends) {
+  if (!committed.contains(partition) || !ends.contains(partition)) return {};
+  return Json::Int64(std::max<int64_t>(0, ends.at(partition) - committed.at(partition)));
+}
+
+// The lag is null if a partition's end is not known.
+Json::Value Summary(const ListedGroup& group, const OffsetMap& committed, const OffsetMap& ends) {
+  Json::Value out;
+  out["group"] = group.id;
+  out["type"] = group.type;
+  out["state"] = group.state;
+  out["coordinator"] = group.coordinator;
+  out["lag"] = 0;
+  for (const auto& [partition, offset] : committed) {
+    const Json::Value lag = LagOf(partition, committed, ends);
+    out["lag"] =
+        lag.isNull() || out["lag"].isNull() ? Json::Value() : Json::Int64(out["lag"].asInt64() + lag.asInt64());
+  }
+  return out;
+}
+
+void AddPartitionsOf(const OffsetMap& offsets, std::set<TopicPartition>& partitions) {
+  for (const auto& [partition, offset] : offsets) partitions.insert(partition);
+}
+
+Json::Value RowFor(const TopicPartition& partition) {
+  Json::Value row;
+  row["topic"] = partition.first;
+  row["partition"] = partition.second;
+  return row;
+}
+
+// RFC 3339 without fractions. A time without a zone is UTC.
+int64_t ParseTime(const std::string& text) {
+  for (const char* format : {"%Y-%m-%dT%H:%M:%S%z", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d"}) {
+    std::tm time{};
+    const char* const end = ::strptime(text.c_str(), format, &time);
+    const int64_t zone = time.tm_gmtoff;
+    if (end != nullptr && *end == '\0') return std::max<int64_t>(0, ::timegm(&time) - zone) * 1000;
+  }
+  throw Failure(kUsage,
+                "--to '" + text + "' is not earliest, latest, an offset or a time such as 2030-01-31T12:00:00Z");
+}
+
+// Where each partition is to go, before that is limited to its log.
+OffsetMap Wanted(const KafkaCluster& cluster, const GroupOptions& options, const std::set<TopicPartition>& partitions,
+                 const OffsetMap& committed) {
+  constexpr int64_t kFarthest = INT64_MAX / 2;
+  const auto everywhere = [&partitions](int64_t offset) {
+    OffsetMap same;
+    for (const TopicPartition& partition : partitions) same[partition] = offset;
+    return same;
+  };
+  if (options.shift_by) {
+    OffsetMap shifted = everywhere(std::clamp(*options.shift_by, -kFarthest, kFarthest));
+    for (auto& [partition, offset] : shifted) {
+      if (!committed.contains(partition))
+        throw Failure(kFailed, partition.first + "-" + std::to_string(partition.second) + " has no offset to shift");
+      offset += std::min(committed.at(partition), kFarthest);
+    }
+    return shifted;
+  }
+  if (options.to == "earliest" || options.to == "latest") return everywhere(options.to == "latest" ? kFarthest : 0);
+  int64_t offset = 0;
+  const char* const last = options.to.data() + options.to.size();
+  const auto [end, error] = std::from_chars(options.to.data(), last, offset);
+  if (error == std::errc() && end == last && offset >= 0) return everywhere(offset);
+  OffsetMap at_time = cluster.Offsets(partitions, ParseTime(options.to));
+  for (auto& [partition, found] : at_time) found = found < 0 ? kFarthest : found;
+  return at_time;
+}
+
+}  // namespace
+
+int GroupList(const Globals& globals) {
+  const KafkaCluster cluster(globals);
+  const std::vector<ListedGroup> groups = ListGroups(cluster);
+  std::vector<OffsetMap> committed;
+  std::set<TopicPartition> partitions;
+  for (const ListedGroup& group : groups)
+    AddPartitionsOf(committed.emplace_back(CommittedOffsets(cluster, group)), partitions);
+  const OffsetMap ends = cluster.Offsets(partitions, kLatest);
+  Json::Value out;
+  out["groups"] = Json::Value(Json::arrayValue);
+  Table table({"GROUP", "TYPE", "STATE", "COORDINATOR", "LAG"});
+  for (size_t i = 0; i < groups.size(); ++i) {
+    const Json::Value& one = out["groups"].append(Summary(groups[i], committed[i], ends));
+    table.Add({groups[i].id, groups[i].type, groups[i].state, Text(one["coordinator"]), Text(one["lag"])});
+  }
+  globals.json() ? PrintJson(out) : table.Print();
+  return kOk;
+}
+
+int GroupDescribe(const Globals& globals, const GroupOptions& options) {
+  const KafkaCluster cluster(globals);
+  const ListedGroup group = FindGroup(cluster, options.id);
+  const OffsetMap committed = CommittedOffsets(cluster, group);
+  const std::vector<GroupMember> members = MembersOf(cluster, group);
+  std::set<TopicPartition> partitions;
+  AddPartitionsOf(committed, partitions);
+  for (const GroupMember& member : members) partitions.insert(member.assigned.begin(), member.assigned.end());
+  const OffsetMap ends = cluster.Offsets(partitions, kLatest);
+
+  Json::Value out = Summary(group, committed, ends);
+  out["members"] = out["partitions"] = Json::Value(Json::arrayValue);
+  std::map<TopicPartition, Json::Value> owners;
+  for (const GroupMember& member : members) {
+    Json::Value& one = out["members"].append(Json::Value());
+    one["member_id"] = member.id;
+    one["client_id"] = member.client_id;
+    one["host"] = member.host;
+    for (const TopicPartition& partition : member.assigned) owners[partition] = one;
+  }
+  Table table({"TOPIC", "PARTITION", "COMMITTED", "HIGH-WATERMARK", "LAG", "CLIENT", "HOST"});
+  for (const TopicPartition& partition : partitions) {
+    Json::Value& row = out["partitions"].append(RowFor(partition));
+    row["committed_offset"] = OffsetIn(committed, partition);
+    row["high_watermark"] = OffsetIn(ends, partition);
+    row["lag"] = LagOf(partition, committed, ends);
+    const Json::Value& owner = owners[partition];
+    row["member_id"] = owner["member_id"];
+    table.Add({partition.first, Text(row["partition"]), Text(row["committed_offset"]), Text(row["high_watermark"]),
+               Text(row["lag"]), Text(owner["client_id"]), Text(owner["host"])});
+  }
+  PrintOutcome(globals, out,
+               "group " + Text(out["group"]) + ": " + group.state + ", " + group.type + ", " +
+                   std::to_string(members.size()) + " members, lag " + Text(out["lag"]));
+  if (!globals.json()) table.Print();
+  return kOk;
+}
+
+int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
+  if (options.to.empty() && !options.shift_by) throw Failure(kUsage, "give --to or --shift-by");
+  const KafkaCluster cluster(globals);
+  // With --topic the group may be new: its consumers then begin at these offsets.
+  const std::vector<ListedGroup> groups =
+      options.topic.empty() ? std::vector{FindGroup(cluster, options.id)} : ListGroups(cluster);
+  const auto group = std::ranges::find(groups, options.id, &ListedGroup::id);
+  const OffsetMap committed = group != groups.end() ? CommittedOffsets(cluster, *group) : OffsetMap();
+  std::set<TopicPartition> partitions;
+  if (options.topic.empty()) {
+    AddPartitionsOf(committed, partitions);
+  } else {
+    partitions = cluster.Partitions(options.topic, options.partitions);
+  }
+  if (partitions.empty()) throw Failure(kFailed, "group '" + options.id + "' has no offsets; name a --topic");
+  OffsetMap targets = Wanted(cluster, options, partitions, committed);
+  const OffsetMap starts = cluster.Offsets(partitions, kEarliest);
+  const OffsetMap ends = cluster.Offsets(partitions, kLatest);
+
+  Json::Value out;
+  out["group"] = options.id;
+  out["executed"] = options.execute;
+  Table table({"TOPIC", "PARTITION", "COMMITTED", "NEW"});
+  for (const TopicPartition& p : partitions) {
+    if (!targets.contains(p) || !starts.contains(p) || !ends.contains(p))
+      throw Failure(kFailed, p.first + "-" + std::to_string(p.second) + " has no leader; nothing was changed");
+    targets[p] = std::min(std::max(targets[p], starts.at(p)), ends.at(p));
+    Json::Value& row = out["partitions"].append(RowFor(p));
+    row["committed_offset"] = OffsetIn(committed, p);
+    row["new_offset"] = OffsetIn(targets, p);
+    table.Add({p.first, Text(row["partition"]), Text(row["committed_offset"]), Text(row["new_offset"])});
+  }
+  if (options.execute) CommitOffsets(globals, options.id, targets);
+  if (!globals.json()) table.Print();
+  return PrintOutcome(globals, out,
+                      options.execute ? "the offsets are committed" : "nothing was changed; --execute does it");
+}
+
+int GroupDelete(const Globals& globals, const GroupOptions& options) {
+  const KafkaCluster cluster(globals);
+  const Globals coordinator = cluster.At(FindGroup(cluster, options.id).coordinator);
+  const std::string subject = "group '" + options.id + "'";
+  for (const auto& result :
+       Ask<protocol::DeleteGroupsResponse>(coordinator, protocol::DeleteGroupsRequest{{options.id}}).results) {
+    if (result.error_code == protocol::ToInt16(protocol::KafkaError::kNonEmptyGroup))
+      throw Failure(kFailed, subject + " has members; stop its consumers first");
+    CheckKafka(result.error_code, subject, result.error_message);
+  }
+  Json::Value out;
+  out["group"] = options.id;
+  out["deleted"] = true;
+  return PrintOutcome(globals, out, "group " + Text(out["group"]) + " deleted");
+}
+
+}  // namespace chronik::ctl

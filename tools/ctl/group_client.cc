@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/group_client.h"
+
+#include <algorithm>
+
+#include "kernel/groups/subscription.h"
+#include "kernel/protocol/errors.h"
+#include "kernel/protocol/generated/consumer_group_describe.h"
+#include "kernel/protocol/generated/describe_groups.h"
+#include "kernel/protocol/generated/find_coordinator.h"
+#include "kernel/protocol/generated/list_groups.h"
+#include "kernel/protocol/generated/offset_commit.h"
+#include "kernel/protocol/generated/offset_fetch.h"
+#include "tools/ctl/waiting.h"
+
+namespace chronik::ctl {
+namespace {
+
+// The last versions that name one group, and topics by name.
+constexpr int16_t kOffsetFetchVersion = 7;
+constexpr int16_t kOffsetCommitVersion = 8;
+constexpr int16_t kFindCoordinatorVersion = 3;
+
+bool CoordinatorIsMoving(int16_t code) {
+  using enum protocol::KafkaError;
+  const auto error = static_cast<protocol::KafkaError>(code);
+  return error == kCoordinatorLoadInProgress || error == kCoordinatorNotAvailable || error == kNotCoordinator;
+}
+
+std::string Subject(const std::string& group) { return "group '" + group + "'"; }
+
+std::vector<GroupMember> ClassicMembers(const Globals& coordinator, const std::string& id) {
+  std::vector<GroupMember> members;
+  const auto response = Ask<protocol::DescribeGroupsResponse>(coordinator, protocol::DescribeGroupsRequest{{id}});
+  for (const auto& group : response.groups) {
+    CheckKafka(group.error_code, Subject(id), group.error_message);
+    for (const auto& member : group.members) {
+      members.push_back({member.member_id, member.client_id, member.client_host, {}});
+      if (group.protocol_type != "consumer") continue;  // others, such as Connect, have their own format
+      const std::string bytes(member.member_assignment.view().begin(), member.member_assignment.view().end());
+      const auto assignment = groups::ParseAssignment(bytes);
+      if (!assignment) continue;
+      for (const auto& [topic, partitions] : *assignment) {
+        for (const int32_t partition : partitions) members.back().assigned.emplace(topic, partition);
+      }
+    }
+  }
+  return members;
+}
+
+std::vector<GroupMember> ConsumerMembers(const Globals& coordinator, const std::string& id) {
+  std::vector<GroupMember> members;
+  const auto response =
+      Ask<protocol::ConsumerGroupDescribeResponse>(coordinator, protocol::ConsumerGroupDescribeRequest{{id}});
+  for (const auto& group : response.groups) {
+    CheckKafka(group.error_code, Subject(id), group.error_message);
+    for (const auto& member : group.members) {
+      members.push_back({member.member_id, member.client_id, member.client_host, {}});
+      for (const auto& topic : member.assignment.topic_partitions) {
+        for (const int32_t partition : topic.partitions) members.back().assigned.emplace(topic.topic_name, partition);
+      }
+    }
+  }
+  return members;
+}
+
+// Returns the first error code.
+int16_t TryToCommit(const Globals& globals, const protocol::OffsetCommitRequest& request) {
+  protocol::FindCoordinatorRequest find;
+  find.key = request.group_id;
+  const auto found = Ask<protocol::FindCoordinatorResponse>(globals, find, kFindCoordinatorVersion);
+  if (found.error_code != 0) return found.error_code;
+  int16_t first = 0;
+  auto note = [&first](int16_t code) { first = first != 0 ? first : code; };
+  Ask<protocol::OffsetCommitResponse>(KafkaCluster(globals).At(found.node_id), request, kOffsetCommitVersion)
+      .ForEachError(note);
+  return first;
+}
+
+}  // namespace
+
+std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster) {
+  std::vector<ListedGroup> groups;
+  for (const int32_t broker : cluster.Brokers()) {
+    const Globals there = cluster.At(broker);
+    protocol::ListGroupsResponse response;
+    WaitUntil({true, there.timeout_s}, [&] {
+      response = Ask<protocol::ListGroupsResponse>(there, protocol::ListGroupsRequest{});
+      return !CoordinatorIsMoving(response.error_code);
+    });
+    CheckKafka(response.error_code, "the groups of node " + std::to_string(broker));
+    for (const auto& group : response.groups)
+      groups.push_back({group.group_id, group.group_type, group.group_state, broker});
+  }
+  std::ranges::sort(groups, {}, &ListedGroup::id);
+  return groups;
+}
+
+ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id) {
+  const std::vector<ListedGroup> groups = ListGroups(cluster);
+  const auto found = std::ranges::find(groups, id, &ListedGroup::id);
+  if (found == groups.end()) throw Failure(kNotFound, "no live broker coordinates a " + Subject(id));
+  return *found;
+}
+
+std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group) {
+  return (group.type == "consumer" ? ConsumerMembers : ClassicMembers)(cluster.At(group.coordinator), group.id);
+}
+
+std::map<TopicPartition, int64_t> CommittedOffsets(const KafkaCluster& cluster, const ListedGroup& group) {
+  protocol::OffsetFetchRequest request;
+  request.group_id = group.id;
+  const auto response = Ask<protocol::OffsetFetchResponse>(cluster.At(group.coordinator), request, kOffsetFetchVersion);
+  CheckKafka(response.error_code, Subject(group.id));
+  std::map<TopicPartition, int64_t> offsets;
+  for (const auto& topic : response.topics) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.committed_offset >= 0)
+        offsets[{topic.name, partition.partition_index}] = partition.committed_offset;
+    }
+  }
+  return offsets;
+}
+
+void CommitOffsets(const Globals& globals, const std::string& group, const std::map<TopicPartition, int64_t>& offsets) {
+  protocol::OffsetCommitRequest request;
+  request.group_id = group;
+  for (const auto& [partition, offset] : offsets) {
+    if (request.topics.empty() || request.topics.back().name != partition.first)
+      request.topics.emplace_back().name = partition.first;
+    request.topics.back().partitions.push_back({partition.second, offset, -1, ""});
+  }
+  int16_t code = 0;
+  WaitUntil({true, globals.timeout_s}, [&] {
+    code = TryToCommit(globals, request);
+    return !CoordinatorIsMoving(code);
+  });
+  if (code == protocol::ToInt16(protocol::KafkaError::kUnknownMemberId))
+    throw Failure(kFailed, Subject(group) + " has members; stop its consumers first");
+  CheckKafka(code, Subject(group));
+}
+
+}  // namespace chronik::ctl

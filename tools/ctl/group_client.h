@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// Kafka's requests about consumer groups of both protocols.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "tools/ctl/kafka_cluster.h"
+
+namespace chronik::ctl {
+
+struct ListedGroup {
+  std::string id;
+  std::string type;  // "classic" or "consumer"
+  std::string state;
+  int32_t coordinator = -1;
+};
+
+struct GroupMember {
+  std::string id;
+  std::string client_id;
+  std::string host;
+  std::set<TopicPartition> assigned;
+};
+
+// Asks every live broker; ascending by id. Unlike FindCoordinator, this never creates __consumer_offsets.
+std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster);
+// Failure(kNotFound) if there is no such group.
+ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id);
+std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group);
+std::map<TopicPartition, int64_t> CommittedOffsets(const KafkaCluster& cluster, const ListedGroup& group);
+// Creates the group if it does not exist. The coordinator refuses this while the group has members.
+void CommitOffsets(const Globals& globals, const std::string& group, const std::map<TopicPartition, int64_t>& offsets);
+
+}  // namespace chronik::ctl

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/kafka_cluster.h"
+
+#include <algorithm>
+
+#include "kernel/config/host_port.h"
+#include "kernel/protocol/errors.h"
+#include "kernel/protocol/generated/list_offsets.h"
+
+namespace chronik::ctl {
+
+using protocol::KafkaError;
+using protocol::MetadataResponse;
+
+void CheckKafka(int16_t code, const std::string& subject, const std::optional<std::string>& message) {
+  const auto error = static_cast<KafkaError>(code);
+  if (error == KafkaError::kNone) return;
+  const bool missing = error == KafkaError::kUnknownTopicOrPartition || error == KafkaError::kGroupIdNotFound;
+  const std::string name(protocol::KafkaErrorName(error));
+  throw Failure(missing ? kNotFound : kFailed,
+                subject + ": " + (message && !message->empty() ? *message + " (" + name + ")" : name));
+}
+
+KafkaCluster::KafkaCluster(const Globals& globals) : globals_(globals) {
+  protocol::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  metadata_ = Ask<MetadataResponse>(globals, request);
+}
+
+std::vector<int32_t> KafkaCluster::Brokers() const {
+  std::vector<int32_t> ids;
+  for (const auto& broker : metadata_.brokers) ids.push_back(broker.node_id);
+  return ids;
+}
+
+Globals KafkaCluster::At(int32_t broker) const {
+  const auto found = std::ranges::find(metadata_.brokers, broker, &MetadataResponse::MetadataResponseBroker::node_id);
+  if (found == metadata_.brokers.end())
+    throw Failure(kNotReachable, "node " + std::to_string(broker) + " is not alive");
+  Globals there = globals_;
+  there.bootstrap = config::HostPort{found->host, static_cast<uint16_t>(found->port)}.ToString();
+  return there;
+}
+
+const MetadataResponse::MetadataResponseTopic& KafkaCluster::Topic(const std::string& name) const {
+  const auto found = std::ranges::find_if(metadata_.topics, [&name](const auto& topic) { return topic.name == name; });
+  if (found == metadata_.topics.end()) throw Failure(kNotFound, "there is no topic '" + name + "'");
+  return *found;
+}
+
+std::set<TopicPartition> KafkaCluster::Partitions(const std::string& topic, const std::vector<int32_t>& numbers) const {
+  std::set<TopicPartition> all;
+  for (const auto& partition : Topic(topic).partitions) all.emplace(topic, partition.partition_index);
+  std::set<TopicPartition> chosen;
+  for (const int32_t number : numbers) {
+    if (!all.contains({topic, number}))
+      throw Failure(kNotFound, "topic '" + topic + "' has no partition " + std::to_string(number));
+    chosen.emplace(topic, number);
+  }
+  return numbers.empty() ? all : chosen;
+}
+
+std::map<TopicPartition, int64_t> KafkaCluster::Offsets(const std::set<TopicPartition>& partitions,
+                                                        int64_t timestamp_ms) const {
+  constexpr int16_t kListOffsetsVersion = 7;
+  std::map<int32_t, protocol::ListOffsetsRequest> by_leader;
+  for (const auto& topic : metadata_.topics) {
+    for (const auto& partition : topic.partitions) {
+      if (!partitions.contains({topic.name.value_or(""), partition.partition_index})) continue;
+      auto& topics = by_leader[partition.leader_id].topics;
+      if (topics.empty() || topics.back().name != topic.name) topics.emplace_back().name = *topic.name;
+      topics.back().partitions.push_back({partition.partition_index, -1, timestamp_ms});
+    }
+  }
+  std::map<TopicPartition, int64_t> offsets;
+  for (auto& [leader, request] : by_leader) {
+    request.replica_id = -1;
+    try {
+      for (const auto& topic : Ask<protocol::ListOffsetsResponse>(At(leader), request, kListOffsetsVersion).topics) {
+        for (const auto& partition : topic.partitions) {
+          if (partition.error_code == 0) offsets[{topic.name, partition.partition_index}] = partition.offset;
+        }
+      }
+    } catch (const Failure& failure) {
+      if (failure.code != kNotReachable) throw;
+    }
+  }
+  return offsets;
+}
+
+}  // namespace chronik::ctl

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cluster as Kafka's Metadata describes it, for commands that must ask a certain broker.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "kernel/protocol/generated/metadata.h"
+#include "tools/ctl/kafka_request.h"
+
+namespace chronik::ctl {
+
+using TopicPartition = std::pair<std::string, int32_t>;
+
+inline constexpr int64_t kEarliest = -2;
+inline constexpr int64_t kLatest = -1;
+
+// Throws the Failure that fits a Kafka error code, unless that is 0. `subject` is what the request was about.
+void CheckKafka(int16_t code, const std::string& subject, const std::optional<std::string>& message = std::nullopt);
+
+class KafkaCluster {
+ public:
+  // Reads the metadata of all topics from a bootstrap server.
+  explicit KafkaCluster(const Globals& globals);
+
+  std::vector<int32_t> Brokers() const;
+  // The options with which Ask reaches that broker.
+  Globals At(int32_t broker) const;
+  // Failure(kNotFound) if there is no such topic.
+  const protocol::MetadataResponse::MetadataResponseTopic& Topic(const std::string& name) const;
+  // All partitions of the topic if `numbers` is empty. Failure(kNotFound) if one does not exist.
+  std::set<TopicPartition> Partitions(const std::string& topic, const std::vector<int32_t>& numbers = {}) const;
+  // The first offset at or after `timestamp_ms`, which may be kEarliest or kLatest; -1 if there is no such record.
+  // Partitions whose leader does not answer are left out.
+  std::map<TopicPartition, int64_t> Offsets(const std::set<TopicPartition>& partitions, int64_t timestamp_ms) const;
+
+ private:
+  const Globals globals_;
+  protocol::MetadataResponse metadata_;
+};
+
+}  // namespace chronik::ctl

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/support.h"
+
+#include <fcntl.h>
+#include <json/writer.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <ctime>
+#include <fstream>
+#include <iostream>
+#include <sstream>
+
+#include "kernel/config/host_port.h"
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+Json::Value LinesOf(std::istream& text) {
+  Json::Value lines(Json::arrayValue);
+  for (std::string line; std::getline(text, line);) lines.append(line);
+  return lines;
+}
+
+// A part that cannot be had holds the reason: a bundle is wanted most when the broker is unwell.
+template <class Read>
+Json::Value PartOrError(Read read) {
+  try {
+    return read();
+  } catch (const Failure& failure) {
+    Json::Value error;
+    error["error"] = failure.what();
+    return error;
+  }
+}
+
+Json::Value ScrapeMetrics(const Globals& globals, const std::string& http_address) {
+  Result<config::HostPort> address = config::ParseHostPort(http_address);
+  if (!address.ok()) throw Failure(kFailed, "the broker has no HTTP listener");
+  if (address->IsWildcard()) address->host = address->host == "::" ? "::1" : "127.0.0.1";
+  std::istringstream text(AskHttp(globals, address->ToString(), "GET", "/metrics").second);
+  return LinesOf(text);
+}
+
+Json::Value DescribeMachine() {
+  Json::Value out;
+  if (utsname system{}; ::uname(&system) == 0) out["kernel"] = std::string(system.release) + " " + system.machine;
+  out["cores"] = Json::Int64(::sysconf(_SC_NPROCESSORS_ONLN));
+  out["unix_time"] = Json::Int64(std::time(nullptr));
+  for (const char* path : {"/etc/os-release", "/proc/loadavg", "/proc/meminfo", "/proc/diskstats", "/proc/pressure/cpu",
+                           "/proc/pressure/io", "/proc/pressure/memory"}) {
+    if (std::ifstream file(path); file) out[path] = LinesOf(file);
+  }
+  return out;
+}
+
+void WriteNewFile(const std::string& path, const std::string& text) {
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (file < 0) throw Failure(kFailed, path + ": " + std::strerror(errno));
+  const bool written = ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
+  if (::close(file) == 0 && written) return;
+  ::unlink(path.c_str());
+  throw Failure(kFailed, path + " cannot be written; is the disk full?");
+}
+
+}  // namespace
+
+int ConfigShow(const Globals& globals, bool with_defaults) {
+  const Json::Value config = GetAdmin(globals, "/v1/config");
+  Json::Value out;
+  out["settings"] = Json::Value(Json::arrayValue);
+  out["warnings"] = config["warnings"];
+  Table table({"KEY", "FROM", "VALUE"});
+  for (const Json::Value& setting : config["settings"]) {
+    if (!with_defaults && setting["default"].asBool()) continue;
+    out["settings"].append(setting);
+    table.Add({setting["key"].asString(), setting["origin"].asString(), setting["value"].asString()});
+  }
+  if (globals.json()) {
+    PrintJson(out);
+    return kOk;
+  }
+  table.Print();
+  for (const Json::Value& warning : config["warnings"]) std::cout << "warning: " << Text(warning) << "\n";
+  return kOk;
+}
+
+int SupportBundle(const Globals& globals, const std::string& path) {
+  Json::Value bundle;
+  bundle["version"] = GetAdmin(globals, "/v1/version");
+  for (const std::string route : {"config", "plugins", "cluster", "cluster/health", "partitions"})
+    bundle[route.substr(route.rfind('/') + 1)] = PartOrError([&] { return GetAdmin(globals, "/v1/" + route); });
+  const std::string http_address = bundle["config"].get("http_address", "").asString();
+  bundle["metrics"] = PartOrError([&] { return ScrapeMetrics(globals, http_address); });
+  bundle["machine"] = DescribeMachine();
+  if (path.empty()) {
+    PrintJson(bundle);
+    return kOk;
+  }
+  WriteNewFile(path, bundle.toStyledString());
+  Json::Value out;
+  out["file"] = path;
+  return PrintOutcome(globals, out,
+                      "wrote " + path + "; it names topics, groups and hosts, and has no records or secrets");
+}
+
+}  // namespace chronik::ctl
