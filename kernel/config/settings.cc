@@ -135,7 +135,7 @@ Settings MakeSettings(const Config& config) {
   settings.cluster.peers = config.Get<std::vector<Peer>>("cluster.peers.nodes");
   settings.admin = ParseAdminListen(config.Get<std::string>("admin.listen")).value();  // CrossCheck refused others
   settings.log_store = MakePluginSettings(config, "log_store");
-  settings.cluster.by_dns = config.Get<std::string>("cluster.discovery.mode") == "dns";
+  settings.cluster.discovered = config.Get<std::string>("cluster.discovery.mode") != "static";
   settings.cluster.founders = Whole<uint32_t>(config, "cluster.discovery.founders");
   settings.discovery = MakePluginSettings(config, "discovery");
   settings.transport = MakePluginSettings(config, "transport");

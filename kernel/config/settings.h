@@ -69,7 +69,7 @@ struct ClusterSettings {
   bool leadership_transfer = true;  // at a stop
   Duration leadership_transfer_timeout{};
   std::vector<Peer> peers;  // this node is among them if there are any
-  bool by_dns = false;      // cluster.discovery.mode
+  bool discovered = false;  // cluster.discovery.mode is not "static"
   uint32_t founders = 0;    // without peers: how many nodes discovery has to name for a new cluster; 0: none is founded
 };
 

@@ -113,9 +113,9 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
     return Error{ErrorCode::kConfig, "plugins.log_store.plugin: a broker needs a log store"};
   if (settings.cluster.enabled && !plugins.contains("transport"))
     return Error{ErrorCode::kConfig, "plugins.transport.plugin: a node of a cluster needs a transport"};
-  const bool needs_discovery = settings.cluster.by_dns || settings.cluster.peers.empty();
+  const bool needs_discovery = settings.cluster.discovered || settings.cluster.peers.empty();
   if (settings.cluster.enabled && needs_discovery && !plugins.contains("discovery"))
-    return Error{ErrorCode::kConfig, "plugins.discovery.plugin: cluster.discovery.mode = dns needs a discovery"};
+    return Error{ErrorCode::kConfig, "plugins.discovery.plugin: this cluster.discovery.mode needs a discovery"};
   return Setup{*std::move(config), std::move(settings), std::move(plugins)};
 }
 

@@ -83,6 +83,7 @@ DEPLOYMENT = [
     *section("deployment", "TLS between nodes"),
     "expect_records 3 orders 1000",
     *section("deployment", "DNS discovery"),
+    *section("deployment", "etcd and Consul"),
 ]
 OPERATIONS = [
     *CLUSTER,

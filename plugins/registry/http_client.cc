@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/registry/http_client.h"
+
+#include <json/reader.h>
+#include <json/writer.h>
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+
+namespace chronik_registry {
+namespace {
+
+using chronik::sdk::Error;
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+constexpr size_t kBodyBytesMax = 8 << 20;
+constexpr size_t kQuotedBytesMax = 200;
+// No further server is tried after this time, so that the first report comes within the 10 s of DI-4.
+constexpr std::chrono::seconds kFailoverTime{3};
+
+std::vector<std::string> ParseServers(std::string_view text) {
+  std::vector<std::string> servers;
+  std::istringstream list{std::string(text)};
+  for (std::string server; std::getline(list, server, ',');) {
+    std::erase(server, ' ');
+    if (server.ends_with('/')) server.pop_back();
+    if (server.find("://") == server.npos) server.insert(0, "http://");
+    const std::string address = server.substr(server.find("://") + 3);
+    const bool http = server.starts_with("http://") || server.starts_with("https://");
+    if (!http || address.empty() || address.find_first_of("/@?#") != address.npos)
+      throw Error(CHR_E_CONFIG, "endpoints: entry " + std::to_string(servers.size() + 1) +
+                                    " is not http://host:port or https://host:port");
+    servers.push_back(server);
+  }
+  if (servers.empty()) throw Error(CHR_E_CONFIG, "endpoints: name at least one server, as in http://host:port");
+  return servers;
+}
+
+CURLM* NewMultiHandle() {
+  static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
+  CURLM* const multi = initialized == CURLE_OK ? curl_multi_init() : nullptr;
+  if (multi == nullptr) throw Error(CHR_E_INTERNAL, "libcurl cannot be initialized");
+  return multi;
+}
+
+// These two return 0, which aborts the transfer, if the response is too large.
+size_t OnBody(const char* data, size_t, size_t size, void* context) {
+  std::string& body = static_cast<HttpResponse*>(context)->body;
+  return body.append(data, size).size() <= kBodyBytesMax ? size : 0;
+}
+
+size_t OnHeader(const char* data, size_t, size_t size, void* context) {
+  constexpr size_t kHeadersMax = 100;
+  std::istringstream line(std::string(data, size));
+  std::string name;
+  std::getline(line, name, ':');
+  std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
+  auto& headers = static_cast<HttpResponse*>(context)->headers;
+  line >> headers[name];
+  return headers.size() <= kHeadersMax ? size : 0;
+}
+
+}  // namespace
+
+void HttpResponse::Check() const {
+  if (status == 200) return;
+  std::string quoted = body.substr(0, kQuotedBytesMax);
+  std::ranges::replace_if(quoted, [](char c) { return c < ' ' || c > '~'; }, ' ');
+  throw Error(CHR_E_IO, "HTTP status " + std::to_string(status) + ": " + quoted);
+}
+
+Json::Value HttpResponse::Parse() const {
+  Check();
+  Json::Value json;
+  const std::unique_ptr<Json::CharReader> reader(Json::CharReaderBuilder().newCharReader());
+  if (!reader->parse(body.data(), body.data() + body.size(), &json, nullptr))
+    throw Error(CHR_E_CORRUPT, "the response is not JSON");
+  return json;
+}
+
+HttpClient::HttpClient(const chronik::sdk::Host& host, Cancelled cancelled)
+    : cancelled_(std::move(cancelled)),
+      servers_(ParseServers(host.GetString("endpoints"))),
+      timeout_(std::chrono::duration_cast<milliseconds>(std::chrono::nanoseconds(host.GetInt("timeout")))),
+      tls_files_{{CURLOPT_CAINFO, std::string(host.GetString("tls_ca_file"))},
+                 {CURLOPT_SSLCERT, std::string(host.GetString("tls_cert_file"))},
+                 {CURLOPT_SSLKEY, std::string(host.GetString("tls_key_file"))}},
+      multi_(NewMultiHandle(), &curl_multi_cleanup) {
+  const bool has_files = std::ranges::any_of(tls_files_, [](const auto& file) { return !file.second.empty(); });
+  for (const std::string& server : servers_) {
+    if (has_files && !server.starts_with("https://"))
+      throw Error(CHR_E_CONFIG, "endpoints: " + server + " would ignore the tls_ options; write https://");
+  }
+}
+
+HttpResponse HttpClient::Send(const HttpRequest& request) {
+  const auto deadline = steady_clock::now() + kFailoverTime;
+  for (size_t tried = 1;; ++tried) {
+    try {
+      return SendTo(servers_[current_], request);
+    } catch (const Error& error) {
+      if (error.status() == CHR_E_CLOSED) throw;
+      current_ = (current_ + 1) % servers_.size();
+      if (tried == servers_.size() || steady_clock::now() >= deadline) throw;
+    }
+  }
+}
+
+HttpResponse HttpClient::SendTo(const std::string& server, const HttpRequest& request) {
+  const std::string body = Json::writeString(Json::StreamWriterBuilder(), request.body);
+  const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> header(
+      request.header.empty() ? nullptr : curl_slist_append(nullptr, request.header.c_str()), &curl_slist_free_all);
+  const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> transfer(curl_easy_init(), &curl_easy_cleanup);
+  if (!transfer) throw Error(CHR_E_NO_MEMORY, "libcurl has no memory for a request");
+  HttpResponse response;
+  const auto set = [&transfer](CURLoption option, auto value) { curl_easy_setopt(transfer.get(), option, value); };
+  set(CURLOPT_URL, (server + request.target).c_str());
+  set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  if (!request.body.isNull()) set(CURLOPT_POSTFIELDS, body.c_str());
+  set(CURLOPT_HTTPHEADER, header.get());
+  set(CURLOPT_PROXY, "");
+  set(CURLOPT_NOSIGNAL, 1L);
+  set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(timeout_.count()));
+  set(CURLOPT_TIMEOUT_MS, static_cast<long>((timeout_ + request.wait).count()));
+  set(CURLOPT_WRITEFUNCTION, &OnBody);
+  set(CURLOPT_WRITEDATA, &response);
+  set(CURLOPT_HEADERFUNCTION, &OnHeader);
+  set(CURLOPT_HEADERDATA, &response);
+  for (const auto& [option, file] : tls_files_) {
+    if (!file.empty()) set(option, file.c_str());
+  }
+  const CURLcode code = Perform(transfer.get(), request, response);
+  curl_easy_getinfo(transfer.get(), CURLINFO_RESPONSE_CODE, &response.status);
+  if (code == CURLE_ABORTED_BY_CALLBACK) throw Error(CHR_E_CLOSED, "the request was cancelled");
+  const bool poll_ended = code == CURLE_OPERATION_TIMEDOUT && request.wait.count() > 0 && response.status != 0;
+  if (code != CURLE_OK && !poll_ended) throw Error(CHR_E_IO, server + ": " + curl_easy_strerror(code));
+  if (response.status == 503) throw Error(CHR_E_IO, server + " is unavailable");  // cut off from its peers
+  return response;
+}
+
+CURLcode HttpClient::Perform(CURL* transfer, const HttpRequest& request, const HttpResponse& response) {
+  constexpr int kPollMs = 1000;
+  if (curl_multi_add_handle(multi_.get(), transfer) != CURLM_OK) return CURLE_OUT_OF_MEMORY;
+  CURLcode code = CURLE_ABORTED_BY_CALLBACK;
+  for (int count = 0; !cancelled_(request); curl_multi_poll(multi_.get(), nullptr, 0, kPollMs, nullptr)) {
+    curl_multi_perform(multi_.get(), &count);
+    const CURLMsg* const done = curl_multi_info_read(multi_.get(), &count);
+    const bool enough = !request.until.empty() && response.body.find(request.until) != std::string::npos;
+    if (done == nullptr && !enough) continue;
+    code = done != nullptr ? done->data.result : CURLE_OK;
+    break;
+  }
+  curl_multi_remove_handle(multi_.get(), transfer);
+  return code;
+}
+
+}  // namespace chronik_registry
