@@ -10,6 +10,7 @@ import confluent_kafka
 
 from chronik_process import Chronikd, wait_until
 from cli.ctl_test import CTL, ENVIRONMENT, CtlTest, ctl
+from cluster.registry_test import RegistryCluster, dead_port
 from cluster_nodes import SteadyCluster
 
 SMALL_OFFSETS_TOPIC = "[groups]\noffsets_topic_partitions = 3\ninitial_rebalance_delay = '0s'\n"
@@ -89,6 +90,13 @@ class OneNode(CtlTest):
                                         capture_output=True, check=False)
                 self.assertEqual(result.returncode, code, result.stderr)
 
+    def test_the_running_config_and_a_support_bundle(self):
+        settings = self.ask(self.node, "config", "show")["settings"]
+        listen = {"key": "broker.listen", "value": f'"{self.node.address}"', "origin": "--listen", "default": False}
+        self.assertIn(listen, settings)
+        self.assertGreater(len(self.ask(self.node, "config", "show", "--all")["settings"]), len(settings))
+        self.assertEqual(ctl(*self.there, "support-bundle", "--out", self.node.root / "chronik.toml").code, 1, "it exists")
+
     def test_an_unknown_command_names_the_nearest(self):
         for words, meant in ((["topics", "list"], "topic"), (["group", "descibe", "g"], "describe"),
                              (["--format", "json", "topic", "config", "sett"], "set")):
@@ -110,6 +118,17 @@ class ThreeNodes(CtlTest):
             wait_until(lambda: cluster.leaders("t", 1) == {0: 3, 1: 3}, 30, "the preferred replicas lead")
             self.assertEqual(ctl(*there, "partitions", "move", "--topic", "t", "--replicas", "9").code, 1)
             self.assertEqual(ctl(*there, "partitions", "move", "--topic", "t", "--partition", 2, "--cancel").code, 4)
+
+    def test_a_support_bundle_has_no_secrets_and_no_records(self):
+        with dead_port(False) as port, RegistryCluster("consul", [port], {"token": "planted-token"}, listed=True) as cluster:
+            cluster.create("t")
+            there = ("--data-dir", cluster.nodes[1].data_dir)
+            self.ok(*there, "produce", "t", stdin="planted-record\n")
+            bundle = self.ok(*there, "support-bundle")
+            self.assertNotIn("planted", bundle.out)
+            self.assertEqual(bundle.json["partitions"]["partitions"][0]["topic"], "t")
+            self.assertIn("chronik_cluster_brokers 3", bundle.json["metrics"])
+            self.assertIn("plugins.discovery.token", [setting["key"] for setting in bundle.json["config"]["settings"]])
 
     def test_the_status_of_a_broken_cluster_fits_a_screen(self):
         with SteadyCluster() as cluster:

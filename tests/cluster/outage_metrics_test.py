@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: the metrics and the status page that an outage is diagnosed with are true on every node."""
+
+import struct
+import unittest
+
+from broker_metrics import scrape, total
+from chronik_process import wait_until
+from cluster.observed_cluster import ObservedCluster
+from cluster_nodes import read_all, request
+
+
+class Outage(unittest.TestCase):
+    def await_total(self, nodes, name, value, **labels):
+        wait_until(lambda: total(nodes, name, **labels) == value, 30, f"{name} {labels} is {value}")
+
+    def test_traffic_lag_and_errors(self):
+        with ObservedCluster() as cluster:
+            nodes = list(cluster.nodes.values())
+            cluster.create("t", 3, replicas=1)  # the coordinator has to ask the other nodes for two high watermarks
+            cluster.fill("t", 3, 10)
+            cluster.commit("<g>", "t", [1, 2, 99])
+            self.assertEqual(total(nodes, "chronik_topic_produced_records_total", topic="t"), 30)
+            for partition in range(3):
+                read_all(cluster.addresses, "t", partition)
+            produced = total(nodes, "chronik_topic_produced_bytes_total", topic="t")
+            self.assertGreater(produced, 3000)
+            self.assertEqual(total(nodes, "chronik_topic_fetched_bytes_total", topic="t"), produced)
+            self.assertGreater(total(nodes, "chronik_request_seconds_count", api="Produce"), 0)
+            self.assertEqual(total(nodes, "chronik_raft_election_count", topic="t", partition="2"), 1)
+            self.await_total(nodes, "chronik_consumer_group_lag", 17, group="<g>", topic="t")
+            for node in nodes:
+                wait_until(lambda node=node: "t</a></td><td>17</td>" in node.http("/")[1], 30, "the page shows the lag")
+                self.assertIn("<td>&#60;g&#62;</td>", node.http("/")[1])
+            self.assertEqual([nodes[0].http(path)[0] for path in ("/topics/t", "/topics/none", "/none")], [200, 404, 404])
+
+            two_partitions = struct.pack(">iih4siiqiq", -1, 1, 4, b"none", 2, 0, -1, 1, -1)
+            request(nodes[0], 2, 1, two_partitions)
+            errors = total(nodes, "chronik_request_errors_total", api="ListOffsets", error="UNKNOWN_TOPIC_OR_PARTITION")
+            self.assertEqual(errors, 1)
+
+    def test_nodes_go_down_one_after_the_other(self):
+        with ObservedCluster() as cluster:
+            cluster.create("t", 4)
+            watched = [cluster.nodes[1]]
+            self.await_total(watched, "chronik_cluster_partitions", 4)
+            self.await_total(watched, "chronik_cluster_healthy", 1)
+            found = scrape(watched[0])
+            self.assertGreaterEqual(found["chronik_disk_total_bytes"][0][1], found["chronik_disk_available_bytes"][0][1])
+            cluster.nodes[3].kill()
+            self.await_total(watched, "chronik_cluster_live_brokers", 2)
+            self.await_total(watched, "chronik_cluster_under_replicated_partitions", 4)
+            self.assertEqual(total(watched, "chronik_cluster_health_reasons", kind="dead_broker"), 1)
+            cluster.nodes[2].kill()
+            self.await_total(watched, "chronik_cluster_offline_partitions", 4)
+            self.await_total(watched, "chronik_cluster_metadata_has_leader", 0)
+            self.assertIn("no_metadata_leader", watched[0].http("/")[1])
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
