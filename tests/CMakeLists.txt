@@ -55,7 +55,7 @@ chronik_python_test(differential_test FILE differential/replay_test.py TIMEOUT 6
 chronik_python_test(crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL cluster)
 
 # Every example of configs/ is accepted as it is.
-file(GLOB configs CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/configs/*.toml ${PROJECT_SOURCE_DIR}/configs/*.json)
+file(GLOB configs CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/packaging/systemd/*.toml ${PROJECT_SOURCE_DIR}/configs/*.toml ${PROJECT_SOURCE_DIR}/configs/*.json)
 foreach(config IN LISTS configs)
   if(TARGET chronikd)
     get_filename_component(name ${config} NAME)

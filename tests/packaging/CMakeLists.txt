@@ -1,4 +1,5 @@
 # `.ci/run packaging`: the contents of packaging/, with the real tools that read them.
-foreach(test IN ITEMS monitoring)
-  chronik_python_test(${test}_test FILE ${test}_test.py TIMEOUT 2400 LABEL packaging CONFIGURATION packaging)
+foreach(file IN ITEMS helm_test.py monitoring_test.py packages_test.py)
+  get_filename_component(name ${file} NAME_WE)
+  chronik_python_test(${name} FILE ${file} TIMEOUT 2400 LABEL packaging CONFIGURATION packaging)
 endforeach()

@@ -1,0 +1,28 @@
+# Names each pod. A node is ready only once it has found the others, so pods that are not ready must be published.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "chronik.name" . }}-nodes
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "chronik.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "chronik.selector" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092}
+    - {name: rpc, port: 19092}
+    - {name: http, port: 9644}
+---
+# The bootstrap address of clients, and the status page.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "chronik.name" . }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "chronik.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "chronik.selector" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092}
+    - {name: http, port: 9644}

@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: the Debian packages, the tarball and the image work on a machine that has nothing else of this build.
+
+Method: they are installed into a bare Debian 12 root, and the broker serves kcat in a network namespace of its own.
+"""
+
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import tempfile
+import unittest
+
+import yaml
+
+from chronik_process import BUILD, CHRONIKD
+from peer_programs import SOURCE, program
+
+# serve EXPECTED COMMAND...: runs the broker, sends one record with kcat, and expects so many in all.
+SERVE = """
+ip link set lo up
+serve() {
+  local expected=$1
+  shift
+  "$@" &
+  local broker=$!
+  until kcat -b 127.0.0.1:9092 -L >/dev/null 2>&1; do kill -0 $broker; done
+  echo record | kcat -b 127.0.0.1:9092 -P -t kept
+  [ "$(kcat -b 127.0.0.1:9092 -C -t kept -e -q | wc -l)" = "$expected" ]
+  eval "${CHECK:-}"
+  pkill -TERM -x chronikd  # the only one in this PID namespace
+  wait $broker
+}
+"""
+
+
+def run(*command, **options):
+    result = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False, timeout=1200, **options)
+    assert result.returncode == 0, f"{command[:6]}: {result.returncode}\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
+    return result.stdout
+
+
+def isolated(script, network=True):
+    """Runs bash in namespaces that end all its processes and mounts with it."""
+    return run("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child", *(["--net"] if network else []),
+               "bash", "-euxo", "pipefail", "-c", (SERVE if network else "") + script)
+
+
+def bare_root():
+    program("mmdebstrap")
+    made = subprocess.run([SOURCE / "tests/peers/install_debian_root.sh"], capture_output=True, text=True, check=False)
+    if made.returncode:
+        raise unittest.SkipTest(made.stderr.strip())
+    return made.stdout.strip()
+
+
+class Packages(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        program("dh")
+        if os.geteuid() != 0:
+            raise unittest.SkipTest("needs to be root")
+        cls.work = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="chronik-packages-")))
+        cls.work.chmod(0o755)
+        cls.packages = cls.work / "packages"
+        run(SOURCE / "packaging/build.sh", BUILD, cls.packages)
+
+    def test_lintian_has_no_error_and_no_warning(self):
+        run(program("lintian"), "--allow-root", "--fail-on", "error,warning", *self.packages.glob("*.deb"))
+
+    def test_the_service_is_installed_upgraded_and_removed_and_keeps_its_data(self):
+        root = self.work / "root"
+        root.mkdir()
+        run("tar", "-C", root, "-xf", bare_root())
+        run("cp", "-r", self.packages, root / "packages")
+        inside = f"mount -t proc proc {root}/proc; inside() {{ DEBIAN_FRONTEND=noninteractive chroot {root} \"$@\"; }}\n"
+        install = "inside sh -c 'apt-get install -y --no-install-recommends --reinstall /packages/*.deb'\n"
+        isolated(inside + "inside apt-get update\n" + install, network=False)
+        self.assertFalse(list(root.glob("etc/systemd/system/*/chronik.service")), "the service is not enabled")
+
+        unit = root / "lib/systemd/system/chronik.service"
+        start = re.search(r"(?m)^ExecStart=(.*)", unit.read_text())[1]
+        serve = inside + f"CHECK='inside chronikctl cluster health' serve %d chroot --userspec=chronik:chronik {root} {start}\n"
+        isolated(serve % 1)
+        self.assertEqual(run("chroot", root, "stat", "-c", "%U", "/var/lib/chronik/identity.json"), "chronik\n")
+        with open(root / "etc/chronik/chronik.toml", "a") as config:
+            config.write("# edited\n")
+        isolated(inside + install, network=False)
+        self.assertIn("# edited", (root / "etc/chronik/chronik.toml").read_text())
+        isolated(serve % 2)
+        isolated(inside + "inside apt-get purge -y chronik\n", network=False)
+        self.assertFalse((root / "usr/bin/chronikd").exists())
+        isolated(inside + install, network=False)
+        isolated(serve % 3)
+
+        completed = isolated(inside + """inside bash -c '. /usr/share/bash-completion/completions/chronikctl
+            COMP_WORDS=(chronikctl --format json group re) COMP_CWORD=4; _chronikctl; echo "${COMPREPLY[@]}"'""")
+        self.assertEqual(completed, "reset-offsets\n")
+        self.check_unit(root, unit)
+
+    def check_unit(self, root, unit):
+        copy = self.work / "chronik.service"
+        copy.write_text(unit.read_text().replace("ExecStart=", f"ExecStart={root}"))
+        verified = subprocess.run([program("systemd-analyze"), "verify", "--man=no", copy], capture_output=True, text=True,
+                                  check=True)
+        self.assertEqual(verified.stdout + verified.stderr, "")
+        run("systemd-analyze", "security", "--offline=true", "--threshold=20", copy)
+
+    def test_the_tarball_runs_anywhere_within_the_units_system_calls_and_builds_an_example(self):
+        [archive] = self.packages.glob("*.tar.gz")
+        prefix = self.work / "some where"
+        prefix.mkdir()
+        run("tar", "-C", prefix, "--strip-components=1", "-xf", archive)
+        trace, chronikd = self.work / "trace", shlex.quote(str(prefix / "bin/chronikd"))
+        isolated(f"serve 1 strace -f -qq -o {trace} {chronikd} --data-dir {self.work}/data")
+        used = set(re.findall(r"(?m)^\d+ +(\w+)\(", trace.read_text()))
+        self.assertIn("fdatasync", used)
+        self.assertEqual(used - (system_calls("@system-service") - system_calls("@privileged")), set())
+
+        example = prefix / "share/chronik-sdk/examples/store_c"
+        run("cc", "-shared", "-fPIC", "-fvisibility=hidden", "-I", prefix / "include", "-o", prefix / "store_c.so",
+            *example.glob("*.c"))
+        self.assertIn("chronik.log_store/1", run(prefix / "bin/chronikctl", "plugin", "inspect", prefix / "store_c.so"))
+
+    def test_the_image_serves_as_any_user_on_a_read_only_root(self):
+        buildah = [program("buildah"), "--root", self.work / "images", "--runroot", self.work / "run", "--storage-driver", "vfs"]
+        base = run(*buildah, "from", "scratch").strip()
+        run(*buildah, "add", base, bare_root(), "/")
+        run(*buildah, "commit", "--rm", base, "base")
+        run(*buildah, "build", "--isolation", "chroot", "--pull-never", "--build-arg", "BASE=base", "-t", "chronik", "-f",
+            SOURCE / "packaging/container/Containerfile", self.packages)
+        image = yaml.safe_load(run(*buildah, "inspect", "--type", "image", "chronik"))["OCIv1"]["config"]
+        self.assertEqual(image["User"], "10001:0")
+        root = run(*buildah, "mount", run(*buildah, "from", "--pull-never", "chronik").strip()).strip()
+        volume = self.work / "volume"
+        run("cp", "-a", f"{root}/var/lib/chronik", volume)  # as a runtime fills a new volume
+        isolated(f"""mount -o bind,ro {root} {root}; mount -t proc proc {root}/proc; mount --bind {volume} {root}/var/lib/chronik
+            as_anybody="chroot --userspec=54321:0 {root}"
+            CHECK="$as_anybody chronikctl cluster health" serve 1 $as_anybody {shlex.join(image["Entrypoint"])}""")
+
+
+class Compose(unittest.TestCase):
+    def test_each_node_has_a_valid_config_and_is_published_where_it_is_advertised(self):
+        text = (SOURCE / "packaging/container/compose.yaml").read_text().replace("${HOST_IP:-127.0.0.1}", "127.0.0.1")
+        for name, service in yaml.safe_load(text)["services"].items():
+            variables = service["environment"]
+            run(CHRONIKD, "--check-config", "--listen", "0.0.0.0:9092", env=variables)
+            self.assertIn(variables["CHRONIK_BROKER_ADVERTISED_LISTENER"] + ":9092", service["ports"])
+            self.assertEqual(variables["CHRONIK_CLUSTER_PEERS"].split(",")[int(variables["CHRONIK_NODE_ID"]) - 1], f"{name}:9092")
+
+
+def system_calls(group):
+    names = re.findall(r"(?m)^ +([@\w-]+)$", run(program("systemd-analyze"), "syscall-filter", group))
+    return set().union(*(system_calls(name) if name.startswith("@") else {name} for name in names))
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
