@@ -4,7 +4,7 @@ find_package(jsoncpp REQUIRED)
 # From the command line to a checked configuration with its plugins; chronikctl reads logs with it.
 chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC chronik_host chronik_config)
 chronik_executable(chronikd
-  SOURCES check_plugins.cc glog_sink.cc heartbeat.cc identity.cc main.cc node.cc node_cluster.cc node_discovery.cc
+  SOURCES check_plugins.cc data_directory.cc glog_sink.cc heartbeat.cc identity.cc main.cc node.cc node_cluster.cc node_discovery.cc
           node_status.cc service_notifier.cc
   LIBS chronik_setup chronik_admin chronik_server chronik_api chronik_broker chronik_log glog::glog jsoncpp_lib
   INSTALL broker)

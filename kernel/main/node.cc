@@ -11,6 +11,7 @@
 #include <future>
 
 #include "kernel/main/check_plugins.h"
+#include "kernel/main/data_directory.h"
 #include "kernel/main/glog_sink.h"
 #include "kernel/main/node_impl.h"
 
@@ -383,6 +384,7 @@ Node::~Node() = default;
 Status Node::Start() {
   Impl& n = *impl_;
   const config::BrokerSettings& b = n.setup.settings.broker;
+  MakeWritableIfRestored(b.data_dir);
   auto identity = ReadOrMakeIdentity(b.data_dir, b.node_id, RandomValue<uint64_t>() >> 1);
   if (!identity.ok()) return identity.error();
   n.identity = *identity;

@@ -81,6 +81,15 @@ class Volumes(unittest.TestCase):
             produce(node, b"more")
             self.assertEqual(read_all(node.address, "t"), [b"kept", b"more"])
 
+    def test_a_read_only_restore_is_made_writable(self):
+        node = self.as_user(1000740001, 1000740000)
+        for path in (self.data, *self.data.rglob("*")):
+            os.chown(path, 1000740001, 1000740000)
+            path.chmod(0o555 if path.is_dir() else 0o444)
+        with node:
+            produce(node, b"more")
+            self.assertEqual(read_all(node.address, "t"), [b"kept", b"more"])
+
     def test_a_volume_that_cannot_be_read_names_the_remedy(self):
         node = self.as_user(1000740001, 1000740000)
         result = subprocess.run(node.command(), env=node.env, capture_output=True, text=True, check=False)
