@@ -369,6 +369,9 @@ void Workload::OnFetched(const std::shared_ptr<Consumer>& consumer, size_t slot,
     } else {
       consumer->slot = consuming_.AnySlot();
     }
+  } else if (c_.serving(slot) != nullptr && c_.serving(slot)->broker().replica(consumer->group) == nullptr) {
+    // A move that was asked for just before the faults ended has taken the replica away during the read.
+    consumer->slot = consuming_.AnySlot();
   } else if (answer && !c_.fetch_from_followers()) {
     // A broker that was still paused when the faults ended looked like the leader, and is deposed during the read.
     Turn(&consumer->slot, answer->outcome.leader);
