@@ -9,7 +9,7 @@
 
 namespace chronik::admin {
 
-// Of pairs of group and topic; those with the most lag are exported.
+// The limit on lag series, one for each pair of group and topic. Those with the most lag are exported.
 inline constexpr size_t kLagSeriesMax = 2000;
 
 std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status);

@@ -18,7 +18,7 @@ Origin OriginOf(uint32_t origin) {
   return origin == CHR_DISCOVERY_CACHED ? Origin::kCached : Origin::kFallback;
 }
 
-// Of several addresses of a node the one of the lowest priority; among equals one with this node's own port, and then
+// Picks each node's address: the one of the lowest priority; among equals one with this node's own port, and then
 // the first in the order of the report, so that every node chooses alike.
 Discovered Read(const chr_endpoint* endpoints, size_t count, uint32_t origin, chr_str why, uint16_t own_port) {
   Discovered out;

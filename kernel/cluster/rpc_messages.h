@@ -56,7 +56,7 @@ struct HighWatermarksRequest {
   std::vector<GroupId> groups;
 };
 
-// Of those groups that the node leads.
+// The high watermarks of the requested groups that the node leads.
 struct HighWatermarksResponse {
   std::map<GroupId, Offset> offsets;
 };

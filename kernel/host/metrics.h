@@ -83,7 +83,7 @@ struct GaugeFamily {
 // Thread-safe. Outlives everybody who holds a Metric or the source.
 class MetricsRegistry {
  public:
-  // Of computed gauges, and again of all others: the series of many partitions must not crowd out the rest.
+  // The series limit applies to computed gauges and to all others separately, so partitions cannot crowd out the rest.
   static constexpr size_t kSeriesMax = 50000;
 
   MetricsRegistry();
