@@ -14,6 +14,8 @@
 namespace chronik::admin {
 namespace {
 
+constexpr std::chrono::seconds kCommitTimeout{10};
+
 // What stands at the {}s of a pattern if the path is of its form.
 std::optional<std::vector<std::string>> Match(const std::vector<std::string>& pattern,
                                               const std::vector<std::string>& path) {
@@ -39,6 +41,7 @@ unsigned StatusOf(ErrorCode code) {
     case ErrorCode::kUnknownPartition:
     case ErrorCode::kNotFound: return 404;
     case ErrorCode::kInvalidReplicationFactor:
+    case ErrorCode::kUnsupportedVersion:
     case ErrorCode::kElectionNotNeeded:
     case ErrorCode::kEligibleLeadersNotAvailable:
     case ErrorCode::kNotEnoughReplicas: return 409;
@@ -77,6 +80,8 @@ const std::vector<Api::Route>& Api::Routes() {
   static const std::vector<Route> routes = {
       {"GET", "/v1/cluster", &Api::Cluster},
       {"GET", "/v1/cluster/health", &Api::Health},
+      {"GET", "/v1/cluster/upgrade", &Api::Upgrade},
+      {"POST", "/v1/cluster/upgrade/finalize", &Api::Finalize},
       {"GET", "/v1/partitions", &Api::Partitions},
       {"POST", "/v1/partitions/{}/{}/transfer", &Api::Transfer},
       {"POST", "/v1/partitions/{}/{}/recover", &Api::RecoverPartition},
@@ -176,14 +181,26 @@ void Api::Decommission(Call call) { SetLeaving(std::move(call), true); }
 void Api::Recommission(Call call) { SetLeaving(std::move(call), false); }
 
 void Api::SetLeaving(Call call, bool leaving) {
-  constexpr std::chrono::seconds kWithin{10};
   const std::optional<int64_t> node = ToNumber(call.names[0], INT32_MAX);
   if (!node) return call.respond(BadRequest("'" + call.names[0] + "' is no node id"));
   if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
-  broker_.SetBrokerLeaving(NodeId(static_cast<uint64_t>(*node)), leaving, kWithin,
+  broker_.SetBrokerLeaving(NodeId(static_cast<uint64_t>(*node)), leaving, kCommitTimeout,
                            [respond = std::move(call.respond), leaving](const Status& status) mutable {
                              respond(status.ok() ? Response{200, RenderLeaving(leaving)} : Failed(status.error()));
                            });
+}
+
+void Api::Upgrade(Call call) {
+  broker_.DescribeCluster([respond = std::move(call.respond)](const model::ClusterReport& report) mutable {
+    respond({200, RenderUpgrade(report)});
+  });
+}
+
+void Api::Finalize(Call call) {
+  if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
+  broker_.FinalizeUpgrade(kCommitTimeout, [this, call = std::move(call)](const Status& status) mutable {
+    status.ok() ? Upgrade(std::move(call)) : call.respond(Failed(status.error()));
+  });
 }
 
 void Api::Plugins(Call call) { call.respond({200, RenderPlugins(facts_)}); }

@@ -43,6 +43,8 @@ class Api {
   void Decommission(Call call);
   void Recommission(Call call);
   void SetLeaving(Call call, bool leaving);
+  void Upgrade(Call call);
+  void Finalize(Call call);
   void Plugins(Call call);
   void Config(Call call);
   void Version(Call call);

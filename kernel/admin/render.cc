@@ -100,6 +100,7 @@ std::string RenderCluster(const model::ClusterReport& report) {
   out["cluster_id"] = report.cluster_id;
   out["node_id"] = Number(report.self);
   out["serving"] = report.serving;
+  out["cluster_version"] = report.cluster_version;
   out["metadata"]["leader"] = NodeOrNull(report.metadata_leader);
   out["metadata"]["term"] = Number(report.metadata_term);
   out["metadata"]["version"] = Json::UInt64(report.metadata_version);
@@ -154,6 +155,21 @@ std::string RenderLeader(const model::LeaderInfo& leader) {
   Json::Value out;
   out["leader"] = NodeOrNull(leader.leader);
   out["epoch"] = leader.epoch;
+  return Text(out);
+}
+
+std::string RenderUpgrade(const model::ClusterReport& report) {
+  Json::Value out;
+  out["cluster_version"] = report.cluster_version;
+  out["newest_version"] = metadata::kNewestClusterVersion;
+  out["blocked"] = report.upgrade_blocked.empty() ? Json::Value() : report.upgrade_blocked;
+  out["nodes"] = Json::Value(Json::arrayValue);
+  for (const model::MemberReport& member : report.members) {
+    if (member.host.empty()) continue;
+    Json::Value& one = out["nodes"].append(Json::Value());
+    one["id"] = Number(member.id);
+    one["highest_version"] = member.highest_version == 0 ? Json::Value() : member.highest_version;
+  }
   return Text(out);
 }
 

@@ -49,6 +49,7 @@ std::string RenderCluster(const model::ClusterReport& report);
 // {"<verdict>": whether there are no reasons, "counts": by kind, "reasons": the first 1,000}
 std::string RenderReasons(const char* verdict, const std::vector<Reason>& reasons);
 std::string RenderPartitions(const std::vector<model::PartitionReport>& reports);
+std::string RenderUpgrade(const model::ClusterReport& report);
 std::string RenderLeaving(bool leaving);
 std::string RenderLeader(const model::LeaderInfo& leader);
 std::string RenderPlugins(const ProgramFacts& facts);

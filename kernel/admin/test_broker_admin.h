@@ -42,6 +42,10 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = std::to_string(node.value) + (leaving ? " leaves" : " stays");
     done(left);
   }
+  void FinalizeUpgrade(std::chrono::milliseconds, Callback<Status> done) override {
+    asked = "finalize";
+    done(left);
+  }
 
   Status left;
   model::ClusterReport cluster;

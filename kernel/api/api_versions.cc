@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "kernel/api/features.h"
 #include "kernel/api/table.h"
 #include "kernel/metadata/image.h"
 #include "kernel/protocol/errors.h"
@@ -23,14 +24,15 @@ bool IsSoftwareName(std::string_view name) {
          std::ranges::all_of(name, [](char c) { return IsAlphanumeric(c) || c == '-' || c == '.'; });
 }
 
-// Clients look for transaction.version, to know whether they may use transactions V2 (KIP-890). Older ones, and those
-// of other libraries, use V1: the versions of their requests tell. Level 0, which Apache Kafka has, too, is another
-// format of __transaction_state.
-void AddFeatures(const metadata::MetadataImage& image, protocol::ApiVersionsResponse& response) {
-  constexpr const char* kTransactions = "transaction.version";
-  response.supported_features.push_back({kTransactions, 1, 2});
-  response.finalized_features.push_back({kTransactions, 2, 2});
-  response.finalized_features_epoch = static_cast<int64_t>(image.version());
+void AddFeatures(const broker::ClusterView& cluster, protocol::ApiVersionsResponse& response) {
+  const metadata::ImagePtr image = cluster.image();
+  const std::string name(metadata::kClusterVersionFeature);
+  const auto version = static_cast<int16_t>(image->cluster_version());
+  response.supported_features.push_back({kTransactionFeature, 1, kTransactionFeatureLevel});
+  response.supported_features.push_back({name, 1, static_cast<int16_t>(cluster.settings().highest_cluster_version)});
+  response.finalized_features.push_back({kTransactionFeature, kTransactionFeatureLevel, kTransactionFeatureLevel});
+  response.finalized_features.push_back({name, version, version});
+  response.finalized_features_epoch = static_cast<int64_t>(image->version());
 }
 
 }  // namespace
@@ -46,7 +48,7 @@ void HandleApiVersions(CallPtr call) {
     return call->Reply(response);
   }
   for (const ApiEntry& api : Apis()) response.api_keys.push_back({api.key, api.min_version, api.max_version});
-  AddFeatures(*call->broker.cluster.image(), response);
+  AddFeatures(call->broker.cluster, response);
   call->Reply(response);
 }
 

@@ -50,6 +50,7 @@ constexpr std::array kApis = {
     ApiEntry{46, "ListPartitionReassignments", 0, 0, &HandleListPartitionReassignments},
     ApiEntry{47, "OffsetDelete", 0, 0, &HandleOffsetDelete},
     ApiEntry{55, "DescribeQuorum", 0, 2, &HandleDescribeQuorum},
+    ApiEntry{57, "UpdateFeatures", 0, 2, &HandleUpdateFeatures},
     ApiEntry{60, "DescribeCluster", 0, 2, &HandleDescribeCluster},
     ApiEntry{61, "DescribeProducers", 0, 0, &HandleDescribeProducers},
     ApiEntry{65, "DescribeTransactions", 0, 0, &HandleDescribeTransactions},

@@ -69,6 +69,7 @@ void HandleDescribeConfigs(CallPtr call);
 void HandleAlterConfigs(CallPtr call);
 void HandleIncrementalAlterConfigs(CallPtr call);
 void HandleCreatePartitions(CallPtr call);
+void HandleUpdateFeatures(CallPtr call);
 void HandleDescribeCluster(CallPtr call);
 void HandleDescribeProducers(CallPtr call);
 void HandleElectLeaders(CallPtr call);

@@ -19,6 +19,7 @@ namespace chronik::api {
 class FakeBroker final : public broker::ClusterView,
                          public broker::DataPlane,
                          public broker::TopicAdmin,
+                         public broker::ClusterAdmin,
                          public broker::GroupRouter,
                          public broker::TxnRouter {
  public:
@@ -98,6 +99,7 @@ class FakeBroker final : public broker::ClusterView,
   void ChangeTopicConfigs(std::vector<model::TopicConfigChange>, bool, std::chrono::milliseconds,
                           Callback<Outcomes>) override {}
   std::optional<model::PartitionRef> CoordinatorOf(const std::string&) const override { return coordinator; }
+  void FinalizeUpgrade(int64_t, bool, std::chrono::milliseconds, Callback<Status>) override {}
   void PrepareGroups(Callback<Status>) override {}
   void SizesOfReplicas(Callback<std::vector<model::ReplicaSize>>) override {}
   void DescribeMetadataQuorum(Callback<Result<model::QuorumReport>>) override {}
@@ -144,7 +146,7 @@ class FakeBrokerTest : public ApiTest {
     ApiTest::SetUp();
     const std::vector<const Clock*> clocks(broker_->shards.begin(), broker_->shards.end());
     services_ = std::make_unique<Services>(
-        std::vector(clocks.size(), broker::Broker{fake_, fake_, fake_, fake_, fake_}), clocks, CountFrom(1));
+        std::vector(clocks.size(), broker::Broker{fake_, fake_, fake_, fake_, fake_, fake_}), clocks, CountFrom(1));
   }
 
   FakeBroker fake_;

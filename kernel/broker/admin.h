@@ -49,6 +49,9 @@ class Admin {
   // kNotFound, kInvalidReplicationFactor if others cannot take its partitions, kTimedOut: the outcome is unknown.
   virtual void SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds timeout,
                                 Callback<Status> done) = 0;
+
+  // Raises the cluster version to this release's newest. kNotEnoughReplicas names the brokers that block it.
+  virtual void FinalizeUpgrade(std::chrono::milliseconds timeout, Callback<Status> done) = 0;
 };
 
 }  // namespace chronik::broker

@@ -54,4 +54,10 @@ void AdminService::SetBrokerLeaving(NodeId node, bool leaving, std::chrono::mill
   });
 }
 
+void AdminService::FinalizeUpgrade(std::chrono::milliseconds timeout, Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.upgrades().Finalize(metadata::kNewestClusterVersion, false, timeout, std::move(done));
+  });
+}
+
 }  // namespace chronik::broker

@@ -29,6 +29,7 @@ class AdminService final : public Admin {
                         LeaderCallback done) override;
   void RecoverMetadata(bool accept_loss, LeaderCallback done) override;
   void SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds timeout, Callback<Status> done) override;
+  void FinalizeUpgrade(std::chrono::milliseconds timeout, Callback<Status> done) override;
 
  private:
   controller::Controller& controller_;

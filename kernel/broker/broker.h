@@ -5,6 +5,7 @@
 // on the same thread, exactly once, and never inside the call. Outcomes are in the order of the request's elements.
 #pragma once
 
+#include "kernel/broker/cluster_admin.h"
 #include "kernel/broker/cluster_view.h"
 #include "kernel/broker/data_plane.h"
 #include "kernel/broker/group_router.h"
@@ -19,6 +20,7 @@ struct Broker {
   TopicAdmin& topics;
   GroupRouter& groups;
   TxnRouter& transactions;
+  ClusterAdmin& admin;
 };
 
 }  // namespace chronik::broker

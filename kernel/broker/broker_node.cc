@@ -34,7 +34,7 @@ struct ShardInterfaces {
   ShardControlPlane control;
   ShardDataPlane data;
   ShardCoordinators coordinators;
-  Broker broker{control, data, control, coordinators, coordinators};
+  Broker broker{control, data, control, coordinators, coordinators, control};
 };
 
 // In the order of construction.

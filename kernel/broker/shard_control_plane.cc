@@ -53,4 +53,11 @@ void ShardControlPlane::ElectLeaders(std::vector<model::PartitionElection> elect
   });
 }
 
+void ShardControlPlane::FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
+                                        Callback<Status> done) {
+  controller_.CallFrom(here_, std::move(done), [=, this](auto answer) {
+    controller_.upgrades().Finalize(version, validate_only, timeout, std::move(answer));
+  });
+}
+
 }  // namespace chronik::broker

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// One shard's ClusterView and TopicAdmin: reads the shard's copy of the cluster state, and passes requests to the
-// controller on shard 0.
+// One shard's ClusterView, TopicAdmin and ClusterAdmin: reads the shard's copy of the cluster state, and passes
+// requests to the controller on shard 0.
 #pragma once
 
 #include <vector>
 
+#include "kernel/broker/cluster_admin.h"
 #include "kernel/broker/cluster_view.h"
 #include "kernel/broker/topic_admin.h"
 #include "kernel/controller/controller.h"
 
 namespace chronik::broker {
 
-class ShardControlPlane final : public ClusterView, public TopicAdmin {
+class ShardControlPlane final : public ClusterView, public TopicAdmin, public ClusterAdmin {
  public:
   ShardControlPlane(controller::Controller& controller, ShardId here)
       : controller_(controller), here_(here), state_(controller.state(here)) {}
@@ -36,6 +37,9 @@ class ShardControlPlane final : public ClusterView, public TopicAdmin {
                           Callback<model::Errors> done) override;
   void ElectLeaders(std::vector<model::PartitionElection> elections, std::chrono::milliseconds timeout,
                     Callback<model::Errors> done) override;
+
+  void FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
+                       Callback<Status> done) override;
 
  private:
   controller::Controller& controller_;

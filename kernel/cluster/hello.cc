@@ -36,6 +36,8 @@ std::vector<uint8_t> EncodeHello(const Hello& hello) {
   out.Put(std::string_view(hello.rpc_address).substr(0, kTextBytesMax));
   out.Put(hello.generation ? *hello.generation + 1 : 0);
   out.Put(hello.revision);
+  out.Put(hello.cluster_version);
+  out.Put(hello.highest_cluster_version);
   return {out.bytes().begin(), out.bytes().end()};
 }
 
@@ -51,6 +53,10 @@ Result<Hello> DecodeHello(ByteView bytes) {
   hello.rpc_address = TakeText(in);
   if (const auto generation = in.Take<uint32_t>(); generation > 0) hello.generation = generation - 1;
   hello.revision = in.left() == 0 ? 0 : in.Take<uint16_t>();
+  if (in.left() > 0) {
+    hello.cluster_version = in.Take<uint16_t>();
+    hello.highest_cluster_version = in.Take<uint16_t>();
+  }
   if (!ours || !in.ok() || hello.version_min > hello.version_max)
     return Error{ErrorCode::kCorrupt, "the other end's hello is not one of a chronik node"};
   return hello;
@@ -65,6 +71,12 @@ Status CheckHello(const Hello& mine, const Hello& theirs) {
     return Error{ErrorCode::kUnsupportedVersion, "it speaks message versions " + Range(theirs) + " (" +
                                                      theirs.software + "), this node " + Range(mine) + " (" +
                                                      mine.software + "); upgrade one release at a time"};
+  }
+  // An empty node passes, so that the response to its JoinRequest can tell it the reason.
+  if (theirs.generation && theirs.highest_cluster_version < mine.cluster_version) {
+    return Error{ErrorCode::kUnsupportedVersion, "it supports cluster versions up to " +
+                                                     std::to_string(theirs.highest_cluster_version) +
+                                                     ", and the cluster runs " + std::to_string(mine.cluster_version)};
   }
   return {};
 }

@@ -3,8 +3,8 @@
 // cluster they belong to, which life of theirs this is, and which versions of the wire format they speak.
 //
 // Bytes: u32 magic "CHKH", u16 lowest and u16 highest frame version, u64 incarnation, cluster id (u32 length, text),
-// software, rpc address (likewise), u32 generation + 1, u16 revision. Later versions append fields; what a reader does
-// not know at the end it ignores.
+// software, rpc address (likewise), u32 generation + 1, u16 revision, u16 present and u16 highest cluster version.
+// Later versions append fields; what a reader does not know at the end it ignores.
 #pragma once
 
 #include <cstdint>
@@ -30,13 +30,17 @@ struct Hello {
   std::optional<uint32_t> generation;  // of this life of the node (ids.h); nullopt: it takes no part yet
   // The revision of notices and responses that the sender understands. Release 0.1.0 sends none, which reads as 0.
   uint16_t revision = 1;
+  // See metadata/cluster_version.h. Release 0.1.0 sends neither, which reads as 1.
+  uint16_t cluster_version = 1;
+  uint16_t highest_cluster_version = 1;
   friend bool operator==(const Hello&, const Hello&) = default;
 };
 
 std::vector<uint8_t> EncodeHello(const Hello& hello);
 Result<Hello> DecodeHello(ByteView bytes);
 
-// Why the two cannot talk: kConfig with both cluster ids, kUnsupportedVersion with both ranges.
+// Why the two cannot talk: kConfig with both cluster ids, kUnsupportedVersion with both ranges, or if
+// the other node takes part in Raft groups and does not support this one's cluster version.
 Status CheckHello(const Hello& mine, const Hello& theirs);
 
 }  // namespace chronik::cluster

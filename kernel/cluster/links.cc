@@ -214,6 +214,11 @@ void Links::SetClusterId(const std::string& cluster_id) {
   hello_.cluster_id = cluster_id;
 }
 
+void Links::SetClusterVersion(uint16_t version) {
+  const std::lock_guard lock(mutex_);
+  hello_.cluster_version = version;
+}
+
 replica::Peers& Links::peers(ShardId shard) { return *outboxes_[shard.value]; }
 
 chr_status Links::SendWhole(PeerLane to, const ByteChain& frame) {

@@ -82,6 +82,7 @@ class Links {
 
   // From now on presented and demanded. Any thread.
   void SetClusterId(const std::string& cluster_id);
+  void SetClusterVersion(uint16_t version);
   // This node takes part from now on. Any thread.
   void SetGeneration(std::optional<uint32_t> generation);
   // Where this node is found, if that has changed: said in hellos from now on. Any thread.

@@ -398,8 +398,9 @@ TEST(HelloTest, SurvivesItsEncodingAndRefusesWhatIsNone) {
   bytes.push_back(0);  // a later version's field
   EXPECT_EQ(*DecodeHello(bytes), hello);
   bytes.pop_back();
-  const size_t released_size = bytes.size() - sizeof hello.revision;
+  const size_t released_size = bytes.size() - 3 * sizeof(uint16_t);
   EXPECT_EQ(DecodeHello({bytes.data(), released_size})->revision, 0);
+  EXPECT_EQ(DecodeHello({bytes.data(), released_size})->highest_cluster_version, 1);
   for (size_t size = 0; size < released_size; ++size) EXPECT_FALSE(DecodeHello({bytes.data(), size}).ok()) << size;
   bytes[0] ^= 1;
   EXPECT_FALSE(DecodeHello(bytes).ok());

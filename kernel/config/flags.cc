@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <string_view>
 
 #include "kernel/config/nearest.h"
@@ -25,7 +26,9 @@ DEFINE_bool(check_config, false, "Check the configuration, report every problem,
 DEFINE_string(explain, "", "Print all about a key (broker.listen) or a section (broker), and end.");
 DEFINE_bool(print_config, false, "Print every value and where it comes from, and end.");
 DEFINE_bool(list_plugins, false, "Print the plugins there are, and end.");
-DEFINE_bool(version_compat, false, "Print the formats and interfaces that this version reads and writes, and end.");
+DEFINE_bool(version_compat, false,
+            "Print the formats that this release reads and writes, and end. With =v1.x: serve, and support no cluster "
+            "version above 1.");
 DEFINE_bool(generate_config_docs, false, "Print docs/configuration.md, and end.");
 
 namespace chronik::config {
@@ -81,6 +84,16 @@ std::string SuggestFlag(std::string_view name) {
   return nearest.empty() ? "; --help lists the flags" : "; did you mean '--" + nearest + "'?";
 }
 
+// "v1.x", "v1" or "1".
+std::optional<uint16_t> ParseClusterVersion(std::string_view text) {
+  if (text.starts_with('v')) text.remove_prefix(1);
+  if (text.ends_with(".x")) text.remove_suffix(2);
+  uint16_t version = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
+  if (error != std::errc() || end != text.data() + text.size() || version == 0) return std::nullopt;
+  return version;
+}
+
 class Scanner {
  public:
   Scanner(int argc, const char* const* argv) {
@@ -121,10 +134,14 @@ class Scanner {
   void Set(const FlagRow& row, std::string_view text) {
     const std::string flag = "--" + std::string(row.name);
     if (!values_.emplace(row.name, text).second) return Refuse(flag + " is given twice");
+    const bool compat = row.action == Action::kVersionCompat;
+    if (compat) out_.highest_cluster_version = ParseClusterVersion(text);
+    if (compat && out_.highest_cluster_version) return;
     const bool own =
         row.action != Action::kHelp && row.action != Action::kVersion;  // those two belong to gflags itself
     if (own && gflags::SetCommandLineOption(GflagsName(row.name).c_str(), std::string(text).c_str()).empty()) {
-      return Refuse(flag + " does not take '" + std::string(text) + "'");
+      return Refuse(flag + " does not take '" + std::string(text) + "'" +
+                    (compat ? "; name a cluster version, as in v1.x" : ""));
     }
     if (row.value.empty() && text != "true") return;  // --check-config=false
     if (row.overrides) out_.overrides.emplace(row.name, text);

@@ -2,7 +2,9 @@
 // The command line of chronikd.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,8 +26,9 @@ struct CommandLine {
   };
   Action action = Action::kServe;
   std::string argument;
-  std::vector<std::string> config_files;         // --config, then --cluster-config
-  std::map<std::string, std::string> overrides;  // flags that override a key: "data-dir" -> value (Inputs::flags)
+  std::optional<uint16_t> highest_cluster_version;  // --version-compat=v1.x
+  std::vector<std::string> config_files;            // --config, then --cluster-config
+  std::map<std::string, std::string> overrides;     // flags that override a key: "data-dir" -> value (Inputs::flags)
 };
 
 // Every problem of the command line at once, one a line: an unknown flag (with the nearest name), a missing value, two

@@ -32,6 +32,7 @@ void ClusterGuard::OnHello(NodeId id, const cluster::Hello& hello) {
   const bool outdated = hello.cluster_id.empty() && hello.incarnation == peer.identity.incarnation;
   peer.identity = {id, hello.incarnation, outdated ? peer.identity.cluster_id : hello.cluster_id};
   peer.revision = hello.revision;
+  peer.highest_version = hello.highest_cluster_version;
   peer.present_until = {};
   Judge(peer);
 }
@@ -117,6 +118,14 @@ membership::PeerIdentity ClusterGuard::IdentityOf(NodeId id) const {
 uint16_t ClusterGuard::RevisionOf(NodeId id) const {
   const auto found = peers_.find(id);
   return found != peers_.end() ? found->second.revision : 0;
+}
+
+std::map<NodeId, metadata::ClusterVersion> ClusterGuard::SupportedVersions() const {
+  std::map<NodeId, metadata::ClusterVersion> versions{{context_.self(), context_.settings.highest_cluster_version}};
+  for (const auto& [id, peer] : peers_) {
+    if (peer.highest_version != 0 && !context_.state().foreign.contains(id)) versions[id] = peer.highest_version;
+  }
+  return versions;
 }
 
 std::map<NodeId, std::string> ClusterGuard::OtherClusters() const {

@@ -39,6 +39,8 @@ class ClusterGuard final : public replica::Peers {
   membership::PeerIdentity IdentityOf(NodeId id) const;
   // See cluster::Hello::revision.
   uint16_t RevisionOf(NodeId id) const;
+  // The highest cluster version that each node supports, by its latest handshake. It includes this node.
+  std::map<NodeId, metadata::ClusterVersion> SupportedVersions() const;
   // The peers that are now known to belong to other clusters, with their cluster ids.
   std::map<NodeId, std::string> OtherClusters() const;
 
@@ -46,9 +48,10 @@ class ClusterGuard final : public replica::Peers {
   struct Peer {
     membership::PeerIdentity identity;
     uint16_t revision = 0;
-    bool up = false;        // as the transport says, whatever its cluster
-    Instant present_until;  // for a node of another cluster that is heard from and not connected
-    std::string reported;   // the other cluster's id, once it is in the log
+    metadata::ClusterVersion highest_version = 0;  // 0: it has not been admitted
+    bool up = false;                               // as the transport says, whatever its cluster
+    Instant present_until;                         // for a node of another cluster that is heard from and not connected
+    std::string reported;                          // the other cluster's id, once it is in the log
   };
 
   void Judge(Peer& peer);

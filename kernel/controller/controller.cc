@@ -23,6 +23,8 @@ cluster::Links::Options LinkOptions(const model::Settings& settings, const Envir
   options.hello.incarnation = environment.life.incarnation;
   options.hello.generation = environment.life.generation;
   options.hello.cluster_id = environment.life.cluster_id;
+  options.hello.cluster_version = environment.life.cluster_version;
+  options.hello.highest_cluster_version = settings.highest_cluster_version;
   options.hello.rpc_address = settings.rpc_address;
   options.hello.software = environment.software;
   options.on_dropped = [&metrics](cluster::Lane lane, ErrorCode error) { metrics.OnDropped(lane, error); };
@@ -57,7 +59,8 @@ Controller::Controller(const model::Settings& settings, Environment& environment
       leaders_(context_, guard_, log_, metrics),
       statuses_(context_, guard_, managers),
       reconciler_(context_, identity_, managers),
-      reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, managers}) {
+      reporter_(context_,
+                {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
   calls_.Observe([&metrics](cluster::Method method, Duration took, const std::optional<Error>& error) {
@@ -125,12 +128,22 @@ void Controller::AllocateProducerId(ShardId here, Callback<Result<model::NewProd
 
 // --- events of the metadata group
 
-void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
-  if (!image->cluster_id().empty() && image->cluster_id() != identity_.life().cluster_id) {
-    model::Life life = identity_.life();
-    life.cluster_id = image->cluster_id();
-    identity_.Update(std::move(life));
+// The stored version makes an older release refuse the data directory before it opens the log store.
+void Controller::RememberCluster(const metadata::MetadataImage& image) {
+  const model::Life& known = identity_.life();
+  const bool newer = image.cluster_version() > known.cluster_version;
+  if (image.cluster_id().empty() || (image.cluster_id() == known.cluster_id && !newer)) return;
+  model::Life life = known;
+  life.cluster_id = image.cluster_id();
+  if (newer) {
+    life.cluster_version = image.cluster_version();
+    CHRONIK_LOG(kInfo) << "the cluster runs cluster version " << life.cluster_version;
   }
+  identity_.Update(std::move(life));
+}
+
+void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
+  RememberCluster(*image);
   guard_.OnImage(image);
   // Also before the node serves: it may already admit others, and a group of one has no ticks that would do this later.
   const bool early = !context_.serving() || effect == nullptr;
@@ -220,6 +233,10 @@ void Controller::OnHello(NodeId peer, const cluster::Hello& hello) {
   CHRONIK_CHECK_THREAD(context_.executor);
   guard_.OnHello(peer, hello);
   peers_.OnHello(peer, hello);
+  // The peer refuses this node, which would therefore never learn of the version from the metadata.
+  const Status supported = metadata::CheckSupported(hello.cluster_version, context_.settings.highest_cluster_version);
+  if (!supported.ok() && hello.cluster_id == identity_.life().cluster_id)
+    context_.environment.on_fatal(supported.error());
 }
 
 void Controller::OnOtherCluster(NodeId peer, const cluster::Hello& hello) {

@@ -54,6 +54,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Decommissioner& decommissioner() { return decommissioner_; }
   LeadershipTransfers& transfers() { return transfers_; }
   ForcedRecovery& recovery() { return recovery_; }
+  Upgrades& upgrades() { return upgrades_; }
   Reporter& reporter() { return reporter_; }
 
  private:
@@ -70,6 +71,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   void OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) override;
 
   void OnIdentified(NodeId peer);
+  void RememberCluster(const metadata::MetadataImage& image);
   void SetConnected(NodeId peer, bool up, const std::string& why);
   void Serve(const std::vector<GroupId>& stored_groups);
   void FinishStart(Status status);
@@ -92,6 +94,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Decommissioner decommissioner_{context_, identity_, metadata_};
   LeadershipTransfers transfers_{context_, leaders_.waiters()};
   ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
+  Upgrades upgrades_{context_, metadata_, guard_, peers_};
   Reporter reporter_;
   Callback<const metadata::Topic&> on_topic_deleted_;
   Callback<Status> started_;

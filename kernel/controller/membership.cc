@@ -93,6 +93,7 @@ void Membership::Step(const Bootstrap::Input& input) {
   for (const std::string& warning : output.warnings) CHRONIK_LOG(kWarn) << warning;
   for (const NodeId peer : output.ask) Ask(peer);
   if (output.decided) return OnDecided(*std::move(output.decided), output.campaign);
+  if (output.refused) return Finish(Error{output.refused->code, "joining the cluster: " + output.refused->message});
   if (!output.timed_out) return;
   const std::string why = founders_.empty() ? "there is none, as far as this node sees; " + WhyNotFounding()
                                             : "the metadata group has no leader: too few of its voters are there";
@@ -195,11 +196,14 @@ Status Membership::AdoptStandaloneLog() {
   return {};
 }
 
-// Every founder proposes an id. The first that is committed stays.
+// Every founder proposes an id, and the newest version that all nodes in sight support. The first that is committed
+// stays.
 void Membership::ProposeClusterId() {
   const model::Life& life = identity_.life();
   if (life.generation != 0u || !life.cluster_id.empty()) return Register();
-  metadata_.Propose(metadata::SetClusterId{context_.environment.random_id().ToString(), life.founders},
+  metadata::ClusterVersion version = metadata::kNewestClusterVersion;
+  for (const auto& [node, highest] : guard_.SupportedVersions()) version = std::min(version, highest);
+  metadata_.Propose(metadata::SetClusterId{context_.environment.random_id().ToString(), life.founders, version},
                     context_.settings.join_timeout, [this](const Result<metadata::Effect>& effect) {
                       if (!metadata_.image()->cluster_id().empty()) return Register();
                       Finish(Error{effect.error().code, "joining the cluster: " + effect.error().message});
@@ -282,6 +286,10 @@ void Membership::OnJoinRequest(NodeId from, const model::JoinRequest& request,
   if (image.FindBroker(from) == nullptr && image.broker_count() >= raft::kMaxMembers) {
     return respond(Error{ErrorCode::kInvalidArgument,
                          "the cluster has " + std::to_string(image.broker_count()) + " brokers and takes no more"});
+  }
+  if (const auto versions = guard_.SupportedVersions(); versions.contains(from)) {
+    const Status supported = metadata::CheckSupported(image.cluster_version(), versions.at(from));
+    if (!supported.ok()) return respond(supported.error());
   }
   const metadata::RegisterBroker command{from,         request.incarnation, std::nullopt,       request.host,
                                          request.port, request.rack,        request.rpc_address};

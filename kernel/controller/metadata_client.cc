@@ -42,7 +42,8 @@ Status MetadataClient::Open(log::OpenedGroup log) {
   for (const NodeId node : identity_.life().founders) options.voters.emplace_back(node, 0);
   group_ = std::make_unique<MetadataGroup>(
       shard.executor, *context_.environment.store, shard.cache, events_, std::move(options), std::move(log),
-      MetadataGroup::CutOffAfter{settings.snapshot_max_log_bytes, settings.snapshot_min_interval_entries});
+      MetadataGroup::CutOffAfter{settings.snapshot_max_log_bytes, settings.snapshot_min_interval_entries},
+      settings.highest_cluster_version);
   return group_->Start();
 }
 

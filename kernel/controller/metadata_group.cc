@@ -17,10 +17,12 @@ constexpr uint32_t kIdsSkipped = 1'000'000'000;  // more than can have been give
 }  // namespace
 
 MetadataGroup::MetadataGroup(Executor& executor, log::LogStore& store, log::TailCache& cache, MetadataEvents& events,
-                             replica::Options options, log::OpenedGroup opened, CutOffAfter cut_off)
+                             replica::Options options, log::OpenedGroup opened, CutOffAfter cut_off,
+                             metadata::ClusterVersion highest_version)
     : events_(events),
       ticks_(*options.ticks),
       cut_off_(cut_off),
+      highest_version_(highest_version),
       replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {}
 
 void MetadataGroup::OnTicked() {
@@ -128,6 +130,7 @@ void MetadataGroup::Close(Task done) {
 Status MetadataGroup::RestoreCheckpoint(ByteView checkpoint) {
   auto image = metadata::DecodeImage(checkpoint);
   if (!image.ok()) return image.error();
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported((*image)->cluster_version(), highest_version_));
   image_ = *std::move(image);
   events_.OnImage(image_, nullptr);
   bytes_since_cut_ = replica_.log_bytes();  // at least: what follows the checkpoint is counted once more
@@ -150,12 +153,11 @@ void MetadataGroup::Apply(const log::Entry& entry) {
     return Answer(entry, Error{ErrorCode::kInternal, "the entry holds no command"});
   }
   const auto command = metadata::DecodeCommand(entry.body);
-  if (!command.ok()) {
-    replica_.FailForGood(command.error());
-    return events_.OnMetadataFatal(command.error());
-  }
+  if (!command.ok()) return StopApplying(command.error());
   auto applied = metadata::Apply(*image_, *command);
   if (applied.ok()) {
+    const Status supported = metadata::CheckSupported(applied->image->cluster_version(), highest_version_);
+    if (!supported.ok()) return StopApplying(supported.error());
     const auto* const retire = std::get_if<metadata::RetireBroker>(&*command);
     if (const metadata::Broker* const broker = retire != nullptr ? image_->FindBroker(retire->node) : nullptr)
       retired_incarnations_[broker->id] = broker->incarnation;
@@ -164,6 +166,11 @@ void MetadataGroup::Apply(const log::Entry& entry) {
   }
   Answer(entry, applied.ok() ? Result<metadata::Effect>(std::move(applied->effect)) : applied.error());
   CutOff(entry);
+}
+
+void MetadataGroup::StopApplying(const Error& why) {
+  replica_.FailForGood(why);
+  events_.OnMetadataFatal(why);
 }
 
 void MetadataGroup::CutOff(const log::Entry& applied) {

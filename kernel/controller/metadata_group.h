@@ -46,7 +46,8 @@ class MetadataGroup final : public replica::StateMachine {
   };
 
   MetadataGroup(Executor& executor, log::LogStore& store, log::TailCache& cache, MetadataEvents& events,
-                replica::Options options, log::OpenedGroup opened, CutOffAfter cut_off);
+                replica::Options options, log::OpenedGroup opened, CutOffAfter cut_off,
+                metadata::ClusterVersion highest_version);
 
   Status Start() { return replica_.Start(); }
   // The leader sees to it that the voters that the metadata names vote, and every other broker learns.
@@ -95,10 +96,12 @@ class MetadataGroup final : public replica::StateMachine {
   uint64_t aligned_ = 0;  // when, in ticks
   void Answer(const log::Entry& entry, const Result<metadata::Effect>& effect);
   void CutOff(const log::Entry& applied);
+  void StopApplying(const Error& why);
   bool WasRecovered() const;
   Status CheckJoin(ByteView command) const;
 
   const CutOffAfter cut_off_;
+  const metadata::ClusterVersion highest_version_;
   uint64_t bytes_since_cut_ = 0;
   uint64_t snapshots_installed_ = 0;
   std::map<NodeId, uint64_t> retired_incarnations_;  // since this process started; the image keeps none

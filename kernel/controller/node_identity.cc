@@ -24,6 +24,7 @@ void NodeIdentity::Update(model::Life life, Callback<Status> done) {
   life_ = std::move(life);
   context_.links.SetGeneration(life_.generation);
   context_.links.SetClusterId(life_.cluster_id);
+  context_.links.SetClusterVersion(life_.cluster_version);
   if (!done) {
     done = [](const Status& stored) {
       if (!stored.ok()) CHRONIK_LOG(kWarn) << stored.error();

@@ -74,6 +74,7 @@ model::ClusterReport Reporter::DescribeCluster() const {
   if (const MetadataGroup* const group = from_.metadata.group()) out.metadata_term = group->soft_state().term;
   if (const raft::RaftGroup* const raft = from_.metadata.raft()) AddMetadataVoters(*raft, out);
   if (const auto plan = from_.decommissioner.Plan()) out.drain_blocked = plan->waiting;
+  from_.upgrades.Describe(out);
   return out;
 }
 

@@ -10,6 +10,7 @@
 #include "kernel/controller/metadata_client.h"
 #include "kernel/controller/peer_directory.h"
 #include "kernel/controller/status_exchange.h"
+#include "kernel/controller/upgrades.h"
 #include "kernel/model/reports.h"
 #include "kernel/partition/partition_manager.h"
 
@@ -27,6 +28,7 @@ class Reporter {
     const Membership& membership;
     const StatusExchange& statuses;
     const Decommissioner& decommissioner;
+    const Upgrades& upgrades;
     const partition::PartitionManagers& managers;
   };
 

@@ -60,11 +60,13 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
             "In a cluster, move the data directory aside and keep it until the cluster is healthy: the node then joins "
             "as a new one"};
   }
-  if (root["version"].asUInt() != 1) {
+  const unsigned version = root["version"].asUInt();  // the cluster version
+  if (version < metadata::kFirstClusterVersion || version > metadata::kNewestClusterVersion) {
     return Error{ErrorCode::kUnsupportedVersion, path.string() + " is of version " + root["version"].asString() +
                                                      ", which this release does not know; run the newer release"};
   }
   Identity identity{NodeId(root["node_id"].asUInt64()), {root["incarnation"].asUInt64(), std::nullopt, {}, false}};
+  identity.life.cluster_version = static_cast<metadata::ClusterVersion>(version);
   if (root["generation"].isUInt()) identity.life.generation = root["generation"].asUInt();
   for (const Json::Value& founder : root["founders"]) {
     if (founder.isUInt64()) identity.life.founders.emplace_back(founder.asUInt64());
@@ -123,7 +125,7 @@ std::string StoreThatWrote(const fs::path& data_dir, const Identity& identity) {
 
 Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
   Json::Value root;
-  root["version"] = 1;
+  root["version"] = identity.life.cluster_version;
   root["node_id"] = static_cast<Json::UInt64>(identity.node.value);
   root["incarnation"] = static_cast<Json::UInt64>(identity.life.incarnation);
   if (identity.life.generation) root["generation"] = *identity.life.generation;

@@ -16,8 +16,7 @@
 #include "kernel/main/glog_sink.h"
 #include "kernel/main/node.h"
 #include "kernel/main/setup.h"
-#include "kernel/metadata/command.h"
-#include "kernel/metadata/snapshot.h"
+#include "kernel/metadata/cluster_version.h"
 #include "kernel/records/producer_state.h"
 #include "kernel/replica/checkpoint.h"
 
@@ -61,15 +60,17 @@ int Print(const chronik::Result<std::string>& text) {
   return 0;
 }
 
-// Prints the format versions that docs/operations.md compares. Any change to a format, even a new field, raises one.
-// Log stores have versions of their own.
+// Prints the newest versions of the formats. Any change to a format, even a new field, raises one, behind a new cluster
+// version. Log stores have versions of their own.
 void PrintFormats() {
-  std::cout << "metadata commands   " << chronik::metadata::kCommandVersion << "\n"
-            << "metadata snapshot   " << chronik::metadata::kSnapshotVersion << "\n"
+  const chronik::metadata::Formats newest = chronik::metadata::FormatsOf(chronik::metadata::kNewestClusterVersion);
+  std::cout << "metadata commands   " << newest.commands << "\n"
+            << "metadata snapshot   " << newest.snapshot << "\n"
             << "replica checkpoint  " << chronik::replica::kCheckpointVersion << "\n"
             << "producer state      " << chronik::records::kProducerStateVersion << "\n"
             << "peer frames         " << int{chronik::cluster::kFrameVersion} << "\n"
-            << "plugin ABI epoch    " << CHR_ABI_EPOCH << "\n";
+            << "plugin ABI epoch    " << CHR_ABI_EPOCH << "\n"
+            << "cluster versions    1 to " << chronik::metadata::kNewestClusterVersion << "\n";
 }
 
 int Serve(chronik::main::Setup setup) {

@@ -21,6 +21,7 @@ namespace {
 // sysexits.h: what supervisors know.
 constexpr int kExitIoError = 74;
 constexpr int kExitSoftware = 70;
+constexpr int kExitNeedsOperator = 78;
 
 // Clients that send nothing for so long have gone where the partitions are now; those that never do are not waited for.
 constexpr std::chrono::milliseconds kQuietBeforeStop{100};
@@ -90,6 +91,10 @@ void KeepFreeHeap(uint64_t bytes) {
   mallopt(M_MMAP_THRESHOLD, static_cast<int>(bytes / 2));
   mallopt(M_TRIM_THRESHOLD, static_cast<int>(bytes));
   mallopt(M_TOP_PAD, 1 << 20);
+}
+
+metadata::ClusterVersion HighestVersion(const Setup& setup) {
+  return std::min(setup.highest_cluster_version.value_or(UINT16_MAX), metadata::kNewestClusterVersion);
 }
 
 void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
@@ -244,6 +249,7 @@ Status Node::Impl::MakeBroker() {
   const config::HostPort advertised = b.advertised_listener.value_or(config::HostPort{b.listen.host, port});
   settings.host = advertised.host;
   settings.port = advertised.port;
+  settings.highest_cluster_version = HighestVersion(setup);
   settings.fetch_from_followers = b.fetch_from_followers;
   settings.auto_create_topics = b.auto_create_topics;
   settings.default_partitions = b.default_partitions;
@@ -280,7 +286,9 @@ Status Node::Impl::MakeBroker() {
   environment.store = store.get();
   environment.random_id = &RandomTopicId;
   environment.random_seed = [](GroupId) { return RandomValue<uint64_t>() | 1; };
-  environment.on_fatal = [this](const Error& error) { Fail(kExitSoftware, error.message); };
+  environment.on_fatal = [this](const Error& error) {
+    Fail(error.code == ErrorCode::kConfig ? kExitNeedsOperator : kExitSoftware, error.message);
+  };
   environment.on_retired = [this] { Retire(); };
   environment.metrics = &metrics;
   environment.software = "chronik " CHRONIK_VERSION;
@@ -387,6 +395,7 @@ Status Node::Start() {
   MakeWritableIfRestored(b.data_dir);
   auto identity = ReadOrMakeIdentity(b.data_dir, b.node_id, RandomValue<uint64_t>() >> 1);
   if (!identity.ok()) return identity.error();
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(identity->life.cluster_version, HighestVersion(n.setup)));
   n.identity = *identity;
   KeepFreeHeap(n.resources.free_heap_bytes);
   n.StartThreads();

@@ -116,7 +116,7 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
   const bool needs_discovery = settings.cluster.discovered || settings.cluster.peers.empty();
   if (settings.cluster.enabled && needs_discovery && !plugins.contains("discovery"))
     return Error{ErrorCode::kConfig, "plugins.discovery.plugin: this cluster.discovery.mode needs a discovery"};
-  return Setup{*std::move(config), std::move(settings), std::move(plugins)};
+  return Setup{*std::move(config), std::move(settings), std::move(plugins), command_line.highest_cluster_version};
 }
 
 host::OptionValues ToOptionValues(const config::PluginSettings& settings) {

@@ -19,6 +19,7 @@ struct Setup {
   config::Config config;
   config::Settings settings;
   std::map<std::string, host::LoadedPluginPtr> plugins;  // by kind; absent: disabled
+  std::optional<uint16_t> highest_cluster_version = {};  // --version-compat
 };
 
 // Reads files and environment, loads the plugins they name, checks all of it. The error holds every problem, one a

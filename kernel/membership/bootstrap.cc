@@ -38,7 +38,7 @@ void Bootstrap::Step(const Input& input, Instant now, Output& output) {
   } else {
     OnTick(now, output);
   }
-  finished_ = output.decided || output.timed_out;
+  finished_ = output.decided || output.timed_out || output.refused;
 }
 
 void Bootstrap::OnTick(Instant now, Output& output) {
@@ -75,6 +75,7 @@ void Bootstrap::OnResponse(NodeId id, const Result<model::JoinResponse>& respons
   peer.agrees = false;
   if (!response.ok()) {
     peer.objection = response.error().message;
+    if (response.error().code == ErrorCode::kConfig) output.refused = response.error();
     return;
   }
   if (response->standing == model::JoinResponse::Standing::kMember) {

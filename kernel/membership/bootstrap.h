@@ -59,13 +59,14 @@ class Bootstrap {
     std::optional<model::Life> decided;
     bool campaign = false;  // with `decided`: this founder starts the first election
     bool timed_out = false;
+    std::optional<Error> refused;  // the cluster will never admit this process
   };
 
   static constexpr std::chrono::milliseconds kTickInterval{200};
 
   Bootstrap(Options options, Instant now);
 
-  // Does nothing once the output has been `decided` or `timed_out`.
+  // Does nothing once the output has been `decided`, `timed_out` or `refused`.
   void Step(const Input& input, Instant now, Output& output);
   // The peers' latest objections, each as "; node N: reason".
   std::string Objections() const;

@@ -1,7 +1,7 @@
 # L1: the cluster's metadata as a state machine (the `__meta` Raft group) - commands, image, snapshot - and the rules for
 # topic names and topic configs. Pure: no I/O, thread, clock or log.
 chronik_library(chronik_metadata
-  SOURCES apply.cc broker_config.cc command.cc config_value.cc image.cc image_editor.cc snapshot.cc
+  SOURCES apply.cc broker_config.cc cluster_version.cc command.cc config_value.cc image.cc image_editor.cc snapshot.cc
           topic_config.cc topic_config_keys.cc topic_name.cc
   PUBLIC chronik_base)
 chronik_test(metadata_test

@@ -292,7 +292,10 @@ struct Applier {
       return Refuse(ErrorCode::kInvalidArgument, "the cluster already has id '" + image.cluster_id() + "'");
     }
     ImageEditor editor(image);
-    if (image.cluster_id().empty()) editor.SetMetadataVoters(c.founders);
+    if (image.cluster_id().empty()) {
+      editor.SetMetadataVoters(c.founders);
+      editor.SetClusterVersion(std::max(c.version, image.cluster_version()));
+    }
     editor.SetClusterId(c.cluster_id);
     return Done(&editor, ClusterIdSet{});
   }
@@ -373,6 +376,22 @@ struct Applier {
     editor.RaiseNextGroupId(group + c.count);
     editor.RaiseNextProducerId(producer + c.count);
     return Done(&editor, IdsSkipped{});
+  }
+
+  Result<Applied> operator()(const SetClusterVersion& c) const {
+    if (c.version < image.cluster_version()) {
+      return Refuse(ErrorCode::kInvalidArgument,
+                    "the cluster runs version " + std::to_string(image.cluster_version()) + ", and cannot go back");
+    }
+    ImageEditor editor(image);
+    if (c.version == image.cluster_version()) return Done(&editor, ClusterSettingsChanged{});
+    for (const Broker& broker : image.Brokers()) {
+      if (std::ranges::count(c.checked, broker.replica()) == 0)
+        return Refuse(ErrorCode::kNotEnoughReplicas,
+                      "node " + std::to_string(broker.id.value) + " has joined meanwhile; try again");
+    }
+    editor.SetClusterVersion(c.version);
+    return Done(&editor, ClusterSettingsChanged{});
   }
 };
 

@@ -38,6 +38,7 @@ struct ProducerIdsAllocated {
 };
 struct ClusterIdSet {};
 struct IdsSkipped {};
+struct ClusterSettingsChanged {};  // no replica is affected
 struct PartitionsReassigned {
   TopicPtr before;
   TopicPtr topic;  // as it is now
@@ -50,9 +51,9 @@ struct BrokerRetired {
   uint32_t generation = 0;
 };
 
-using Effect =
-    std::variant<BrokerRegistered, TopicCreated, TopicDeleted, PartitionsAdded, TopicConfigsChanged,
-                 ProducerIdsAllocated, ClusterIdSet, PartitionsReassigned, BrokerLeaving, BrokerRetired, IdsSkipped>;
+using Effect = std::variant<BrokerRegistered, TopicCreated, TopicDeleted, PartitionsAdded, TopicConfigsChanged,
+                            ProducerIdsAllocated, ClusterIdSet, PartitionsReassigned, BrokerLeaving, BrokerRetired,
+                            IdsSkipped, ClusterSettingsChanged>;
 
 struct Applied {
   ImagePtr image;  // shares all that did not change

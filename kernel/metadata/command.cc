@@ -26,6 +26,7 @@ enum class CommandType : uint16_t {
   kSetBrokerLeaving = 10,
   kRetireBroker = 11,
   kSkipIds = 12,
+  kSetClusterVersion = 13,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -110,6 +111,7 @@ struct FieldWriter {
     Head(CommandType::kSetClusterId);
     out->Put(c.cluster_id);
     PutReplicas(out, c.founders);
+    if (c.version != kFirstClusterVersion) out->Put(c.version);
   }
   void operator()(const ReassignPartitions& c) const {
     Head(CommandType::kReassignPartitions);
@@ -136,6 +138,12 @@ struct FieldWriter {
   void operator()(const SkipIds& c) const {
     Head(CommandType::kSkipIds);
     out->Put(c.count);
+  }
+  void operator()(const SetClusterVersion& c) const {
+    Head(CommandType::kSetClusterVersion);
+    out->Put(c.version);
+    out->PutCount(c.checked.size());
+    for (const ReplicaId broker : c.checked) out->Put(broker.value);
   }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
@@ -241,6 +249,17 @@ SetClusterId TakeSetClusterId(WireReader* in) {
   SetClusterId c;
   c.cluster_id = in->TakeString(kMaxHostBytes);
   c.founders = TakeReplicas(in);
+  if (in->left() == 0) return c;
+  c.version = in->Take<ClusterVersion>();
+  if (c.version <= kFirstClusterVersion) in->Fail();
+  return c;
+}
+
+SetClusterVersion TakeSetClusterVersion(WireReader* in) {
+  SetClusterVersion c;
+  c.version = in->Take<ClusterVersion>();
+  c.checked.resize(in->TakeCount(in->left(), sizeof(uint64_t)));
+  for (ReplicaId& broker : c.checked) broker = ReplicaId(in->Take<uint64_t>());
   return c;
 }
 
@@ -303,6 +322,7 @@ Result<Command> DecodeCommand(ByteView bytes) {
     case CommandType::kSetBrokerLeaving: command = TakeSetBrokerLeaving(&in); break;
     case CommandType::kRetireBroker: command = RetireBroker{in.TakeId<NodeId>()}; break;
     case CommandType::kSkipIds: command = SkipIds{in.Take<uint32_t>()}; break;
+    case CommandType::kSetClusterVersion: command = TakeSetClusterVersion(&in); break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

@@ -14,12 +14,12 @@
 #include "kernel/base/bytes.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
+#include "kernel/metadata/cluster_version.h"
 
 namespace chronik::metadata {
 
 using ConfigMap = std::map<std::string, std::string>;  // explicitly set values only
 
-inline constexpr uint16_t kCommandVersion = 3;  // counts changes of any command, for docs/operations.md
 inline constexpr size_t kMaxPartitionsPerCommand = 100000;
 inline constexpr size_t kMaxPartitionsPerTopic = 1000000;
 inline constexpr uint64_t kMaxGroupId = uint64_t{1} << 62;
@@ -103,7 +103,8 @@ struct AllocateProducerIds {
 // Once in a cluster's life; repeating the same id is fine.
 struct SetClusterId {
   std::string cluster_id;
-  std::vector<NodeId> founders;  // the first voters of the metadata group, ascending
+  std::vector<NodeId> founders;                   // the first voters of the metadata group, ascending
+  ClusterVersion version = kFirstClusterVersion;  // at which the cluster begins
   friend bool operator==(const SetClusterId&, const SetClusterId&) = default;
 };
 
@@ -150,9 +151,16 @@ struct SkipIds {
   friend bool operator==(const SkipIds&, const SkipIds&) = default;
 };
 
-using Command =
-    std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs, AllocateProducerIds,
-                 SetClusterId, ReassignPartitions, FinishReassignment, SetBrokerLeaving, RetireBroker, SkipIds>;
+// Raises the cluster version. It is refused if a broker has registered that the proposer did not check.
+struct SetClusterVersion {
+  ClusterVersion version = kFirstClusterVersion;
+  std::vector<ReplicaId> checked;  // the brokers that support it
+  friend bool operator==(const SetClusterVersion&, const SetClusterVersion&) = default;
+};
+
+using Command = std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs,
+                             AllocateProducerIds, SetClusterId, ReassignPartitions, FinishReassignment,
+                             SetBrokerLeaving, RetireBroker, SkipIds, SetClusterVersion>;
 
 // A command beyond the bounds above still encodes; Apply() and DecodeCommand() refuse it.
 Bytes EncodeCommand(const Command& command);

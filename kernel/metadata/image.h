@@ -83,6 +83,7 @@ class MetadataImage {
   static ImagePtr Empty();
 
   const std::string& cluster_id() const { return cluster_id_; }  // empty: not set yet
+  ClusterVersion cluster_version() const { return cluster_version_; }
   // Commands that had an effect so far: grows with every new image, equal on every replica.
   uint64_t version() const { return version_; }
   GroupId next_group_id() const { return next_group_id_; }  // above every id ever used
@@ -135,6 +136,7 @@ class MetadataImage {
   friend class ImageEditor;  // image_editor.h
 
   std::string cluster_id_;
+  ClusterVersion cluster_version_ = kFirstClusterVersion;
   uint64_t version_ = 0;
   GroupId next_group_id_ = kMetaGroup + 1;
   ProducerId next_producer_id_{0};

@@ -15,10 +15,11 @@ namespace chronik::metadata {
 namespace {
 
 // Header {magic, format version}, scalars, voters of the metadata group, brokers, retired ones, topics in ascending
-// name, tombstones, then the CRC-32C of all before it.
-constexpr uint32_t kMagic = 0x4d524843;   // "CHRM"
-constexpr uint32_t kFirstWithOrigin = 2;  // Partition::origin, and how often who left has left
-constexpr uint32_t kFirstWithMoves = 3;   // Partition::moves
+// name, tombstones, the settings of the cluster, then the CRC-32C of all before it.
+constexpr uint32_t kMagic = 0x4d524843;     // "CHRM"
+constexpr uint32_t kFirstWithOrigin = 2;    // Partition::origin, and how often who left has left
+constexpr uint32_t kFirstWithMoves = 3;     // Partition::moves
+constexpr uint32_t kFirstWithSettings = 4;  // the cluster version, and what version 2 added
 constexpr size_t kCrcBytes = sizeof(uint32_t);
 constexpr size_t kMaxElements = 100000000;  // of any list; the bytes at hand bound it further
 constexpr size_t kMinBrokerBytes = 8 + 8 + 4 + 4 + 2 + 4 + 4 + 1;
@@ -160,12 +161,21 @@ void TakeTombstones(WireReader* in, ImageEditor* editor) {
   });
 }
 
+void PutSettings(WireWriter* out, const MetadataImage& image) { out->Put(image.cluster_version()); }
+
+void TakeSettings(WireReader* in, ImageEditor* editor) {
+  const auto version = in->Take<ClusterVersion>();
+  if (version < kSelfManagingVersion) in->Fail();
+  editor->SetClusterVersion(version);
+}
+
 }  // namespace
 
 Bytes EncodeImage(const MetadataImage& image) {
+  const uint32_t format = FormatsOf(image.cluster_version()).snapshot;
   WireWriter out;
   out.Put(kMagic);
-  out.Put(kSnapshotVersion);
+  out.Put(format);
   out.Put(image.version());
   out.Put(image.cluster_id());
   out.Put(image.next_group_id());
@@ -199,18 +209,19 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(first);
     out.Put(last);
   });
+  if (format >= kFirstWithSettings) PutSettings(&out, image);
   out.Put(Crc32c(out.bytes()));
   return Bytes::Copy(out.bytes());
 }
 
 Result<ImagePtr> DecodeImage(ByteView bytes) {
-  if (bytes.size() < sizeof kMagic + sizeof kSnapshotVersion + kCrcBytes) return Corrupt("cut short");
+  if (bytes.size() < sizeof kMagic + sizeof(uint32_t) + kCrcBytes) return Corrupt("cut short");
   const ByteView body = bytes.first(bytes.size() - kCrcBytes);
   if (Crc32c(body) != LoadLittle<uint32_t>(bytes.data() + body.size())) return Corrupt("CRC");
   WireReader in(body);
   if (in.Take<uint32_t>() != kMagic) return Corrupt("not one");
   const auto version = in.Take<uint32_t>();
-  if (version < 1 || version > kSnapshotVersion) {
+  if (version < 1 || version > FormatsOf(kNewestClusterVersion).snapshot) {
     return Error{ErrorCode::kUnsupportedVersion, "metadata snapshot of format " + std::to_string(version)};
   }
   ImageEditor editor(*MetadataImage::Empty());
@@ -223,6 +234,7 @@ Result<ImagePtr> DecodeImage(ByteView bytes) {
   TakeRetired(&in, &editor);
   TakeTopics(&in, version, &editor);
   TakeTombstones(&in, &editor);
+  if (version >= kFirstWithSettings) TakeSettings(&in, &editor);
   if (!in.done()) return Corrupt("malformed");
   // Every group in use must lie below the next id, or that id would be given out twice.
   if (next_group_id < editor.image().next_group_id() || next_group_id.value > kMaxGroupId + 1 ||

@@ -8,9 +8,8 @@
 
 namespace chronik::metadata {
 
-inline constexpr uint32_t kSnapshotVersion = 3;
-
-// With that version and a CRC; equal images give equal bytes. Any thread: an image never changes.
+// In the format of the image's cluster version, with a CRC; equal images give equal bytes. Any thread: an image never
+// changes.
 Bytes EncodeImage(const MetadataImage& image);
 
 // kCorrupt if damaged, cut short or inconsistent in itself; kUnsupportedVersion if written by a newer format.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "kernel/base/ids.h"
+#include "kernel/metadata/cluster_version.h"
 
 namespace chronik::model {
 
@@ -21,6 +22,7 @@ struct Life {
   bool established = false;                    // the log store has held the metadata
   std::string cluster_id = {};                 // empty until the node has learned it
   std::map<NodeId, uint64_t> cofounders = {};  // generation 0: the incarnations that agreed to found with this one
+  metadata::ClusterVersion cluster_version = metadata::kFirstClusterVersion;  // the highest that it has applied
   friend bool operator==(const Life&, const Life&) = default;
 };
 

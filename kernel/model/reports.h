@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "kernel/base/ids.h"
+#include "kernel/metadata/cluster_version.h"
 #include "kernel/model/node_status.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/raft/types.h"
@@ -47,16 +48,17 @@ struct MemberReport {
   uint16_t port = 0;
   std::string rack;
   bool founder = false;
-  bool alive = false;                    // this broker itself, or one that it is connected to
-  std::optional<uint64_t> incarnation;   // if known here
-  uint32_t generation = 0;               // of its life, see ReplicaId
-  bool leaving = false;                  // it is being decommissioned
-  std::string rpc_address = {};          // where other nodes reach it, "host:port"; empty: not known here
-  std::string other_cluster = {};        // its cluster id, if that is not this node's
-  bool other_directory = false;          // it is connected with another data directory than the registered one
-  bool ready = true;                     // see NodeStatus
-  bool stuck = false;                    // one of its shards does not respond
-  std::vector<NodeId> unreachable = {};  // the brokers that it is not connected to
+  bool alive = false;                            // this broker itself, or one that it is connected to
+  std::optional<uint64_t> incarnation;           // if known here
+  uint32_t generation = 0;                       // of its life, see ReplicaId
+  bool leaving = false;                          // it is being decommissioned
+  std::string rpc_address = {};                  // where other nodes reach it, "host:port"; empty: not known here
+  std::string other_cluster = {};                // its cluster id, if that is not this node's
+  bool other_directory = false;                  // it is connected with another data directory than the registered one
+  bool ready = true;                             // see NodeStatus
+  bool stuck = false;                            // one of its shards does not respond
+  std::vector<NodeId> unreachable = {};          // the brokers that it is not connected to
+  metadata::ClusterVersion highest_version = 0;  // that it supports; 0 unless it is alive
 };
 
 struct ClusterReport {
@@ -74,6 +76,8 @@ struct ClusterReport {
   bool metadata_confirmed = true;            // false if Admin::DescribeConfirmedCluster could not catch up
   size_t drain_blocked = 0;                  // partitions of leaving brokers that cannot be moved
   std::vector<MemberReport> members;         // ascending id
+  metadata::ClusterVersion cluster_version = metadata::kNewestClusterVersion;
+  std::string upgrade_blocked;  // why the newest version cannot be finalized now; empty if it can, or has been
 };
 
 // A follower as the leader of its partition sees it.

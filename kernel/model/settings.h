@@ -12,6 +12,7 @@
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 #include "kernel/groups/options.h"
+#include "kernel/metadata/cluster_version.h"
 #include "kernel/model/reports.h"
 #include "kernel/txn/options.h"
 
@@ -25,6 +26,7 @@ struct Settings {
   std::string host = "127.0.0.1";  // as advertised
   uint16_t port = 9092;
   std::string rack;
+  metadata::ClusterVersion highest_cluster_version = metadata::kNewestClusterVersion;  // lower with --version-compat
   bool fetch_from_followers = false;
   bool auto_create_topics = true;
   int32_t default_partitions = 1;

@@ -8,7 +8,8 @@ pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 chronik_executable(chronikctl
   SOURCES admin_client.cc bytes_text.cc cluster.cc commands.cc group.cc group_client.cc kafka.cc kafka_cluster.cc
           kafka_request.cc log.cc log_entry.cc main.cc manual.cc membership.cc messages.cc
-          offline_store.cc output.cc placement.cc plugin.cc recover.cc support.cc topic.cc topic_config.cc where.cc
+          offline_store.cc output.cc placement.cc plugin.cc recover.cc support.cc topic.cc topic_config.cc upgrade.cc
+          where.cc
   LIBS chronik_setup chronik_server chronik_log chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
 chronik_alone(kafka_request.cc manual.cc)

@@ -113,6 +113,12 @@ Json::Value GetAdmin(const Globals& globals, const std::string& target) {
   return std::move(answer.body);
 }
 
+Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body) {
+  AdminAnswer answer = AskAdmin(globals, "POST", target, body);
+  if (answer.status != 200) ThrowRefused(answer);
+  return std::move(answer.body);
+}
+
 std::string Escape(const std::string& text) {
   constexpr char kHex[] = "0123456789ABCDEF";
   std::string out;

@@ -24,6 +24,7 @@ AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const st
                      const std::string& body = "");
 // Failure with the endpoint's message unless the status is 200.
 Json::Value GetAdmin(const Globals& globals, const std::string& target);
+Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body = "");
 [[noreturn]] void ThrowRefused(const AdminAnswer& answer);
 // A name as part of a path or a query.
 std::string Escape(const std::string& text);

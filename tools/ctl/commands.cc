@@ -18,6 +18,7 @@
 #include "tools/ctl/support.h"
 #include "tools/ctl/topic.h"
 #include "tools/ctl/topic_config.h"
+#include "tools/ctl/upgrade.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
@@ -145,6 +146,14 @@ void AddMembership(CLI::App* cluster, const LinePtr& line) {
   AddWaiting(leave, &line->leave.waiting, "it is no member any more");
 }
 
+void AddUpgrade(CLI::App* cluster, const LinePtr& line) {
+  CLI::App* upgrade = Group(cluster, "upgrade", "The cluster version, which decides the formats that nodes write");
+  AdminCommand(upgrade, "status", "The cluster version, and the highest that each node supports", line,
+               [](Line& l) { return UpgradeStatus(l.globals); });
+  AdminCommand(upgrade, "finalize", "Raises the cluster version to the newest; no node can go back afterwards", line,
+               [](Line& l) { return UpgradeFinalize(l.globals); });
+}
+
 void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
   CLI::App* metadata =
       AdminCommand(cluster, "recover-metadata",
@@ -239,6 +248,7 @@ void AddCluster(CLI::App* app, const LinePtr& line) {
                [](Line& l) { return SafeToStop(l.globals); });
 
   AddMembership(cluster, line);
+  AddUpgrade(cluster, line);
 
   CLI::App* partitions = Group(app, "partitions", "Replicas and leaders");
   CLI::App* list = AdminCommand(partitions, "list", "Leader, replicas and in-sync replicas of each partition", line,

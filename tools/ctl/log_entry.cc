@@ -39,6 +39,7 @@ const char* CommandName(const metadata::Command& command) {
     const char* operator()(const metadata::SetBrokerLeaving&) const { return "set_broker_leaving"; }
     const char* operator()(const metadata::RetireBroker&) const { return "retire_broker"; }
     const char* operator()(const metadata::SkipIds&) const { return "skip_ids"; }
+    const char* operator()(const metadata::SetClusterVersion&) const { return "set_cluster_version"; }
   };
   return std::visit(Namer(), command);
 }

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Changes the settings of the cluster as a whole. See broker.h for the threading rules.
+#pragma once
+
+#include <chrono>
+
+#include "kernel/base/async.h"
+#include "kernel/model/topic_requests.h"
+
+namespace chronik::broker {
+
+class ClusterAdmin {
+ public:
+  virtual ~ClusterAdmin() = default;
+
+  // Raises the cluster version. kInvalidArgument: it is unknown or lower; kNotEnoughReplicas: a broker blocks it.
+  virtual void FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
+                               Callback<Status> done) = 0;
+};
+
+}  // namespace chronik::broker

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cluster version decides which formats the nodes write. A build reads every version that it knows, so until an
+// operator raises the version, every node can go back to the previous release.
+//
+// To add a version: add a row to cluster_version.cc, and make each sender of a new format check the version. Receivers
+// never check it, because they may learn of a version later than the sender.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "kernel/base/result.h"
+
+namespace chronik::metadata {
+
+using ClusterVersion = uint16_t;
+
+inline constexpr ClusterVersion kFirstClusterVersion = 1;  // release 0.1.0
+inline constexpr ClusterVersion kSelfManagingVersion = 2;  // balancer, maintenance, throttles, detection of old copies
+inline constexpr ClusterVersion kNewestClusterVersion = 2;
+
+// The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).
+inline constexpr std::string_view kClusterVersionFeature = "cluster.version";
+
+// The formats that differ between versions.
+struct Formats {
+  uint16_t commands;
+  uint32_t snapshot;
+};
+Formats FormatsOf(ClusterVersion version);
+
+// kUnsupportedVersion, with the command that raises the version, if `current` is too low for `feature`.
+Status RequireVersion(ClusterVersion current, ClusterVersion needed, std::string_view feature);
+
+// kConfig if a node that supports versions up to `highest` cannot be part of a cluster that runs `current`.
+Status CheckSupported(ClusterVersion current, ClusterVersion highest);
+
+}  // namespace chronik::metadata
