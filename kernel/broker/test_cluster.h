@@ -42,6 +42,7 @@ class ClusterTest : public testing::Test {
     std::unique_ptr<BrokerNode> broker;
     std::optional<Status> started;
     model::Life life;
+    uint64_t starts = 0;
     std::optional<Error> fatal;
   };
 
@@ -100,7 +101,9 @@ class ClusterTest : public testing::Test {
       topic.bytes[15] = ++random_ids_;
       return topic;
     };
-    environment.random_seed = [id](GroupId group) { return id * 1000 + group.value; };
+    environment.random_seed = [id, start = node.starts++](GroupId group) {
+      return id * 1000 + group.value + (group == kMetaGroup ? start << 32 : 0);
+    };
     environment.life = node.life;
     environment.remember = [&node](const model::Life& life) {
       node.life = life;

@@ -44,6 +44,8 @@ enum class Topic : uint8_t {
   kClusterId = 4,  // the sender's, on a connection that may be older than it
   kClaims = 5,     // what the sender leads; replaces kLeaders and kInSync where both nodes know it
   kStatus = 6,     // the sender's model::NodeStatus
+  kStamp = 7,      // the sender's model::StampNotice
+  kTestimony = 8,  // the answer to it
 };
 
 class Calls {

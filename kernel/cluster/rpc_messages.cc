@@ -54,6 +54,13 @@ void TakeIds(WireReader& in, std::vector<IdType>& ids) {
   for (size_t left = TakeLength(in); left > 0; --left) ids.emplace_back(in.TakeVarint());
 }
 
+void PutStamp(WireWriter& out, const model::Stamp& stamp) {
+  out.Put(stamp.run);
+  out.PutVarint(stamp.count);
+}
+
+model::Stamp TakeStamp(WireReader& in) { return {in.Take<uint64_t>(), in.TakeVarint()}; }
+
 }  // namespace
 
 void Write(WireWriter&, const Empty&) {}
@@ -337,6 +344,38 @@ void Read(WireReader& in, model::QuorumReport& message) {
     member.votes = in.TakeVarint() != 0;
     member.caught_up_ms = static_cast<int64_t>(in.TakeVarint() - 1);
   }
+}
+
+void Write(WireWriter& out, const model::StampNotice& message) {
+  out.Put(message.run);
+  out.Put(message.incarnation);
+  out.PutVarint(message.history.count);
+  out.PutVarint(message.history.runs.size());
+  for (const model::Stamp& first : message.history.runs) PutStamp(out, first);
+}
+
+void Read(WireReader& in, model::StampNotice& message) {
+  message.run = in.Take<uint64_t>();
+  message.incarnation = in.Take<uint64_t>();
+  message.history.count = in.TakeVarint();
+  for (size_t left = TakeLength(in); left > 0 && in.ok(); --left) message.history.runs.push_back(TakeStamp(in));
+  if (!std::ranges::is_sorted(message.history.runs, {}, &model::Stamp::count)) in.Fail();
+}
+
+void Write(WireWriter& out, const model::Testimony& message) {
+  out.Put(message.run);
+  out.PutVarint(message.count);
+  PutStamp(out, message.known);
+  PutIds(out, message.quorum.voters);
+  out.Put(static_cast<uint8_t>(message.quorum.leads));
+}
+
+void Read(WireReader& in, model::Testimony& message) {
+  message.run = in.Take<uint64_t>();
+  message.count = in.TakeVarint();
+  message.known = TakeStamp(in);
+  TakeIds(in, message.quorum.voters);
+  message.quorum.leads = in.Take<uint8_t>() != 0;
 }
 
 void Write(WireWriter& out, const model::TransactionQuestion& message) {

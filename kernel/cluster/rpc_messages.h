@@ -17,6 +17,7 @@
 #include "kernel/model/node_status.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/model/reports.h"
+#include "kernel/model/stamps.h"
 #include "kernel/model/transaction_requests.h"
 #include "kernel/raft/types.h"
 
@@ -118,6 +119,8 @@ CHRONIK_RPC_MESSAGE(model::JoinResponse);
 CHRONIK_RPC_MESSAGE(model::LeaderInfo);
 CHRONIK_RPC_MESSAGE(model::NodeStatus);
 CHRONIK_RPC_MESSAGE(model::QuorumReport);
+CHRONIK_RPC_MESSAGE(model::StampNotice);
+CHRONIK_RPC_MESSAGE(model::Testimony);
 CHRONIK_RPC_MESSAGE(model::TransactionQuestion);
 
 #undef CHRONIK_RPC_MESSAGE

@@ -101,6 +101,7 @@ void ClusterGuard::TellClusterId(NodeId to, bool reply_wanted) {
 }
 
 bool ClusterGuard::Admits(ReplicaId member) const {
+  if (!open_) return false;
   const metadata::Broker* const broker = image_->FindBroker(member.node());
   return membership::MayShareMetadata(identity_.life(), IdentityOf(member.node()), member.generation(),
                                       broker != nullptr ? std::optional(broker->incarnation) : std::nullopt);

@@ -32,6 +32,8 @@ class ClusterGuard final : public replica::Peers {
   // Every image of the metadata group, also before the node serves.
   void OnImage(metadata::ImagePtr image);
 
+  // Until this is called, no message of the metadata group passes. See StampExchange.
+  void Open() { open_ = true; }
   // For the metadata group's messages: Admits for those received, Send for those to send.
   bool Admits(ReplicaId member) const;
   void Send(GroupId group, replica::PeerMessage message) override;
@@ -64,6 +66,7 @@ class ClusterGuard final : public replica::Peers {
   metadata::ImagePtr image_ = metadata::MetadataImage::Empty();
   std::map<NodeId, Peer> peers_;
   Timer timer_;
+  bool open_ = false;
 };
 
 }  // namespace chronik::controller

@@ -76,8 +76,11 @@ void Controller::Start(Callback<Status> done) {
   peers_.Start();
   leaders_.Start();
   statuses_.Start();
+  stamps_.Start();
   membership_.Start([this](const Result<std::vector<GroupId>>& stored_groups) {
-    stored_groups.ok() ? Serve(*stored_groups) : FinishStart(stored_groups.error());
+    if (!stored_groups.ok()) return FinishStart(stored_groups.error());
+    // The only voter of the metadata can register without a single message.
+    stamps_.WhenAdmitted([this, groups = *stored_groups] { Serve(groups); });
   });
 }
 
@@ -111,6 +114,7 @@ void Controller::Stop(Task done) {
   guard_.Stop();
   leaders_.Stop();
   statuses_.Stop();
+  stamps_.Stop();
   log_.Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
@@ -254,6 +258,7 @@ void Controller::SetConnected(NodeId peer, bool up, const std::string& why) {
   if (!up) calls_.OnPeerDown(peer);
   leaders_.OnPeer(peer, up);
   statuses_.OnPeer(peer, up);
+  stamps_.OnPeer(peer, up);
   membership_.OnPeer(peer, up);
 }
 

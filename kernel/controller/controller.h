@@ -16,6 +16,7 @@
 #include "kernel/controller/reassignments.h"
 #include "kernel/controller/reconciler.h"
 #include "kernel/controller/reporter.h"
+#include "kernel/controller/stamp_exchange.h"
 #include "kernel/controller/topic_service.h"
 
 namespace chronik::controller {
@@ -84,6 +85,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   MetadataClient metadata_{context_, identity_, guard_, *this};
   PeerDirectory peers_{context_};
   Membership membership_{context_, identity_, metadata_, guard_};
+  StampExchange stamps_{context_, identity_, metadata_, guard_};
   ClusterLog log_{context_, metadata_};
   LeaderTracker leaders_;
   StatusExchange statuses_;

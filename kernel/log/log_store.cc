@@ -2,6 +2,7 @@
 #include "kernel/log/log_store.h"
 
 #include <algorithm>
+#include <atomic>
 #include <cstring>
 #include <future>
 #include <map>
@@ -113,6 +114,7 @@ struct LogStore::Lane {
   ~Lane() {
     while (in_flight != nullptr) (void)Take(in_flight);
   }
+  void CountAppend() { appends.store(appends.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed); }
   bool HasAnyOf(GroupHandle group) const {
     for (const PendingOp* op = in_flight; op != nullptr; op = op->after) {
       if (op->group == group) return true;
@@ -144,6 +146,7 @@ struct LogStore::Lane {
   std::vector<chr_log_entry> entries;
   std::vector<chr_buf> bufs;
   std::vector<chr_hard_state> hard_states;
+  std::atomic<uint64_t> appends{0};  // only the lane's thread writes it
 };
 
 LogStore::LogStore(std::vector<Executor*> executors) {
@@ -275,7 +278,14 @@ Status LogStore::DestroyGroup(GroupId id) {
   return future.get();
 }
 
+uint64_t LogStore::appends() const {
+  uint64_t sum = 0;
+  for (const auto& one : lanes_) sum += one->appends.load(std::memory_order_relaxed);
+  return sum;
+}
+
 void LogStore::Submit(ShardId lane_id, GroupHandle group, Append append, DoneCallback done) {
+  lane(lane_id).CountAppend();
   auto op = std::make_unique<PendingOp>();
   op->group = group;
   op->append = std::move(append);

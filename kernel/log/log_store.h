@@ -90,6 +90,8 @@ class LogStore {
   // Whether Rewrite and RewritableEnd can be called.
   bool can_rewrite() const { return (caps_.flags & CHR_LOG_CAP_REWRITE) != 0; }
   chr_log_stats stats() const;
+  // How many appends were submitted so far. Any thread.
+  uint64_t appends() const;
 
   Result<std::vector<GroupId>> ListGroups();
   Result<OpenedGroup> OpenGroup(GroupId id, ShardId lane, bool create);

@@ -3,10 +3,12 @@ find_package(glog REQUIRED)
 find_package(jsoncpp REQUIRED)
 # From the command line to a checked configuration with its plugins; chronikctl reads logs with it.
 chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC chronik_host chronik_config)
+# identity.json, which chronikctl changes too.
+chronik_library(chronik_identity SOURCES identity.cc old_copy.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
 chronik_executable(chronikd
-  SOURCES check_plugins.cc data_directory.cc glog_sink.cc heartbeat.cc identity.cc main.cc node.cc node_cluster.cc node_discovery.cc
+  SOURCES check_plugins.cc data_directory.cc glog_sink.cc heartbeat.cc main.cc node.cc node_cluster.cc node_discovery.cc
           node_status.cc service_notifier.cc
-  LIBS chronik_setup chronik_admin chronik_server chronik_api chronik_broker chronik_log glog::glog jsoncpp_lib
+  LIBS chronik_identity chronik_setup chronik_admin chronik_server chronik_api chronik_broker chronik_log glog::glog jsoncpp_lib
   INSTALL broker)
 target_compile_definitions(chronikd PRIVATE CHRONIK_VERSION="${PROJECT_VERSION}")
 # plugins.checks = "auto" means full there.
@@ -16,4 +18,4 @@ endif()
 
 chronik_test(glog_sink_test SOURCES glog_sink_test.cc glog_sink.cc LIBS chronik_base chronik_config glog::glog)
 chronik_test(resources_test SOURCES machine_test.cc resources_test.cc LIBS chronik_setup)
-chronik_test(main_test SOURCES heartbeat_test.cc heartbeat.cc identity_test.cc identity.cc LIBS chronik_base jsoncpp_lib)
+chronik_test(main_test SOURCES heartbeat_test.cc heartbeat.cc identity_test.cc LIBS chronik_identity jsoncpp_lib)

@@ -47,6 +47,40 @@ Status WriteDurably(const fs::path& path, const std::string& text) {
   return SyncDirectory(path.parent_path());
 }
 
+Json::Value StampAsJson(const model::Stamp& stamp) {
+  Json::Value out;
+  out["run"] = static_cast<Json::UInt64>(stamp.run);
+  out["count"] = static_cast<Json::UInt64>(stamp.count);
+  return out;
+}
+
+uint64_t NumberAt(const Json::Value& object, const char* key) {
+  return object.isObject() && object[key].isUInt64() ? object[key].asUInt64() : 0;
+}
+
+model::Stamp ParseStamp(const Json::Value& stamp) { return {NumberAt(stamp, "run"), NumberAt(stamp, "count")}; }
+
+void PutStamps(const model::Stamps& stamps, Json::Value& root) {
+  if (stamps.own.count != 0) root["stamp"] = static_cast<Json::UInt64>(stamps.own.count);
+  for (const model::Stamp& first : stamps.own.runs) root["runs"].append(StampAsJson(first));
+  for (const auto& [node, witnessed] : stamps.witnessed) {
+    Json::Value& one = root["witnessed"].append(StampAsJson(witnessed.stamp));
+    one["node_id"] = static_cast<Json::UInt64>(node.value);
+    one["incarnation"] = static_cast<Json::UInt64>(witnessed.incarnation);
+  }
+  if (stamps.exposed_by != NodeId(0)) root["old_copy_witness"] = static_cast<Json::UInt64>(stamps.exposed_by.value);
+}
+
+model::Stamps ParseStamps(const Json::Value& root) {
+  model::Stamps stamps;
+  stamps.own.count = NumberAt(root, "stamp");
+  for (const Json::Value& first : root["runs"]) stamps.own.runs.push_back(ParseStamp(first));
+  for (const Json::Value& one : root["witnessed"])
+    stamps.witnessed[NodeId(NumberAt(one, "node_id"))] = {NumberAt(one, "incarnation"), ParseStamp(one)};
+  stamps.exposed_by = NodeId(NumberAt(root, "old_copy_witness"));
+  return stamps;
+}
+
 Result<Identity> Parse(const fs::path& path, const std::string& text) {
   Json::Value root;
   const std::unique_ptr<Json::CharReader> reader(Json::CharReaderBuilder().newCharReader());
@@ -77,6 +111,7 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
     if (cofounder.isObject() && cofounder["node_id"].isUInt64() && cofounder["incarnation"].isUInt64())
       identity.life.cofounders[NodeId(cofounder["node_id"].asUInt64())] = cofounder["incarnation"].asUInt64();
   }
+  identity.life.stamps = ParseStamps(root);
   identity.retired = root["retired"].isBool() && root["retired"].asBool();
   if (root["log_store"].isString()) identity.log_store = root["log_store"].asString();
   return identity;
@@ -84,22 +119,26 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
 
 }  // namespace
 
-Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint64_t fresh_incarnation) {
+Result<Identity> ReadIdentity(const fs::path& data_dir) {
   const fs::path path = data_dir / "identity.json";
+  std::ifstream in(path);
+  std::ostringstream text;
+  text << in.rdbuf();
+  if (!in && errno == EACCES) {
+    return Error{ErrorCode::kConfig, path.string() + " belongs to another user; run: chown -R " +
+                                         std::to_string(::geteuid()) + " " + fs::absolute(data_dir).string()};
+  }
+  if (!in) return Failed(path, "cannot be read");
+  return Parse(path, text.str());
+}
+
+Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint64_t fresh_incarnation) {
   std::error_code error;
   fs::create_directories(data_dir, error);
   if (error)
     return Error{ErrorCode::kConfig, "broker.data_dir: " + data_dir.string() + " cannot be made: " + error.message()};
-  if (fs::exists(path, error)) {
-    std::ifstream in(path);
-    std::ostringstream text;
-    text << in.rdbuf();
-    if (!in && errno == EACCES) {
-      return Error{ErrorCode::kConfig, path.string() + " belongs to another user; run: chown -R " +
-                                           std::to_string(::geteuid()) + " " + fs::absolute(data_dir).string()};
-    }
-    if (!in) return Failed(path, "cannot be read");
-    auto identity = Parse(path, text.str());
+  if (fs::exists(data_dir / "identity.json", error)) {
+    auto identity = ReadIdentity(data_dir);
     if (identity.ok() && identity->retired) {
       return Error{ErrorCode::kConfig, "this node was decommissioned; move the data directory " +
                                            fs::absolute(data_dir).string() + " aside to join as a new broker"};
@@ -137,6 +176,7 @@ Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
     cofounder["node_id"] = static_cast<Json::UInt64>(node.value);
     cofounder["incarnation"] = static_cast<Json::UInt64>(incarnation);
   }
+  PutStamps(identity.life.stamps, root);
   if (!identity.log_store.empty()) root["log_store"] = identity.log_store;
   if (identity.retired) root["retired"] = true;
   return WriteDurably(data_dir / "identity.json", Json::writeString(Json::StreamWriterBuilder(), root) + "\n");

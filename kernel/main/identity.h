@@ -19,6 +19,8 @@ struct Identity {
   std::string log_store = {};  // id of the plugin that first stored data here; empty if not recorded
 };
 
+Result<Identity> ReadIdentity(const std::filesystem::path& data_dir);
+
 // Reads it, or makes it durably with `fresh_incarnation`. kConfig if the directory is another node's or a
 // decommissioned one's, with the path and what to do; kCorrupt, kNoSpace or kStorage if the file cannot be read or
 // written.

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <future>
 
+#include "kernel/controller/stamp_exchange.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
 #include "kernel/main/glog_sink.h"
@@ -396,6 +397,7 @@ Status Node::Start() {
   auto identity = ReadOrMakeIdentity(b.data_dir, b.node_id, RandomValue<uint64_t>() >> 1);
   if (!identity.ok()) return identity.error();
   CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(identity->life.cluster_version, HighestVersion(n.setup)));
+  if (identity->life.stamps.exposed_by != NodeId(0)) return controller::OldCopy(identity->life.stamps.exposed_by);
   n.identity = *identity;
   KeepFreeHeap(n.resources.free_heap_bytes);
   n.StartThreads();

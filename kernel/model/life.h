@@ -10,6 +10,7 @@
 
 #include "kernel/base/ids.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/model/stamps.h"
 
 namespace chronik::model {
 
@@ -23,6 +24,7 @@ struct Life {
   std::string cluster_id = {};                 // empty until the node has learned it
   std::map<NodeId, uint64_t> cofounders = {};  // generation 0: the incarnations that agreed to found with this one
   metadata::ClusterVersion cluster_version = metadata::kFirstClusterVersion;  // the highest that it has applied
+  Stamps stamps = {};
   friend bool operator==(const Life&, const Life&) = default;
 };
 

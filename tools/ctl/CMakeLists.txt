@@ -10,7 +10,7 @@ chronik_executable(chronikctl
           kafka_request.cc log.cc log_entry.cc main.cc manual.cc membership.cc messages.cc
           offline_store.cc output.cc placement.cc plugin.cc recover.cc support.cc topic.cc topic_config.cc upgrade.cc
           where.cc
-  LIBS chronik_setup chronik_server chronik_log chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
+  LIBS chronik_identity chronik_setup chronik_server chronik_log chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
 chronik_alone(kafka_request.cc manual.cc)
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc LIBS jsoncpp_lib)

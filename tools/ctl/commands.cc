@@ -174,6 +174,12 @@ void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
       ->type_name("N");
   for (CLI::App* command : {metadata, partition})
     command->add_flag("--accept-loss", line->recover.accept_loss, "Does it; without, it only says what would be lost");
+  LocalCommand(cluster, "rejoin",
+               "For a stopped node that was found to be an old copy: sets its data aside, so that it joins as a new "
+               "generation",
+               line, [](Line& l) { return Rejoin(l.globals, l.recover); })
+      ->add_flag("--accept-loss", line->recover.accept_loss,
+                 "Keeps the copy in use instead; acknowledged records can be lost");
 }
 
 void AddPartitionFilter(CLI::App* command, CLI::Option* topic, std::vector<int32_t>* partitions) {

@@ -7,8 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/main/old_copy.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/where.h"
 
 namespace chronik::ctl {
 namespace {
@@ -101,6 +103,24 @@ int RecoverPartitions(const Globals& globals, const RecoverOptions& options) {
                                         ? std::vector{PartitionGroup(options.topic, std::to_string(*options.partition))}
                                         : WithoutLeader(globals, options.topic);
   return Recover(globals, groups, options.accept_loss);
+}
+
+int Rejoin(const Globals& globals, const RecoverOptions& options) {
+  const std::string data_dir = DataDirectory(globals);
+  Json::Value out;
+  if (options.accept_loss) {
+    const auto now = std::chrono::time_point_cast<WallTime::duration>(std::chrono::system_clock::now());
+    const Status accepted = main::AcceptOldCopy(data_dir, WallTime(now.time_since_epoch()));
+    if (!accepted.ok()) throw Failure(kFailed, accepted.error().message);
+    out["accepted"] = true;
+    return PrintOutcome(globals, out, "the old copy is accepted; start the node");
+  }
+  const auto aside = main::SetOldCopyAside(data_dir);
+  if (!aside.ok()) throw Failure(kFailed, aside.error().message);
+  out["set_aside"] = aside->string();
+  return PrintOutcome(globals, out,
+                      "start the node, and it joins as a new generation. The old copy is in " + aside->string() +
+                          "; delete it once the cluster is healthy");
 }
 
 int RecoverMetadata(const Globals& globals, const RecoverOptions& options) {

@@ -17,6 +17,8 @@ struct RecoverOptions {
   bool accept_loss = false;
 };
 int RecoverPartitions(const Globals& globals, const RecoverOptions& options);
+// For a data directory that was found to be an old copy. With accept_loss it is kept, else set aside.
+int Rejoin(const Globals& globals, const RecoverOptions& options);
 int RecoverMetadata(const Globals& globals, const RecoverOptions& options);
 
 }  // namespace chronik::ctl
