@@ -35,6 +35,7 @@ enum class Method : uint8_t {
   kMetadataEnd = 8,     // to any node, by one that is to recover __meta
   kHighWatermarks = 9,  // to the leader of partitions, for consumer lag
   kGroupLags = 10,      // to any node, for the groups that it coordinates
+  kLogReports = 11,     // to the other replicas of groups, by a node that starts with cluster.restart_check = "strict"
 };
 
 enum class Topic : uint8_t {
@@ -92,7 +93,7 @@ class Calls {
   void Fail(uint64_t id, Error error);
   void Finish(Pending pending, Result<Bytes> answer);
 
-  static constexpr size_t kNumbers = 11;
+  static constexpr size_t kNumbers = 12;
 
   Executor& home_;
   Links& links_;

@@ -157,6 +157,43 @@ void Read(WireReader& in, HighWatermarksResponse& message) {
   }
 }
 
+void Write(WireWriter& out, const LogReportsRequest& message) {
+  out.Put(message.run);
+  PutIds(out, message.groups);
+}
+
+void Read(WireReader& in, LogReportsRequest& message) {
+  message.run = in.Take<uint64_t>();
+  TakeIds(in, message.groups);
+}
+
+void Write(WireWriter& out, const LogReportsResponse& message) {
+  out.Put(message.run);
+  out.PutVarint(message.reports.size());
+  for (const auto& [group, report] : message.reports) {
+    out.PutVarint(group.value);
+    out.PutVarint(report.term.value);
+    for (const raft::EntryId entry : {report.last, report.acked}) {
+      out.PutVarint(entry.index.value);
+      out.PutVarint(entry.term.value);
+    }
+    out.Put(static_cast<uint8_t>(report.votes));
+    PutIds(out, report.voters);
+  }
+}
+
+void Read(WireReader& in, LogReportsResponse& message) {
+  message.run = in.Take<uint64_t>();
+  for (size_t left = TakeLength(in); left > 0 && in.ok(); --left) {
+    raft::LogReport& report = message.reports[GroupId(in.TakeVarint())];
+    report.term = Term(TakeAtMost(in, INT32_MAX - 1));
+    for (raft::EntryId* entry : {&report.last, &report.acked})
+      *entry = {LogIndex(in.TakeVarint()), Term(in.TakeVarint())};
+    report.votes = in.Take<uint8_t>() != 0;
+    TakeIds(in, report.voters);
+  }
+}
+
 void Write(WireWriter& out, const model::GroupsReport& message) {
   out.PutVarint(message.complete ? 1 : 0);
   out.PutVarint(message.groups.size());

@@ -19,6 +19,7 @@
 #include "kernel/model/reports.h"
 #include "kernel/model/stamps.h"
 #include "kernel/model/transaction_requests.h"
+#include "kernel/raft/floor.h"
 #include "kernel/raft/types.h"
 
 namespace chronik::cluster {
@@ -60,6 +61,17 @@ struct HighWatermarksRequest {
 // The high watermarks of the requested groups that the node leads.
 struct HighWatermarksResponse {
   std::map<GroupId, Offset> offsets;
+};
+
+struct LogReportsRequest {
+  uint64_t run = 0;  // random, so that a process cannot take a response to its predecessor for its own
+  std::vector<GroupId> groups;
+};
+
+// Replicas that cannot report yet are left out.
+struct LogReportsResponse {
+  uint64_t run = 0;
+  std::map<GroupId, raft::LogReport> reports;
 };
 
 struct ClaimsNotice {
@@ -108,6 +120,8 @@ CHRONIK_RPC_MESSAGE(WriteMarkersRequest);
 CHRONIK_RPC_MESSAGE(WriteMarkersResponse);
 CHRONIK_RPC_MESSAGE(HighWatermarksRequest);
 CHRONIK_RPC_MESSAGE(HighWatermarksResponse);
+CHRONIK_RPC_MESSAGE(LogReportsRequest);
+CHRONIK_RPC_MESSAGE(LogReportsResponse);
 CHRONIK_RPC_MESSAGE(ClaimsNotice);
 CHRONIK_RPC_MESSAGE(LeadersNotice);
 CHRONIK_RPC_MESSAGE(InSyncNotice);

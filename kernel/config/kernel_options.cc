@@ -192,6 +192,11 @@ Specs ClusterOptions() {
       {.section = "cluster", .key = "bootstrap_grace", .type = kDuration, .default_text = "30s", .range = "0s..24h",
        .doc = "How long a majority of empty nodes waits for the rest of [cluster.peers] before it founds a cluster. A "
               "missing node may hold an existing one. It ends with `join_timeout` at the latest."},
+      {.section = "cluster", .key = "restart_check", .type = kEnum, .default_text = "stamps", .range = "",
+       .choices = {"stamps", "strict"},
+       .doc = "The protection against an old copy of the data directory. `stamps`: the node is refused if a peer has seen "
+              "a later state of it. `strict`: besides, after every start each replica waits until it has heard from all "
+              "other replicas of its group."},
       {.section = "cluster", .key = "min_insync_replicas", .type = kInt, .default_text = "2", .range = "1..15",
        .doc = "Replicas that must hold a record before a producer with acks=all is answered, unless the topic says "
               "otherwise; fewer in sync refuse it. At most `replication_factor`; no more than a topic has replicas."},

@@ -129,6 +129,7 @@ Settings MakeSettings(const Config& config) {
   settings.cluster.replica_lag_max = Milliseconds(config, "raft.advanced.replica_lag_max_ms");
   settings.cluster.replica_lag_max_entries = Whole<uint64_t>(config, "raft.advanced.replica_lag_max_entries");
   settings.cluster.bootstrap_grace = Duration(config.Get<int64_t>("cluster.bootstrap_grace"));
+  settings.cluster.strict_restart = config.Get<std::string>("cluster.restart_check") == "strict";
   settings.cluster.join_timeout = Duration(config.Get<int64_t>("cluster.join_timeout"));
   settings.cluster.leadership_transfer = config.Get<bool>("raft.advanced.enable_leadership_transfer");
   settings.cluster.leadership_transfer_timeout = Milliseconds(config, "raft.advanced.leadership_transfer_timeout_ms");

@@ -66,6 +66,7 @@ struct ClusterSettings {
   uint64_t replica_lag_max_entries = 1000;
   Duration join_timeout{};
   Duration bootstrap_grace{};
+  bool strict_restart = false;
   bool leadership_transfer = true;  // at a stop
   Duration leadership_transfer_timeout{};
   std::vector<Peer> peers;  // this node is among them if there are any

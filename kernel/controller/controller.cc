@@ -77,6 +77,7 @@ void Controller::Start(Callback<Status> done) {
   leaders_.Start();
   statuses_.Start();
   stamps_.Start();
+  floors_.Start();
   membership_.Start([this](const Result<std::vector<GroupId>>& stored_groups) {
     if (!stored_groups.ok()) return FinishStart(stored_groups.error());
     // The only voter of the metadata can register without a single message.
@@ -88,6 +89,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   if (!started_) return;  // the start has failed meanwhile
   context_.phase = Phase::kServing;
   const metadata::ImagePtr image = metadata_.image();
+  floors_.HoldPartitions(*image);
   reconciler_.Start(*image, stored_groups);
   OnImage(image, nullptr);
   statuses_.OnServing();
@@ -115,6 +117,7 @@ void Controller::Stop(Task done) {
   leaders_.Stop();
   statuses_.Stop();
   stamps_.Stop();
+  floors_.Stop();
   log_.Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "kernel/controller/decommissioner.h"
+#include "kernel/controller/floor_exchange.h"
 #include "kernel/controller/forced_recovery.h"
 #include "kernel/controller/leader_tracker.h"
 #include "kernel/controller/leadership_transfers.h"
@@ -86,6 +87,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   PeerDirectory peers_{context_};
   Membership membership_{context_, identity_, metadata_, guard_};
   StampExchange stamps_{context_, identity_, metadata_, guard_};
+  FloorExchange floors_{context_, identity_, metadata_, guard_};
   ClusterLog log_{context_, metadata_};
   LeaderTracker leaders_;
   StatusExchange statuses_;

@@ -64,6 +64,7 @@ class MetadataGroup final : public replica::StateMachine {
   void Receive(replica::PeerMessage message) { replica_.Receive(std::move(message)); }
   void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
   bool HandOver() { return replica_.HandOver(); }
+  void SetFloor(const raft::Floor& floor) { replica_.SetFloor(floor); }
   void Campaign() { replica_.Campaign(); }
   // Also if it only learns. The caller knows of nobody who has more.
   Status RecoverAlone() { return replica_.RecoverAlone({.learner = true}); }

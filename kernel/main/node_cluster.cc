@@ -32,6 +32,7 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   to.replica_lag_max = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.replica_lag_max);
   to.replica_lag_max_entries = from.cluster.replica_lag_max_entries;
   to.bootstrap_grace = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.bootstrap_grace);
+  to.strict_restart = from.cluster.strict_restart;
   to.join_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.join_timeout);
   for (const config::Peer& peer : from.cluster.peers) {
     to.founders.emplace_back(peer.id);

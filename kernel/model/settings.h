@@ -72,6 +72,7 @@ struct Settings {
   std::function<DiskSpace()> disk_space;             // of log_dir, from any thread, at once; empty: not known
   std::string rpc_address;                           // where other nodes reach this one
   std::map<NodeId, std::string> peer_addresses;      // where it looks for them until it hears better
+  bool strict_restart = false;                       // after a start, every replica waits for its raft::Floor
   std::chrono::milliseconds bootstrap_grace{30000};  // that a majority of empty founders waits for the others
   std::chrono::milliseconds join_timeout{300000};    // for a majority of the founders to be there
 };

@@ -61,6 +61,7 @@ class Partition final : public replica::StateMachine {
   Status RecoverAlone(raft::RecoverAlone how);
   // What is waited for counts from now on by these, too.
   void SetSettings(const metadata::TopicSettings& settings);
+  void SetFloor(const raft::Floor& floor) { replica_.SetFloor(floor); }
   bool HandOver() { return replica_.HandOver(); }
   // Well: this replica leads, also as most others see it.
   void ProveLeadership(Callback<Status> done) { replica_.ReadBarrier(std::move(done)); }

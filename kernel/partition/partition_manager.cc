@@ -136,6 +136,9 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
     --with_.metrics.held();
     return OnFailed(group, started.error());
   }
+  if (const auto held = shard_.floors.find(group); held != shard_.floors.end()) {
+    if (const std::optional<raft::Floor> floor = held->second) shard_.SetFloor(group, *floor);
+  }
   if (assignment.priority == 0 && assignment.founders.size() > 1)
     partition->CampaignSoon(settings.tick, settings.election_ticks);
   slot.assignment.reset();

@@ -26,6 +26,7 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kMetadataEnd: return "metadata_end";
     case cluster::Method::kHighWatermarks: return "high_watermarks";
     case cluster::Method::kGroupLags: return "group_lags";
+    case cluster::Method::kLogReports: return "log_reports";
   }
   return "unknown";
 }

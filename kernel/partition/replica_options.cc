@@ -23,6 +23,7 @@ replica::Options ReplicaOptions(const model::Settings& settings, ShardState& sha
   // The headers of small entries can add half as much again to a frame.
   options.raft.max_append_bytes =
       static_cast<uint32_t>(std::min<size_t>(settings.max_append_bytes, entry_bytes_max / 2));
+  options.raft.awaits_floor = shard.floors.contains(group);
   options.raft.random_seed = random_seed;
   return options;
 }

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <list>
+#include <map>
 #include <memory>
+#include <optional>
 #include <unordered_map>
 
 #include "kernel/base/timer.h"
@@ -34,6 +36,16 @@ struct ShardState {
     return found == partitions.end() ? nullptr : found->second.get();
   }
 
+  void SetFloor(GroupId group, const raft::Floor& floor) {
+    Partition* const partition = Find(group);
+    if (partition == nullptr) {
+      floors[group] = floor;
+      return;
+    }
+    floors.erase(group);
+    partition->SetFloor(floor);
+  }
+
   // The timer rests while no replica needs ticks.
   void TickLater() {
     if (tick_timer.pending()) return;
@@ -51,6 +63,8 @@ struct ShardState {
   log::TailCache cache;
   ReadQuota reads;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;
+  // Replicas that start with raft::Options::awaits_floor, and the floors that came before they were open.
+  std::map<GroupId, std::optional<raft::Floor>> floors;
   std::list<std::shared_ptr<ProduceOperation>> produces;  // begun on this shard and not answered yet
   Timer produce_timer{executor};
   RefusedBatches refused;

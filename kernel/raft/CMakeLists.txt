@@ -1,6 +1,6 @@
 # The Raft core of one group, as a pure state machine: no clock, disk, network, thread or random device.
 chronik_library(chronik_raft
-  SOURCES configuration.cc election.cc follower.cc log_view.cc membership.cc progress.cc raft.cc read_barrier.cc
+  SOURCES configuration.cc election.cc floor.cc follower.cc log_view.cc membership.cc progress.cc raft.cc read_barrier.cc
     recover.cc replication.cc snapshot_pull.cc transfer.cc
   PUBLIC chronik_base)
 

@@ -129,6 +129,10 @@ class RaftGroup::Impl {
   // --- recover.cc
   void OnRecoverAlone(const RecoverAlone& recover);
 
+  // --- floor.cc
+  void OnFloor(const Floor& floor);
+  bool ReachesFloor(EntryId last) const { return floor_ && IsUpToDate(last, *floor_); }
+
   // --- follower.cc
   void OnAppendRequest(const Message& message, AppendRequest& request);
   void OnHeartbeatRequest(const Message& message, const HeartbeatRequest& request);
@@ -171,6 +175,7 @@ class RaftGroup::Impl {
   uint8_t hint_retries_ = 0;        // pre-votes that follow soon, since the connection to the leader broke
   uint64_t own_vote_sequence_ = 0;  // candidate: its own vote counts once this is done; 0: it has been counted
   std::vector<Vote> votes_;
+  std::optional<EntryId> floor_;  // no log behind it gets this replica's vote; empty while it is awaited
 
   // Leader only.
   std::vector<Progress> peers_;

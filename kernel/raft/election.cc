@@ -51,7 +51,9 @@ bool Impl::Alone() const {
 // Who is being removed goes on until that is committed: it may have the only log that the remaining voters may follow
 // (thesis 4.2.2). Its own vote does not count then.
 // Nor does who could not write what a leader has to.
-bool Impl::CanCampaign() const { return configurations_.IsVoterSince(options_.self, commit()) && !Stalled(); }
+bool Impl::CanCampaign() const {
+  return configurations_.IsVoterSince(options_.self, commit()) && !Stalled() && ReachesFloor(log_.last());
+}
 
 bool Impl::Stalled() const { return write_elapsed_ >= kStallTimeouts * options_.election_ticks; }
 
@@ -184,9 +186,8 @@ void Impl::StartElection(bool transfer) {
 void Impl::OnVoteRequest(const Message& message, const VoteRequest& request) {
   // Whoever asks believes this replica to be a voter and may know a newer configuration: answer everybody (KIP-853
   // notes the same). It is the candidate that counts only the voters of its configuration.
-  const EntryId last = log_.last();
-  const bool up_to_date = std::pair(request.last.term, request.last.index) >= std::pair(last.term, last.index) ||
-                          CHRONIK_MUTANT(vote_for_a_shorter_log);
+  const bool up_to_date =
+      (IsUpToDate(request.last, log_.last()) && ReachesFloor(request.last)) || CHRONIK_MUTANT(vote_for_a_shorter_log);
   if (request.pre) {
     const bool may = message.term > hard_.term || (message.term == hard_.term && leader_ == ReplicaId{} &&
                                                    (hard_.vote == ReplicaId{} || hard_.vote == message.from));

@@ -37,6 +37,7 @@ Impl::Impl(const Options& options, const InitialState& initial)
   hard_.commit = std::max({hard_.commit, initial.applied, log_.previous().index});
   CHRONIK_CHECK(commit() <= log_.last_index()) << "committed " << commit() << ", the log ends at " << log_.last_index();
   saved_commit_ = commit();
+  if (!options_.awaits_floor) floor_ = EntryId{};
   ResetElectionTimer();
 }
 
@@ -77,6 +78,8 @@ void Impl::Dispatch(Input& input) {
     OnSnapshotReady(*snapshot);
   } else if (const auto* recover = std::get_if<RecoverAlone>(&input)) {
     OnRecoverAlone(*recover);
+  } else if (const auto* floor = std::get_if<Floor>(&input)) {
+    OnFloor(*floor);
   } else if (std::holds_alternative<CampaignNow>(input)) {
     if (role_ == Role::kFollower || role_ == Role::kPreCandidate) StartPreVote();
   } else if (std::holds_alternative<StorageFailed>(input)) {
@@ -99,7 +102,7 @@ void Impl::Refuse(Input& input) {
 void Impl::OnMessage(Message& message) {
   if (message.to != options_.self || message.from == options_.self || message.from == ReplicaId{}) return;
   if (message.term == Term{} || message.term.value > static_cast<uint64_t>(std::numeric_limits<int32_t>::max())) return;
-  if (!AcceptTerm(message)) return;
+  if (!floor_ || !AcceptTerm(message)) return;
   if (auto* append = std::get_if<AppendRequest>(&message.body)) {
     OnAppendRequest(message, *append);
   } else if (const auto* accepted = std::get_if<AppendResponse>(&message.body)) {

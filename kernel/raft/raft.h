@@ -50,6 +50,7 @@
 
 #include "kernel/base/result.h"
 #include "kernel/raft/configuration.h"
+#include "kernel/raft/floor.h"
 #include "kernel/raft/message.h"
 #include "kernel/raft/types.h"
 
@@ -70,6 +71,7 @@ struct Options {
   uint64_t max_uncommitted_bytes = 16u << 20;   // proposals beyond are refused; one is always admitted
   uint32_t max_uncommitted_entries = 1u << 16;  // likewise; bounds the metas kept (40 bytes each)
   uint64_t random_seed = 1;                     // for election timeouts; the driver derives it from group and node
+  bool awaits_floor = false;                    // it takes no part until a Floor is stepped, or RecoverAlone
 };
 
 // What was durable at start: the log's bounds and term table as the log store reports them, and the configurations: the
@@ -162,7 +164,7 @@ struct RecoverAlone {
 };
 
 using Input = std::variant<Tick, Message, Propose, StorageDone, StorageFailed, PeerLost, TransferLeadership,
-                           ReadBarrier, CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone>;
+                           ReadBarrier, CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone, Floor>;
 
 // To be made durable as one unit, in order of `sequence`. The first entry's index may be <= the last one in the log:
 // the old suffix goes. Completion is told by StorageDone with the same sequence, also if only hard_state is set.
@@ -259,6 +261,7 @@ class RaftGroup {
   const ConfigurationHistory& configurations() const;               // what a checkpoint has to keep of them
   std::vector<PeerStatus> peers() const;                            // leader only, else empty
   uint64_t uncommitted_bytes() const;
+  std::optional<LogReport> ReportTo(NodeId asker) const;  // empty while a snapshot replaces the log
   // How many ticks may come in one Tick, at the next of them at the latest or before any other input, without changing
   // anything: > 0. A tick after those may.
   uint32_t ticks_until_due() const;

@@ -26,6 +26,7 @@ void Impl::OnRecoverAlone(const RecoverAlone& recover) {
   if (!learns && !joins && !configurations_.IsVoterSince(options_.self, commit()))
     return refuse(ErrorCode::kEligibleLeadersNotAvailable, "this replica does not vote: it may lack anything");
   LeaveRole();
+  floor_ = EntryId{};
   AdoptTerm(hard_.term + kTermsSkipped + Random(kTermsSkipped), ReplicaId{});
   const Configuration alone{{options_.self}, {}};
   const LogIndex index = log_.last_index() + 1;

@@ -184,7 +184,9 @@ void Replica::StartGroup() {
   if (state_is_ahead_ && StateIsOfAnotherHistory()) return Disown();
   if (options_.peers == nullptr && !Alone())
     return FailForGood({ErrorCode::kConfig, "other nodes are in it, and this one is started without cluster.enabled"});
-  if (raft_->configuration() == raft::Configuration{{options_.raft.self}, {}}) return Step(raft::CampaignNow{});
+  if (floor_) Step(*floor_);
+  if (raft_->configuration() == raft::Configuration{{options_.raft.self}, {}} && (floor_ || !options.awaits_floor))
+    return Step(raft::CampaignNow{});
   OnStepped(raft_->soft_state(), true);
 }
 
@@ -298,6 +300,7 @@ Status Replica::GoOnAlone(raft::RecoverAlone how) {
   const Result<LogIndex> answer = *out_.configuration_change;
   CarryOut();
   if (!answer.ok()) return answer.error();
+  floor_ = std::make_unique<raft::Floor>();
   CHRONIK_LOG(kWarn) << "group " << options_.group << ": an operator has this replica go on as the only voter, with "
                      << "what its log holds up to entry " << *answer - 1;
   return {};
@@ -350,6 +353,14 @@ bool Replica::HandOver() {
   if (best == nullptr) return false;
   Step(raft::TransferLeadership{best->peer});
   return true;
+}
+
+void Replica::SetFloor(const raft::Floor& floor) {
+  if (floor_) return;
+  floor_ = std::make_unique<raft::Floor>(floor);
+  if (!raft_ || failed_ || refused_ || closing_) return;
+  Step(floor);
+  if (Alone()) Campaign();
 }
 
 void Replica::Campaign() {

@@ -148,6 +148,8 @@ class Replica final : private Ticked {
   // A leader with others in its group hands over to whoever has most of the log; takes no proposals meanwhile. False:
   // there is nothing to hand over.
   bool HandOver();
+  // Ends raft::Options::awaits_floor.
+  void SetFloor(const raft::Floor& floor);
   // A follower stands for election now.
   void Campaign();
   // Calls back once this replica is proven to lead and has applied all that was committed when it was asked; with
@@ -339,6 +341,7 @@ class Replica final : private Ticked {
   std::vector<raft::ConfigurationAt> configurations_;  // likewise
   log::CachedTail tail_;
   std::unique_ptr<raft::RaftGroup> raft_;
+  std::unique_ptr<raft::Floor> floor_;  // for each start of raft_; null unless it was awaited
   raft::Output out_;
   Ring<Proposal> proposals_;                        // of the Step that runs
   std::vector<log::Entry> incoming_;                // likewise: what an AppendRequest brought

@@ -110,7 +110,7 @@ int Rejoin(const Globals& globals, const RecoverOptions& options) {
   Json::Value out;
   if (options.accept_loss) {
     const auto now = std::chrono::time_point_cast<WallTime::duration>(std::chrono::system_clock::now());
-    const Status accepted = main::AcceptOldCopy(data_dir, WallTime(now.time_since_epoch()));
+    const Status accepted = main::AcceptOldCopy(data_dir, now);
     if (!accepted.ok()) throw Failure(kFailed, accepted.error().message);
     out["accepted"] = true;
     return PrintOutcome(globals, out, "the old copy is accepted; start the node");

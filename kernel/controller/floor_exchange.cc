@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/floor_exchange.h"
+
+#include <utility>
+
+#include "kernel/base/gather.h"
+#include "kernel/base/log.h"
+#include "kernel/cluster/rpc.h"
+#include "kernel/membership/bootstrap.h"
+
+namespace chronik::controller {
+namespace {
+
+using cluster::LogReportsRequest;
+using cluster::LogReportsResponse;
+
+constexpr std::chrono::milliseconds kFloorInterval{100};
+constexpr std::chrono::seconds kReportTimeout{1};
+constexpr uint32_t kTicksBetweenFloorWarnings = 100;
+
+}  // namespace
+
+FloorExchange::FloorExchange(Context& context, const NodeIdentity& identity, MetadataClient& metadata,
+                             const ClusterGuard& guard)
+    : context_(context), identity_(identity), metadata_(metadata), guard_(guard), timer_(context.executor) {
+  cluster::Serve<LogReportsRequest, LogReportsResponse>(
+      context.calls, cluster::Method::kLogReports, [this](NodeId from, const LogReportsRequest& request, auto respond) {
+        Report(from, request.groups, [run = request.run, respond = std::move(respond)](Reports reports) mutable {
+          respond(LogReportsResponse{run, std::move(reports)});
+        });
+      });
+}
+
+// A node that has never served is exempt, so that a cluster can be founded without all of its founders.
+void FloorExchange::Start() {
+  strict_ = context_.settings.strict_restart && context_.settings.clustered() && identity_.life().established;
+  if (!strict_) return;
+  run_ = context_.environment.random_seed(kMetaGroup);
+  context_.shards.of(kMetaGroup).floors[kMetaGroup];
+  held_[kMetaGroup];
+  Tick();
+}
+
+void FloorExchange::HoldPartitions(const metadata::MetadataImage& image) {
+  if (!strict_) return;
+  image.ForEachTopic([this](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      if (!planner::IsHeldBy(partition, context_.self()) || partition.Holders().size() == 1) continue;
+      held_[partition.group];
+      partition::ShardState& shard = context_.shards.of(partition.group);
+      shard.executor.Post([&shard, group = partition.group] { shard.floors[group]; });
+    }
+  });
+  timer_.Start(Duration(0), [this] { Tick(); });
+}
+
+// The nodes whose reports are needed, which may change meanwhile. Empty while they are not known.
+std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const raft::LogReports& reports) const {
+  std::vector<NodeId> others;
+  if (group == kMetaGroup) {
+    const auto own = metadata_.raft() != nullptr ? metadata_.raft()->ReportTo(context_.self()) : std::nullopt;
+    if (own) others = raft::NewestVoters(*own, reports);
+    if (others.empty()) return std::nullopt;
+  } else if (const auto place = context_.state().image->FindGroup(group)) {
+    const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
+    const metadata::Partition& partition = topic->partitions[static_cast<size_t>(place->partition.value)];
+    if (planner::IsHeldBy(partition, context_.self())) others = partition.Holders();
+  }
+  // Release 0.1.0 cannot report.
+  std::erase_if(others, [this](NodeId node) {
+    return node == context_.self() || (context_.state().IsAlive(node) && guard_.RevisionOf(node) == 0);
+  });
+  return others;
+}
+
+void FloorExchange::Tick() {
+  std::map<NodeId, std::vector<GroupId>> requests;
+  std::set<NodeId> awaited;
+  for (auto held = held_.begin(); held != held_.end();) {
+    const auto& [group, reports] = *held;
+    const auto others = OthersOf(group, reports);
+    if (const auto floor = others ? raft::FloorOf(reports, *others) : std::nullopt) {
+      Release(group, *floor);
+      held = held_.erase(held);
+      continue;
+    }
+    for (const NodeId node : others.value_or(std::vector<NodeId>{})) {
+      if (!reports.contains(node)) awaited.insert(node);
+      if (group != kMetaGroup) requests[node].push_back(group);
+    }
+    ++held;
+  }
+  // Any node may know that the metadata's voters have changed.
+  for (const NodeId peer : context_.state().connected) {
+    if (held_.contains(kMetaGroup)) requests[peer].push_back(kMetaGroup);
+    if (requests.contains(peer)) Ask(peer, std::move(requests[peer]));
+  }
+  if (held_.empty()) return;
+  if (++ticks_ % kTicksBetweenFloorWarnings == 0) LogWaiting(awaited);
+  timer_.Start(kFloorInterval, [this] { Tick(); });
+}
+
+void FloorExchange::LogWaiting(const std::set<NodeId>& awaited) {
+  CHRONIK_LOG(kWarn) << held_.size() << " replicas take no part until they have heard from nodes "
+                     << membership::ListOf({awaited.begin(), awaited.end()})
+                     << ", because cluster.restart_check is \"strict\". If those are lost, start this node with "
+                        "\"stamps\"";
+}
+
+// The floor stays on the shard, for a replica that is not open yet.
+void FloorExchange::Release(GroupId group, const raft::Floor& floor) {
+  if (group == kMetaGroup) return metadata_.group()->SetFloor(floor);
+  partition::ShardState& shard = context_.shards.of(group);
+  shard.executor.Post([&shard, group, floor] { shard.SetFloor(group, floor); });
+}
+
+void FloorExchange::Ask(NodeId peer, std::vector<GroupId> groups) {
+  if (guard_.RevisionOf(peer) == 0 || !asked_.insert(peer).second) return;
+  cluster::Call<LogReportsResponse>(context_.calls, peer, cluster::Method::kLogReports,
+                                    LogReportsRequest{run_, std::move(groups)}, kReportTimeout,
+                                    [this, peer](const Result<LogReportsResponse>& response) {
+                                      asked_.erase(peer);
+                                      if (!response.ok() || response->run != run_) return;
+                                      for (const auto& [group, report] : response->reports) {
+                                        if (held_.contains(group)) held_[group][peer] = report;
+                                      }
+                                    });
+}
+
+void FloorExchange::Report(NodeId asker, const std::vector<GroupId>& groups, Callback<Reports> done) {
+  Reports of_metadata;
+  if (std::ranges::count(groups, kMetaGroup) != 0) {
+    // A node with an empty directory cannot open the log before the group has a leader, and has nothing to report.
+    std::optional<raft::LogReport> report;
+    if (!identity_.life().generation) report.emplace();
+    if (metadata_.raft() != nullptr) report = metadata_.raft()->ReportTo(asker);
+    if (report) of_metadata[kMetaGroup] = *std::move(report);
+  }
+  auto join = [all = std::move(of_metadata), done = std::move(done)](std::vector<Reports> parts) mutable {
+    for (Reports& part : parts) all.merge(part);
+    done(std::move(all));
+  };
+  GatherAll<Reports>(context_.shards.size(), std::move(join), [&](size_t i, Callback<Reports> slot) {
+    const partition::ShardState& shard = context_.shards.at(ShardId(i));
+    CallOn(shard.executor, context_.executor, std::move(slot), [&shard, groups, asker](auto answer) {
+      Reports found;
+      for (const GroupId group : groups) {
+        const partition::Partition* const partition = shard.Find(group);
+        const raft::RaftGroup* const raft = partition != nullptr ? partition->replica().raft() : nullptr;
+        if (auto report = raft != nullptr ? raft->ReportTo(asker) : std::nullopt) found[group] = *std::move(report);
+      }
+      answer(std::move(found));
+    });
+  });
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// cluster.restart_check = "strict": after a start, holds each replica back until all other replicas of its group have
+// reported their logs. Every node answers such requests, whatever its own setting. Drives raft/floor.h.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "kernel/base/timer.h"
+#include "kernel/cluster/rpc_messages.h"
+#include "kernel/controller/cluster_guard.h"
+#include "kernel/controller/metadata_client.h"
+
+namespace chronik::controller {
+
+class FloorExchange {
+ public:
+  FloorExchange(Context& context, const NodeIdentity& identity, MetadataClient& metadata, const ClusterGuard& guard);
+
+  // Before the metadata's log is opened.
+  void Start();
+  // Before the replicas of the first image are opened. Later ones are younger than this process.
+  void HoldPartitions(const metadata::MetadataImage& image);
+  void Stop() { timer_.Cancel(); }
+
+ private:
+  using Reports = std::map<GroupId, raft::LogReport>;
+
+  void Tick();
+  std::optional<std::vector<NodeId>> OthersOf(GroupId group, const raft::LogReports& reports) const;
+  void Release(GroupId group, const raft::Floor& floor);
+  void Ask(NodeId peer, std::vector<GroupId> groups);
+  void LogWaiting(const std::set<NodeId>& awaited);
+  void Report(NodeId asker, const std::vector<GroupId>& groups, Callback<Reports> done);
+
+  Context& context_;
+  const NodeIdentity& identity_;
+  MetadataClient& metadata_;
+  const ClusterGuard& guard_;
+  bool strict_ = false;
+  uint64_t run_ = 0;
+  std::map<GroupId, raft::LogReports> held_;
+  std::set<NodeId> asked_;  // a response is outstanding
+  uint32_t ticks_ = 0;
+  Timer timer_;
+};
+
+}  // namespace chronik::controller

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/raft/floor.h"
+
+#include <algorithm>
+
+#include "kernel/base/mutation.h"
+#include "kernel/raft/core.h"
+
+namespace chronik::raft {
+
+// Only logs that can win an election count, or the group might never elect anybody. A leader may count an
+// acknowledgement of an entry that is not on its own disk yet.
+std::optional<Floor> FloorOf(const LogReports& reports, const std::vector<NodeId>& others) {
+  if (!std::ranges::all_of(others, [&reports](NodeId node) { return reports.contains(node); })) return std::nullopt;
+  Floor floor;
+  for (const auto& [node, report] : reports) floor.term = std::max(floor.term, report.term);
+  for (const auto& [node, report] : reports) {
+    if (report.votes && IsUpToDate(report.last, floor.last)) floor.last = report.last;
+    if (IsUpToDate(report.acked, floor.last)) floor.last = report.acked;
+    if (report.term == floor.term && report.acked != EntryId{}) floor.acked = report.acked;
+  }
+  return floor;
+}
+
+std::vector<NodeId> NewestVoters(const LogReport& own, const LogReports& reports) {
+  const LogReport* best = &own;
+  for (const auto& [node, report] : reports) {
+    if (!IsUpToDate(best->last, report.last)) best = &report;
+  }
+  return best->voters;
+}
+
+// A leader never sends acknowledged entries again, and would have this replica commit whatever stands in their place.
+// If they are gone, a higher term deposes it.
+void RaftGroup::Impl::OnFloor(const Floor& floor) {
+  if (floor_) return;
+  floor_ = CHRONIK_MUTANT(floor_is_ignored) ? EntryId{} : floor.last;
+  if (floor.term < hard_.term || floor.term == Term{}) return;
+  const bool forgot = floor.acked.index > log_.previous().index && !log_.Matches(floor.acked);
+  const Term term = forgot ? floor.term + 1 : floor.term;
+  if (term > hard_.term) BecomeFollower(term, ReplicaId{});
+  if (hard_.vote == ReplicaId{}) AdoptTerm(term, options_.self);
+}
+
+std::optional<LogReport> RaftGroup::ReportTo(NodeId asker) const {
+  const Impl& core = *impl_;
+  const std::optional<Term> durable_term = core.log_.TermAt(core.durable_);
+  if (!durable_term) return std::nullopt;
+  LogReport report{.term = core.hard_.term,
+                   .last = {core.durable_, *durable_term},
+                   .votes = core.configurations_.IsVoterSince(core.options_.self, core.commit()),
+                   .acked = {},
+                   .voters = {}};
+  for (const Progress& peer : core.peers_) {
+    if (peer.peer().node() == asker && peer.match() > report.acked.index)
+      report.acked = {peer.match(), core.log_.TermAt(peer.match()).value_or(Term{})};
+  }
+  for (const ReplicaId voter : Voters(core.configuration())) report.voters.push_back(voter.node());
+  return report;
+}
+
+}  // namespace chronik::raft
