@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// AlterConfigs (key 33) and IncrementalAlterConfigs (key 44): changes the configs of topics. Those of brokers come from
-// their files, flags and environment, and are read at the start only; what is not set can be deleted there, as
-// everywhere.
+// AlterConfigs (key 33) and IncrementalAlterConfigs (key 44): changes the configs of topics, and the replication
+// throttles of brokers. A broker's other configs come from its files, flags and environment.
 #include "kernel/protocol/generated/alter_configs.h"
 
 #include <algorithm>
@@ -12,6 +11,7 @@
 
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
+#include "kernel/base/gather.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 
 namespace chronik::api {
@@ -32,9 +32,8 @@ Result<How> Operation(int8_t wire) {
 }
 
 Status CheckResource(int8_t type, const std::string& name) {
-  if (type == kBrokerResource)
-    return Refusal("a broker's configs cannot be changed while it runs: change its configuration, and restart it");
-  if (type != kTopicResource) return Refusal("only the configs of topics (2) can be changed");
+  if (type == kBrokerResource) return {};
+  if (type != kTopicResource) return Refusal("only the configs of topics (2) and brokers (4) can be changed");
   if (name.empty()) return Refusal("configs are of one topic, not of all");
   return {};
 }
@@ -55,16 +54,20 @@ Result<model::TopicConfigChange> Read(const protocol::IncrementalAlterConfigsReq
   return out;
 }
 
-// Whether the resource is a broker of which nothing is to be set: kafka-reassign-partitions takes throttles away that
-// way, also those that it never set.
-bool SetsNothing(const protocol::AlterConfigsRequest::AlterConfigsResource& resource) {
-  return resource.resource_type == kBrokerResource && resource.configs.empty();
-}
-bool SetsNothing(const protocol::IncrementalAlterConfigsRequest::AlterConfigsResource& resource) {
-  return resource.resource_type == kBrokerResource && std::ranges::all_of(resource.configs, [](const auto& config) {
-           return config.config_operation == static_cast<int8_t>(How::kDelete);
-         });
-}
+// The changes of one kind of resource, each with its place in the response.
+template <class Change>
+struct ConfigBatch {
+  template <class Response>
+  void Fill(const model::Errors& outcomes, Response& response) const {
+    for (size_t i = 0; i < outcomes.size(); ++i) {
+      response.responses[places[i]].error_code = ToCode(outcomes[i]);
+      response.responses[places[i]].error_message = ToMessage(outcomes[i]);
+    }
+  }
+
+  std::vector<Change> changes;
+  std::vector<size_t> places;
+};
 
 template <class Request, class Response>
 void Alter(CallPtr call) {
@@ -73,13 +76,12 @@ void Alter(CallPtr call) {
   Response response;
   std::map<std::pair<int8_t, std::string>, int> named;
   for (const auto& resource : request.resources) ++named[{resource.resource_type, resource.resource_name}];
-  std::vector<model::TopicConfigChange> changes;
-  std::vector<size_t> places;
+  ConfigBatch<model::TopicConfigChange> topics;
+  ConfigBatch<model::BrokerConfigChange> brokers;
   for (const auto& resource : request.resources) {
     auto& out = response.responses.emplace_back();
     out.resource_type = resource.resource_type;
     out.resource_name = resource.resource_name;
-    if (SetsNothing(resource)) continue;
     Status known = CheckResource(resource.resource_type, resource.resource_name);
     if (known.ok() && named[{resource.resource_type, resource.resource_name}] > 1)
       known = Refusal("the resource is named more than once");
@@ -87,21 +89,24 @@ void Alter(CallPtr call) {
     if (!change.ok()) {
       out.error_code = ToCode(change.error().code);
       out.error_message = change.error().message;
-      continue;
+    } else if (resource.resource_type == kBrokerResource) {
+      brokers.changes.push_back({resource.resource_name, change->replace, std::move(change->changes)});
+      brokers.places.push_back(response.responses.size() - 1);
+    } else {
+      topics.changes.push_back(*std::move(change));
+      topics.places.push_back(response.responses.size() - 1);
     }
-    changes.push_back(*std::move(change));
-    places.push_back(response.responses.size() - 1);
   }
   broker::Broker& broker = call->broker;
-  broker.topics.ChangeTopicConfigs(std::move(changes), request.validate_only, kPatience,
-                                   [call = std::move(call), response = std::move(response),
-                                    places = std::move(places)](std::vector<std::optional<Error>> outcomes) mutable {
-                                     for (size_t i = 0; i < outcomes.size(); ++i) {
-                                       response.responses[places[i]].error_code = ToCode(outcomes[i]);
-                                       response.responses[places[i]].error_message = ToMessage(outcomes[i]);
-                                     }
-                                     call->Reply(response);
-                                   });
+  auto outcomes =
+      std::make_shared<Gather<model::Errors>>(2, [call = std::move(call), response = std::move(response), topics,
+                                                  brokers](const std::vector<model::Errors>& both) mutable {
+        topics.Fill(both[0], response);
+        brokers.Fill(both[1], response);
+        call->Reply(response);
+      });
+  broker.topics.ChangeTopicConfigs(std::move(topics.changes), request.validate_only, kPatience, outcomes->Slot(0));
+  broker.admin.ChangeBrokerConfigs(std::move(brokers.changes), request.validate_only, kPatience, outcomes->Slot(1));
 }
 
 }  // namespace

@@ -15,7 +15,13 @@
 namespace chronik::api {
 
 // As DescribeConfigs names them (KIP-226).
-enum class ConfigSource : int8_t { kTopic = 1, kStaticBroker = 4, kDefault = 5 };
+enum class ConfigSource : int8_t {
+  kTopic = 1,
+  kDynamicBroker = 2,
+  kDynamicDefault = 3,
+  kStaticBroker = 4,
+  kDefault = 5
+};
 
 struct ConfigValue {
   std::string value;

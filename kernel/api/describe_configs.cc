@@ -11,6 +11,7 @@
 #include "kernel/api/table.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/image.h"
+#include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 
@@ -60,6 +61,26 @@ bool IsAskedFor(const DescribeConfigsRequest::DescribeConfigsResource& resource,
   return !keys || keys->empty() || std::ranges::find(*keys, name) != keys->end();
 }
 
+// As in Kafka, these are listed only while they are set. `node` 0 asks for the defaults of all brokers.
+void DescribeDynamic(const metadata::MetadataImage& image, NodeId node, const DescribeConfigsRequest& request,
+                     const metadata::ConfigKey& key, DescribeConfigsResponse::DescribeConfigsResult& out) {
+  const std::string name(key.name);
+  std::vector<DescribeConfigsResponse::DescribeConfigsSynonym> values;
+  for (const auto& [owner, configs] : image.broker_configs()) {
+    if ((owner != node && owner != NodeId{}) || !configs.contains(name)) continue;
+    const ConfigSource source = owner == NodeId{} ? ConfigSource::kDynamicDefault : ConfigSource::kDynamicBroker;
+    values.insert(values.begin(), {name, configs.at(name), static_cast<int8_t>(source)});
+  }
+  if (values.empty()) return;
+  auto& config = out.configs.emplace_back();
+  config.name = name;
+  config.value = values.front().value;
+  config.config_source = values.front().source;
+  config.config_type = static_cast<int8_t>(key.type);
+  if (request.include_documentation) config.documentation = std::string(key.doc);
+  if (request.include_synonyms) config.synonyms = std::move(values);
+}
+
 void Refuse(DescribeConfigsResponse::DescribeConfigsResult& out, ErrorCode code, std::string why) {
   out.error_code = ToCode(code);
   out.error_message = std::move(why);
@@ -96,6 +117,10 @@ void HandleDescribeConfigs(CallPtr call) {
       }
       for (const metadata::ConfigKey& key : metadata::BrokerConfigKeys()) {
         if (IsAskedFor(resource, key.name)) Describe(*call, request, key, nullptr, out);
+      }
+      const NodeId node = resource.resource_name.empty() ? NodeId{} : call->broker.cluster.settings().node_id;
+      for (const metadata::ConfigKey& key : metadata::DynamicBrokerConfigKeys()) {
+        if (IsAskedFor(resource, key.name)) DescribeDynamic(*image, node, request, key, out);
       }
     } else {
       Refuse(out, ErrorCode::kInvalidArgument, "only topics (2) and brokers (4) have configs here");

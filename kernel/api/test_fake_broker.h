@@ -100,6 +100,8 @@ class FakeBroker final : public broker::ClusterView,
                           Callback<Outcomes>) override {}
   std::optional<model::PartitionRef> CoordinatorOf(const std::string&) const override { return coordinator; }
   void FinalizeUpgrade(int64_t, bool, std::chrono::milliseconds, Callback<Status>) override {}
+  void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange>, bool, std::chrono::milliseconds,
+                           Callback<Outcomes>) override {}
   void PrepareGroups(Callback<Status>) override {}
   void SizesOfReplicas(Callback<std::vector<model::ReplicaSize>>) override {}
   void DescribeMetadataQuorum(Callback<Result<model::QuorumReport>>) override {}

@@ -15,12 +15,12 @@ namespace {
 
 using ShardStates = std::vector<std::unique_ptr<partition::ShardState>>;
 
-ShardStates MakeShards(const model::Settings& settings, const std::vector<Executor*>& executors) {
+ShardStates MakeShards(const model::Settings& settings, const std::vector<Executor*>& executors,
+                       replica::RecoveryLimits& limits) {
   CHRONIK_CHECK(!executors.empty()) << "a broker needs a shard";
   ShardStates shards;
   for (Executor* executor : executors) {
-    shards.push_back(
-        std::make_unique<partition::ShardState>(ShardId(shards.size()), *executor, settings, executors.size()));
+    shards.push_back(std::make_unique<partition::ShardState>(ShardId(shards.size()), *executor, settings, limits));
   }
   return shards;
 }
@@ -46,9 +46,11 @@ struct BrokerNode::Parts {
   Environment environment;
   partition::RaftMetrics metrics{environment.metrics, settings.node_id};
   partition::PartitionListeners listeners;
-  const ShardStates shards = MakeShards(settings, environment.shards);
+  replica::RecoveryLimits recovery_limits{settings.recovery_bytes_per_second};
+  const ShardStates shards = MakeShards(settings, environment.shards, recovery_limits);
   partition::PartitionManagers managers;
-  controller::Controller controller{settings, environment, partition::ShardMap(shards), managers, metrics};
+  controller::Controller controller{settings, environment, partition::ShardMap(shards),
+                                    managers, metrics,     recovery_limits};
   coordinator::Coordinators coordinators;
   std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
   std::unique_ptr<AdminService> admin;

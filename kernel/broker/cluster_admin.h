@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <vector>
 
 #include "kernel/base/async.h"
 #include "kernel/model/topic_requests.h"
@@ -16,6 +17,10 @@ class ClusterAdmin {
   // Raises the cluster version. kInvalidArgument: it is unknown or lower; kNotEnoughReplicas: a broker blocks it.
   virtual void FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
                                Callback<Status> done) = 0;
+
+  // Calls back once this broker's image shows the change.
+  virtual void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> changes, bool validate_only,
+                                   std::chrono::milliseconds timeout, Callback<model::Errors> done) = 0;
 };
 
 }  // namespace chronik::broker

@@ -60,4 +60,11 @@ void ShardControlPlane::FinalizeUpgrade(int64_t version, bool validate_only, std
   });
 }
 
+void ShardControlPlane::ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> changes, bool validate_only,
+                                            std::chrono::milliseconds timeout, Callback<model::Errors> done) {
+  controller_.CallFrom(here_, std::move(done), [=, this, changes = std::move(changes)](auto answer) mutable {
+    controller_.throttles().ChangeBrokerConfigs(std::move(changes), validate_only, timeout, std::move(answer));
+  });
+}
+
 }  // namespace chronik::broker

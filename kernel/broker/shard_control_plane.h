@@ -40,6 +40,8 @@ class ShardControlPlane final : public ClusterView, public TopicAdmin, public Cl
 
   void FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
                        Callback<Status> done) override;
+  void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> changes, bool validate_only,
+                           std::chrono::milliseconds timeout, Callback<model::Errors> done) override;
 
  private:
   controller::Controller& controller_;

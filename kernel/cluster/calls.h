@@ -47,6 +47,7 @@ enum class Topic : uint8_t {
   kStatus = 6,     // the sender's model::NodeStatus
   kStamp = 7,      // the sender's model::StampNotice
   kTestimony = 8,  // the answer to it
+  kUsage = 9,      // the sender's model::NodeUsage
 };
 
 class Calls {

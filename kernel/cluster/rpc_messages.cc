@@ -278,6 +278,28 @@ void Read(WireReader& in, model::NodeStatus& message) {
   }
 }
 
+void Write(WireWriter& out, const model::NodeUsage& message) {
+  for (const uint64_t bytes : {message.recovery_bytes_per_second, message.disk_bytes, message.used_bytes})
+    out.PutVarint(bytes);
+  out.PutVarint(message.largest.size());
+  for (const auto& [group, bytes] : message.largest) {
+    out.PutVarint(group.value);
+    out.PutVarint(bytes);
+  }
+  out.Put(static_cast<uint8_t>(message.evening_out));
+}
+
+void Read(WireReader& in, model::NodeUsage& message) {
+  constexpr uint64_t kBytesMax = uint64_t{1} << 56;  // leaves room for sums and percentages
+  for (uint64_t* bytes : {&message.recovery_bytes_per_second, &message.disk_bytes, &message.used_bytes})
+    *bytes = std::min(in.TakeVarint(), kBytesMax);
+  for (size_t left = TakeLength(in); left > 0; --left) {
+    const GroupId group(in.TakeVarint());
+    message.largest[group] = std::min(in.TakeVarint(), kBytesMax);
+  }
+  message.evening_out = in.Take<uint8_t>() != 0;
+}
+
 void Write(WireWriter& out, const LeadersNotice& message) {
   for (const auto& [group, epoch] : message.epochs) {
     out.PutVarint(group.value);

@@ -15,6 +15,7 @@
 #include "kernel/model/join.h"
 #include "kernel/model/leader_claim.h"
 #include "kernel/model/node_status.h"
+#include "kernel/model/node_usage.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/model/reports.h"
 #include "kernel/model/stamps.h"
@@ -132,6 +133,7 @@ CHRONIK_RPC_MESSAGE(model::JoinRequest);
 CHRONIK_RPC_MESSAGE(model::JoinResponse);
 CHRONIK_RPC_MESSAGE(model::LeaderInfo);
 CHRONIK_RPC_MESSAGE(model::NodeStatus);
+CHRONIK_RPC_MESSAGE(model::NodeUsage);
 CHRONIK_RPC_MESSAGE(model::QuorumReport);
 CHRONIK_RPC_MESSAGE(model::StampNotice);
 CHRONIK_RPC_MESSAGE(model::Testimony);

@@ -300,8 +300,8 @@ Specs RaftOptions() {
               "frame."},
       {.section = "raft.advanced", .key = "recovery_max_bytes_per_second", .type = kBytes, .default_text = "256MiB",
        .range = "0..1TiB",
-       .doc = "What followers that are far behind are sent from this node's disk, of all partitions together; 0: no limit. "
-              "New messages are not held up by it."},
+       .doc = "What this node sends to replicas that are catching up, and likewise what its own receive, of all partitions "
+              "together; 0: no limit. New messages are not held up by it."},
   };
 }
 

@@ -17,6 +17,8 @@ struct ClusterState {
   bool HasLiveLeader(GroupId group) const { return IsAlive(leader(group).leader); }
   // The ISR, leader included; empty if it is not known.
   std::vector<NodeId> in_sync(GroupId group) const;
+  // Differs whenever the metadata or a leader's claim may have changed.
+  std::pair<uint64_t, uint64_t> version() const { return {image->version(), leaders.version()}; }
 
   NodeId self;
   metadata::ImagePtr image = metadata::MetadataImage::Empty();  // empty until the node serves

@@ -45,7 +45,8 @@ size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store
 }  // namespace
 
 Controller::Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
-                       const partition::PartitionManagers& managers, partition::RaftMetrics& metrics)
+                       const partition::PartitionManagers& managers, partition::RaftMetrics& metrics,
+                       replica::RecoveryLimits& recovery_limits)
     : links_(LinkOptions(settings, environment, shards, metrics), *this),
       calls_(*environment.shards.front(), links_),
       context_{.settings = settings,
@@ -59,6 +60,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
       leaders_(context_, guard_, log_, metrics),
       statuses_(context_, guard_, managers),
       reconciler_(context_, identity_, managers),
+      throttles_(context_, metadata_, usages_, recovery_limits),
       reporter_(context_,
                 {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
@@ -93,6 +95,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   reconciler_.Start(*image, stored_groups);
   OnImage(image, nullptr);
   statuses_.OnServing();
+  usages_.Start();
   log_.Start();
   // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
   if (context_.settings.clustered()) return FinishStart({});
@@ -118,6 +121,8 @@ void Controller::Stop(Task done) {
   statuses_.Stop();
   stamps_.Stop();
   floors_.Stop();
+  usages_.Stop();
+  throttles_.Stop();
   log_.Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
@@ -166,6 +171,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   }
   peers_.OnImage(*before, *image);
   decommissioner_.OnImage(*before, *image);
+  throttles_.OnImage(effect);
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
   context_.environment.on_fatal(
@@ -262,6 +268,7 @@ void Controller::SetConnected(NodeId peer, bool up, const std::string& why) {
   leaders_.OnPeer(peer, up);
   statuses_.OnPeer(peer, up);
   stamps_.OnPeer(peer, up);
+  usages_.OnPeer(peer, up);
   membership_.OnPeer(peer, up);
 }
 

@@ -18,6 +18,7 @@
 #include "kernel/controller/reconciler.h"
 #include "kernel/controller/reporter.h"
 #include "kernel/controller/stamp_exchange.h"
+#include "kernel/controller/throttles.h"
 #include "kernel/controller/topic_service.h"
 
 namespace chronik::controller {
@@ -26,7 +27,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
  public:
   // The arguments outlive the controller. `managers` may be filled until Start.
   Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
-             const partition::PartitionManagers& managers, partition::RaftMetrics& metrics);
+             const partition::PartitionManagers& managers, partition::RaftMetrics& metrics,
+             replica::RecoveryLimits& recovery_limits);
 
   // Before Start.
   void OnTopicDeleted(Callback<const metadata::Topic&> listener) { on_topic_deleted_ = std::move(listener); }
@@ -56,6 +58,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Decommissioner& decommissioner() { return decommissioner_; }
   LeadershipTransfers& transfers() { return transfers_; }
   ForcedRecovery& recovery() { return recovery_; }
+  Throttles& throttles() { return throttles_; }
   Upgrades& upgrades() { return upgrades_; }
   Reporter& reporter() { return reporter_; }
 
@@ -98,6 +101,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Decommissioner decommissioner_{context_, identity_, metadata_};
   LeadershipTransfers transfers_{context_, leaders_.waiters()};
   ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
+  UsageExchange usages_{context_, guard_};
+  Throttles throttles_;
   Upgrades upgrades_{context_, metadata_, guard_, peers_};
   Reporter reporter_;
   Callback<const metadata::Topic&> on_topic_deleted_;

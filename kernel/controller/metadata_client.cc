@@ -70,6 +70,8 @@ void MetadataClient::Close(Task done) {
 void MetadataClient::Propose(const metadata::Command& command, Duration timeout, EffectCallback done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   if (group() == nullptr) return done(ShuttingDown());
+  if (const Status allowed = metadata::CheckVersion(command, image()->cluster_version()); !allowed.ok())
+    return done(allowed.error());
   const uint64_t id = ++last_proposal_;
   Proposal& proposal = proposals_.try_emplace(id, context_.executor).first->second;
   proposal.command = metadata::EncodeCommand(command);

@@ -16,11 +16,13 @@ void LeaderTable::Set(NodeId node, GroupId group, const model::LeaderClaim& clai
 }
 
 void LeaderTable::Withdraw(NodeId node, GroupId group) {
+  ++version_;
   if (const auto found = entries_.find(group); found != entries_.end())
     std::erase_if(found->second.claims, [node](const Claim& claim) { return claim.first == node; });
 }
 
 void LeaderTable::WithdrawAll(NodeId node) {
+  ++version_;
   for (auto& [group, entry] : entries_)
     std::erase_if(entry.claims, [node](const Claim& claim) { return claim.first == node; });
 }

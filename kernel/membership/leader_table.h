@@ -23,6 +23,9 @@ class LeaderTable {
   void WithdrawAll(NodeId node);
   void Forget(GroupId group) { entries_.erase(group); }
 
+  // Grows whenever a claim may have changed, so that periodic scans can be skipped.
+  uint64_t version() const { return version_; }
+
   // Without a leader, the epoch is the highest that was claimed.
   model::LeaderInfo leader(GroupId group) const;
   // The pointers are null if there is no such claim, and valid until the table changes.
@@ -39,6 +42,7 @@ class LeaderTable {
   };
 
   std::unordered_map<GroupId, Entry> entries_;
+  uint64_t version_ = 0;
 };
 
 }  // namespace chronik::membership

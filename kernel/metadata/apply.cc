@@ -188,6 +188,10 @@ Status CheckConfigBounds(const ConfigMap& configs) {
 
 Error UnknownTopic(const TopicId& id) { return Refuse(ErrorCode::kUnknownTopicId, "no topic has id " + id.ToString()); }
 
+Error UnknownBroker(NodeId node) {
+  return Refuse(ErrorCode::kNotFound, "broker " + std::to_string(node.value) + " is not registered");
+}
+
 // One overload a command.
 struct Applier {
   const MetadataImage& image;
@@ -305,7 +309,7 @@ struct Applier {
     if (before == nullptr) return UnknownTopic(c.id);
     Topic topic = *before;
     for (const Reassignment& to : c.partitions) CHRONIK_RETURN_IF_ERROR(Reassign(image, &topic, to));
-    return Replace(before, std::move(topic));
+    return Replace(before, std::move(topic), true);
   }
 
   Result<Applied> operator()(const FinishReassignment& c) const {
@@ -326,17 +330,16 @@ struct Applier {
     return Replace(before, std::move(topic));
   }
 
-  Result<Applied> Replace(const TopicPtr& before, Topic topic) const {
+  Result<Applied> Replace(const TopicPtr& before, Topic topic, bool begun = false) const {
     auto after = std::make_shared<const Topic>(std::move(topic));
     ImageEditor editor(image);
     editor.PutTopic(after);
-    return Done(&editor, PartitionsReassigned{before, std::move(after)});
+    return Done(&editor, PartitionsReassigned{before, std::move(after), begun});
   }
 
   Result<Applied> operator()(const SetBrokerLeaving& c) const {
     const Broker* known = image.FindBroker(c.node);
-    if (known == nullptr)
-      return Refuse(ErrorCode::kNotFound, "broker " + std::to_string(c.node.value) + " is not registered");
+    if (known == nullptr) return UnknownBroker(c.node);
     ImageEditor editor(image);
     Broker broker = *known;
     broker.leaving = c.leaving;
@@ -393,11 +396,24 @@ struct Applier {
     editor.SetClusterVersion(c.version);
     return Done(&editor, ClusterSettingsChanged{});
   }
+
+  Result<Applied> operator()(const SetBrokerConfigs& c) const {
+    if (c.node != NodeId{} && image.FindBroker(c.node) == nullptr) return UnknownBroker(c.node);
+    const auto known = image.broker_configs().find(c.node);
+    ConfigMap configs = c.replace || known == image.broker_configs().end() ? ConfigMap{} : known->second;
+    for (const std::string& name : c.remove) configs.erase(name);
+    for (const auto& [name, value] : c.set) configs[name] = value;
+    CHRONIK_RETURN_IF_ERROR(CheckConfigBounds(configs));
+    ImageEditor editor(image);
+    editor.SetBrokerConfigs(c.node, std::move(configs));
+    return Done(&editor, ClusterSettingsChanged{});
+  }
 };
 
 }  // namespace
 
 Result<Applied> Apply(const MetadataImage& image, const Command& command) {
+  CHRONIK_RETURN_IF_ERROR(CheckVersion(command, image.cluster_version()));
   return std::visit(Applier{image}, command);
 }
 

@@ -41,7 +41,8 @@ struct IdsSkipped {};
 struct ClusterSettingsChanged {};  // no replica is affected
 struct PartitionsReassigned {
   TopicPtr before;
-  TopicPtr topic;  // as it is now
+  TopicPtr topic;      // as it is now
+  bool begun = false;  // a reassignment may have begun
 };
 struct BrokerLeaving {
   NodeId node;

@@ -27,6 +27,7 @@ enum class CommandType : uint16_t {
   kRetireBroker = 11,
   kSkipIds = 12,
   kSetClusterVersion = 13,
+  kSetBrokerConfigs = 14,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -145,6 +146,14 @@ struct FieldWriter {
     out->PutCount(c.checked.size());
     for (const ReplicaId broker : c.checked) out->Put(broker.value);
   }
+  void operator()(const SetBrokerConfigs& c) const {
+    Head(CommandType::kSetBrokerConfigs);
+    out->Put(c.node);
+    PutConfigs(out, c.set);
+    out->PutCount(c.remove.size());
+    for (const std::string& name : c.remove) out->Put(name);
+    out->Put(static_cast<uint8_t>(c.replace));
+  }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
     PutReplicas(out, reassignment.replicas);
@@ -255,6 +264,16 @@ SetClusterId TakeSetClusterId(WireReader* in) {
   return c;
 }
 
+SetBrokerConfigs TakeSetBrokerConfigs(WireReader* in) {
+  SetBrokerConfigs c;
+  c.node = in->TakeId<NodeId>();
+  c.set = TakeConfigs(in);
+  c.remove.resize(in->TakeCount(kMaxConfigsPerTopic, kMinStringBytes));
+  for (std::string& name : c.remove) name = in->TakeString(kMaxTopicNameBytes);
+  c.replace = TakeBool(in);
+  return c;
+}
+
 SetClusterVersion TakeSetClusterVersion(WireReader* in) {
   SetClusterVersion c;
   c.version = in->Take<ClusterVersion>();
@@ -295,6 +314,14 @@ std::vector<NodeId> TakeReplicas(WireReader* in) {
   return replicas;
 }
 
+Status CheckVersion(const Command& command, ClusterVersion current) {
+  const auto require = [current](const char* feature) {
+    return RequireVersion(current, kSelfManagingVersion, feature);
+  };
+  if (std::holds_alternative<SetBrokerConfigs>(command)) return require("a broker config that changes while it runs");
+  return {};
+}
+
 Bytes EncodeCommand(const Command& command) {
   WireWriter out;
   std::visit(FieldWriter{&out}, command);
@@ -323,6 +350,7 @@ Result<Command> DecodeCommand(ByteView bytes) {
     case CommandType::kRetireBroker: command = RetireBroker{in.TakeId<NodeId>()}; break;
     case CommandType::kSkipIds: command = SkipIds{in.Take<uint32_t>()}; break;
     case CommandType::kSetClusterVersion: command = TakeSetClusterVersion(&in); break;
+    case CommandType::kSetBrokerConfigs: command = TakeSetBrokerConfigs(&in); break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

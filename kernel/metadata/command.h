@@ -158,9 +158,21 @@ struct SetClusterVersion {
   friend bool operator==(const SetClusterVersion&, const SetClusterVersion&) = default;
 };
 
+// The configs of one broker that can change while it runs.
+struct SetBrokerConfigs {
+  NodeId node;    // 0: the defaults of all brokers
+  ConfigMap set;  // the proposer has checked them
+  std::vector<std::string> remove;
+  bool replace = false;  // what is not named in `set` is removed
+  friend bool operator==(const SetBrokerConfigs&, const SetBrokerConfigs&) = default;
+};
+
 using Command = std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs,
                              AllocateProducerIds, SetClusterId, ReassignPartitions, FinishReassignment,
-                             SetBrokerLeaving, RetireBroker, SkipIds, SetClusterVersion>;
+                             SetBrokerLeaving, RetireBroker, SkipIds, SetClusterVersion, SetBrokerConfigs>;
+
+// Whether the command may be proposed at this cluster version. See RequireVersion.
+Status CheckVersion(const Command& command, ClusterVersion current);
 
 // A command beyond the bounds above still encodes; Apply() and DecodeCommand() refuse it.
 Bytes EncodeCommand(const Command& command);

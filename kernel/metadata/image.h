@@ -102,6 +102,8 @@ class MetadataImage {
   // grow, so that no member is ever two.
   ReplicaId MemberOf(const Partition& partition, NodeId node) const;
 
+  // The configs that were set for a running broker; those of node 0 are the defaults of all.
+  const std::map<NodeId, ConfigMap>& broker_configs() const { return *broker_configs_; }
   // The last life of a node that was retired.
   std::optional<uint32_t> RetiredGeneration(NodeId node) const;
   template <class F>  // f(node, generation), ascending
@@ -143,6 +145,7 @@ class MetadataImage {
   std::vector<NodeId> metadata_voters_;
   SortedMap<NodeId, Broker> brokers_;
   SortedMap<NodeId, uint32_t> retired_;
+  std::shared_ptr<const std::map<NodeId, ConfigMap>> broker_configs_ = std::make_shared<std::map<NodeId, ConfigMap>>();
   SortedMap<std::string, TopicPtr> by_name_;
   SortedMap<TopicId, TopicPtr> by_id_;
   SortedMap<GroupId, GroupMembership> by_group_;

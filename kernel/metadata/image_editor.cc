@@ -13,6 +13,14 @@ void ImageEditor::PutBroker(Broker broker) {
 void ImageEditor::DropBroker(NodeId node) {
   PutRetired(node, image_->ReplicaOf(node).generation());
   image_->brokers_.Erase(node);
+  SetBrokerConfigs(node, {});
+}
+
+void ImageEditor::SetBrokerConfigs(NodeId node, ConfigMap configs) {
+  auto all = std::make_shared<std::map<NodeId, ConfigMap>>(image_->broker_configs());
+  all->erase(node);
+  if (!configs.empty()) all->emplace(node, std::move(configs));
+  image_->broker_configs_ = std::move(all);
 }
 
 void ImageEditor::PutRetired(NodeId node, uint32_t generation) { image_->retired_.Put(node, generation); }

@@ -26,6 +26,7 @@ class ImageEditor {
   void SetMetadataVoters(std::vector<NodeId> voters) { image_->metadata_voters_ = std::move(voters); }
   void PutBroker(Broker broker);
   void DropBroker(NodeId node);  // leaves its generation
+  void SetBrokerConfigs(NodeId node, ConfigMap configs);
   void PutRetired(NodeId node, uint32_t generation);
   // Adds a topic or replaces the one of its id; a topic's name never changes, its partitions only grow.
   void PutTopic(const TopicPtr& topic);

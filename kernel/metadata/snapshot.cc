@@ -161,12 +161,26 @@ void TakeTombstones(WireReader* in, ImageEditor* editor) {
   });
 }
 
-void PutSettings(WireWriter* out, const MetadataImage& image) { out->Put(image.cluster_version()); }
+void PutSettings(WireWriter* out, const MetadataImage& image) {
+  out->Put(image.cluster_version());
+  out->PutCount(image.broker_configs().size());
+  for (const auto& [node, configs] : image.broker_configs()) {
+    out->Put(node);
+    PutConfigs(out, configs);
+  }
+}
 
 void TakeSettings(WireReader* in, ImageEditor* editor) {
   const auto version = in->Take<ClusterVersion>();
   if (version < kSelfManagingVersion) in->Fail();
   editor->SetClusterVersion(version);
+  for (size_t left = in->TakeCount(editor->image().broker_count() + 1, sizeof(NodeId)); left > 0 && in->ok(); --left) {
+    const auto node = in->TakeId<NodeId>();
+    ConfigMap configs = TakeConfigs(in);
+    const auto& before = editor->image().broker_configs();
+    if (configs.empty() || (!before.empty() && node <= before.rbegin()->first)) in->Fail();
+    editor->SetBrokerConfigs(node, std::move(configs));
+  }
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/replication_throttle.h"
 
 namespace chronik::metadata {
 namespace {
@@ -37,25 +38,37 @@ CompressionType CompressionOf(std::string_view name) {
   return CompressionType::kProducer;
 }
 
+Status CheckThrottledReplicas(std::string_view name, std::string_view value, ClusterVersion version) {
+  if (!ParseThrottledReplicas(value)) {
+    return Error{ErrorCode::kInvalidConfig, "invalid value '" + std::string(value) + "' for " + std::string(name) +
+                                                ": must be '*', or a list of partition:broker"};
+  }
+  const Status allowed = RequireVersion(version, kSelfManagingVersion, name);
+  if (allowed.ok() || TrimConfigValue(value).empty()) return {};
+  return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+}
+
 }  // namespace
 
 const ConfigKey* FindTopicConfig(std::string_view name) { return FindIn(TopicConfigKeys(), name); }
 const ConfigKey* FindBrokerConfig(std::string_view name) { return FindIn(BrokerConfigKeys(), name); }
 
-Status CheckTopicConfig(std::string_view name, std::string_view value) {
+Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVersion version) {
   const ConfigKey* key = FindTopicConfig(name);
   if (key == nullptr) {
     return Error{ErrorCode::kInvalidConfig, "unknown topic config '" + std::string(name) + "'"};
   }
   CHRONIK_RETURN_IF_ERROR(CheckConfigValue(*key, value));
+  if (name == kLeaderThrottledReplicas || name == kFollowerThrottledReplicas)
+    return CheckThrottledReplicas(name, value, version);
   if (key->use != ConfigUse::kRefused || SameConfigValue(*key, value, key->default_value)) return {};
   return Error{ErrorCode::kInvalidConfig,
                std::string(name) + " has no effect in this release yet, so it can only be '" +
                    std::string(key->default_value) + "', its default, not '" + std::string(value) + "'"};
 }
 
-Status CheckTopicConfigs(const ConfigMap& configs) {
-  for (const auto& [name, value] : configs) CHRONIK_RETURN_IF_ERROR(CheckTopicConfig(name, value));
+Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version) {
+  for (const auto& [name, value] : configs) CHRONIK_RETURN_IF_ERROR(CheckTopicConfig(name, value, version));
   return {};
 }
 

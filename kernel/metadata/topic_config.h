@@ -52,9 +52,9 @@ const ConfigKey* FindTopicConfig(std::string_view name);  // nullptr: unknown
 const ConfigKey* FindBrokerConfig(std::string_view name);
 
 // Whether a client may set this now. kInvalidConfig, with the reason: an unknown name, a malformed or disallowed value,
-// or a value other than the default for a config that is refused (ConfigUse).
-Status CheckTopicConfig(std::string_view name, std::string_view value);
-Status CheckTopicConfigs(const ConfigMap& configs);
+// or a value other than the default for a config that is refused (ConfigUse) or needs a newer cluster version.
+Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVersion version = kNewestClusterVersion);
+Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version = kNewestClusterVersion);
 
 // What a topic's configs are after the change.
 ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change);

@@ -51,6 +51,12 @@ struct TopicConfigChange {
   std::vector<ConfigChange> changes;
 };
 
+struct BrokerConfigChange {
+  std::string broker;    // its id; empty: the defaults of all brokers
+  bool replace = false;  // what is not named is removed
+  std::vector<ConfigChange> changes;
+};
+
 // Where a partition shall be (KIP-455).
 struct PartitionMove {
   TopicId topic;

@@ -298,6 +298,7 @@ void Partition::LookWhoIsInSync() {
   }
   led_metrics_->DropLagsExceptOf(peers);
   const bool reconfiguring = raft.configuration().joint() || raft.configurations().newest_index() > raft.commit_index();
+  if (replica_.throttled()) move_progress_.Restart(executor_.Now());
   const bool stalled =
       move_ && move_progress_.Look(executor_.Now(), peers, members_, in_sync_.followers()) > in_sync_.lag_max();
   if (!changed && reconfiguring == reconfiguring_ && stalled == move_stalled_) return;

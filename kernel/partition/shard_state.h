@@ -22,12 +22,13 @@ namespace chronik::partition {
 class ProduceOperation;
 
 struct ShardState {
-  ShardState(ShardId shard_id, Executor& shard_executor, const model::Settings& settings, size_t shard_count)
+  ShardState(ShardId shard_id, Executor& shard_executor, const model::Settings& settings,
+             replica::RecoveryLimits& limits)
       : id(shard_id),
         executor(shard_executor),
         tick(settings.tick),
         ticks([this] { TickLater(); }),
-        recovery(shard_executor, settings.recovery_bytes_per_second / shard_count),
+        recovery(shard_executor, limits),
         cache(settings.tail_cache_bytes_per_shard),
         reads(settings.read_bytes_per_shard) {}
 

@@ -7,6 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "kernel/metadata/config_value.h"
+#include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 
@@ -16,8 +18,12 @@ namespace {
 using How = model::ConfigChange::How;
 
 // Of internal topics, what does not decide which of their records are kept: they hold the broker's own state.
-constexpr std::array<std::string_view, 4> kOfInternalTopics = {"compression.type", "max.message.bytes",
-                                                               "min.insync.replicas", "segment.bytes"};
+constexpr std::array<std::string_view, 6> kOfInternalTopics = {"compression.type",
+                                                               "max.message.bytes",
+                                                               "min.insync.replicas",
+                                                               "segment.bytes",
+                                                               metadata::kLeaderThrottledReplicas,
+                                                               metadata::kFollowerThrottledReplicas};
 
 Status CheckChange(const model::ConfigChange& change) {
   if (change.how != How::kDelete && !change.value)
@@ -39,6 +45,20 @@ void Add(const model::ConfigChange& change, metadata::SetTopicConfigs* command) 
                                 std::string(metadata::FindTopicConfig(change.name)->default_value)});
       return;
   }
+}
+
+Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
+  const auto keys = metadata::DynamicBrokerConfigKeys();
+  const auto key = std::ranges::find(keys, change.name, &metadata::ConfigKey::name);
+  if (key == keys.end()) {
+    return Error{
+        ErrorCode::kInvalidArgument,
+        "a broker's '" + change.name + "' cannot be changed while it runs: change its configuration, and restart it"};
+  }
+  if (change.how != How::kSet || !change.value)
+    return Error{ErrorCode::kInvalidConfig, change.name + " can only be set to a number, or deleted"};
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckConfigValue(*key, *change.value));
+  return *change.value;
 }
 
 }  // namespace
@@ -65,9 +85,36 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
   const metadata::ConfigMap after = metadata::ChangedConfigs(topic->configs, command);
   for (const std::string_view name : names) {
     const auto value = after.find(std::string(name));
-    if (value != after.end()) CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second));
+    if (value != after.end())
+      CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second, image.cluster_version()));
   }
   return command;
+}
+
+Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metadata::MetadataImage& image,
+                                                                    const model::BrokerConfigChange& change) {
+  const NodeId node(static_cast<uint64_t>(metadata::ParseConfigInteger(change.broker).value_or(0)));
+  const bool exists = change.broker.empty() || image.FindBroker(node) != nullptr;
+  const bool configured = exists && image.broker_configs().contains(node);
+  metadata::SetBrokerConfigs command{node, {}, {}, change.replace};
+  std::set<std::string_view> names;
+  for (const model::ConfigChange& one : change.changes) {
+    if (!names.insert(one.name).second)
+      return Error{ErrorCode::kInvalidArgument, "config '" + one.name + "' is named twice"};
+    if (one.how == How::kDelete) {
+      if (configured && image.broker_configs().at(node).contains(one.name)) command.remove.push_back(one.name);
+      continue;
+    }
+    const auto value = ValueOfBrokerConfig(one);
+    if (!value.ok()) return value.error();
+    command.set.emplace(one.name, *value);
+  }
+  if (command.set.empty() && command.remove.empty() && !(command.replace && configured))
+    return std::optional<metadata::SetBrokerConfigs>();
+  if (!exists) return Error{ErrorCode::kInvalidArgument, "there is no broker '" + change.broker + "'"};
+  const Status allowed = metadata::CheckVersion(command, image.cluster_version());
+  if (!allowed.ok()) return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  return std::optional(std::move(command));
 }
 
 }  // namespace chronik::planner

@@ -2,6 +2,8 @@
 // Turns a change of a topic's configs that a client asks for into a metadata command, or says why not. Pure.
 #pragma once
 
+#include <optional>
+
 #include "kernel/base/result.h"
 #include "kernel/metadata/command.h"
 #include "kernel/metadata/image.h"
@@ -13,5 +15,10 @@ namespace chronik::planner {
 // would come of it cannot be.
 Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& image,
                                               const model::TopicConfigChange& change);
+
+// Empty if nothing would change. Any name can be deleted, because kafka-reassign-partitions also removes throttles that
+// it never set. kInvalidArgument: the config is static, or there is no such broker; kInvalidConfig: a bad value.
+Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metadata::MetadataImage& image,
+                                                                    const model::BrokerConfigChange& change);
 
 }  // namespace chronik::planner

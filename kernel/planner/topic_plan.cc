@@ -75,7 +75,7 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
       return Error{ErrorCode::kInvalidConfig, "config '" + name + "' is given twice"};
     }
   }
-  CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs));
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs, image.cluster_version()));
   if (!topic.assignment.empty()) {
     CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, topic.assignment));
     command.partitions = Number(topic.assignment, 0);

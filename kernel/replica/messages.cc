@@ -23,8 +23,11 @@ void Replica::SendRaft(raft::Message message) {
   auto* request = std::get_if<AppendRequest>(&message.body);
   if (request == nullptr || (request->entries.empty() && request->read_through == LogIndex{}))
     return Send(to, RaftMessage{std::move(message)});
+  // The catch-up of a partition's new replica is throttled even if the cache has its entries.
+  const bool catches_up = request->read_through != LogIndex{} && options_.recovery != nullptr &&
+                          options_.group != kMetaGroup && !raft::IsVoter(configuration(), to);
   RaftMessage out{std::move(message)};
-  if (FillFromCache(out)) return SendEntries(std::move(out));
+  if (!catches_up && FillFromCache(out)) return SendEntries(std::move(out));
   FeedFromStore(std::move(out));
 }
 
@@ -35,10 +38,17 @@ void Replica::FeedFromStore(RaftMessage out) {
   const ReplicaId to = out.message.to;
   if (std::find(waiting_to_be_fed_.begin(), waiting_to_be_fed_.end(), to) != waiting_to_be_fed_.end()) return;
   waiting_to_be_fed_.push_back(to);
-  options_.recovery->Ask(this, [this, to, generation = generation_, out = std::move(out)]() mutable {
-    std::erase(waiting_to_be_fed_, to);
-    if (generation == generation_ && !failed_ && !refused_ && !closing_) ReadBodies(std::move(out));
-  });
+  options_.recovery->Ask(this, options_.group, to.node(),
+                         [this, to, generation = generation_, out = std::move(out)]() mutable {
+                           std::erase(waiting_to_be_fed_, to);
+                           if (generation == generation_ && !failed_ && !refused_ && !closing_) Feed(std::move(out));
+                         });
+}
+
+void Replica::Feed(RaftMessage out) {
+  const auto& request = std::get<AppendRequest>(out.message.body);
+  const Entry* const first = request.read_through != LogIndex{} ? tail_.At(request.previous.index + 1) : nullptr;
+  first != nullptr ? SendWhatWasRead(std::move(out), {*first}) : ReadBodies(std::move(out));
 }
 
 void Replica::SendEntries(RaftMessage out) {
@@ -115,18 +125,16 @@ void Replica::SendWhatWasRead(RaftMessage out, std::vector<Entry> read) {
   if (now.role != raft::Role::kLeader || now.term != out.message.term || read.empty()) return;
   auto& request = std::get<AppendRequest>(out.message.body);
   if (raft_->TermAt(request.previous.index) != request.previous.term) return;
-  uint64_t bytes = 0;
-  for (Entry& entry : read) {
-    bytes += entry.body.size();
-    out.entries.push_back(std::move(entry));
-  }
-  if (options_.recovery != nullptr) options_.recovery->Took(bytes);
+  for (Entry& entry : read) out.entries.push_back(std::move(entry));
   const ReplicaId to = out.message.to;
   const bool chosen = request.read_through == LogIndex{};
   const bool complete = FillFromCache(out);
   if (!complete && chosen) {  // a part is better than nothing: what follows is refused, and sent again
     request.entries.clear();
   }
+  uint64_t bytes = 0;
+  for (const Entry& entry : out.entries) bytes += entry.body.size();
+  if (options_.recovery != nullptr) options_.recovery->Took(options_.group, to.node(), bytes);
   Send(to, std::move(out));
 }
 

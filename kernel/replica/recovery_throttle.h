@@ -1,82 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
-// How fast followers that are far behind are fed, all groups of a shard together: what they need is read from disk, and
-// must not take disk and network from producers when a node comes back that missed everything.
+// Queues the messages of one shard for followers that are far behind, so that they do not take disk and network from
+// producers when a replica moves, or a node comes back that missed everything.
 //
-// A bucket of tokens, a token a byte. Who asks goes on at once while the bucket is not empty, and says afterwards how
-// much it took; the others wait in order. Shard thread only.
+// A caller goes on at once while its buckets are not in debt, and says afterwards how much it took. The others wait in
+// order, each stream by itself. Shard thread only.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <deque>
-#include <utility>
+#include <map>
 
-#include "kernel/base/clock.h"
 #include "kernel/base/function.h"
+#include "kernel/base/timer.h"
+#include "kernel/replica/recovery_limits.h"
 
 namespace chronik::replica {
 
 class RecoveryThrottle {
  public:
-  // 0: no limit.
-  RecoveryThrottle(Executor& executor, uint64_t bytes_per_second)
-      : executor_(executor), rate_(static_cast<double>(bytes_per_second)), filled_(executor.Now()) {}
-  ~RecoveryThrottle() {
-    if (timer_ != 0) executor_.Cancel(timer_);
-  }
-  RecoveryThrottle(const RecoveryThrottle&) = delete;
-  RecoveryThrottle& operator=(const RecoveryThrottle&) = delete;
+  // `limits` outlives this.
+  RecoveryThrottle(Executor& executor, RecoveryLimits& limits)
+      : executor_(executor), limits_(limits), timer_(executor) {}
 
   // Runs `go` now, or later in its turn. `who` can take it back.
-  void Ask(const void* who, UniqueFunction<void()> go) {
-    Fill();
-    if (rate_ == 0 || (waiting_.empty() && tokens_ >= 0)) return go();
-    waiting_.push_back({who, std::move(go)});
-    WaitForTokens();
+  void Ask(const void* who, GroupId group, NodeId to, Task go);
+  void Took(GroupId group, NodeId to, uint64_t bytes) {
+    limits_.Take(limits_.StreamOf(group, to), bytes, executor_.Now());
   }
-  void Took(uint64_t bytes) {
-    if (rate_ != 0) tokens_ -= static_cast<double>(bytes);
-  }
-  // Who goes away: what it asked for is forgotten.
-  void Forget(const void* who) {
-    std::erase_if(waiting_, [who](const Waiting& waiting) { return waiting.who == who; });
-  }
+  void Forget(const void* who);
 
  private:
   struct Waiting {
     const void* who;
-    UniqueFunction<void()> go;
+    Task go;
   };
 
-  // A tenth of a second's worth at most: a shard that was idle does not begin with a flood.
-  void Fill() {
-    const Instant now = executor_.Now();
-    tokens_ = std::min(tokens_ + rate_ * std::chrono::duration<double>(now - filled_).count(), rate_ / 10);
-    filled_ = now;
-  }
-  void WaitForTokens() {
-    if (timer_ != 0 || waiting_.empty()) return;
-    const double missing = std::max(-tokens_, rate_ / 1000);
-    const auto wait = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(missing / rate_));
-    timer_ = executor_.Schedule(wait, [this] {
-      timer_ = 0;
-      Fill();
-      // One at a time: only what it reads tells how much it took.
-      if (!waiting_.empty() && tokens_ >= 0) {
-        auto go = std::move(waiting_.front().go);
-        waiting_.pop_front();
-        go();
-      }
-      WaitForTokens();
-    });
-  }
+  void ServeNext();
+  void WaitForTokens();
 
   Executor& executor_;
-  const double rate_;
-  double tokens_ = 0;
-  Instant filled_;
-  Executor::TimerId timer_ = 0;
-  std::deque<Waiting> waiting_;
+  RecoveryLimits& limits_;
+  Timer timer_;
+  std::map<RecoveryStream, std::deque<Waiting>> waiting_;  // no queue is empty
+  RecoveryStream last_served_;
 };
 
 }  // namespace chronik::replica

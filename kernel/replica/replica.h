@@ -174,6 +174,8 @@ class Replica final : private Ticked {
   Offset first_offset() const { return first_offset_; }
   // Of the bodies that are on disk, about; asks the store.
   uint64_t log_bytes() const;
+  // A message for a follower waits for the RecoveryThrottle.
+  bool throttled() const { return !waiting_to_be_fed_.empty(); }
   bool failed() const { return failed_; }
   // Its log store failed a write, for a reason that may pass: it takes no records until the store does.
   bool writes_refused() const { return shortage_ && !failed_; }
@@ -312,6 +314,7 @@ class Replica final : private Ticked {
   void NoteLoss(ReplicaId from, const raft::AppendResponse& response);
   bool FillFromCache(RaftMessage& out) const;
   void FeedFromStore(RaftMessage out);
+  void Feed(RaftMessage out);
   void ReadBodies(RaftMessage out);
   void SendWhatWasRead(RaftMessage out, std::vector<log::Entry> read);
   void SendDurable(uint64_t sequence);

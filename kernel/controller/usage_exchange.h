@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures this node's NodeUsage every few seconds, sends it to all peers, and keeps theirs.
+#pragma once
+
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "kernel/base/timer.h"
+#include "kernel/controller/cluster_guard.h"
+#include "kernel/model/node_usage.h"
+
+namespace chronik::controller {
+
+class UsageExchange {
+ public:
+  UsageExchange(Context& context, const ClusterGuard& guard);
+
+  // The node has begun to serve.
+  void Start();
+  void Stop() { timer_.Cancel(); }
+  void OnPeer(NodeId peer, bool up);
+  void SetEveningOut(bool evening_out);
+
+  // The latest that is known, also of a node that is down. Null if there is none.
+  const model::NodeUsage* UsageOf(NodeId node) const;
+
+ private:
+  using Sizes = std::vector<std::pair<uint64_t, GroupId>>;
+
+  void Measure();
+  void OnMeasured(const std::vector<Sizes>& shards);
+  void Send(NodeId to);
+
+  Context& context_;
+  const ClusterGuard& guard_;
+  std::map<NodeId, model::NodeUsage> usages_;
+  Timer timer_;
+};
+
+}  // namespace chronik::controller
