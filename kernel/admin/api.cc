@@ -67,6 +67,12 @@ Callback<Result<model::LeaderInfo>> AnswerLeader(Respond respond) {
   };
 }
 
+Callback<Status> AnswerFlag(Respond respond, const char* name, bool value) {
+  return [respond = std::move(respond), name, value](const Status& status) mutable {
+    respond(status.ok() ? Response{200, RenderFlag(name, value)} : Failed(status.error()));
+  };
+}
+
 std::optional<int64_t> ToNumber(const std::string& text, int64_t max) {
   int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -88,6 +94,14 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/cluster/metadata/recover", &Api::RecoverMetadata},
       {"POST", "/v1/brokers/{}/decommission", &Api::Decommission},
       {"POST", "/v1/brokers/{}/recommission", &Api::Recommission},
+      {"POST", "/v1/brokers/{}/maintenance/begin", &Api::SetMaintenance<true>},
+      {"POST", "/v1/brokers/{}/maintenance/end", &Api::SetMaintenance<false>},
+      {"GET", "/v1/balance", &Api::Balance},
+      {"POST", "/v1/balance/pause", &Api::SetPaused<true>},
+      {"POST", "/v1/balance/resume", &Api::SetPaused<false>},
+      {"POST", "/v1/balance/unpin", &Api::Unpin},
+      {"GET", "/v1/partitions/{}/{}/placement", &Api::Explain},
+      {"POST", "/v1/topics/{}/add-replicas", &Api::AddReplicas},
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
       {"GET", "/v1/plugins", &Api::Plugins},
       {"GET", "/v1/config", &Api::Config},
@@ -130,7 +144,7 @@ Callback<model::ClusterReport> Api::JudgeWithPartitions(Respond respond, Judge j
 
 void Api::Health(Call call) {
   broker_.DescribeCluster(JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
-    return Response{200, RenderReasons("healthy", WhatIsWrong(cluster, partitions))};
+    return Response{200, RenderHealth(WhatIsWrong(cluster, partitions), Warnings(cluster, partitions))};
   }));
 }
 
@@ -185,9 +199,51 @@ void Api::SetLeaving(Call call, bool leaving) {
   if (!node) return call.respond(BadRequest("'" + call.names[0] + "' is no node id"));
   if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
   broker_.SetBrokerLeaving(NodeId(static_cast<uint64_t>(*node)), leaving, kCommitTimeout,
-                           [respond = std::move(call.respond), leaving](const Status& status) mutable {
-                             respond(status.ok() ? Response{200, RenderLeaving(leaving)} : Failed(status.error()));
+                           AnswerFlag(std::move(call.respond), "leaving", leaving));
+}
+
+template <bool kMaintenance>
+void Api::SetMaintenance(Call call) {
+  const std::optional<int64_t> node = ToNumber(call.names[0], INT32_MAX);
+  if (!node) return call.respond(BadRequest("'" + call.names[0] + "' is no node id"));
+  if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
+  broker_.SetMaintenance(NodeId(static_cast<uint64_t>(*node)), kMaintenance, kCommitTimeout,
+                         AnswerFlag(std::move(call.respond), "maintenance", kMaintenance));
+}
+
+void Api::Balance(Call call) {
+  broker_.DescribeBalance([respond = std::move(call.respond)](const Result<model::BalanceReport>& report) mutable {
+    respond(report.ok() ? Response{200, RenderBalance(*report)} : Failed(report.error()));
+  });
+}
+
+void Api::Explain(Call call) {
+  const std::optional<int64_t> partition = ToNumber(call.names[1], INT32_MAX);
+  if (!partition) return call.respond(BadRequest("'" + call.names[1] + "' is no partition number"));
+  broker_.ExplainPlacement(call.names[0], PartitionId(static_cast<int32_t>(*partition)),
+                           [respond = std::move(call.respond)](const Result<model::PlacementReport>& report) mutable {
+                             respond(report.ok() ? Response{200, RenderPlacement(*report)} : Failed(report.error()));
                            });
+}
+
+template <bool kPaused>
+void Api::SetPaused(Call call) {
+  if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
+  broker_.SetBalancerPaused(kPaused, kCommitTimeout, AnswerFlag(std::move(call.respond), "paused", kPaused));
+}
+
+void Api::Unpin(Call call) {
+  for (const auto& [name, value] : call.request.query) {
+    if (name != "topic" || value.empty()) return call.respond(BadRequest("the only parameter is topic=NAME"));
+  }
+  if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
+  broker_.Unpin(call.request.query["topic"], kCommitTimeout, AnswerFlag(std::move(call.respond), "pinned", false));
+}
+
+void Api::AddReplicas(Call call) {
+  const auto replicas = ParseReplicas(call.request.body);
+  if (!replicas.ok()) return call.respond(Failed(replicas.error()));
+  broker_.AddReplicas(call.names[0], *replicas, kCommitTimeout, AnswerFlag(std::move(call.respond), "started", true));
 }
 
 void Api::Upgrade(Call call) {

@@ -45,6 +45,14 @@ class Api {
   void SetLeaving(Call call, bool leaving);
   void Upgrade(Call call);
   void Finalize(Call call);
+  void Balance(Call call);
+  void Explain(Call call);
+  template <bool kPaused>
+  void SetPaused(Call call);
+  template <bool kMaintenance>
+  void SetMaintenance(Call call);
+  void Unpin(Call call);
+  void AddReplicas(Call call);
   void Plugins(Call call);
   void Config(Call call);
   void Version(Call call);

@@ -59,6 +59,10 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
              kinds["under_replicated"] + kinds["under_min_isr"]),
       Single("chronik_cluster_under_min_isr_partitions",
              "Partitions with fewer in-sync replicas than min.insync.replicas", kinds["under_min_isr"]),
+      Single("chronik_cluster_moving_partitions", "Partitions that are being reassigned",
+             std::ranges::count_if(status.partitions, [](const auto& p) { return !p.previous.empty(); })),
+      Single("chronik_cluster_health_warnings", "Warnings of the health report, which leave the cluster healthy",
+             Warnings(status.cluster, status.partitions).size()),
       Single("chronik_consumer_groups", "Groups that this node coordinates", status.groups.groups.size()),
       LagOfGroups(status.groups),
   };

@@ -175,6 +175,28 @@ std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<
   return out;
 }
 
+std::vector<Reason> Warnings(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions) {
+  std::vector<Reason> out;
+  if (cluster.serving && cluster.cluster_version < metadata::kNewestClusterVersion && cluster.upgrade_blocked.empty())
+    out.push_back({"upgrade_pending", "every node is upgraded; run `chronikctl cluster upgrade finalize`"});
+  if (cluster.balancer_paused) out.push_back({"balancer_paused", "the balancer is paused"});
+  for (const MemberReport& member : cluster.members) {
+    if (member.maintenance) out.push_back(Of(member, "maintenance", "is in maintenance"));
+  }
+  const size_t wanted = cluster.default_replication_factor;
+  const auto stays = [](const MemberReport& member) { return !member.host.empty() && !member.leaving; };
+  if (MembersWhere(cluster, stays).size() < wanted) return out;
+  for (const PartitionReport& p : partitions) {
+    if (p.replicas.size() >= wanted || (!out.empty() && out.back().topic == p.topic)) continue;
+    out.push_back({"few_replicas",
+                   "its replication factor is " + std::to_string(p.replicas.size()) +
+                       ", and the cluster's default is " + std::to_string(wanted) +
+                       "; run `chronikctl topic add-replicas " + p.topic + "`",
+                   p.topic});
+  }
+  return out;
+}
+
 std::vector<Reason> WhyNotStop(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions) {
   std::vector<Reason> out;
   AddClusterReasons(cluster, &out);

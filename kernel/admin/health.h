@@ -22,6 +22,10 @@ struct Reason {
 std::vector<Reason> WhatIsWrong(const model::ClusterReport& cluster,
                                 const std::vector<model::PartitionReport>& partitions);
 
+// What an operator should know although the cluster is healthy, because it may be intended.
+std::vector<Reason> Warnings(const model::ClusterReport& cluster,
+                             const std::vector<model::PartitionReport>& partitions);
+
 // Empty: if the reporting broker stopped now, every partition would keep a majority and min.insync.replicas in-sync
 // replicas, and the metadata its majority. What is not known counts as unsafe.
 std::vector<Reason> WhyNotStop(const model::ClusterReport& cluster,

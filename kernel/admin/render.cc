@@ -6,29 +6,13 @@
 #include <memory>
 
 #include "kernel/admin/http.h"
+#include "kernel/admin/json.h"
 
 namespace chronik::admin {
 namespace {
 
-std::string Text(const Json::Value& value) {
-  Json::StreamWriterBuilder builder;
-  builder["indentation"] = "";
-  return Json::writeString(builder, value) + "\n";
-}
-
-template <class Tag>
-Json::Value Number(Id<Tag, uint64_t> id) {
-  return Json::UInt64(id.value);
-}
-
 // Null if there is none.
 Json::Value NodeOrNull(NodeId node) { return node == NodeId(0) ? Json::Value() : Number(node); }
-
-Json::Value Nodes(const std::vector<NodeId>& nodes) {
-  Json::Value out(Json::arrayValue);
-  for (const NodeId node : nodes) out.append(Number(node));
-  return out;
-}
 
 Json::Value Member(const model::MemberReport& member) {
   Json::Value out;
@@ -41,6 +25,7 @@ Json::Value Member(const model::MemberReport& member) {
   out["founder"] = member.founder;
   out["alive"] = member.alive;
   out["leaving"] = member.leaving;
+  out["maintenance"] = member.maintenance;
   out["generation"] = member.generation;
   // As text: it has more bits than a JSON number is sure to keep.
   if (member.incarnation) out["incarnation"] = std::to_string(*member.incarnation);
@@ -86,6 +71,32 @@ Json::Value Replica(const model::ReplicaReport& replica) {
 constexpr size_t kReasonsMax = 1000;
 constexpr int64_t kTransferTimeoutMaxMs = 25000;  // within the endpoint's patience
 
+Json::Value ListOf(const std::vector<Reason>& reasons) {
+  Json::Value out(Json::arrayValue);
+  for (const Reason& reason : reasons) {
+    if (out.size() == kReasonsMax) break;
+    Json::Value& one = out.append(Json::Value());
+    one["kind"] = reason.kind;
+    one["message"] = reason.message;
+    if (!reason.topic.empty()) one["topic"] = reason.topic;
+    if (reason.partition >= 0) one["partition"] = reason.partition;
+    if (reason.node != NodeId(0)) one["node"] = Number(reason.node);
+  }
+  return out;
+}
+
+Json::Value Verdict(const char* verdict, const std::vector<Reason>& reasons) {
+  Json::Value out;
+  out[verdict] = reasons.empty();
+  out["counts"] = Json::Value(Json::objectValue);
+  for (const Reason& reason : reasons) {
+    Json::Value& count = out["counts"][reason.kind];
+    count = Json::UInt64(count.asUInt64() + 1);
+  }
+  out["reasons"] = ListOf(reasons);
+  return out;
+}
+
 }  // namespace
 
 Response ErrorResponse(unsigned status, const std::string& code, const std::string& message) {
@@ -112,21 +123,12 @@ std::string RenderCluster(const model::ClusterReport& report) {
 }
 
 std::string RenderReasons(const char* verdict, const std::vector<Reason>& reasons) {
-  Json::Value out;
-  out[verdict] = reasons.empty();
-  out["counts"] = Json::Value(Json::objectValue);
-  out["reasons"] = Json::Value(Json::arrayValue);
-  for (const Reason& reason : reasons) {
-    Json::Value& count = out["counts"][reason.kind];
-    count = Json::UInt64(count.asUInt64() + 1);
-    if (out["reasons"].size() >= kReasonsMax) continue;
-    Json::Value& one = out["reasons"].append(Json::Value());
-    one["kind"] = reason.kind;
-    one["message"] = reason.message;
-    if (!reason.topic.empty()) one["topic"] = reason.topic;
-    if (reason.partition >= 0) one["partition"] = reason.partition;
-    if (reason.node != NodeId(0)) one["node"] = Number(reason.node);
-  }
+  return Text(Verdict(verdict, reasons));
+}
+
+std::string RenderHealth(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings) {
+  Json::Value out = Verdict("healthy", reasons);
+  out["warnings"] = ListOf(warnings);
   return Text(out);
 }
 
@@ -173,9 +175,9 @@ std::string RenderUpgrade(const model::ClusterReport& report) {
   return Text(out);
 }
 
-std::string RenderLeaving(bool leaving) {
+std::string RenderFlag(const char* name, bool value) {
   Json::Value out;
-  out["leaving"] = leaving;
+  out[name] = value;
   return Text(out);
 }
 
@@ -222,30 +224,21 @@ std::string RenderVersion(const ProgramFacts& facts) {
   return Text(out);
 }
 
-namespace {
-
-// Null if it is no object.
-Json::Value ParseObject(std::string_view body) {
-  Json::Value root;
-  Json::CharReaderBuilder builder;
-  Json::CharReaderBuilder::strictMode(&builder.settings_);
-  const std::unique_ptr<Json::CharReader> reader(builder.newCharReader());
-  bool parsed = false;
-  try {
-    parsed = reader->parse(body.data(), body.data() + body.size(), &root, nullptr);
-  } catch (const Json::Exception&) {  // nested too deeply
-  }
-  return parsed && root.isObject() ? root : Json::Value();
-}
-
-}  // namespace
-
 Result<bool> ParseRecover(std::string_view body) {
   if (body.empty()) return false;
   const Json::Value root = ParseObject(body);
   if (root.size() != 1 || !root["accept_loss"].isBool())
     return Error{ErrorCode::kInvalidArgument, "the body must be {\"accept_loss\": true}"};
   return root["accept_loss"].asBool();
+}
+
+Result<size_t> ParseReplicas(std::string_view body) {
+  if (body.empty()) return size_t{0};
+  const Json::Value root = ParseObject(body);
+  const Json::Value& factor = root["replication_factor"];
+  if (root.size() != 1 || !factor.isUInt() || factor.asUInt() == 0)
+    return Error{ErrorCode::kInvalidArgument, "the body must be {\"replication_factor\": N}, with N at least 1"};
+  return size_t{factor.asUInt()};
 }
 
 Result<TransferRequest> ParseTransfer(std::string_view body) {

@@ -11,6 +11,7 @@
 
 #include "kernel/admin/health.h"
 #include "kernel/base/result.h"
+#include "kernel/model/balance.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/model/reports.h"
 
@@ -48,9 +49,12 @@ struct ProgramFacts {
 std::string RenderCluster(const model::ClusterReport& report);
 // {"<verdict>": whether there are no reasons, "counts": by kind, "reasons": the first 1,000}
 std::string RenderReasons(const char* verdict, const std::vector<Reason>& reasons);
+std::string RenderHealth(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings);
 std::string RenderPartitions(const std::vector<model::PartitionReport>& reports);
 std::string RenderUpgrade(const model::ClusterReport& report);
-std::string RenderLeaving(bool leaving);
+std::string RenderBalance(const model::BalanceReport& report);
+std::string RenderPlacement(const model::PlacementReport& report);
+std::string RenderFlag(const char* name, bool value);
 std::string RenderLeader(const model::LeaderInfo& leader);
 std::string RenderPlugins(const ProgramFacts& facts);
 std::string RenderConfig(const ProgramFacts& facts);
@@ -58,6 +62,9 @@ std::string RenderVersion(const ProgramFacts& facts);
 
 // Whether the loss is accepted.
 Result<bool> ParseRecover(std::string_view body);
+
+// The replication factor; 0 for an empty body.
+Result<size_t> ParseReplicas(std::string_view body);
 
 struct TransferRequest {
   NodeId to;

@@ -144,11 +144,12 @@ Html Nodes(const ClusterStatus& status) {
   const model::ClusterReport& cluster = status.cluster;
   return Section("Nodes", {"Node", "State", "Address", "Rack", "Metadata", "Leaders", "Replicas"}, cluster.members,
                  kRowsMax, [&](const model::MemberReport& m) {
-                   const char* state = !m.alive    ? "down"
-                                       : m.stuck   ? "stuck"
-                                       : !m.ready  ? "not ready"
-                                       : m.leaving ? "leaving"
-                                                   : "up";
+                   const char* state = !m.alive        ? "down"
+                                       : m.stuck       ? "stuck"
+                                       : !m.ready      ? "not ready"
+                                       : m.leaving     ? "leaving"
+                                       : m.maintenance ? "in maintenance"
+                                                       : "up";
                    const bool votes = std::ranges::count(cluster.metadata_voters, m.id) != 0;
                    const char* role = cluster.metadata_leader == m.id ? "leader" : votes ? "voter" : "observer";
                    return Html::Row("td", {m.id.value, Judged(m.alive && m.ready && !m.stuck, state),

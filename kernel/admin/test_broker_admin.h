@@ -46,6 +46,29 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = "finalize";
     done(left);
   }
+  void DescribeBalance(Callback<Result<model::BalanceReport>> done) override { done(model::BalanceReport{}); }
+  void ExplainPlacement(const std::string& topic, PartitionId partition,
+                        Callback<Result<model::PlacementReport>> done) override {
+    asked = "explain " + topic + "-" + std::to_string(partition.value);
+    done(model::PlacementReport{});
+  }
+  void SetBalancerPaused(bool paused, std::chrono::milliseconds, Callback<Status> done) override {
+    asked = paused ? "pause" : "resume";
+    done(left);
+  }
+  void SetMaintenance(NodeId node, bool maintenance, std::chrono::milliseconds, Callback<Status> done) override {
+    asked = std::to_string(node.value) + (maintenance ? " enters maintenance" : " ends maintenance");
+    done(left);
+  }
+  void Unpin(const std::string& topic, std::chrono::milliseconds, Callback<Status> done) override {
+    asked = "unpin '" + topic + "'";
+    done(left);
+  }
+  void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds,
+                   Callback<Status> done) override {
+    asked = topic + " gets " + std::to_string(replicas);
+    done(left);
+  }
 
   Status left;
   model::ClusterReport cluster;

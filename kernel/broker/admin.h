@@ -16,6 +16,7 @@
 #include "kernel/base/async.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
+#include "kernel/model/balance.h"
 #include "kernel/model/reports.h"
 
 namespace chronik::broker {
@@ -52,6 +53,20 @@ class Admin {
 
   // Raises the cluster version to this release's newest. kNotEnoughReplicas names the brokers that block it.
   virtual void FinalizeUpgrade(std::chrono::milliseconds timeout, Callback<Status> done) = 0;
+
+  // The moves in progress and those that would begin now, even while the balancer is paused.
+  virtual void DescribeBalance(Callback<Result<model::BalanceReport>> done) = 0;
+  virtual void ExplainPlacement(const std::string& topic, PartitionId partition,
+                                Callback<Result<model::PlacementReport>> done) = 0;
+  // The next three answer kUnsupportedVersion below cluster version 2.
+  virtual void SetBalancerPaused(bool paused, std::chrono::milliseconds timeout, Callback<Status> done) = 0;
+  virtual void SetMaintenance(NodeId node, bool maintenance, std::chrono::milliseconds timeout,
+                              Callback<Status> done) = 0;
+  // Leaves the partitions that operators have moved to the balancer: those of one topic, or of all if it is empty.
+  virtual void Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) = 0;
+  // Begins to raise the replication factor; 0 is the cluster's default. See planner::PlanMoreReplicas for the errors.
+  virtual void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
+                           Callback<Status> done) = 0;
 };
 
 }  // namespace chronik::broker

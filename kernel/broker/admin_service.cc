@@ -60,4 +60,39 @@ void AdminService::FinalizeUpgrade(std::chrono::milliseconds timeout, Callback<S
   });
 }
 
+void AdminService::DescribeBalance(Callback<Result<model::BalanceReport>> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable { done(controller_.balancer().Describe()); });
+}
+
+void AdminService::ExplainPlacement(const std::string& topic, PartitionId partition,
+                                    Callback<Result<model::PlacementReport>> done) {
+  executor_.Post(
+      [=, this, done = std::move(done)]() mutable { done(controller_.balancer().Explain(topic, partition)); });
+}
+
+void AdminService::SetBalancerPaused(bool paused, std::chrono::milliseconds timeout, Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.balancer().SetPaused(paused, timeout, std::move(done));
+  });
+}
+
+void AdminService::SetMaintenance(NodeId node, bool maintenance, std::chrono::milliseconds timeout,
+                                  Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.balancer().SetMaintenance(node, maintenance, timeout, std::move(done));
+  });
+}
+
+void AdminService::Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) {
+  executor_.Post(
+      [=, this, done = std::move(done)]() mutable { controller_.balancer().Unpin(topic, timeout, std::move(done)); });
+}
+
+void AdminService::AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
+                               Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.balancer().AddReplicas(topic, replicas, timeout, std::move(done));
+  });
+}
+
 }  // namespace chronik::broker

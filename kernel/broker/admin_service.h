@@ -30,6 +30,14 @@ class AdminService final : public Admin {
   void RecoverMetadata(bool accept_loss, LeaderCallback done) override;
   void SetBrokerLeaving(NodeId node, bool leaving, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void FinalizeUpgrade(std::chrono::milliseconds timeout, Callback<Status> done) override;
+  void DescribeBalance(Callback<Result<model::BalanceReport>> done) override;
+  void ExplainPlacement(const std::string& topic, PartitionId partition,
+                        Callback<Result<model::PlacementReport>> done) override;
+  void SetBalancerPaused(bool paused, std::chrono::milliseconds timeout, Callback<Status> done) override;
+  void SetMaintenance(NodeId node, bool maintenance, std::chrono::milliseconds timeout, Callback<Status> done) override;
+  void Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) override;
+  void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
+                   Callback<Status> done) override;
 
  private:
   controller::Controller& controller_;

@@ -105,6 +105,7 @@ void BrokerNode::OnDiscovered(const cluster::Discovered& found) { parts_->contro
 
 void BrokerNode::HandOver(Duration timeout, Task done) {
   parts_->home.Post([this, timeout, done = std::move(done)]() mutable {
+    parts_->controller.OnHandOver();
     const Instant deadline = parts_->home.Now() + (parts_->settings.clustered() ? timeout : Duration(0));
     GatherAll<bool>(
         parts_->shards.size(), [done = std::move(done)](const auto&) mutable { done(); },

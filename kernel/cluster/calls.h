@@ -39,15 +39,16 @@ enum class Method : uint8_t {
 };
 
 enum class Topic : uint8_t {
-  kLeaders = 1,    // which groups the sender leads; empty: it asks which the receiver does
-  kInSync = 2,     // who is in sync with it in one of them
-  kRetired = 3,    // the receiver, in the life given, is no broker any more
-  kClusterId = 4,  // the sender's, on a connection that may be older than it
-  kClaims = 5,     // what the sender leads; replaces kLeaders and kInSync where both nodes know it
-  kStatus = 6,     // the sender's model::NodeStatus
-  kStamp = 7,      // the sender's model::StampNotice
-  kTestimony = 8,  // the answer to it
-  kUsage = 9,      // the sender's model::NodeUsage
+  kLeaders = 1,          // which groups the sender leads; empty: it asks which the receiver does
+  kInSync = 2,           // who is in sync with it in one of them
+  kRetired = 3,          // the receiver, in the life given, is no broker any more
+  kClusterId = 4,        // the sender's, on a connection that may be older than it
+  kClaims = 5,           // what the sender leads; replaces kLeaders and kInSync where both nodes know it
+  kStatus = 6,           // the sender's model::NodeStatus
+  kStamp = 7,            // the sender's model::StampNotice
+  kTestimony = 8,        // the answer to it
+  kUsage = 9,            // the sender's model::NodeUsage
+  kKeepLeadership = 10,  // an operator transfers a partition to the receiver; a TransferRequest
 };
 
 class Calls {

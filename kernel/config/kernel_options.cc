@@ -228,6 +228,26 @@ Specs ClusterOptions() {
   };
 }
 
+Specs BalancerOptions() {
+  return {
+      {.section = "balancer", .key = "mode", .type = kEnum, .default_text = "full", .range = "",
+       .choices = {"full", "leaders", "off"},
+       .doc = "`leaders`: leadership returns to the preferred replica. `full`: replicas are moved, too. Use one value on all "
+              "nodes."},
+      {.section = "balancer", .key = "delay", .type = kDuration, .default_text = "5s", .range = "100ms..1h",
+       .doc = "How long a node must have been working before it is given leaderships or replicas. For leaderships it "
+              "doubles with each recent return, up to five minutes."},
+      {.section = "balancer", .key = "dead_node_timeout", .type = kDuration, .default_text = "15m", .range = "1s..8760h",
+       .doc = "The replicas of a node that has been down for so long are rebuilt on other nodes, unless it is in "
+              "maintenance."},
+      {.section = "balancer", .key = "disk_high_percent", .type = kInt, .default_text = "80", .range = "10..100",
+       .doc = "Replicas move away from a node whose file system is fuller than this, to nodes that stay five points "
+              "below it."},
+      {.section = "balancer", .key = "max_moves", .type = kInt, .default_text = "16", .range = "1..1000",
+       .doc = "Reassignments in progress beyond which neither the balancer nor a decommission begins another."},
+  };
+}
+
 Specs GroupOptions() {
   return {
       {.section = "groups", .key = "offsets_topic_partitions", .type = kInt, .default_text = "50", .range = "1..1000",
@@ -312,7 +332,7 @@ const std::vector<OptionSpec>& KernelOptions() {
   static const Specs options = [] {
     Specs all;
     for (Specs part : {BrokerOptions(), MemoryOptions(), BrokerLimits(), AdminOptions(), LogOptions(), ClusterOptions(),
-                       GroupOptions(), TransactionOptions(), RaftOptions(), PluginOptions()}) {
+                       BalancerOptions(), GroupOptions(), TransactionOptions(), RaftOptions(), PluginOptions()}) {
       for (OptionSpec& spec : part) all.push_back(std::move(spec));
     }
     return all;
@@ -335,6 +355,7 @@ const std::vector<SectionDoc>& KernelSections() {
       {"cluster.peers", "The nodes of the cluster."},
       {"cluster.discovery", "Where the list of nodes comes from."},
       {"cluster.datacenters", "Clusters that span datacenters."},
+      {"balancer", "The automatic placement of leaders and replicas."},
       {"groups", "Consumer groups."},
       {"transactions", "Transactions of producers."},
       {"raft", "Consensus: timing, snapshots, flow."},

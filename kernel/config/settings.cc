@@ -52,6 +52,14 @@ BrokerSettings MakeBrokerSettings(const Config& config) {
   return broker;
 }
 
+BalancerSettings MakeBalancerSettings(const Config& config) {
+  return {.mode = config.Get<std::string>("balancer.mode"),
+          .delay = Duration(config.Get<int64_t>("balancer.delay")),
+          .dead_node_timeout = Duration(config.Get<int64_t>("balancer.dead_node_timeout")),
+          .disk_high_percent = Whole<uint32_t>(config, "balancer.disk_high_percent"),
+          .max_moves = Whole<uint32_t>(config, "balancer.max_moves")};
+}
+
 GroupSettings MakeGroupSettings(const Config& config) {
   GroupSettings groups;
   groups.offsets_topic_partitions = Whole<int32_t>(config, "groups.offsets_topic_partitions");
@@ -111,6 +119,7 @@ Result<AdminSettings> ParseAdminListen(std::string_view text) {
 Settings MakeSettings(const Config& config) {
   Settings settings;
   settings.broker = MakeBrokerSettings(config);
+  settings.balancer = MakeBalancerSettings(config);
   settings.groups = MakeGroupSettings(config);
   settings.transactions = MakeTransactionSettings(config);
   settings.raft.election_timeout = Milliseconds(config, "raft.election_timeout_ms");

@@ -74,6 +74,15 @@ struct ClusterSettings {
   uint32_t founders = 0;    // without peers: how many nodes discovery has to name for a new cluster; 0: none is founded
 };
 
+// [balancer]
+struct BalancerSettings {
+  std::string mode;  // "full", "leaders" or "off"
+  Duration delay{};
+  Duration dead_node_timeout{};
+  uint32_t disk_high_percent = 0;
+  uint32_t max_moves = 0;
+};
+
 // [groups]: consumer groups.
 struct GroupSettings {
   int32_t offsets_topic_partitions = 50;
@@ -123,6 +132,7 @@ struct Settings {
   BrokerSettings broker;
   RaftSettings raft;
   ClusterSettings cluster;
+  BalancerSettings balancer;
   GroupSettings groups;
   TransactionSettings transactions;
   AdminSettings admin;

@@ -96,6 +96,8 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   OnImage(image, nullptr);
   statuses_.OnServing();
   usages_.Start();
+  returner_.Start();
+  balancer_.Start();
   log_.Start();
   // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
   if (context_.settings.clustered()) return FinishStart({});
@@ -122,6 +124,8 @@ void Controller::Stop(Task done) {
   stamps_.Stop();
   floors_.Stop();
   usages_.Stop();
+  returner_.Stop();
+  balancer_.Stop();
   throttles_.Stop();
   log_.Stop();
   decommissioner_.Stop();
@@ -172,6 +176,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   peers_.OnImage(*before, *image);
   decommissioner_.OnImage(*before, *image);
   throttles_.OnImage(effect);
+  balancer_.OnImage(effect);
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
   context_.environment.on_fatal(

@@ -7,6 +7,7 @@
 
 #include <optional>
 
+#include "kernel/controller/balancer.h"
 #include "kernel/controller/decommissioner.h"
 #include "kernel/controller/floor_exchange.h"
 #include "kernel/controller/forced_recovery.h"
@@ -35,6 +36,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
 
   // `done` runs when the node can serve clients, or with what prevents that. It may never run if Stop comes first.
   void Start(Callback<Status> done);
+  // A controlled shutdown begins.
+  void OnHandOver() { statuses_.OnHandOver(); }
   // No replica is assigned to a shard once this returns.
   void Stop(Task done);
   void OnDiscovered(const cluster::Discovered& found);
@@ -58,6 +61,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Decommissioner& decommissioner() { return decommissioner_; }
   LeadershipTransfers& transfers() { return transfers_; }
   ForcedRecovery& recovery() { return recovery_; }
+  Balancer& balancer() { return balancer_; }
   Throttles& throttles() { return throttles_; }
   Upgrades& upgrades() { return upgrades_; }
   Reporter& reporter() { return reporter_; }
@@ -99,10 +103,12 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   ProducerIdAllocator producer_ids_{context_, metadata_};
   Reassignments reassignments_{context_, metadata_};
   Decommissioner decommissioner_{context_, identity_, metadata_};
-  LeadershipTransfers transfers_{context_, leaders_.waiters()};
+  LeaderReturner returner_{context_, metadata_, statuses_};
+  LeadershipTransfers transfers_{context_, leaders_.waiters(), returner_};
   ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
   UsageExchange usages_{context_, guard_};
   Throttles throttles_;
+  Balancer balancer_{context_, metadata_, statuses_, usages_};
   Upgrades upgrades_{context_, metadata_, guard_, peers_};
   Reporter reporter_;
   Callback<const metadata::Topic&> on_topic_deleted_;

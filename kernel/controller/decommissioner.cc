@@ -6,12 +6,23 @@
 
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/planner/balance.h"
 
 namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kDrainInterval{1};
-constexpr size_t kConcurrentMovesMax = 16;
+
+// As planned moves, so that they pin nothing.
+std::vector<model::MoveReport> MovesOf(const metadata::MetadataImage& image, const planner::DrainPlan& plan) {
+  std::vector<model::MoveReport> moves;
+  for (const metadata::ReassignPartitions& topic : plan.moves) {
+    for (const metadata::Reassignment& to : topic.partitions)
+      moves.push_back(
+          {image.FindTopic(topic.id)->name, to.partition, {}, to.replicas, metadata::MoveCause::kDecommission});
+  }
+  return moves;
+}
 
 }  // namespace
 
@@ -52,7 +63,7 @@ std::optional<planner::DrainPlan> Decommissioner::Plan() const {
   const metadata::MetadataImage& image = *metadata_.image();
   if (std::ranges::none_of(image.Brokers(), &metadata::Broker::leaving)) return std::nullopt;
   const auto has_leader = [this](GroupId group) { return context_.state().HasLiveLeader(group); };
-  return planner::PlanDrain(image, context_.AliveNodes(), has_leader, kConcurrentMovesMax);
+  return planner::PlanDrain(image, context_.AliveNodes(), has_leader, context_.settings.balancer.max_moves);
 }
 
 void Decommissioner::Drain() {
@@ -65,7 +76,8 @@ void Decommissioner::Drain() {
                        << " partitions of leaving brokers wait for a leader, or for a broker that can take them";
   }
   const auto ignore = [](const Result<metadata::Effect>&) {};  // the next plan sees the outcome
-  for (const metadata::ReassignPartitions& move : plan->moves) metadata_.Propose(move, kDrainInterval, ignore);
+  for (const metadata::Command& move : planner::CommandsFor(*metadata_.image(), MovesOf(*metadata_.image(), *plan)))
+    metadata_.Propose(move, kDrainInterval, ignore);
   // A retired node may be stopped at once, so the metadata group must no longer need its vote.
   for (const NodeId node : plan->empty) {
     if (!metadata_.group()->NeedsVoter(node)) metadata_.Propose(metadata::RetireBroker{node}, kDrainInterval, ignore);

@@ -16,8 +16,8 @@ constexpr std::chrono::milliseconds kElectionTimeoutMax{25'000};
 
 }  // namespace
 
-LeadershipTransfers::LeadershipTransfers(Context& context, LeaderWaiters& waiters)
-    : context_(context), waiters_(waiters) {
+LeadershipTransfers::LeadershipTransfers(Context& context, LeaderWaiters& waiters, LeaderReturner& returner)
+    : context_(context), waiters_(waiters), returner_(returner) {
   cluster::Serve<cluster::TransferRequest, model::LeaderInfo>(
       context.calls, cluster::Method::kTransferLeadership,
       [this](NodeId, const cluster::TransferRequest& request, LeaderCallback done) {
@@ -34,7 +34,10 @@ void LeadershipTransfers::Transfer(const std::string& topic, PartitionId partiti
     return done(Error{ErrorCode::kInvalidArgument, NameOf(to) + " has no replica of it"});
   if (!context_.state().IsAlive(to))
     return done(Error{ErrorCode::kNotEnoughReplicas, NameOf(to) + " is not connected to " + NameOf(context_.self())});
+  if (context_.state().image->FindBroker(to)->maintenance)
+    return done(Error{ErrorCode::kNotEnoughReplicas, NameOf(to) + " is in maintenance"});
   const cluster::TransferRequest request{(*found)->group, to, timeout};
+  if (to != (*found)->replicas.front()) returner_.KeepAtTarget(request);
   const model::LeaderInfo current = context_.state().leader(request.group);
   if (current.leader == to) return done(current);
   if (current.leader == NodeId(0))
@@ -93,6 +96,8 @@ Result<NodeId> LeadershipTransfers::CheckElection(const metadata::Partition& par
     return Error{ErrorCode::kElectionNotNeeded, "the preferred replica leads"};
   const std::string who = NameOf(preferred) + ", the preferred replica, ";
   if (!state.IsAlive(preferred)) return Error{ErrorCode::kPreferredLeaderNotAvailable, who + "is not there"};
+  if (state.image->FindBroker(preferred)->maintenance)
+    return Error{ErrorCode::kPreferredLeaderNotAvailable, who + "is in maintenance"};
   const std::vector<NodeId> in_sync = state.in_sync(partition.group);
   if (!in_sync.empty() && std::ranges::count(in_sync, preferred) == 0)
     return Error{ErrorCode::kPreferredLeaderNotAvailable, who + "is not in sync"};

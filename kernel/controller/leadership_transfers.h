@@ -8,6 +8,7 @@
 
 #include "kernel/cluster/rpc_messages.h"
 #include "kernel/controller/context.h"
+#include "kernel/controller/leader_returner.h"
 #include "kernel/controller/leader_waiters.h"
 #include "kernel/model/topic_requests.h"
 
@@ -17,7 +18,7 @@ class LeadershipTransfers {
  public:
   using LeaderCallback = Callback<Result<model::LeaderInfo>>;
 
-  LeadershipTransfers(Context& context, LeaderWaiters& waiters);
+  LeadershipTransfers(Context& context, LeaderWaiters& waiters, LeaderReturner& returner);
 
   // After kTimedOut, `to` may still take over.
   void Transfer(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
@@ -32,6 +33,7 @@ class LeadershipTransfers {
 
   Context& context_;
   LeaderWaiters& waiters_;
+  LeaderReturner& returner_;
 };
 
 }  // namespace chronik::controller

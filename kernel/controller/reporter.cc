@@ -71,6 +71,8 @@ model::ClusterReport Reporter::DescribeCluster() const {
   out.metadata_leader = from_.metadata.leader();
   out.metadata_version = image.version();
   out.members = DescribeMembers();
+  out.balancer_paused = image.balancer_paused();
+  out.default_replication_factor = static_cast<size_t>(context_.settings.default_replication_factor);
   if (const MetadataGroup* const group = from_.metadata.group()) out.metadata_term = group->soft_state().term;
   if (const raft::RaftGroup* const raft = from_.metadata.raft()) AddMetadataVoters(*raft, out);
   if (const auto plan = from_.decommissioner.Plan()) out.drain_blocked = plan->waiting;
@@ -130,6 +132,7 @@ std::vector<model::MemberReport> Reporter::DescribeMembers() const {
     member.incarnation = broker.incarnation;
     member.generation = broker.generation;
     member.leaving = broker.leaving;
+    member.maintenance = broker.maintenance;
     member.host = broker.host;
     member.port = broker.port;
     member.rack = broker.rack;

@@ -36,6 +36,11 @@ void StatusExchange::Start() {
 void StatusExchange::Stop() {
   heartbeat_timer_.Cancel();
   inspect_timer_.Cancel();
+  OnHandOver();
+}
+
+void StatusExchange::OnHandOver() {
+  handing_over_ = true;
   if (std::exchange(own_.ready, false)) Broadcast();
 }
 
@@ -73,7 +78,7 @@ void StatusExchange::Inspect() {
 }
 
 void StatusExchange::OnInspected(Conditions shards) {
-  if (context_.stopping()) return;
+  if (handing_over_) return;
   model::NodeStatus status;
   status.connected = own_.connected;
   bool opening = false;
@@ -97,6 +102,12 @@ const model::NodeStatus* StatusExchange::StatusOf(NodeId node) const {
 bool StatusExchange::IsReady(NodeId node) const {
   const model::NodeStatus* const status = StatusOf(node);
   return status != nullptr ? status->ready : guard_.RevisionOf(node) == 0;
+}
+
+bool StatusExchange::IsWorking(NodeId node) const {
+  const model::NodeStatus* const status = StatusOf(node);
+  return context_.state().IsAlive(node) && IsReady(node) && !IsSilent(node) &&
+         (status == nullptr || !status->shard_stuck);
 }
 
 bool StatusExchange::IsSilent(NodeId node) const {

@@ -21,6 +21,8 @@ class StatusExchange {
   void Stop();
   // The node has begun to serve, and its shards have been told which replicas to open.
   void OnServing();
+  // The node hands its leaderships over, and must not be given any back.
+  void OnHandOver();
   void OnPeer(NodeId peer, bool up);
 
   // Null if the node has not sent one since it connected, or is of a release that sends none.
@@ -28,6 +30,8 @@ class StatusExchange {
   bool IsReady(NodeId node) const;
   // The node is connected, but its shard 0 has stopped sending.
   bool IsSilent(NodeId node) const;
+  // The node is connected, ready, and neither stuck nor silent.
+  bool IsWorking(NodeId node) const;
 
  private:
   struct Received {
@@ -45,6 +49,7 @@ class StatusExchange {
   const ClusterGuard& guard_;
   const partition::PartitionManagers& managers_;
   model::NodeStatus own_;
+  bool handing_over_ = false;
   std::map<NodeId, Received> received_;
   Timer heartbeat_timer_;
   Timer inspect_timer_;

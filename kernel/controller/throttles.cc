@@ -54,9 +54,11 @@ void Throttles::AddTopic(const metadata::Topic& topic, replica::RecoveryRates& r
     const metadata::Partition& partition = topic.partitions[i];
     const PartitionId number(static_cast<int32_t>(i));
     const model::LeaderClaim* const claim = context_.state().leaders.winner(partition.group);
-    replica::RecoveryRates::Throttled throttled{leaders.Contains(number, context_.self()), {}};
+    // Nobody lists the replicas of a move that the cluster plans, so the rates always apply to those.
+    const bool planned = partition.moving() && partition.cause != metadata::MoveCause::kOperator;
+    replica::RecoveryRates::Throttled throttled{planned || leaders.Contains(number, context_.self()), {}};
     for (const NodeId node : partition.replicas) {
-      if (followers.Contains(number, node)) throttled.followers.push_back(node);
+      if (planned || followers.Contains(number, node)) throttled.followers.push_back(node);
       if (claim != nullptr && std::ranges::count(claim->in_sync, node, &ReplicaId::node) == 0)
         senders[node].insert(context_.state().leader(partition.group).leader);
     }

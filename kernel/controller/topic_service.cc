@@ -6,6 +6,7 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/planner/balance.h"
 #include "kernel/planner/config_plan.h"
 #include "kernel/planner/topic_plan.h"
 
@@ -13,7 +14,6 @@ namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kInternalTopicTimeout{15};
-constexpr size_t kInternalTopicReplicas = 3;
 constexpr int32_t kInternalSegmentBytes = 100 << 20;  // as in Kafka
 
 // These refusals may only mean that this node has not yet applied what was done through another.
@@ -201,7 +201,7 @@ void TopicService::EnsureInternalTopic(const std::string& name, int32_t partitio
   if (waiters.size() > 1) return;
   size_t brokers = 0;
   for (const metadata::Broker& broker : image.Brokers()) brokers += broker.leaving ? 0 : 1;
-  const size_t replicas = std::min(kInternalTopicReplicas, std::max(brokers, image.metadata_voters().size()));
+  const size_t replicas = std::min(planner::kInternalTopicReplicas, std::max(brokers, image.metadata_voters().size()));
   const size_t message_bytes =
       std::min<size_t>(context_.settings.request_max_bytes, context_.topic_defaults.entry_bytes_max);
   const model::NewTopic topic{name,

@@ -11,6 +11,12 @@ namespace {
 // A tick finer than the heartbeat: how soon after a leader's death the others stand for election is counted in ticks.
 constexpr uint32_t kTicksPerHeartbeat = 4;
 
+model::BalancerOptions BalancerOptionsOf(const config::BalancerSettings& from) {
+  using Mode = model::BalancerOptions::Mode;
+  const Mode mode = from.mode == "full" ? Mode::kFull : from.mode == "leaders" ? Mode::kLeaders : Mode::kOff;
+  return {mode, from.delay, from.dead_node_timeout, from.disk_high_percent, from.max_moves};
+}
+
 }  // namespace
 
 void SetClusterSettings(const config::Settings& from, model::Settings& to) {
@@ -32,6 +38,7 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   to.replica_lag_max = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.replica_lag_max);
   to.replica_lag_max_entries = from.cluster.replica_lag_max_entries;
   to.bootstrap_grace = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.bootstrap_grace);
+  to.balancer = BalancerOptionsOf(from.balancer);
   to.strict_restart = from.cluster.strict_restart;
   to.join_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.join_timeout);
   for (const config::Peer& peer : from.cluster.peers) {

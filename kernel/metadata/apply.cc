@@ -104,6 +104,42 @@ Status Reassign(const MetadataImage& image, Topic* topic, const Reassignment& to
   return {};
 }
 
+Status ReassignForOperator(const MetadataImage& image, Topic* topic, const Reassignment& to) {
+  CHRONIK_RETURN_IF_ERROR(Reassign(image, topic, to));
+  Partition& p = topic->partitions[static_cast<size_t>(to.partition.value)];
+  p.pinned = image.cluster_version() >= kSelfManagingVersion;
+  p.cause = MoveCause::kOperator;
+  return {};
+}
+
+Status ReassignAsPlanned(const MetadataImage& image, Topic* topic, const PlannedMove& move) {
+  const Result<Partition*> partition = FindPartition(topic, move.to.partition);
+  if (!partition.ok()) return partition.error();
+  Partition& p = **partition;
+  CHRONIK_RETURN_IF_ERROR(CheckReplicas(image, move.to.replicas));
+  const auto is_added_and_leaving = [&](NodeId node) {
+    return image.FindBroker(node)->leaving && std::ranges::count(p.replicas, node) == 0;
+  };
+  if (p.moves != move.after || (IsBalancing(move.cause) && (p.pinned || image.balancer_paused())) ||
+      std::ranges::any_of(move.to.replicas, is_added_and_leaving))
+    return Refuse(ErrorCode::kNotController, "the cluster has changed since the move was planned; try again");
+  p.cause = move.cause;
+  if (p.moving() || !std::ranges::is_permutation(p.replicas, move.to.replicas)) return Reassign(image, topic, move.to);
+  p.replicas = move.to.replicas;
+  ++p.moves;
+  return {};
+}
+
+// Version 1 does not record who moved a partition, so any move may have been an operator's.
+void PinMovedPartitions(const MetadataImage& image, ImageEditor* editor) {
+  image.ForEachTopic([editor](const TopicPtr& before) {
+    if (std::ranges::none_of(before->partitions, [](const Partition& p) { return p.moves > 0; })) return;
+    Topic topic = *before;
+    for (Partition& p : topic.partitions) p.pinned = p.moves > 0;
+    editor->PutTopic(std::make_shared<const Topic>(std::move(topic)));
+  });
+}
+
 // A leaving broker gives its place among the metadata's voters to the successor, if that may still have it; else to the
 // lowest other one that stays, or to nobody. A single voter has to have a successor.
 std::vector<NodeId> ReplaceMetadataVoter(const MetadataImage& image, NodeId node, NodeId successor) {
@@ -206,7 +242,8 @@ struct Applier {
     ImageEditor editor(image);
     const Broker* known = image.FindBroker(c.node);
     const bool leaving = known != nullptr && known->leaving;
-    editor.PutBroker({c.node, c.incarnation, *generation, c.host, c.port, c.rack, c.rpc_address, leaving});
+    editor.PutBroker({c.node, c.incarnation, *generation, c.host, c.port, c.rack, c.rpc_address, leaving,
+                      known != nullptr && known->maintenance});
     editor.SetMetadataVoters(GrowMetadataVoters(editor.image()));
     return Done(&editor, BrokerRegistered{c.node, *generation, known != nullptr && known->generation != *generation});
   }
@@ -308,7 +345,7 @@ struct Applier {
     const TopicPtr before = image.FindTopic(c.id);
     if (before == nullptr) return UnknownTopic(c.id);
     Topic topic = *before;
-    for (const Reassignment& to : c.partitions) CHRONIK_RETURN_IF_ERROR(Reassign(image, &topic, to));
+    for (const Reassignment& to : c.partitions) CHRONIK_RETURN_IF_ERROR(ReassignForOperator(image, &topic, to));
     return Replace(before, std::move(topic), true);
   }
 
@@ -393,7 +430,40 @@ struct Applier {
         return Refuse(ErrorCode::kNotEnoughReplicas,
                       "node " + std::to_string(broker.id.value) + " has joined meanwhile; try again");
     }
+    if (image.cluster_version() < kSelfManagingVersion) PinMovedPartitions(image, &editor);
     editor.SetClusterVersion(c.version);
+    return Done(&editor, ClusterSettingsChanged{});
+  }
+
+  Result<Applied> operator()(const MovePartitions& c) const {
+    const TopicPtr before = image.FindTopic(c.id);
+    if (before == nullptr) return UnknownTopic(c.id);
+    Topic topic = *before;
+    for (const PlannedMove& move : c.moves) CHRONIK_RETURN_IF_ERROR(ReassignAsPlanned(image, &topic, move));
+    return Replace(before, std::move(topic), true);
+  }
+
+  Result<Applied> operator()(const UnpinTopic& c) const {
+    const TopicPtr before = image.FindTopic(c.id);
+    if (before == nullptr) return UnknownTopic(c.id);
+    Topic topic = *before;
+    for (Partition& p : topic.partitions) p.pinned = false;
+    return Replace(before, std::move(topic));
+  }
+
+  Result<Applied> operator()(const SetBrokerMaintenance& c) const {
+    const Broker* known = image.FindBroker(c.node);
+    if (known == nullptr) return UnknownBroker(c.node);
+    Broker broker = *known;
+    broker.maintenance = c.maintenance;
+    ImageEditor editor(image);
+    editor.PutBroker(std::move(broker));
+    return Done(&editor, ClusterSettingsChanged{});
+  }
+
+  Result<Applied> operator()(const SetBalancerPaused& c) const {
+    ImageEditor editor(image);
+    editor.SetBalancerPaused(c.paused);
     return Done(&editor, ClusterSettingsChanged{});
   }
 

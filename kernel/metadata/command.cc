@@ -28,6 +28,10 @@ enum class CommandType : uint16_t {
   kSkipIds = 12,
   kSetClusterVersion = 13,
   kSetBrokerConfigs = 14,
+  kMovePartitions = 15,
+  kUnpinTopic = 16,
+  kSetBrokerMaintenance = 17,
+  kSetBalancerPaused = 18,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -154,6 +158,29 @@ struct FieldWriter {
     for (const std::string& name : c.remove) out->Put(name);
     out->Put(static_cast<uint8_t>(c.replace));
   }
+  void operator()(const MovePartitions& c) const {
+    Head(CommandType::kMovePartitions);
+    out->Put(c.id);
+    out->PutCount(c.moves.size());
+    for (const PlannedMove& move : c.moves) {
+      Put(move.to);
+      out->Put(move.after);
+      out->Put(static_cast<uint8_t>(move.cause));
+    }
+  }
+  void operator()(const UnpinTopic& c) const {
+    Head(CommandType::kUnpinTopic);
+    out->Put(c.id);
+  }
+  void operator()(const SetBrokerMaintenance& c) const {
+    Head(CommandType::kSetBrokerMaintenance);
+    out->Put(c.node);
+    out->Put(static_cast<uint8_t>(c.maintenance));
+  }
+  void operator()(const SetBalancerPaused& c) const {
+    Head(CommandType::kSetBalancerPaused);
+    out->Put(static_cast<uint8_t>(c.paused));
+  }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
     PutReplicas(out, reassignment.replicas);
@@ -183,10 +210,12 @@ FinishReassignment TakeFinishReassignment(WireReader* in) {
   return c;
 }
 
-bool TakeBool(WireReader* in) {
-  const auto value = in->Take<uint8_t>();
-  if (value > 1) in->Fail();
-  return value == 1;
+MovePartitions TakeMovePartitions(WireReader* in) {
+  MovePartitions c;
+  c.id = in->TakeTopicId();
+  c.moves.resize(in->TakeCount(kMaxPartitionsPerCommand, 3 * sizeof(uint32_t)));
+  for (PlannedMove& move : c.moves) move = {TakeReassignment(in), in->Take<uint32_t>(), TakeMoveCause(in)};
+  return c;
 }
 
 SetBrokerLeaving TakeSetBrokerLeaving(WireReader* in) {
@@ -284,6 +313,18 @@ SetClusterVersion TakeSetClusterVersion(WireReader* in) {
 
 }  // namespace
 
+bool TakeBool(WireReader* in) {
+  const auto value = in->Take<uint8_t>();
+  if (value > 1) in->Fail();
+  return value == 1;
+}
+
+MoveCause TakeMoveCause(WireReader* in) {
+  const auto cause = static_cast<MoveCause>(in->Take<uint8_t>());
+  if (cause > MoveCause::kLeaderCount) in->Fail();
+  return cause;
+}
+
 void PutConfigs(WireWriter* out, const ConfigMap& configs) {
   out->PutCount(configs.size());
   for (const auto& [name, value] : configs) {
@@ -319,6 +360,10 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
     return RequireVersion(current, kSelfManagingVersion, feature);
   };
   if (std::holds_alternative<SetBrokerConfigs>(command)) return require("a broker config that changes while it runs");
+  if (std::holds_alternative<SetBrokerMaintenance>(command)) return require("maintenance mode");
+  if (std::holds_alternative<MovePartitions>(command) || std::holds_alternative<UnpinTopic>(command) ||
+      std::holds_alternative<SetBalancerPaused>(command))
+    return require("the balancer");
   return {};
 }
 
@@ -351,6 +396,10 @@ Result<Command> DecodeCommand(ByteView bytes) {
     case CommandType::kSkipIds: command = SkipIds{in.Take<uint32_t>()}; break;
     case CommandType::kSetClusterVersion: command = TakeSetClusterVersion(&in); break;
     case CommandType::kSetBrokerConfigs: command = TakeSetBrokerConfigs(&in); break;
+    case CommandType::kMovePartitions: command = TakeMovePartitions(&in); break;
+    case CommandType::kUnpinTopic: command = UnpinTopic{in.TakeTopicId()}; break;
+    case CommandType::kSetBrokerMaintenance: command = SetBrokerMaintenance{in.TakeId<NodeId>(), TakeBool(&in)}; break;
+    case CommandType::kSetBalancerPaused: command = SetBalancerPaused{TakeBool(&in)}; break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

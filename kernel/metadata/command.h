@@ -15,6 +15,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/metadata/move_cause.h"
 
 namespace chronik::metadata {
 
@@ -115,7 +116,7 @@ struct Reassignment {
 };
 
 // Partitions move to other brokers (KIP-455). Those that leave keep their replicas until FinishReassignment; moving
-// back is another reassignment.
+// back is another reassignment. From cluster version 2 on only operators use this command, and it pins the partitions.
 struct ReassignPartitions {
   TopicId id;
   std::vector<Reassignment> partitions;
@@ -167,9 +168,42 @@ struct SetBrokerConfigs {
   friend bool operator==(const SetBrokerConfigs&, const SetBrokerConfigs&) = default;
 };
 
+struct PlannedMove {
+  Reassignment to;
+  uint32_t after = 0;  // Partition::moves of the image that it was planned on
+  MoveCause cause = MoveCause::kReplicaCount;
+  friend bool operator==(const PlannedMove&, const PlannedMove&) = default;
+};
+
+// Reassignments that a planner chose. All are refused if one was planned on an outdated image. A new order of the same
+// replicas takes effect at once.
+struct MovePartitions {
+  TopicId id;
+  std::vector<PlannedMove> moves;
+  friend bool operator==(const MovePartitions&, const MovePartitions&) = default;
+};
+
+// Leaves the partitions of a topic to the balancer again.
+struct UnpinTopic {
+  TopicId id;
+  friend bool operator==(const UnpinTopic&, const UnpinTopic&) = default;
+};
+
+struct SetBrokerMaintenance {
+  NodeId node;
+  bool maintenance = true;
+  friend bool operator==(const SetBrokerMaintenance&, const SetBrokerMaintenance&) = default;
+};
+
+struct SetBalancerPaused {
+  bool paused = true;
+  friend bool operator==(const SetBalancerPaused&, const SetBalancerPaused&) = default;
+};
+
 using Command = std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs,
                              AllocateProducerIds, SetClusterId, ReassignPartitions, FinishReassignment,
-                             SetBrokerLeaving, RetireBroker, SkipIds, SetClusterVersion, SetBrokerConfigs>;
+                             SetBrokerLeaving, RetireBroker, SkipIds, SetClusterVersion, SetBrokerConfigs,
+                             MovePartitions, UnpinTopic, SetBrokerMaintenance, SetBalancerPaused>;
 
 // Whether the command may be proposed at this cluster version. See RequireVersion.
 Status CheckVersion(const Command& command, ClusterVersion current);

@@ -15,4 +15,7 @@ ConfigMap TakeConfigs(WireReader* in);  // fails the reader unless names are in 
 void PutReplicas(WireWriter* out, const std::vector<NodeId>& replicas);
 std::vector<NodeId> TakeReplicas(WireReader* in);
 
+bool TakeBool(WireReader* in);
+MoveCause TakeMoveCause(WireReader* in);
+
 }  // namespace chronik::metadata

@@ -21,9 +21,10 @@ struct Broker {
   uint32_t generation = 0;   // of its life, as a member of groups
   std::string host;
   uint16_t port = 0;
-  std::string rack;         // empty: none
-  std::string rpc_address;  // empty: none
-  bool leaving = false;     // its partitions move away; then it is retired
+  std::string rack;          // empty: none
+  std::string rpc_address;   // empty: none
+  bool leaving = false;      // its partitions move away; then it is retired
+  bool maintenance = false;  // it leads only where no other node can, and the balancer leaves it alone
   ReplicaId replica() const { return {id, generation}; }
   friend bool operator==(const Broker&, const Broker&) = default;
 };
@@ -48,6 +49,9 @@ struct Partition {
   uint32_t moves = 0;
   // Who once left: founders or not, they join if they come back, as another member of the group. Ascending.
   std::vector<Departures> former = {};
+  // From cluster version 2 on.
+  bool pinned = false;                     // an operator has placed it, so the balancer must not
+  MoveCause cause = MoveCause::kOperator;  // of the latest move
 
   bool moving() const { return !previous.empty(); }
   // And not back to where it was.
@@ -84,6 +88,7 @@ class MetadataImage {
 
   const std::string& cluster_id() const { return cluster_id_; }  // empty: not set yet
   ClusterVersion cluster_version() const { return cluster_version_; }
+  bool balancer_paused() const { return balancer_paused_; }
   // Commands that had an effect so far: grows with every new image, equal on every replica.
   uint64_t version() const { return version_; }
   GroupId next_group_id() const { return next_group_id_; }  // above every id ever used
@@ -139,6 +144,7 @@ class MetadataImage {
 
   std::string cluster_id_;
   ClusterVersion cluster_version_ = kFirstClusterVersion;
+  bool balancer_paused_ = false;
   uint64_t version_ = 0;
   GroupId next_group_id_ = kMetaGroup + 1;
   ProducerId next_producer_id_{0};

@@ -23,6 +23,7 @@ class ImageEditor {
   void SetVersion(uint64_t version) { image_->version_ = version; }
   void SetClusterId(std::string id) { image_->cluster_id_ = std::move(id); }
   void SetClusterVersion(ClusterVersion version) { image_->cluster_version_ = version; }
+  void SetBalancerPaused(bool paused) { image_->balancer_paused_ = paused; }
   void SetMetadataVoters(std::vector<NodeId> voters) { image_->metadata_voters_ = std::move(voters); }
   void PutBroker(Broker broker);
   void DropBroker(NodeId node);  // leaves its generation

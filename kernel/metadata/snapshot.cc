@@ -31,7 +31,7 @@ constexpr size_t kRangeBytes = 8 + 8;
 
 Error Corrupt(const char* what) { return Error{ErrorCode::kCorrupt, std::string("metadata snapshot: ") + what}; }
 
-void PutTopic(WireWriter* out, const Topic& topic) {
+void PutTopic(WireWriter* out, const Topic& topic, uint32_t version) {
   out->Put(topic.id);
   out->Put(topic.name);
   out->Put(topic.created_by);
@@ -50,6 +50,9 @@ void PutTopic(WireWriter* out, const Topic& topic) {
     }
     PutReplicas(out, partition.origin);
     out->Put(partition.moves);
+    if (version < kFirstWithSettings) continue;
+    out->Put(static_cast<uint8_t>(partition.pinned));
+    out->Put(static_cast<uint8_t>(partition.cause));
   }
 }
 
@@ -79,11 +82,14 @@ Topic TakeTopic(WireReader* in, uint32_t version) {
     }
     partition.origin = TakeReplicas(in);
     if (version >= kFirstWithMoves) partition.moves = in->Take<uint32_t>();
+    if (version < kFirstWithSettings) continue;
+    partition.pinned = TakeBool(in);
+    partition.cause = TakeMoveCause(in);
   }
   return topic;
 }
 
-void TakeBrokers(WireReader* in, ImageEditor* editor) {
+void TakeBrokers(WireReader* in, uint32_t version, ImageEditor* editor) {
   NodeId previous;
   for (size_t left = in->TakeCount(kMaxElements, kMinBrokerBytes); left > 0 && in->ok(); --left) {
     Broker broker;
@@ -97,6 +103,7 @@ void TakeBrokers(WireReader* in, ImageEditor* editor) {
     const auto leaving = in->Take<uint8_t>();
     if (leaving > 1) in->Fail();
     broker.leaving = leaving == 1;
+    broker.maintenance = version >= kFirstWithSettings && TakeBool(in);
     if (broker.id <= previous || broker.id > kMaxNodeId) in->Fail();
     previous = broker.id;
     editor->PutBroker(std::move(broker));
@@ -163,6 +170,7 @@ void TakeTombstones(WireReader* in, ImageEditor* editor) {
 
 void PutSettings(WireWriter* out, const MetadataImage& image) {
   out->Put(image.cluster_version());
+  out->Put(static_cast<uint8_t>(image.balancer_paused()));
   out->PutCount(image.broker_configs().size());
   for (const auto& [node, configs] : image.broker_configs()) {
     out->Put(node);
@@ -174,6 +182,7 @@ void TakeSettings(WireReader* in, ImageEditor* editor) {
   const auto version = in->Take<ClusterVersion>();
   if (version < kSelfManagingVersion) in->Fail();
   editor->SetClusterVersion(version);
+  editor->SetBalancerPaused(TakeBool(in));
   for (size_t left = in->TakeCount(editor->image().broker_count() + 1, sizeof(NodeId)); left > 0 && in->ok(); --left) {
     const auto node = in->TakeId<NodeId>();
     ConfigMap configs = TakeConfigs(in);
@@ -206,6 +215,7 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(broker.rack);
     out.Put(broker.rpc_address);
     out.Put(static_cast<uint8_t>(broker.leaving ? 1 : 0));
+    if (format >= kFirstWithSettings) out.Put(static_cast<uint8_t>(broker.maintenance));
   }
   size_t retired = 0;
   image.ForEachRetired([&retired](NodeId, uint32_t) { ++retired; });
@@ -215,7 +225,7 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(generation);
   });
   out.PutCount(image.topic_count());
-  image.ForEachTopic([&out](const TopicPtr& topic) { PutTopic(&out, *topic); });
+  image.ForEachTopic([&](const TopicPtr& topic) { PutTopic(&out, *topic, format); });
   size_t ranges = 0;
   image.ForEachDeletedRange([&ranges](GroupId, GroupId) { ++ranges; });
   out.PutCount(ranges);
@@ -244,7 +254,7 @@ Result<ImagePtr> DecodeImage(ByteView bytes) {
   const auto next_group_id = in.TakeId<GroupId>();
   const auto next_producer_id = in.TakeId<ProducerId>();
   editor.SetMetadataVoters(TakeReplicas(&in));
-  TakeBrokers(&in, &editor);
+  TakeBrokers(&in, version, &editor);
   TakeRetired(&in, &editor);
   TakeTopics(&in, version, &editor);
   TakeTombstones(&in, &editor);

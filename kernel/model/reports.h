@@ -59,6 +59,7 @@ struct MemberReport {
   bool stuck = false;                            // one of its shards does not respond
   std::vector<NodeId> unreachable = {};          // the brokers that it is not connected to
   metadata::ClusterVersion highest_version = 0;  // that it supports; 0 unless it is alive
+  bool maintenance = false;
 };
 
 struct ClusterReport {
@@ -78,6 +79,8 @@ struct ClusterReport {
   std::vector<MemberReport> members;         // ascending id
   metadata::ClusterVersion cluster_version = metadata::kNewestClusterVersion;
   std::string upgrade_blocked;  // why the newest version cannot be finalized now; empty if it can, or has been
+  bool balancer_paused = false;
+  size_t default_replication_factor = 1;
 };
 
 // A follower as the leader of its partition sees it.

@@ -13,6 +13,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/groups/options.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/model/balance.h"
 #include "kernel/model/reports.h"
 #include "kernel/txn/options.h"
 
@@ -58,6 +59,7 @@ struct Settings {
   uint64_t cleaner_memory_bytes = 128 << 20;            // for keys, all shards together
   int32_t offsets_topic_partitions = 50;                // of __consumer_offsets, when it is created
   groups::Options groups;
+  BalancerOptions balancer;
   int32_t transactions_topic_partitions = 50;  // of __transaction_state, when it is created
   txn::Options transactions;
   // The metadata's log is cut off once it has grown by so much and by so many entries.

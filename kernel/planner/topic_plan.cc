@@ -13,13 +13,14 @@ namespace {
 
 using Replicas = std::vector<std::vector<NodeId>>;
 
-// Brokers that are gone get replicas only if there are too few others, and lead none.
-Result<Replicas> Assign(const metadata::MetadataImage& image, const std::set<NodeId>& alive, int32_t count,
+// Brokers that are gone or in maintenance get replicas only if there are too few others, and lead none.
+Result<Replicas> Assign(const metadata::MetadataImage& image, std::set<NodeId> alive, int32_t count,
                         int32_t replication_factor, uint64_t start, int32_t first_partition) {
   std::vector<AssignableBroker> brokers;
   std::vector<AssignableBroker> living;
   for (const metadata::Broker& broker : image.Brokers()) {
     if (broker.leaving) continue;
+    if (broker.maintenance) alive.erase(broker.id);
     brokers.push_back({broker.id, broker.rack});
     if (alive.contains(broker.id)) living.push_back(brokers.back());
   }

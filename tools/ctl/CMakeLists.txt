@@ -6,7 +6,7 @@ find_package(CURL REQUIRED)
 find_package(jsoncpp REQUIRED)
 pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 chronik_executable(chronikctl
-  SOURCES admin_client.cc bytes_text.cc cluster.cc commands.cc group.cc group_client.cc kafka.cc kafka_cluster.cc
+  SOURCES admin_client.cc balance.cc bytes_text.cc cluster.cc commands.cc group.cc group_client.cc kafka.cc kafka_cluster.cc
           kafka_request.cc log.cc log_entry.cc main.cc manual.cc membership.cc messages.cc
           offline_store.cc output.cc placement.cc plugin.cc recover.cc support.cc topic.cc topic_config.cc upgrade.cc
           where.cc

@@ -16,8 +16,8 @@ std::string KafkaAddress(const Json::Value& member) {
 std::string YesNo(const Json::Value& value) { return value.asBool() ? "yes" : "no"; }
 
 std::string Describe(const Json::Value& reason) {
-  const bool of_partition = reason.isMember("topic");
-  return (of_partition ? Text(reason["topic"]) + "-" + Text(reason["partition"]) + ": " : "") + Text(reason["message"]);
+  const std::string partition = reason.isMember("partition") ? "-" + Text(reason["partition"]) : "";
+  return (reason.isMember("topic") ? Text(reason["topic"]) + partition + ": " : "") + Text(reason["message"]);
 }
 
 void PrintReasons(const Json::Value& said) {
@@ -72,6 +72,8 @@ int ClusterStatus(const Globals& globals) {
             << ", voters " << Text(metadata["voters"]) << "\n"
             << "partitions   " << led << " of " << partitions.size() << " have a leader\n"
             << "health       " << (health["healthy"].asBool() ? "healthy" : "unhealthy") << "\n";
+  if (!health["warnings"].empty())
+    std::cout << "warnings     " << health["warnings"].size() << ", which `chronikctl cluster health` lists\n";
   if (!health["healthy"].asBool()) PrintKinds(health);
   return kOk;
 }
@@ -84,6 +86,8 @@ int ClusterHealth(const Globals& globals) {
   } else {
     std::cout << (healthy ? "healthy" : "unhealthy") << "\n";
     PrintReasons(health);
+    for (const Json::Value& warning : health["warnings"])
+      std::cout << "  warning  " << warning["kind"].asString() << "  " << Describe(warning) << "\n";
   }
   return healthy ? kOk : kUnhealthy;
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/config/nearest.h"
+#include "tools/ctl/balance.h"
 #include "tools/ctl/cluster.h"
 #include "tools/ctl/group.h"
 #include "tools/ctl/log.h"
@@ -41,6 +42,7 @@ struct Line {
   std::string plugin;
   GroupOptions group;
   PlacementOptions placement;
+  BalanceOptions balance;
   bool all = false;
   std::string out;
 };
@@ -154,6 +156,47 @@ void AddUpgrade(CLI::App* cluster, const LinePtr& line) {
                [](Line& l) { return UpgradeFinalize(l.globals); });
 }
 
+void AddMaintenance(CLI::App* cluster, const LinePtr& line) {
+  CLI::App* maintenance =
+      Group(cluster, "maintenance", "Takes a node out of service for a while; it keeps its replicas");
+  CLI::App* begin =
+      AdminCommand(maintenance, "begin", "The node gives up its leaderships, and may stay down without being replaced",
+                   line, [](Line& l) { return SetMaintenance(l.globals, l.balance, true); });
+  CLI::App* end = AdminCommand(maintenance, "end", "The node takes leaderships and new replicas again", line,
+                               [](Line& l) { return SetMaintenance(l.globals, l.balance, false); });
+  for (CLI::App* command : {begin, end})
+    command->add_option("node", line->balance.node, "The broker")
+        ->required()
+        ->check(CLI::PositiveNumber)
+        ->type_name("NODE");
+  AddWaiting(begin, &line->balance.waiting, "it leads only partitions of one replica");
+}
+
+void AddBalance(CLI::App* app, const LinePtr& line) {
+  BalanceOptions& b = line->balance;
+  CLI::App* balance = Group(app, "balance", "The balancer, which places leaders and replicas");
+  CLI::App* status = AdminCommand(balance, "status", "Counts by node, moves in progress, and why an imbalance stays",
+                                  line, [](Line& l) { return BalanceStatus(l.globals, l.balance); });
+  AddWaiting(status, &b.waiting, "the balancer has nothing more to do");
+  AdminCommand(balance, "plan", "The moves that would begin now, also while the balancer is paused", line,
+               [](Line& l) { return BalancePlan(l.globals); });
+  AdminCommand(balance, "pause", "Begins no more moves, and returns no leadership; it lasts across restarts", line,
+               [](Line& l) { return BalancePause(l.globals, true); });
+  AdminCommand(balance, "resume", "Ends a pause", line, [](Line& l) { return BalancePause(l.globals, false); });
+  CLI::App* explain =
+      AdminCommand(balance, "explain", "Why a partition is where it is: the rule that excludes each node", line,
+                   [](Line& l) { return BalanceExplain(l.globals, l.balance); });
+  explain->add_option("topic", b.topic, "The topic")->required()->type_name("NAME");
+  explain->add_option("partition", b.partition, "The partition")
+      ->required()
+      ->check(CLI::NonNegativeNumber)
+      ->type_name("N");
+  AdminCommand(balance, "unpin", "Lets the balancer move partitions that an operator has reassigned", line,
+               [](Line& l) { return BalanceUnpin(l.globals, l.balance); })
+      ->add_option("--topic", b.topic, "The topic; else all")
+      ->type_name("NAME");
+}
+
 void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
   CLI::App* metadata =
       AdminCommand(cluster, "recover-metadata",
@@ -254,6 +297,7 @@ void AddCluster(CLI::App* app, const LinePtr& line) {
                [](Line& l) { return SafeToStop(l.globals); });
 
   AddMembership(cluster, line);
+  AddMaintenance(cluster, line);
   AddUpgrade(cluster, line);
 
   CLI::App* partitions = Group(app, "partitions", "Replicas and leaders");
@@ -317,6 +361,15 @@ void AddTopics(CLI::App* app, const LinePtr& line) {
       ->required()
       ->check(CLI::PositiveNumber)
       ->type_name("N");
+  CLI::App* replicate = AdminCommand(topics, "add-replicas", "Raises the replication factor while the topic serves",
+                                     line, [](Line& l) { return TopicAddReplicas(l.globals, l.balance); });
+  replicate->add_option("name", line->balance.topic, "The topic")->required()->type_name("NAME");
+  replicate
+      ->add_option("--replication-factor", line->balance.replication_factor,
+                   "Replicas that each partition is to have; else the cluster's default")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  AddWaiting(replicate, &line->balance.waiting, "the new replicas are in sync");
   Command(topics, "list", "All topics", line, [](Line& l) { return TopicList(l.globals); });
   CLI::App* describe = Command(topics, "describe", "Partitions, leaders, replicas, watermarks and set configurations",
                                line, [](Line& l) { return TopicDescribe(l.globals, l.topic); });
@@ -418,6 +471,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   app->set_version_flag("--version", "chronikctl " CHRONIK_VERSION);
   AddGlobals(app.get(), &line->globals);
   AddCluster(app.get(), line);
+  AddBalance(app.get(), line);
   AddTopics(app.get(), line);
   AddGroups(app.get(), line);
   AddMessages(app.get(), line);

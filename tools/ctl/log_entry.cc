@@ -41,6 +41,10 @@ const char* CommandName(const metadata::Command& command) {
     const char* operator()(const metadata::SkipIds&) const { return "skip_ids"; }
     const char* operator()(const metadata::SetClusterVersion&) const { return "set_cluster_version"; }
     const char* operator()(const metadata::SetBrokerConfigs&) const { return "set_broker_configs"; }
+    const char* operator()(const metadata::MovePartitions&) const { return "move_partitions"; }
+    const char* operator()(const metadata::UnpinTopic&) const { return "unpin_topic"; }
+    const char* operator()(const metadata::SetBrokerMaintenance&) const { return "set_broker_maintenance"; }
+    const char* operator()(const metadata::SetBalancerPaused&) const { return "set_balancer_paused"; }
   };
   return std::visit(Namer(), command);
 }

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/balancer.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "kernel/base/gather.h"
+#include "kernel/base/log.h"
+#include "kernel/controller/lookup.h"
+#include "kernel/model/topic_requests.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kBalanceInterval{1};
+constexpr std::chrono::milliseconds kIntervalWhileMoving{200};
+constexpr std::chrono::seconds kMoveProposalTimeout{5};
+
+void LogMoves(const std::vector<model::MoveReport>& moves) {
+  std::map<metadata::MoveCause, size_t> counts;
+  for (const model::MoveReport& move : moves) ++counts[move.cause];
+  for (const auto& [cause, count] : counts) {
+    const model::MoveReport& first = *std::ranges::find(moves, cause, &model::MoveReport::cause);
+    CHRONIK_LOG(kInfo) << "balancer: moving " << count << " partitions for " << metadata::NameOf(cause) << ", such as "
+                       << first.topic << "-" << first.partition;
+  }
+}
+
+Result<metadata::TopicPtr> TopicNamed(const metadata::MetadataImage& image, const std::string& name) {
+  if (metadata::TopicPtr topic = image.FindTopic(name)) return topic;
+  return Error{ErrorCode::kUnknownTopic, "there is no topic '" + name + "'"};
+}
+
+const char* StateOf(const model::BalanceReport& report) {
+  const auto has = [&report](std::string_view kind) {
+    return std::ranges::any_of(report.obstacles, [kind](const model::Obstacle& one) { return one.kind == kind; });
+  };
+  if (report.moving > 0 || !report.planned.empty()) return "moving";
+  if (has("waiting")) return "waiting";
+  return report.obstacles.size() > (has("tolerated") ? 1 : 0) ? "blocked" : "balanced";
+}
+
+}  // namespace
+
+Balancer::Balancer(Context& context, MetadataClient& metadata, const StatusExchange& statuses, UsageExchange& usages)
+    : context_(context),
+      metadata_(metadata),
+      statuses_(statuses),
+      usages_(usages),
+      options_(context.settings.balancer),
+      watch_(options_),
+      timer_(context.executor) {}
+
+void Balancer::Start() {
+  if (context_.settings.clustered()) Tick();
+}
+
+// The end of a move makes room for the next.
+void Balancer::OnImage(const metadata::Effect* effect) {
+  const bool moved = effect != nullptr && std::holds_alternative<metadata::PartitionsReassigned>(*effect);
+  if (moved && timer_.pending() && metadata_.leads() && !std::exchange(due_soon_, true))
+    timer_.Start(kIntervalWhileMoving, [this] { Tick(); });
+}
+
+// A node that only this one cannot reach is not dead.
+planner::NodeWatch::Sighting Balancer::SightingOf(NodeId node) const {
+  using Sighting = planner::NodeWatch::Sighting;
+  if (statuses_.IsWorking(node)) return Sighting::kWorking;
+  const bool connected = std::ranges::any_of(context_.AliveNodes(), [&](NodeId peer) {
+    const model::NodeStatus* const status = statuses_.StatusOf(peer);
+    return peer == node || (status != nullptr && std::ranges::count(status->connected, node) != 0);
+  });
+  return connected ? Sighting::kRunning : Sighting::kNone;
+}
+
+void Balancer::Tick() {
+  due_soon_ = false;
+  timer_.Start(kBalanceInterval, [this] { Tick(); });
+  std::map<NodeId, planner::NodeWatch::Sighting> brokers;
+  for (const metadata::Broker& broker : context_.state().image->Brokers()) brokers[broker.id] = SightingOf(broker.id);
+  if (watch_.Observe(brokers, context_.executor.Now())) evening_out_ = true;
+  if (metadata_.leads() && !WhyIdle()) {
+    if (!proposing_) Step();
+  } else {
+    evening_out_ = true;
+    planned_for_.reset();
+  }
+  usages_.SetEveningOut(evening_out_);
+}
+
+std::optional<model::Obstacle> Balancer::WhyIdle() const {
+  const metadata::MetadataImage& image = *context_.state().image;
+  if (!context_.settings.clustered()) return model::Obstacle{"off", "this node runs without a cluster"};
+  if (options_.mode != model::BalancerOptions::Mode::kFull)
+    return model::Obstacle{"off", "balancer.mode is not \"full\""};
+  const Status allowed =
+      metadata::RequireVersion(image.cluster_version(), metadata::kSelfManagingVersion, "the balancer");
+  if (!allowed.ok()) return model::Obstacle{"needs_upgrade", allowed.error().message};
+  if (image.balancer_paused()) return model::Obstacle{"paused", "`chronikctl balance resume` continues"};
+  return std::nullopt;
+}
+
+planner::ClusterCondition Balancer::Condition() const {
+  const ClusterState& state = context_.state();
+  planner::ClusterCondition condition;
+  for (const metadata::Broker& broker : state.image->Brokers()) {
+    const auto watched = watch_.states().find(broker.id);
+    const bool dead = watched != watch_.states().end() && watched->second == planner::NodeState::kDead;
+    if (dead) condition.nodes[broker.id] = planner::NodeState::kDead;
+    if (statuses_.IsWorking(broker.id)) condition.nodes[broker.id] = planner::NodeState::kWorking;
+    if (const model::NodeUsage* const usage = usages_.UsageOf(broker.id)) condition.usages[broker.id] = *usage;
+  }
+  condition.state_of = [&state](const metadata::Partition& partition) {
+    const model::LeaderClaim* const claim = state.leaders.winner(partition.group);
+    if (claim == nullptr) return planner::PartitionState::kLeaderless;
+    const bool whole = claim->in_sync.size() >= partition.replicas.size() && !claim->reconfiguring;
+    return whole ? planner::PartitionState::kInSync : planner::PartitionState::kDegraded;
+  };
+  condition.replicas_per_node_max = context_.settings.max_partitions_per_node;
+  condition.settled = watch_.IsSettled(context_.executor.Now());
+  const model::NodeUsage* const of_leader = usages_.UsageOf(metadata_.leader());
+  condition.evening_out = metadata_.leads() || of_leader == nullptr ? evening_out_ : of_leader->evening_out;
+  return condition;
+}
+
+void Balancer::Step() {
+  const planner::ClusterCondition condition = Condition();
+  Inputs inputs{context_.state().version(), condition.nodes, {}, condition.settled};
+  for (const auto& [node, usage] : condition.usages)
+    inputs.disk_percents[node] = usage.used_bytes * 100 / std::max<uint64_t>(usage.disk_bytes, 1);
+  if (std::exchange(planned_for_, inputs) == inputs) return;
+  const metadata::MetadataImage& image = *context_.state().image;
+  const planner::BalancePlan plan = planner::PlanBalance(image, condition, options_);
+  evening_out_ = plan.evening_out;
+  if (plan.moves.empty()) return;
+  LogMoves(plan.moves);
+  proposing_ = true;
+  ProposeAll(planner::CommandsFor(image, plan.moves), kMoveProposalTimeout, [this](const Status&) {
+    proposing_ = false;
+    planned_for_.reset();  // the next plan sees the outcome
+  });
+}
+
+void Balancer::ProposeAll(const std::vector<metadata::Command>& commands, Duration timeout, Callback<Status> done) {
+  auto first_error = [done = std::move(done)](const model::Errors& errors) mutable {
+    for (const std::optional<Error>& error : errors) {
+      if (error) return done(*error);
+    }
+    done({});
+  };
+  GatherAll<std::optional<Error>>(commands.size(), std::move(first_error), [&](size_t i, auto slot) {
+    metadata_.Propose(commands[i], timeout, ToError<metadata::Effect>(std::move(slot)));
+  });
+}
+
+// --- for operators
+
+Result<model::BalanceReport> Balancer::Describe() const {
+  if (!context_.serving()) return ShuttingDown();
+  const ClusterState& state = context_.state();
+  planner::BalancePlan plan = planner::PlanBalance(*state.image, Condition(), options_);
+  model::BalanceReport report{"", 0, 0, std::move(plan.nodes), {}, std::move(plan.moves), std::move(plan.obstacles)};
+  std::map<NodeId, size_t> leaders;
+  state.image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      const metadata::Partition& p = topic->partitions[i];
+      ++leaders[state.leader(p.group).leader];
+      report.pinned += p.pinned ? 1 : 0;
+      if (p.moving() && ++report.moving <= model::BalanceReport::kListedMovesMax)
+        report.in_progress.push_back(
+            {topic->name, PartitionId(static_cast<int32_t>(i)), p.origin, p.replicas, p.cause});
+    }
+  });
+  for (model::NodeBalance& node : report.nodes) node.leaders = leaders[node.id];
+  const std::optional<model::Obstacle> idle = WhyIdle();
+  report.state = idle ? idle->kind : StateOf(report);
+  if (idle) report.obstacles = {*idle};
+  return report;
+}
+
+Result<model::PlacementReport> Balancer::Explain(const std::string& topic, PartitionId partition) const {
+  const auto found = FindPartition(context_, topic, partition);
+  if (!found.ok()) return found.error();
+  model::PlacementReport report = planner::ExplainPlacement(*context_.state().image, Condition(), options_, **found);
+  if (const auto idle = WhyIdle(); idle && report.partition.kind == std::string_view("movable"))
+    report.partition = *idle;
+  return report;
+}
+
+// The catch-up also keeps a node that has not heard of an upgrade from refusing.
+void Balancer::Change(UniqueFunction<Commands()> plan, Duration timeout, Callback<Status> done) {
+  CHRONIK_CHECK_THREAD(context_.executor);
+  if (!context_.serving()) return done(ShuttingDown());
+  auto propose = [this, plan = std::move(plan), timeout, done = std::move(done)](const Status& caught_up) mutable {
+    const Commands commands = caught_up.ok() ? plan() : caught_up.error();
+    commands.ok() ? ProposeAll(*commands, timeout, std::move(done)) : done(commands.error());
+  };
+  metadata_.CatchUp(std::move(propose), timeout);
+}
+
+void Balancer::SetPaused(bool paused, Duration timeout, Callback<Status> done) {
+  Change([paused]() -> Commands { return std::vector<metadata::Command>{metadata::SetBalancerPaused{paused}}; },
+         timeout, std::move(done));
+}
+
+void Balancer::SetMaintenance(NodeId node, bool maintenance, Duration timeout, Callback<Status> done) {
+  const metadata::SetBrokerMaintenance command{node, maintenance};
+  Change([command]() -> Commands { return std::vector<metadata::Command>{command}; }, timeout, std::move(done));
+}
+
+void Balancer::Unpin(const std::string& topic, Duration timeout, Callback<Status> done) {
+  auto plan = [this, topic]() -> Commands {
+    const metadata::MetadataImage& image = *context_.state().image;
+    CHRONIK_RETURN_IF_ERROR(metadata::CheckVersion(metadata::UnpinTopic{}, image.cluster_version()));
+    if (!topic.empty()) CHRONIK_RETURN_IF_ERROR(TopicNamed(image, topic));
+    std::vector<metadata::Command> commands;
+    image.ForEachTopic([&](const metadata::TopicPtr& each) {
+      if ((topic.empty() || each->name == topic) && std::ranges::any_of(each->partitions, &metadata::Partition::pinned))
+        commands.emplace_back(metadata::UnpinTopic{each->id});
+    });
+    return commands;
+  };
+  Change(std::move(plan), timeout, std::move(done));
+}
+
+void Balancer::AddReplicas(const std::string& topic, size_t replicas, Duration timeout, Callback<Status> done) {
+  auto plan = [this, topic, replicas]() -> Commands {
+    const metadata::MetadataImage& image = *context_.state().image;
+    const auto found = TopicNamed(image, topic);
+    if (!found.ok()) return found.error();
+    const size_t wanted = replicas != 0 ? replicas : static_cast<size_t>(context_.settings.default_replication_factor);
+    const auto moves = planner::PlanMoreReplicas(image, Condition(), options_, **found, wanted);
+    if (!moves.ok()) return moves.error();
+    return planner::CommandsFor(image, *moves);
+  };
+  Change(std::move(plan), timeout, std::move(done));
+}
+
+}  // namespace chronik::controller

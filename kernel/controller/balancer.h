@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// On the metadata's leader, begins the reassignments that planner::PlanBalance proposes. Every node watches the
+// brokers, so that it can report on the balance, and take over without starting its clocks anew.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "kernel/base/timer.h"
+#include "kernel/controller/metadata_client.h"
+#include "kernel/controller/status_exchange.h"
+#include "kernel/controller/usage_exchange.h"
+#include "kernel/planner/balance.h"
+#include "kernel/planner/node_watch.h"
+
+namespace chronik::controller {
+
+class Balancer {
+ public:
+  Balancer(Context& context, MetadataClient& metadata, const StatusExchange& statuses, UsageExchange& usages);
+
+  // The node has begun to serve.
+  void Start();
+  void Stop() { timer_.Cancel(); }
+  void OnImage(const metadata::Effect* effect);
+
+  // See broker::Admin for these.
+  Result<model::BalanceReport> Describe() const;
+  Result<model::PlacementReport> Explain(const std::string& topic, PartitionId partition) const;
+  void SetPaused(bool paused, Duration timeout, Callback<Status> done);
+  void SetMaintenance(NodeId node, bool maintenance, Duration timeout, Callback<Status> done);
+  void Unpin(const std::string& topic, Duration timeout, Callback<Status> done);
+  void AddReplicas(const std::string& topic, size_t replicas, Duration timeout, Callback<Status> done);
+
+ private:
+  using Commands = Result<std::vector<metadata::Command>>;
+
+  // What a plan depends on. A plan is not made again while these stay the same.
+  struct Inputs {
+    std::pair<uint64_t, uint64_t> version;  // ClusterState::version()
+    std::map<NodeId, planner::NodeState> nodes;
+    std::map<NodeId, uint64_t> disk_percents;
+    bool settled = false;
+    friend bool operator==(const Inputs&, const Inputs&) = default;
+  };
+
+  void Tick();
+  void Step();
+  planner::NodeWatch::Sighting SightingOf(NodeId node) const;
+  planner::ClusterCondition Condition() const;
+  // Why the balancer begins no moves at all, if so.
+  std::optional<model::Obstacle> WhyIdle() const;
+  void ProposeAll(const std::vector<metadata::Command>& commands, Duration timeout, Callback<Status> done);
+  // Proposes what `plan` returns for the current metadata.
+  void Change(UniqueFunction<Commands()> plan, Duration timeout, Callback<Status> done);
+
+  Context& context_;
+  MetadataClient& metadata_;
+  const StatusExchange& statuses_;
+  UsageExchange& usages_;
+  const model::BalancerOptions& options_;
+  planner::NodeWatch watch_;
+  std::optional<Inputs> planned_for_;
+  bool evening_out_ = true;  // a new leader finishes what its predecessor may have begun
+  bool proposing_ = false;
+  bool due_soon_ = false;
+  Timer timer_;
+};
+
+}  // namespace chronik::controller

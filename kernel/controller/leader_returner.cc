@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/leader_returner.h"
+
+#include <algorithm>
+
+#include "kernel/base/log.h"
+#include "kernel/cluster/rpc.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kReturnInterval{1};
+constexpr std::chrono::seconds kReturnPatience{2};  // for the target to become level
+
+}  // namespace
+
+LeaderReturner::LeaderReturner(Context& context, MetadataClient& metadata, const StatusExchange& statuses)
+    : context_(context),
+      metadata_(metadata),
+      statuses_(statuses),
+      returns_(context.settings.balancer.delay),
+      timer_(context.executor) {
+  cluster::Subscribe<cluster::TransferRequest>(
+      context.calls, cluster::Topic::kKeepLeadership,
+      [this](NodeId, const cluster::TransferRequest& transfer) { Keep(transfer); });
+}
+
+void LeaderReturner::Start() {
+  if (context_.settings.clustered()) Tick();
+}
+
+void LeaderReturner::KeepAtTarget(const cluster::TransferRequest& transfer) {
+  if (transfer.to == context_.self()) return Keep(transfer);
+  context_.calls.Notify(transfer.to, cluster::Topic::kKeepLeadership, cluster::Encode(transfer));
+}
+
+void LeaderReturner::Keep(const cluster::TransferRequest& transfer) {
+  returns_.Keep(transfer.group, context_.executor.Now() + transfer.timeout);
+}
+
+void LeaderReturner::FindMisplaced(bool in_maintenance) {
+  const ClusterState& state = context_.state();
+  if (std::exchange(seen_, state.version()) == state.version()) return;
+  image_ = state.image;
+  misplaced_.clear();
+  const bool returning =
+      context_.settings.balancer.mode != model::BalancerOptions::Mode::kOff && !image_->balancer_paused();
+  if (!returning && !in_maintenance) return;
+  image_->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      if ((in_maintenance || partition.replicas.front() != state.self) &&
+          state.leader(partition.group).leader == state.self)
+        misplaced_.push_back(&partition);
+    }
+  });
+}
+
+bool LeaderReturner::IsFit(GroupId group, NodeId node) const {
+  if (!statuses_.IsWorking(node)) return false;
+  const model::NodeStatus* const status = statuses_.StatusOf(node);
+  return (status == nullptr || !status->faults.contains(group)) &&
+         std::ranges::count(context_.state().in_sync(group), node) != 0;
+}
+
+void LeaderReturner::Tick() {
+  timer_.Start(kReturnInterval, [this] { Tick(); });
+  const metadata::Broker* const self = context_.state().image->FindBroker(context_.self());
+  const bool in_maintenance = self != nullptr && self->maintenance;
+  if (in_maintenance) HandOverMetadata();
+  FindMisplaced(in_maintenance);
+  std::vector<planner::Handover> possible;
+  for (const metadata::Partition* partition : misplaced_) {
+    const auto is_fit = [this, partition](NodeId node) { return IsFit(partition->group, node); };
+    if (const auto handover = planner::ChooseSuccessor(*image_, *partition, context_.self(), is_fit))
+      possible.push_back(*handover);
+  }
+  const auto leads = [this](GroupId group) { return context_.state().leader(group).leader == context_.self(); };
+  const std::vector<planner::Handover> due = returns_.Due(possible, leads, context_.executor.Now());
+  if (due.empty()) return;
+  CHRONIK_LOG(kInfo) << "handing " << due.size() << " partitions "
+                     << (in_maintenance ? "over for maintenance" : "back to their preferred leaders");
+  for (const planner::Handover& handover : due) {
+    context_.shards.Post(handover.group, [to = handover.to](partition::Partition* partition) {
+      if (partition != nullptr) partition->TransferLeadership(to, kReturnPatience);
+    });
+  }
+}
+
+void LeaderReturner::HandOverMetadata() {
+  if (!metadata_.leads()) return;
+  for (const raft::PeerStatus& peer : metadata_.raft()->peers()) {
+    const metadata::Broker* const broker = metadata_.image()->FindBroker(peer.peer.node());
+    if (peer.learner || peer.match < metadata_.raft()->commit_index() || broker == nullptr || broker->maintenance)
+      continue;
+    if (statuses_.IsWorking(broker->id)) return metadata_.group()->TransferLeadership(peer.peer);
+  }
+}
+
+}  // namespace chronik::controller

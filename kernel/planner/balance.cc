@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/planner/balance.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <functional>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "kernel/metadata/topic_name.h"
+#include "kernel/planner/even_counts.h"
+#include "kernel/planner/layout.h"
+
+namespace chronik::planner {
+namespace {
+
+using metadata::MoveCause;
+using Holders = std::vector<Layout::Position>;
+
+constexpr size_t kReordersPerPlan = 64;
+constexpr int64_t kToleratedPercent = 5;
+
+Holders CopyHolders(const Layout& layout, const Layout::Row& row) {
+  return {layout.HoldersOf(row).begin(), layout.HoldersOf(row).end()};
+}
+
+// False if too few nodes can take a replica.
+bool GrowTo(const Layout& layout, const Layout::Row& row, size_t replicas, Holders& holders) {
+  while (holders.size() < replicas) {
+    const auto added = layout.ChooseForRepair(row, holders);
+    if (!added) return false;
+    holders.push_back(*added);
+  }
+  return true;
+}
+
+class BalancePlanner {
+ public:
+  BalancePlanner(const metadata::MetadataImage& image, const ClusterCondition& condition,
+                 const model::BalancerOptions& options)
+      : condition_(condition), options_(options), layout_(image, condition, options) {}
+
+  BalancePlan Plan() && {
+    DescribeNodes();
+    CountMovesInProgress();
+    ReplaceDeadReplicas();
+    GrowInternalTopics();
+    const bool calm = IsCalm();
+    if (calm) SpreadOverRacks();
+    for (const Layout::Position node : layout_.Available()) RelieveDisk(node);
+    plan_.evening_out = condition_.evening_out;
+    if (calm) EvenCounts();
+    return std::move(plan_);
+  }
+
+ private:
+  const Layout::Node& NodeAt(Layout::Position position) const { return layout_.nodes()[position]; }
+
+  void Begin(Layout::Row& row, const Holders& holders, MoveCause cause) {
+    plan_.moves.push_back(layout_.Assign(row, holders, cause));
+    --budget_;
+  }
+
+  void Report(const char* kind, size_t partitions, const std::string& what) {
+    if (partitions > 0) plan_.obstacles.push_back({kind, std::to_string(partitions) + " partitions " + what});
+  }
+
+  void DescribeNodes() {
+    for (const Layout::Node& node : layout_.nodes()) {
+      model::NodeBalance& out = plan_.nodes.emplace_back();
+      out.id = node.id;
+      out.state = NameOf(node.excluded);
+      out.replicas = static_cast<size_t>(node.replicas);
+      out.preferred = static_cast<size_t>(node.preferred);
+      if (node.disk_bytes != 0)
+        out.disk_percent = static_cast<uint32_t>(condition_.usages.at(node.id).used_bytes * 100 / node.disk_bytes);
+    }
+  }
+
+  // A move that waits for a node or a leader must not keep the others waiting.
+  void CountMovesInProgress() {
+    for (const Layout::Row& row : layout_.rows()) {
+      if (!row.partition->moving() || row.state == PartitionState::kLeaderless) continue;
+      const bool waits = std::ranges::any_of(layout_.HoldersOf(row), [&](Layout::Position holder) {
+        const auto state = condition_.nodes.find(NodeAt(holder).id);
+        return (state == condition_.nodes.end() || state->second != NodeState::kWorking) &&
+               std::ranges::count(row.partition->origin, NodeAt(holder).id) == 0;
+      });
+      in_progress_ += waits ? 0 : 1;
+    }
+    budget_ = options_.max_moves - std::min<size_t>(in_progress_, options_.max_moves);
+  }
+
+  // A move in progress is redirected if its target has died.
+  void ReplaceDeadReplicas() {
+    const auto is_dead = [this](Layout::Position node) { return NodeAt(node).excluded == Rule::kDead; };
+    if (std::ranges::count(layout_.nodes(), Rule::kDead, &Layout::Node::excluded) == 0) return;
+    size_t pinned = 0;
+    size_t leaderless = 0;
+    size_t homeless = 0;
+    for (Layout::Row& row : layout_.rows()) {
+      if (row.draining || std::ranges::none_of(layout_.HoldersOf(row), is_dead)) continue;
+      pinned += row.partition->pinned ? 1 : 0;
+      leaderless += row.state == PartitionState::kLeaderless ? 1 : 0;
+      if (row.partition->pinned || row.state == PartitionState::kLeaderless || budget_ == 0) continue;
+      Holders holders = CopyHolders(layout_, row);
+      std::erase_if(holders, is_dead);
+      if (GrowTo(layout_, row, row.partition->replicas.size(), holders)) {
+        Begin(row, holders, MoveCause::kDeadNode);
+      } else {
+        ++homeless;
+      }
+    }
+    Report("dead_node", pinned, "have a replica on a dead node, and were placed by an operator; move or unpin them");
+    Report("dead_node", leaderless, "have a replica on a dead node, and no leader to copy from");
+    Report("dead_node", homeless, "have a replica on a dead node, and no other node can take it; add a node");
+  }
+
+  // Two replicas would be less available than one, so these topics go to three at once.
+  void GrowInternalTopics() {
+    if (layout_.Available().size() < kInternalTopicReplicas) return;
+    for (Layout::Row& row : layout_.rows()) {
+      if (budget_ == 0 || layout_.HoldersOf(row).size() >= kInternalTopicReplicas ||
+          !metadata::IsInternalTopic(layout_.topics()[row.topic]->name) || !row.movable())
+        continue;
+      Holders holders = CopyHolders(layout_, row);
+      if (GrowTo(layout_, row, kInternalTopicReplicas, holders)) Begin(row, holders, MoveCause::kInternalTopic);
+    }
+  }
+
+  // A node that restarts must find its replicas where they were.
+  bool IsCalm() {
+    const auto absent = std::ranges::find(layout_.nodes(), Rule::kAbsent, &Layout::Node::excluded);
+    if (absent != layout_.nodes().end()) {
+      plan_.obstacles.push_back({"waiting", "node " + std::to_string(absent->id.value) +
+                                                " is absent; counts are evened out once it works, is in maintenance, "
+                                                "or is dead (balancer.dead_node_timeout)"});
+      return false;
+    }
+    if (!condition_.settled) plan_.obstacles.push_back({"waiting", "a node has just come or gone (balancer.delay)"});
+    return condition_.settled;
+  }
+
+  void SpreadOverRacks() {
+    for (Layout::Row& row : layout_.rows()) {
+      const auto holders = layout_.HoldersOf(row);
+      const auto crowded = std::find_if(holders.rbegin(), holders.rend(), [&](Layout::Position node) {
+        return NodeAt(node).excluded == Rule::kNone && layout_.SharesRack(holders, node, node);
+      });
+      if (budget_ == 0 || crowded == holders.rend() || !row.steady()) continue;
+      MoveToBest(row, *crowded, MoveCause::kRack,
+                 [&](Layout::Position to) { return !layout_.SharesRack(holders, to, to); });
+    }
+  }
+
+  // The largest replicas go first, so that few moves are needed.
+  void RelieveDisk(Layout::Position position) {
+    const Layout::Node& node = NodeAt(position);
+    if (!node.IsAbove(options_.disk_high_percent)) return;
+    std::vector<Layout::Row*> rows;
+    std::ranges::copy_if(node.rows, std::back_inserter(rows),
+                         [](const Layout::Row* row) { return row->measured && row->movable(); });
+    std::ranges::stable_sort(rows, std::greater{}, &Layout::Row::bytes);
+    for (Layout::Row* row : rows) {
+      if (budget_ == 0 || !node.IsAbove(options_.disk_high_percent)) return;
+      MoveToBest(*row, position, MoveCause::kDisk, [](Layout::Position) { return true; });
+    }
+    if (budget_ == 0 || !node.IsAbove(options_.disk_high_percent)) return;
+    plan_.obstacles.push_back({"disk", "the disk of node " + std::to_string(node.id.value) + " is above " +
+                                           std::to_string(options_.disk_high_percent) +
+                                           " %, and no other node can take one of its replicas"});
+  }
+
+  // To the node with the fewest replicas among those that are `wanted` and allowed, if there is one.
+  template <class Wanted>
+  void MoveToBest(Layout::Row& row, Layout::Position from, MoveCause cause, Wanted wanted) {
+    std::optional<Layout::Position> best;
+    for (size_t i = 0; i < layout_.nodes().size(); ++i) {
+      const auto to = static_cast<Layout::Position>(i);
+      if (!wanted(to) || layout_.WhyNot(row, from, to) != Rule::kNone) continue;
+      if (!best || NodeAt(to).replicas < NodeAt(*best).replicas) best = to;
+    }
+    if (!best) return;
+    Holders holders = CopyHolders(layout_, row);
+    std::ranges::replace(holders, from, *best);
+    Begin(row, holders, cause);
+  }
+
+  // A node is off the mean by 5 % and by two replicas, or has twice the mean.
+  bool IsSkewed() const {
+    const std::vector<Layout::Position> available = layout_.Available();
+    const auto nodes = static_cast<int64_t>(available.size());
+    int64_t total = 0;
+    for (const Layout::Position node : available) total += NodeAt(node).replicas;
+    return std::ranges::any_of(available, [&](Layout::Position node) {
+      const int64_t scaled = NodeAt(node).replicas * nodes;
+      return std::abs(scaled - total) >= std::max(2 * nodes, total * kToleratedPercent / 100) || scaled >= 2 * total;
+    });
+  }
+
+  void EvenCounts() {
+    const bool wanted = condition_.evening_out || IsSkewed();
+    if (wanted) std::ranges::move(EvenReplicaCounts(layout_, budget_), std::back_inserter(plan_.moves));
+    const bool busy = !plan_.moves.empty() || in_progress_ > 0;
+    const int64_t spread = Spread(layout_, &Layout::Node::replicas);
+    plan_.evening_out = wanted && (busy || spread > 1);
+    if (!plan_.moves.empty() || (budget_ == 0 && wanted && spread > 1)) return;
+    if (!busy && spread > 1) {
+      plan_.obstacles.push_back(wanted ? Uneven("replica", spread, "racks, disks, partition limits, ")
+                                       : model::Obstacle{"tolerated", "replica counts differ by " +
+                                                                          std::to_string(spread) +
+                                                                          ", which is too little to copy data for"});
+    }
+    plan_.moves = EvenLeaderCounts(layout_, kReordersPerPlan);
+    const int64_t leaders = Spread(layout_, &Layout::Node::preferred);
+    if (!busy && plan_.moves.empty() && leaders > 1)
+      plan_.obstacles.push_back(Uneven("leader", leaders, "partitions of one replica, "));
+  }
+
+  static model::Obstacle Uneven(const std::string& what, int64_t spread, const std::string& causes) {
+    return {"uneven", what + " counts differ by " + std::to_string(spread) + "; " + causes +
+                          "pins or replicas out of sync prevent a move, and `balance explain` tells which"};
+  }
+
+  const ClusterCondition& condition_;
+  const model::BalancerOptions& options_;
+  Layout layout_;
+  BalancePlan plan_;
+  size_t in_progress_ = 0;
+  size_t budget_ = 0;  // moves that may still begin
+};
+
+}  // namespace
+
+BalancePlan PlanBalance(const metadata::MetadataImage& image, const ClusterCondition& condition,
+                        const model::BalancerOptions& options) {
+  return BalancePlanner(image, condition, options).Plan();
+}
+
+Result<std::vector<model::MoveReport>> PlanMoreReplicas(const metadata::MetadataImage& image,
+                                                        const ClusterCondition& condition,
+                                                        const model::BalancerOptions& options,
+                                                        const metadata::Topic& topic, size_t replicas) {
+  if (std::ranges::all_of(topic.partitions, [&](const auto& p) { return p.replicas.size() > replicas; })) {
+    return Error{ErrorCode::kInvalidReplicationFactor, "topic '" + topic.name + "' has more than " +
+                                                           std::to_string(replicas) +
+                                                           " replicas; `partitions move` can take some away"};
+  }
+  Layout layout(image, condition, options);
+  std::vector<model::MoveReport> moves;
+  for (Layout::Row& row : layout.rows()) {
+    if (layout.topics()[row.topic] != &topic || row.partition->replicas.size() >= replicas) continue;
+    const std::string name = "partition " + topic.name + "-" + std::to_string(layout.NumberOf(row).value);
+    if (row.state == PartitionState::kLeaderless) return Error{ErrorCode::kLeaderNotAvailable, name + " has no leader"};
+    Holders holders = CopyHolders(layout, row);
+    if (!GrowTo(layout, row, replicas, holders)) {
+      return Error{ErrorCode::kInvalidReplicationFactor, "only " + std::to_string(holders.size()) + " nodes can hold " +
+                                                             name + " now, not " + std::to_string(replicas)};
+    }
+    moves.push_back(layout.Assign(row, holders, MoveCause::kAddReplicas));
+  }
+  return moves;
+}
+
+std::vector<metadata::Command> CommandsFor(const metadata::MetadataImage& image,
+                                           const std::vector<model::MoveReport>& moves) {
+  std::map<std::string, metadata::MovePartitions> by_topic;
+  for (const model::MoveReport& move : moves) {
+    const metadata::TopicPtr topic = image.FindTopic(move.topic);
+    by_topic[move.topic].id = topic->id;
+    by_topic[move.topic].moves.push_back(
+        {{move.partition, move.to}, topic->partitions[static_cast<size_t>(move.partition.value)].moves, move.cause});
+  }
+  std::vector<metadata::Command> commands;
+  for (auto& [name, planned] : by_topic) {
+    if (image.cluster_version() >= metadata::kSelfManagingVersion) {
+      commands.emplace_back(std::move(planned));
+      continue;
+    }
+    metadata::ReassignPartitions plain{planned.id, {}};
+    for (const metadata::PlannedMove& move : planned.moves) plain.partitions.push_back(move.to);
+    commands.emplace_back(std::move(plain));
+  }
+  return commands;
+}
+
+}  // namespace chronik::planner

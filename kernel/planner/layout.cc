@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/planner/layout.h"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <utility>
+
+namespace chronik::planner {
+namespace {
+
+// An optional move leaves its target this far below the high mark, so that no move causes the next.
+constexpr uint32_t kDiskMarginPercent = 5;
+// A missing replica matters more than a full disk, up to here.
+constexpr uint32_t kRepairDiskPercent = 97;
+
+Rule ExclusionOf(const metadata::Broker& broker, const ClusterCondition& condition) {
+  if (broker.leaving) return Rule::kLeaving;
+  if (broker.maintenance) return Rule::kMaintenance;
+  const auto state = condition.nodes.find(broker.id);
+  if (state == condition.nodes.end() || state->second == NodeState::kAbsent) return Rule::kAbsent;
+  return state->second == NodeState::kDead ? Rule::kDead : Rule::kNone;
+}
+
+}  // namespace
+
+const char* NameOf(Rule rule) {
+  switch (rule) {
+    case Rule::kNone: return "working";
+    case Rule::kHolds: return "holds";
+    case Rule::kLeaving: return "leaving";
+    case Rule::kMaintenance: return "maintenance";
+    case Rule::kDead: return "dead";
+    case Rule::kAbsent: return "absent";
+    case Rule::kPartitionLimit: return "partition_limit";
+    case Rule::kDisk: return "disk";
+    case Rule::kRack: return "rack";
+  }
+  return "unknown";
+}
+
+Layout::Layout(const metadata::MetadataImage& image, const ClusterCondition& condition,
+               const model::BalancerOptions& options)
+    : condition_(condition), options_(options) {
+  AddNodes(image);
+  std::map<GroupId, uint64_t> sizes;
+  for (const auto& [node, usage] : condition.usages) {
+    for (const auto& [group, bytes] : usage.largest) sizes[group] = std::max(sizes[group], bytes);
+  }
+  rows_.reserve(image.partition_count());  // the nodes point into it
+  image.ForEachTopic([&](const metadata::TopicPtr& topic) {
+    topics_.push_back(topic.get());
+    for (const metadata::Partition& partition : topic->partitions) AddRow(partition, sizes);
+  });
+  DiscountMovedAway(image);
+}
+
+void Layout::AddNodes(const metadata::MetadataImage& image) {
+  std::map<std::string, uint32_t> racks;
+  for (const metadata::Broker& broker : image.Brokers()) {
+    const auto own_rack = static_cast<uint32_t>(nodes_.size());
+    Node& node = nodes_.emplace_back();
+    node.id = broker.id;
+    node.rack = broker.rack.empty() ? own_rack : racks.try_emplace(broker.rack, own_rack).first->second;
+    node.excluded = ExclusionOf(broker, condition_);
+    const auto usage = condition_.usages.find(broker.id);
+    if (usage == condition_.usages.end()) continue;
+    node.disk_bytes = usage->second.disk_bytes;
+    node.used_bytes = usage->second.used_bytes;
+    const auto& largest = usage->second.largest;
+    if (largest.size() >= model::NodeUsage::kLargestMax)
+      node.unlisted_bytes = std::ranges::min_element(largest, {}, [](const auto& size) { return size.second; })->second;
+  }
+}
+
+void Layout::AddRow(const metadata::Partition& partition, const std::map<GroupId, uint64_t>& sizes) {
+  Row& row = rows_.emplace_back();
+  row.partition = &partition;
+  row.topic = static_cast<uint32_t>(topics_.size() - 1);
+  row.first_holder = static_cast<uint32_t>(holders_.size());
+  row.state = condition_.state_of(partition);
+  for (const NodeId id : partition.replicas) {
+    holders_.push_back(PositionOf(id));
+    Node& node = nodes_[holders_.back()];
+    ++node.replicas;
+    node.rows.push_back(&row);
+    row.draining = row.draining || node.excluded == Rule::kLeaving;
+    row.bytes = std::max(row.bytes, node.unlisted_bytes);
+  }
+  ++nodes_[holders_[row.first_holder]].preferred;
+  const auto size = sizes.find(partition.group);
+  row.measured = size != sizes.end();
+  if (row.measured) row.bytes = size->second;
+  if (!partition.moving()) return;
+  for (const Position holder : HoldersOf(row)) {
+    if (std::ranges::count(partition.origin, nodes_[holder].id) == 0) nodes_[holder].used_bytes += row.bytes;
+  }
+}
+
+// A node's measurement may still include replicas that are moving away, or have gone since.
+void Layout::DiscountMovedAway(const metadata::MetadataImage& image) {
+  for (Node& node : nodes_) {
+    const auto usage = condition_.usages.find(node.id);
+    if (usage == condition_.usages.end()) continue;
+    for (const auto& [group, bytes] : usage->second.largest) {
+      const auto place = image.FindGroup(group);
+      const metadata::TopicPtr topic = place ? image.FindTopic(place->topic) : nullptr;
+      if (!place || std::ranges::count(topic->partitions[place->partition.value].replicas, node.id) == 0)
+        node.used_bytes -= std::min(bytes, node.used_bytes);
+    }
+  }
+}
+
+Layout::Position Layout::PositionOf(NodeId node) const {
+  const auto found = std::ranges::lower_bound(nodes_, node, {}, &Node::id);
+  CHRONIK_CHECK(found != nodes_.end() && found->id == node)
+      << "a replica is on node " << node << ", which is no broker";
+  return static_cast<Position>(found - nodes_.begin());
+}
+
+PartitionId Layout::NumberOf(const Row& row) const {
+  return PartitionId(static_cast<int32_t>(row.partition - topics_[row.topic]->partitions.data()));
+}
+
+std::vector<Layout::Position> Layout::Available() const {
+  std::vector<Position> available;
+  for (size_t i = 0; i < nodes_.size(); ++i) {
+    if (nodes_[i].excluded == Rule::kNone) available.push_back(static_cast<Position>(i));
+  }
+  return available;
+}
+
+bool Layout::SharesRack(std::span<const Position> holders, Position node, Position except) const {
+  return std::ranges::any_of(
+      holders, [&](Position holder) { return holder != except && nodes_[holder].rack == nodes_[node].rack; });
+}
+
+Rule Layout::WhyNotAccept(const Row& row, std::span<const Position> holders, Position to, uint32_t disk_percent) const {
+  const Node& node = nodes_[to];
+  if (std::ranges::find(holders, to) != holders.end()) return Rule::kHolds;
+  if (node.excluded != Rule::kNone) return node.excluded;
+  if (std::cmp_greater_equal(node.replicas, condition_.replicas_per_node_max)) return Rule::kPartitionLimit;
+  return node.IsAbove(disk_percent, row.bytes) ? Rule::kDisk : Rule::kNone;
+}
+
+Rule Layout::WhyNot(const Row& row, Position from, Position to) const {
+  const std::span<const Position> holders = HoldersOf(row);
+  const Rule rule = WhyNotAccept(row, holders, to, options_.disk_high_percent - kDiskMarginPercent);
+  if (rule != Rule::kNone) return rule;
+  return SharesRack(holders, to, from) && !SharesRack(holders, from, from) ? Rule::kRack : Rule::kNone;
+}
+
+std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::span<const Position> kept) const {
+  const auto cost = [&](Position node) {
+    return std::tuple(SharesRack(kept, node, node), nodes_[node].IsAbove(options_.disk_high_percent, row.bytes),
+                      nodes_[node].replicas);
+  };
+  std::optional<Position> best;
+  for (size_t i = 0; i < nodes_.size(); ++i) {
+    const auto node = static_cast<Position>(i);
+    if (WhyNotAccept(row, kept, node, kRepairDiskPercent) == Rule::kNone && (!best || cost(node) < cost(*best)))
+      best = node;
+  }
+  return best;
+}
+
+model::MoveReport Layout::Assign(Row& row, std::span<const Position> holders, metadata::MoveCause cause) {
+  row.planned = true;
+  model::MoveReport move{topics_[row.topic]->name, NumberOf(row), row.partition->replicas, {}, cause};
+  for (const Position holder : holders) {
+    move.to.push_back(nodes_[holder].id);
+    ++nodes_[holder].replicas;
+    nodes_[holder].used_bytes += row.bytes;
+  }
+  for (const Position holder : HoldersOf(row)) {
+    --nodes_[holder].replicas;
+    nodes_[holder].used_bytes -= std::min(row.bytes, nodes_[holder].used_bytes);
+  }
+  ++nodes_[holders.front()].preferred;
+  --nodes_[HoldersOf(row).front()].preferred;
+  return move;
+}
+
+}  // namespace chronik::planner

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+// A working copy of where all replicas are, with the rules for where one may go. Moves in progress count as done.
+//
+// It is flat, and nodes are positions in it, so that a pass over 100,000 partitions takes about a millisecond.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "kernel/model/balance.h"
+#include "kernel/planner/cluster_condition.h"
+
+namespace chronik::planner {
+
+// What keeps a replica away from a node.
+enum class Rule : uint8_t { kNone, kHolds, kLeaving, kMaintenance, kDead, kAbsent, kPartitionLimit, kDisk, kRack };
+
+const char* NameOf(Rule rule);
+
+class Layout {
+ public:
+  using Position = uint16_t;
+
+  struct Row {
+    const metadata::Partition* partition = nullptr;
+    uint64_t bytes = 0;  // an upper bound unless `measured`
+    uint32_t topic = 0;  // position in topics()
+    uint32_t first_holder = 0;
+    PartitionState state = PartitionState::kLeaderless;
+    bool measured = false;
+    bool draining = false;  // a replica is on a leaving broker, and so up to PlanDrain
+    bool planned = false;   // Assign was called; a plan moves a partition once
+
+    // Whether the balancer may begin a move of it.
+    bool movable() const {
+      return !planned && !draining && state != PartitionState::kLeaderless && !partition->pinned &&
+             !partition->moving();
+    }
+    bool steady() const { return movable() && state == PartitionState::kInSync; }
+  };
+
+  struct Node {
+    NodeId id;
+    uint32_t rack = 0;            // a node without a rack has one of its own
+    Rule excluded = Rule::kNone;  // from getting anything
+    int64_t replicas = 0;
+    int64_t preferred = 0;
+    uint64_t disk_bytes = 0;  // 0: not known
+    uint64_t used_bytes = 0;
+    uint64_t unlisted_bytes = 0;  // the most that a replica can have which is not among its largest
+    std::vector<Row*> rows;       // before any Assign, ascending by topic
+
+    bool IsAbove(uint32_t percent, uint64_t more = 0) const {
+      return disk_bytes != 0 && (used_bytes + more) * 100 > disk_bytes * percent;
+    }
+  };
+
+  // The arguments outlive the layout.
+  Layout(const metadata::MetadataImage& image, const ClusterCondition& condition,
+         const model::BalancerOptions& options);
+  Layout(const Layout&) = delete;
+  Layout& operator=(const Layout&) = delete;
+
+  const std::vector<const metadata::Topic*>& topics() const { return topics_; }
+  const std::vector<Node>& nodes() const { return nodes_; }
+  std::vector<Row>& rows() { return rows_; }
+  // Before any Assign. The first is the preferred leader.
+  std::span<const Position> HoldersOf(const Row& row) const {
+    return {holders_.data() + row.first_holder, row.partition->replicas.size()};
+  }
+  PartitionId NumberOf(const Row& row) const;
+  // The nodes that are not excluded.
+  std::vector<Position> Available() const;
+
+  // For an optional move of the replica on `from`. It must neither fill a disk nor cost the partition a rack.
+  Rule WhyNot(const Row& row, Position from, Position to) const;
+  // For a replica that is missing: the node with the fewest replicas, in a new rack if there is one. `kept` has the
+  // other replicas.
+  std::optional<Position> ChooseForRepair(const Row& row, std::span<const Position> kept) const;
+  bool SharesRack(std::span<const Position> holders, Position node, Position except) const;
+
+  // Updates the nodes' counts and disks.
+  model::MoveReport Assign(Row& row, std::span<const Position> holders, metadata::MoveCause cause);
+
+ private:
+  void AddNodes(const metadata::MetadataImage& image);
+  void AddRow(const metadata::Partition& partition, const std::map<GroupId, uint64_t>& sizes);
+  void DiscountMovedAway(const metadata::MetadataImage& image);
+  Position PositionOf(NodeId node) const;
+  Rule WhyNotAccept(const Row& row, std::span<const Position> holders, Position to, uint32_t disk_percent) const;
+
+  const ClusterCondition& condition_;
+  const model::BalancerOptions& options_;
+  std::vector<const metadata::Topic*> topics_;
+  std::vector<Node> nodes_;  // ascending id
+  std::vector<Row> rows_;
+  std::vector<Position> holders_;
+};
+
+}  // namespace chronik::planner

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/balance.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+void PrintState(const Json::Value& balance) {
+  std::cout << Text(balance["state"]) << "; " << Text(balance["moving"]) << " partitions are moving, "
+            << Text(balance["pinned"]) << " are pinned\n";
+  for (const Json::Value& obstacle : balance["obstacles"])
+    std::cout << "  " << Text(obstacle["kind"]) << "  " << Text(obstacle["message"]) << "\n";
+}
+
+void PrintMoves(const Json::Value& moves) {
+  if (moves.empty()) return;
+  Table table({"TOPIC", "PARTITION", "FROM", "TO", "CAUSE"});
+  for (const Json::Value& move : moves)
+    table.Add(
+        {Text(move["topic"]), Text(move["partition"]), Text(move["from"]), Text(move["to"]), Text(move["cause"])});
+  std::cout << "\n";
+  table.Print();
+}
+
+// Polls `count` until it is 0, and tells of each change on standard error.
+template <class Count>
+void AwaitNone(const Waiting& waiting, const std::string& what, Count count) {
+  size_t left = 0;
+  const bool done = WaitUntil(waiting, [&] {
+    const size_t now = count();
+    if (now != 0 && now != left) std::cerr << what << ": " << now << "\n";
+    left = now;
+    return left == 0;
+  });
+  if (!done) throw Failure(kNotInTime, what + ": " + std::to_string(left));
+}
+
+// The partitions that the node leads although another replica could.
+size_t LeadershipsToHandOver(const Globals& globals, uint64_t node) {
+  const Json::Value partitions = GetAdmin(globals, "/v1/partitions")["partitions"];
+  return static_cast<size_t>(std::count_if(partitions.begin(), partitions.end(), [node](const Json::Value& p) {
+    return p["leader"].asUInt64() == node && p["replicas"].size() > 1;
+  }));
+}
+
+}  // namespace
+
+int BalanceStatus(const Globals& globals, const BalanceOptions& options) {
+  Json::Value balance;
+  const auto rests = [&] {
+    balance = GetAdmin(globals, "/v1/balance");
+    return balance["state"] != "moving" && balance["state"] != "waiting";
+  };
+  const bool late = !rests() && options.waiting.wait && !WaitUntil(options.waiting, rests);
+  if (globals.json()) {
+    PrintJson(balance);
+  } else {
+    PrintState(balance);
+    Table table({"NODE", "STATE", "REPLICAS", "PREFERRED", "LEADERS", "DISK%"});
+    for (const Json::Value& node : balance["nodes"]) {
+      table.Add({Text(node["id"]), Text(node["state"]), Text(node["replicas"]), Text(node["preferred"]),
+                 Text(node["leaders"]), Text(node["disk_percent"])});
+    }
+    std::cout << "\n";
+    table.Print();
+    PrintMoves(balance["in_progress"]);
+  }
+  return late ? kNotInTime : kOk;
+}
+
+int BalancePlan(const Globals& globals) {
+  const Json::Value balance = GetAdmin(globals, "/v1/balance");
+  if (globals.json()) return PrintOutcome(globals, balance, "");
+  PrintState(balance);
+  if (balance["planned"].empty()) std::cout << "no move would begin now\n";
+  PrintMoves(balance["planned"]);
+  return kOk;
+}
+
+int BalanceExplain(const Globals& globals, const BalanceOptions& options) {
+  const std::string partition = std::to_string(options.partition);
+  const Json::Value placement =
+      GetAdmin(globals, "/v1/partitions/" + Escape(options.topic) + "/" + partition + "/placement");
+  if (globals.json()) return PrintOutcome(globals, placement, "");
+  std::cout << "replicas    " << Text(placement["replicas"]) << "\n"
+            << "last move   " << Text(placement["last_move"]) << "\n"
+            << "state       " << Text(placement["kind"]) << ": " << Text(placement["message"]) << "\n\n";
+  Table table({"NODE", "RULE", "WHY"});
+  for (const Json::Value& node : placement["nodes"])
+    table.Add({Text(node["id"]), Text(node["kind"]), Text(node["message"])});
+  table.Print();
+  return kOk;
+}
+
+int BalancePause(const Globals& globals, bool paused) {
+  return PrintOutcome(globals, PostAdmin(globals, paused ? "/v1/balance/pause" : "/v1/balance/resume"),
+                      paused ? "the balancer is paused; moves in progress continue" : "the balancer is resumed");
+}
+
+int BalanceUnpin(const Globals& globals, const BalanceOptions& options) {
+  const std::string query = options.topic.empty() ? "" : "?topic=" + Escape(options.topic);
+  return PrintOutcome(globals, PostAdmin(globals, "/v1/balance/unpin" + query),
+                      "the balancer may move these partitions");
+}
+
+int SetMaintenance(const Globals& globals, const BalanceOptions& options, bool maintenance) {
+  const std::string node = std::to_string(options.node);
+  const Json::Value answer =
+      PostAdmin(globals, "/v1/brokers/" + node + "/maintenance/" + (maintenance ? "begin" : "end"));
+  if (options.waiting.wait) {
+    AwaitNone(options.waiting, "partitions that node " + node + " still leads",
+              [&] { return LeadershipsToHandOver(globals, options.node); });
+  }
+  return PrintOutcome(globals, answer, "node " + node + (maintenance ? " is in maintenance" : " is in service"));
+}
+
+int TopicAddReplicas(const Globals& globals, const BalanceOptions& options) {
+  const std::string factor = std::to_string(options.replication_factor);
+  const Json::Value answer =
+      PostAdmin(globals, "/v1/topics/" + Escape(options.topic) + "/add-replicas",
+                options.replication_factor == 0 ? "" : R"({"replication_factor":)" + factor + "}");
+  if (!options.waiting.wait) return PrintOutcome(globals, answer, "the replicas are being added");
+  AwaitNone(options.waiting, "partitions that are being copied", [&] {
+    const Json::Value partitions = GetAdmin(globals, "/v1/partitions?topic=" + Escape(options.topic))["partitions"];
+    return static_cast<size_t>(std::count_if(partitions.begin(), partitions.end(),
+                                             [](const Json::Value& p) { return p.isMember("previous"); }));
+  });
+  return PrintOutcome(globals, answer, "the replicas are added");
+}
+
+}  // namespace chronik::ctl
