@@ -212,6 +212,18 @@ std::unique_ptr<FileSystem> FaultyDisk::Mount() {
   return std::make_unique<FaultyMount>(shared_from_this(), epoch_);
 }
 
+std::shared_ptr<FaultyDisk> FaultyDisk::Copy() const {
+  const std::scoped_lock lock(mutex_);
+  auto copy = std::make_shared<FaultyDisk>(static_cast<uint32_t>(operations_));
+  for (const auto& [name, inode] : names_) {
+    const InodePtr& file = copy->names_[name] = std::make_shared<Inode>();
+    file->cache = file->platter = inode->cache;
+    file->directory = inode->directory;
+  }
+  copy->platter_names_ = copy->names_;
+  return copy;
+}
+
 int FaultyDisk::Begin(uint64_t epoch, bool* torn) {
   if (dead_ || epoch != epoch_) return EIO;
   ++operations_;

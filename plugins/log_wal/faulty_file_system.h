@@ -25,6 +25,9 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   // A view for one store; it fails with EIO once the machine has crashed, also after the reboot.
   std::unique_ptr<FileSystem> Mount();
 
+  // Another disk with what a process would read now, all of it synced.
+  std::shared_ptr<FaultyDisk> Copy() const;
+
   // The power goes at the n-th changing operation from now, in its middle. 0: never.
   void CrashAfter(uint64_t operations);
   void Crash();

@@ -173,10 +173,14 @@ void SimDisk::Disconnect() {
 void SimDisk::Wipe() {
   ++counts_.wipes;
   scheduler_.Note("disk.wipe", {number_});
+  Replace(NewDisk(scheduler_));
+}
+
+void SimDisk::Replace(std::shared_ptr<FaultyDisk> disk) {
   disk_->Crash();
   EndMount();
   crashed_ = false;
-  disk_ = NewDisk(scheduler_);
+  disk_ = std::move(disk);
 }
 
 void SimDisk::Stall(Duration duration) {

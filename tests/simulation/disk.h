@@ -73,6 +73,8 @@ class SimDisk {
   // An empty disk takes the place of this one.
   void Wipe();
 
+  // Another disk takes the place of this one.
+  void Replace(std::shared_ptr<chronik_log_wal::FaultyDisk> disk);
   // Every operation waits until then.
   void Stall(Duration duration);
   void FailNextSync();

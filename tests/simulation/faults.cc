@@ -15,7 +15,8 @@ constexpr std::string_view kNames[kFaults] = {
     "one-way",           "isolation",         "clog",         "slow-link",  "loss",
     "repetition",        "wall-clock-jump",   "clock-rate",   "sync-error", "write-error",
     "read-error",        "disk-stall",        "disk-slow",    "disk-full",  "bit-flip",
-    "misdirected-write", "disk-loss",         "transfer",     "membership", "truncation"};
+    "misdirected-write", "disk-loss",         "transfer",     "membership", "truncation",
+    "upgrade",           "old-copy"};
 
 }  // namespace
 
@@ -35,7 +36,7 @@ void Faults::Start(Duration period) {
 void Faults::Next() {
   s_.After(s_.random().Between(Duration(0), 2 * period_), [this] {
     if (!active_) return;
-    const auto fault = static_cast<Fault>(s_.random().Below(kFaults));
+    const auto fault = static_cast<Fault>(s_.random().Below(kReplicaFaults));
     if ((enabled_ >> static_cast<size_t>(fault) & 1) != 0 && Inject(fault)) {
       ++counts_[static_cast<size_t>(fault)];
       s_.Note("fault", {static_cast<uint64_t>(fault)});

@@ -37,9 +37,13 @@ enum class Fault : uint8_t {
   kTransfer,    // of leadership, asked for by the operator
   kMembership,  // the operator wants other voters and learners for a while
   kTruncation,  // of the logs' beginnings, so that snapshots are needed
+  // Only whole brokers have these.
+  kUpgrade,  // nodes go up and back between cluster versions, and the operator tries to finalize
+  kOldCopy,  // a disk is copied, and later put back
   kCount,
 };
 inline constexpr size_t kFaults = static_cast<size_t>(Fault::kCount);
+inline constexpr size_t kReplicaFaults = static_cast<size_t>(Fault::kUpgrade);
 std::string_view NameOf(Fault fault);
 // kCount: there is none of that name.
 Fault FaultOf(std::string_view name);

@@ -35,6 +35,9 @@ constexpr Scenario kScenarios[] = {
     {"brokers-replace-disks", 3, 3, "disk-loss disk-slow", true},
     {"brokers-lose-notices", 4, 8, "loss repetition transfer", true},
     {"brokers-lose-leaders", 5, 1, "transfer", true},
+    {"brokers-crash", 3, 4, "power-loss disk-slow disk-stall", true, Origin::kEmptyNodes},
+    {"brokers-old-copies", 3, 2, "old-copy", true, Origin::kEmptyNodes},
+    {"brokers-old-copies-strict", 3, 2, "old-copy", true, Origin::kEmptyNodes, true},
 };
 
 constexpr Mutant kMutants[] = {
@@ -79,6 +82,9 @@ constexpr Mutant kMutants[] = {
     {"lost_disk_stays_in_sync", "KIP-903", "brokers-replace-disks", 20, 1},
     {"lost_leadership_is_not_announced", "stale Metadata", "brokers-lose-leaders", 40, 1},
     {"lost_claims_are_not_repeated", "stale Metadata", "brokers-lose-notices", 60, 1},
+    {"old_copy_is_admitted", "etcd#13509", "brokers-old-copies", 20, 1},
+    {"stamp_is_told_before_its_disk", "an honest node is accused", "brokers-crash", 40, 1},
+    {"floor_is_ignored", "a vote without the acknowledged records", "brokers-old-copies-strict", 60, 1},
 };
 
 }  // namespace
@@ -95,6 +101,7 @@ RunOptions OptionsOf(std::string_view name) {
   RunOptions options;
   options.brokers = scenario->brokers;
   options.origin = scenario->origin;
+  options.strict_restart = scenario->strict_restart;
   options.nodes = scenario->nodes;
   options.faults = 0;
   std::istringstream in{std::string(scenario->faults)};
@@ -103,7 +110,8 @@ RunOptions OptionsOf(std::string_view name) {
     options.faults |= uint64_t{1} << static_cast<size_t>(FaultOf(fault));
   }
   // The period is that of all kinds together.
-  const double of_all = scenario->per_second * kFaults / static_cast<double>(std::bitset<64>(options.faults).count());
+  const auto kinds = static_cast<double>(scenario->brokers ? kFaults : kReplicaFaults);
+  const double of_all = scenario->per_second * kinds / static_cast<double>(std::bitset<64>(options.faults).count());
   options.fault_period = Duration(static_cast<int64_t>(1e9 / of_all));
   return options;
 }

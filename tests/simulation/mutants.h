@@ -32,6 +32,7 @@ struct Scenario {
   std::string_view faults;
   bool brokers = false;  // whole ones
   Origin origin = Origin::kBySeed;
+  bool strict_restart = false;
 };
 std::span<const Scenario> Scenarios();
 RunOptions OptionsOf(std::string_view scenario);

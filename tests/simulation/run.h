@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,8 @@ struct RunOptions {
   Duration fault_period = std::chrono::milliseconds(250);
   uint64_t faults = ~uint64_t{0};  // bits of Fault
   Origin origin = Origin::kBySeed;
-  size_t trace_lines = 0;  // kept for a report
+  std::optional<bool> strict_restart;  // of whole brokers; empty: by the seed
+  size_t trace_lines = 0;              // kept for a report
 };
 
 struct RunResult {

@@ -66,7 +66,7 @@ TEST_F(SimulationTest, EveryKindOfFaultHappens) {
   options.fault_period = milliseconds(60);
   const CampaignResult result = RunCampaign(options, 1, 60, 2, seconds(600));
   EXPECT_EQ(result.violation, "") << "seed " << result.failed_seed;
-  for (size_t i = 0; i < kFaults; ++i) EXPECT_GT(result.faults[i], 0u) << NameOf(static_cast<Fault>(i));
+  for (size_t i = 0; i < kReplicaFaults; ++i) EXPECT_GT(result.faults[i], 0u) << NameOf(static_cast<Fault>(i));
 }
 
 // A cluster without faults, and when its leader is killed, how long it has none.

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "kernel/base/invariant.h"
+#include "kernel/metadata/snapshot.h"
+#include "tests/simulation/brokers/identity.h"
 
 namespace chronik::sim::brokers {
 namespace {
@@ -57,6 +59,7 @@ void Cluster::Kill(size_t slot, Loss loss, Duration down) {
   loss == Loss::kPower ? s.disk->Crash() : s.disk->Disconnect();
   // A machine without power closes no connection.
   s.node->Kill(loss == Loss::kPower ? hint_percent_ / 4 : hint_percent_);
+  s.last_life = life(slot);
   dying_.push_back(std::move(s.node));
   if (down != kUntilStarted) StartLater(slot, down);
 }
@@ -94,6 +97,14 @@ void Cluster::Wipe(size_t slot) {
   ++wipes_;
   Kill(slot, Loss::kPower, milliseconds(500));
   slots_[slot].disk->Wipe();
+  slots_[slot].last_life = {};
+}
+
+void Cluster::Restore(size_t slot, std::shared_ptr<chronik_log_wal::FaultyDisk> copy) {
+  scheduler_.Note("restore", {slot});
+  Kill(slot, Loss::kPower, milliseconds(100));
+  slots_[slot].last_life = *ReadOrMakeLife(*copy->Mount(), 0);
+  slots_[slot].disk->Replace(std::move(copy));
 }
 
 // A supervisor starts it again. Nobody damages disks here.
@@ -112,6 +123,7 @@ void Cluster::OnFatal(size_t slot, uint64_t boot, const Error& why) {
         !disturbed_)
       Violate("broker " + std::to_string(slot + 1) + " was admitted and never served: " + why.message);
     Kill(slot, Loss::kProcess, milliseconds(300));
+    if (why.code == ErrorCode::kConfig && needs_operator_) needs_operator_(slot, why);
   });
 }
 
@@ -203,6 +215,9 @@ void Cluster::CheckImages() {
     if (!images_.empty() && images_.begin()->second->cluster_id() != image->cluster_id())
       return Violate("broker " + std::to_string(i + 1) + " serves a second cluster");
     const auto [known, added] = images_.try_emplace(image->version(), image);
+    if (added && !(**metadata::DecodeImage(metadata::EncodeImage(*image)) == *image))
+      Violate("metadata: a snapshot of cluster version " + std::to_string(image->cluster_version()) +
+              " loses something");
     if (!added && known->second != image && !(*known->second == *image)) {
       Violate("metadata: broker " + std::to_string(i + 1) + " has another version " + std::to_string(image->version()) +
               " than an earlier one");

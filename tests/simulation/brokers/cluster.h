@@ -23,6 +23,10 @@ class Cluster {
 
   // Before Start.
   void AdjustSettings(std::function<void(model::Settings&)> adjust) { context_.adjust_settings = std::move(adjust); }
+  // Hears of a process that ends with exit code 78, before it is started again.
+  void OnNeedsOperator(std::function<void(size_t slot, const Error& why)> handler) {
+    needs_operator_ = std::move(handler);
+  }
   // For the processes that start from now on.
   void SetStandalone(bool standalone) { context_.standalone = standalone; }
   void SetBootstrapGrace(std::chrono::milliseconds grace) { context_.bootstrap_grace = grace; }
@@ -54,6 +58,13 @@ class Cluster {
   void Shutdown(size_t slot, Duration down);
   // Replaces the machine's disk, whatever depends on it.
   void Wipe(size_t slot);
+  // Puts a copy of the machine's disk back.
+  void Restore(size_t slot, std::shared_ptr<chronik_log_wal::FaultyDisk> copy);
+  // As the node's latest process has synced it, also while it is down.
+  const model::Life& life(size_t slot) const {
+    const Slot& s = slots_[slot];
+    return s.node && s.node->has_broker() ? s.node->life() : s.last_life;
+  }
   uint64_t wipes() const { return wipes_; }
   // The machine's disk goes, with all that the node knew of itself. False: not now, acked data might be lost with good
   // reason.
@@ -79,6 +90,7 @@ class Cluster {
     std::unique_ptr<Node> node;
     bool restart_due = false;
     bool joins_only = false;
+    model::Life last_life = {};
   };
 
   void Boot(size_t slot);
@@ -92,6 +104,7 @@ class Cluster {
   NodeContext context_;
   std::vector<Slot> slots_;
   std::vector<std::unique_ptr<Node>> dying_;
+  std::function<void(size_t, const Error&)> needs_operator_;
   uint64_t boots_ = 0;
   uint64_t hint_percent_ = 50;
   uint64_t wipes_ = 0;

@@ -42,7 +42,7 @@ void Faults::Later(Duration most, Task task) {
   });
 }
 
-// Not injected here: damage at rest, full disks, errors of single reads and writes, truncated logs.
+// Not injected here: damage at rest, writes to a full disk, errors of single reads and writes, truncated logs.
 bool Faults::Inject(Fault fault) {
   switch (fault) {
     case Fault::kPowerLoss:
@@ -61,9 +61,12 @@ bool Faults::Inject(Fault fault) {
     case Fault::kSyncError:
     case Fault::kDiskStall:
     case Fault::kDiskSlow:
+    case Fault::kDiskFull:
     case Fault::kDiskLoss: return InjectDisk(fault);
     case Fault::kTransfer: return Transfer();
     case Fault::kMembership: return Decommission();
+    case Fault::kUpgrade: return upgrade_.Begin();
+    case Fault::kOldCopy: return may_lose_disk_ && !leaving_ && !asked_ && to_replace_.empty() && copies_.Copy();
     default: return false;
   }
 }
@@ -154,8 +157,10 @@ bool Faults::InjectDisk(Fault fault) {
   SimDisk& disk = c_.disk(slot);
   switch (fault) {
     case Fault::kDiskLoss:
-      return may_lose_disk_ && !leaving_ && (s_.random().OneIn(2) ? ReplaceDisks() : c_.LoseDisk(slot));
+      return may_lose_disk_ && !leaving_ && !copies_.busy() &&
+             (s_.random().OneIn(2) ? ReplaceDisks() : c_.LoseDisk(slot));
     case Fault::kSyncError: disk.FailNextSync(); break;
+    case Fault::kDiskFull: looks_full_[slot] = !looks_full_[slot]; break;
     case Fault::kDiskStall: disk.Stall(s_.random().Between(milliseconds(10), seconds(1))); break;
     default:
       disk.settings().sync = s_.random().Between(milliseconds(2), milliseconds(60));
@@ -185,7 +190,7 @@ bool Faults::Transfer() {
 }
 
 bool Faults::Decommission() {
-  if (leaving_ || !to_replace_.empty() || c_.size() <= kReplicasMax) return false;
+  if (leaving_ || copies_.busy() || !to_replace_.empty() || c_.size() <= kReplicasMax) return false;
   leaving_ = AnySlot();
   if (s_.random().Percent(40)) Later(seconds(3), [this] { leaving_.reset(); });
   return true;
@@ -219,6 +224,7 @@ void Faults::ReplaceNextDisk() {
 // Says what it wants until the metadata shows it, whatever a request whose outcome it does not know does later. A
 // broker that is gone joins again with an empty disk.
 void Faults::Operate() {
+  copies_.Operate();
   ReplaceNextDisk();
   const metadata::ImagePtr image = c_.NewestImage();
   if (asked_ || !image || image->broker_count() == 0) return;
@@ -256,6 +262,9 @@ void Faults::Ask(size_t slot, bool leave) {
 
 void Faults::Heal() {
   active_ = false;
+  upgrade_.Stop();
+  copies_.Stop();
+  looks_full_ = {};
   to_replace_.clear();
   leaving_.reset();
   c_.network().Heal();

@@ -6,7 +6,9 @@
 #include <array>
 #include <optional>
 
+#include "tests/simulation/brokers/old_copies.h"
 #include "tests/simulation/brokers/oracle.h"
+#include "tests/simulation/brokers/rolling_upgrade.h"
 #include "tests/simulation/faults.h"
 
 namespace chronik::sim::brokers {
@@ -14,10 +16,13 @@ namespace chronik::sim::brokers {
 class Faults {
  public:
   // `may_lose_disk`: every partition has enough replicas for that.
-  Faults(Cluster& cluster, Oracle& oracle, uint64_t enabled, bool may_lose_disk)
+  Faults(Cluster& cluster, Oracle& oracle, RollingUpgrade& upgrade, OldCopies& copies, uint64_t enabled,
+         bool may_lose_disk)
       : c_(cluster),
         s_(cluster.scheduler()),
         oracle_(oracle),
+        upgrade_(upgrade),
+        copies_(copies),
         operator_(cluster),
         enabled_(enabled),
         may_lose_disk_(may_lose_disk) {}
@@ -27,6 +32,9 @@ class Faults {
   void Heal();
   // The operator goes on with what was begun. Now and then.
   void Operate();
+  // What the node measures. Its disk still takes every write.
+  model::DiskSpace SpaceAt(size_t slot) const { return {1 << 30, looks_full_[slot] ? 1 << 20 : 1 << 29}; }
+
   const std::array<uint64_t, kFaults>& counts() const { return counts_; }
 
  private:
@@ -49,6 +57,8 @@ class Faults {
   Cluster& c_;
   Scheduler& s_;
   Oracle& oracle_;
+  RollingUpgrade& upgrade_;
+  OldCopies& copies_;
   Caller operator_;
   const uint64_t enabled_;
   const bool may_lose_disk_;
@@ -59,6 +69,7 @@ class Faults {
   std::vector<size_t> to_replace_;  // disks, from the back
   bool inquiring_ = false;
   std::array<uint64_t, LinkNetwork::kSlotsMax> renewed_{};  // the life that was retired, and one
+  std::array<bool, LinkNetwork::kSlotsMax> looks_full_{};
   std::array<uint64_t, kFaults> counts_{};
 };
 

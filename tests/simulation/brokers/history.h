@@ -5,7 +5,7 @@
 //   - the records of an idempotent producer are in the order in which it sent them, without a gap;
 //   - nothing is read that nobody sent there;
 //   - at most one broker leads at an epoch, and one that does shows all that was acknowledged at that epoch or before;
-//   - the high watermark of one process never goes back;
+//   - the high watermark of one replica never goes back while its process lives;
 //   - a producer id is given once.
 // A record is known by the number in its value, which is used once.
 #pragma once

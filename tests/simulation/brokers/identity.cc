@@ -19,6 +19,32 @@ constexpr char kFresh[] = "/data/identity.new";
 
 Error Failed(int error) { return {ErrorCode::kStorage, "identity: errno " + std::to_string(error)}; }
 
+void PutStamps(WireWriter& out, const model::Stamps& stamps) {
+  out.Put(stamps.own.count);
+  out.PutCount(stamps.own.runs.size());
+  for (const model::Stamp& first : stamps.own.runs) {
+    for (const uint64_t number : {first.run, first.count}) out.Put(number);
+  }
+  out.PutCount(stamps.witnessed.size());
+  for (const auto& [node, seen] : stamps.witnessed) {
+    for (const uint64_t number : {node.value, seen.incarnation, seen.stamp.run, seen.stamp.count}) out.Put(number);
+  }
+  out.Put(stamps.exposed_by);
+}
+
+model::Stamps TakeStamps(WireReader& in) {
+  model::Stamps stamps;
+  stamps.own.count = in.Take<uint64_t>();
+  for (auto left = in.Take<uint32_t>(); left > 0 && in.ok(); --left)
+    stamps.own.runs.push_back({in.Take<uint64_t>(), in.Take<uint64_t>()});
+  for (auto left = in.Take<uint32_t>(); left > 0 && in.ok(); --left) {
+    const auto node = in.TakeId<NodeId>();
+    stamps.witnessed[node] = {in.Take<uint64_t>(), {in.Take<uint64_t>(), in.Take<uint64_t>()}};
+  }
+  stamps.exposed_by = in.TakeId<NodeId>();
+  return stamps;
+}
+
 std::vector<uint8_t> Encode(const model::Life& life) {
   WireWriter out;
   out.Put(life.incarnation);
@@ -33,6 +59,8 @@ std::vector<uint8_t> Encode(const model::Life& life) {
     out.Put(node);
     out.Put(incarnation);
   }
+  out.Put(life.cluster_version);
+  PutStamps(out, life.stamps);
   return {out.bytes().begin(), out.bytes().end()};
 }
 
@@ -51,6 +79,8 @@ Result<model::Life> Decode(ByteView bytes) {
     const auto node = in.TakeId<NodeId>();
     life.cofounders[node] = in.Take<uint64_t>();
   }
+  life.cluster_version = in.Take<metadata::ClusterVersion>();
+  life.stamps = TakeStamps(in);
   if (!in.done()) return Error{ErrorCode::kCorrupt, "identity: a damaged file"};
   return life;
 }

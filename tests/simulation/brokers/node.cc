@@ -69,6 +69,7 @@ Status Node::OpenParts() {
   auto life = ReadOrMakeLife(*files_, context_.scheduler.random().Next() >> 1);
   if (!life.ok()) return life.error();
   life_ = *life;
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(life_.cluster_version, MakeSettings().highest_cluster_version));
   CHRONIK_RETURN_IF_ERROR(log_->Attach(store_->table(), store_->self()));
   CHRONIK_RETURN_IF_ERROR(store_->Start(log_->sink()));
   broker_ = std::make_unique<broker::BrokerNode>(MakeSettings(), MakeEnvironment());

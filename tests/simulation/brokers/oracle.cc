@@ -109,6 +109,21 @@ std::string Oracle::WhyViewsDiffer(const metadata::MetadataImage& image, const m
   return {};
 }
 
+std::string Oracle::WhyUnbalanced(bool may_stay_uneven) {
+  const std::optional<model::BalanceReport> report = std::exchange(balance_, std::nullopt);
+  using Answer = Result<model::BalanceReport>;
+  caller_.Call<Answer>(
+      0, ShardId(0), std::chrono::seconds(1),
+      [](Node& node, ShardId, auto answer) { node.broker().admin().DescribeBalance(answer); },
+      [this](const Answer* answer) {
+        if (answer != nullptr && answer->ok()) balance_ = **answer;
+      });
+  if (!report) return "the balance is not reported";
+  const std::string state = report->state;
+  if (state == "balanced" || state == "needs_upgrade" || (state == "blocked" && may_stay_uneven)) return {};
+  return "the balancer is " + state + (report->obstacles.empty() ? "" : ": " + report->obstacles.front().message);
+}
+
 std::string Oracle::WhyHealthDiffers() {
   const auto answers = std::exchange(health_, {});
   bool all_up = true;

@@ -22,6 +22,8 @@ class Oracle {
   // With a healed network: the serving brokers name the true leaders and ISRs, and report the same health, which is
   // good exactly if all brokers are up. Returns what is not so yet. Each call asks for the health that the next judges.
   std::string WhyViewsDiffer();
+  // Empty once the balancer rests, with counts that are as even as `may_stay_uneven` demands. Call it repeatedly.
+  std::string WhyUnbalanced(bool may_stay_uneven);
 
  private:
   std::string WhyViewsDiffer(const metadata::MetadataImage& image, const metadata::Partition& partition);
@@ -29,6 +31,7 @@ class Oracle {
   const replica::Replica* ReplicaAt(size_t slot, GroupId group);
 
   Cluster& c_;
+  std::optional<model::BalanceReport> balance_;
   Caller caller_;
   std::array<std::optional<std::string>, LinkNetwork::kSlotsMax> health_;  // the reasons, as text
 };

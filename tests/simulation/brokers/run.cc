@@ -23,7 +23,13 @@ class Simulation {
         workload_(cluster_, Limits(options)),
         oracle_(cluster_),
         formation_(cluster_, [this](const auto& condition) { return Until(condition); }),
-        faults_(cluster_, oracle_, options.faults, Limits(options).replicas_min == 3) {
+        upgrade_(cluster_, BeginsOld(options)),
+        copies_(cluster_, IsStrict(options)),
+        faults_(cluster_, oracle_, upgrade_, copies_, options.faults, Limits(options).replicas_min == 3) {
+    cluster_.AdjustSettings([this](model::Settings& settings) { Adjust(settings); });
+    cluster_.OnNeedsOperator([this](size_t slot, const Error& why) {
+      why.message.find("old copy") != std::string::npos ? copies_.OnExposed(slot) : upgrade_.OnRefused(slot);
+    });
     scheduler_.trace().Record(options.trace_lines);
   }
 
@@ -39,7 +45,7 @@ class Simulation {
       workload_.Quiesce();
       if (Until([this](std::string* why) { return Rested(why); })) ReadAll();
       workload_.Stop();
-      if (cluster_.violation().empty()) CheckViews();
+      if (cluster_.violation().empty() && AwaitBalance()) CheckViews();
     }
     workload_.Stop();
     housekeeping_ = false;
@@ -74,11 +80,44 @@ class Simulation {
     return limits;
   }
 
+  static bool BeginsOld(const RunOptions& options) {
+    return (options.faults >> static_cast<size_t>(Fault::kUpgrade) & 1) != 0 && options.seed % 7 < 3;
+  }
+  static bool IsStrict(const RunOptions& options) { return options.strict_restart.value_or(options.seed % 11 < 4); }
+  bool HasRacks() const { return options_.seed % 13 < 4; }
+
+  void Adjust(model::Settings& settings) const {
+    const size_t slot = settings.node_id.value - 1;
+    settings.highest_cluster_version = upgrade_.HighestAt(slot);
+    settings.strict_restart = IsStrict(options_);
+    settings.balancer = {.mode = model::BalancerOptions::Mode::kFull,
+                         .delay = milliseconds(500),
+                         .dead_node_timeout = std::chrono::seconds(1),
+                         .max_moves = 2};
+    settings.recovery_bytes_per_second = 4 << 20;
+    settings.disk_space = [this, slot] { return faults_.SpaceAt(slot); };
+    if (HasRacks()) settings.rack = "rack" + std::to_string(slot % 3);
+  }
+
+  // Then the balancer is paused, because the last checks kill brokers for good.
+  bool AwaitBalance() {
+    const bool constrained = HasRacks() || Limits(options_).replicas_min < 3;
+    if (!Until([&](std::string* why) { return (*why = oracle_.WhyUnbalanced(constrained)).empty(); })) return false;
+    return Until([this](std::string* why) {
+      const metadata::ImagePtr image = cluster_.NewestImage();
+      if (!cluster_.Settled(why)) return false;
+      if (image->balancer_paused() || image->cluster_version() < metadata::kSelfManagingVersion) return true;
+      cluster_.serving(0)->broker().admin().SetBalancerPaused(true, std::chrono::seconds(1), [](const Status&) {});
+      *why = "the balancer is not paused";
+      return false;
+    });
+  }
+
   void Housekeep() {
     scheduler_.After(milliseconds(100), [this] {
       if (!housekeeping_) return;
       cluster_.Housekeep();
-      oracle_.CheckInSync();
+      if (!copies_.restored()) oracle_.CheckInSync();
       faults_.Operate();
       Housekeep();
     });
@@ -135,6 +174,8 @@ class Simulation {
   Workload workload_;
   Oracle oracle_;
   Formation formation_;
+  RollingUpgrade upgrade_;
+  OldCopies copies_;
   Faults faults_;
   bool housekeeping_ = true;
 };

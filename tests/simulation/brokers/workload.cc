@@ -341,9 +341,14 @@ void Workload::Fetch(const std::shared_ptr<Consumer>& consumer) {
   consuming_.Call<Answer>(
       slot, consuming_.AnyShard(), kPatience,
       [request](Node& node, ShardId here, auto answer) {
-        node.broker().on(here).data.Fetch(request, [&node, answer](std::vector<model::FetchOutcome> outcomes) mutable {
-          answer({std::move(outcomes[0]), nullptr, node.boot()});
-        });
+        // A partition that moves away and back is another replica in the same process.
+        const model::PartitionRef& ref = request.items.front().partition;
+        const metadata::TopicPtr topic = node.broker().on(here).cluster.image()->FindTopic(ref.topic);
+        const uint64_t replica = (node.boot() << 32) + (topic ? topic->partitions[ref.partition.value].moves : 0);
+        node.broker().on(here).data.Fetch(request,
+                                          [replica, answer](std::vector<model::FetchOutcome> outcomes) mutable {
+                                            answer({std::move(outcomes[0]), nullptr, replica});
+                                          });
       },
       [this, consumer, slot, before = history_.known(consumer->group)](const Answer* answer) {
         consumer->busy = false;
