@@ -13,6 +13,7 @@ import pathlib
 import shutil
 import socket
 import struct
+import subprocess
 import tempfile
 import threading
 import time
@@ -21,7 +22,7 @@ import unittest
 import confluent_kafka
 import confluent_kafka.admin
 
-from chronik_process import LONG, Chronikd, deadline_for, free_ports, wait_until
+from chronik_process import BUILD, LONG, Chronikd, deadline_for, free_ports, wait_until
 from timing import BENCHMARK
 
 TRANSPORT = os.environ.get("CHRONIK_TEST_TRANSPORT", "transport_tcp")
@@ -37,7 +38,12 @@ def default_directory():
 
 
 class Cluster:
-    """Nodes 1 to `size`, which share one configuration file. `directory`: where their data is."""
+    """Nodes 1 to `size`, which share one configuration file. `directory`: where their data is.
+
+    The balancer is off unless a subclass says otherwise, because most tests rely on where leaders and replicas are.
+    """
+
+    BALANCER_MODE = "off"
 
     def __init__(self, size=3, more="", racks=False, directory=None):
         self.root = pathlib.Path(tempfile.mkdtemp(prefix="chronik-cluster-", dir=directory or default_directory()))
@@ -68,6 +74,7 @@ class Cluster:
     def make_node(self, number, client, config):
         (self.root / str(number)).mkdir()
         node = Chronikd(args=["--cluster-config", str(config), "--node-id", str(number)], data_dir=self.root / str(number))
+        node.env["CHRONIK_BALANCER_MODE"] = self.BALANCER_MODE
         node.host, port = client.split(":")
         node.port = int(port)
         return node
@@ -167,6 +174,17 @@ def admin(node, method, path, body=None):
         connection.close()
 
 
+def ctl(node, *arguments):
+    """Runs chronikctl for a node, and returns the completed process."""
+    command = [BUILD / "bin/chronikctl", "--data-dir", node.data_dir, "--timeout", "60", *map(str, arguments)]
+    return subprocess.run(command, capture_output=True, text=True, timeout=deadline_for(120), check=False)
+
+
+def await_healthy(nodes):
+    for node in nodes:
+        node.await_event(lambda node=node: admin(node, "GET", "/v1/cluster/health")[1]["healthy"], 60, "the cluster is healthy")
+
+
 def request(node, key, version, body):
     """Sends one Kafka request and returns the response. In a flexible version, `body` begins with the header's tagged fields."""
     frame = struct.pack(">hhih", key, version, 1, -1) + body
@@ -181,6 +199,20 @@ class ClusterTest(unittest.TestCase):
     def check_exactly(self, acked, seen):
         self.assertEqual(len(seen), len(set(seen)), "a message is there twice")
         self.assertEqual(set(acked) - set(seen), set(), "an acked message is lost")
+
+    def check_written(self, addresses, writers):
+        """Stops the writers: none has had a failure, and each partition holds exactly what was acknowledged."""
+        for writer in writers:
+            writer.stop()
+        for writer in writers:
+            self.assertEqual(writer.failed, [])
+            self.assertEqual(read_all(addresses, writer.topic, writer.partition), writer.acked)
+
+    def run_ctl(self, node, *arguments):
+        """The output of a command that must succeed."""
+        result = ctl(node, *arguments)
+        self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
+        return result.stdout
 
     @staticmethod
     def await_in_sync(cluster, topic, through, nodes):

@@ -47,6 +47,23 @@ class ApiTest : public testing::Test {
                                 }}}}};
 };
 
+TEST_F(ApiTest, RequestsToTheBalancerArePassedOnOrRefused) {
+  const auto post = [this](const std::string& target, const std::string& body = "") {
+    const unsigned status = Ask("POST", target, body)->status;
+    return status == 200 ? broker_.asked : std::to_string(status);
+  };
+  EXPECT_EQ(post("/v1/balance/pause"), "pause");
+  EXPECT_EQ(post("/v1/balance/unpin?topic=t"), "unpin 't'");
+  EXPECT_EQ(post("/v1/balance/unpin?topic="), "400") << "it must not mean all topics";
+  EXPECT_EQ(post("/v1/brokers/2/maintenance/end"), "2 ends maintenance");
+  EXPECT_EQ(post("/v1/brokers/x/maintenance/begin"), "400");
+  EXPECT_EQ(post("/v1/topics/t/add-replicas", R"({"replication_factor": 5})"), "t gets 5");
+  for (const char* body : {"[]", "x", R"({"replication_factor": 0})", R"({"replicas": 3})"})
+    EXPECT_EQ(post("/v1/topics/t/add-replicas", body), "400") << body;
+  broker_.left = Error{ErrorCode::kUnsupportedVersion, "too old"};
+  EXPECT_EQ(post("/v1/balance/resume"), "409");
+}
+
 TEST_F(ApiTest, TheClusterIsToldWithItsMembers) {
   broker_.cluster.cluster_id = "abc";
   broker_.cluster.self = NodeId(2);

@@ -57,6 +57,20 @@ class HealthTest : public testing::Test {
   std::vector<model::PartitionReport> partitions_;
 };
 
+TEST_F(HealthTest, WarningsLeaveTheClusterHealthy) {
+  cluster_.default_replication_factor = 3;
+  EXPECT_THAT(Warnings(cluster_, partitions_), IsEmpty());
+  Add({1}, {1}, 1);
+  Add({2}, {2}, 1).topic = "t2";
+  cluster_.members[0].maintenance = true;
+  cluster_.cluster_version = 1;
+  EXPECT_THAT(Kinds(Warnings(cluster_, partitions_)), ElementsAre("upgrade_pending", "maintenance", "t2 few_replicas"));
+  EXPECT_THAT(Wrong(), IsEmpty());
+  cluster_.default_replication_factor = 4;
+  cluster_.upgrade_blocked = "node 2 is down";
+  EXPECT_THAT(Kinds(Warnings(cluster_, partitions_)), ElementsAre("maintenance"));
+}
+
 TEST_F(HealthTest, AWholeClusterIsHealthyAndSpares) {
   EXPECT_THAT(Wrong(), IsEmpty());
   EXPECT_THAT(NotStop(), IsEmpty());

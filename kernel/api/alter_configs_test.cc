@@ -119,8 +119,33 @@ TEST_F(AlterConfigsTest, WhatABrokerNeverHadCanBeTakenAway) {
   IncrementalAlterConfigsRequest request;
   request.resources.push_back({4, "1", {{"leader.replication.throttled.rate", kDelete, std::nullopt}}});
   EXPECT_EQ(Reply(request, 1).responses.at(0).error_code, 0);
-  request.resources[0].configs.push_back({"follower.replication.throttled.rate", kSet, "1000"});
+  request.resources[0].configs.push_back({"num.partitions", kSet, "1000"});
   EXPECT_EQ(Reply(request, 1).responses.at(0).error_code, Code(KafkaError::kInvalidRequest));
+}
+
+TEST_F(AlterConfigsTest, ThrottlesOfABrokerOverrideThoseOfAllAndOutliveARestart) {
+  const std::string name = "leader.replication.throttled.rate";
+  const auto alter = [&](const std::string& broker, int8_t how, const std::optional<std::string>& value) {
+    IncrementalAlterConfigsRequest request;
+    request.resources.push_back({4, broker, {{name, how, value}}});
+    return Reply(request, 1).responses.at(0).error_code;
+  };
+  const auto described = [&] {
+    protocol::DescribeConfigsRequest request;
+    request.resources.push_back({4, "1", std::vector{name}});
+    const auto configs = Reply(request, 4).results.at(0).configs;
+    return configs.empty() ? "unset"
+                           : configs[0].value.value_or("") + " from " + std::to_string(configs[0].config_source);
+  };
+  EXPECT_EQ(alter("1", kSet, "0"), Code(KafkaError::kInvalidConfig));
+  EXPECT_EQ(alter("7", kSet, "1"), Code(KafkaError::kInvalidRequest));
+  EXPECT_EQ(described(), "unset");
+  EXPECT_EQ(alter("", kSet, "100"), 0);
+  EXPECT_EQ(alter("1", kSet, "200"), 0);
+  RestartBroker();
+  EXPECT_EQ(described(), "200 from 2");
+  EXPECT_EQ(alter("1", kDelete, std::nullopt), 0);
+  EXPECT_EQ(described(), "100 from 3");
 }
 
 TEST_F(AlterConfigsTest, ARunningPartitionTakesThemAtOnceAndARestartedOneHasThem) {

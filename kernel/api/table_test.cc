@@ -165,6 +165,9 @@ class Sensible {
   void Fill(protocol::DescribeTransactionsRequest& r) const { r.transactional_ids = {"id"}; }
   void Fill(protocol::ListTransactionsRequest&) const {}
   void Fill(protocol::DescribeLogDirsRequest&) const {}
+  void Fill(protocol::UpdateFeaturesRequest& r) const {
+    r.feature_updates.push_back({.feature = "cluster.version", .max_version_level = metadata::kNewestClusterVersion});
+  }
   void Fill(protocol::DescribeQuorumRequest& r) const { r.topics.push_back({"__cluster_metadata", {{0}}}); }
 
  private:
@@ -299,13 +302,26 @@ TEST_F(TableTest, ApiVersionsRepeatsTheTable) {
   }
 }
 
+TEST_F(TableTest, UpdateFeaturesKnowsTheClusterVersionAndNeverLowersIt) {
+  const auto update = [this](const std::string& feature, int16_t level) {
+    protocol::UpdateFeaturesRequest request;
+    request.feature_updates.push_back({.feature = feature, .max_version_level = level});
+    return Reply(request, 1).error_code;
+  };
+  EXPECT_EQ(update("cluster.version", metadata::kNewestClusterVersion), 0);
+  EXPECT_EQ(update("transaction.version", 2), 0);
+  for (const auto& [feature, level] : std::vector<std::pair<std::string, int16_t>>{
+           {"cluster.version", 1}, {"cluster.version", 99}, {"transaction.version", 1}, {"metadata.version", 20}})
+    EXPECT_EQ(update(feature, level), Code(KafkaError::kInvalidUpdateVersion)) << feature << level;
+}
+
 TEST_F(TableTest, ApiVersionsOffersTransactionsV2) {
   ApiVersionsRequest request;
   request.client_software_name = "apache-kafka-java";
   request.client_software_version = "4.4.0";
   for (const int16_t v : {int16_t{3}, int16_t{4}}) {
     const auto response = Reply(request, v);
-    ASSERT_EQ(response.finalized_features.size(), 1u);
+    ASSERT_EQ(response.finalized_features.size(), 2u);
     EXPECT_EQ(response.finalized_features[0].name, "transaction.version");
     EXPECT_EQ(response.finalized_features[0].max_version_level, 2);
     EXPECT_GE(response.finalized_features_epoch, 0) << "else clients ignore it";

@@ -543,9 +543,9 @@ TEST_F(ClusterTest, AFollowerThatMissedMuchIsFedAtTheRateThatIsSetAndNewMessages
   ASSERT_FALSE(Produce(leader, ref, "new").error);
   EXPECT_LT(network_thread_.Now() - asked, milliseconds(200));
   Until([&] { return end(away) == Offset(51); });
-  // Half a megabyte, of which one shard sends 100,000 bytes a second.
-  EXPECT_GT(network_thread_.Now() - begin, milliseconds(3500));
-  EXPECT_LT(network_thread_.Now() - begin, seconds(12));
+  // Half a megabyte at the node's whole rate, less the first burst.
+  EXPECT_GT(network_thread_.Now() - begin, milliseconds(2300));
+  EXPECT_LT(network_thread_.Now() - begin, milliseconds(3500));
 }
 
 TEST_F(ClusterTest, TheMetadatasLogIsCutOffAndANewNodeGetsASnapshotOfIt) {

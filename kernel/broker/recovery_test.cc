@@ -242,7 +242,7 @@ TEST_F(RecoveryTest, ALaggardKeepsNobodyFromFreeingTheirDisks) {
 }
 
 TEST_F(RecoveryTest, ATransferToALaggardWaitsUntilItIsLevelAndProducersDoNot) {
-  recovery_bytes_per_second_ = 200'000;
+  recovery_bytes_per_second_ = 100'000;
   MakeOneLag(50);
   Until([this] { return End(laggard_) > Offset(0); });
   EXPECT_EQ(Transfer(leader_, "t", 0, laggard_, seconds(1)).error().code, ErrorCode::kTimedOut);

@@ -68,6 +68,16 @@ TEST(RpcMessages, Leadership) {
               "01 01 02 01 05 02");
 }
 
+TEST(RpcMessages, OldCopiesAndUsage) {
+  const std::string one = "0100000000000000";
+  ExpectBytes(model::StampNotice{1, 1, {{{1, 2}}, 3}}, one + one + "03 01" + one + "02");
+  ExpectBytes(model::Testimony{1, 2, {1, 3}, {{NodeId(4)}, true}}, one + "02" + one + "03 01 04 01");
+  ExpectBytes(LogReportsRequest{1, {GroupId(5)}}, one + "01 05");
+  const raft::LogReport report{Term(2), {LogIndex(3), Term(2)}, true, {LogIndex(1), Term(1)}, {NodeId(4)}};
+  ExpectBytes(LogReportsResponse{1, {{GroupId(5), report}}}, one + "01 05 02 0302 0101 01 01 04");
+  ExpectBytes(model::NodeUsage{1, 3, 2, {{GroupId(5), 300}}, true}, "01 03 02 01 05 ac02 01");
+}
+
 TEST(RpcMessages, Transactions) {
   ExpectBytes(model::TransactionQuestion{"t", ProducerId(1), 2, {}, PartitionId(3), true},
               "0100000074 0100000000000000 0200" + kZeroTopicId + "03000000 01");

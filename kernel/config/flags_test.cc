@@ -57,6 +57,17 @@ TEST(Flags, Actions) {
   EXPECT_EQ(explain->argument, "broker.listen");
 }
 
+TEST(Flags, VersionCompatWithAVersionServes) {
+  for (const char* flag : {"--version-compat=v1.x", "--version-compat=v1", "--version-compat=1"}) {
+    EXPECT_EQ(Parse({flag})->action, Action::kServe);
+    EXPECT_EQ(Parse({flag})->highest_cluster_version, 1);
+  }
+  EXPECT_EQ(Parse({"--version-compat=true"})->action, Action::kVersionCompat);
+  EXPECT_EQ(Parse({"--version-compat=false"})->highest_cluster_version, std::nullopt);
+  for (const char* flag : {"--version-compat=0.1.0", "--version-compat=v0.x", "--version-compat="})
+    EXPECT_FALSE(Parse({flag}).ok()) << flag;
+}
+
 TEST(Flags, MistakesAreRefusedAllAtOnce) {
   EXPECT_EQ(ErrorOf({"--lisen", "--data-dri=x"}),
             "unknown flag '--lisen'; did you mean '--listen'?\nunknown flag '--data-dri'; did you mean '--data-dir'?");

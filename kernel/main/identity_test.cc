@@ -71,6 +71,14 @@ TEST_F(IdentityTest, ADecommissionedNodeIsToldToBeginAnew) {
   EXPECT_THAT(again.error().message, AllOf(HasSubstr("decommissioned"), HasSubstr("aside"), HasSubstr(root_.string())));
 }
 
+TEST_F(IdentityTest, TheClusterVersionAndTheStampsAreKept) {
+  Identity identity = *ReadOrMakeIdentity(directory_, NodeId(2), 77);
+  identity.life.cluster_version = 2;
+  identity.life.stamps = {{{{UINT64_MAX, 1}, {5, 3}}, 4}, {{NodeId(1), {9, {8, 7}}}}, NodeId(3)};
+  ASSERT_TRUE(WriteIdentity(directory_, identity).ok());
+  EXPECT_EQ(ReadIdentity(directory_)->life, identity.life);
+}
+
 TEST_F(IdentityTest, DamageAndLaterVersionsAreNamedAndKept) {
   Write("{\"version\": 1, \"node_id\": 2");
   const Error damaged = ReadOrMakeIdentity(directory_, NodeId(2), 1).error();

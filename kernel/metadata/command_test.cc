@@ -27,6 +27,12 @@ std::vector<Command> OneOfEach() {
       SetBrokerLeaving{NodeId(4), false},
       RetireBroker{NodeId(5)},
       SkipIds{1000},
+      SetClusterVersion{2, {ReplicaId(1)}},
+      SetBrokerConfigs{NodeId(1), {{"a", "b"}}, {"c"}, true},
+      MovePartitions{MakeTopicId(3, 4), {{{PartitionId(2), {NodeId(1)}}, 7, MoveCause::kRack}}},
+      UnpinTopic{MakeTopicId(3, 4)},
+      SetBrokerMaintenance{NodeId(4), true},
+      SetBalancerPaused{true},
       SetClusterId{"cluster", {NodeId(1), NodeId(2)}}};
 }
 

@@ -6,3 +6,4 @@ chronik_library(chronik_planner
   PUBLIC chronik_model chronik_metadata chronik_raft)
 chronik_alone(topic_plan.cc)
 chronik_test(planner_test SOURCES assignment_test.cc drain_test.cc local_replicas_test.cc LIBS chronik_planner)
+chronik_test(balance_test SOURCES balance_test.cc leader_returns_test.cc upgrade_test.cc LIBS chronik_planner)

@@ -16,4 +16,5 @@ chronik_test(raft_safety_test SOURCES safety_test.cc LIBS chronik_raft_test_clus
 chronik_test(raft_configuration_test SOURCES configuration_test.cc LIBS chronik_raft)
 chronik_test(raft_membership_test SOURCES membership_test.cc LIBS chronik_raft_test_cluster)
 chronik_test(raft_recover_test SOURCES recover_test.cc LIBS chronik_raft_test_cluster)
+chronik_test(raft_floor_test SOURCES floor_test.cc LIBS chronik_raft_test_cluster)
 chronik_test(raft_snapshot_pull_test SOURCES snapshot_pull_test.cc LIBS chronik_raft)

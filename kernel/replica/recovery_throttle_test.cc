@@ -14,12 +14,12 @@ namespace {
 
 constexpr uint64_t kRate = 1'000'000;
 
-constexpr GroupId kGroup{7};
+constexpr GroupId kPartition{7};
 constexpr NodeId kFollower{2};
 
 class RecoveryThrottleTest : public testing::Test {
  protected:
-  void Ask(RecoveryThrottle& throttle, int who, uint64_t bytes, GroupId group = kGroup, NodeId to = kFollower) {
+  void Ask(RecoveryThrottle& throttle, int who, uint64_t bytes, GroupId group = kPartition, NodeId to = kFollower) {
     throttle.Ask(&who_[static_cast<size_t>(who)], group, to, [=, this, &throttle] {
       order_.push_back(who);
       throttle.Took(group, to, bytes);
@@ -80,7 +80,7 @@ TEST_F(RecoveryThrottleTest, ASlowReceiverHoldsUpNoOther) {
   limits_.Set({{kRate, 0}, {{kFollower, {kRate / 10, 0}}}, {}});
   for (int i = 0; i < 100; ++i) {
     Ask(throttle_, 0, 100'000);
-    Ask(throttle_, 1, 100'000, kGroup, NodeId(3));
+    Ask(throttle_, 1, 100'000, kPartition, NodeId(3));
   }
   threads_.Advance(std::chrono::seconds(5));
   EXPECT_NEAR(Served(0), 5, 1);
@@ -89,8 +89,9 @@ TEST_F(RecoveryThrottleTest, ASlowReceiverHoldsUpNoOther) {
 
 TEST_F(RecoveryThrottleTest, KafkasRatesLimitOnlyTheNamedReplicasAndCanBeLifted) {
   const GroupId of_follower(8);
-  limits_.Set(
-      {{0, kRate / 10}, {{kFollower, {0, kRate / 5}}}, {{kGroup, {true, {}}}, {of_follower, {false, {kFollower}}}}});
+  limits_.Set({{0, kRate / 10},
+               {{kFollower, {0, kRate / 5}}},
+               {{kPartition, {true, {}}}, {of_follower, {false, {kFollower}}}}});
   for (int i = 0; i < 50; ++i) {
     Ask(throttle_, 0, 100'000);
     Ask(throttle_, 1, 100'000, of_follower);

@@ -28,6 +28,7 @@ VOLATILE = [  # What no two runs have in common, and what stands for it
 OWN = [  # What each broker says in its own way
     (r"(topic command :|common\.errors\.\w+:).*", r"\1 WHY"), ("CONTROLLER://", "PLAINTEXT://"),
     (r"(copier +\t\d+ +\t)\d+", r"\1EPOCH"), (r"( Empty +)\d+ +\d+", r"\1EPOCHS"), (r"^\t\w+\(\d+\): .*", "AN API"),
+    (r"(max\.decompressed\.message\.bytes=)\d+", r"\1DEFAULT"),
     # Kafka has these defaults in other units, too, and then names none.
     (r"(, )?DEFAULT_CONFIG:log\.(flush\.interval|retention|roll|roll\.jitter)\.ms=\d+", "")]
 
@@ -129,10 +130,14 @@ class Tools(unittest.TestCase):
             says("LeaderElectionCommand --election-type preferred --all-topic-partitions")
             wait_until(lambda: all(leader == first for leader, first in leaders()), 30, "the preferred replicas lead again")
             shell.file("moves.json", '{"version": 1, "partitions": [{"topic": "moves", "partition": 0, "replicas": [3, 2]}]}')
-            says("reassign.ReassignPartitionsCommand --execute --reassignment-json-file $D/moves.json")
+            says("reassign.ReassignPartitionsCommand --execute --throttle 1000000 --reassignment-json-file $D/moves.json")
+            self.assertIn("leader.replication.throttled.rate=1000000", says("ConfigCommand --describe --broker 2"))
             verify = "reassign.ReassignPartitionsCommand --verify --reassignment-json-file $D/moves.json"
             wait_until(lambda: "moves-0 is completed" in says(verify), 30, "the replica has moved")
             self.assertIn("Replicas: 3,2\t", says("TopicCommand --describe --topic moves"))
+            self.assertNotIn("throttled", says("ConfigCommand --describe --broker 2"))
+            self.assertRegex(says("FeatureCommand describe"), r"cluster.version.*FinalizedVersionLevel: 2")
+            self.assertIn("cluster.version was upgraded to 2", says("FeatureCommand upgrade --feature cluster.version=2"))
 
 
 @unittest.skipUnless(interop_test.Java.needs.exists(), "not installed: tests/peers/install_java_clients.sh")

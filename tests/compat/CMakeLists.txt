@@ -7,9 +7,13 @@ endforeach()
 chronik_python_test(compat_data_test FILE stored_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
 chronik_python_test(compat_surface_test FILE surface_test.py TIMEOUT 600 LABEL compat TESTS Current Detection)
 chronik_python_test(compat_sdk_test FILE sdk_test.py TIMEOUT 600 LABEL compat TESTS Current)
+# chronikctl does not run under ThreadSanitizer.
+if(NOT CHRONIK_SANITIZE STREQUAL "thread")
+  chronik_python_test(compat_upgrade_test FILE upgrade_test.py TIMEOUT 600 LABEL compat TESTS WithCeiling)
+endif()
 
 # These run the releases' own programs. The first of them to start builds those from git.
-foreach(name IN ITEMS stored_data surface sdk)
+foreach(name IN ITEMS stored_data surface sdk upgrade)
   chronik_python_test(release_${name}_test FILE ${name}_test.py TIMEOUT 3600 LABEL release CONFIGURATION release
     TESTS WithRelease)
 endforeach()

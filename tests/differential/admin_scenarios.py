@@ -250,6 +250,19 @@ def describe_broker(s):
     )
 
 
+def update_features(s):
+    name, level = s.pick(("transaction.version", 2), ("transaction.version", 99), ("transaction.version", 1), ("none", 1))
+    updates = [{"feature": name, "max_version_level": level, "upgrade_type": 1}]
+    s.ask("UpdateFeatures", timeout_ms=30000, feature_updates=s.usually(updates, []))
+
+
+def throttle_broker(s):
+    name = s.pick("leader.replication.throttled.rate", "follower.replication.throttled.rate")
+    config = {"name": name, "value": s.usually("1000000", "1", "0", "-1", "x"), "config_operation": s.usually(0, 1, 2)}
+    resource = {"resource_type": BROKER, "resource_name": s.usually("1", "", "x"), "configs": [config]}
+    s.ask("IncrementalAlterConfigs", resources=[resource], validate_only=True)
+
+
 def cluster(s):
     for _ in range(6):
         asked = partitions_asked(s)
@@ -262,6 +275,8 @@ def cluster(s):
             list_config_resources,
             api_versions,
             describe_broker,
+            update_features,
+            throttle_broker,
             lambda s: metadata(s, "fixed", s.target.fixed["topic_id"]),
             lambda s: describe_configs(s, "fixed"),
             lambda s, asked=asked: s.ask("DescribeLogDirs", topics=[{"topic": t, "partitions": p} for t, p in asked]),

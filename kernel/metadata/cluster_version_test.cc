@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: each cluster version writes its own bytes, and version 1 nothing that release 0.1.0 cannot read.
+#include "kernel/metadata/cluster_version.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "kernel/metadata/replication_throttle.h"
+#include "kernel/metadata/snapshot.h"
+#include "kernel/metadata/test_images.h"
+
+namespace chronik::metadata {
+namespace {
+
+using testing::HasSubstr;
+
+std::string HexOf(const Bytes& bytes) {
+  std::string text;
+  for (const uint8_t byte : bytes.view()) text += {"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]};
+  return text;
+}
+
+// Two brokers, and a topic of two partitions of which an operator has touched the first.
+ImagePtr AtVersion1() {
+  ImagePtr image = MetadataImage::Empty();
+  MustApply(&image, SetClusterId{"c", {NodeId(1)}});
+  for (const uint64_t node : {1, 2}) MustApply(&image, Founder(node));
+  MustApply(&image, CreateTopic{"t", MakeTopicId(1), OnBroker1(2), {}, ""});
+  MustApply(&image, ReassignPartitions{MakeTopicId(1), {{PartitionId(0), {NodeId(2)}}}});
+  return image;
+}
+
+std::vector<Command> CommandsOfVersion2() {
+  return {SetBrokerConfigs{NodeId(1), {{"a", "1"}}, {"b"}, false},
+          MovePartitions{MakeTopicId(1), {{{PartitionId(1), {NodeId(2)}}, 0, MoveCause::kDisk}}},
+          UnpinTopic{MakeTopicId(1)}, SetBrokerMaintenance{NodeId(2), true}, SetBalancerPaused{true}};
+}
+
+const SetClusterVersion kToVersion2{2, {ReplicaId(1), ReplicaId(2)}};
+
+TEST(ClusterVersion, Version1RefusesTheLaterCommandsAndNamesTheRemedy) {
+  for (const Command& command : CommandsOfVersion2()) {
+    EXPECT_THAT(CheckVersion(command, 1).error().message, HasSubstr("chronikctl cluster upgrade finalize"));
+    EXPECT_EQ(Apply(*AtVersion1(), command).error().code, ErrorCode::kUnsupportedVersion);
+  }
+  EXPECT_THAT(CheckTopicConfig(kLeaderThrottledReplicas, "*", 1).error().message, HasSubstr("upgrade finalize"));
+  EXPECT_TRUE(CheckTopicConfig(kLeaderThrottledReplicas, "", 1).ok());
+}
+
+TEST(ClusterVersion, TheBytesOfCommandsNeverChange) {
+  const std::string topic = "01" + std::string(30, '0');
+  std::vector<Command> commands = CommandsOfVersion2();
+  commands.insert(commands.end(),
+                  {SetClusterId{"c", {}}, SetClusterId{"c", {}, 2}, SetClusterVersion{2, {ReplicaId(1)}}});
+  std::vector<std::string> expected{"0100 0e00 0100000000000000 01000000 0100000061 0100000031 01000000 0100000062 00",
+                                    "0100 0f00" + topic + "01000000 01000000 01000000 0200000000000000 00000000 06",
+                                    "0100 1000" + topic,
+                                    "0100 1100 0200000000000000 01",
+                                    "0100 1200 01",
+                                    "0100 0700 0100000063 00000000",
+                                    "0100 0700 0100000063 00000000 0200",
+                                    "0100 0d00 0200 01000000 0100000000000000"};
+  for (size_t i = 0; i < commands.size(); ++i) {
+    std::erase(expected[i], ' ');
+    EXPECT_EQ(HexOf(EncodeCommand(commands[i])), expected[i]);
+    EXPECT_EQ(*DecodeCommand(EncodeCommand(commands[i])), commands[i]);
+  }
+}
+
+// The last four bytes are a checksum of the rest.
+TEST(ClusterVersion, TheBytesOfSnapshotsNeverChange) {
+  ImagePtr image = AtVersion1();
+  EXPECT_THAT(HexOf(EncodeImage(*image)),
+              testing::AllOf(testing::StartsWith("4348524d03"), testing::EndsWith("c650bcd7")));
+  EXPECT_EQ(**DecodeImage(EncodeImage(*image)), *image);
+  MustApply(&image, kToVersion2);
+  for (const Command& command : CommandsOfVersion2()) {
+    MustApply(&image, command);
+    EXPECT_EQ(**DecodeImage(EncodeImage(*image)), *image);
+  }
+  EXPECT_THAT(HexOf(EncodeImage(*image)),
+              testing::AllOf(testing::StartsWith("4348524d04"), testing::EndsWith("b63df8f7")));
+}
+
+TEST(ClusterVersion, FinalizingPinsWhatWasMovedBefore) {
+  ImagePtr image = AtVersion1();
+  MustApply(&image, kToVersion2);
+  EXPECT_TRUE(image->FindTopic("t")->partitions[0].pinned);
+  EXPECT_FALSE(image->FindTopic("t")->partitions[1].pinned);
+}
+
+TEST(ClusterVersion, MaintenanceOutlivesARestartAndAPauseStopsPlannedMoves) {
+  ImagePtr image = AtVersion1();
+  MustApply(&image, kToVersion2);
+  MustApply(&image, SetBrokerMaintenance{NodeId(2), true});
+  MustApply(&image, Founder(2));
+  EXPECT_TRUE(image->FindBroker(NodeId(2))->maintenance);
+  MustApply(&image, SetBalancerPaused{true});
+  EXPECT_FALSE(Apply(*image, CommandsOfVersion2()[1]).ok());
+}
+
+TEST(ReplicationThrottle, ListsAreReadAsKafkasToolWritesThem) {
+  const ThrottledReplicas listed = ParseThrottledReplicas(" 0:1, 2:3,").value_or(ThrottledReplicas{});
+  EXPECT_TRUE(listed.Contains(PartitionId(2), NodeId(3)));
+  EXPECT_FALSE(listed.Contains(PartitionId(2), NodeId(1)));
+  EXPECT_TRUE(ParseThrottledReplicas("*").value_or(ThrottledReplicas{}).Contains(PartitionId(9), NodeId(9)));
+  for (const char* bad : {"1", "*,0:1", "a:1", "0:-1", "0:1:2"})
+    EXPECT_THAT(CheckTopicConfig(kFollowerThrottledReplicas, bad).error().message, HasSubstr(bad));
+}
+
+}  // namespace
+}  // namespace chronik::metadata

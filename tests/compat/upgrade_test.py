@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: until an upgrade is finalized every node can go back, and afterwards the old software changes nothing. (S21)
+
+Method: three nodes go up, back and up again under load, while topics are created and moved. The old software is this build with
+--version-compat=v1.x, or a release's own programs.
+"""
+
+import hashlib
+import itertools
+import json
+import struct
+import unittest
+
+from chronik_process import BUILD, deadline_for, wait_until
+from cluster_nodes import ClusterTest, Writer, admin, await_healthy, ctl, request
+from releases import RELEASES, build_of
+from stored_nodes import StoredNodes
+
+NEEDS_OPERATOR = 78
+INVALID_UPDATE_VERSION = 95
+CEILING = "--version-compat=v1.x"
+
+
+def update_features(node, level):
+    """The error code of the UpdateFeatures request that `kafka-features.sh upgrade` sends."""
+    name = b"cluster.version"
+    body = b"\0" + struct.pack(">i", 60000) + bytes([2, len(name) + 1]) + name + struct.pack(">hb", level, 1) + b"\0\0\0"
+    return struct.unpack_from(">h", request(node, 57, 1, body), 9)[0]
+
+
+def contents(directory):
+    return {path: hashlib.sha256(path.read_bytes()).digest() if path.is_file() else None for path in directory.rglob("*")}
+
+
+class Upgrade(ClusterTest):
+    """A subclass says what the old software is."""
+
+    def install_old(self, node):
+        raise NotImplementedError
+
+    def install_new(self, node):
+        node.programs = BUILD
+        node.args = [argument for argument in node.args if argument != CEILING]
+
+    def roll(self, cluster, install, numbers):
+        for number in numbers:
+            node = cluster.nodes[number]
+            wait_until(lambda node=node: admin(node, "GET", "/v1/broker/safe-to-stop")[0] == 200, 60, "safe to stop")
+            self.assertEqual(node.terminate(120), 0)
+            install(node)
+            node.start(120)
+            await_healthy(cluster.nodes.values())
+            topic = f"t{next(self.topics)}"
+            cluster.client.create_topic(topic)
+            self.run_ctl(node, "partitions", "move", "--topic", topic, "--replicas", "3,2", "--wait")
+            self.run_ctl(node, "partitions", "move", "--topic", topic, "--replicas", "1,2,3", "--wait")
+
+    def check_refuses(self, node):
+        self.assertEqual(node.terminate(120), 0)
+        before = contents(node.data_dir)
+        self.install_old(node)
+        node.launch()
+        self.assertEqual(node.process.wait(deadline_for(30)), NEEDS_OPERATOR)
+        self.assertEqual(contents(node.data_dir), before)
+        self.install_new(node)
+        node.start(120)
+
+    def check_up_back_up_finalize(self):
+        self.topics = itertools.count()
+        with StoredNodes(3) as cluster:
+            one, two, _ = cluster.nodes.values()
+            addresses = ",".join(node.address for node in cluster.nodes.values())
+            for node in cluster.nodes.values():
+                self.install_old(node)
+            cluster.start()
+            await_healthy(cluster.nodes.values())
+            cluster.client.create_topic("load", 2)
+            writers = [Writer(addresses, "load", partition, 100) for partition in (0, 1)]
+            self.roll(cluster, self.install_new, (1, 2))
+            self.assertIn("node 3 supports only version 1", ctl(one, "cluster", "upgrade", "finalize").stderr)
+            self.assertEqual(update_features(two, 2), INVALID_UPDATE_VERSION)
+            self.assertIn("chronikctl cluster upgrade finalize", ctl(one, "balance", "pause").stderr)
+            self.roll(cluster, self.install_new, (3,))
+            self.assertIn("upgrade_pending", self.run_ctl(one, "cluster", "health"))
+            self.roll(cluster, self.install_old, (3, 1, 2))
+            self.roll(cluster, self.install_new, (2, 3, 1))
+            self.assertEqual(update_features(two, 2), 0)
+            self.assertIn("cluster version 2", self.run_ctl(one, "cluster", "upgrade", "finalize"))
+            for node in cluster.nodes.values():
+                wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 2, 30,
+                           "the version is stored")
+            self.check_refuses(one)
+            self.check_written(addresses, writers)
+
+
+class WithCeiling(Upgrade):
+    def install_old(self, node):
+        node.args.append(CEILING)
+
+    def test_up_back_up_finalize(self):
+        self.check_up_back_up_finalize()
+
+    def test_an_empty_node_with_a_ceiling_cannot_join_a_newer_cluster(self):
+        with StoredNodes(3) as cluster:
+            cluster.start()
+            node = cluster.nodes[3]
+            node.kill()
+            node.data_dir.rename(node.root / "lost")
+            self.install_old(node)
+            node.launch()
+            self.assertEqual(node.process.wait(deadline_for(30)), NEEDS_OPERATOR)
+            self.assertIn("the cluster runs cluster version 2", node.log)
+
+
+class WithRelease(Upgrade):
+    def install_old(self, node):
+        node.programs = self.programs
+
+    def test_up_back_up_finalize(self):
+        for release in RELEASES:
+            with self.subTest(release=release.name):
+                self.programs = build_of(release.name)
+                self.check_up_back_up_finalize()
+
+
+if __name__ == "__main__":
+    unittest.main()
