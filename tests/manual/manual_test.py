@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: the commands of the deployment, operations, recovery and migration pages work as they are written.
+"""Goal: the commands of the deployment, operations, balancing, recovery and migration pages work as they are written.
 
 Method: a scenario is a list of the pages' `sh` blocks, with failures and checks in between. It runs as one bash script in an
 empty home directory, with free ports in place of the documented ones. prelude.sh has the stand-ins and the added steps.
@@ -20,7 +20,7 @@ import unittest
 from chronik_process import BUILD, free_ports
 
 HERE = pathlib.Path(__file__).resolve().parent
-PAGES = ("deployment", "operations", "recovery", "migration")
+PAGES = ("deployment", "operations", "balancing", "recovery", "migration")
 PORTS = ("9092", "19092", "9644")
 SCENARIO_TIMEOUT_S = 600
 HEADING_OR_BLOCK = re.compile(r"^#+ (?P<heading>[^\n]*)|^ *```(?P<kind>\w*)(?: exit=(?P<exit>\d+))?\n(?P<text>.*?)^ *```$",
@@ -89,8 +89,8 @@ OPERATIONS = [
     *CLUSTER,
     *section("operations", "Check the cluster"),
     *section("operations", "Restart a node"),
-    *section("operations", "Rebalance leaders"),
     *section("operations", "Add a node"),
+    """await_that 1 'any(4 in x["replicas"] for x in p)'""",
     *section("operations", "Reassign partitions"),
     """await_that 1 'p[0]["replicas"] == [4, 2, 3] and "previous" not in p[0]'""",
     *section("operations", "Decommission a node"),
@@ -99,6 +99,7 @@ OPERATIONS = [
     *section("operations", "Upgrade"),
     "await_healthy 1; expect_records 1 orders 1000",
 ]
+BALANCING = [*CLUSTER, *(block for block in BLOCKS if block.page == "balancing"), "expect_records 1 orders 1000"]
 BACKUP_AND_GROWTH = [
     *INSTALL,
     *ONE_NODE,
@@ -115,6 +116,8 @@ LOST_DISK = [
     """await_that 3 'sum(x["local"]["log_end_offset"] for x in p) == 1000'""",
     *section("recovery", "Corrupt data"),
     *section("recovery", "Full disk"),
+    "restore_old_copy 3 1 2",
+    *section("recovery", "A node was restored from an old copy"),
     "expect_records 3 orders 1000",
 ]
 LOST_MAJORITY = [
@@ -141,7 +144,7 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
     "await_healthy 2",
     "expect_records 2 audit 100",
 ]
-SCENARIOS = [DEPLOYMENT, OPERATIONS, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
+SCENARIOS = [DEPLOYMENT, OPERATIONS, BALANCING, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
 
 
 def script_of(steps):
@@ -187,6 +190,9 @@ class Manual(unittest.TestCase):
 
     def test_operations(self):
         self.follow(OPERATIONS)
+
+    def test_balancing(self):
+        self.follow(BALANCING)
 
     def test_a_restored_node_grows_into_a_cluster(self):
         self.follow(BACKUP_AND_GROWTH)

@@ -11,8 +11,6 @@ cmake() {
   ln -s "$BUILD/bin" "$PREFIX/bin"
 }
 
-kafka-reassign-partitions.sh() { CHRONIK_BUILD=$BUILD python3 "$MANUAL_TEST/kafka_tools.py" reassign-partitions "$@"; }
-
 # A loaded machine may need more than the default of 15 seconds.
 chronikctl() { command chronikctl --timeout 200 "$@"; }
 
@@ -35,6 +33,34 @@ lose_disk() {
   kill -KILL "$pid"
   wait "$pid" || true
   rm -r "${BASE:?}/$1/data"
+}
+
+# has_later_stamp WITNESS NODE: the witness has stored a stamp that the node's copy lacks.
+has_later_stamp() {
+  python3 -c '
+import json, sys
+witness, copy = (json.load(open(path)) for path in sys.argv[1:])
+sys.exit(not any(x["node_id"] == copy["node_id"] and x["count"] > copy["stamp"] for x in witness.get("witnessed", [])))' \
+    "$BASE/$1/data/identity.json" "$BASE/$2/copy/identity.json"
+}
+
+# restore_old_copy NODE WITNESS...: starts the node on an old copy of its data, and expects it to be refused.
+restore_old_copy() {
+  local witness status=0
+  stop_node "$1"
+  cp -a "$BASE/$1/data" "$BASE/$1/copy"
+  start_node "$1"
+  for witness in "${@:2}"; do
+    until has_later_stamp "$witness" "$1"; do sleep 1; done
+  done
+  await_healthy "$1"
+  stop_node "$1"
+  rm -r "${BASE:?}/$1/data"
+  mv "$BASE/$1/copy" "$BASE/$1/data"
+  start_node "$1"
+  wait "$(cat "$BASE/$1/pid")" || status=$?
+  rm "$BASE/$1/pid"
+  [ "$status" = 78 ]
 }
 
 # holds NODE EXPRESSION: evaluates Python on the node's view. `p` lists the partitions of user topics and `c` is its cluster.
