@@ -273,6 +273,7 @@ void Controller::SetConnected(NodeId peer, bool up, const std::string& why) {
   leaders_.OnPeer(peer, up);
   statuses_.OnPeer(peer, up);
   stamps_.OnPeer(peer, up);
+  if (up) floors_.OnPeerUp(peer);
   usages_.OnPeer(peer, up);
   membership_.OnPeer(peer, up);
 }

@@ -54,6 +54,19 @@ void FloorExchange::HoldPartitions(const metadata::MetadataImage& image) {
   timer_.Start(Duration(0), [this] { Tick(); });
 }
 
+// A log that was lost with its disk can win no election, so it must not keep the other logs from winning.
+void FloorExchange::OnPeerUp(NodeId peer) {
+  const uint64_t incarnation = guard_.IdentityOf(peer).incarnation;
+  if (std::exchange(incarnations_[peer], incarnation) == incarnation) return;
+  for (auto& [group, reports] : held_) reports.erase(peer);
+  for (auto& [group, reports] : released_) {
+    const auto lost = reports.find(peer);
+    if (lost == reports.end()) continue;
+    lost->second = {.term = lost->second.term, .last = {}, .acked = {}, .voters = {}};
+    Release(group, raft::FloorOf(reports, {}).value_or(raft::Floor{}));
+  }
+}
+
 // The nodes whose reports are needed, which may change meanwhile. Empty while they are not known.
 std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const raft::LogReports& reports) const {
   std::vector<NodeId> others;
@@ -81,7 +94,7 @@ void FloorExchange::Tick() {
     const auto others = OthersOf(group, reports);
     if (const auto floor = others ? raft::FloorOf(reports, *others) : std::nullopt) {
       Release(group, *floor);
-      held = held_.erase(held);
+      released_.insert(held_.extract(held++));
       continue;
     }
     for (const NodeId node : others.value_or(std::vector<NodeId>{})) {
@@ -109,7 +122,10 @@ void FloorExchange::LogWaiting(const std::set<NodeId>& awaited) {
 
 // The floor stays on the shard, for a replica that is not open yet.
 void FloorExchange::Release(GroupId group, const raft::Floor& floor) {
-  if (group == kMetaGroup) return metadata_.group()->SetFloor(floor);
+  if (group == kMetaGroup) {
+    if (metadata_.group() != nullptr) metadata_.group()->SetFloor(floor);
+    return;
+  }
   partition::ShardState& shard = context_.shards.of(group);
   shard.executor.Post([&shard, group, floor] { shard.SetFloor(group, floor); });
 }

@@ -23,6 +23,7 @@ class FloorExchange {
   void Start();
   // Before the replicas of the first image are opened. Later ones are younger than this process.
   void HoldPartitions(const metadata::MetadataImage& image);
+  void OnPeerUp(NodeId peer);
   void Stop() { timer_.Cancel(); }
 
  private:
@@ -42,7 +43,9 @@ class FloorExchange {
   bool strict_ = false;
   uint64_t run_ = 0;
   std::map<GroupId, raft::LogReports> held_;
-  std::set<NodeId> asked_;  // a response is outstanding
+  std::map<GroupId, raft::LogReports> released_;
+  std::map<NodeId, uint64_t> incarnations_;  // of the directories that the reports describe
+  std::set<NodeId> asked_;                   // a response is outstanding
   uint32_t ticks_ = 0;
   Timer timer_;
 };

@@ -33,7 +33,10 @@ std::vector<NodeId> NewestVoters(const LogReport& own, const LogReports& reports
 // A leader never sends acknowledged entries again, and would have this replica commit whatever stands in their place.
 // If they are gone, a higher term deposes it.
 void RaftGroup::Impl::OnFloor(const Floor& floor) {
-  if (floor_) return;
+  if (floor_) {
+    if (IsUpToDate(*floor_, floor.last)) floor_ = floor.last;
+    return;
+  }
   floor_ = CHRONIK_MUTANT(floor_is_ignored) ? EntryId{} : floor.last;
   if (floor.term < hard_.term || floor.term == Term{}) return;
   const bool forgot = floor.acked.index > log_.previous().index && !log_.Matches(floor.acked);

@@ -18,7 +18,7 @@ namespace chronik::raft {
 // Whether a log that ends with `a` is at least as up-to-date as one that ends with `b` (paper 5.4.1).
 inline bool IsUpToDate(EntryId a, EntryId b) { return std::pair(a.term, a.index) >= std::pair(b.term, b.index); }
 
-// What one replica tells another that has restarted.
+// A replica's report to another that has restarted.
 struct LogReport {
   Term term;
   EntryId last;        // durable
@@ -27,6 +27,7 @@ struct LogReport {
   std::vector<NodeId> voters;
 };
 
+// A second floor can only lower `last`. That is needed when the best log has been lost with its disk.
 struct Floor {
   Term term;
   EntryId last;

@@ -39,6 +39,15 @@ TEST(Floor, NoVoteInItsTermAndNoneForALogBehindIt) {
   EXPECT_TRUE(Grants(replica, 5, At(5, 2)));
 }
 
+TEST(Floor, ASecondOneLowersItAndNeverRaisesIt) {
+  Single replica = Restarted();
+  replica.Go(Floor{Term(3), At(5, 2), {}});
+  replica.Go(Floor{Term(3), At(4, 2), {}});
+  replica.Go(Floor{Term(3), At(9, 2), {}});
+  EXPECT_FALSE(Grants(replica, 4, At(3, 2)));
+  EXPECT_TRUE(Grants(replica, 5, At(4, 2)));
+}
+
 TEST(Floor, ALeaderIsDeposedOnlyIfAcknowledgedEntriesAreGone) {
   for (const auto& [acked, term] : {std::pair(At(2, 2), 3), std::pair(At(3, 3), 4), std::pair(At(2, 3), 4)}) {
     Single replica = Restarted();

@@ -356,8 +356,8 @@ bool Replica::HandOver() {
 }
 
 void Replica::SetFloor(const raft::Floor& floor) {
-  if (floor_) return;
-  floor_ = std::make_unique<raft::Floor>(floor);
+  if (!floor_) floor_ = std::make_unique<raft::Floor>(floor);
+  if (raft::IsUpToDate(floor_->last, floor.last)) floor_->last = floor.last;
   if (!raft_ || failed_ || refused_ || closing_) return;
   Step(floor);
   if (Alone()) Campaign();
