@@ -120,6 +120,13 @@ std::string Oracle::WhyUnbalanced(bool may_stay_uneven) {
       });
   if (!report) return "the balance is not reported";
   const std::string state = report->state;
+  if (state == "blocked" && report->pinned > 0) {  // pins excuse nothing
+    caller_.Call<Status>(
+        0, ShardId(0), std::chrono::seconds(1),
+        [](Node& node, ShardId, auto answer) { node.broker().admin().Unpin("", std::chrono::seconds(1), answer); },
+        [](const Status*) {});
+    return "partitions are pinned";
+  }
   if (state == "balanced" || state == "needs_upgrade" || (state == "blocked" && may_stay_uneven)) return {};
   return "the balancer is " + state + (report->obstacles.empty() ? "" : ": " + report->obstacles.front().message);
 }
