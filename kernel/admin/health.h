@@ -22,7 +22,7 @@ struct Reason {
 std::vector<Reason> WhatIsWrong(const model::ClusterReport& cluster,
                                 const std::vector<model::PartitionReport>& partitions);
 
-// What an operator should know although the cluster is healthy, because it may be intended.
+// Findings that leave the cluster healthy, because they may be intended.
 std::vector<Reason> Warnings(const model::ClusterReport& cluster,
                              const std::vector<model::PartitionReport>& partitions);
 

@@ -24,12 +24,12 @@ Json::Value ParseObject(std::string_view body) {
   Json::CharReaderBuilder builder;
   Json::CharReaderBuilder::strictMode(&builder.settings_);
   const std::unique_ptr<Json::CharReader> reader(builder.newCharReader());
-  bool parsed = false;
   try {
-    parsed = reader->parse(body.data(), body.data() + body.size(), &root, nullptr);
+    if (!reader->parse(body.data(), body.data() + body.size(), &root, nullptr)) return {};
   } catch (const Json::Exception&) {  // nested too deeply
+    return {};
   }
-  return parsed && root.isObject() ? root : Json::Value();
+  return root.isObject() ? root : Json::Value();
 }
 
 }  // namespace chronik::admin

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the files that render the admin endpoint's JSON share.
+// JSON helpers of the admin endpoint.
 #pragma once
 
 #include <json/value.h>

@@ -38,7 +38,7 @@ class Balancer {
  private:
   using Commands = Result<std::vector<metadata::Command>>;
 
-  // What a plan depends on. A plan is not made again while these stay the same.
+  // The inputs of a plan. A plan is not made again while these stay the same.
   struct Inputs {
     std::pair<uint64_t, uint64_t> version;  // ClusterState::version()
     std::map<NodeId, planner::NodeState> nodes;

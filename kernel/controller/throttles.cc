@@ -54,7 +54,7 @@ void Throttles::AddTopic(const metadata::Topic& topic, replica::RecoveryRates& r
     const metadata::Partition& partition = topic.partitions[i];
     const PartitionId number(static_cast<int32_t>(i));
     const model::LeaderClaim* const claim = context_.state().leaders.winner(partition.group);
-    // Nobody lists the replicas of a move that the cluster plans, so the rates always apply to those.
+    // No topic config lists the replicas of a planned move, so the rates always apply to those.
     const bool planned = partition.moving() && partition.cause != metadata::MoveCause::kOperator;
     replica::RecoveryRates::Throttled throttled{planned || leaders.Contains(number, context_.self()), {}};
     for (const NodeId node : partition.replicas) {

@@ -75,7 +75,7 @@ class StampKeeper {
   const uint64_t incarnation_;
   const uint64_t run_;
   model::Stamps stamps_;
-  // What this process has synced. The history that it read may have been only in the page cache, and is never told.
+  // The history that this process has synced. The one that it read may be only in the page cache, and is never told.
   model::StampHistory durable_;
   std::optional<model::StampHistory> storing_;
   bool unsaved_ = false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a node tells all others about its resources, for the placement and the pace of reassignments.
+// The resource usage that a node reports to all others, for the placement and the pace of reassignments.
 #pragma once
 
 #include <cstdint>

@@ -50,7 +50,7 @@ struct Settings {
   int32_t min_insync_replicas = 1;  // a topic's min.insync.replicas unless set; never more than it has replicas
   std::chrono::milliseconds replica_lag_max{10000};
   uint64_t replica_lag_max_entries = 1000;
-  // What this node sends to replicas that are catching up, and likewise what its own receive; 0: any.
+  // The limit on catch-up traffic, for sending and for receiving; 0: none.
   uint64_t recovery_bytes_per_second = 0;
   int64_t retention_ms = 604800000;  // a topic's retention.ms unless set; -1: for ever
   int64_t retention_bytes = -1;      // likewise, of a partition

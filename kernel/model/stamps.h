@@ -31,7 +31,7 @@ struct WitnessedStamp {
   friend bool operator==(const WitnessedStamp&, const WitnessedStamp&) = default;
 };
 
-// What a node stores.
+// The stamps that a node stores.
 struct Stamps {
   StampHistory own;
   std::map<NodeId, WitnessedStamp> witnessed;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the balancer knows of a cluster besides its metadata.
+// The state of a cluster that the balancer needs besides its metadata.
 #pragma once
 
 #include <cstdint>

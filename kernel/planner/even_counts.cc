@@ -13,7 +13,7 @@ namespace {
 using Position = Layout::Position;
 using Row = Layout::Row;
 
-// Of the rows in `from` that are `eligible`: one of the topic of which `from` has the most more than `to`, so that
+// Picks an `eligible` row in `from`, from the topic whose count on `from` most exceeds that on `to`, so that
 // topics spread too. Among those, topics of one partition come last, because some of their clients never retry; then
 // small partitions go before large ones, and young before old.
 template <class Eligible>

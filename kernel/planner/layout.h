@@ -14,7 +14,7 @@
 
 namespace chronik::planner {
 
-// What keeps a replica away from a node.
+// The rules that keep a replica away from a node.
 enum class Rule : uint8_t { kNone, kHolds, kLeaving, kMaintenance, kDead, kAbsent, kPartitionLimit, kDisk, kRack };
 
 const char* NameOf(Rule rule);

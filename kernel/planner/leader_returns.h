@@ -23,7 +23,7 @@ struct Handover {
   friend bool operator==(const Handover&, const Handover&) = default;
 };
 
-// Whom the leader `self` should hand the partition to, if anybody. `is_fit` tells whether a replica is in sync and
+// The replica that the leader `self` should hand over to, if any. `is_fit` tells whether a replica is in sync and
 // works.
 std::optional<Handover> ChooseSuccessor(const metadata::MetadataImage& image, const metadata::Partition& partition,
                                         NodeId self, const std::function<bool(NodeId)>& is_fit);

@@ -32,7 +32,7 @@ class Faults {
   void Heal();
   // The operator goes on with what was begun. Now and then.
   void Operate();
-  // What the node measures. Its disk still takes every write.
+  // The space that the node measures. Its disk still takes every write.
   model::DiskSpace SpaceAt(size_t slot) const { return {1 << 30, looks_full_[slot] ? 1 << 20 : 1 << 29}; }
 
   const std::array<uint64_t, kFaults>& counts() const { return counts_; }
