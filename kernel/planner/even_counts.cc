@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <span>
 #include <tuple>
 
 namespace chronik::planner {
@@ -17,25 +18,26 @@ using Row = Layout::Row;
 // topics spread too. Among those, topics of one partition come last, because some of their clients never retry; then
 // small partitions go before large ones, and young before old.
 template <class Eligible>
-Row* Pick(const Layout& layout, const std::vector<Row*>& from, const std::vector<Row*>& to, Eligible eligible) {
+Row* Pick(const std::vector<Row*>& from, const std::vector<Row*>& to, Eligible eligible) {
   Row* best = nullptr;
   std::tuple<int64_t, bool, uint64_t, GroupId> best_score;
-  auto other = to.begin();
-  for (auto begin = from.begin(); begin != from.end();) {
+  auto other = to.rbegin();
+  for (auto begin = from.rbegin(); begin != from.rend();) {  // backwards, so that a winner is met early
     const uint32_t topic = (*begin)->topic;
-    const auto is_later = [topic](const Row* row) { return row->topic > topic; };
-    const auto end = std::find_if(begin, from.end(), is_later);
-    other = std::find_if(other, to.end(), [topic](const Row* row) { return row->topic >= topic; });
-    const int64_t surplus = (end - begin) - (std::find_if(other, to.end(), is_later) - other);
-    for (; begin != end; ++begin) {
+    const auto is_earlier = [topic](const Row* row) { return row->topic < topic; };
+    const auto end = std::find_if(begin, from.rend(), is_earlier);
+    other = std::find_if(other, to.rend(), [topic](const Row* row) { return row->topic <= topic; });
+    const auto other_end = std::find_if(other, to.rend(), is_earlier);
+    const int64_t surplus = (end - begin) - (other_end - other);
+    for (; begin != end && (best == nullptr || surplus >= std::get<0>(best_score)); ++begin) {
       Row& row = **begin;
-      if (best != nullptr && surplus < std::get<0>(best_score)) continue;
-      const std::tuple score(surplus, layout.topics()[topic]->partitions.size() > 1, ~row.bytes, row.partition->group);
+      const std::tuple score(surplus, row.has_siblings, ~row.bytes, row.group);
       if ((best != nullptr && score <= best_score) || !eligible(row)) continue;
       best = &row;
       best_score = score;
     }
     begin = end;
+    other = other_end;
   }
   return best;
 }
@@ -52,15 +54,26 @@ std::vector<Position> Ascending(const Layout& layout, int64_t Layout::Node::* co
   return nodes;
 }
 
+struct HoldersLess {
+  bool operator()(std::span<const Position> a, std::span<const Position> b) const {
+    return std::ranges::lexicographical_compare(a, b);
+  }
+};
+
 // The first of `ascending` that has at least two replicas fewer than `from`, and can take one of them.
 std::optional<Position> LightestTarget(const Layout& layout, Position from, const std::vector<Position>& ascending) {
   const Layout::Node& source = layout.nodes()[from];
   const auto heavy = std::ranges::find_if(
       ascending, [&](Position node) { return layout.nodes()[node].replicas + 2 > source.replicas; });
   auto best = heavy;
+  // A row has no target that a smaller one on the same nodes lacks.
+  std::map<std::span<const Position>, uint64_t, HoldersLess> smallest;
   for (const Row* row : source.rows) {
     if (best == ascending.begin()) break;
     if (!row->steady()) continue;
+    const auto [tried, first] = smallest.try_emplace(layout.HoldersOf(*row), row->bytes);
+    if (!first && tried->second <= row->bytes) continue;
+    tried->second = row->bytes;
     best = std::find_if(ascending.begin(), best,
                         [&](Position to) { return layout.WhyNot(*row, from, to) == Rule::kNone; });
   }
@@ -97,7 +110,7 @@ class LeaderGraph {
   }
 
   model::MoveReport HandOver(Position from, Position to) {
-    Row* const row = Pick(layout_, led_[from], led_[to], [&](const Row& one) {
+    Row* const row = Pick(led_[from], led_[to], [&](const Row& one) {
       return one.steady() && std::ranges::count(layout_.HoldersOf(one), to) != 0;
     });
     CHRONIK_CHECK(row != nullptr) << "an edge without a partition";
@@ -142,7 +155,7 @@ std::vector<model::MoveReport> EvenReplicaCounts(Layout& layout, size_t limit) {
       continue;
     }
     const Position to = *target;
-    Row* const row = Pick(layout, held[from], held[to],
+    Row* const row = Pick(held[from], held[to],
                           [&](const Row& one) { return one.steady() && layout.WhyNot(one, from, to) == Rule::kNone; });
     CHRONIK_CHECK(row != nullptr) << "a target without a partition";
     Transfer(row, held[from], held[to]);

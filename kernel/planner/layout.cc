@@ -78,6 +78,10 @@ void Layout::AddRow(const metadata::Partition& partition, const std::map<GroupId
   row.partition = &partition;
   row.topic = static_cast<uint32_t>(topics_.size() - 1);
   row.first_holder = static_cast<uint32_t>(holders_.size());
+  row.group = partition.group;
+  row.holder_count = static_cast<uint16_t>(partition.replicas.size());
+  row.has_siblings = topics_.back()->partitions.size() > 1;
+  row.pinned_or_moving = partition.pinned || partition.moving();
   row.state = condition_.state_of(partition);
   for (const NodeId id : partition.replicas) {
     holders_.push_back(PositionOf(id));

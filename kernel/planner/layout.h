@@ -23,21 +23,23 @@ class Layout {
  public:
   using Position = uint16_t;
 
+  // Repeats the partition's fields that the planner scans, because following the pointer would miss the cache.
   struct Row {
     const metadata::Partition* partition = nullptr;
+    GroupId group;
     uint64_t bytes = 0;  // an upper bound unless `measured`
     uint32_t topic = 0;  // position in topics()
     uint32_t first_holder = 0;
+    uint16_t holder_count = 0;
     PartitionState state = PartitionState::kLeaderless;
+    bool has_siblings = false;  // the topic has other partitions
+    bool pinned_or_moving = false;
     bool measured = false;
     bool draining = false;  // a replica is on a leaving broker, and so up to PlanDrain
     bool planned = false;   // Assign was called; a plan moves a partition once
 
     // Whether the balancer may begin a move of it.
-    bool movable() const {
-      return !planned && !draining && state != PartitionState::kLeaderless && !partition->pinned &&
-             !partition->moving();
-    }
+    bool movable() const { return !planned && !draining && state != PartitionState::kLeaderless && !pinned_or_moving; }
     bool steady() const { return movable() && state == PartitionState::kInSync; }
   };
 
@@ -68,7 +70,7 @@ class Layout {
   std::vector<Row>& rows() { return rows_; }
   // Before any Assign. The first is the preferred leader.
   std::span<const Position> HoldersOf(const Row& row) const {
-    return {holders_.data() + row.first_holder, row.partition->replicas.size()};
+    return {holders_.data() + row.first_holder, row.holder_count};
   }
   PartitionId NumberOf(const Row& row) const;
   // The nodes that are not excluded.

@@ -160,6 +160,7 @@ int main(int argc, char** argv) {
   AddRaft();
   AddTailCache();
   AddJournal();
+  AddBalance();
   Table table;
   const size_t ran = benchmark::RunSpecifiedBenchmarks(&table);
   benchmark::ClearRegisteredBenchmarks();  // with what they hold, a running store among it

@@ -38,5 +38,6 @@ void AddProtocol();
 void AddRaft();
 void AddTailCache();
 void AddJournal();
+void AddBalance();
 
 }  // namespace chronik_bench
