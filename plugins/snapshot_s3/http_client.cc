@@ -30,6 +30,7 @@ struct HttpClient::Transfer {
   HttpResponse response;
   HeaderList headers{nullptr, &curl_slist_free_all};
   char error[CURL_ERROR_SIZE] = {};
+  bool headers_complete = false;
 
   static size_t OnBody(char* data, size_t, size_t size, void* self) noexcept {
     auto& me = *static_cast<Transfer*>(self);
@@ -44,7 +45,8 @@ struct HttpClient::Transfer {
       }
       return size;
     }
-    if (size > me.into.size() - me.response.into_bytes) return 0;  // more than was asked for
+    me.response.overflowed = status != 206 || size > me.into.size() - me.response.into_bytes;
+    if (me.response.overflowed) return 0;
     std::memcpy(me.into.data() + me.response.into_bytes, data, size);
     me.response.into_bytes += size;
     return size;
@@ -55,6 +57,8 @@ struct HttpClient::Transfer {
     try {
       const std::string line(data, size);
       const size_t colon = line.find(':');
+      if (line.starts_with("HTTP/")) me.headers_complete = false;
+      if (line == "\r\n" || line == "\n") me.headers_complete = true;
       if (line.starts_with("HTTP/")) me.response.headers.clear();  // that was "100 Continue"
       if (colon == std::string::npos) return size;
       std::string name = line.substr(0, colon);
@@ -68,6 +72,11 @@ struct HttpClient::Transfer {
     }
   }
 };
+
+std::string HttpResponse::Header(const std::string& name) const {
+  const auto found = headers.find(name);
+  return found == headers.end() ? "" : found->second;
+}
 
 std::string PercentEncode(const std::string& text) {
   constexpr const char* kHex = "0123456789ABCDEF";
@@ -103,7 +112,9 @@ HttpResponse HttpClient::Do(const HttpRequest& request, const Credentials& crede
   SetOptions(request, credentials, &transfer);
   curl_easy_setopt(easy_, CURLOPT_TIMEOUT_MS, static_cast<long>(deadline.count()));  // NOLINT: curl's type
   const CURLcode code = Perform(stop);
-  if (code == CURLE_OK) {
+  if (code == CURLE_OK && !transfer.headers_complete) {
+    transfer.response.failure = "the response headers are cut off";  // libcurl 7.88 accepts that
+  } else if (code == CURLE_OK || transfer.response.overflowed) {
     curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &transfer.response.status);
   } else {
     transfer.response.failure = transfer.error[0] != '\0' ? transfer.error : curl_easy_strerror(code);

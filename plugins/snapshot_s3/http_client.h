@@ -23,7 +23,7 @@ struct HttpRequest {
   std::map<std::string, std::string> query;  // sorted, as the signature wants it; values as they are
   std::vector<std::string> headers;          // "Name: value"
   std::span<const std::byte> body;
-  std::span<std::byte> into;  // where the body of a 2xx goes, if not into the text
+  std::span<std::byte> into;  // where the body of a 206 goes, if not into the text
 };
 
 struct HttpResponse {
@@ -33,6 +33,10 @@ struct HttpResponse {
   std::string text;                            // the body, unless it went elsewhere
   size_t into_bytes = 0;                       // of it
   std::map<std::string, std::string> headers;  // names in lower case
+  bool overflowed = false;  // the body did not fit `into`, or was a 2xx other than 206; the rest was not read
+
+  // Returns an empty string if the header is absent.
+  std::string Header(const std::string& name) const;
 };
 
 class HttpClient {

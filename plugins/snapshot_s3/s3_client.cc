@@ -7,6 +7,7 @@
 #include <ctime>
 #include <random>
 
+#include "plugins/snapshot_s3/response_body.h"
 #include "plugins/snapshot_s3/xml.h"
 
 namespace chronik_snapshot_s3 {
@@ -162,27 +163,36 @@ HttpResponse S3Client::Do(Call& call, const std::stop_token& stop) {
 
 // What is wrong with an answer, if anything.
 std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const HttpResponse& response) const {
-  // CompleteMultipartUpload may say 200 and mean an error.
-  const std::string code = ElementText(response.text, "Code");
-  const bool is_2xx = response.status >= 200 && response.status <= 299;
-  const bool error_in_200 = is_2xx && response.text.find("<Error>") != std::string::npos;
-  if (is_2xx && !error_in_200) return std::nullopt;
-  std::string text = "s3://" + bucket_ + "/" + prefix_ + call.key + ": " + call.what + ": ";
+  std::string text = Describe(call);
   if (response.status == 0) {
     return Failure{true, response.timed_out ? CHR_E_TIMEOUT : CHR_E_IO, text + response.failure};
   }
+  std::string defect;
+  if (response.status >= 200 && response.status <= 299) {
+    defect = call.range_offset ? RangeDefect(response, *call.range_offset)
+                               : DocumentDefect(response.text, call.returns_document);
+    if (defect.empty()) return std::nullopt;
+  }
+  const std::string code = ElementText(response.text, "Code");
   text += "HTTP " + std::to_string(response.status);
-  if (!code.empty()) text += " " + code + ": " + ElementText(response.text, "Message");
-  const bool retry = error_in_200 || IsThrottle(response) || response.status == 408 || response.status == 500 ||
+  if (!code.empty()) {
+    text += " " + code + ": " + ElementText(response.text, "Message");
+  } else if (!defect.empty()) {
+    text += ": " + defect;
+  }
+  const bool retry = !defect.empty() || IsThrottle(response) || response.status == 408 || response.status == 500 ||
                      response.status == 502 || response.status == 504 || code == "ExpiredToken" ||
                      code == "RequestTimeout" || code == "SlowDown";
   if (retry) return Failure{true, IsThrottle(response) ? CHR_E_TIMEOUT : CHR_E_IO, text};
   return Failure{false, StatusOf(response.status, code), text};
 }
 
+std::string S3Client::Describe(const Call& call) const {
+  return "s3://" + bucket_ + "/" + prefix_ + call.key + ": " + call.what + ": ";
+}
+
 Error S3Client::NotS3(const Call& call, const std::string& lacks) const {
-  return {CHR_E_IO, "s3://" + bucket_ + "/" + prefix_ + call.key + ": " + call.what + ": an answer without " + lacks +
-                        "; is the endpoint that of an S3 server?"};
+  return {CHR_E_IO, Describe(call) + "an answer without " + lacks + "; is the endpoint that of an S3 server?"};
 }
 
 std::string S3Client::TagOf(const Call& call, const HttpResponse& response) const {
@@ -193,6 +203,7 @@ std::string S3Client::TagOf(const Call& call, const HttpResponse& response) cons
 
 HttpResponse S3Client::GetPage(Call& call, const std::string& root, const std::string& marker,
                                const std::stop_token& stop) {
+  call.returns_document = true;
   HttpResponse page = Do(call, stop);
   if (page.text.find("<" + root) == page.text.npos) throw NotS3(call, root);
   if (IsTruncated(page) && ElementText(page.text, marker).empty()) throw NotS3(call, marker);
@@ -206,19 +217,14 @@ S3Client::Range S3Client::Get(const std::string& key, uint64_t offset, std::span
                                  std::to_string(offset + into.size() - 1));
   if (!etag.empty()) call.request.headers.push_back("If-Match: " + etag);
   call.request.into = into;
+  call.range_offset = offset;
   const HttpResponse response = Do(call, stop);
-  const auto header = [&](const char* name) {
-    const auto found = response.headers.find(name);
-    return found == response.headers.end() ? std::string() : found->second;
-  };
-  // "bytes 0-9/100"
-  const std::string range = header("content-range");
-  const size_t slash = range.find('/');
-  if (response.status != 206 || !range.starts_with("bytes " + std::to_string(offset) + "-") ||
-      slash == std::string::npos) {
-    throw Error(CHR_E_IO, "s3://" + bucket_ + "/" + prefix_ + key + ": the server does not answer ranges");
+  const std::string found_etag = response.Header("etag");
+  // A server that ignores If-Match would otherwise let a reader mix two versions.
+  if (!etag.empty() && !found_etag.empty() && found_etag != etag) {
+    throw Error(CHR_E_BUSY, Describe(call) + "the object was replaced during the read");
   }
-  return {response.into_bytes, NumberOf(std::string_view(range).substr(slash + 1)), header("etag")};
+  return {response.into_bytes, ParseContentRange(response.Header("content-range")).value().object_bytes, found_etag};
 }
 
 void S3Client::Put(const std::string& key, std::span<const std::byte> body, const std::stop_token& stop) {
@@ -260,6 +266,7 @@ std::vector<S3Client::Object> S3Client::List(const std::string& prefix, const st
 std::string S3Client::BeginUpload(const std::string& key, const std::stop_token& stop) {
   Call call = NewCall("POST", key, "CreateMultipartUpload");
   call.request.query = {{"uploads", ""}};
+  call.returns_document = true;
   std::string id = ElementText(Do(call, stop).text, "UploadId");
   if (id.empty()) throw Error(CHR_E_IO, "s3://" + bucket_ + "/" + prefix_ + key + ": an upload without an id");
   return id;
@@ -283,8 +290,13 @@ bool S3Client::CompleteUpload(const std::string& key, const std::string& upload,
   Call call = NewCall("POST", key, "CompleteMultipartUpload");
   call.request.query = {{"uploadId", upload}};
   call.request.body = std::as_bytes(std::span(body));
+  call.returns_document = true;
   try {
-    Do(call, stop);
+    const HttpResponse response = Do(call, stop);
+    if (!RootElement(response.text).starts_with("CompleteMultipartUpload") &&
+        ElementText(response.text, "ETag").empty()) {
+      throw NotS3(call, "CompleteMultipartUploadResult");
+    }
     return true;
   } catch (const Error& e) {
     if (e.status() == CHR_E_NOT_FOUND && call.attempts > 1) return false;

@@ -55,6 +55,8 @@ class S3Client {
     std::string key;   // for messages, as the host knows it
     const char* what;  // likewise
     int attempts = 0;
+    bool returns_document = false;           // success comes with an XML body
+    std::optional<uint64_t> range_offset{};  // set for a ranged read
   };
   struct Failure {
     bool retry;
@@ -66,6 +68,8 @@ class S3Client {
   HttpResponse Do(Call& call, const std::stop_token& stop);
   HttpResponse Try(const Call& call, const std::stop_token& stop, std::chrono::milliseconds deadline = {});
   std::optional<Failure> Judge(const Call& call, const HttpResponse& response) const;
+  // Returns the start of every message about `call`: bucket, key and operation.
+  std::string Describe(const Call& call) const;
   // Any web server answers 200: what S3 says beside that shows that it did something.
   chronik::sdk::Error NotS3(const Call& call, const std::string& lacks) const;
   std::string TagOf(const Call& call, const HttpResponse& response) const;

@@ -63,8 +63,13 @@ class S3Writer final : public ObjectWriter {
   // Does the object end as ours does? Its trailer has the size and checksum of all of it.
   bool IsThere(const ObjectTrailer::Bytes& trailer) {
     ObjectTrailer::Bytes stored{};
-    const auto range = client_.Get(key_, digest_.size(), stored, "", stop_);
-    return stored == trailer && range.object_bytes == digest_.size() + trailer.size();
+    try {
+      const auto range = client_.Get(key_, digest_.size(), stored, "", stop_);
+      return stored == trailer && range.object_bytes == digest_.size() + trailer.size();
+    } catch (const Error& e) {
+      if (e.status() == CHR_E_NOT_FOUND || e.status() == CHR_E_RANGE) return false;
+      throw;
+    }
   }
 
   S3Client& client_;

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/snapshot_s3/response_body.h"
+
+#include <charconv>
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+// Removes `prefix` and the number after it from the front of `text`.
+bool ConsumeNumber(std::string_view* text, std::string_view prefix, uint64_t* number) {
+  if (!text->starts_with(prefix)) return false;
+  text->remove_prefix(prefix.size());
+  const auto [end, code] = std::from_chars(text->data(), text->data() + text->size(), *number);
+  text->remove_prefix(static_cast<size_t>(end - text->data()));
+  return code == std::errc();
+}
+
+// Returns the text from the root's start tag on, skipping the XML declaration, a doctype and comments.
+std::string_view FromRoot(std::string_view xml) {
+  for (size_t at = xml.find('<'); at != std::string_view::npos; at = xml.find('<', at + 1)) {
+    const std::string_view rest = xml.substr(at);
+    if (!rest.starts_with("<?") && !rest.starts_with("<!")) return rest;
+  }
+  return {};
+}
+
+bool IsRootClosed(std::string_view xml) {
+  const std::string_view root = FromRoot(xml);
+  const size_t tag_end = root.find('>');
+  if (tag_end == std::string_view::npos) return false;
+  return root[tag_end - 1] == '/' || root.rfind("</" + std::string(RootElement(root)) + ">") != std::string_view::npos;
+}
+
+}  // namespace
+
+std::optional<ContentRange> ParseContentRange(std::string_view header) {
+  ContentRange range;
+  const bool parsed = ConsumeNumber(&header, "bytes ", &range.first) && ConsumeNumber(&header, "-", &range.last) &&
+                      ConsumeNumber(&header, "/", &range.object_bytes) && header.empty();
+  if (!parsed || range.first > range.last || range.last >= range.object_bytes) return std::nullopt;
+  return range;
+}
+
+std::string_view RootElement(std::string_view xml) {
+  const std::string_view root = FromRoot(xml);
+  return root.empty() ? root : root.substr(1, root.find_first_of(" \t\r\n/>") - 1);
+}
+
+std::string RangeDefect(const HttpResponse& response, uint64_t offset) {
+  if (response.status != 206) return "the server ignored the Range header";
+  const std::optional<ContentRange> range = ParseContentRange(response.Header("content-range"));
+  if (!range) return "the Content-Range header is missing or malformed";
+  if (range->first != offset) {
+    return "the range starts at " + std::to_string(range->first) + " instead of " + std::to_string(offset);
+  }
+  if (response.overflowed) return "the response body is longer than the requested range";
+  const uint64_t announced = range->last - range->first + 1;
+  if (response.into_bytes == announced) return "";
+  return "received " + std::to_string(response.into_bytes) + " bytes of a range of " + std::to_string(announced);
+}
+
+std::string DocumentDefect(std::string_view body, bool required) {
+  constexpr const char* kCutOff = "the response body is cut off";
+  const size_t first = body.find_first_not_of(" \t\r\n");
+  if (first == std::string_view::npos) return required ? kCutOff : "";
+  if (RootElement(body) == "Error" || body.find("<Error>") != std::string_view::npos) {
+    return "the response body is an error";
+  }
+  const bool is_xml = body[first] == '<' || body.starts_with("\xEF\xBB\xBF<");  // with a byte order mark
+  return is_xml && !IsRootClosed(body) ? kCutOff : "";
+}
+
+}  // namespace chronik_snapshot_s3
