@@ -27,12 +27,7 @@ class S3Writer final : public ObjectWriter {
 
   void Write(std::span<const std::byte> bytes) override {
     digest_.Add(bytes);
-    while (!bytes.empty()) {
-      if (part_.size() == part_bytes_) SendPart();
-      const size_t fits = std::min(bytes.size(), part_bytes_ - part_.size());
-      part_.insert(part_.end(), bytes.begin(), bytes.begin() + static_cast<ptrdiff_t>(fits));
-      bytes = bytes.subspan(fits);
-    }
+    Append(bytes);
   }
 
   void Commit(uint64_t size, uint32_t crc32c) override {
@@ -42,8 +37,12 @@ class S3Writer final : public ObjectWriter {
                                      " with the checksum of the commit");
     }
     const ObjectTrailer::Bytes trailer = ObjectTrailer::Encode(digest_);
-    part_.insert(part_.end(), trailer.begin(), trailer.end());
-    if (upload_.empty()) return client_.Put(key_, part_, stop_);
+    if (upload_.empty()) {
+      part_.insert(part_.end(), trailer.begin(), trailer.end());
+      return client_.Put(key_, part_, stop_);
+    }
+    // The trailer is split like data: Cloudflare R2 rejects a last part that is larger than the others.
+    Append(trailer);
     SendPart();
     if (!client_.CompleteUpload(key_, upload_, etags_, stop_) && !IsThere(trailer)) {
       throw Error(CHR_E_IO, key_ + ": the server has lost the upload");
@@ -52,6 +51,15 @@ class S3Writer final : public ObjectWriter {
   }
 
  private:
+  // Sends a full part only once more bytes follow, so that the last part is never empty.
+  void Append(std::span<const std::byte> bytes) {
+    while (!bytes.empty()) {
+      if (part_.size() == part_bytes_) SendPart();
+      const size_t fits = std::min(bytes.size(), part_bytes_ - part_.size());
+      part_.insert(part_.end(), bytes.begin(), bytes.begin() + static_cast<ptrdiff_t>(fits));
+      bytes = bytes.subspan(fits);
+    }
+  }
   void SendPart() {
     if (etags_.size() == kPartsMax) {
       throw Error(CHR_E_RANGE, key_ + " is too large: raise part_bytes, of which there may be 10000");

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: all parts but the last have the same size and the last is not larger, as Cloudflare R2 requires, and the
+// stored bytes are the data followed by the trailer. Method: sizes around the part boundaries, against a mock bucket.
+#include <chronik/sdk/object_trailer.h>
+
+#include "plugins/snapshot_s3/store_fixture.h"
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+class Multipart : public StoreFixture {
+ protected:
+  // Stores `size` bytes, checks the object and returns the sizes of its parts.
+  std::vector<size_t> PartSizes(size_t size) {
+    Open();
+    const std::string data = TestData(size);
+    Put("key", data);
+    chronik::sdk::ObjectDigest digest;
+    digest.Add(std::as_bytes(std::span(data)));
+    const auto trailer = chronik::sdk::ObjectTrailer::Encode(digest);
+    const std::string expected = data + std::string(reinterpret_cast<const char*>(trailer.data()), trailer.size());
+    EXPECT_TRUE(bucket_.Object("/archive/key") == expected);
+    std::vector<size_t> sizes;
+    for (const MockRequest& part : bucket_.Requests("UploadPart")) sizes.push_back(part.body.size());
+    return sizes;
+  }
+};
+
+TEST_F(Multipart, TrailerAfterAFullPartGetsItsOwnPart) {
+  EXPECT_EQ(PartSizes(2 * kTestPartBytes), (std::vector<size_t>{kTestPartBytes, kTestPartBytes, 24}));
+}
+
+TEST_F(Multipart, TrailerMaySpanTwoParts) {
+  EXPECT_EQ(PartSizes(2 * kTestPartBytes - 23), (std::vector<size_t>{kTestPartBytes, kTestPartBytes, 1}));
+}
+
+TEST_F(Multipart, TrailerThatFillsAPartAddsNoEmptyPart) {
+  EXPECT_EQ(PartSizes(2 * kTestPartBytes - 24), (std::vector<size_t>{kTestPartBytes, kTestPartBytes}));
+}
+
+TEST_F(Multipart, ObjectOfOnePartIsASinglePut) { EXPECT_EQ(PartSizes(kTestPartBytes), std::vector<size_t>()); }
+
+}  // namespace
+}  // namespace chronik_snapshot_s3
