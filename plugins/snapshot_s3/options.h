@@ -28,6 +28,10 @@ inline constexpr chr_option kOptions[] = {
      "Larger objects are uploaded in parts of this size; 10000 of them are the largest object, and every open put may "
      "hold one in memory.",
      0},
+    {"checksum", "enum:md5,crc32c,none", "md5", nullptr,
+     "Checksum that the server verifies on every upload. crc32c needs less CPU, but not every server supports it. "
+     "Buckets with Object Lock reject none.",
+     0},
     {"read_bytes", "bytes", "4MiB", "64KiB..256MiB",
      "Asked for at a time when an object is read; every open get may hold so much in memory.", 0},
     {"threads", "int", "4", "1..64", "Requests at a time.", 0},

@@ -60,6 +60,11 @@ std::string BaseUrl(const Host& host) {
 
 bool IsThrottle(const HttpResponse& response) { return response.status == 503 || response.status == 429; }
 
+// The second code is MinIO's, for an x-amz-checksum header.
+bool IsChecksumMismatch(const std::string& code) {
+  return code == "BadDigest" || code == "XAmzContentChecksumMismatch";
+}
+
 bool IsTruncated(const HttpResponse& page) { return ElementText(page.text, "IsTruncated") == "true"; }
 
 chr_status StatusOf(long http, const std::string& code) {  // NOLINT: curl's type
@@ -90,6 +95,7 @@ S3Client::S3Client(const Host& host)
                 .connect_timeout = milliseconds(host.GetInt("connect_timeout") / 1'000'000),
                 .stall_timeout = std::chrono::seconds(host.GetInt("stall_timeout") / 1'000'000'000)},
       retry_timeout_ns_(static_cast<uint64_t>(host.GetInt("retry_timeout"))),
+      checksum_(ParseChecksumKind(host.GetString("checksum"))),
       credentials_(host),
       requests_(host.DefineCounter("chronik_snapshot_s3_requests_total", "", "Requests to S3, each try counted")),
       retries_(host.DefineCounter("chronik_snapshot_s3_retries_total", "", "Tries after the first")) {}
@@ -123,6 +129,13 @@ S3Client::Call S3Client::NewCall(const char* method, const std::string& key, con
   call.request.method = method;
   call.request.url = base_url_ + (key.empty() ? "" : prefix_ + key);
   return call;
+}
+
+std::string S3Client::SetContent(Call& call, std::span<const std::byte> body) const {
+  call.request.body = body;
+  std::string checksum = ComputeChecksum(checksum_, body);
+  if (!checksum.empty()) call.request.headers.push_back(ChecksumHeaderName(checksum_) + ": " + checksum);
+  return checksum;
 }
 
 HttpResponse S3Client::Try(const Call& call, const std::stop_token& stop, milliseconds deadline) {
@@ -182,7 +195,7 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const HttpRes
   }
   const bool retry = !defect.empty() || IsThrottle(response) || response.status == 408 || response.status == 500 ||
                      response.status == 502 || response.status == 504 || code == "ExpiredToken" ||
-                     code == "RequestTimeout" || code == "SlowDown";
+                     code == "RequestTimeout" || code == "SlowDown" || IsChecksumMismatch(code);
   if (retry) return Failure{true, IsThrottle(response) ? CHR_E_TIMEOUT : CHR_E_IO, text};
   return Failure{false, StatusOf(response.status, code), text};
 }
@@ -229,7 +242,7 @@ S3Client::Range S3Client::Get(const std::string& key, uint64_t offset, std::span
 
 void S3Client::Put(const std::string& key, std::span<const std::byte> body, const std::stop_token& stop) {
   Call call = NewCall("PUT", key, "PutObject");
-  call.request.body = body;
+  SetContent(call, body);
   TagOf(call, Do(call, stop));
 }
 
@@ -267,24 +280,28 @@ std::string S3Client::BeginUpload(const std::string& key, const std::stop_token&
   Call call = NewCall("POST", key, "CreateMultipartUpload");
   call.request.query = {{"uploads", ""}};
   call.returns_document = true;
+  // S3 accepts an x-amz-checksum header on a part only if the upload was created with that algorithm.
+  if (checksum_ == ChecksumKind::kCrc32c) call.request.headers.emplace_back("x-amz-checksum-algorithm: CRC32C");
   std::string id = ElementText(Do(call, stop).text, "UploadId");
   if (id.empty()) throw Error(CHR_E_IO, "s3://" + bucket_ + "/" + prefix_ + key + ": an upload without an id");
   return id;
 }
 
-std::string S3Client::PutPart(const std::string& key, const std::string& upload, size_t number,
-                              std::span<const std::byte> body, const std::stop_token& stop) {
+S3Client::Part S3Client::PutPart(const std::string& key, const std::string& upload, size_t number,
+                                 std::span<const std::byte> body, const std::stop_token& stop) {
   Call call = NewCall("PUT", key, "UploadPart");
   call.request.query = {{"partNumber", std::to_string(number)}, {"uploadId", upload}};
-  call.request.body = body;
-  return TagOf(call, Do(call, stop));
+  std::string checksum = SetContent(call, body);
+  return {TagOf(call, Do(call, stop)), std::move(checksum)};
 }
 
-bool S3Client::CompleteUpload(const std::string& key, const std::string& upload, const std::vector<std::string>& etags,
+bool S3Client::CompleteUpload(const std::string& key, const std::string& upload, const std::vector<Part>& parts,
                               const std::stop_token& stop) {
   std::string body = "<CompleteMultipartUpload>";
-  for (size_t i = 0; i < etags.size(); ++i) {
-    body += "<Part><PartNumber>" + std::to_string(i + 1) + "</PartNumber><ETag>" + etags[i] + "</ETag></Part>";
+  for (size_t i = 0; i < parts.size(); ++i) {
+    body += "<Part><PartNumber>" + std::to_string(i + 1) + "</PartNumber><ETag>" + parts[i].etag + "</ETag>";
+    if (checksum_ == ChecksumKind::kCrc32c) body += "<ChecksumCRC32C>" + parts[i].checksum + "</ChecksumCRC32C>";
+    body += "</Part>";
   }
   body += "</CompleteMultipartUpload>";
   Call call = NewCall("POST", key, "CompleteMultipartUpload");

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "plugins/snapshot_s3/checksum.h"
 #include "plugins/snapshot_s3/http_client.h"
 
 namespace chronik_snapshot_s3 {
@@ -39,10 +40,14 @@ class S3Client {
   std::vector<Object> List(const std::string& prefix, const std::stop_token& stop);
 
   std::string BeginUpload(const std::string& key, const std::stop_token& stop);  // the upload's id
-  std::string PutPart(const std::string& key, const std::string& upload, size_t number, std::span<const std::byte> body,
-                      const std::stop_token& stop);  // the part's ETag
+  struct Part {
+    std::string etag;
+    std::string checksum;
+  };
+  Part PutPart(const std::string& key, const std::string& upload, size_t number, std::span<const std::byte> body,
+               const std::stop_token& stop);
   // False: the server does not know the upload, after an attempt whose answer was lost and which may have completed it.
-  bool CompleteUpload(const std::string& key, const std::string& upload, const std::vector<std::string>& etags,
+  bool CompleteUpload(const std::string& key, const std::string& upload, const std::vector<Part>& parts,
                       const std::stop_token& stop);
   // Tried once. Whether the server has none (any more).
   bool AbortUpload(const std::string& key, const std::string& upload) noexcept;
@@ -65,6 +70,8 @@ class S3Client {
   };
 
   Call NewCall(const char* method, const std::string& key, const char* what) const;
+  // Sets the body and its checksum header, and returns the checksum.
+  std::string SetContent(Call& call, std::span<const std::byte> body) const;
   HttpResponse Do(Call& call, const std::stop_token& stop);
   HttpResponse Try(const Call& call, const std::stop_token& stop, std::chrono::milliseconds deadline = {});
   std::optional<Failure> Judge(const Call& call, const HttpResponse& response) const;
@@ -82,6 +89,7 @@ class S3Client {
   const std::string base_url_;  // of the bucket, with a slash at its end
   const HttpClient::Settings settings_;
   const uint64_t retry_timeout_ns_;
+  const ChecksumKind checksum_;
   const CredentialSource credentials_;
   const chronik::sdk::Counter requests_;
   const chronik::sdk::Counter retries_;

@@ -44,7 +44,7 @@ class S3Writer final : public ObjectWriter {
     // The trailer is split like data: Cloudflare R2 rejects a last part that is larger than the others.
     Append(trailer);
     SendPart();
-    if (!client_.CompleteUpload(key_, upload_, etags_, stop_) && !IsThere(trailer)) {
+    if (!client_.CompleteUpload(key_, upload_, sent_parts_, stop_) && !IsThere(trailer)) {
       throw Error(CHR_E_IO, key_ + ": the server has lost the upload");
     }
     upload_.clear();
@@ -61,11 +61,11 @@ class S3Writer final : public ObjectWriter {
     }
   }
   void SendPart() {
-    if (etags_.size() == kPartsMax) {
+    if (sent_parts_.size() == kPartsMax) {
       throw Error(CHR_E_RANGE, key_ + " is too large: raise part_bytes, of which there may be 10000");
     }
     if (upload_.empty()) upload_ = client_.BeginUpload(key_, stop_);
-    etags_.push_back(client_.PutPart(key_, upload_, etags_.size() + 1, part_, stop_));
+    sent_parts_.push_back(client_.PutPart(key_, upload_, sent_parts_.size() + 1, part_, stop_));
     part_.clear();
   }
   // Does the object end as ours does? Its trailer has the size and checksum of all of it.
@@ -87,7 +87,7 @@ class S3Writer final : public ObjectWriter {
   ObjectDigest digest_;
   std::vector<std::byte> part_;
   std::string upload_;  // empty: none has begun, or it is complete
-  std::vector<std::string> etags_;
+  std::vector<S3Client::Part> sent_parts_;
 };
 
 class S3Reader final : public ObjectReader {
