@@ -9,7 +9,7 @@ chronik_plugin(snapshot_s3 SOURCES plugin.cc LIBS snapshot_s3_core)
 
 chronik_test(snapshot_s3_test
   SOURCES answers_test.cc checksum_test.cc incomplete_response_test.cc mock_bucket.cc mock_server.cc multipart_test.cc
-    parsing_test.cc store_fixture.cc
+    parsing_test.cc ranged_read_test.cc store_fixture.cc
   LIBS snapshot_s3_core)
 if(CHRONIK_TESTS)
   add_test(NAME snapshot_s3_exports COMMAND ${CMAKE_COMMAND} -DPLUGIN=$<TARGET_FILE:snapshot_s3>

@@ -13,7 +13,9 @@ using chronik::sdk::Error;
 using HeaderList = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
 
 constexpr size_t kTextBytesMax = 16 << 20;
-constexpr int kStopLookMs = 50;  // how soon a stop is seen
+// libcurl's default of 16 KiB costs a system call for every 16 KiB of a large read.
+constexpr long kReceiveBufferBytes = 256 << 10;  // NOLINT: curl's type
+constexpr int kStopLookMs = 50;                  // how soon a stop is seen
 
 void Append(HeaderList* list, const std::string& header) {
   curl_slist* longer = curl_slist_append(list->get(), header.c_str());
@@ -151,6 +153,7 @@ void HttpClient::SetOptions(const HttpRequest& request, const Credentials& crede
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(settings_.connect_timeout.count()));  // NOLINT: curl's type
   set(CURLOPT_LOW_SPEED_LIMIT, 1L);
   set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(settings_.stall_timeout.count()));  // NOLINT: curl's type
+  if (request.into.size() >= kReceiveBufferBytes) set(CURLOPT_BUFFERSIZE, kReceiveBufferBytes);
   set(CURLOPT_WRITEFUNCTION, &Transfer::OnBody);
   set(CURLOPT_WRITEDATA, transfer);
   set(CURLOPT_HEADERFUNCTION, &Transfer::OnHeader);

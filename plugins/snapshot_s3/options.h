@@ -32,7 +32,7 @@ inline constexpr chr_option kOptions[] = {
      "Checksum that the server verifies on every upload. crc32c needs less CPU, but not every server supports it. "
      "Buckets with Object Lock reject none.",
      0},
-    {"read_bytes", "bytes", "4MiB", "64KiB..256MiB",
+    {"read_bytes", "bytes", "8MiB", "64KiB..256MiB",
      "Asked for at a time when an object is read; every open get may hold so much in memory.", 0},
     {"threads", "int", "4", "1..64", "Requests at a time.", 0},
     {"open_puts", "int", "16", "1..1000", "Objects that may be written at a time.", 0},

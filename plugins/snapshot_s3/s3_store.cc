@@ -99,7 +99,8 @@ class S3Reader final : public ObjectReader {
         key_(std::move(key)),
         read_bytes_(read_bytes),
         stop_(std::move(stop)),
-        at_(offset) {
+        at_(offset),
+        whole_(offset == 0) {
     Fetch(size == 0 ? read_bytes_ : std::min<uint64_t>(size, read_bytes_));
     if (object_bytes_ < ObjectTrailer::kSize) throw Error(CHR_E_CORRUPT, key_ + " is too short for an object");
     const uint64_t data_bytes = object_bytes_ - ObjectTrailer::kSize;
@@ -129,19 +130,27 @@ class S3Reader final : public ObjectReader {
   // The next bytes from at_ on become the window.
   void Fetch(uint64_t count) {
     window_ = Buffer();
-    auto memory = host_.Allocate(static_cast<size_t>(count));
+    // A read of the whole object needs the trailer. Requesting it with the data saves a round trip.
+    auto memory = host_.Allocate(static_cast<size_t>(count) + (whole_ ? ObjectTrailer::kSize : 0));
     const auto range = client_.Get(key_, at_, {memory.data(), memory.size()}, etag_, stop_);
     if (range.bytes == 0) throw Error(CHR_E_IO, key_ + ": an empty range");
     etag_ = range.etag;
     object_bytes_ = range.object_bytes;
     window_begin_ = at_;
     const Buffer all = std::move(memory).Freeze();
-    window_ = Buffer::Retain({all.data(), range.bytes, all.View().owner});
+    window_ = Buffer::Retain({all.data(), std::min<size_t>(range.bytes, count), all.View().owner});
+    if (range.bytes >= ObjectTrailer::kSize && at_ + range.bytes == object_bytes_) {
+      std::copy_n(all.data() + range.bytes - ObjectTrailer::kSize, ObjectTrailer::kSize, trailer_.begin());
+      trailer_bytes_ = ObjectTrailer::kSize;
+    }
   }
   void Verify() {
-    ObjectTrailer::Bytes bytes{};
-    client_.Get(key_, end_, bytes, etag_, stop_);
-    if (ObjectTrailer::Decode(bytes) != digest_) throw Error(CHR_E_CORRUPT, key_ + " fails its checksum");
+    // Runs only if the server returned a shorter range than requested.
+    while (trailer_bytes_ < ObjectTrailer::kSize) {
+      const auto missing = std::span(trailer_).subspan(trailer_bytes_);
+      trailer_bytes_ += client_.Get(key_, end_ + trailer_bytes_, missing, etag_, stop_).bytes;
+    }
+    if (ObjectTrailer::Decode(trailer_) != digest_) throw Error(CHR_E_CORRUPT, key_ + " fails its checksum");
   }
 
   const Host& host_;
@@ -151,11 +160,13 @@ class S3Reader final : public ObjectReader {
   const std::stop_token stop_;
   uint64_t at_;
   uint64_t end_ = 0;
-  bool whole_ = false;
+  bool whole_;        // until the first response: whether the read may cover the whole object
   std::string etag_;  // every range is of the version that the first was of
   uint64_t object_bytes_ = 0;
   uint64_t window_begin_ = 0;
   Buffer window_;
+  ObjectTrailer::Bytes trailer_{};
+  size_t trailer_bytes_ = 0;  // received so far
   ObjectDigest digest_;
 };
 
