@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include <chronik/sdk/host.h>
 
@@ -12,6 +13,8 @@ struct Credentials {
   std::string access_key;
   std::string secret_key;
   std::string session_token;  // may be empty
+
+  std::vector<std::string> Secrets() const { return {secret_key, session_token}; }
 };
 
 class CredentialSource {

@@ -7,6 +7,7 @@
 #include <ctime>
 #include <random>
 
+#include "plugins/snapshot_s3/redaction.h"
 #include "plugins/snapshot_s3/response_body.h"
 #include "plugins/snapshot_s3/xml.h"
 
@@ -105,8 +106,8 @@ void S3Client::Validate(const Host& host) {
   const size_t scheme = endpoint.find("://");
   const bool http = endpoint.starts_with("http://") || endpoint.starts_with("https://");
   if (!http || endpoint.size() == scheme + 3 || endpoint.substr(scheme + 3).find_first_of("/?#@ ") != endpoint.npos) {
-    throw Error(CHR_E_CONFIG, "endpoint: '" + std::string(endpoint.substr(0, 80)) +
-                                  "' is not http:// or https:// with a host and perhaps a port");
+    throw Error(CHR_E_CONFIG,
+                "endpoint: " + QuoteUrl(endpoint) + " is not http:// or https:// with a host and perhaps a port");
   }
   const std::string_view bucket = host.GetString("bucket");
   if (bucket.size() < 3 || bucket.size() > 63 ||
@@ -138,8 +139,8 @@ std::string S3Client::SetContent(Call& call, std::span<const std::byte> body) co
   return checksum;
 }
 
-HttpResponse S3Client::Try(const Call& call, const std::stop_token& stop, milliseconds deadline) {
-  const Credentials credentials = credentials_.Load();
+HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, const std::stop_token& stop,
+                           milliseconds deadline) {
   std::unique_ptr<HttpClient> client;
   {
     const std::scoped_lock lock(mutex_);
@@ -159,9 +160,10 @@ HttpResponse S3Client::Try(const Call& call, const std::stop_token& stop, millis
 HttpResponse S3Client::Do(Call& call, const std::stop_token& stop) {
   const uint64_t began = host_.MonoNs();
   while (true) {
-    HttpResponse response = Try(call, stop);
+    const Credentials credentials = credentials_.Load();
+    HttpResponse response = Try(call, credentials, stop);
     ++call.attempts;
-    auto failure = Judge(call, response);
+    auto failure = Judge(call, credentials, response);
     if (!failure) return response;
     if (stop.stop_requested()) throw Error(CHR_E_CANCELLED, failure->text);
     const milliseconds pause = PauseAfter(call.attempts);
@@ -175,10 +177,12 @@ HttpResponse S3Client::Do(Call& call, const std::stop_token& stop) {
 }
 
 // What is wrong with an answer, if anything.
-std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const HttpResponse& response) const {
+std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const Credentials& credentials,
+                                                 const HttpResponse& response) const {
   std::string text = Describe(call);
   if (response.status == 0) {
-    return Failure{true, response.timed_out ? CHR_E_TIMEOUT : CHR_E_IO, text + response.failure};
+    return Failure{true, response.timed_out ? CHR_E_TIMEOUT : CHR_E_IO,
+                   text + Redact(response.failure, credentials.Secrets())};
   }
   std::string defect;
   if (response.status >= 200 && response.status <= 299) {
@@ -189,7 +193,7 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const HttpRes
   const std::string code = ElementText(response.text, "Code");
   text += "HTTP " + std::to_string(response.status);
   if (!code.empty()) {
-    text += " " + code + ": " + ElementText(response.text, "Message");
+    text += " " + Redact(code + ": " + ElementText(response.text, "Message"), credentials.Secrets());
   } else if (!defect.empty()) {
     text += ": " + defect;
   }
@@ -326,7 +330,7 @@ bool S3Client::AbortUpload(const std::string& key, const std::string& upload) no
   static_cast<void>(chronik::sdk::Guard(nullptr, [&] {
     Call call = NewCall("DELETE", key, "AbortMultipartUpload");
     call.request.query = {{"uploadId", upload}};
-    const auto status = Try(call, {}, kAbortDeadline).status;
+    const auto status = Try(call, credentials_.Load(), {}, kAbortDeadline).status;
     gone = (status >= 200 && status <= 299) || status == 404;
   }));
   return gone;

@@ -73,8 +73,9 @@ class S3Client {
   // Sets the body and its checksum header, and returns the checksum.
   std::string SetContent(Call& call, std::span<const std::byte> body) const;
   HttpResponse Do(Call& call, const std::stop_token& stop);
-  HttpResponse Try(const Call& call, const std::stop_token& stop, std::chrono::milliseconds deadline = {});
-  std::optional<Failure> Judge(const Call& call, const HttpResponse& response) const;
+  HttpResponse Try(const Call& call, const Credentials& credentials, const std::stop_token& stop,
+                   std::chrono::milliseconds deadline = {});
+  std::optional<Failure> Judge(const Call& call, const Credentials& credentials, const HttpResponse& response) const;
   // Returns the start of every message about `call`: bucket, key and operation.
   std::string Describe(const Call& call) const;
   // Any web server answers 200: what S3 says beside that shows that it did something.
