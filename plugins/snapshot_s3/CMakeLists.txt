@@ -2,14 +2,15 @@
 find_package(CURL REQUIRED)
 find_package(OpenSSL REQUIRED)
 chronik_library(snapshot_s3_core
-  SOURCES checksum.cc credentials.cc http_client.cc redaction.cc response_body.cc s3_client.cc s3_store.cc xml.cc
+  SOURCES bucket_location.cc checksum.cc credentials.cc http_client.cc redaction.cc redirect_policy.cc response_body.cc
+    s3_client.cc s3_store.cc url.cc xml.cc
   PUBLIC chronik_sdk CURL::libcurl OpenSSL::Crypto Threads::Threads)
 set_target_properties(snapshot_s3_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(snapshot_s3 SOURCES plugin.cc LIBS snapshot_s3_core)
 
 chronik_test(snapshot_s3_test
   SOURCES answers_test.cc checksum_test.cc incomplete_response_test.cc mock_bucket.cc mock_server.cc multipart_test.cc
-    parsing_test.cc ranged_read_test.cc secrets_test.cc store_fixture.cc
+    parsing_test.cc ranged_read_test.cc redirect_policy_test.cc redirect_test.cc secrets_test.cc store_fixture.cc
   LIBS snapshot_s3_core)
 if(CHRONIK_TESTS)
   add_test(NAME snapshot_s3_exports COMMAND ${CMAKE_COMMAND} -DPLUGIN=$<TARGET_FILE:snapshot_s3>

@@ -14,6 +14,10 @@ inline constexpr chr_option kOptions[] = {
     {"region", "string", "us-east-1", nullptr, "The region that requests are signed for.", 0},
     {"addressing", "enum:path,host", "path", nullptr,
      "Where the bucket stands in a URL: in the path, or in front of the host name.", 0},
+    {"redirect_hosts", "string", "", nullptr,
+     "Hosts besides the endpoint's that a redirect may lead to, as host or host:port, separated by commas. They "
+     "receive signed requests and data.",
+     0},
     {"credentials", "enum:environment,file", "environment", nullptr,
      "Where the keys come from; they never stand in this file.", 0},
     {"access_key_env", "string", "AWS_ACCESS_KEY_ID", nullptr, "Environment variable with the access key.", 0},

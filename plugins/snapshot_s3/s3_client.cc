@@ -7,6 +7,7 @@
 #include <ctime>
 #include <random>
 
+#include "plugins/snapshot_s3/bucket_location.h"
 #include "plugins/snapshot_s3/redaction.h"
 #include "plugins/snapshot_s3/response_body.h"
 #include "plugins/snapshot_s3/xml.h"
@@ -21,6 +22,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kFirstPause(50);
 constexpr milliseconds kLongestPause(5000);
 constexpr milliseconds kAbortDeadline(2000);
+constexpr int kRedirectsMax = 5;
 
 uint64_t NumberOf(std::string_view text) {
   uint64_t number = 0;
@@ -57,6 +59,11 @@ std::string BaseUrl(const Host& host) {
   if (host.GetString("addressing") == "path") return endpoint + "/" + bucket + "/";
   const size_t host_name = endpoint.find("://") + 3;
   return endpoint.substr(0, host_name) + bucket + "." + endpoint.substr(host_name) + "/";
+}
+
+RedirectPolicy RedirectPolicyOf(const Host& host) {
+  return {std::string(host.GetString("endpoint")), std::string(host.GetString("bucket")),
+          host.GetString("redirect_hosts")};
 }
 
 bool IsThrottle(const HttpResponse& response) { return response.status == 503 || response.status == 429; }
@@ -97,6 +104,7 @@ S3Client::S3Client(const Host& host)
                 .stall_timeout = std::chrono::seconds(host.GetInt("stall_timeout") / 1'000'000'000)},
       retry_timeout_ns_(static_cast<uint64_t>(host.GetInt("retry_timeout"))),
       checksum_(ParseChecksumKind(host.GetString("checksum"))),
+      redirects_(RedirectPolicyOf(host)),
       credentials_(host),
       requests_(host.DefineCounter("chronik_snapshot_s3_requests_total", "", "Requests to S3, each try counted")),
       retries_(host.DefineCounter("chronik_snapshot_s3_retries_total", "", "Tries after the first")) {}
@@ -120,6 +128,7 @@ void S3Client::Validate(const Host& host) {
       prefix.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/") != prefix.npos) {
     throw Error(CHR_E_CONFIG, "prefix: at most 400 characters of A-Z, a-z, 0-9, '._-' and '/' between parts");
   }
+  static_cast<void>(RedirectPolicyOf(host));
   if (host.GetString("credentials") == "file" && host.GetString("credentials_file").empty()) {
     throw Error(CHR_E_CONFIG, "credentials_file: required where credentials = \"file\"");
   }
@@ -139,8 +148,8 @@ std::string S3Client::SetContent(Call& call, std::span<const std::byte> body) co
   return checksum;
 }
 
-HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, const std::stop_token& stop,
-                           milliseconds deadline) {
+HttpResponse S3Client::Send(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
+                            milliseconds deadline) {
   std::unique_ptr<HttpClient> client;
   {
     const std::scoped_lock lock(mutex_);
@@ -151,10 +160,32 @@ HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, con
   }
   if (!client) client = std::make_unique<HttpClient>(settings_);
   requests_.Add();
-  HttpResponse response = client->Do(call.request, credentials, stop, deadline);
+  HttpResponse response = client->Do(request, credentials, stop, deadline);
   const std::scoped_lock lock(mutex_);
   idle_.push_back(std::move(client));
   return response;
+}
+
+HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, const std::stop_token& stop,
+                           milliseconds deadline) {
+  HttpRequest request = call.request;
+  for (int redirects = 0;; ++redirects) {
+    HttpResponse response = Send(request, credentials, stop, deadline);
+    if (response.status != 307 && response.status != 308) return response;
+    const std::string text = Describe(call) + "HTTP " + std::to_string(response.status);
+    const std::optional<Url> target = ParseUrl(response.Header("location"), request.url);
+    if (!target) throw Error(CHR_E_IO, text + " without a valid Location header");
+    if (const std::string objection = redirects_.Objection(ParseUrl(request.url).value(), *target);
+        !objection.empty()) {
+      throw Error(CHR_E_CONFIG,
+                  text + " to " + Redact(target->Origin(), credentials.Secrets()) + " rejected: " + objection);
+    }
+    if (redirects == kRedirectsMax) {
+      throw Error(CHR_E_IO, text + ": more than " + std::to_string(kRedirectsMax) + " redirects");
+    }
+    // The request keeps its own query, because libcurl signs only a query that is sorted and encoded.
+    request.url = target->Origin() + target->path;
+  }
 }
 
 HttpResponse S3Client::Do(Call& call, const std::stop_token& stop) {
@@ -191,6 +222,12 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const Credent
     if (defect.empty()) return std::nullopt;
   }
   const std::string code = ElementText(response.text, "Code");
+  if (const std::string advice = BucketLocationAdvice(response, bucket_, settings_.region); !advice.empty()) {
+    // The key is left out so that the advice fits into the host's message buffer.
+    return Failure{false, CHR_E_CONFIG,
+                   "s3://" + bucket_ + ": " + call.what + ": HTTP " + std::to_string(response.status) +
+                       Redact((code.empty() ? "" : " " + code) + ": " + advice, credentials.Secrets())};
+  }
   text += "HTTP " + std::to_string(response.status);
   if (!code.empty()) {
     text += " " + Redact(code + ": " + ElementText(response.text, "Message"), credentials.Secrets());

@@ -12,6 +12,7 @@
 
 #include "plugins/snapshot_s3/checksum.h"
 #include "plugins/snapshot_s3/http_client.h"
+#include "plugins/snapshot_s3/redirect_policy.h"
 
 namespace chronik_snapshot_s3 {
 
@@ -73,6 +74,9 @@ class S3Client {
   // Sets the body and its checksum header, and returns the checksum.
   std::string SetContent(Call& call, std::span<const std::byte> body) const;
   HttpResponse Do(Call& call, const std::stop_token& stop);
+  HttpResponse Send(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
+                    std::chrono::milliseconds deadline);
+  // Sends the request and follows its redirects. Throws Error if one must not be followed.
   HttpResponse Try(const Call& call, const Credentials& credentials, const std::stop_token& stop,
                    std::chrono::milliseconds deadline = {});
   std::optional<Failure> Judge(const Call& call, const Credentials& credentials, const HttpResponse& response) const;
@@ -91,6 +95,7 @@ class S3Client {
   const HttpClient::Settings settings_;
   const uint64_t retry_timeout_ns_;
   const ChecksumKind checksum_;
+  const RedirectPolicy redirects_;
   const CredentialSource credentials_;
   const chronik::sdk::Counter requests_;
   const chronik::sdk::Counter retries_;
