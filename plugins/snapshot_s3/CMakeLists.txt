@@ -1,16 +1,20 @@
 # The snapshot sink that keeps objects in a bucket of S3 or a server that speaks it, by libcurl. See README.md.
 find_package(CURL REQUIRED)
+find_package(jsoncpp REQUIRED)
 find_package(OpenSSL REQUIRED)
 chronik_library(snapshot_s3_core
-  SOURCES bucket_location.cc checksum.cc credentials.cc http_client.cc redaction.cc redirect_policy.cc response_body.cc
-    s3_client.cc s3_store.cc url.cc xml.cc
-  PUBLIC chronik_sdk CURL::libcurl OpenSSL::Crypto Threads::Threads)
+  SOURCES bucket_location.cc checksum.cc container_provider.cc credential_cache.cc credential_document.cc
+    credential_inputs.cc credential_options.cc credential_request.cc credentials.cc http_client.cc
+    instance_role_provider.cc redaction.cc redirect_policy.cc response_body.cc s3_client.cc s3_store.cc url.cc
+    web_identity_provider.cc xml.cc
+  PUBLIC chronik_sdk CURL::libcurl jsoncpp_lib OpenSSL::Crypto Threads::Threads)
 set_target_properties(snapshot_s3_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(snapshot_s3 SOURCES plugin.cc LIBS snapshot_s3_core)
 
 chronik_test(snapshot_s3_test
-  SOURCES answers_test.cc checksum_test.cc incomplete_response_test.cc mock_bucket.cc mock_server.cc multipart_test.cc
-    parsing_test.cc ranged_read_test.cc redirect_policy_test.cc redirect_test.cc secrets_test.cc store_fixture.cc
+  SOURCES answers_test.cc checksum_test.cc credential_cache_test.cc credential_services_test.cc expired_token_test.cc
+    incomplete_response_test.cc mock_bucket.cc mock_server.cc multipart_test.cc parsing_test.cc ranged_read_test.cc
+    redirect_policy_test.cc redirect_test.cc secrets_test.cc store_fixture.cc
   LIBS snapshot_s3_core)
 if(CHRONIK_TESTS)
   add_test(NAME snapshot_s3_exports COMMAND ${CMAKE_COMMAND} -DPLUGIN=$<TARGET_FILE:snapshot_s3>

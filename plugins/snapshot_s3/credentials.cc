@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/credentials.h"
 
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
+
+#include "plugins/snapshot_s3/credential_cache.h"
+#include "plugins/snapshot_s3/credential_inputs.h"
+#include "plugins/snapshot_s3/credential_options.h"
 
 namespace chronik_snapshot_s3 {
 namespace {
@@ -14,11 +17,6 @@ std::string Trimmed(const std::string& text) {
   constexpr const char* kSpace = " \t\r";
   const size_t begin = text.find_first_not_of(kSpace);
   return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(kSpace) - begin + 1);
-}
-
-std::string Environment(const std::string& name) {
-  const char* value = name.empty() ? nullptr : std::getenv(name.c_str());
-  return value == nullptr ? "" : value;
 }
 
 }  // namespace
@@ -51,11 +49,24 @@ CredentialSource::CredentialSource(const chronik::sdk::Host& host)
       secret_key_env_(host.GetString("secret_key_env")),
       session_token_env_(host.GetString("session_token_env")),
       file_(host.GetString("credentials_file")),
-      profile_(host.GetString("profile")) {}
+      profile_(host.GetString("profile")) {
+  WarnOfUnusedCredentialOptions(host);
+  if (auto provider = MakeCredentialProvider(host))
+    cache_ = std::make_unique<CredentialCache>(host, std::move(provider));
+}
 
-Credentials CredentialSource::Load() const {
+CredentialSource::~CredentialSource() = default;
+
+bool CredentialSource::Expire(const Credentials& expired) {
+  if (cache_) cache_->Invalidate(expired);
+  return cache_ || from_file_;
+}
+
+Credentials CredentialSource::Load(const std::stop_token& stop, std::chrono::milliseconds timeout) const {
+  if (cache_) return cache_->Get({stop, timeout});
   if (!from_file_) {
-    Credentials found{Environment(access_key_env_), Environment(secret_key_env_), Environment(session_token_env_)};
+    Credentials found{EnvironmentVariable(access_key_env_), EnvironmentVariable(secret_key_env_),
+                      EnvironmentVariable(session_token_env_)};
     if (found.access_key.empty() || found.secret_key.empty()) {
       throw Error(CHR_E_CONFIG, "the environment variables " + access_key_env_ + " and " + secret_key_env_ +
                                     " must hold the keys for S3");

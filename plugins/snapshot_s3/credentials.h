@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keys that requests are signed with, by reference: from the environment or from a file.
+// The keys that requests are signed with, by reference: from the environment, a file or a credential service.
 #pragma once
 
+#include <chrono>
+#include <memory>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -15,13 +18,20 @@ struct Credentials {
   std::string session_token;  // may be empty
 
   std::vector<std::string> Secrets() const { return {secret_key, session_token}; }
+  bool operator==(const Credentials&) const = default;
 };
+
+class CredentialCache;
 
 class CredentialSource {
  public:
   explicit CredentialSource(const chronik::sdk::Host& host);
-  // What is there now. Throws Error(CHR_E_CONFIG) that names what is missing, never a value.
-  Credentials Load() const;
+  ~CredentialSource();
+  // What is there now. Throws Error(CHR_E_CONFIG) that names what is missing, never a value. A credential service may
+  // fail as CredentialProvider::Fetch describes; `timeout` limits each request to it unless it is zero.
+  Credentials Load(const std::stop_token& stop, std::chrono::milliseconds timeout = {}) const;
+  // Reports that S3 has rejected `expired`. Returns whether a later Load may return other credentials.
+  bool Expire(const Credentials& expired);
 
  private:
   const bool from_file_;
@@ -30,6 +40,7 @@ class CredentialSource {
   const std::string session_token_env_;
   const std::string file_;
   const std::string profile_;
+  std::unique_ptr<CredentialCache> cache_;  // null unless the source is a credential service
 };
 
 // One section of a file in the form of ~/.aws/credentials: "[name]", "key = value", comments with # or ;.

@@ -18,6 +18,11 @@ constexpr long kReceiveBufferBytes = 256 << 10;  // NOLINT: curl's type
 constexpr int kStopLookMs = 50;                  // how soon a stop is seen
 
 void Append(HeaderList* list, const std::string& header) {
+  // Tokens come from files and servers, and libcurl would send a line break as the start of another header.
+  if (header.find_first_of("\r\n") != std::string::npos) {
+    throw Error(CHR_E_CONFIG,
+                "the value of the header " + header.substr(0, header.find(':')) + " contains a line break");
+  }
   curl_slist* longer = curl_slist_append(list->get(), header.c_str());
   if (longer == nullptr) throw std::bad_alloc();
   static_cast<void>(list->release());
@@ -92,6 +97,13 @@ std::string PercentEncode(const std::string& text) {
   return out;
 }
 
+HttpClient::Settings HttpClient::SettingsOf(const chronik::sdk::Host& host) {
+  return {.region = std::string(host.GetString("region")),
+          .ca_file = std::string(host.GetString("ca_file")),
+          .connect_timeout = std::chrono::milliseconds(host.GetInt("connect_timeout") / 1'000'000),
+          .stall_timeout = std::chrono::seconds(host.GetInt("stall_timeout") / 1'000'000'000)};
+}
+
 HttpClient::HttpClient(const Settings& settings) : settings_(settings) {
   static std::once_flag once;  // never undone: the plugin is never unloaded
   std::call_once(once, [] {
@@ -133,7 +145,7 @@ void HttpClient::SetOptions(const HttpRequest& request, const Credentials& crede
   }
   for (const std::string& header : request.headers) Append(&transfer->headers, header);
   // libcurl 7.88 hashes no body for us; TLS protects it on the way, and the object's own checksum afterwards.
-  Append(&transfer->headers, "x-amz-content-sha256: UNSIGNED-PAYLOAD");
+  if (request.sign) Append(&transfer->headers, "x-amz-content-sha256: UNSIGNED-PAYLOAD");
   if (!credentials.session_token.empty()) {
     Append(&transfer->headers, "x-amz-security-token: " + credentials.session_token);
   }
@@ -146,9 +158,12 @@ void HttpClient::SetOptions(const HttpRequest& request, const Credentials& crede
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_ERRORBUFFER, transfer->error);
-  set(CURLOPT_AWS_SIGV4, ("aws:amz:" + settings_.region + ":s3").c_str());
-  set(CURLOPT_USERNAME, credentials.access_key.c_str());
-  set(CURLOPT_PASSWORD, credentials.secret_key.c_str());
+  if (request.bypass_proxy) set(CURLOPT_PROXY, "");
+  if (request.sign) {
+    set(CURLOPT_AWS_SIGV4, ("aws:amz:" + settings_.region + ":s3").c_str());
+    set(CURLOPT_USERNAME, credentials.access_key.c_str());
+    set(CURLOPT_PASSWORD, credentials.secret_key.c_str());
+  }
   if (!settings_.ca_file.empty()) set(CURLOPT_CAINFO, settings_.ca_file.c_str());
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(settings_.connect_timeout.count()));  // NOLINT: curl's type
   set(CURLOPT_LOW_SPEED_LIMIT, 1L);
@@ -160,7 +175,7 @@ void HttpClient::SetOptions(const HttpRequest& request, const Credentials& crede
   set(CURLOPT_HEADERDATA, transfer);
   set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
   if (request.method == "PUT" || request.method == "POST") {
-    Append(&transfer->headers, "Content-Type: application/octet-stream");
+    if (request.sign) Append(&transfer->headers, "Content-Type: application/octet-stream");
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
     set(CURLOPT_POSTFIELDS, request.body.empty() ? "" : reinterpret_cast<const char*>(request.body.data()));
   }

@@ -24,6 +24,8 @@ struct HttpRequest {
   std::vector<std::string> headers;          // "Name: value"
   std::span<const std::byte> body;
   std::span<std::byte> into;  // where the body of a 206 goes, if not into the text
+  bool sign = true;
+  bool bypass_proxy = false;
 };
 
 struct HttpResponse {
@@ -47,6 +49,8 @@ class HttpClient {
     std::chrono::milliseconds connect_timeout;
     std::chrono::seconds stall_timeout;
   };
+
+  static Settings SettingsOf(const chronik::sdk::Host& host);
 
   explicit HttpClient(const Settings& settings);
   ~HttpClient();

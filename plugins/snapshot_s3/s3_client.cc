@@ -8,6 +8,7 @@
 #include <random>
 
 #include "plugins/snapshot_s3/bucket_location.h"
+#include "plugins/snapshot_s3/credential_options.h"
 #include "plugins/snapshot_s3/redaction.h"
 #include "plugins/snapshot_s3/response_body.h"
 #include "plugins/snapshot_s3/xml.h"
@@ -98,10 +99,7 @@ S3Client::S3Client(const Host& host)
       bucket_(host.GetString("bucket")),
       prefix_(host.GetString("prefix")),
       base_url_(BaseUrl(host)),
-      settings_{.region = std::string(host.GetString("region")),
-                .ca_file = std::string(host.GetString("ca_file")),
-                .connect_timeout = milliseconds(host.GetInt("connect_timeout") / 1'000'000),
-                .stall_timeout = std::chrono::seconds(host.GetInt("stall_timeout") / 1'000'000'000)},
+      settings_(HttpClient::SettingsOf(host)),
       retry_timeout_ns_(static_cast<uint64_t>(host.GetInt("retry_timeout"))),
       checksum_(ParseChecksumKind(host.GetString("checksum"))),
       redirects_(RedirectPolicyOf(host)),
@@ -129,6 +127,7 @@ void S3Client::Validate(const Host& host) {
     throw Error(CHR_E_CONFIG, "prefix: at most 400 characters of A-Z, a-z, 0-9, '._-' and '/' between parts");
   }
   static_cast<void>(RedirectPolicyOf(host));
+  ValidateCredentialOptions(host);
   if (host.GetString("credentials") == "file" && host.GetString("credentials_file").empty()) {
     throw Error(CHR_E_CONFIG, "credentials_file: required where credentials = \"file\"");
   }
@@ -188,13 +187,33 @@ HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, con
   }
 }
 
+std::optional<S3Client::Failure> S3Client::Attempt(const Call& call, const std::stop_token& stop,
+                                                   HttpResponse* response) {
+  Credentials credentials;
+  try {
+    credentials = credentials_.Load(stop);
+  } catch (const Error& e) {
+    if (e.status() != CHR_E_IO && e.status() != CHR_E_TIMEOUT) throw;
+    return Failure{true, e.status(), DescribeBucket(call) + e.what()};
+  }
+  *response = Try(call, credentials, stop);
+  std::optional<Failure> failure = Judge(call, credentials, *response);
+  const std::string code = failure ? ElementText(response->text, "Code") : "";
+  if (code != "ExpiredToken" && code != "TokenRefreshRequired") return failure;
+  const bool renewable = credentials_.Expire(credentials);
+  return Failure{renewable, CHR_E_DENIED,
+                 DescribeBucket(call) + "HTTP " + std::to_string(response->status) + " " + code +
+                     (renewable ? ": the session token has expired, and the source of credentials has no valid one"
+                                : ": the session token in the environment has expired; restart with new keys, or set "
+                                  "credentials to a source that refreshes them")};
+}
+
 HttpResponse S3Client::Do(Call& call, const std::stop_token& stop) {
   const uint64_t began = host_.MonoNs();
   while (true) {
-    const Credentials credentials = credentials_.Load();
-    HttpResponse response = Try(call, credentials, stop);
+    HttpResponse response;
+    auto failure = Attempt(call, stop, &response);
     ++call.attempts;
-    auto failure = Judge(call, credentials, response);
     if (!failure) return response;
     if (stop.stop_requested()) throw Error(CHR_E_CANCELLED, failure->text);
     const milliseconds pause = PauseAfter(call.attempts);
@@ -223,9 +242,8 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const Credent
   }
   const std::string code = ElementText(response.text, "Code");
   if (const std::string advice = BucketLocationAdvice(response, bucket_, settings_.region); !advice.empty()) {
-    // The key is left out so that the advice fits into the host's message buffer.
     return Failure{false, CHR_E_CONFIG,
-                   "s3://" + bucket_ + ": " + call.what + ": HTTP " + std::to_string(response.status) +
+                   DescribeBucket(call) + "HTTP " + std::to_string(response.status) +
                        Redact((code.empty() ? "" : " " + code) + ": " + advice, credentials.Secrets())};
   }
   text += "HTTP " + std::to_string(response.status);
@@ -235,8 +253,8 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const Credent
     text += ": " + defect;
   }
   const bool retry = !defect.empty() || IsThrottle(response) || response.status == 408 || response.status == 500 ||
-                     response.status == 502 || response.status == 504 || code == "ExpiredToken" ||
-                     code == "RequestTimeout" || code == "SlowDown" || IsChecksumMismatch(code);
+                     response.status == 502 || response.status == 504 || code == "RequestTimeout" ||
+                     code == "SlowDown" || IsChecksumMismatch(code);
   if (retry) return Failure{true, IsThrottle(response) ? CHR_E_TIMEOUT : CHR_E_IO, text};
   return Failure{false, StatusOf(response.status, code), text};
 }
@@ -244,6 +262,8 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const Credent
 std::string S3Client::Describe(const Call& call) const {
   return "s3://" + bucket_ + "/" + prefix_ + call.key + ": " + call.what + ": ";
 }
+
+std::string S3Client::DescribeBucket(const Call& call) const { return "s3://" + bucket_ + ": " + call.what + ": "; }
 
 Error S3Client::NotS3(const Call& call, const std::string& lacks) const {
   return {CHR_E_IO, Describe(call) + "an answer without " + lacks + "; is the endpoint that of an S3 server?"};
@@ -367,7 +387,7 @@ bool S3Client::AbortUpload(const std::string& key, const std::string& upload) no
   static_cast<void>(chronik::sdk::Guard(nullptr, [&] {
     Call call = NewCall("DELETE", key, "AbortMultipartUpload");
     call.request.query = {{"uploadId", upload}};
-    const auto status = Try(call, credentials_.Load(), {}, kAbortDeadline).status;
+    const auto status = Try(call, credentials_.Load({}, kAbortDeadline), {}, kAbortDeadline).status;
     gone = (status >= 200 && status <= 299) || status == 404;
   }));
   return gone;

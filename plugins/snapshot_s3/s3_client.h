@@ -74,6 +74,8 @@ class S3Client {
   // Sets the body and its checksum header, and returns the checksum.
   std::string SetContent(Call& call, std::span<const std::byte> body) const;
   HttpResponse Do(Call& call, const std::stop_token& stop);
+  // Loads the credentials and tries the call once. Returns nullopt on success.
+  std::optional<Failure> Attempt(const Call& call, const std::stop_token& stop, HttpResponse* response);
   HttpResponse Send(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
                     std::chrono::milliseconds deadline);
   // Sends the request and follows its redirects. Throws Error if one must not be followed.
@@ -82,6 +84,8 @@ class S3Client {
   std::optional<Failure> Judge(const Call& call, const Credentials& credentials, const HttpResponse& response) const;
   // Returns the start of every message about `call`: bucket, key and operation.
   std::string Describe(const Call& call) const;
+  // Like Describe without the key, for failures that concern every key. The host truncates long messages.
+  std::string DescribeBucket(const Call& call) const;
   // Any web server answers 200: what S3 says beside that shows that it did something.
   chronik::sdk::Error NotS3(const Call& call, const std::string& lacks) const;
   std::string TagOf(const Call& call, const HttpResponse& response) const;
@@ -96,7 +100,7 @@ class S3Client {
   const uint64_t retry_timeout_ns_;
   const ChecksumKind checksum_;
   const RedirectPolicy redirects_;
-  const CredentialSource credentials_;
+  CredentialSource credentials_;
   const chronik::sdk::Counter requests_;
   const chronik::sdk::Counter retries_;
   std::mutex mutex_;

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/snapshot_s3/container_provider.h"
+
+#include <arpa/inet.h>
+
+#include "plugins/snapshot_s3/credential_document.h"
+#include "plugins/snapshot_s3/credential_inputs.h"
+#include "plugins/snapshot_s3/credential_request.h"
+#include "plugins/snapshot_s3/redaction.h"
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+using chronik::sdk::Error;
+
+constexpr const char* kRelativeUriVariable = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI";
+constexpr const char* kFullUriVariable = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
+constexpr const char* kEcsAgent = "169.254.170.2";
+
+std::string FullContainerUrl() {
+  std::string full = EnvironmentVariable(kFullUriVariable);
+  if (full.empty()) {
+    throw Error(CHR_E_CONFIG, std::string("credentials = \"container\" needs the environment variable ") +
+                                  kRelativeUriVariable + " or " + kFullUriVariable);
+  }
+  if (const std::optional<Url> url = ParseUrl(full); !url || !IsAllowedContainerUrl(*url)) {
+    throw Error(CHR_E_CONFIG, std::string(kFullUriVariable) + ": " + QuoteUrl(full) +
+                                  " must be https, or http to loopback or the ECS or EKS agent, without a user");
+  }
+  return full;
+}
+
+std::string ContainerUrl(const chronik::sdk::Host& host) {
+  const std::string endpoint(host.GetString("container_endpoint"));
+  const std::string relative = EnvironmentVariable(kRelativeUriVariable);
+  if (relative.empty() && endpoint.empty()) return FullContainerUrl();
+  if (relative.empty()) {
+    throw Error(CHR_E_CONFIG, std::string("container_endpoint needs the environment variable ") + kRelativeUriVariable);
+  }
+  // Any other first character would become part of the host name.
+  if (!relative.starts_with('/')) throw Error(CHR_E_CONFIG, std::string(kRelativeUriVariable) + " must start with '/'");
+  return (endpoint.empty() ? std::string("http://") + kEcsAgent : CheckedServiceUrl("container_endpoint", endpoint)) +
+         relative;
+}
+
+// EKS rotates the token, so the file is read for every fetch.
+std::string ContainerToken() {
+  const std::string file = EnvironmentVariable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
+  return file.empty() ? EnvironmentVariable("AWS_CONTAINER_AUTHORIZATION_TOKEN") : ReadTokenFile(file);
+}
+
+}  // namespace
+
+bool IsAllowedContainerUrl(const Url& url) {
+  if (url.has_user_info) return false;
+  in_addr address{};
+  const bool loopback = url.host == "localhost" || url.host == "[::1]" ||
+                        (::inet_pton(AF_INET, url.host.c_str(), &address) == 1 && ntohl(address.s_addr) >> 24 == 127);
+  const bool eks_agent = url.host == "169.254.170.23" || url.host == "[fd00:ec2::23]";
+  return url.https || loopback || eks_agent || url.host == kEcsAgent;
+}
+
+TemporaryCredentials ContainerProvider::Fetch(const FetchLimits& limits) const {
+  CredentialRequest request{.service = "container credentials", .url = ContainerUrl(host_), .token = ContainerToken()};
+  if (!request.token.empty()) request.headers.push_back("Authorization: " + request.token);
+  return ParseJsonCredentials(request.service, SendCredentialRequest(host_, request, limits));
+}
+
+}  // namespace chronik_snapshot_s3

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/snapshot_s3/credential_cache.h"
+
+#include <algorithm>
+#include <exception>
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+using chronik::sdk::Error;
+
+constexpr uint64_t kSecondNs = 1'000'000'000;
+// EC2 publishes new credentials at least five minutes before the old ones expire.
+constexpr uint64_t kRefreshAheadNs = 300 * kSecondNs;
+// Protects the service when it fails or keeps returning credentials that are about to expire.
+constexpr uint64_t kRefreshIntervalMinNs = 10 * kSecondNs;
+constexpr uint64_t kUnstatedLifetimeNs = 900 * kSecondNs;
+
+}  // namespace
+
+CredentialCache::CredentialCache(const chronik::sdk::Host& host, std::unique_ptr<CredentialProvider> provider)
+    : host_(host), provider_(std::move(provider)) {}
+
+Credentials CredentialCache::Get(const FetchLimits& limits) {
+  std::unique_lock lock(mutex_);
+  while (true) {
+    if (IsValid() && (refreshing_ || host_.WallNs() < refresh_at_ns_)) return *cached_;
+    if (!refreshing_) return Refresh(lock, limits);
+    AwaitRefresh(lock, limits);
+  }
+}
+
+void CredentialCache::Invalidate(const Credentials& rejected) {
+  const std::scoped_lock lock(mutex_);
+  if (cached_ == rejected) cached_.reset();
+}
+
+bool CredentialCache::IsValid() const { return cached_ && host_.WallNs() < expires_ns_; }
+
+void CredentialCache::AwaitRefresh(std::unique_lock<std::mutex>& lock, const FetchLimits& limits) {
+  const auto ended = [this] { return !refreshing_; };
+  const bool has_ended = limits.timeout.count() == 0
+                             ? refresh_ended_.wait(lock, limits.stop, ended)
+                             : refresh_ended_.wait_for(lock, limits.stop, limits.timeout, ended);
+  if (!has_ended) {
+    throw Error(limits.stop.stop_requested() ? CHR_E_CANCELLED : CHR_E_TIMEOUT, "stopped waiting for credentials");
+  }
+}
+
+Credentials CredentialCache::Refresh(std::unique_lock<std::mutex>& lock, const FetchLimits& limits) {
+  refreshing_ = true;
+  lock.unlock();
+  TemporaryCredentials fetched;
+  std::exception_ptr failure;
+  try {
+    fetched = provider_->Fetch(limits);
+  } catch (...) {
+    failure = std::current_exception();
+  }
+  lock.lock();
+  refreshing_ = false;
+  refresh_ended_.notify_all();
+  if (!failure) {
+    Store(fetched);
+    return fetched.credentials;
+  }
+  try {
+    std::rethrow_exception(failure);
+  } catch (const Error& error) {
+    if (!IsValid() || limits.stop.stop_requested()) throw;
+    host_.Warn(std::string("cannot refresh the credentials for S3; the current ones are still valid: ") + error.what());
+  }
+  refresh_at_ns_ = host_.WallNs() + kRefreshIntervalMinNs;
+  return *cached_;
+}
+
+void CredentialCache::Store(const TemporaryCredentials& fetched) {
+  const uint64_t now = host_.WallNs();
+  cached_ = fetched.credentials;
+  // Credentials that look expired on arrival are used anyway: this machine's clock may be ahead, and S3 decides.
+  expires_ns_ = std::max(fetched.expires_ns.value_or(now + kUnstatedLifetimeNs), now + kRefreshIntervalMinNs);
+  const uint64_t ahead = std::min(kRefreshAheadNs, (expires_ns_ - now) / 2);
+  refresh_at_ns_ = std::max(expires_ns_ - ahead, now + kRefreshIntervalMinNs);
+}
+
+}  // namespace chronik_snapshot_s3

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps temporary credentials and refreshes them before they expire. Thread-safe.
+#pragma once
+
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <optional>
+
+#include <chronik/sdk/host.h>
+
+#include "plugins/snapshot_s3/credential_provider.h"
+
+namespace chronik_snapshot_s3 {
+
+class CredentialCache {
+ public:
+  CredentialCache(const chronik::sdk::Host& host, std::unique_ptr<CredentialProvider> provider);
+
+  // One caller at a time runs a refresh that is due. The others use the old credentials, or wait if those have expired.
+  // A failed refresh throws the provider's error only if there are no valid credentials to fall back on.
+  Credentials Get(const FetchLimits& limits);
+  // Drops the credentials that S3 has rejected, unless another caller has already replaced them.
+  void Invalidate(const Credentials& rejected);
+
+ private:
+  bool IsValid() const;
+  void AwaitRefresh(std::unique_lock<std::mutex>& lock, const FetchLimits& limits);
+  Credentials Refresh(std::unique_lock<std::mutex>& lock, const FetchLimits& limits);
+  void Store(const TemporaryCredentials& fetched);
+
+  const chronik::sdk::Host& host_;
+  const std::unique_ptr<CredentialProvider> provider_;
+  std::mutex mutex_;  // guards the members below; not held during a fetch
+  std::condition_variable_any refresh_ended_;
+  bool refreshing_ = false;
+  std::optional<Credentials> cached_;
+  // Wall-clock times, as in the provider's response.
+  uint64_t refresh_at_ns_ = 0;
+  uint64_t expires_ns_ = 0;
+};
+
+}  // namespace chronik_snapshot_s3

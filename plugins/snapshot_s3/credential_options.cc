@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/snapshot_s3/credential_options.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "plugins/snapshot_s3/container_provider.h"
+#include "plugins/snapshot_s3/credential_inputs.h"
+#include "plugins/snapshot_s3/instance_role_provider.h"
+#include "plugins/snapshot_s3/options.h"
+#include "plugins/snapshot_s3/web_identity_provider.h"
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+using chronik::sdk::Host;
+
+struct SourceOption {
+  const char* key;
+  std::string_view source;
+};
+
+constexpr SourceOption kSourceOptions[] = {
+    {"access_key_env", "environment"},
+    {"secret_key_env", "environment"},
+    {"session_token_env", "environment"},
+    {"credentials_file", "file"},
+    {"profile", "file"},
+    {"web_identity_token_file", "web_identity"},
+    {"role_arn", "web_identity"},
+    {"role_session_name", "web_identity"},
+    {"sts_endpoint", "web_identity"},
+    {"container_endpoint", "container"},
+    {"instance_metadata_endpoint", "instance_role"},
+};
+
+bool IsLocalSource(std::string_view source) { return source == "environment" || source == "file"; }
+
+// Returns the options that differ from their defaults although their source is not selected.
+std::vector<SourceOption> UnusedOptions(const Host& host) {
+  std::vector<SourceOption> unused;
+  for (const SourceOption& option : kSourceOptions) {
+    const auto* declared = std::ranges::find(kOptions, std::string_view(option.key), &chr_option::key);
+    if (option.source != host.GetString("credentials") && host.GetString(option.key) != declared->dflt) {
+      unused.push_back(option);
+    }
+  }
+  return unused;
+}
+
+std::string UnusedOptionMessage(const Host& host, const SourceOption& option) {
+  return std::string(option.key) + ": applies only to credentials = \"" + std::string(option.source) + "\", not \"" +
+         std::string(host.GetString("credentials")) + "\"";
+}
+
+}  // namespace
+
+void ValidateCredentialOptions(const Host& host) {
+  for (const SourceOption& option : UnusedOptions(host)) {
+    if (IsLocalSource(option.source) && IsLocalSource(host.GetString("credentials"))) continue;
+    throw chronik::sdk::Error(CHR_E_CONFIG, UnusedOptionMessage(host, option));
+  }
+  for (const char* key : {"sts_endpoint", "container_endpoint", "instance_metadata_endpoint"}) {
+    if (const std::string_view url = host.GetString(key); !url.empty()) CheckedServiceUrl(key, std::string(url));
+  }
+}
+
+void WarnOfUnusedCredentialOptions(const Host& host) {
+  for (const SourceOption& option : UnusedOptions(host)) host.Warn(UnusedOptionMessage(host, option));
+}
+
+std::unique_ptr<CredentialProvider> MakeCredentialProvider(const Host& host) {
+  const std::string_view source = host.GetString("credentials");
+  if (source == "web_identity") return std::make_unique<WebIdentityProvider>(host);
+  if (source == "container") return std::make_unique<ContainerProvider>(host);
+  if (source == "instance_role") return std::make_unique<InstanceRoleProvider>(host);
+  return nullptr;
+}
+
+}  // namespace chronik_snapshot_s3

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/snapshot_s3/credential_request.h"
+
+#include "plugins/snapshot_s3/credential_document.h"
+#include "plugins/snapshot_s3/http_client.h"
+#include "plugins/snapshot_s3/redaction.h"
+#include "plugins/snapshot_s3/url.h"
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+using chronik::sdk::Error;
+
+chr_status StatusOfServiceError(const HttpResponse& response, const std::string& code) {
+  if (response.status == 429 || response.status == 503 || code == "Throttling") return CHR_E_TIMEOUT;
+  // STS reports with 400 that it cannot reach the identity provider.
+  if (response.status >= 500 || response.status == 408 || code == "IDPCommunicationError") return CHR_E_IO;
+  return response.status == 400 || response.status == 401 || response.status == 403 ? CHR_E_DENIED : CHR_E_CONFIG;
+}
+
+}  // namespace
+
+std::string SendCredentialRequest(const chronik::sdk::Host& host, const CredentialRequest& request,
+                                  const FetchLimits& limits) {
+  const HttpClient::Settings settings = HttpClient::SettingsOf(host);
+  const HttpRequest http{.method = request.method,
+                         .url = request.url,
+                         .query = {},
+                         .headers = request.headers,
+                         .body = std::as_bytes(std::span(request.body)),
+                         .into = {},
+                         .sign = false,
+                         // A proxy could read the credentials, and would reach its own metadata service.
+                         .bypass_proxy = !ParseUrl(request.url).value_or(Url()).https};
+  const auto timeout = limits.timeout.count() > 0 ? limits.timeout : settings.connect_timeout + settings.stall_timeout;
+  HttpResponse response = HttpClient(settings).Do(http, {}, limits.stop, timeout);
+  if (response.status == 200) return std::move(response.text);
+  const std::string prefix = request.service + ": ";
+  if (response.status == 0) {
+    throw Error(response.timed_out ? CHR_E_TIMEOUT : CHR_E_IO, prefix + Redact(response.failure, {request.token}));
+  }
+  const ServiceError error = ParseServiceError(response.text);
+  const std::string detail =
+      (error.code.empty() ? "" : " " + error.code) + (error.message.empty() ? "" : ": " + error.message);
+  throw Error(StatusOfServiceError(response, error.code),
+              prefix + "HTTP " + std::to_string(response.status) + Redact(detail, {request.token}));
+}
+
+}  // namespace chronik_snapshot_s3

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends one unsigned request to a credential service and turns a failure into an Error.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include <chronik/sdk/host.h>
+
+#include "plugins/snapshot_s3/credential_provider.h"
+
+namespace chronik_snapshot_s3 {
+
+struct CredentialRequest {
+  std::string service;  // starts every error message
+  std::string method = "GET";
+  std::string url;
+  std::vector<std::string> headers = {};
+  std::string body = {};
+  std::string token = {};  // the secret in the headers or the body, to keep out of messages
+};
+
+// Returns the body of a 200. Follows no redirect. Throws as CredentialProvider::Fetch does, and never CHR_E_NOT_FOUND,
+// which callers would take for a missing object.
+std::string SendCredentialRequest(const chronik::sdk::Host& host, const CredentialRequest& request,
+                                  const FetchLimits& limits);
+
+}  // namespace chronik_snapshot_s3

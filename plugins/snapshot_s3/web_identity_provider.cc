@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/snapshot_s3/web_identity_provider.h"
+
+#include "plugins/snapshot_s3/credential_document.h"
+#include "plugins/snapshot_s3/credential_inputs.h"
+#include "plugins/snapshot_s3/credential_request.h"
+#include "plugins/snapshot_s3/http_client.h"
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+using chronik::sdk::Host;
+
+std::string RequiredSetting(const Host& host, const char* option, const char* variable) {
+  std::string value = OptionOrVariable(host, option, variable);
+  if (value.empty()) {
+    throw chronik::sdk::Error(CHR_E_CONFIG, std::string("credentials = \"web_identity\" needs the option ") + option +
+                                                " or the environment variable " + variable);
+  }
+  return value;
+}
+
+std::string StsUrl(const Host& host) {
+  const std::string configured = OptionOrVariable(host, "sts_endpoint", "AWS_ENDPOINT_URL_STS");
+  if (!configured.empty()) return CheckedServiceUrl("sts_endpoint or AWS_ENDPOINT_URL_STS", configured);
+  const std::string region(host.GetString("region"));
+  return "https://sts." + region + (region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com");
+}
+
+}  // namespace
+
+TemporaryCredentials WebIdentityProvider::Fetch(const FetchLimits& limits) const {
+  const std::string role = RequiredSetting(host_, "role_arn", "AWS_ROLE_ARN");
+  // Kubernetes rotates the token, so the file is read for every fetch.
+  const std::string token =
+      ReadTokenFile(RequiredSetting(host_, "web_identity_token_file", "AWS_WEB_IDENTITY_TOKEN_FILE"));
+  const std::string session = OptionOrVariable(host_, "role_session_name", "AWS_ROLE_SESSION_NAME");
+  // The token goes into the body because servers and proxies log URLs.
+  const CredentialRequest request{
+      .service = "STS AssumeRoleWithWebIdentity",
+      .method = "POST",
+      .url = StsUrl(host_) + "/",
+      .headers = {"Content-Type: application/x-www-form-urlencoded"},
+      .body = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=" + PercentEncode(role) +
+              "&RoleSessionName=" + PercentEncode(session.empty() ? "chronik" : session) +
+              "&WebIdentityToken=" + PercentEncode(token),
+      .token = token};
+  return ParseStsCredentials(request.service, SendCredentialRequest(host_, request, limits));
+}
+
+}  // namespace chronik_snapshot_s3
