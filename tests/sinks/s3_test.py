@@ -63,6 +63,16 @@ class Throttle(http.server.BaseHTTPRequestHandler):
         pass
 
 
+class Redirect(Throttle):
+    """Responds to every request with a 307 to `upstream`."""
+
+    def redirect(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.reply(307, {"Location": f"http://{Redirect.upstream}{self.path}"}, b"")
+
+    do_GET = do_PUT = do_POST = do_DELETE = redirect
+
+
 class QuietServer(http.server.ThreadingHTTPServer):
     def handle_error(self, request, client_address):
         pass  # a client that gives up resets its connection
@@ -98,10 +108,18 @@ class S3Test(unittest.TestCase):
                           {"ROOT_ACCESS_KEY": KEYS["AWS_ACCESS_KEY_ID"],
                            "ROOT_SECRET_KEY": KEYS["AWS_SECRET_ACCESS_KEY"]})
 
-    def minio(self):
+    def minio(self, **environment):
         return self.serve("minio-*", lambda address, folder: ["server", "--quiet", "--address", address, folder],
                           {"MINIO_ROOT_USER": KEYS["AWS_ACCESS_KEY_ID"],
-                           "MINIO_ROOT_PASSWORD": KEYS["AWS_SECRET_ACCESS_KEY"]})
+                           "MINIO_ROOT_PASSWORD": KEYS["AWS_SECRET_ACCESS_KEY"],
+                           "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", **environment})
+
+    def front(self, handler):
+        proxy = QuietServer(("127.0.0.1", 0), handler)
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        self.addCleanup(proxy.server_close)
+        self.addCleanup(proxy.shutdown)
+        return f"127.0.0.1:{proxy.server_port}"
 
     def run_kit(self, address, *more, keys=KEYS):
         run = subprocess.run([KIT, "--plugin", PLUGIN, "--option", f"endpoint=http://{address}", "--option",
@@ -121,25 +139,35 @@ class S3Test(unittest.TestCase):
     def test_minio_keeps_the_rules(self):
         self.expect_pass(self.minio(), "--crash-rounds", "5")
 
+    def test_minio_accepts_crc32c(self):
+        self.expect_pass(self.minio(), "--option", "checksum=crc32c", "--gtest_filter=Put.*-*Thousands*")
+
+    def test_minio_accepts_the_signature_of_a_redirected_request(self):
+        Redirect.upstream = self.minio()
+        self.expect_pass(self.front(Redirect), "--option", f"redirect_hosts={Redirect.upstream}",
+                         "--gtest_filter=Get.*:Put.*-*Thousands*")
+
+    def test_a_wrong_region_is_named(self):
+        status, output = self.run_kit(self.minio(MINIO_SITE_REGION="eu-west-1"), "--gtest_filter=Put.AnAbortLeaves*")
+        self.assertNotEqual(status, 0)
+        self.assertIn("set region to eu-west-1", output)
+
     def test_throttling_is_never_fatal(self):
         Throttle.upstream = self.versitygw()
-        proxy = QuietServer(("127.0.0.1", 0), Throttle)
-        threading.Thread(target=proxy.serve_forever, daemon=True).start()
-        self.addCleanup(proxy.server_close)
-        self.addCleanup(proxy.shutdown)
-        self.expect_pass(f"127.0.0.1:{proxy.server_port}", "--gtest_filter=Get.*:Put.*:Keys.*-*Thousands*")
+        self.expect_pass(self.front(Throttle), "--gtest_filter=Get.*:Put.*:Keys.*-*Thousands*")
         self.assertGreater(Throttle.refused, 20)
 
     def test_a_wrong_secret_is_refused_with_names(self):
         for server in (self.versitygw, self.minio):
-            began = time.monotonic()
-            status, output = self.run_kit(server(), "--gtest_filter=Put.AnAbortLeaves*",
-                                          keys={**KEYS, "AWS_SECRET_ACCESS_KEY": "wrong"})
-            self.assertNotEqual(status, 0)
-            self.assertIn("s3://chronik/kit/", output)
-            self.assertIn("HTTP 403 SignatureDoesNotMatch", output)
-            self.assertNotIn("wrong", output)
-            self.assertLess(time.monotonic() - began, 30, "a refusal is not tried again")
+            with self.subTest(server.__name__):  # a server that is not installed skips only its own part
+                began = time.monotonic()
+                status, output = self.run_kit(server(), "--gtest_filter=Put.AnAbortLeaves*",
+                                              keys={**KEYS, "AWS_SECRET_ACCESS_KEY": "wrong"})
+                self.assertNotEqual(status, 0)
+                self.assertIn("s3://chronik/kit/", output)
+                self.assertIn("HTTP 403 SignatureDoesNotMatch", output)
+                self.assertNotIn("wrong", output)
+                self.assertLess(time.monotonic() - began, 30, "a refusal is not tried again")
 
 
 if __name__ == "__main__":
