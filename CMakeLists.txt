@@ -17,7 +17,7 @@ chronik_folders(
   kernel/base kernel/config kernel/records kernel/protocol kernel/raft kernel/metadata
   kernel/groups
   kernel/txn
-  kernel/model kernel/planner kernel/membership
+  kernel/archive kernel/model kernel/planner kernel/membership
   kernel/host kernel/log kernel/replica kernel/cluster
   kernel/partition kernel/controller kernel/coordinator kernel/broker kernel/api kernel/server kernel/admin kernel/main
   plugins/log_memory plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp

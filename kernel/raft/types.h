@@ -16,6 +16,7 @@ enum class EntryKind : uint32_t {
   kData = 3,           // one Kafka record batch; offset_count = the offsets it spans
   kCommand = 4,        // one command of a state machine above (metadata)
   kLogStart = 5,       // a new log start offset: retention and DeleteRecords are replicated decisions
+  kArchive = 6,        // a change of the partition's archive (archive/manifest.h); from cluster version 2 on
 };
 
 struct EntryId {

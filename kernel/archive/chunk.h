@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Describes a chunk: an immutable object in the sink that holds consecutive committed entries of one partition.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "kernel/base/ids.h"
+#include "kernel/base/wire.h"
+
+namespace chronik::archive {
+
+struct Chunk {
+  LogIndex first;
+  LogIndex last;
+  Term first_term;
+  Term last_term;
+  Offset base_offset;
+  Offset next_offset;
+  int64_t max_timestamp = -1;
+  uint64_t log_bytes = 0;  // of the entries' bodies
+  uint64_t object_bytes = 0;
+  // The block index ends the object. Its checksum covers the checksums of the blocks, and so identifies the content.
+  uint32_t index_bytes = 0;
+  uint32_t index_crc = 0;
+  Term uploaded_in;
+  uint64_t nonce = 0;          // makes the key unique
+  bool transactional = false;  // it has transactional batches or markers
+  bool verified = false;       // it was read back in full, so replicas may drop their copies
+  std::string origin;          // the cluster that owns the object, after a restore; empty: this cluster
+  friend bool operator==(const Chunk&, const Chunk&) = default;
+};
+
+void PutChunk(WireWriter& out, const Chunk& chunk);
+// Fails `in` if the description contradicts itself.
+Chunk TakeChunk(WireReader& in);
+
+// Timestamps are -1 or more.
+void PutTimestamp(WireWriter& out, int64_t timestamp);
+int64_t TakeTimestamp(WireReader& in);
+// Fails `in` if the offset is out of range.
+Offset TakeOffset(WireReader& in);
+
+}  // namespace chronik::archive

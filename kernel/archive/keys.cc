@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/archive/keys.h"
+
+#include <charconv>
+
+namespace chronik::archive {
+namespace {
+
+constexpr size_t kKeyDigits = 20;
+
+std::string Padded(uint64_t number) {
+  const std::string digits = std::to_string(number);
+  return std::string(kKeyDigits - digits.size(), '0') + digits;
+}
+
+bool Consume(std::string_view& text, std::string_view prefix) {
+  if (!text.starts_with(prefix)) return false;
+  text.remove_prefix(prefix.size());
+  return true;
+}
+
+bool ConsumeNumber(std::string_view& text, uint64_t& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  text.remove_prefix(static_cast<size_t>(end - text.data()));
+  return error == std::errc();
+}
+
+}  // namespace
+
+std::string ClusterPrefix(std::string_view cluster_id) { return std::string(cluster_id) + "/"; }
+
+std::string MetadataPrefix(std::string_view cluster_id) { return ClusterPrefix(cluster_id) + "metadata/"; }
+
+std::string PartitionPrefix(std::string_view cluster_id, GroupId group) {
+  return ClusterPrefix(cluster_id) + "partitions/" + std::to_string(group.value) + "/";
+}
+
+std::string ImageKey(std::string_view cluster_id, Term term, uint64_t version) {
+  return MetadataPrefix(cluster_id) + "image-" + Padded(term.value) + "-" + Padded(version);
+}
+
+std::string ManifestKey(std::string_view cluster_id, GroupId group, const Manifest& manifest) {
+  return PartitionPrefix(cluster_id, group) + "manifest-" + Padded(manifest.term.value) + "-" +
+         Padded(manifest.version);
+}
+
+std::string ChunkKey(std::string_view cluster_id, GroupId group, const Chunk& chunk) {
+  return PartitionPrefix(chunk.origin.empty() ? cluster_id : chunk.origin, group) + "chunk-" +
+         Padded(chunk.uploaded_in.value) + "-" + Padded(chunk.first.value) + "-" + std::to_string(chunk.nonce);
+}
+
+std::optional<ParsedKey> ParseKey(std::string_view key) {
+  ParsedKey parsed{ParsedKey::Kind::kImage, key.substr(0, key.find('/')), kMetaGroup, {}};
+  key.remove_prefix(parsed.cluster_id.size());
+  if (!Consume(key, "/metadata/image-")) {
+    if (!Consume(key, "/partitions/") || !ConsumeNumber(key, parsed.group.value)) return std::nullopt;
+    parsed.kind = Consume(key, "/chunk-") ? ParsedKey::Kind::kChunk : ParsedKey::Kind::kManifest;
+    if (parsed.kind == ParsedKey::Kind::kManifest && !Consume(key, "/manifest-")) return std::nullopt;
+  }
+  uint64_t number = 0;
+  if (!ConsumeNumber(key, parsed.term.value) || !Consume(key, "-") || !ConsumeNumber(key, number)) return std::nullopt;
+  if (parsed.kind == ParsedKey::Kind::kChunk && !(Consume(key, "-") && ConsumeNumber(key, number))) return std::nullopt;
+  return key.empty() ? std::optional(parsed) : std::nullopt;
+}
+
+}  // namespace chronik::archive

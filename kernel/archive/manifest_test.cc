@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: no sequence of changes leaves a manifest with a gap, an overlap or a chunk of a fenced uploader, and the sweeps
+// and the retention that follow from it keep what is needed. Method: manifests built change by change.
+#include <gmock/gmock.h>
+
+#include "kernel/archive/sweep.h"
+#include "kernel/archive/test_chunks.h"
+#include "kernel/archive/tiering.h"
+#include "kernel/metadata/image_editor.h"
+
+namespace chronik::archive {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+constexpr GroupId kGroup{7};
+
+TEST(Manifest, AChangeThatExpectsAnotherVersionIsIgnored) {
+  Manifest manifest = ManifestOf(1);
+  const Change late = Adding(manifest, ChunkOf(11, 15));
+  ASSERT_TRUE(manifest.Apply(Adding(manifest, ChunkOf(11, 20)), Term(2)));
+  const Manifest before = manifest;
+  EXPECT_FALSE(manifest.Apply(late, Term(2)));
+  EXPECT_EQ(manifest, before);
+}
+
+TEST(Manifest, GapsAndPartialOverlapsAreRefused) {
+  Manifest manifest = ManifestOf(3);
+  for (const Chunk& chunk : {ChunkOf(32, 40), ChunkOf(25, 40), ChunkOf(11, 15), ChunkOf(5, 20)})
+    EXPECT_FALSE(manifest.Apply(Adding(manifest, chunk), Term(1))) << chunk.first << ".." << chunk.last;
+  EXPECT_EQ(manifest, ManifestOf(3));
+}
+
+TEST(Manifest, OneChunkReplacesSeveral) {
+  Manifest manifest = ManifestOf(3);
+  ASSERT_TRUE(manifest.Apply(Adding(manifest, ChunkOf(1, 20)), Term(1)));
+  EXPECT_THAT(manifest.chunks, ElementsAre(ChunkOf(1, 20), ChunkOf(21, 30)));
+  EXPECT_EQ(manifest.end, PositionAt(30));
+}
+
+TEST(Manifest, TheLogStartDropsWholeChunksAndBridgesAGap) {
+  Manifest manifest = ManifestOf(3);
+  ASSERT_TRUE(manifest.Apply({3, Offset(19), {}, std::nullopt}, Term(1)));
+  EXPECT_THAT(manifest.chunks, ElementsAre(ChunkOf(11, 20), ChunkOf(21, 30)));
+  ASSERT_TRUE(manifest.Apply({4, Offset(50), PositionAt(60), ChunkOf(51, 60)}, Term(1)));
+  EXPECT_THAT(manifest.chunks, ElementsAre(ChunkOf(51, 60)));
+  ASSERT_TRUE(manifest.Apply({5, Offset(70), PositionAt(70), std::nullopt}, Term(1)));
+  EXPECT_THAT(manifest.chunks, IsEmpty());
+}
+
+TEST(Manifest, ARecoveryKeepsTheChunksThatItsLogHas) {
+  Manifest manifest = ManifestOf(3);
+  manifest.TruncateAfter(LogIndex(25));
+  EXPECT_EQ(manifest.end, PositionAt(20));
+  EXPECT_EQ(*DecodeManifest(EncodeManifest(manifest)), manifest);
+  manifest.TruncateAfter(LogIndex(5));
+  EXPECT_EQ(*DecodeManifest(EncodeManifest(manifest)), manifest);
+}
+
+TEST(Manifest, EveryDamagedOrMissingByteIsNoticed) {
+  Manifest manifest = ManifestOf(2);
+  manifest.chunks[0].origin = "older";
+  const Bytes bytes = EncodeManifest(manifest);
+  EXPECT_EQ(*DecodeManifest(bytes), manifest);
+  for (size_t i = 0; i < bytes.size(); ++i) {
+    Bytes damaged = Bytes::Copy(bytes.view());
+    damaged.unsafe_mutable_data()[i] ^= 0x10;
+    EXPECT_FALSE(DecodeManifest(damaged).ok()) << i;
+    EXPECT_FALSE(DecodeManifest(bytes.view().first(i)).ok()) << i;
+  }
+}
+
+TEST(Manifest, AChangeOfANewerFormatIsRefused) {
+  const Change change = Adding(ManifestOf(1), ChunkOf(11, 20));
+  Bytes bytes = EncodeChange(change);
+  EXPECT_EQ(*DecodeChange(bytes), change);
+  bytes.unsafe_mutable_data()[0] = 2;
+  EXPECT_EQ(DecodeChange(bytes).error().code, ErrorCode::kUnsupportedVersion);
+}
+
+TEST(Manifest, TheLargestFitsIntoHalfACheckpoint) {
+  Chunk chunk = ChunkOf(1ULL << 40, 1ULL << 41);
+  chunk.max_timestamp = 2'000'000'000'000;
+  chunk.log_bytes = chunk.object_bytes = 1 << 30;
+  WireWriter out;
+  PutChunk(out, chunk);
+  EXPECT_LT(out.bytes().size() * kChunksMax, 8U << 20);
+}
+
+std::vector<Object> ListingOf(const Manifest& manifest) {
+  std::vector<Object> listing;
+  for (const Chunk& chunk : manifest.chunks) listing.push_back({ChunkKey("c", kGroup, chunk), chunk.object_bytes});
+  listing.push_back({ManifestKey("c", kGroup, manifest)});
+  return listing;
+}
+
+TEST(Sweep, TakesOrphansOfItsOwnAndEarlierTermsOnly) {
+  const Manifest manifest = ManifestOf(2);
+  std::vector<Object> listing = ListingOf(manifest);
+  std::vector<std::string> orphans;
+  for (const uint64_t term : {1, 2, 3}) {
+    Chunk orphan = ChunkOf(21, 30);
+    orphan.uploaded_in = Term(term);
+    listing.push_back({orphans.emplace_back(ChunkKey("c", kGroup, orphan))});
+  }
+  listing.push_back({ManifestKey("c", kGroup, ManifestOf(1))});
+  listing.push_back({PartitionPrefix("c", kGroup) + "notes.txt"});
+  const Sweep sweep = PlanPartitionSweep("c", kGroup, manifest, Term(2), listing);
+  EXPECT_THAT(sweep.garbage, ElementsAre(ManifestKey("c", kGroup, ManifestOf(1)), orphans[0], orphans[1]));
+  EXPECT_THAT(sweep.missing, IsEmpty());
+}
+
+TEST(Sweep, DeletesNothingWhileAnOlderManifestIsTheNewestInTheSink) {
+  Manifest manifest = ManifestOf(2);
+  const std::vector<Object> listing = ListingOf(manifest);
+  ASSERT_TRUE(manifest.Apply({2, Offset(10), {}, std::nullopt}, Term(1)));
+  const Sweep sweep = PlanPartitionSweep("c", kGroup, manifest, Term(1), listing);
+  EXPECT_TRUE(sweep.unpublished);
+  EXPECT_THAT(sweep.garbage, IsEmpty());
+}
+
+TEST(Sweep, FindsChunksThatAreAbsentOrCutShort) {
+  const Manifest manifest = ManifestOf(3);
+  std::vector<Object> listing = ListingOf(manifest);
+  --listing[2].bytes;
+  listing.erase(listing.begin());
+  const Sweep sweep = PlanPartitionSweep("c", kGroup, manifest, Term(1), listing);
+  EXPECT_THAT(sweep.missing, ElementsAre(LogIndex(1), LogIndex(21)));
+  EXPECT_THAT(sweep.garbage, IsEmpty());
+}
+
+TEST(Sweep, OnlyATombstoneEndsAPartition) {
+  metadata::ImageEditor editor(*metadata::MetadataImage::Empty());
+  editor.SetClusterId("c");
+  editor.AddTombstones(kGroup, kGroup);
+  const std::string image_key = ImageKey("c", Term(2), 5);
+  const std::vector<Object> listing = {{ImageKey("c", Term(1), 4)},
+                                       {image_key},
+                                       {ImageKey("c", Term(3), 5)},
+                                       {ChunkKey("c", kGroup, ChunkOf(1, 10))},
+                                       {ChunkKey("c", kGroup + 1, ChunkOf(1, 10))},
+                                       {ManifestKey("c", kGroup + 1, ManifestOf(1))},
+                                       {ManifestKey("c", kGroup + 1, ManifestOf(2))},
+                                       {ChunkKey("other", kGroup, ChunkOf(1, 10))}};
+  EXPECT_THAT(PlanClusterSweep(*editor.Publish(), image_key, listing).garbage,
+              ElementsAre(listing[0].key, listing[5].key, listing[3].key));
+}
+
+TEST(Tiering, TheDiskKeepsAtLeastItsBytesAndAllThatIsNotVerified) {
+  const LocalLog log{LogIndex(1), Offset(0), 4500};
+  EXPECT_EQ(FirstLocalIndex(ManifestOf(4), log, 2000, INT64_MIN), LogIndex(21));
+  EXPECT_EQ(FirstLocalIndex(ManifestOf(4), log, 0, INT64_MIN), LogIndex(41));
+  EXPECT_EQ(FirstLocalIndex(ManifestOf(4), log, -2, INT64_MIN), LogIndex(1));
+  EXPECT_EQ(FirstLocalIndex(ManifestOf(4), log, -2, 30'000), LogIndex(21));
+  EXPECT_EQ(FirstLocalIndex(ManifestOf(4, false), log, 0, INT64_MAX), LogIndex(1));
+}
+
+TEST(Tiering, RetentionBySizeCountsBothTiers) {
+  const Manifest manifest = ManifestOf(4);
+  const LocalLog log{LogIndex(31), Offset(30), 1500};
+  const auto remote = RemoteChunks(manifest, Offset(0), log.first_offset);
+  ASSERT_EQ(remote.size(), 3U);
+  EXPECT_EQ(RetainedStart(remote, log, 1000), Offset(30));
+  EXPECT_EQ(RetainedStart(remote, log, 2600), Offset(10));
+  EXPECT_EQ(RetainedStart(remote, log, 9000), Offset(0));
+  EXPECT_THAT(RemoteChunks(manifest, Offset(0), Offset(41)), IsEmpty());
+}
+
+}  // namespace
+}  // namespace chronik::archive

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// The settings of the archive.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+
+#include "kernel/base/clock.h"
+#include "kernel/records/batch.h"
+
+namespace chronik::archive {
+
+struct Options {
+  bool enabled = false;  // a snapshot sink is configured
+  uint64_t chunk_bytes = 64 << 20;
+  uint64_t chunk_entries = 10000;  // a chunk with fewer entries grows beyond chunk_bytes; see UploadPlanner
+  uint64_t block_bytes = 1 << 20;
+  records::Codec codec = records::Codec::kZstd;
+  Duration max_delay = std::chrono::minutes(15);  // before a committed record is uploaded
+  // Before unused objects are deleted. It must outlast a put that the sink completes after its sender has given up.
+  Duration delete_delay = std::chrono::minutes(5);
+  Duration full_sweep_interval = std::chrono::hours(24);
+  uint64_t cache_bytes_per_shard = 32 << 20;
+};
+
+}  // namespace chronik::archive

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/archive/upload_planner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/base/mutation.h"
+
+namespace chronik::archive {
+namespace {
+
+// A chunk of large batches waits for chunk_entries only up to this many times chunk_bytes. A tiered partition does not
+// wait at all, because it frees its disk by chunks.
+constexpr uint64_t kGrowthMax = 4;
+// A replica that bootstraps gets at most about this share of a chunk from the leader.
+constexpr uint64_t kBootstrapShare = 8;
+
+// Whether the local log has every record of the chunk that can still be read.
+bool IsLocal(const Chunk& chunk, const LeaderLog& log) {
+  if (chunk.first >= log.local.first_index) return true;
+  return chunk.last >= log.local.first_index && log.local.first_offset <= log.start;
+}
+
+uint64_t LocalChunkBytes(const Manifest& manifest, const LeaderLog& log) {
+  uint64_t bytes = 0;
+  for (const Chunk& chunk : manifest.chunks) bytes += IsLocal(chunk, log) ? chunk.log_bytes : 0;
+  return bytes;
+}
+
+// If retention has deleted `first`, the archive begins anew with the local log.
+Upload UploadOf(LogIndex first, LogIndex last, const Manifest& manifest, const LeaderLog& log) {
+  const bool deleted = first < log.local.first_index;
+  return {.first = deleted ? log.local.first_index : first,
+          .last = last,
+          .start = deleted ? log.local.first_offset : manifest.start,
+          .read_back = log.tiered};
+}
+
+}  // namespace
+
+bool Upload::EndsWith(LogIndex index, uint64_t bytes) const {
+  if (index >= last) return true;
+  const bool enough = bytes >= max_bytes || (bytes >= enough_bytes && index - first + 1 >= enough_entries);
+  return enough && (boundaries.empty() || std::ranges::binary_search(boundaries, index));
+}
+
+// The records that a leader inherits have waited for an unknown time, so they are uploaded at once. Its predecessor
+// may also have left orphans, or an unpublished manifest.
+UploadPlanner::UploadPlanner(const Options& options, const Manifest& manifest, const LeaderLog& log, Instant now)
+    : options_(options), sweeps_(options.delete_delay), tiered_(log.tiered), end_(manifest.end.index) {
+  if (log.applied.offset > Offset(0) && !CHRONIK_MUTANT(new_leader_does_not_sweep)) sweeps_.Request(now);
+  // A restored manifest has not been published under this cluster's id.
+  unpublished_ = !manifest.chunks.empty() && !manifest.chunks.back().origin.empty();
+  if (log.applied.offset <= manifest.end.offset) return;
+  urgent_ = true;
+  pending_bytes_ = log.local.bytes - std::min(log.local.bytes, LocalChunkBytes(manifest, log));
+  marks_.push_back({manifest.end.offset, now});
+}
+
+bool UploadPlanner::HasEnough() const {
+  if (pending_bytes_ < options_.chunk_bytes) return false;
+  return tiered_ || pending_entries_ >= options_.chunk_entries || pending_bytes_ >= kGrowthMax * options_.chunk_bytes;
+}
+
+bool UploadPlanner::OnBatch(Offset base_offset, uint64_t bytes, Instant now) {
+  const bool was_idle = marks_.empty();
+  const bool had_enough = HasEnough();
+  if (std::exchange(mark_next_, false) || was_idle || unmarked_bytes_ >= options_.chunk_bytes / 4) {
+    marks_.push_back({base_offset, now});
+    unmarked_bytes_ = 0;
+  }
+  unmarked_bytes_ += bytes;
+  pending_bytes_ += bytes;
+  ++pending_entries_;
+  return was_idle || HasEnough() != had_enough;
+}
+
+bool UploadPlanner::OnBootstrap() {
+  return pending_bytes_ >= options_.chunk_bytes / kBootstrapShare && !std::exchange(urgent_, true);
+}
+
+std::optional<Instant> UploadPlanner::pending_since() const {
+  return marks_.empty() ? std::nullopt : std::optional(marks_.front().time);
+}
+
+UploadPlanner::Job UploadPlanner::Next(const Manifest& manifest, const LeaderLog& log, Instant now) {
+  tiered_ = log.tiered;
+  const bool pending = log.applied.offset > std::max(manifest.end.offset, log.start);
+  if (!pending) {
+    marks_.clear();
+    pending_bytes_ = pending_entries_ = 0;
+    urgent_ = false;
+  } else if (marks_.empty()) {
+    marks_.push_back({manifest.end.offset, now});
+  }
+  std::erase_if(missing_, [&](LogIndex first) { return manifest.FindByIndex(first) == nullptr; });
+  if (now < backoff_.until()) return Idle{backoff_.until()};
+  if (unpublished_) return Publish{};
+  if (sweeps_.due() && *sweeps_.due() <= now) return SweepNow{};
+  std::optional<Instant> wake = sweeps_.due();
+  if (pending && manifest.chunks.size() < kChunksMax) {
+    // A coordinator deletes its log's prefix after it has written its state again, which a restore then needs.
+    const bool renewed = log.compacted && log.start > manifest.start;
+    const Instant deadline = marks_.front().time + options_.max_delay;
+    if (urgent_ || renewed || HasEnough() || deadline <= now) return Append(manifest, log);
+    wake = std::min(wake.value_or(deadline), deadline);
+  } else if (log.start > manifest.start) {
+    const Position end = !pending && log.start > manifest.end.offset ? log.applied : manifest.end;
+    const Offset start = std::min(log.start, end.offset);
+    return Trim{{manifest.version, start, end, std::nullopt}};
+  }
+  if (std::optional<Upload> repair = Repair(manifest, log)) return *std::move(repair);
+  if (std::optional<Upload> rewrite = Rewrite(manifest, log)) return *std::move(rewrite);
+  return Idle{wake};
+}
+
+Upload UploadPlanner::Append(const Manifest& manifest, const LeaderLog& log) {
+  mark_next_ = true;
+  Upload upload = UploadOf(manifest.end.index + 1, log.applied.index, manifest, log);
+  upload.enough_bytes = options_.chunk_bytes;
+  upload.enough_entries = log.tiered ? 0 : options_.chunk_entries;
+  upload.max_bytes = kGrowthMax * options_.chunk_bytes;
+  return upload;
+}
+
+// The compacted copy of a chunk may lack a tombstone whose key an earlier chunk still has. Rewrite replaces those too.
+std::optional<Upload> UploadPlanner::Repair(const Manifest& manifest, const LeaderLog& log) const {
+  if (log.compacted) return std::nullopt;
+  for (const Chunk& chunk : manifest.chunks) {
+    if ((missing_.contains(chunk.first) || (log.tiered && !chunk.verified)) && IsLocal(chunk, log))
+      return UploadOf(chunk.first, chunk.last, manifest, log);
+  }
+  return std::nullopt;
+}
+
+// Replaces all chunks, oldest first, so that the archive has no old value without the record that superseded it.
+std::optional<Upload> UploadPlanner::Rewrite(const Manifest& manifest, const LeaderLog& log) {
+  if (!rewrite_from_) {
+    if (!log.compacted || log.compacting) return std::nullopt;
+    const bool bloated = LocalChunkBytes(manifest, log) > 2 * log.local.bytes + options_.chunk_bytes / 4;
+    const auto repairable = [&](LogIndex first) { return IsLocal(*manifest.FindByIndex(first), log); };
+    if (!bloated && std::ranges::none_of(missing_, repairable)) return std::nullopt;
+    rewrite_from_ = LogIndex{};
+  }
+  std::optional<Upload> upload;
+  for (const Chunk& chunk : manifest.chunks) {
+    if (chunk.first < *rewrite_from_ || !IsLocal(chunk, log)) continue;
+    if (!upload) upload = UploadOf(chunk.first, manifest.end.index, manifest, log);
+    upload->boundaries.push_back(chunk.last);
+  }
+  if (upload) upload->enough_bytes = options_.chunk_bytes;
+  if (!upload) rewrite_from_.reset();
+  return upload;
+}
+
+void UploadPlanner::OnCommitted(const Change& change, size_t chunks_before, const Manifest& manifest, Instant now) {
+  backoff_.OnSuccess();
+  unpublished_ = true;
+  if (manifest.chunks.size() < chunks_before + (change.chunk ? 1 : 0)) sweeps_.Request(now);
+  const bool appended = std::exchange(end_, manifest.end.index) < manifest.end.index;
+  if (!change.chunk) return;
+  const Chunk& chunk = *change.chunk;
+  if (!appended) {
+    missing_.erase(missing_.lower_bound(chunk.first), missing_.upper_bound(chunk.last));
+    if (rewrite_from_) rewrite_from_ = chunk.last + 1;
+    return;
+  }
+  pending_bytes_ -= std::min(pending_bytes_, chunk.log_bytes);
+  pending_entries_ -= std::min(pending_entries_, chunk.last - chunk.first + 1);
+  urgent_ = urgent_ && chunk.log_bytes >= options_.chunk_bytes;  // a full chunk may have left some behind
+  const auto later = std::ranges::upper_bound(marks_, chunk.next_offset, {}, &Mark::offset);
+  if (later != marks_.begin()) marks_.erase(marks_.begin(), std::prev(later));
+}
+
+void UploadPlanner::OnPublished() {
+  backoff_.OnSuccess();
+  unpublished_ = false;
+}
+
+void UploadPlanner::OnSwept(const Sweep& sweep, Instant begun) {
+  unpublished_ = sweep.unpublished;
+  if (!sweep.unpublished) missing_ = {sweep.missing.begin(), sweep.missing.end()};
+  sweeps_.OnSwept(begun);
+  if (sweep.unpublished || !missing_.empty()) sweeps_.Request(begun);
+}
+
+// Uploads go on meanwhile: a bucket may refuse nothing but deletions.
+void UploadPlanner::OnSweepFailed(Instant now) {
+  sweeps_.OnSwept(now);
+  sweeps_.Request(now);
+}
+
+void UploadPlanner::OnFailed(Instant now) {
+  backoff_.OnFailure(now);
+  sweeps_.Request(now);
+  rewrite_from_.reset();
+}
+
+}  // namespace chronik::archive

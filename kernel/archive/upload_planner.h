@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what the leader of a partition does next to keep its archive current. One job runs at a time, and the planner
+// lives for one leadership. In order of priority:
+//
+//   Publish  copies the manifest to the sink after each change, for a restore
+//   Sweep    deletes unused objects and notices missing ones
+//   Upload   appends a chunk when enough is pending, or when the oldest pending record has waited max_delay
+//   Trim     commits a new log start while no record is pending
+//   Upload   replaces chunks that are missing, that tiering needs verified, or that compaction has made obsolete
+//
+// Without pending records and without garbage there is no job, so an idle partition causes no request.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <variant>
+#include <vector>
+
+#include "kernel/archive/backoff.h"
+#include "kernel/archive/options.h"
+#include "kernel/archive/sweep.h"
+#include "kernel/archive/sweep_schedule.h"
+#include "kernel/archive/tiering.h"
+
+namespace chronik::archive {
+
+// The leader's replica, as the planner needs to know it.
+struct LeaderLog {
+  LocalLog local;
+  Position applied;
+  Offset start;  // the log start offset
+  bool tiered = false;
+  bool compacted = false;
+  bool compacting = false;  // a pass is running
+};
+
+struct Upload {
+  LogIndex first;
+  LogIndex last;  // at most
+  Offset start;   // for the Change, unless the entries hold a later log start
+  uint64_t enough_bytes = UINT64_MAX;
+  uint64_t enough_entries = 0;
+  uint64_t max_bytes = UINT64_MAX;
+  std::vector<LogIndex> boundaries = {};  // of a replacement: where the old chunks end, ascending
+  bool read_back = false;
+
+  // Whether the chunk is complete with entry `index`, which brings it to `bytes`.
+  bool EndsWith(LogIndex index, uint64_t bytes) const;
+};
+
+class UploadPlanner {
+ public:
+  struct Idle {
+    std::optional<Instant> until;
+  };
+  struct Publish {};
+  struct SweepNow {};
+  struct Trim {
+    Change change;
+  };
+  using Job = std::variant<Idle, Publish, SweepNow, Upload, Trim>;
+
+  // `options` outlives the planner.
+  UploadPlanner(const Options& options, const Manifest& manifest, const LeaderLog& log, Instant now);
+
+  // A record batch was committed. Returns whether Next may have changed its answer.
+  bool OnBatch(Offset base_offset, uint64_t bytes, Instant now);
+  // A replica is loading the archive, and would get from the leader whatever is not in it. Returns as OnBatch does.
+  bool OnBootstrap();
+
+  Job Next(const Manifest& manifest, const LeaderLog& log, Instant now);
+
+  // The outcome of a job. `manifest` has the committed change.
+  void OnCommitted(const Change& change, size_t chunks_before, const Manifest& manifest, Instant now);
+  void OnPublished();
+  void OnSwept(const Sweep& sweep, Instant begun);
+  void OnSweepFailed(Instant now);
+  void OnFailed(Instant now);
+
+  // Since when the oldest record that is not archived has been committed, as far as this leader knows.
+  std::optional<Instant> pending_since() const;
+  bool backing_off(Instant now) const { return now < backoff_.until(); }
+  uint64_t pending_bytes() const { return pending_bytes_; }
+  // Chunks that the sink lacks, and that no upload has replaced.
+  size_t missing_chunks() const { return missing_.size(); }
+  // Compaction has to pause: a tombstone that it dropped now could outlive its key in a chunk replaced before.
+  bool rewriting() const { return rewrite_from_.has_value(); }
+
+ private:
+  // Batches from `offset` on were committed at `time` or later.
+  struct Mark {
+    Offset offset;
+    Instant time;
+  };
+
+  bool HasEnough() const;
+  Upload Append(const Manifest& manifest, const LeaderLog& log);
+  std::optional<Upload> Repair(const Manifest& manifest, const LeaderLog& log) const;
+  std::optional<Upload> Rewrite(const Manifest& manifest, const LeaderLog& log);
+
+  const Options& options_;
+  SweepSchedule sweeps_;
+  Backoff backoff_;
+  bool tiered_ = false;
+  bool unpublished_ = false;
+  bool urgent_ = false;  // the pending records do not wait for more
+  uint64_t pending_bytes_ = 0;
+  uint64_t pending_entries_ = 0;
+  std::vector<Mark> marks_;  // ascending; empty while nothing is pending
+  uint64_t unmarked_bytes_ = 0;
+  bool mark_next_ = true;
+  LogIndex end_;  // of the manifest
+  std::set<LogIndex> missing_;
+  std::optional<LogIndex> rewrite_from_;
+};
+
+}  // namespace chronik::archive
