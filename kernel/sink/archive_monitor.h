@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// The archive's metrics (docs/metrics.md) and its condition on this node. Any thread.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <mutex>
+#include <vector>
+
+#include "kernel/host/metrics.h"
+#include "kernel/model/archive_condition.h"
+
+namespace chronik::sink {
+
+class ArchiveMonitor {
+ public:
+  // `registry` outlives the monitor.
+  explicit ArchiveMonitor(host::MetricsRegistry& registry);
+
+  // Each shard reports under its number, and the metadata under kMetadataSource. Logs when failures begin and end.
+  static constexpr size_t kMetadataSource = SIZE_MAX;
+  void Report(size_t source, model::ArchiveCondition condition);
+  model::ArchiveCondition condition() const;
+
+  host::Metric& uploaded_chunks;
+  host::Metric& uploaded_bytes;
+  host::Metric& downloaded_bytes;
+  host::Metric& bootstrap_bytes;
+  host::Metric& bootstrap_fallbacks;
+  host::Metric& request_errors;
+  host::Metric& request_latency;
+
+ private:
+  mutable std::mutex mutex_;
+  std::map<size_t, model::ArchiveCondition> conditions_;
+  std::vector<host::ComputedGauge> gauges_;  // last: they read the rest
+};
+
+}  // namespace chronik::sink

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads blocks of chunks for one shard, through a cache in memory. Cached blocks and those on their way share one
+// limit. Half of it at most is read ahead, several blocks with each request. Loads beyond the limit wait in arrival
+// order.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "kernel/archive/block.h"
+#include "kernel/sink/sink_client.h"
+
+namespace chronik::sink {
+
+// A chunk and its object.
+struct StoredChunk {
+  std::string key;
+  archive::Chunk chunk;
+};
+
+using Block = std::shared_ptr<const std::vector<log::Entry>>;
+
+// The client's thread only.
+class ChunkReader final : public Cancellable {
+ public:
+  struct Request {
+    StoredChunk chunk;
+    archive::BlockQuery query;
+    bool sequential = false;               // the blocks behind it are read ahead
+    std::optional<StoredChunk> next = {};  // and so is the beginning of this chunk
+  };
+
+  // `client` outlives the reader.
+  ChunkReader(SinkClient& client, uint64_t limit_bytes) : client_(client), limit_bytes_(limit_bytes) {}
+
+  // The block is null if none matches the query. `done` may run inside the call, and is dropped with the reader.
+  void Read(Request request, Callback<Result<Block>> done);
+
+  // The latest failure, until a load succeeds or some time has passed.
+  std::optional<Error> failure() const;
+  uint64_t reserved_bytes() const { return reserved_bytes_; }
+
+ private:
+  static constexpr size_t kIndexPart = SIZE_MAX;
+  using Name = std::pair<std::string, size_t>;  // the object's key, and the number of a block or kIndexPart
+  struct Part {
+    std::shared_ptr<const archive::BlockIndex> index;
+    Block block;
+  };
+  struct Slot {
+    uint64_t position = 0;
+    uint64_t stored_bytes = 0;
+    uint64_t memory_bytes = 0;
+    UniqueFunction<Result<Part>(const Bytes&)> decode;  // runs on the worker
+    bool unread = false;                                // it was read ahead, and nobody has asked for it
+    std::vector<Callback<Result<Part>>> waiting;
+    std::optional<Part> part;
+    std::list<Name>::iterator use;  // once it has `part`
+  };
+
+  static Slot IndexSlot(const archive::Chunk& chunk);
+  static Slot BlockSlot(const archive::BlockInfo& block);
+  void Demand(const Name& name, Slot wanted, Callback<Result<Part>> done);
+  bool Prefetch(const Name& name, Slot wanted);
+  bool PrefetchBlocks(const std::string& key, const archive::BlockIndex& index, size_t block, uint64_t& ahead_bytes);
+  void ReadAhead(const Request& request, const archive::BlockIndex& index, size_t block);
+  bool MakeRoom(uint64_t bytes);
+  void StartQueued();
+  void Load(const std::vector<Name>& run);
+  void Decode(const std::vector<Name>& run, Bytes stored);
+  void OnLoaded(const Name& name, Result<Part> part);
+  void Erase(const Name& name);
+
+  SinkClient& client_;
+  const uint64_t limit_bytes_;
+  uint64_t reserved_bytes_ = 0;  // of the slots that are loaded or loading
+  uint64_t unread_bytes_ = 0;
+  std::map<Name, Slot> slots_;
+  std::list<Name> by_use_;  // the loaded slots, next to be evicted first
+  std::deque<Name> queued_;
+  std::optional<Error> failure_;
+  Instant failed_at_{};
+};
+
+}  // namespace chronik::sink

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes one chunk to the sink, holding one block in memory at a time, and checks that the sink has it.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "kernel/archive/chunk_builder.h"
+#include "kernel/archive/upload_planner.h"
+#include "kernel/log/log_store.h"
+#include "kernel/sink/sink_client.h"
+
+namespace chronik::sink {
+
+// The client's thread only. Destroying it aborts the upload.
+class ChunkUpload final : public Cancellable {
+ public:
+  struct Source {
+    // Reads about a block of entries.
+    UniqueFunction<void(LogIndex from, log::ReadCallback done)> read;
+    // Fails if the uploader was deposed. It runs just before the object becomes visible, so that a successor's sweep
+    // comes after every orphan.
+    UniqueFunction<void(Callback<Status> done)> confirm;
+  };
+
+  // `client` outlives the upload.
+  ChunkUpload(SinkClient& client, std::string key, archive::Upload plan, const archive::ChunkBuilder& builder,
+              Source source);
+
+  // `done` may run inside the call, and may destroy the upload.
+  void Start(Callback<Result<archive::Chunk>> done);
+
+ private:
+  // Returns a callback that ends the upload on a failure, and else calls `next`.
+  template <class Next>
+  Callback<Status> Then(Next next);
+  void ReadBlock();
+  void OnEntries(std::vector<log::Entry> entries);
+  void WriteIndex();
+  void Commit();
+  void ReadBack(uint64_t position, uint32_t crc);
+  void Finish(Result<archive::Chunk> outcome);
+
+  SinkClient& client_;
+  const std::string key_;
+  const archive::Upload plan_;
+  const std::shared_ptr<archive::ChunkBuilder> builder_;  // the worker's while it encodes a block
+  Source source_;
+  std::unique_ptr<Put> put_;
+  LogIndex next_;
+  uint64_t log_bytes_ = 0;
+  bool complete_ = false;
+  Callback<Result<archive::Chunk>> done_;
+};
+
+}  // namespace chronik::sink
