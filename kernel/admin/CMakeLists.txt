@@ -6,8 +6,8 @@ chronik_library(chronik_health SOURCES health.cc PUBLIC chronik_model)
 
 # Beast is compiled once, in boost_impl.cc; Asio in chronik_server.
 chronik_library(chronik_admin
-  SOURCES api.cc boost_impl.cc cluster_metrics.cc endpoint.cc json.cc listen_socket.cc render.cc render_balance.cc
-          session.cc status_page.cc status_source.cc uri.cc
+  SOURCES api.cc boost_impl.cc cluster_metrics.cc endpoint.cc json.cc listen_socket.cc render.cc render_archive.cc
+          render_balance.cc session.cc status_page.cc status_source.cc uri.cc
   PUBLIC chronik_base chronik_config chronik_broker chronik_health chronik_server
   PRIVATE Boost::boost jsoncpp_lib)
 target_compile_definitions(chronik_admin PRIVATE BOOST_BEAST_SEPARATE_COMPILATION)

@@ -102,6 +102,7 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/balance/unpin", &Api::Unpin},
       {"GET", "/v1/partitions/{}/{}/placement", &Api::Explain},
       {"POST", "/v1/topics/{}/add-replicas", &Api::AddReplicas},
+      {"GET", "/v1/archive", &Api::Archive},
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
       {"GET", "/v1/plugins", &Api::Plugins},
       {"GET", "/v1/config", &Api::Config},
@@ -209,6 +210,12 @@ void Api::SetMaintenance(Call call) {
   if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
   broker_.SetMaintenance(NodeId(static_cast<uint64_t>(*node)), kMaintenance, kCommitTimeout,
                          AnswerFlag(std::move(call.respond), "maintenance", kMaintenance));
+}
+
+void Api::Archive(Call call) {
+  broker_.DescribeCluster(JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
+    return Response{200, RenderArchive(cluster, partitions)};
+  }));
 }
 
 void Api::Balance(Call call) {

@@ -45,6 +45,7 @@ class Api {
   void SetLeaving(Call call, bool leaving);
   void Upgrade(Call call);
   void Finalize(Call call);
+  void Archive(Call call);
   void Balance(Call call);
   void Explain(Call call);
   template <bool kPaused>

@@ -81,6 +81,17 @@ void AddMemberReasons(const ClusterReport& cluster, const MemberReport& member, 
   }
 }
 
+// Warnings, because a sink is added one node at a time.
+void AddArchiveWarnings(const ClusterReport& cluster, std::vector<Reason>* out) {
+  if (cluster.serving && cluster.has_sink && cluster.cluster_version < metadata::kArchiveVersion)
+    out->push_back({"not_archiving", "nothing is archived until `chronikctl cluster upgrade finalize`"});
+  if (MembersWhere(cluster, [](const MemberReport& member) { return member.archive.has_value(); }).empty()) return;
+  for (const MemberReport& member : cluster.members) {
+    if (!member.archive && IsWorking(member))
+      out->push_back(Of(member, "not_archiving", "has no snapshot sink: it neither uploads nor reads tiered records"));
+  }
+}
+
 void AddFault(const PartitionReport& p, ReplicaFault fault, NodeId node, std::vector<Reason>* out) {
   const std::string replica = "the replica on " + Name(node);
   switch (fault) {
@@ -167,6 +178,10 @@ std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<
                    std::to_string(cluster.drain_blocked) +
                        " partitions of leaving brokers wait for a leader, or for a broker that can take them"});
   }
+  for (const MemberReport& member : cluster.members) {
+    if (member.archive && !member.archive->error.empty())
+      out.push_back(Of(member, "archive_failing", "has trouble with the archive: " + member.archive->error));
+  }
   const std::set<NodeId> present = MembersWhere(cluster, HasItsData);
   for (const PartitionReport& partition : partitions) {
     AddReplicaReasons(partition, cluster.self, &out);
@@ -183,6 +198,7 @@ std::vector<Reason> Warnings(const ClusterReport& cluster, const std::vector<Par
   for (const MemberReport& member : cluster.members) {
     if (member.maintenance) out.push_back(Of(member, "maintenance", "is in maintenance"));
   }
+  AddArchiveWarnings(cluster, &out);
   const size_t wanted = cluster.default_replication_factor;
   const auto stays = [](const MemberReport& member) { return !member.host.empty() && !member.leaving; };
   if (MembersWhere(cluster, stays).size() < wanted) return out;

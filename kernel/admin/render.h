@@ -52,6 +52,7 @@ std::string RenderReasons(const char* verdict, const std::vector<Reason>& reason
 std::string RenderHealth(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings);
 std::string RenderPartitions(const std::vector<model::PartitionReport>& reports);
 std::string RenderUpgrade(const model::ClusterReport& report);
+std::string RenderArchive(const model::ClusterReport& cluster, const std::vector<model::PartitionReport>& partitions);
 std::string RenderBalance(const model::BalanceReport& report);
 std::string RenderPlacement(const model::PlacementReport& report);
 std::string RenderFlag(const char* name, bool value);

@@ -13,3 +13,5 @@ chronik_test(broker_load_test SOURCES back_pressure_test.cc fetch_order_test.cc 
   LIBS chronik_broker chronik_test_log_store chronik_test_transport)
 chronik_test(broker_groups_test SOURCES group_host_test.cc LIBS chronik_broker chronik_test_log_store)
 chronik_test(broker_txn_test SOURCES txn_host_test.cc LIBS chronik_broker chronik_test_log_store)
+chronik_test(broker_archive_test SOURCES archive_test.cc tiering_test.cc
+  LIBS chronik_broker chronik_health chronik_test_log_store chronik_test_transport)

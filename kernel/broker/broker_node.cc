@@ -45,12 +45,13 @@ struct BrokerNode::Parts {
   const model::Settings settings;
   Environment environment;
   partition::RaftMetrics metrics{environment.metrics, settings.node_id};
+  sink::ArchiveMonitor archive_monitor{metrics.registry()};
   partition::PartitionListeners listeners;
   replica::RecoveryLimits recovery_limits{settings.recovery_bytes_per_second};
   const ShardStates shards = MakeShards(settings, environment.shards, recovery_limits);
   partition::PartitionManagers managers;
-  controller::Controller controller{settings, environment, partition::ShardMap(shards),
-                                    managers, metrics,     recovery_limits};
+  controller::Controller controller{settings,        environment,    partition::ShardMap(shards), managers, metrics,
+                                    recovery_limits, archive_monitor};
   coordinator::Coordinators coordinators;
   std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
   std::unique_ptr<AdminService> admin;
@@ -75,7 +76,10 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
                     .peers = links() != nullptr ? &links()->peers(shard->id) : nullptr,
                     .entry_bytes_max = p.controller.context().topic_defaults.entry_bytes_max,
                     .cleaner_bytes = p.settings.cleaner_memory_bytes / p.shards.size(),
-                    .random_seed = p.environment.random_seed}));
+                    .random_seed = p.environment.random_seed,
+                    .sink = p.environment.sink,
+                    .archive_worker = p.environment.ArchiveWorker(shard->id),
+                    .archive_monitor = p.archive_monitor}));
     p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, shard->id));
   }
   p.admin = std::make_unique<AdminService>(p.controller, p.interfaces.front()->coordinators);
@@ -156,6 +160,11 @@ const replica::Replica* BrokerNode::replica(GroupId group) const {
   }
   const partition::Partition* const partition = partition::ShardMap(parts_->shards).of(group).Find(group);
   return partition != nullptr ? &partition->replica() : nullptr;
+}
+
+const archive::Manifest* BrokerNode::manifest(GroupId group) const {
+  const partition::Partition* const partition = partition::ShardMap(parts_->shards).of(group).Find(group);
+  return partition != nullptr ? &partition->archive().manifest() : nullptr;
 }
 
 size_t BrokerNode::partition_count(ShardId shard) const { return parts_->shards[shard.value]->partitions.size(); }

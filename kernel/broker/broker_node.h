@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "kernel/archive/manifest.h"
 #include "kernel/broker/admin.h"
 #include "kernel/broker/broker.h"
 #include "kernel/cluster/discovery.h"
@@ -49,7 +50,8 @@ class BrokerNode {
   void Stop(Task done);
 
   // For tests, on the shard concerned.
-  const replica::Replica* replica(GroupId group) const;  // null if it is not open
+  const replica::Replica* replica(GroupId group) const;    // null if it is not open
+  const archive::Manifest* manifest(GroupId group) const;  // likewise
   size_t partition_count(ShardId shard) const;
   partition::TransactionMarkers& markers() const;
   partition::TransactionCoordinators& verifier() const;

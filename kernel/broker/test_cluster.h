@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -110,6 +111,7 @@ class ClusterTest : public testing::Test {
       return Status();
     };
     environment.on_fatal = [&node](const Error& error) { node.fatal = error; };
+    if (adjust_) adjust_(settings, environment);
     node.broker =
         std::make_unique<BrokerNode>(settings, std::move(environment), TransactionOverrides{nullptr, coordinators_});
     if (cluster::Links* const links = node.broker->links()) {
@@ -268,6 +270,7 @@ class ClusterTest : public testing::Test {
   cluster::TestTransport network_;
   std::map<uint64_t, std::unique_ptr<Node>> nodes_;
   uint8_t random_ids_ = 0;
+  std::function<void(model::Settings&, BrokerNode::Environment&)> adjust_;  // of each node that starts
   partition::TransactionCoordinators* coordinators_ = nullptr;
   std::chrono::seconds bootstrap_grace_{0};
   bool follower_reads_ = false;

@@ -65,6 +65,7 @@ Lane LaneOf(const replica::PeerMessage& message) {
 size_t BytesOf(const replica::PeerMessage& message) {
   constexpr size_t kEntryHeaderBytes = 32;
   if (const auto* chunk = std::get_if<replica::SnapshotChunk>(&message.body)) return chunk->bytes.size();
+  if (const auto* archived = std::get_if<replica::ArchivedAppend>(&message.body)) return archived->location.size();
   const auto* raft = std::get_if<replica::RaftMessage>(&message.body);
   const auto* fetched = std::get_if<replica::FetchedEntries>(&message.body);
   size_t bytes = 0;

@@ -33,6 +33,8 @@ enum class Type : uint8_t {
   kSnapshotChunk = 10,
   kFetchEntries = 11,
   kFetchedEntries = 12,
+  kArchivedAppend = 13,  // from cluster version 2 on, like the next one
+  kArchiveUnreadable = 14,
 };
 
 void Put(WireWriter& out, EntryId id) {
@@ -159,6 +161,11 @@ class Decoder {
     if (type == Type::kSnapshotChunk) return TakeSnapshotChunk(out);
     if (type == Type::kFetchEntries) return TakeFetchEntries(out);
     if (type == Type::kFetchedEntries) return TakeFetchedEntries(out);
+    if (type == Type::kArchivedAppend) return TakeArchivedAppend(out);
+    if (type == Type::kArchiveUnreadable) {
+      out.body = replica::ArchiveUnreadable{};
+      return {};
+    }
     RaftMessage message;
     message.message.from = from_;
     message.message.to = to_;
@@ -274,7 +281,7 @@ class Decoder {
   // What a peer's disk or memory damaged must not be stored here, where it would count as a healthy copy.
   static Status CheckEntry(const log::Entry& entry) {
     const EntryMeta& meta = entry.meta;
-    if (meta.kind < EntryKind::kNoop || meta.kind > EntryKind::kLogStart) {
+    if (meta.kind < EntryKind::kNoop || meta.kind > EntryKind::kArchive) {
       return Error{ErrorCode::kUnsupportedVersion,
                    "an entry is of kind " + std::to_string(static_cast<uint32_t>(meta.kind)) + ", which is not known"};
     }
@@ -319,6 +326,14 @@ class Decoder {
     const Status status = TakeEntries({before.index, before.term, offset}, fetched.entries);
     out.body = std::move(fetched);
     return status;
+  }
+
+  Status TakeArchivedAppend(PeerMessage& out) {
+    replica::ArchivedAppend append{Term(in_.TakeVarint()), TakeEntryId(in_), LogIndex(in_.TakeVarint()), {}};
+    append.location = Bytes::Copy(in_.TakeRaw(in_.TakeVarint()));
+    if (append.term.value > kTermMax) in_.Fail();
+    out.body = std::move(append);
+    return {};
   }
 
   Status TakeSnapshotChunk(PeerMessage& out) {
@@ -389,6 +404,17 @@ void MessageFrame::Add(GroupId group, const PeerMessage& message) {
     Put(pending_, {LogIndex(first.index.value - 1), first.term});
     PutSigned(pending_, first.base_offset.value);
     PutEntries(first.term, fetched->entries);
+  } else if (const auto* archived = std::get_if<replica::ArchivedAppend>(&message.body)) {
+    pending_.Put(static_cast<uint8_t>(Type::kArchivedAppend));
+    pending_.PutVarint(group.value);
+    pending_.PutVarint(archived->term.value);
+    Put(pending_, archived->previous);
+    pending_.PutVarint(archived->commit.value);
+    pending_.PutVarint(archived->location.size());
+    pending_.PutRaw(archived->location);
+  } else if (std::holds_alternative<replica::ArchiveUnreadable>(message.body)) {
+    pending_.Put(static_cast<uint8_t>(Type::kArchiveUnreadable));
+    pending_.PutVarint(group.value);
   } else {
     const auto& chunk = std::get<replica::SnapshotChunk>(message.body);
     pending_.Put(static_cast<uint8_t>(Type::kSnapshotChunk));

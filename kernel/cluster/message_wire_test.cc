@@ -234,6 +234,19 @@ TEST(MessageWire, EntriesForARepair) {
   EXPECT_EQ(entries[1].body, second.body);
 }
 
+TEST(MessageWire, AnAppendFromTheArchiveAndItsRefusal) {
+  const replica::ArchivedAppend append{Term(5), {LogIndex(9), Term(4)}, LogIndex(8), Bytes::Copy(AsBytes("x"))};
+  const Bytes frame = FrameOf({{kFrom, kTo, append}, {kFrom, kTo, replica::ArchiveUnreadable{}}});
+  EXPECT_EQ(Hex(frame),
+            "01010001"
+            "0dac0205"
+            "0904080178"
+            "0eac02");
+  const auto decoded = DecodeMessages(frame, kFrom.node(), kTo.node());
+  ASSERT_TRUE(decoded.ok()) << decoded.error();
+  EXPECT_EQ(Hex(FrameOf({decoded->at(0).message, decoded->at(1).message})), Hex(frame));
+}
+
 TEST(MessageWire, ACutFrameIsRefusedUnlessItEndsBetweenTwoMessages) {
   const PeerMessage first = Append({DataEntry(10, 100, "a", 5)});
   const size_t boundary = FrameOf({first}).size();

@@ -21,6 +21,7 @@ constexpr uint8_t kClaimLeads = 1;
 constexpr uint8_t kClaimReadOnly = 2;
 constexpr uint8_t kClaimReconfiguring = 4;
 constexpr uint8_t kClaimMoveStalled = 8;
+constexpr size_t kArchiveErrorBytesMax = 1000;
 constexpr uint8_t kStatusReady = 1;
 constexpr uint8_t kStatusShardStuck = 2;
 
@@ -263,6 +264,10 @@ void Write(WireWriter& out, const model::NodeStatus& message) {
     out.PutVarint(group.value);
     out.Put(static_cast<uint8_t>(fault));
   }
+  if (!message.archive) return;
+  out.PutVarint(message.archive->lag_seconds);
+  out.PutVarint(message.archive->pending_bytes);
+  out.Put(std::string_view(message.archive->error).substr(0, kArchiveErrorBytesMax));
 }
 
 void Read(WireReader& in, model::NodeStatus& message) {
@@ -276,6 +281,7 @@ void Read(WireReader& in, model::NodeStatus& message) {
     const bool known = fault == model::ReplicaFault::kDiskFull || fault == model::ReplicaFault::kWritesRefused;
     message.faults[group] = known ? fault : model::ReplicaFault::kFailed;
   }
+  if (in.left() > 0) message.archive = {in.TakeVarint(), in.TakeVarint(), in.TakeString(kArchiveErrorBytesMax)};
 }
 
 void Write(WireWriter& out, const model::NodeUsage& message) {

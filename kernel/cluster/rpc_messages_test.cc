@@ -66,6 +66,8 @@ TEST(RpcMessages, Leadership) {
               "01 0900000000000000 02 05 05 07 01 01 06 00");
   ExpectBytes(model::NodeStatus{true, false, {NodeId(2)}, {{GroupId(5), model::ReplicaFault::kDiskFull}}},
               "01 01 02 01 05 02");
+  ExpectBytes(model::NodeStatus{true, false, {}, {}, model::ArchiveCondition{7, 300, "x"}},
+              "01 00 00 07 ac02 0100000078");
 }
 
 TEST(RpcMessages, OldCopiesAndUsage) {

@@ -2,7 +2,8 @@
 chronik_library(chronik_controller
   SOURCES balancer.cc cluster_guard.cc cluster_log.cc cluster_state.cc controller.cc decommissioner.cc floor_exchange.cc
           forced_recovery.cc
-          leader_returner.cc leader_tracker.cc leader_waiters.cc leadership_transfers.cc membership.cc metadata_client.cc metadata_group.cc
+          leader_returner.cc leader_tracker.cc leader_waiters.cc leadership_transfers.cc membership.cc
+          metadata_archiver.cc metadata_client.cc metadata_group.cc
           metadata_log.cc node_identity.cc peer_directory.cc producer_id_allocator.cc reassignments.cc reconciler.cc
           reporter.cc stamp_exchange.cc status_exchange.cc throttles.cc topic_service.cc upgrades.cc
           usage_exchange.cc

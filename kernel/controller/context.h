@@ -13,6 +13,7 @@
 #include "kernel/model/settings.h"
 #include "kernel/partition/shard_map.h"
 #include "kernel/planner/local_replicas.h"
+#include "kernel/sink/archive_monitor.h"
 
 namespace chronik::controller {
 
@@ -25,6 +26,9 @@ struct Context {
   bool serving() const { return phase == Phase::kServing; }
   bool stopping() const { return phase == Phase::kStopping; }
   const ClusterState& state() const { return states.front(); }
+  bool archives() const {
+    return environment.sink != nullptr && state().image->cluster_version() >= metadata::kArchiveVersion;
+  }
 
   // Applies `change(ClusterState&)` to shard 0's copy at once, and to each other copy on its shard.
   template <class Change>
@@ -47,6 +51,7 @@ struct Context {
   const partition::ShardMap shards;
   cluster::Links& links;  // without a transport, and so without peers, unless settings.clustered()
   cluster::Calls& calls;
+  sink::ArchiveMonitor& archive_monitor;
   const planner::TopicDefaults topic_defaults;
   std::vector<ClusterState> states;  // by shard
   Phase phase = Phase::kStarting;

@@ -46,7 +46,7 @@ size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store
 
 Controller::Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
                        const partition::PartitionManagers& managers, partition::RaftMetrics& metrics,
-                       replica::RecoveryLimits& recovery_limits)
+                       replica::RecoveryLimits& recovery_limits, sink::ArchiveMonitor& archive_monitor)
     : links_(LinkOptions(settings, environment, shards, metrics), *this),
       calls_(*environment.shards.front(), links_),
       context_{.settings = settings,
@@ -55,6 +55,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .shards = shards,
                .links = links_,
                .calls = calls_,
+               .archive_monitor = archive_monitor,
                .topic_defaults = {settings, EntryBytesMax(settings, *environment.store)},
                .states = std::vector(shards.size(), ClusterState{settings.node_id})},
       leaders_(context_, guard_, log_, metrics),
@@ -65,6 +66,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                 {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
+  if (environment.sink != nullptr) archiver_ = std::make_shared<MetadataArchiver>(context_, metadata_);
   calls_.Observe([&metrics](cluster::Method method, Duration took, const std::optional<Error>& error) {
     metrics.OnCall(method, took, error);
   });
@@ -128,6 +130,7 @@ void Controller::Stop(Task done) {
   balancer_.Stop();
   throttles_.Stop();
   log_.Stop();
+  if (archiver_) archiver_->Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
 }
@@ -172,7 +175,9 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   for (const metadata::TopicPtr& topic : reconciler_.OnImage(image, effect)) {
     leaders_.OnTopicDeleted(*topic);
     on_topic_deleted_(*topic);
+    if (archiver_) archiver_->OnTopicDeleted();
   }
+  if (archiver_) archiver_->Wake();
   peers_.OnImage(*before, *image);
   decommissioner_.OnImage(*before, *image);
   throttles_.OnImage(effect);
@@ -189,6 +194,7 @@ void Controller::OnMetadataReady() {
   const auto epoch = static_cast<int32_t>(metadata_.raft() != nullptr ? metadata_.raft()->soft_state().term.value : 0);
   leaders_.waiters().OnElected(kMetaGroup, {context_.self(), epoch});
   decommissioner_.Drain();
+  if (archiver_) archiver_->Wake();
   membership_.OnMetadataReady();
 }
 

@@ -14,6 +14,7 @@
 #include "kernel/controller/leader_tracker.h"
 #include "kernel/controller/leadership_transfers.h"
 #include "kernel/controller/membership.h"
+#include "kernel/controller/metadata_archiver.h"
 #include "kernel/controller/producer_id_allocator.h"
 #include "kernel/controller/reassignments.h"
 #include "kernel/controller/reconciler.h"
@@ -29,7 +30,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   // The arguments outlive the controller. `managers` may be filled until Start.
   Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
              const partition::PartitionManagers& managers, partition::RaftMetrics& metrics,
-             replica::RecoveryLimits& recovery_limits);
+             replica::RecoveryLimits& recovery_limits, sink::ArchiveMonitor& archive_monitor);
 
   // Before Start.
   void OnTopicDeleted(Callback<const metadata::Topic&> listener) { on_topic_deleted_ = std::move(listener); }
@@ -111,6 +112,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Balancer balancer_{context_, metadata_, statuses_, usages_};
   Upgrades upgrades_{context_, metadata_, guard_, peers_};
   Reporter reporter_;
+  std::shared_ptr<MetadataArchiver> archiver_;  // null without a sink
   Callback<const metadata::Topic&> on_topic_deleted_;
   Callback<Status> started_;
   std::optional<Instant> refused_since_;  // when the log store first refused a metadata entry

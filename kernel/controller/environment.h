@@ -10,13 +10,20 @@
 #include "kernel/host/metrics.h"
 #include "kernel/log/log_store.h"
 #include "kernel/model/life.h"
+#include "kernel/sink/sink.h"
 
 namespace chronik::controller {
 
 struct Environment {
+  Executor& ArchiveWorker(ShardId shard) const {
+    return archive_workers.empty() ? *control : *archive_workers[shard.value % archive_workers.size()];
+  }
+
   std::vector<Executor*> shards;                        // one thread each
   Executor* control = nullptr;                          // a thread that may block
   log::LogStore* store = nullptr;                       // attached and started
+  sink::Sink* sink = nullptr;                           // started; null: nothing is archived
+  std::vector<Executor*> archive_workers;               // threads that compress chunks; none: `control` does
   UniqueFunction<TopicId()> random_id;                  // called on shard 0
   std::function<uint64_t(GroupId)> random_seed;         // called on any shard
   UniqueFunction<void(const Error&)> on_fatal;          // the node must stop; called on shard 0

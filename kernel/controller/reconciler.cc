@@ -22,7 +22,13 @@ void Reconciler::Start(const metadata::MetadataImage& image, const std::vector<G
 std::vector<metadata::TopicPtr> Reconciler::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
   planner::ReplicaPlan plan =
       planner::PlanLocalReplicas(*context_.state().image, *image, effect, identity_.replica(), context_.topic_defaults);
+  const bool archived = context_.archives();
   context_.Publish([image](ClusterState& state) { state.image = image; });
+  if (context_.archives() && !archived) {
+    for (const auto& shard : context_.shards)
+      shard->executor.Post(
+          [&manager = *managers_[shard->id.value], image] { manager.EnableArchive(image->cluster_id()); });
+  }
   Send(plan.removed, std::move(plan.assigned));
   LogChange(*image, effect);
   for (const metadata::TopicPtr& topic : plan.deleted_topics)

@@ -24,6 +24,11 @@ model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
   out.log_start_offset = partition.log_start_offset();
   out.high_watermark = replica.high_watermark();
   out.log_end_offset = replica.log_end_offset();
+  out.local_start_offset = std::max(out.log_start_offset, replica.first_offset());
+  const archive::Manifest& manifest = partition.archive().manifest();
+  out.archived_offset = manifest.end.offset;
+  out.archived_chunks = manifest.chunks.size();
+  for (const archive::Chunk& chunk : manifest.chunks) out.archived_bytes += chunk.object_bytes;
   out.failed = replica.failed() || replica.damaged();
   out.writes_refused = replica.writes_refused();
   out.disk_full = replica.disk_full();
@@ -71,6 +76,7 @@ model::ClusterReport Reporter::DescribeCluster() const {
   out.metadata_leader = from_.metadata.leader();
   out.metadata_version = image.version();
   out.members = DescribeMembers();
+  out.has_sink = context_.environment.sink != nullptr;
   out.balancer_paused = image.balancer_paused();
   out.default_replication_factor = static_cast<size_t>(context_.settings.default_replication_factor);
   if (const MetadataGroup* const group = from_.metadata.group()) out.metadata_term = group->soft_state().term;
@@ -110,6 +116,8 @@ void Reporter::AddStatus(model::MemberReport& member) const {
   member.ready = from_.statuses.IsReady(member.id);
   const model::NodeStatus* const status = from_.statuses.StatusOf(member.id);
   if (status == nullptr) return;
+  member.archive = status->archive;
+  if (member.id == context_.self() && context_.archives()) member.archive = context_.archive_monitor.condition();
   member.stuck = status->shard_stuck || from_.statuses.IsSilent(member.id);
   for (const metadata::Broker& other : image.Brokers()) {
     if (other.id != member.id && std::ranges::count(status->connected, other.id) == 0)

@@ -61,7 +61,9 @@ void StatusExchange::Heartbeat() {
 }
 
 void StatusExchange::Broadcast() {
-  const Bytes notice = cluster::Encode(own_);
+  model::NodeStatus status = own_;
+  if (context_.archives()) status.archive = context_.archive_monitor.condition();
+  const Bytes notice = cluster::Encode(status);
   for (const NodeId peer : context_.state().connected) {
     if (guard_.RevisionOf(peer) > 0) context_.calls.Notify(peer, cluster::Topic::kStatus, notice);
   }

@@ -183,7 +183,7 @@ void TopicService::ChangeConfigs(std::vector<model::TopicConfigChange> changes, 
 
 void TopicService::ChangeConfig(const model::TopicConfigChange& change, bool validate_only, Duration timeout,
                                 ErrorCallback done) {
-  const auto command = planner::PlanConfigs(*metadata_.image(), change);
+  const auto command = planner::PlanConfigs(*metadata_.image(), change, context_.settings.archive.enabled);
   if (!command.ok()) return done(command.error());
   if (const Status bytes = CheckMessageBytes(command->set); !bytes.ok()) return done(bytes.error());
   if (validate_only) return done(ErrorOf(metadata::Apply(*metadata_.image(), *command)));

@@ -48,6 +48,19 @@ Status CheckThrottledReplicas(std::string_view name, std::string_view value, Clu
   return Error{ErrorCode::kInvalidConfig, allowed.error().message};
 }
 
+bool IsTieringConfig(std::string_view name) {
+  return name == "remote.storage.enable" || name.starts_with("local.retention.");
+}
+
+// As in Kafka, -1 is no limit, and -2 is the value of the total.
+Status CheckLocalRetention(const ConfigMap& configs, const std::string& unit, int64_t local, int64_t total) {
+  const bool exceeds = local == -1 || local > total;
+  if (!exceeds || total < 0 || !configs.contains("retention." + unit)) return {};
+  return Error{ErrorCode::kInvalidConfig, "local.retention." + unit + " is " + std::to_string(local) +
+                                              ", which keeps more than retention." + unit + ", " +
+                                              std::to_string(total)};
+}
+
 }  // namespace
 
 const ConfigKey* FindTopicConfig(std::string_view name) { return FindIn(TopicConfigKeys(), name); }
@@ -61,6 +74,10 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
   CHRONIK_RETURN_IF_ERROR(CheckConfigValue(*key, value));
   if (name == kLeaderThrottledReplicas || name == kFollowerThrottledReplicas)
     return CheckThrottledReplicas(name, value, version);
+  if (IsTieringConfig(name) && !SameConfigValue(*key, value, key->default_value)) {
+    if (const Status allowed = RequireVersion(version, kArchiveVersion, name); !allowed.ok())
+      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  }
   if (key->use != ConfigUse::kRefused || SameConfigValue(*key, value, key->default_value)) return {};
   return Error{ErrorCode::kInvalidConfig,
                std::string(name) + " has no effect in this release yet, so it can only be '" +
@@ -70,6 +87,19 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
 Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version) {
   for (const auto& [name, value] : configs) CHRONIK_RETURN_IF_ERROR(CheckTopicConfig(name, value, version));
   return {};
+}
+
+Status CheckTiering(const ConfigMap& configs, bool has_sink) {
+  const TopicSettings settings = SettingsOf(configs);
+  if (!settings.tiered) return {};
+  if (!has_sink) {
+    return Error{ErrorCode::kInvalidConfig,
+                 "remote.storage.enable=true needs an archive, and this broker has no plugins.snapshot_sink.plugin"};
+  }
+  if (settings.compact)
+    return Error{ErrorCode::kInvalidConfig, "remote.storage.enable=true does not go with cleanup.policy=compact"};
+  CHRONIK_RETURN_IF_ERROR(CheckLocalRetention(configs, "ms", settings.local_retention_ms, settings.retention_ms));
+  return CheckLocalRetention(configs, "bytes", settings.local_retention_bytes, settings.retention_bytes);
 }
 
 ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change) {
@@ -96,6 +126,10 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
     settings.compact = policy->find("compact") != std::string::npos;
     if (policy->find("delete") == std::string::npos) settings.retention_ms = settings.retention_bytes = -1;
   }
+  if (const std::string* tiered = ValidValue(configs, "remote.storage.enable"))
+    settings.tiered = SameConfigValue(*FindTopicConfig("remote.storage.enable"), *tiered, "true");
+  ReadInteger(configs, "local.retention.ms", &settings.local_retention_ms);
+  ReadInteger(configs, "local.retention.bytes", &settings.local_retention_bytes);
   ReadInteger(configs, "min.compaction.lag.ms", &settings.min_compaction_lag_ms);
   ReadInteger(configs, "max.compaction.lag.ms", &settings.max_compaction_lag_ms);
   ReadInteger(configs, "delete.retention.ms", &settings.delete_retention_ms);

@@ -55,6 +55,8 @@ const ConfigKey* FindBrokerConfig(std::string_view name);
 // or a value other than the default for a config that is refused (ConfigUse) or needs a newer cluster version.
 Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVersion version = kNewestClusterVersion);
 Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version = kNewestClusterVersion);
+// Whether the configs of tiered storage fit each other and the broker. kInvalidConfig, with the reason.
+Status CheckTiering(const ConfigMap& configs, bool has_sink);
 
 // What a topic's configs are after the change.
 ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change);
@@ -70,9 +72,12 @@ struct TopicSettings {
   bool log_append_time = false;  // message.timestamp.type
   int64_t timestamp_before_max_ms = std::numeric_limits<int64_t>::max();
   int64_t timestamp_after_max_ms = 3600000;
-  bool compact = false;              // cleanup.policy
-  int64_t retention_ms = 604800000;  // -1: for ever, as without cleanup.policy=delete
-  int64_t retention_bytes = -1;      // of a partition; -1: any number, likewise
+  bool compact = false;                // cleanup.policy
+  int64_t retention_ms = 604800000;    // -1: for ever, as without cleanup.policy=delete
+  int64_t retention_bytes = -1;        // of a partition; -1: any number, likewise
+  bool tiered = false;                 // remote.storage.enable
+  int64_t local_retention_ms = -2;     // negative: only retention_ms applies
+  int64_t local_retention_bytes = -2;  // likewise
   int64_t min_compaction_lag_ms = 0;
   int64_t max_compaction_lag_ms = std::numeric_limits<int64_t>::max();
   double min_cleanable_dirty_ratio = 0.5;

@@ -4,9 +4,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "kernel/base/ids.h"
+#include "kernel/model/archive_condition.h"
 
 namespace chronik::model {
 
@@ -18,6 +20,7 @@ struct NodeStatus {
   bool shard_stuck = false;  // one of its shards does not respond
   std::vector<NodeId> connected;
   std::map<GroupId, ReplicaFault> faults;
+  std::optional<ArchiveCondition> archive = {};  // empty unless the node archives
   friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };
 

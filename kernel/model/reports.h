@@ -60,6 +60,7 @@ struct MemberReport {
   std::vector<NodeId> unreachable = {};          // the brokers that it is not connected to
   metadata::ClusterVersion highest_version = 0;  // that it supports; 0 unless it is alive
   bool maintenance = false;
+  std::optional<ArchiveCondition> archive = {};  // empty unless it is alive and archives
 };
 
 struct ClusterReport {
@@ -81,6 +82,7 @@ struct ClusterReport {
   std::string upgrade_blocked;  // why the newest version cannot be finalized now; empty if it can, or has been
   bool balancer_paused = false;
   size_t default_replication_factor = 1;
+  bool has_sink = false;  // this broker has a snapshot sink
 };
 
 // A follower as the leader of its partition sees it.
@@ -107,6 +109,10 @@ struct ReplicaReport {
   bool writes_refused = false;            // it takes no records until its log store does
   bool disk_full = false;                 // likewise, as there is no room
   std::vector<FollowerReport> followers;  // of a leader
+  Offset local_start_offset = {};         // the records before it are read from the archive
+  Offset archived_offset = {};            // the records before it are in the archive, unless they are deleted
+  uint64_t archived_chunks = 0;
+  uint64_t archived_bytes = 0;
 };
 
 struct PartitionReport {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "kernel/archive/options.h"
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 #include "kernel/groups/options.h"
@@ -65,6 +66,7 @@ struct Settings {
   // The metadata's log is cut off once it has grown by so much and by so many entries.
   uint64_t snapshot_max_log_bytes = 64ull << 20;
   uint64_t snapshot_min_interval_entries = 10000;
+  archive::Options archive;
   // Who may found the cluster, this node included, ascending; one that is founded already is joined. Empty: this node
   // alone, no cluster, unless discovery finds the others.
   std::vector<NodeId> founders;

@@ -1,7 +1,8 @@
-# The partitions of one shard: their replicas, produce, fetch, retention and compaction.
+# The partitions of one shard: their replicas, produce, fetch, retention, compaction and archiving.
 chronik_library(chronik_partition
-  SOURCES fetch_operation.cc log_cleaner.cc log_compaction.cc partition.cc partition_log_start.cc partition_manager.cc
-          partition_reads.cc partition_transactions.cc produce_operation.cc raft_metrics.cc refused_batches.cc
-          replica_lifecycle.cc replica_options.cc stored_batch.cc topic_traffic.cc transaction_gate.cc
-  PUBLIC chronik_model chronik_metadata chronik_log chronik_replica chronik_cluster chronik_host)
+  SOURCES archiver.cc fetch_operation.cc log_cleaner.cc log_compaction.cc partition.cc partition_archive.cc
+          partition_log_start.cc partition_manager.cc partition_reads.cc partition_tier.cc
+          partition_transactions.cc produce_operation.cc raft_metrics.cc refused_batches.cc
+          replica_lifecycle.cc replica_options.cc shard_archive.cc stored_batch.cc topic_traffic.cc transaction_gate.cc
+  PUBLIC chronik_model chronik_metadata chronik_log chronik_sink chronik_replica chronik_cluster chronik_host)
 chronik_test(partition_test SOURCES replica_lifecycle_test.cc topic_traffic_test.cc LIBS chronik_partition)

@@ -32,8 +32,14 @@ uint64_t MapBytes(uint64_t keys, uint64_t budget) {
 }  // namespace
 
 LogCompaction::LogCompaction(Executor& executor, std::string name, replica::Replica& replica,
-                             const records::ProducerStateTable& producers, const metadata::TopicSettings& settings)
-    : executor_(executor), name_(std::move(name)), replica_(replica), producers_(producers), settings_(settings) {}
+                             const records::ProducerStateTable& producers, const metadata::TopicSettings& settings,
+                             const PartitionArchive& archive)
+    : executor_(executor),
+      name_(std::move(name)),
+      replica_(replica),
+      producers_(producers),
+      settings_(settings),
+      archive_(archive) {}
 
 void LogCompaction::Applied(const Entry& entry) {
   if (entry.meta.kind != raft::EntryKind::kData) return;
@@ -64,7 +70,7 @@ double LogCompaction::Urgency() {
   if (!settings_.compact || pass_ || unreadable_ || !replica_.can_rewrite() || replica_.failed() || replica_.closing())
     return 0;
   if (replica_.damaged()) return 0;  // until it is repaired
-  if (executor_.Now() < again_) return 0;
+  if (executor_.Now() < again_ || archive_.holds_compaction()) return 0;
   const WallTime now = executor_.WallNow();
   if (delete_horizon_ && *delete_horizon_ < now) return 1;
   const uint64_t bytes = NewBytes();
@@ -152,7 +158,7 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   const int64_t lag_ms = settings_.min_compaction_lag_ms;
   // Without a lag no record is too young, not even one that is stamped in the future.
   const bool too_young = lag_ms > 0 && entry.max_timestamp > pass_->now.time_since_epoch().count() - lag_ms;
-  if (entry.meta.next_offset() > stable || too_young) return false;
+  if (entry.meta.next_offset() > stable || too_young || entry.meta.index > archive_.last_compactable()) return false;
   if (!pass_->keys) {
     const auto keys = static_cast<uint64_t>(stable.value - entry.meta.base_offset.value);
     pass_->keys.emplace(MapBytes(keys, pass_->memory.map_bytes), pass_->memory.seed);

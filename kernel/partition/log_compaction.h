@@ -19,6 +19,7 @@
 #include "kernel/base/result.h"
 #include "kernel/log/entry.h"
 #include "kernel/metadata/topic_config.h"
+#include "kernel/partition/partition_archive.h"
 #include "kernel/records/compaction.h"
 #include "kernel/records/producer_state.h"
 #include "kernel/replica/replica.h"
@@ -34,7 +35,8 @@ class LogCompaction {
 
   // `name`: of the partition, for the log. The others are the partition's own and need not be constructed yet.
   LogCompaction(Executor& executor, std::string name, replica::Replica& replica,
-                const records::ProducerStateTable& producers, const metadata::TopicSettings& settings);
+                const records::ProducerStateTable& producers, const metadata::TopicSettings& settings,
+                const PartitionArchive& archive);
 
   void Applied(const log::Entry& entry);
   // The log was replaced by a peer's.
@@ -45,6 +47,7 @@ class LogCompaction {
   double Urgency();
   // One at a time. `done` runs once, possibly inside the call.
   void Run(Memory memory, Task done);
+  bool running() const { return pass_ != nullptr; }
   // Before the replica closes. A pass that is under way ends.
   void Stop();
 
@@ -86,6 +89,7 @@ class LogCompaction {
   replica::Replica& replica_;
   const records::ProducerStateTable& producers_;
   const metadata::TopicSettings& settings_;
+  const PartitionArchive& archive_;
 
   // Entries below were compacted. None: nothing is remembered over a restart.
   std::optional<LogIndex> first_;

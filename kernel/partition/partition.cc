@@ -33,7 +33,7 @@ int64_t Milliseconds(WallTime time) { return time.time_since_epoch().count(); }
 Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& cache, PartitionEvents& events,
                      RaftMetrics& metrics, const RefusedBatches& refused, model::PartitionRef ref, std::string topic,
                      metadata::TopicSettings settings, replica::Options options,
-                     replica::InSyncReplicas::Limits in_sync, log::OpenedGroup opened)
+                     replica::InSyncReplicas::Limits in_sync, log::OpenedGroup opened, ShardArchive* archive)
     : executor_(executor),
       events_(events),
       metrics_(metrics),
@@ -47,7 +47,8 @@ Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& c
       producers_end_(opened.bounds.first_offset),
       writes_(WriteLimits(in_sync)),
       in_sync_(in_sync),
-      compaction_(executor, topic_ + "-" + std::to_string(ref_.partition.value), replica_, producers_, settings_),
+      archive_(archive, *this, replica_),
+      compaction_(executor, name(), replica_, producers_, settings_, archive_),
       replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {}
 
 model::LeaderInfo Partition::leader() const {
@@ -264,6 +265,7 @@ void Partition::KeepTicking() {
 void Partition::SetSettings(const metadata::TopicSettings& settings) {
   settings_ = settings;
   if (replica_.is_ready()) AnswerInSync();
+  archive_.Wake();
 }
 
 void Partition::TransferLeadership(NodeId to, Duration patience) {
@@ -370,31 +372,56 @@ void Partition::Close(Task done) {
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "this partition is closing"});
   executor_.Cancel(std::exchange(campaign_timer_, 0));
   executor_.Cancel(std::exchange(resume_timer_, 0));
+  local_retention_timer_.Cancel();
   writes_.Close();
   compaction_.Stop();
+  archive_.Close();
   replica_.Close(std::move(done));
 }
 
 Status Partition::RestoreCheckpoint(ByteView checkpoint) {
-  const auto state = DecodePartitionState(checkpoint);
+  auto state = DecodePartitionState(checkpoint);
   if (!state.ok()) return state.error();
   auto table = records::ProducerStateTable::Decode(state->producers);
   if (!table.ok()) return table.error();
   log_start_ = state->log_start;
+  archive_.Restore(std::move(state->manifest));
   producers_ = *std::move(table);
   producers_end_ = producers_.committed_end();
   return {};
 }
 
-// Should the state be ahead of the log, what is known of producers goes with what the log lacks.
+// Should the state be ahead of the log, what is known of producers goes with what the log lacks. The log is continued
+// where it ends, unless older records exist only in the archive and the log does not reach the archive's end.
 Status Partition::RecoverAlone(raft::RecoverAlone how) {
   compaction_.StartOver();
-  const Offset start = std::min(log_start_offset(), replica_.log_end_offset());
-  return replica_.RecoverAlone(how, EncodePartitionState(start, records::ProducerStateTable().Encode()));
+  const raft::RaftGroup* const raft = replica_.raft();
+  const bool has_tier = !archive_.RemoteChunks(log_start_offset()).empty();
+  if (raft == nullptr || (!has_tier && raft->last_index() < replica_.first_index())) return replica_.RecoverAlone(how);
+  replica::Checkpoint fallback;
+  fallback.applied = replica_.log_begin();
+  fallback.next_offset = replica_.first_offset();
+  archive::Manifest manifest = archive_.manifest();
+  const archive::Position end = manifest.end;
+  if (has_tier && end.index > raft->commit_index() && raft->TermAt(end.index) != end.term) {
+    fallback.applied = {end.index, end.term};
+    fallback.next_offset = end.offset;
+  } else {
+    manifest.TruncateAfter(raft->last_index());
+  }
+  const Offset start = std::min(log_start_offset(), std::max(replica_.log_end_offset(), fallback.next_offset));
+  records::ProducerStateTable producers = producers_.OnlyAbortedBefore(fallback.next_offset);
+  producers.TrimTransactions(start);
+  fallback.state = EncodePartitionState(start, manifest, producers.Encode());
+  return replica_.RecoverAlone(how, fallback);
 }
 
 void Partition::Apply(const log::Entry& entry) {
   compaction_.Applied(entry);
+  // An internal entry may truncate the log, and that checkpoint must include the batches applied just before.
+  if (entry.meta.kind != raft::EntryKind::kData) producers_.Commit(entry.meta.base_offset);
+  if (const Status applied = archive_.Apply(entry); !applied.ok()) return replica_.FailForGood(applied.error());
+  if (entry.meta.kind == raft::EntryKind::kArchive) return CutOffArchived();
   if (entry.meta.kind == raft::EntryKind::kLogStart) return ApplyLogStart(entry);
   if (entry.meta.kind == raft::EntryKind::kData) writes_.OnCommitted(entry.meta.bytes);
   // What this leader appended itself is in producers_ already; the rest comes from before a restart.
@@ -437,6 +464,7 @@ void Partition::OnHighWatermark(Offset high_watermark) {
 }
 
 void Partition::OnPendingLost() {
+  archive_.StopArchiving();
   producers_.DropPending();
   writes_.OnUncommittedLost();
   ResumeWrites();
@@ -479,6 +507,7 @@ void Partition::OnReady() {
   move_progress_.Restart(executor_.Now());
   LookWhoIsInSync();
   KeepTicking();
+  archive_.Wake();
   events_.OnReady(ref_.group);
 }
 

@@ -20,6 +20,7 @@
 #include "kernel/partition/log_compaction.h"
 #include "kernel/partition/log_start.h"
 #include "kernel/partition/move_progress.h"
+#include "kernel/partition/partition_archive.h"
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
 #include "kernel/partition/refused_batches.h"
@@ -46,7 +47,7 @@ class Partition final : public replica::StateMachine {
   Partition(Executor& executor, log::LogStore& store, log::TailCache& cache, PartitionEvents& events,
             RaftMetrics& metrics, const RefusedBatches& refused, model::PartitionRef ref, std::string topic,
             metadata::TopicSettings settings, replica::Options options, replica::InSyncReplicas::Limits in_sync,
-            log::OpenedGroup opened);
+            log::OpenedGroup opened, ShardArchive* archive);
 
   Status Start() { return replica_.Start(); }
   void Receive(replica::PeerMessage message);
@@ -74,6 +75,8 @@ class Partition final : public replica::StateMachine {
   const model::PartitionRef& ref() const { return ref_; }
   const metadata::TopicSettings& settings() const { return settings_; }
   const std::string& topic() const { return topic_; }
+  std::string name() const { return topic_ + "-" + std::to_string(ref_.partition.value); }
+  Executor& executor() const { return executor_; }
   log::GroupHandle handle() const { return replica_.handle(); }
 
   // Whom to ask about transactions that write here for the first time. Without it they are refused.
@@ -115,6 +118,9 @@ class Partition final : public replica::StateMachine {
   // Called every so often: drops what is older or more than is to be retained, if this replica leads.
   void Retain();
   LogCompaction& compaction() { return compaction_; }
+  const LogCompaction& compaction() const { return compaction_; }
+  PartitionArchive& archive() { return archive_; }
+  const PartitionArchive& archive() const { return archive_; }
 
   // `watcher` is told once when the high watermark, for `read_committed` the last stable offset, passes `offset` or the
   // role changes. False: it has passed already.
@@ -125,14 +131,21 @@ class Partition final : public replica::StateMachine {
   void Close(Task done);
 
   Status RestoreCheckpoint(ByteView checkpoint) override;
-  Bytes EncodeCheckpoint() const override { return EncodePartitionState(log_start_, producers_.Encode()); }
+  Bytes EncodeCheckpoint() const override {
+    return EncodePartitionState(log_start_, archive_.manifest(), producers_.Encode());
+  }
   void Apply(const log::Entry& entry) override;
   void OnHighWatermark(Offset high_watermark) override;
   void OnPendingLost() override;
   void OnReadOnly() override;
   void OnSoftState(const raft::SoftState& state) override;
   void OnReady() override;
+  void OnFailed(const Error&) override { archive_.StopArchiving(); }
   void OnTicked() override;
+  std::optional<replica::ArchivedEntries> FindArchived(LogIndex index) override { return archive_.FindArchived(index); }
+  void ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done) override {
+    archive_.ReadArchived(location, from, std::move(done));
+  }
   void OnSnapshotInstalled(uint64_t bytes, Duration took) override;
   void OnRoundTrip(Duration took) override { metrics_.OnRoundTrip(took); }
   void OnAppendFailed(bool rejected) override { metrics_.OnAppendFailed(rejected); }
@@ -187,6 +200,19 @@ class Partition final : public replica::StateMachine {
                 Callback<model::ListOffsetOutcome> done);
   void AnswerFound(const model::ListOffsetItem& item, const Status& status, model::ListOffsetOutcome out,
                    Callback<model::ListOffsetOutcome> done) const;
+  void ReadBatches(Offset from, replica::DataLimit limit, Callback<Result<replica::DataRead>> done);
+  model::ListOffsetOutcome OffsetWithEpoch(Offset offset) const;
+
+  // partition_tier.cc
+  void ReadArchivedBatches(Offset from, replica::DataLimit limit, Callback<Result<replica::DataRead>> done);
+  void SearchArchive(const model::ListOffsetItem& item, Offset from, int64_t timestamp, model::ListOffsetOutcome out,
+                     Callback<Result<model::ListOffsetOutcome>> done);
+  void SearchBothTiers(const model::ListOffsetItem& item, model::ListOffsetOutcome local,
+                       Callback<model::ListOffsetOutcome> done);
+  void CutOffArchived();
+  archive::LocalLog local_log() const {
+    return {replica_.first_index(), replica_.first_offset(), replica_.log_bytes()};
+  }
 
   // partition_transactions.cc
   void ProduceInTransaction(Bytes records, const records::BatchInfo& info, model::Acks acks,
@@ -198,6 +224,7 @@ class Partition final : public replica::StateMachine {
   // partition_log_start.cc
   void MoveLogStart(Offset to, log::DoneCallback done);
   void ApplyLogStart(const log::Entry& entry);
+  void RetainByAge(int64_t oldest);
   void RetainBySize(Offset start);
   void DropOldest(LogIndex next, uint64_t dropped, Offset start);
   void DropDamaged(LogIndex damaged, Offset start);
@@ -241,11 +268,13 @@ class Partition final : public replica::StateMachine {
   Executor::TimerId campaign_timer_ = 0;
   WriteQueue writes_;
   Executor::TimerId resume_timer_ = 0;
+  Timer local_retention_timer_{executor_};
   replica::InSyncReplicas in_sync_;
   uint64_t looked_ = 0;                       // when it looked who is in sync, in ticks
   std::list<PendingInSync> pending_in_sync_;  // ascending
   NodeId successor_;                          // who shall lead instead; 0: nobody
   Instant successor_until_{};
+  PartitionArchive archive_;
   LogCompaction compaction_;
   replica::Replica replica_;  // last: it calls the rest
 };

@@ -13,6 +13,7 @@ namespace chronik::partition {
 namespace {
 
 constexpr uint8_t kVersion = 1;
+constexpr uint8_t kVersionWithManifest = 2;
 constexpr size_t kEncodedBytes = 1 + sizeof(int64_t);
 
 }  // namespace
@@ -35,22 +36,30 @@ Result<Offset> DecodeLogStart(ByteView body) {
   return offset;
 }
 
-Bytes EncodePartitionState(Offset log_start, const Bytes& producers) {
-  uint8_t* out = nullptr;
-  Bytes state = Bytes::Allocate(kEncodedBytes + producers.size(), &out);
-  out[0] = kVersion;
-  StoreLittle(out + 1, log_start.value);
-  std::copy_n(producers.data(), producers.size(), out + kEncodedBytes);
-  return state;
+Bytes EncodePartitionState(Offset log_start, const archive::Manifest& manifest, const Bytes& producers) {
+  WireWriter out;
+  out.Put(manifest.version > 0 ? kVersionWithManifest : kVersion);
+  out.Put(log_start);
+  if (manifest.version > 0) out.Put(archive::EncodeManifest(manifest).text());
+  out.PutRaw(producers);
+  return Bytes::Copy(out.bytes());
 }
 
 Result<PartitionState> DecodePartitionState(ByteView state) {
-  auto log_start = DecodeLogStart(state.subspan(0, std::min(kEncodedBytes, state.size())));
-  if (!log_start.ok()) return log_start.error();
-  return PartitionState{*log_start, state.subspan(kEncodedBytes)};
+  if (state.empty() || state[0] != kVersionWithManifest) {
+    auto log_start = DecodeLogStart(state.subspan(0, std::min(kEncodedBytes, state.size())));
+    if (!log_start.ok()) return log_start.error();
+    return PartitionState{*log_start, state.subspan(kEncodedBytes)};
+  }
+  WireReader in(state.subspan(1));
+  const auto log_start = in.TakeId<Offset>();
+  auto manifest = archive::DecodeManifest(in.TakeRaw(in.Take<uint32_t>()));
+  if (!manifest.ok()) return manifest.error();
+  if (log_start < Offset(0)) return Error{ErrorCode::kCorrupt, "a negative log start"};
+  return PartitionState{log_start, in.TakeRaw(in.left()), *std::move(manifest)};
 }
 
-Offset Partition::log_start_offset() const { return std::max(log_start_, replica_.first_offset()); }
+Offset Partition::log_start_offset() const { return std::max(log_start_, archive_.first_offset()); }
 
 void Partition::DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done) {
   if (const Status writable = replica_.writable(); !writable.ok())
@@ -97,15 +106,23 @@ void Partition::Retain() {
   constexpr std::chrono::hours kProducerExpiration{24};  // Kafka's producer.id.expiration.ms
   producers_.Expire(executor_.WallNow(), kProducerExpiration);
   CutOff();
+  CutOffArchived();
+  archive_.Wake();
   if (retaining_ || !replica_.is_ready() || replica_.closing()) return;
   retaining_ = true;
   if (settings_.retention_ms < 0) return RetainBySize(log_start_offset());
-  const int64_t oldest =
-      (executor_.WallNow().time_since_epoch() - std::chrono::milliseconds(settings_.retention_ms)).count();
+  RetainByAge((executor_.WallNow().time_since_epoch() - std::chrono::milliseconds(settings_.retention_ms)).count());
+}
+
+// The archive is looked at last, because local retention may move records there during the search.
+void Partition::RetainByAge(int64_t oldest) {
   // It finds nothing among what there is now: what comes meanwhile is not old.
   const Offset end = replica_.high_watermark();
-  replica_.FindEntry(log::ReadBy::kTimestamp, std::max<int64_t>(oldest, 0), [this, end](auto entry) {
+  replica_.FindEntry(log::ReadBy::kTimestamp, std::max<int64_t>(oldest, 0), [this, end, oldest](auto entry) {
     if (!entry.ok()) return RetainBySize(log_start_offset());  // damaged, and in the way until it is dropped
+    for (const archive::Chunk& chunk : archive_.RemoteChunks(log_start_offset())) {
+      if (chunk.max_timestamp >= oldest) return RetainBySize(chunk.base_offset);
+    }
     RetainBySize(entry->has_value() ? (*entry)->meta.base_offset : end);
   });
 }
@@ -114,6 +131,10 @@ void Partition::Retain() {
 void Partition::RetainBySize(Offset start) {
   start = std::max(start, log_start_offset());
   if (settings_.retention_bytes < 0 || replica_.closing()) return RetainFrom(start);
+  if (const auto remote = archive_.RemoteChunks(start); !remote.empty()) {
+    const auto bytes = static_cast<uint64_t>(settings_.retention_bytes);
+    start = std::max(start, archive::RetainedStart(remote, local_log(), bytes));
+  }
   DropOldest(replica_.first_index(), 0, start);
 }
 
@@ -162,7 +183,7 @@ void Partition::RetainFrom(Offset start) {
 // The entry that holds the log start offset becomes the first one; a leader waits for followers that are in sync and
 // about to get what goes: it is tried again at every look and at every retention check. Others get a snapshot.
 void Partition::CutOff() {
-  if (cutting_off_ || replica_.closing() || cut_off_ >= log_start_) return;
+  if (cutting_off_ || replica_.closing() || cut_off_ >= log_start_ || log_start_ < replica_.first_offset()) return;
   cutting_off_ = true;
   if (log_start_ >= replica_.high_watermark()) return CutOffBefore(replica_.applied().index + 1, log_start_);
   replica_.FindEntry(log::ReadBy::kOffset, log_start_.value, [this, start = log_start_](auto entry) {

@@ -19,7 +19,22 @@ PartitionManager::PartitionManager(ShardState& shard, Dependencies dependencies)
       with_(std::move(dependencies)),
       cleaner_(shard, {with_.settings.cleaner_backoff, with_.cleaner_bytes, with_.random_seed}),
       retry_timer_(shard.executor),
-      retention_timer_(shard.executor) {}
+      retention_timer_(shard.executor) {
+  if (with_.sink == nullptr) return;
+  archive_ =
+      std::make_unique<ShardArchive>(shard.id, shard.executor,
+                                     ShardArchive::Dependencies{with_.settings.archive, with_.archive_worker,
+                                                                *with_.sink, with_.archive_monitor, with_.random_seed});
+}
+
+void PartitionManager::EnableArchive(const std::string& cluster_id) {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  if (!archive_) return;
+  archive_->Enable(cluster_id);
+  for (const auto& [group, slot] : slots_) {
+    if (Partition* const partition = shard_.Find(group)) partition->archive().Wake();
+  }
+}
 
 void PartitionManager::Start() {
   CHRONIK_CHECK_THREAD(shard_.executor);
@@ -48,6 +63,7 @@ void PartitionManager::Stop(Task done) {
   CHRONIK_CHECK_THREAD(shard_.executor);
   cleaner_.Stop();
   retention_timer_.Cancel();
+  if (archive_) archive_->Stop();
   if (slots_.empty()) return done();
   stopped_ = std::move(done);
   for (auto next = slots_.begin(); next != slots_.end();) Step((next++)->first, Input::kShutdown);
@@ -121,7 +137,8 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   partition = std::make_unique<Partition>(
       shard_.executor, with_.store, shard_.cache, with_.events, with_.metrics, shard_.refused, assignment.ref,
       assignment.topic, assignment.settings, std::move(options),
-      replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log));
+      replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log),
+      archive_.get());
   ++with_.metrics.held();
   partition->SetMembers(assignment.members, assignment.move);
   partition->AskAboutTransactions(shard_.id, with_.transactions);

@@ -20,6 +20,7 @@
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
 #include "kernel/partition/replica_lifecycle.h"
+#include "kernel/partition/shard_archive.h"
 #include "kernel/partition/shard_state.h"
 #include "kernel/partition/transactions.h"
 
@@ -39,12 +40,17 @@ class PartitionManager {
     size_t entry_bytes_max;
     uint64_t cleaner_bytes;
     std::function<uint64_t(GroupId)> random_seed;
+    sink::Sink* sink;  // null on a node without one
+    Executor& archive_worker;
+    sink::ArchiveMonitor& archive_monitor;
   };
 
   PartitionManager(ShardState& shard, Dependencies dependencies);
 
   // Begins retention and compaction.
   void Start();
+  // Begins archiving, if the node has a sink.
+  void EnableArchive(const std::string& cluster_id);
   // Deletes `removed` with their data, then opens or updates `assigned`.
   void Apply(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned);
   // Closes every replica with a checkpoint, and finishes the deletions in progress. No Apply may follow.
@@ -79,6 +85,7 @@ class PartitionManager {
   ShardState& shard_;
   const Dependencies with_;
   LogCleaner cleaner_;
+  std::unique_ptr<ShardArchive> archive_;  // null without a sink
   std::map<GroupId, Slot> slots_;
   std::set<GroupId> to_retry_;
   Timer retry_timer_;

@@ -91,6 +91,9 @@ model::EpochEnd Partition::EndOfEpoch(int32_t epoch) const {
 // The epoch in which the record at `offset` was written, or will be.
 int32_t Partition::EpochAt(Offset offset) const {
   int32_t epoch = leader().epoch;
+  // A chunk may span several terms. Clients accept the first, because EndOfEpoch gives all of them the same end.
+  if (const auto chunks = archive_.RemoteChunks(offset); !chunks.empty())
+    epoch = static_cast<int32_t>(chunks.front().first_term.value);
   for (const raft::TermStart& term : replica_.term_table()) {
     if (term.first_offset <= offset) epoch = static_cast<int32_t>(term.term.value);
   }
@@ -120,6 +123,10 @@ bool Partition::Fetch(const model::FetchItem& item, replica::DataLimit limit, mo
       return true;
     }
   }
+  if (item.offset > replica_.log_end_offset() && item.offset <= out.high_watermark) {
+    out.error = Error{ErrorCode::kOffsetNotAvailable, "this replica has a snapshot, and its log is still being filled"};
+    return true;
+  }
   if (item.offset < log_start_offset() || item.offset > replica_.log_end_offset()) {
     out.error = OutOfRange(item.offset);
     return item.offset < log_start_offset() || !replica_.writable().ok();
@@ -131,6 +138,7 @@ bool Partition::Fetch(const model::FetchItem& item, replica::DataLimit limit, mo
     out.more = true;
     return true;
   }
+  if (item.offset < replica_.first_offset()) return false;
   auto cached = replica_.ReadCached(item.offset, limit);
   if (!cached) return false;
   FillIn(item, limit.before, *std::move(cached), out);
@@ -157,20 +165,33 @@ void Partition::FetchCold(const model::FetchItem& item, replica::DataLimit limit
   }
   limit.max_bytes = std::min<uint64_t>(item.max_bytes, limit.max_bytes);
   limit.before = item.read_committed ? out.last_stable_offset : out.high_watermark;
-  replica_.ReadCold(item.offset, limit,
-                    [this, item, end = limit.before, out = std::move(out),
-                     done = std::move(done)](Result<replica::DataRead> read) mutable {
-                      if (item.offset < log_start_offset()) {
-                        // Deleted meanwhile, and with it the knowledge of which transactions there were aborted.
-                        out.log_start_offset = log_start_offset();
-                        out.error = OutOfRange(item.offset);
-                      } else if (read.ok()) {
-                        FillIn(item, end, *std::move(read), out);
-                      } else {
-                        out.error = read.error();
-                      }
-                      done(std::move(out));
-                    });
+  ReadBatches(item.offset, limit,
+              [this, item, end = limit.before, out = std::move(out),
+               done = std::move(done)](Result<replica::DataRead> read) mutable {
+                if (item.offset < log_start_offset()) {
+                  // Deleted meanwhile, and with it the knowledge of which transactions there were aborted.
+                  out.log_start_offset = log_start_offset();
+                  out.error = OutOfRange(item.offset);
+                } else if (read.ok()) {
+                  FillIn(item, end, *std::move(read), out);
+                } else {
+                  out.error = read.error();
+                }
+                done(std::move(out));
+              });
+}
+
+// Local retention may take the records away while they are read.
+void Partition::ReadBatches(Offset from, replica::DataLimit limit, Callback<Result<replica::DataRead>> done) {
+  if (from < replica_.first_offset()) return ReadArchivedBatches(from, limit, std::move(done));
+  replica_.ReadCold(from, limit, [this, from, limit, done = std::move(done)](Result<replica::DataRead> read) mutable {
+    if (read.ok() || archive_.RemoteChunks(from).empty()) return done(std::move(read));
+    ReadArchivedBatches(from, limit, std::move(done));
+  });
+}
+
+model::ListOffsetOutcome Partition::OffsetWithEpoch(Offset offset) const {
+  return {.error = std::nullopt, .offset = offset, .leader_epoch = EpochAt(offset)};
 }
 
 void Partition::ListOffset(const model::ListOffsetItem& item, Callback<model::ListOffsetOutcome> done) {
@@ -184,21 +205,22 @@ void Partition::ListOffset(const model::ListOffsetItem& item, Callback<model::Li
     out.offset = EndFor(item.read_committed);
     return done(std::move(out));
   }
-  if (item.timestamp == model::kEarliestTimestamp || item.timestamp == model::kEarliestLocalTimestamp) {
-    out.offset = log_start_offset();
-    out.leader_epoch = EpochAt(out.offset);
-    return done(std::move(out));
-  }
-  constexpr int64_t kLatestTiered = -5;   // KIP-1005
-  if (item.timestamp == kLatestTiered) {  // nothing has left for another tier
-    out.leader_epoch = -1;
-    return done(std::move(out));
+  if (item.timestamp == model::kEarliestTimestamp) return done(OffsetWithEpoch(log_start_offset()));
+  if (item.timestamp == model::kEarliestLocalTimestamp)
+    return done(OffsetWithEpoch(std::max(log_start_offset(), replica_.first_offset())));
+  constexpr int64_t kLatestTiered = -5;  // KIP-1005
+  if (item.timestamp == kLatestTiered) {
+    const Offset end = archive_.manifest().end.offset;
+    return done(settings_.tiered && end > log_start_offset() ? OffsetWithEpoch(end - 1) : model::ListOffsetOutcome{});
   }
   if (item.timestamp < 0 && item.timestamp != model::kMaxTimestamp) {
     out.error =
         Error{ErrorCode::kUnsupportedVersion, "timestamp " + std::to_string(item.timestamp) + " has no meaning here"};
     return done(std::move(out));
   }
+  done = [this, item, done = std::move(done)](model::ListOffsetOutcome local) mutable {
+    SearchBothTiers(item, std::move(local), std::move(done));
+  };
   const bool by_max = item.timestamp == model::kMaxTimestamp;
   replica_.FindEntry(by_max ? log::ReadBy::kMaxTimestamp : log::ReadBy::kTimestamp, by_max ? 0 : item.timestamp,
                      [this, item, out, done = std::move(done)](Result<std::optional<log::Entry>> entry) mutable {

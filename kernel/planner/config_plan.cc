@@ -64,7 +64,7 @@ Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
 }  // namespace
 
 Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& image,
-                                              const model::TopicConfigChange& change) {
+                                              const model::TopicConfigChange& change, bool has_sink) {
   const metadata::TopicPtr topic = image.FindTopic(change.topic);
   if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + change.topic + "'"};
   const bool internal = metadata::IsInternalTopic(topic->name);
@@ -88,6 +88,8 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
     if (value != after.end())
       CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second, image.cluster_version()));
   }
+  // A tiered topic can be changed through any broker, even one whose sink was removed.
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(after, has_sink || metadata::SettingsOf(topic->configs).tiered));
   return command;
 }
 

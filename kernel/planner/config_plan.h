@@ -14,7 +14,7 @@ namespace chronik::planner {
 // kUnknownTopic; kInvalidArgument: a config named twice, or without a value where it needs one; kInvalidConfig: what
 // would come of it cannot be.
 Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& image,
-                                              const model::TopicConfigChange& change);
+                                              const model::TopicConfigChange& change, bool has_sink = false);
 
 // Empty if nothing would change. Any name can be deleted, because kafka-reassign-partitions also removes throttles that
 // it never set. kInvalidArgument: the config is static, or there is no such broker; kInvalidConfig: a bad value.

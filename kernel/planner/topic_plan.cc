@@ -77,6 +77,7 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
     }
   }
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs, image.cluster_version()));
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(command.configs, settings.archive.enabled));
   if (!topic.assignment.empty()) {
     CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, topic.assignment));
     command.partitions = Number(topic.assignment, 0);

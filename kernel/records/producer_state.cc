@@ -248,6 +248,24 @@ size_t ProducerStateTable::Expire(WallTime now, std::chrono::milliseconds max_ag
   return expired.size();
 }
 
+ProducerStateTable ProducerStateTable::OnlyAbortedBefore(Offset end) const {
+  std::vector<AbortedTransaction> aborted;
+  const auto abort_at_end = [&](ProducerId producer_id, Offset first_offset) {
+    if (first_offset < end) aborted.push_back({producer_id, first_offset, end - 1, Offset(0)});
+  };
+  for (const AbortedTransaction& transaction : transactions_.aborted()) {
+    transaction.last_offset < end ? aborted.push_back(transaction)
+                                  : abort_at_end(transaction.producer_id, transaction.first_offset);
+  }
+  for (const Description& producer : Describe()) {
+    if (producer.open_since) abort_at_end(producer.producer_id, *producer.open_since);
+  }
+  ProducerStateTable table(max_producers_);
+  table.committed_end_ = end;
+  table.transactions_.Restore(std::move(aborted));
+  return table;
+}
+
 std::vector<ProducerStateTable::Description> ProducerStateTable::Describe() const {
   std::map<ProducerId, const Entry*> all;
   for (const auto& [producer_id, entry] : committed_) all[producer_id] = &entry;
@@ -355,13 +373,13 @@ Status ProducerStateTable::DecodeAborted(ByteView* rest) {
   const auto count = Take<uint32_t>(rest);
   if (rest->size() < count * kAbortedBytes) return Corrupt("number of aborted transactions");
   std::vector<AbortedTransaction> aborted(count);
-  Offset previous = kNowhere;
+  Offset previous(0);
   for (AbortedTransaction& transaction : aborted) {
     transaction.producer_id = ProducerId(Take<int64_t>(rest));
     transaction.first_offset = Offset(Take<int64_t>(rest));
     transaction.last_offset = Offset(Take<int64_t>(rest));
     transaction.last_stable_offset = Offset(Take<int64_t>(rest));
-    if (transaction.last_offset <= previous || transaction.last_offset >= committed_end_)
+    if (transaction.last_offset < previous || transaction.last_offset >= committed_end_)
       return Corrupt("aborted transactions out of order");
     previous = transaction.last_offset;
   }

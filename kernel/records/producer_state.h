@@ -110,6 +110,9 @@ class ProducerStateTable {
   // Of the committed layer.
   const TransactionIndex& transactions() const { return transactions_; }
   void TrimTransactions(Offset log_start) { transactions_.Trim(log_start); }
+  // A table for a log that is applied again from `end` on. It knows only which records before `end` are aborted; those
+  // of a transaction that is still open count as aborted.
+  ProducerStateTable OnlyAbortedBefore(Offset end) const;
 
   // The remembered state of one producer, both layers, newest batch last; for DescribeProducers and tools.
   struct Description {

@@ -139,6 +139,21 @@ TEST(Transactions, AnOpenOneIsNeitherForgottenNorExpired) {
   EXPECT_EQ(table.transactions().LastStableOffset(Offset(10)), Offset(10));
 }
 
+TEST(Transactions, GoingBackKeepsUncommittedRecordsBeforeThatPlaceHidden) {
+  ProducerStateTable table;
+  for (int i = 0; i < 5; ++i) table.AppendPending(Data(ProducerId(i), 0, 0, i));
+  table.AppendPending(Marker(ProducerId(0), 0, true, 5));
+  for (const int i : {1, 2, 4}) table.AppendPending(Marker(ProducerId(i), 0, false, 5 + i));
+  table.Commit(Offset(10));
+  const auto back = ProducerStateTable::Decode(table.OnlyAbortedBefore(Offset(4)).Encode());
+  ASSERT_TRUE(back.ok()) << back.error();
+  std::vector<int64_t> hidden;
+  for (const AbortedTransaction& aborted : back->transactions().Aborted(Offset(0), Offset(4)))
+    hidden.push_back(aborted.producer_id.value);
+  EXPECT_EQ(hidden, (std::vector<int64_t>{1, 2, 3}));
+  EXPECT_TRUE(back->transactions().Aborted(Offset(4), Offset(10)).empty());
+}
+
 template <class T>
 void Put(std::vector<uint8_t>* out, T value) {
   out->resize(out->size() + sizeof value);

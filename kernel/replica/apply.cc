@@ -135,6 +135,7 @@ Bytes Replica::EncodeState() const {
   Checkpoint checkpoint;
   checkpoint.applied = applied_;
   checkpoint.next_offset = high_watermark_;
+  checkpoint.pulled = raft_->TermAt(applied_.index) != applied_.term;
   for (const raft::ConfigurationAt& row : raft_->configurations().rows()) {
     if (row.index <= applied_.index) checkpoint.configurations.push_back(row);
   }

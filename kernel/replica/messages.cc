@@ -46,6 +46,7 @@ void Replica::FeedFromStore(RaftMessage out) {
 }
 
 void Replica::Feed(RaftMessage out) {
+  if (ReferToArchive(out.message)) return;
   const auto& request = std::get<AppendRequest>(out.message.body);
   const Entry* const first = request.read_through != LogIndex{} ? tail_.At(request.previous.index + 1) : nullptr;
   first != nullptr ? SendWhatWasRead(std::move(out), {*first}) : ReadBodies(std::move(out));
@@ -158,6 +159,10 @@ void Replica::Receive(PeerMessage message) {
     OnFetchSnapshot(message.from, *fetch);
   } else if (const auto* chunk = std::get_if<SnapshotChunk>(&message.body)) {
     OnSnapshotChunk(message.from, *chunk);
+  } else if (const auto* append = std::get_if<ArchivedAppend>(&message.body)) {
+    OnArchivedAppend(message.from, *append);
+  } else if (std::holds_alternative<ArchiveUnreadable>(message.body)) {
+    OnArchiveUnreadable(message.from);
   }
 }
 

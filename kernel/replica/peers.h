@@ -38,10 +38,23 @@ struct FetchedEntries {
   std::vector<log::Entry> entries;  // at least one, consecutive
 };
 
+// An AppendRequest whose entries the follower reads from the archive. It answers as if they had come with the request,
+// or with ArchiveUnreadable.
+struct ArchivedAppend {
+  Term term;
+  raft::EntryId previous;
+  LogIndex commit;
+  Bytes location;  // see ArchivedEntries
+};
+
+struct ArchiveUnreadable {};
+
 struct PeerMessage {
   ReplicaId from;
   ReplicaId to;
-  std::variant<RaftMessage, raft::FetchSnapshot, SnapshotChunk, FetchEntries, FetchedEntries> body;
+  std::variant<RaftMessage, raft::FetchSnapshot, SnapshotChunk, FetchEntries, FetchedEntries, ArchivedAppend,
+               ArchiveUnreadable>
+      body;
 };
 
 // Shard thread only, as the replica. Send never calls back into the replica from inside the call. Messages may be

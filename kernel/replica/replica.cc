@@ -248,7 +248,7 @@ Result<LogIndex> Replica::ChangeConfiguration(std::vector<ReplicaId> voters, std
   return answer;
 }
 
-Status Replica::RecoverAlone(raft::RecoverAlone how, const Bytes& initial_state) {
+Status Replica::RecoverAlone(raft::RecoverAlone how, const std::optional<Checkpoint>& fallback) {
   if (refused_) return *refused_;
   if (!raft_ || closing_) return Error{ErrorCode::kOverloaded, "this replica is starting or stopping"};
   const bool may =
@@ -259,7 +259,12 @@ Status Replica::RecoverAlone(raft::RecoverAlone how, const Bytes& initial_state)
     return Error{ErrorCode::kOverloaded, "this replica is busy with its checkpoint; try again"};
   pull_.Abandon();
   if (!ahead) return GoOnAlone(how);
-  if (!initial_state.empty() && raft_->last_index() > log_begin_.index) return ReturnToLog(how, initial_state);
+  return fallback ? ReturnTo(how, *fallback) : GoOnBehindState(how);
+}
+
+// The core keeps a log that has the state's last entry.
+Status Replica::GoOnBehindState(raft::RecoverAlone how) {
+  if (!raft_ || refused_ || closing_ || raft_->soft_state().leader != ReplicaId{}) return GoOnAlone(how);  // refused
   Step(raft::SnapshotReady{applied_, high_watermark_, {{options_.raft.self}, {}}});
   if (IsAheadOfLog()) return Error{ErrorCode::kOverloaded, "the log cannot begin where the state stands"};
   return GoOnAlone(how);
@@ -271,18 +276,18 @@ bool Replica::IsAheadOfLog() const {
 }
 
 // It leads once that is durable: a restart must not find the state that is ahead.
-Status Replica::ReturnToLog(raft::RecoverAlone how, const Bytes& initial_state) {
-  CHRONIK_RETURN_IF_ERROR(machine_.RestoreCheckpoint(initial_state));
-  applied_ = log_begin_;
-  state_is_ahead_ = false;
-  high_watermark_ = first_offset_;
+Status Replica::ReturnTo(raft::RecoverAlone how, const Checkpoint& fallback) {
+  CHRONIK_RETURN_IF_ERROR(machine_.RestoreCheckpoint(fallback.state));
+  applied_ = fallback.applied;
+  state_is_ahead_ = raft_->TermAt(applied_.index) != applied_.term;
+  high_watermark_ = fallback.next_offset;
   applied_bytes_ = 0;
   checkpoint_in_flight_ = true;
   ++operations_;
   store_.Checkpoint(options_.shard, handle_, EncodeState(),
                     [this, how, applied = applied_.index](const Status& status) {
                       OnCheckpoint(applied, status);
-                      const Status led = status.ok() ? GoOnAlone(how) : status;
+                      const Status led = status.ok() ? GoOnBehindState(how) : status;
                       if (!led.ok())
                         CHRONIK_LOG(kError) << "group " << options_.group << ": cannot go on alone: " << led.error();
                       OperationDone();
@@ -444,6 +449,7 @@ void Replica::OnStepped(const std::optional<raft::SoftState>& soft_state, bool c
   CompleteWaiters();
   if (soft_state && soft_state->role != raft::Role::kLeader) {
     served_.clear();
+    referrals_.clear();
     FailWaiters(Error{ErrorCode::kTimedOut, "leadership changed; the outcome is unknown"});
   }
   Reschedule();

@@ -9,7 +9,8 @@
 //
 // Reader's order: this file, replica.cc (start, steps, what is proposed), ticks.cc, persist.cc (the disk), apply.cc
 // (what is committed, who waits, checkpoints), messages.cc (the other replicas), snapshots.cc (pulling, serving,
-// truncating), reads.cc, rewrite.cc (log compaction), repair.cc (what the disk damaged).
+// truncating), bootstrap.cc (catching up from the archive), reads.cc, rewrite.cc (log compaction), repair.cc (what the
+// disk damaged).
 //
 // Shard thread only. Destroy it only after Close called back.
 #pragma once
@@ -138,10 +139,9 @@ class Replica final : private Ticked {
   // Whether that would begin one.
   bool NeedsAlignment(const std::vector<ReplicaId>& voters, const std::vector<ReplicaId>& learners) const;
   // Goes on as the only voter, as an operator says that the others are lost: raft.h, RecoverAlone.
-  // A state that was pulled may be ahead of the log, and nobody is left to send the rest. Then the log begins anew
-  // behind it; or, if `initial_state` is given and the log has something, the state becomes the one that follows from
-  // the log.
-  Status RecoverAlone(raft::RecoverAlone how = {}, const Bytes& initial_state = {});
+  // A state that was pulled may be ahead of the log, and nobody is left to send the rest. Then the state goes back
+  // to `fallback`, if one is given, and the log is applied from there. The log begins anew if it lacks that place.
+  Status RecoverAlone(raft::RecoverAlone how = {}, const std::optional<Checkpoint>& fallback = std::nullopt);
   // Exactly these vote, nobody learns, and that is committed.
   bool IsSettled(const std::vector<ReplicaId>& voters) const;
   void TransferLeadership(ReplicaId target);
@@ -225,6 +225,12 @@ class Replica final : private Ticked {
     uint32_t idle_ticks = 0;
   };
 
+  // A follower that was told to read from the archive.
+  struct Referral {
+    LogIndex next;             // the entry that it was told last
+    Instant unreadable_until;  // it is fed from the log until then
+  };
+
   // ticks.cc
   void OnDue() override;
   void TickBy(uint32_t count);
@@ -242,7 +248,8 @@ class Replica final : private Ticked {
   Status CollectConfigurations(const std::vector<log::Entry>& entries);
   void StartGroup();
   bool IsAheadOfLog() const;
-  Status ReturnToLog(raft::RecoverAlone how, const Bytes& initial_state);
+  Status ReturnTo(raft::RecoverAlone how, const Checkpoint& fallback);
+  Status GoOnBehindState(raft::RecoverAlone how);
   Status GoOnAlone(raft::RecoverAlone how);
   void Step(raft::Input input);
   void CarryOut();
@@ -320,6 +327,11 @@ class Replica final : private Ticked {
   void SendDurable(uint64_t sequence);
   void OnRaftMessage(RaftMessage message);
 
+  // bootstrap.cc
+  bool ReferToArchive(const raft::Message& append);
+  void OnArchivedAppend(ReplicaId from, const ArchivedAppend& append);
+  void OnArchiveUnreadable(ReplicaId from);
+
   // snapshots.cc
   void OnFetchSnapshot(ReplicaId from, const raft::FetchSnapshot& fetch);
   void OnPullSnapshot(const raft::Message& offer);
@@ -379,6 +391,8 @@ class Replica final : private Ticked {
   std::optional<Watched> watched_;
   std::map<ReplicaId, Served> served_;
   std::vector<ReplicaId> waiting_to_be_fed_;
+  std::map<ReplicaId, Referral> referrals_;
+  bool reading_archive_ = false;
   std::map<ReplicaId, uint32_t> lossy_;  // how often in a row each said that it lacks what it acknowledged
   struct Rewriting {
     std::vector<log::Entry> entries;

@@ -437,12 +437,15 @@ class StateAheadOfLogTest : public ReplicaTest {
     replica_->Receive({ReplicaId(2), ReplicaId(1), std::move(body)});
     threads_.Run();
   }
+  static Checkpoint FallbackAt(uint64_t index) {
+    return {{LogIndex(index), Term(9)}, Offset(0), false, {}, Bytes::Copy(std::string_view("\x77"))};
+  }
   // What is applied afterwards, and after a restart.
-  void GoOnAlone(const Bytes& initial_state, const std::vector<uint8_t>& applied) {
-    EXPECT_FALSE(replica_->RecoverAlone({}, initial_state).ok()) << "it knows a leader";
+  void GoOnAlone(const std::optional<Checkpoint>& fallback, const std::vector<uint8_t>& applied) {
+    EXPECT_FALSE(replica_->RecoverAlone({}, fallback).ok()) << "it knows a leader";
     EXPECT_EQ(replica_->applied().index, LogIndex(8));
     replica_->PeerLost(NodeId(2));
-    ASSERT_TRUE(replica_->RecoverAlone({}, initial_state).ok());
+    ASSERT_TRUE(replica_->RecoverAlone({}, fallback).ok());
     threads_.Run();
     for (const char* value : {"a", "b", "c", "d"}) ASSERT_TRUE(Produce(value).ok());
     EXPECT_EQ(machine_.applied, applied);
@@ -454,25 +457,30 @@ class StateAheadOfLogTest : public ReplicaTest {
 };
 
 TEST_F(StateAheadOfLogTest, WhoGoesOnAloneHasTheStateThatFollowsFromItsLog) {
-  GoOnAlone(Bytes::Copy(std::string_view("\x77")), {0x77, 4, 5, 6, 7, 8, 9, 10, 11});
+  GoOnAlone(FallbackAt(3), {0x77, 4, 5, 6, 7, 8, 9, 10, 11});
   EXPECT_EQ(replica_->first_index(), LogIndex(4));
 }
 
 TEST_F(StateAheadOfLogTest, OrItsLogBeginsBehindAStateThatCannotBeginAnew) {
-  GoOnAlone(Bytes(), {8, 9, 10, 11, 12, 13, 14});
+  GoOnAlone(std::nullopt, {8, 9, 10, 11, 12, 13, 14});
   EXPECT_EQ(replica_->first_index(), LogIndex(9));
+}
+
+TEST_F(StateAheadOfLogTest, TheLogBeginsBehindAFallbackThatItDoesNotReach) {
+  GoOnAlone(FallbackAt(7), {0x77, 8, 9, 10, 11, 12, 13});
+  EXPECT_EQ(replica_->first_index(), LogIndex(8));
 }
 
 TEST_F(StateAheadOfLogTest, NobodyLeadsWhoseReturnToTheLogIsNotOnDisk) {
   replica_->PeerLost(NodeId(2));
   disk_.FailWith(CHR_E_NO_SPACE);
-  ASSERT_TRUE(replica_->RecoverAlone({}, Bytes::Copy(std::string_view("\x77"))).ok());
+  ASSERT_TRUE(replica_->RecoverAlone({}, FallbackAt(3)).ok());
   threads_.Run();
   EXPECT_EQ(replica_->soft_state().role, raft::Role::kFollower);
   disk_.FailWith(CHR_OK);
   threads_.Advance(std::chrono::seconds(2));
   EXPECT_FALSE(replica_->is_ready());
-  ASSERT_TRUE(replica_->RecoverAlone({}, Bytes::Copy(std::string_view("\x77"))).ok());
+  ASSERT_TRUE(replica_->RecoverAlone({}, FallbackAt(3)).ok());
   threads_.Run();
   ASSERT_TRUE(replica_->is_ready());
   disk_.FailWith(CHR_E_NO_SPACE);  // no newer checkpoint

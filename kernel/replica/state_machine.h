@@ -2,6 +2,10 @@
 // What a replica drives: the state that follows from the committed entries of its group.
 #pragma once
 
+#include <optional>
+#include <vector>
+
+#include "kernel/base/async.h"
 #include "kernel/base/bytes.h"
 #include "kernel/base/clock.h"
 #include "kernel/base/result.h"
@@ -9,6 +13,13 @@
 #include "kernel/raft/types.h"
 
 namespace chronik::replica {
+
+// A run of committed entries that followers can read without their leader.
+struct ArchivedEntries {
+  Bytes location;  // opaque to the replica
+  raft::EntryId last;
+  uint64_t entry_bytes = 0;  // on average
+};
 
 // All calls on the group's shard thread. A call may propose to the replica, but not destroy it.
 class StateMachine {
@@ -36,6 +47,14 @@ class StateMachine {
   virtual void OnFailed(const Error& /*why*/) {}
   // After a Tick that the schedule of Options::ticks made.
   virtual void OnTicked() {}
+
+  // On a leader with a follower that is far behind: the run that holds entry `index`, if it is archived.
+  virtual std::optional<ArchivedEntries> FindArchived(LogIndex /*index*/) { return std::nullopt; }
+  // On that follower: some entries of the run, beginning with `from`. `done` may run inside the call, and runs
+  // before the replica is destroyed.
+  virtual void ReadArchived(ByteView /*location*/, LogIndex /*from*/, Callback<Result<std::vector<log::Entry>>> done) {
+    done(Error{ErrorCode::kNotFound, "this group has no archive"});
+  }
 
   // A snapshot of that many bytes was pulled from a peer, and took so long to make durable and to restore: it took the
   // place of entries that are not applied any more.

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: the sink gets all that is committed and keeps nothing else; replicas bootstrap from it; and no fault of it
+// costs an acknowledged record. Method: whole brokers over stores, a network and a sink to order.
+#include "kernel/archive/block.h"
+#include "kernel/broker/test_archive.h"
+
+namespace chronik::broker {
+namespace {
+
+using std::chrono::seconds;
+using testing::HasSubstr;
+
+class ArchiveTest : public ArchiveFixture {
+ protected:
+  void WipeNodeThree() {
+    Stop(3);
+    nodes_.at(3)->NewDisk();
+    Start(3);
+    Until([&] {
+      return Started(3) && At(3).replica(ref_.group) != nullptr && ReplicaAt(3).high_watermark() == Offset(end_);
+    });
+  }
+  void Put(const std::string& key, const std::optional<std::string>& value) {
+    records::BatchBuilder builder;
+    builder.Add(network_thread_.WallNow(), AsBytes(key), value ? std::optional(AsBytes(*value)) : std::nullopt);
+    model::ProduceRequest request;
+    request.items.push_back({ref_, builder.Build()});
+    bool acked = false;
+    At(1).on(ShardId(0)).data.Produce(std::move(request), [&](const auto& outcomes) { acked = !outcomes[0].error; });
+    Until([&] { return acked; });
+  }
+  // The keys and values that a consumer would see after a restore.
+  std::map<std::string, std::string> ArchivedTable() {
+    std::map<std::string, std::string> table;
+    for (const archive::Chunk& chunk : ManifestAt(1).chunks) {
+      const Bytes& object = bucket_.at(KeyOf(chunk));
+      const auto index = archive::DecodeBlockIndex(object.view().last(chunk.index_bytes), chunk);
+      for (const archive::BlockInfo& block : *index) {
+        const auto entries = archive::DecodeBlock(object.Slice(block.position, block.stored_bytes), block);
+        for (const log::Entry& entry : *entries) AddTo(table, entry);
+      }
+    }
+    return table;
+  }
+  static void AddTo(std::map<std::string, std::string>& table, const log::Entry& entry) {
+    if (entry.meta.kind != raft::EntryKind::kData) return;
+    auto records = records::RecordIterator::Open(*records::BatchView::Parse(entry.body), 1 << 20);
+    while (*records->Next()) {
+      const std::string key(AsText(*records->record().key));
+      records->record().value ? void(table[key] = AsText(*records->record().value)) : void(table.erase(key));
+    }
+  }
+};
+
+TEST_F(ArchiveTest, ALoneRecordIsUploadedAfterTheDelayAndThenNothingIsAsked) {
+  StartAll();
+  Create();
+  Write(1);
+  threads_.Advance(kMaxDelay - seconds(1));
+  EXPECT_EQ(ObjectsOfThePartition(), 0U);
+  threads_.Advance(seconds(2));
+  EXPECT_EQ(ObjectsOfThePartition(), 2U);
+  for (const uint64_t node : {1, 2, 3}) EXPECT_EQ(ManifestAt(node).end.offset, Offset(1));
+  threads_.Advance(2 * kDeleteDelay);
+  requests_.clear();
+  threads_.Advance(std::chrono::minutes(2));
+  EXPECT_THAT(requests_, testing::IsEmpty());
+}
+
+TEST_F(ArchiveTest, TheChunkOfADeposedLeaderNeverCountsAndIsSwept) {
+  StartAll();
+  Create();
+  threads_.Advance(2 * kMaxDelay);  // the metadata is published
+  Write(3);
+  std::string orphan;
+  fate_ = [&](Call call) {
+    if (call == Call::kCommit && orphan.empty()) {
+      orphan = requests_.back();
+      CutOff(1);
+    }
+    return sink::TestSink::Fate{};
+  };
+  Until([&] { return ManifestAt(2).end.offset == Offset(3); });
+  EXPECT_TRUE(bucket_.contains(orphan));
+  Reconnect(1);
+  threads_.Advance(3 * kDeleteDelay);
+  EXPECT_EQ(ManifestAt(1), ManifestAt(2));
+  EXPECT_FALSE(bucket_.contains(orphan));
+  EXPECT_EQ(ObjectsOfThePartition(), 2U);
+}
+
+TEST_F(ArchiveTest, DeletedRecordsAndDeletedTopicsLeaveTheSink) {
+  StartAll();
+  Create();
+  Write(50);
+  AwaitArchived();
+  const size_t chunks = ManifestAt(1).chunks.size();
+  ASSERT_FALSE(DeleteRecords(1, ref_, Offset(30)).error);
+  threads_.Advance(3 * kDeleteDelay);
+  EXPECT_EQ(ManifestAt(1).start, Offset(30));
+  EXPECT_EQ(ManifestAt(1).chunks.size(), chunks - 2);
+  EXPECT_EQ(ObjectsOfThePartition(), chunks - 2 + 1);
+  At(2).on(ShardId(0)).topics.DeleteTopics({ref_.topic}, seconds(5), [](const model::Errors&) {});
+  threads_.Advance(kMaxDelay + 3 * kDeleteDelay);
+  EXPECT_EQ(bucket_.size(), 1U) << "only the metadata's image";
+}
+
+TEST_F(ArchiveTest, ASinkThatIsDownBlocksNothingAndShowsOnEveryNode) {
+  StartAll();
+  Create(Tiered());
+  SinkIsDown();
+  Write(50);
+  threads_.Advance(seconds(5));
+  EXPECT_THAT(Health(3), HasSubstr("archive_failing: node 1 has trouble with the archive: t-0: "));
+  EXPECT_EQ(ReplicaAt(1).first_offset(), Offset(0));
+  ExpectWhole(1);
+  fate_ = nullptr;
+  AwaitArchived();
+  Until([&] { return Health(3).empty(); });
+  EXPECT_GT(ReplicaAt(1).first_offset(), Offset(0));
+}
+
+TEST_F(ArchiveTest, ASinkThatNeverAnswersShowsAndLetsTheNodeStop) {
+  StartAll();
+  Create();
+  fate_ = [](Call) { return sink::TestSink::Fate{.delay = std::chrono::hours(1)}; };
+  Write(20);
+  threads_.Advance(seconds(15));
+  EXPECT_THAT(Health(2), HasSubstr("unanswered"));
+  Stop(1);
+}
+
+TEST_F(ArchiveTest, NothingLeavesTheDiskForASinkThatLies) {
+  StartAll();
+  Create(Tiered());
+  for (const bool loses : {true, false}) {
+    fate_ = [loses](Call call) {
+      return call == Call::kCommit ? sink::TestSink::Fate{.lost = loses, .garbled = !loses} : sink::TestSink::Fate{};
+    };
+    Write(30);
+    threads_.Advance(seconds(20));
+    EXPECT_EQ(ManifestAt(1).version, 0U);
+    EXPECT_THAT(Health(1), HasSubstr(loses ? "no such object" : "other bytes than it was given"));
+  }
+  ExpectWhole(1);
+}
+
+TEST_F(ArchiveTest, AChunkThatVanishesIsUploadedAgainByTheNextLeader) {
+  StartAll();
+  Create();
+  Write(30);
+  AwaitArchived();
+  const archive::Chunk lost = ManifestAt(1).chunks[1];
+  bucket_.erase(KeyOf(lost));
+  ASSERT_TRUE(Transfer(1, "t", 0, 2).ok());
+  threads_.Advance(3 * kDeleteDelay);
+  EXPECT_EQ(ManifestAt(1).chunks[1].last, lost.last);
+  EXPECT_TRUE(bucket_.contains(KeyOf(ManifestAt(1).chunks[1])));
+  EXPECT_EQ(Health(1), "");
+}
+
+TEST_F(ArchiveTest, AWipedNodeBootstrapsFromTheSink) {
+  follower_reads_ = true;
+  StartAll();
+  Create();
+  Write(100);
+  AwaitArchived();
+  WipeNodeThree();
+  EXPECT_GT(Counter(3, "bootstrap_bytes"), 0.99 * static_cast<double>(ReplicaAt(3).log_bytes() - 1000));
+  ExpectWhole(3);
+}
+
+TEST_F(ArchiveTest, TheLeaderServesANodeThatCannotReadTheSink) {
+  follower_reads_ = true;
+  StartAll();
+  Create();
+  Write(100);
+  AwaitArchived();
+  fate_ = [](Call) { return sink::TestSink::Fate{.delay = std::chrono::hours(1)}; };
+  WipeNodeThree();
+  EXPECT_EQ(Counter(3, "bootstrap_bytes"), 0);
+  EXPECT_EQ(Counter(3, "bootstrap_fallbacks"), 1);
+  ExpectWhole(3);
+  without_sink_ = {3};
+  WipeNodeThree();
+  ExpectWhole(3);
+  Until([&] { return Health(1).find("not_archiving: node 3 has no snapshot sink") != std::string::npos; });
+}
+
+// The leader commits the batch and the chunk's entry in one step, and the second writes a checkpoint.
+TEST_F(ArchiveTest, ACheckpointForATruncationKnowsTheBatchesJustBeforeIt) {
+  StartAll();
+  Create(Tiered());
+  threads_.Advance(2 * kMaxDelay);
+  fate_ = [](Call call) {
+    return sink::TestSink::Fate{.delay = std::chrono::milliseconds(call == Call::kGet ? 200 : 0)};
+  };
+  Write(11);
+  threads_.Advance(std::chrono::milliseconds(10));
+  CutOff(1);
+  const records::BatchOptions first{.producer_id = ProducerId(77), .producer_epoch = 0, .base_sequence = 0};
+  ASSERT_TRUE(Produce(1, ref_, "once", std::chrono::milliseconds(300), first).error);
+  Reconnect(1);
+  Until([&] { return ReplicaAt(1).first_offset() > Offset(0); });
+  Stop(1);
+  Start(1);
+  threads_.Advance(seconds(5));
+  ASSERT_TRUE(Transfer(1, "t", 0, 1).ok());
+  EXPECT_EQ(Produce(1, ref_, "once", seconds(5), first).base_offset, Offset(11));
+}
+
+TEST_F(ArchiveTest, NothingIsArchivedBeforeTheUpgradeIsFinalized) {
+  highest_version_ = metadata::kFirstClusterVersion;
+  StartAll();
+  Create();
+  Write(30);
+  threads_.Advance(2 * kMaxDelay);
+  EXPECT_THAT(requests_, testing::IsEmpty());
+  EXPECT_THAT(Health(1), HasSubstr("not_archiving"));
+  EXPECT_THAT(SetConfig("remote.storage.enable", "true")->message, HasSubstr("needs cluster version 2"));
+  highest_version_ = metadata::kNewestClusterVersion;
+  for (const uint64_t node : {1, 2, 3}) Stop(node);
+  StartAll();
+  At(1).admin().FinalizeUpgrade(seconds(5), [](const Status& status) { EXPECT_TRUE(status.ok()); });
+  Until([&] { return ManifestAt(1).end.offset == Offset(30); });
+}
+
+TEST_F(ArchiveTest, CompactionWaitsForTheArchiveWhichThenShrinksToo) {
+  StartAll();
+  Create({{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}, {"delete.retention.ms", "0"}});
+  Put("deleted", "old");
+  AwaitArchived();
+  SinkIsDown();
+  Put("deleted", std::nullopt);
+  for (int i = 0; i < 100; ++i) Put("kept", ValueAt(i));
+  const uint64_t written = ReplicaAt(1).log_bytes();
+  threads_.Advance(seconds(60));
+  EXPECT_GE(ReplicaAt(1).log_bytes(), written);
+  fate_ = nullptr;
+  AwaitArchived();
+  const std::map<std::string, std::string> table{{"kept", ValueAt(99)}};
+  EXPECT_EQ(ArchivedTable(), table);
+  threads_.Advance(seconds(60));
+  uint64_t archived = 0;
+  for (const archive::Chunk& chunk : ManifestAt(1).chunks) archived += chunk.log_bytes;
+  EXPECT_LT(archived, written / 3);
+  EXPECT_EQ(ArchivedTable(), table);
+  EXPECT_EQ(ObjectsOfThePartition(), ManifestAt(1).chunks.size() + 1);
+}
+
+}  // namespace
+}  // namespace chronik::broker

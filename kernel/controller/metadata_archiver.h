@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// On the metadata's leader: copies the image to the sink when it has changed, and deletes the objects of deleted
+// topics.
+//
+// An image needs no entry in the log to count. Its key has the leader's term, and a leader has all that earlier ones
+// committed, so the key that sorts last is the newest. Deleted groups are never used again, so even a deposed leader
+// deletes nothing that is needed.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "kernel/archive/backoff.h"
+#include "kernel/archive/sweep_schedule.h"
+#include "kernel/base/timer.h"
+#include "kernel/controller/context.h"
+#include "kernel/controller/metadata_client.h"
+#include "kernel/sink/sink_client.h"
+
+namespace chronik::controller {
+
+class MetadataArchiver final : public Cancellable {
+ public:
+  // The node must have a sink.
+  MetadataArchiver(Context& context, MetadataClient& metadata);
+
+  // The image or the leadership may have changed.
+  void Wake();
+  void OnTopicDeleted();
+  void Stop();
+
+ private:
+  Instant Now() const { return context_.executor.Now(); }
+  void Plan();
+  void Publish(const metadata::ImagePtr& image);
+  void OnStored(const std::string& key, const metadata::ImagePtr& image, const Status& stored);
+  void Sweep();
+  void OnSwept(const Status& swept);
+  void EndJob();
+
+  Context& context_;
+  MetadataClient& metadata_;
+  const archive::Options& options_;
+  const std::shared_ptr<sink::SinkClient> client_;
+  archive::SweepSchedule sweeps_;
+  archive::Backoff backoff_;
+  Timer timer_;
+  bool busy_ = false;
+  Term term_;                     // in which this node leads, or led last
+  metadata::ImagePtr published_;  // in that term; null: none yet
+  std::string published_key_;
+  Instant publish_after_{};
+  Instant full_sweep_at_{};
+  std::string error_;
+  std::string sweep_error_;
+};
+
+}  // namespace chronik::controller

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/archiver.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/partition/partition.h"
+
+namespace chronik::partition {
+namespace {
+
+// Uploads that are this much later than twice max_delay count as a failure of the sink.
+constexpr std::chrono::minutes kLagTolerance{1};
+
+// A change of leader, retention that overtakes an upload, and a plugin's limit on open puts pass by themselves.
+bool IsRoutine(const Error& error) {
+  return error.code == ErrorCode::kNotLeader || error.code == ErrorCode::kOverloaded;
+}
+
+}  // namespace
+
+Archiver::Archiver(ShardArchive& shard, const Partition& partition, replica::Replica& replica)
+    : shard_(shard),
+      client_(shard.client()),
+      partition_(partition),
+      replica_(replica),
+      group_(partition.ref().group),
+      term_(replica.soft_state().term),
+      planner_(shard.options(), manifest(), DescribeLog(), Now()),
+      timer_(client_.executor()) {
+  if (manifest().version > 0) published_key_ = archive::ManifestKey(shard_.cluster_id(), group_, manifest());
+}
+
+const archive::Manifest& Archiver::manifest() const { return partition_.archive().manifest(); }
+
+archive::LeaderLog Archiver::DescribeLog() const {
+  return {.local = {replica_.first_index(), replica_.first_offset(), replica_.log_bytes()},
+          .applied = {replica_.applied().index, replica_.applied().term, replica_.high_watermark()},
+          .start = partition_.log_start_offset(),
+          .tiered = partition_.archive().tiered(),
+          .compacted = partition_.settings().compact,
+          .compacting = partition_.compaction().running()};
+}
+
+void Archiver::Wake() {
+  if (state_ == State::kIdle) timer_.Start(Duration(0), Guard([this] { Plan(); }));
+}
+
+void Archiver::OnBatch(const raft::EntryMeta& batch) {
+  if (planner_.OnBatch(batch.base_offset, batch.bytes, Now())) Wake();
+}
+
+void Archiver::OnBootstrap() {
+  if (planner_.OnBootstrap()) Wake();
+}
+
+void Archiver::Stop() {
+  Cancel();
+  timer_.Cancel();
+  upload_.reset();
+  shard_.SetListed(group_, nullptr);
+  if (state_ == State::kRunning) shard_.turns().Release(1);
+}
+
+model::ArchiveCondition Archiver::condition() const {
+  const Duration lag = planner_.pending_since() ? Now() - *planner_.pending_since() : Duration(0);
+  const auto seconds = static_cast<uint64_t>(std::chrono::floor<std::chrono::seconds>(lag).count());
+  std::string error = error_.empty() ? sweep_error_ : error_;
+  if (planner_.missing_chunks() > 0) {
+    error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
+  } else if (manifest().chunks.size() >= archive::kChunksMax) {
+    error = "it has " + std::to_string(archive::kChunksMax) + " chunks, which is the limit; lower its retention";
+  } else if (error.empty() && lag > 2 * shard_.options().max_delay + kLagTolerance) {
+    error = "the sink is too slow: records have waited for " + std::to_string(seconds) + " s";
+  }
+  return {seconds, planner_.pending_bytes(), error.empty() ? "" : partition_.name() + ": " + error};
+}
+
+void Archiver::Plan() {
+  const archive::UploadPlanner::Job job = planner_.Next(manifest(), DescribeLog(), Now());
+  if (const auto* idle = std::get_if<archive::UploadPlanner::Idle>(&job)) return Rest(*idle);
+  state_ = State::kQueued;
+  shard_.SetListed(group_, this);
+  // The turn comes inside another partition's call, so the job begins in a task of its own.
+  shard_.turns().Acquire(1, [this, &turns = shard_.turns(), weak = weak_from_this()] {
+    if (weak.expired() || cancelled()) return turns.Release(1);
+    state_ = State::kRunning;
+    timer_.Start(Duration(0), Guard([this] { OnTurn(); }));
+  });
+}
+
+void Archiver::Rest(const archive::UploadPlanner::Idle& idle) {
+  if (!planner_.backing_off(Now())) error_.clear();  // the job that failed is not needed any more
+  shard_.SetListed(group_, condition() != model::ArchiveCondition{} || idle.until ? this : nullptr);
+  if (idle.until) timer_.Start(std::max(Duration(0), *idle.until - Now()), Guard([this] { Plan(); }));
+}
+
+// The job is planned again, because the wait for a turn may have been long.
+void Archiver::OnTurn() {
+  using Planner = archive::UploadPlanner;
+  Planner::Job job = planner_.Next(manifest(), DescribeLog(), Now());
+  if (auto* upload = std::get_if<archive::Upload>(&job)) return Upload(std::move(*upload));
+  if (const auto* trim = std::get_if<Planner::Trim>(&job)) return Commit(trim->change);
+  if (std::holds_alternative<Planner::Idle>(job)) return EndJob();
+  // A deposed leader would publish an old manifest, and miss the chunks that its successor has deleted.
+  replica_.ReadBarrier(Guard([this, sweeps = std::holds_alternative<Planner::SweepNow>(job)](const Status& leads) {
+    if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
+    sweeps ? Sweep() : Publish();
+  }));
+}
+
+void Archiver::Upload(archive::Upload upload) {
+  log_starts_.clear();
+  const archive::ChunkBuilder builder(shard_.options().codec, term_, shard_.NewNonce(group_));
+  archive::Chunk name = builder.chunk();
+  name.first = upload.first;
+  const Offset start = upload.start;
+  sink::ChunkUpload::Source source{
+      [this, last = upload.last](LogIndex from, log::ReadCallback done) { ReadEntries(from, last, std::move(done)); },
+      [this](Callback<Status> done) {
+        replica_.ReadBarrier([done = std::move(done)](const Status& leads) mutable {
+          done(leads.ok() ? leads : Error{ErrorCode::kNotLeader, leads.error().message});
+        });
+      }};
+  const auto job = std::make_shared<sink::ChunkUpload>(client_, shard_.Locate(group_, name).key, std::move(upload),
+                                                       builder, std::move(source));
+  upload_ = job;
+  job->Start(Guard([this, start](const Result<archive::Chunk>& chunk) {
+    upload_.reset();
+    chunk.ok() ? OnUploaded(start, *chunk) : Fail(chunk.error());
+  }));
+}
+
+void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done) {
+  auto note = [this, from, last, done = std::move(done)](Result<std::vector<log::Entry>> entries) mutable {
+    if (!entries.ok() && from < replica_.first_index())
+      return done(Error{ErrorCode::kOverloaded, "retention has overtaken the upload"});
+    for (size_t i = 0; entries.ok() && i < entries->size(); ++i) {
+      const log::Entry& entry = (*entries)[i];
+      if (entry.meta.kind != raft::EntryKind::kLogStart || entry.meta.index > last) continue;
+      if (const auto start = DecodeLogStart(entry.body); start.ok()) log_starts_.emplace_back(entry.meta.index, *start);
+    }
+    done(std::move(entries));
+  };
+  replica_.ReadEntries(from, shard_.options().block_bytes, Guard(std::move(note)));
+}
+
+// The archive's log start moves only with the entries that preceded the move, so a restore finds a state that existed.
+void Archiver::OnUploaded(Offset start, const archive::Chunk& chunk) {
+  for (const auto& [index, offset] : log_starts_) {
+    if (index <= chunk.last) start = std::max(start, offset);
+  }
+  Commit({manifest().version, start, {chunk.last, chunk.last_term, chunk.next_offset}, chunk});
+}
+
+// A proposal that fails has an unknown outcome only if the leadership ends, which stops this archiver. A sweep thus
+// never runs while a change may still be committed.
+void Archiver::Commit(const archive::Change& change) {
+  replica::Proposal proposal;
+  proposal.kind = raft::EntryKind::kArchive;
+  proposal.body = archive::EncodeChange(change);
+  auto on_committed = [this, change, chunks = manifest().chunks.size()](const Status& committed) {
+    if (!committed.ok()) return;
+    if (manifest().version == change.expected_version)
+      return Fail({ErrorCode::kInternal, "a change does not fit the manifest"});
+    if (change.chunk) client_.monitor().uploaded_chunks.Increment();
+    planner_.OnCommitted(change, chunks, manifest(), Now());
+    error_.clear();
+    EndJob();
+  };
+  const auto proposed = replica_.Propose(std::move(proposal), replica::WaitFor::kCommitted, Guard(on_committed));
+  if (!proposed.ok() && !cancelled()) Fail(proposed.error());
+}
+
+void Archiver::Publish() {
+  const std::string key = archive::ManifestKey(shard_.cluster_id(), group_, manifest());
+  client_.Store(key, archive::EncodeManifest(manifest()), Guard([this, key](const Status& stored) {
+                  if (!stored.ok()) return Fail(stored.error());
+                  planner_.OnPublished();
+                  error_.clear();
+                  const std::string replaced = std::exchange(published_key_, key);
+                  if (replaced.empty() || replaced == key) return EndJob();
+                  client_.Remove({replaced}, Guard([this](const Status& removed) {
+                                   removed.ok() ? EndJob() : OnSweepFailed(removed.error());
+                                 }));
+                }));
+}
+
+void Archiver::Sweep() {
+  client_.List(archive::PartitionPrefix(shard_.cluster_id(), group_),
+               Guard([this, begun = Now()](const Result<sink::Listing>& listing) {
+                 listing.ok() ? OnListed(begun, *listing) : OnSweepFailed(listing.error());
+               }));
+}
+
+void Archiver::OnListed(Instant begun, const sink::Listing& listing) {
+  archive::Sweep sweep = archive::PlanPartitionSweep(shard_.cluster_id(), group_, manifest(), term_, listing);
+  planner_.OnSwept(sweep, begun);
+  client_.Remove(std::move(sweep.garbage), Guard([this](const Status& removed) {
+                   if (!removed.ok()) return OnSweepFailed(removed.error());
+                   sweep_error_.clear();
+                   EndJob();
+                 }));
+}
+
+void Archiver::OnSweepFailed(const Error& error) {
+  planner_.OnSweepFailed(Now());
+  sweep_error_ = "deleting unused objects: " + error.message;
+  EndJob();
+}
+
+void Archiver::Fail(const Error& error) {
+  planner_.OnFailed(Now());
+  if (!IsRoutine(error)) error_ = error.message;
+  EndJob();
+}
+
+void Archiver::EndJob() {
+  state_ = State::kIdle;
+  shard_.turns().Release(1);
+  Wake();
+}
+
+}  // namespace chronik::partition

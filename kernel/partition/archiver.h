@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Carries out the jobs of an archive::UploadPlanner for one leadership of a partition. Shard thread only.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "kernel/archive/upload_planner.h"
+#include "kernel/base/timer.h"
+#include "kernel/partition/shard_archive.h"
+#include "kernel/replica/replica.h"
+#include "kernel/sink/chunk_upload.h"
+
+namespace chronik::partition {
+
+class Partition;
+
+class Archiver final : public Cancellable {
+ public:
+  // The arguments outlive Stop. `replica` is the partition's; it leads and is ready.
+  Archiver(ShardArchive& shard, const Partition& partition, replica::Replica& replica);
+
+  // Plans again, in a task of its own.
+  void Wake();
+  void OnBatch(const raft::EntryMeta& batch);
+  void OnBootstrap();
+  void Stop();
+
+  bool rewriting() const { return planner_.rewriting(); }
+  model::ArchiveCondition condition() const;
+
+ private:
+  const archive::Manifest& manifest() const;
+  archive::LeaderLog DescribeLog() const;
+  Instant Now() const { return client_.executor().Now(); }
+  void Plan();
+  void Rest(const archive::UploadPlanner::Idle& idle);
+  void OnTurn();
+  void Upload(archive::Upload upload);
+  void ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done);
+  void OnUploaded(Offset start, const archive::Chunk& chunk);
+  void Commit(const archive::Change& change);
+  void Publish();
+  void Sweep();
+  void OnListed(Instant begun, const sink::Listing& listing);
+  void OnSweepFailed(const Error& error);
+  void Fail(const Error& error);
+  void EndJob();
+
+  ShardArchive& shard_;
+  sink::SinkClient& client_;
+  const Partition& partition_;
+  replica::Replica& replica_;
+  const GroupId group_;
+  const Term term_;
+  archive::UploadPlanner planner_;
+  Timer timer_;
+  enum class State : uint8_t { kIdle, kQueued, kRunning } state_ = State::kIdle;
+  std::shared_ptr<sink::ChunkUpload> upload_;
+  std::vector<std::pair<LogIndex, Offset>> log_starts_;  // the kLogStart entries that the upload has read
+  std::string published_key_;                            // of the manifest's copy, which the next one replaces
+  std::string error_;                                    // of the latest job but a sweep
+  std::string sweep_error_;
+};
+
+}  // namespace chronik::partition

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/partition_archive.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/partition/archiver.h"
+#include "kernel/partition/partition.h"
+
+namespace chronik::partition {
+namespace {
+
+constexpr std::chrono::seconds kBootstrapPatience{5};
+// A failure is held back so long, or clients would retry in a tight loop.
+constexpr std::chrono::milliseconds kFailurePause{200};
+
+}  // namespace
+
+bool PartitionArchive::enabled() const { return shard_ != nullptr && shard_->enabled(); }
+
+bool PartitionArchive::tiered() const {
+  return enabled() && partition_.settings().tiered && !partition_.settings().compact;
+}
+
+void PartitionArchive::Restore(archive::Manifest manifest) {
+  manifest_ = std::move(manifest);
+  leaving_before_ = std::min(leaving_before_, manifest_.end.offset);
+}
+
+Status PartitionArchive::Apply(const log::Entry& entry) {
+  if (archiver_ && entry.meta.kind == raft::EntryKind::kData) archiver_->OnBatch(entry.meta);
+  if (archiver_ && entry.meta.kind == raft::EntryKind::kLogStart) archiver_->Wake();
+  if (entry.meta.kind != raft::EntryKind::kArchive) return {};
+  const auto change = archive::DecodeChange(entry.body);
+  if (change.ok() && change->end.index < entry.meta.index) manifest_.Apply(*change, entry.meta.term);
+  return StatusOf(change);
+}
+
+void PartitionArchive::Wake() {
+  if (closed_ || !enabled() || !replica_.is_ready()) return;
+  if (!archiver_) archiver_ = std::make_shared<Archiver>(*shard_, partition_, replica_);
+  archiver_->Wake();
+}
+
+void PartitionArchive::StopArchiving() {
+  if (const auto archiver = std::exchange(archiver_, nullptr)) archiver->Stop();
+}
+
+void PartitionArchive::Close() {
+  closed_ = true;
+  StopArchiving();
+  while (!reads_.empty())
+    FinishRead(reads_.begin()->first, Error{ErrorCode::kShuttingDown, "this partition is closing"});
+}
+
+Offset PartitionArchive::first_offset() const {
+  const Offset local = replica_.first_offset();
+  return manifest_.end.offset >= local ? std::min(manifest_.start, local) : local;
+}
+
+void PartitionArchive::OnLeavingDisk(LogIndex first) {
+  leaving_before_ = std::max(leaving_before_, manifest_.FindByIndex(first - 1)->next_offset);
+}
+
+std::span<const archive::Chunk> PartitionArchive::RemoteChunks(Offset from) const {
+  return archive::RemoteChunks(manifest_, from, std::max(replica_.first_offset(), leaving_before_));
+}
+
+LogIndex PartitionArchive::last_compactable() const { return enabled() ? manifest_.end.index : LogIndex(UINT64_MAX); }
+bool PartitionArchive::holds_compaction() const { return archiver_ && archiver_->rewriting(); }
+bool PartitionArchive::stalled() const { return enabled() && shard_->client().Stall(); }
+
+void PartitionArchive::ReadBlock(const archive::Chunk& chunk, const archive::BlockQuery& query, bool sequential,
+                                 Duration patience, Callback<Result<Block>> done) {
+  if (closed_) return done(Error{ErrorCode::kShuttingDown, "this partition is closing"});
+  const uint64_t id = ++last_read_;
+  const auto read = reads_[id] = std::make_shared<PendingRead>(partition_.executor(), std::move(done));
+  const auto fail_after = [this, id](PendingRead& pending, Duration delay, const Error& error) {
+    pending.timer.Start(delay, [this, id, error] { FinishRead(id, error); });
+  };
+  if (!enabled())
+    return fail_after(*read, kFailurePause, {ErrorCode::kStorage, "this broker has no plugins.snapshot_sink.plugin"});
+  fail_after(*read, patience, {ErrorCode::kTimedOut, "the snapshot sink has not answered in time"});
+  const GroupId group = partition_.ref().group;
+  sink::ChunkReader::Request request{shard_->Locate(group, chunk), query, sequential};
+  const archive::Chunk* const next = manifest_.FindByIndex(chunk.last + 1);
+  if (next != nullptr && next->first < replica_.first_index()) request.next = shard_->Locate(group, *next);
+  shard_->reader().Read(std::move(request), [this, id, fail_after, weak = std::weak_ptr(read)](Result<Block> block) {
+    const auto pending = weak.lock();
+    if (!pending) return;
+    if (block.ok()) return FinishRead(id, std::move(block));
+    fail_after(*pending, kFailurePause, {ErrorCode::kStorage, block.error().message});
+  });
+}
+
+void PartitionArchive::FinishRead(uint64_t id, Result<Block> block) {
+  const std::shared_ptr<PendingRead> read = std::move(reads_.extract(id).mapped());
+  read->timer.Cancel();
+  read->done(std::move(block));
+}
+
+// A compacted partition is served by its leader alone. Old values from the archive, followed by a log that has lost
+// their tombstones, would bring deleted keys back.
+std::optional<replica::ArchivedEntries> PartitionArchive::FindArchived(LogIndex index) {
+  const archive::Chunk* const chunk = manifest_.FindByIndex(index);
+  if (chunk == nullptr || !archiver_ || partition_.settings().compact) return std::nullopt;
+  archiver_->OnBootstrap();
+  WireWriter location;
+  archive::PutChunk(location, *chunk);
+  return replica::ArchivedEntries{Bytes::Copy(location.bytes()),
+                                  {chunk->last, chunk->last_term},
+                                  chunk->log_bytes / (chunk->last - chunk->first + 1)};
+}
+
+void PartitionArchive::ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done) {
+  WireReader in(location);
+  const archive::Chunk chunk = archive::TakeChunk(in);
+  if (!in.done() || from < chunk.first || from > chunk.last)
+    return done(Error{ErrorCode::kCorrupt, "the leader names no chunk with entry " + std::to_string(from.value)});
+  auto take = [this, from, done = std::move(done)](const Result<Block>& block) mutable {
+    if (!block.ok() && enabled() && !closed_) shard_->client().monitor().bootstrap_fallbacks.Increment();
+    if (!block.ok()) return done(block.error());
+    const auto first = std::ranges::find(**block, from, [](const log::Entry& entry) { return entry.meta.index; });
+    std::vector<log::Entry> entries(first, (*block)->end());
+    for (const log::Entry& entry : entries) shard_->client().monitor().bootstrap_bytes.Add(entry.meta.bytes);
+    done(std::move(entries));
+  };
+  ReadBlock(chunk, {.index = from}, true, kBootstrapPatience, std::move(take));
+}
+
+}  // namespace chronik::partition

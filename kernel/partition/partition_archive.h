@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// One replica's side of the archive: the manifest, which every replica derives from its log, the Archiver while it
+// leads, and reads of archived blocks. Shard thread only.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "kernel/archive/block.h"
+#include "kernel/archive/tiering.h"
+#include "kernel/base/timer.h"
+#include "kernel/replica/replica.h"
+
+namespace chronik::partition {
+
+class Archiver;
+class Partition;
+class ShardArchive;
+
+class PartitionArchive {
+ public:
+  using Block = std::shared_ptr<const std::vector<log::Entry>>;
+
+  // `shard` is null on a node without a sink. The others are the owner and its replica, which need not be constructed.
+  PartitionArchive(ShardArchive* shard, const Partition& partition, replica::Replica& replica)
+      : shard_(shard), partition_(partition), replica_(replica) {}
+
+  const archive::Manifest& manifest() const { return manifest_; }
+  void Restore(archive::Manifest manifest);
+  // Takes every committed entry. An error: it is an archive entry that cannot be read.
+  Status Apply(const log::Entry& entry);
+
+  // Starts archiving if the replica leads and the cluster archives, or has the Archiver look at what has changed.
+  void Wake();
+  void StopArchiving();
+  // Also fails the reads in progress.
+  void Close();
+
+  // Records may leave the disk once they are archived.
+  bool tiered() const;
+  // The first offset that the archive and the local log hold between them.
+  Offset first_offset() const;
+  // The log is about to lose the entries before `first`, where a chunk ends. A log store may hide them before it says
+  // so.
+  void OnLeavingDisk(LogIndex first);
+  // The chunks with offsets from `from` on that the local log lacks, or is about to lose.
+  std::span<const archive::Chunk> RemoteChunks(Offset from) const;
+  // Compaction must not touch the entries behind this one, or it could drop a tombstone before that is archived.
+  LogIndex last_compactable() const;
+  bool holds_compaction() const;
+
+  // The block is null if none of the chunk matches. Fails with kTimedOut after `patience`, while the load goes on into
+  // the cache. `done` runs inside the call only for a cached block, or after Close.
+  void ReadBlock(const archive::Chunk& chunk, const archive::BlockQuery& query, bool sequential, Duration patience,
+                 Callback<Result<Block>> done);
+  // The sink has been unanswered for long; a read that timed out is then more than slow.
+  bool stalled() const;
+
+  // See replica::StateMachine.
+  std::optional<replica::ArchivedEntries> FindArchived(LogIndex index);
+  void ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done);
+
+ private:
+  struct PendingRead {
+    PendingRead(Executor& executor, Callback<Result<Block>> callback) : timer(executor), done(std::move(callback)) {}
+    Timer timer;
+    Callback<Result<Block>> done;
+  };
+
+  bool enabled() const;
+  void FinishRead(uint64_t id, Result<Block> block);
+
+  ShardArchive* const shard_;
+  const Partition& partition_;
+  replica::Replica& replica_;
+  archive::Manifest manifest_;
+  Offset leaving_before_;
+  std::shared_ptr<Archiver> archiver_;
+  std::map<uint64_t, std::shared_ptr<PendingRead>> reads_;
+  uint64_t last_read_ = 0;
+  bool closed_ = false;
+};
+
+}  // namespace chronik::partition

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts of the archive that the partitions of one shard share: the way to the sink, the cache, and the limit on
+// concurrent uploads. Exists only on a node with a sink. Shard thread only.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "kernel/archive/options.h"
+#include "kernel/base/timer.h"
+#include "kernel/partition/read_quota.h"
+#include "kernel/sink/chunk_reader.h"
+
+namespace chronik::partition {
+
+class Archiver;
+
+class ShardArchive {
+ public:
+  // Everything here outlives the archive.
+  struct Dependencies {
+    const archive::Options& options;
+    Executor& worker;
+    sink::Sink& sink;
+    sink::ArchiveMonitor& monitor;
+    std::function<uint64_t(GroupId)> random;
+  };
+
+  ShardArchive(ShardId shard, Executor& executor, Dependencies dependencies);
+
+  // Nothing is archived until the cluster has an id, and a version that allows it.
+  void Enable(std::string cluster_id);
+  bool enabled() const { return !cluster_id_.empty(); }
+  void Stop();
+
+  const std::string& cluster_id() const { return cluster_id_; }
+  const archive::Options& options() const { return with_.options; }
+  sink::SinkClient& client() { return *client_; }
+  sink::ChunkReader& reader() { return *reader_; }
+  ReadQuota& turns() { return turns_; }  // one unit for each job that runs
+  uint64_t NewNonce(GroupId group) const { return with_.random(group); }
+  sink::StoredChunk Locate(GroupId group, const archive::Chunk& chunk) const;
+
+  // The node's condition includes the archivers that are listed here. Idle ones are not, and cost nothing.
+  void SetListed(GroupId group, const Archiver* archiver);
+
+ private:
+  static constexpr uint64_t kConcurrentJobs = 2;
+
+  void Report();
+
+  const ShardId shard_;
+  const Dependencies with_;
+  const std::shared_ptr<sink::SinkClient> client_;
+  const std::shared_ptr<sink::ChunkReader> reader_;
+  ReadQuota turns_{kConcurrentJobs};
+  std::string cluster_id_;
+  std::map<GroupId, const Archiver*> listed_;
+  Timer report_timer_;
+};
+
+}  // namespace chronik::partition
