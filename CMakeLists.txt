@@ -18,7 +18,7 @@ chronik_folders(
   kernel/groups
   kernel/txn
   kernel/archive kernel/model kernel/planner kernel/membership
-  kernel/host kernel/log kernel/sink kernel/replica kernel/cluster
+  kernel/host kernel/log kernel/sink kernel/replica kernel/cluster kernel/restore
   kernel/partition kernel/controller kernel/coordinator kernel/broker kernel/api kernel/server kernel/admin kernel/main
   plugins/log_memory plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp
   plugins/transport_thrift

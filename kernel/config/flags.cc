@@ -22,6 +22,9 @@ DEFINE_string(http_listen, "", "Where health and metrics are served (broker.http
 DEFINE_string(data_dir, "", "Where this node stores everything (broker.data_dir).");
 DEFINE_string(check_plugins, "", "How plugins are held to their contract (plugins.checks): off, report or full.");
 DEFINE_string(plugin_dir, "", "Where plugins are looked for (broker.plugin_dir).");
+DEFINE_bool(restore, false, "Found a new cluster in an empty data directory from the archive in the snapshot sink.");
+DEFINE_string(restore_from, "", "The same, if the sink holds several clusters.");
+DEFINE_bool(restore_skip_damaged, false, "With --restore: start each partition behind its last damaged chunk.");
 DEFINE_bool(check_config, false, "Check the configuration, report every problem, and end.");
 DEFINE_string(explain, "", "Print all about a key (broker.listen) or a section (broker), and end.");
 DEFINE_bool(print_config, false, "Print every value and where it comes from, and end.");
@@ -44,7 +47,7 @@ struct FlagRow {
   bool overrides = false;  // a key of the registry
 };
 
-constexpr std::array<FlagRow, 18> kFlags = {{{"config", "FILE"},
+constexpr std::array<FlagRow, 21> kFlags = {{{"config", "FILE"},
                                              {"cluster-config", "FILE"},
                                              {"node-id", "N", Action::kServe, true},
                                              {"listen", "HOST:PORT", Action::kServe, true},
@@ -54,6 +57,9 @@ constexpr std::array<FlagRow, 18> kFlags = {{{"config", "FILE"},
                                              {"data-dir", "DIR", Action::kServe, true},
                                              {"plugin-dir", "DIR", Action::kServe, true},
                                              {"check-plugins", "LEVEL", Action::kServe, true},
+                                             {"restore", ""},
+                                             {"restore-from", "CLUSTER_ID"},
+                                             {"restore-skip-damaged", ""},
                                              {"check-config", "", Action::kCheckConfig},
                                              {"explain", "KEY", Action::kExplain},
                                              {"print-config", "", Action::kPrintConfig},
@@ -145,6 +151,9 @@ class Scanner {
     }
     if (row.value.empty() && text != "true") return;  // --check-config=false
     if (row.overrides) out_.overrides.emplace(row.name, text);
+    if (row.name == "restore-from") out_.restore = text;
+    if (row.name == "restore" && !out_.restore) out_.restore = "";
+    if (row.name == "restore-skip-damaged") out_.restore_skips_damage = true;
     if (row.action == Action::kServe) return;
     if (out_.action != Action::kServe) return Refuse(flag + " does not go with " + action_flag_);
     out_.action = row.action;

@@ -27,8 +27,10 @@ struct CommandLine {
   Action action = Action::kServe;
   std::string argument;
   std::optional<uint16_t> highest_cluster_version;  // --version-compat=v1.x
-  std::vector<std::string> config_files;            // --config, then --cluster-config
-  std::map<std::string, std::string> overrides;     // flags that override a key: "data-dir" -> value (Inputs::flags)
+  std::optional<std::string> restore;               // --restore: empty, or the cluster id of --restore-from
+  bool restore_skips_damage = false;
+  std::vector<std::string> config_files;         // --config, then --cluster-config
+  std::map<std::string, std::string> overrides;  // flags that override a key: "data-dir" -> value (Inputs::flags)
 };
 
 // Every problem of the command line at once, one a line: an unknown flag (with the nearest name), a missing value, two

@@ -174,7 +174,13 @@ Specs PluginOptions() {
               "checked. The libraries that the plugin needs are not covered.",
        .may_be_empty = true},
       {.section = "plugins.snapshot_sink", .key = "plugin", .type = kString, .default_text = "", .range = "",
-       .doc = "Where snapshots are kept outside the node.", .may_be_empty = true, .effective = false},
+       .doc = "Where the archive is kept: `snapshot_s3`, `snapshot_local`, or a path. Empty: nothing is archived. All nodes "
+              "need the same sink.",
+       .may_be_empty = true},
+      {.section = "plugins.snapshot_sink", .key = "sha256", .type = kString, .default_text = "", .range = "",
+       .doc = "The SHA-256 of the plugin's file, which `--list-plugins` prints; no other file is loaded then. Empty: not "
+              "checked. The libraries that the plugin needs are not covered.",
+       .may_be_empty = true},
   };
 }
 
@@ -225,6 +231,17 @@ Specs ClusterOptions() {
        .doc = "The other datacenters.", .effective = false},
       {.section = "cluster.datacenters", .key = "replication_mode", .type = kEnum, .default_text = "async", .range = "",
        .choices = {"async", "sync"}, .doc = "Whether a producer waits for another datacenter.", .effective = false},
+  };
+}
+
+Specs ArchiveOptions() {
+  return {
+      {.section = "archive", .key = "max_delay", .type = kDuration, .default_text = "15m", .range = "100ms..24h",
+       .doc = "The longest that a committed record waits for its upload to begin, and so about what a restore loses. Each "
+              "partition that is written to uploads a chunk at least so often."},
+      {.section = "archive", .key = "delete_delay", .type = kDuration, .default_text = "5m", .range = "100ms..24h",
+       .doc = "How long after a change unused objects are looked for and deleted. It should exceed the time for which the "
+              "sink plugin retries a request."},
   };
 }
 
@@ -291,13 +308,14 @@ Specs RaftOptions() {
       {.section = "raft", .key = "heartbeat_interval_ms", .type = kInt, .default_text = "100", .range = "10..20000",
        .doc = "How often a leader shows that it lives."},
       {.section = "raft", .key = "snapshot_max_log_size_mb", .type = kInt, .default_text = "64", .range = "1..1048576",
-       .doc = "Log written since the last snapshot, in MiB, that asks for the next one. Of the metadata; partitions are "
-              "cut off by retention.",
+       .doc = "Log written since the last snapshot, in MiB, that asks for the next one: the metadata's log is cut off, and "
+              "a partition uploads a chunk to the archive.",
        .environment = "CHRONIK_RAFT_SNAPSHOT_SIZE_MB"},
       {.section = "raft", .key = "snapshot_min_interval_entries", .type = kInt, .default_text = "10000",
-       .range = "1..1000000000", .doc = "The least number of entries between two snapshots."},
+       .range = "1..1000000000", .doc = "The least number of entries between two snapshots. A chunk waits for them only until it has four "
+              "times `snapshot_max_log_size_mb`, and that of a tiered topic does not wait."},
       {.section = "raft", .key = "snapshot_compression", .type = kEnum, .default_text = "zstd", .range = "",
-       .choices = {"zstd", "gzip", "none"}, .doc = "How snapshots are compressed.", .effective = false},
+       .choices = {"zstd", "gzip", "none"}, .doc = "How the blocks of chunks are compressed. Those that shrink by less than an eighth are stored as they are."},
       {.section = "raft", .key = "rpc_timeout_ms", .type = kInt, .default_text = "5000", .range = "10..600000",
        .doc = "When a request to another node counts as lost; twice as long for those of transactions, which wait for a "
               "commit. Raft repeats its own messages by the heartbeat."},
@@ -331,8 +349,9 @@ Specs RaftOptions() {
 const std::vector<OptionSpec>& KernelOptions() {
   static const Specs options = [] {
     Specs all;
-    for (Specs part : {BrokerOptions(), MemoryOptions(), BrokerLimits(), AdminOptions(), LogOptions(), ClusterOptions(),
-                       BalancerOptions(), GroupOptions(), TransactionOptions(), RaftOptions(), PluginOptions()}) {
+    for (Specs part :
+         {BrokerOptions(), MemoryOptions(), BrokerLimits(), AdminOptions(), LogOptions(), ClusterOptions(),
+          BalancerOptions(), ArchiveOptions(), GroupOptions(), TransactionOptions(), RaftOptions(), PluginOptions()}) {
       for (OptionSpec& spec : part) all.push_back(std::move(spec));
     }
     return all;
@@ -350,12 +369,13 @@ const std::vector<SectionDoc>& KernelSections() {
       {"plugins.metrics_exporter", "The format of the metrics at `/metrics`."},
       {"plugins.transport", "The messages between nodes."},
       {"plugins.discovery", "How nodes find each other."},
-      {"plugins.snapshot_sink", "Snapshots outside the node."},
+      {"plugins.snapshot_sink", "The store of the archive."},
       {"cluster", "This node's place in its cluster."},
       {"cluster.peers", "The nodes of the cluster."},
       {"cluster.discovery", "Where the list of nodes comes from."},
       {"cluster.datacenters", "Clusters that span datacenters."},
       {"balancer", "The automatic placement of leaders and replicas."},
+      {"archive", "The copy of all partitions and of the metadata in the snapshot sink."},
       {"groups", "Consumer groups."},
       {"transactions", "Transactions of producers."},
       {"raft", "Consensus: timing, snapshots, flow."},

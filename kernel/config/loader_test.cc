@@ -156,9 +156,10 @@ TEST(Loader, AKeyStandsInOneFileOnly) {
 TEST(Loader, KeysWithoutEffectAreRefusedUnlessAtTheirDefault) {
   EXPECT_THAT(Problems("[cluster]\nenabled = false\nreplication_factor = 3\n"), ElementsAre());
   EXPECT_THAT(
-      Problems("[raft]\nsnapshot_compression = \"gzip\"\n"),
-      ElementsAre("c.toml:2: raft.snapshot_compression: has no effect in this version of chronik; only its default "
-                  "\"zstd\" is accepted"));
+      Problems("[cluster.datacenters]\nreplication_mode = \"sync\"\n"),
+      ElementsAre(
+          "c.toml:2: cluster.datacenters.replication_mode: has no effect in this version of chronik; only its default "
+          "\"async\" is accepted"));
 }
 
 TEST(Loader, PeersAreCheckedOneByOne) {

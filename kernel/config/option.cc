@@ -241,6 +241,22 @@ Result<OptionSpec> MakePluginOption(std::string_view kind, std::string_view key,
   return spec;
 }
 
+namespace {
+
+// A URL may carry a password, whatever the type of its option.
+std::string WithoutPassword(std::string text) {
+  for (size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at + 1)) {
+    const size_t host = at + 3;
+    const std::string_view authority = std::string_view(text).substr(host, text.find_first_of("/, ", host) - host);
+    const size_t colon = authority.find(':');
+    const size_t end = authority.rfind('@');
+    if (end != std::string::npos && colon < end) text.replace(host + colon + 1, end - colon - 1, "***");
+  }
+  return text;
+}
+
+}  // namespace
+
 std::string FormatValue(const OptionSpec& spec, const Value& value) {
   struct Visitor {
     const OptionSpec& spec;
@@ -248,7 +264,7 @@ std::string FormatValue(const OptionSpec& spec, const Value& value) {
     std::string operator()(int64_t whole) const { return FormatWhole(spec.type, whole); }
     std::string operator()(double real) const { return FormatFloat(real); }
     std::string operator()(const std::string& text) const {
-      return QuoteToml(spec.type == OptionType::kSecret && !text.empty() ? "***" : text);
+      return QuoteToml(spec.type == OptionType::kSecret && !text.empty() ? "***" : WithoutPassword(text));
     }
     std::string operator()(const HostPort& address) const { return QuoteToml(address.ToString()); }
     std::string operator()(const std::vector<std::string>& items) const { return FormatList(items); }

@@ -90,6 +90,12 @@ TEST(Values, EachTypeRefusesWhatItIsNot) {
   EXPECT_EQ(ErrorOf(level, "zsdt"), "'zsdt' is not one of zstd, gzip, none; did you mean 'zstd'?");
 }
 
+TEST(Values, ThePasswordOfAUrlIsNotPrinted) {
+  const OptionSpec spec = Spec(OptionType::kString);
+  EXPECT_EQ(FormatValue(spec, *ParseValue(spec, "https://key:p@ss@a:9000/x@y,http://b:1,http://u:pw@c")),
+            "\"https://key:***@a:9000/x@y,http://b:1,http://u:***@c\"");
+}
+
 TEST(Values, ASecretIsNeitherPrintedNorQuotedInAnError) {
   const OptionSpec spec = Spec(OptionType::kSecret);
   EXPECT_EQ(FormatValue(spec, *ParseValue(spec, "hunter2")), "\"***\"");

@@ -120,6 +120,8 @@ Settings MakeSettings(const Config& config) {
   Settings settings;
   settings.broker = MakeBrokerSettings(config);
   settings.balancer = MakeBalancerSettings(config);
+  settings.archive = {Duration(config.Get<int64_t>("archive.max_delay")),
+                      Duration(config.Get<int64_t>("archive.delete_delay"))};
   settings.groups = MakeGroupSettings(config);
   settings.transactions = MakeTransactionSettings(config);
   settings.raft.election_timeout = Milliseconds(config, "raft.election_timeout_ms");
@@ -128,6 +130,7 @@ Settings MakeSettings(const Config& config) {
   settings.raft.recovery_bytes_per_second = Whole<uint64_t>(config, "raft.advanced.recovery_max_bytes_per_second");
   settings.raft.snapshot_max_log_bytes = Whole<uint64_t>(config, "raft.snapshot_max_log_size_mb") << 20;
   settings.raft.snapshot_min_interval_entries = Whole<uint64_t>(config, "raft.snapshot_min_interval_entries");
+  settings.raft.snapshot_compression = config.Get<std::string>("raft.snapshot_compression");
   settings.raft.rpc_timeout = Milliseconds(config, "raft.rpc_timeout_ms");
   // A message always takes one entry, and further ones only within this limit.
   const bool batches = config.Get<bool>("raft.advanced.batch_append_entries");
@@ -150,6 +153,7 @@ Settings MakeSettings(const Config& config) {
   settings.discovery = MakePluginSettings(config, "discovery");
   settings.transport = MakePluginSettings(config, "transport");
   settings.metrics_exporter = MakePluginSettings(config, "metrics_exporter");
+  settings.snapshot_sink = MakePluginSettings(config, "snapshot_sink");
   settings.allow_volatile_log_store = config.Get<bool>("plugins.allow_volatile_log_store");
   settings.allow_ld_env = config.Get<bool>("plugins.allow_ld_env");
   settings.plugin_checks = config.Get<std::string>("plugins.checks");

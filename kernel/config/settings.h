@@ -55,6 +55,7 @@ struct RaftSettings {
   uint64_t recovery_bytes_per_second = 0;
   uint64_t snapshot_max_log_bytes = 64ull << 20;
   uint64_t snapshot_min_interval_entries = 10000;
+  std::string snapshot_compression;  // "zstd", "gzip" or "none"
 };
 
 // [cluster]: who the nodes are. node_id is in BrokerSettings.
@@ -81,6 +82,12 @@ struct BalancerSettings {
   Duration dead_node_timeout{};
   uint32_t disk_high_percent = 0;
   uint32_t max_moves = 0;
+};
+
+// [archive]
+struct ArchiveSettings {
+  Duration max_delay{};
+  Duration delete_delay{};
 };
 
 // [groups]: consumer groups.
@@ -133,6 +140,7 @@ struct Settings {
   RaftSettings raft;
   ClusterSettings cluster;
   BalancerSettings balancer;
+  ArchiveSettings archive;
   GroupSettings groups;
   TransactionSettings transactions;
   AdminSettings admin;
@@ -140,6 +148,7 @@ struct Settings {
   PluginSettings transport;  // if the cluster is enabled
   PluginSettings discovery;  // likewise
   PluginSettings metrics_exporter;
+  PluginSettings snapshot_sink;
   bool allow_volatile_log_store = false;
   bool allow_ld_env = false;
   std::string plugin_checks;  // "auto", "off", "report" or "full"

@@ -56,6 +56,14 @@ void WarnOfListener(const Config& config, WarningLines& out) {
        "only this machine can reach " + listen.ToString() + ", but clients are sent to " + advertised.ToString(), out);
 }
 
+void WarnOfSink(const Config& config, WarningLines& out) {
+  const std::string key = "plugins.snapshot_sink.directory";
+  if (config.Find(key) == nullptr || !TextOf(config, key).empty()) return;
+  Warn(config, key,
+       "is empty, so the archive is below broker.data_dir: it is lost with that disk, and no other node can read it",
+       out);
+}
+
 }  // namespace
 
 std::vector<std::string> Warnings(const Config& config) {
@@ -63,6 +71,7 @@ std::vector<std::string> Warnings(const Config& config) {
   WarnOfCluster(config, out);
   WarnOfClearText(config, out);
   WarnOfListener(config, out);
+  WarnOfSink(config, out);
   for (const Entry& entry : config.entries()) {
     const std::string name = entry.spec.name();
     if (entry.spec.type == OptionType::kPath && TextOf(config, name).starts_with('~'))

@@ -21,6 +21,7 @@ constexpr Interface kInterfaces[] = {
     {"transport", CHR_TRANSPORT_1, &config::Settings::transport},
     {"discovery", CHR_DISCOVERY_1, &config::Settings::discovery},
     {"metrics_exporter", CHR_METRICS_EXPORTER_1, &config::Settings::metrics_exporter},
+    {"snapshot_sink", CHR_SNAPSHOT_SINK_1, &config::Settings::snapshot_sink},
 };
 
 Status CheckPlugin(const Setup& setup, const Interface& interface, host::HostServices& services, Executor& lane) {

@@ -27,6 +27,8 @@ constexpr int kExitNeedsOperator = 78;
 // Clients that send nothing for so long have gone where the partitions are now; those that never do are not waited for.
 constexpr std::chrono::milliseconds kQuietBeforeStop{100};
 constexpr std::chrono::milliseconds kLongestFarewell{1000};
+// The sink's requests are cancelled soon, because their callers have stopped.
+constexpr std::chrono::milliseconds kSinkStop{500};
 // How long a shard may be silent: clients are sent elsewhere after the first, the process is restarted after the
 // second.
 constexpr std::chrono::seconds kBeatEvery{1};
@@ -119,10 +121,11 @@ void Node::Impl::OnPluginFailed(const std::string& kind, const std::string& plug
 }
 
 std::string Node::Impl::FailureOf(const std::string& kind) const {
-  const auto& instance = kind == "log_store"   ? store_plugin
-                         : kind == "transport" ? transport
-                         : kind == "discovery" ? discovery
-                                               : exporter;
+  const auto& instance = kind == "log_store"       ? store_plugin
+                         : kind == "transport"     ? transport
+                         : kind == "discovery"     ? discovery
+                         : kind == "snapshot_sink" ? sink_plugin
+                                                   : exporter;
   return instance ? instance->failure() : "";
 }
 
@@ -281,10 +284,13 @@ Status Node::Impl::MakeBroker() {
   SetMemoryLimits(resources, settings);
   SetClusterSettings(setup.settings, settings);
   SetOwnRpcAddress(&settings);
+  settings.archive = ArchiveOptionsOf(setup.settings, resources);
   broker::BrokerNode::Environment environment;
   for (const auto& shard : shards) environment.shards.push_back(shard.get());
   environment.control = control.get();
   environment.store = store.get();
+  environment.sink = sink.get();
+  for (const auto& worker : archive_workers) environment.archive_workers.push_back(worker.get());
   environment.random_id = &RandomTopicId;
   environment.random_seed = [](GroupId) { return RandomValue<uint64_t>() | 1; };
   environment.on_fatal = [this](const Error& error) {
@@ -404,6 +410,8 @@ Status Node::Start() {
   CHRONIK_RETURN_IF_ERROR(n.StartExporter());
   n.notifier.Send("STATUS=Recovering the logs");
   CHRONIK_RETURN_IF_ERROR(n.StartStore());
+  CHRONIK_RETURN_IF_ERROR(n.StartSink());
+  if (n.setup.restore) CHRONIK_RETURN_IF_ERROR(n.Restore(RandomTopicId().ToString(), HighestVersion(n.setup)));
   // The port is taken before the broker starts, as it may be part of what is advertised; clients are accepted after it.
   std::vector<server::Shard*> shards;
   std::vector<const Clock*> clocks;
@@ -472,6 +480,8 @@ bool Node::Stop() {
     }
   }
   if (n.transport) n.StopPlugin(*n.transport, &n.transport_checks);
+  if (n.sink_plugin) n.StopPlugin(*n.sink_plugin, &n.sink_checks, kSinkStop);
+  for (const auto& worker : n.archive_workers) worker->Stop();
   if (n.store_plugin) n.StopPlugin(*n.store_plugin, &n.store_checks);
   if (n.exporter) {
     n.FlushExporter();
@@ -481,13 +491,15 @@ bool Node::Stop() {
   if (n.control) n.control->Stop();
   if (n.admin_thread) n.admin_thread->Stop();  // last: others answer to it
   n.tasks.Cancel(n.farewell.load());           // nobody retires this node any more
-  for (const auto* plugin : {n.discovery.get(), n.transport.get(), n.store_plugin.get(), n.exporter.get()}) {
+  for (const auto* plugin :
+       {n.discovery.get(), n.transport.get(), n.store_plugin.get(), n.exporter.get(), n.sink_plugin.get()}) {
     if (plugin != nullptr && plugin->abandoned()) return false;
   }
   n.server.reset();
   Impl::DestroyPlugin(&n.discovery, n.discovery_checks);
   Impl::DestroyPlugin(&n.transport, n.transport_checks);
   n.broker.reset();
+  Impl::DestroyPlugin(&n.sink_plugin, n.sink_checks);
   Impl::DestroyPlugin(&n.store_plugin, n.store_checks);
   Impl::DestroyPlugin(&n.exporter, n.exporter_checks);
   return true;

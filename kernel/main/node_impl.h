@@ -23,6 +23,7 @@
 #include "kernel/host/contract_discovery.h"
 #include "kernel/host/contract_log_store.h"
 #include "kernel/host/contract_metrics_exporter.h"
+#include "kernel/host/contract_snapshot_sink.h"
 #include "kernel/host/contract_transport.h"
 #include "kernel/host/metrics.h"
 #include "kernel/host/plugin_instance.h"
@@ -36,6 +37,7 @@
 #include "kernel/server/api_dispatcher.h"
 #include "kernel/server/server.h"
 #include "kernel/server/shard.h"
+#include "kernel/sink/plugin_sink.h"
 
 namespace chronik::main {
 
@@ -43,6 +45,8 @@ inline constexpr std::chrono::seconds kPluginStop{10};
 
 // node_cluster.cc: who is in the cluster, and the pace of Raft; node_discovery.cc: where the nodes are.
 void SetClusterSettings(const config::Settings& from, model::Settings& to);
+// node_archive.cc
+archive::Options ArchiveOptionsOf(const config::Settings& settings, const Resources& resources);
 
 // The layer that holds one instance to its contract; empty where nothing is checked.
 template <class Layer>
@@ -90,6 +94,7 @@ struct Node::Impl {
   Checked<host::ContractTransport> transport_checks;
   Checked<host::ContractDiscovery> discovery_checks;
   Checked<host::ContractLogStore> store_checks;
+  Checked<host::ContractSnapshotSink> sink_checks;
   std::unique_ptr<host::PluginInstance> exporter;
   chr_metrics_exporter exporter_table{};  // once it is started; to be called with exporter_self
   void* exporter_self = nullptr;
@@ -99,6 +104,9 @@ struct Node::Impl {
   std::vector<uint64_t> discovery_timers;
   std::unique_ptr<log::LogStore> store;
   std::unique_ptr<host::PluginInstance> store_plugin;
+  std::unique_ptr<host::PluginInstance> sink_plugin;  // may be none
+  std::unique_ptr<sink::PluginSink> sink;
+  std::vector<std::unique_ptr<server::Shard>> archive_workers;
   std::unique_ptr<broker::BrokerNode> broker;
   std::unique_ptr<api::Services> api;
   std::unique_ptr<server::ApiDispatcher> dispatcher;
@@ -131,6 +139,9 @@ struct Node::Impl {
   Status StartExporter();
   void FlushExporter();
   Status StartStore();
+  Status StartSink();
+  Status Restore(const std::string& cluster_id, metadata::ClusterVersion highest_version);
+  Status PrepareRestore();
   Status Listen();
   Status MakeBroker();
   Status StartDiscovery();
@@ -184,8 +195,8 @@ struct Node::Impl {
     return instance.Start(checked->layer->WrapSink(sink));
   }
   template <class Layer>
-  void StopPlugin(host::PluginInstance& instance, Checked<Layer>* checked) {
-    const Status status = instance.Stop(kPluginStop);
+  void StopPlugin(host::PluginInstance& instance, Checked<Layer>* checked, Duration timeout = kPluginStop) {
+    const Status status = instance.Stop(timeout);
     if (!status.ok()) CHRONIK_LOG(kWarn) << status.error();
     checked->stopped = status.ok();
     tasks.Cancel(checked->stuck_timer);

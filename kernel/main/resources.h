@@ -19,6 +19,7 @@ struct Resources {
   uint64_t evictable_bytes = 0;  // the part of them for Fetch responses that wait for their client
   uint32_t fetch_bytes = 0;      // of one Fetch response
   uint64_t read_bytes = 0;       // reads from the log store in progress
+  uint64_t archive_bytes = 0;    // blocks read from the snapshot sink, and read ahead
   uint64_t peer_bytes = 0;       // messages of other nodes not yet handled
   uint64_t cleaner_bytes = 0;
   uint64_t log_store_bytes = 0;

@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // The kinds that this version of the kernel runs.
-constexpr const char* kKinds[] = {"log_store", "transport", "discovery", "metrics_exporter"};
+constexpr const char* kKinds[] = {"log_store", "transport", "discovery", "metrics_exporter", "snapshot_sink"};
 
 // Whether the configuration, as far as it is read, asks for a plugin of this kind.
 bool IsWanted(config::Loader& loader, const std::string& kind) {
@@ -82,6 +82,10 @@ Status CheckKind(const std::string& kind, const host::LoadedPlugin& plugin) {
     const auto table = plugin.discovery();
     return table.ok() ? Status() : Status(table.error());
   }
+  if (kind == "snapshot_sink") {
+    const auto table = plugin.snapshot_sink();
+    return table.ok() ? Status() : Status(table.error());
+  }
   const auto table = plugin.metrics_exporter();
   return table.ok() ? Status() : Status(table.error());
 }
@@ -116,7 +120,13 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
   const bool needs_discovery = settings.cluster.discovered || settings.cluster.peers.empty();
   if (settings.cluster.enabled && needs_discovery && !plugins.contains("discovery"))
     return Error{ErrorCode::kConfig, "plugins.discovery.plugin: this cluster.discovery.mode needs a discovery"};
-  return Setup{*std::move(config), std::move(settings), std::move(plugins), command_line.highest_cluster_version};
+  if (command_line.restore_skips_damage && !command_line.restore)
+    return Error{ErrorCode::kConfig, "--restore-skip-damaged needs --restore or --restore-from"};
+  if (command_line.restore && !plugins.contains("snapshot_sink"))
+    return Error{ErrorCode::kConfig, "plugins.snapshot_sink.plugin: --restore needs the sink that holds the archive"};
+  return Setup{*std::move(config),   std::move(settings),
+               std::move(plugins),   command_line.highest_cluster_version,
+               command_line.restore, command_line.restore_skips_damage};
 }
 
 host::OptionValues ToOptionValues(const config::PluginSettings& settings) {

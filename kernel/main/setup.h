@@ -20,6 +20,8 @@ struct Setup {
   config::Settings settings;
   std::map<std::string, host::LoadedPluginPtr> plugins;  // by kind; absent: disabled
   std::optional<uint16_t> highest_cluster_version = {};  // --version-compat
+  std::optional<std::string> restore = {};               // see CommandLine
+  bool restore_skips_damage = false;
 };
 
 // Reads files and environment, loads the plugins they name, checks all of it. The error holds every problem, one a

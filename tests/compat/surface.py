@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The public surface of a build as a set of items, one line of text each, and the comparison of two such sets.
 
-An item is "name" or "name: detail". A name alone is satisfied by any detail, and a range "low..high" by one that contains it.
+An item is "name" or "name: detail". A name alone is satisfied by any detail; a range "low..high" or a choice "enum:a,b" by one that
+contains it.
 """
 
 import json
@@ -27,7 +28,12 @@ def missing(released, current):
     present = current | {item.partition(": ")[0] for item in current}
     ranges = {name: (low, high) for name, low, high in filter(None, map(parse_range, current))}
 
+    choices = {name: set(values.split(",")) for name, _, values in (item.partition(": enum:") for item in current) if values}
+
     def contained(item):
+        name, _, values = item.partition(": enum:")
+        if values:
+            return set(values.split(",")) <= choices.get(name, set())
         wanted = parse_range(item)
         return wanted and wanted[0] in ranges and ranges[wanted[0]][0] <= wanted[1] and wanted[2] <= ranges[wanted[0]][1]
     return sorted(item for item in released if item not in present and not contained(item))

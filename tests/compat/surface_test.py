@@ -74,6 +74,11 @@ class Detection(unittest.TestCase):
         self.assertEqual(surface.missing(old, {"api: 0..18", "size: 1024..1TiB"}), [])
         self.assertEqual(surface.missing(old, {"api: 5..18", "size: 1KiB..1023MiB"}), sorted(old))
 
+    def test_a_choice_may_grow_but_not_shrink(self):
+        old = {"mode: enum:a,b"}
+        self.assertEqual(surface.missing(old, {"mode: enum:a,b,c"}), [])
+        self.assertEqual(surface.missing(old, {"mode: enum:a,c"}), sorted(old))
+
     def test_a_json_field_keeps_its_name_and_type(self):
         old = set(surface.json_items("x", {"a": [{"b": 1, "c": 1}], "d": None}))
         new = set(surface.json_items("x", {"a": [{"b": "1", "e": 1}], "d": "now set"}))

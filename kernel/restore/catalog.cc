@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/restore/catalog.h"
+
+#include <algorithm>
+#include <deque>
+#include <set>
+#include <utility>
+
+#include "kernel/archive/block.h"
+#include "kernel/metadata/snapshot.h"
+#include "kernel/restore/blocking.h"
+
+namespace chronik::restore {
+namespace {
+
+constexpr size_t kBlocksInFlight = 8;
+constexpr int kNewestAttempts = 5;
+
+Error Naming(const std::string& key, const Error& error) {
+  return {error.code, (error.message.find(key) == std::string::npos ? key + ": " : "") + error.message};
+}
+
+std::future<Result<Bytes>> StartGet(sink::Sink& sink, const std::string& key, uint64_t position, uint64_t bytes) {
+  return Start<Result<Bytes>>([&](auto done) { sink.Get(key, position, bytes, std::move(done)); });
+}
+
+}  // namespace
+
+Status Catalog::Load() { return List(""); }
+
+Status Catalog::List(const std::string& prefix) {
+  auto listing = Start<Result<sink::Listing>>([&](auto done) { sink_.List(prefix, std::move(done)); }).get();
+  if (!listing.ok()) return listing.error();
+  auto old = objects_.lower_bound(prefix);
+  while (old != objects_.end() && old->first.starts_with(prefix)) old = objects_.erase(old);
+  for (const archive::Object& object : *listing) objects_.emplace(object.key, object);
+  return {};
+}
+
+std::vector<ArchivedCluster> Catalog::Clusters() const {
+  std::map<std::string, ArchivedCluster> all;
+  std::set<std::string> with_image;
+  for (const auto& [name, object] : objects_) {
+    const std::optional<archive::ParsedKey> key = archive::ParseKey(name);
+    if (!key) continue;
+    ArchivedCluster& cluster = all[std::string(key->cluster_id)];
+    cluster.id = key->cluster_id;
+    ++cluster.objects;
+    cluster.bytes += object.bytes;
+    cluster.last_written = std::max(cluster.last_written, object.created);
+    if (key->kind == archive::ParsedKey::Kind::kImage) with_image.insert(cluster.id);
+  }
+  std::vector<ArchivedCluster> clusters;
+  for (const std::string& id : with_image) clusters.push_back(all.at(id));
+  return clusters;
+}
+
+// Empty bytes if there is none. A cluster that still runs may have replaced it since the listing.
+Result<Bytes> Catalog::ReadNewest(const std::string& prefix, archive::ParsedKey::Kind kind) {
+  for (int attempt = 1;; ++attempt) {
+    std::string newest;
+    for (auto at = objects_.lower_bound(prefix); at != objects_.end() && at->first.starts_with(prefix); ++at) {
+      if (const auto key = archive::ParseKey(at->first); key && key->kind == kind) newest = at->first;
+    }
+    if (newest.empty()) return Bytes();
+    Result<Bytes> bytes = StartGet(sink_, newest, 0, 0).get();
+    if (bytes.ok()) return bytes->empty() ? Error{ErrorCode::kCorrupt, newest + " is empty"} : bytes;
+    if (bytes.error().code != ErrorCode::kNotFound || attempt == kNewestAttempts) return Naming(newest, bytes.error());
+    CHRONIK_RETURN_IF_ERROR(List(prefix));
+  }
+}
+
+Result<metadata::ImagePtr> Catalog::ReadImage(const std::string& cluster_id) {
+  const std::vector<ArchivedCluster> clusters = Clusters();
+  if (clusters.empty()) return Error{ErrorCode::kNotFound, "the snapshot sink holds no archive"};
+  std::string ids;
+  for (const ArchivedCluster& cluster : clusters) ids += (ids.empty() ? "" : ", ") + cluster.id;
+  if (cluster_id.empty() && clusters.size() > 1)
+    return Error{ErrorCode::kInvalidArgument, "the snapshot sink holds several clusters: " + ids};
+  const std::string id = cluster_id.empty() ? clusters.front().id : cluster_id;
+  if (std::ranges::count(clusters, id, &ArchivedCluster::id) == 0)
+    return Error{ErrorCode::kNotFound, "the snapshot sink holds no cluster '" + id + "', but " + ids};
+  const auto bytes = ReadNewest(archive::MetadataPrefix(id), archive::ParsedKey::Kind::kImage);
+  if (!bytes.ok()) return bytes.error();
+  auto image = metadata::DecodeImage(*bytes);
+  if (!image.ok()) return Naming(archive::MetadataPrefix(id), image.error());
+  if ((*image)->cluster_id() == id) return image;
+  return Error{ErrorCode::kCorrupt, "the metadata below " + id + " belongs to cluster " + (*image)->cluster_id()};
+}
+
+Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, GroupId group) {
+  const std::string prefix = archive::PartitionPrefix(cluster_id, group);
+  const auto bytes = ReadNewest(prefix, archive::ParsedKey::Kind::kManifest);
+  if (!bytes.ok()) return bytes.error();
+  if (bytes->empty()) return archive::Manifest{};
+  auto manifest = archive::DecodeManifest(*bytes);
+  return manifest.ok() ? std::move(manifest) : Naming(prefix, manifest.error());
+}
+
+Status Catalog::CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk) {
+  const std::string key = archive::ChunkKey(cluster_id, group, chunk);
+  if (!objects_.contains(key)) CHRONIK_RETURN_IF_ERROR(List(key));  // it may be newer than the listing
+  const auto listed = objects_.find(key);
+  if (listed == objects_.end()) return Error{ErrorCode::kNotFound, key + " is missing"};
+  if (listed->second.bytes == chunk.object_bytes) return {};
+  return Error{ErrorCode::kCorrupt, key + " has " + std::to_string(listed->second.bytes) + " bytes instead of " +
+                                        std::to_string(chunk.object_bytes)};
+}
+
+Status Catalog::ReadChunk(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk,
+                          const std::function<Status(std::vector<log::Entry>)>& visit) {
+  const std::string key = archive::ChunkKey(cluster_id, group, chunk);
+  const auto tail = StartGet(sink_, key, chunk.object_bytes - chunk.index_bytes, chunk.index_bytes).get();
+  const auto index = tail.ok() ? archive::DecodeBlockIndex(*tail, chunk) : tail.error();
+  if (!index.ok()) return Naming(key, index.error());
+  std::deque<std::future<Result<Bytes>>> gets;
+  auto next = index->begin();
+  for (const archive::BlockInfo& block : *index) {
+    for (; next != index->end() && gets.size() < kBlocksInFlight; ++next)
+      gets.push_back(StartGet(sink_, key, next->position, next->stored_bytes));
+    const Result<Bytes> stored = gets.front().get();
+    gets.pop_front();
+    auto entries = stored.ok() ? archive::DecodeBlock(*stored, block) : stored.error();
+    if (!entries.ok()) return Naming(key, entries.error());
+    CHRONIK_RETURN_IF_ERROR(visit(*std::move(entries)));
+  }
+  return {};
+}
+
+}  // namespace chronik::restore

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the archives in a sink without their clusters. Every call blocks, and none writes.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "kernel/archive/keys.h"
+#include "kernel/log/entry.h"
+#include "kernel/metadata/image.h"
+#include "kernel/sink/sink.h"
+
+namespace chronik::restore {
+
+struct ArchivedCluster {
+  std::string id;
+  uint64_t objects = 0;
+  uint64_t bytes = 0;
+  WallTime last_written = {};
+};
+
+// Whether the archive is at fault, as opposed to the way there.
+inline bool IsDamage(const Error& error) {
+  return error.code == ErrorCode::kCorrupt || error.code == ErrorCode::kNotFound ||
+         error.code == ErrorCode::kOffsetOutOfRange;
+}
+
+class Catalog {
+ public:
+  // `sink` outlives the catalog.
+  explicit Catalog(sink::Sink& sink) : sink_(sink) {}
+
+  // Lists the sink. It comes before all other calls.
+  Status Load();
+
+  // Those that have a metadata image, ascending by id.
+  std::vector<ArchivedCluster> Clusters() const;
+  // The newest metadata of a cluster; of the only one if `cluster_id` is empty. kNotFound and kInvalidArgument name the
+  // clusters that there are.
+  Result<metadata::ImagePtr> ReadImage(const std::string& cluster_id);
+  // The newest one; of version 0 if the partition has not been archived.
+  Result<archive::Manifest> ReadManifest(const std::string& cluster_id, GroupId group);
+
+  // Whether the chunk was listed, with its size.
+  Status CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk);
+  // Checks each block and hands it to `visit`, in order, until that fails.
+  Status ReadChunk(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk,
+                   const std::function<Status(std::vector<log::Entry>)>& visit);
+
+ private:
+  Status List(const std::string& prefix);
+  Result<Bytes> ReadNewest(const std::string& prefix, archive::ParsedKey::Kind kind);
+
+  sink::Sink& sink_;
+  std::map<std::string, archive::Object> objects_;  // by key
+};
+
+}  // namespace chronik::restore

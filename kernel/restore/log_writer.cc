@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/restore/log_writer.h"
+
+#include <utility>
+
+#include "kernel/replica/checkpoint.h"
+#include "kernel/restore/blocking.h"
+
+namespace chronik::restore {
+namespace {
+
+constexpr ShardId kLane{0};
+
+}  // namespace
+
+LogWriter::~LogWriter() {
+  if (handle_ != nullptr) store_.CloseGroup(handle_);
+}
+
+template <class Call>
+Status LogWriter::OnLane(Call call) {
+  const auto post = [&](Callback<Status> done) {
+    lane_.Post([call = std::move(call), done = std::move(done)]() mutable { call(std::move(done)); });
+  };
+  return Start<Status>(post).get();
+}
+
+Status LogWriter::Create(GroupId group, archive::Position previous) {
+  const auto opened = store_.OpenGroup(group, kLane, true);
+  if (!opened.ok()) return opened.error();
+  handle_ = opened->handle;
+  end_ = previous;
+  if (previous.index == LogIndex{}) return {};
+  return OnLane([this](auto done) {
+    store_.Reset(kLane, handle_, {end_.index, end_.term}, end_.offset, {term_, {}, end_.index}, std::move(done));
+  });
+}
+
+Status LogWriter::Append(std::vector<log::Entry> entries) {
+  const raft::EntryMeta& last = entries.back().meta;
+  end_ = {last.index, last.term, last.next_offset()};
+  return OnLane([this, &entries](auto done) {
+    store_.Submit(kLane, handle_, {raft::HardState{term_, {}, end_.index}, std::move(entries)}, std::move(done));
+  });
+}
+
+Status LogWriter::Finish(ReplicaId voter, Bytes state) {
+  const Bytes checkpoint = replica::EncodeCheckpoint({.applied = {end_.index, end_.term},
+                                                      .next_offset = end_.offset,
+                                                      .configurations = {{LogIndex{}, {{voter}, {}}}},
+                                                      .state = std::move(state)});
+  return OnLane([&](auto done) { store_.Checkpoint(kLane, handle_, checkpoint, std::move(done)); });
+}
+
+}  // namespace chronik::restore

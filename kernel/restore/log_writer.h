@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the log of a new Raft group with a single voter. Every call blocks, so none may run on the lane's thread.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "kernel/archive/manifest.h"
+#include "kernel/log/log_store.h"
+
+namespace chronik::restore {
+
+class LogWriter {
+ public:
+  // `lane` runs lane 0 of `store`. No entry has a higher term than `term`, in which the group begins.
+  LogWriter(log::LogStore& store, Executor& lane, Term term) : store_(store), lane_(lane), term_(term) {}
+  ~LogWriter();
+  LogWriter(const LogWriter&) = delete;
+  LogWriter& operator=(const LogWriter&) = delete;
+
+  // Creates the log, which begins behind `previous`.
+  Status Create(GroupId group, archive::Position previous);
+  Status Append(std::vector<log::Entry> entries);
+  // Commits all entries, with a checkpoint of the `state` that follows from them.
+  Status Finish(ReplicaId voter, Bytes state);
+
+  Term term() const { return term_; }
+  const archive::Position& end() const { return end_; }
+
+ private:
+  template <class Call>
+  Status OnLane(Call call);
+
+  log::LogStore& store_;
+  Executor& lane_;
+  const Term term_;
+  log::GroupHandle handle_ = nullptr;
+  archive::Position end_;
+};
+
+}  // namespace chronik::restore

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/restore/partition_restore.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/partition/log_start.h"
+#include "kernel/records/assign.h"
+#include "kernel/records/control.h"
+#include "kernel/records/producer_state.h"
+
+namespace chronik::restore {
+namespace {
+
+// Clients may know leader epochs of elections that the archive never saw, and ignore a leader with a lower one.
+constexpr uint64_t kTermsSkipped = 1 << 18;
+
+class PartitionRestore {
+ public:
+  PartitionRestore(const PartitionSource& source, const RestoreTarget& target, archive::Manifest manifest)
+      : source_(source),
+        target_(target),
+        manifest_(std::move(manifest)),
+        log_(target.store, target.lane, std::max(manifest_.term, manifest_.end.term) + kTermsSkipped) {}
+
+  Result<RestoredPartition> Run() {
+    if (target_.skip_damaged) CHRONIK_RETURN_IF_ERROR(DropDamagedPrefix());
+    CHRONIK_RETURN_IF_ERROR(log_.Create(source_.group, LogBegin()));
+    for (const archive::Chunk& chunk : manifest_.chunks) CHRONIK_RETURN_IF_ERROR(RestoreChunk(chunk));
+    producers_.Commit(manifest_.end.offset);
+    CHRONIK_RETURN_IF_ERROR(AbortOpenTransactions());
+    CHRONIK_RETURN_IF_ERROR(LowerGroupOffsets());
+    CHRONIK_RETURN_IF_ERROR(
+        log_.Append({NextEntry(raft::EntryKind::kLogStart, partition::EncodeLogStart(manifest_.start))}));
+    producers_.TrimTransactions(manifest_.start);
+    const Bytes state = partition::EncodePartitionState(manifest_.start, InheritedManifest(), producers_.Encode());
+    CHRONIK_RETURN_IF_ERROR(log_.Finish(ReplicaId(target_.node, 0), state));
+    restored_.start = manifest_.start;
+    restored_.end = log_.end().offset;
+    return restored_;
+  }
+
+ private:
+  // A log has no gaps, so the chunks before a damaged one go with it.
+  Status DropDamagedPrefix() {
+    std::vector<archive::Chunk>& chunks = manifest_.chunks;
+    for (auto chunk = chunks.rbegin(); chunk != chunks.rend(); ++chunk) {
+      const Status sound = ReadChunk(*chunk, [this](const std::vector<log::Entry>&) { return target_.on_progress(0); });
+      if (sound.ok()) continue;
+      if (!IsDamage(sound.error())) return sound;
+      restored_.damage = sound.error().message;
+      manifest_.start = chunk->next_offset;
+      chunks.erase(chunks.begin(), chunk.base());
+      break;
+    }
+    return {};
+  }
+
+  // The term before the first chunk is not archived. It only has to be the same on all replicas.
+  archive::Position LogBegin() const {
+    if (source_.tiered || manifest_.chunks.empty()) return manifest_.end;
+    const archive::Chunk& first = manifest_.chunks.front();
+    return {first.first - 1, first.first_term, first.base_offset};
+  }
+
+  // A tiered partition needs only its transactions, to rebuild the index of aborted ones.
+  Status ReadChunk(const archive::Chunk& chunk, const std::function<Status(std::vector<log::Entry>)>& visit) {
+    CHRONIK_RETURN_IF_ERROR(source_.catalog.CheckListed(source_.cluster_id, source_.group, chunk));
+    if (source_.tiered && !chunk.transactional) return {};
+    return source_.catalog.ReadChunk(source_.cluster_id, source_.group, chunk, visit);
+  }
+
+  Status RestoreChunk(const archive::Chunk& chunk) {
+    restored_.max_timestamp = std::max(restored_.max_timestamp, chunk.max_timestamp);
+    return ReadChunk(chunk, [this](std::vector<log::Entry> block) { return RestoreBlock(std::move(block)); });
+  }
+
+  // Internal entries speak of the old cluster's members and objects, so they become no-ops.
+  Status RestoreBlock(std::vector<log::Entry> entries) {
+    uint64_t bytes = 0;
+    for (log::Entry& entry : entries) {
+      bytes += entry.meta.bytes;
+      if (entry.meta.kind == raft::EntryKind::kData) {
+        CHRONIK_RETURN_IF_ERROR(Replay(entry));
+      } else {
+        entry = {{entry.meta.index, entry.meta.term, entry.meta.base_offset}, -1, {}};
+      }
+    }
+    if (!source_.tiered) CHRONIK_RETURN_IF_ERROR(log_.Append(std::move(entries)));
+    return target_.on_progress(bytes);
+  }
+
+  Status Replay(const log::Entry& entry) {
+    const auto batch = records::BatchView::Parse(entry.body);
+    if (!batch.ok()) return batch.error();
+    if (source_.offsets != nullptr && entry.meta.next_offset() > manifest_.start)
+      CHRONIK_RETURN_IF_ERROR(source_.offsets->Replay(*batch));
+    // A producer's sequence is not known for sure if chunks are skipped; a wrong one would be worse than none.
+    if (batch->has_producer_id() && (batch->is_transactional() || !source_.tiered)) {
+      const auto known = records::ToProducerBatch(*batch, target_.now);
+      if (!known.ok()) return known.error();
+      producers_.AppendPending(*known);
+    }
+    producers_.Commit(entry.meta.next_offset());
+    return {};
+  }
+
+  Status AbortOpenTransactions() {
+    for (const records::ProducerStateTable::Description& producer : producers_.Describe()) {
+      if (!producer.open_since) continue;
+      const records::EndMarker abort{.commit = false, .coordinator_epoch = std::max(producer.coordinator_epoch, 0)};
+      CHRONIK_RETURN_IF_ERROR(
+          AppendRecord(records::BuildEndMarker(producer.producer_id, producer.epoch, abort, target_.now)));
+      ++restored_.aborted_transactions;
+    }
+    return {};
+  }
+
+  Status LowerGroupOffsets() {
+    if (source_.offsets == nullptr) return {};
+    for (Bytes& batch : source_.offsets->Corrections(target_.now)) {
+      CHRONIK_RETURN_IF_ERROR(AppendRecord(std::move(batch)));
+      ++restored_.lowered_offsets;
+    }
+    return {};
+  }
+
+  // `batch` has one record.
+  Status AppendRecord(Bytes batch) {
+    records::AssignOffsets({batch.unsafe_mutable_data(), batch.size()}, log_.end().offset,
+                           static_cast<int32_t>(log_.term().value));
+    log::Entry entry = NextEntry(raft::EntryKind::kData, std::move(batch));
+    entry.meta.offset_count = 1;
+    entry.max_timestamp = target_.now.time_since_epoch().count();
+    CHRONIK_RETURN_IF_ERROR(Replay(entry));
+    return log_.Append({std::move(entry)});
+  }
+
+  log::Entry NextEntry(raft::EntryKind kind, Bytes body) const {
+    const archive::Position& end = log_.end();
+    return {{end.index + 1, log_.term(), end.offset, 0, static_cast<uint32_t>(body.size()), kind}, -1, std::move(body)};
+  }
+
+  // The new cluster reads the old one's chunks, and never deletes them.
+  archive::Manifest InheritedManifest() const {
+    if (!source_.tiered) return {};
+    archive::Manifest manifest = manifest_;
+    for (archive::Chunk& chunk : manifest.chunks) {
+      if (chunk.origin.empty()) chunk.origin = source_.cluster_id;
+    }
+    return manifest;
+  }
+
+  const PartitionSource& source_;
+  const RestoreTarget& target_;
+  archive::Manifest manifest_;
+  LogWriter log_;
+  records::ProducerStateTable producers_;
+  RestoredPartition restored_;
+};
+
+}  // namespace
+
+Result<RestoredPartition> RestorePartition(const PartitionSource& source, const RestoreTarget& target) {
+  auto manifest = source.catalog.ReadManifest(source.cluster_id, source.group);
+  if (manifest.ok()) return PartitionRestore(source, target, *std::move(manifest)).Run();
+  if (!target.skip_damaged || !IsDamage(manifest.error())) return manifest.error();
+  auto empty = PartitionRestore(source, target, {}).Run();
+  if (empty.ok()) empty->damage = manifest.error().message;
+  return empty;
+}
+
+}  // namespace chronik::restore

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Restores one partition: its archived entries, then what ends them cleanly, and the checkpoint that follows from both.
+#pragma once
+
+#include <string>
+
+#include "kernel/restore/group_offsets.h"
+#include "kernel/restore/log_writer.h"
+#include "kernel/restore/restore.h"
+
+namespace chronik::restore {
+
+struct PartitionSource {
+  Catalog& catalog;
+  std::string cluster_id;
+  GroupId group;
+  bool tiered = false;              // the chunks stay where they are, and the local log begins behind them
+  GroupOffsets* offsets = nullptr;  // for a partition of __consumer_offsets
+};
+
+// The result lacks the partition's name.
+Result<RestoredPartition> RestorePartition(const PartitionSource& source, const RestoreTarget& target);
+
+}  // namespace chronik::restore

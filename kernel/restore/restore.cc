@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/restore/restore.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/metadata/image_editor.h"
+#include "kernel/metadata/replication_throttle.h"
+#include "kernel/metadata/snapshot.h"
+#include "kernel/metadata/topic_config.h"
+#include "kernel/restore/partition_restore.h"
+
+namespace chronik::restore {
+namespace {
+
+constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
+// It is left out, because its producer epochs may be older than those in the partitions. The restore has ended all
+// transactions, and their producers get new ids.
+constexpr std::string_view kTransactionsTopic = "__transaction_state";
+constexpr int64_t kProducerIdsSkipped = 1'000'000'000;  // more than can have been given out since the image
+
+metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const RestoreTarget& target) {
+  metadata::ImageEditor editor(*metadata::MetadataImage::Empty());
+  editor.SetClusterId(target.cluster_id);
+  editor.SetClusterVersion(source.cluster_version());
+  editor.SetVersion(1);
+  editor.SetMetadataVoters({target.node});
+  source.ForEachTopic([&](const metadata::TopicPtr& old) {
+    if (old->name == kTransactionsTopic) return;
+    metadata::Topic topic = *old;
+    topic.configs.erase(std::string(metadata::kLeaderThrottledReplicas));
+    topic.configs.erase(std::string(metadata::kFollowerThrottledReplicas));
+    for (metadata::Partition& partition : topic.partitions)
+      partition = {.group = partition.group, .replicas = {target.node}, .founders = {ReplicaId(target.node, 0)}};
+    editor.PutTopic(std::make_shared<const metadata::Topic>(std::move(topic)));
+  });
+  editor.RaiseNextGroupId(source.next_group_id());
+  editor.RaiseNextProducerId(source.next_producer_id() + kProducerIdsSkipped);
+  return editor.Publish();
+}
+
+Status RestoreTopic(Catalog& catalog, const std::string& source_id, const metadata::Topic& topic,
+                    const RestoreTarget& target, PartitionEnds& ends) {
+  const metadata::TopicSettings settings = metadata::SettingsOf(topic.configs);
+  for (size_t i = 0; i < topic.partitions.size(); ++i) {
+    const PartitionId partition(static_cast<int32_t>(i));
+    GroupOffsets offsets(ends);
+    const PartitionSource source{catalog, source_id, topic.partitions[i].group, settings.tiered && !settings.compact,
+                                 topic.name == kOffsetsTopic ? &offsets : nullptr};
+    auto restored = RestorePartition(source, target);
+    if (!restored.ok()) {
+      const char* const hint = IsDamage(restored.error()) ? "; --restore-skip-damaged restores what follows" : "";
+      return Error{restored.error().code,
+                   topic.name + "-" + std::to_string(i) + ": " + restored.error().message + hint};
+    }
+    restored->topic = topic.name;
+    restored->partition = partition;
+    ends[{topic.name, partition.value}] = restored->end;
+    target.on_restored(*restored);
+  }
+  return {};
+}
+
+}  // namespace
+
+Status Restore(Catalog& catalog, const metadata::MetadataImage& source, const RestoreTarget& target) {
+  const metadata::ImagePtr image = ImageOfOneNode(source, target);
+  std::vector<metadata::TopicPtr> topics;
+  image->ForEachTopic([&topics](const metadata::TopicPtr& topic) { topics.push_back(topic); });
+  // The offsets come last, when the ends of all partitions are known.
+  std::ranges::stable_partition(topics, [](const metadata::TopicPtr& topic) { return topic->name != kOffsetsTopic; });
+  PartitionEnds ends;
+  for (const metadata::TopicPtr& topic : topics)
+    CHRONIK_RETURN_IF_ERROR(RestoreTopic(catalog, source.cluster_id(), *topic, target, ends));
+  LogWriter metadata_log(target.store, target.lane, Term(1));
+  CHRONIK_RETURN_IF_ERROR(metadata_log.Create(kMetaGroup, {LogIndex(1), Term(1), Offset(0)}));
+  return metadata_log.Finish(ReplicaId(target.node, 0), metadata::EncodeImage(*image));
+}
+
+}  // namespace chronik::restore

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the logs of a new cluster of one node from the archive of another cluster, whose objects it only reads.
+//
+// Topics keep their ids, configs and offsets, and get one replica. Tiered topics stay in the sink; all others are
+// copied to the disk. Each partition ends with its last chunk, so a transaction across partitions may be restored in
+// part.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "kernel/base/clock.h"
+#include "kernel/log/log_store.h"
+#include "kernel/metadata/image.h"
+#include "kernel/restore/catalog.h"
+
+namespace chronik::restore {
+
+struct RestoredPartition {
+  std::string topic;
+  PartitionId partition;
+  Offset start;
+  Offset end;
+  int64_t max_timestamp = -1;
+  uint64_t aborted_transactions = 0;  // that were open at the end
+  uint64_t lowered_offsets = 0;       // of groups, in __consumer_offsets
+  std::string damage;                 // why older records were left out; empty if none were
+};
+
+struct RestoreTarget {
+  log::LogStore& store;  // started, and empty
+  Executor& lane;        // runs its lane 0
+  NodeId node;
+  std::string cluster_id;  // a new one
+  WallTime now;
+  bool skip_damaged = false;  // a partition starts behind its last damaged chunk; otherwise the restore fails
+  std::function<void(const RestoredPartition&)> on_restored;
+  std::function<Status(uint64_t bytes)> on_progress;  // for each block that was read; an error ends the restore
+};
+
+// Blocks. The metadata's log is written last, so no broker starts on the remains of a restore that has failed.
+Status Restore(Catalog& catalog, const metadata::MetadataImage& source, const RestoreTarget& target);
+
+}  // namespace chronik::restore
