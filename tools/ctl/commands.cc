@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/config/nearest.h"
+#include "tools/ctl/archive.h"
 #include "tools/ctl/balance.h"
 #include "tools/ctl/cluster.h"
 #include "tools/ctl/group.h"
@@ -43,6 +44,7 @@ struct Line {
   GroupOptions group;
   PlacementOptions placement;
   BalanceOptions balance;
+  ArchiveOptions archive;
   bool all = false;
   std::string out;
 };
@@ -432,6 +434,25 @@ void AddSelector(CLI::App* command, LogSelector* log) {
       ->type_name("ID");
 }
 
+void AddArchive(CLI::App* app, const LinePtr& line) {
+  CLI::App* archive = Group(app, "archive", "The copy of the cluster in the snapshot sink");
+  CLI::App* status = AdminCommand(archive, "status", "How far each node and each local replica is with its uploads",
+                                  line, [](Line& l) { return ArchiveStatus(l.globals, l.archive); });
+  CLI::App* list = LocalCommand(archive, "list",
+                                "The clusters in the sink of --config, and where a restore would end each partition; "
+                                "needs no broker",
+                                line, [](Line& l) { return ArchiveList(l.globals, l.archive); });
+  CLI::App* verify =
+      LocalCommand(archive, "verify",
+                   "Reads every chunk from the sink of --config and checks it, with progress on standard "
+                   "error; needs no broker; exit code 11 if something is damaged or missing",
+                   line, [](Line& l) { return ArchiveVerify(l.globals, l.archive); });
+  for (CLI::App* command : {status, list, verify})
+    command->add_option("--topic", line->archive.topic, "Only this topic")->type_name("NAME");
+  for (CLI::App* command : {list, verify})
+    command->add_option("--cluster", line->archive.cluster, "Needed if the sink holds several")->type_name("ID");
+}
+
 void AddLog(CLI::App* app, const LinePtr& line) {
   CLI::App* log = Group(app, "log", "The logs in the data directory of a broker that does not run");
   CLI::App* dump = LocalCommand(log, "dump", "Prints the entries of one log, in JSON one object a line", line,
@@ -472,6 +493,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddGlobals(app.get(), &line->globals);
   AddCluster(app.get(), line);
   AddBalance(app.get(), line);
+  AddArchive(app.get(), line);
   AddTopics(app.get(), line);
   AddGroups(app.get(), line);
   AddMessages(app.get(), line);

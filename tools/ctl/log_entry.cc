@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <sstream>
 
+#include "kernel/archive/manifest.h"
 #include "kernel/metadata/command.h"
 #include "kernel/raft/configuration.h"
 #include "kernel/records/record.h"
@@ -21,6 +22,7 @@ const char* KindName(raft::EntryKind kind) {
     case raft::EntryKind::kData: return "data";
     case raft::EntryKind::kCommand: return "command";
     case raft::EntryKind::kLogStart: return "log_start";
+    case raft::EntryKind::kArchive: return "archive";
   }
   return "unknown";
 }
@@ -198,6 +200,10 @@ std::optional<std::string> WhatIsDamaged(const log::Entry& entry, const Expected
   if (meta.kind == raft::EntryKind::kConfiguration) {
     const auto configuration = raft::DecodeConfiguration(entry.body);
     if (!configuration.ok()) return configuration.error().message;
+  }
+  if (meta.kind == raft::EntryKind::kArchive) {
+    const auto change = archive::DecodeChange(entry.body);
+    if (!change.ok()) return change.error().message;
   }
   if (meta.kind == raft::EntryKind::kCommand && is_metadata) {
     const auto command = metadata::DecodeCommand(entry.body);

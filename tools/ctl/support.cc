@@ -91,7 +91,7 @@ int ConfigShow(const Globals& globals, bool with_defaults) {
 int SupportBundle(const Globals& globals, const std::string& path) {
   Json::Value bundle;
   bundle["version"] = GetAdmin(globals, "/v1/version");
-  for (const std::string route : {"config", "plugins", "cluster", "cluster/health", "partitions"})
+  for (const std::string route : {"config", "plugins", "cluster", "cluster/health", "partitions", "archive"})
     bundle[route.substr(route.rfind('/') + 1)] = PartOrError([&] { return GetAdmin(globals, "/v1/" + route); });
   const std::string http_address = bundle["config"].get("http_address", "").asString();
   bundle["metrics"] = PartOrError([&] { return ScrapeMetrics(globals, http_address); });

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/archive.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iostream>
+#include <utility>
+
+#include "kernel/base/utc_time.h"
+#include "kernel/restore/catalog.h"
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/log_entry.h"
+#include "tools/ctl/offline_sink.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+constexpr std::chrono::seconds kVerifyProgressInterval{2};
+
+struct ArchivedPartition {
+  std::string topic;
+  size_t partition = 0;
+  GroupId group;
+  Result<archive::Manifest> manifest;
+};
+
+[[noreturn]] void FailWith(const Error& error) {
+  if (error.code == ErrorCode::kInvalidArgument) throw Failure(kUsage, error.message + "; choose one with --cluster");
+  if (error.code == ErrorCode::kNotFound) throw Failure(kNotFound, error.message);
+  throw Failure(restore::IsDamage(error) ? kDamaged : kFailed, error.message);
+}
+
+restore::Catalog LoadCatalog(OfflineSink& sink) {
+  restore::Catalog catalog(sink.sink());
+  if (const Status loaded = catalog.Load(); !loaded.ok()) throw Failure(kFailed, loaded.error().message);
+  return catalog;
+}
+
+metadata::ImagePtr ArchivedImage(restore::Catalog& catalog, const ArchiveOptions& options) {
+  auto image = catalog.ReadImage(options.cluster);
+  if (!image.ok()) FailWith(image.error());
+  if (!options.topic.empty() && !(*image)->FindTopic(options.topic))
+    throw Failure(kNotFound, "the archive has no topic '" + options.topic + "'");
+  return *std::move(image);
+}
+
+std::vector<ArchivedPartition> ReadManifests(restore::Catalog& catalog, const metadata::MetadataImage& image,
+                                             const ArchiveOptions& options) {
+  std::vector<ArchivedPartition> partitions;
+  image.ForEachTopic([&](const metadata::TopicPtr& topic) {
+    if (!options.topic.empty() && topic->name != options.topic) return;
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      const GroupId group = topic->partitions[i].group;
+      partitions.push_back({topic->name, i, group, catalog.ReadManifest(image.cluster_id(), group)});
+    }
+  });
+  return partitions;
+}
+
+uint64_t ObjectBytes(const archive::Manifest& manifest) {
+  uint64_t bytes = 0;
+  for (const archive::Chunk& chunk : manifest.chunks) bytes += chunk.object_bytes;
+  return bytes;
+}
+
+Json::Value AsJson(const ArchivedPartition& partition) {
+  const archive::Manifest& manifest = *partition.manifest;
+  const auto newest = std::ranges::max_element(manifest.chunks, {}, &archive::Chunk::max_timestamp);
+  const bool dated = newest != manifest.chunks.end() && newest->max_timestamp >= 0;
+  Json::Value out;
+  out["topic"] = partition.topic;
+  out["partition"] = Json::UInt64(partition.partition);
+  out["start_offset"] = Json::Int64(manifest.start.value);
+  out["end_offset"] = Json::Int64(manifest.end.offset.value);
+  out["chunks"] = Json::UInt64(manifest.chunks.size());
+  out["bytes"] = Json::UInt64(ObjectBytes(manifest));
+  out["newest_record"] = dated ? Json::Value(FormatUtc(newest->max_timestamp)) : Json::Value();
+  return out;
+}
+
+// Prints the `fields` of each of `rows` below `header`.
+void PrintRows(const Json::Value& rows, std::vector<std::string> header, const std::vector<const char*>& fields) {
+  Table table(std::move(header));
+  for (const Json::Value& row : rows) {
+    std::vector<std::string> cells;
+    for (const char* field : fields) cells.push_back(Text(row[field]));
+    table.Add(std::move(cells));
+  }
+  table.Print();
+}
+
+Status VerifyChunk(restore::Catalog& catalog, const std::string& cluster_id, GroupId group,
+                   const archive::Chunk& chunk) {
+  CHRONIK_RETURN_IF_ERROR(catalog.CheckListed(cluster_id, group, chunk));
+  Expected expected{chunk.first, chunk.first_term, chunk.base_offset};
+  return catalog.ReadChunk(cluster_id, group, chunk, [&expected](const std::vector<log::Entry>& block) -> Status {
+    for (const log::Entry& entry : block) {
+      if (const auto damage = WhatIsDamaged(entry, expected, false))
+        return Error{ErrorCode::kCorrupt, "entry " + std::to_string(entry.meta.index.value) + ": " + *damage};
+      expected = {entry.meta.index + 1, entry.meta.term, entry.meta.next_offset()};
+    }
+    return {};
+  });
+}
+
+void NoteDamage(const ArchivedPartition& partition, const Error& error, Json::Value& out) {
+  if (!restore::IsDamage(error)) FailWith(error);
+  Json::Value& problem = out["problems"].append(Json::Value());
+  problem["topic"] = partition.topic;
+  problem["partition"] = Json::UInt64(partition.partition);
+  problem["message"] = error.message;
+}
+
+}  // namespace
+
+int ArchiveStatus(const Globals& globals, const ArchiveOptions& options) {
+  Json::Value status = GetAdmin(globals, "/v1/archive");
+  Json::Value partitions(Json::arrayValue);
+  for (const Json::Value& partition : status["partitions"]) {
+    if (options.topic.empty() || partition["topic"] == options.topic) partitions.append(partition);
+  }
+  if (!options.topic.empty() && partitions.empty())
+    throw Failure(kNotFound, "this broker has no replica of topic '" + options.topic + "'");
+  status["partitions"] = partitions;
+  if (globals.json()) return PrintOutcome(globals, status, "");
+  if (status["state"] == "off") return PrintOutcome(globals, status, "off: this broker has no snapshot sink");
+  std::cout << Text(status["state"]) << "\n\n";
+  PrintRows(status["nodes"], {"NODE", "LAG_SECONDS", "PENDING_BYTES", "ERROR"},
+            {"id", "lag_seconds", "pending_bytes", "error"});
+  std::cout << "\nreplicas on this broker:\n";
+  PrintRows(partitions, {"TOPIC", "PARTITION", "START", "LOCAL_START", "ARCHIVED", "END", "CHUNKS", "BYTES"},
+            {"topic", "partition", "log_start_offset", "local_start_offset", "archived_offset", "high_watermark",
+             "chunks", "bytes"});
+  return kOk;
+}
+
+int ArchiveList(const Globals& globals, const ArchiveOptions& options) {
+  OfflineSink sink(globals);
+  restore::Catalog catalog = LoadCatalog(sink);
+  Json::Value out;
+  out["clusters"] = out["partitions"] = Json::Value(Json::arrayValue);
+  for (const restore::ArchivedCluster& cluster : catalog.Clusters()) {
+    if (!options.cluster.empty() && cluster.id != options.cluster) continue;
+    Json::Value& one = out["clusters"].append(Json::Value());
+    one["id"] = cluster.id;
+    one["objects"] = Json::UInt64(cluster.objects);
+    one["bytes"] = Json::UInt64(cluster.bytes);
+    one["last_written"] = FormatUtc(cluster.last_written.time_since_epoch().count());
+  }
+  const bool of_one = out["clusters"].size() == 1 || !options.cluster.empty() || !options.topic.empty();
+  if (of_one) {
+    for (const ArchivedPartition& partition : ReadManifests(catalog, *ArchivedImage(catalog, options), options)) {
+      if (!partition.manifest.ok()) FailWith(partition.manifest.error());
+      out["partitions"].append(AsJson(partition));
+    }
+  }
+  if (globals.json()) return PrintOutcome(globals, out, "");
+  PrintRows(out["clusters"], {"CLUSTER", "OBJECTS", "BYTES", "LAST_WRITTEN"},
+            {"id", "objects", "bytes", "last_written"});
+  if (!of_one) return kOk;
+  std::cout << "\n";
+  PrintRows(out["partitions"], {"TOPIC", "PARTITION", "START", "END", "CHUNKS", "BYTES", "NEWEST_RECORD"},
+            {"topic", "partition", "start_offset", "end_offset", "chunks", "bytes", "newest_record"});
+  return kOk;
+}
+
+int ArchiveVerify(const Globals& globals, const ArchiveOptions& options) {
+  OfflineSink sink(globals);
+  restore::Catalog catalog = LoadCatalog(sink);
+  const metadata::ImagePtr image = ArchivedImage(catalog, options);
+  const std::vector<ArchivedPartition> partitions = ReadManifests(catalog, *image, options);
+  Json::Value out;
+  out["problems"] = Json::Value(Json::arrayValue);
+  uint64_t total_bytes = 0;
+  for (const ArchivedPartition& partition : partitions) {
+    partition.manifest.ok() ? void(total_bytes += ObjectBytes(*partition.manifest))
+                            : NoteDamage(partition, partition.manifest.error(), out);
+  }
+  uint64_t bytes = 0;
+  uint64_t chunks = 0;
+  auto reported = std::chrono::steady_clock::now();
+  for (const ArchivedPartition& partition : partitions) {
+    if (!partition.manifest.ok()) continue;
+    for (const archive::Chunk& chunk : partition.manifest->chunks) {
+      const Status sound = VerifyChunk(catalog, image->cluster_id(), partition.group, chunk);
+      if (!sound.ok()) NoteDamage(partition, sound.error(), out);
+      bytes += chunk.object_bytes;
+      ++chunks;
+      if (std::chrono::steady_clock::now() - reported < kVerifyProgressInterval) continue;
+      reported = std::chrono::steady_clock::now();
+      std::cerr << (bytes >> 20) << " of " << (total_bytes >> 20) << " MiB read\n";
+    }
+  }
+  out["cluster_id"] = image->cluster_id();
+  out["partitions"] = Json::UInt64(partitions.size());
+  out["chunks"] = Json::UInt64(chunks);
+  out["bytes"] = Json::UInt64(bytes);
+  if (!globals.json() && !out["problems"].empty())
+    PrintRows(out["problems"], {"TOPIC", "PARTITION", "PROBLEM"}, {"topic", "partition", "message"});
+  PrintOutcome(globals, out,
+               "partitions: " + std::to_string(partitions.size()) + ", chunks: " + std::to_string(chunks) +
+                   ", bytes: " + std::to_string(bytes) + ", problems: " + std::to_string(out["problems"].size()));
+  return out["problems"].empty() ? kOk : kDamaged;
+}
+
+}  // namespace chronik::ctl

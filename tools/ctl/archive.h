@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// chronikctl archive ...
+#pragma once
+
+#include <string>
+
+#include "tools/ctl/command.h"
+
+namespace chronik::ctl {
+
+struct ArchiveOptions {
+  std::string cluster;  // empty: the only one in the sink
+  std::string topic;    // empty: all
+};
+
+// Asks a broker.
+int ArchiveStatus(const Globals& globals, const ArchiveOptions& options);
+// These two read the sink, and need no broker.
+int ArchiveList(const Globals& globals, const ArchiveOptions& options);
+int ArchiveVerify(const Globals& globals, const ArchiveOptions& options);
+
+}  // namespace chronik::ctl
