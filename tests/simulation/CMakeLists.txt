@@ -42,7 +42,7 @@ endif()
 find_package(gflags REQUIRED)
 chronik_library(chronik_simulated_cluster
   SOURCES campaign.cc clients.cc cluster.cc faults.cc machine.cc network.cc node.cc oracle.cc run.cc workload.cc
-          brokers/cluster.cc brokers/faults.cc brokers/formation.cc brokers/history.cc brokers/identity.cc
+          brokers/archive.cc brokers/cluster.cc brokers/faults.cc brokers/formation.cc brokers/history.cc brokers/identity.cc
           brokers/node.cc brokers/old_copies.cc brokers/oracle.cc brokers/rolling_upgrade.cc brokers/run.cc
           brokers/transport.cc brokers/workload.cc
   PUBLIC chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
@@ -84,14 +84,15 @@ endif()
 set(mutated
   kernel/controller/cluster_state.cc kernel/controller/controller.cc kernel/controller/leader_tracker.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc kernel/replica/in_sync.cc
-  kernel/partition/partition.cc kernel/metadata/apply.cc
+  kernel/partition/partition.cc kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/raft.cc kernel/raft/read_barrier.cc kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
   kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
   plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
 list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
 # So that each has an object of its own in those libraries, too.
-set(owners kernel/controller kernel/membership kernel/partition kernel/metadata kernel/raft kernel/replica tests/simulation)
+set(owners kernel/archive kernel/controller kernel/membership kernel/partition kernel/metadata kernel/raft kernel/replica
+  kernel/sink tests/simulation)
 list(TRANSFORM owners PREPEND ${PROJECT_SOURCE_DIR}/)
 set_source_files_properties(${mutated} DIRECTORY ${owners} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 add_library(chronik_mutants OBJECT mutants.cc ${mutated})

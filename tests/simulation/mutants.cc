@@ -38,6 +38,8 @@ constexpr Scenario kScenarios[] = {
     {"brokers-crash", 3, 4, "power-loss disk-slow disk-stall", true, Origin::kEmptyNodes},
     {"brokers-old-copies", 3, 2, "old-copy", true, Origin::kEmptyNodes},
     {"brokers-old-copies-strict", 3, 2, "old-copy", true, Origin::kEmptyNodes, true},
+    {"brokers-archive", 3, 4, "power-loss process-kill transfer isolation pause", true, Origin::kEmptyNodes, false,
+     true},
 };
 
 constexpr Mutant kMutants[] = {
@@ -85,6 +87,8 @@ constexpr Mutant kMutants[] = {
     {"old_copy_is_admitted", "etcd#13509", "brokers-old-copies", 20, 1},
     {"stamp_is_told_before_its_disk", "an honest node is accused", "brokers-crash", 40, 1},
     {"floor_is_ignored", "a vote without the acknowledged records", "brokers-old-copies-strict", 60, 1},
+    {"put_is_believed", "a sink that lies", "brokers-archive", 20, 1},
+    {"new_leader_does_not_sweep", "orphans of a deposed uploader", "brokers-archive", 40, 1},
 };
 
 }  // namespace
@@ -102,6 +106,7 @@ RunOptions OptionsOf(std::string_view name) {
   options.brokers = scenario->brokers;
   options.origin = scenario->origin;
   options.strict_restart = scenario->strict_restart;
+  options.archive = scenario->archive;
   options.nodes = scenario->nodes;
   options.faults = 0;
   std::istringstream in{std::string(scenario->faults)};

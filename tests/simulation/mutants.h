@@ -33,6 +33,7 @@ struct Scenario {
   bool brokers = false;  // whole ones
   Origin origin = Origin::kBySeed;
   bool strict_restart = false;
+  bool archive = false;
 };
 std::span<const Scenario> Scenarios();
 RunOptions OptionsOf(std::string_view scenario);

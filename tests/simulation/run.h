@@ -32,6 +32,7 @@ struct RunOptions {
   uint64_t faults = ~uint64_t{0};  // bits of Fault
   Origin origin = Origin::kBySeed;
   std::optional<bool> strict_restart;  // of whole brokers; empty: by the seed
+  std::optional<bool> archive;         // likewise: whether they have a snapshot sink
   size_t trace_lines = 0;              // kept for a report
 };
 

@@ -16,6 +16,7 @@ DEFINE_uint64(seed, 0, "run this one seed, and print the hash of its trace");
 DEFINE_uint64(minutes, 60, "stop after so many");
 DEFINE_uint32(jobs, 2, "processes to run seeds in");
 DEFINE_bool(cluster, false, "clusters of whole brokers, with their metadata and clients, not of replicas alone");
+DEFINE_bool(archive, false, "with --cluster: every seed has a snapshot sink with faults, not only about half of them");
 DEFINE_uint64(nodes, 0, "nodes of a cluster, up to 8; 0: each seed has its own, 1, 3 or 5 (--cluster: 3, 4 or 5)");
 DEFINE_uint64(groups, 2, "Raft groups; not with --cluster");
 DEFINE_uint64(seconds, 15, "simulated seconds with faults, of each run");
@@ -97,9 +98,9 @@ int ManySeeds(const RunOptions& options) {
   RunOptions smaller = options;
   smaller.seed = result.failed_seed;
   smaller = Minimise(smaller);
-  std::cout << "smaller: " << (options.brokers ? "--cluster " : "") << "--seed " << smaller.seed << " --seconds "
-            << std::chrono::ceil<std::chrono::seconds>(smaller.safety).count() << " --faults "
-            << FaultNames(smaller.faults) << ": " << RunApart(smaller) << '\n'
+  std::cout << "smaller: " << (options.brokers ? "--cluster " : "") << (FLAGS_archive ? "--archive " : "") << "--seed "
+            << smaller.seed << " --seconds " << std::chrono::ceil<std::chrono::seconds>(smaller.safety).count()
+            << " --faults " << FaultNames(smaller.faults) << ": " << RunApart(smaller) << '\n'
             << "(add --trace 300 for its last events)" << std::endl;
   return 1;
 }
@@ -114,6 +115,7 @@ int main(int argc, char** argv) {
   gflags::ParseCommandLineFlags(&argc, &argv, true);
   chronik::sim::RunOptions options;
   options.brokers = FLAGS_cluster;
+  if (FLAGS_archive) options.archive = true;
   options.nodes = std::min<uint64_t>(FLAGS_nodes, chronik::sim::SimNetwork::kSlotsMax);
   options.groups = std::max<uint64_t>(1, FLAGS_groups);
   options.safety = std::chrono::seconds(FLAGS_seconds);

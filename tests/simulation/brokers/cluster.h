@@ -23,6 +23,9 @@ class Cluster {
 
   // Before Start.
   void AdjustSettings(std::function<void(model::Settings&)> adjust) { context_.adjust_settings = std::move(adjust); }
+  void UseSink(std::function<std::unique_ptr<sink::TestSink>()> connect) {
+    context_.connect_to_sink = std::move(connect);
+  }
   // Hears of a process that ends with exit code 78, before it is started again.
   void OnNeedsOperator(std::function<void(size_t slot, const Error& why)> handler) {
     needs_operator_ = std::move(handler);

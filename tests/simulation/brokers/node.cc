@@ -40,6 +40,7 @@ Node::Node(const NodeContext& context, SimDisk& disk, size_t slot, uint64_t boot
     executors.push_back(shards_.back().get());
   }
   log_ = std::make_unique<log::LogStore>(executors);
+  if (context.connect_to_sink) sink_ = context.connect_to_sink();
 }
 
 Node::~Node() { CHRONIK_CHECK(end_ == End::kStopped) << "a broker's process ends while it is at work"; }
@@ -120,6 +121,7 @@ broker::BrokerNode::Environment Node::MakeEnvironment() {
   for (const auto& shard : shards_) environment.shards.push_back(shard.get());
   environment.control = &control_;
   environment.store = log_.get();
+  environment.sink = sink_.get();
   environment.random_id = [this] {
     TopicId id;
     for (size_t i = 0; i < id.bytes.size(); ++i) id.bytes[i] = static_cast<uint8_t>(context_.scheduler.random().Next());
@@ -167,6 +169,7 @@ void Node::Kill(uint64_t seen_percent) {
   CHRONIK_CHECK(!dead_) << "a process is killed twice";
   dead_ = true;
   endpoint_.Stop(seen_percent);
+  if (sink_) sink_->Disconnect();
 }
 
 // No partition is being opened, and none will be: its network is silent.

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "kernel/broker/broker_node.h"
+#include "kernel/sink/test_sink.h"
 #include "tests/simulation/brokers/transport.h"
 #include "tests/simulation/executor.h"
 #include "tests/simulation/sim_store.h"
@@ -33,6 +34,7 @@ struct NodeContext {
   std::function<void(model::Settings&)> adjust_settings = {};
   bool standalone = false;  // processes start without a cluster
   std::chrono::milliseconds bootstrap_grace = model::Settings().bootstrap_grace;
+  std::function<std::unique_ptr<sink::TestSink>()> connect_to_sink = {};  // empty: there is none
 };
 
 class Node {
@@ -86,6 +88,7 @@ class Node {
   Endpoint endpoint_;
   std::unique_ptr<SimStore> store_;
   std::unique_ptr<log::LogStore> log_;
+  std::unique_ptr<sink::TestSink> sink_;
   std::unique_ptr<broker::BrokerNode> broker_;
   bool retired_ = false;
   model::Life life_;  // as it is on the disk

@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "tests/simulation/brokers/archive.h"
 #include "tests/simulation/brokers/faults.h"
 #include "tests/simulation/brokers/formation.h"
 #include "tests/simulation/brokers/workload.h"
@@ -30,6 +31,10 @@ class Simulation {
     cluster_.OnNeedsOperator([this](size_t slot, const Error& why) {
       why.message.find("old copy") != std::string::npos ? copies_.OnExposed(slot) : upgrade_.OnRefused(slot);
     });
+    if (Archives(options)) {
+      archive_.emplace(cluster_);
+      cluster_.UseSink([this] { return archive_->Connect(); });
+    }
     scheduler_.trace().Record(options.trace_lines);
   }
 
@@ -40,12 +45,14 @@ class Simulation {
       for (size_t slot = 0; slot < cluster_.size(); ++slot) cluster_.disk(slot).settings() = DiskSettings{};
       workload_.Start();
       faults_.Start(options_.fault_period);
+      if (archive_) archive_->StartFaults();
       RunFor(options_.safety);
       faults_.Heal();
+      if (archive_) archive_->Heal();
       workload_.Quiesce();
       if (Until([this](std::string* why) { return Rested(why); })) ReadAll();
       workload_.Stop();
-      if (cluster_.violation().empty() && AwaitBalance()) CheckViews();
+      if (cluster_.violation().empty() && AwaitBalance() && AwaitArchive()) CheckViews();
     }
     workload_.Stop();
     housekeeping_ = false;
@@ -77,6 +84,7 @@ class Simulation {
   static Workload::Limits Limits(const RunOptions& options) {
     Workload::Limits limits;
     if (options.seed % 3 == 0) limits.replicas_min = 1;
+    limits.tiering = Archives(options);
     return limits;
   }
 
@@ -84,6 +92,7 @@ class Simulation {
     return (options.faults >> static_cast<size_t>(Fault::kUpgrade) & 1) != 0 && options.seed % 7 < 3;
   }
   static bool IsStrict(const RunOptions& options) { return options.strict_restart.value_or(options.seed % 11 < 4); }
+  static bool Archives(const RunOptions& options) { return options.archive.value_or(options.seed % 17 < 9); }
   bool HasRacks() const { return options_.seed % 13 < 4; }
 
   void Adjust(model::Settings& settings) const {
@@ -97,6 +106,11 @@ class Simulation {
     settings.recovery_bytes_per_second = 4 << 20;
     settings.disk_space = [this, slot] { return faults_.SpaceAt(slot); };
     if (HasRacks()) settings.rack = "rack" + std::to_string(slot % 3);
+    if (archive_) Archive::Adjust(settings);
+  }
+
+  bool AwaitArchive() {
+    return !archive_ || Until([this](std::string* why) { return (*why = archive_->WhyNotSettled()).empty(); });
   }
 
   // Then the balancer is paused, because the last checks kill brokers for good.
@@ -118,6 +132,7 @@ class Simulation {
       if (!housekeeping_) return;
       cluster_.Housekeep();
       if (!copies_.restored()) oracle_.CheckInSync();
+      if (archive_) archive_->Check();
       faults_.Operate();
       Housekeep();
     });
@@ -177,6 +192,7 @@ class Simulation {
   RollingUpgrade upgrade_;
   OldCopies copies_;
   Faults faults_;
+  std::optional<Archive> archive_;
   bool housekeeping_ = true;
 };
 

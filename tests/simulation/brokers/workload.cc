@@ -94,6 +94,10 @@ void Workload::CreateTopic() {
   wanted.partition_count = static_cast<int32_t>(s_.random().Between(1, 3));
   wanted.replication_factor = static_cast<int16_t>(
       s_.random().Between(static_cast<uint64_t>(limits_.replicas_min), static_cast<uint64_t>(limits_.replicas_max)));
+  if (limits_.tiering && s_.random().OneIn(2))
+    wanted.configs = {{"remote.storage.enable", "true"}, {"local.retention.bytes", "3000"}};
+  topic->expires = limits_.tiering && s_.random().OneIn(3);
+  if (topic->expires) wanted.configs.emplace_back("retention.bytes", "15000");
   using Answer = Answered<model::CreateTopicOutcome>;
   admin_.Call<Answer>(
       admin_.AnySlot(), kHome, kPatience,
@@ -359,13 +363,16 @@ void Workload::Fetch(const std::shared_ptr<Consumer>& consumer) {
 void Workload::OnFetched(const std::shared_ptr<Consumer>& consumer, size_t slot, const Known& before,
                          const Answered<model::FetchOutcome>* answer) {
   const bool final_read = consumer->end >= Offset(0);
+  if (answer && answer->outcome.error && answer->outcome.error->code == ErrorCode::kOffsetOutOfRange)
+    OnOutOfRange(*consumer, answer->outcome);
   if (answer && !answer->outcome.error) {
     consumer->position =
         history_.OnRead(consumer->group, NodeId(slot + 1), answer->boot, consumer->position, before, answer->outcome);
     s_.Note("read", {consumer->group.value, slot, static_cast<uint64_t>(consumer->position.value)});
     if (final_read && consumer->position >= consumer->end) {
       --reads_left_;
-      return history_.CheckComplete(consumer->group, consumer->end);
+      if (!consumer->topic->expires) history_.CheckComplete(consumer->group, consumer->end);
+      return;
     }
   } else if (!final_read) {
     const bool told = answer && answer->outcome.leader.leader != NodeId(0);
@@ -382,6 +389,16 @@ void Workload::OnFetched(const std::shared_ptr<Consumer>& consumer, size_t slot,
     Turn(&consumer->slot, answer->outcome.leader);
   }
   if (final_read) Later(milliseconds(5), [this, consumer] { Fetch(consumer); });
+}
+
+// A replica that is behind may say so of an offset above its end.
+void Workload::OnOutOfRange(Consumer& consumer, const model::FetchOutcome& outcome) {
+  const bool deleted = consumer.position < outcome.log_start_offset;
+  if (deleted && consumer.topic->expires) {
+    consumer.position = outcome.log_start_offset;
+  } else if (deleted || (consumer.position < outcome.high_watermark && !consumer.topic->expires)) {
+    c_.Violate("group " + std::to_string(consumer.group.value) + " has lost records: " + outcome.error->message);
+  }
 }
 
 void Workload::ReadAll() {

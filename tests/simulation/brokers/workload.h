@@ -25,6 +25,7 @@ class Workload {
     size_t topics = 4;         // that live at a time
     int16_t replicas_min = 3;  // of a topic
     int16_t replicas_max = 3;
+    bool tiering = false;  // some topics are tiered, and some have a small retention
   };
 
   Workload(Cluster& cluster, Limits limits);
@@ -49,6 +50,7 @@ class Workload {
     uint64_t created_at = 0;  // metadata's version when that was answered
     uint64_t deleted_at = 0;
     bool deletion_asked = false;
+    bool expires = false;  // retention deletes its records
   };
   using TopicState = std::shared_ptr<Topic>;
 
@@ -109,6 +111,7 @@ class Workload {
   void Fetch(const std::shared_ptr<Consumer>& consumer);
   void OnFetched(const std::shared_ptr<Consumer>& consumer, size_t slot, const Known& before,
                  const Answered<model::FetchOutcome>* answer);
+  void OnOutOfRange(Consumer& consumer, const model::FetchOutcome& outcome);
   void Turn(size_t* slot, const model::LeaderInfo& leader);
   std::vector<TopicState> Living() const;
 

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/simulation/brokers/archive.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/archive/block.h"
+#include "kernel/metadata/snapshot.h"
+
+namespace chronik::sim::brokers {
+namespace {
+
+constexpr std::chrono::milliseconds kLatest{1500};  // that a request takes effect
+
+bool IsSound(const Bytes& object, const archive::Chunk& chunk) {
+  if (object.size() != chunk.object_bytes) return false;
+  const auto index = archive::DecodeBlockIndex(object.view().last(chunk.index_bytes), chunk);
+  return index.ok() && std::ranges::all_of(*index, [&object](const archive::BlockInfo& block) {
+           return archive::DecodeBlock(object.Slice(block.position, block.stored_bytes), block).ok();
+         });
+}
+
+}  // namespace
+
+// The delay of deletions outlasts a pause of a process and a late put behind it.
+void Archive::Adjust(model::Settings& settings) {
+  settings.archive = {.enabled = true,
+                      .chunk_bytes = 4 << 10,
+                      .chunk_entries = 10,
+                      .block_bytes = 2 << 10,
+                      .max_delay = std::chrono::seconds(1),
+                      .delete_delay = std::chrono::seconds(6),
+                      .full_sweep_interval = std::chrono::seconds(8),
+                      .cache_bytes_per_shard = 24 << 10};
+  settings.retention_check_interval = std::chrono::milliseconds(700);
+}
+
+std::unique_ptr<sink::TestSink> Archive::Connect() {
+  return std::make_unique<sink::TestSink>(
+      bucket_, [this](Duration delay, Task task) { s_.After(delay, std::move(task)); },
+      [this](sink::TestSink::Call call, const std::string&) { return Decide(call); });
+}
+
+void Archive::StartFaults() {
+  faulty_ = true;
+  ChangeWeather();
+}
+
+void Archive::ChangeWeather() {
+  weather_ = faulty_ && s_.random().Percent(60) ? static_cast<Weather>(s_.random().Between(1, 4)) : Weather::kFine;
+  if (!faulty_) return;
+  if (s_.random().OneIn(4)) EnableTiering();
+  s_.After(s_.random().Between(std::chrono::milliseconds(100), std::chrono::seconds(2)), [this] { ChangeWeather(); });
+}
+
+// The topic's chunks are then replaced by verified ones.
+void Archive::EnableTiering() {
+  std::vector<std::string> topics;
+  image_->ForEachTopic([&topics](const metadata::TopicPtr& topic) { topics.push_back(topic->name); });
+  if (topics.empty()) return;
+  using How = model::ConfigChange::How;
+  const model::TopicConfigChange change{
+      topics[s_.random().Below(topics.size())],
+      false,
+      {{"remote.storage.enable", How::kSet, "true"}, {"local.retention.bytes", How::kSet, "2000"}}};
+  operator_.Call<Status>(
+      operator_.AnySlot(), ShardId(0), std::chrono::seconds(1),
+      [change](Node& node, ShardId here, auto answer) {
+        node.broker().on(here).topics.ChangeTopicConfigs({change}, false, std::chrono::seconds(1),
+                                                         [answer](const auto&) mutable { answer(Status()); });
+      },
+      [](const Status*) {});
+}
+
+sink::TestSink::Fate Archive::Decide(sink::TestSink::Call call) {
+  using Call = sink::TestSink::Call;
+  if (call == Call::kRemove) Observe();  // the remover may be dead by the next check, and the only one who knew why
+  Random& random = s_.random();
+  sink::TestSink::Fate fate{.delay = random.LogNormal(std::chrono::milliseconds(2))};
+  if (!faulty_ || weather_ == Weather::kFine || (weather_ != Weather::kDown && !random.Percent(40))) return fate;
+  const Duration late = random.Between(fate.delay, kLatest);
+  switch (weather_) {
+    case Weather::kFlaky:
+      fate.fails = true;
+      fate.lost = random.OneIn(2);
+      fate.effect_after = late;
+      break;
+    case Weather::kLate: random.OneIn(2) ? void(fate.delay = late) : void(fate.again_after = late); break;
+    case Weather::kLying:
+      fate.lost = call == Call::kCommit;
+      fate.garbled = call == Call::kGet;
+      break;
+    default: fate.fails = fate.lost = true; break;
+  }
+  return fate;
+}
+
+void Archive::Observe() {
+  for (size_t slot = 0; slot < c_.size(); ++slot) {
+    Node* const node = c_.node(slot);
+    if (node == nullptr || !node->has_broker()) continue;
+    const metadata::ImagePtr image = node->broker().on(ShardId(0)).cluster.image();
+    if (image->version() > image_->version()) image_ = image;
+    image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+      for (const metadata::Partition& partition : topic->partitions) {
+        const archive::Manifest* const manifest = node->broker().manifest(partition.group);
+        archive::Manifest& known = committed_[partition.group];
+        if (manifest == nullptr || manifest->version < known.version) continue;
+        if (manifest->version > known.version) known = *manifest;
+        if (*manifest != known)
+          c_.Violate("archive: group " + std::to_string(partition.group.value) + " has two manifests");
+      }
+    });
+  }
+}
+
+void Archive::CheckChunksExist(GroupId group, const archive::Manifest& manifest, const char* whose) {
+  for (const archive::Chunk& chunk : manifest.chunks) {
+    const std::string key = archive::ChunkKey(image_->cluster_id(), group, chunk);
+    if (!bucket_.contains(key)) c_.Violate(std::string("archive: ") + whose + " names " + key + ", which is missing");
+  }
+}
+
+void Archive::Check() {
+  Observe();
+  std::erase_if(committed_, [this](const auto& known) { return image_->IsDeleted(known.first); });
+  for (const auto& [group, manifest] : committed_) {
+    CheckChunksExist(group, manifest, "the state");
+    const std::string prefix = archive::PartitionPrefix(image_->cluster_id(), group) + "manifest";
+    const auto behind = bucket_.lower_bound(prefix + "~");
+    if (behind == bucket_.begin() || !std::prev(behind)->first.starts_with(prefix)) continue;
+    CheckChunksExist(group, *archive::DecodeManifest(std::prev(behind)->second), "the published manifest");
+  }
+}
+
+std::string Archive::WhyIncomplete(GroupId group, std::set<std::string>& named) {
+  const archive::Manifest& manifest = committed_[group];
+  const std::string name = "group " + std::to_string(group.value);
+  for (size_t slot = 0; slot < c_.size(); ++slot) {
+    const replica::Replica* const replica =
+        c_.serving(slot) != nullptr ? c_.serving(slot)->broker().replica(group) : nullptr;
+    if (replica != nullptr && replica->high_watermark() != manifest.end.offset)
+      return name + " is not archived to its end";
+  }
+  if (manifest.version == 0) return {};
+  const std::string key = *named.insert(archive::ManifestKey(image_->cluster_id(), group, manifest)).first;
+  if (!bucket_.contains(key) || bucket_.at(key) != archive::EncodeManifest(manifest)) return name + " is not published";
+  for (const archive::Chunk& chunk : manifest.chunks)
+    named.insert(archive::ChunkKey(image_->cluster_id(), group, chunk));
+  return {};
+}
+
+std::string Archive::WhyNotSettled() {
+  Check();
+  if (image_->cluster_version() < metadata::kArchiveVersion)
+    return bucket_.empty() ? "" : "a cluster of version 1 has written to the sink";
+  std::set<std::string> named;
+  for (const auto& [group, manifest] : committed_) {
+    if (std::string why = WhyIncomplete(group, named); !why.empty()) return why;
+  }
+  size_t images = 0;
+  for (const auto& [key, object] : bucket_) {
+    if (!key.starts_with(archive::ClusterPrefix(image_->cluster_id())) || named.contains(key)) continue;
+    const bool current =
+        key.starts_with(archive::MetadataPrefix(image_->cluster_id())) && object == metadata::EncodeImage(*image_);
+    if (!current || ++images > 1) return "nothing names " + key;
+  }
+  if (images == 0) return "the metadata is not archived";
+  for (const auto& [group, manifest] : committed_) {
+    for (const archive::Chunk& chunk : manifest.chunks) {
+      const auto object = bucket_.find(archive::ChunkKey(image_->cluster_id(), group, chunk));
+      if (object != bucket_.end() && !IsSound(object->second, chunk))
+        c_.Violate("archive: " + object->first + " is damaged");
+    }
+  }
+  return {};
+}
+
+}  // namespace chronik::sim::brokers

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// The snapshot sink of a simulated cluster, its faults, and what must hold of it:
+//   - at any time, every chunk exists that the newest committed manifest names, or the newest one in the bucket;
+//   - in the end, all committed records are archived, and the bucket holds nothing else.
+// Puts come late, get lost with or without an error, and are repeated. Gets fail or return other bytes.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "kernel/archive/manifest.h"
+#include "kernel/sink/test_sink.h"
+#include "tests/simulation/brokers/caller.h"
+
+namespace chronik::sim::brokers {
+
+class Archive {
+ public:
+  explicit Archive(Cluster& cluster) : c_(cluster), s_(cluster.scheduler()), operator_(cluster) {}
+
+  static void Adjust(model::Settings& settings);
+  std::unique_ptr<sink::TestSink> Connect();
+
+  // From now on the sink has faults, and an operator turns tiering on for topics.
+  void StartFaults();
+  void Heal() { faulty_ = false; }
+
+  // Now and then.
+  void Check();
+  // Empty once the archive is complete and clean.
+  std::string WhyNotSettled();
+
+ private:
+  enum class Weather : uint8_t { kFine, kFlaky, kLate, kLying, kDown };
+
+  void ChangeWeather();
+  void EnableTiering();
+  sink::TestSink::Fate Decide(sink::TestSink::Call call);
+  void Observe();
+  void CheckChunksExist(GroupId group, const archive::Manifest& manifest, const char* whose);
+  std::string WhyIncomplete(GroupId group, std::set<std::string>& named);
+
+  Cluster& c_;
+  Scheduler& s_;
+  Caller operator_;
+  sink::TestSink::Bucket bucket_;
+  bool faulty_ = false;
+  Weather weather_ = Weather::kFine;
+  metadata::ImagePtr image_ = metadata::MetadataImage::Empty();  // the newest that was seen
+  std::map<GroupId, archive::Manifest> committed_;               // likewise
+};
+
+}  // namespace chronik::sim::brokers
