@@ -115,6 +115,15 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(daily_work_test FILE cli/daily_work_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(balancer_test FILE cluster/balance_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(archive_test FILE cluster/archive_test.py TIMEOUT 900 LABEL cluster
+    TESTS Bootstrap TieringAndRestore OneNode)
+  chronik_python_test(long_archive_test FILE cluster/archive_test.py TIMEOUT 1800 LABEL faults CONFIGURATION faults
+    TESTS Bootstrap TieringAndRestore)
+  chronik_python_test(minio_archive_test FILE cluster/archive_test.py TIMEOUT 1800 LABEL wide CONFIGURATION wide
+    TESTS Bootstrap TieringAndRestore Outage)
+  if(TEST minio_archive_test)
+    set_property(TEST minio_archive_test APPEND PROPERTY ENVIRONMENT CHRONIK_TEST_SINK=minio CHRONIK_TEST_LONG=1)
+  endif()
 endif()
 chronik_python_test(service_test FILE cluster/service_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(hostile_test FILE cluster/hostile_test.py TIMEOUT 600 LABEL cluster)

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Snapshot sinks for tests and benchmarks: a directory, or MinIO on loopback.
+
+CHRONIK_TEST_SINK=minio selects MinIO, which tests/peers/install_minio.sh builds.
+"""
+
+import os
+import pathlib
+import shutil
+import tempfile
+import unittest
+
+from chronik_process import free_ports
+from peer_programs import Server, call
+
+PEERS = pathlib.Path(os.environ.get("CHRONIK_PEERS", pathlib.Path.home() / ".cache/chronik-peers"))
+ACCESS_KEY, SECRET_KEY = "test-access-key", "test-secret-key"
+
+
+class DirectorySink:
+    def __init__(self, parent=None):
+        self.root = pathlib.Path(tempfile.mkdtemp(prefix="chronik-sink-", dir=parent))
+        self.bucket = self.root / "bucket"
+        self.config = f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{self.bucket}"\n'
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        shutil.rmtree(self.root, ignore_errors=True)
+
+
+class Minio(Server):
+    def __init__(self):
+        programs = sorted(PEERS.glob("minio-*"))
+        if not programs:
+            raise unittest.SkipTest(f"no MinIO in {PEERS}; tests/peers/install_minio.sh builds it")
+        self.program = programs[0]
+        super().__init__()
+        self.port, self.console_port = free_ports(2)
+        self.bucket = self.root / "data/chronik"
+        self.bucket.mkdir(parents=True)
+        keys = self.root / "credentials"
+        keys.write_text(f"[default]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n")
+        self.config = (f'[plugins.snapshot_sink]\nplugin = "snapshot_s3"\nendpoint = "http://127.0.0.1:{self.port}"\n'
+                       f'bucket = "chronik"\ncredentials = "file"\ncredentials_file = "{keys}"\n')
+
+    def command(self):
+        return ["env", f"MINIO_ROOT_USER={ACCESS_KEY}", f"MINIO_ROOT_PASSWORD={SECRET_KEY}", "MINIO_UPDATE=off",
+                "MINIO_BROWSER=off", self.program, "server", "--quiet", "--address", f"127.0.0.1:{self.port}",
+                "--console-address", f"127.0.0.1:{self.console_port}", "data"]
+
+    def ready(self):
+        return call(self.port, "GET", "/minio/health/cluster")[0] == 200
+
+
+def chosen_sink(parent=None):
+    return Minio() if os.environ.get("CHRONIK_TEST_SINK") == "minio" else DirectorySink(parent)
+
+
+def objects(sink, cluster_id=None):
+    """The sink's files, with their sizes and times. Both sinks keep an object below a path that has its key."""
+    found = {}
+    for path in sink.bucket.rglob("*"):
+        try:
+            status = path.stat()
+        except FileNotFoundError:
+            continue
+        if path.is_file() and cluster_id in (None, *path.parts):
+            found[path] = (status.st_size, status.st_mtime_ns)
+    return found
