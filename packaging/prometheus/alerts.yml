@@ -93,3 +93,10 @@ groups:
         annotations:
           summary: 'Group {{ $labels.group }} falls behind on {{ $labels.topic }}'
           runbook: docs/troubleshooting.md#chronikconsumerlaggrowing
+      - alert: ChronikArchiveFailing
+        expr: avg_over_time(chronik_raft_snapshot_sink_failing[5m]) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot use its snapshot sink'
+          runbook: docs/troubleshooting.md#chronikarchivefailing

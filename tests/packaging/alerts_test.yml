@@ -135,3 +135,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: chronik, group: g, topic: t}
             exp_annotations: {summary: 'Group g falls behind on t', runbook: 'docs/troubleshooting.md#chronikconsumerlaggrowing'}
+  - interval: 1m
+    input_series:
+      - {series: 'chronik_raft_snapshot_sink_failing{job="chronik",instance="n1"}', values: 0x9 1 0x8 1x60}
+    alert_rule_test:
+      - {alertname: ChronikArchiveFailing, eval_time: 19m, exp_alerts: []}
+      - alertname: ChronikArchiveFailing
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik, instance: n1}
+            exp_annotations: {summary: 'n1 cannot use its snapshot sink', runbook: 'docs/troubleshooting.md#chronikarchivefailing'}
