@@ -27,8 +27,8 @@ class CredentialSource {
  public:
   explicit CredentialSource(const chronik::sdk::Host& host);
   ~CredentialSource();
-  // What is there now. Throws Error(CHR_E_CONFIG) that names what is missing, never a value. A credential service may
-  // fail as CredentialProvider::Fetch describes; `timeout` limits each request to it unless it is zero.
+  // Returns the current ones. Throws Error(CHR_E_CONFIG) that names what is missing, never a value. A credential
+  // service may fail as CredentialProvider::Fetch describes; `timeout` limits each request to it unless it is zero.
   Credentials Load(const std::stop_token& stop, std::chrono::milliseconds timeout = {}) const;
   // Reports that S3 has rejected `expired`. Returns whether a later Load may return other credentials.
   bool Expire(const Credentials& expired);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: the commands of the deployment, operations, balancing, recovery and migration pages work as they are written.
+"""Goal: the commands of the deployment, operations, balancing, archive, recovery and migration pages work as they are written.
 
 Method: a scenario is a list of the pages' `sh` blocks, with failures and checks in between. It runs as one bash script in an
 empty home directory, with free ports in place of the documented ones. prelude.sh has the stand-ins and the added steps.
@@ -20,7 +20,7 @@ import unittest
 from chronik_process import BUILD, free_ports
 
 HERE = pathlib.Path(__file__).resolve().parent
-PAGES = ("deployment", "operations", "balancing", "recovery", "migration")
+PAGES = ("deployment", "operations", "balancing", "archive", "recovery", "migration")
 PORTS = ("9092", "19092", "9644")
 SCENARIO_TIMEOUT_S = 600
 HEADING_OR_BLOCK = re.compile(r"^#+ (?P<heading>[^\n]*)|^ *```(?P<kind>\w*)(?: exit=(?P<exit>\d+))?\n(?P<text>.*?)^ *```$",
@@ -100,6 +100,16 @@ OPERATIONS = [
     "await_healthy 1; expect_records 1 orders 1000",
 ]
 BALANCING = [*CLUSTER, *(block for block in BLOCKS if block.page == "balancing"), "expect_records 1 orders 1000"]
+ARCHIVE = [
+    *CLUSTER,
+    *section("archive", "Enable it"),
+    *section("archive", "Tiered topics"),
+    "await_archived events 0; await_archived orders 1000",
+    *section("archive", "When the sink fails"),
+    "for n in 1 2 3; do lose_disk $n; done",
+    *section("archive", "Restore"),
+    "expect_records 3 orders 1000",
+]
 BACKUP_AND_GROWTH = [
     *INSTALL,
     *ONE_NODE,
@@ -144,7 +154,7 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
     "await_healthy 2",
     "expect_records 2 audit 100",
 ]
-SCENARIOS = [DEPLOYMENT, OPERATIONS, BALANCING, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
+SCENARIOS = [DEPLOYMENT, OPERATIONS, BALANCING, ARCHIVE, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
 
 
 def script_of(steps):
@@ -193,6 +203,9 @@ class Manual(unittest.TestCase):
 
     def test_balancing(self):
         self.follow(BALANCING)
+
+    def test_a_cluster_is_archived_and_restored(self):
+        self.follow(ARCHIVE)
 
     def test_a_restored_node_grows_into_a_cluster(self):
         self.follow(BACKUP_AND_GROWTH)

@@ -77,3 +77,10 @@ await_that() { until holds "$@"; do sleep 1; done; }
 
 # expect_records NODE TOPIC COUNT: the topic holds exactly the numbers 1 to COUNT.
 expect_records() { ctl "$1" consume "$2" | sort -n | diff - <(seq "$3"); }
+
+# await_archived TOPIC COUNT: the sink knows the topic, and has so many of its records.
+await_archived() {
+  until [ "$(chronikctl --config "$BASE/1/chronik.toml" --format json archive list --topic "$1" | python3 -c '
+import json, sys
+print(sum(row["end_offset"] for row in json.load(sys.stdin)["partitions"]))' 2> /dev/null)" = "$2" ]; do sleep 1; done
+}
