@@ -155,7 +155,8 @@ class Replica final : private Ticked {
   // Calls back once this replica is proven to lead and has applied all that was committed when it was asked; with
   // kNotLeader if it does not.
   void ReadBarrier(log::DoneCallback done);
-  // Drops the entries before `first`, which are applied: first <= applied() + 1.
+  // Drops the entries before `first`, which are applied: first <= applied() + 1. The present state is made durable
+  // first, because the reason for the truncation may be an entry behind `first`.
   void TruncatePrefix(LogIndex first, log::DoneCallback done);
   bool truncating() const { return static_cast<bool>(truncated_); }
 
@@ -409,6 +410,7 @@ class Replica final : private Ticked {
   uint32_t asked_for_repair_ = 0;               // times in a row without success
   uint32_t ticks_to_ask_ = 0;                   // again
   LogIndex truncate_to_;                        // 0: nothing is to be truncated
+  LogIndex truncation_state_;                   // the checkpoint must reach this entry before that
   log::DoneCallback truncated_;
   bool closing_ = false;
   Task closed_;

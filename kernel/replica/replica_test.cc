@@ -353,6 +353,23 @@ TEST_F(ReplicaTest, AnEntryThatTheStateMachineCannotReadIsNotSkippedByTheNextSta
   EXPECT_EQ(machine_.applied[before.size()], before.back() + 1);
 }
 
+TEST_F(ReplicaTest, ARestartFindsTheStateThatAskedForATruncation) {
+  for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(Produce(value).ok());
+  for (const uint64_t first : {2, 3}) {
+    ASSERT_TRUE(Produce("the reason").ok());
+    replica_->TruncatePrefix(LogIndex(first), [](const Status& status) { EXPECT_TRUE(status.ok()); });
+    threads_.Run();
+  }
+  const raft::EntryId asked_at = replica_->applied();
+  disk_.FailWith(CHR_E_NO_SPACE);  // no checkpoint at the stop
+  Stop();
+  disk_.FailWith(CHR_OK);
+  const auto opened = store_->OpenGroup(kGroup, ShardId(0), false);
+  EXPECT_EQ((*CheckpointOf(*opened))->applied, asked_at);
+  store_->CloseGroup(opened->handle);
+  Start();
+}
+
 TEST_F(ReplicaTest, ALogThatWasCutOffDoesNotStartWithoutItsCheckpoint) {
   for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(Produce(value).ok());
   replica_->TruncatePrefix(replica_->applied().index, [](Status) {});

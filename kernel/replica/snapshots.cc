@@ -145,6 +145,7 @@ void Replica::TruncatePrefix(LogIndex first, log::DoneCallback done) {
   }
   if (first <= first_index()) return done({});
   truncate_to_ = first;
+  truncation_state_ = applied_.index;
   truncated_ = std::move(done);
   TruncateNow();
 }
@@ -154,7 +155,7 @@ void Replica::TruncateNow() {
   if (refused_ || failed_ || closing_)
     return OnTruncated(Error{ErrorCode::kShuttingDown, "this replica takes no writes"});
   if (truncate_to_ <= first_index()) return OnTruncated({});  // a snapshot brought it there
-  if (checkpoint_index_ + 1 < truncate_to_) {
+  if (checkpoint_index_ < truncation_state_) {
     WriteCheckpoint();
     if (!checkpoint_in_flight_) OnTruncated(Error{ErrorCode::kOverloaded, "no checkpoint can be written now"});
     return;
