@@ -162,9 +162,10 @@ class Chart(unittest.TestCase):
             for release, values in (("plain", []), ("other", ["--set", "podSecurityContext=null,antiAffinity=required"])):
                 said = helm("install", release, CHART, "--kubeconfig", server.kubeconfig, *values)
                 self.assertNotRegex(said, "(?i)warning|unknown field")
-            helm("upgrade", "plain", CHART, "--kubeconfig", server.kubeconfig, "--set", "replicas=4")
+            helm("upgrade", "plain", CHART, "--kubeconfig", server.kubeconfig, "--set", "replicas=4,serviceAccountName=s3")
             installed = json.loads(server.ask("/apis/apps/v1/namespaces/queues/statefulsets/plain-chronik"))
             self.assertEqual(installed["spec"]["replicas"], 4)
+            self.assertEqual(installed["spec"]["template"]["spec"]["serviceAccountName"], "s3")
 
     @contextlib.contextmanager
     def pods(self, volumes, first_address, *values):

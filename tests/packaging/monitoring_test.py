@@ -15,6 +15,7 @@ import urllib.parse
 
 import confluent_kafka.admin
 
+from archive_sinks import DirectorySink
 from chronik_process import deadline_for, free_ports, wait_until
 from cluster.observed_cluster import ObservedCluster
 from cluster_nodes import Writer, admin, read_all
@@ -84,7 +85,7 @@ class Queries(unittest.TestCase):
         gone.start()
 
     def test_every_query_returns_data(self):
-        more = "[broker]\nlog_retention_check_interval = '200ms'\n"
+        more = "[broker]\nlog_retention_check_interval = '200ms'\n" + self.enterContext(DirectorySink()).config
         with ObservedCluster(more) as cluster, Prometheus(cluster.nodes.values()) as prometheus:
             cluster.create("t", 3)
             cluster.fill("t", 3, 10)

@@ -37,6 +37,8 @@ antiAffinity: preferred
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+# An existing service account, such as one that grants access to the archive's bucket. Empty: the namespace's default.
+serviceAccountName: ""
 
 # For certificates, for example.
 extraVolumes: []
