@@ -14,6 +14,7 @@ DEFINE_int32(partitions, 1, "partitions of a topic that is created, and how many
 DEFINE_int32(replication_factor, 1, "replication factor of a topic that is created");
 DEFINE_int64(messages, 1000000, "produce, consume: how many messages");
 DEFINE_int32(size, 100, "payload of a message in bytes");
+DEFINE_bool(distinct, false, "produce: messages differ, so that no codec shrinks them; else all are the same");
 DEFINE_int32(clients, 1, "produce: how many producers take turns, each with connections of its own");
 DEFINE_double(rate, 1000, "latency: messages per second");
 DEFINE_int32(seconds, 10, "latency: how long");
@@ -71,6 +72,7 @@ int main(int argc, char** argv) {
   workload.messages = FLAGS_messages;
   workload.message_size = static_cast<size_t>(FLAGS_size);
   workload.clients = FLAGS_clients;
+  workload.distinct = FLAGS_distinct;
   workload.client_config = ParseConfig(FLAGS_config);
   workload.rate_per_second = FLAGS_rate;
   workload.duration = std::chrono::seconds(FLAGS_seconds);

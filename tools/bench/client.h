@@ -25,6 +25,7 @@ struct Workload {
   int replication_factor = 1;
   int64_t messages = 0;
   size_t message_size = 100;
+  bool distinct = false;                             // produce only
   int clients = 1;                                   // produce only
   std::map<std::string, std::string> client_config;  // librdkafka's names; wins over what a workload sets
   double rate_per_second = 0;                        // latency only

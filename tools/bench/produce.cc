@@ -68,22 +68,26 @@ class Producer {
 
 Json::Value RunProduce(const Workload& workload) {
   EnsureTopic(workload);
-  // The same for all messages: a codec shrinks a batch of them to little more than one, so that what is measured then
-  // is how fast a broker unpacks and checks, and not its disk.
-  std::string payload(workload.message_size, '\0');
+  // Unless distinct, the same for all messages: a codec shrinks a batch of them to little more than one, so that what
+  // is measured then is how fast a broker unpacks and checks, and not its disk.
+  constexpr size_t kDistinctBytes = 16 << 20;
+  std::vector<std::string> payloads(workload.distinct ? kDistinctBytes / workload.message_size + 1 : 1,
+                                    std::string(workload.message_size, '\0'));
   std::mt19937_64 random(1);
-  for (char& c : payload) c = static_cast<char>(random());
+  for (std::string& payload : payloads) {
+    for (char& c : payload) c = static_cast<char>(random());
+  }
 
   std::deque<Producer> producers;
   const int64_t clients = std::min<int64_t>(workload.clients, workload.messages);
   for (int64_t i = 0; i < clients; ++i) {
-    producers.emplace_back(workload).Send(static_cast<int32_t>(i % workload.partitions), payload);
+    producers.emplace_back(workload).Send(static_cast<int32_t>(i % workload.partitions), payloads.front());
   }
   for (Producer& producer : producers) producer.Finish();
   const auto start = SteadyClock::now();
   for (int64_t i = clients; i < workload.messages; ++i) {
     Producer& producer = producers[static_cast<size_t>(i % clients)];
-    producer.Send(static_cast<int32_t>(i % workload.partitions), payload);
+    producer.Send(static_cast<int32_t>(i % workload.partitions), payloads[static_cast<size_t>(i) % payloads.size()]);
     if (i % 1000 < clients) producer.Serve(0);
   }
   int64_t acked = 0;

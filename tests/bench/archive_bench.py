@@ -1,0 +1,129 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Measures, in one run, what archiving costs a producer and how fast a tiered topic is read, and prints the tables of
+docs/benchmarks.md. Use a quiet machine. Usage: PYTHONPATH=tests tests/bench/archive_bench.py
+
+One node, incompressible records, default settings. Each producer run with a sink follows one without, and the table has the
+medians. The cold reader sends bare Fetch requests, so that it costs no more than curl, which reads the same chunks.
+"""
+
+import argparse
+import contextlib
+import json
+import os
+import socket
+import statistics
+import struct
+import subprocess
+import time
+
+import confluent_kafka.admin
+from archive_sinks import ACCESS_KEY, SECRET_KEY, DirectorySink, Minio
+from chronik_process import BUILD, Chronikd
+from cluster_nodes import admin
+
+RECORD_BYTES = 16 << 10
+PARTITIONS = 2
+TIERED = {"remote.storage.enable": "true", "local.retention.bytes": "0"}
+
+
+class Broker(Chronikd):
+    """Runs in the benchmark's session. Linux shares the cores between sessions equally, whatever their threads' priorities."""
+
+    def __init__(self, config):
+        super().__init__(args=["--check-plugins", "off"], config=config)
+
+    def launch(self):
+        with open(self.root / "chronikd.log", "ab") as log:
+            self.process = subprocess.Popen(self.command(), stdout=log, stderr=log, env=self.env, process_group=0)
+
+
+def produce(node, mib, partitions, config=None):
+    """Returns MB/s."""
+    client = confluent_kafka.admin.AdminClient({"bootstrap.servers": node.address})
+    client.create_topics([confluent_kafka.admin.NewTopic("t", partitions, 1, config=config or {})])["t"].result()
+    run = subprocess.run([BUILD / "bin/chronik-bench", "produce", f"--brokers={node.address}", "--topic=t", "--distinct",
+                          f"--partitions={partitions}", f"--size={RECORD_BYTES}", f"--messages={(mib << 20) // RECORD_BYTES}"],
+                         capture_output=True, text=True, check=True)
+    return json.loads(run.stdout)["mb_per_second"]
+
+
+def producer_run(make_sink, mib):
+    """Returns MB/s, and the share of the records that was archived when the producer finished."""
+    os.sync()
+    with make_sink() as sink, Broker(sink.config if sink else "") as node:
+        rate = produce(node, mib, PARTITIONS)
+        rows = admin(node, "GET", "/v1/archive")[1]["partitions"]
+        return rate, sum(row["archived_offset"] for row in rows) / sum(row["high_watermark"] for row in rows)
+
+
+def print_producer_cost(mib, rounds):
+    print("| sink | without | with | cost | archived at the end |\n|---|---|---|---|---|")
+    for name, make_sink in (("directory in memory", lambda: DirectorySink("/dev/shm")),
+                            ("directory on the broker's disk", DirectorySink), ("MinIO on the broker's disk", Minio)):
+        runs = [(producer_run(contextlib.nullcontext, mib)[0], *producer_run(make_sink, mib)) for _ in range(rounds)]
+        without, archiving, archived = map(statistics.median, zip(*runs, strict=True))
+        print(f"| {name} | {without:.0f} MB/s | {archiving:.0f} MB/s | {1 - archiving / without:.0%} | {archived:.0%} |", flush=True)
+
+
+def fetch_all(node, end):
+    """Reads partition 0 up to offset `end` with Fetch version 4, and returns the bytes of records."""
+    buffer = memoryview(bytearray(8 << 20))
+    offset = total = 0
+    with socket.create_connection((node.host, node.port)) as connection:
+        while offset < end:
+            request = struct.pack(">hhihiiiibih1siiqi", 1, 4, 1, -1, -1, 500, 1, 4 << 20, 0, 1, 1, b"t", 1, 0, offset, 1 << 20)
+            connection.sendall(struct.pack(">i", len(request)) + request)
+            [size] = struct.unpack(">i", connection.recv(4, socket.MSG_WAITALL))
+            connection.recv_into(buffer, size, socket.MSG_WAITALL)
+            error, length = struct.unpack_from(">h20xi", buffer, 23)
+            assert error == 0, error
+            total += length
+            position = 49
+            while position < size:
+                base, batch_bytes, last_delta = struct.unpack_from(">qi11xi", buffer, position)
+                offset, position = base + last_delta + 1, position + 12 + batch_bytes
+    return total
+
+
+def curl_all(sink):
+    """Downloads every chunk over one connection, and returns their bytes."""
+    urls = [f"http://127.0.0.1:{sink.port}/chronik/{path.relative_to(sink.bucket)}" for path in sink.bucket.rglob("chunk-*")]
+    run = subprocess.run(["curl", "-sS", "--fail", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{ACCESS_KEY}:{SECRET_KEY}",
+                          "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-w", "%{size_download}\\n",
+                          *(word for url in urls for word in ("-o", os.devnull, url))], capture_output=True, text=True, check=True)
+    return sum(map(int, run.stdout.split()))
+
+
+def rate_of(read):
+    began = time.monotonic()
+    return read() / (time.monotonic() - began) / 1e6
+
+
+def print_cold_read(mib, rounds):
+    with Minio() as sink, Broker("[archive]\nmax_delay = '2s'\n" + sink.config) as node:
+        produce(node, mib, 1, TIERED)
+        end = (mib << 20) // RECORD_BYTES
+        node.await_event(lambda: admin(node, "GET", "/v1/archive")[1]["partitions"][0]["local_start_offset"] == end, 600,
+                         "the records have left the disk")
+        os.sync()
+        runs = [(rate_of(lambda: curl_all(sink)), rate_of(lambda: fetch_all(node, end))) for _ in range(rounds)]
+    curl, cold = map(statistics.median, zip(*runs, strict=True))
+    print(f"\n| server | curl | Fetch from the tier | ratio |\n|---|---|---|---|\n"
+          f"| MinIO | {curl:.0f} MB/s | {cold:.0f} MB/s | {cold / curl:.2f} |")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--mib", type=int, default=2048, help="written in each run")
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--only", choices=["produce", "read"])
+    arguments = parser.parse_args()
+    if arguments.only != "read":
+        print_producer_cost(arguments.mib, arguments.rounds)
+    if arguments.only != "produce":
+        print_cold_read(arguments.mib, arguments.rounds)
+
+
+if __name__ == "__main__":
+    main()
