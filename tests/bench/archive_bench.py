@@ -63,7 +63,8 @@ def print_producer_cost(mib, rounds):
                             ("directory on the broker's disk", DirectorySink), ("MinIO on the broker's disk", Minio)):
         runs = [(producer_run(contextlib.nullcontext, mib)[0], *producer_run(make_sink, mib)) for _ in range(rounds)]
         without, archiving, archived = map(statistics.median, zip(*runs, strict=True))
-        print(f"| {name} | {without:.0f} MB/s | {archiving:.0f} MB/s | {1 - archiving / without:.0%} | {archived:.0%} |", flush=True)
+        print(f"| {name} | {without:.0f} MB/s | {archiving:.0f} MB/s | {1 - archiving / without:.0%} | {archived:.0%} |",
+              flush=True)
 
 
 def fetch_all(node, end):
@@ -91,7 +92,8 @@ def curl_all(sink):
     urls = [f"http://127.0.0.1:{sink.port}/chronik/{path.relative_to(sink.bucket)}" for path in sink.bucket.rglob("chunk-*")]
     run = subprocess.run(["curl", "-sS", "--fail", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{ACCESS_KEY}:{SECRET_KEY}",
                           "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-w", "%{size_download}\\n",
-                          *(word for url in urls for word in ("-o", os.devnull, url))], capture_output=True, text=True, check=True)
+                          *(word for url in urls for word in ("-o", os.devnull, url))],
+                         capture_output=True, text=True, check=True)
     return sum(map(int, run.stdout.split()))
 
 

@@ -136,7 +136,8 @@ class Bootstrap(ClusterTest):
             fourth.start()
             for topic in ("t", "load"):
                 self.run_ctl(one, "partitions", "move", "--topic", topic, "--replicas", "4,1,2")
-            fourth.await_event(lambda: sum(row["high_watermark"] for row in replicas(fourth, "t")) == RECORDS, 300, "it is filled")
+            fourth.await_event(lambda: sum(row["high_watermark"] for row in replicas(fourth, "t")) == RECORDS, 300,
+                               "it is filled")
             self.check_written(cluster.addresses, [writer])
             received = total([fourth], "chronik_transport_tcp_received_bytes")
             from_sink = total([fourth], "chronik_raft_snapshot_bootstrap_bytes_total")

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The public surface of a build as a set of items, one line of text each, and the comparison of two such sets.
 
-An item is "name" or "name: detail". A name alone is satisfied by any detail; a range "low..high" or a choice "enum:a,b" by one that
-contains it.
+An item is "name" or "name: detail". A name alone is satisfied by any detail; a range "low..high" or a choice "enum:a,b" by one
+that contains it.
 """
 
 import json
