@@ -9,4 +9,9 @@
 #include "snapshot_sink.h"
 #include "transport.h"
 
+#if CHR_TARGET_MINOR >= 1
+#include "authenticator.h"
+#include "authorizer.h"
+#endif
+
 #endif

@@ -140,6 +140,8 @@ Status ReadKnownTable(LoadedPlugin& out, const chr_iface& iface, PluginInterface
   CHRONIK_RETURN_IF_ERROR(read(CHR_TRANSPORT_1, CHR_TRANSPORT_1_0_SIZE, out.transport_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_DISCOVERY_1, CHR_DISCOVERY_1_0_SIZE, out.discovery_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_SNAPSHOT_SINK_1, CHR_SNAPSHOT_SINK_1_0_SIZE, out.snapshot_sink_table));
+  CHRONIK_RETURN_IF_ERROR(read(CHR_AUTHENTICATOR_1, CHR_AUTHENTICATOR_1_1_SIZE, out.authenticator_table));
+  CHRONIK_RETURN_IF_ERROR(read(CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, out.authorizer_table));
   return read(CHR_METRICS_EXPORTER_1, CHR_METRICS_EXPORTER_1_0_SIZE, out.metrics_exporter_table);
 }
 
@@ -189,7 +191,8 @@ Status ReadInterfaces(LoadedPlugin& out) {
 }  // namespace
 
 std::string SpokenInterfaces() {
-  return CHR_LOG_STORE_1 ", " CHR_TRANSPORT_1 ", " CHR_DISCOVERY_1 ", " CHR_SNAPSHOT_SINK_1 ", " CHR_METRICS_EXPORTER_1;
+  return CHR_LOG_STORE_1 ", " CHR_TRANSPORT_1 ", " CHR_DISCOVERY_1 ", " CHR_SNAPSHOT_SINK_1 ", " CHR_METRICS_EXPORTER_1
+                         ", " CHR_AUTHENTICATOR_1 ", " CHR_AUTHORIZER_1;
 }
 
 Result<LoadedPluginPtr> ReadDescriptor(const fs::path& file, const chr_plugin* raw) {
@@ -248,6 +251,14 @@ Result<chr_snapshot_sink> LoadedPlugin::snapshot_sink() const {
 
 Result<chr_metrics_exporter> LoadedPlugin::metrics_exporter() const {
   return Offer(metrics_exporter_table, CHR_METRICS_EXPORTER_1, "metrics exporter", "metrics_exporter");
+}
+
+Result<chr_authenticator> LoadedPlugin::authenticator() const {
+  return Offer(authenticator_table, CHR_AUTHENTICATOR_1, "authenticator", "authenticator");
+}
+
+Result<chr_authorizer> LoadedPlugin::authorizer() const {
+  return Offer(authorizer_table, CHR_AUTHORIZER_1, "authorizer", "authorizer");
 }
 
 }  // namespace chronik::host

@@ -54,6 +54,8 @@ struct LoadedPlugin {
   std::optional<chr_discovery> discovery_table;
   std::optional<chr_snapshot_sink> snapshot_sink_table;
   std::optional<chr_metrics_exporter> metrics_exporter_table;
+  std::optional<chr_authenticator> authenticator_table;
+  std::optional<chr_authorizer> authorizer_table;
 
   // The same with an error that says what the plugin is instead.
   Result<chr_log_store> log_store() const;
@@ -61,6 +63,8 @@ struct LoadedPlugin {
   Result<chr_discovery> discovery() const;
   Result<chr_snapshot_sink> snapshot_sink() const;
   Result<chr_metrics_exporter> metrics_exporter() const;
+  Result<chr_authenticator> authenticator() const;
+  Result<chr_authorizer> authorizer() const;
 
  private:
   template <class T>

@@ -85,4 +85,8 @@ const char* MissingSlot(const chr_metrics_exporter& t) {
   });
 }
 
+const char* MissingSlot(const chr_authenticator& t) { return t.authenticate == nullptr ? "authenticate" : nullptr; }
+
+const char* MissingSlot(const chr_authorizer& t) { return t.authorize == nullptr ? "authorize" : nullptr; }
+
 }  // namespace chronik::host

@@ -13,5 +13,7 @@ const char* MissingSlot(const chr_transport& table);
 const char* MissingSlot(const chr_discovery& table);
 const char* MissingSlot(const chr_snapshot_sink& table);
 const char* MissingSlot(const chr_metrics_exporter& table);
+const char* MissingSlot(const chr_authenticator& table);
+const char* MissingSlot(const chr_authorizer& table);
 
 }  // namespace chronik::host
