@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "kernel/broker/admin.h"
+#include "kernel/metadata/apply.h"
 
 namespace chronik::admin {
 
@@ -69,7 +70,14 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = topic + " gets " + std::to_string(replicas);
     done(left);
   }
+  void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override { done(image); }
+  void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override {
+    const auto applied = metadata::Apply(*image, metadata::ChangeClients{{std::move(command)}});
+    if (applied.ok()) image = applied->image;
+    done(StatusOf(applied));
+  }
 
+  metadata::ImagePtr image = metadata::MetadataImage::Empty();
   Status left;
   model::ClusterReport cluster;
   model::GroupsReport groups;

@@ -102,6 +102,7 @@ class FakeBroker final : public broker::ClusterView,
   void FinalizeUpgrade(int64_t, bool, std::chrono::milliseconds, Callback<Status>) override {}
   void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange>, bool, std::chrono::milliseconds,
                            Callback<Outcomes>) override {}
+  void ChangeClients(std::vector<metadata::ClientCommand>, Callback<Status>) override {}
   void PrepareGroups(Callback<Status>) override {}
   void SizesOfReplicas(Callback<std::vector<model::ReplicaSize>>) override {}
   void DescribeMetadataQuorum(Callback<Result<model::QuorumReport>>) override {}

@@ -16,6 +16,7 @@
 #include "kernel/base/async.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
+#include "kernel/metadata/image.h"
 #include "kernel/model/balance.h"
 #include "kernel/model/reports.h"
 
@@ -67,6 +68,11 @@ class Admin {
   // Begins to raise the replication factor; 0 is the cluster's default. See planner::PlanMoreReplicas for the errors.
   virtual void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
                            Callback<Status> done) = 0;
+
+  // The metadata with everything that was committed before the call.
+  virtual void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) = 0;
+  // Changes users or ACLs. kUnsupportedVersion below cluster version 2.
+  virtual void ChangeClients(metadata::ClientCommand command, Callback<Status> done) = 0;
 };
 
 }  // namespace chronik::broker

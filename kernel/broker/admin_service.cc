@@ -95,4 +95,19 @@ void AdminService::AddReplicas(const std::string& topic, size_t replicas, std::c
   });
 }
 
+void AdminService::ReadMetadata(Callback<Result<metadata::ImagePtr>> done) {
+  executor_.Post([this, done = std::move(done)]() mutable {
+    if (!controller_.context().serving()) return done(controller::ShuttingDown());
+    controller_.metadata().CatchUp([this, done = std::move(done)](const Status& caught_up) mutable {
+      caught_up.ok() ? done(controller_.metadata().image()) : done(caught_up.error());
+    });
+  });
+}
+
+void AdminService::ChangeClients(metadata::ClientCommand command, Callback<Status> done) {
+  executor_.Post([this, command = std::move(command), done = std::move(done)]() mutable {
+    controller_.clients().Change({std::move(command)}, std::move(done));
+  });
+}
+
 }  // namespace chronik::broker

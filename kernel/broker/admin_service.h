@@ -38,6 +38,8 @@ class AdminService final : public Admin {
   void Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
                    Callback<Status> done) override;
+  void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override;
+  void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override;
 
  private:
   controller::Controller& controller_;

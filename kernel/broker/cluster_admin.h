@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "kernel/base/async.h"
+#include "kernel/metadata/client_commands.h"
 #include "kernel/model/topic_requests.h"
 
 namespace chronik::broker {
@@ -21,6 +22,8 @@ class ClusterAdmin {
   // Calls back once this broker's image shows the change.
   virtual void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> changes, bool validate_only,
                                    std::chrono::milliseconds timeout, Callback<model::Errors> done) = 0;
+  // Applies all of the commands or none, and calls back once this broker's image shows them.
+  virtual void ChangeClients(std::vector<metadata::ClientCommand> commands, Callback<Status> done) = 0;
 };
 
 }  // namespace chronik::broker

@@ -67,4 +67,10 @@ void ShardControlPlane::ChangeBrokerConfigs(std::vector<model::BrokerConfigChang
   });
 }
 
+void ShardControlPlane::ChangeClients(std::vector<metadata::ClientCommand> commands, Callback<Status> done) {
+  controller_.CallFrom(here_, std::move(done), [this, commands = std::move(commands)](auto answer) mutable {
+    controller_.clients().Change(std::move(commands), std::move(answer));
+  });
+}
+
 }  // namespace chronik::broker

@@ -42,6 +42,7 @@ class ShardControlPlane final : public ClusterView, public TopicAdmin, public Cl
                        Callback<Status> done) override;
   void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> changes, bool validate_only,
                            std::chrono::milliseconds timeout, Callback<model::Errors> done) override;
+  void ChangeClients(std::vector<metadata::ClientCommand> commands, Callback<Status> done) override;
 
  private:
   controller::Controller& controller_;

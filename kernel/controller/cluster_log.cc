@@ -50,7 +50,8 @@ bool ClusterLog::IsBelowMinimum(GroupId group, size_t in_sync) const {
   if (!place) return false;
   const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
   return static_cast<int32_t>(in_sync) <
-         planner::MinInSync(topic->partitions[place->partition.value], context_.topic_defaults.For(*topic));
+         planner::MinInSync(topic->partitions[place->partition.value],
+                            context_.topic_defaults.For(*topic, *context_.state().image));
 }
 
 void ClusterLog::Tick() {

@@ -129,6 +129,7 @@ void Controller::Stop(Task done) {
   returner_.Stop();
   balancer_.Stop();
   throttles_.Stop();
+  clients_.Stop();
   log_.Stop();
   if (archiver_) archiver_->Stop();
   decommissioner_.Stop();
@@ -182,6 +183,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   decommissioner_.OnImage(*before, *image);
   throttles_.OnImage(effect);
   balancer_.OnImage(effect);
+  clients_.OnImage(*image);
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
   context_.environment.on_fatal(

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "kernel/controller/balancer.h"
+#include "kernel/controller/client_settings.h"
 #include "kernel/controller/decommissioner.h"
 #include "kernel/controller/floor_exchange.h"
 #include "kernel/controller/forced_recovery.h"
@@ -64,6 +65,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   ForcedRecovery& recovery() { return recovery_; }
   Balancer& balancer() { return balancer_; }
   Throttles& throttles() { return throttles_; }
+  ClientSettings& clients() { return clients_; }
   Upgrades& upgrades() { return upgrades_; }
   Reporter& reporter() { return reporter_; }
 
@@ -111,6 +113,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Throttles throttles_;
   Balancer balancer_{context_, metadata_, statuses_, usages_};
   Upgrades upgrades_{context_, metadata_, guard_, peers_};
+  ClientSettings clients_{context_, metadata_};
   Reporter reporter_;
   std::shared_ptr<MetadataArchiver> archiver_;  // null without a sink
   Callback<const metadata::Topic&> on_topic_deleted_;

@@ -65,7 +65,7 @@ void Reconciler::LogChange(const metadata::MetadataImage& image, const metadata:
 // Internal topics are exempt: their coordinators shorten their logs themselves.
 void Reconciler::WarnIfNeverCompacted(const metadata::Topic& topic) const {
   if (context_.environment.store->can_rewrite() || metadata::IsInternalTopic(topic.name)) return;
-  if (!context_.topic_defaults.For(topic).compact) return;
+  if (!context_.topic_defaults.For(topic, *context_.state().image).compact) return;
   CHRONIK_LOG(kWarn) << "topic '" << topic.name << "' has cleanup.policy=compact, but the log store cannot rewrite "
                      << "entries: this node never compacts it. Use a store that can, such as log_wal";
 }

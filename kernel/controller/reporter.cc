@@ -172,7 +172,7 @@ void Reporter::DescribePartitions(const std::string& topic, Callback<Result<Part
 }
 
 void Reporter::DescribeTopic(const metadata::Topic& topic, PartitionReports& out) const {
-  const metadata::TopicSettings settings = context_.topic_defaults.For(topic);
+  const metadata::TopicSettings settings = context_.topic_defaults.For(topic, *context_.state().image);
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     const metadata::Partition& partition = topic.partitions[i];
     model::PartitionReport& report = out.emplace_back();

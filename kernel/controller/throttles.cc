@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/base/gather.h"
+#include "kernel/metadata/config_value.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/planner/config_plan.h"
 
@@ -16,6 +17,14 @@ metadata::ThrottledReplicas ThrottledIn(const metadata::Topic& topic, const char
   const auto text = topic.configs.find(config);
   if (text == topic.configs.end()) return {};
   return metadata::ParseThrottledReplicas(text->second).value_or(metadata::ThrottledReplicas{});
+}
+
+Status CheckDefaultMessageBytes(const metadata::ConfigMap& configs, size_t limit) {
+  const auto text = configs.find("message.max.bytes");
+  if (text == configs.end() || std::cmp_less_equal(metadata::ParseConfigInteger(text->second).value_or(0), limit))
+    return {};
+  return Error{ErrorCode::kInvalidConfig,
+               "message.max.bytes can be at most " + std::to_string(limit) + ": the log store allows no more"};
 }
 
 }  // namespace
@@ -77,7 +86,9 @@ void Throttles::ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> chang
       const auto planned = planner::PlanBrokerConfigs(*metadata_.image(), changes[i]);
       if (!planned.ok()) return slot(planned.error());
       const std::optional<metadata::SetBrokerConfigs>& command = *planned;
-      if (!command || validate_only) return slot(std::nullopt);
+      if (!command) return slot(std::nullopt);
+      const Status fits = CheckDefaultMessageBytes(command->set, context_.topic_defaults.entry_bytes_max);
+      if (!fits.ok() || validate_only) return slot(ErrorOf(fits));
       metadata_.Propose(*command, timeout, ToError<metadata::Effect>(std::move(slot)));
     });
   });

@@ -136,6 +136,7 @@ void TopicService::DeleteTopics(const std::vector<TopicId>& topics, Duration tim
 template <class Item, class Change>
 void TopicService::ForEachAfterCatchUp(std::vector<Item> items, Callback<model::Errors> done, Change change) {
   CHRONIK_CHECK_THREAD(context_.executor);
+  if (items.empty()) return done({});
   metadata_.CatchUp([items = std::move(items), done = std::move(done), change](const Status& caught_up) mutable {
     if (!caught_up.ok()) return done(model::Errors(items.size(), caught_up.error()));
     GatherAll(items.size(), std::move(done), [&](size_t i, ErrorCallback slot) { change(items[i], std::move(slot)); });

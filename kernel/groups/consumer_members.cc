@@ -47,7 +47,7 @@ void ConsumerProtocol::Leave(uint64_t token, const ConsumerGroupHeartbeat& reque
     current.pending_revocation.clear();
     core_.Emit(CurrentAssignmentRecord{group.name, request.member, current});
     ConsumerMemberDeadlines& deadlines = group.consumer()->deadlines[request.member];
-    deadlines = {core_.now.mono + core_.options.consumer_session_timeout, std::nullopt};
+    deadlines = {core_.now.mono + SessionTimeout(request), std::nullopt};
     core_.WakeBy(group, *deadlines.session);
   } else {
     RemoveMember(group, request.member);

@@ -121,7 +121,7 @@ void ConsumerProtocol::Beat(uint64_t token, const ConsumerGroupHeartbeat& reques
   if (refusal.error == GroupError::kNone && !core_.takes_records && !ChangesNothing(request, members)) {
     refusal = {GroupError::kCoordinatorNotAvailable, "nothing can be written now"};
     if (request.epoch > 0) {  // it is there, and cannot say that it gave something up
-      KeepAlive(*group, request.member);
+      KeepAlive(*group, request.member, SessionTimeout(request));
       if (members.deadlines.at(request.member).rebalance) ExpectRevocation(*group, request.member);
     }
   }
@@ -201,9 +201,13 @@ CurrentAssignmentValue ConsumerProtocol::Advance(Group& group, const std::string
   return next;
 }
 
-void ConsumerProtocol::KeepAlive(Group& group, const std::string& member) {
+Duration ConsumerProtocol::SessionTimeout(const ConsumerGroupHeartbeat& request) const {
+  return request.session_timeout ? Duration(*request.session_timeout) : core_.options.consumer_session_timeout;
+}
+
+void ConsumerProtocol::KeepAlive(Group& group, const std::string& member, Duration timeout) {
   ConsumerMemberDeadlines& deadlines = group.consumer()->deadlines[member];
-  deadlines.session = core_.now.mono + core_.options.consumer_session_timeout;
+  deadlines.session = core_.now.mono + timeout;
   core_.WakeBy(group, *deadlines.session);
 }
 
@@ -231,7 +235,7 @@ void ConsumerProtocol::Alive(uint64_t token, const ConsumerGroupHeartbeat& given
   const auto owned = request.owned ? std::optional(ToSet(*request.owned)) : std::nullopt;
   const CurrentAssignmentValue next = core_.takes_records ? Advance(group, request.member, changed, owned) : before;
 
-  KeepAlive(group, request.member);
+  KeepAlive(group, request.member, SessionTimeout(request));
   ConsumerMemberDeadlines& deadlines = consumer.deadlines[request.member];
   if (next.state != MemberState::kUnrevokedPartitions) {
     deadlines.rebalance.reset();
@@ -242,7 +246,8 @@ void ConsumerProtocol::Alive(uint64_t token, const ConsumerGroupHeartbeat& given
   ConsumerGroupHeartbeatReply reply;
   reply.member = request.member;
   reply.epoch = next.epoch;
-  reply.heartbeat_interval = std::chrono::duration_cast<Milliseconds>(core_.options.consumer_heartbeat_interval);
+  reply.heartbeat_interval = request.heartbeat_interval.value_or(
+      std::chrono::duration_cast<Milliseconds>(core_.options.consumer_heartbeat_interval));
   const bool says_all = request.rebalance_timeout && (request.topics || request.topic_pattern) && request.owned;
   if (says_all || request.epoch < before.epoch || next.assigned != before.assigned) reply.assignment = next.assigned;
   core_.Answer(token, std::move(reply));

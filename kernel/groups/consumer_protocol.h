@@ -54,7 +54,8 @@ class ConsumerProtocol {
   // Of a member that CheckMember took, as long as its topics are what they were.
   static bool ChangesNothing(const ConsumerGroupHeartbeat& request, const ConsumerGroup& group);
   void Refuse(uint64_t token, Refusal refusal);
-  void KeepAlive(Group& group, const std::string& member);
+  Duration SessionTimeout(const ConsumerGroupHeartbeat& request) const;
+  void KeepAlive(Group& group, const std::string& member, Duration timeout);
   void ExpectRevocation(Group& group, const std::string& member);
   void Alive(uint64_t token, const ConsumerGroupHeartbeat& request, Group& group);
   void Leave(uint64_t token, const ConsumerGroupHeartbeat& request, Group& group);

@@ -262,6 +262,9 @@ struct ConsumerGroupHeartbeat {
   std::optional<std::string> topic_pattern;  // empty: no longer by pattern
   std::optional<std::string> assignor;
   std::optional<std::vector<TopicPartitions>> owned;
+  // The group's configs, if it has any; else the coordinator's options apply.
+  std::optional<Milliseconds> session_timeout = {};
+  std::optional<Milliseconds> heartbeat_interval = {};
 };
 struct ConsumerGroupHeartbeatReply {
   GroupError error = GroupError::kNone;

@@ -1,8 +1,8 @@
 # L1: the cluster's metadata as a state machine (the `__meta` Raft group) - commands, image, snapshot - and the rules for
 # topic names and topic configs. Pure: no I/O, thread, clock or log.
 chronik_library(chronik_metadata
-  SOURCES apply.cc broker_config.cc cluster_version.cc command.cc config_value.cc image.cc image_editor.cc
-          replication_throttle.cc snapshot.cc          topic_config.cc topic_config_keys.cc topic_name.cc
+  SOURCES acl_table.cc apply.cc broker_config.cc client_state.cc client_wire.cc cluster_version.cc command.cc config_value.cc
+          dynamic_config.cc image.cc image_editor.cc replication_throttle.cc snapshot.cc topic_config.cc topic_config_keys.cc topic_name.cc
   PUBLIC chronik_base)
 chronik_test(metadata_test
   SOURCES apply_test.cc command_test.cc replay_test.cc sorted_map_test.cc

@@ -243,7 +243,8 @@ struct Applier {
     const Broker* known = image.FindBroker(c.node);
     const bool leaving = known != nullptr && known->leaving;
     editor.PutBroker({c.node, c.incarnation, *generation, c.host, c.port, c.rack, c.rpc_address, leaving,
-                      known != nullptr && known->maintenance});
+                      known != nullptr && known->maintenance,
+                      known != nullptr ? known->listeners : std::vector<Endpoint>()});
     editor.SetMetadataVoters(GrowMetadataVoters(editor.image()));
     return Done(&editor, BrokerRegistered{c.node, *generation, known != nullptr && known->generation != *generation});
   }
@@ -477,6 +478,24 @@ struct Applier {
     ImageEditor editor(image);
     editor.SetBrokerConfigs(c.node, std::move(configs));
     return Done(&editor, ClusterSettingsChanged{});
+  }
+
+  Result<Applied> operator()(const SetBrokerListeners& c) const {
+    const Broker* known = image.FindBroker(c.node);
+    if (known == nullptr) return UnknownBroker(c.node);
+    Broker broker = *known;
+    broker.listeners = c.listeners;
+    ImageEditor editor(image);
+    editor.PutBroker(std::move(broker));
+    return Done(&editor, ClientSettingsChanged{});
+  }
+
+  Result<Applied> operator()(const ChangeClients& c) const {
+    ClientState state = image.clients();
+    for (const ClientCommand& command : c.commands) CHRONIK_RETURN_IF_ERROR(state.Apply(command));
+    ImageEditor editor(image);
+    editor.SetClients(std::move(state));
+    return Done(&editor, ClientSettingsChanged{});
   }
 };
 

@@ -38,7 +38,8 @@ struct ProducerIdsAllocated {
 };
 struct ClusterIdSet {};
 struct IdsSkipped {};
-struct ClusterSettingsChanged {};  // no replica is affected
+struct ClusterSettingsChanged {};  // no replica is added or removed
+struct ClientSettingsChanged {};   // concerns only the handlers of requests
 struct PartitionsReassigned {
   TopicPtr before;
   TopicPtr topic;      // as it is now
@@ -54,7 +55,7 @@ struct BrokerRetired {
 
 using Effect = std::variant<BrokerRegistered, TopicCreated, TopicDeleted, PartitionsAdded, TopicConfigsChanged,
                             ProducerIdsAllocated, ClusterIdSet, PartitionsReassigned, BrokerLeaving, BrokerRetired,
-                            IdsSkipped, ClusterSettingsChanged>;
+                            IdsSkipped, ClusterSettingsChanged, ClientSettingsChanged>;
 
 struct Applied {
   ImagePtr image;  // shares all that did not change

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "kernel/metadata/client_wire.h"
 #include "kernel/metadata/command_wire.h"
 #include "kernel/metadata/topic_name.h"
 
@@ -32,6 +33,8 @@ enum class CommandType : uint16_t {
   kUnpinTopic = 16,
   kSetBrokerMaintenance = 17,
   kSetBalancerPaused = 18,
+  kSetBrokerListeners = 19,
+  kChangeClients = 20,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -181,6 +184,15 @@ struct FieldWriter {
     Head(CommandType::kSetBalancerPaused);
     out->Put(static_cast<uint8_t>(c.paused));
   }
+  void operator()(const SetBrokerListeners& c) const {
+    Head(CommandType::kSetBrokerListeners);
+    out->Put(c.node);
+    PutEndpoints(out, c.listeners);
+  }
+  void operator()(const ChangeClients& c) const {
+    Head(CommandType::kChangeClients);
+    for (const ClientCommand& command : c.commands) PutClientCommand(out, command);
+  }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
     PutReplicas(out, reassignment.replicas);
@@ -311,6 +323,12 @@ SetClusterVersion TakeSetClusterVersion(WireReader* in) {
   return c;
 }
 
+ChangeClients TakeChangeClients(WireReader* in) {
+  ChangeClients c;
+  while (in->ok() && in->left() > 0) c.commands.push_back(TakeClientCommand(in));
+  return c;
+}
+
 }  // namespace
 
 bool TakeBool(WireReader* in) {
@@ -355,6 +373,22 @@ std::vector<NodeId> TakeReplicas(WireReader* in) {
   return replicas;
 }
 
+void PutEndpoints(WireWriter* out, const std::vector<Endpoint>& endpoints) {
+  out->PutCount(endpoints.size());
+  for (const Endpoint& endpoint : endpoints) {
+    out->Put(endpoint.listener);
+    out->Put(endpoint.host);
+    out->Put(endpoint.port);
+  }
+}
+
+std::vector<Endpoint> TakeEndpoints(WireReader* in) {
+  std::vector<Endpoint> endpoints(in->TakeCount(kMaxListeners, 2 * kMinStringBytes));
+  for (Endpoint& endpoint : endpoints)
+    endpoint = {in->TakeString(kMaxHostBytes), in->TakeString(kMaxHostBytes), in->Take<uint16_t>()};
+  return endpoints;
+}
+
 Status CheckVersion(const Command& command, ClusterVersion current) {
   const auto require = [current](const char* feature) {
     return RequireVersion(current, kSelfManagingVersion, feature);
@@ -364,6 +398,10 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
   if (std::holds_alternative<MovePartitions>(command) || std::holds_alternative<UnpinTopic>(command) ||
       std::holds_alternative<SetBalancerPaused>(command))
     return require("the balancer");
+  if (std::holds_alternative<SetBrokerListeners>(command))
+    return RequireVersion(current, kSecurityVersion, "broker.listeners");
+  if (std::holds_alternative<ChangeClients>(command))
+    return RequireVersion(current, kSecurityVersion, "a change of users, ACLs, quotas or group configs");
   return {};
 }
 
@@ -400,6 +438,8 @@ Result<Command> DecodeCommand(ByteView bytes) {
     case CommandType::kUnpinTopic: command = UnpinTopic{in.TakeTopicId()}; break;
     case CommandType::kSetBrokerMaintenance: command = SetBrokerMaintenance{in.TakeId<NodeId>(), TakeBool(&in)}; break;
     case CommandType::kSetBalancerPaused: command = SetBalancerPaused{TakeBool(&in)}; break;
+    case CommandType::kSetBrokerListeners: command = SetBrokerListeners{in.TakeId<NodeId>(), TakeEndpoints(&in)}; break;
+    case CommandType::kChangeClients: command = TakeChangeClients(&in); break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

@@ -14,6 +14,7 @@
 #include "kernel/base/bytes.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
+#include "kernel/metadata/client_commands.h"
 #include "kernel/metadata/cluster_version.h"
 #include "kernel/metadata/move_cause.h"
 
@@ -28,6 +29,7 @@ inline constexpr size_t kMaxReplicas = 64;  // of one partition
 inline constexpr size_t kMaxConfigsPerTopic = 256;
 inline constexpr size_t kMaxConfigValueBytes = 32768;
 inline constexpr size_t kMaxHostBytes = 255;  // also rack, cluster id and created_by
+inline constexpr size_t kMaxListeners = 16;   // of one broker
 inline constexpr int32_t kMaxProducerIdsPerBlock = 1000000;
 
 // The replicas of one new partition; the first is the preferred leader.
@@ -200,10 +202,31 @@ struct SetBalancerPaused {
   friend bool operator==(const SetBalancerPaused&, const SetBalancerPaused&) = default;
 };
 
-using Command = std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs,
-                             AllocateProducerIds, SetClusterId, ReassignPartitions, FinishReassignment,
-                             SetBrokerLeaving, RetireBroker, SkipIds, SetClusterVersion, SetBrokerConfigs,
-                             MovePartitions, UnpinTopic, SetBrokerMaintenance, SetBalancerPaused>;
+// A Kafka listener, as clients shall see it.
+struct Endpoint {
+  std::string listener;
+  std::string host;
+  uint16_t port = 0;
+  friend bool operator==(const Endpoint&, const Endpoint&) = default;
+};
+
+struct SetBrokerListeners {
+  NodeId node;
+  std::vector<Endpoint> listeners;  // see Broker::listeners
+  friend bool operator==(const SetBrokerListeners&, const SetBrokerListeners&) = default;
+};
+
+// Applies all of the commands, or none.
+struct ChangeClients {
+  std::vector<ClientCommand> commands;
+  friend bool operator==(const ChangeClients&, const ChangeClients&) = default;
+};
+
+using Command =
+    std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs, AllocateProducerIds,
+                 SetClusterId, ReassignPartitions, FinishReassignment, SetBrokerLeaving, RetireBroker, SkipIds,
+                 SetClusterVersion, SetBrokerConfigs, MovePartitions, UnpinTopic, SetBrokerMaintenance,
+                 SetBalancerPaused, SetBrokerListeners, ChangeClients>;
 
 // Whether the command may be proposed at this cluster version. See RequireVersion.
 Status CheckVersion(const Command& command, ClusterVersion current);

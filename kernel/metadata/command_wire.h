@@ -14,6 +14,8 @@ void PutConfigs(WireWriter* out, const ConfigMap& configs);
 ConfigMap TakeConfigs(WireReader* in);  // fails the reader unless names are in ascending order: one state, one encoding
 void PutReplicas(WireWriter* out, const std::vector<NodeId>& replicas);
 std::vector<NodeId> TakeReplicas(WireReader* in);
+void PutEndpoints(WireWriter* out, const std::vector<Endpoint>& endpoints);
+std::vector<Endpoint> TakeEndpoints(WireReader* in);
 
 bool TakeBool(WireReader* in);
 MoveCause TakeMoveCause(WireReader* in);

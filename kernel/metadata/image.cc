@@ -96,7 +96,8 @@ bool operator==(const MetadataImage& a, const MetadataImage& b) {
   return a.cluster_id_ == b.cluster_id_ && a.cluster_version_ == b.cluster_version_ && a.version_ == b.version_ &&
          a.next_group_id_ == b.next_group_id_ && a.next_producer_id_ == b.next_producer_id_ &&
          a.metadata_voters_ == b.metadata_voters_ && a.balancer_paused_ == b.balancer_paused_ &&
-         a.broker_configs() == b.broker_configs() && SameContent(a.brokers_, b.brokers_, std::equal_to<>()) &&
+         a.broker_configs() == b.broker_configs() && a.clients().AsCommands() == b.clients().AsCommands() &&
+         SameContent(a.brokers_, b.brokers_, std::equal_to<>()) &&
          SameContent(a.retired_, b.retired_, std::equal_to<>()) &&
          SameContent(a.deleted_groups_, b.deleted_groups_, std::equal_to<>()) &&
          SameContent(a.by_name_, b.by_name_, [](const TopicPtr& x, const TopicPtr& y) { return x == y || *x == *y; });

@@ -10,10 +10,14 @@
 #include <vector>
 
 #include "kernel/base/ids.h"
+#include "kernel/metadata/client_state.h"
 #include "kernel/metadata/command.h"
 #include "kernel/metadata/sorted_map.h"
 
 namespace chronik::metadata {
+
+// The name of the listener of broker.listen.
+inline constexpr std::string_view kDefaultListener = "PLAINTEXT";
 
 struct Broker {
   NodeId id;
@@ -21,10 +25,11 @@ struct Broker {
   uint32_t generation = 0;   // of its life, as a member of groups
   std::string host;
   uint16_t port = 0;
-  std::string rack;          // empty: none
-  std::string rpc_address;   // empty: none
-  bool leaving = false;      // its partitions move away; then it is retired
-  bool maintenance = false;  // it leads only where no other node can, and the balancer leaves it alone
+  std::string rack;                      // empty: none
+  std::string rpc_address;               // empty: none
+  bool leaving = false;                  // its partitions move away; then it is retired
+  bool maintenance = false;              // it leads only where no other node can, and the balancer leaves it alone
+  std::vector<Endpoint> listeners = {};  // empty: only kDefaultListener, at `host` and `port`
   ReplicaId replica() const { return {id, generation}; }
   friend bool operator==(const Broker&, const Broker&) = default;
 };
@@ -109,6 +114,7 @@ class MetadataImage {
 
   // The configs that were set for a running broker; those of node 0 are the defaults of all.
   const std::map<NodeId, ConfigMap>& broker_configs() const { return *broker_configs_; }
+  const ClientState& clients() const { return *clients_; }
   // The last life of a node that was retired.
   std::optional<uint32_t> RetiredGeneration(NodeId node) const;
   template <class F>  // f(node, generation), ascending
@@ -152,6 +158,7 @@ class MetadataImage {
   SortedMap<NodeId, Broker> brokers_;
   SortedMap<NodeId, uint32_t> retired_;
   std::shared_ptr<const std::map<NodeId, ConfigMap>> broker_configs_ = std::make_shared<std::map<NodeId, ConfigMap>>();
+  std::shared_ptr<const ClientState> clients_ = std::make_shared<ClientState>();
   SortedMap<std::string, TopicPtr> by_name_;
   SortedMap<TopicId, TopicPtr> by_id_;
   SortedMap<GroupId, GroupMembership> by_group_;

@@ -28,6 +28,7 @@ class ImageEditor {
   void PutBroker(Broker broker);
   void DropBroker(NodeId node);  // leaves its generation
   void SetBrokerConfigs(NodeId node, ConfigMap configs);
+  void SetClients(ClientState state) { image_->clients_ = std::make_shared<const ClientState>(std::move(state)); }
   void PutRetired(NodeId node, uint32_t generation);
   // Adds a topic or replaces the one of its id; a topic's name never changes, its partitions only grow.
   void PutTopic(const TopicPtr& topic);

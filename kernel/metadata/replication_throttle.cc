@@ -2,30 +2,11 @@
 #include "kernel/metadata/replication_throttle.h"
 
 #include <algorithm>
-#include <array>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/dynamic_config.h"
 
 namespace chronik::metadata {
-
-std::span<const ConfigKey> DynamicBrokerConfigKeys() {
-  static constexpr std::array kRates = {
-      ConfigKey{.name = kFollowerThrottledRate,
-                .type = ConfigType::kLong,
-                .default_value = "9223372036854775807",
-                .broker_name = {},
-                .use = ConfigUse::kHonoured,
-                .doc = "Bytes per second that this broker's throttled replicas receive while they catch up.",
-                .min = 1},
-      ConfigKey{.name = kLeaderThrottledRate,
-                .type = ConfigType::kLong,
-                .default_value = "9223372036854775807",
-                .broker_name = {},
-                .use = ConfigUse::kHonoured,
-                .doc = "Bytes per second that this broker's throttled leaders send to replicas that catch up.",
-                .min = 1}};
-  return kRates;
-}
 
 std::optional<ThrottledReplicas> ParseThrottledReplicas(std::string_view text) {
   text = TrimConfigValue(text);
@@ -46,12 +27,7 @@ std::optional<ThrottledReplicas> ParseThrottledReplicas(std::string_view text) {
 }
 
 uint64_t ThrottledRate(const MetadataImage& image, NodeId node, const char* name) {
-  for (const NodeId owner : {node, NodeId{}}) {
-    const auto configs = image.broker_configs().find(owner);
-    if (configs == image.broker_configs().end() || !configs->second.contains(name)) continue;
-    return static_cast<uint64_t>(std::max<int64_t>(0, ParseConfigInteger(configs->second.at(name)).value_or(0)));
-  }
-  return 0;
+  return static_cast<uint64_t>(std::max<int64_t>(0, DynamicInteger(image, node, name).value_or(0)));
 }
 
 }  // namespace chronik::metadata

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <set>
-#include <span>
 #include <string_view>
 #include <utility>
 
@@ -18,9 +17,6 @@ inline constexpr const char* kLeaderThrottledReplicas = "leader.replication.thro
 inline constexpr const char* kFollowerThrottledReplicas = "follower.replication.throttled.replicas";
 inline constexpr const char* kLeaderThrottledRate = "leader.replication.throttled.rate";
 inline constexpr const char* kFollowerThrottledRate = "follower.replication.throttled.rate";
-
-// The broker configs that can be changed while it runs.
-std::span<const ConfigKey> DynamicBrokerConfigKeys();
 
 struct ThrottledReplicas {
   bool Contains(PartitionId partition, NodeId node) const { return all || replicas.contains({partition, node}); }

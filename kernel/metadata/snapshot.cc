@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/base/crc32c.h"
+#include "kernel/metadata/client_wire.h"
 #include "kernel/metadata/command_wire.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/topic_name.h"
@@ -104,6 +105,7 @@ void TakeBrokers(WireReader* in, uint32_t version, ImageEditor* editor) {
     if (leaving > 1) in->Fail();
     broker.leaving = leaving == 1;
     broker.maintenance = version >= kFirstWithSettings && TakeBool(in);
+    if (version >= kFirstWithSettings) broker.listeners = TakeEndpoints(in);
     if (broker.id <= previous || broker.id > kMaxNodeId) in->Fail();
     previous = broker.id;
     editor->PutBroker(std::move(broker));
@@ -176,6 +178,20 @@ void PutSettings(WireWriter* out, const MetadataImage& image) {
     out->Put(node);
     PutConfigs(out, configs);
   }
+  const std::vector<ClientCommand> commands = image.clients().AsCommands();
+  out->PutCount(commands.size());
+  for (const ClientCommand& command : commands) PutClientCommand(out, command);
+}
+
+ClientState TakeClients(WireReader* in) {
+  ClientState state;
+  std::vector<ClientCommand> commands;
+  for (size_t left = in->TakeCount(kMaxElements, 1); left > 0 && in->ok(); --left) {
+    commands.push_back(TakeClientCommand(in));
+    if (!state.Apply(commands.back()).ok()) in->Fail();
+  }
+  if (in->ok() && commands != state.AsCommands()) in->Fail();  // one state has one encoding
+  return state;
 }
 
 void TakeSettings(WireReader* in, ImageEditor* editor) {
@@ -190,6 +206,7 @@ void TakeSettings(WireReader* in, ImageEditor* editor) {
     if (configs.empty() || (!before.empty() && node <= before.rbegin()->first)) in->Fail();
     editor->SetBrokerConfigs(node, std::move(configs));
   }
+  editor->SetClients(TakeClients(in));
 }
 
 }  // namespace
@@ -215,7 +232,9 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(broker.rack);
     out.Put(broker.rpc_address);
     out.Put(static_cast<uint8_t>(broker.leaving ? 1 : 0));
-    if (format >= kFirstWithSettings) out.Put(static_cast<uint8_t>(broker.maintenance));
+    if (format < kFirstWithSettings) continue;
+    out.Put(static_cast<uint8_t>(broker.maintenance));
+    PutEndpoints(&out, broker.listeners);
   }
   size_t retired = 0;
   image.ForEachRetired([&retired](NodeId, uint32_t) { ++retired; });

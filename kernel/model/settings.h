@@ -14,6 +14,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/groups/options.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/metadata/command.h"
 #include "kernel/model/balance.h"
 #include "kernel/model/reports.h"
 #include "kernel/txn/options.h"
@@ -27,6 +28,8 @@ struct Settings {
   NodeId node_id{1};
   std::string host = "127.0.0.1";  // as advertised
   uint16_t port = 9092;
+  std::vector<metadata::Endpoint> listeners;  // see metadata::Broker::listeners
+  bool authorization = false;                 // only shown to clients
   std::string rack;
   metadata::ClusterVersion highest_cluster_version = metadata::kNewestClusterVersion;  // lower with --version-compat
   bool fetch_from_followers = false;
@@ -40,7 +43,7 @@ struct Settings {
   uint64_t read_bytes_per_shard = 64 << 20;                // that fetches are reading from the log store at a time
   uint64_t peer_backlog_bytes = 64 << 20;                  // received from other nodes and not yet handled
   uint64_t max_partitions_per_node = UINT64_MAX;           // replicas; checked when clients create partitions
-  std::string listener;                                    // where clients connect, "host:port"; only shown to clients
+  std::string listener;                                    // Kafka's `listeners`; only shown to clients
   std::chrono::milliseconds connections_max_idle{600000};  // likewise
   std::chrono::milliseconds tick{100};
   uint32_t election_ticks = 10;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
@@ -47,18 +48,37 @@ void Add(const model::ConfigChange& change, metadata::SetTopicConfigs* command) 
   }
 }
 
+Result<std::string> ScalarValue(const metadata::ConfigKey& key, const model::ConfigChange& change) {
+  if (change.how != How::kSet || !change.value)
+    return Error{ErrorCode::kInvalidConfig, change.name + " can only be set to a value, or deleted"};
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckConfigValue(key, *change.value));
+  return std::string(metadata::TrimConfigValue(*change.value));
+}
+
 Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
   const auto keys = metadata::DynamicBrokerConfigKeys();
   const auto key = std::ranges::find(keys, change.name, &metadata::ConfigKey::name);
-  if (key == keys.end()) {
-    return Error{
-        ErrorCode::kInvalidArgument,
-        "a broker's '" + change.name + "' cannot be changed while it runs: change its configuration, and restart it"};
-  }
-  if (change.how != How::kSet || !change.value)
-    return Error{ErrorCode::kInvalidConfig, change.name + " can only be set to a number, or deleted"};
-  CHRONIK_RETURN_IF_ERROR(metadata::CheckConfigValue(*key, *change.value));
-  return *change.value;
+  if (key != keys.end()) return ScalarValue(*key, change);
+  return Error{
+      ErrorCode::kInvalidArgument,
+      "a broker's '" + change.name + "' cannot be changed while it runs: change its configuration, and restart it"};
+}
+
+Status CheckGroupTiming(const metadata::MetadataImage& image, const metadata::ChangeGroupConfigs& command) {
+  const auto after = [&](const char* name) {
+    const auto key = std::ranges::find(metadata::GroupConfigKeys(), name, &metadata::ConfigKey::name);
+    const int64_t standard = metadata::ParseConfigInteger(key->default_value).value_or(0);
+    const auto changed = command.configs.find(name);
+    if (changed == command.configs.end())
+      return metadata::GroupConfigInteger(image, command.group, name).value_or(standard);
+    return metadata::ParseConfigInteger(changed->second.value_or("")).value_or(standard);
+  };
+  const int64_t interval = after(metadata::kGroupHeartbeatInterval);
+  const int64_t timeout = after(metadata::kGroupSessionTimeout);
+  if (interval < timeout) return {};
+  return Error{ErrorCode::kInvalidConfig, std::string(metadata::kGroupSessionTimeout) + ", " + std::to_string(timeout) +
+                                              ", must exceed " + metadata::kGroupHeartbeatInterval + ", " +
+                                              std::to_string(interval)};
 }
 
 }  // namespace
@@ -117,6 +137,28 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
   const Status allowed = metadata::CheckVersion(command, image.cluster_version());
   if (!allowed.ok()) return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   return std::optional(std::move(command));
+}
+
+Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image, const std::string& group,
+                                                      const std::vector<model::ConfigChange>& changes, bool replace) {
+  if (group.empty()) return Error{ErrorCode::kInvalidArgument, "configs are of one group, not of all"};
+  const auto keys = metadata::GroupConfigKeys();
+  metadata::ChangeGroupConfigs command{group, {}};
+  for (const model::ConfigChange& one : changes) {
+    const auto key = std::ranges::find(keys, one.name, &metadata::ConfigKey::name);
+    if (key == keys.end()) return Error{ErrorCode::kInvalidConfig, "unknown group config '" + one.name + "'"};
+    const auto [entry, added] = command.configs.try_emplace(one.name);
+    if (!added) return Error{ErrorCode::kInvalidArgument, "config '" + one.name + "' is named twice"};
+    if (one.how == How::kDelete) continue;
+    const auto value = ScalarValue(*key, one);
+    if (!value.ok()) return value.error();
+    entry->second = *value;
+  }
+  for (const metadata::ConfigKey& key : keys) {
+    if (replace) command.configs.try_emplace(std::string(key.name));
+  }
+  CHRONIK_RETURN_IF_ERROR(CheckGroupTiming(image, command));
+  return command;
 }
 
 }  // namespace chronik::planner

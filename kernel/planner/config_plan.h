@@ -21,4 +21,8 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
 Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metadata::MetadataImage& image,
                                                                     const model::BrokerConfigChange& change);
 
+// `replace`: configs that are not named go back to their defaults. kInvalidArgument or kInvalidConfig.
+Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image, const std::string& group,
+                                                      const std::vector<model::ConfigChange>& changes, bool replace);
+
 }  // namespace chronik::planner

@@ -5,6 +5,9 @@
 #include <optional>
 #include <variant>
 
+#include "kernel/metadata/dynamic_config.h"
+#include "kernel/metadata/topic_name.h"
+
 namespace chronik::planner {
 namespace {
 
@@ -29,15 +32,22 @@ class ReplicaPlanner {
  public:
   ReplicaPlanner(const metadata::MetadataImage& before, const metadata::MetadataImage& after, ReplicaId self,
                  const TopicDefaults& defaults)
-      : before_(before), after_(after), self_(self), defaults_(defaults) {}
+      : before_(before),
+        after_(after),
+        self_(self),
+        defaults_(defaults),
+        same_defaults_(metadata::DynamicTopicDefaults(before, self.node()) ==
+                       metadata::DynamicTopicDefaults(after, self.node())) {}
+
+  bool same_defaults() const { return same_defaults_; }
 
   void Compare(const TopicId& id, ReplicaPlan& plan) const {
     const metadata::TopicPtr old_topic = before_.FindTopic(id);
     const metadata::TopicPtr topic = after_.FindTopic(id);
     if (old_topic && !topic) plan.deleted_topics.push_back(old_topic);
     const size_t count = std::max(old_topic ? old_topic->partitions.size() : 0, topic ? topic->partitions.size() : 0);
-    const bool same_configs = old_topic && topic && old_topic->configs == topic->configs;
-    const metadata::TopicSettings settings = topic ? defaults_.For(*topic) : defaults_.settings;
+    const bool same_configs = same_defaults_ && old_topic && topic && old_topic->configs == topic->configs;
+    const metadata::TopicSettings settings = topic ? defaults_.For(*topic, after_) : defaults_.settings;
     for (size_t i = 0; i < count; ++i) {
       const metadata::Partition* const was = Held(old_topic, i);
       const metadata::Partition* const is = Held(topic, i);
@@ -74,19 +84,24 @@ class ReplicaPlanner {
   const metadata::MetadataImage& after_;
   const ReplicaId self_;
   const TopicDefaults& defaults_;
+  const bool same_defaults_;
 };
 
 }  // namespace
 
-TopicDefaults::TopicDefaults(const model::Settings& broker, size_t largest_entry) : entry_bytes_max(largest_entry) {
+TopicDefaults::TopicDefaults(const model::Settings& broker, size_t largest_entry)
+    : node(broker.node_id), entry_bytes_max(largest_entry) {
   settings.retention_ms = broker.retention_ms;
   settings.retention_bytes = broker.retention_bytes;
   settings.max_message_bytes = static_cast<int32_t>(broker.message_max_bytes);
   settings.min_insync_replicas = broker.min_insync_replicas;
 }
 
-metadata::TopicSettings TopicDefaults::For(const metadata::Topic& topic) const {
-  metadata::TopicSettings out = metadata::SettingsOf(topic.configs, settings);
+metadata::TopicSettings TopicDefaults::For(const metadata::Topic& topic, const metadata::MetadataImage& image) const {
+  metadata::TopicSettings out = settings;
+  if (!metadata::IsInternalTopic(topic.name))
+    out = metadata::SettingsOf(metadata::DynamicTopicDefaults(image, node), out);
+  out = metadata::SettingsOf(topic.configs, out);
   out.max_message_bytes = static_cast<int32_t>(std::min<size_t>(out.max_message_bytes, entry_bytes_max));
   return out;
 }
@@ -106,7 +121,7 @@ ReplicaPlan PlanLocalReplicas(const metadata::MetadataImage& before, const metad
                               const metadata::Effect* effect, ReplicaId self, const TopicDefaults& defaults) {
   const ReplicaPlanner planner(before, after, self, defaults);
   ReplicaPlan plan;
-  if (effect != nullptr) {
+  if (effect != nullptr && planner.same_defaults()) {
     if (const auto topic = TopicOf(*effect)) planner.Compare(*topic, plan);
     const auto* const registered = std::get_if<metadata::BrokerRegistered>(effect);
     if (registered == nullptr || !registered->another_life) return plan;

@@ -14,11 +14,12 @@
 
 namespace chronik::planner {
 
-// The broker's defaults for topic configs.
+// The broker's defaults for topic configs. Dynamic ones come before its settings, except for internal topics.
 struct TopicDefaults {
   TopicDefaults(const model::Settings& broker, size_t largest_entry);
-  metadata::TopicSettings For(const metadata::Topic& topic) const;
+  metadata::TopicSettings For(const metadata::Topic& topic, const metadata::MetadataImage& image) const;
 
+  NodeId node;
   metadata::TopicSettings settings;
   size_t entry_bytes_max;  // that the log store and the transport accept
 };

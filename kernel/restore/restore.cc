@@ -34,6 +34,9 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
       partition = {.group = partition.group, .replicas = {target.node}, .founders = {ReplicaId(target.node, 0)}};
     editor.PutTopic(std::make_shared<const metadata::Topic>(std::move(topic)));
   });
+  editor.SetClients(source.clients());
+  if (const auto defaults = source.broker_configs().find(NodeId{}); defaults != source.broker_configs().end())
+    editor.SetBrokerConfigs(NodeId{}, defaults->second);
   editor.RaiseNextGroupId(source.next_group_id());
   editor.RaiseNextProducerId(source.next_producer_id() + kProducerIdsSkipped);
   return editor.Publish();

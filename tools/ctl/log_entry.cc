@@ -47,6 +47,8 @@ const char* CommandName(const metadata::Command& command) {
     const char* operator()(const metadata::UnpinTopic&) const { return "unpin_topic"; }
     const char* operator()(const metadata::SetBrokerMaintenance&) const { return "set_broker_maintenance"; }
     const char* operator()(const metadata::SetBalancerPaused&) const { return "set_balancer_paused"; }
+    const char* operator()(const metadata::SetBrokerListeners&) const { return "set_broker_listeners"; }
+    const char* operator()(const metadata::ChangeClients&) const { return "change_clients"; }
   };
   return std::visit(Namer(), command);
 }

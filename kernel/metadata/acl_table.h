@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cluster's ACLs, indexed by principal and resource, so that the ACLs of others do not slow a request down. Copies
+// share their content, as SortedMap's do.
+#pragma once
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "kernel/metadata/acl.h"
+#include "kernel/metadata/sorted_map.h"
+
+namespace chronik::metadata {
+
+class AclTable {
+ public:
+  size_t size() const { return size_; }
+  // Adding an ACL twice, or removing one that is absent, changes nothing.
+  void Add(const Acl& acl);
+  void Remove(const Acl& acl);
+
+  // Calls f(const Acl&) in ascending order.
+  template <class F>
+  void ForEach(const F& f) const {
+    by_principal_.ForEach([&](const std::string& principal, const auto&) { ForEachOf(principal, f); });
+  }
+  template <class F>
+  void ForEachOf(std::string_view principal, const F& f) const {
+    const auto* const resources = by_principal_.Find(principal);
+    if (resources == nullptr) return;
+    (*resources)->ForEach([&](const Key& key, const Grants& grants) {
+      const auto& [type, pattern, name] = key;
+      for (const AclGrant& grant : grants) f(Acl{std::string(principal), {type, pattern, name}, grant});
+    });
+  }
+  // Calls f(const AclGrant&) for each ACL of exactly this principal whose pattern covers the resource.
+  template <class F>
+  void ForEachCovering(std::string_view principal, ResourceType type, std::string_view name, const F& f) const;
+
+  friend bool operator==(const AclTable& a, const AclTable& b) { return a.List() == b.List(); }
+
+ private:
+  using Key = std::tuple<ResourceType, PatternType, std::string>;
+  using KeyView = std::tuple<ResourceType, PatternType, std::string_view>;
+  using Grants = std::vector<AclGrant>;  // ascending
+  using Resources = SortedMap<Key, Grants>;
+
+  void Set(const Acl& acl, bool present);
+  std::vector<Acl> List() const;
+
+  SortedMap<std::string, std::shared_ptr<const Resources>> by_principal_;
+  size_t size_ = 0;
+};
+
+template <class F>
+void AclTable::ForEachCovering(std::string_view principal, ResourceType type, std::string_view name, const F& f) const {
+  const auto* const found = by_principal_.Find(principal);
+  if (found == nullptr) return;
+  const Resources& resources = **found;
+  for (const std::string_view literal : {name, kWildcard}) {
+    if (const Grants* grants = resources.Find(KeyView(type, PatternType::kLiteral, literal)))
+      std::ranges::for_each(*grants, f);
+  }
+  // The greatest stored prefix up to `name` is either a prefix of it, or shows how much of it a shorter one can have.
+  while (!name.empty()) {
+    const auto* const floor = resources.FindFloor(KeyView(type, PatternType::kPrefixed, name));
+    if (floor == nullptr) return;
+    const auto& [its_type, pattern, prefix] = floor->first;
+    if (its_type != type || pattern != PatternType::kPrefixed) return;
+    const auto common = static_cast<size_t>(std::ranges::mismatch(prefix, name).in1 - prefix.begin());
+    if (common == prefix.size()) std::ranges::for_each(floor->second, f);
+    name = name.substr(0, std::min(common, prefix.size() - 1));
+  }
+}
+
+}  // namespace chronik::metadata

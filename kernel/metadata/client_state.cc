@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/metadata/client_state.h"
+
+#include <utility>
+
+#include "kernel/metadata/client_wire.h"
+
+namespace chronik::metadata {
+namespace {
+
+Error TooMany(size_t limit, const char* what) {
+  return {ErrorCode::kPolicyViolation, "a cluster can have at most " + std::to_string(limit) + " " + what};
+}
+
+template <class Key, class Values, class Changes>
+Status ChangeEntry(SortedMap<Key, Values>& entries, const Key& key, const Changes& changes, const char* what) {
+  const Values* const before = entries.Find(key);
+  Values values = before != nullptr ? *before : Values();
+  for (const auto& [name, value] : changes) {
+    values.erase(name);
+    if (value) values.emplace(name, *value);
+  }
+  if (values.size() > kMaxValuesPerEntry) return TooMany(kMaxValuesPerEntry, "values in one entry");
+  if (values.empty()) {
+    entries.Erase(key);
+  } else {
+    entries.Put(key, std::move(values));
+  }
+  return entries.size() <= kMaxClientEntries ? Status() : TooMany(kMaxClientEntries, what);
+}
+
+struct ClientApplier {
+  ClientState& state;
+
+  Status operator()(const ChangeAcls& c) const {
+    for (const Acl& acl : c.remove) state.acls.Remove(acl);
+    for (const Acl& acl : c.add) state.acls.Add(acl);
+    return state.acls.size() <= kMaxAcls ? Status() : TooMany(kMaxAcls, "ACLs");
+  }
+  Status operator()(const ChangeUser& c) const { return ChangeEntry(state.users, c.name, c.credentials, "users"); }
+  Status operator()(const ChangeQuotas& c) const {
+    return ChangeEntry(state.quotas, c.entity, c.rates, "entities with quotas");
+  }
+  Status operator()(const ChangeGroupConfigs& c) const {
+    return ChangeEntry(state.group_configs, c.group, c.configs, "groups with configs");
+  }
+};
+
+template <class Change, class Entries>
+void AddCommands(const Entries& entries, std::vector<ClientCommand>& commands) {
+  entries.ForEach(
+      [&](const auto& key, const auto& values) { commands.emplace_back(Change{key, {values.begin(), values.end()}}); });
+}
+
+}  // namespace
+
+Status ClientState::Apply(const ClientCommand& command) {
+  CHRONIK_RETURN_IF_ERROR(CheckStorable(command));
+  return std::visit(ClientApplier{*this}, command);
+}
+
+std::vector<ClientCommand> ClientState::AsCommands() const {
+  ChangeAcls all;
+  acls.ForEach([&all](const Acl& acl) { all.add.push_back(acl); });
+  std::vector<ClientCommand> commands;
+  if (!all.add.empty()) commands.emplace_back(std::move(all));
+  AddCommands<ChangeUser>(users, commands);
+  AddCommands<ChangeQuotas>(quotas, commands);
+  AddCommands<ChangeGroupConfigs>(group_configs, commands);
+  return commands;
+}
+
+}  // namespace chronik::metadata

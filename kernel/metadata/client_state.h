@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of the metadata that ClientCommands change. Copies share their content.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "kernel/base/result.h"
+#include "kernel/metadata/acl_table.h"
+#include "kernel/metadata/client_commands.h"
+#include "kernel/metadata/sorted_map.h"
+
+namespace chronik::metadata {
+
+inline constexpr size_t kMaxAcls = 200000;
+inline constexpr size_t kMaxClientEntries = 100000;  // users; likewise quota entities, and groups with configs
+
+struct ClientState {
+  using Credentials = std::map<ScramMechanism, ScramCredential>;
+  using Quotas = std::map<QuotaKind, double>;
+
+  // The state is of no further use after an error: kInvalidArgument if a value cannot be stored, kPolicyViolation if
+  // there would be too many entries.
+  Status Apply(const ClientCommand& command);
+  // The commands that make this state of an empty one.
+  std::vector<ClientCommand> AsCommands() const;
+
+  AclTable acls;
+  SortedMap<std::string, Credentials> users;
+  SortedMap<QuotaEntity, Quotas> quotas;
+  SortedMap<std::string, std::map<std::string, std::string>> group_configs;
+};
+
+}  // namespace chronik::metadata

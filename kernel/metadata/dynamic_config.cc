@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/metadata/dynamic_config.h"
+
+#include <array>
+#include <vector>
+
+#include "kernel/metadata/config_value.h"
+#include "kernel/metadata/replication_throttle.h"
+
+namespace chronik::metadata {
+namespace {
+
+constexpr std::string_view kLargestLong = "9223372036854775807";
+constexpr std::string_view kLargestInt = "2147483647";
+
+constexpr ConfigKey Limit(std::string_view name, ConfigType type, std::string_view doc) {
+  return {name, type, type == ConfigType::kLong ? kLargestLong : kLargestInt, {}, ConfigUse::kHonoured, doc, {}, 1};
+}
+
+// The cleanup policy and the local retention are checked against a topic's other configs, so each topic sets its own.
+bool HasDynamicDefault(const ConfigKey& key) {
+  return key.use == ConfigUse::kHonoured && !key.broker_name.empty() && key.name != "cleanup.policy" &&
+         !key.name.starts_with("local.");
+}
+
+std::vector<ConfigKey> ListDynamicBrokerConfigs() {
+  std::vector<ConfigKey> keys = {
+      Limit(kFollowerThrottledRate, ConfigType::kLong,
+            "Bytes per second that this broker's throttled replicas receive while they catch up."),
+      Limit(kLeaderThrottledRate, ConfigType::kLong,
+            "Bytes per second that this broker's throttled leaders send to replicas that catch up."),
+      Limit(kMaxConnections, ConfigType::kInt, "Client connections at a time; broker.max_connections applies too."),
+      Limit(kMaxConnectionsPerIp, ConfigType::kInt, "Client connections at a time from one IP address.")};
+  for (const ConfigKey& key : TopicConfigKeys()) {
+    if (HasDynamicDefault(key)) keys.push_back(*FindBrokerConfig(key.broker_name));
+  }
+  return keys;
+}
+
+const std::string* FindDynamic(const MetadataImage& image, NodeId node, std::string_view name) {
+  for (const NodeId owner : {node, NodeId{}}) {
+    const auto configs = image.broker_configs().find(owner);
+    if (configs == image.broker_configs().end()) continue;
+    const auto value = configs->second.find(std::string(name));
+    if (value != configs->second.end()) return &value->second;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+std::span<const ConfigKey> DynamicBrokerConfigKeys() {
+  static const std::vector<ConfigKey> kKeys = ListDynamicBrokerConfigs();
+  return kKeys;
+}
+
+std::span<const ConfigKey> GroupConfigKeys() {
+  // A new coordinator applies the default timeout until a member's first heartbeat, so the interval stays below it.
+  static constexpr std::array kKeys = {
+      ConfigKey{kGroupHeartbeatInterval, ConfigType::kInt, "5000", "group.consumer.heartbeat.interval.ms",
+                ConfigUse::kHonoured, "Heartbeat interval of the group's KIP-848 consumers, in ms.", "", 100, 30000},
+      ConfigKey{kGroupSessionTimeout, ConfigType::kInt, "45000", "group.consumer.session.timeout.ms",
+                ConfigUse::kHonoured, "Session timeout of the group's KIP-848 consumers, in ms.", "", 1000, 1800000}};
+  return kKeys;
+}
+
+std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name) {
+  const std::string* const value = FindDynamic(image, node, name);
+  return value != nullptr ? ParseConfigInteger(*value) : std::nullopt;
+}
+
+ConfigMap DynamicTopicDefaults(const MetadataImage& image, NodeId node) {
+  ConfigMap defaults;
+  if (image.broker_configs().empty()) return defaults;
+  for (const ConfigKey& key : TopicConfigKeys()) {
+    const std::string* const value = HasDynamicDefault(key) ? FindDynamic(image, node, key.broker_name) : nullptr;
+    if (value != nullptr) defaults.emplace(key.name, *value);
+  }
+  return defaults;
+}
+
+std::optional<int64_t> GroupConfigInteger(const MetadataImage& image, std::string_view group, const char* name) {
+  const ConfigMap* const configs = image.clients().group_configs.Find(group);
+  if (configs == nullptr) return std::nullopt;
+  const auto value = configs->find(name);
+  return value != configs->end() ? ParseConfigInteger(value->second) : std::nullopt;
+}
+
+}  // namespace chronik::metadata

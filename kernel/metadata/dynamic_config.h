@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// The configs of brokers and of groups that can change while the cluster runs (KIP-226, KIP-848).
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "kernel/metadata/image.h"
+#include "kernel/metadata/topic_config.h"
+
+namespace chronik::metadata {
+
+inline constexpr const char* kMaxConnections = "max.connections";
+inline constexpr const char* kMaxConnectionsPerIp = "max.connections.per.ip";
+inline constexpr const char* kGroupHeartbeatInterval = "consumer.heartbeat.interval.ms";
+inline constexpr const char* kGroupSessionTimeout = "consumer.session.timeout.ms";
+
+std::span<const ConfigKey> DynamicBrokerConfigKeys();
+std::span<const ConfigKey> GroupConfigKeys();
+
+// The broker's own value, else the default of all brokers.
+std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name);
+// The dynamic broker configs that are defaults of topic configs, under the names of the topic configs.
+ConfigMap DynamicTopicDefaults(const MetadataImage& image, NodeId node);
+
+std::optional<int64_t> GroupConfigInteger(const MetadataImage& image, std::string_view group, const char* name);
+
+}  // namespace chronik::metadata
