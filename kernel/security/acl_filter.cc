@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/security/acl_filter.h"
+
+#include <utility>
+
+#include "kernel/security/acl_names.h"
+#include "kernel/security/address.h"
+
+namespace chronik::security {
+namespace {
+
+Error InvalidAcl(std::string why) { return {ErrorCode::kInvalidArgument, std::move(why)}; }
+
+template <class Enum>
+Status CheckPart(Enum value, Enum lowest, const char* what) {
+  if (value >= lowest && !NameOf(value).empty()) return {};
+  const std::string shown =
+      NameOf(value).empty() ? std::to_string(static_cast<int>(value)) : std::string(NameOf(value));
+  return InvalidAcl(std::string("the ") + what + " cannot be " + shown);
+}
+
+Status CheckLength(std::string_view text, const char* what) {
+  if (!text.empty() && text.size() <= metadata::kMaxNameBytes) return {};
+  return InvalidAcl(std::string(what) + " has 1 to " + std::to_string(metadata::kMaxNameBytes) + " bytes, not " +
+                    std::to_string(text.size()));
+}
+
+template <class Enum>
+bool IsAnyOr(Enum wanted, Enum value) {
+  return wanted == Enum::kAny || wanted == value;
+}
+
+bool Matches(const AclFilter& filter, const metadata::Acl& acl) {
+  const bool resource =
+      filter.pattern == metadata::PatternType::kMatch
+          ? !filter.name || Covers(acl.resource, *filter.name)
+          : IsAnyOr(filter.pattern, acl.resource.pattern) && (!filter.name || *filter.name == acl.resource.name);
+  return resource && IsAnyOr(filter.type, acl.resource.type) && (!filter.host || *filter.host == acl.grant.host) &&
+         IsAnyOr(filter.operation, acl.grant.operation) && IsAnyOr(filter.permission, acl.grant.permission);
+}
+
+}  // namespace
+
+Status CheckPrincipal(std::string_view principal) {
+  CHRONIK_RETURN_IF_ERROR(CheckLength(principal, "a principal"));
+  if (principal.find(':') != std::string_view::npos) return {};
+  return InvalidAcl("the principal '" + std::string(principal) +
+                    "' lacks its type: write User:" + std::string(principal));
+}
+
+Status CheckAcl(const metadata::Acl& acl) {
+  const auto& [principal, resource, grant] = acl;
+  CHRONIK_RETURN_IF_ERROR(CheckPart(resource.type, metadata::ResourceType::kTopic, "resource type"));
+  CHRONIK_RETURN_IF_ERROR(CheckPart(resource.pattern, metadata::PatternType::kLiteral, "pattern type"));
+  CHRONIK_RETURN_IF_ERROR(CheckPart(grant.operation, metadata::AclOperation::kAll, "operation"));
+  CHRONIK_RETURN_IF_ERROR(CheckPart(grant.permission, metadata::AclPermission::kDeny, "permission"));
+  CHRONIK_RETURN_IF_ERROR(CheckLength(resource.name, "a resource name"));
+  CHRONIK_RETURN_IF_ERROR(CheckPrincipal(principal));
+  CHRONIK_RETURN_IF_ERROR(CheckLength(grant.host, "a host"));
+  if (resource.type == metadata::ResourceType::kCluster && resource.name != metadata::kClusterResource)
+    return InvalidAcl("the cluster's name in an ACL is kafka-cluster, not '" + resource.name + "'");
+  // A host name would never match, and a DENY that never matches is a hole.
+  if (!IsHostPattern(grant.host))
+    return InvalidAcl("the host '" + grant.host + "' is not *, an IP address or a network such as 10.0.0.0/8");
+  return {};
+}
+
+Status CheckFilter(const AclFilter& filter) {
+  CHRONIK_RETURN_IF_ERROR(CheckPart(filter.type, metadata::ResourceType::kAny, "resource type"));
+  CHRONIK_RETURN_IF_ERROR(CheckPart(filter.pattern, metadata::PatternType::kAny, "pattern type"));
+  CHRONIK_RETURN_IF_ERROR(CheckPart(filter.operation, metadata::AclOperation::kAny, "operation"));
+  return CheckPart(filter.permission, metadata::AclPermission::kAny, "permission");
+}
+
+std::vector<metadata::Acl> FindAcls(const metadata::AclTable& acls, const AclFilter& filter) {
+  std::vector<metadata::Acl> found;
+  const auto keep = [&](const metadata::Acl& acl) {
+    if (Matches(filter, acl)) found.push_back(acl);
+  };
+  filter.principal ? acls.ForEachOf(*filter.principal, keep) : acls.ForEach(keep);
+  return found;
+}
+
+bool Covers(const metadata::AclResource& pattern, std::string_view name) {
+  if (pattern.pattern == metadata::PatternType::kPrefixed) return name.starts_with(pattern.name);
+  return pattern.name == name || pattern.name == metadata::kWildcard;
+}
+
+}  // namespace chronik::security

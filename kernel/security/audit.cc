@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/security/audit.h"
+
+#include <json/writer.h>
+
+#include <functional>
+#include <string_view>
+
+#include "kernel/base/printable.h"
+#include "kernel/base/utc_time.h"
+
+namespace chronik::security {
+namespace {
+
+constexpr size_t kAuditFieldBytes = 4096;
+
+const char* KindName(AuditEvent::Kind kind) {
+  switch (kind) {
+    case AuditEvent::Kind::kAuthenticationFailed: return "authentication_failed";
+    case AuditEvent::Kind::kDenied: return "denied";
+    case AuditEvent::Kind::kChange: return "change";
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string FormatAuditEvent(const AuditEvent& event, WallTime time, uint64_t skipped) {
+  std::string line = R"({"time":")" + FormatUtc(time.time_since_epoch().count()) + '"';
+  const auto add = [&line](const char* name, std::string_view text) {
+    if (text.empty()) return;
+    const std::string shown = Printable(text.substr(0, kAuditFieldBytes));
+    line += std::string(",\"") + name + "\":" + Json::valueToQuotedString(shown.c_str());
+  };
+  add("event", KindName(event.kind));
+  add("principal", event.principal);
+  add("listener", event.listener);
+  add("address", event.address);
+  add("request", event.request);
+  add("detail", event.detail);
+  add("result", event.result);
+  if (skipped > 0) line += R"(,"skipped":)" + std::to_string(skipped);
+  return line + '}';
+}
+
+bool AuditLimiter::Admits(const AuditEvent& event, Instant now) {
+  if (event.kind == AuditEvent::Kind::kChange) return true;
+  if (now >= window_end_) {
+    window_end_ = now + kWindow;
+    seen_.clear();
+    admitted_ = 0;
+  }
+  if (admitted_ == kEventsPerWindow) return false;
+  std::set<size_t>& seen = seen_[event.address];
+  const size_t hash = std::hash<std::string>()(event.principal + '\n' + event.request + '\n' + event.detail);
+  if (seen.size() == kEventsPerAddress || !seen.insert(hash).second) return false;
+  ++admitted_;
+  return true;
+}
+
+}  // namespace chronik::security

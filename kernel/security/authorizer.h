@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides whether a principal may perform an operation, as Kafka's StandardAuthorizer does:
+//   1. A super user may do everything.
+//   2. The policy engine, if there is one, allows, denies or abstains.
+//   3. A matching DENY denies, else a matching ALLOW allows, else the operation is denied.
+// An ALLOW of READ, WRITE, DELETE or ALTER implies DESCRIBE, and of ALTER_CONFIGS implies DESCRIBE_CONFIGS. A DENY
+// implies nothing.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "kernel/metadata/acl_table.h"
+
+namespace chronik::security {
+
+struct Action {
+  std::string_view principal;
+  std::string_view listener;
+  std::string_view address;
+  metadata::AclOperation operation;
+  metadata::ResourceType type;
+  std::optional<std::string_view> name;  // empty: at least one resource of the type (KIP-679)
+};
+
+class PolicyEngine {
+ public:
+  enum class Decision { kDeny, kAllow, kAbstain };
+  virtual ~PolicyEngine() = default;
+  // Called on all shards at once; must not block.
+  virtual Decision Decide(const Action& action) = 0;
+};
+
+// Immutable, so any thread may use it.
+class Authorizer {
+ public:
+  // `engine` may be null, and outlives this.
+  explicit Authorizer(const std::vector<std::string>& super_users, PolicyEngine* engine = nullptr)
+      : super_users_(super_users.begin(), super_users.end()), engine_(engine) {}
+
+  bool Allows(const metadata::AclTable& acls, const Action& action) const;
+
+ private:
+  const std::set<std::string, std::less<>> super_users_;
+  PolicyEngine* const engine_;
+};
+
+}  // namespace chronik::security

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/security/crypto.h"
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+
+#include <algorithm>
+
+#include "kernel/base/invariant.h"
+
+namespace chronik::security {
+namespace {
+
+const EVP_MD* AlgorithmOf(Digest digest) { return digest == Digest::kSha256 ? EVP_sha256() : EVP_sha512(); }
+
+int LengthOf(std::string_view text) { return static_cast<int>(text.size()); }
+
+}  // namespace
+
+size_t SizeOf(Digest digest) { return static_cast<size_t>(EVP_MD_get_size(AlgorithmOf(digest))); }
+
+std::string Hash(Digest digest, std::string_view data) {
+  std::string out(SizeOf(digest), '\0');
+  CHRONIK_CHECK(EVP_Digest(data.data(), data.size(), BufferOf(out), nullptr, AlgorithmOf(digest), nullptr) == 1);
+  return out;
+}
+
+std::string Hmac(Digest digest, std::string_view key, std::string_view data) {
+  std::string out(SizeOf(digest), '\0');
+  const char* const key_bytes = key.empty() ? "" : key.data();  // OpenSSL reads null as "no new key"
+  CHRONIK_CHECK(HMAC(AlgorithmOf(digest), key_bytes, LengthOf(key), BytesOf(data), data.size(), BufferOf(out),
+                     nullptr) != nullptr);
+  return out;
+}
+
+std::string Pbkdf2(Digest digest, std::string_view password, std::string_view salt, int iterations) {
+  std::string out(SizeOf(digest), '\0');
+  CHRONIK_CHECK(PKCS5_PBKDF2_HMAC(password.data(), LengthOf(password), BytesOf(salt), LengthOf(salt), iterations,
+                                  AlgorithmOf(digest), LengthOf(out), BufferOf(out)) == 1);
+  return out;
+}
+
+bool SameSecret(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
+}
+
+std::string EncodeBase64(std::string_view bytes, Base64 form) {
+  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');
+  text.resize(static_cast<size_t>(EVP_EncodeBlock(BufferOf(text), BytesOf(bytes), LengthOf(bytes))));
+  if (form == Base64::kStandard) return text;
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  return text;
+}
+
+std::optional<std::string> DecodeBase64(std::string_view text, Base64 form) {
+  std::string padded(text.substr(0, text.find('=')));
+  const size_t size = padded.size() * 3 / 4;
+  std::ranges::replace(padded, '-', '+');
+  std::ranges::replace(padded, '_', '/');
+  padded.resize((padded.size() + 3) / 4 * 4, '=');
+  std::string bytes(padded.size(), '\0');
+  if (EVP_DecodeBlock(BufferOf(bytes), BytesOf(padded), LengthOf(padded)) < 0) return std::nullopt;
+  bytes.resize(size);
+  if (EncodeBase64(bytes, form) != text) return std::nullopt;
+  return bytes;
+}
+
+}  // namespace chronik::security

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// The public keys of an identity provider (RFC 7517), and the signatures of RFC 7518 and RFC 8037. Only asymmetric
+// algorithms exist here: "none" and HMAC never verify.
+#pragma once
+
+#include <openssl/types.h>
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "kernel/base/result.h"
+
+namespace chronik::security {
+
+class KeySet {
+ public:
+  // Skips keys that are malformed, weak or not for signatures. kInvalidArgument if none is left.
+  static Result<KeySet> Parse(std::string_view jwks);
+
+  size_t size() const { return keys_.size(); }
+  // An empty `key_id` tries all keys. kNotFound: no key has this id; kUnauthorized: the signature is wrong.
+  Status Verify(std::string_view algorithm, std::string_view key_id, std::string_view data,
+                std::string_view signature) const;
+
+ private:
+  struct Key {
+    std::string id;
+    std::string kind;       // "RSA", or the curve
+    std::string algorithm;  // empty: any of its kind
+    std::shared_ptr<EVP_PKEY> key;
+  };
+
+  std::vector<Key> keys_;
+};
+
+}  // namespace chronik::security

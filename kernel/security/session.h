@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who is at the other end of one connection: the state machine of SASL (KIP-43, KIP-152) with re-authentication
+// (KIP-368).
+//
+//   kAwaitingHandshake --Begin--> kExchanging --Feed, OnChecked--> kAuthenticated --Begin--> kExchanging ...
+//
+// Any error leads to kFailed, and the connection then closes. Without SASL the state is always kFixed.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "kernel/base/clock.h"
+#include "kernel/metadata/image.h"
+#include "kernel/security/quota_rules.h"
+#include "kernel/security/sasl.h"
+#include "kernel/security/scram.h"
+
+namespace chronik::security {
+
+inline constexpr std::string_view kAnonymous = "User:ANONYMOUS";
+
+class Session {
+ public:
+  enum class State { kFixed, kAwaitingHandshake, kExchanging, kAuthenticated, kFailed };
+
+  struct Challenge {
+    std::string message;
+  };
+  struct Success {
+    std::string message;
+    std::optional<Duration> lifetime;
+  };
+  // Credentials: have them checked, and call OnChecked.
+  using Step = std::variant<Challenge, Credentials, Success, Error>;
+
+  struct Exchange {
+    Mechanism mechanism = Mechanism::kPlain;
+    bool bare_messages = false;  // after SaslHandshake v0, messages have no request header
+    std::string nonce = {};      // random text without a comma
+    Duration max_lifetime{};     // 0: only the credentials limit the session
+  };
+
+  Session(std::string listener, std::string address, bool sasl)
+      : listener_(std::move(listener)),
+        address_(std::move(address)),
+        state_(sasl ? State::kAwaitingHandshake : State::kFixed) {}
+
+  State state() const { return state_; }
+  const std::string& listener() const { return listener_; }
+  const std::string& address() const { return address_; }
+  const std::string& principal() const { return principal_; }
+  // True from the first success on, and without SASL.
+  bool identified() const { return state_ == State::kFixed || proven_by_.has_value(); }
+  bool expects_bare_message() const { return state_ == State::kExchanging && exchange_.bare_messages; }
+  Mechanism mechanism() const { return exchange_.mechanism; }
+  // The user that the latest exchange named, proven or not.
+  const std::string& claimed_user() const { return claimed_user_; }
+
+  // In kFixed, for the principal of a certificate.
+  void SetPrincipal(std::string principal) { principal_ = std::move(principal); }
+
+  Status Begin(Exchange exchange);
+  Step Feed(std::string_view message, const metadata::MetadataImage& image, Instant now);
+  Step OnChecked(const Result<Identity>& identity, Instant now);
+  Error Fail(Error why);
+
+  // Whether a request other than those of SASL may be served. A session ends with its lifetime and with its user.
+  Status CheckUsable(const metadata::MetadataImage& image, Instant now);
+
+  // The quotas are looked up again only when the metadata or the client id has changed.
+  const ClientQuotas& Quotas(const metadata::MetadataImage& image, std::string_view client_id);
+
+  // The connection takes no request before this time (KIP-219).
+  std::optional<Instant> muted_until;
+  // Why the session is in kFailed.
+  const std::string& failure() const { return failure_; }
+
+ private:
+  Step FeedScram(std::string_view message, const metadata::MetadataImage& image, Instant now);
+  Step Succeed(const Identity& identity, std::string message, Instant now);
+
+  const std::string listener_;
+  const std::string address_;
+  State state_;
+  std::string principal_{kAnonymous};
+  std::optional<Mechanism> proven_by_;
+  std::optional<Instant> expires_;
+  std::string failure_;
+
+  Exchange exchange_;
+  std::optional<ScramServer> scram_;
+  std::string claimed_user_;
+  std::string acts_as_;
+  bool stored_user_ = false;              // `claimed_user_` is in the metadata
+  std::optional<uint64_t> user_seen_in_;  // the image's version
+
+  ClientQuotas quotas_;
+  std::optional<uint64_t> quotas_seen_in_;
+  std::string quotas_client_id_;
+};
+
+}  // namespace chronik::security

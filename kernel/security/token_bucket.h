@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// A token bucket that may go into debt: a request is served first, and its client waits afterwards.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+#include "kernel/base/clock.h"
+
+namespace chronik::security {
+
+class TokenBucket {
+ public:
+  using Seconds = std::chrono::duration<double>;
+  struct Limit {
+    double per_second = 0;
+    Seconds burst{1};  // an unused bucket holds the tokens of so long
+  };
+
+  // Takes `amount` tokens, and returns how long it takes until the bucket is out of debt. A negative amount gives them
+  // back.
+  Seconds Take(double amount, const Limit& limit, Instant now) {
+    used_ = std::max(0.0, UsedAt(now) + amount);
+    updated_ = std::max(updated_, now);
+    per_second_ = limit.per_second;
+    return std::max(Seconds(0), Seconds(used_ / per_second_) - limit.burst);
+  }
+
+  // A full bucket is the same as a new one.
+  bool IsFull(Instant now) const { return UsedAt(now) == 0; }
+
+ private:
+  double UsedAt(Instant now) const {
+    return std::max(0.0, used_ - per_second_ * Seconds(std::max(now, updated_) - updated_).count());
+  }
+
+  double used_ = 0;
+  double per_second_ = 0;
+  Instant updated_;
+};
+
+}  // namespace chronik::security
