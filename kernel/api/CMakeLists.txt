@@ -1,12 +1,13 @@
 # One file per Kafka API, the table of all of them, and the mapping of errors.
 chronik_library(chronik_api
-  SOURCES add_offsets_to_txn.cc add_partitions_to_txn.cc alter_configs.cc alter_partition_reassignments.cc api_versions.cc config_values.cc consumer_group_describe.cc consumer_group_heartbeat.cc
+  SOURCES access.cc acls.cc client_quotas.cc connection_gate.cc quota_tracker.cc scram_credentials.cc throttle.cc
+          add_offsets_to_txn.cc add_partitions_to_txn.cc alter_configs.cc alter_partition_reassignments.cc api_versions.cc config_values.cc consumer_group_describe.cc consumer_group_heartbeat.cc
           create_partitions.cc create_topics.cc delete_groups.cc
           delete_records.cc delete_topics.cc
           describe_cluster.cc describe_configs.cc describe_groups.cc describe_log_dirs.cc describe_producers.cc describe_quorum.cc describe_topic_partitions.cc describe_transactions.cc elect_leaders.cc end_txn.cc errors.cc fetch.cc fetch_session.cc fetch_source.cc find_coordinator.cc group_call.cc
           heartbeat.cc init_producer_id.cc join_group.cc leave_group.cc list_config_resources.cc list_groups.cc list_offsets.cc list_partition_reassignments.cc list_transactions.cc metadata.cc offset_commit.cc offset_delete.cc offset_fetch.cc
-          offset_for_leader_epoch.cc produce.cc sasl_handshake.cc sync_group.cc table.cc txn_offset_commit.cc update_features.cc
-  PUBLIC chronik_base chronik_protocol chronik_broker chronik_groups chronik_metadata)
+          offset_for_leader_epoch.cc produce.cc sasl.cc sync_group.cc table.cc txn_offset_commit.cc update_features.cc
+  PUBLIC chronik_base chronik_protocol chronik_broker chronik_groups chronik_metadata chronik_planner chronik_security)
 chronik_alone(fetch_source.cc produce.cc describe_log_dirs.cc describe_quorum.cc describe_topic_partitions.cc)  # names that fetch.cc has too
 chronik_alone(add_offsets_to_txn.cc add_partitions_to_txn.cc describe_transactions.cc end_txn.cc init_producer_id.cc describe_producers.cc txn_offset_commit.cc consumer_group_describe.cc consumer_group_heartbeat.cc find_coordinator.cc join_group.cc leave_group.cc offset_commit.cc offset_delete.cc offset_fetch.cc)  # they share names, too
 

@@ -40,6 +40,8 @@ void Add(CallPtr call, const protocol::AddOffsetsToTxnRequest& request) {
 void HandleAddOffsetsToTxn(CallPtr call) {
   protocol::AddOffsetsToTxnRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(protocol::AddOffsetsToTxnResponse(), kWriteTransactionalId, request.transactional_id)) return;
+  if (!call->Authorize(protocol::AddOffsetsToTxnResponse(), kReadGroup, request.group_id)) return;
   if (call->broker.groups.CoordinatorOf(request.group_id)) return Add(std::move(call), request);
   broker::Broker& broker = call->broker;
   broker.groups.PrepareGroups(

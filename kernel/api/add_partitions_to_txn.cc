@@ -31,21 +31,26 @@ struct Asked {
   txn::ProducerAndEpoch producer;
   std::set<txn::PartitionName> partitions;
   TopicResults results;  // to be filled
-  bool unknown = false;  // one of the partitions does not exist: none is added
+  bool unknown = false;  // one of the partitions does not exist or is denied: none is added
   bool again = false;    // the request names its id before: brokers do not, and it could cost much
 };
 
-Asked Take(const metadata::MetadataImage& image, std::string id, txn::ProducerAndEpoch producer, bool verify_only,
-           const std::vector<AddPartitionsToTxnRequest::AddPartitionsToTxnTopic>& topics) {
+// Brokers may add any partition.
+Asked Take(const Call& call, const metadata::MetadataImage& image, std::string id, txn::ProducerAndEpoch producer,
+           bool verify_only, const std::vector<AddPartitionsToTxnRequest::AddPartitionsToTxnTopic>& topics) {
   Asked asked{std::move(id), verify_only, producer, {}, {}};
+  const bool client = call.version() < kFirstOfBrokers;
+  const int16_t all_denied = client ? call.access.Check(kWriteTransactionalId, asked.id) : int16_t{0};
+  asked.unknown = all_denied != 0;
   for (const auto& topic : topics) {
     const auto found = FindTopic(image, false, {}, topic.name);
     auto& out = asked.results.emplace_back();
     out.name = topic.name;
+    const int16_t denied = client && all_denied == 0 ? call.access.Check(kWriteTopic, topic.name) : all_denied;
     for (const int32_t index : topic.partitions) {
-      const bool exists = found.ok() && FindPartition(**found, index).ok();
-      asked.unknown |= !exists;
-      out.results_by_partition.push_back({index, exists ? int16_t{0} : ToCode(ErrorCode::kUnknownPartition)});
+      const int16_t code = CodeOfPartition(denied, found.ok() ? FindPartition(**found, index) : found.error());
+      asked.unknown |= code != 0;
+      out.results_by_partition.push_back({index, code});
       asked.partitions.emplace(topic.name, index);
     }
   }
@@ -127,16 +132,19 @@ void AskAll(CallPtr call, std::vector<Asked> asked) {
 void HandleAddPartitionsToTxn(CallPtr call) {
   AddPartitionsToTxnRequest request;
   if (!call->Decode(&request)) return;
+  if (call->version() >= kFirstOfBrokers && !call->Authorize(AddPartitionsToTxnResponse(), kClusterActionCluster))
+    return;
   const metadata::ImagePtr image = call->broker.cluster.image();
   std::vector<Asked> asked;
   if (call->version() < kFirstOfBrokers) {
     const txn::ProducerAndEpoch producer{ProducerId(request.v3_and_below_producer_id),
                                          request.v3_and_below_producer_epoch};
-    asked.push_back(Take(*image, request.v3_and_below_transactional_id, producer, false, request.v3_and_below_topics));
+    asked.push_back(
+        Take(*call, *image, request.v3_and_below_transactional_id, producer, false, request.v3_and_below_topics));
   }
   std::unordered_set<std::string_view> ids;
   for (const auto& one : request.transactions) {
-    asked.push_back(Take(*image, one.transactional_id, {ProducerId(one.producer_id), one.producer_epoch},
+    asked.push_back(Take(*call, *image, one.transactional_id, {ProducerId(one.producer_id), one.producer_epoch},
                          one.verify_only, one.topics));
     asked.back().again = !ids.insert(one.transactional_id).second;
   }

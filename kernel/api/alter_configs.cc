@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// AlterConfigs (key 33) and IncrementalAlterConfigs (key 44): changes the configs of topics, and the replication
-// throttles of brokers. A broker's other configs come from its files, flags and environment.
+// AlterConfigs (key 33) and IncrementalAlterConfigs (key 44): changes the configs of topics and groups, the dynamic
+// configs of brokers, and this broker's log level.
 #include "kernel/protocol/generated/alter_configs.h"
 
 #include <algorithm>
@@ -9,16 +9,18 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/api/client_change.h"
+#include "kernel/api/config_values.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
 #include "kernel/base/gather.h"
+#include "kernel/base/log.h"
+#include "kernel/planner/config_plan.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 
 namespace chronik::api {
 namespace {
 
-constexpr int8_t kTopicResource = 2;
-constexpr int8_t kBrokerResource = 4;
 constexpr std::chrono::seconds kPatience{30};  // the requests have no timeout of their own
 
 using How = model::ConfigChange::How;
@@ -32,8 +34,8 @@ Result<How> Operation(int8_t wire) {
 }
 
 Status CheckResource(int8_t type, const std::string& name) {
-  if (type == kBrokerResource) return {};
-  if (type != kTopicResource) return Refusal("only the configs of topics (2) and brokers (4) can be changed");
+  if (type == kBrokerResource || type == kLoggerResource || type == kGroupResource) return {};
+  if (type != kTopicResource) return UnknownConfigResource(type);
   if (name.empty()) return Refusal("configs are of one topic, not of all");
   return {};
 }
@@ -69,6 +71,64 @@ struct ConfigBatch {
   std::vector<size_t> places;
 };
 
+// As in Kafka, the level belongs to one process, and is not stored.
+Status ChangeLogLevel(const Call& call, const model::TopicConfigChange& change, bool validate_only) {
+  static const std::map<std::string, LogLevel> kLevels = {{"TRACE", LogLevel::kDebug}, {"DEBUG", LogLevel::kDebug},
+                                                          {"INFO", LogLevel::kInfo},   {"WARN", LogLevel::kWarn},
+                                                          {"ERROR", LogLevel::kError}, {"FATAL", LogLevel::kError}};
+  if (change.replace) return Refusal("a log level is changed by IncrementalAlterConfigs");
+  if (change.topic != std::to_string(call.broker.cluster.settings().node_id.value))
+    return Refusal("ask broker " + change.topic + " itself");
+  if (change.changes.empty()) return {};
+  const auto& [name, how, value] = change.changes.front();
+  if (name != kRootLogger || change.changes.size() > 1)
+    return Error{ErrorCode::kInvalidConfig, "the only logger is root"};
+  if (how != How::kSet) return Refusal("the level of the root logger can only be set");
+  const auto level = kLevels.find(value.value_or(""));
+  if (level == kLevels.end())
+    return Error{ErrorCode::kInvalidConfig,
+                 "'" + value.value_or("") + "' is not TRACE, DEBUG, INFO, WARN, ERROR or FATAL"};
+  if (!validate_only) SetLogLevel(level->second);
+  return {};
+}
+
+// Only the names: a value that is refused may be a password that was meant for Kafka.
+std::string DescribeConfigChange(int8_t type, const model::TopicConfigChange& change) {
+  const char* const kind = type == kTopicResource    ? "topic"
+                           : type == kGroupResource  ? "group"
+                           : type == kBrokerResource ? "broker"
+                                                     : "logger of broker";
+  std::string text =
+      std::string(change.replace ? "all configs of " : "configs of ") + kind + " '" + change.topic + "':";
+  for (const model::ConfigChange& one : change.changes) text += (one.how == How::kDelete ? " -" : " ") + one.name;
+  return text;
+}
+
+// The changes of a request, by the way that they take.
+struct ConfigChanges {
+  Status Add(const Call& call, int8_t type, model::TopicConfigChange change, size_t place, bool validate_only) {
+    if (type == kLoggerResource) return ChangeLogLevel(call, change, validate_only);
+    if (type == kGroupResource) {
+      auto command =
+          planner::PlanGroupConfigs(*call.broker.cluster.image(), change.topic, change.changes, change.replace);
+      if (!command.ok() || validate_only) return StatusOf(command);
+      groups.changes.emplace_back(*std::move(command));
+      groups.places.push_back(place);
+    } else if (type == kBrokerResource) {
+      brokers.changes.push_back({std::move(change.topic), change.replace, std::move(change.changes)});
+      brokers.places.push_back(place);
+    } else {
+      topics.changes.push_back(std::move(change));
+      topics.places.push_back(place);
+    }
+    return {};
+  }
+
+  ConfigBatch<model::TopicConfigChange> topics;
+  ConfigBatch<model::BrokerConfigChange> brokers;
+  ConfigBatch<metadata::ClientCommand> groups;
+};
+
 template <class Request, class Response>
 void Alter(CallPtr call) {
   Request request;
@@ -76,37 +136,38 @@ void Alter(CallPtr call) {
   Response response;
   std::map<std::pair<int8_t, std::string>, int> named;
   for (const auto& resource : request.resources) ++named[{resource.resource_type, resource.resource_name}];
-  ConfigBatch<model::TopicConfigChange> topics;
-  ConfigBatch<model::BrokerConfigChange> brokers;
+  ConfigChanges all;
   for (const auto& resource : request.resources) {
     auto& out = response.responses.emplace_back();
-    out.resource_type = resource.resource_type;
+    const int8_t type = out.resource_type = resource.resource_type;
     out.resource_name = resource.resource_name;
-    Status known = CheckResource(resource.resource_type, resource.resource_name);
-    if (known.ok() && named[{resource.resource_type, resource.resource_name}] > 1)
+    Status known = CheckResource(type, resource.resource_name);
+    if (known.ok() && named[{type, resource.resource_name}] > 1)
       known = Refusal("the resource is named more than once");
     auto change = known.ok() ? Read(resource) : Result<model::TopicConfigChange>(known.error());
     if (!change.ok()) {
-      out.error_code = ToCode(change.error().code);
-      out.error_message = change.error().message;
-    } else if (resource.resource_type == kBrokerResource) {
-      brokers.changes.push_back({resource.resource_name, change->replace, std::move(change->changes)});
-      brokers.places.push_back(response.responses.size() - 1);
-    } else {
-      topics.changes.push_back(*std::move(change));
-      topics.places.push_back(response.responses.size() - 1);
+      SetError(out, change.error());
+      continue;
     }
+    if (IsDenied(out, CheckConfigResource(call->access, AclOperation::kAlterConfigs, type, out.resource_name)))
+      continue;
+    if (!request.validate_only) call->access.NoteChange(DescribeConfigChange(type, *change));
+    const Status added = all.Add(*call, type, *std::move(change), response.responses.size() - 1, request.validate_only);
+    if (!added.ok()) SetError(out, added.error());
   }
   broker::Broker& broker = call->broker;
-  auto outcomes =
-      std::make_shared<Gather<model::Errors>>(2, [call = std::move(call), response = std::move(response), topics,
-                                                  brokers](const std::vector<model::Errors>& both) mutable {
-        topics.Fill(both[0], response);
-        brokers.Fill(both[1], response);
-        call->Reply(response);
-      });
-  broker.topics.ChangeTopicConfigs(std::move(topics.changes), request.validate_only, kPatience, outcomes->Slot(0));
-  broker.admin.ChangeBrokerConfigs(std::move(brokers.changes), request.validate_only, kPatience, outcomes->Slot(1));
+  auto outcomes = std::make_shared<Gather<model::Errors>>(3, [call = std::move(call), response = std::move(response),
+                                                              all](const std::vector<model::Errors>& errors) mutable {
+    all.topics.Fill(errors[0], response);
+    all.brokers.Fill(errors[1], response);
+    all.groups.Fill(errors[2], response);
+    call->Reply(response);
+  });
+  broker.topics.ChangeTopicConfigs(std::move(all.topics.changes), request.validate_only, kPatience, outcomes->Slot(0));
+  broker.admin.ChangeBrokerConfigs(std::move(all.brokers.changes), request.validate_only, kPatience, outcomes->Slot(1));
+  broker.admin.ChangeClients(std::move(all.groups.changes),
+                             [done = outcomes->Slot(2), count = all.groups.places.size()](
+                                 const Status& status) mutable { done(model::Errors(count, ErrorOf(status))); });
 }
 
 }  // namespace

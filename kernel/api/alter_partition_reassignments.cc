@@ -45,6 +45,7 @@ Result<model::PartitionMove> MoveOf(const metadata::MetadataImage& image, const 
 void HandleAlterPartitionReassignments(CallPtr call) {
   AlterPartitionReassignmentsRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(AlterPartitionReassignmentsResponse(), kAlterCluster)) return;
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
   const metadata::ImagePtr image = call->broker.cluster.image();
@@ -53,6 +54,7 @@ void HandleAlterPartitionReassignments(CallPtr call) {
   for (const auto& topic : request.topics) {
     auto& answers = response.responses.emplace_back();
     answers.name = topic.name;
+    call->access.NoteChange(std::to_string(topic.partitions.size()) + " partitions of topic '" + topic.name + "'");
     for (const auto& asked : topic.partitions) {
       auto& answer = answers.partitions.emplace_back();
       answer.partition_index = asked.partition_index;

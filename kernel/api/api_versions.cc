@@ -47,7 +47,11 @@ void HandleApiVersions(CallPtr call) {
     response.error_code = protocol::ToInt16(protocol::KafkaError::kInvalidRequest);
     return call->Reply(response);
   }
-  for (const ApiEntry& api : Apis()) response.api_keys.push_back({api.key, api.min_version, api.max_version});
+  // Where SASL is not advertised, clients that expect it say more clearly what is missing.
+  const bool sasl = call->session.state() != security::Session::State::kFixed;
+  for (const ApiEntry& api : Apis()) {
+    if (sasl || !api.name.starts_with("Sasl")) response.api_keys.push_back({api.key, api.min_version, api.max_version});
+  }
   AddFeatures(call->broker.cluster, response);
   call->Reply(response);
 }

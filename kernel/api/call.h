@@ -8,7 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/api/access.h"
 #include "kernel/api/services.h"
+#include "kernel/api/throttle.h"
 #include "kernel/base/bytes.h"
 #include "kernel/base/function.h"
 #include "kernel/base/ids.h"
@@ -29,6 +31,7 @@ struct Answer {
   std::string why;
   std::unique_ptr<ResponseSource> source = {};  // of `frame`, if it can be built again
   std::vector<int16_t> errors = {};             // the distinct error codes in `frame`, for metrics
+  Duration throttled{};                         // likewise
 };
 
 // Moved along by its handler; answered exactly once. Dropped without an answer, it closes the connection.
@@ -40,7 +43,10 @@ class Call {
       : services(services_used),
         broker(services_used.broker(on_shard)),
         shard(on_shard),
-        origin(std::move(from)),
+        origin(WithSession(std::move(from))),
+        session(*origin.session),
+        access(services_used.security(), broker.cluster, session),
+        throttle(services_used, on_shard, session),
         reader(std::move(frame)),
         sink_(std::move(sink)) {}
   ~Call() {
@@ -53,6 +59,9 @@ class Call {
   broker::Broker& broker;
   const ShardId shard;
   const Origin origin;
+  security::Session& session;
+  Access access;
+  Throttle throttle;
   protocol::RequestHeader header;
   protocol::Reader reader;
 
@@ -65,6 +74,13 @@ class Call {
     if (!decoded.ok()) Close("a malformed " + std::string(Request::kName) + ": " + decoded.error().message);
     return decoded.ok();
   }
+  // False: the permission is denied, and `response` was sent with that as its error.
+  template <class Response>
+  bool Authorize(Response response, Permission permission, std::string_view name = metadata::kClusterResource) {
+    if (!IsDenied(response, access.Check(permission, name))) return true;
+    Reply(response);
+    return false;
+  }
   template <class Response>
   void Reply(const Response& response) {
     ReplyInVersion(response, header.api_version);
@@ -72,6 +88,13 @@ class Call {
   template <class Response>
   void ReplyInVersion(const Response& response, int16_t version) {
     NoteErrors(response);
+    if constexpr (requires { response.throttle_time_ms; }) {
+      if (throttle.delay() > Duration(0)) {
+        Response throttled = response;
+        throttled.throttle_time_ms = throttle.delay_ms();
+        return Send(protocol::EncodeResponseFrame(header, throttled, version));
+      }
+    }
     Send(protocol::EncodeResponseFrame(header, response, version));
   }
   // The other Reply functions call this; ReplyEncoded, NoReply and Close leave it to the handler.
@@ -89,13 +112,22 @@ class Call {
   void Close(std::string why) { Fire({Answer::Kind::kClose, {}, std::move(why)}); }
 
  private:
+  static Origin WithSession(Origin from) {
+    if (!from.session) {
+      from.session = std::make_shared<security::Session>(std::string(metadata::kDefaultListener),
+                                                         from.peer.substr(0, from.peer.rfind(':')), false);
+    }
+    return from;
+  }
   void Send(ByteChain frame, std::unique_ptr<ResponseSource> source = nullptr) {
     if (frame.empty()) return Close("the answer to it is larger than a frame can be");
     Fire({Answer::Kind::kReply, std::move(frame), {}, std::move(source)});
   }
   void Fire(Answer answer) {
     auto sink = std::exchange(sink_, nullptr);
+    access.Finish(errors_);
     answer.errors = std::move(errors_);
+    answer.throttled = throttle.delay();
     sink(std::move(answer));
   }
 

@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "kernel/metadata/config_value.h"
+#include "kernel/metadata/topic_name.h"
+
 namespace chronik::api {
 namespace {
 
@@ -29,18 +32,26 @@ std::optional<std::string> CoordinatorSettingOf(const model::Settings& settings,
   return std::nullopt;
 }
 
-std::string AdvertisedListener(const model::Settings& settings) {
-  const bool ipv6 = settings.host.find(':') != std::string::npos;
-  return "PLAINTEXT://" + (ipv6 ? "[" + settings.host + "]" : settings.host) + ":" + std::to_string(settings.port);
+std::string AdvertisedListeners(const model::Settings& settings) {
+  std::vector<metadata::Endpoint> endpoints = settings.listeners;
+  if (endpoints.empty()) endpoints.push_back({std::string(metadata::kDefaultListener), settings.host, settings.port});
+  std::string list;
+  for (const auto& [name, host, port] : endpoints) {
+    const bool ipv6 = host.find(':') != std::string::npos;
+    list += (list.empty() ? "" : ",") + name + "://" + (ipv6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
+  }
+  return list;
 }
 
 // nullopt: nothing here can be set, so Kafka's default is what it is.
 std::optional<std::string> SettingOf(const model::Settings& settings, std::string_view name) {
   if (name == "auto.create.topics.enable") return settings.auto_create_topics ? "true" : "false";
-  if (name == "advertised.listeners") return AdvertisedListener(settings);
+  if (name == "advertised.listeners") return AdvertisedListeners(settings);
+  // ksqlDB makes its own checks only if this is set.
+  if (name == "authorizer.class.name") return settings.authorization ? "chronik.security.Authorizer" : "";
   if (name == "connections.max.idle.ms") return TextIn(settings.connections_max_idle);
   if (name == "fetch.max.bytes") return std::to_string(settings.fetch_max_bytes);
-  if (name == "listeners") return "PLAINTEXT://" + settings.listener;
+  if (name == "listeners") return settings.listener;
   if (name == "log.dirs") return settings.log_dir;
   if (name == "log.retention.check.interval.ms") return TextIn(settings.retention_check_interval);
   if (name == "log.retention.hours") {
@@ -63,27 +74,46 @@ std::optional<std::string> SettingOf(const model::Settings& settings, std::strin
 
 }  // namespace
 
-ConfigValue BrokerConfigValue(const model::Settings& settings, const metadata::ConfigKey& key) {
-  const std::string standard(key.default_value);
-  const std::string value = SettingOf(settings, key.name).value_or(standard);
-  return {value, value == standard ? ConfigSource::kDefault : ConfigSource::kStaticBroker};
+ConfigValues BrokerConfigValues(const model::Settings& settings, const metadata::MetadataImage& image, NodeId node,
+                                const metadata::ConfigKey& key) {
+  ConfigValues values;
+  const std::string name(key.name);
+  for (const auto& [owner, configs] : image.broker_configs()) {
+    if ((owner != node && owner != NodeId{}) || !configs.contains(name)) continue;
+    const ConfigSource source = owner == NodeId{} ? ConfigSource::kDynamicDefault : ConfigSource::kDynamicBroker;
+    values.insert(values.begin(), {key.name, configs.at(name), source});
+  }
+  const std::optional<std::string> setting = SettingOf(settings, key.name);
+  if (setting && *setting != key.default_value) values.push_back({key.name, *setting, ConfigSource::kStaticBroker});
+  values.push_back({key.name, std::string(key.default_value), ConfigSource::kDefault});
+  return values;
 }
 
-ConfigValue InheritedConfigValue(const model::Settings& settings, const metadata::ConfigKey& key) {
-  const metadata::ConfigKey* const synonym = metadata::FindBrokerConfig(key.broker_name);
-  if (synonym == nullptr) return {std::string(key.default_value), ConfigSource::kDefault};
-  return BrokerConfigValue(settings, *synonym);
+ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::MetadataImage& image,
+                               const metadata::Topic& topic, const metadata::ConfigKey& key) {
+  ConfigValues values = {{"", std::string(key.default_value), ConfigSource::kDefault}};
+  if (const metadata::ConfigKey* const synonym = metadata::FindBrokerConfig(key.broker_name)) {
+    // Dynamic defaults do not apply to internal topics.
+    const bool internal = metadata::IsInternalTopic(topic.name);
+    values =
+        BrokerConfigValues(settings, internal ? *metadata::MetadataImage::Empty() : image, settings.node_id, *synonym);
+  }
+  if (const auto set = topic.configs.find(std::string(key.name)); set != topic.configs.end()) {
+    values.insert(values.begin(), {key.name, set->second, ConfigSource::kTopic});
+  } else if (key.name == "min.insync.replicas" && !topic.partitions.empty()) {
+    const int64_t wanted = metadata::ParseConfigInteger(values.front().value).value_or(1);
+    values.front().value = std::to_string(std::min<int64_t>(wanted, std::ssize(topic.partitions.front().replicas)));
+  }
+  return values;
 }
 
-ConfigValue TopicConfigValue(const model::Settings& settings, const metadata::Topic& topic,
-                             const metadata::ConfigKey& key) {
-  const auto set = topic.configs.find(std::string(key.name));
-  if (set != topic.configs.end()) return {set->second, ConfigSource::kTopic};
-  const ConfigValue inherited = InheritedConfigValue(settings, key);
-  if (key.name != "min.insync.replicas" || topic.partitions.empty()) return inherited;
-  // Never more than there are.
-  const auto replicas = static_cast<int32_t>(topic.partitions.front().replicas.size());
-  return replicas < settings.min_insync_replicas ? ConfigValue{std::to_string(replicas), inherited.source} : inherited;
+ConfigValues GroupConfigValues(const metadata::MetadataImage& image, const std::string& group,
+                               const metadata::ConfigKey& key) {
+  ConfigValues values = {{key.broker_name, std::string(key.default_value), ConfigSource::kDefault}};
+  const metadata::ConfigMap* const configs = image.clients().group_configs.Find(group);
+  if (configs != nullptr && configs->contains(std::string(key.name)))
+    values.insert(values.begin(), {key.name, configs->at(std::string(key.name)), ConfigSource::kGroup});
+  return values;
 }
 
 }  // namespace chronik::api

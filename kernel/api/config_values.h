@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a config is worth on this broker: set for the topic, by the broker's own settings, or Kafka's default; for
-// DescribeConfigs and CreateTopics.
+// What a config is worth on this broker: set for the topic, while the cluster runs, by the broker's own settings, or
+// Kafka's default; for DescribeConfigs and CreateTopics.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "kernel/api/access.h"
 #include "kernel/metadata/image.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/model/settings.h"
@@ -20,19 +22,49 @@ enum class ConfigSource : int8_t {
   kDynamicBroker = 2,
   kDynamicDefault = 3,
   kStaticBroker = 4,
-  kDefault = 5
+  kDefault = 5,
+  kDynamicLogger = 6,
+  kGroup = 8,
 };
 
+// Kafka's ConfigResource.Type.
+inline constexpr int8_t kTopicResource = 2;
+inline constexpr int8_t kBrokerResource = 4;
+inline constexpr int8_t kLoggerResource = 8;
+inline constexpr int8_t kClientMetricsResource = 16;
+inline constexpr int8_t kGroupResource = 32;
+
+inline Error UnknownConfigResource(int8_t type) {
+  return {ErrorCode::kInvalidArgument,
+          "only topics (2), brokers (4), their loggers (8) and groups (32) have configs, not " + std::to_string(type)};
+}
+
+// Access::Check for the configs of a resource. Those of topics and groups have their own ACLs; all others need the
+// cluster's.
+inline int16_t CheckConfigResource(const Access& access, AclOperation operation, int8_t type, const std::string& name) {
+  if (type == kTopicResource) return access.Check({operation, ResourceType::kTopic}, name);
+  if (type == kGroupResource) return access.Check({operation, ResourceType::kGroup}, name);
+  return access.Check({operation, ResourceType::kCluster});
+}
+
 struct ConfigValue {
+  std::string_view name;  // of the config or of its synonym
   std::string value;
   ConfigSource source = ConfigSource::kDefault;
 };
 
-// Of a broker config: what the broker runs with.
-ConfigValue BrokerConfigValue(const model::Settings& settings, const metadata::ConfigKey& key);
-// Of a topic's config that the topic does not set: its synonym of the broker, if there is one.
-ConfigValue InheritedConfigValue(const model::Settings& settings, const metadata::ConfigKey& key);
-ConfigValue TopicConfigValue(const model::Settings& settings, const metadata::Topic& topic,
-                             const metadata::ConfigKey& key);
+// The values of a config, the one in effect first and the default last.
+using ConfigValues = std::vector<ConfigValue>;
+
+// `node` is this broker, or 0 to leave its own dynamic configs out.
+ConfigValues BrokerConfigValues(const model::Settings& settings, const metadata::MetadataImage& image, NodeId node,
+                                const metadata::ConfigKey& key);
+ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::MetadataImage& image,
+                               const metadata::Topic& topic, const metadata::ConfigKey& key);
+ConfigValues GroupConfigValues(const metadata::MetadataImage& image, const std::string& group,
+                               const metadata::ConfigKey& key);
+
+// The broker has one logger, whose level Kafka's tools set under this name (KIP-412).
+inline constexpr std::string_view kRootLogger = "root";
 
 }  // namespace chronik::api

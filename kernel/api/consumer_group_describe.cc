@@ -2,9 +2,9 @@
 // ConsumerGroupDescribe (key 69, KIP-848): members, their partitions and the state of consumer groups.
 #include "kernel/protocol/generated/consumer_group_describe.h"
 
+#include <algorithm>
 #include <utility>
 
-#include "kernel/api/authorized_operations.h"
 #include "kernel/api/distinct.h"
 #include "kernel/api/group_call.h"
 #include "kernel/api/table.h"
@@ -51,22 +51,34 @@ ConsumerGroupDescribeResponse::DescribedGroup ToWire(const groups::ConsumerGroup
   return out;
 }
 
+// The assignments would show the names of the topics.
+bool MayDescribeTopics(const Call& call, const groups::ConsumerGroupDescribeReply::Group& group) {
+  const auto allowed = [&](const auto& topic) { return call.access.Check(kDescribeTopic, topic.name) == 0; };
+  return std::ranges::all_of(group.members, [&](const auto& member) {
+    return std::ranges::all_of(member.assignment, allowed) && std::ranges::all_of(member.target, allowed);
+  });
+}
+
 }  // namespace
 
 void HandleConsumerGroupDescribe(CallPtr call) {
   protocol::ConsumerGroupDescribeRequest request;
   if (!call->Decode(&request)) return;
-  std::vector<std::pair<std::string, groups::Request>> requests;
-  for (const std::string& group : Distinct(request.group_ids))
-    requests.emplace_back(group, groups::ConsumerGroupDescribe{{group}});
+  ConsumerGroupDescribeResponse response;
+  auto requests = AllowedGroups(*call, kDescribeGroup, Distinct(request.group_ids), response.groups,
+                                [](const std::string& group) { return groups::ConsumerGroupDescribe{{group}}; });
   AskGroups<groups::ConsumerGroupDescribeReply>(
       std::move(call), std::move(requests),
-      [operations = request.include_authorized_operations](
-          CallPtr asked, const std::vector<groups::ConsumerGroupDescribeReply>& replies) {
-        ConsumerGroupDescribeResponse response;
+      [operations = request.include_authorized_operations, response = std::move(response)](
+          CallPtr asked, const std::vector<groups::ConsumerGroupDescribeReply>& replies) mutable {
         for (const auto& reply : replies) {
-          response.groups.push_back(ToWire(reply.groups.front()));
-          if (operations) response.groups.back().authorized_operations = kGroupOperations;
+          const auto& group = reply.groups.front();
+          auto& out = response.groups.emplace_back();
+          out.group_id = group.id;
+          out.error_code = protocol::ToInt16(protocol::KafkaError::kTopicAuthorizationFailed);
+          if (!MayDescribeTopics(*asked, group)) continue;
+          out = ToWire(group);
+          if (operations) out.authorized_operations = asked->access.Operations(ResourceType::kGroup, group.id);
         }
         asked->Reply(response);
       });

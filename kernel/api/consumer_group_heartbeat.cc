@@ -7,6 +7,7 @@
 
 #include "kernel/api/group_call.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/dynamic_config.h"
 
 namespace chronik::api {
 namespace {
@@ -26,6 +27,11 @@ groups::ConsumerGroupHeartbeat ToBeat(const Call& call, ConsumerGroupHeartbeatRe
   beat.topics = std::move(request.subscribed_topic_names);
   beat.topic_pattern = std::move(request.subscribed_topic_regex);
   beat.assignor = std::move(request.server_assignor);
+  const metadata::ImagePtr image = call.broker.cluster.image();
+  if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupSessionTimeout))
+    beat.session_timeout = groups::Milliseconds(*ms);
+  if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupHeartbeatInterval))
+    beat.heartbeat_interval = groups::Milliseconds(*ms);
   if (!request.topic_partitions) return beat;
   beat.owned.emplace();
   for (auto& topic : *request.topic_partitions) beat.owned->push_back({topic.topic_id, std::move(topic.partitions)});
@@ -41,7 +47,13 @@ void Respond(CallPtr call, const groups::ConsumerGroupHeartbeatReply& reply) {
   response.heartbeat_interval_ms = static_cast<int32_t>(reply.heartbeat_interval.count());
   if (reply.assignment) {
     auto& assignment = response.assignment.emplace();
-    for (const auto& topic : *reply.assignment) assignment.topic_partitions.push_back({topic.topic, topic.partitions});
+    const metadata::ImagePtr image = call->broker.cluster.image();
+    for (const auto& topic : *reply.assignment) {
+      // A pattern matches all topics, but a consumer would wait for ever for the name of one that it may not describe.
+      const metadata::TopicPtr known = image->FindTopic(topic.topic);
+      if (!known || call->access.Allows(kDescribeTopic, known->name))
+        assignment.topic_partitions.push_back({topic.topic, topic.partitions});
+    }
   }
   call->Reply(response);
 }
@@ -51,6 +63,12 @@ void Respond(CallPtr call, const groups::ConsumerGroupHeartbeatReply& reply) {
 void HandleConsumerGroupHeartbeat(CallPtr call) {
   ConsumerGroupHeartbeatRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(ConsumerGroupHeartbeatResponse(), kReadGroup, request.group_id)) return;
+  if (request.subscribed_topic_names) {
+    for (const std::string& topic : *request.subscribed_topic_names) {
+      if (!call->Authorize(ConsumerGroupHeartbeatResponse(), kDescribeTopic, topic)) return;
+    }
+  }
   const std::string group = request.group_id;
   groups::ConsumerGroupHeartbeat beat = ToBeat(*call, std::move(request));
   AskGroup<groups::ConsumerGroupHeartbeatReply>(std::move(call), group, std::move(beat), &Respond);

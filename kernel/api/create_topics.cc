@@ -41,17 +41,42 @@ Result<std::vector<std::vector<NodeId>>> Assignment(const CreateTopicsRequest::C
 }
 
 // From the request rather than the metadata, so that validate_only shows the configs, too.
-void AddConfigs(const broker::Broker& broker, const CreateTopicsRequest::CreatableTopic& asked,
+void AddConfigs(const Call& call, const CreateTopicsRequest::CreatableTopic& asked,
                 CreateTopicsResponse::CreatableTopicResult& out) {
+  if (!call.access.Allows(kDescribeConfigsTopic, asked.name)) {
+    out.topic_config_error_code = protocol::ToInt16(protocol::KafkaError::kTopicAuthorizationFailed);
+    out.num_partitions = out.replication_factor = -1;
+    return;
+  }
+  const metadata::ImagePtr image = call.broker.cluster.image();
   metadata::Topic topic;
   topic.partitions.emplace_back().replicas.resize(static_cast<size_t>(out.replication_factor));
   for (const auto& config : asked.configs) topic.configs[config.name] = config.value.value_or("");
   out.configs.emplace();
   for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
-    ConfigValue value = TopicConfigValue(broker.cluster.settings(), topic, key);
+    ConfigValue value = TopicConfigValues(call.broker.cluster.settings(), *image, topic, key).front();
     out.configs->push_back(
         {std::string(key.name), std::move(value.value), false, static_cast<int8_t>(value.source), false});
   }
+}
+
+// Returns false after it has put the reason into `out`.
+bool Admit(Call& call, const CreateTopicsRequest& request, const CreateTopicsRequest::CreatableTopic& topic,
+           CreateTopicsResponse::CreatableTopicResult& out) {
+  constexpr int16_t kFirstWithQuotaError = 6;
+  if (request.validate_only) return true;
+  const int64_t partitions = !topic.assignments.empty() ? std::ssize(topic.assignments)
+                             : topic.num_partitions < 0 ? call.broker.cluster.settings().default_partitions
+                                                        : topic.num_partitions;
+  // A request that is bound to fail costs no quota.
+  const bool fails = call.broker.cluster.image()->FindTopic(topic.name) ||
+                     std::cmp_greater(partitions, metadata::kMaxPartitionsPerCommand);
+  if (!fails && !call.throttle.AdmitMutations(partitions, call.version() >= kFirstWithQuotaError)) {
+    SetError(out, MutationsThrottled());
+    return false;
+  }
+  call.access.NoteChange("topic '" + topic.name + "' with " + std::to_string(partitions) + " partitions");
+  return true;
 }
 
 }  // namespace
@@ -62,11 +87,14 @@ void HandleCreateTopics(CallPtr call) {
   CreateTopicsResponse response;
   std::vector<model::NewTopic> topics;
   std::vector<size_t> places;
+  const bool may_create_all = call->access.Allows(kCreateCluster);
   std::map<std::string, int> times;
   for (const auto& topic : request.topics) ++times[topic.name];
   for (const auto& topic : request.topics) {
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
+    if (times[topic.name] == 1 && !may_create_all && IsDenied(out, call->access.Check(kCreateTopic, topic.name)))
+      continue;
     auto assignment = Assignment(topic);
     if (metadata::IsInternalTopic(topic.name))  // made by the broker, with settings that keep what is in it
       assignment = Error{ErrorCode::kInvalidTopicName, "'" + topic.name + "' is an internal topic"};
@@ -75,6 +103,7 @@ void HandleCreateTopics(CallPtr call) {
       out.error_message = assignment.ok() ? "the topic is named more than once" : assignment.error().message;
       continue;
     }
+    if (!Admit(*call, request, topic, out)) continue;
     model::NewTopic wanted{topic.name, topic.num_partitions, topic.replication_factor, *std::move(assignment), {}};
     for (const auto& config : topic.configs) wanted.configs.emplace_back(config.name, config.value);
     topics.push_back(std::move(wanted));
@@ -92,7 +121,7 @@ void HandleCreateTopics(CallPtr call) {
                                  out.topic_id = outcomes[i].id;
                                  out.num_partitions = outcomes[i].partition_count;
                                  out.replication_factor = outcomes[i].replication_factor;
-                                 AddConfigs(call->broker, asked[places[i]], out);
+                                 AddConfigs(*call, asked[places[i]], out);
                                }
                                call->Reply(response);
                              });

@@ -12,17 +12,21 @@ namespace chronik::api {
 void HandleDeleteGroups(CallPtr call) {
   protocol::DeleteGroupsRequest request;
   if (!call->Decode(&request)) return;
-  std::vector<std::pair<std::string, groups::Request>> requests;
-  for (const std::string& group : request.groups_names) requests.emplace_back(group, groups::DeleteGroups{{group}});
-  AskGroups<groups::DeleteGroupsReply>(std::move(call), std::move(requests),
-                                       [](CallPtr asked, const std::vector<groups::DeleteGroupsReply>& replies) {
-                                         protocol::DeleteGroupsResponse response;
-                                         for (const auto& reply : replies) {
-                                           const auto& group = reply.groups.front();
-                                           response.results.push_back({group.id, ToCode(group.error), std::nullopt});
-                                         }
-                                         asked->Reply(response);
-                                       });
+  protocol::DeleteGroupsResponse response;
+  auto requests =
+      AllowedGroups(*call, kDeleteGroup, request.groups_names, response.results, [&](const std::string& group) {
+        call->access.NoteChange("group '" + group + "'");
+        return groups::DeleteGroups{{group}};
+      });
+  AskGroups<groups::DeleteGroupsReply>(
+      std::move(call), std::move(requests),
+      [response = std::move(response)](CallPtr asked, const std::vector<groups::DeleteGroupsReply>& replies) mutable {
+        for (const auto& reply : replies) {
+          const auto& group = reply.groups.front();
+          response.results.push_back({group.id, ToCode(group.error), std::nullopt});
+        }
+        asked->Reply(response);
+      });
 }
 
 }  // namespace chronik::api

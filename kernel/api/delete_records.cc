@@ -34,16 +34,17 @@ void HandleDeleteRecords(CallPtr call) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.name = topic.name;
     const auto found = RemovesOld(NotInternal(FindTopic(*image, false, {}, topic.name)));
+    const int16_t denied = call->access.Check(kDeleteTopic, topic.name);
     for (const auto& partition : topic.partitions) {
       auto& out = out_topic.partitions.emplace_back();
       out.partition_index = partition.partition_index;
       out.low_watermark = -1;
       const auto ref =
           found.ok() ? FindPartition(**found, partition.partition_index) : Result<model::PartitionRef>(found.error());
-      if (!ref.ok()) {
-        out.error_code = ToCode(ref.error().code);
-        continue;
-      }
+      out.error_code = CodeOfPartition(denied, ref);
+      if (out.error_code != 0) continue;
+      call->access.NoteChange("topic '" + topic.name + "' partition " + std::to_string(partition.partition_index) +
+                              " before offset " + std::to_string(partition.offset));
       places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
       items.push_back({*ref, Offset(partition.offset)});
     }

@@ -2,6 +2,7 @@
 // DeleteTopics (key 20): by name, from version 6 on also by id.
 #include "kernel/protocol/generated/delete_topics.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
@@ -21,8 +22,20 @@ Result<metadata::TopicPtr> FindToDelete(const metadata::MetadataImage& image,
   return NotInternal(FindTopic(image, !topic.name, topic.topic_id, topic.name.value_or("")));
 }
 
+// A client that may describe a topic but not delete it learns whether it exists, and the name of an id.
+bool MayDelete(const Call& call, const metadata::MetadataImage& image,
+               protocol::DeleteTopicsResponse::DeletableTopicResult& out) {
+  if (call.access.Allows(kDeleteCluster) || out.name.has_value() != out.topic_id.IsZero()) return true;
+  const metadata::TopicPtr topic = out.name ? image.FindTopic(*out.name) : image.FindTopic(out.topic_id);
+  if (out.name && IsDenied(out, call.access.Check(kDescribeTopic, *out.name))) return false;
+  if (!topic || !IsDenied(out, call.access.Check(kDeleteTopic, topic->name))) return true;
+  if (call.access.Allows(kDescribeTopic, topic->name)) out.name = topic->name;
+  return false;
+}
+
 // `known`: whether the image is up to date.
 void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& known) {
+  constexpr int16_t kFirstWithQuotaError = 5;
   protocol::DeleteTopicsResponse response;
   std::vector<TopicId> topics;
   std::vector<size_t> places;
@@ -35,13 +48,18 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
     auto& out = response.responses.emplace_back();
     out.name = topic.name;
     out.topic_id = topic.topic_id;
+    if (times[key_of(topic)] == 1 && !MayDelete(*call, *image, out)) continue;
     auto found = known.ok() ? FindToDelete(*image, topic) : Result<metadata::TopicPtr>(known.error());
     if (times[key_of(topic)] > 1) found = Error{ErrorCode::kInvalidArgument, "the topic is named more than once"};
+    if (found.ok() &&
+        !call->throttle.AdmitMutations(std::ssize((*found)->partitions), call->version() >= kFirstWithQuotaError))
+      found = MutationsThrottled();
     if (!found.ok()) {
       out.error_code = ToCode(found.error().code);
       out.error_message = found.error().message;
       continue;
     }
+    call->access.NoteChange("topic '" + (*found)->name + "'");
     out.name = (*found)->name;
     out.topic_id = (*found)->id;
     topics.push_back((*found)->id);
@@ -69,6 +87,12 @@ void HandleDeleteTopics(CallPtr call) {
   protocol::DeleteTopicsRequest request;
   if (!call->Decode(&request)) return;
   for (std::string& name : request.topic_names) request.topics.push_back({std::move(name), {}});
+  // Catching up writes to the metadata log, which a client without rights must not cause.
+  const auto named_and_allowed = [&](const auto& topic) {
+    return topic.name && call->access.Allows(kDeleteTopic, *topic.name);
+  };
+  if (!call->access.Allows(kDeleteCluster) && std::ranges::none_of(request.topics, named_and_allowed))
+    return Delete(std::move(call), std::move(request), {});
   // A name may have come to stand for another topic through another node.
   broker::Broker& broker = call->broker;
   broker.cluster.CatchUpWithMetadata(

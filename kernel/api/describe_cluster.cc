@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "kernel/api/authorized_operations.h"
+#include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
 
@@ -27,16 +27,14 @@ void HandleDescribeCluster(CallPtr call) {
   const metadata::ImagePtr image = call->broker.cluster.image();
   response.cluster_id = image->cluster_id();
   response.controller_id = static_cast<int32_t>(call->broker.cluster.settings().node_id.value);
-  if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
+  if (request.include_cluster_authorized_operations)
+    response.cluster_authorized_operations = call->access.Operations(ResourceType::kCluster);
   for (const metadata::Broker& b : image->Brokers()) {
     const bool alive = call->broker.cluster.IsAlive(b.id);
     if (!alive && !request.include_fenced_brokers) continue;
-    auto& out = response.brokers.emplace_back();
-    out.is_fenced = !alive;
-    out.broker_id = static_cast<int32_t>(b.id.value);
-    out.host = b.host;
-    out.port = b.port;
-    if (!b.rack.empty()) out.rack = b.rack;
+    auto* const out =
+        AddBroker(*call, b, &protocol::DescribeClusterResponse::DescribeClusterBroker::broker_id, response.brokers);
+    if (out != nullptr) out->is_fenced = !alive;
   }
   call->Reply(response);
 }

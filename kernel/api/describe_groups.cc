@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "kernel/api/authorized_operations.h"
 #include "kernel/api/distinct.h"
 #include "kernel/api/group_call.h"
 #include "kernel/api/table.h"
@@ -39,20 +38,19 @@ DescribeGroupsResponse::DescribedGroup ToWire(const groups::DescribeGroupsReply:
 void HandleDescribeGroups(CallPtr call) {
   protocol::DescribeGroupsRequest request;
   if (!call->Decode(&request)) return;
-  std::vector<std::pair<std::string, groups::Request>> requests;
-  for (const std::string& group : Distinct(request.groups))
-    requests.emplace_back(group, groups::DescribeGroups{{group}});
-  AskGroups<groups::DescribeGroupsReply>(std::move(call), std::move(requests),
-                                         [operations = request.include_authorized_operations](
-                                             CallPtr asked, const std::vector<groups::DescribeGroupsReply>& replies) {
-                                           DescribeGroupsResponse response;
-                                           for (const auto& reply : replies) {
-                                             response.groups.push_back(ToWire(reply.groups.front(), asked->version()));
-                                             if (operations)
-                                               response.groups.back().authorized_operations = kGroupOperations;
-                                           }
-                                           asked->Reply(response);
-                                         });
+  DescribeGroupsResponse response;
+  auto requests = AllowedGroups(*call, kDescribeGroup, Distinct(request.groups), response.groups,
+                                [](const std::string& group) { return groups::DescribeGroups{{group}}; });
+  AskGroups<groups::DescribeGroupsReply>(
+      std::move(call), std::move(requests),
+      [operations = request.include_authorized_operations, response = std::move(response)](
+          CallPtr asked, const std::vector<groups::DescribeGroupsReply>& replies) mutable {
+        for (const auto& reply : replies) {
+          auto& group = response.groups.emplace_back(ToWire(reply.groups.front(), asked->version()));
+          if (operations) group.authorized_operations = asked->access.Operations(ResourceType::kGroup, group.group_id);
+        }
+        asked->Reply(response);
+      });
 }
 
 }  // namespace chronik::api

@@ -58,6 +58,7 @@ void Respond(CallPtr call, const DescribeLogDirsRequest& request, const std::vec
 void HandleDescribeLogDirs(CallPtr call) {
   DescribeLogDirsRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(DescribeLogDirsResponse(), kDescribeCluster)) return;
   broker::Broker& broker = call->broker;
   broker.data.SizesOfReplicas(
       [call = std::move(call), request = std::move(request)](const std::vector<model::ReplicaSize>& replicas) mutable {

@@ -40,12 +40,16 @@ void HandleDescribeProducers(CallPtr call) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.name = topic.name;
     const auto found = FindTopic(*image, false, {}, topic.name);
+    const int16_t denied = call->access.Check(kReadTopic, topic.name);
     for (const int32_t index : topic.partition_indexes) {
       const auto ref = found.ok() ? FindPartition(**found, index) : Result<model::PartitionRef>(found.error());
-      if (ref.ok() && !seen.insert(ref->group).second) continue;
+      if (denied == 0 && ref.ok() && !seen.insert(ref->group).second) continue;
       auto& out = out_topic.partitions.emplace_back();
       out.partition_index = index;
-      if (ref.ok()) {
+      if (denied != 0) {
+        out.error_code = denied;
+        out.error_message = kDeniedMessage;
+      } else if (ref.ok()) {
         places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
         refs.push_back(*ref);
       } else {

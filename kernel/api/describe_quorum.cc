@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
 #include "kernel/metadata/image.h"
@@ -17,7 +18,6 @@ using protocol::DescribeQuorumRequest;
 using protocol::DescribeQuorumResponse;
 
 constexpr const char* kMetadataTopic = "__cluster_metadata";
-constexpr const char* kListener = "PLAINTEXT";
 
 DescribeQuorumResponse::ReplicaState ToWire(const model::QuorumMember& member) {
   DescribeQuorumResponse::ReplicaState out;
@@ -35,9 +35,12 @@ void FillQuorum(const model::QuorumReport& report, DescribeQuorumResponse::Parti
     (member.votes ? out.current_voters : out.observers).push_back(ToWire(member));
 }
 
-void AddNodes(const metadata::MetadataImage& image, DescribeQuorumResponse& response) {
-  for (const metadata::Broker& broker : image.Brokers())
-    response.nodes.push_back({static_cast<int32_t>(broker.id.value), {{kListener, broker.host, broker.port}}});
+void AddNodes(const Call& call, DescribeQuorumResponse& response) {
+  for (const metadata::Broker& broker : call.broker.cluster.image()->Brokers()) {
+    if (const auto endpoint = EndpointOf(call, broker))
+      response.nodes.push_back(
+          {static_cast<int32_t>(broker.id.value), {{endpoint->listener, endpoint->host, endpoint->port}}});
+  }
 }
 
 void Respond(const CallPtr& call, const DescribeQuorumRequest& request, const Result<model::QuorumReport>& report) {
@@ -60,7 +63,7 @@ void Respond(const CallPtr& call, const DescribeQuorumRequest& request, const Re
       }
     }
   }
-  AddNodes(*call->broker.cluster.image(), response);
+  AddNodes(*call, response);
   call->Reply(response);
 }
 
@@ -69,6 +72,7 @@ void Respond(const CallPtr& call, const DescribeQuorumRequest& request, const Re
 void HandleDescribeQuorum(CallPtr call) {
   DescribeQuorumRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(DescribeQuorumResponse(), kDescribeCluster)) return;
   broker::Broker& broker = call->broker;
   broker.cluster.DescribeMetadataQuorum(
       [call = std::move(call), request = std::move(request)](const Result<model::QuorumReport>& report) {

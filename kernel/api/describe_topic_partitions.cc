@@ -6,7 +6,6 @@
 #include <set>
 #include <string>
 
-#include "kernel/api/authorized_operations.h"
 #include "kernel/api/partition_answer.h"
 #include "kernel/api/table.h"
 #include "kernel/metadata/topic_name.h"
@@ -27,24 +26,28 @@ bool HasValidCursor(const DescribeTopicPartitionsRequest& request) {
 }
 
 // Those asked for, or all, that the cursor has not passed.
-std::set<std::string> TopicsOf(const DescribeTopicPartitionsRequest& request, const metadata::MetadataImage& image) {
+std::set<std::string> TopicsOf(const Call& call, const DescribeTopicPartitionsRequest& request,
+                               const metadata::MetadataImage& image) {
   std::set<std::string> names;
   const auto add = [&](const std::string& name) {
     if (!request.cursor || name >= request.cursor->topic_name) names.insert(name);
   };
   for (const auto& topic : request.topics) add(topic.name);
-  if (request.topics.empty()) image.ForEachTopic([&](const metadata::TopicPtr& topic) { add(topic->name); });
+  if (!request.topics.empty()) return names;
+  image.ForEachTopic([&](const metadata::TopicPtr& topic) {
+    if (call.access.Allows(kDescribeTopic, topic->name)) add(topic->name);
+  });
   return names;
 }
 
 // Fills what is left of the page: false if that ends within this topic.
-bool AddTopic(const Call& call, const metadata::Topic& topic, int32_t from, int32_t* left,
-              DescribeTopicPartitionsResponse& response) {
+bool AddTopic(const Call& call, const metadata::MetadataImage& image, const metadata::Topic& topic, int32_t from,
+              int32_t* left, DescribeTopicPartitionsResponse& response) {
   auto& out = response.topics.emplace_back();
   out.name = topic.name;
   out.topic_id = topic.id;
   out.is_internal = metadata::IsInternalTopic(topic.name);
-  out.topic_authorized_operations = kTopicOperations;
+  out.topic_authorized_operations = call.access.Operations(ResourceType::kTopic, topic.name);
   const auto count = static_cast<int32_t>(topic.partitions.size());
   for (int32_t i = from; i < count; ++i) {
     if ((*left)-- == 0) {
@@ -54,7 +57,7 @@ bool AddTopic(const Call& call, const metadata::Topic& topic, int32_t from, int3
       return false;
     }
     auto& partition = out.partitions.emplace_back();
-    FillPartition(call, topic.partitions[static_cast<size_t>(i)], i, partition);
+    FillPartition(call, image, topic.partitions[static_cast<size_t>(i)], i, partition);
     // Raft elects from a majority that has everything, so there is no list of others to elect from (KIP-966). Null is
     // allowed, but fails in the Java client.
     partition.eligible_leader_replicas.emplace();
@@ -77,7 +80,13 @@ void HandleDescribeTopicPartitions(CallPtr call) {
   }
   const metadata::ImagePtr image = call->broker.cluster.image();
   int32_t left = std::clamp(request.response_partition_limit, 1, kPartitionsMax);
-  for (const std::string& name : TopicsOf(request, *image)) {
+  for (const std::string& name : TopicsOf(*call, request, *image)) {
+    if (const int16_t denied = call->access.Check(kDescribeTopic, name)) {
+      auto& out = response.topics.emplace_back();
+      out.name = name;
+      out.error_code = denied;
+      continue;
+    }
     if (left <= 0) {
       auto& next = response.next_cursor.emplace();
       next.topic_name = name;
@@ -86,7 +95,7 @@ void HandleDescribeTopicPartitions(CallPtr call) {
     const metadata::TopicPtr topic = image->FindTopic(name);
     if (topic) {
       const int32_t from = request.cursor && request.cursor->topic_name == name ? request.cursor->partition_index : 0;
-      if (!AddTopic(*call, *topic, from, &left, response)) break;
+      if (!AddTopic(*call, *image, *topic, from, &left, response)) break;
       continue;
     }
     auto& out = response.topics.emplace_back();

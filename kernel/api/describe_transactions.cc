@@ -16,7 +16,7 @@ namespace {
 
 using protocol::DescribeTransactionsResponse;
 
-DescribeTransactionsResponse::TransactionState ToWire(const std::string& id,
+DescribeTransactionsResponse::TransactionState ToWire(const Call& call, const std::string& id,
                                                       const txn::DescribeTransactionReply& reply) {
   DescribeTransactionsResponse::TransactionState out;
   out.error_code = static_cast<int16_t>(reply.error);
@@ -29,6 +29,7 @@ DescribeTransactionsResponse::TransactionState ToWire(const std::string& id,
   out.producer_id = transaction.producer.value;
   out.producer_epoch = transaction.epoch;
   for (const auto& [topic, partition] : transaction.partitions) {  // ascending by topic
+    if (!call.access.Allows(kDescribeTopic, topic)) continue;
     if (out.topics.empty() || out.topics.back().topic != topic) out.topics.push_back({topic, {}});
     out.topics.back().partitions.push_back(partition);
   }
@@ -47,17 +48,22 @@ void HandleDescribeTransactions(CallPtr call) {
   protocol::DescribeTransactionsRequest request;
   if (!call->Decode(&request)) return;
   const std::vector<std::string> ids = Distinct(request.transactional_ids);
-  if (ids.empty()) return call->Reply(DescribeTransactionsResponse());
   broker::Broker& broker = call->broker;
-  auto all = std::make_shared<Gathering>(Gathering{std::move(call), {}, ids.size()});
+  auto all = std::make_shared<Gathering>(Gathering{std::move(call), {}, 1});
   all->response.transaction_states.resize(ids.size());
   for (size_t i = 0; i < ids.size(); ++i) {
+    all->response.transaction_states[i].transactional_id = ids[i];
+    if (IsDenied(all->response.transaction_states[i], all->call->access.Check(kDescribeTransactionalId, ids[i])))
+      continue;
+    ++all->missing;
     broker.transactions.AskTransactionCoordinator(
         ids[i], txn::DescribeTransaction{ids[i]}, [all, i, id = ids[i]](const txn::Response& response) {
-          all->response.transaction_states[i] = ToWire(id, std::get<txn::DescribeTransactionReply>(response));
+          all->response.transaction_states[i] =
+              ToWire(*all->call, id, std::get<txn::DescribeTransactionReply>(response));
           if (--all->missing == 0) all->call->Reply(all->response);
         });
   }
+  if (--all->missing == 0) all->call->Reply(all->response);
 }
 
 }  // namespace chronik::api

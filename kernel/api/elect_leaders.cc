@@ -73,6 +73,7 @@ void LeaveOutNotNeeded(ElectLeadersResponse& response) {
 void HandleElectLeaders(CallPtr call) {
   ElectLeadersRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(ElectLeadersResponse(), kAlterCluster)) return;
   if (request.election_type != kPreferred && request.election_type != kUnclean) {
     ElectLeadersResponse response;
     response.error_code = ToCode(ErrorCode::kInvalidArgument);
@@ -80,6 +81,7 @@ void HandleElectLeaders(CallPtr call) {
   }
   const bool all = !request.topic_partitions;
   Asked asked = Read(*call->broker.cluster.image(), request, request.election_type == kUnclean);
+  call->access.NoteChange("leaders of " + std::to_string(asked.elections.size()) + " partitions");
   broker::Broker& broker = call->broker;
   broker.topics.ElectLeaders(
       std::move(asked.elections), std::chrono::milliseconds(std::max(request.timeout_ms, 0)),

@@ -19,6 +19,7 @@ constexpr int16_t kFirstOfV2 = 5;
 void HandleEndTxn(CallPtr call) {
   protocol::EndTxnRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(protocol::EndTxnResponse(), kWriteTransactionalId, request.transactional_id)) return;
   txn::EndTransaction end;
   end.id = request.transactional_id;
   end.producer = {ProducerId(request.producer_id), request.producer_epoch};

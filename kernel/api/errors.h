@@ -19,4 +19,11 @@ inline std::optional<std::string> ToMessage(const std::optional<Error>& error) {
   return error ? std::optional<std::string>(error->message) : std::nullopt;
 }
 
+// For an entry of a response that has an error code and a message.
+template <class Entry>
+void SetError(Entry& entry, const Error& error) {
+  entry.error_code = ToCode(error.code);
+  entry.error_message = error.message;
+}
+
 }  // namespace chronik::api

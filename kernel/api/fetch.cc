@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/fetch_session.h"
 #include "kernel/api/fetch_source.h"
@@ -42,6 +43,7 @@ uint32_t EnoughBytes(const FetchRequest& request, size_t partitions, std::chrono
 // Some of what the broker was asked for, in its order: up to `end`, all of one topic.
 struct AskedTopic {
   FetchKey key;  // with any partition
+  metadata::TopicPtr topic;
   size_t end;
 };
 
@@ -53,14 +55,20 @@ struct Work {
   bool read_committed = false;
   std::vector<AskedTopic> topics;
   std::vector<int32_t> partitions;
-  std::vector<std::pair<FetchKey, Error>> refused;
+  std::vector<std::pair<FetchKey, int16_t>> refused;
   std::vector<std::pair<FetchKey, NodeId>> elsewhere;  // where it had better ask
 };
 
-void AddAsked(Work& work, const FetchKey& key) {
+// One response must not take a client far beyond its quota.
+uint32_t WithinQuota(const Call& call, uint32_t bytes) {
+  const security::Quota* const quota = call.throttle.Find(metadata::QuotaKind::kFetchedBytes);
+  return quota != nullptr ? static_cast<uint32_t>(std::min<double>(bytes, quota->limit.per_second)) : bytes;
+}
+
+void AddAsked(Work& work, const FetchKey& key, const metadata::TopicPtr& topic) {
   if (work.topics.empty() || work.topics.back().key.topic != key.topic ||
       work.topics.back().key.topic_id != key.topic_id) {
-    work.topics.push_back({key, 0});
+    work.topics.push_back({key, topic, 0});
   }
   work.partitions.push_back(key.partition);
   work.topics.back().end = work.partitions.size();
@@ -141,16 +149,23 @@ void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
   response.session_id = work.session->id;
   bool moved = false;
   size_t i = 0;
-  for (auto& [key, end] : work.topics) {
+  size_t bytes = 0;
+  for (auto& [key, topic, end] : work.topics) {
+    const int16_t denied = work.call->access.Check(kReadTopic, topic->name);  // it may be revoked while a fetch waits
     for (; i < end; ++i) {
       key.partition = work.partitions[i];
+      if (denied != 0) {
+        work.refused.emplace_back(key, denied);
+        continue;
+      }
+      bytes += outcomes[i].records.size();
       moved |= AddOutcome(work, key, outcomes[i], response);
     }
   }
-  for (const auto& [key, error] : work.refused) {
+  for (const auto& [key, code] : work.refused) {
     FetchResponse::PartitionData data;
     data.partition_index = key.partition;
-    data.error_code = ToCode(error.code);
+    data.error_code = code;
     data.high_watermark = -1;
     Add(response, key, std::move(data));
   }
@@ -162,9 +177,11 @@ void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
     Add(response, key, std::move(data));
   }
   if (moved && work.call->version() >= kFirstWithEndpoints) {
-    response.node_endpoints = Endpoints<FetchResponse::NodeEndpoint>(*work.call->broker.cluster.image());
+    response.node_endpoints = Endpoints<FetchResponse::NodeEndpoint>(*work.call);
   }
   Call& call = *work.call;
+  call.throttle.Charge(metadata::QuotaKind::kFetchedBytes, static_cast<double>(bytes));
+  response.throttle_time_ms = call.throttle.delay_ms();
   call.NoteErrors(response);
   ByteChain frame = protocol::EncodeResponseFrame(call.header, response);
   call.ReplyEncoded(std::move(frame), std::make_unique<FetchSource>(call.broker, call.header, std::move(response)));
@@ -194,8 +211,10 @@ void HandleFetch(CallPtr call) {
   for (const auto& [key, p] : work.session->InTurn()) {
     const auto topic = FindTopic(*image, by_id, key.topic_id, key.topic);
     const auto ref = topic.ok() ? FindPartition(**topic, key.partition) : Result<model::PartitionRef>(topic.error());
-    if (!ref.ok()) {
-      work.refused.emplace_back(key, ref.error());
+    const bool checked = topic.ok() && !work.topics.empty() && work.topics.back().topic == *topic;
+    const int16_t denied = checked ? int16_t{0} : CheckTopic(call->access, kReadTopic, topic, key.topic);
+    if (const int16_t code = CodeOfPartition(denied, ref)) {
+      work.refused.emplace_back(key, code);
       continue;
     }
     const NodeId nearer =
@@ -204,7 +223,7 @@ void HandleFetch(CallPtr call) {
       work.elsewhere.emplace_back(key, nearer);
       continue;
     }
-    AddAsked(work, key);
+    AddAsked(work, key, *topic);
     ask.items.push_back({*ref, Offset(p.fetch_offset), p.current_leader_epoch, p.last_fetched_epoch,
                          static_cast<uint32_t>(std::max(p.partition_max_bytes, 0)), work.read_committed,
                          call->version() < kFirstWithRacks});
@@ -213,6 +232,7 @@ void HandleFetch(CallPtr call) {
   if (!work.refused.empty() || !work.elsewhere.empty()) ask.max_wait = std::chrono::milliseconds(0);
   ask.max_bytes =
       EnoughBytes(request, ask.items.size(), call->origin.round_trip, call->broker.cluster.settings().fetch_max_bytes);
+  ask.max_bytes = WithinQuota(*call, ask.max_bytes);
   ask.followed = call->origin.followed;
   broker::Broker& broker = call->broker;
   work.call = std::move(call);

@@ -10,6 +10,7 @@
 #include <optional>
 #include <utility>
 
+#include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
 #include "kernel/base/log.h"
@@ -35,7 +36,13 @@ std::optional<model::PartitionRef> PartitionOf(const Call& call, const std::stri
                                   : call.broker.groups.CoordinatorOf(key);
 }
 
+Permission PermissionOf(int8_t key_type) {
+  return key_type == kTransaction ? kDescribeTransactionalId : kDescribeGroup;
+}
+
 Coordinator Find(const Call& call, const std::string& key, int8_t key_type) {
+  if (const int16_t denied = call.access.Check(PermissionOf(key_type), key))
+    return Refusal(key, static_cast<KafkaError>(denied), kDeniedMessage);
   if (key.empty()) {
     return key_type == kTransaction ? Refusal(key, KafkaError::kInvalidRequest, "a transactional id is not empty")
                                     : Refusal(key, KafkaError::kInvalidGroupId, "a group has a name");
@@ -46,7 +53,11 @@ Coordinator Find(const Call& call, const std::string& key, int8_t key_type) {
   const metadata::Broker* node = image->FindBroker(leader.leader);
   if (node == nullptr || !call.broker.cluster.IsAlive(leader.leader))
     return Refusal(key, KafkaError::kCoordinatorNotAvailable, "the coordinator's partition has no leader yet");
-  return {key, static_cast<int32_t>(node->id.value), node->host, node->port, 0, std::nullopt};
+  const std::optional<metadata::Endpoint> endpoint = EndpointOf(call, *node);
+  if (!endpoint)
+    return Refusal(key, KafkaError::kCoordinatorNotAvailable,
+                   "the coordinator has no listener " + call.session.listener());
+  return {key, static_cast<int32_t>(node->id.value), endpoint->host, endpoint->port, 0, std::nullopt};
 }
 
 void Respond(CallPtr call, const std::vector<Coordinator>& found) {
@@ -102,7 +113,9 @@ void HandleFindCoordinator(CallPtr call) {
   if (call->version() < kFirstWithKeys) keys = {std::move(request.key)};
   const int8_t key_type = request.key_type;
   if (key_type != kGroup && key_type != kTransaction) return RefuseKind(std::move(call), keys, key_type);
-  if (keys.empty() || PartitionOf(*call, keys.front(), key_type)) return FindAll(std::move(call), keys, key_type);
+  const auto allowed = [&](const std::string& key) { return call->access.Allows(PermissionOf(key_type), key); };
+  if (std::ranges::none_of(keys, allowed) || PartitionOf(*call, keys.front(), key_type))
+    return FindAll(std::move(call), keys, key_type);
   broker::Broker& broker = call->broker;
   auto answer = [call = std::move(call), keys = std::move(keys), key_type](const Status& prepared) mutable {
     if (prepared.ok()) return FindAll(std::move(call), keys, key_type);

@@ -92,4 +92,24 @@ void AskGroups(CallPtr call, std::vector<std::pair<std::string, groups::Request>
   std::make_shared<GroupsCall<ReplyType, Then>>(std::move(call), std::move(requests), std::move(then))->Start();
 }
 
+// Adds an error to `answers` for each group that the client lacks the permission for, and returns a request for each
+// other one.
+template <class Entry, class MakeRequest>
+std::vector<std::pair<std::string, groups::Request>> AllowedGroups(const Call& call, Permission permission,
+                                                                   const std::vector<std::string>& names,
+                                                                   std::vector<Entry>& answers,
+                                                                   MakeRequest request_of) {
+  std::vector<std::pair<std::string, groups::Request>> requests;
+  for (const std::string& group : names) {
+    Entry answer;
+    answer.group_id = group;
+    if (IsDenied(answer, call.access.Check(permission, group))) {
+      answers.push_back(std::move(answer));
+    } else {
+      requests.emplace_back(group, request_of(group));
+    }
+  }
+  return requests;
+}
+
 }  // namespace chronik::api

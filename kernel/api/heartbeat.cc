@@ -12,6 +12,7 @@ namespace chronik::api {
 void HandleHeartbeat(CallPtr call) {
   protocol::HeartbeatRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(protocol::HeartbeatResponse(), kReadGroup, request.group_id)) return;
   groups::Heartbeat beat{request.group_id, request.member_id, request.group_instance_id, request.generation_id};
   AskGroup<groups::HeartbeatReply>(std::move(call), request.group_id, std::move(beat),
                                    [](CallPtr asked, const groups::HeartbeatReply& reply) {

@@ -38,7 +38,12 @@ void InitTransactional(CallPtr call, const protocol::InitProducerIdRequest& requ
 void HandleInitProducerId(CallPtr call) {
   protocol::InitProducerIdRequest request;
   if (!call->Decode(&request)) return;
-  if (request.transactional_id) return InitTransactional(std::move(call), request);
+  const protocol::InitProducerIdResponse denial;
+  if (request.transactional_id) {
+    if (!call->Authorize(denial, kWriteTransactionalId, *request.transactional_id)) return;
+    return InitTransactional(std::move(call), request);
+  }
+  if (!call->access.AllowsAny(kWriteTopic) && !call->Authorize(denial, kIdempotentWriteCluster)) return;
   broker::Broker& broker = call->broker;
   // A producer that asks again with its old id gets a new one: it starts a new sequence (KIP-360).
   broker.transactions.AllocateProducerId([call = std::move(call)](Result<model::NewProducerId> id) mutable {

@@ -51,6 +51,9 @@ void Respond(CallPtr call, groups::JoinGroupReply reply) {
 void HandleJoinGroup(CallPtr call) {
   protocol::JoinGroupRequest request;
   if (!call->Decode(&request)) return;
+  protocol::JoinGroupResponse denial;
+  if (call->version() < kFirstWithNullProtocol) denial.protocol_name = "";
+  if (!call->Authorize(denial, kReadGroup, request.group_id)) return;
   groups::JoinGroup join = ToRequest(*call, std::move(request));
   const std::string group = join.group;
   AskGroup<groups::JoinGroupReply>(std::move(call), group, std::move(join), &Respond);

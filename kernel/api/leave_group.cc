@@ -30,6 +30,7 @@ void Respond(CallPtr call, const groups::LeaveGroupReply& reply) {
 void HandleLeaveGroup(CallPtr call) {
   protocol::LeaveGroupRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(protocol::LeaveGroupResponse(), kReadGroup, request.group_id)) return;
   groups::LeaveGroup leave{request.group_id, {}};
   if (call->version() < kFirstWithMembers) {
     leave.members.push_back({request.member_id, std::nullopt});

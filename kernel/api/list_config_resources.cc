@@ -7,6 +7,7 @@
 #include <array>
 #include <string>
 
+#include "kernel/api/config_values.h"
 #include "kernel/api/table.h"
 #include "kernel/metadata/image.h"
 #include "kernel/protocol/errors.h"
@@ -16,19 +17,15 @@ namespace {
 
 using protocol::ListConfigResourcesResponse;
 
-// Kafka's ConfigResource.Type.
-constexpr int8_t kTopic = 2;
-constexpr int8_t kBroker = 4;
-constexpr int8_t kBrokerLogger = 8;
-constexpr int8_t kClientMetrics = 16;
-constexpr int8_t kGroup = 32;
-constexpr std::array kKnown = {kTopic, kBroker, kBrokerLogger, kClientMetrics, kGroup};
+constexpr std::array kKnown = {kTopicResource, kBrokerResource, kLoggerResource, kClientMetricsResource,
+                               kGroupResource};
 
 }  // namespace
 
 void HandleListConfigResources(CallPtr call) {
   protocol::ListConfigResourcesRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(ListConfigResourcesResponse(), kDescribeConfigsCluster)) return;
   ListConfigResourcesResponse response;
   if (call->version() == 0) return call->Reply(response);
   const auto& asked = request.resource_types;
@@ -40,13 +37,18 @@ void HandleListConfigResources(CallPtr call) {
   }
   const auto wants = [&asked](int8_t type) { return asked.empty() || std::ranges::find(asked, type) != asked.end(); };
   const metadata::ImagePtr image = call->broker.cluster.image();
-  if (wants(kTopic)) {
+  if (wants(kTopicResource)) {
     image->ForEachTopic(
-        [&](const metadata::TopicPtr& topic) { response.config_resources.push_back({topic->name, kTopic}); });
+        [&](const metadata::TopicPtr& topic) { response.config_resources.push_back({topic->name, kTopicResource}); });
   }
-  if (wants(kBroker)) {
+  for (const int8_t type : {kBrokerResource, kLoggerResource}) {
+    if (!wants(type)) continue;
     for (const metadata::Broker& broker : image->Brokers())
-      response.config_resources.push_back({std::to_string(broker.id.value), kBroker});
+      response.config_resources.push_back({std::to_string(broker.id.value), type});
+  }
+  if (wants(kGroupResource)) {
+    image->clients().group_configs.ForEach(
+        [&](const std::string& group, const auto&) { response.config_resources.push_back({group, kGroupResource}); });
   }
   call->Reply(response);
 }

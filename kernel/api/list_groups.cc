@@ -45,8 +45,11 @@ void HandleListGroups(CallPtr call) {
   broker.groups.ListGroups(std::move(list), [call = std::move(call)](const groups::ListGroupsReply& reply) {
     protocol::ListGroupsResponse response;
     response.error_code = ToCode(reply.error);
-    for (const auto& group : reply.groups)
-      response.groups.push_back({group.id, group.protocol_type, group.state, group.type});
+    const bool all = call->access.Allows(kDescribeCluster);
+    for (const auto& group : reply.groups) {
+      if (all || call->access.Allows(kDescribeGroup, group.id))
+        response.groups.push_back({group.id, group.protocol_type, group.state, group.type});
+    }
     call->Reply(response);
   });
 }

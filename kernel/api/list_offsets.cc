@@ -53,19 +53,18 @@ void HandleListOffsets(CallPtr call) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.name = topic.name;
     const auto found = FindTopic(*image, false, {}, topic.name);
+    const int16_t denied = call->access.Check(kDescribeTopic, topic.name);
     for (const auto& partition : topic.partitions) {
       auto& out = out_topic.partitions.emplace_back();
       out.partition_index = partition.partition_index;
-      if (named_again.contains({topic.name, partition.partition_index})) {
+      if (denied == 0 && named_again.contains({topic.name, partition.partition_index})) {
         out.error_code = protocol::ToInt16(protocol::KafkaError::kInvalidRequest);
         continue;
       }
       const auto ref =
           found.ok() ? FindPartition(**found, partition.partition_index) : Result<model::PartitionRef>(found.error());
-      if (!ref.ok()) {
-        out.error_code = ToCode(ref.error().code);
-        continue;
-      }
+      out.error_code = CodeOfPartition(denied, ref);
+      if (out.error_code != 0) continue;
       places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
       items.push_back({*ref, partition.timestamp, partition.current_leader_epoch, request.isolation_level == 1});
     }

@@ -49,6 +49,7 @@ void AddTopic(const metadata::Topic& topic, const std::vector<int32_t>* wanted,
 void HandleListPartitionReassignments(CallPtr call) {
   ListPartitionReassignmentsRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(ListPartitionReassignmentsResponse(), kDescribeCluster)) return;
   ListPartitionReassignmentsResponse response;
   const metadata::ImagePtr image = call->broker.cluster.image();
   if (!request.topics) {

@@ -46,6 +46,7 @@ void HandleListTransactions(CallPtr call) {
                                                             const txn::ListTransactionsReply& reply) mutable {
     response.error_code = static_cast<int16_t>(reply.error);
     for (const auto& one : reply.transactions) {
+      if (!call->access.Allows(kDescribeTransactionalId, one.id)) continue;
       response.transaction_states.push_back({one.id, one.producer.value, std::string(txn::StateName(one.state))});
     }
     call->Reply(response);

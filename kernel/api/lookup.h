@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "kernel/api/access.h"
+#include "kernel/api/errors.h"
 #include "kernel/base/result.h"
 #include "kernel/broker/broker.h"
 #include "kernel/metadata/image.h"
@@ -36,18 +38,17 @@ inline Result<model::PartitionRef> FindPartition(const metadata::Topic& topic, i
   return model::PartitionRef{topic.id, PartitionId(partition), topic.partitions[static_cast<size_t>(partition)].group};
 }
 
-// For the KIP-951 hints: the addresses of the brokers named as leaders.
-template <class NodeEndpoint>
-std::vector<NodeEndpoint> Endpoints(const metadata::MetadataImage& image) {
-  std::vector<NodeEndpoint> out;
-  for (const metadata::Broker& b : image.Brokers()) {
-    NodeEndpoint& e = out.emplace_back();
-    e.node_id = static_cast<int32_t>(b.id.value);
-    e.host = b.host;
-    e.port = b.port;
-    if (!b.rack.empty()) e.rack = b.rack;
-  }
-  return out;
+// Access::Check for the result of FindTopic. A name is checked even if there is no such topic, so that the error does
+// not show which topics exist. An unknown id has no name to check.
+inline int16_t CheckTopic(const Access& access, Permission permission, const Result<metadata::TopicPtr>& found,
+                          const std::string& name) {
+  if (found.ok()) return access.Check(permission, (*found)->name);
+  return found.error().code == ErrorCode::kUnknownTopicId ? int16_t{0} : access.Check(permission, name);
+}
+
+// The error code of a partition: a denial comes before the result of its lookup.
+inline int16_t CodeOfPartition(int16_t denied, const Result<model::PartitionRef>& found) {
+  return denied != 0 || found.ok() ? denied : ToCode(found.error().code);
 }
 
 }  // namespace chronik::api

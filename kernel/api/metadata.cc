@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/api/authorized_operations.h"
+#include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/partition_answer.h"
 #include "kernel/api/table.h"
@@ -21,14 +21,15 @@ using protocol::MetadataResponse;
 constexpr std::chrono::seconds kAutoCreateTimeout{15};
 constexpr int16_t kFirstThatAsksById = 12;
 
-void AddTopic(const Call& call, const metadata::Topic& topic, bool with_operations, MetadataResponse& response) {
+void AddTopic(const Call& call, const metadata::MetadataImage& image, const metadata::Topic& topic,
+              bool with_operations, MetadataResponse& response) {
   auto& out = response.topics.emplace_back();
   out.name = topic.name;
   out.topic_id = topic.id;
   out.is_internal = metadata::IsInternalTopic(topic.name);
-  if (with_operations) out.topic_authorized_operations = kTopicOperations;
+  if (with_operations) out.topic_authorized_operations = call.access.Operations(ResourceType::kTopic, topic.name);
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
-    FillPartition(call, topic.partitions[i], static_cast<int32_t>(i), out.partitions.emplace_back());
+    FillPartition(call, image, topic.partitions[i], static_cast<int32_t>(i), out.partitions.emplace_back());
   }
 }
 
@@ -39,9 +40,15 @@ void AddError(const MetadataRequest::MetadataRequestTopic& asked, int16_t code, 
   out.topic_id = asked.topic_id;
 }
 
-// Are most brokers out of this node's reach?
-bool IsCutOff(const metadata::MetadataImage& image, const MetadataResponse& response) {
-  return response.brokers.size() * 2 < image.Brokers().size();
+// Lists the brokers that are alive. Returns whether most are out of this node's reach.
+bool AddBrokers(const Call& call, const metadata::MetadataImage& image, MetadataResponse& response) {
+  size_t alive = 0;
+  for (const metadata::Broker& broker : image.Brokers()) {
+    if (!call.broker.cluster.IsAlive(broker.id)) continue;
+    ++alive;
+    AddBroker(call, broker, &MetadataResponse::MetadataResponseBroker::node_id, response.brokers);
+  }
+  return alive * 2 < image.broker_count();
 }
 
 // Is what is asked for without a leader, as far as a node knows that is cut off? Then elsewhere there may be one, and
@@ -66,37 +73,36 @@ ErrorCode WhyMissing(ErrorCode failure) {
   return passes ? ErrorCode::kLeaderNotAvailable : failure;
 }
 
-// `failed`: why topics could not be created, by name.
-void Respond(CallPtr call, const MetadataRequest& request, const std::map<std::string, Error>& failed) {
+using CreationErrors = std::map<std::string, int16_t>;  // by topic
+
+void Respond(CallPtr call, const MetadataRequest& request, const CreationErrors& failed) {
   const metadata::ImagePtr image = call->broker.cluster.image();
   MetadataResponse response;
-  for (const metadata::Broker& b : image->Brokers()) {
-    if (!call->broker.cluster.IsAlive(b.id)) continue;
-    auto& out = response.brokers.emplace_back();
-    out.node_id = static_cast<int32_t>(b.id.value);
-    out.host = b.host;
-    out.port = b.port;
-    if (!b.rack.empty()) out.rack = b.rack;
-  }
+  const bool cut_off = AddBrokers(*call, *image, response);
   response.cluster_id = image->cluster_id();
   response.controller_id = static_cast<int32_t>(call->broker.cluster.settings().node_id.value);
-  if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
-  const bool cut_off = IsCutOff(*image, response);
+  if (request.include_cluster_authorized_operations)
+    response.cluster_authorized_operations = call->access.Operations(ResourceType::kCluster);
   const bool all = !request.topics || (call->version() == 0 && request.topics->empty());
   if (all) {
     image->ForEachTopic([&](const metadata::TopicPtr& topic) {
-      AddTopic(*call, *topic, request.include_topic_authorized_operations, response);
+      if (call->access.Allows(kDescribeTopic, topic->name))
+        AddTopic(*call, *image, *topic, request.include_topic_authorized_operations, response);
     });
     return call->Reply(response);
   }
   for (const auto& asked : *request.topics) {
     const metadata::TopicPtr topic = asked.name ? image->FindTopic(*asked.name) : image->FindTopic(asked.topic_id);
-    if (topic) {
-      AddTopic(*call, *topic, request.include_topic_authorized_operations, response);
+    const bool named = topic || asked.name;
+    if (const int16_t denied =
+            named ? call->access.Check(kDescribeTopic, topic ? topic->name : *asked.name) : int16_t{0}) {
+      AddError(asked, denied, response);
+    } else if (topic) {
+      AddTopic(*call, *image, *topic, request.include_topic_authorized_operations, response);
     } else if (!asked.name) {
       AddError(asked, ToCode(ErrorCode::kUnknownTopicId), response);
     } else if (const auto why = failed.find(*asked.name); why != failed.end()) {
-      AddError(asked, ToCode(WhyMissing(why->second.code)), response);
+      AddError(asked, why->second, response);
     } else {
       const ErrorCode unknown = cut_off ? ErrorCode::kLeaderNotAvailable : ErrorCode::kUnknownTopic;
       const Status valid = metadata::ValidateTopicName(*asked.name);
@@ -116,7 +122,7 @@ void PreferIds(std::vector<MetadataRequest::MetadataRequestTopic>& topics) {
 }
 
 // Versions before 4 cannot say whether they allow it, and expect it.
-std::vector<model::NewTopic> TopicsToCreate(const Call& call, const MetadataRequest& request) {
+std::vector<model::NewTopic> TopicsToCreate(Call& call, const MetadataRequest& request, CreationErrors& failed) {
   std::vector<model::NewTopic> out;
   const bool allowed = call.version() < 4 || request.allow_auto_topic_creation;
   if (!allowed || !request.topics || !call.broker.cluster.settings().auto_create_topics) return out;
@@ -124,7 +130,16 @@ std::vector<model::NewTopic> TopicsToCreate(const Call& call, const MetadataRequ
   for (const auto& asked : *request.topics) {
     if (!asked.name || image->FindTopic(*asked.name) || !metadata::ValidateTopicName(*asked.name).ok()) continue;
     if (metadata::IsInternalTopic(*asked.name)) continue;  // it is created with its own settings when it is needed
-    out.emplace_back().name = *asked.name;
+    if (!call.access.Allows(kDescribeTopic, *asked.name)) continue;
+    if (const int16_t denied =
+            call.access.Allows(kCreateCluster) ? int16_t{0} : call.access.Check(kCreateTopic, *asked.name)) {
+      failed.emplace(*asked.name, denied);
+    } else if (!call.throttle.AdmitMutations(call.broker.cluster.settings().default_partitions, true)) {
+      failed.emplace(*asked.name, ToCode(ErrorCode::kLeaderNotAvailable));  // the client asks again
+    } else {
+      call.access.NoteChange("create topic '" + *asked.name + "'");
+      out.emplace_back().name = *asked.name;
+    }
   }
   return out;
 }
@@ -136,20 +151,20 @@ void HandleMetadata(CallPtr call) {
   if (!call->Decode(&request)) return;
   if (request.topics && call->version() >= kFirstThatAsksById) PreferIds(*request.topics);
   if (request.topics) DropRepeated(*request.topics, [](const auto& t) { return std::pair(t.name, t.topic_id); });
-  std::vector<model::NewTopic> create = TopicsToCreate(*call, request);
-  if (create.empty()) return Respond(std::move(call), request, {});
+  CreationErrors failed;
+  std::vector<model::NewTopic> create = TopicsToCreate(*call, request, failed);
+  if (create.empty()) return Respond(std::move(call), request, failed);
   std::vector<std::string> names;
   names.reserve(create.size());
   for (const model::NewTopic& topic : create) names.push_back(topic.name);
   broker::Broker& broker = call->broker;
   broker.topics.CreateTopics(std::move(create), false, kAutoCreateTimeout,
-                             [call = std::move(call), request = std::move(request),
-                              names = std::move(names)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
-                               std::map<std::string, Error> failed;
+                             [call = std::move(call), request = std::move(request), names = std::move(names),
+                              failed = std::move(failed)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
                                for (size_t i = 0; i < outcomes.size(); ++i) {
                                  // Another request may have created the topic meanwhile.
                                  if (outcomes[i].error && outcomes[i].error->code != ErrorCode::kTopicExists)
-                                   failed.emplace(names[i], *outcomes[i].error);
+                                   failed.emplace(names[i], ToCode(WhyMissing(outcomes[i].error->code)));
                                }
                                Respond(std::move(call), request, failed);
                              });

@@ -46,21 +46,26 @@ void HandleOffsetCommit(CallPtr call) {
   groups::OffsetCommit commit = ToCommit(*call, request);
   OffsetCommitResponse response;
   Places places;
+  const int16_t all_denied = call->access.Check(kReadGroup, request.group_id);
+  bool some_denied = all_denied != 0;
   for (const auto& topic : request.topics) {
     const auto found = FindTopic(*image, call->version() >= kFirstWithTopicIds, topic.topic_id, topic.name);
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
     out.topic_id = topic.topic_id;
-    if (found.ok()) commit.topics.push_back({(*found)->name, {}, (*found)->id});
+    const int16_t denied = all_denied != 0 ? all_denied : CheckTopic(call->access, kReadTopic, found, topic.name);
+    some_denied |= denied != 0;
+    if (found.ok() && denied == 0) commit.topics.push_back({(*found)->name, {}, (*found)->id});
     for (const auto& p : topic.partitions) {
       const auto known = found.ok() ? FindPartition(**found, p.partition_index) : found.error();
-      out.partitions.push_back({p.partition_index, known.ok() ? int16_t{0} : ToCode(known.error().code)});
-      if (!known.ok()) continue;
+      out.partitions.push_back({p.partition_index, CodeOfPartition(denied, known)});
+      if (out.partitions.back().error_code != 0) continue;
       places.emplace_back(response.topics.size() - 1, out.partitions.size() - 1);
       commit.topics.back().partitions.push_back(
           {p.partition_index, p.committed_offset, p.committed_leader_epoch, p.committed_metadata});
     }
   }
+  if (some_denied && places.empty()) return call->Reply(response);
   AskGroup<groups::OffsetCommitReply>(std::move(call), request.group_id, std::move(commit),
                                       [response = std::move(response), places = std::move(places)](
                                           CallPtr asked, const groups::OffsetCommitReply& reply) mutable {

@@ -32,6 +32,7 @@ void Respond(CallPtr call, OffsetDeleteResponse response, const Places& places,
 void HandleOffsetDelete(CallPtr call) {
   protocol::OffsetDeleteRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(OffsetDeleteResponse(), kDeleteGroup, request.group_id)) return;
   const metadata::ImagePtr image = call->broker.cluster.image();
   groups::OffsetDelete remove{request.group_id, {}};
   OffsetDeleteResponse response;
@@ -40,11 +41,15 @@ void HandleOffsetDelete(CallPtr call) {
     const auto found = FindTopic(*image, false, {}, topic.name);
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
-    if (found.ok()) remove.topics.push_back({topic.name, {}});
+    const int16_t denied = call->access.Check(kReadTopic, topic.name);
+    if (found.ok() && denied == 0) {
+      remove.topics.push_back({topic.name, {}});
+      call->access.NoteChange("offsets of group '" + request.group_id + "' in topic '" + topic.name + "'");
+    }
     for (const auto& p : topic.partitions) {
       const auto known = found.ok() ? FindPartition(**found, p.partition_index) : found.error();
-      out.partitions.push_back({p.partition_index, known.ok() ? int16_t{0} : ToCode(known.error().code)});
-      if (!known.ok()) continue;
+      out.partitions.push_back({p.partition_index, CodeOfPartition(denied, known)});
+      if (out.partitions.back().error_code != 0) continue;
       places.emplace_back(response.topics.size() - 1, out.partitions.size() - 1);
       remove.topics.back().partitions.push_back(p.partition_index);
     }

@@ -49,9 +49,10 @@ struct Asked {
   OutGroup answer;                                // with what has failed already
   std::vector<std::pair<size_t, size_t>> places;  // of what the coordinator was asked for
   bool all = false;
+  int16_t denied = 0;  // the coordinator was not asked
 };
 
-groups::OffsetFetch ToFetch(const metadata::MetadataImage& image, bool by_id, bool require_stable,
+groups::OffsetFetch ToFetch(const Access& access, const metadata::MetadataImage& image, bool by_id, bool require_stable,
                             const OffsetFetchRequest::OffsetFetchRequestGroup& group, Asked* asked) {
   groups::OffsetFetch fetch{group.group_id, group.member_id, group.member_epoch, require_stable, std::nullopt};
   asked->answer.group_id = group.group_id;
@@ -63,24 +64,27 @@ groups::OffsetFetch ToFetch(const metadata::MetadataImage& image, bool by_id, bo
     out.name = topic.name;
     out.topic_id = topic.topic_id;
     const auto found = by_id ? FindTopic(image, true, topic.topic_id, "") : Result<metadata::TopicPtr>(nullptr);
-    const int16_t code = found.ok() ? int16_t{0} : ToCode(found.error().code);
-    if (found.ok()) {
+    const int16_t code =
+        found.ok() ? access.Check(kDescribeTopic, by_id ? (*found)->name : topic.name) : ToCode(found.error().code);
+    if (code == 0) {
       fetch.topics->push_back({by_id ? (*found)->name : topic.name, topic.partition_indexes,
                                by_id ? std::optional((*found)->id) : std::nullopt});
     }
     for (const int32_t p : topic.partition_indexes) {
       out.partitions.push_back({p, -1, -1, "", code});
-      if (found.ok()) asked->places.emplace_back(asked->answer.topics.size() - 1, out.partitions.size() - 1);
+      if (code == 0) asked->places.emplace_back(asked->answer.topics.size() - 1, out.partitions.size() - 1);
     }
   }
   return fetch;
 }
 
-void AddAll(const metadata::MetadataImage& image, bool by_id, const groups::OffsetFetchReply& reply, OutGroup* out) {
+void AddAll(const Access& access, const metadata::MetadataImage& image, bool by_id,
+            const groups::OffsetFetchReply& reply, OutGroup* out) {
   std::string name;
   for (const auto& p : reply.partitions) {
     const metadata::TopicPtr topic = by_id ? image.FindTopic(p.topic) : nullptr;
     if (by_id && !topic) continue;  // it is gone, and so is its id
+    if (!access.Allows(kDescribeTopic, p.topic)) continue;
     if (out->topics.empty() || name != p.topic) out->topics.push_back({p.topic, topic ? topic->id : TopicId{}, {}});
     name = p.topic;
     out->topics.back().partitions.push_back({p.partition, p.offset, p.leader_epoch, p.metadata, ToCode(p.error)});
@@ -91,7 +95,7 @@ OutGroup Fill(const Call& call, Asked asked, const groups::OffsetFetchReply& rep
   OutGroup& out = asked.answer;
   out.error_code = ToCode(reply.error);
   if (asked.all) {
-    AddAll(*call.broker.cluster.image(), call.version() >= kFirstWithTopicIds, reply, &out);
+    AddAll(call.access, *call.broker.cluster.image(), call.version() >= kFirstWithTopicIds, reply, &out);
   } else if (reply.error != groups::GroupError::kNone) {
     if (call.version() >= kFirstWithGroupError) {
       out.topics.clear();
@@ -112,7 +116,12 @@ OutGroup Fill(const Call& call, Asked asked, const groups::OffsetFetchReply& rep
 
 void Respond(CallPtr call, std::vector<Asked> asked, const std::vector<groups::OffsetFetchReply>& replies) {
   OffsetFetchResponse response;
-  for (size_t i = 0; i < asked.size(); ++i) response.groups.push_back(Fill(*call, std::move(asked[i]), replies[i]));
+  auto reply = replies.begin();
+  for (Asked& one : asked) {
+    const groups::OffsetFetchReply denial{static_cast<groups::GroupError>(one.denied), {}};
+    const groups::OffsetFetchReply& answer = one.denied != 0 ? denial : *reply++;
+    response.groups.push_back(Fill(*call, std::move(one), answer));
+  }
   if (call->version() < kFirstWithGroups) {
     OutGroup& only = response.groups.front();
     response.error_code = only.error_code;
@@ -141,7 +150,10 @@ void HandleOffsetFetch(CallPtr call) {
   for (auto& group : request.groups) {
     DropRepeatedPartitions(group);
     const bool by_id = call->version() >= kFirstWithTopicIds;
-    requests.emplace_back(group.group_id, ToFetch(*image, by_id, request.require_stable, group, &asked.emplace_back()));
+    Asked& one = asked.emplace_back();
+    groups::OffsetFetch fetch = ToFetch(call->access, *image, by_id, request.require_stable, group, &one);
+    one.denied = call->access.Check(kDescribeGroup, group.group_id);
+    if (one.denied == 0) requests.emplace_back(group.group_id, std::move(fetch));
   }
   AskGroups<groups::OffsetFetchReply>(
       std::move(call), std::move(requests),

@@ -18,19 +18,19 @@ void HandleOffsetForLeaderEpoch(CallPtr call) {
   std::vector<std::pair<size_t, size_t>> places;
   std::vector<model::EpochQuery> items;
   const metadata::ImagePtr image = call->broker.cluster.image();
+  const bool as_broker = call->access.Allows(kClusterActionCluster);
   for (const auto& topic : request.topics) {
     auto& out_topic = response.topics.emplace_back();
     out_topic.topic = topic.topic;
     const auto found = FindTopic(*image, false, {}, topic.topic);
+    const int16_t denied = as_broker ? int16_t{0} : call->access.Check(kDescribeTopic, topic.topic);
     for (const auto& partition : topic.partitions) {
       auto& out = out_topic.partitions.emplace_back();
       out.partition = partition.partition;
       const auto ref =
           found.ok() ? FindPartition(**found, partition.partition) : Result<model::PartitionRef>(found.error());
-      if (!ref.ok()) {
-        out.error_code = ToCode(ref.error().code);
-        continue;
-      }
+      out.error_code = CodeOfPartition(denied, ref);
+      if (out.error_code != 0) continue;
       places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
       items.push_back({*ref, partition.current_leader_epoch, partition.leader_epoch});
     }

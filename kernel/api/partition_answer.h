@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "kernel/api/call.h"
+#include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/metadata/image.h"
 
@@ -18,11 +19,19 @@ inline std::vector<int32_t> Ids(const std::vector<NodeId>& nodes) {
   return out;
 }
 
+// Whether a client can be sent to the broker.
+inline bool HasListener(const Call& call, const metadata::MetadataImage& image, NodeId node) {
+  const metadata::Broker* const broker = image.FindBroker(node);
+  return broker == nullptr || EndpointOf(call, *broker).has_value();
+}
+
 template <class WirePartition>
-void FillPartition(const Call& call, const metadata::Partition& partition, int32_t index, WirePartition& out) {
+void FillPartition(const Call& call, const metadata::MetadataImage& image, const metadata::Partition& partition,
+                   int32_t index, WirePartition& out) {
   const model::LeaderInfo leader = call.broker.cluster.leader(partition.group);
   // One that is gone is not named, else producers without keys go on writing to it.
-  const bool led = leader.leader != NodeId(0) && call.broker.cluster.IsAlive(leader.leader);
+  const bool led = leader.leader != NodeId(0) && call.broker.cluster.IsAlive(leader.leader) &&
+                   HasListener(call, image, leader.leader);
   out.error_code = led ? int16_t{0} : ToCode(ErrorCode::kLeaderNotAvailable);
   out.partition_index = index;
   out.leader_id = led ? static_cast<int32_t>(leader.leader.value) : -1;

@@ -5,10 +5,12 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/lookup.h"
 #include "kernel/api/table.h"
 #include "kernel/base/detach.h"
+#include "kernel/records/batch.h"
 
 namespace chronik::api {
 namespace {
@@ -70,9 +72,24 @@ void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
     return work.call->NoReply();
   }
   if (moved) {
-    work.response.node_endpoints = Endpoints<ProduceResponse::NodeEndpoint>(*work.call->broker.cluster.image());
+    work.response.node_endpoints = Endpoints<ProduceResponse::NodeEndpoint>(*work.call);
   }
   work.call->Reply(work.response);
+}
+
+// The batches decide whether a request is transactional: a client could leave its transactional id out.
+int16_t CheckTransactionalId(const Call& call, const ProduceRequest& request) {
+  if (!call.access.enforced()) return 0;
+  for (const auto& topic : request.topic_data) {
+    for (const auto& [index, batch] : topic.partition_data) {
+      if (!batch || batch->size() < records::kAttributesAt + sizeof(uint16_t)) continue;
+      if ((LoadBig<uint16_t>(batch->data() + records::kAttributesAt) & records::kTransactionalBit) == 0) continue;
+      if (!request.transactional_id)
+        return protocol::ToInt16(protocol::KafkaError::kTransactionalIdAuthorizationFailed);
+      return call.access.Check(kWriteTransactionalId, *request.transactional_id);
+    }
+  }
+  return 0;
 }
 
 }  // namespace
@@ -87,17 +104,23 @@ void HandleProduce(CallPtr call) {
   if (request.acks != 0 && request.acks != 1 && request.acks != -1) {
     refused = Error{ErrorCode::kInvalidArgument, "acks is 0, 1 or -1"};
   }
+  call->throttle.Charge(metadata::QuotaKind::kProducedBytes, static_cast<double>(call->reader.position()));
+  const int16_t all_denied = CheckTransactionalId(*call, request);
   const bool by_id = call->version() >= kFirstWithTopicIds;
   const metadata::ImagePtr image = call->broker.cluster.image();
   for (ProduceRequest::TopicProduceData& topic : request.topic_data) {
     auto& out_topic = work.response.responses.emplace_back();
     out_topic.name = topic.name;
     out_topic.topic_id = topic.topic_id;
-    const auto found = NotInternal(FindTopic(*image, by_id, topic.topic_id, topic.name));
+    auto found = FindTopic(*image, by_id, topic.topic_id, topic.name);
+    const int16_t denied = all_denied != 0 ? all_denied : CheckTopic(call->access, kWriteTopic, found, topic.name);
+    found = NotInternal(std::move(found));
     for (ProduceRequest::PartitionProduceData& partition : topic.partition_data) {
       auto& out = out_topic.partition_responses.emplace_back();
       out.index = partition.index;
       out.base_offset = -1;
+      out.error_code = denied;
+      if (denied != 0) continue;
       const auto ref =
           found.ok() ? FindPartition(**found, partition.index) : Result<model::PartitionRef>(found.error());
       if (refused || !ref.ok()) {

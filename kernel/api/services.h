@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What handlers use: the broker, and per shard the fetch sessions and a clock.
+// What handlers use: the broker, its security and quotas, and per shard the fetch sessions and a clock.
 #pragma once
 
 #include <algorithm>
@@ -9,11 +9,25 @@
 #include <memory>
 #include <vector>
 
+#include "kernel/api/connection_gate.h"
 #include "kernel/api/fetch_session.h"
+#include "kernel/api/quota_tracker.h"
 #include "kernel/base/clock.h"
 #include "kernel/broker/broker.h"
+#include "kernel/security/audit.h"
+#include "kernel/security/authorizer.h"
+#include "kernel/security/sasl.h"
 
 namespace chronik::api {
+
+// The objects outlive all requests.
+struct SecurityServices {
+  const security::Authorizer* authorizer = nullptr;  // null: everything is allowed
+  security::AuditSink* audit = nullptr;              // may be null
+  security::CredentialChecker* checker = nullptr;    // needed for PLAIN and OAUTHBEARER
+  std::vector<security::Mechanism> mechanisms = {};  // of SASL listeners
+  Duration max_session_lifetime{};                   // 0: none
+};
 
 class Services {
  public:
@@ -21,8 +35,12 @@ class Services {
   static constexpr size_t kFetchSessions = 1000;
 
   // `brokers` and `shard_clocks` are by shard.
-  Services(std::vector<broker::Broker> brokers, std::vector<const Clock*> shard_clocks, const RandomNumber& random)
-      : brokers_(std::move(brokers)), clocks_(std::move(shard_clocks)) {
+  Services(std::vector<broker::Broker> brokers, std::vector<const Clock*> shard_clocks, const RandomNumber& random,
+           SecurityServices security = {})
+      : brokers_(std::move(brokers)),
+        clocks_(std::move(shard_clocks)),
+        random_(random),
+        security_(std::move(security)) {
     const size_t shards = clocks_.size();
     for (size_t i = 0; i < shards; ++i)
       sessions_.push_back(std::make_unique<FetchSessionCache>(std::max<size_t>(1, kFetchSessions / shards), random));
@@ -38,10 +56,22 @@ class Services {
     return now >= next && next_complaint_ns_.compare_exchange_strong(next, then);
   }
   Instant Now(ShardId shard) const { return clocks_[shard.value]->Now(); }
+  uint32_t Random() const { return random_(); }
+  const SecurityServices& security() const { return security_; }
+  QuotaTracker& quotas() { return quotas_; }
+  // On `shard`, for a new connection.
+  Result<Admission> Admit(ShardId shard, const std::string& address) {
+    const broker::ClusterView& cluster = broker(shard).cluster;
+    return gate_.Admit(*cluster.image(), cluster.settings().node_id, address, Now(shard));
+  }
 
  private:
   std::vector<broker::Broker> brokers_;
   const std::vector<const Clock*> clocks_;
+  const RandomNumber random_;
+  const SecurityServices security_;
+  QuotaTracker quotas_;
+  ConnectionGate gate_;
   std::atomic<int64_t> next_complaint_ns_{INT64_MIN};
   std::vector<std::unique_ptr<FetchSessionCache>> sessions_;
 };

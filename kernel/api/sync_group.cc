@@ -12,6 +12,7 @@ namespace chronik::api {
 void HandleSyncGroup(CallPtr call) {
   protocol::SyncGroupRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(protocol::SyncGroupResponse(), kReadGroup, request.group_id)) return;
   groups::SyncGroup sync{request.group_id,
                          request.member_id,
                          request.group_instance_id,

@@ -12,61 +12,100 @@
 namespace chronik::api {
 namespace {
 
-// An API is here only with a handler for every version of its range.
+// An API is here only with a handler for every version of its range. Its rule lists the permissions that the
+// handler checks, which are those of Apache Kafka. An open API is served before authentication, too.
 constexpr std::array kApis = {
     // Versions 0 to 2 of Produce are advertised, but a request that uses one ends the connection: librdkafka compresses
     // only for brokers that claim version 0, and Apache Kafka 4 does the same for its sake (KAFKA-18659).
-    ApiEntry{0, "Produce", 0, 13, &HandleProduce},
-    ApiEntry{1, "Fetch", 4, 17, &HandleFetch},
-    ApiEntry{2, "ListOffsets", 1, 10, &HandleListOffsets},
-    ApiEntry{3, "Metadata", 0, 13, &HandleMetadata},
-    ApiEntry{8, "OffsetCommit", 2, 10, &HandleOffsetCommit},
-    ApiEntry{9, "OffsetFetch", 1, 10, &HandleOffsetFetch},
-    ApiEntry{10, "FindCoordinator", 0, 6, &HandleFindCoordinator},
-    ApiEntry{11, "JoinGroup", 0, 9, &HandleJoinGroup},
-    ApiEntry{12, "Heartbeat", 0, 4, &HandleHeartbeat},
-    ApiEntry{13, "LeaveGroup", 0, 5, &HandleLeaveGroup},
-    ApiEntry{14, "SyncGroup", 0, 5, &HandleSyncGroup},
-    ApiEntry{15, "DescribeGroups", 0, 6, &HandleDescribeGroups},
-    ApiEntry{16, "ListGroups", 0, 5, &HandleListGroups},
-    ApiEntry{18, "ApiVersions", 0, 4, &HandleApiVersions},
-    ApiEntry{19, "CreateTopics", 2, 7, &HandleCreateTopics},
-    ApiEntry{20, "DeleteTopics", 1, 6, &HandleDeleteTopics},
-    ApiEntry{21, "DeleteRecords", 0, 2, &HandleDeleteRecords},
-    ApiEntry{22, "InitProducerId", 0, 5, &HandleInitProducerId},
-    ApiEntry{23, "OffsetForLeaderEpoch", 2, 4, &HandleOffsetForLeaderEpoch},
-    ApiEntry{24, "AddPartitionsToTxn", 0, 5, &HandleAddPartitionsToTxn},
-    ApiEntry{25, "AddOffsetsToTxn", 0, 4, &HandleAddOffsetsToTxn},
-    ApiEntry{26, "EndTxn", 0, 5, &HandleEndTxn},
-    ApiEntry{28, "TxnOffsetCommit", 0, 5, &HandleTxnOffsetCommit},
-    ApiEntry{32, "DescribeConfigs", 1, 4, &HandleDescribeConfigs},
-    ApiEntry{33, "AlterConfigs", 0, 2, &HandleAlterConfigs},
-    ApiEntry{35, "DescribeLogDirs", 1, 5, &HandleDescribeLogDirs},
-    ApiEntry{37, "CreatePartitions", 0, 3, &HandleCreatePartitions},
-    ApiEntry{42, "DeleteGroups", 0, 3, &HandleDeleteGroups},
-    ApiEntry{43, "ElectLeaders", 0, 2, &HandleElectLeaders},
-    ApiEntry{44, "IncrementalAlterConfigs", 0, 1, &HandleIncrementalAlterConfigs},
-    ApiEntry{45, "AlterPartitionReassignments", 0, 1, &HandleAlterPartitionReassignments},
-    ApiEntry{46, "ListPartitionReassignments", 0, 0, &HandleListPartitionReassignments},
-    ApiEntry{47, "OffsetDelete", 0, 0, &HandleOffsetDelete},
-    ApiEntry{55, "DescribeQuorum", 0, 2, &HandleDescribeQuorum},
-    ApiEntry{57, "UpdateFeatures", 0, 2, &HandleUpdateFeatures},
-    ApiEntry{60, "DescribeCluster", 0, 2, &HandleDescribeCluster},
-    ApiEntry{61, "DescribeProducers", 0, 0, &HandleDescribeProducers},
-    ApiEntry{65, "DescribeTransactions", 0, 0, &HandleDescribeTransactions},
-    ApiEntry{66, "ListTransactions", 0, 2, &HandleListTransactions},
-    ApiEntry{68, "ConsumerGroupHeartbeat", 0, 1, &HandleConsumerGroupHeartbeat},
-    ApiEntry{69, "ConsumerGroupDescribe", 0, 1, &HandleConsumerGroupDescribe},
-    ApiEntry{74, "ListConfigResources", 0, 1, &HandleListConfigResources},
-    ApiEntry{75, "DescribeTopicPartitions", 0, 0, &HandleDescribeTopicPartitions},
+    ApiEntry{0, "Produce", 0, 13, &HandleProduce, Rule(kWriteTopic, kWriteTransactionalId)},
+    ApiEntry{1, "Fetch", 4, 17, &HandleFetch, Rule(kReadTopic)},
+    ApiEntry{2, "ListOffsets", 1, 10, &HandleListOffsets, Rule(kDescribeTopic)},
+    ApiEntry{3, "Metadata", 0, 13, &HandleMetadata,
+             Rule(kDescribeTopic, kCreateTopic, kCreateCluster, kDescribeCluster)},
+    ApiEntry{8, "OffsetCommit", 2, 10, &HandleOffsetCommit, Rule(kReadGroup, kReadTopic)},
+    ApiEntry{9, "OffsetFetch", 1, 10, &HandleOffsetFetch, Rule(kDescribeGroup, kDescribeTopic)},
+    ApiEntry{10, "FindCoordinator", 0, 6, &HandleFindCoordinator, Rule(kDescribeGroup, kDescribeTransactionalId)},
+    ApiEntry{11, "JoinGroup", 0, 9, &HandleJoinGroup, Rule(kReadGroup)},
+    ApiEntry{12, "Heartbeat", 0, 4, &HandleHeartbeat, Rule(kReadGroup)},
+    ApiEntry{13, "LeaveGroup", 0, 5, &HandleLeaveGroup, Rule(kReadGroup)},
+    ApiEntry{14, "SyncGroup", 0, 5, &HandleSyncGroup, Rule(kReadGroup)},
+    ApiEntry{15, "DescribeGroups", 0, 6, &HandleDescribeGroups, Rule(kDescribeGroup)},
+    ApiEntry{16, "ListGroups", 0, 5, &HandleListGroups, Rule(kDescribeGroup, kDescribeCluster)},
+    ApiEntry{17, "SaslHandshake", 0, 1, &HandleSaslHandshake, Rule::Open()},
+    ApiEntry{18, "ApiVersions", 0, 4, &HandleApiVersions, Rule::Open()},
+    ApiEntry{19, "CreateTopics", 2, 7, &HandleCreateTopics, Rule(kCreateTopic, kCreateCluster, kDescribeConfigsTopic)},
+    ApiEntry{20, "DeleteTopics", 1, 6, &HandleDeleteTopics, Rule(kDeleteTopic, kDeleteCluster, kDescribeTopic)},
+    ApiEntry{21, "DeleteRecords", 0, 2, &HandleDeleteRecords, Rule(kDeleteTopic)},
+    ApiEntry{22, "InitProducerId", 0, 5, &HandleInitProducerId,
+             Rule(kWriteTransactionalId, kIdempotentWriteCluster, kWriteTopic)},
+    ApiEntry{23, "OffsetForLeaderEpoch", 2, 4, &HandleOffsetForLeaderEpoch,
+             Rule(kDescribeTopic, kClusterActionCluster)},
+    ApiEntry{24, "AddPartitionsToTxn", 0, 5, &HandleAddPartitionsToTxn,
+             Rule(kWriteTransactionalId, kWriteTopic, kClusterActionCluster)},
+    ApiEntry{25, "AddOffsetsToTxn", 0, 4, &HandleAddOffsetsToTxn, Rule(kWriteTransactionalId, kReadGroup)},
+    ApiEntry{26, "EndTxn", 0, 5, &HandleEndTxn, Rule(kWriteTransactionalId)},
+    ApiEntry{28, "TxnOffsetCommit", 0, 5, &HandleTxnOffsetCommit, Rule(kWriteTransactionalId, kReadGroup, kReadTopic)},
+    ApiEntry{29, "DescribeAcls", 1, 3, &HandleDescribeAcls, Rule(kDescribeCluster)},
+    ApiEntry{30, "CreateAcls", 1, 3, &HandleCreateAcls, Rule(kAlterCluster)},
+    ApiEntry{31, "DeleteAcls", 1, 3, &HandleDeleteAcls, Rule(kAlterCluster)},
+    ApiEntry{32, "DescribeConfigs", 1, 4, &HandleDescribeConfigs,
+             Rule(kDescribeConfigsTopic, kDescribeConfigsGroup, kDescribeConfigsCluster)},
+    ApiEntry{33, "AlterConfigs", 0, 2, &HandleAlterConfigs,
+             Rule(kAlterConfigsTopic, kAlterConfigsGroup, kAlterConfigsCluster)},
+    ApiEntry{35, "DescribeLogDirs", 1, 5, &HandleDescribeLogDirs, Rule(kDescribeCluster)},
+    ApiEntry{36, "SaslAuthenticate", 0, 2, &HandleSaslAuthenticate, Rule::Open()},
+    ApiEntry{37, "CreatePartitions", 0, 3, &HandleCreatePartitions, Rule(kAlterTopic)},
+    ApiEntry{42, "DeleteGroups", 0, 3, &HandleDeleteGroups, Rule(kDeleteGroup)},
+    ApiEntry{43, "ElectLeaders", 0, 2, &HandleElectLeaders, Rule(kAlterCluster)},
+    ApiEntry{44, "IncrementalAlterConfigs", 0, 1, &HandleIncrementalAlterConfigs,
+             Rule(kAlterConfigsTopic, kAlterConfigsGroup, kAlterConfigsCluster)},
+    ApiEntry{45, "AlterPartitionReassignments", 0, 1, &HandleAlterPartitionReassignments, Rule(kAlterCluster)},
+    ApiEntry{46, "ListPartitionReassignments", 0, 0, &HandleListPartitionReassignments, Rule(kDescribeCluster)},
+    ApiEntry{47, "OffsetDelete", 0, 0, &HandleOffsetDelete, Rule(kDeleteGroup, kReadTopic)},
+    ApiEntry{48, "DescribeClientQuotas", 0, 1, &HandleDescribeClientQuotas, Rule(kDescribeConfigsCluster)},
+    ApiEntry{49, "AlterClientQuotas", 0, 1, &HandleAlterClientQuotas, Rule(kAlterConfigsCluster)},
+    ApiEntry{50, "DescribeUserScramCredentials", 0, 0, &HandleDescribeUserScramCredentials, Rule(kDescribeCluster)},
+    ApiEntry{51, "AlterUserScramCredentials", 0, 0, &HandleAlterUserScramCredentials, Rule(kAlterCluster)},
+    ApiEntry{55, "DescribeQuorum", 0, 2, &HandleDescribeQuorum, Rule(kDescribeCluster)},
+    ApiEntry{57, "UpdateFeatures", 0, 2, &HandleUpdateFeatures, Rule(kAlterCluster)},
+    ApiEntry{60, "DescribeCluster", 0, 2, &HandleDescribeCluster, Rule(kDescribeCluster)},
+    ApiEntry{61, "DescribeProducers", 0, 0, &HandleDescribeProducers, Rule(kReadTopic)},
+    ApiEntry{65, "DescribeTransactions", 0, 0, &HandleDescribeTransactions,
+             Rule(kDescribeTransactionalId, kDescribeTopic)},
+    ApiEntry{66, "ListTransactions", 0, 2, &HandleListTransactions, Rule(kDescribeTransactionalId)},
+    ApiEntry{68, "ConsumerGroupHeartbeat", 0, 1, &HandleConsumerGroupHeartbeat, Rule(kReadGroup, kDescribeTopic)},
+    ApiEntry{69, "ConsumerGroupDescribe", 0, 1, &HandleConsumerGroupDescribe, Rule(kDescribeGroup, kDescribeTopic)},
+    ApiEntry{74, "ListConfigResources", 0, 1, &HandleListConfigResources, Rule(kDescribeConfigsCluster)},
+    ApiEntry{75, "DescribeTopicPartitions", 0, 0, &HandleDescribeTopicPartitions, Rule(kDescribeTopic)},
 };
 static_assert(std::ranges::is_sorted(kApis, {}, &ApiEntry::key));
 
 constexpr int16_t kProduceKey = 0;
 constexpr int16_t kFetchKey = 1;
 constexpr int16_t kOffsetCommitKey = 8;
-constexpr int16_t kSaslHandshakeKey = 17;
 constexpr int16_t kApiVersionsKey = 18;
+
+// Only the time that the handler takes at once is charged: decoding, checking and routing, but not the partitions'
+// work.
+void Serve(const ApiEntry& api, CallPtr call) {
+  call->access.Begin(api.name, api.rule);
+  if (api.rule.open()) return api.handle(std::move(call));
+  const metadata::ImagePtr image = call->broker.cluster.image();
+  Services& services = call->services;
+  const ShardId shard = call->shard;
+  if (call->session.state() != security::Session::State::kFixed) {
+    const Status usable = call->session.CheckUsable(*image, services.Now(shard));
+    if (!usable.ok()) return call->Close(usable.error().message);
+  }
+  call->throttle.Begin(*image, call->header.client_id ? std::string_view(*call->header.client_id) : "");
+  if (call->throttle.Find(metadata::QuotaKind::kRequestPercent) == nullptr) return api.handle(std::move(call));
+  const Origin keeps_session = call->origin;
+  Throttle throttle = call->throttle;
+  const Instant began = services.Now(shard);
+  api.handle(std::move(call));
+  throttle.Charge(metadata::QuotaKind::kRequestPercent,
+                  security::TokenBucket::Seconds(services.Now(shard) - began).count());
+}
 
 }  // namespace
 
@@ -83,16 +122,18 @@ std::optional<int> PipelineOf(ByteView frame) {
 }
 
 void Dispatch(Services& services, ShardId shard, Bytes frame, Call::AnswerSink sink, Origin origin) {
+  const bool bare = origin.session && origin.session->expects_bare_message();
+  const Bytes message = bare ? frame : Bytes();
   auto call = std::make_unique<Call>(services, shard, std::move(frame), std::move(sink), std::move(origin));
+  if (bare) return HandleBareSaslMessage(std::move(call), message.text());
   if (const Status header = call->header.Decode(call->reader); !header.ok()) {
     return call->Close("a malformed request header: " + header.error().message);
   }
   const int16_t key = call->header.api_key;
-  if (key == kSaslHandshakeKey) return HandleSaslHandshake(std::move(call));
   const auto api = std::ranges::lower_bound(kApis, key, {}, &ApiEntry::key);
   if (api == kApis.end() || api->key != key) return call->Close("unknown API key " + std::to_string(key));
   const int16_t version = call->version();
-  if (version >= api->min_version && version <= api->max_version) return api->handle(std::move(call));
+  if (version >= api->min_version && version <= api->max_version) return Serve(*api, std::move(call));
   if (key == kApiVersionsKey) {
     // A newer client: tell it in version 0 what is spoken, and it asks again (KIP-511).
     protocol::ApiVersionsResponse response;

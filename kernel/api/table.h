@@ -19,6 +19,7 @@ struct ApiEntry {
   int16_t min_version;
   int16_t max_version;
   void (*handle)(CallPtr call);
+  Rule rule;
 };
 
 std::span<const ApiEntry> Apis();  // ascending by key
@@ -84,6 +85,16 @@ void HandleListTransactions(CallPtr call);
 void HandleDescribeQuorum(CallPtr call);
 void HandleListConfigResources(CallPtr call);
 void HandleDescribeTopicPartitions(CallPtr call);
-void HandleSaslHandshake(CallPtr call);  // not in the table
+void HandleSaslHandshake(CallPtr call);
+void HandleSaslAuthenticate(CallPtr call);
+void HandleDescribeAcls(CallPtr call);
+void HandleCreateAcls(CallPtr call);
+void HandleDeleteAcls(CallPtr call);
+void HandleDescribeClientQuotas(CallPtr call);
+void HandleAlterClientQuotas(CallPtr call);
+void HandleDescribeUserScramCredentials(CallPtr call);
+void HandleAlterUserScramCredentials(CallPtr call);
+// After SaslHandshake v0 a frame is a SASL message, without a request header.
+void HandleBareSaslMessage(CallPtr call, std::string_view message);
 
 }  // namespace chronik::api

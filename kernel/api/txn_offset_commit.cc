@@ -48,15 +48,18 @@ void HandleTxnOffsetCommit(CallPtr call) {
   groups::TxnOffsetCommit txn = ToCommit(*call, request);
   TxnOffsetCommitResponse response;
   Places places;
+  int16_t all_denied = call->access.Check(kWriteTransactionalId, request.transactional_id);
+  if (all_denied == 0) all_denied = call->access.Check(kReadGroup, request.group_id);
   for (const auto& topic : request.topics) {
     const auto found = FindTopic(*image, false, {}, topic.name);
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
-    if (found.ok()) txn.commit.topics.push_back({topic.name, {}, (*found)->id});
+    const int16_t denied = all_denied != 0 ? all_denied : call->access.Check(kReadTopic, topic.name);
+    if (found.ok() && denied == 0) txn.commit.topics.push_back({topic.name, {}, (*found)->id});
     for (const auto& p : topic.partitions) {
       const auto known = found.ok() ? FindPartition(**found, p.partition_index) : found.error();
-      out.partitions.push_back({p.partition_index, known.ok() ? int16_t{0} : ToCode(known.error().code)});
-      if (!known.ok()) continue;
+      out.partitions.push_back({p.partition_index, CodeOfPartition(denied, known)});
+      if (out.partitions.back().error_code != 0) continue;
       places.emplace_back(response.topics.size() - 1, out.partitions.size() - 1);
       txn.commit.topics.back().partitions.push_back(
           {p.partition_index, p.committed_offset, p.committed_leader_epoch, p.committed_metadata});

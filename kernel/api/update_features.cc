@@ -57,10 +57,12 @@ void ReplyToUpdate(Call& call, const UpdateFeaturesRequest& request, const Statu
 void HandleUpdateFeatures(CallPtr call) {
   UpdateFeaturesRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->Authorize(protocol::UpdateFeaturesResponse(), kAlterCluster)) return;
   const auto version = WantedVersion(request);
   if (!version.ok()) return ReplyToUpdate(*call, request, version.error());
   const std::optional<int16_t> wanted = *version;
   if (!wanted) return ReplyToUpdate(*call, request, {});
+  if (!request.validate_only) call->access.NoteChange("cluster version " + std::to_string(*wanted));
   broker::Broker& broker = call->broker;
   broker.admin.FinalizeUpgrade(
       *wanted, request.validate_only, std::chrono::milliseconds(std::max(request.timeout_ms, 0)),

@@ -10,8 +10,13 @@
 
 namespace chronik {
 
+namespace security {
+class Session;
+}
+
 struct Origin {
-  std::string peer = {};  // the client's address and port, "127.0.0.1:41234"
+  std::string peer = {};                            // the client's address and port, "127.0.0.1:41234"
+  std::shared_ptr<security::Session> session = {};  // of the connection; null: an anonymous client
   // The rest is known of requests whose answer may be large.
   std::shared_ptr<WaitSignal> followed = {};  // null, or ends when the client asks for something behind this
   std::chrono::microseconds round_trip{0};    // the shortest to the client and back; 0: not known

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// The authorization and the audit trail of one request. Each check reads the shard's current metadata, so a revoked
+// right ends on open connections. Without authorization everything is allowed.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "kernel/api/permission.h"
+#include "kernel/api/services.h"
+#include "kernel/security/session.h"
+
+namespace chronik::api {
+
+class Access {
+ public:
+  Access(const SecurityServices& security, const broker::ClusterView& cluster, const security::Session& session)
+      : security_(security), cluster_(cluster), session_(session) {}
+
+  // Permissions that the rule does not list are denied.
+  void Begin(std::string_view api, Rule rule) {
+    api_ = api;
+    rule_ = rule;
+  }
+  bool enforced() const { return security_.authorizer != nullptr; }
+
+  // For a resource that the client has named. Returns 0, or the error code of the denial, which goes to the audit log.
+  int16_t Check(Permission permission, std::string_view name = metadata::kClusterResource) const {
+    return Allows(permission, name) ? int16_t{0} : Deny(permission, name);
+  }
+  // For filtering a list, and for a right that another one can replace: nothing is logged.
+  bool Allows(Permission permission, std::string_view name = metadata::kClusterResource) const {
+    return !enforced() || (rule_.Has(permission) && Decide(permission, name));
+  }
+  // Whether it is allowed on at least one resource.
+  bool AllowsAny(Permission permission) const {
+    return !enforced() || (rule_.Has(permission) && Decide(permission, std::nullopt));
+  }
+  // The allowed operations as bits by their numbers (KIP-430). None for a cluster that the client may not describe.
+  int32_t Operations(ResourceType type, std::string_view name = metadata::kClusterResource) const;
+
+  // Notes an administrative change that the client has asked for. Finish writes the notes to the audit log.
+  void NoteChange(std::string what) { changes_.push_back(std::move(what)); }
+  // `errors` are those of the whole response.
+  void Finish(std::span<const int16_t> errors);
+  void RecordFailedAuthentication(const std::string& why) const;
+
+ private:
+  bool Decide(Permission permission, std::optional<std::string_view> name) const;
+  int16_t Deny(Permission permission, std::string_view name) const;
+
+  const SecurityServices& security_;
+  const broker::ClusterView& cluster_;
+  const security::Session& session_;
+  std::string_view api_;
+  Rule rule_ = Rule::Open();
+  std::vector<std::string> changes_;
+};
+
+inline constexpr const char* kDeniedMessage = "authorization failed";
+
+// Puts the result of Access::Check into an entry of a response, and returns whether it is a denial.
+template <class Entry>
+bool IsDenied(Entry& entry, int16_t code) {
+  if (code == 0) return false;
+  entry.error_code = code;
+  if constexpr (requires { entry.error_message; }) entry.error_message = kDeniedMessage;
+  return true;
+}
+
+}  // namespace chronik::api

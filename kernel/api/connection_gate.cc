@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/api/connection_gate.h"
+
+#include <utility>
+
+#include "kernel/metadata/dynamic_config.h"
+
+namespace chronik::api {
+
+Result<std::shared_ptr<void>> ConnectionGate::TakePlace(const metadata::MetadataImage& image, NodeId self,
+                                                        const std::string& address) {
+  const std::scoped_lock lock(counts_->mutex);
+  const auto known = counts_->by_address.find(address);
+  const int64_t from_there = known != counts_->by_address.end() ? known->second : 0;
+  for (const auto& [limit, count] :
+       {std::pair(metadata::kMaxConnections, counts_->total), std::pair(metadata::kMaxConnectionsPerIp, from_there)}) {
+    if (count < metadata::DynamicInteger(image, self, limit).value_or(INT64_MAX)) continue;
+    return Error{ErrorCode::kThrottled, "there are " + std::to_string(count) + " connections already (" + limit + ")"};
+  }
+  ++counts_->total;
+  ++counts_->by_address[address];
+  return std::shared_ptr<void>(nullptr, [counts = counts_, address](void*) {
+    const std::scoped_lock leaving(counts->mutex);
+    --counts->total;
+    if (--counts->by_address[address] == 0) counts->by_address.erase(address);
+  });
+}
+
+Result<Admission> ConnectionGate::Admit(const metadata::MetadataImage& image, NodeId self, const std::string& address,
+                                        Instant now) {
+  Result<std::shared_ptr<void>> place = TakePlace(image, self, address);
+  if (!place.ok()) return place.error();
+  const std::optional<security::Quota> quota = security::QuotaOfAddress(image.clients(), address);
+  const Duration delay = quota ? rates_.Charge(*quota, 1, now) : Duration(0);
+  if (delay <= kLongestDelay) return Admission{delay, *std::move(place)};
+  rates_.Charge(*quota, -1, now);  // else a client that retries would never get in
+  return Error{ErrorCode::kThrottled, "its address exceeds its connection_creation_rate"};
+}
+
+}  // namespace chronik::api
