@@ -16,10 +16,11 @@ chronik_folders(
   sdk
   kernel/base kernel/config kernel/records kernel/protocol kernel/raft kernel/metadata
   kernel/groups
-  kernel/txn
+  kernel/txn kernel/security
   kernel/archive kernel/model kernel/planner kernel/membership
   kernel/host kernel/log kernel/sink kernel/replica kernel/cluster kernel/restore
-  kernel/partition kernel/controller kernel/coordinator kernel/broker kernel/api kernel/server kernel/admin kernel/main
+  kernel/partition kernel/controller kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
+  kernel/admin kernel/main
   plugins/log_memory plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp
   plugins/transport_thrift
   plugins/discovery_dns plugins/discovery_static plugins/registry plugins/discovery_etcd plugins/discovery_consul

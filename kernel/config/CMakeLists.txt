@@ -2,8 +2,8 @@
 find_package(jsoncpp REQUIRED)
 find_package(gflags REQUIRED)
 chronik_library(chronik_config
-  SOURCES config.cc cross_check.cc document.cc environment.cc explain.cc flags.cc host_port.cc json_document.cc kafka_names.cc kernel_options.cc loader.cc manual.cc
-          nearest.cc node_value.cc option.cc peers.cc schema.cc settings.cc source.cc text.cc toml_document.cc value_text.cc
+  SOURCES config.cc cross_check.cc document.cc environment.cc explain.cc flags.cc host_port.cc json_document.cc kafka_names.cc kernel_options.cc
+          listeners.cc loader.cc manual.cc security_options.cc nearest.cc node_value.cc option.cc peers.cc schema.cc settings.cc source.cc text.cc toml_document.cc value_text.cc
           warnings.cc
   PUBLIC chronik_base
   PRIVATE jsoncpp_lib gflags)

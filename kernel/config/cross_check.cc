@@ -130,6 +130,7 @@ std::vector<std::string> CrossCheck(const Config& config) {
   check.RequireAtMost("groups.min_session_timeout", "groups.max_session_timeout");
   CheckRaftTiming(&check);
   CheckCluster(&check);
+  for (std::string& problem : SecurityProblems(config)) check.problems_.push_back(std::move(problem));
   return std::move(check.problems_);
 }
 

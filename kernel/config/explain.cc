@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/config/kafka_names.h"
+#include "kernel/config/listeners.h"
 #include "kernel/config/nearest.h"
 
 namespace chronik::config {
@@ -77,7 +78,10 @@ std::string PrintConfig(const Config& config) {
       section = entry.spec.section;
       out += (out.empty() ? "[" : "\n[") + section + "]\n";
     }
-    std::string line = entry.spec.key + " = " + FormatValue(entry.spec, entry.value);
+    // To set these would add a listener.
+    const bool unused = (entry.spec.name() == "broker.listen" || entry.spec.name() == "broker.advertised_listener") &&
+                        !HasDefaultListener(config);
+    std::string line = (unused ? "# " : "") + entry.spec.key + " = " + FormatValue(entry.spec, entry.value);
     line.append(line.size() < kCommentColumn ? kCommentColumn - line.size() : 1, ' ');
     out += line + "# " + OneLine(entry.origin.where) + '\n';
   }

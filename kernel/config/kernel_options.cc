@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The kernel's own keys: the one table of what can be configured, in the order of the manual.
 #include "kernel/config/schema.h"
+#include "kernel/config/security_options.h"
 
 namespace chronik::config {
 namespace {
@@ -22,13 +23,17 @@ Specs BrokerOptions() {
               "(containers, NAT). Required when `listen` is 0.0.0.0 or [::], unless `cluster.peers.nodes` has this "
               "node's `addr`.",
        .flag = "advertised-listener", .may_be_empty = true},
+      {.section = "broker", .key = "listeners", .type = kListeners, .default_text = "", .range = "",
+       .doc = "Named Kafka listeners (docs/security.md): `{ name, listen, advertised, protocol, tls_cert_file, tls_key_file, "
+              "tls_ca_file, tls_client_auth }`. They replace `listen`, unless that or `advertised_listener` is set. As a "
+              "variable: `INSIDE@0.0.0.0:9092;protocol=plaintext;advertised=host:9092,OUTSIDE@...`."},
       {.section = "broker", .key = "rpc_listen", .type = kHostPort, .default_text = "", .range = "",
        .doc = "Where other nodes of the cluster connect; empty: the `rpc_addr` of this node's peer entry. What the "
               "transport's own key `listen` is, unless that is set.",
        .flag = "rpc-listen", .may_be_empty = true},
       {.section = "broker", .key = "http_listen", .type = kHostPort, .default_text = "127.0.0.1:9644", .range = "",
        .doc = "Where health, readiness and metrics are served over HTTP: what the metrics exporter's own key "
-              "`listen` is, unless that is set. There is no authentication.",
+              "`listen` is, unless that is set. The exporter has the keys for TLS and a password.",
        .flag = "http-listen"},
       {.section = "broker", .key = "data_dir", .type = kPath, .default_text = "./chronik-data", .range = "",
        .doc = "Everything this node stores. One process at a time may use it.", .flag = "data-dir"},
@@ -181,6 +186,20 @@ Specs PluginOptions() {
        .doc = "The SHA-256 of the plugin's file, which `--list-plugins` prints; no other file is loaded then. Empty: not "
               "checked. The libraries that the plugin needs are not covered.",
        .may_be_empty = true},
+  };
+}
+
+Specs SecurityPluginOptions() {
+  return {
+      {.section = "plugins.authenticator", .key = "plugin", .type = kString, .default_text = "", .range = "",
+       .doc = "What checks the PLAIN passwords of users that the cluster does not store, and tokens if there is no JWKS.",
+       .may_be_empty = true},
+      {.section = "plugins.authenticator", .key = "sha256", .type = kString, .default_text = "", .range = "",
+       .doc = "The SHA-256 of the plugin's file, as for the other plugins.", .may_be_empty = true},
+      {.section = "plugins.authorizer", .key = "plugin", .type = kString, .default_text = "", .range = "",
+       .doc = "What is asked before the ACLs, if `security.authorization` is on.", .may_be_empty = true},
+      {.section = "plugins.authorizer", .key = "sha256", .type = kString, .default_text = "", .range = "",
+       .doc = "The SHA-256 of the plugin's file, as for the other plugins.", .may_be_empty = true},
   };
 }
 
@@ -349,9 +368,9 @@ Specs RaftOptions() {
 const std::vector<OptionSpec>& KernelOptions() {
   static const Specs options = [] {
     Specs all;
-    for (Specs part :
-         {BrokerOptions(), MemoryOptions(), BrokerLimits(), AdminOptions(), LogOptions(), ClusterOptions(),
-          BalancerOptions(), ArchiveOptions(), GroupOptions(), TransactionOptions(), RaftOptions(), PluginOptions()}) {
+    for (Specs part : {BrokerOptions(), MemoryOptions(), BrokerLimits(), SecurityOptions(), AdminOptions(),
+                       LogOptions(), ClusterOptions(), BalancerOptions(), ArchiveOptions(), GroupOptions(),
+                       TransactionOptions(), RaftOptions(), PluginOptions(), SecurityPluginOptions()}) {
       for (OptionSpec& spec : part) all.push_back(std::move(spec));
     }
     return all;
@@ -362,6 +381,8 @@ const std::vector<OptionSpec>& KernelOptions() {
 const std::vector<SectionDoc>& KernelSections() {
   static const std::vector<SectionDoc> sections = {
       {"broker", "This process: its listeners, directories and limits."},
+      {"security", "Who Kafka clients are, and what they may do."},
+      {"security.oauth", "The tokens of SASL OAUTHBEARER."},
       {"admin", "The endpoint for operators."},
       {"log", "What this process writes about itself."},
       {"plugins", "What holds for all plugins."},
@@ -370,6 +391,8 @@ const std::vector<SectionDoc>& KernelSections() {
       {"plugins.transport", "The messages between nodes."},
       {"plugins.discovery", "How nodes find each other."},
       {"plugins.snapshot_sink", "The store of the archive."},
+      {"plugins.authenticator", "A vendor's check of passwords and tokens."},
+      {"plugins.authorizer", "A vendor's policy engine."},
       {"cluster", "This node's place in its cluster."},
       {"cluster.peers", "The nodes of the cluster."},
       {"cluster.discovery", "Where the list of nodes comes from."},

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/config/node_value.h"
 
+#include "kernel/config/listeners.h"
+
 namespace chronik::config {
 namespace {
 
@@ -64,6 +66,7 @@ bool IsWrittenAsString(OptionType type) {
     case OptionType::kFloat:
     case OptionType::kHostPort: return true;
     case OptionType::kStringList:
+    case OptionType::kListeners:
     case OptionType::kPeers: return false;
   }
   return false;
@@ -78,6 +81,7 @@ std::optional<Value> ValueOfNode(const OptionSpec& spec, const Node& node, std::
     if (problems->size() > problems_before) return std::nullopt;
     return Value(std::move(peers));
   }
+  if (spec.type == OptionType::kListeners) return ListenersOfNode(node, problems);
   if (const auto* text = std::get_if<std::string>(&node.value); text != nullptr && IsWrittenAsString(spec.type)) {
     Result<Value> value = ParseValue(spec, *text);
     if (value.ok()) return std::move(value).value();

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "kernel/config/environment.h"
+#include "kernel/config/listeners.h"
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/text.h"
@@ -116,6 +117,7 @@ Result<Value> ParseUnchecked(const OptionSpec& spec, std::string_view text) {
     case OptionType::kHostPort: return text.empty() ? Value(HostPort{}) : ToValue(ParseHostPort(text));
     case OptionType::kStringList: return Value(SplitList(text));
     case OptionType::kPeers: return ToValue(ParsePeers(text));
+    case OptionType::kListeners: return ToValue(ParseListeners(text));
   }
   return Bad("unknown type");
 }
@@ -269,6 +271,7 @@ std::string FormatValue(const OptionSpec& spec, const Value& value) {
     std::string operator()(const HostPort& address) const { return QuoteToml(address.ToString()); }
     std::string operator()(const std::vector<std::string>& items) const { return FormatList(items); }
     std::string operator()(const std::vector<Peer>& peers) const { return FormatPeers(peers); }
+    std::string operator()(const std::vector<Listener>& listeners) const { return FormatListeners(listeners); }
   };
   return std::visit(Visitor{spec}, value);
 }
@@ -286,6 +289,7 @@ std::string TypeText(const OptionSpec& spec) {
     case OptionType::kHostPort: return "host:port";
     case OptionType::kStringList: return "a list of strings";
     case OptionType::kPeers: return "a list of peers";
+    case OptionType::kListeners: return "a list of listeners";
     case OptionType::kEnum: break;
   }
   std::string out = "one of ";

@@ -27,6 +27,7 @@ enum class OptionType {
   kHostPort,
   kStringList,
   kPeers,  // the nodes of the cluster
+  kListeners,
 };
 
 // One node of [cluster.peers].
@@ -40,8 +41,26 @@ struct Peer {
   friend bool operator==(const Peer&, const Peer&) = default;
 };
 
+// One of [[broker.listeners]].
+struct Listener {
+  bool tls() const { return protocol.ends_with("ssl"); }
+  bool sasl() const { return protocol.starts_with("sasl"); }
+
+  std::string name;  // in upper case
+  HostPort listen;
+  HostPort advertised;   // empty: derived
+  std::string protocol;  // "plaintext", "ssl", "sasl_plaintext" or "sasl_ssl"
+  std::string tls_cert_file = {};
+  std::string tls_key_file = {};
+  std::string tls_ca_file = {};      // empty: clients are not asked for certificates
+  std::string tls_client_auth = {};  // with tls_ca_file: "required" or "requested"
+
+  friend bool operator==(const Listener&, const Listener&) = default;
+};
+
 // kString, kSecret, kEnum, kPath: string. kInt, kBytes, kDuration: int64_t. The rest is what its name says.
-using Value = std::variant<bool, int64_t, double, std::string, HostPort, std::vector<std::string>, std::vector<Peer>>;
+using Value = std::variant<bool, int64_t, double, std::string, HostPort, std::vector<std::string>, std::vector<Peer>,
+                           std::vector<Listener>>;
 
 struct OptionSpec {
   std::string section;  // "broker", "plugins.log_store"

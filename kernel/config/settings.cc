@@ -3,6 +3,8 @@
 
 #include <chrono>
 
+#include "kernel/config/listeners.h"
+
 namespace chronik::config {
 namespace {
 
@@ -26,6 +28,8 @@ BrokerSettings MakeBrokerSettings(const Config& config) {
   broker.node_id = NodeId(Whole<uint64_t>(config, "cluster.node_id"));
   broker.listen = config.Get<HostPort>("broker.listen");
   broker.advertised_listener = OptionalAddress(config, "broker.advertised_listener");
+  broker.default_listener = HasDefaultListener(config);
+  broker.listeners = NamedListeners(config);
   broker.rpc_listen = OptionalAddress(config, "broker.rpc_listen");
   broker.http_listen = config.Get<HostPort>("broker.http_listen");
   broker.data_dir = config.Get<std::string>("broker.data_dir");
@@ -154,6 +158,9 @@ Settings MakeSettings(const Config& config) {
   settings.transport = MakePluginSettings(config, "transport");
   settings.metrics_exporter = MakePluginSettings(config, "metrics_exporter");
   settings.snapshot_sink = MakePluginSettings(config, "snapshot_sink");
+  settings.authenticator = MakePluginSettings(config, "authenticator");
+  settings.authorizer = MakePluginSettings(config, "authorizer");
+  settings.security = MakeSecuritySettings(config);
   settings.allow_volatile_log_store = config.Get<bool>("plugins.allow_volatile_log_store");
   settings.allow_ld_env = config.Get<bool>("plugins.allow_ld_env");
   settings.plugin_checks = config.Get<std::string>("plugins.checks");

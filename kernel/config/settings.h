@@ -13,6 +13,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/base/log.h"
 #include "kernel/config/config.h"
+#include "kernel/config/security_options.h"
 
 namespace chronik::config {
 
@@ -21,8 +22,10 @@ struct BrokerSettings {
   NodeId node_id;  // cluster.node_id
   HostPort listen;
   std::optional<HostPort> advertised_listener;  // none: the address that was bound
-  std::optional<HostPort> rpc_listen;           // none: the own peer entry says it
-  HostPort http_listen;                         // also the metrics exporter's `listen`, unless that is set
+  bool default_listener = true;                 // whether those two make one
+  std::vector<Listener> listeners;
+  std::optional<HostPort> rpc_listen;  // none: the own peer entry says it
+  HostPort http_listen;                // also the metrics exporter's `listen`, unless that is set
   std::string data_dir;
   std::string plugin_dir;
   uint32_t shards = 0;  // 0: one per core
@@ -143,12 +146,15 @@ struct Settings {
   ArchiveSettings archive;
   GroupSettings groups;
   TransactionSettings transactions;
+  SecuritySettings security;
   AdminSettings admin;
   PluginSettings log_store;
   PluginSettings transport;  // if the cluster is enabled
   PluginSettings discovery;  // likewise
   PluginSettings metrics_exporter;
   PluginSettings snapshot_sink;
+  PluginSettings authenticator;
+  PluginSettings authorizer;
   bool allow_volatile_log_store = false;
   bool allow_ld_env = false;
   std::string plugin_checks;  // "auto", "off", "report" or "full"

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include "kernel/config/listeners.h"
+#include "kernel/config/security_options.h"
+
 namespace chronik::config {
 namespace {
 
@@ -70,7 +73,8 @@ std::vector<std::string> Warnings(const Config& config) {
   WarningLines out;
   WarnOfCluster(config, out);
   WarnOfClearText(config, out);
-  WarnOfListener(config, out);
+  if (HasDefaultListener(config)) WarnOfListener(config, out);
+  for (std::string& warning : SecurityWarnings(config)) out.push_back(std::move(warning));
   WarnOfSink(config, out);
   for (const Entry& entry : config.entries()) {
     const std::string name = entry.spec.name();

@@ -22,6 +22,8 @@ constexpr Interface kInterfaces[] = {
     {"discovery", CHR_DISCOVERY_1, &config::Settings::discovery},
     {"metrics_exporter", CHR_METRICS_EXPORTER_1, &config::Settings::metrics_exporter},
     {"snapshot_sink", CHR_SNAPSHOT_SINK_1, &config::Settings::snapshot_sink},
+    {"authenticator", CHR_AUTHENTICATOR_1, &config::Settings::authenticator},
+    {"authorizer", CHR_AUTHORIZER_1, &config::Settings::authorizer},
 };
 
 Status CheckPlugin(const Setup& setup, const Interface& interface, host::HostServices& services, Executor& lane) {

@@ -14,6 +14,7 @@
 #include "kernel/config/warnings.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/glog_sink.h"
+#include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
 #include "kernel/main/setup.h"
 #include "kernel/metadata/cluster_version.h"
@@ -132,6 +133,8 @@ int Run(int argc, char** argv) {
         std::cerr << "chronikd: warning: " << warning << "\n";
       if (const chronik::Status taken = chronik::main::CheckPlugins(*setup); !taken.ok())
         return Refuse(taken.error(), kExitConfig);
+      if (const auto listeners = chronik::main::NamedListeners::Load(setup->settings); !listeners.ok())
+        return Refuse(listeners.error(), kExitConfig);
       std::cout << "the configuration is valid\n";
       return 0;
     case CommandLine::Action::kExplain: return Print(chronik::config::Explain(setup->config, command_line->argument));

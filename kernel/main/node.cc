@@ -84,10 +84,6 @@ TopicId RandomTopicId() {
   return id;
 }
 
-std::string Address(const config::HostPort& where, uint16_t port) {
-  return (where.host.find(':') != std::string::npos ? "[" + where.host + "]" : where.host) + ":" + std::to_string(port);
-}
-
 // Requests and reads are blocks of a MiB or more that live for milliseconds. By default glibc gives such memory back to
 // the kernel at once, and to have it zeroed and mapped again costs more than all that is done with it.
 void KeepFreeHeap(uint64_t bytes) {
@@ -117,6 +113,9 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
 // HOST-4
 void Node::Impl::OnPluginFailed(const std::string& kind, const std::string& plugin, const Error& error) {
   if (kind == "log_store" || kind == "transport") return Fail(kExitIoError, "plugin " + plugin + ": " + error.message);
+  // Clients are better served by the other nodes than refused by this one.
+  if (kind == "authenticator" || kind == "authorizer")
+    return Fail(kExitSoftware, "plugin " + plugin + ": " + error.message);
   CHRONIK_LOG(kWarn) << "the broker goes on without plugins." << kind << " until it is started again";
 }
 
@@ -125,6 +124,8 @@ std::string Node::Impl::FailureOf(const std::string& kind) const {
                          : kind == "transport"     ? transport
                          : kind == "discovery"     ? discovery
                          : kind == "snapshot_sink" ? sink_plugin
+                         : kind == "authenticator" ? authenticator
+                         : kind == "authorizer"    ? authorizer
                                                    : exporter;
   return instance ? instance->failure() : "";
 }
@@ -230,22 +231,6 @@ void Node::Impl::BeginChecks(const host::PluginInstance& instance, std::unique_p
   CHRONIK_LOG(kInfo) << "plugin " << instance.plugin().id << " is held to its contract, level " << level;
 }
 
-// An advertised address may belong to a proxy or a NAT. A node that only inferred its listener from one still starts.
-Status Node::Impl::Listen() {
-  config::HostPort& address = setup.settings.broker.listen;
-  Result<uint16_t> bound = server->Listen(address.host, address.port);
-  const config::Entry& entry = *setup.config.Find("broker.listen");
-  const config::HostPort standard = *config::ParseHostPort(*entry.spec.default_text);
-  if (!bound.ok() && entry.origin.layer == config::Origin::Layer::kDefault && address != standard) {
-    CHRONIK_LOG(kWarn) << bound.error().message << ". That is the advertised address; listening on "
-                       << standard.ToString() << " instead. Set broker.listen";
-    address = standard;
-    bound = server->Listen(address.host, address.port);
-  }
-  if (bound.ok()) port = *bound;
-  return StatusOf(bound);
-}
-
 Status Node::Impl::MakeBroker() {
   const config::BrokerSettings& b = setup.settings.broker;
   model::Settings settings;
@@ -264,7 +249,6 @@ Status Node::Impl::MakeBroker() {
   settings.retention_check_interval =
       std::chrono::duration_cast<std::chrono::milliseconds>(b.log_retention_check_interval);
   settings.cleaner_backoff = b.log_cleaner_backoff;
-  settings.listener = Address(b.listen, port);
   settings.connections_max_idle = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
   const config::GroupSettings& groups = setup.settings.groups;
   settings.offsets_topic_partitions = groups.offsets_topic_partitions;
@@ -283,6 +267,7 @@ Status Node::Impl::MakeBroker() {
   settings.disk_space = [data_dir] { return SpaceOf(data_dir); };
   SetMemoryLimits(resources, settings);
   SetClusterSettings(setup.settings, settings);
+  SetListeners(settings);
   SetOwnRpcAddress(&settings);
   settings.archive = ArchiveOptionsOf(setup.settings, resources);
   broker::BrokerNode::Environment environment;
@@ -380,12 +365,16 @@ void Node::Impl::Summary() const {
     CHRONIK_LOG(kInfo) << "other nodes: " << (bound.ok() ? *bound : bound.error().message);
   }
   if (admin) CHRONIK_LOG(kInfo) << "admin: " << admin_address;
-  CHRONIK_LOG(kInfo) << "Kafka: " << Address(s.broker.listen, port);
+  const std::vector<config::Listener> all = BoundListeners();
+  for (const config::Listener& listener : listeners.Bound())
+    CHRONIK_LOG(kInfo) << "listener " << listener.name << ": " << listener.listen.ToString() << ", "
+                       << listener.protocol;
+  CHRONIK_LOG(kInfo) << "Kafka: " << all.front().listen.ToString();
 }
 
 // The watchdog follows /livez, so systemd restarts a process whose shard hangs.
 void Node::Impl::NotifyReady() {
-  notifier.Send("READY=1\nSTATUS=Serving Kafka clients at " + Address(setup.settings.broker.listen, port));
+  notifier.Send("READY=1\nSTATUS=Serving Kafka clients at " + BoundListeners().front().listen.ToString());
   const std::optional<Duration> interval = notifier.watchdog_interval();
   if (!interval) return;
   watchdog_timer = tasks.Schedule(*interval, *interval, [this] {
@@ -408,6 +397,7 @@ Status Node::Start() {
   KeepFreeHeap(n.resources.free_heap_bytes);
   n.StartThreads();
   CHRONIK_RETURN_IF_ERROR(n.StartExporter());
+  CHRONIK_RETURN_IF_ERROR(n.StartSecurity());
   n.notifier.Send("STATUS=Recovering the logs");
   CHRONIK_RETURN_IF_ERROR(n.StartStore());
   CHRONIK_RETURN_IF_ERROR(n.StartSink());
@@ -426,6 +416,9 @@ Status Node::Start() {
   limits.total_bytes_max = n.resources.request_bytes;
   limits.evictable_bytes_max = n.resources.evictable_bytes;
   limits.idle_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
+  limits.authentication_timeout =
+      std::chrono::ceil<std::chrono::milliseconds>(n.setup.settings.security.authentication_timeout);
+  limits.authentication_bytes_max = n.setup.settings.security.authentication_max_bytes;
   n.server = std::make_unique<server::Server>(shards, n.metrics, limits);
   CHRONIK_RETURN_IF_ERROR(n.Listen());
   CHRONIK_RETURN_IF_ERROR(n.StartDiscovery());
@@ -439,7 +432,8 @@ Status Node::Start() {
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
-  n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), clocks, &RandomValue<uint32_t>);
+  n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), clocks, &RandomValue<uint32_t>,
+                                          n.security->services());
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);
   n.server->Accept(*n.dispatcher);
   n.phase.store(Impl::Phase::kServing);
@@ -466,6 +460,8 @@ bool Node::Stop() {
   const auto deadline = std::chrono::duration_cast<std::chrono::milliseconds>(n.setup.settings.broker.shutdown_timeout);
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);
   if (n.server) n.server->Stop(deadline);
+  if (n.security) n.security->StopChecks();
+  if (n.authenticator) n.StopPlugin(*n.authenticator, &n.authenticator_checks);
   n.WithdrawStatus();
   if (n.admin) n.admin->Stop();
   if (n.discovery) n.StopDiscovery();
@@ -488,11 +484,13 @@ bool Node::Stop() {
     n.StopPlugin(*n.exporter, &n.exporter_checks);
   }
   for (const auto& shard : n.shards) shard->Stop();
+  if (n.authorizer) n.StopPlugin(*n.authorizer, &n.authorizer_checks);  // requests ask it until the shards end
   if (n.control) n.control->Stop();
   if (n.admin_thread) n.admin_thread->Stop();  // last: others answer to it
-  n.tasks.Cancel(n.farewell.load());           // nobody retires this node any more
-  for (const auto* plugin :
-       {n.discovery.get(), n.transport.get(), n.store_plugin.get(), n.exporter.get(), n.sink_plugin.get()}) {
+  if (n.security) n.security->StopAudit();
+  n.tasks.Cancel(n.farewell.load());  // nobody retires this node any more
+  for (const auto* plugin : {n.discovery.get(), n.transport.get(), n.store_plugin.get(), n.exporter.get(),
+                             n.sink_plugin.get(), n.authenticator.get(), n.authorizer.get()}) {
     if (plugin != nullptr && plugin->abandoned()) return false;
   }
   n.server.reset();
@@ -501,6 +499,8 @@ bool Node::Stop() {
   n.broker.reset();
   Impl::DestroyPlugin(&n.sink_plugin, n.sink_checks);
   Impl::DestroyPlugin(&n.store_plugin, n.store_checks);
+  Impl::DestroyPlugin(&n.authenticator, n.authenticator_checks);
+  Impl::DestroyPlugin(&n.authorizer, n.authorizer_checks);
   Impl::DestroyPlugin(&n.exporter, n.exporter_checks);
   return true;
 }

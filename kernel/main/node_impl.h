@@ -29,8 +29,10 @@
 #include "kernel/host/plugin_instance.h"
 #include "kernel/host/tasks.h"
 #include "kernel/log/log_store.h"
+#include "kernel/main/client_security.h"
 #include "kernel/main/heartbeat.h"
 #include "kernel/main/identity.h"
+#include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
 #include "kernel/main/resources.h"
 #include "kernel/main/service_notifier.h"
@@ -66,6 +68,7 @@ struct Node::Impl {
   ~Impl() {
     tasks.Cancel(watchdog_timer);
     tasks.Cancel(heartbeat_timer);
+    tasks.Cancel(certificate_timer);
     ::close(stop_event);
     ::close(started_event);
   }
@@ -95,6 +98,8 @@ struct Node::Impl {
   Checked<host::ContractDiscovery> discovery_checks;
   Checked<host::ContractLogStore> store_checks;
   Checked<host::ContractSnapshotSink> sink_checks;
+  Checked<host::ContractDiscovery> authenticator_checks;
+  Checked<host::ContractDiscovery> authorizer_checks;
   std::unique_ptr<host::PluginInstance> exporter;
   chr_metrics_exporter exporter_table{};  // once it is started; to be called with exporter_self
   void* exporter_self = nullptr;
@@ -107,6 +112,11 @@ struct Node::Impl {
   std::unique_ptr<host::PluginInstance> sink_plugin;  // may be none
   std::unique_ptr<sink::PluginSink> sink;
   std::vector<std::unique_ptr<server::Shard>> archive_workers;
+  std::unique_ptr<host::PluginInstance> authenticator;  // may be none
+  std::unique_ptr<host::PluginInstance> authorizer;     // may be none
+  std::unique_ptr<ClientSecurity> security;
+  NamedListeners listeners;
+  uint64_t certificate_timer = 0;
   std::unique_ptr<broker::BrokerNode> broker;
   std::unique_ptr<api::Services> api;
   std::unique_ptr<server::ApiDispatcher> dispatcher;
@@ -115,7 +125,7 @@ struct Node::Impl {
   std::unique_ptr<admin::Api> admin_api;
   std::unique_ptr<admin::Endpoint> admin;
   std::string admin_address;
-  uint16_t port = 0;
+  uint16_t port = 0;  // of broker.listen
   Identity identity;  // once the broker runs: the control thread's
 
   void Fail(int code, const std::string& why) {
@@ -142,7 +152,12 @@ struct Node::Impl {
   Status StartSink();
   Status Restore(const std::string& cluster_id, metadata::ClusterVersion highest_version);
   Status PrepareRestore();
+  Status StartSecurity();
+  Status StartSecurityPlugin(const config::PluginSettings& settings, const char* interface_id,
+                             std::unique_ptr<host::PluginInstance>* instance);
   Status Listen();
+  std::vector<config::Listener> BoundListeners() const;
+  void SetListeners(model::Settings& settings) const;
   Status MakeBroker();
   Status StartDiscovery();
   void SetOwnRpcAddress(model::Settings* settings);

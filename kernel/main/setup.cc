@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "kernel/base/async.h"
 #include "kernel/config/explain.h"
 #include "kernel/config/loader.h"
 #include "kernel/config/option.h"
@@ -22,7 +23,8 @@ namespace {
 namespace fs = std::filesystem;
 
 // The kinds that this version of the kernel runs.
-constexpr const char* kKinds[] = {"log_store", "transport", "discovery", "metrics_exporter", "snapshot_sink"};
+constexpr const char* kKinds[] = {"log_store",     "transport",     "discovery", "metrics_exporter",
+                                  "snapshot_sink", "authenticator", "authorizer"};
 
 // Whether the configuration, as far as it is read, asks for a plugin of this kind.
 bool IsWanted(config::Loader& loader, const std::string& kind) {
@@ -86,6 +88,8 @@ Status CheckKind(const std::string& kind, const host::LoadedPlugin& plugin) {
     const auto table = plugin.snapshot_sink();
     return table.ok() ? Status() : Status(table.error());
   }
+  if (kind == "authenticator") return StatusOf(plugin.authenticator());
+  if (kind == "authorizer") return StatusOf(plugin.authorizer());
   const auto table = plugin.metrics_exporter();
   return table.ok() ? Status() : Status(table.error());
 }

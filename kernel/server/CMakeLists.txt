@@ -1,8 +1,10 @@
 # Shard threads, the Kafka listener and its connections.
+find_package(OpenSSL 3 REQUIRED)
 chronik_library(chronik_server
-  SOURCES asio_impl.cc connection.cc evictable_write.cc request_metrics.cc round_trip.cc server.cc server_state.cc shard.cc
+  SOURCES asio_impl.cc certificate_subject.cc connection.cc evictable_write.cc greeting.cc request_metrics.cc round_trip.cc
+          server.cc server_state.cc shard.cc tls_channel.cc tls_context.cc
   PUBLIC chronik_base chronik_host chronik_api
-  PRIVATE Boost::boost)
+  PRIVATE Boost::boost OpenSSL::SSL)
 chronik_alone(round_trip.cc)
 
 chronik_test(server_test

@@ -16,6 +16,7 @@
 #include "kernel/base/log.h"
 #include "kernel/server/buffers.h"
 #include "kernel/server/evictable_write.h"
+#include "kernel/server/greeting.h"
 #include "kernel/server/round_trip.h"
 
 namespace chronik::server {
@@ -33,12 +34,6 @@ constexpr auto kTimerStep = std::chrono::seconds(5);
 constexpr auto kTaskTime = std::chrono::milliseconds(1);  // many small requests, and few large ones
 constexpr auto kMemoryRetry = std::chrono::milliseconds(20);
 
-std::string Endpoint(const asio::ip::tcp::socket& socket) {
-  boost::system::error_code error;
-  const auto endpoint = socket.remote_endpoint(error);
-  return error ? "unknown" : endpoint.address().to_string() + ":" + std::to_string(endpoint.port());
-}
-
 // The kernel waits 40 ms for an answer that could carry the acknowledgement of what arrived, and a client with Nagle's
 // algorithm (librdkafka's default) sends nothing before it has that: it would have one request under way where it
 // may have five, and each would cost a sync of its own (decision 32).
@@ -49,13 +44,17 @@ void AcknowledgeNow(asio::ip::tcp::socket& socket) {
 
 }  // namespace
 
-Connection::Connection(std::shared_ptr<ServerState> state, ShardState& shard, asio::ip::tcp::socket socket)
+Connection::Connection(std::shared_ptr<ServerState> state, ShardState& shard, std::shared_ptr<const Listener> listener,
+                       asio::ip::tcp::socket socket)
     : keep_state_(std::move(state)),
       state_(*keep_state_),
       shard_(shard),
-      socket_(std::move(socket)),
+      listener_(std::move(listener)),
+      stream_(std::move(socket)),
       timer_(shard.shard->io()),
-      peer_(Endpoint(socket_)),
+      peer_(PeerOf(stream_.socket())),
+      session_(std::make_shared<security::Session>(listener_->name, AddressOf(peer_), listener_->sasl)),
+      identify_by_(SteadyClock::now() + state_.limits.authentication_timeout),
       last_activity_(SteadyClock::now()) {}
 
 Connection::~Connection() {
@@ -66,10 +65,17 @@ Connection::~Connection() {
 
 void Connection::Start() {
   boost::system::error_code ignored;
-  socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
-  socket_.non_blocking(true, ignored);  // for EvictableWrite
+  stream_.socket().set_option(asio::ip::tcp::no_delay(true), ignored);
+  stream_.socket().non_blocking(true, ignored);  // for EvictableWrite and TLS
   ArmTimer();
-  Read();
+  Greet({*state_.dispatcher, shard_, *listener_, stream_, *session_, place_},
+        [self = shared_from_this()](const Status& status) {
+          if (self->closed_) return;
+          if (!status.ok())
+            return status.error().message.empty() ? self->Close() : self->Refuse(status.error().message);
+          self->greeted_ = true;
+          self->Read();
+        });
 }
 
 void Connection::Charge(size_t bytes) {
@@ -83,9 +89,25 @@ void Connection::Uncharge(size_t bytes) {
 }
 
 bool Connection::MayRead() const {
-  return !closed_ && !draining_ && !next_waits_ && !gives_way_ &&
-         slots_.size() < state_.limits.requests_in_flight_max &&
+  return !closed_ && !draining_ && !next_waits_ && !gives_way_ && !throttled_ &&
+         slots_.size() < (session_->identified() ? state_.limits.requests_in_flight_max : 1) &&
          (charged_ < state_.limits.connection_bytes_max || slots_.empty());
+}
+
+// A client that ignores its throttle time waits all the same.
+bool Connection::IsThrottled() {
+  if (!session_->muted_until) return false;
+  const Duration left = *std::exchange(session_->muted_until, std::nullopt) - shard_.shard->Now();
+  if (left <= Duration(0)) return false;
+  throttled_ = true;
+  shard_.shard->Schedule(left, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->throttled_ = false;
+    self->last_activity_ = SteadyClock::now();
+    if (self->TakeFrames()) self->Read();
+  });
+  return true;
 }
 
 // Whether so many bytes more may be taken for what is still arriving.
@@ -160,13 +182,13 @@ void Connection::Read() {
     half_began_ += half_since_ - *since;
   }
   reading_ = true;
-  socket_.async_read_some(asio::buffer(block_.unsafe_mutable_data() + end_, block_.size() - end_),
-                          [self = shared_from_this()](const boost::system::error_code& error, size_t bytes) {
-                            self->reading_ = false;
-                            if (self->closed_) return self->DropBlock();
-                            if (error) return self->OnReadError(error);
-                            self->OnRead(bytes);
-                          });
+  stream_.AsyncReadSome(asio::buffer(block_.unsafe_mutable_data() + end_, block_.size() - end_),
+                        [self = shared_from_this()](const boost::system::error_code& error, size_t bytes) {
+                          self->reading_ = false;
+                          if (self->closed_) return self->DropBlock();
+                          if (error) return self->OnReadError(error);
+                          self->OnRead(bytes);
+                        });
 }
 
 void Connection::OnReadError(const boost::system::error_code& error) {
@@ -212,15 +234,16 @@ bool Connection::TakeFrames() {
   taking_frames_ = true;
   const auto began = SteadyClock::now();
   const uint64_t first_id = next_id_;
-  while (!closed_ && end_ - begin_ >= kLengthBytes && MayRead()) {
+  while (!closed_ && end_ - begin_ >= kLengthBytes && MayRead() && !IsThrottled()) {
     const auto length = LoadBig<int32_t>(block_.data() + begin_);
     if (!CheckLength(length)) break;
     const auto size = static_cast<size_t>(length);
     if (end_ - begin_ - kLengthBytes < size) break;
     const size_t start = begin_ + kLengthBytes;
     const ByteView frame(block_.data() + start, size);
-    const bool large = state_.dispatcher->AnswerMayBeLarge(frame);
-    const std::optional<int> pipeline = state_.dispatcher->PipelineOf(frame);
+    const bool bare = session_->expects_bare_message();
+    const bool large = !bare && state_.dispatcher->AnswerMayBeLarge(frame);
+    const std::optional<int> pipeline = bare ? std::nullopt : state_.dispatcher->PipelineOf(frame);
     next_waits_ = MustWait(large, pipeline);
     if (next_waits_) break;
     begin_ = start + size;
@@ -241,7 +264,7 @@ bool Connection::TakeFrames() {
     begin_ = end_ = 0;
     Uncharge(std::exchange(block_charged_, 0));
   }
-  if (next_id_ != first_id && !slots_.empty()) AcknowledgeNow(socket_);
+  if (next_id_ != first_id && !slots_.empty()) AcknowledgeNow(stream_.socket());
   taking_frames_ = false;
   return !closed_;
 }
@@ -261,22 +284,17 @@ bool Connection::MustWait(bool large, std::optional<int> pipeline) {
 }
 
 bool Connection::CheckLength(int32_t length) {
-  if (length >= static_cast<int32_t>(kShortestRequest) &&
-      static_cast<uint32_t>(length) <= state_.limits.request_bytes_max)
-    return true;
-  RefuseInTurn("a request of " + std::to_string(length) + " bytes; " + GuessProtocol());
-  return false;
-}
-
-std::string Connection::GuessProtocol() const {
-  const std::string_view head(reinterpret_cast<const char*>(block_.data() + begin_),
-                              std::min<size_t>(8, end_ - begin_));
-  for (const char* method : {"GET ", "POST", "PUT ", "HEAD", "OPTI", "DELE"}) {
-    if (head.starts_with(method)) return "it looks like HTTP, this listener speaks Kafka";
+  const bool identified = session_->identified();
+  const uint32_t longest = identified ? state_.limits.request_bytes_max : state_.limits.authentication_bytes_max;
+  const uint32_t shortest = session_->expects_bare_message() ? 1 : kShortestRequest;
+  if (length >= static_cast<int32_t>(shortest) && static_cast<uint32_t>(length) <= longest) return true;
+  std::string hint = GuessProtocol(block_.text().substr(begin_, end_ - begin_));
+  if (hint.empty()) {
+    hint = std::string("it is not the Kafka protocol, or the limit ") +
+           (identified ? "broker.socket_request_max_bytes" : "security.authentication_max_bytes") + " is too low";
   }
-  if (head.size() >= 2 && head[0] == 0x16 && head[1] == 0x03)
-    return "it looks like TLS, this listener speaks plain Kafka";
-  return "it is not the Kafka protocol, or the limit broker.socket_request_max_bytes is too low";
+  RefuseInTurn("a request of " + std::to_string(length) + " bytes; " + hint);
+  return false;
 }
 
 void Connection::Refuse(const std::string& why) {
@@ -309,10 +327,10 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
                                                       std::unique_ptr<ResponseSource> source) {
     self->OnAnswer(id, kind, std::move(response), why, std::move(source));
   });
-  Origin origin{.peer = peer_};
+  Origin origin{.peer = peer_, .session = session_};
   if (large) {
     origin.followed = followed_ = std::make_shared<WaitSignal>();
-    origin.round_trip = RoundTrip(socket_.native_handle());
+    origin.round_trip = RoundTrip(stream_.socket().native_handle());
     if (has_turn_) Followed();  // others wait for the turn, so this one does not wait for data
   }
   state_.dispatcher->Dispatch({std::move(frame), shard_.id, std::move(origin)}, std::move(responder));
@@ -349,6 +367,7 @@ void Connection::OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response,
   Uncharge(std::exchange(slot.charged, kept));
   Charge(slot.charged);
   if (slot.end) TakeNoMore();
+  if (!ending_ && session_->state() == security::Session::State::kFailed) return RefuseInTurn(session_->failure());
   Write();
 }
 
@@ -396,7 +415,7 @@ void Connection::WriteEvictable() {
       self->Refuse("it did not read a Fetch response before its records were deleted, compacted or moved");
     self->OnWritten(outcome == kSent ? boost::system::error_code() : asio::error::connection_aborted);
   };
-  const auto write = std::make_shared<EvictableWrite>(socket_, state_, shard_, std::move(slot.response),
+  const auto write = std::make_shared<EvictableWrite>(stream_, state_, shard_, std::move(slot.response),
                                                       std::move(slot.source), std::move(done));
   evictable_ = write;
   write->Start();
@@ -405,11 +424,11 @@ void Connection::WriteEvictable() {
 // As much as the socket takes: asio::async_write would offer it 64 KiB and 16 parts at a time.
 void Connection::Send(std::span<asio::const_buffer> parts) {
   last_sent_ = SteadyClock::now();  // from now on the peer has its time to read
-  socket_.async_write_some(parts,
-                           [self = shared_from_this(), parts](const boost::system::error_code& error, size_t bytes) {
-                             const auto rest = SkipBytes(parts, bytes);
-                             error || rest.empty() ? self->OnWritten(error) : self->Send(rest);
-                           });
+  stream_.AsyncWriteSome(parts,
+                         [self = shared_from_this(), parts](const boost::system::error_code& error, size_t bytes) {
+                           const auto rest = SkipBytes(parts, bytes);
+                           error || rest.empty() ? self->OnWritten(error) : self->Send(rest);
+                         });
 }
 
 void Connection::OnWritten(const boost::system::error_code& error) {
@@ -439,7 +458,7 @@ void Connection::ArmTimer() {
 }
 
 void Connection::WakeAt(SteadyClock::time_point when) {
-  timer_.expires_at(when);
+  timer_.expires_at(Identified() ? when : std::min(when, identify_by_));
   timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
     const auto self = weak.lock();
     if (!error && self && !self->closed_) self->OnTimer();
@@ -448,6 +467,8 @@ void Connection::WakeAt(SteadyClock::time_point when) {
 
 void Connection::OnTimer() {
   const auto now = SteadyClock::now();
+  if (!Identified() && now >= identify_by_)
+    return Refuse("it did not authenticate within security.authentication_timeout");
   if (Unread() > state_.limits.idle_timeout) return Refuse("it does not read its responses");
   if (ending_ && !writing_) {
     const auto end = std::ranges::find_if(slots_, [](const Slot& slot) { return slot.end.has_value(); });
@@ -455,7 +476,7 @@ void Connection::OnTimer() {
   }
   if (!ending_ && reading_ && end_ > begin_ && now - half_since_ > state_.limits.partial_timeout)
     return RefuseInTurn("half a request, and little or nothing more for too long");
-  if (slots_.empty() && !writing_ && now - last_activity_ > state_.limits.idle_timeout) return Close();
+  if (slots_.empty() && !writing_ && !throttled_ && now - last_activity_ > state_.limits.idle_timeout) return Close();
   rests_ = slots_.empty() && !writing_ && begin_ == end_;
   if (rests_) return WakeAt(last_activity_ + state_.limits.idle_timeout);
   ArmTimer();
@@ -505,9 +526,8 @@ void Connection::Drain() {
 
 void Connection::Close() {
   if (std::exchange(closed_, true)) return;
-  boost::system::error_code ignored;
-  socket_.shutdown(asio::ip::tcp::socket::shutdown_both, ignored);
-  socket_.close(ignored);
+  stream_.Close();
+  place_.reset();
   timer_.cancel();
   for (const Slot& slot : slots_) {
     if (slot.answered) Uncharge(slot.charged);

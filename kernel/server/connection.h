@@ -12,8 +12,11 @@
 #include <string>
 #include <vector>
 
+#include "kernel/security/session.h"
 #include "kernel/server/dispatcher.h"
+#include "kernel/server/listener.h"
 #include "kernel/server/server_state.h"
+#include "kernel/server/stream.h"
 
 namespace chronik::server {
 
@@ -23,7 +26,8 @@ class EvictableWrite;
 // until the last request in flight lets go of it.
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
-  Connection(std::shared_ptr<ServerState> state, ShardState& shard, boost::asio::ip::tcp::socket socket);
+  Connection(std::shared_ptr<ServerState> state, ShardState& shard, std::shared_ptr<const Listener> listener,
+             boost::asio::ip::tcp::socket socket);
   ~Connection();
 
   void Start();
@@ -86,14 +90,21 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void TakeNoMore();
   void RefuseInTurn(std::string why);   // after the answers to what was asked before
   void Refuse(const std::string& why);  // closes, and says so in the log
-  std::string GuessProtocol() const;
+  bool Identified() const { return greeted_ && session_->identified(); }
+  bool IsThrottled();
 
   const std::shared_ptr<ServerState> keep_state_;
   ServerState& state_;
   ShardState& shard_;
-  boost::asio::ip::tcp::socket socket_;
+  const std::shared_ptr<const Listener> listener_;
+  Stream stream_;
   boost::asio::steady_timer timer_;
   const std::string peer_;
+  const std::shared_ptr<security::Session> session_;
+  const std::chrono::steady_clock::time_point identify_by_;
+  std::shared_ptr<void> place_;  // api::Admission
+  bool greeted_ = false;
+  bool throttled_ = false;
   // [begin_, end_) of the block has arrived and is not taken yet.
   Bytes block_;
   size_t begin_ = 0;

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "kernel/api/connection_gate.h"
 #include "kernel/base/bytes.h"
 #include "kernel/base/function.h"
 #include "kernel/base/ids.h"
@@ -60,8 +61,11 @@ class Dispatcher {
   // Requests of one pipeline take effect in the order of their dispatch, so several may be in flight. Any other
   // request, and one without a pipeline, is dispatched only after all earlier ones were answered.
   virtual std::optional<int> PipelineOf(ByteView frame) const = 0;
-  // On the connection's shard.
+  // The rest: on the connection's shard.
   virtual void Dispatch(Request request, Responder responder) = 0;
+  // For a new connection from this IP address. An error closes it.
+  virtual Result<api::Admission> Admit(ShardId, const std::string&) { return api::Admission{}; }
+  virtual void OnTlsFailure(const security::Session&, const std::string&) {}
 };
 
 }  // namespace chronik::server

@@ -12,9 +12,9 @@ namespace chronik::server {
 
 namespace asio = boost::asio;
 
-EvictableWrite::EvictableWrite(asio::ip::tcp::socket& socket, ServerState& server, ShardState& shard,
-                               ByteChain response, std::unique_ptr<ResponseSource> source, Done done)
-    : socket_(socket),
+EvictableWrite::EvictableWrite(Stream& stream, ServerState& server, ShardState& shard, ByteChain response,
+                               std::unique_ptr<ResponseSource> source, Done done)
+    : stream_(stream),
       server_(server),
       shard_(shard),
       response_(std::move(response)),
@@ -31,7 +31,7 @@ void EvictableWrite::Send() {
   std::span<asio::const_buffer> rest = SkipBytes(parts, sent_);
   boost::system::error_code error;
   while (!rest.empty()) {
-    const size_t bytes = socket_.write_some(rest, error);
+    const size_t bytes = stream_.WriteSome(rest, error);
     if (error == asio::error::would_block) return AwaitSocket();
     if (error) return Finish(Outcome::kSocketFailed);
     sent_ += bytes;
@@ -49,18 +49,18 @@ void EvictableWrite::AwaitSocket() {
   held_ = shard_.responses.Add(*this, size_, limit);
   server_.bytes.fetch_add(size_, std::memory_order_relaxed);
   server_.evictable_bytes.fetch_add(size_, std::memory_order_relaxed);
-  socket_.async_wait(asio::ip::tcp::socket::wait_write,
-                     [self = shared_from_this()](const boost::system::error_code& error) {
-                       self->StopHolding();
-                       error ? self->Finish(Outcome::kSocketFailed) : self->OnWritable();
-                     });
+  stream_.socket().async_wait(asio::ip::tcp::socket::wait_write,
+                              [self = shared_from_this()](const boost::system::error_code& error) {
+                                self->StopHolding();
+                                error ? self->Finish(Outcome::kSocketFailed) : self->OnWritable();
+                              });
 }
 
 void EvictableWrite::OnWritable() {
   if (!response_.empty()) return Send();
   // A reset by the client also makes the socket writable, and is not worth a read of the log.
   boost::system::error_code error;
-  static_cast<void>(socket_.remote_endpoint(error));
+  static_cast<void>(stream_.socket().remote_endpoint(error));
   if (error) return Finish(Outcome::kSocketFailed);
   source_->Rebuild([self = shared_from_this()](ByteChain response) {
     if (response.size() != self->size_) return self->Finish(Outcome::kRecordsGone);

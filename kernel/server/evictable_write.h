@@ -3,7 +3,6 @@
 // response's bytes, so ResponseMemory may evict them; they are rebuilt when the client reads again.
 #pragma once
 
-#include <boost/asio/ip/tcp.hpp>
 #include <chrono>
 #include <memory>
 #include <optional>
@@ -11,6 +10,7 @@
 #include "kernel/base/response_source.h"
 #include "kernel/server/response_memory.h"
 #include "kernel/server/server_state.h"
+#include "kernel/server/stream.h"
 
 namespace chronik::server {
 
@@ -21,7 +21,7 @@ class EvictableWrite final : public std::enable_shared_from_this<EvictableWrite>
   // Must keep the socket and both states alive.
   using Done = UniqueFunction<void(Outcome)>;
 
-  EvictableWrite(boost::asio::ip::tcp::socket& socket, ServerState& server, ShardState& shard, ByteChain response,
+  EvictableWrite(Stream& stream, ServerState& server, ShardState& shard, ByteChain response,
                  std::unique_ptr<ResponseSource> source, Done done);
   ~EvictableWrite() override;
   EvictableWrite(const EvictableWrite&) = delete;
@@ -40,7 +40,7 @@ class EvictableWrite final : public std::enable_shared_from_this<EvictableWrite>
   void Uncharge();
   void Finish(Outcome outcome);
 
-  boost::asio::ip::tcp::socket& socket_;
+  Stream& stream_;
   ServerState& server_;
   ShardState& shard_;
   ByteChain response_;  // empty while evicted

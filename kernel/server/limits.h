@@ -26,6 +26,9 @@ struct Limits {
   std::chrono::milliseconds partial_timeout{30000};
   // For the last answers, once the client sends no more or is refused: it may be gone, and they may not come.
   std::chrono::milliseconds last_answers_timeout{5000};
+  // For TLS and SASL together, and the largest request before SASL has succeeded.
+  std::chrono::milliseconds authentication_timeout{10000};
+  uint32_t authentication_bytes_max = 16u << 10;
 };
 
 // What a connection reads when it expects nothing; not counted above.

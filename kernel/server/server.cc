@@ -3,11 +3,13 @@
 
 #include <boost/asio/ip/tcp.hpp>
 #include <future>
+#include <list>
 #include <thread>
 #include <utility>
 
 #include "kernel/base/log.h"
 #include "kernel/server/connection.h"
+#include "kernel/server/greeting.h"
 #include "kernel/server/server_state.h"
 
 namespace chronik::server {
@@ -45,56 +47,60 @@ void EndEach(ShardState& shard, void (Connection::*end)()) {
 }  // namespace
 
 struct Server::Impl {
+  struct Port {
+    tcp::acceptor acceptor;
+    std::shared_ptr<const Listener> listener;
+    Executor::TimerId retry = 0;
+  };
+
   std::shared_ptr<ServerState> state = std::make_shared<ServerState>();
   host::ComputedGauge open;
   host::ComputedGauge memory;
   Shard* accepting;
   // The rest: the accepting shard's thread only, but for Listen.
-  tcp::acceptor acceptor;
+  std::list<Port> ports;
   size_t next_shard = 0;
   bool stopping = false;
-  Executor::TimerId retry = 0;
 
-  explicit Impl(Shard* shard) : accepting(shard), acceptor(shard->io()) {}
+  explicit Impl(Shard* shard) : accepting(shard) {}
 
-  void AcceptNext() {
+  void AcceptNext(Port& port) {
     ShardState& target = *state->shards[next_shard++ % state->shards.size()];
-    acceptor.async_accept(target.shard->io(),
-                          [this, &target](const boost::system::error_code& error, tcp::socket socket) {
-                            // First, as it may come when the server is gone.
-                            if (error == asio::error::operation_aborted) return;
-                            OnAccept(target, error, std::move(socket));
-                          });
+    port.acceptor.async_accept(target.shard->io(),
+                               [this, &port, &target](const boost::system::error_code& error, tcp::socket socket) {
+                                 // First, as it may come when the server is gone.
+                                 if (error == asio::error::operation_aborted) return;
+                                 OnAccept(port, target, error, std::move(socket));
+                               });
   }
 
   void StopAccepting() {
     stopping = true;
-    accepting->Cancel(retry);
-    boost::system::error_code ignored;
-    acceptor.close(ignored);
+    for (Port& port : ports) {
+      accepting->Cancel(port.retry);
+      boost::system::error_code ignored;
+      port.acceptor.close(ignored);
+    }
   }
 
-  void OnAccept(ShardState& target, const boost::system::error_code& error, tcp::socket socket) {
+  void OnAccept(Port& port, ShardState& target, const boost::system::error_code& error, tcp::socket socket) {
     if (stopping) return;
     if (error) {
       // Out of descriptors: the backlog keeps them waiting, a loop would only burn the CPU.
       CHRONIK_LOG(kWarn) << "accept: " << error.message();
-      retry = accepting->Schedule(kAcceptRetry, [this] { AcceptNext(); });
+      port.retry = accepting->Schedule(kAcceptRetry, [this, &port] { AcceptNext(port); });
       return;
     }
-    Admit(target, std::move(socket));
-    AcceptNext();
+    Admit(port, target, std::move(socket));
+    AcceptNext(port);
   }
 
-  void Admit(ShardState& target, tcp::socket socket) {
+  void Admit(const Port& port, ShardState& target, tcp::socket socket) {
     if (!state->Enter()) {
-      boost::system::error_code ignored;
-      const auto peer = socket.remote_endpoint(ignored);
-      return state->Refused(peer.address().to_string() + ":" + std::to_string(peer.port()),
-                            "there are " + std::to_string(state->limits.connections_max) +
-                                " connections already (broker.max_connections)");
+      return state->Refused(PeerOf(socket), "there are " + std::to_string(state->limits.connections_max) +
+                                                " connections already (broker.max_connections)");
     }
-    auto connection = std::make_shared<Connection>(state, target, std::move(socket));
+    auto connection = std::make_shared<Connection>(state, target, port.listener, std::move(socket));
     target.shard->Post([&target, connection = std::move(connection)] {
       if (target.draining) return connection->Close();
       target.connections.insert(connection);
@@ -126,7 +132,7 @@ Server::Server(std::vector<Shard*> shards, host::MetricsRegistry& metrics, Limit
 
 Server::~Server() = default;
 
-Result<uint16_t> Server::Listen(const std::string& host, uint16_t port) {
+Result<uint16_t> Server::Listen(const std::string& host, uint16_t port, Listener listener) {
   const std::string where = host + ":" + std::to_string(port);
   boost::system::error_code error;
   tcp::resolver resolver(impl_->accepting->io());
@@ -134,23 +140,25 @@ Result<uint16_t> Server::Listen(const std::string& host, uint16_t port) {
       resolver.resolve(host, std::to_string(port), tcp::resolver::passive | tcp::resolver::numeric_service, error);
   if (error || found.empty()) return Error{ErrorCode::kConfig, "cannot listen on " + where + ": " + error.message()};
   const tcp::endpoint endpoint = found.begin()->endpoint();
-  impl_->acceptor.open(endpoint.protocol(), error);
-  if (!error) impl_->acceptor.set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error) impl_->acceptor.bind(endpoint, error);
-  if (!error) impl_->acceptor.listen(1024, error);
+  tcp::acceptor acceptor(impl_->accepting->io());
+  acceptor.open(endpoint.protocol(), error);
+  if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
+  if (!error) acceptor.bind(endpoint, error);
+  if (!error) acceptor.listen(1024, error);
   if (error) {
-    boost::system::error_code ignored;
-    impl_->acceptor.close(ignored);  // the caller may try another address
     return Error{ErrorCode::kConfig,
                  "cannot listen on " + where + ": " + error.message() +
                      (error == asio::error::address_in_use ? "; another program has this port" : "")};
   }
-  return impl_->acceptor.local_endpoint().port();
+  impl_->ports.push_back({std::move(acceptor), std::make_shared<const Listener>(std::move(listener))});
+  return impl_->ports.back().acceptor.local_endpoint().port();
 }
 
 void Server::Accept(Dispatcher& dispatcher) {
   impl_->state->dispatcher = &dispatcher;
-  impl_->accepting->Post([impl = impl_.get()] { impl->AcceptNext(); });
+  impl_->accepting->Post([impl = impl_.get()] {
+    for (Impl::Port& port : impl->ports) impl->AcceptNext(port);
+  });
 }
 
 void Server::AwaitQuiet(std::chrono::milliseconds quiet, std::chrono::milliseconds limit) {

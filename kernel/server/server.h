@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Kafka listener: accepts on one thread, deals connections out to the shards in turn.
+// The Kafka listeners: they accept on one thread, and deal connections out to the shards in turn.
 #pragma once
 
 #include <chrono>
@@ -11,6 +11,7 @@
 #include "kernel/host/metrics.h"
 #include "kernel/server/dispatcher.h"
 #include "kernel/server/limits.h"
+#include "kernel/server/listener.h"
 #include "kernel/server/shard.h"
 
 namespace chronik::server {
@@ -21,8 +22,8 @@ class Server {
   Server(std::vector<Shard*> shards, host::MetricsRegistry& metrics, Limits limits);
   ~Server();
 
-  // Binds and listens; `port` 0 takes a free one. Returns the port.
-  Result<uint16_t> Listen(const std::string& host, uint16_t port);
+  // Binds and listens, once for each listener; `port` 0 takes a free one. Returns the port.
+  Result<uint16_t> Listen(const std::string& host, uint16_t port, Listener listener = {});
   // From now on clients are accepted, and their requests handed over. After Listen.
   void Accept(Dispatcher& dispatcher);
   // Goes on serving until no request came for `quiet`, at most for `limit`: clients of a broker that gave its

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/base/printable.h"
 #include "kernel/server/connection.h"
 
 namespace chronik::server {
@@ -12,6 +13,7 @@ using SteadyClock = std::chrono::steady_clock;
 
 namespace {
 
+constexpr size_t kReasonBytesMax = 1000;  // a reason may quote a client
 constexpr SteadyClock::duration kBetweenSearches = std::chrono::milliseconds(100);
 
 struct Slowest {
@@ -78,7 +80,7 @@ void ServerState::Refused(const std::string& peer, const std::string& why) {
     return;
   }
   const uint64_t more = refusals_not_logged_.exchange(0);
-  CHRONIK_LOG(kWarn) << "connection from " << peer << " closed: " << why
+  CHRONIK_LOG(kWarn) << "connection from " << peer << " closed: " << Printable(why.substr(0, kReasonBytesMax))
                      << (more > 0 ? " (and " + std::to_string(more) + " others like it)" : "");
 }
 

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/auth/plugin_authenticator.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "kernel/auth/abi_text.h"
+
+namespace chronik::auth {
+namespace {
+
+using IdentityCallback = Callback<Result<security::Identity>>;
+
+constexpr uint64_t kLongestLifetimeMs = uint64_t{365} * 24 * 3600 * 1000;
+
+uint32_t BitOf(security::Mechanism mechanism) {
+  if (mechanism == security::Mechanism::kPlain) return CHR_SASL_PLAIN;
+  return mechanism == security::Mechanism::kOAuthBearer ? CHR_SASL_OAUTHBEARER : 0;
+}
+
+Error ErrorOfPlugin(chr_status status, const std::string& message) {
+  const bool denied = status == CHR_E_DENIED;
+  return {denied ? ErrorCode::kUnauthorized : ErrorCode::kPlugin,
+          (denied ? "the authenticator plugin denies it"
+                  : "the authenticator plugin fails with status " + std::to_string(status)) +
+              (message.empty() ? "" : ": " + message)};
+}
+
+Result<security::Identity> IdentityOf(const chr_identity* identity) {
+  if (identity == nullptr || identity->struct_size < offsetof(chr_identity, message) + sizeof(chr_str))
+    return ErrorOfPlugin(CHR_E_INVALID, "its result is malformed");
+  if (identity->status != CHR_OK) return ErrorOfPlugin(identity->status, FromAbi(identity->message));
+  security::Identity proven{FromAbi(identity->principal)};
+  if (identity->lifetime_ms > 0)
+    proven.lifetime = std::chrono::milliseconds(std::min(identity->lifetime_ms, kLongestLifetimeMs));
+  return proven;
+}
+
+void OnIdentity(void* context, const chr_identity* identity) noexcept {
+  const std::unique_ptr<IdentityCallback> done(static_cast<IdentityCallback*>(context));
+  (*done)(IdentityOf(identity));
+}
+
+}  // namespace
+
+bool PluginAuthenticator::Checks(security::Mechanism mechanism) const {
+  return (table_.mechanisms & BitOf(mechanism)) != 0;
+}
+
+void PluginAuthenticator::Check(const security::Credentials& credentials, IdentityCallback done) const {
+  const chr_credentials asked{sizeof(chr_credentials),   BitOf(credentials.mechanism), ToAbi(credentials.user),
+                              ToAbi(credentials.secret), ToAbi(credentials.listener),  ToAbi(credentials.address)};
+  auto* const pending = new IdentityCallback(std::move(done));  // OnIdentity owns it if the plugin accepts the call
+  const chr_status status = table_.authenticate(self_, &asked, {OnIdentity, pending});
+  if (status == CHR_PENDING) return;
+  const std::unique_ptr<IdentityCallback> refused(pending);
+  (*refused)(ErrorOfPlugin(status, ""));
+}
+
+}  // namespace chronik::auth

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/config/security_options.h"
+
+#include <algorithm>
+
+#include "kernel/config/listeners.h"
+
+namespace chronik::config {
+namespace {
+
+using StringList = std::vector<std::string>;
+
+// Reads keys that may be absent, and collects lines about them.
+struct Findings {
+  template <class T>
+  T Get(std::string_view name) const {
+    const Entry* const entry = config.Find(name);
+    const T* const value = entry != nullptr ? std::get_if<T>(&entry->value) : nullptr;
+    return value != nullptr ? *value : T();
+  }
+  std::string Text(std::string_view name) const { return Get<std::string>(name); }
+  bool HasPlugin(const std::string& kind) const {
+    const std::string name = Text("plugins." + kind + ".plugin");
+    return !name.empty() && name != "none";
+  }
+  void Add(std::string_view name, const std::string& what) {
+    if (const Entry* const entry = config.Find(name)) lines.push_back(ProblemText(entry->origin.where, name, what));
+  }
+
+  const Config& config;
+  StringList lines = {};
+};
+
+void CheckNamedListeners(Findings& found) {
+  for (const Listener& listener : NamedListeners(found.config)) {
+    if (listener.listen.IsWildcard() && listener.advertised.port == 0) {
+      found.Add("broker.listeners", "clients cannot be told to connect to " + listener.listen.ToString() +
+                                        "; give the listener " + listener.name + " an `advertised` address");
+    }
+    const bool same_address = listener.listen.port != 0 && listener.listen == found.Get<HostPort>("broker.listen");
+    if (HasDefaultListener(found.config) && (listener.name == kDefaultListenerName || same_address)) {
+      found.Add("broker.listeners", "the listener " + listener.name +
+                                        " has the name or the address of broker.listen; " +
+                                        "remove broker.listen and broker.advertised_listener, or change the listener");
+    }
+  }
+}
+
+void CheckMechanisms(Findings& found) {
+  const StringList known = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"};
+  const auto mechanisms = found.Get<StringList>("security.sasl_mechanisms");
+  for (const std::string& name : mechanisms) {
+    if (std::ranges::count(known, name) == 0)
+      found.Add("security.sasl_mechanisms", "'" + name + "' is not PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+  }
+  const bool has_jwks = !found.Text("security.oauth.jwks_url").empty();
+  const bool listed = std::ranges::count(mechanisms, "OAUTHBEARER") != 0;
+  if (listed && !has_jwks && !found.HasPlugin("authenticator"))
+    found.Add("security.sasl_mechanisms", "OAUTHBEARER needs security.oauth.jwks_url");
+  if (has_jwks && !mechanisms.empty() && !listed)
+    found.Add("security.oauth.jwks_url", "has no effect unless security.sasl_mechanisms has OAUTHBEARER");
+}
+
+void CheckOAuth(Findings& found) {
+  const std::string url = found.Text("security.oauth.jwks_url");
+  if (url.empty()) {
+    if (!found.Text("security.oauth.issuer").empty())
+      found.Add("security.oauth.issuer", "needs security.oauth.jwks_url");
+    return;
+  }
+  if (!url.starts_with("https://") && !url.starts_with("http://") && !url.starts_with("file:///"))
+    found.Add("security.oauth.jwks_url", "must begin with https://, http:// or file:///");
+  if (found.Text("security.oauth.issuer").empty() || found.Get<StringList>("security.oauth.audience").empty()) {
+    found.Add(
+        "security.oauth.jwks_url",
+        "needs security.oauth.issuer and security.oauth.audience, or the tokens of other services would be valid here");
+  }
+}
+
+void WarnOfOpenListener(Findings& found, const char* key, const Listener& listener) {
+  if (listener.listen.IsLoopback()) return;
+  const std::string where = listener.listen.ToString();
+  if (listener.protocol == "sasl_plaintext") {
+    found.Add(key, "passwords, tokens and records cross the network to " + where + " in clear text; use sasl_ssl");
+  } else if (!listener.sasl() && listener.tls_client_auth != "required" && !found.Get<bool>("security.authorization")) {
+    found.Add(key, "anybody who reaches " + where + " can read, write and delete every topic; see docs/security.md");
+  }
+}
+
+bool IsExposed(const std::string& listen) {
+  const Result<HostPort> address = ParseHostPort(listen);
+  return address.ok() && !address->IsLoopback();
+}
+
+}  // namespace
+
+// clang-format off: a field a line would make a page of every four keys.
+std::vector<OptionSpec> SecurityOptions() {
+  using enum OptionType;
+  return {
+      {.section = "security", .key = "authorization", .type = kBool, .default_text = "false", .range = "",
+       .doc = "Checks every request against the ACLs, and denies what none allows. Use one value on all nodes."},
+      {.section = "security", .key = "super_users", .type = kStringList, .default_text = "", .range = "",
+       .doc = "Principals that may do everything, such as `User:admin`."},
+      {.section = "security", .key = "sasl_mechanisms", .type = kStringList, .default_text = "", .range = "",
+       .doc = "What SASL listeners offer of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. Empty: the first three, "
+              "and OAUTHBEARER if a JWKS or the authenticator plugin can check tokens."},
+      {.section = "security", .key = "principal_mapping_rules", .type = kString, .default_text = "DEFAULT", .range = "",
+       .doc = "How the subject of a client's certificate becomes a user name, as Kafka's `ssl.principal.mapping.rules`: "
+              "`RULE:^CN=(.*?),.*$/$1/L,DEFAULT`. A client whose subject no rule matches is refused."},
+      {.section = "security", .key = "max_session_lifetime", .type = kDuration, .default_text = "0s", .range = "0s..8760h",
+       .doc = "How long after SASL a client must authenticate again (KIP-368); 0: never. A session also ends with its token."},
+      {.section = "security", .key = "authentication_timeout", .type = kDuration, .default_text = "10s",
+       .range = "100ms..10m", .doc = "How long a new connection has for TLS and SASL together."},
+      {.section = "security", .key = "authentication_max_bytes", .type = kBytes, .default_text = "16KiB",
+       .range = "1KiB..1MiB", .doc = "The largest request before SASL has succeeded. Raise it for larger tokens."},
+      {.section = "security", .key = "audit_log", .type = kPath, .default_text = "", .range = "",
+       .doc = "The file for failed authentications, denials and administrative changes, one JSON object a line; it may be "
+              "renamed at any time. Empty: they go to the broker's log if `authorization` is on.",
+       .may_be_empty = true},
+      {.section = "security.oauth", .key = "jwks_url", .type = kString, .default_text = "", .range = "",
+       .doc = "Where the identity provider publishes its keys: `https://...` or `file:///...`. Until they are read, no token "
+              "is accepted.",
+       .may_be_empty = true},
+      {.section = "security.oauth", .key = "ca_file", .type = kPath, .default_text = "", .range = "",
+       .doc = "The authorities for `jwks_url`, PEM; empty: the system's.", .may_be_empty = true},
+      {.section = "security.oauth", .key = "issuer", .type = kString, .default_text = "", .range = "",
+       .doc = "The `iss` that a token must have. Required with `jwks_url`.", .may_be_empty = true},
+      {.section = "security.oauth", .key = "audience", .type = kStringList, .default_text = "", .range = "",
+       .doc = "A token's `aud` must have one of these. Required with `jwks_url`."},
+      {.section = "security.oauth", .key = "principal_claim", .type = kString, .default_text = "sub", .range = "",
+       .doc = "The claim that holds the user name."},
+      {.section = "security.oauth", .key = "refresh_interval", .type = kDuration, .default_text = "5m", .range = "1s..24h",
+       .doc = "How often the keys are read again. A token with an unknown key has them read at once, every 10 s at most."},
+      {.section = "security.oauth", .key = "clock_skew", .type = kDuration, .default_text = "30s", .range = "0s..1h",
+       .doc = "By how much the clocks of the provider and of this node may differ."},
+  };
+}
+// clang-format on
+
+SecuritySettings MakeSecuritySettings(const Config& config) {
+  const Findings keys{config};
+  const auto time = [&keys](const char* name) { return Duration(keys.Get<int64_t>(name)); };
+  return {.authorization = keys.Get<bool>("security.authorization"),
+          .super_users = keys.Get<StringList>("security.super_users"),
+          .sasl_mechanisms = keys.Get<StringList>("security.sasl_mechanisms"),
+          .principal_mapping_rules = keys.Text("security.principal_mapping_rules"),
+          .max_session_lifetime = time("security.max_session_lifetime"),
+          .authentication_timeout = time("security.authentication_timeout"),
+          .authentication_max_bytes = static_cast<uint32_t>(keys.Get<int64_t>("security.authentication_max_bytes")),
+          .audit_log = keys.Text("security.audit_log"),
+          .oauth = {.jwks_url = keys.Text("security.oauth.jwks_url"),
+                    .ca_file = keys.Text("security.oauth.ca_file"),
+                    .issuer = keys.Text("security.oauth.issuer"),
+                    .audience = keys.Get<StringList>("security.oauth.audience"),
+                    .principal_claim = keys.Text("security.oauth.principal_claim"),
+                    .refresh_interval = time("security.oauth.refresh_interval"),
+                    .clock_skew = time("security.oauth.clock_skew")}};
+}
+
+std::vector<std::string> SecurityProblems(const Config& config) {
+  Findings found{config};
+  CheckNamedListeners(found);
+  CheckMechanisms(found);
+  CheckOAuth(found);
+  for (const std::string& user : found.Get<StringList>("security.super_users")) {
+    if (user.find(':') == std::string::npos) {
+      found.Add("security.super_users", "'" + user + "' lacks its type: write User:" + user);
+    } else if (user.find(";User:") != std::string::npos || user == "User:*") {
+      found.Add("security.super_users", "'" + user + "' is not one principal; list each by itself");
+    }
+  }
+  if (found.HasPlugin("authorizer") && !found.Get<bool>("security.authorization"))
+    found.Add("plugins.authorizer.plugin", "is never asked unless security.authorization is true");
+  return std::move(found.lines);
+}
+
+std::vector<std::string> SecurityWarnings(const Config& config) {
+  Findings found{config};
+  if (HasDefaultListener(config))
+    WarnOfOpenListener(found, "broker.listen", {"", found.Get<HostPort>("broker.listen"), {}, "plaintext"});
+  const std::vector<Listener> listeners = NamedListeners(config);
+  for (const Listener& listener : listeners) WarnOfOpenListener(found, "broker.listeners", listener);
+  if (!found.Get<bool>("security.authorization") && !found.Get<StringList>("security.super_users").empty())
+    found.Add("security.super_users",
+              "has no effect while security.authorization is false: everybody may do everything");
+  if (std::ranges::none_of(listeners, &Listener::sasl)) {
+    if (!found.Text("security.oauth.jwks_url").empty()) found.Add("security.oauth.jwks_url", "no listener has SASL");
+    if (found.HasPlugin("authenticator")) found.Add("plugins.authenticator.plugin", "no listener has SASL");
+  }
+  if (found.Text("security.oauth.jwks_url").starts_with("http://"))
+    found.Add("security.oauth.jwks_url", "without https, whoever can change this traffic can issue tokens");
+  const std::string rpc = found.Text("plugins.transport.listen");
+  const std::string tls = found.Text("plugins.transport.tls");
+  if (IsExposed(rpc) && !tls.empty() && tls != "required")
+    found.Add("plugins.transport.tls",
+              "anybody who reaches " + rpc + " can join the cluster and receive all records; see docs/security.md");
+  const std::string http = found.Text("plugins.metrics_exporter.listen");
+  if (IsExposed(http) && found.Text("plugins.metrics_exporter.password_file").empty())
+    found.Add("plugins.metrics_exporter.password_file",
+              "is empty, so anybody who reaches " + http + " sees the names of topics and groups");
+  return std::move(found.lines);
+}
+
+}  // namespace chronik::config

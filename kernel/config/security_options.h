@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// The keys of [security] and [security.oauth]: their declarations, their values, and the rules between them.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "kernel/base/clock.h"
+#include "kernel/config/config.h"
+
+namespace chronik::config {
+
+struct OAuthSettings {
+  std::string jwks_url;  // empty: no tokens are checked
+  std::string ca_file;
+  std::string issuer;
+  std::vector<std::string> audience;
+  std::string principal_claim;
+  Duration refresh_interval{};
+  Duration clock_skew{};
+};
+
+struct SecuritySettings {
+  bool authorization = false;
+  std::vector<std::string> super_users;
+  std::vector<std::string> sasl_mechanisms;  // empty: all that are possible
+  std::string principal_mapping_rules;
+  Duration max_session_lifetime{};
+  Duration authentication_timeout{};
+  uint32_t authentication_max_bytes = 0;
+  std::string audit_log;
+  OAuthSettings oauth;
+};
+
+std::vector<OptionSpec> SecurityOptions();
+SecuritySettings MakeSecuritySettings(const Config& config);
+
+// Lines as ProblemText makes them. The first tolerates keys that are absent because their values were refused.
+std::vector<std::string> SecurityProblems(const Config& config);
+std::vector<std::string> SecurityWarnings(const Config& config);
+
+}  // namespace chronik::config

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/main/client_security.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/auth/download.h"
+
+namespace chronik::main {
+
+Status ClientSecurity::Start(std::vector<Executor*> shards) {
+  const config::SecuritySettings& security = settings_.security;
+  const bool audited = security.authorization || !security.audit_log.empty();
+  if (audited) audit_thread_ = std::make_unique<server::Shard>("audit");
+  audit_ = std::make_unique<auth::AuditLog>(auth::AuditLog::Options{security.audit_log, audited},
+                                            audited ? *audit_thread_ : control_, metrics_);
+  CHRONIK_RETURN_IF_ERROR(audit_->CheckFile());
+  services_.audit = audit_.get();
+  if (security.authorization)
+    services_.authorizer = &authorizer_.emplace(security.super_users, plugins_.policy ? &*plugins_.policy : nullptr);
+  services_.max_session_lifetime = security.max_session_lifetime;
+  return std::ranges::any_of(settings_.broker.listeners, &config::Listener::sasl) ? StartSasl(std::move(shards))
+                                                                                  : Status();
+}
+
+Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
+  using enum security::Mechanism;
+  const config::OAuthSettings& oauth = settings_.security.oauth;
+  if (!oauth.jwks_url.empty()) {
+    jwks_thread_ = std::make_unique<server::Shard>("jwks");
+    keys_ = std::make_unique<auth::KeyCache>(
+        *jwks_thread_, [this, &oauth] { return auth::Download(oauth.jwks_url, oauth.ca_file, stopping_); },
+        oauth.refresh_interval);
+  }
+  password_thread_ = std::make_unique<server::Shard>("sasl");
+  authenticator_ = std::make_unique<auth::Authenticator>(
+      auth::Authenticator::Parts{std::move(shards),
+                                 password_thread_.get(),
+                                 keys_.get(),
+                                 {oauth.issuer, oauth.audience, oauth.principal_claim, oauth.clock_skew},
+                                 plugins_.authenticator ? &*plugins_.authenticator : nullptr});
+  services_.checker = authenticator_.get();
+  const std::vector<std::string>& wanted = settings_.security.sasl_mechanisms;
+  for (const security::Mechanism mechanism : {kPlain, kScramSha256, kScramSha512, kOAuthBearer}) {
+    const bool listed = std::ranges::count(wanted, security::MechanismName(mechanism)) != 0;
+    const bool possible = mechanism != kOAuthBearer || authenticator_->ChecksTokens();
+    if (listed && !possible) {
+      return Error{ErrorCode::kConfig,
+                   "security.sasl_mechanisms: OAUTHBEARER needs security.oauth.jwks_url: the plugin checks no tokens"};
+    }
+    if (possible && (listed || wanted.empty())) services_.mechanisms.push_back(mechanism);
+  }
+  return {};
+}
+
+void ClientSecurity::StopChecks() {
+  stopping_.store(true);
+  if (password_thread_) password_thread_->Stop();  // first: it passes tokens on to the other
+  if (!keys_) return;
+  keys_->Stop();
+  jwks_thread_->Stop();
+}
+
+void ClientSecurity::StopAudit() {
+  if (audit_thread_) audit_thread_->Stop();
+}
+
+}  // namespace chronik::main

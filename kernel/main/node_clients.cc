@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// The node's side towards Kafka clients: its listeners, and the plugins that authenticate and authorize.
+#include <algorithm>
+
+#include "kernel/config/listeners.h"
+#include "kernel/main/node_impl.h"
+
+namespace chronik::main {
+namespace {
+
+constexpr std::chrono::seconds kCertificateCheck{1};
+
+}  // namespace
+
+Status Node::Impl::StartSecurityPlugin(const config::PluginSettings& settings, const char* interface_id,
+                                       std::unique_ptr<host::PluginInstance>* instance) {
+  const auto plugin = setup.plugins.find(settings.kind);
+  if (plugin == setup.plugins.end()) return {};
+  auto created =
+      host::PluginInstance::Create(plugin->second, interface_id, services, InstanceOf(setup.settings, settings));
+  if (!created.ok()) return created.error();
+  *instance = *std::move(created);
+  return (*instance)->Start(nullptr);
+}
+
+Status Node::Impl::StartSecurity() {
+  auto loaded = NamedListeners::Load(setup.settings);
+  if (!loaded.ok()) return loaded.error();
+  listeners = *std::move(loaded);
+  listeners.ExportMetrics(metrics);
+  if (listeners.has_tls())
+    certificate_timer =
+        tasks.Schedule(kCertificateCheck, kCertificateCheck, [this] { listeners.RefreshCertificates(); });
+  security = std::make_unique<ClientSecurity>(setup.settings, *control, metrics);
+  CHRONIK_RETURN_IF_ERROR(StartSecurityPlugin(setup.settings.authenticator, CHR_AUTHENTICATOR_1, &authenticator));
+  CHRONIK_RETURN_IF_ERROR(StartSecurityPlugin(setup.settings.authorizer, CHR_AUTHORIZER_1, &authorizer));
+  ClientSecurity::Plugins& plugins = security->plugins();
+  if (authenticator) plugins.authenticator.emplace(*authenticator->plugin().authenticator(), authenticator->self());
+  if (authorizer) plugins.policy.emplace(*authorizer->plugin().authorizer(), authorizer->self());
+  std::vector<Executor*> executors;
+  for (const auto& shard : shards) executors.push_back(shard.get());
+  return security->Start(std::move(executors));
+}
+
+// An advertised address may belong to a proxy or a NAT. A node that only inferred its listener from one still starts.
+Status Node::Impl::Listen() {
+  CHRONIK_RETURN_IF_ERROR(listeners.Bind(*server));
+  if (!setup.settings.broker.default_listener) return {};
+  config::HostPort& address = setup.settings.broker.listen;
+  Result<uint16_t> bound = server->Listen(address.host, address.port);
+  const config::Entry& entry = *setup.config.Find("broker.listen");
+  const config::HostPort standard = *config::ParseHostPort(*entry.spec.default_text);
+  if (!bound.ok() && entry.origin.layer == config::Origin::Layer::kDefault && address != standard) {
+    CHRONIK_LOG(kWarn) << bound.error().message << ". That is the advertised address; listening on "
+                       << standard.ToString() << " instead. Set broker.listen";
+    address = standard;
+    bound = server->Listen(address.host, address.port);
+  }
+  if (bound.ok()) port = *bound;
+  return StatusOf(bound);
+}
+
+std::vector<config::Listener> Node::Impl::BoundListeners() const {
+  std::vector<config::Listener> all = listeners.Bound();
+  const config::BrokerSettings& b = setup.settings.broker;
+  if (b.default_listener)
+    all.insert(all.begin(), {config::kDefaultListenerName, {b.listen.host, port}, {}, "plaintext"});
+  return all;
+}
+
+// `settings` has the advertised address of broker.listen. A node registers with the address of its first listener, or
+// of the one that has the default name, and nodes of the first release know no other.
+void Node::Impl::SetListeners(model::Settings& settings) const {
+  for (const config::Listener& listener : BoundListeners())
+    settings.listener += (settings.listener.empty() ? "" : ",") + listener.name + "://" + listener.listen.ToString();
+  settings.authorization = setup.settings.security.authorization;
+  settings.listeners = listeners.Advertised();
+  if (settings.listeners.empty()) return;
+  if (setup.settings.broker.default_listener)
+    settings.listeners.insert(settings.listeners.begin(), {config::kDefaultListenerName, settings.host, settings.port});
+  auto first = std::ranges::find(settings.listeners, config::kDefaultListenerName, &metadata::Endpoint::listener);
+  if (first == settings.listeners.end()) first = settings.listeners.begin();
+  settings.host = first->host;
+  settings.port = first->port;
+}
+
+}  // namespace chronik::main

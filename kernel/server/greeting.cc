@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/server/greeting.h"
+
+#include <utility>
+
+#include "kernel/security/address.h"
+
+namespace chronik::server {
+namespace {
+
+// With SASL a certificate only admits the client, and SASL names it.
+Status TakePrincipal(const Greeting& greeting, const TlsChannel& tls) {
+  const std::optional<std::string> subject = greeting.listener.sasl ? std::nullopt : tls.PeerSubject();
+  if (!subject) return {};
+  const std::optional<std::string> principal = greeting.listener.mapper.PrincipalOf(*subject);
+  if (!principal) return security::Refusal("no rule of security.principal_mapping_rules names '" + *subject + "'");
+  greeting.session.SetPrincipal(*principal);
+  return {};
+}
+
+void Secure(const Greeting& greeting, Callback<Status> done) {
+  if (!greeting.listener.tls) return done({});
+  TlsChannel& tls = greeting.stream.BeginTls(greeting.listener.tls->current().get());
+  tls.Handshake([greeting, &tls, done = std::move(done)](const boost::system::error_code& error, size_t) mutable {
+    const Status outcome = error ? security::Refusal(tls.failure()) : TakePrincipal(greeting, tls);
+    const bool open = greeting.stream.socket().is_open();  // else the dispatcher may be gone
+    if (open && !outcome.ok() && !outcome.error().message.empty())
+      greeting.dispatcher.OnTlsFailure(greeting.session, outcome.error().message);
+    done(outcome);
+  });
+}
+
+}  // namespace
+
+void Greet(const Greeting& greeting, Callback<Status> done) {
+  Result<api::Admission> admission = greeting.dispatcher.Admit(greeting.shard.id, greeting.session.address());
+  if (!admission.ok()) return done(admission.error());
+  greeting.place = std::move(admission->place);
+  if (admission->delay == Duration(0)) return Secure(greeting, std::move(done));
+  greeting.shard.shard->Schedule(admission->delay,
+                                 [greeting, done = std::move(done)]() mutable { Secure(greeting, std::move(done)); });
+}
+
+std::string PeerOf(const boost::asio::ip::tcp::socket& socket) {
+  boost::system::error_code error;
+  const auto endpoint = socket.remote_endpoint(error);
+  return error ? "unknown" : endpoint.address().to_string() + ":" + std::to_string(endpoint.port());
+}
+
+std::string AddressOf(const std::string& peer) {
+  return security::CanonicalAddress(std::string_view(peer).substr(0, peer.rfind(':'))).value_or(peer);
+}
+
+std::string GuessProtocol(std::string_view head) {
+  for (const char* method : {"GET ", "POST", "PUT ", "HEAD", "OPTI", "DELE"}) {
+    if (head.starts_with(method)) return "it looks like HTTP, this listener speaks Kafka";
+  }
+  if (head.starts_with("\x16\x03")) return "it looks like TLS, this listener speaks plain Kafka";
+  return "";
+}
+
+}  // namespace chronik::server

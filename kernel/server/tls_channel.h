@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// The server's end of a TLS connection over a non-blocking socket. Asio's own stream makes a system call and a copy for
+// each 16 KiB record, and keeps a write's buffers until it ends, which EvictableWrite cannot allow.
+#pragma once
+
+#include <openssl/types.h>
+
+#include <boost/asio/ip/tcp.hpp>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "kernel/base/function.h"
+
+namespace chronik::server {
+
+// Used on the socket's thread only. A handler must keep the channel and the socket alive, and never runs inside the
+// call.
+class TlsChannel {
+ public:
+  using SocketError = boost::system::error_code;
+  using Handler = UniqueFunction<void(const SocketError&, size_t bytes)>;
+  using Parts = std::span<const boost::asio::const_buffer>;
+
+  TlsChannel(boost::asio::ip::tcp::socket& socket, SSL_CTX* context);
+  ~TlsChannel();
+  TlsChannel(const TlsChannel&) = delete;
+  TlsChannel& operator=(const TlsChannel&) = delete;
+
+  void Handshake(Handler done);
+  // Why the handshake failed; empty if the client merely went away.
+  const std::string& failure() const { return failure_; }
+  // Of the client's verified certificate, if it has shown one.
+  std::optional<std::string> PeerSubject() const;
+
+  void AsyncReadSome(boost::asio::mutable_buffer buffer, Handler done);
+  void AsyncWriteSome(Parts parts, Handler done);
+  // After would_block the next call must offer the same bytes, though they may have moved.
+  size_t WriteSome(Parts parts, SocketError& error);
+  // Sends close_notify if the socket takes it at once.
+  void Shutdown();
+
+ private:
+  static BIO_METHOD* MakeBioMethod();
+  int Receive(char* data, int size);
+  size_t Encrypt(Parts parts);
+  SocketError Flush();
+  SocketError ErrorOf(int result);
+  template <class Retry>
+  void Await(boost::asio::socket_base::wait_type what, Handler done, Retry retry);
+  void Complete(Handler done, const SocketError& error, size_t bytes);
+
+  boost::asio::ip::tcp::socket& socket_;
+  SSL* const ssl_;
+  std::string outgoing_;      // records that the socket has not taken yet
+  size_t sent_ = 0;           // of outgoing_
+  size_t encrypted_ = 0;      // the caller's bytes in outgoing_
+  bool drained_ = false;      // the last read emptied the socket, so the next one waits first
+  bool broken_ = false;       // OpenSSL forbids further calls
+  SocketError socket_error_;  // of the last read
+  std::string failure_;
+};
+
+}  // namespace chronik::server
