@@ -91,15 +91,16 @@ void Acceptor::OnAccepted(tcp::socket socket) {
     pending_.front().connection->Close();
     pending_.pop_front();
   }
-  const auto connection =
-      Connection::Make(env_, MakeSocket(std::move(socket), env_.TlsContext().get()), *this, UINT64_MAX);
+  const auto connection = Connection::Make(
+      env_, MakeAcceptedSocket(std::move(socket), env_.settings.tls, env_.CurrentTls()), *this, UINT64_MAX);
   pending_.push_back({connection, env_.host.MonoNs() + env_.settings.connect_timeout_ns});
   connection->socket().Handshake(false, [this, connection](error_code ec, size_t) {
     if (connection->closed()) return;
     if (!ec) return connection->Start(kGreetingBytesMax);
-    env_.counters.rejects.Add();
-    env_.log.Warn("closed the connection with " + connection->socket().remote() + ": " +
-                  connection->socket().HandshakeFailure(ec));
+    if (const std::string why = connection->socket().HandshakeFailure(ec); !why.empty()) {
+      env_.counters.rejects.Add();
+      env_.log.Warn("closed the connection with " + connection->socket().remote() + ": " + why);
+    }
     TakePending(*connection)->Close();
   });
 }

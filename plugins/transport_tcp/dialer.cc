@@ -90,7 +90,8 @@ void Dialer::OnConnected(size_t lane, error_code ec, tcp::socket socket) {
   if (!ec && lane == CHR_LANE_CONTROL) found_ = {socket.remote_endpoint(ec_remote)};
   if (!ec) ec = ec_remote;
   if (ec) return Fail({CHR_E_IO, Named(ec.message())});
-  lanes_[lane] = Connection::Make(env_, MakeSocket(std::move(socket), env_.TlsContext().get()), *this,
+  const auto tls = env_.settings.tls.dials_tls() ? env_.CurrentTls() : nullptr;
+  lanes_[lane] = Connection::Make(env_, MakeDialledSocket(std::move(socket), tls), *this,
                                   lane == kStreamLane ? UINT64_MAX : env_.settings.max_queued_bytes);
   lanes_[lane]->socket().Handshake(
       true, [self = shared_from_this(), attempt = attempt_, lane, kept = lanes_[lane]](error_code failed, size_t) {

@@ -17,10 +17,6 @@
 
 #include "plugins/transport_tcp/settings.h"
 
-namespace boost::asio::ssl {
-class context;
-}
-
 namespace chronik_transport_tcp {
 
 namespace sdk = chronik::sdk;
@@ -77,6 +73,7 @@ struct Counters {
 };
 
 class Resolver;
+struct Tls;
 
 struct Env {
   Env(sdk::Host& the_host, sdk::TransportSink the_sink)
@@ -88,8 +85,8 @@ struct Env {
     boost::asio::post(loop, std::move(fn));
   }
 
-  // For one new connection; NULL: plain.
-  std::shared_ptr<boost::asio::ssl::context> TlsContext() { return tls ? tls->Get() : nullptr; }
+  // For one new connection; NULL with tls = off.
+  std::shared_ptr<Tls> CurrentTls() { return tls ? tls->Get() : nullptr; }
 
   sdk::Host& host;
   const sdk::TransportSink sink;
@@ -97,9 +94,9 @@ struct Env {
   const Counters counters;
   QuietLog log;
   std::shared_ptr<Resolver> resolver;
-  std::optional<sdk::Reloadable<boost::asio::ssl::context>> tls;  // none: plain
-  std::mt19937_64 random{std::random_device{}()};                 // the loop's: jitter; tokens come from OpenSSL
-  boost::asio::io_context loop{1};                                // last: what its queue holds refers to the rest
+  std::optional<sdk::Reloadable<Tls>> tls;         // none with tls = off
+  std::mt19937_64 random{std::random_device{}()};  // the loop's: jitter; tokens come from OpenSSL
+  boost::asio::io_context loop{1};                 // last: what its queue holds refers to the rest
 };
 
 }  // namespace chronik_transport_tcp

@@ -20,8 +20,7 @@ chr_status Peer::Send(uint32_t lane, std::span<const chr_buf> bufs) {
   if (bytes == 0 || bytes > env_.settings.max_frame_bytes) return CHR_E_INVALID;
   if (session == nullptr) return CHR_E_CLOSED;
   if (bytes > session->max_frame_bytes) return CHR_E_INVALID;
-  return session->lanes[lane]->Push(
-      MakeFrame(Kind::kFrame, 0, bufs, env_.settings.body_checksum && !env_.settings.tls));
+  return session->lanes[lane]->Push(MakeFrame(Kind::kFrame, 0, bufs, env_.settings.body_checksum));
 }
 
 chr_status Peer::OpenStream(std::string_view header, const sdk::StreamEvents& events, Stream*& out) {

@@ -8,6 +8,7 @@
 #include <chronik/plugin.h>
 #include <chronik/sdk/address.h>
 #include <chronik/sdk/host.h>
+#include <chronik/sdk/node_tls_settings.h>
 
 namespace chronik_transport_tcp {
 
@@ -19,11 +20,8 @@ struct Settings {
   uint64_t reconnect_backoff_max_ns;
   uint32_t max_frame_bytes;
   uint64_t max_queued_bytes;
-  bool body_checksum;
-  bool tls;
-  std::string tls_cert_file;
-  std::string tls_key_file;
-  std::string tls_ca_file;
+  bool body_checksum;  // never where all connections use TLS
+  chronik::sdk::NodeTlsSettings tls;
 };
 
 inline constexpr chr_option kOptions[] = {
@@ -42,12 +40,14 @@ inline constexpr chr_option kOptions[] = {
     {"max_queued_bytes", "bytes", "16MiB", "64KiB..1GiB",
      "What may wait to be sent to one peer in one lane, and in one stream; beyond it the sender is told to wait.", 0},
     {"body_checksum", "bool", "true", nullptr,
-     "CRC-32C of each frame's bytes, besides the one of its header. Never computed with TLS, which authenticates them.",
+     "CRC-32C of each frame's bytes, besides the one of its header. Never computed with tls = required, which "
+     "authenticates them.",
      0},
-    {"tls", "enum:off,required", "off", nullptr, "required: TLS 1.2 or later, with certificates of both ends.", 0},
-    {"tls_cert_file", "path", "", nullptr, "This node's certificate and the chain to its authority, PEM.", 0},
-    {"tls_key_file", "path", "", nullptr, "The private key of tls_cert_file, PEM.", 0},
-    {"tls_ca_file", "path", "", nullptr, "The authorities whose certificates other nodes may present, PEM.", 0},
+    chronik::sdk::kTlsOption,
+    chronik::sdk::kSecretFileOption,
+    chronik::sdk::kTlsCertFileOption,
+    chronik::sdk::kTlsKeyFileOption,
+    chronik::sdk::kTlsCaFileOption,
 };
 
 // Throws chronik::sdk::Error(CHR_E_CONFIG) where two options do not go together.

@@ -44,13 +44,17 @@ class PlainSocket final : public Socket {
 
 class TlsSocket final : public Socket {
  public:
-  TlsSocket(tcp::socket socket, asio::ssl::context& tls, std::string remote) : stream_(std::move(socket), tls) {
+  TlsSocket(tcp::socket socket, std::shared_ptr<Tls> tls, std::string remote)
+      : tls_(std::move(tls)), stream_(std::move(socket), tls_->context) {
     remote_ = std::move(remote);
   }
 
   void Handshake(bool dialled, IoDone done) override {
     stream_.async_handshake(dialled ? asio::ssl::stream_base::client : asio::ssl::stream_base::server,
-                            [done = std::move(done)](error_code ec) { done(ec, 0); });
+                            [this, done = std::move(done)](error_code ec) {
+                              if (!ec && !tls_->node.Authenticated(handle())) ec = asio::error::access_denied;
+                              done(ec, 0);
+                            });
   }
   void ReadSome(std::array<asio::mutable_buffer, 2> into, IoDone done) override {
     stream_.async_read_some(into, std::move(done));
@@ -58,17 +62,71 @@ class TlsSocket final : public Socket {
   void WriteSome(std::span<const asio::const_buffer> from, IoDone done) override {
     stream_.async_write_some(AsSequence(from), std::move(done));
   }
-  std::string Identity() const override { return IdentityOf(handle()); }
+  std::string Identity() const override { return tls_->node.Identity(handle()); }
   std::string HandshakeFailure(error_code ec) const override {
-    return chronik_transport_tcp::HandshakeFailure(handle(), ec.message());
+    return "TLS: " + tls_->node.Failure(handle(), ec.message());
   }
   tcp::socket& tcp_socket() override { return stream_.next_layer(); }
 
  private:
   SSL* handle() const { return const_cast<asio::ssl::stream<tcp::socket>&>(stream_).native_handle(); }
 
+  const std::shared_ptr<Tls> tls_;  // a reload must not free the keys during the handshake
   asio::ssl::stream<tcp::socket> stream_;
 };
+
+// Begins as a plain socket, and becomes a TLS socket if the peer's first byte is that of a TLS handshake.
+class AcceptedSocket final : public Socket {
+ public:
+  AcceptedSocket(tcp::socket socket, const chronik::sdk::NodeTlsSettings& settings, std::shared_ptr<Tls> tls,
+                 std::string remote)
+      : settings_(settings), tls_(std::move(tls)), inner_(std::make_unique<PlainSocket>(std::move(socket), remote)) {
+    remote_ = std::move(remote);
+  }
+
+  void Handshake(bool, IoDone done) override {
+    tcp_socket().async_receive(
+        asio::buffer(&first_byte_, 1), tcp::socket::message_peek,
+        [this, done = std::move(done)](error_code ec, size_t) { ec ? done(ec, 0) : OnFirstByte(done); });
+  }
+  void ReadSome(std::array<asio::mutable_buffer, 2> into, IoDone done) override {
+    inner_->ReadSome(into, std::move(done));
+  }
+  void WriteSome(std::span<const asio::const_buffer> from, IoDone done) override {
+    inner_->WriteSome(from, std::move(done));
+  }
+  std::string Identity() const override { return inner_->Identity(); }
+  std::string HandshakeFailure(error_code ec) const override {
+    return encrypted_ ? inner_->HandshakeFailure(ec) : refusal_;
+  }
+  tcp::socket& tcp_socket() override { return inner_->tcp_socket(); }
+
+ private:
+  void OnFirstByte(const IoDone& done) {
+    refusal_ = settings_.Refusal(first_byte_);
+    if (!refusal_.empty()) return done(asio::error::access_denied, 0);
+    encrypted_ = chronik::sdk::BeginsTls(first_byte_);
+    if (!encrypted_) return done({}, 0);
+    inner_ = std::make_unique<TlsSocket>(std::move(tcp_socket()), std::move(tls_), remote_);
+    inner_->Handshake(false, done);
+  }
+
+  const chronik::sdk::NodeTlsSettings& settings_;
+  std::shared_ptr<Tls> tls_;
+  std::unique_ptr<Socket> inner_;
+  uint8_t first_byte_ = 0;
+  bool encrypted_ = false;
+  std::string refusal_;
+};
+
+// Sets the socket's options, and returns the peer's address.
+std::string Prepare(tcp::socket& socket) {
+  error_code ignored;
+  socket.set_option(tcp::no_delay(true), ignored);
+  socket.set_option(asio::socket_base::keep_alive(true), ignored);
+  const tcp::endpoint from = socket.remote_endpoint(ignored);
+  return from.address().to_string() + ":" + std::to_string(from.port());
+}
 
 }  // namespace
 
@@ -77,14 +135,16 @@ void Socket::Close() {
   tcp_socket().close(ignored);
 }
 
-std::unique_ptr<Socket> MakeSocket(tcp::socket socket, asio::ssl::context* tls) {
-  error_code ignored;
-  socket.set_option(tcp::no_delay(true), ignored);
-  socket.set_option(asio::socket_base::keep_alive(true), ignored);
-  const tcp::endpoint from = socket.remote_endpoint(ignored);
-  std::string remote = from.address().to_string() + ":" + std::to_string(from.port());
+std::unique_ptr<Socket> MakeDialledSocket(tcp::socket socket, std::shared_ptr<Tls> tls) {
+  std::string remote = Prepare(socket);
   if (tls == nullptr) return std::make_unique<PlainSocket>(std::move(socket), std::move(remote));
-  return std::make_unique<TlsSocket>(std::move(socket), *tls, std::move(remote));
+  return std::make_unique<TlsSocket>(std::move(socket), std::move(tls), std::move(remote));
+}
+
+std::unique_ptr<Socket> MakeAcceptedSocket(tcp::socket socket, const chronik::sdk::NodeTlsSettings& settings,
+                                           std::shared_ptr<Tls> tls) {
+  std::string remote = Prepare(socket);
+  return std::make_unique<AcceptedSocket>(std::move(socket), settings, std::move(tls), std::move(remote));
 }
 
 }  // namespace chronik_transport_tcp

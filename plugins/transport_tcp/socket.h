@@ -10,9 +10,7 @@
 #include <span>
 #include <string>
 
-namespace boost::asio::ssl {
-class context;
-}
+#include <chronik/sdk/node_tls_settings.h>
 
 namespace chronik_transport_tcp {
 
@@ -20,18 +18,20 @@ using boost::asio::ip::tcp;
 using boost::system::error_code;
 using IoDone = std::function<void(error_code, size_t)>;
 
+struct Tls;
+
 class Socket {
  public:
   virtual ~Socket() = default;
 
-  // TLS only; plain sockets complete at once.
+  // Precedes all reads and writes. A plain socket that was dialled completes at once.
   virtual void Handshake(bool dialled, IoDone done) = 0;
   // Fills the first buffer before the second. The memory must live until `done`.
   virtual void ReadSome(std::array<boost::asio::mutable_buffer, 2> into, IoDone done) = 0;
   virtual void WriteSome(std::span<const boost::asio::const_buffer> from, IoDone done) = 0;
-  // The name that the peer's certificate proves: its CN, or else its first DNS name. Empty without TLS.
+  // The identity that the peer proved in the handshake. Empty without TLS.
   virtual std::string Identity() const = 0;
-  // After a handshake that failed with `ec`: why, in words.
+  // After a handshake that failed with `ec`: why, in words. Empty if the peer left without sending a byte.
   virtual std::string HandshakeFailure(error_code ec) const = 0;
   virtual tcp::socket& tcp_socket() = 0;
 
@@ -43,7 +43,10 @@ class Socket {
   std::string remote_;
 };
 
-// `tls` NULL: plain. Sets TCP_NODELAY and keepalive.
-std::unique_ptr<Socket> MakeSocket(tcp::socket socket, boost::asio::ssl::context* tls);
+// Both set TCP_NODELAY and keepalive. A dialled socket is plain if `tls` is NULL.
+std::unique_ptr<Socket> MakeDialledSocket(tcp::socket socket, std::shared_ptr<Tls> tls);
+// Plain or TLS, as the peer's first byte says and `settings` allow. `settings` must outlive the socket.
+std::unique_ptr<Socket> MakeAcceptedSocket(tcp::socket socket, const chronik::sdk::NodeTlsSettings& settings,
+                                           std::shared_ptr<Tls> tls);
 
 }  // namespace chronik_transport_tcp

@@ -29,7 +29,7 @@ chr_status Stream::Write(std::span<const chr_buf> bufs) {
     send_credit_ -= static_cast<int64_t>(bytes);
     queued_bytes_ += bytes;
   }
-  OutFrame frame = MakeFrame(Kind::kStreamData, id_, bufs, mux_.env_.settings.body_checksum && !mux_.env_.settings.tls);
+  OutFrame frame = MakeFrame(Kind::kStreamData, id_, bufs, mux_.env_.settings.body_checksum);
   frame.stream = shared_from_this();
   return queue_->Push(std::move(frame));
 }

@@ -34,9 +34,9 @@ struct TcpTransport::Running {
   Running(sdk::Host& host, sdk::TransportSink sink)
       : env(host, sink), acceptor(env, peers), guard(env.loop.get_executor()) {
     const Settings& s = env.settings;
-    if (s.tls) {
-      env.tls.emplace(host, std::vector{s.tls_cert_file, s.tls_key_file, s.tls_ca_file},
-                      [&s] { return MakeTlsContext(s); });
+    if (s.tls.enabled()) {
+      env.tls.emplace(host, s.tls.Files(), [&host, &s] { return std::make_shared<Tls>(host, s.tls); });
+      s.tls.WarnIfTransitional(host);
     }
     env.resolver = std::make_shared<Resolver>(env);
   }
@@ -120,8 +120,8 @@ void TcpTransport::Stop(uint64_t) {
 }
 
 chr_transport_caps TcpTransport::Caps() const {
-  return {0, settings_.tls ? CHR_TRANSPORT_CAP_ENCRYPTED : 0, settings_.max_frame_bytes, settings_.max_queued_bytes,
-          kStreamHeaderBytesMax};
+  return {0, settings_.tls.required() ? CHR_TRANSPORT_CAP_ENCRYPTED : 0, settings_.max_frame_bytes,
+          settings_.max_queued_bytes, kStreamHeaderBytesMax};
 }
 
 std::string TcpTransport::BoundAddress() const {

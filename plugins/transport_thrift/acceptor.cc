@@ -21,14 +21,12 @@ namespace {
 // Thrift's listening socket, with our sockets for what it accepts.
 class Listener final : public TServerSocket {
  public:
-  Listener(Env& env, const sdk::Address& address) : TServerSocket(address.host, address.port), env_(env) {
+  explicit Listener(const sdk::Address& address) : TServerSocket(address.host, address.port) {
     setInterruptableChildren(false);
   }
 
  private:
-  std::shared_ptr<TSocket> createSocket(THRIFT_SOCKET fd) override { return MakeSocket(env_, fd, true); }
-
-  Env& env_;
+  std::shared_ptr<TSocket> createSocket(THRIFT_SOCKET fd) override { return std::make_shared<AcceptedSocket>(fd); }
 };
 
 std::string BoundAddress(int fd) {
@@ -49,7 +47,7 @@ std::string BoundAddress(int fd) {
 Acceptor::~Acceptor() = default;
 
 void Acceptor::Listen() {
-  listener_ = std::make_shared<Listener>(env_, env_.settings.listen);
+  listener_ = std::make_shared<Listener>(env_.settings.listen);
   try {
     listener_->listen();
   } catch (const TTransportException& e) {

@@ -86,7 +86,7 @@ std::shared_ptr<Link> Attempt::Dial(const std::vector<Endpoint>& endpoints) {
   std::string why;
   for (const Endpoint& endpoint : endpoints) {
     const int fd = Connect(endpoint, why);
-    if (fd >= 0) return std::make_shared<Link>(env_, MakeSocket(env_, fd, false));
+    if (fd >= 0) return std::make_shared<Link>(env_, MakeDialledSocket(env_, fd));
   }
   throw sdk::Error(CHR_E_IO, why);
 }

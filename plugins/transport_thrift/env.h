@@ -93,7 +93,7 @@ struct Env {
   const Counters counters;
   QuietLog log;
   const std::shared_ptr<Resolver> resolver = std::make_shared<Resolver>();
-  std::optional<sdk::Reloadable<TlsFactory>> tls;  // none: plain
+  std::optional<sdk::Reloadable<TlsFactory>> tls;  // none with tls = off
   Loop loop;
   Threads threads;  // last: they use the rest
 };

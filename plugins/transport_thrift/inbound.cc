@@ -23,6 +23,7 @@ void InboundConnection::Serve() {
   const std::shared_ptr<rpc::NodeIf> self = shared_from_this();
   rpc::NodeProcessor processor(self);
   try {
+    if (const std::string refusal = link_->Admit(); !refusal.empty()) Reject(refusal);
     while (!ending_ && processor.process(link_->protocol(), link_->protocol(), nullptr)) {
     }
   } catch (const std::exception& e) {
@@ -58,7 +59,8 @@ std::string InboundConnection::WhyRefused(const rpc::Hello& hello) {
     return "this is node " + std::to_string(me) + ", not " + std::to_string(hello.wanted_id);
   }
   if (hello.node_id == 0 || hello.node_id == me) return "its node id is 0 or ours";
-  if (hello.checksums != env_.settings.checksums) return "body_checksum is not the same on both nodes";
+  const bool checksums = env_.settings.body_checksum && !link_->encrypted();
+  if (hello.checksums != checksums) return "body_checksum is not the same on both nodes";
   return {};
 }
 

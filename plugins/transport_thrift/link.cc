@@ -33,12 +33,17 @@ size_t MessageBytesMax(const Settings& settings) {
 
 }  // namespace
 
-Link::Link(Env& env, std::shared_ptr<TSocket> socket) : env_(env), socket_(std::move(socket)) {
+Link::Link(Env& env, std::shared_ptr<TSocket> socket) : env_(env) {
+  remote_ = socket->getPeerAddress() + ":" + std::to_string(socket->getPeerPort());
+  Use(std::move(socket));
   fd_ = ::fcntl(socket_->getSocketFD(), F_DUPFD_CLOEXEC, 0);
   if (fd_ < 0) throw std::system_error(errno, std::system_category(), "a connection");
-  remote_ = socket_->getPeerAddress() + ":" + std::to_string(socket_->getPeerPort());
+}
+
+void Link::Use(std::shared_ptr<TSocket> socket) {
+  socket_ = std::move(socket);
   socket_->setNoDelay(true);
-  const auto max_bytes = static_cast<int>(MessageBytesMax(env.settings));
+  const auto max_bytes = static_cast<int>(MessageBytesMax(env_.settings));
   const auto limits = std::make_shared<TConfiguration>(max_bytes, max_bytes, 8);
   // The socket counts against a limit of its own, 100 MiB by default.
   socket_->setConfiguration(limits);
@@ -47,13 +52,31 @@ Link::Link(Env& env, std::shared_ptr<TSocket> socket) : env_(env), socket_(std::
   framed_->setMaxFrameSize(kGreetingBytesMax);
   const auto protocol = std::make_shared<TBinaryProtocol>(framed_, static_cast<int>(kGreetingBytesMax), 16, true, true);
   protocol_ = protocol;
-  SetTimeout(env.settings.connect_timeout_ns);
+  SetTimeout(env_.settings.connect_timeout_ns);
 }
 
 Link::~Link() {
   Cut();
   ::close(fd_);
 }
+
+std::string Link::Admit() {
+  uint8_t first_byte = 0;
+  ssize_t got = 0;
+  do {
+    got = ::recv(fd_, &first_byte, 1, MSG_PEEK);  // the socket's receive timeout applies
+  } while (got < 0 && errno == EINTR);
+  if (got < 0 && errno == EAGAIN) throw TTransportException(TTransportException::TIMED_OUT);
+  if (got <= 0) throw TTransportException(TTransportException::END_OF_FILE);
+  std::string refusal = env_.settings.tls.Refusal(first_byte);
+  if (refusal.empty() && sdk::BeginsTls(first_byte)) {
+    const auto factory = env_.tls->Get();
+    Use(factory->Make(dynamic_cast<AcceptedSocket&>(*socket_).Release(), true));
+  }
+  return refusal;
+}
+
+bool Link::encrypted() const { return dynamic_cast<const TlsSocket*>(socket_.get()) != nullptr; }
 
 void Link::Establish() {
   established_ = true;
@@ -105,8 +128,8 @@ Loss Link::LossOf(const std::exception& e) const {
   return {CHR_E_IO, e.what()};
 }
 
-std::shared_ptr<TSocket> MakeSocket(Env& env, int fd, bool server) {
-  if (env.tls) return env.tls->Get()->Make(fd, server);
+std::shared_ptr<TSocket> MakeDialledSocket(Env& env, int fd) {
+  if (env.settings.tls.dials_tls()) return env.tls->Get()->Make(fd, false);
   return std::make_shared<TSocket>(fd);
 }
 

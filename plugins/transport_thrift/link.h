@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "plugins/transport_thrift/env.h"
 
@@ -16,6 +17,14 @@ namespace chronik_transport_thrift {
 
 // What an unaccepted connection may send in one message.
 inline constexpr size_t kGreetingBytesMax = 8 << 10;
+
+// An accepted connection, which is plain until its first byte shows that it is TLS.
+class AcceptedSocket final : public apache::thrift::transport::TSocket {
+ public:
+  explicit AcceptedSocket(int fd) : TSocket(fd) {}
+  // Gives the descriptor up; closing the socket would shut the connection down.
+  int Release() { return std::exchange(socket_, THRIFT_INVALID_SOCKET); }
+};
 
 class Link {
  public:
@@ -25,10 +34,15 @@ class Link {
   Link& operator=(const Link&) = delete;
   ~Link();
 
+  // For a link of an AcceptedSocket, before protocol(): waits for the first byte, and switches to TLS if the peer uses
+  // it. Returns why the connection is refused, or an empty string. Throws like a read.
+  std::string Admit();
+  bool encrypted() const;
+
   const std::shared_ptr<apache::thrift::protocol::TProtocol>& protocol() const { return protocol_; }
   // Greeted: longer messages, and the idle timeout for every read and write.
   void Establish();
-  // The name that the other end's certificate proves; empty without TLS. After the first message was read.
+  // The identity that the other end proved; empty without TLS. After the first message was read.
   std::string Identity() const;
   const std::string& remote() const { return remote_; }
 
@@ -43,10 +57,11 @@ class Link {
   Loss LossOf(const std::exception& e) const;
 
  private:
+  void Use(std::shared_ptr<apache::thrift::transport::TSocket> socket);
   void SetTimeout(uint64_t timeout_ns);
 
   Env& env_;
-  const std::shared_ptr<apache::thrift::transport::TSocket> socket_;
+  std::shared_ptr<apache::thrift::transport::TSocket> socket_;
   std::shared_ptr<apache::thrift::transport::TFramedTransport> framed_;
   std::shared_ptr<apache::thrift::protocol::TProtocol> protocol_;
   bool established_ = false;
@@ -54,7 +69,7 @@ class Link {
   std::string remote_;
 };
 
-// An accepted socket (`server`) or a connected one, as the settings want it: plain or TLS. Takes the descriptor over.
-std::shared_ptr<apache::thrift::transport::TSocket> MakeSocket(Env& env, int fd, bool server);
+// A connected socket, as the settings want it: plain or TLS. Takes the descriptor over.
+std::shared_ptr<apache::thrift::transport::TSocket> MakeDialledSocket(Env& env, int fd);
 
 }  // namespace chronik_transport_thrift

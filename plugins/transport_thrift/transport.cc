@@ -31,9 +31,9 @@ struct ThriftTransport::Running {
     // The library prints every failed call on the error stream, also of strangers; we say what matters in the log.
     apache::thrift::GlobalOutput.setOutputFunction([](const char*) {});
     const Settings& s = env.settings;
-    if (s.tls) {
-      env.tls.emplace(host, std::vector{s.tls_cert_file, s.tls_key_file, s.tls_ca_file},
-                      [&s] { return std::make_shared<TlsFactory>(s); });
+    if (s.tls.enabled()) {
+      env.tls.emplace(host, s.tls.Files(), [&host, &s] { return std::make_shared<TlsFactory>(host, s.tls); });
+      s.tls.WarnIfTransitional(host);
     }
   }
   ~Running() { Stop(); }
@@ -101,8 +101,8 @@ void ThriftTransport::Stop(uint64_t) {
 }
 
 chr_transport_caps ThriftTransport::Caps() const {
-  return {0, settings_.tls ? CHR_TRANSPORT_CAP_ENCRYPTED : 0, settings_.max_frame_bytes, settings_.max_queued_bytes,
-          kStreamHeaderBytesMax};
+  return {0, settings_.tls.required() ? CHR_TRANSPORT_CAP_ENCRYPTED : 0, settings_.max_frame_bytes,
+          settings_.max_queued_bytes, kStreamHeaderBytesMax};
 }
 
 std::string ThriftTransport::BoundAddress() const {

@@ -77,6 +77,7 @@ chronik_executable(chronik-transport-conformance
     transport/peers_test.cc
     transport/pressure_test.cc
     transport/proxy.cc
+    transport/secret_test.cc
     transport/stream_test.cc
     transport/toxiproxy.cc
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
@@ -125,6 +126,11 @@ foreach(_kind other expired)
     "${_kind}:tls_cert_file=${CHRONIK_TEST_CERTIFICATES}/${_kind}-node.pem,tls_key_file=${CHRONIK_TEST_CERTIFICATES}/${_kind}-node.key")
 endforeach()
 list(APPEND _refused --refused plain:tls=off --reloaded expired)
+# With a cluster secret only the handshake differs from TLS with certificates, so fewer tests run.
+set(_secret ${_long_timeouts} --gtest_filter=Secret.*:Identity.*:Peers.PresentTheirHellos*
+    --option tls=required --option secret_file=${CHRONIK_TEST_CERTIFICATES}/secret
+    --refused other:secret_file=${CHRONIK_TEST_CERTIFICATES}/other-secret --reloaded other
+    --refused "certificate:secret_file=,tls_ca_file=${CHRONIK_TEST_CERTIFICATES}/ca.pem,tls_cert_file=${CHRONIK_TEST_CERTIFICATES}/node.pem,tls_key_file=${CHRONIK_TEST_CERTIFICATES}/node.key")
 foreach(_plugin transport_tcp transport_thrift)
   if(TARGET ${_plugin})
     foreach(_part conformance faults timeouts)
@@ -132,6 +138,8 @@ foreach(_plugin transport_tcp transport_thrift)
       chronik_transport_conformance(${_plugin}_tls_${_part} ${_plugin} ${_transport_options} ${_${_part}} ${_tls} ${_refused})
       set_tests_properties(${_plugin}_tls_${_part} PROPERTIES FIXTURES_REQUIRED transport_certificates)
     endforeach()
+    chronik_transport_conformance(${_plugin}_secret ${_plugin} ${_transport_options} ${_secret})
+    set_tests_properties(${_plugin}_secret PROPERTIES FIXTURES_REQUIRED transport_certificates)
   endif()
 endforeach()
 

@@ -86,6 +86,7 @@ const std::vector<Kit>& Kits() {
         {"Loss", "TR-1 TR-4"},
         {"Peers", "TR-8 TR-9 TR-13 TR-15"},
         {"Pressure", "TR-11 TR-16"},
+        {"Secret", "TR-13 TR-15"},
         {"Streams", "TR-17 TR-19 TR-21"}}},
       {CHR_SNAPSHOT_SINK_1,
        "chronik-snapshot-sink-conformance",

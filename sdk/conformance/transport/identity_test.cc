@@ -93,7 +93,8 @@ TEST(Identity, WithoutACertificateIsRefused) {
   std::array<char, 4096> some{};
   while (std::fgets(some.data(), some.size(), client) != nullptr) output += some.data();
   ::pclose(client);
-  EXPECT_NE(output.find("BEGIN CERTIFICATE"), std::string::npos) << "it speaks TLS: " << output;
+  const char* sign_of_tls = Options().plugin_options.contains("secret_file") ? "alert" : "BEGIN CERTIFICATE";
+  EXPECT_NE(output.find(sign_of_tls), std::string::npos) << "it speaks TLS: " << output;
   good.Await("the node that refuses says so in words", [&] { return NamesTls(Said(good, 2)); });
   const auto guard = good.lock();
   EXPECT_TRUE(good.hellos.empty()) << "TR-13: on_hello: is not asked about a node that proved nothing";

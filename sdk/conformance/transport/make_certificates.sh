@@ -2,11 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # usage: make_certificates.sh DIR    An authority and a node's certificate for tests of TLS: ca.pem node.pem node.key,
 # the same of a second authority that the first knows nothing of, other-*, and one of the first that has expired, expired-*.
+# Also two cluster secrets: secret and other-secret.
 set -eu
 umask 077
 mkdir -p "$1"
 cd "$1"
 for set in "" other-; do
+  openssl rand -base64 32 >"${set}secret"
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 30 -subj "/CN=${set}test authority" \
     -keyout "${set}ca.key" -out "${set}ca.pem" 2>/dev/null
   openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=${set}node" \
