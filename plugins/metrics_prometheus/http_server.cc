@@ -33,8 +33,8 @@ chronik::sdk::Error CannotListen(const Address& address, const error_code& ec) {
 
 class HttpServer::Impl {
  public:
-  Impl(HttpLimits limits, HttpHandler handler, std::function<void(const std::string&)> warn)
-      : limits_(limits), handler_(std::move(handler)), warn_(std::move(warn)) {}
+  Impl(HttpLimits limits, HttpHandler handler, std::function<void(const std::string&)> warn, HttpSecurity security)
+      : limits_(limits), handler_(std::move(handler)), warn_(std::move(warn)), security_(std::move(security)) {}
 
   void Listen(const Address& address) {
     error_code ec;
@@ -99,12 +99,13 @@ class HttpServer::Impl {
     Accept();
     // A probe of a supervisor gets through however many idle connections somebody hoards.
     if (sessions_.size() >= limits_.connections) std::shared_ptr(sessions_.front())->Close();
-    std::make_shared<HttpSession>(std::move(socket), limits_, handler_, sessions_)->Start();
+    std::make_shared<HttpSession>(std::move(socket), limits_, security_, handler_, sessions_)->Start();
   }
 
   const HttpLimits limits_;
   const HttpHandler handler_;
   const std::function<void(const std::string&)> warn_;
+  const HttpSecurity security_;
   boost::asio::io_context io_{1};  // outlives the sessions
   HttpSessions sessions_;
   bool stopping_ = false;
@@ -114,8 +115,9 @@ class HttpServer::Impl {
   std::thread thread_;
 };
 
-HttpServer::HttpServer(HttpLimits limits, HttpHandler handler, std::function<void(const std::string&)> warn)
-    : impl_(std::make_unique<Impl>(limits, std::move(handler), std::move(warn))) {}
+HttpServer::HttpServer(HttpLimits limits, HttpHandler handler, std::function<void(const std::string&)> warn,
+                       HttpSecurity security)
+    : impl_(std::make_unique<Impl>(limits, std::move(handler), std::move(warn), std::move(security))) {}
 HttpServer::~HttpServer() { impl_->Stop(); }
 void HttpServer::Start(const Address& address) { impl_->Listen(address); }
 Address HttpServer::bound() const { return impl_->bound(); }

@@ -11,6 +11,10 @@
 
 #include <chronik/sdk/address.h>
 
+namespace boost::asio::ssl {
+class context;
+}
+
 namespace chronik_metrics_prometheus {
 
 using chronik::sdk::Address;
@@ -18,7 +22,7 @@ using chronik::sdk::Address;
 struct HttpLimits {
   uint32_t header_bytes = 8192;
   size_t connections = 64;                // one more ends the one that was quiet for longest
-  std::chrono::seconds idle_timeout{60};  // between requests, and for reading or writing one
+  std::chrono::seconds idle_timeout{60};  // between requests, for reading or writing one, and for a handshake
 };
 
 struct HttpResponse {
@@ -30,11 +34,20 @@ struct HttpResponse {
 // `path` without the query. Called on the server's thread; what it throws becomes a 500.
 using HttpHandler = std::function<HttpResponse(std::string_view path)>;
 
+// Both are called on the server's thread.
+struct HttpSecurity {
+  // The TLS context for a new connection. Unset: no TLS.
+  std::function<std::shared_ptr<boost::asio::ssl::context>()> tls;
+  // Whether a request with this Authorization header reaches the handler; if not, it gets a 401. Unset: all do.
+  std::function<bool(std::string_view path, std::string_view authorization)> admits;
+};
+
 // Start, then Stop, from one thread.
 class HttpServer {
  public:
   // `warn` gets one line about what went wrong; on the server's thread.
-  HttpServer(HttpLimits limits, HttpHandler handler, std::function<void(const std::string&)> warn);
+  HttpServer(HttpLimits limits, HttpHandler handler, std::function<void(const std::string&)> warn,
+             HttpSecurity security = {});
   ~HttpServer();  // stops
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <boost/asio/ssl/context.hpp>
 #include <optional>
 
 #include <chronik/sdk/guard.h>
@@ -37,6 +38,30 @@ TEST(HttpServer, AConnectionThatSaysNothingIsClosed) {
   EXPECT_TRUE(half.IsClosed());
   EXPECT_TRUE(between->IsClosed());
   EXPECT_GE(std::chrono::steady_clock::now() - start, std::chrono::seconds(1));
+}
+
+HttpSecurity TlsWithoutACertificate() {
+  using Context = boost::asio::ssl::context;
+  return {.tls = [] { return std::make_shared<Context>(Context::tls_server); }, .admits = {}};
+}
+
+TEST(HttpServer, AHandshakeThatStallsIsClosed) {
+  HttpServer server(
+      {.idle_timeout = std::chrono::seconds(1)}, &Hello, [](const std::string&) {}, TlsWithoutACertificate());
+  server.Start({"127.0.0.1", 0});
+  Client stalled(FormatAddress(server.bound()));
+  stalled.Send("\x16\x03");
+  EXPECT_TRUE(stalled.IsClosed());
+}
+
+TEST(HttpServer, HandshakesCountAsConnections) {
+  HttpServer server(
+      {.connections = 1, .idle_timeout = std::chrono::hours(1)}, &Hello, [](const std::string&) {},
+      TlsWithoutACertificate());
+  server.Start({"127.0.0.1", 0});
+  Client first(FormatAddress(server.bound()));
+  const Client second(FormatAddress(server.bound()));
+  EXPECT_TRUE(first.IsClosed());
 }
 
 TEST(HttpServer, WhatTheHandlerThrowsIsAnAnswer) {

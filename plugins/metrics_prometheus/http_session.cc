@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/metrics_prometheus/http_session.h"
 
+#include <boost/asio/ssl/error.hpp>
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/write.hpp>
@@ -31,8 +32,21 @@ unsigned StatusOf(error_code ec) {
 }  // namespace
 
 void HttpSession::Start() {
+  if (security_.tls) tls_.emplace(stream_, *security_.tls());
   place_ = sessions_.insert(sessions_.end(), shared_from_this());
-  Read();
+  if (!tls_) return Read();
+  stream_.expires_after(limits_.idle_timeout);
+  tls_->async_handshake(boost::asio::ssl::stream_base::server,
+                        [self = shared_from_this()](error_code ec) { self->OnHandshake(ec); });
+}
+
+void HttpSession::OnHandshake(error_code ec) {
+  if (!place_) return;  // closed meanwhile
+  encrypted_ = !ec;
+  if (encrypted_) return Read();
+  const bool plain_http = ec.category() == boost::asio::error::get_ssl_category() &&
+                          ERR_GET_REASON(static_cast<unsigned long>(ec.value())) == SSL_R_HTTP_REQUEST;
+  plain_http ? Send(PlainText(400, "this port uses TLS: use https://\n"), true, false) : Close();
 }
 
 void HttpSession::Close() {
@@ -50,8 +64,10 @@ void HttpSession::Read() {
   parser_->header_limit(limits_.header_bytes);
   parser_->body_limit(0);
   stream_.expires_after(limits_.idle_timeout);
-  http::async_read(stream_, buffer_, *parser_,
-                   [self = shared_from_this()](error_code ec, size_t) { self->OnRead(ec); });
+  WithStream([this](auto& stream) {
+    http::async_read(stream, buffer_, *parser_,
+                     [self = shared_from_this()](error_code ec, size_t) { self->OnRead(ec); });
+  });
 }
 
 void HttpSession::OnRead(error_code ec) {
@@ -72,12 +88,17 @@ void HttpSession::Answer(const Request& request) {
     return Send(PlainText(405, "only GET and HEAD\n"), true, false);
   }
   const auto target = request.target();
-  Send(Handle({target.data(), target.size()}), !head, keep_alive);
+  const auto authorization = request[http::field::authorization];
+  Send(Handle({target.data(), target.size()}, {authorization.data(), authorization.size()}), !head, keep_alive);
 }
 
-HttpResponse HttpSession::Handle(std::string_view target) const noexcept {
+HttpResponse HttpSession::Handle(std::string_view target, std::string_view authorization) const noexcept {
   try {
-    return handler_(target.substr(0, target.find('?')));
+    const std::string_view path = target.substr(0, target.find('?'));
+    if (security_.admits && !security_.admits(path, authorization)) {
+      return PlainText(401, "this path needs a username and password\n");
+    }
+    return handler_(path);
   } catch (const std::exception& e) {
     return PlainText(500, std::string(e.what()) + "\n");
   }
@@ -89,6 +110,7 @@ void HttpSession::Send(HttpResponse response, bool with_body, bool keep_alive) {
     out.result(response.status);
     out.set(http::field::content_type, response.content_type);
     out.set(http::field::cache_control, "no-store");
+    if (response.status == 401) out.set(http::field::www_authenticate, R"(Basic realm="chronik", charset="UTF-8")");
     if (response.status == 405) out.set(http::field::allow, "GET, HEAD");
     out.keep_alive(keep_alive);
     out.content_length(response.body.size());
@@ -98,10 +120,10 @@ void HttpSession::Send(HttpResponse response, bool with_body, bool keep_alive) {
   if (with_body) {
     fill(response_);
     response_.body() = std::move(response.body);
-    http::async_write(stream_, response_, sent);
+    WithStream([&](auto& stream) { http::async_write(stream, response_, sent); });
   } else {
     fill(head_response_);
-    http::async_write(stream_, head_response_, sent);
+    WithStream([&](auto& stream) { http::async_write(stream, head_response_, sent); });
   }
 }
 
@@ -109,8 +131,16 @@ void HttpSession::OnSent(error_code ec, bool keep_alive) {
   if (!place_) return;  // closed meanwhile
   response_ = {};       // may be large
   if (ec) return Close();
-  if (!keep_alive) return Linger();
+  if (!keep_alive) return encrypted_ ? EndTls() : Linger();
   Read();
+}
+
+// Clients report an end without close_notify as a truncated response.
+void HttpSession::EndTls() {
+  stream_.expires_after(kLinger);
+  tls_->async_shutdown([self = shared_from_this()](error_code) {
+    if (self->place_) self->Linger();
+  });
 }
 
 // Closing a socket with unread bytes resets the connection, and the reset may overtake the response.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ssl/stream.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/empty_body.hpp>
@@ -24,9 +25,9 @@ using HttpSessions = std::list<std::shared_ptr<HttpSession>>;
 // On the server's thread throughout. Lives as long as one of its operations is pending.
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
  public:
-  HttpSession(boost::asio::ip::tcp::socket socket, const HttpLimits& limits, const HttpHandler& handler,
-              HttpSessions& sessions)
-      : stream_(std::move(socket)), limits_(limits), handler_(handler), sessions_(sessions) {}
+  HttpSession(boost::asio::ip::tcp::socket socket, const HttpLimits& limits, const HttpSecurity& security,
+              const HttpHandler& handler, HttpSessions& sessions)
+      : stream_(std::move(socket)), limits_(limits), security_(security), handler_(handler), sessions_(sessions) {}
 
   void Start();  // joins `sessions`
   void Close();  // leaves `sessions`
@@ -34,17 +35,28 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
  private:
   using Request = boost::beast::http::request<boost::beast::http::empty_body>;
 
+  // Calls `use` with the stream that carries HTTP.
+  template <class Use>
+  void WithStream(Use use) {
+    encrypted_ ? use(*tls_) : use(stream_);
+  }
+
+  void OnHandshake(boost::system::error_code ec);
   void Read();
   void OnRead(boost::system::error_code ec);
   void Answer(const Request& request);
-  HttpResponse Handle(std::string_view target) const noexcept;
+  HttpResponse Handle(std::string_view target, std::string_view authorization) const noexcept;
   void Send(HttpResponse response, bool with_body, bool keep_alive);
   void OnSent(boost::system::error_code ec, bool keep_alive);
+  void EndTls();
   void Linger();
   void Discard();
 
   boost::beast::tcp_stream stream_;
+  std::optional<boost::asio::ssl::stream<boost::beast::tcp_stream&>> tls_;  // over stream_, whose timeouts apply
+  bool encrypted_ = false;                                                  // the handshake has succeeded
   const HttpLimits& limits_;
+  const HttpSecurity& security_;
   const HttpHandler& handler_;
   HttpSessions& sessions_;
   std::optional<HttpSessions::iterator> place_;

@@ -52,7 +52,13 @@ class MetricsPrometheusTest : public testing::Test {
 
   Result<std::unique_ptr<PluginInstance>> Launch(const std::string& listen) {
     auto instance = PluginInstance::Create(plugin_, CHR_METRICS_EXPORTER_1, services_,
-                                           {"metrics_exporter", {{"listen", listen}}, {}});
+                                           {"metrics_exporter",
+                                            {{"listen", listen},
+                                             {"tls_cert_file", ""},
+                                             {"tls_key_file", ""},
+                                             {"username", "chronik"},
+                                             {"password_file", ""}},
+                                            {}});
     if (!instance.ok()) return instance;
     CHRONIK_RETURN_IF_ERROR((*instance)->Start(metrics_.source()));
     return instance;

@@ -7,6 +7,7 @@
 
 #include "plugins/metrics_prometheus/exposition.h"
 #include "plugins/metrics_prometheus/http_server.h"
+#include "plugins/metrics_prometheus/security.h"
 
 namespace chronik_metrics_prometheus {
 namespace {
@@ -23,15 +24,20 @@ class PrometheusExporter {
         scrape_seconds_(host.DefineHistogram("chronik_metrics_prometheus_scrape_seconds", "seconds",
                                              "Time to collect and render all metrics")) {}
 
-  static void Validate(Host& host) { (void)chronik::sdk::ParseAddress("listen", host.GetString("listen")); }
+  static void Validate(Host& host) {
+    (void)chronik::sdk::ParseAddress("listen", host.GetString("listen"));
+    (void)ReadSecuritySettings(host);
+  }
 
   void Start(MetricsSource source) {
     source_ = source;
+    const SecuritySettings security = ReadSecuritySettings(host_);
     server_.emplace(
         HttpLimits{}, [this](std::string_view path) { return Answer(path); },
-        [this](const std::string& text) { host_.Warn(text); });
+        [this](const std::string& text) { host_.Warn(text); }, LoadSecurity(host_, security));
     server_->Start(chronik::sdk::ParseAddress("listen", host_.GetString("listen")));
-    host_.Info("metrics at http://" + BoundAddress() + "/metrics");
+    const std::string scheme = security.tls_cert_file.empty() ? "http" : "https";
+    host_.Info("metrics at " + scheme + "://" + BoundAddress() + "/metrics");
   }
 
   void Stop(uint64_t) {
@@ -71,10 +77,15 @@ class PrometheusExporter {
 
 constexpr chr_option kOptions[] = {
     {"listen", "string", "127.0.0.1:9644", nullptr,
-     "Address of the HTTP endpoint, host:port; [::1]:9644 for IPv6, port 0 for any free one. There is no "
-     "authentication: do "
+     "Address of the HTTP endpoint, host:port; [::1]:9644 for IPv6, port 0 for any free one. Without password_file, do "
      "not bind it to a public address.",
      0},
+    {"tls_cert_file", "path", "", nullptr,
+     "The endpoint's certificate and its chain, PEM. With it, all paths are served over HTTPS only.", 0},
+    {"tls_key_file", "path", "", nullptr, "The private key of tls_cert_file, PEM.", 0},
+    {"username", "string", kDefaultUsername, nullptr, "The user whose password is in password_file.", 0},
+    {"password_file", "path", "", nullptr,
+     "One line with the password for HTTP Basic authentication, which all paths but /livez and /readyz then need.", 0},
 };
 
 constexpr chronik::sdk::PluginInfo kInfo{

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/metrics_prometheus/security.h"
+
+#include <boost/asio/ssl/context.hpp>
+#include <memory>
+#include <vector>
+
+#include <chronik/sdk/reloadable.h>
+#include <chronik/sdk/tls_files.h>
+
+#include "plugins/metrics_prometheus/basic_auth.h"
+
+namespace chronik_metrics_prometheus {
+namespace {
+
+using chronik::sdk::Reloadable;
+using TlsContext = boost::asio::ssl::context;
+
+std::shared_ptr<TlsContext> MakeTlsContext(const SecuritySettings& settings) {
+  auto context = std::make_shared<TlsContext>(TlsContext::tls_server);
+  chronik::sdk::SetTlsDefaults(context->native_handle());
+  chronik::sdk::LoadCertificate(context->native_handle(), settings.tls_cert_file, settings.tls_key_file);
+  return context;
+}
+
+// Supervisors send no credentials.
+bool IsProbe(std::string_view path) { return path == "/livez" || path == "/readyz"; }
+
+}  // namespace
+
+SecuritySettings ReadSecuritySettings(const chronik::sdk::Host& host) {
+  SecuritySettings settings{.tls_cert_file = std::string(host.GetString("tls_cert_file")),
+                            .tls_key_file = std::string(host.GetString("tls_key_file")),
+                            .username = std::string(host.GetString("username")),
+                            .password_file = std::string(host.GetString("password_file"))};
+  if (settings.tls_cert_file.empty() != settings.tls_key_file.empty()) {
+    throw chronik::sdk::Error(CHR_E_CONFIG, "set both tls_cert_file and tls_key_file, or neither");
+  }
+  if (settings.username.empty() || settings.username.find(':') != std::string::npos) {
+    throw chronik::sdk::Error(CHR_E_CONFIG, "username must not be empty or contain a colon");
+  }
+  if (settings.username != kDefaultUsername && settings.password_file.empty()) {
+    throw chronik::sdk::Error(CHR_E_CONFIG, "username = \"" + settings.username + "\" needs password_file");
+  }
+  return settings;
+}
+
+HttpSecurity LoadSecurity(const chronik::sdk::Host& host, const SecuritySettings& settings) {
+  HttpSecurity security;
+  if (!settings.tls_cert_file.empty()) {
+    const auto context =
+        std::make_shared<Reloadable<TlsContext>>(host, std::vector{settings.tls_cert_file, settings.tls_key_file},
+                                                 [settings] { return MakeTlsContext(settings); });
+    security.tls = [context] { return context->Get(); };
+  }
+  if (!settings.password_file.empty()) {
+    const auto auth = std::make_shared<Reloadable<BasicAuth>>(host, std::vector{settings.password_file}, [settings] {
+      return std::make_shared<BasicAuth>(settings.username, settings.password_file);
+    });
+    security.admits = [auth](std::string_view path, std::string_view authorization) {
+      return IsProbe(path) || auth->Get()->Admits(authorization);
+    };
+    if (!security.tls)
+      host.Warn("password_file is set without tls_cert_file, so clients send the password in clear text");
+  }
+  return security;
+}
+
+}  // namespace chronik_metrics_prometheus
