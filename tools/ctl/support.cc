@@ -41,7 +41,12 @@ Json::Value ScrapeMetrics(const Globals& globals, const std::string& http_addres
   Result<config::HostPort> address = config::ParseHostPort(http_address);
   if (!address.ok()) throw Failure(kFailed, "the broker has no HTTP listener");
   if (address->IsWildcard()) address->host = address->host == "::" ? "::1" : "127.0.0.1";
-  std::istringstream text(AskHttp(globals, address->ToString(), "GET", "/metrics").second);
+  const auto [status, body] = AskHttp(globals, address->ToString(), "GET", "/metrics");
+  if (status != 200) {  // the listener has TLS or a password, for example
+    throw Failure(kFailed, "the HTTP listener answers " + std::to_string(status) + " (" +
+                               body.substr(0, body.find('\n')) + "); fetch /metrics separately");
+  }
+  std::istringstream text(body);
   return LinesOf(text);
 }
 
@@ -103,8 +108,9 @@ int SupportBundle(const Globals& globals, const std::string& path) {
   WriteNewFile(path, bundle.toStyledString());
   Json::Value out;
   out["file"] = path;
-  return PrintOutcome(globals, out,
-                      "wrote " + path + "; it names topics, groups and hosts, and has no records or secrets");
+  std::string outcome = "wrote " + path + "; it names topics, groups and hosts, and has no records or secrets";
+  if (bundle["metrics"].isObject()) outcome += "\nthe metrics are left out: " + bundle["metrics"]["error"].asString();
+  return PrintOutcome(globals, out, outcome);
 }
 
 }  // namespace chronik::ctl
