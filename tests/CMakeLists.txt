@@ -92,6 +92,8 @@ if(TARGET transport_thrift)
     TESTS ThreeNodes.test_any_node_takes_topics_and_messages_and_leaders_are_spread
           ThreeNodes.test_killed_leaders_cost_no_acked_message_and_no_long_gap
           ThreeNodes.test_a_node_that_is_told_to_stop_hands_over_first)
+  chronik_python_test(node_security_test_thrift FILE cluster/node_security_test.py TIMEOUT 600 LABEL cluster
+    TRANSPORT transport_thrift TESTS BetweenNodes)
   chronik_python_test(overload_test_thrift FILE clients/overload_test.py TIMEOUT 600 LABEL clients TRANSPORT transport_thrift
     TESTS LargeMessages)
   chronik_python_test(membership_test_thrift FILE cluster/membership_test.py TIMEOUT 600 LABEL cluster TRANSPORT transport_thrift
@@ -112,6 +114,7 @@ chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL
 # chronikctl uses librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
 if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(ctl_test FILE cli/ctl_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(node_security_test FILE cluster/node_security_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(daily_work_test FILE cli/daily_work_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(balancer_test FILE cluster/balance_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
