@@ -51,6 +51,7 @@ chronik_python_test(clients_test FILE clients/clients_test.py TIMEOUT 600 LABEL 
 chronik_python_test(groups_test FILE clients/groups_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(transactions_test FILE clients/transactions_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(long_poll_test FILE clients/long_poll_test.py TIMEOUT 600 LABEL clients)
+chronik_python_test(client_security_test FILE clients/security_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(differential_test FILE differential/replay_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL cluster)
 
