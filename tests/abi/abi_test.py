@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import unittest.mock
 
 SOURCE = pathlib.Path(os.environ.get("CHRONIK_SOURCE", pathlib.Path(__file__).parents[2]))
 FROZEN = SOURCE / "interfaces/frozen"
@@ -150,9 +151,10 @@ class Rules(unittest.TestCase):
                                               "chr_host_task"],
               "LS": ["chr_log_store", "chr_log_sink"], "TR": ["chr_transport", "chr_transport_sink", "chr_stream_events"],
               "DI": ["chr_discovery", "chr_discovery_sink"], "SS": ["chr_snapshot_sink", "chr_get_events"],
-              "ME": ["chr_metrics_exporter", "chr_metrics_source", "chr_metrics_visitor"]}
-    RULE = re.compile(r"^- \*\*(GEN|PLG|HOST|LS|TR|DI|SS|ME)-(\d+)\*\* (.+)$", re.MULTILINE)
-    CITED = re.compile(r"\b(?:GEN|PLG|HOST|LS|TR|DI|SS|ME)-\d+\b")
+              "ME": ["chr_metrics_exporter", "chr_metrics_source", "chr_metrics_visitor"],
+              "AN": ["chr_authenticator", "chr_identity_done"], "AZ": ["chr_authorizer"]}
+    RULE = re.compile(r"^- \*\*(GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ)-(\d+)\*\* (.+)$", re.MULTILINE)
+    CITED = re.compile(r"\b(?:GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ)-\d+\b")
 
     def setUp(self):
         self.rules = self.RULE.findall((SOURCE / "interfaces/ABI.md").read_text())
@@ -164,7 +166,9 @@ class Rules(unittest.TestCase):
             self.assertTrue(numbers, area)
 
     def test_name_every_function_of_every_table(self):
-        _, structs = freeze.declarations()
+        # freeze.py reads the released headers only, but the rules cover all.
+        with unittest.mock.patch.object(freeze, "HEADERS", [header.stem for header in HEADERS.glob("*.h")]):
+            _, structs = freeze.declarations()
         for area, tables in self.TABLES.items():
             text = " ".join(rule for name, _, rule in self.rules if name == area)
             for table in tables:
