@@ -2,7 +2,7 @@
 chronik_library(chronik_host
   SOURCES contract_discovery.cc contract_log_store.cc contract_metrics_exporter.cc contract_monitor.cc contract_parts.cc
           contract_snapshot_sink.cc contract_transport.cc drafts.cc metrics.cc plugin_descriptor.cc plugin_tables.cc plugin_elf.cc plugin_instance.cc plugin_loader.cc plugin_path.cc plugin_services.cc
-          sha256.cc tasks.cc
+          sha256.cc tasks.cc contract_authenticator.cc contract_authorizer.cc
   PUBLIC chronik_base Threads::Threads
   PRIVATE Boost::boost dl)
 chronik_alone(plugin_descriptor.cc plugin_elf.cc contract_log_store.cc)  # names of one another
@@ -13,7 +13,7 @@ if(CHRONIK_TESTS)
   chronik_test(host_test
     SOURCES contract_discovery_test.cc contract_log_store_test.cc contract_metrics_exporter_test.cc contract_snapshot_sink_test.cc
             contract_transport_test.cc metrics_test.cc minor_versions_test.cc plugin_instance_test.cc plugin_loader_test.cc plugin_path_test.cc plugin_services_test.cc
-            sha256_test.cc tasks_test.cc
+            sha256_test.cc tasks_test.cc contract_authenticator_test.cc contract_authorizer_test.cc
     LIBS chronik_host)
   chronik_alone(metrics_test.cc)
   add_dependencies(host_test fixture_plugins)
