@@ -252,3 +252,24 @@ chronik_executable(chronik-plugin-check
   INSTALL sdk)
 add_dependencies(chronik-plugin-check chronik-log-store-conformance chronik-transport-conformance
   chronik-snapshot-sink-conformance chronik-discovery-conformance chronik-metrics-exporter-conformance)
+
+# --- authenticators and authorizers: chronik-authenticator-conformance --plugin my_auth.so, and likewise authorizer ---
+set(_auth_common common/kit.cc common/kit_options.cc common/plugin_file.cc common/sinkless_instance.cc)
+chronik_executable(chronik-authenticator-conformance
+  SOURCES ${_auth_common} authenticator/contract_test.cc authenticator/login_driver.cc authenticator/main.cc
+  LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
+  INSTALL sdk GTEST)
+chronik_executable(chronik-authorizer-conformance
+  SOURCES ${_auth_common} authorizer/contract_test.cc authorizer/main.cc
+  LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
+  INSTALL sdk GTEST)
+add_dependencies(chronik-plugin-check chronik-authenticator-conformance chronik-authorizer-conformance)
+
+# chronik_auth_conformance(authenticator|authorizer target [flags ...]): the suite on one plugin of this build, one ctest case.
+function(chronik_auth_conformance kit plugin)
+  add_test(NAME ${plugin}_${kit}_conformance COMMAND chronik-${kit}-conformance --plugin $<TARGET_FILE:${plugin}> ${ARGN})
+  set_tests_properties(${plugin}_${kit}_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS conformance)
+endfunction()
+
+# tests/sdk/plugin_check_test.py runs both kits on each of its faults.
+chronik_plugin(faulty_auth SOURCES test/faulty_auth.cc LIBS Threads::Threads DIR ${CHRONIK_TEST_DIR}/faulty_auth)

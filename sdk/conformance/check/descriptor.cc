@@ -47,6 +47,8 @@ const Interface kInterfaces[] = {
     {CHR_DISCOVERY_1, CHR_DISCOVERY_1_0_SIZE, {offsetof(chr_discovery, announce)}},
     {CHR_SNAPSHOT_SINK_1, CHR_SNAPSHOT_SINK_1_0_SIZE, {}},
     {CHR_METRICS_EXPORTER_1, CHR_METRICS_EXPORTER_1_0_SIZE, {offsetof(chr_metrics_exporter, flush)}},
+    {CHR_AUTHENTICATOR_1, CHR_AUTHENTICATOR_1_1_SIZE, {}},
+    {CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, {}},
 };
 
 constexpr std::string_view kLower = "abcdefghijklmnopqrstuvwxyz0123456789";

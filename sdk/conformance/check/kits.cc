@@ -50,6 +50,34 @@ Kit MetricsExporterKit() {
            {"Scrape", "ME-2 ME-3 ME-9"}}};
 }
 
+Kit AuthenticatorKit() {
+  return {CHR_AUTHENTICATOR_1,
+          "chronik-authenticator-conformance",
+          "authenticator",
+          "",
+          false,
+          {{"Concurrency", "AN-2 AN-3"},
+           {"Credentials", "AN-5 AN-6 AN-8"},
+           {"Hostile", "AN-7"},
+           {"Instances", "PLG-6"},
+           {"Mechanisms", "AN-1"},
+           {"Secrets", "AN-9"},
+           {"Stop", "AN-4"}}};
+}
+
+Kit AuthorizerKit() {
+  return {CHR_AUTHORIZER_1,
+          "chronik-authorizer-conformance",
+          "authorizer",
+          "",
+          false,
+          {{"Concurrency", "AZ-2"},
+           {"Decisions", "AZ-1 AZ-3 AZ-5"},
+           {"Hostile", "AZ-6"},
+           {"Instances", "PLG-6"},
+           {"Unknown", "AZ-4"}}};
+}
+
 const std::vector<Kit>& Kits() {
   static const std::vector<Kit> kits{
       {CHR_LOG_STORE_1,
@@ -112,6 +140,8 @@ const std::vector<Kit>& Kits() {
         {"Report", "DI-4 DI-5 DI-6"},
         {"Stop", "PLG-8"}}},
       MetricsExporterKit(),
+      AuthenticatorKit(),
+      AuthorizerKit(),
   };
   return kits;
 }
@@ -126,7 +156,7 @@ std::string RulesOf(const Kit& kit, const std::string& suite) {
 
 // The rules that a failure names: "LS-17: an operation completed twice".
 std::string RulesIn(const std::string& text) {
-  static const std::regex kRule("\\b(GEN|PLG|HOST|LS|TR|DI|SS|ME)-[0-9]+");
+  static const std::regex kRule("\\b(GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ)-[0-9]+");
   std::string out;
   for (std::sregex_iterator it(text.begin(), text.end(), kRule), end; it != end; ++it) {
     if (out.find(it->str()) == std::string::npos) out += (out.empty() ? "" : " ") + it->str();
