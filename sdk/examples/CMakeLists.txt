@@ -4,6 +4,9 @@
 add_subdirectory(store_c)
 add_subdirectory(store_rust)
 
+# An authenticator and an authorizer in C++.
+add_subdirectory(auth_file)
+
 # The store in C as it was built for 1.0 (tests/fixtures/frozen). It is not instrumented, so not under ThreadSanitizer.
 if(CHRONIK_TESTS AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   add_test(NAME frozen_1_0_conformance COMMAND chronik-log-store-conformance
