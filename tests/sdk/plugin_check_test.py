@@ -58,6 +58,13 @@ class InOrder(PluginCheck):
                 self.assertEqual(code, 0, [c for c in report["checks"] if c["outcome"] != "kept"])
                 self.assertTrue(any(check["name"].startswith(title) for check in report["checks"]))
 
+    def test_a_plugin_with_two_interfaces_passes_both_kits(self):
+        files = SOURCE / "sdk/examples/auth_file/test"
+        code, report = self.check(BUILD / "lib/chronik/examples/auth_file.so",
+                                  options={"password_file": str(files / "passwords.txt"), "rules_file": str(files / "rules.txt")})
+        self.assertEqual(code, 0, [c for c in report["checks"] if c["outcome"] != "kept"])
+        self.assertLessEqual({"authenticator", "authorizer"}, {check["name"].split(":")[0] for check in report["checks"]})
+
     def test_options_come_from_the_configuration(self):
         code, report = self.check(PLUGINS / "log_memory.so", options={"max_inflight_bytes": "1MiB"})
         self.assertEqual(code, 0, report)
@@ -134,6 +141,41 @@ class Broken(PluginCheck):
                                          f"--gtest_filter={test}"], capture_output=True, text=True, timeout=100)
                 self.assertEqual(result.returncode, 1, result.stdout + result.stderr)
                 self.assertIn(rule, result.stdout)
+
+
+class FaultyAuth(PluginCheck):
+    PLUGIN = BUILD / "test/faulty_auth/faulty_auth.so"
+    FLAGS = {"authenticator": ["--user", "alice", "--password", "right"],
+             "authorizer": ["--principal", "User:alice", "--readable-topic", "orders"]}
+
+    def kit(self, kit, fault, tests):
+        return subprocess.run([BUILD / f"bin/chronik-{kit}-conformance", "--plugin", self.PLUGIN, "--option", f"fault={fault}",
+                               *self.FLAGS[kit], f"--gtest_filter={tests}"], capture_output=True, text=True, timeout=300)
+
+    def expect_faults_found(self, kit, *cases):
+        result = self.kit(kit, "none", "*")
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+        for fault, tests, rule in cases:
+            with self.subTest(fault):
+                result = self.kit(kit, fault, tests)
+                self.assertEqual(result.returncode, 1, result.stdout + result.stderr)
+                self.assertIn(f"{rule}: ", result.stdout)
+
+    def test_the_authenticator_kit_names_each_fault(self):
+        self.expect_faults_found(
+            "authenticator", ("returns_ok", "Credentials.*", "AN-2"), ("inline", "Credentials.*", "AN-3"),
+            ("twice", "Credentials.*", "AN-3"), ("forgets", "Stop.*", "AN-4"), ("exact_size", "Credentials.*", "AN-5"),
+            ("any_password", "Credentials.*", "AN-6"), ("stops_at_nul", "Hostile.*", "AN-7"), ("unescaped", "Hostile.*", "AN-7"),
+            ("untyped", "Credentials.*", "AN-8"), ("logs_secret", "Secrets.*", "AN-9"))
+
+    def test_the_authorizer_kit_names_each_fault(self):
+        self.expect_faults_found(
+            "authorizer", ("returns_error", "Unknown.*", "AZ-1"), ("exact_size", "Decisions.*", "AZ-3"),
+            ("narrows", "Unknown.*", "AZ-4"), ("ignores_flags", "Decisions.*", "AZ-5"), ("stops_at_nul", "Hostile.*", "AZ-6"),
+            ("unescaped", "Hostile.*", "AZ-6"))
+
+    def test_the_check_reports_the_rules_of_both_kits(self):
+        self.expect_broken(self.PLUGIN, "AN-5", "AZ-3", options={"fault": "exact_size"})
 
 
 class Crashing(PluginCheck):
