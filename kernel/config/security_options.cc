@@ -192,7 +192,7 @@ std::vector<std::string> SecurityWarnings(const Config& config) {
     found.Add("security.oauth.jwks_url", "without https, whoever can change this traffic can issue tokens");
   const std::string rpc = found.Text("plugins.transport.listen");
   const std::string tls = found.Text("plugins.transport.tls");
-  if (IsExposed(rpc) && !tls.empty() && tls != "required")
+  if (IsExposed(rpc) && tls == "off")
     found.Add("plugins.transport.tls",
               "anybody who reaches " + rpc + " can join the cluster and receive all records; see docs/security.md");
   const std::string http = found.Text("plugins.metrics_exporter.listen");

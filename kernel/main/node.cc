@@ -92,6 +92,11 @@ void KeepFreeHeap(uint64_t bytes) {
   mallopt(M_TOP_PAD, 1 << 20);
 }
 
+bool HasHttps(const config::Config& config) {
+  const config::Entry* const certificate = config.Find("plugins.metrics_exporter.tls_cert_file");
+  return certificate != nullptr && certificate->value != config::Value(std::string());
+}
+
 metadata::ClusterVersion HighestVersion(const Setup& setup) {
   return std::min(setup.highest_cluster_version.value_or(UINT16_MAX), metadata::kNewestClusterVersion);
 }
@@ -359,7 +364,8 @@ void Node::Impl::Summary() const {
   }
   CHRONIK_LOG(kInfo) << "data directory " << std::filesystem::absolute(s.broker.data_dir).string();
   if (const std::string where = HttpAddress(); !where.empty())
-    CHRONIK_LOG(kInfo) << "HTTP: http://" << where << "/metrics, /livez, /readyz, and the status page at /";
+    CHRONIK_LOG(kInfo) << "HTTP: " << (HasHttps(setup.config) ? "https" : "http") << "://" << where
+                       << "/metrics, /livez, /readyz, and the status page at /";
   if (transport) {
     const auto bound = OnControlThread([this] { return broker->links()->bound_address(); });
     CHRONIK_LOG(kInfo) << "other nodes: " << (bound.ok() ? *bound : bound.error().message);

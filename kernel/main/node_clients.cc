@@ -12,15 +12,34 @@ constexpr std::chrono::seconds kCertificateCheck{1};
 
 }  // namespace
 
-Status Node::Impl::StartSecurityPlugin(const config::PluginSettings& settings, const char* interface_id,
-                                       std::unique_ptr<host::PluginInstance>* instance) {
-  const auto plugin = setup.plugins.find(settings.kind);
+Status Node::Impl::StartAuthenticator() {
+  const auto plugin = setup.plugins.find("authenticator");
   if (plugin == setup.plugins.end()) return {};
-  auto created =
-      host::PluginInstance::Create(plugin->second, interface_id, services, InstanceOf(setup.settings, settings));
+  auto created = host::PluginInstance::Create(plugin->second, CHR_AUTHENTICATOR_1, services,
+                                              InstanceOf(setup.settings, setup.settings.authenticator));
   if (!created.ok()) return created.error();
-  *instance = *std::move(created);
-  return (*instance)->Start(nullptr);
+  authenticator = *std::move(created);
+  const chr_authenticator table = *plugin->second->authenticator();  // SetUp has refused a plugin without it
+  Check(table, *authenticator, &authenticator_checks);
+  host::ContractAuthenticator* const layer = authenticator_checks.layer.get();
+  security->plugins().authenticator.emplace(layer != nullptr ? layer->table() : table,
+                                            layer != nullptr ? layer : authenticator->self());
+  return authenticator->Start(nullptr);
+}
+
+Status Node::Impl::StartAuthorizer() {
+  const auto plugin = setup.plugins.find("authorizer");
+  if (plugin == setup.plugins.end()) return {};
+  auto created = host::PluginInstance::Create(plugin->second, CHR_AUTHORIZER_1, services,
+                                              InstanceOf(setup.settings, setup.settings.authorizer));
+  if (!created.ok()) return created.error();
+  authorizer = *std::move(created);
+  const chr_authorizer table = *plugin->second->authorizer();
+  Check(table, *authorizer, &authorizer_checks);
+  host::ContractAuthorizer* const layer = authorizer_checks.layer.get();
+  security->plugins().policy.emplace(layer != nullptr ? host::ContractAuthorizer::Table() : table,
+                                     layer != nullptr ? layer : authorizer->self());
+  return authorizer->Start(nullptr);
 }
 
 Status Node::Impl::StartSecurity() {
@@ -32,11 +51,8 @@ Status Node::Impl::StartSecurity() {
     certificate_timer =
         tasks.Schedule(kCertificateCheck, kCertificateCheck, [this] { listeners.RefreshCertificates(); });
   security = std::make_unique<ClientSecurity>(setup.settings, *control, metrics);
-  CHRONIK_RETURN_IF_ERROR(StartSecurityPlugin(setup.settings.authenticator, CHR_AUTHENTICATOR_1, &authenticator));
-  CHRONIK_RETURN_IF_ERROR(StartSecurityPlugin(setup.settings.authorizer, CHR_AUTHORIZER_1, &authorizer));
-  ClientSecurity::Plugins& plugins = security->plugins();
-  if (authenticator) plugins.authenticator.emplace(*authenticator->plugin().authenticator(), authenticator->self());
-  if (authorizer) plugins.policy.emplace(*authorizer->plugin().authorizer(), authorizer->self());
+  CHRONIK_RETURN_IF_ERROR(StartAuthenticator());
+  CHRONIK_RETURN_IF_ERROR(StartAuthorizer());
   std::vector<Executor*> executors;
   for (const auto& shard : shards) executors.push_back(shard.get());
   return security->Start(std::move(executors));

@@ -20,6 +20,8 @@
 #include "kernel/base/log.h"
 #include "kernel/broker/broker_node.h"
 #include "kernel/cluster/discovery.h"
+#include "kernel/host/contract_authenticator.h"
+#include "kernel/host/contract_authorizer.h"
 #include "kernel/host/contract_discovery.h"
 #include "kernel/host/contract_log_store.h"
 #include "kernel/host/contract_metrics_exporter.h"
@@ -98,8 +100,8 @@ struct Node::Impl {
   Checked<host::ContractDiscovery> discovery_checks;
   Checked<host::ContractLogStore> store_checks;
   Checked<host::ContractSnapshotSink> sink_checks;
-  Checked<host::ContractDiscovery> authenticator_checks;
-  Checked<host::ContractDiscovery> authorizer_checks;
+  Checked<host::ContractAuthenticator> authenticator_checks;
+  Checked<host::ContractAuthorizer> authorizer_checks;
   std::unique_ptr<host::PluginInstance> exporter;
   chr_metrics_exporter exporter_table{};  // once it is started; to be called with exporter_self
   void* exporter_self = nullptr;
@@ -153,8 +155,8 @@ struct Node::Impl {
   Status Restore(const std::string& cluster_id, metadata::ClusterVersion highest_version);
   Status PrepareRestore();
   Status StartSecurity();
-  Status StartSecurityPlugin(const config::PluginSettings& settings, const char* interface_id,
-                             std::unique_ptr<host::PluginInstance>* instance);
+  Status StartAuthenticator();
+  Status StartAuthorizer();
   Status Listen();
   std::vector<config::Listener> BoundListeners() const;
   void SetListeners(model::Settings& settings) const;

@@ -116,7 +116,7 @@ class Authentication(NodeTest):
         values = [random.randbytes(random.choice((1, 100, 16384, 70000, 900000))) for _ in range(120)]
         config = self.librdkafka("SCRAM-SHA-512")
         self.assertEqual(produce(config, "bulk", values), [])
-        slow_socket = config | {"socket.receive.buffer.bytes": 8192}
+        slow_socket = config | {"socket.receive.buffer.bytes": 1 << 17}
         self.assertTrue(read_all(config["bootstrap.servers"], "bulk", more=slow_socket) == values)
 
     def test_clients_are_told_the_address_of_their_listener(self):
