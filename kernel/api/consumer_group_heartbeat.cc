@@ -15,6 +15,17 @@ namespace {
 using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 
+// The coordinator uses it on its own shard, and after the request has ended.
+std::shared_ptr<const groups::TopicFilter> DescribableTopics(const Call& call, const metadata::ImagePtr& image) {
+  auto admits = [authorizer = call.services.security().authorizer, image, principal = call.session.principal(),
+                 listener = call.session.listener(), address = call.session.address()](const std::string& topic) {
+    return authorizer->Allows(image->clients().acls,
+                              {principal, listener, address, kDescribeTopic.operation, kDescribeTopic.type, topic});
+  };
+  return std::make_shared<groups::TopicFilter>(
+      groups::TopicFilter{std::move(admits), static_cast<int64_t>(image->version())});
+}
+
 groups::ConsumerGroupHeartbeat ToBeat(const Call& call, ConsumerGroupHeartbeatRequest request) {
   groups::ConsumerGroupHeartbeat beat;
   beat.group = std::move(request.group_id);
@@ -32,6 +43,7 @@ groups::ConsumerGroupHeartbeat ToBeat(const Call& call, ConsumerGroupHeartbeatRe
     beat.session_timeout = groups::Milliseconds(*ms);
   if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupHeartbeatInterval))
     beat.heartbeat_interval = groups::Milliseconds(*ms);
+  if (call.access.enforced()) beat.filter = DescribableTopics(call, image);
   if (!request.topic_partitions) return beat;
   beat.owned.emplace();
   for (auto& topic : *request.topic_partitions) beat.owned->push_back({topic.topic_id, std::move(topic.partitions)});
@@ -47,13 +59,7 @@ void Respond(CallPtr call, const groups::ConsumerGroupHeartbeatReply& reply) {
   response.heartbeat_interval_ms = static_cast<int32_t>(reply.heartbeat_interval.count());
   if (reply.assignment) {
     auto& assignment = response.assignment.emplace();
-    const metadata::ImagePtr image = call->broker.cluster.image();
-    for (const auto& topic : *reply.assignment) {
-      // A pattern matches all topics, but a consumer would wait for ever for the name of one that it may not describe.
-      const metadata::TopicPtr known = image->FindTopic(topic.topic);
-      if (!known || call->access.Allows(kDescribeTopic, known->name))
-        assignment.topic_partitions.push_back({topic.topic, topic.partitions});
-    }
+    for (const auto& topic : *reply.assignment) assignment.topic_partitions.push_back({topic.topic, topic.partitions});
   }
   call->Reply(response);
 }

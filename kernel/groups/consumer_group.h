@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,6 +17,7 @@
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 #include "kernel/groups/record.h"
+#include "kernel/groups/request.h"
 
 namespace chronik::groups {
 
@@ -61,6 +63,7 @@ struct ConsumerGroup {
   // Which version of the topics was looked at; nullopt: none by this coordinator.
   std::optional<int64_t> checked_version;
   std::map<std::string, int64_t> checked_patterns;
+  std::map<std::string, std::shared_ptr<const TopicFilter>> filters;  // by pattern, of its latest heartbeat
   PatternScan scan;
   std::optional<Instant> scan_goes_on;
 

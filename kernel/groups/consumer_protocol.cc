@@ -231,6 +231,8 @@ void ConsumerProtocol::Alive(uint64_t token, const ConsumerGroupHeartbeat& given
       core_.Emit(CurrentAssignmentRecord{group.name, request.member, CurrentAssignmentValue{}});
   }
   const bool changed = Register(request, group);
+  const std::optional<std::string>& pattern = consumer.members.at(request.member).topic_pattern;
+  if (pattern && request.filter) consumer.filters[*pattern] = request.filter;
   const CurrentAssignmentValue before = consumer.Current(request.member);
   const auto owned = request.owned ? std::optional(ToSet(*request.owned)) : std::nullopt;
   const CurrentAssignmentValue next = core_.takes_records ? Advance(group, request.member, changed, owned) : before;

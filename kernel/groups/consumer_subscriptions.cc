@@ -13,7 +13,7 @@ constexpr size_t kCompileBytes = 50;    // CostPerByte
 constexpr Milliseconds kPause{10};      // others have their turn
 
 // Goes on for as long as the step may. True: all names are done.
-bool Match(const std::vector<std::string>& names, PatternScan& scan, size_t& cost) {
+bool Match(const std::vector<std::string>& names, const TopicFilter* filter, PatternScan& scan, size_t& cost) {
   if (cost >= kCostMax) return false;
   const Result<RegularExpression> expression = CompileExpression(scan.pattern);
   if (!expression) return true;
@@ -21,7 +21,7 @@ bool Match(const std::vector<std::string>& names, PatternScan& scan, size_t& cos
   const size_t per_byte = CostPerByte(*expression);
   cost += per_byte * kCompileBytes;
   for (auto name = std::ranges::upper_bound(names, scan.last); name != names.end(); ++name) {
-    if (MatchesAll(*expression, *name)) scan.found->push_back(*name);
+    if (MatchesAll(*expression, *name) && (filter == nullptr || filter->admits(*name))) scan.found->push_back(*name);
     scan.last = *name;
     cost += per_byte * name->size();
     if (cost >= kCostMax) return name + 1 == names.end();
@@ -45,6 +45,7 @@ std::set<std::string> ConsumerProtocol::DropUnusedPatterns(Group& group) {
     core_.Emit(PatternRecord{group.name, pattern, std::nullopt});
     consumer.checked_patterns.erase(pattern);
   }
+  std::erase_if(consumer.filters, [&used](const auto& filter) { return !used.contains(filter.first); });
   return used;
 }
 
@@ -55,19 +56,22 @@ bool ConsumerProtocol::RefreshPatterns(Group& group) {
   ConsumerGroup& consumer = *group.consumer();
   const std::set<std::string> used = DropUnusedPatterns(group);
   consumer.scan_goes_on.reset();
-  const int64_t version = topics_.Version();
   std::optional<std::vector<std::string>> names;
   bool changed = false;
   PatternScan& scan = consumer.scan;
   auto turn = used.lower_bound(scan.pattern);  // not the first: topics may change before the last has had its turn
   for (size_t left = used.size(); left > 0; --left, ++turn) {
     if (turn == used.end()) turn = used.begin();
+    // A new coordinator knows the rights of a pattern's members only from their next heartbeat.
+    const TopicFilter* const filter = consumer.filters.contains(*turn) ? consumer.filters.at(*turn).get() : nullptr;
+    if (filter == nullptr && core_.options.filter_patterns) continue;
+    const int64_t version = std::min(topics_.Version(), filter != nullptr ? filter->version : INT64_MAX);
     if (scan.pattern != *turn) scan = PatternScan{*turn};
     const auto checked = consumer.checked_patterns.find(*turn);
     if (!scan.version && checked != consumer.checked_patterns.end() && checked->second == version) continue;
     if (!scan.version) scan.version = version;
     if (!names) names = topics_.Names();
-    if (!Match(*names, scan, core_.matching_cost)) {
+    if (!Match(*names, filter, scan, core_.matching_cost)) {
       consumer.scan_goes_on = core_.now.mono + kPause;
       core_.WakeBy(group, *consumer.scan_goes_on);
       break;

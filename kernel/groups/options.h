@@ -26,6 +26,7 @@ struct Options {
   Duration max_consumer_rebalance_timeout = std::chrono::hours(1);  // ours: so that a revocation ends
   size_t max_consumer_group_size = 10000;                           // group.consumer.max.size
   std::string default_assignor = "uniform";                         // the first of group.consumer.assignors
+  bool filter_patterns = false;  // a pattern matches only topics that its members may describe
 
   // Bounds of memory. A group takes at most max_group_bytes of what its members sent (ids, protocols, assignments) plus
   // some 300 bytes a member, and max_group_offsets times (max_offset_metadata_bytes plus some 200 bytes and the name).

@@ -5,6 +5,8 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -250,6 +252,12 @@ struct DescribeGroupsReply {
 
 // ---- consumer groups (KIP-848) ----
 
+// The topics that a member may describe, by the ACLs of one Topics::Version().
+struct TopicFilter {
+  std::function<bool(const std::string&)> admits;
+  int64_t version = 0;
+};
+
 struct ConsumerGroupHeartbeat {
   std::string group;
   std::string member;  // empty only in version 0, when it joins
@@ -265,6 +273,7 @@ struct ConsumerGroupHeartbeat {
   // The group's configs, if it has any; else the coordinator's options apply.
   std::optional<Milliseconds> session_timeout = {};
   std::optional<Milliseconds> heartbeat_interval = {};
+  std::shared_ptr<const TopicFilter> filter = {};  // for its pattern, with Options::filter_patterns
 };
 struct ConsumerGroupHeartbeatReply {
   GroupError error = GroupError::kNone;
