@@ -4,3 +4,4 @@ chronik_library(chronik_auth
   SOURCES audit_log.cc authenticator.cc download.cc key_cache.cc plugin_authenticator.cc plugin_policy.cc
   PUBLIC chronik_base chronik_host chronik_security
   PRIVATE CURL::libcurl)
+chronik_test(auth_test SOURCES authenticator_test.cc LIBS chronik_auth)

@@ -7,5 +7,5 @@ chronik_library(chronik_metadata
 chronik_test(metadata_test
   SOURCES apply_test.cc command_test.cc replay_test.cc sorted_map_test.cc
   LIBS chronik_metadata)
-chronik_test(metadata_rules_test SOURCES cluster_version_test.cc topic_config_test.cc topic_name_test.cc LIBS chronik_metadata)
+chronik_test(metadata_rules_test SOURCES client_state_test.cc cluster_version_test.cc topic_config_test.cc topic_name_test.cc LIBS chronik_metadata)
 chronik_fuzzer(metadata_fuzz SOURCES metadata_fuzz.cc LIBS chronik_metadata CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

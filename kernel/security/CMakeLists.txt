@@ -8,3 +8,9 @@ chronik_library(chronik_security
           principal_mapper.cc quota_rules.cc sasl.cc scram.cc session.cc
   PUBLIC chronik_base chronik_metadata
   PRIVATE OpenSSL::Crypto jsoncpp_lib PkgConfig::RE2)
+chronik_test(security_test
+  SOURCES audit_test.cc authorizer_test.cc jwt_test.cc principal_mapper_test.cc quota_rules_test.cc session_test.cc
+  LIBS chronik_security OpenSSL::Crypto)
+foreach(parser jwt sasl scram)
+  chronik_fuzzer(${parser}_fuzz SOURCES ${parser}_fuzz.cc LIBS chronik_security CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)
+endforeach()
