@@ -83,11 +83,12 @@ struct ConfigDescriber {
       Add(key, BrokerConfigValues(settings, image, node, key),
           std::ranges::count(dynamic, key.name, &metadata::ConfigKey::name) == 0);
     }
-    // As in Kafka, throttles and the like are listed only while they are set, and without a default.
+    // Throttles and connection limits are listed only while they are set. As in Kafka, a throttle has no default.
     for (const metadata::ConfigKey& key : dynamic) {
       ConfigValues values = BrokerConfigValues(settings, image, node, key);
-      values.pop_back();
-      if (!values.empty() && metadata::FindBrokerConfig(key.name) == nullptr) Add(key, values);
+      if (values.size() == 1 || metadata::FindBrokerConfig(key.name) != nullptr) continue;
+      if (key.name.ends_with(".throttled.rate")) values.pop_back();
+      Add(key, values);
     }
     return {};
   }

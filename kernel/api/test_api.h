@@ -116,6 +116,15 @@ CHRONIK_API_PAIR(EndTxn);
 CHRONIK_API_PAIR(DescribeTransactions);
 CHRONIK_API_PAIR(ListTransactions);
 CHRONIK_API_PAIR(TxnOffsetCommit);
+CHRONIK_API_PAIR(SaslHandshake);
+CHRONIK_API_PAIR(SaslAuthenticate);
+CHRONIK_API_PAIR(DescribeAcls);
+CHRONIK_API_PAIR(CreateAcls);
+CHRONIK_API_PAIR(DeleteAcls);
+CHRONIK_API_PAIR(DescribeClientQuotas);
+CHRONIK_API_PAIR(AlterClientQuotas);
+CHRONIK_API_PAIR(DescribeUserScramCredentials);
+CHRONIK_API_PAIR(AlterUserScramCredentials);
 #undef CHRONIK_API_PAIR
 
 inline Bytes Batch(const std::vector<std::string>& values, records::BatchOptions options = {},
@@ -160,7 +169,7 @@ class ApiTest : public ::testing::Test {
     const auto started = broker_->Start();
     ASSERT_TRUE(started && started->ok());
     const std::vector<const Clock*> clocks(broker_->shards.begin(), broker_->shards.end());
-    services_ = std::make_unique<Services>(broker_->broker->on_each_shard(), clocks, CountFrom(1));
+    services_ = std::make_unique<Services>(broker_->broker->on_each_shard(), clocks, CountFrom(1), security_);
   }
 
   // Dispatches; runs nothing but the handler itself.
@@ -180,7 +189,7 @@ class ApiTest : public ::testing::Test {
                  EXPECT_FALSE(answer->has_value()) << "answered twice";
                  *answer = std::move(a);
                },
-               {.round_trip = round_trip_});
+               {.session = session_, .round_trip = round_trip_});
     });
     return {header, std::move(answer)};
   }
@@ -244,6 +253,8 @@ class ApiTest : public ::testing::Test {
   }
 
   partition::TransactionCoordinators* coordinators_ = nullptr;  // set it before the broker starts
+  SecurityServices security_;                                   // likewise
+  std::shared_ptr<security::Session> session_;                  // of the requests; null: anonymous
   std::unique_ptr<broker::TestBroker> broker_;
   std::unique_ptr<Services> services_;
   std::chrono::microseconds round_trip_{0};  // to the client

@@ -58,10 +58,15 @@ Result<std::string> ScalarValue(const metadata::ConfigKey& key, const model::Con
 Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
   const auto keys = metadata::DynamicBrokerConfigKeys();
   const auto key = std::ranges::find(keys, change.name, &metadata::ConfigKey::name);
-  if (key != keys.end()) return ScalarValue(*key, change);
-  return Error{
-      ErrorCode::kInvalidArgument,
-      "a broker's '" + change.name + "' cannot be changed while it runs: change its configuration, and restart it"};
+  if (key == keys.end()) {
+    return Error{
+        ErrorCode::kInvalidArgument,
+        "a broker's '" + change.name + "' cannot be changed while it runs: change its configuration, and restart it"};
+  }
+  // Kafka answers INVALID_REQUEST to a bad value of a broker config, and INVALID_CONFIG to that of a topic or a group.
+  auto value = ScalarValue(*key, change);
+  if (!value.ok()) return Error{ErrorCode::kInvalidArgument, value.error().message};
+  return value;
 }
 
 Status CheckGroupTiming(const metadata::MetadataImage& image, const metadata::ChangeGroupConfigs& command) {
