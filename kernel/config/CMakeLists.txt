@@ -8,7 +8,8 @@ chronik_library(chronik_config
   PUBLIC chronik_base
   PRIVATE jsoncpp_lib gflags)
 chronik_test(config_test
-  SOURCES document_test.cc explain_test.cc flags_test.cc loader_test.cc option_test.cc settings_test.cc source_test.cc spellings_test.cc
+  SOURCES document_test.cc explain_test.cc flags_test.cc loader_test.cc option_test.cc security_options_test.cc
+          settings_test.cc source_test.cc spellings_test.cc
   LIBS chronik_config)
 chronik_alone(loader_test.cc spellings_test.cc)
 chronik_fuzzer(config_fuzz SOURCES config_fuzz.cc LIBS chronik_config CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

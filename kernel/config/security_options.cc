@@ -77,12 +77,17 @@ void CheckOAuth(Findings& found) {
   }
 }
 
+bool AnonymousMayDoEverything(const Findings& found) {
+  const auto super_users = found.Get<StringList>("security.super_users");
+  return !found.Get<bool>("security.authorization") || std::ranges::count(super_users, "User:ANONYMOUS") > 0;
+}
+
 void WarnOfOpenListener(Findings& found, const char* key, const Listener& listener) {
   if (listener.listen.IsLoopback()) return;
   const std::string where = listener.listen.ToString();
   if (listener.protocol == "sasl_plaintext") {
     found.Add(key, "passwords, tokens and records cross the network to " + where + " in clear text; use sasl_ssl");
-  } else if (!listener.sasl() && listener.tls_client_auth != "required" && !found.Get<bool>("security.authorization")) {
+  } else if (!listener.sasl() && listener.tls_client_auth != "required" && AnonymousMayDoEverything(found)) {
     found.Add(key, "anybody who reaches " + where + " can read, write and delete every topic; see docs/security.md");
   }
 }

@@ -146,7 +146,7 @@ TEST(RaftSettings, ReachTheBroker) {
 
 TEST(Warnings, NameRiskySettings) {
   const auto warnings = [](const std::string& toml) { return Warnings(*Load(toml)); };
-  const std::string cluster = "[cluster]\nenabled = true\n" + kThreePeers;
+  const std::string cluster = "[security]\nauthorization = true\n[cluster]\nenabled = true\n" + kThreePeers;
   EXPECT_THAT(warnings(""), IsEmpty());
   EXPECT_THAT(warnings(cluster), IsEmpty());
   EXPECT_THAT(warnings(kThreePeers), ElementsAre(HasSubstr("c.toml:2: cluster.peers.nodes: is ignored")));

@@ -2,7 +2,7 @@
 find_package(glog REQUIRED)
 find_package(jsoncpp REQUIRED)
 # From the command line to a checked configuration with its plugins; chronikctl reads logs with it.
-chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC chronik_host chronik_config)
+chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC chronik_host chronik_config PRIVATE chronik_security)
 # identity.json, which chronikctl changes too.
 chronik_library(chronik_identity SOURCES identity.cc old_copy.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
 chronik_executable(chronikd

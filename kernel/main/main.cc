@@ -133,8 +133,9 @@ int Run(int argc, char** argv) {
         std::cerr << "chronikd: warning: " << warning << "\n";
       if (const chronik::Status taken = chronik::main::CheckPlugins(*setup); !taken.ok())
         return Refuse(taken.error(), kExitConfig);
+      // The user who checks may lack the files, or the right to read the keys.
       if (const auto listeners = chronik::main::NamedListeners::Load(setup->settings); !listeners.ok())
-        return Refuse(listeners.error(), kExitConfig);
+        std::cerr << "chronikd: warning: " << listeners.error().message << "\n";
       std::cout << "the configuration is valid\n";
       return 0;
     case CommandLine::Action::kExplain: return Print(chronik::config::Explain(setup->config, command_line->argument));

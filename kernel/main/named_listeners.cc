@@ -7,8 +7,8 @@
 namespace chronik::main {
 
 Result<NamedListeners> NamedListeners::Load(const config::Settings& settings) {
-  const auto mapper = security::PrincipalMapper::Parse(settings.security.principal_mapping_rules);
-  if (!mapper.ok()) return Error{ErrorCode::kConfig, "security.principal_mapping_rules: " + mapper.error().message};
+  const auto mapper =
+      security::PrincipalMapper::Parse(settings.security.principal_mapping_rules);  // SetUp has checked them
   NamedListeners listeners;
   for (const config::Listener& config : settings.broker.listeners) {
     server::Listener listener{config.name, config.sasl(), nullptr, *mapper};

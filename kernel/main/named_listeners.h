@@ -14,7 +14,7 @@ namespace chronik::main {
 
 class NamedListeners {
  public:
-  // Reads the TLS files and the mapping rules. kConfig names what is wrong.
+  // Reads the TLS files. kConfig names what is wrong.
   static Result<NamedListeners> Load(const config::Settings& settings);
 
   Status Bind(server::Server& server);

@@ -89,7 +89,7 @@ std::vector<config::Listener> Node::Impl::BoundListeners() const {
 void Node::Impl::SetListeners(model::Settings& settings) const {
   for (const config::Listener& listener : BoundListeners())
     settings.listener += (settings.listener.empty() ? "" : ",") + listener.name + "://" + listener.listen.ToString();
-  settings.authorization = setup.settings.security.authorization;
+  settings.authorization = settings.groups.filter_patterns = setup.settings.security.authorization;
   settings.listeners = listeners.Advertised();
   if (settings.listeners.empty()) return;
   if (setup.settings.broker.default_listener)

@@ -16,6 +16,7 @@
 #include "kernel/config/source.h"
 #include "kernel/host/plugin_path.h"
 #include "kernel/main/resources.h"
+#include "kernel/security/principal_mapper.h"
 
 namespace chronik::main {
 namespace {
@@ -124,6 +125,8 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
   const bool needs_discovery = settings.cluster.discovered || settings.cluster.peers.empty();
   if (settings.cluster.enabled && needs_discovery && !plugins.contains("discovery"))
     return Error{ErrorCode::kConfig, "plugins.discovery.plugin: this cluster.discovery.mode needs a discovery"};
+  if (const auto mapper = security::PrincipalMapper::Parse(settings.security.principal_mapping_rules); !mapper.ok())
+    return Error{ErrorCode::kConfig, "security.principal_mapping_rules: " + mapper.error().message};
   if (command_line.restore_skips_damage && !command_line.restore)
     return Error{ErrorCode::kConfig, "--restore-skip-damaged needs --restore or --restore-from"};
   if (command_line.restore && !plugins.contains("snapshot_sink"))
