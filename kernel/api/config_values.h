@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a config is worth on this broker: set for the topic, while the cluster runs, by the broker's own settings, or
-// Kafka's default; for DescribeConfigs and CreateTopics.
+// The values of a config on this broker, for DescribeConfigs and CreateTopics: the topic's, the dynamic ones, the
+// broker's own setting, and Kafka's default.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What handlers use: the broker, its security and quotas, and per shard the fetch sessions and a clock.
+// The services that handlers use: the broker, its security and quotas, and per shard the fetch sessions and a clock.
 #pragma once
 
 #include <algorithm>

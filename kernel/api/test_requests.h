@@ -9,7 +9,7 @@
 
 namespace chronik::api {
 
-// What a client would ask of topic "t", which has two partitions.
+// Valid requests for topic "t", which has two partitions.
 class Sensible {
  public:
   Sensible(const metadata::Topic& topic, int16_t version) : topic_(topic), version_(version) {}

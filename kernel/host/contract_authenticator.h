@@ -26,7 +26,7 @@ class ContractAuthenticator {
   ContractAuthenticator(const ContractAuthenticator&) = delete;
   ContractAuthenticator& operator=(const ContractAuthenticator&) = delete;
 
-  // What the kernel calls, with this object as `self`. Not static, because it has the plugin's `mechanisms`.
+  // The table for the kernel, with this object as `self`. Not static, because it has the plugin's `mechanisms`.
   const chr_authenticator& table() const { return table_; }
 
   // After stop completed, and after destroy returned.

@@ -18,7 +18,7 @@ class ContractAuthorizer {
   ContractAuthorizer(const ContractAuthorizer&) = delete;
   ContractAuthorizer& operator=(const ContractAuthorizer&) = delete;
 
-  // What the kernel calls, with this object as `self`.
+  // The table for the kernel, with this object as `self`.
   static const chr_authorizer& Table();
 
   // After stop completed, and after destroy returned.

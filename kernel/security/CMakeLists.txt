@@ -11,6 +11,6 @@ chronik_library(chronik_security
 chronik_test(security_test
   SOURCES audit_test.cc authorizer_test.cc jwt_test.cc principal_mapper_test.cc quota_rules_test.cc session_test.cc
   LIBS chronik_security OpenSSL::Crypto)
-foreach(parser jwt sasl scram)
-  chronik_fuzzer(${parser}_fuzz SOURCES ${parser}_fuzz.cc LIBS chronik_security CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)
+foreach(name jwt_fuzz sasl_fuzz scram_fuzz)
+  chronik_fuzzer(${name} SOURCES ${name}.cc LIBS chronik_security CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)
 endforeach()

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who is at the other end of one connection: the state machine of SASL (KIP-43, KIP-152) with re-authentication
-// (KIP-368).
+// The authentication of one connection: the state machine of SASL (KIP-43, KIP-152) with re-authentication (KIP-368).
 //
 //   kAwaitingHandshake --Begin--> kExchanging --Feed, OnChecked--> kAuthenticated --Begin--> kExchanging ...
 //

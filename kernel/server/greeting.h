@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happens to a new connection before its first request: the limits of its address, then TLS.
+// The admission of a new connection, before its first request: the limits of its address, then the TLS handshake.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a Kafka listener asks of its clients.
+// The security settings of one Kafka listener.
 #pragma once
 
 #include <memory>

@@ -20,7 +20,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr size_t kRecordBytes = SSL3_RT_MAX_PLAIN_LENGTH;
-// Of one system call, and so also what a stalled client holds beside its charged memory.
+// The limit of one system call. A stalled client holds this much beside its charged memory.
 constexpr size_t kTlsBatchBytes = 4 * kRecordBytes;
 constexpr size_t kBatchOverheadBytes = 256;
 

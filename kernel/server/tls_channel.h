@@ -31,7 +31,7 @@ class TlsChannel {
   void Handshake(Handler done);
   // Why the handshake failed; empty if the client merely went away.
   const std::string& failure() const { return failure_; }
-  // Of the client's verified certificate, if it has shown one.
+  // The subject of the client's verified certificate, if it has shown one.
   std::optional<std::string> PeerSubject() const;
 
   void AsyncReadSome(boost::asio::mutable_buffer buffer, Handler done);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a client may send in place of a name or a secret.
+// Malformed strings that a client may send in place of a name or a secret.
 #pragma once
 
 #include <string>
