@@ -227,14 +227,14 @@ class ClusterTest(unittest.TestCase):
 class Writer:
     """An idempotent producer that writes numbered messages to one partition until it is stopped."""
 
-    def __init__(self, addresses, topic, partition=0, size=0):
+    def __init__(self, addresses, topic, partition=0, size=0, more=()):
         self.producer = confluent_kafka.Producer({
             "bootstrap.servers": addresses, "acks": "all", "enable.idempotence": True, "linger.ms": 0,
             "message.timeout.ms": 180000, "retry.backoff.ms": 20, "topic.metadata.refresh.fast.interval.ms": 20,
             # Its default is up to 10 s after some failures within 10 s: nodes that die again and again are known to it as bad.
             "reconnect.backoff.ms": 20, "reconnect.backoff.max.ms": 100,
             # A first connection to a new leader may wait for a timer of librdkafka's (2.0.2) for a whole second.
-            "enable.sparse.connections": False, "log_level": 0})
+            "enable.sparse.connections": False, "log_level": 0, **dict(more)})
         self.topic, self.partition, self.size = topic, partition, size
         self.acked, self.times, self.failed = [], [], []
         self.stopping = False

@@ -19,6 +19,8 @@ TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID = 2, 3, 4, 5
 ALL, READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE = range(2, 9)
 LITERAL, PREFIXED = 3, 4
 DENY, ALLOW = 2, 3
+ANY_ACL = {"resource_type_filter": 1, "resource_name_filter": None, "pattern_type_filter": 1, "principal_filter": None,
+           "host_filter": None, "operation": 1, "permission_type": 1}
 ISSUER, AUDIENCE = "https://idp.example", "chronik"
 
 
@@ -145,7 +147,5 @@ def allow(connection, principal, operation, resource_type, name, pattern=LITERAL
 
 
 def revoke_all(connection, principal):
-    everything = {"resource_type_filter": 1, "pattern_type_filter": 1, "principal_filter": principal, "operation": 1,
-                  "permission_type": 1, "resource_name_filter": None, "host_filter": None}
-    results = connection.ask("DeleteAcls", 3, filters=[everything])["filter_results"]
+    results = connection.ask("DeleteAcls", 3, filters=[ANY_ACL | {"principal_filter": principal}])["filter_results"]
     assert results[0]["error_code"] == 0, results

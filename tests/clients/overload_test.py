@@ -16,6 +16,7 @@ import confluent_kafka.admin
 from broker_metrics import total
 from chronik_process import Chronikd, deadline_for, wait_until
 from cluster_nodes import Cluster, read_all
+from secure_nodes import SecureNode, connect
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "differential"))
 
@@ -119,6 +120,19 @@ class OneNode(unittest.TestCase):
                 producer.produce("t", value, partition=0)
                 self.assertEqual(producer.flush(PATIENCE), 0)
         self.assertEqual(read_all(self.broker.address, "t"), [b"new"] * 3)
+
+
+class UnderTls(unittest.TestCase):
+    def setUp(self):
+        self.broker = self.enterContext(SecureNode(more=SMALL_BUDGET))
+        self.certificate = self.broker.authority.issue("client")
+
+    def connect(self):
+        connection = connect(self.broker.address_of("SSL"), self.broker.authority, self.certificate)
+        self.addCleanup(connection.close)
+        return connection
+
+    test_stalled_consumers = OneNode.test_stalled_consumers_are_evicted_from_memory_and_get_their_records_later
 
 
 class LargeMessages(unittest.TestCase):

@@ -5,6 +5,7 @@ restored. (S16, S23, B4)
 Method: real clusters and librdkafka, with the sink of archive_sinks.py. The long form writes 2 GiB and keeps 64 MiB on disk.
 """
 
+import contextlib
 import json
 import os
 import random
@@ -19,6 +20,7 @@ from archive_sinks import SECRET_KEY, DirectorySink, Minio, chosen_sink, objects
 from broker_metrics import total
 from chronik_process import BUILD, LONG, Chronikd, deadline_for, wait_until
 from cluster_nodes import ClusterTest, SteadyCluster, Writer, admin, await_healthy, default_directory, read_all
+from secure_nodes import ANY_ACL, READ, TOPIC, allow, connect, set_password
 
 TOTAL_BYTES = 2 << 30 if LONG else 32 << 20
 LOCAL_BYTES = 64 << 20 if LONG else 1 << 20
@@ -298,6 +300,28 @@ class OneNode(ClusterTest):
             node.start()
             self.assertRegex(node.log, r"t-0: starts at offset 10, ends at 20,.*skipped: .* is missing")
             self.assertEqual(read_numbers(node.address, "t"), list(range(10, 20)))
+
+    def test_a_restore_keeps_users_and_acls(self):
+        def access(node):
+            with contextlib.closing(connect(node.address)) as connection:
+                return (connection.ask("DescribeUserScramCredentials", 0, users=None)["results"],
+                        connection.ask("DescribeAcls", 3, **ANY_ACL)["resources"])
+
+        locked = '[security]\nauthorization = true\nsuper_users = ["User:ANONYMOUS"]\n'
+        with DirectorySink() as sink, Chronikd(config=locked + settings(sink)) as node:
+            with contextlib.closing(connect(node.address)) as connection:
+                set_password(connection, "alice", "secret")
+                allow(connection, "User:alice", READ, TOPIC, "t")
+            create(node.address, "t")
+            write(new_producer(node.address), "t", range(1))
+            await_published(node, node.root / "chronik.toml", ["t"])
+            before = access(node)
+            self.assertEqual([len(found) for found in before], [1, 1])
+            node.kill()
+            shutil.rmtree(node.data_dir)
+            node.args.append("--restore")
+            node.start()
+            self.assertEqual(access(node), before)
 
     def test_a_restore_needs_a_sink_that_holds_an_archive(self):
         for config, expected in (("", "needs the sink"), ("[plugins.snapshot_sink]\nplugin = 'snapshot_local'\n", "no archive")):
