@@ -6,14 +6,14 @@ chronik_library(chronik_health SOURCES health.cc PUBLIC chronik_model)
 
 # Beast is compiled once, in boost_impl.cc; Asio in chronik_server.
 chronik_library(chronik_admin
-  SOURCES api.cc boost_impl.cc cluster_metrics.cc endpoint.cc json.cc listen_socket.cc render.cc render_archive.cc
-          render_balance.cc session.cc status_page.cc status_source.cc uri.cc
-  PUBLIC chronik_base chronik_config chronik_broker chronik_health chronik_server
+  SOURCES acl_routes.cc api.cc audit.cc boost_impl.cc cluster_metrics.cc endpoint.cc errors.cc json.cc listen_socket.cc
+          render.cc render_archive.cc render_balance.cc session.cc status_page.cc status_source.cc uri.cc user_routes.cc
+  PUBLIC chronik_base chronik_config chronik_broker chronik_health chronik_security chronik_server
   PRIVATE Boost::boost jsoncpp_lib)
 target_compile_definitions(chronik_admin PRIVATE BOOST_BEAST_SEPARATE_COMPILATION)
 
 chronik_alone(status_page.cc)
 
 chronik_test(admin_test
-  SOURCES api_test.cc endpoint_test.cc health_test.cc listen_socket_test.cc status_test.cc
+  SOURCES api_test.cc endpoint_test.cc health_test.cc listen_socket_test.cc security_routes_test.cc status_test.cc
   LIBS chronik_admin jsoncpp_lib)

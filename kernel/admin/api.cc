@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/admin/api.h"
 
-#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <optional>
 #include <utility>
 
+#include "kernel/admin/acl_routes.h"
+#include "kernel/admin/audit.h"
+#include "kernel/admin/errors.h"
 #include "kernel/admin/health.h"
 #include "kernel/admin/render.h"
 #include "kernel/admin/uri.h"
+#include "kernel/admin/user_routes.h"
 
 namespace chronik::admin {
 namespace {
@@ -29,36 +32,6 @@ std::optional<std::vector<std::string>> Match(const std::vector<std::string>& pa
     }
   }
   return names;
-}
-
-Response BadRequest(const std::string& message) { return ErrorResponse(400, "bad_request", message); }
-
-// The status that tells a script what to do: mend the request, wait and try again, or look.
-unsigned StatusOf(ErrorCode code) {
-  switch (code) {
-    case ErrorCode::kInvalidArgument: return 400;
-    case ErrorCode::kUnknownTopic:
-    case ErrorCode::kUnknownPartition:
-    case ErrorCode::kNotFound: return 404;
-    case ErrorCode::kInvalidReplicationFactor:
-    case ErrorCode::kUnsupportedVersion:
-    case ErrorCode::kElectionNotNeeded:
-    case ErrorCode::kEligibleLeadersNotAvailable:
-    case ErrorCode::kNotEnoughReplicas: return 409;
-    case ErrorCode::kNotLeader:
-    case ErrorCode::kLeaderNotAvailable:
-    case ErrorCode::kNotController:
-    case ErrorCode::kOverloaded:
-    case ErrorCode::kShuttingDown: return 503;
-    case ErrorCode::kTimedOut: return 504;
-    default: return 500;
-  }
-}
-
-Response Failed(const Error& error) {
-  std::string code(ErrorCodeName(error.code));
-  std::replace(code.begin(), code.end(), ' ', '_');
-  return ErrorResponse(StatusOf(error.code), code, error.message);
 }
 
 Callback<Result<model::LeaderInfo>> AnswerLeader(Respond respond) {
@@ -83,6 +56,7 @@ std::optional<int64_t> ToNumber(const std::string& text, int64_t max) {
 }  // namespace
 
 const std::vector<Api::Route>& Api::Routes() {
+  constexpr bool kSecretBody = true;
   static const std::vector<Route> routes = {
       {"GET", "/v1/cluster", &Api::Cluster},
       {"GET", "/v1/cluster/health", &Api::Health},
@@ -102,6 +76,13 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/balance/unpin", &Api::Unpin},
       {"GET", "/v1/partitions/{}/{}/placement", &Api::Explain},
       {"POST", "/v1/topics/{}/add-replicas", &Api::AddReplicas},
+      {"GET", "/v1/users", &Api::Forward<&ListUsers>},
+      {"POST", "/v1/users/create", &Api::Forward<&CreateUser>, kSecretBody},
+      {"POST", "/v1/users/set-password", &Api::Forward<&SetPassword>, kSecretBody},
+      {"POST", "/v1/users/delete", &Api::Forward<&DeleteUser>, kSecretBody},
+      {"GET", "/v1/acls", &Api::Forward<&ListAcls>},
+      {"POST", "/v1/acls/create", &Api::Forward<&CreateAcls>},
+      {"POST", "/v1/acls/delete", &Api::Forward<&DeleteAcls>},
       {"GET", "/v1/archive", &Api::Archive},
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
       {"GET", "/v1/plugins", &Api::Plugins},
@@ -113,18 +94,24 @@ const std::vector<Api::Route>& Api::Routes() {
 
 void Api::Handle(Request request, Respond respond) {
   const std::vector<std::string> path = Segments(request.path);
+  const auto audited = [&](std::string arguments) {
+    if (audit_ == nullptr || request.method == "GET") return std::move(respond);
+    return Audited(*audit_, request, std::move(arguments), std::move(respond));
+  };
   std::string allowed;
   for (const Route& route : Routes()) {
     auto names = Match(Segments(route.pattern), path);
     if (!names) continue;
-    if (request.method == route.method)
-      return (this->*route.handler)({std::move(request), *std::move(names), std::move(respond)});
+    if (request.method == route.method) {
+      Respond done = audited(route.secret_body ? "" : ArgumentsOf(request));
+      return (this->*route.handler)({std::move(request), *std::move(names), std::move(done)});
+    }
     allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
   }
-  if (allowed.empty()) return respond(ErrorResponse(404, "not_found", "there is nothing at " + request.path));
+  if (allowed.empty()) return audited("")(ErrorResponse(404, "not_found", "there is nothing at " + request.path));
   Response refused = ErrorResponse(405, "method_not_allowed", request.path + " takes " + allowed);
   refused.allow = allowed;
-  respond(std::move(refused));
+  audited("")(std::move(refused));
 }
 
 void Api::Cluster(Call call) {

@@ -9,13 +9,15 @@
 #include "kernel/admin/http.h"
 #include "kernel/admin/render.h"
 #include "kernel/broker/admin.h"
+#include "kernel/security/audit.h"
 
 namespace chronik::admin {
 
 class Api {
  public:
-  // `broker` outlives this.
-  Api(broker::Admin& broker, ProgramFacts facts) : broker_(broker), facts_(std::move(facts)) {}
+  // `broker` and `audit` outlive this. `audit`, if not null, receives every request that is not a GET.
+  Api(broker::Admin& broker, ProgramFacts facts, security::AuditSink* audit = nullptr)
+      : broker_(broker), facts_(std::move(facts)), audit_(audit) {}
 
   // On the endpoint's thread.
   void Handle(Request request, Respond respond);
@@ -30,9 +32,14 @@ class Api {
     const char* method;
     const char* pattern;
     void (Api::*handler)(Call call);
+    bool secret_body = false;  // keeps the body out of the audit log
   };
   static const std::vector<Route>& Routes();
 
+  template <void (*kHandler)(broker::Admin&, const Request&, Respond)>
+  void Forward(Call call) {
+    kHandler(broker_, call.request, std::move(call.respond));
+  }
   void Cluster(Call call);
   void Health(Call call);
   void Partitions(Call call);
@@ -63,6 +70,7 @@ class Api {
 
   broker::Admin& broker_;
   const ProgramFacts facts_;
+  security::AuditSink* const audit_;
 };
 
 }  // namespace chronik::admin

@@ -14,12 +14,15 @@ struct Request {
   std::string path;                          // decoded, without the query: "/v1/cluster"
   std::map<std::string, std::string> query;  // decoded
   std::string body;
+  std::string principal = {};  // "uid:1000" on the Unix socket; unknown over TCP
+  std::string address = {};    // the client's IP address, or "unix"
 };
 
 struct Response {
   unsigned status = 200;
-  std::string body;        // JSON
-  std::string allow = {};  // of 405: the methods that the path has
+  std::string body;         // JSON
+  std::string allow = {};   // of 405: the methods that the path has
+  std::string change = {};  // the requested change, for the audit log; not sent
 };
 
 // Called at most once, on any thread; if never, the session answers 504 when its patience ends.

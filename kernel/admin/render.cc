@@ -214,6 +214,13 @@ std::string RenderConfig(const ProgramFacts& facts) {
     one["default"] = setting.is_default;
   }
   for (const std::string& warning : facts.warnings) out["warnings"].append(warning);
+  out["listeners"] = Json::Value(Json::arrayValue);
+  for (const ProgramFacts::Listener& listener : facts.listeners) {
+    Json::Value& one = out["listeners"].append(Json::Value());
+    one["name"] = listener.name;
+    one["protocol"] = listener.protocol;
+    one["address"] = listener.address;
+  }
   out["http_address"] = facts.http_address;
   return Text(out);
 }

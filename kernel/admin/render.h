@@ -39,11 +39,17 @@ struct ProgramFacts {
     std::string origin;
     bool is_default = false;
   };
+  struct Listener {
+    std::string name;
+    std::string protocol;
+    std::string address;  // where clients connect
+  };
   std::string version;
   std::vector<PluginFacts> plugins;
   std::vector<Setting> settings = {};
   std::vector<std::string> warnings = {};
   std::string http_address = {};  // as it was bound; empty if there is no HTTP listener
+  std::vector<Listener> listeners = {};
 };
 
 std::string RenderCluster(const model::ClusterReport& report);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/admin/session.h"
 
+#include <netdb.h>
+#include <sys/socket.h>
+
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/write.hpp>
@@ -68,6 +71,23 @@ bool Session::IsFromWebPage() const {
   return !config::HostPort{std::string(host), 0}.IsLoopback();
 }
 
+void Session::NamePeer(Request& request) {
+  if (shared_->unix_socket) {
+    request.address = "unix";
+    ucred peer{};
+    socklen_t size = sizeof peer;
+    if (::getsockopt(stream_.socket().native_handle(), SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0)
+      request.principal = "uid:" + std::to_string(peer.uid);
+    return;
+  }
+  error_code failed;
+  const auto peer = stream_.socket().remote_endpoint(failed);
+  char host[NI_MAXHOST] = "";
+  if (!failed && ::getnameinfo(peer.data(), static_cast<socklen_t>(peer.size()), host, sizeof host, nullptr, 0,
+                               NI_NUMERICHOST) == 0)
+    request.address = host;
+}
+
 void Session::OnRead(error_code ec) {
   if (!place_) return;  // closed meanwhile
   if (ec) {
@@ -82,6 +102,7 @@ void Session::OnRead(error_code ec) {
   if (!target) return Send(ErrorResponse(400, "bad_request", "the request's target cannot be decoded"), keep_alive_);
   target->method = std::string(View(parser_->get().method_string()));
   target->body = std::move(parser_->get().body());
+  NamePeer(*target);
   Ask(*std::move(target));
 }
 

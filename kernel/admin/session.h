@@ -45,6 +45,7 @@ class Session : public std::enable_shared_from_this<Session> {
   void Read();
   void OnRead(boost::system::error_code ec);
   bool IsFromWebPage() const;
+  void NamePeer(Request& request);
   void Ask(Request request);
   void Answer(uint64_t question, Response response);
   void Send(Response response, bool keep_alive);

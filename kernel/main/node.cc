@@ -312,7 +312,15 @@ Status Node::Impl::StartAdmin() {
   if (!socket.ok()) return socket.error();
   admin_address = socket->address;
   admin_thread = std::make_unique<server::Shard>("admin");
-  admin_api = std::make_unique<admin::Api>(broker->admin(), Facts());
+  admin::ProgramFacts facts = Facts();
+  const config::BrokerSettings& b = setup.settings.broker;
+  std::vector<config::Listener> bound = BoundListeners();
+  if (b.default_listener) bound.front().advertised = b.advertised_listener.value_or(config::HostPort{});
+  for (const config::Listener& listener : bound) {
+    const config::HostPort& address = listener.advertised.empty() ? listener.listen : listener.advertised;
+    facts.listeners.push_back({listener.name, listener.protocol, address.ToString()});
+  }
+  admin_api = std::make_unique<admin::Api>(broker->admin(), std::move(facts), security->services().audit);
   admin = std::make_unique<admin::Endpoint>(*admin_thread, admin::Limits{},
                                             [api = admin_api.get()](admin::Request request, admin::Respond respond) {
                                               api->Handle(std::move(request), std::move(respond));

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/admin/acl_routes.h"
+
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "kernel/admin/errors.h"
+#include "kernel/admin/json.h"
+#include "kernel/security/acl_filter.h"
+#include "kernel/security/acl_names.h"
+
+namespace chronik::admin {
+namespace {
+
+using metadata::Acl;
+using security::AclFilter;
+
+constexpr size_t kMaxAclsPerDeletion = 10000;  // as in DeleteAcls of the Kafka protocol
+constexpr size_t kMaxAclFilters = 1000;        // each may scan all ACLs
+
+Error InvalidAclRequest(std::string why) { return {ErrorCode::kInvalidArgument, std::move(why)}; }
+
+template <class Enum>
+Status SetNamed(const std::string& field, const std::string& text, Enum& value) {
+  const Result<Enum> parsed = security::ParseName<Enum>(text);
+  if (!parsed.ok()) return InvalidAclRequest(field + ": " + parsed.error().message);
+  value = *parsed;
+  return {};
+}
+
+Status SetFilterField(const std::string& field, const std::string& text, AclFilter& filter) {
+  if (field == "resource_type") return SetNamed(field, text, filter.type);
+  if (field == "pattern_type") return SetNamed(field, text, filter.pattern);
+  if (field == "operation") return SetNamed(field, text, filter.operation);
+  if (field == "permission") return SetNamed(field, text, filter.permission);
+  if (field == "principal") {
+    filter.principal = text;
+    return security::CheckPrincipal(text);
+  }
+  if (field != "resource_name" && field != "host") return InvalidAclRequest("unknown field '" + field + "'");
+  (field == "host" ? filter.host : filter.name) = text;
+  return {};
+}
+
+Result<AclFilter> ParseAclFilter(const Json::Value& object) {
+  if (!object.isObject()) return InvalidAclRequest("each ACL or filter must be an object");
+  AclFilter filter;
+  for (const std::string& field : object.getMemberNames()) {
+    if (!object[field].isString()) return InvalidAclRequest("the field '" + field + "' must be a string");
+    CHRONIK_RETURN_IF_ERROR(SetFilterField(field, object[field].asString(), filter));
+  }
+  return filter;
+}
+
+Result<Acl> ParseAcl(const Json::Value& object) {
+  const Result<AclFilter> fields = ParseAclFilter(object);
+  if (!fields.ok()) return fields.error();
+  for (const std::string field : {"principal", "permission", "operation", "resource_type", "resource_name"}) {
+    if (!object.isMember(field)) return InvalidAclRequest("an ACL lacks the field '" + field + "'");
+  }
+  const auto pattern = object.isMember("pattern_type") ? fields->pattern : metadata::PatternType::kLiteral;
+  Acl acl{*fields->principal,
+          {fields->type, pattern, *fields->name},
+          {fields->host.value_or(std::string(metadata::kWildcard)), fields->operation, fields->permission}};
+  CHRONIK_RETURN_IF_ERROR(security::CheckAcl(acl));
+  return acl;
+}
+
+Result<std::vector<AclFilter>> ParseDeletion(const std::string& body) {
+  const Json::Value root = ParseObject(body);
+  const Json::Value& list = root["filters"];
+  if (root.size() != (root["all"].isBool() ? 2U : 1U) || !list.isArray() || list.empty())
+    return InvalidAclRequest(R"(the body must be {"filters": [...]} with at least one filter)");
+  if (list.size() > kMaxAclFilters) {
+    return InvalidAclRequest("a request can have at most " + std::to_string(kMaxAclFilters) + " filters, not " +
+                             std::to_string(list.size()));
+  }
+  std::vector<AclFilter> filters;
+  for (const Json::Value& object : list) {
+    const Result<AclFilter> filter = ParseAclFilter(object);
+    if (!filter.ok()) return filter.error();
+    if (!filter->principal && !filter->name && !root["all"].asBool())
+      return InvalidAclRequest(R"(a filter without principal and resource_name needs "all": true)");
+    filters.push_back(*filter);
+  }
+  return filters;
+}
+
+std::string RenderAcls(const std::vector<Acl>& acls) {
+  Json::Value out;
+  out["acls"] = Json::Value(Json::arrayValue);
+  for (const auto& [principal, resource, grant] : acls) {
+    Json::Value& one = out["acls"].append(Json::Value());
+    one["principal"] = principal;
+    one["host"] = grant.host;
+    one["permission"] = std::string(security::NameOf(grant.permission));
+    one["operation"] = std::string(security::NameOf(grant.operation));
+    one["resource_type"] = std::string(security::NameOf(resource.type));
+    one["pattern_type"] = std::string(security::NameOf(resource.pattern));
+    one["resource_name"] = resource.name;
+  }
+  return Text(out);
+}
+
+// `change` either adds or removes. The response lists its ACLs.
+void CommitAcls(broker::Admin& broker, metadata::ChangeAcls change, Respond respond) {
+  const std::vector<Acl>& acls = change.add.empty() ? change.remove : change.add;
+  std::string body = RenderAcls(acls);
+  if (acls.empty()) return respond({200, std::move(body)});
+  std::string detail;
+  for (const Acl& acl : acls) detail += (detail.empty() ? "" : "; ") + security::Describe(acl);
+  broker.ChangeClients(std::move(change), [body = std::move(body), detail = std::move(detail),
+                                           respond = std::move(respond)](const Status& status) mutable {
+    Response response = status.ok() ? Response{200, std::move(body)} : Failed(status.error());
+    response.change = std::move(detail);
+    respond(std::move(response));
+  });
+}
+
+}  // namespace
+
+void ListAcls(broker::Admin& broker, const Request& request, Respond respond) {
+  AclFilter filter;
+  for (const auto& [field, text] : request.query) {
+    if (const Status set = SetFilterField(field, text, filter); !set.ok()) return respond(Failed(set.error()));
+  }
+  broker.ReadMetadata([filter, respond = std::move(respond)](const Result<metadata::ImagePtr>& image) mutable {
+    if (!image.ok()) return respond(Failed(image.error()));
+    respond({200, RenderAcls(security::FindAcls((*image)->clients().acls, filter))});
+  });
+}
+
+void CreateAcls(broker::Admin& broker, const Request& request, Respond respond) {
+  const Json::Value root = ParseObject(request.body);
+  if (root.size() != 1 || !root["acls"].isArray() || root["acls"].empty())
+    return respond(BadRequest(R"(the body must be {"acls": [...]} with at least one ACL)"));
+  std::set<Acl> acls;
+  for (const Json::Value& object : root["acls"]) {
+    const Result<Acl> acl = ParseAcl(object);
+    if (!acl.ok()) return respond(Failed(acl.error()));
+    acls.insert(*acl);
+  }
+  CommitAcls(broker, {.add = {acls.begin(), acls.end()}, .remove = {}}, std::move(respond));
+}
+
+void DeleteAcls(broker::Admin& broker, const Request& request, Respond respond) {
+  Result<std::vector<AclFilter>> parsed = ParseDeletion(request.body);
+  if (!parsed.ok()) return respond(Failed(parsed.error()));
+  broker.ReadMetadata([&broker, filters = *std::move(parsed),
+                       respond = std::move(respond)](const Result<metadata::ImagePtr>& image) mutable {
+    if (!image.ok()) return respond(Failed(image.error()));
+    std::set<Acl> acls;
+    for (const AclFilter& filter : filters) {
+      for (Acl& acl : security::FindAcls((*image)->clients().acls, filter)) acls.insert(std::move(acl));
+      if (acls.size() <= kMaxAclsPerDeletion) continue;
+      return respond(
+          Failed({ErrorCode::kPolicyViolation, "the filters match more than " + std::to_string(kMaxAclsPerDeletion) +
+                                                   " ACLs; delete them in several requests"}));
+    }
+    CommitAcls(broker, {.add = {}, .remove = {acls.begin(), acls.end()}}, std::move(respond));
+  });
+}
+
+}  // namespace chronik::admin

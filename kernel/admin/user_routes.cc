@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/admin/user_routes.h"
+
+#include <sys/random.h>
+
+#include <utility>
+
+#include "kernel/admin/errors.h"
+#include "kernel/admin/json.h"
+#include "kernel/security/scram.h"
+
+namespace chronik::admin {
+namespace {
+
+using metadata::ScramMechanism;
+
+struct UserAction {
+  const char* verb;     // for the audit log
+  const char* outcome;  // the field of the response
+  bool takes_password;
+  bool user_exists;
+};
+
+Error InvalidUser(std::string why) { return {ErrorCode::kInvalidArgument, std::move(why)}; }
+
+Result<metadata::ScramCredential> SaltedCredential(ScramMechanism mechanism, const std::string& password) {
+  std::string salt(security::kSaltBytes, '\0');
+  if (::getrandom(salt.data(), salt.size(), 0) != static_cast<ssize_t>(salt.size()))
+    return Error{ErrorCode::kInternal, "getrandom failed to provide a salt"};
+  return security::CredentialOfPassword(mechanism, password, std::move(salt));
+}
+
+// The errors quote nothing from the body, because a password may be in the wrong field.
+Result<metadata::ChangeUser> ParseUserChange(const std::string& body, bool takes_password) {
+  const Json::Value root = ParseObject(body);
+  if (root.size() != (takes_password ? 2U : 1U) || !root["name"].isString() ||
+      (takes_password && !root["password"].isString())) {
+    return InvalidUser(takes_password ? R"(the body must be {"name": "...", "password": "..."})"
+                                      : R"(the body must be {"name": "..."})");
+  }
+  metadata::ChangeUser change{root["name"].asString(), {{ScramMechanism::kSha256, {}}, {ScramMechanism::kSha512, {}}}};
+  if (change.name.empty() || change.name.size() > security::kMaxUserBytes) {
+    return InvalidUser("a user name must have 1 to " + std::to_string(security::kMaxUserBytes) + " bytes, not " +
+                       std::to_string(change.name.size()));
+  }
+  if (!takes_password) return change;
+  const std::string password = root["password"].asString();
+  if (password.empty()) return InvalidUser("the password must not be empty");
+  // SASL PLAIN separates its fields with NUL.
+  if (password.find('\0') != std::string::npos) return InvalidUser("the password must not contain a NUL byte");
+  if (change.name.find('\0') != std::string::npos) return InvalidUser("the user name must not contain a NUL byte");
+  for (auto& [mechanism, credential] : change.credentials) {
+    const auto salted = SaltedCredential(mechanism, password);
+    if (!salted.ok()) return salted.error();
+    credential = *salted;
+  }
+  return change;
+}
+
+// Derives the keys on the endpoint's thread: that takes milliseconds, too long for the control thread's callbacks.
+void ApplyUserAction(broker::Admin& broker, const Request& request, UserAction action, Respond respond) {
+  Result<metadata::ChangeUser> parsed = ParseUserChange(request.body, action.takes_password);
+  if (!parsed.ok()) return respond(Failed(parsed.error()));
+  const std::string user = "user '" + parsed->name + "'";
+  Respond finish = [respond = std::move(respond), change = action.verb + (" " + user)](Response response) mutable {
+    response.change = change;
+    respond(std::move(response));
+  };
+  broker.ReadMetadata([&broker, action, user, change = *std::move(parsed),
+                       finish = std::move(finish)](const Result<metadata::ImagePtr>& image) mutable {
+    if (!image.ok()) return finish(Failed(image.error()));
+    const bool exists = (*image)->clients().users.Find(change.name) != nullptr;
+    if (exists && !action.user_exists) return finish(ErrorResponse(409, "user_exists", user + " already exists"));
+    if (!exists && action.user_exists) return finish(Failed({ErrorCode::kNotFound, "there is no " + user}));
+    Json::Value out;
+    out["name"] = change.name;
+    out[action.outcome] = true;
+    broker.ChangeClients(std::move(change),
+                         [body = Text(out), finish = std::move(finish)](const Status& status) mutable {
+                           finish(status.ok() ? Response{200, body} : Failed(status.error()));
+                         });
+  });
+}
+
+}  // namespace
+
+void ListUsers(broker::Admin& broker, const Request& request, Respond respond) {
+  if (!request.query.empty()) return respond(BadRequest("this path takes no parameters"));
+  broker.ReadMetadata([respond = std::move(respond)](const Result<metadata::ImagePtr>& image) mutable {
+    if (!image.ok()) return respond(Failed(image.error()));
+    Json::Value out;
+    Json::Value& users = out["users"] = Json::Value(Json::arrayValue);
+    (*image)->clients().users.ForEach([&users](const std::string& name, const auto& credentials) {
+      Json::Value& user = users.append(Json::Value());
+      user["name"] = name;
+      for (const auto& [mechanism, credential] : credentials)
+        user["mechanisms"].append(std::string(security::ScramName(mechanism)));
+    });
+    respond({200, Text(out)});
+  });
+}
+
+void CreateUser(broker::Admin& broker, const Request& request, Respond respond) {
+  constexpr UserAction kCreate{.verb = "create", .outcome = "created", .takes_password = true, .user_exists = false};
+  ApplyUserAction(broker, request, kCreate, std::move(respond));
+}
+
+void SetPassword(broker::Admin& broker, const Request& request, Respond respond) {
+  constexpr UserAction kSet{
+      .verb = "set the password of", .outcome = "changed", .takes_password = true, .user_exists = true};
+  ApplyUserAction(broker, request, kSet, std::move(respond));
+}
+
+void DeleteUser(broker::Admin& broker, const Request& request, Respond respond) {
+  constexpr UserAction kDelete{.verb = "delete", .outcome = "deleted", .takes_password = false, .user_exists = true};
+  ApplyUserAction(broker, request, kDelete, std::move(respond));
+}
+
+}  // namespace chronik::admin
