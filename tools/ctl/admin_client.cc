@@ -4,6 +4,7 @@
 #include <curl/curl.h>
 #include <fcntl.h>
 #include <json/reader.h>
+#include <json/writer.h>
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -107,6 +108,11 @@ void ThrowRefused(const AdminAnswer& answer) {
   throw Failure(missing ? kNotFound : kFailed, answer.body["message"].asString());
 }
 
+void ThrowInvalidOrRefused(const AdminAnswer& answer) {
+  if (answer.status == 400) throw Failure(kUsage, answer.body["message"].asString());
+  ThrowRefused(answer);
+}
+
 Json::Value GetAdmin(const Globals& globals, const std::string& target) {
   AdminAnswer answer = AskAdmin(globals, "GET", target);
   if (answer.status != 200) ThrowRefused(answer);
@@ -116,6 +122,15 @@ Json::Value GetAdmin(const Globals& globals, const std::string& target) {
 Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body) {
   AdminAnswer answer = AskAdmin(globals, "POST", target, body);
   if (answer.status != 200) ThrowRefused(answer);
+  return std::move(answer.body);
+}
+
+Json::Value PostAdminJson(const Globals& globals, const std::string& target, const Json::Value& body) {
+  Json::StreamWriterBuilder builder;
+  builder["indentation"] = "";
+  builder["emitUTF8"] = true;  // keeps the bytes of a password that is not valid UTF-8
+  AdminAnswer answer = AskAdmin(globals, "POST", target, Json::writeString(builder, body));
+  if (answer.status != 200) ThrowInvalidOrRefused(answer);
   return std::move(answer.body);
 }
 

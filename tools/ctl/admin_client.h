@@ -25,7 +25,11 @@ AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const st
 // Failure with the endpoint's message unless the status is 200.
 Json::Value GetAdmin(const Globals& globals, const std::string& target);
 Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body = "");
+// For a body that is made of command-line arguments: status 400 is Failure(kUsage).
+Json::Value PostAdminJson(const Globals& globals, const std::string& target, const Json::Value& body);
 [[noreturn]] void ThrowRefused(const AdminAnswer& answer);
+// As ThrowRefused, but status 400 is Failure(kUsage).
+[[noreturn]] void ThrowInvalidOrRefused(const AdminAnswer& answer);
 // A name as part of a path or a query.
 std::string Escape(const std::string& text);
 

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "tools/ctl/client_config.h"
+
 namespace chronik::ctl {
 
 // Scripts depend on them: they never change their meaning.
@@ -35,6 +37,7 @@ struct Globals {
   std::string data_dir;
   std::string plugin_dir;
   std::string bootstrap;  // empty: of the broker that data_dir or admin names, else broker.listen of the configuration
+  ClientConfig client;
   int timeout_s = 15;
   bool json() const { return format == "json"; }
 };

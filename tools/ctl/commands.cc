@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/config/nearest.h"
+#include "tools/ctl/acl.h"
 #include "tools/ctl/archive.h"
 #include "tools/ctl/balance.h"
 #include "tools/ctl/cluster.h"
@@ -21,6 +22,7 @@
 #include "tools/ctl/topic.h"
 #include "tools/ctl/topic_config.h"
 #include "tools/ctl/upgrade.h"
+#include "tools/ctl/user.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
@@ -45,6 +47,9 @@ struct Line {
   PlacementOptions placement;
   BalanceOptions balance;
   ArchiveOptions archive;
+  std::string user;
+  AclOptions acl;
+  std::string client_config;
   bool all = false;
   std::string out;
 };
@@ -54,7 +59,12 @@ using LinePtr = std::shared_ptr<Line>;
 template <class F>
 CLI::App* Command(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line, F run) {
   CLI::App* command = parent->add_subcommand(name, what);
-  command->callback([line, run] { *line->run = [line, run] { return run(*line); }; });
+  command->callback([line, run] {
+    *line->run = [line, run] {
+      if (!line->client_config.empty()) line->globals.client = ReadClientConfig(line->client_config);
+      return run(*line);
+    };
+  });
   return command;
 }
 
@@ -93,7 +103,7 @@ CLI::App* Group(CLI::App* app, const std::string& name, const std::string& what)
   return group;
 }
 
-void AddGlobals(CLI::App* app, Globals* g) {
+void AddGlobals(CLI::App* app, Globals* g, std::string* client_config) {
   app->add_option("--format", g->format, "How answers are printed")
       ->check(CLI::IsMember({"text", "json"}))
       ->default_val("text");
@@ -108,8 +118,11 @@ void AddGlobals(CLI::App* app, Globals* g) {
       ->type_name("PATH-OR-URL");
   app->add_option("--bootstrap", g->bootstrap,
                   "Kafka listeners to begin with; else the one of the broker that --data-dir or --admin names, else "
-                  "broker.listen of --config")
+                  "the one in --config. Of several, the first with the client's security.protocol")
       ->type_name("HOST:PORT");
+  app->add_option("--client-config", *client_config,
+                  "TLS and SASL settings for Kafka listeners, as librdkafka properties")
+      ->type_name("FILE");
   app->add_option("--timeout", g->timeout_s, "Seconds until a question counts as not answered")
       ->check(CLI::Range(1, 3600))
       ->default_val(15)
@@ -413,6 +426,60 @@ void AddMessages(CLI::App* app, const LinePtr& line) {
   consume->add_flag("--keys", c.keys, "In text, key and value with a tab between them");
 }
 
+void AddUsers(CLI::App* app, const LinePtr& line) {
+  CLI::App* users = Group(app, "user", "Users who authenticate with SASL PLAIN or SCRAM");
+  CLI::App* create = AdminCommand(users, "create", "Creates a user; fails if it exists", line,
+                                  [](Line& l) { return UserCreate(l.globals, l.user); });
+  AdminCommand(users, "list", "All users", line, [](Line& l) { return UserList(l.globals); });
+  CLI::App* set = AdminCommand(users, "set-password", "Replaces the password of a user", line,
+                               [](Line& l) { return UserSetPassword(l.globals, l.user); });
+  CLI::App* remove = AdminCommand(users, "delete", "Deletes a user; its ACLs stay", line,
+                                  [](Line& l) { return UserDelete(l.globals, l.user); });
+  for (CLI::App* command : {create, set, remove})
+    command->add_option("name", line->user, "The user, without User:")->required()->type_name("NAME");
+  for (CLI::App* command : {create, set})
+    command->add_flag("--password-stdin")
+        ->description("Reads the password from standard input; one final newline is removed")
+        ->disable_flag_override()
+        ->required();
+}
+
+void AddAclOptions(CLI::App* command, AclOptions& a, bool is_filter) {
+  const auto repeated = [command](const char* name, std::vector<std::string>& values, const char* type,
+                                  const std::string& what) {
+    return command->add_option(name, values, what + "; may be repeated")->type_name(type)->allow_extra_args(false);
+  };
+  repeated("--allow-principal", a.allowed, "User:NAME", "A principal that is allowed");
+  repeated("--deny-principal", a.denied, "User:NAME", "A principal that is denied");
+  if (is_filter) repeated("--principal", a.principals, "User:NAME", "A principal that is allowed or denied");
+  repeated("--host", a.hosts, "ADDRESS", "The client's IP address or network; else any");
+  CLI::Option* operation =
+      repeated("--operation", a.operations, "NAME", "read, write, create, describe, all, or another of Kafka's");
+  repeated("--topic", a.topics, "NAME", "A topic, or * for the wildcard");
+  repeated("--group", a.groups, "NAME", "A consumer group, or *");
+  repeated("--transactional-id", a.transactional_ids, "NAME", "A transactional id, or *");
+  command->add_flag("--cluster", a.cluster, "The cluster");
+  command->add_flag("--prefixed", a.prefixed, "The names are prefixes; else they are literal");
+  command
+      ->add_flag("--producer", a.producer,
+                 "Write, describe and create on --topic; write and describe on --transactional-id")
+      ->excludes(operation);
+  command->add_flag("--consumer", a.consumer, "Read and describe on --topic; read on --group")->excludes(operation);
+}
+
+void AddAcls(CLI::App* app, const LinePtr& line) {
+  CLI::App* acls = Group(app, "acl", "Access control lists, enforced if security.authorization is on");
+  CLI::App* create = AdminCommand(acls, "create", "Creates an ACL for each combination of the options", line,
+                                  [](Line& l) { return AclCreate(l.globals, l.acl); });
+  CLI::App* list = AdminCommand(acls, "list", "The ACLs that match the options; all without options", line,
+                                [](Line& l) { return AclList(l.globals, l.acl); });
+  CLI::App* remove =
+      AdminCommand(acls, "delete", "Deletes the ACLs that `list` shows with the same options; exit code 4 if none",
+                   line, [](Line& l) { return AclDelete(l.globals, l.acl); });
+  for (CLI::App* command : {create, list, remove}) AddAclOptions(command, line->acl, command != create);
+  remove->add_flag("--all", line->acl.all, "Needed if neither a principal nor a resource is given");
+}
+
 void AddPlugins(CLI::App* app, const LinePtr& line) {
   CLI::App* plugins = Group(app, "plugin", "Plugins");
   CLI::App* list = Command(plugins, "list", "The plugins that a broker runs, or those of --dir", line, [](Line& l) {
@@ -490,13 +557,15 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   app->require_subcommand(1);
   app->set_help_all_flag("--help-all", "Help of all commands");
   app->set_version_flag("--version", "chronikctl " CHRONIK_VERSION);
-  AddGlobals(app.get(), &line->globals);
+  AddGlobals(app.get(), &line->globals, &line->client_config);
   AddCluster(app.get(), line);
   AddBalance(app.get(), line);
   AddArchive(app.get(), line);
   AddTopics(app.get(), line);
   AddGroups(app.get(), line);
   AddMessages(app.get(), line);
+  AddUsers(app.get(), line);
+  AddAcls(app.get(), line);
   AddSupport(app.get(), line);
   AddPlugins(app.get(), line);
   AddLog(app.get(), line);

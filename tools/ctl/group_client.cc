@@ -99,7 +99,8 @@ std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster) {
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id) {
   const std::vector<ListedGroup> groups = ListGroups(cluster);
   const auto found = std::ranges::find(groups, id, &ListedGroup::id);
-  if (found == groups.end()) throw Failure(kNotFound, "no live broker coordinates a " + Subject(id));
+  if (found == groups.end())
+    throw Failure(kNotFound, "no live broker coordinates a " + Subject(id) + " that this client may describe");
   return *found;
 }
 

@@ -1,13 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/kafka.h"
 
+#include <algorithm>
+#include <chrono>
+
+#include "tools/ctl/kafka_cluster.h"
+#include "tools/ctl/kafka_connection.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
+namespace {
+
+// Throws SecurityFailure if a bootstrap server rejects the client's security settings.
+void ProbeSecurity(const Globals& globals) {
+  protocol::MetadataRequest request;
+  request.topics.emplace();
+  try {
+    Ask<protocol::MetadataResponse>(globals, request);
+  } catch (const SecurityFailure&) {
+    throw;
+  } catch (const Failure&) {
+    return;  // the broker may still be starting
+  }
+}
+
+}  // namespace
 
 Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::string, std::string> config, void* opaque,
                   OnDelivery on_delivery) {
   config["bootstrap.servers"] = BootstrapServers(globals);
+  config.merge(globals.client.Properties());
   config["client.id"] = "chronikctl";
   config["log_level"] = "0";
   char error[512] = "";
@@ -25,7 +47,16 @@ Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::st
 
 Metadata ReadMetadata(const Globals& globals, const Client& client) {
   const rd_kafka_metadata_t* metadata = nullptr;
-  const auto error = rd_kafka_metadata(client.get(), 1, nullptr, &metadata, globals.timeout_s * 1000);
+  constexpr int kFirstAttemptMs = 1000;
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_s);
+  auto error = rd_kafka_metadata(client.get(), 1, nullptr, &metadata, kFirstAttemptMs);
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
+    // librdkafka retries a failed TLS handshake or login until the timeout, and then reports a transport failure.
+    ProbeSecurity(globals);
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
+    error = rd_kafka_metadata(client.get(), 1, nullptr, &metadata,
+                              std::max(static_cast<int>(left.count()), kFirstAttemptMs));
+  }
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
     throw Failure(kNotReachable, "no broker answers at " + BootstrapServers(globals) + ": " + rd_kafka_err2str(error) +
                                      "; is it running, and is --bootstrap or --config right?");
@@ -33,11 +64,11 @@ Metadata ReadMetadata(const Globals& globals, const Client& client) {
   return Metadata(metadata);
 }
 
-const rd_kafka_metadata_topic_t& FindTopic(const Metadata& metadata, const std::string& topic) {
+const rd_kafka_metadata_topic_t& FindTopic(const Globals& globals, const Metadata& metadata, const std::string& topic) {
   for (int i = 0; i < metadata->topic_cnt; ++i) {
     if (metadata->topics[i].topic == topic) return metadata->topics[i];
   }
-  throw Failure(kNotFound, "there is no topic '" + topic + "'");
+  ThrowMissingTopic(globals, topic);
 }
 
 void ThrowKafka(rd_kafka_resp_err_t error, const std::string& message) {

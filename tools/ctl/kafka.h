@@ -32,8 +32,8 @@ Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::st
 
 // All topics: asking for one by name might create it. Failure(kNotReachable) if no broker answers.
 Metadata ReadMetadata(const Globals& globals, const Client& client);
-// Failure(kNotFound) if it is not among them.
-const rd_kafka_metadata_topic_t& FindTopic(const Metadata& metadata, const std::string& topic);
+// Failure(kNotFound) if it is not among them, or Failure(kFailed) if an ACL hides it.
+const rd_kafka_metadata_topic_t& FindTopic(const Globals& globals, const Metadata& metadata, const std::string& topic);
 
 // With the exit code that fits.
 [[noreturn]] void ThrowKafka(rd_kafka_resp_err_t error, const std::string& message);

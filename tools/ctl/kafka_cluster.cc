@@ -21,6 +21,17 @@ void CheckKafka(int16_t code, const std::string& subject, const std::optional<st
                 subject + ": " + (message && !message->empty() ? *message + " (" + name + ")" : name));
 }
 
+void ThrowMissingTopic(const Globals& globals, const std::string& name) {
+  protocol::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  request.topics.emplace().emplace_back().name = name;
+  for (const auto& topic : Ask<MetadataResponse>(globals, request).topics) {
+    if (topic.error_code == protocol::ToInt16(KafkaError::kTopicAuthorizationFailed))
+      CheckKafka(topic.error_code, "topic '" + name + "'", "no ACL allows this client to describe it");
+  }
+  throw Failure(kNotFound, "there is no topic '" + name + "'");
+}
+
 KafkaCluster::KafkaCluster(const Globals& globals) : globals_(globals) {
   protocol::MetadataRequest request;
   request.allow_auto_topic_creation = false;
@@ -44,7 +55,7 @@ Globals KafkaCluster::At(int32_t broker) const {
 
 const MetadataResponse::MetadataResponseTopic& KafkaCluster::Topic(const std::string& name) const {
   const auto found = std::ranges::find_if(metadata_.topics, [&name](const auto& topic) { return topic.name == name; });
-  if (found == metadata_.topics.end()) throw Failure(kNotFound, "there is no topic '" + name + "'");
+  if (found == metadata_.topics.end()) ThrowMissingTopic(globals_, name);
   return *found;
 }
 

@@ -22,6 +22,10 @@ inline constexpr int64_t kLatest = -1;
 // Throws the Failure that fits a Kafka error code, unless that is 0. `subject` is what the request was about.
 void CheckKafka(int16_t code, const std::string& subject, const std::optional<std::string>& message = std::nullopt);
 
+// For a topic that a listing lacks. Listings leave out the topics that the client may not describe, so this asks for
+// the topic by name: Failure(kFailed) if access is denied, otherwise Failure(kNotFound).
+[[noreturn]] void ThrowMissingTopic(const Globals& globals, const std::string& name);
+
 class KafkaCluster {
  public:
   // Reads the metadata of all topics from a bootstrap server.

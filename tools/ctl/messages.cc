@@ -56,6 +56,16 @@ void Send(const Client& client, const ProduceOptions& options, const std::string
   }
 }
 
+// A message that is queued while librdkafka raises a fatal error would otherwise wait for its timeout.
+void AwaitDeliveries(const Client& client, int timeout_ms) {
+  constexpr int kSliceMs = 100;
+  for (int waited = 0; waited < timeout_ms; waited += kSliceMs) {
+    if (rd_kafka_flush(client.get(), kSliceMs) == RD_KAFKA_RESP_ERR_NO_ERROR) return;
+    if (char cause[1]; rd_kafka_fatal_error(client.get(), cause, sizeof cause) != RD_KAFKA_RESP_ERR_NO_ERROR)
+      rd_kafka_purge(client.get(), RD_KAFKA_PURGE_F_QUEUE);
+  }
+}
+
 // --- consume
 
 int64_t StartOf(const std::string& from) {
@@ -73,7 +83,7 @@ using Message = std::unique_ptr<rd_kafka_message_t, Destroyer<rd_kafka_message_t
 
 std::set<int32_t> PartitionsToRead(const Globals& globals, const Client& client, const ConsumeOptions& options) {
   const Metadata metadata = ReadMetadata(globals, client);
-  const rd_kafka_metadata_topic_t& topic = FindTopic(metadata, options.topic);
+  const rd_kafka_metadata_topic_t& topic = FindTopic(globals, metadata, options.topic);
   std::set<int32_t> wanted(options.partitions.begin(), options.partitions.end());
   for (const int32_t partition : wanted) {
     if (partition >= topic.partition_cnt)
@@ -142,7 +152,7 @@ int Produce(const Globals& globals, const ProduceOptions& options) {
   if (options.acks == "all") config["enable.idempotence"] = "true";
   const Client client = MakeClient(globals, RD_KAFKA_PRODUCER, std::move(config), &delivered, &OnDelivered);
   const Metadata metadata = ReadMetadata(globals, client);
-  if (options.partition >= FindTopic(metadata, options.topic).partition_cnt)
+  if (options.partition >= FindTopic(globals, metadata, options.topic).partition_cnt)
     throw Failure(kNotFound, "topic '" + options.topic + "' has no partition " + std::to_string(options.partition));
   std::optional<Failure> refused;  // a line; those before it are delivered
   try {
@@ -154,7 +164,7 @@ int Produce(const Globals& globals, const ProduceOptions& options) {
   } catch (const Failure& failure) {
     refused.emplace(failure);
   }
-  rd_kafka_flush(client.get(), globals.timeout_s * 1000 + 5000);
+  AwaitDeliveries(client, globals.timeout_s * 1000 + 5000);
   if (globals.json()) {
     Json::Value out;
     out["delivered"] = Json::Int64(delivered.count);
@@ -163,6 +173,9 @@ int Produce(const Globals& globals, const ProduceOptions& options) {
   } else {
     std::cout << delivered.count << " messages delivered\n";
   }
+  // A denied InitProducerId is fatal, and the messages then fail with an error that does not give the cause.
+  if (char cause[512] = ""; rd_kafka_fatal_error(client.get(), cause, sizeof cause) != RD_KAFKA_RESP_ERR_NO_ERROR)
+    throw Failure(kFailed, "cannot produce to topic '" + options.topic + "': " + cause);
   if (refused) throw Failure(*refused);
   if (delivered.failed == 0) return kOk;
   // Not in time is kFailed here, too: brokers were there, and what was delivered is.

@@ -149,7 +149,7 @@ int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options) {
 
 int TopicDelete(const Globals& globals, const std::string& name) {
   const Client client = MakeClient(globals, RD_KAFKA_PRODUCER);
-  FindTopic(ReadMetadata(globals, client), name);
+  FindTopic(globals, ReadMetadata(globals, client), name);
   const OldTopic topic(rd_kafka_DeleteTopic_new(name.c_str()));
   const Queue queue(rd_kafka_queue_new(client.get()));
   rd_kafka_DeleteTopic_t* asked[] = {topic.get()};
@@ -191,7 +191,7 @@ int TopicDescribe(const Globals& globals, const std::string& name) {
   const Metadata metadata = ReadMetadata(globals, client);
   Json::Value out;
   out["name"] = name;
-  out["partitions"] = Partitions(FindTopic(metadata, name));
+  out["partitions"] = Partitions(FindTopic(globals, metadata, name));
   AddWatermarks(globals, name, out["partitions"]);
   out["configs"] = Configs(globals, client, name);
   if (globals.json()) {

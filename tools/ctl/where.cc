@@ -3,16 +3,20 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <iostream>
 #include <optional>
 #include <variant>
 
+#include "kernel/base/printable.h"
+#include "kernel/config/listeners.h"
 #include "kernel/config/loader.h"
 #include "kernel/config/settings.h"
 #include "kernel/config/source.h"
 #include "kernel/protocol/generated/metadata.h"
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/kafka_connection.h"
 #include "tools/ctl/kafka_request.h"
 
 namespace chronik::ctl {
@@ -33,14 +37,76 @@ bool NamesABroker(const Globals& globals) {
 
 // One key of the configuration; the others are not looked at, so that no plugin has to be loaded for it.
 template <class T>
-T Peek(const Globals& globals, const char* key) {
+T Peek(const Globals& globals, const char* key, const char* other_default = nullptr) {
   config::Inputs inputs = config::ReadInputs(BrokersCommandLine(globals));
+  if (other_default != nullptr) inputs.defaults[key] = other_default;
   if (!inputs.problems.empty()) throw Failure(kUsage, inputs.problems.front());
   config::Loader loader(std::move(inputs));
   const auto value = loader.Peek(key);
   if (!value)
     throw Failure(kUsage, std::string(key) + " is wrong in this configuration; chronikd --check-config says why");
   return std::get<T>(*value);
+}
+
+struct KafkaListener {
+  std::string name;
+  std::string protocol;
+  std::string address;
+};
+
+std::string Connectable(config::HostPort address) {
+  if (address.IsWildcard()) address.host = "127.0.0.1";
+  return address.ToString();
+}
+
+std::vector<KafkaListener> RunningListeners(const Globals& globals) {
+  const std::string registered = AddressOfNamed(globals);
+  const Json::Value running = GetAdmin(globals, "/v1/config");
+  // A broker of the first release has one listener and does not report it.
+  if (running["listeners"].empty()) return {{config::kDefaultListenerName, "plaintext", registered}};
+  std::vector<KafkaListener> listeners;
+  for (const Json::Value& listener : running["listeners"]) {
+    const auto address = config::ParseHostPort(listener["address"].asString());
+    const std::string name = listener["name"].asString();
+    const bool is_registered = name == config::kDefaultListenerName || !address.ok();
+    listeners.push_back({name, listener["protocol"].asString(), is_registered ? registered : Connectable(*address)});
+  }
+  return listeners;
+}
+
+std::vector<KafkaListener> ConfiguredListeners(const Globals& globals) {
+  std::vector<KafkaListener> listeners;
+  for (const config::Listener& listener : Peek<std::vector<config::Listener>>(globals, "broker.listeners")) {
+    // A certificate names the advertised host.
+    const bool advertised = listener.tls() && !listener.advertised.empty();
+    listeners.push_back(
+        {listener.name, listener.protocol, Connectable(advertised ? listener.advertised : listener.listen)});
+  }
+  // config::HasDefaultListener needs a complete Config, and so the plugins. A substitute default shows instead whether
+  // broker.listen is set or derived from an advertised address.
+  constexpr const char* kUnset = "unset.invalid:1";
+  if (listeners.empty() || Peek<config::HostPort>(globals, "broker.listen", kUnset).ToString() != kUnset) {
+    listeners.push_back(
+        {config::kDefaultListenerName, "plaintext", Connectable(Peek<config::HostPort>(globals, "broker.listen"))});
+  }
+  return listeners;
+}
+
+std::string ChooseListener(const std::vector<KafkaListener>& listeners, const ClientConfig& client) {
+  std::string others;
+  for (const KafkaListener& listener : listeners) {
+    if (listener.protocol == client.protocol) return listener.address;
+    others += (others.empty() ? "" : ", ") + listener.name + " (" + listener.protocol + ") at " + listener.address;
+  }
+  throw Failure(kUsage, "the broker has no " + client.protocol + " listener, only " + others +
+                            "; pass --client-config FILE with a security.protocol that fits, or --bootstrap");
+}
+
+bool IsInBootstrap(const std::string& bootstrap, const std::string& address) {
+  const std::string list = "," + bootstrap + ",";
+  const bool as_localhost = address.starts_with("127.0.0.1:") &&
+                            list.find(",localhost" + address.substr(address.find(':')) + ",") != list.npos;
+  return as_localhost || list.find("," + address + ",") != list.npos;
 }
 
 }  // namespace
@@ -85,12 +151,11 @@ void CheckBootstrapAgainstAdmin(const Globals& globals) {
     throw Failure(failure.code, failure.what() + ("\n" + advice));
   }
   if (!NamesABroker(globals)) {
-    const std::string own = AddressOfNamed(globals);
-    const std::string list = "," + globals.bootstrap + ",";
-    const bool as_localhost =
-        own.starts_with("127.0.0.1:") && list.find(",localhost" + own.substr(own.find(':')) + ",") != list.npos;
-    if (!as_localhost && list.find("," + own + ",") == list.npos)
-      throw Failure(kUsage, "the broker found here is " + own + ", not " + globals.bootstrap + ": " + advice);
+    const std::vector<KafkaListener> own = RunningListeners(globals);
+    if (std::ranges::none_of(own, [&](const auto& one) { return IsInBootstrap(globals.bootstrap, one.address); })) {
+      throw Failure(kUsage,
+                    "the broker found here is " + own.front().address + ", not " + globals.bootstrap + ": " + advice);
+    }
     return;
   }
   protocol::MetadataRequest request;
@@ -100,6 +165,10 @@ void CheckBootstrapAgainstAdmin(const Globals& globals) {
     if (!cluster["cluster_id"].asString().empty() && id != cluster["cluster_id"].asString())
       throw Failure(kUsage,
                     globals.bootstrap + " belongs to another cluster than the broker at " + AdminAddress(globals));
+  } catch (const SecurityFailure& failure) {
+    // The admin endpoint needs no credentials, and it is where a lost password is replaced.
+    std::cerr << "chronikctl: --bootstrap is not checked: " << Printable(failure.what()) << "; asking the broker at "
+              << AdminAddress(globals) << "\n";
   } catch (const Failure& failure) {
     if (failure.code != kNotReachable) throw;
     std::cerr << "chronikctl: --bootstrap does not answer; asking the broker at " << AdminAddress(globals) << "\n";
@@ -108,11 +177,10 @@ void CheckBootstrapAgainstAdmin(const Globals& globals) {
 
 std::string BootstrapServers(const Globals& globals) {
   if (!globals.bootstrap.empty()) return globals.bootstrap;
+  if (!NamesABroker(globals) && !globals.client.bootstrap_servers.empty()) return globals.client.bootstrap_servers;
   // The broker that was named, and not whichever listens at the usual address.
-  if (!globals.data_dir.empty() || !globals.admin.empty()) return AddressOfNamed(globals);
-  config::HostPort listen = Peek<config::HostPort>(globals, "broker.listen");
-  if (listen.IsWildcard()) listen.host = "127.0.0.1";
-  return listen.ToString();
+  const bool running = !globals.data_dir.empty() || !globals.admin.empty();
+  return ChooseListener(running ? RunningListeners(globals) : ConfiguredListeners(globals), globals.client);
 }
 
 }  // namespace chronik::ctl

@@ -16,6 +16,7 @@ std::string DataDirectory(const Globals& globals);
 // A path (it has a '/'), or host:port.
 std::string AdminAddress(const Globals& globals);
 // host:port[,host:port]. Asks the admin endpoint of a broker that is named by it or by its data directory.
+// Chooses a listener with the protocol of --client-config; Failure(kUsage) if the broker has none.
 std::string BootstrapServers(const Globals& globals);
 // For commands of the admin endpoint: fails if --bootstrap means another broker or cluster than the one they would ask.
 void CheckBootstrapAgainstAdmin(const Globals& globals);

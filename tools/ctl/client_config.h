@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// The TLS and SASL settings of --client-config, under librdkafka's names.
+#pragma once
+
+#include <map>
+#include <string>
+
+namespace chronik::ctl {
+
+struct ClientConfig {
+  bool tls() const { return protocol.ends_with("ssl"); }
+  bool sasl() const { return protocol.starts_with("sasl"); }
+  // The security settings, for librdkafka.
+  std::map<std::string, std::string> Properties() const;
+
+  std::string protocol = "plaintext";  // in lower case, as a listener's
+  std::string ca_location;             // empty: the system's authorities
+  std::string certificate_location;
+  std::string key_location;
+  std::string key_password;
+  std::string mechanism;
+  std::string username;
+  std::string password;
+  std::string bootstrap_servers;
+};
+
+// Reads KEY=VALUE lines. Failure(kUsage) names the problem and never a password. Unknown keys are rejected, because
+// only some commands use librdkafka, and a setting must not hold for some commands only.
+ClientConfig ReadClientConfig(const std::string& path);
+
+}  // namespace chronik::ctl

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// SASL authentication on a KafkaConnection, and the diagnosis of security settings that do not fit a listener.
+#pragma once
+
+#include <string>
+
+#include "tools/ctl/kafka_connection.h"
+
+namespace chronik::ctl {
+
+// Authenticates with PLAIN or SCRAM. Throws SecurityFailure if either side rejects the other.
+void LogIn(KafkaConnection& connection, const ClientConfig& client);
+
+// Finds out whether `server` dropped a connection because it needs TLS, SASL or a client certificate, and throws
+// SecurityFailure if so. A broker closes such connections without giving a reason. Sends no password.
+void DiagnoseDrop(const std::string& server, const ClientConfig& client, KafkaConnection::Deadline deadline);
+
+}  // namespace chronik::ctl

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/user.h"
+
+#include <iostream>
+
+#include "kernel/base/printable.h"
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+std::string ReadPassword() {
+  constexpr size_t kPasswordBytesMax = 4096;
+  std::string password(kPasswordBytesMax + 3, '\0');  // CRLF, and one byte that shows an excess
+  std::cin.read(password.data(), static_cast<std::streamsize>(password.size()));
+  password.resize(static_cast<size_t>(std::cin.gcount()));
+  if (password.ends_with('\n')) password.resize(password.size() - (password.ends_with("\r\n") ? 2 : 1));
+  const std::string subject = "the password on standard input ";
+  if (password.empty()) throw Failure(kUsage, subject + "is empty");
+  if (password.size() > kPasswordBytesMax)
+    throw Failure(kUsage, subject + "has more than " + std::to_string(kPasswordBytesMax) + " bytes");
+  if (password.find('\0') != std::string::npos) throw Failure(kUsage, subject + "contains a NUL byte");
+  return password;
+}
+
+int PostUser(const Globals& globals, const std::string& action, const Json::Value& body, const std::string& outcome) {
+  const Json::Value response = PostAdminJson(globals, "/v1/users/" + action, body);
+  return PrintOutcome(globals, response, "user " + Printable(body["name"].asString()) + " " + outcome);
+}
+
+Json::Value UserWithPassword(const std::string& name) {
+  Json::Value body;
+  body["name"] = name;
+  body["password"] = ReadPassword();
+  return body;
+}
+
+}  // namespace
+
+int UserList(const Globals& globals) {
+  const Json::Value response = GetAdmin(globals, "/v1/users");
+  if (globals.json()) {
+    PrintJson(response);
+    return kOk;
+  }
+  Table table({"USER", "MECHANISMS"});
+  for (const Json::Value& user : response["users"]) table.Add({user["name"].asString(), Text(user["mechanisms"])});
+  table.Print();
+  return kOk;
+}
+
+int UserCreate(const Globals& globals, const std::string& name) {
+  return PostUser(globals, "create", UserWithPassword(name), "created");
+}
+
+int UserSetPassword(const Globals& globals, const std::string& name) {
+  return PostUser(globals, "set-password", UserWithPassword(name), "has a new password");
+}
+
+int UserDelete(const Globals& globals, const std::string& name) {
+  Json::Value body;
+  body["name"] = name;
+  return PostUser(globals, "delete", body, "deleted");
+}
+
+}  // namespace chronik::ctl
