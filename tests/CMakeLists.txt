@@ -118,6 +118,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(node_security_test FILE cluster/node_security_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(client_access_test FILE cluster/client_access_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(daily_work_test FILE cli/daily_work_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(security_ctl_test FILE cli/security_ctl_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(balancer_test FILE cluster/balance_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(archive_test FILE cluster/archive_test.py TIMEOUT 900 LABEL cluster
