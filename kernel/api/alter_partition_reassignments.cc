@@ -40,12 +40,25 @@ Result<model::PartitionMove> MoveOf(const metadata::MetadataImage& image, const 
   return move;
 }
 
+AlterPartitionReassignmentsResponse DenyMoves(const AlterPartitionReassignmentsRequest& request, int16_t code) {
+  AlterPartitionReassignmentsResponse response;
+  response.error_code = code;
+  response.error_message = kDeniedMessage;
+  for (const auto& topic : request.topics) {
+    auto& answers = response.responses.emplace_back();
+    answers.name = topic.name;
+    for (const auto& asked : topic.partitions)
+      answers.partitions.push_back({asked.partition_index, code, std::nullopt});
+  }
+  return response;
+}
+
 }  // namespace
 
 void HandleAlterPartitionReassignments(CallPtr call) {
   AlterPartitionReassignmentsRequest request;
   if (!call->Decode(&request)) return;
-  if (!call->Authorize(AlterPartitionReassignmentsResponse(), kAlterCluster)) return;
+  if (const int16_t denied = call->access.Check(kAlterCluster)) return call->Reply(DenyMoves(request, denied));
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
   const metadata::ImagePtr image = call->broker.cluster.image();

@@ -68,12 +68,25 @@ void LeaveOutNotNeeded(ElectLeadersResponse& response) {
   std::erase_if(response.replica_election_results, [](const auto& topic) { return topic.partition_result.empty(); });
 }
 
+// Version 0 has no error of the whole response, so each partition gets the denial.
+ElectLeadersResponse DenyElections(const ElectLeadersRequest& request, int16_t code) {
+  ElectLeadersResponse response;
+  response.error_code = code;
+  if (!request.topic_partitions) return response;
+  for (const auto& topic : *request.topic_partitions) {
+    auto& result = response.replica_election_results.emplace_back();
+    result.topic = topic.topic;
+    for (const int32_t partition : topic.partitions) result.partition_result.push_back({partition, code, std::nullopt});
+  }
+  return response;
+}
+
 }  // namespace
 
 void HandleElectLeaders(CallPtr call) {
   ElectLeadersRequest request;
   if (!call->Decode(&request)) return;
-  if (!call->Authorize(ElectLeadersResponse(), kAlterCluster)) return;
+  if (const int16_t denied = call->access.Check(kAlterCluster)) return call->Reply(DenyElections(request, denied));
   if (request.election_type != kPreferred && request.election_type != kUnclean) {
     ElectLeadersResponse response;
     response.error_code = ToCode(ErrorCode::kInvalidArgument);
