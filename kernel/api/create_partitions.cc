@@ -3,6 +3,8 @@
 #include "kernel/protocol/generated/create_partitions.h"
 
 #include <algorithm>
+#include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -37,8 +39,15 @@ void HandleCreatePartitions(CallPtr call) {
   protocol::CreatePartitionsResponse response;
   std::vector<model::NewPartitions> topics;
   std::vector<size_t> places;
+  std::map<std::string, int> times;
+  for (const auto& topic : request.topics) ++times[topic.name];
+  DropRepeated(request.topics, [](const auto& topic) { return topic.name; });
   for (const auto& topic : request.topics) {
     response.results.emplace_back().name = topic.name;
+    if (times[topic.name] > 1) {
+      SetError(response.results.back(), {ErrorCode::kInvalidArgument, "the topic is named more than once"});
+      continue;
+    }
     if (!AdmitGrowth(*call, topic, request.validate_only, response.results.back())) continue;
     places.push_back(response.results.size() - 1);
     model::NewPartitions wanted{topic.name, topic.count, {}};

@@ -90,6 +90,7 @@ void HandleCreateTopics(CallPtr call) {
   const bool may_create_all = call->access.Allows(kCreateCluster);
   std::map<std::string, int> times;
   for (const auto& topic : request.topics) ++times[topic.name];
+  DropRepeated(request.topics, [](const auto& topic) { return topic.name; });
   for (const auto& topic : request.topics) {
     auto& out = response.topics.emplace_back();
     out.name = topic.name;

@@ -137,10 +137,9 @@ TEST_F(TopicsTest, ATopicThatIsNamedTwiceInOneRequestIsNotCreated) {
   CreateTopicsRequest request;
   request.topics = {New("twice"), New("once"), New("twice", 2)};
   const auto response = Reply(request, kCreateVersion);
-  ASSERT_EQ(response.topics.size(), 3u);
+  ASSERT_EQ(response.topics.size(), 2u);
   EXPECT_EQ(response.topics[0].error_code, Code(KafkaError::kInvalidRequest));
   EXPECT_EQ(response.topics[1].error_code, 0);
-  EXPECT_EQ(response.topics[2].error_code, Code(KafkaError::kInvalidRequest));
   EXPECT_EQ(broker_->image().FindTopic("twice"), nullptr);
 }
 
