@@ -41,6 +41,7 @@ Status CheckResource(int8_t type, const std::string& name) {
 }
 
 Result<model::TopicConfigChange> Read(const protocol::AlterConfigsRequest::AlterConfigsResource& resource) {
+  if (resource.resource_type == kLoggerResource) return Refusal("a log level is changed by IncrementalAlterConfigs");
   model::TopicConfigChange out{resource.resource_name, true, {}};
   for (const auto& config : resource.configs) out.changes.push_back({config.name, How::kSet, config.value});
   return out;
@@ -76,7 +77,6 @@ Status ChangeLogLevel(const Call& call, const model::TopicConfigChange& change, 
   static const std::map<std::string, LogLevel> kLevels = {{"TRACE", LogLevel::kDebug}, {"DEBUG", LogLevel::kDebug},
                                                           {"INFO", LogLevel::kInfo},   {"WARN", LogLevel::kWarn},
                                                           {"ERROR", LogLevel::kError}, {"FATAL", LogLevel::kError}};
-  if (change.replace) return Refusal("a log level is changed by IncrementalAlterConfigs");
   if (change.topic != std::to_string(call.broker.cluster.settings().node_id.value))
     return Refusal("ask broker " + change.topic + " itself");
   if (change.changes.empty()) return {};

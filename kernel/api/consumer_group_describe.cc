@@ -78,7 +78,8 @@ void HandleConsumerGroupDescribe(CallPtr call) {
           out.error_code = protocol::ToInt16(protocol::KafkaError::kTopicAuthorizationFailed);
           if (!MayDescribeTopics(*asked, group)) continue;
           out = ToWire(group);
-          if (operations) out.authorized_operations = asked->access.Operations(ResourceType::kGroup, group.id);
+          if (operations && out.error_code == 0)
+            out.authorized_operations = asked->access.Operations(ResourceType::kGroup, group.id);
         }
         asked->Reply(response);
       });

@@ -47,7 +47,8 @@ void HandleDescribeGroups(CallPtr call) {
           CallPtr asked, const std::vector<groups::DescribeGroupsReply>& replies) mutable {
         for (const auto& reply : replies) {
           auto& group = response.groups.emplace_back(ToWire(reply.groups.front(), asked->version()));
-          if (operations) group.authorized_operations = asked->access.Operations(ResourceType::kGroup, group.group_id);
+          if (operations && group.error_code == 0)
+            group.authorized_operations = asked->access.Operations(ResourceType::kGroup, group.group_id);
         }
         asked->Reply(response);
       });

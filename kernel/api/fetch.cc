@@ -167,6 +167,7 @@ void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
     data.partition_index = key.partition;
     data.error_code = code;
     data.high_watermark = -1;
+    data.aborted_transactions.emplace();
     Add(response, key, std::move(data));
   }
   for (const auto& [key, node] : work.elsewhere) {

@@ -38,7 +38,8 @@ void InitTransactional(CallPtr call, const protocol::InitProducerIdRequest& requ
 void HandleInitProducerId(CallPtr call) {
   protocol::InitProducerIdRequest request;
   if (!call->Decode(&request)) return;
-  const protocol::InitProducerIdResponse denial;
+  protocol::InitProducerIdResponse denial;
+  denial.producer_epoch = -1;
   if (request.transactional_id) {
     if (!call->Authorize(denial, kWriteTransactionalId, *request.transactional_id)) return;
     return InitTransactional(std::move(call), request);
