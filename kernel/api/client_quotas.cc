@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // DescribeClientQuotas (key 48) and AlterClientQuotas (key 49), of KIP-546.
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <sstream>
@@ -79,6 +80,16 @@ Result<QuotaEntity> ReadEntity(const std::vector<AlterClientQuotasRequest::Entit
   return entity;
 }
 
+// Kafka's tools read byte rates as 64-bit integers, and connection rates as 32-bit ones.
+Status CheckRate(metadata::QuotaKind kind, double rate) {
+  using enum metadata::QuotaKind;
+  CHRONIK_RETURN_IF_ERROR(security::CheckQuotaRate(kind, rate));
+  const int64_t most = kind == kConnections ? INT32_MAX : INT64_MAX;
+  if (kind == kRequestPercent || kind == kMutations || rate <= static_cast<double>(most)) return {};
+  return InvalidQuota(std::string(security::QuotaKey(kind)) + " can be at most " + std::to_string(most) + ", not " +
+                      std::to_string(rate));
+}
+
 Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryData& entry) {
   Result<QuotaEntity> entity = ReadEntity(entry.entity);
   if (!entity.ok()) return entity.error();
@@ -87,7 +98,7 @@ Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryD
     const Result<metadata::QuotaKind> kind = security::QuotaKindOf(change.entity, key);
     if (!kind.ok() && remove) continue;  // it is not set
     if (!kind.ok()) return kind.error();
-    if (!remove) CHRONIK_RETURN_IF_ERROR(security::CheckQuotaRate(*kind, rate));
+    if (!remove) CHRONIK_RETURN_IF_ERROR(CheckRate(*kind, rate));
     if (!change.rates.emplace(*kind, remove ? std::nullopt : std::optional(rate)).second)
       return InvalidQuota(key + " is named twice");
   }
