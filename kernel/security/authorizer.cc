@@ -30,17 +30,21 @@ bool AclsAllow(const metadata::AclTable& acls, const Action& action, std::string
   return allowed && !denied;
 }
 
-// Tries one name for each pattern that allows the action. For a prefix or the wildcard it takes a name that no literal
-// pattern has in practice, which only a DENY of a shorter prefix or of the wildcard covers.
+// A name that the pattern covers. For a prefix or the wildcard it is one that no literal pattern has in practice, which
+// only a DENY of a shorter prefix or of the wildcard covers.
+std::string SampleName(const metadata::AclResource& pattern) {
+  if (pattern.pattern == metadata::PatternType::kPrefixed) return pattern.name + '\0';
+  return pattern.name == metadata::kWildcard ? std::string(1, '\0') : pattern.name;
+}
+
+// Tries one name for each pattern that allows the action.
 bool AclsAllowAny(const metadata::AclTable& acls, const Action& action) {
   bool allowed = false;
   for (const std::string_view principal : {action.principal, metadata::kEveryUser}) {
     acls.ForEachOf(principal, [&](const metadata::Acl& acl) {
       if (allowed || acl.resource.type != action.type || acl.grant.permission != metadata::AclPermission::kAllow)
         return;
-      const bool prefixed = acl.resource.pattern == metadata::PatternType::kPrefixed;
-      allowed = Applies(acl.grant, action) &&
-                AclsAllow(acls, action, prefixed ? acl.resource.name + '\0' : acl.resource.name);
+      allowed = Applies(acl.grant, action) && AclsAllow(acls, action, SampleName(acl.resource));
     });
   }
   return allowed;
