@@ -24,23 +24,26 @@ JVM = ["java", "-Xmx1G", "-Xms1G", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMil
 
 
 class Kafka:
-    """Nodes 1 to `size`. `more`: further lines of their server.properties; `directory`: where their data is."""
+    """Nodes 1 to `size`. `more`: further lines of their server.properties; `directory`: where their data is.
+    `sasl`: each node also has a SASL_PLAINTEXT listener, at its address in `sasl_clients`."""
 
-    def __init__(self, size=1, more=(), directory=None):
+    def __init__(self, size=1, more=(), directory=None, sasl=False):
         self.root = pathlib.Path(tempfile.mkdtemp(prefix="kafka-", dir=directory))
         self.running = {}
         ports = free_ports(2 * size)
         self.clients = {i: f"127.0.0.1:{ports.pop()}" for i in range(1, size + 1)}
         controllers = {i: f"127.0.0.1:{ports.pop()}" for i in self.clients}
+        self.sasl_clients = {i: f"127.0.0.1:{free_ports(1)[0]}" for i in self.clients if sasl}
         self.addresses = ",".join(self.clients.values())
         # Not at random by its first character: one that begins with a dash is an option to Kafka's tool.
         cluster = "k" + base64.urlsafe_b64encode(uuid.uuid4().bytes).decode()[1:].rstrip("=")
         for i in self.clients:
             (self.root / str(i)).mkdir()
+            listeners = f"PLAINTEXT://{self.clients[i]}" + (f",SASL_PLAINTEXT://{self.sasl_clients[i]}" if sasl else "")
             self.config(i).write_text("\n".join([
                 "process.roles=broker,controller", f"node.id={i}", "controller.listener.names=CONTROLLER",
-                f"listeners=PLAINTEXT://{self.clients[i]},CONTROLLER://{controllers[i]}",
-                f"advertised.listeners=PLAINTEXT://{self.clients[i]}",
+                f"listeners={listeners},CONTROLLER://{controllers[i]}", f"advertised.listeners={listeners}",
+                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "controller.quorum.voters=" + ",".join(f"{n}@{a}" for n, a in controllers.items()),
                 f"log.dirs={self.root / str(i) / 'data'}", f"offsets.topic.replication.factor={size}",
                 f"transaction.state.log.replication.factor={size}", f"transaction.state.log.min.isr={size // 2 + 1}",

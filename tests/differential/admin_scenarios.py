@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Scenarios about topics, their configs and the cluster."""
 
+from security_scenarios import without_security
 from sequence import UNKNOWN_ID
 from wire import NO_ID
 
@@ -287,3 +288,4 @@ def cluster(s):
                 "ElectLeaders", election_type=s.pick(0, 1), topic_partitions=[{"topic": t, "partitions": p} for t, p in asked]
             ),
         )(s)
+    without_security(s)

@@ -4,34 +4,31 @@
 known_differences.py does not list. Exits with 1 if there is one, and with 77 if Kafka is not installed
 (tests/peers/install_kafka_broker.sh).
 
-    PYTHONPATH=tests tests/differential/compare.py [--seeds FIRST..LAST] [--record FILE | --replay FILE] [--show]
+    PYTHONPATH=tests tests/differential/compare.py [--secured] [--seeds FIRST..LAST] [--record FILE | --replay FILE] [--show]
 """
 
 import argparse
 import collections
-import contextlib
 import json
 import sys
-import tempfile
 
 import recording
-from chronik_process import Chronikd
-from cluster_nodes import default_directory
-from comparison import compare, transcript
-from kafka_process import JARS, Kafka
-from target import CHRONIK_CONFIG, KAFKA_CONFIG, Target
+from comparison import compare
+from kafka_process import JARS
+from suites import PLAIN, SECURED
 
 
-def ask_kafka(stack, seeds, served):
+def ask_kafka(suite, seeds, served):
     """The versions that both brokers serve, and Kafka's transcripts by seed."""
-    kafka = Target(stack.enter_context(Kafka(1, KAFKA_CONFIG, default_directory())).addresses, lags=True)
-    theirs = kafka.versions()
-    versions = {api: [max(low, theirs[api][0]), min(high, theirs[api][1])] for api, (low, high) in served.items()}
-    return versions, {seed: transcript(kafka, seed, versions) for seed in seeds}
+    with suite.kafka() as kafka:
+        theirs = kafka.versions()
+        versions = {api: [max(low, theirs[api][0]), min(high, theirs[api][1])] for api, (low, high) in served.items()}
+        return versions, {seed: suite.transcript(kafka, seed, versions) for seed in seeds}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--secured", action="store_true", help="run the brokers with SASL and authorization")
     parser.add_argument("--seeds", default="1..2000")
     parser.add_argument("--record", help="save Kafka's answers in this file")
     parser.add_argument("--replay", help="take Kafka's answers from this file")
@@ -42,18 +39,18 @@ def main():
         return 77
     first, last = map(int, options.seeds.split(".."))
     found, met = collections.defaultdict(list), collections.Counter()
-    with contextlib.ExitStack() as stack:
-        directory = stack.enter_context(tempfile.TemporaryDirectory(dir=default_directory()))
-        address = stack.enter_context(Chronikd(config=CHRONIK_CONFIG, data_dir=directory)).address
-        chronik = Target(address, lags=False)
-        versions, expected = (
-            recording.read(options.replay) if options.replay else ask_kafka(stack, range(first, last + 1), chronik.versions())
-        )
-        if options.record:
-            recording.write(options.record, versions, expected)
-        chronik.connect(address)  # Kafka may have taken longer than a connection may be idle
+    suite = SECURED if options.secured else PLAIN
+    if options.replay:
+        versions, expected = recording.read(options.replay)
+    else:
+        with suite.chronik() as chronik:
+            served = chronik.versions()
+        versions, expected = ask_kafka(suite, range(first, last + 1), served)
+    if options.record:
+        recording.write(options.record, versions, expected)
+    with suite.chronik() as chronik:
         for seed, of_kafka in expected.items():
-            unlisted, listed = compare(of_kafka, transcript(chronik, seed, versions))
+            unlisted, listed = compare(of_kafka, suite.transcript(chronik, seed, versions))
             met.update({entry.area for entry in listed})
             for difference in unlisted:
                 found[str(difference)].append((seed, difference))

@@ -1,27 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs a seed's sequence, and finds where two transcripts differ."""
+"""Finds where two transcripts differ."""
 
 import dataclasses
 import json
 
-import admin_scenarios
-import group_scenarios
-import log_scenarios
-from known_differences import KNOWN
-from sequence import Sequence
+from known_differences import DENIALS, KNOWN
 
-# Changes of metadata are slow in Kafka, so they get the smallest share.
-SCENARIOS = [
-    admin_scenarios.topics,
-    *[admin_scenarios.validation, admin_scenarios.cluster, log_scenarios.idempotence, group_scenarios.offsets] * 2,
-    *[log_scenarios.records, log_scenarios.transactions, group_scenarios.classic_group, group_scenarios.consumer_group] * 3,
-]
-
-
-def transcript(target, seed, versions):
-    sequence = Sequence(target, seed, versions)
-    SCENARIOS[seed % len(SCENARIOS)](sequence)
-    return json.loads(json.dumps(sequence.transcript()))
+OPERATIONS_OMITTED = -(2**31)
 
 
 @dataclasses.dataclass
@@ -31,24 +16,42 @@ class Difference:
     path: str  # of the field in the response, without list positions
     kafka: object
     chronik: object
-    beside_error: bool  # both brokers report the same error in the field's struct
+    beside_error: int  # the error that both brokers report in the field's struct, or 0
     request: dict
     earlier: list  # the APIs of the requests before it
+    as_before: bool  # chronik's response equals its previous one
 
     @property
     def step(self):
         return len(self.earlier)
 
+    @property
+    def concerns_access(self):
+        if self.path.endswith("authorized_operations"):
+            return not self.beside_error or self.beside_error in DENIALS or self.chronik != OPERATIONS_OMITTED
+        if self.api in ("ListGroups", "ListTransactions") and "sent_by" in self.request:
+            return True
+        return self.beside_error in DENIALS or has_denial({self.path: [self.kafka, self.chronik]})
+
     def __str__(self):
         return f"{self.api} {self.path}: Kafka {json.dumps(self.kafka)[:90]}, chronik {json.dumps(self.chronik)[:90]}"
 
 
-def differing(kafka, chronik, path="", beside_error=False):
+def has_denial(value, key=""):
+    if isinstance(value, dict):
+        return any(has_denial(item, name) for name, item in value.items())
+    if isinstance(value, list):
+        return any(has_denial(item, key) for item in value)
+    return key.endswith("error_code") and value in DENIALS
+
+
+def differing(kafka, chronik, path="", beside_error=0):
     """Yields path, both values and Difference.beside_error. Where error codes differ, nothing beside them is compared."""
     if isinstance(kafka, dict) and isinstance(chronik, dict):
         keys = ["error_code"] if kafka.get("error_code") != chronik.get("error_code") else sorted(kafka.keys() | chronik.keys())
+        error = beside_error if beside_error in DENIALS else kafka.get("error_code", 0)  # a denial covers nested structs
         for key in keys:
-            yield from differing(kafka.get(key), chronik.get(key), f"{path}.{key}".lstrip("."), kafka.get("error_code", 0) != 0)
+            yield from differing(kafka.get(key), chronik.get(key), f"{path}.{key}".lstrip("."), error)
     elif isinstance(kafka, list) and isinstance(chronik, list) and len(kafka) == len(chronik):
         for pair in zip(kafka, chronik, strict=True):
             yield from differing(*pair, path, beside_error)
@@ -62,7 +65,8 @@ def compare(of_kafka, of_chronik):
     unlisted, listed = [], []
     for step, ((api, version, request, expected), (_, _, _, answered)) in enumerate(zip(of_kafka, of_chronik, strict=False)):
         for found in differing(expected, answered):
-            difference = Difference(api, version, *found, request, [before[0] for before in of_kafka[:step]])
+            earlier = [before[0] for before in of_kafka[:step]]
+            difference = Difference(api, version, *found, request, earlier, step > 0 and answered == of_chronik[step - 1][3])
             known = next((entry for entry in KNOWN if entry.matches(difference)), None)
             listed.append(known) if known else unlisted.append(difference)
         if any(d.path.endswith("error_code") or not d.path for d in unlisted) or any(entry.diverges for entry in listed):

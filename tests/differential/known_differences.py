@@ -6,6 +6,8 @@ import dataclasses
 import re
 from collections.abc import Callable
 
+DENIALS = (29, 30, 31, 53)  # *_AUTHORIZATION_FAILED of a topic, a group, the cluster and a transactional id
+
 
 @dataclasses.dataclass(frozen=True)
 class Known:
@@ -13,8 +15,11 @@ class Known:
     where: str  # a regular expression for "API path"
     when: Callable  # of a comparison.Difference
     diverges: bool = False  # the brokers' states may differ afterwards
+    access: bool = False  # only such an entry excuses a difference in a denial, or in the fields beside one
 
     def matches(self, difference):
+        if difference.concerns_access and not self.access:
+            return False
         return re.fullmatch(self.where, f"{difference.api} {difference.path}") and self.when(difference)
 
 
@@ -35,8 +40,131 @@ def group_is_empty(d):
     return "" in (d.request.get("key"), d.request.get("group_id"))
 
 
+def has_long_name(d):
+    """The transcript shortens a long text to its beginning and its length."""
+    return any(int(length) > 1024 for length in re.findall(r"\.\.\. \((\d+)\)", str(d.request)))
+
+
+def acl_numbers(d):
+    """The values of the enumerations in the ACLs or filters of a request."""
+    entries = d.request.get("creations") or d.request.get("filters") or [d.request]
+    return {value for entry in entries for value in entry.values() if isinstance(value, int)}
+
+
+def repeats(items):
+    return any(items.count(item) > 1 for item in items)
+
+
+def entities(d):
+    return [entry["entity"] for entry in d.request["entries"]]
+
+
+def config_of(d):
+    """The type of the first resource, and the name and value of its first config."""
+    resource = d.request["resources"][0]
+    return resource["resource_type"], resource["configs"][0]["name"], resource["configs"][0]["value"]
+
+
+def is_echo(topics):
+    return all(not partition["replicas"] for topic in topics for partition in topic["partitions"])
+
+
+SECURITY = [
+    Known("Fetch with a replica id", r"Fetch .*", lambda d: d.request.get("replica_id", -1) >= 0 and d.as_before, access=True),
+    Known(
+        "Fields beside a denial",
+        r"ListPartitionReassignments topics",
+        lambda d: d.beside_error == 31 and d.chronik == [] and is_echo(d.kafka),
+        access=True,
+    ),
+    Known(
+        "Fields beside a denial",
+        r"DescribeUserScramCredentials results.user",
+        lambda d: d.beside_error == 31 and d.kafka == "" and {"name": d.chronik} in d.request["users"],
+        access=True,
+    ),
+    Known("SASL out of order", r"SaslAuthenticate ", lambda d: d.kafka is None and d.chronik["error_code"] == 34),
+    Known("SASL out of order", r"ListPartitionReassignments ", lambda d: d.chronik is None and d.kafka["error_code"] == 34),
+    Known(
+        "Host of an ACL",
+        r"CreateAcls results.error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 42) and any(acl["host"] in ("", "localhost") for acl in d.request["creations"]),
+        True,
+    ),
+    Known(
+        "Long names",
+        r"(CreateAcls|AlterClientQuotas|AlterUserScramCredentials) .*error_code",
+        lambda d: d.kafka == 0 and d.chronik in (42, 93) and has_long_name(d),
+        True,
+    ),
+    Known("Invalid ACLs and filters", r"(Create|Describe|Delete)Acls ", lambda d: d.kafka is None and 0 in acl_numbers(d), True),
+    Known(
+        "Invalid ACLs and filters",
+        r"(Create|Describe|Delete)Acls .*error_code",
+        lambda d: d.chronik == 42 and d.kafka in (0, 35) and 99 in acl_numbers(d),
+    ),
+    Known("Invalid ACLs and filters", r"CreateAcls results.error_code", codes((-1, 42))),
+    Known(
+        "Invalid ACLs and filters",
+        r"CreateAcls results.error_code",
+        lambda d: (d.kafka, d.chronik) == (-1, 0) and len(d.request["creations"]) > 1,
+        True,
+    ),
+    Known(
+        "Both SCRAM mechanisms",
+        r"AlterUserScramCredentials results.error_code",
+        lambda d: d.kafka == 92 and repeats([c["name"] for c in d.request["upsertions"] + d.request["deletions"]]),
+        True,
+    ),
+    Known("Several faults in one request", r"AlterUserScramCredentials results.error_code", both_in(33, 91, 92, 93)),
+    Known(
+        "Strict requests",
+        r"AlterUserScramCredentials results.error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 93) and any(c["salt"] == "" for c in d.request["upsertions"]),
+        True,
+    ),
+    Known(
+        "Quota entities",
+        r"AlterClientQuotas entries.error_code",
+        lambda d: (
+            (d.kafka, d.chronik) == (0, 42)
+            and any(repeats(entity) or {"entity_type": "ip", "entity_name": "localhost"} in entity for entity in entities(d))
+        ),
+        True,
+    ),
+    Known(
+        "Quota entities",
+        r"AlterClientQuotas entries(.entity)?",
+        lambda d: repeats([{tuple(part.values()) for part in entity} for entity in entities(d)]),
+        True,
+    ),
+    Known(
+        "Lenient requests",
+        r"IncrementalAlterConfigs .*error_code",
+        lambda d: (d.kafka, d.chronik) == (42, 0) and config_of(d)[0] == 4 and d.request["resources"][0]["resource_name"] == "2",
+    ),
+    Known(
+        "Loggers",
+        r"IncrementalAlterConfigs .*error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 40) and config_of(d)[0] == 8 and config_of(d)[1] != "root",
+    ),
+    Known(
+        "Group configs",
+        r"(Incremental)?AlterConfigs .*error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 40) and config_of(d)[0] == 32 and not config_of(d)[1].startswith("consumer."),
+        True,
+    ),
+    Known(
+        "Group configs",
+        r"(Incremental)?AlterConfigs .*error_code",
+        lambda d: (d.kafka, d.chronik) == (40, 0) and config_of(d)[0] == 32 and config_of(d)[2] in ("1000", "70000"),
+        True,
+    ),
+]
+
 KNOWN = [
-    Known("Fields beside an error", r".*(?<!error_code)", lambda d: d.beside_error),
+    *SECURITY,
+    Known("Fields beside an error", r".*(?<!error_code)", lambda d: d.beside_error != 0),
     Known("Several faults in one request", r"CreateTopics .*error_code", both_in(17, 36, 37, 38, 39, 40, 42)),
     Known("Several faults in one request", r"(Incremental)?AlterConfigs .*error_code", both_in(3, 40, 42)),
     Known("Several faults in one request", r"CreatePartitions .*error_code", both_in(3, 37, 39)),
@@ -66,6 +194,11 @@ KNOWN = [
         True,
     ),
     Known("Strict requests", r"FindCoordinator .*error_code", lambda d: d.chronik in (24, 42) and group_is_empty(d)),
+    Known(
+        "Strict requests",
+        r"IncrementalAlterConfigs .*error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 40) and config_of(d)[1].endswith("throttled.rate") and config_of(d)[2] == "0",
+    ),
     Known("Truncated batch", r"Produce .*error_code", codes((87, 2))),
     Known("Unknown producer", r"Produce .*error_code", codes((0, 6), (45, 6)), True),
     Known("Unknown producer", r"Produce node_endpoints", lambda d: d.kafka is None),
@@ -126,6 +259,16 @@ KNOWN = [
     Known(
         "DescribeConfigs of a broker",
         r"DescribeConfigs results.configs",
-        lambda d: d.kafka == [] and d.request["resources"][0]["resource_name"] == "",
+        lambda d: d.request["resources"][0]["resource_name"] == "" and all(config in d.chronik for config in d.kafka),
+    ),
+    Known(
+        "DescribeConfigs of a broker",
+        r"DescribeConfigs results.configs.value",
+        lambda d: (d.kafka, d.chronik) == (None, "604800000") and d.request["resources"][0]["resource_type"] == 4,
+    ),
+    Known(
+        "Topics without partitions",
+        r"ElectLeaders replica_election_results",
+        lambda d: d.request["topic_partitions"] is None and d.chronik == [t for t in d.kafka if t["partition_result"]],
     ),
 ]

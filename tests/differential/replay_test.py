@@ -5,34 +5,76 @@ Method: the sequences run against a real broker, and are compared with Kafka's r
 """
 
 import pathlib
-import tempfile
 import unittest
 
 import recording
 from chronik_process import Chronikd, deadline_for
-from cluster_nodes import default_directory
-from comparison import compare, transcript
+from comparison import compare, has_denial
 from known_differences import KNOWN
-from target import CHRONIK_CONFIG, Target
+from suites import PLAIN, SECURED
 from wire import Connection
 
 HERE = pathlib.Path(__file__).parent
+SASL = {"SaslHandshake", "SaslAuthenticate"}
+# These APIs have no error for a missing right. They leave something out, which the function finds.
+FILTERED = {
+    "ListGroups": lambda response: not response["groups"],
+    "ListTransactions": lambda response: not response["transaction_states"],
+    "DescribeCluster": lambda response: response["cluster_authorized_operations"] == 0,
+}
 
 
-class Replay(unittest.TestCase):
+class Replay:
+    """The tests of either suite."""
+
     @classmethod
     def setUpClass(cls):
-        cls.versions, cls.recorded = recording.read(HERE / "kafka-4.4.0.jsonl.xz")
+        cls.versions, cls.recorded = recording.read(cls.suite.recording)
+
+    def replay(self):
+        """Fails at a difference that is not listed. Returns the steps that were compared."""
+        target = self.enterContext(self.suite.chronik())
+        self.assertEqual(set(target.versions()), set(self.versions), "a new API needs a scenario and a new recording")
+        found, compared = [], []
+        for seed, of_kafka in self.recorded.items():
+            unlisted, listed = compare(of_kafka, self.suite.transcript(target, seed, self.versions))
+            found += [f"seed {seed}, step {difference.step}: {difference}" for difference in unlisted]
+            compared += [] if any(entry.diverges for entry in listed) else of_kafka
+        self.assertEqual(found, [])
+        return compared
+
+    def test_the_recording_covers_every_api(self):
+        self.assertEqual({step[0] for steps in self.recorded.values() for step in steps}, set(self.versions))
+
+
+class Secured(Replay, unittest.TestCase):
+    suite = SECURED
+
+    def test_every_api_is_allowed_and_denied_as_in_kafka(self):
+        outcomes = {False: set(), True: set()}
+        for api, _, request, response in self.replay():
+            if "sent_by" in request:
+                outcomes[FILTERED.get(api, has_denial)(response)].add(api)
+        self.assertEqual(outcomes[False], set(self.versions) - SASL)
+        self.assertEqual(outcomes[True], set(self.versions) - SASL - {"ApiVersions"})
+
+    def test_no_general_entry_excuses_a_difference_in_access(self):
+        def paths(api, kafka, chronik):
+            return [difference.path for difference in compare([[api, 1, {}, kafka]], [[api, 1, {}, chronik]])[0]]
+
+        def topics(**fields):
+            return {"topics": [fields]}
+
+        self.assertEqual(paths("Metadata", topics(error_code=3, name=None), topics(error_code=3, name="a")), [])
+        self.assertEqual(paths("Metadata", topics(error_code=29, name=None), topics(error_code=29, name="a")), ["topics.name"])
+        self.assertEqual(paths("Produce", topics(error_code=29), topics(error_code=21)), ["topics.error_code"])
+
+
+class Plain(Replay, unittest.TestCase):
+    suite = PLAIN
 
     def test_every_difference_from_kafka_is_listed(self):
-        directory = self.enterContext(tempfile.TemporaryDirectory(dir=default_directory()))
-        target = Target(self.enterContext(Chronikd(config=CHRONIK_CONFIG, data_dir=directory)).address, lags=False)
-        self.assertEqual(set(target.versions()), set(self.versions), "a new API needs a scenario and a new recording")
-        found = []
-        for seed, of_kafka in self.recorded.items():
-            unlisted, _ = compare(of_kafka, transcript(target, seed, self.versions))
-            found += [f"seed {seed}, step {difference.step}: {difference}" for difference in unlisted]
-        self.assertEqual(found, [])
+        self.assertTrue(self.replay())
 
     def test_a_broker_describes_its_own_addresses_and_directory(self):
         broker = self.enterContext(Chronikd())
@@ -43,9 +85,6 @@ class Replay(unittest.TestCase):
         self.assertEqual(configs["listeners"], f"PLAINTEXT://{broker.address}")
         self.assertEqual(configs["advertised.listeners"], f"PLAINTEXT://{broker.address}")
         self.assertEqual(configs["log.dirs"], str(broker.data_dir))
-
-    def test_the_recording_covers_every_api(self):
-        self.assertEqual({step[0] for steps in self.recorded.values() for step in steps}, set(self.versions))
 
     def test_a_changed_response_is_noticed(self):
         steps = next(steps for steps in self.recorded.values() if steps[0][0] == "InitProducerId")

@@ -5,6 +5,7 @@ A scenario must draw the same random numbers whatever the broker answers, until 
 out what two correct brokers need not agree on: texts, addresses, clocks, generated ids, and the order of sets.
 """
 
+import contextlib
 import json
 import random
 import struct
@@ -57,6 +58,7 @@ class Sequence:
         self.random = random.Random(seed)
         self.name = f"s{seed}-"  # begins the names of its topics, groups and transactions
         self.aliases = {}  # stable names for generated ids
+        self.user = None  # sends the requests; None is the super user of the plain listener
         self.steps = []  # API, version, request, response
 
     def pick(self, *values):
@@ -73,16 +75,23 @@ class Sequence:
         low, high = self.versions[api]
         return self.random.randint(max(low, lowest), min(high, high if highest is None else highest))
 
-    def ask(self, api, version=None, keep=None, **request):
-        """Sends and records a request. `keep` reduces the response to what concerns this sequence."""
+    @contextlib.contextmanager
+    def sent_by(self, user):
+        self.user = user
+        yield
+        self.user = None
+
+    def ask(self, api, version=None, keep=None, over=None, **request):
+        """Sends and records a request. `keep` reduces the response to what concerns this sequence. `over` is a
+        connection to use in place of the user's."""
         version = self.version(api) if version is None else version
         try:
-            response = self.target.ask(api, version, **request)
+            response = (over or self.target.connection_of(self.user)).ask(api, version, **request)
         except TimeoutError:
             raise AssertionError(f"seed {self.seed}: no response to {api} v{version} {self.plain(request, sort=False)}") from None
         if response is not None and keep is not None:
             keep(response)
-        self.steps.append([api, version, request, response])
+        self.steps.append([api, version, request | ({"sent_by": self.user} if self.user else {}), response])
         return response or {}
 
     def transcript(self):
@@ -93,14 +102,16 @@ class Sequence:
 
     def plain(self, value, key="", sort=True):
         if isinstance(value, dict):
-            return {k: self.plain(v, k, sort) for k, v in value.items() if k not in IGNORED}
+            ignored = IGNORED - {"host"} if "principal" in value else IGNORED  # the host of an ACL counts
+            return {k: self.plain(v, k, sort) for k, v in value.items() if k not in ignored}
         if isinstance(value, list):
             items = [self.plain(item, key, sort) for item in value]
             return sorted(items, key=lambda item: json.dumps(identity(item))) if sort else items
         if isinstance(value, bytes):
             if key == "records":
                 return batches_of(value)
-            return value.hex() if len(value) != 16 else {NO_ID: "no id", UNKNOWN_ID: "unknown id"}.get(value, "id")
+            names = {NO_ID: "no id", UNKNOWN_ID: "unknown id"} | self.aliases
+            return value.hex() if len(value) != 16 else names.get(value, "id")
         if key in COUNTERS and sort:
             return "set" if value >= (1 if key == "member_epoch" else 0) else value
         if isinstance(value, str) and len(value) > 60 and value not in self.aliases:
@@ -112,6 +123,8 @@ def identity(item):
     """The key by which the items of two responses are paired."""
     if not isinstance(item, dict):
         return item
+    if "principal" in item:
+        return sorted(item.items())
     return [
         str(item[key])
         for key in (
@@ -128,6 +141,12 @@ def identity(item):
             "partition",
             "partition_index",
             "partition_id",
+            "pattern_type",
+            "user",
+            "mechanism",
+            "entity",
+            "entity_type",
+            "topic_name",
         )
         if key in item
     ]

@@ -35,7 +35,8 @@ class Target:
     """`lags`: a change of metadata takes effect some time after its response, as with Apache Kafka."""
 
     def __init__(self, address, lags):
-        self.connect(address)
+        self.connection = Connection(address, deadline_for(10))
+        self.ask = self.connection.ask
         self.lags, self.barriers = lags, itertools.count(1)
         self.pool = None
         self.create("barrier", 1)
@@ -54,19 +55,20 @@ class Target:
                 "transactions",
             )
 
-    def connect(self, address):
-        self.connection = Connection(address, deadline_for(10))
-        self.ask = self.connection.ask
+    def close(self):
+        self.connection.close()
+
+    def connection_of(self, user):
+        assert user is None, "only a SecuredTarget has users"
+        return self.connection
 
     def coordinates(self, key_type):
         return self.ask("FindCoordinator", 1, key="0", key_type=key_type)["error_code"] == 0
 
-    def versions(self):
+    def versions(self, user=None):
         """By name: the lowest and highest version that the broker serves and the schemata describe."""
-        served = {
-            api["api_key"]: api
-            for api in self.ask("ApiVersions", 3, client_software_name="test", client_software_version="1")["api_keys"]
-        }
+        response = self.connection_of(user).ask("ApiVersions", 3, client_software_name="test", client_software_version="1")
+        served = {api["api_key"]: api for api in response["api_keys"]}
         return {
             name: [max(served[api.key]["min_version"], api.versions.low), min(served[api.key]["max_version"], api.versions.high)]
             for name, api in APIS.items()
