@@ -3,11 +3,15 @@
 // pages where there is much of it. Method: one broker, or a fake one of a cluster, asked as on the wire.
 #include <set>
 
-#include "kernel/api/authorized_operations.h"
 #include "kernel/api/test_api.h"
 
 namespace chronik::api {
 namespace {
+
+// All operations of a resource, as Apache Kafka reports them: one bit for each AclOperation.
+constexpr int32_t kTopicOperations = 3576;
+constexpr int32_t kGroupOperations = 3400;
+constexpr int32_t kClusterOperations = 8096;
 
 using protocol::DescribeLogDirsRequest;
 using protocol::DescribeQuorumRequest;

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "kernel/base/bytes.h"
 #include "kernel/security/sasl.h"
 #include "kernel/security/scram.h"
 
