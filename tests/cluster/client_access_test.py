@@ -3,10 +3,11 @@
 
 import pathlib
 import tempfile
+import tomllib
 import unittest
 
 from chronik_process import BUILD, free_ports, plugins_with, wait_until
-from cluster_nodes import SteadyCluster
+from cluster_nodes import SteadyCluster, ctl
 from kafka.record.default_records import DefaultRecordBatchBuilder
 from secure_nodes import READ, TOPIC, WRITE, SecureNode, allow, authenticate, connect, login, revoke_all, set_password
 
@@ -96,6 +97,13 @@ class ThreeNodes(unittest.TestCase):
         for number, connection in connections.items():
             wait_until(lambda c=connection: topic_error(c, "t") == TOPIC_DENIED, 30, f"node {number} has the change")
             self.assertEqual(errors(number), (TOPIC_DENIED, TOPIC_DENIED))
+
+    def test_the_configuration_of_a_new_node_is_locked_like_the_others(self):
+        added = ctl(self.cluster.nodes[1], "cluster", "add", 4, "--addr", "127.0.0.4:9093")
+        config = tomllib.loads(added.stdout)
+        self.assertEqual(config["security"], {"authorization": True, "super_users": ["User:ANONYMOUS"]})
+        self.assertEqual(config["broker"], {"listeners": [
+            {"name": "SASL_PLAINTEXT", "protocol": "sasl_plaintext", "listen": self.cluster.sasl[1].replace(".1:", ".4:")}]})
 
 
 class Plugin(unittest.TestCase):

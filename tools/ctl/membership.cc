@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/membership.h"
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <map>
 
 #include "kernel/config/peers.h"
 #include "tools/ctl/admin_client.h"
@@ -72,16 +75,57 @@ void RefuseInUse(const Json::Value& cluster, const config::Peer& peer) {
   }
 }
 
-std::string ConfigOf(const Json::Value& cluster, const config::Peer& peer) {
+bool IsSecuritySetting(std::string_view key) {
+  return std::ranges::any_of(std::array{"security.", "plugins.authenticator.", "plugins.authorizer.",
+                                        "plugins.transport.tls", "plugins.transport.secret_file"},
+                             [&](const char* prefix) { return key.starts_with(prefix); });
+}
+
+// The security settings of the broker that was asked. A new node without them would be a way into a locked cluster.
+std::string SecuritySections(const Json::Value& settings) {
+  std::map<std::string, std::string> sections;
+  for (const Json::Value& setting : settings) {
+    const std::string key = setting["key"].asString();
+    if (setting["default"].asBool() || !IsSecuritySetting(key)) continue;
+    const size_t dot = key.rfind('.');
+    sections[key.substr(0, dot)] += key.substr(dot + 1) + " = " + setting["value"].asString() + "\n";
+  }
+  std::string text;
+  for (const auto& [name, lines] : sections) text.append("[").append(name).append("]\n").append(lines);
+  return text;
+}
+
+// The named listeners of the broker that was asked, moved to the new node's host; without any, the plain listener.
+std::string ListenerLine(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer) {
+  std::string listeners;
+  for (const Json::Value& setting : settings) {
+    if (setting["key"] == "broker.listeners" && !setting["default"].asBool()) listeners = setting["value"].asString();
+  }
+  if (listeners.empty() || listeners == "[]") return "listen = \"" + peer.address.ToString() + "\"\n";
+  const auto up_to_port = [](const config::HostPort& address) {
+    const std::string text = address.ToString();
+    return '"' + text.substr(0, text.rfind(':') + 1);
+  };
+  const std::string own = up_to_port(peer.address);
+  for (const config::Peer& member : PeersOf(cluster)) {
+    const std::string theirs = up_to_port(member.address);
+    for (size_t at = listeners.find(theirs); at != std::string::npos; at = listeners.find(theirs, at + own.size()))
+      listeners.replace(at, theirs.size(), own);
+  }
+  return "# Check these addresses and files: they are another node's, with this node's host.\nlisteners = " +
+         listeners + "\n";
+}
+
+std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer) {
   std::vector<config::Peer> peers = PeersOf(cluster);
   std::string others;
   for (const config::Peer& other : peers) others += (others.empty() ? "" : ", ") + std::to_string(other.id);
   peers.push_back(peer);
   return "# Node " + std::to_string(peer.id) + " of cluster " + cluster["cluster_id"].asString() +
          ", whose members are nodes " + others + ".\n# chronikd --config THIS_FILE --data-dir AN_EMPTY_DIRECTORY\n" +
-         "[broker]\nlisten = \"" + peer.address.ToString() +
-         "\"\n[cluster]\nenabled = true\nnode_id = " + std::to_string(peer.id) +
-         "\n[cluster.peers]\nnodes = " + config::FormatPeers(peers) + "\n";
+         "[broker]\n" + ListenerLine(cluster, settings, peer) +
+         "[cluster]\nenabled = true\nnode_id = " + std::to_string(peer.id) +
+         "\n[cluster.peers]\nnodes = " + config::FormatPeers(peers) + "\n" + SecuritySections(settings);
 }
 
 void WriteNew(const std::string& file, const std::string& text) {
@@ -148,7 +192,9 @@ int ClusterAdd(const Globals& globals, const AddOptions& options) {
   const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
   if (!cluster["serving"].asBool()) throw Failure(kFailed, "the broker that was asked has not joined a cluster yet");
   RefuseInUse(cluster, peer);
-  const std::string text = ConfigOf(cluster, peer);
+  const AdminAnswer config = AskAdmin(globals, "GET", "/v1/config");  // 404 from a release without security settings
+  if (config.status != 200 && config.status != 404) ThrowRefused(config);
+  const std::string text = ConfigOf(cluster, config.body["settings"], peer);
   if (!options.out.empty()) {
     WriteNew(options.out, text);
   } else if (globals.json()) {
