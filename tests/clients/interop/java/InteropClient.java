@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Kafka's own Java client; the commands are in ../README.md.
+import java.io.FileReader;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Scanner;
@@ -12,9 +17,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
@@ -30,8 +38,22 @@ public class InteropClient {
 
   static Properties properties(String... pairs) {
     Properties properties = new Properties();
+    String file = System.getenv("INTEROP_PROPERTIES");
+    if (file != null) {
+      try (Reader reader = new FileReader(file, StandardCharsets.UTF_8)) {
+        properties.load(reader);
+      } catch (IOException error) {
+        throw new UncheckedIOException(error);
+      }
+    }
     for (int i = 0; i < pairs.length; i += 2) properties.put(pairs[i], pairs[i + 1]);
     return properties;
+  }
+
+  static void sayThrottled(Map<MetricName, ? extends Metric> metrics, String name) {
+    metrics.forEach((key, metric) -> {
+      if (key.name().equals(name)) say("throttled", metric.metricValue());
+    });
   }
 
   static void admin(String brokers, String topic) throws Exception {
@@ -70,6 +92,7 @@ public class InteropClient {
         });
       }
       producer.flush();
+      sayThrottled(producer.metrics(), "produce-throttle-time-max");
     }
   }
 
@@ -88,7 +111,8 @@ public class InteropClient {
       });
       stopper.setDaemon(true);
       stopper.start();
-      consumer.subscribe(List.of(topic));
+      if (topic.startsWith("^")) consumer.subscribe(new SubscriptionPattern(topic));
+      else consumer.subscribe(List.of(topic));
       String last = null;
       while (!stopping) {
         ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(200));
@@ -107,6 +131,7 @@ public class InteropClient {
           System.err.println(error);
         }
       }
+      sayThrottled(consumer.metrics(), "fetch-throttle-time-max");
     }
   }
 

@@ -7,8 +7,10 @@ import threading
 import confluent_kafka
 import confluent_kafka.admin
 
+import security
 
 OUTPUT = threading.Lock()
+SECURITY = security.for_librdkafka()
 
 
 def say(*words):
@@ -17,7 +19,7 @@ def say(*words):
 
 
 def admin(brokers, topic):
-    client = confluent_kafka.admin.AdminClient({"bootstrap.servers": brokers})
+    client = confluent_kafka.admin.AdminClient({"bootstrap.servers": brokers, **SECURITY})
     client.create_topics([confluent_kafka.admin.NewTopic(topic, 3)], operation_timeout=20)[topic].result(30)
     say("partitions", len(client.list_topics(topic, timeout=10).topics[topic].partitions))
     client.delete_topics([topic], operation_timeout=20)[topic].result(30)
@@ -27,7 +29,7 @@ def admin(brokers, topic):
 
 def produce(brokers, topic, codec):
     producer = confluent_kafka.Producer({"bootstrap.servers": brokers, "acks": "all", "enable.idempotence": True,
-                                         "linger.ms": 5, "compression.type": codec})
+                                         "linger.ms": 5, "compression.type": codec, **SECURITY})
     stopping = threading.Event()
 
     def delivered(error, message):
@@ -55,7 +57,7 @@ def consume(brokers, topic, group, protocol="classic"):
     of_protocol = {"classic": {"session.timeout.ms": 6000, "heartbeat.interval.ms": 300},
                    "consumer": {"group.protocol": "consumer"}}[protocol]
     consumer = confluent_kafka.Consumer({"bootstrap.servers": brokers, "group.id": group, "auto.offset.reset": "earliest",
-                                         "enable.auto.commit": False, **of_protocol})
+                                         "enable.auto.commit": False, **of_protocol, **SECURITY})
     consumer.subscribe([topic])
     last = None
     while not stopping.is_set():

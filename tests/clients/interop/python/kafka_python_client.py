@@ -1,13 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
 """kafka-python; the commands are in ../README.md."""
 
+import logging
 import sys
 import threading
 
 import kafka
 import kafka.admin
+import kafka.net.sasl.oauth
+
+import security
+
+
+class FixedToken(kafka.net.sasl.oauth.AbstractTokenProvider):
+    def token(self):
+        return security.SECRET
+
 
 OUTPUT = threading.Lock()
+SECURITY = security.for_kafka_python(FixedToken())
 
 
 def say(*words):
@@ -16,7 +27,7 @@ def say(*words):
 
 
 def admin(brokers, topic):
-    client = kafka.KafkaAdminClient(bootstrap_servers=brokers)
+    client = kafka.KafkaAdminClient(bootstrap_servers=brokers, **SECURITY)
     client.create_topics([kafka.admin.NewTopic(topic, 3, -1)])
     say("partitions", len(client.describe_topics([topic])[0]["partitions"]))
     client.delete_topics([topic])
@@ -27,7 +38,7 @@ def admin(brokers, topic):
 
 def produce(brokers, topic, codec):
     producer = kafka.KafkaProducer(bootstrap_servers=brokers, acks="all", enable_idempotence=True, linger_ms=5,
-                                   compression_type=None if codec == "none" else codec)
+                                   compression_type=None if codec == "none" else codec, **SECURITY)
     for line in sys.stdin:
         key, value = line.rstrip("\n").split("\t")
         future = producer.send(topic, value.encode(), key=key.encode(), headers=[("h", value.encode())])
@@ -51,7 +62,7 @@ def consume(brokers, topic, group, protocol="classic"):
     stopping = threading.Event()
     threading.Thread(target=lambda: (sys.stdin.read(), stopping.set()), daemon=True).start()
     consumer = kafka.KafkaConsumer(bootstrap_servers=brokers, group_id=group, auto_offset_reset="earliest",
-                                   enable_auto_commit=False, session_timeout_ms=6000, heartbeat_interval_ms=300)
+                                   enable_auto_commit=False, session_timeout_ms=6000, heartbeat_interval_ms=300, **SECURITY)
     consumer.subscribe([topic], listener=Listener())
     while not stopping.is_set():
         polled = consumer.poll(200)
@@ -68,4 +79,5 @@ def consume(brokers, topic, group, protocol="classic"):
 
 
 if __name__ == "__main__":
+    logging.basicConfig()  # only the log says why bootstrapping fails: the library retries until a timeout
     {"admin": admin, "produce": produce, "consume": consume}[sys.argv[2]](sys.argv[1].split(","), *sys.argv[3:])

@@ -15,7 +15,7 @@ import (
 )
 
 func client(brokers []string, more ...kgo.Opt) *kgo.Client {
-	client, err := kgo.NewClient(append(more, kgo.SeedBrokers(brokers...))...)
+	client, err := kgo.NewClient(append(secured(more), kgo.SeedBrokers(brokers...))...)
 	interop.Check(err)
 	return client
 }

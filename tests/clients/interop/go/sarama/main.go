@@ -14,6 +14,7 @@ import (
 func config() *sarama.Config {
 	config := sarama.NewConfig()
 	config.Version = sarama.V2_8_0_0
+	secure(config)
 	return config
 }
 
