@@ -45,12 +45,12 @@ class Shell:
     def file(self, name, text):
         (pathlib.Path(self.folder.name) / name).write_text(text)
 
-    def run(self, command, text=""):
+    def run(self, command, text="", brokers=None):
         """Status, output, errors; the broker is named first unless the command says where."""
         tool, *arguments = command.split()
         if "$B" not in command:
             arguments = ["--bootstrap-server", "$B", *arguments]
-        arguments = [word.replace("$B", self.brokers).replace("$D", self.folder.name) for word in arguments]
+        arguments = [word.replace("$B", brokers or self.brokers).replace("$D", self.folder.name) for word in arguments]
         self.process.stdin.write(json.dumps({"tool": tool, "arguments": arguments, "input": text}) + "\n")
         too_late = threading.Timer(interop_test.PATIENCE_S, self.process.kill)
         too_late.start()
@@ -78,10 +78,10 @@ def comparable(answer, is_sorted):
     return [f"status {status}", *(sorted(lines) if is_sorted else lines)]
 
 
-def script():
-    """(command, its input) of each line of tools.txt."""
+def script(name="tools.txt"):
+    """(command, its input) of each line of a file of commands."""
     commands = []
-    for line in (interop_test.PROGRAMS / "tools.txt").read_text().splitlines():
+    for line in (interop_test.PROGRAMS / name).read_text().splitlines():
         if line.startswith("<"):
             commands[-1][1] += line[2:] + "\n"
         elif line and not line.startswith("#"):
