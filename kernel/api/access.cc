@@ -31,9 +31,17 @@ protocol::KafkaError DenialOf(ResourceType type) {
 }  // namespace
 
 bool Access::Decide(Permission permission, std::optional<std::string_view> name) const {
-  return security_.authorizer->Allows(
-      cluster_.image()->clients().acls,
-      {session_.principal(), session_.listener(), session_.address(), permission.operation, permission.type, name});
+  const metadata::ImagePtr image = cluster_.image();
+  const auto [operation, type] = std::pair(permission.operation, permission.type);
+  auto& last = session_.last_allowed;
+  if (last && last->image_version == image->version() && last->operation == operation && last->type == type &&
+      name == last->name)
+    return true;
+  const bool allowed = security_.authorizer->Allows(
+      image->clients().acls, {session_.principal(), session_.listener(), session_.address(), operation, type, name});
+  if (allowed && name && name->size() <= metadata::kMaxNameBytes && !security_.authorizer->has_engine())
+    last = {image->version(), operation, type, std::string(*name)};
+  return allowed;
 }
 
 int16_t Access::Deny(Permission permission, std::string_view name) const {

@@ -18,7 +18,7 @@ namespace chronik::api {
 
 class Access {
  public:
-  Access(const SecurityServices& security, const broker::ClusterView& cluster, const security::Session& session)
+  Access(const SecurityServices& security, const broker::ClusterView& cluster, security::Session& session)
       : security_(security), cluster_(cluster), session_(session) {}
 
   // Permissions that the rule does not list are denied.
@@ -55,7 +55,7 @@ class Access {
 
   const SecurityServices& security_;
   const broker::ClusterView& cluster_;
-  const security::Session& session_;
+  security::Session& session_;
   std::string_view api_;
   Rule rule_ = Rule::Open();
   std::vector<std::string> changes_;

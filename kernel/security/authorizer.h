@@ -42,6 +42,8 @@ class Authorizer {
       : super_users_(super_users.begin(), super_users.end()), engine_(engine) {}
 
   bool Allows(const metadata::AclTable& acls, const Action& action) const;
+  // Without an engine, a decision changes only with the ACLs.
+  bool has_engine() const { return engine_ != nullptr; }
 
  private:
   const std::set<std::string, std::less<>> super_users_;

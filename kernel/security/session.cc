@@ -70,7 +70,7 @@ Session::Step Session::Succeed(const Identity& identity, std::string message, In
   if (exchange_.max_lifetime > Duration(0))
     lifetime = std::min(lifetime.value_or(Duration::max()), exchange_.max_lifetime);
   state_ = State::kAuthenticated;
-  principal_ = identity.principal;
+  SetPrincipal(identity.principal);
   proven_by_ = mechanism();
   expires_ = lifetime ? std::optional(now + *lifetime) : std::nullopt;
   user_seen_in_.reset();

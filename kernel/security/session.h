@@ -59,7 +59,10 @@ class Session {
   const std::string& claimed_user() const { return claimed_user_; }
 
   // In kFixed, for the principal of a certificate.
-  void SetPrincipal(std::string principal) { principal_ = std::move(principal); }
+  void SetPrincipal(std::string principal) {
+    principal_ = std::move(principal);
+    last_allowed.reset();
+  }
 
   Status Begin(Exchange exchange);
   Step Feed(std::string_view message, const metadata::MetadataImage& image, Instant now);
@@ -74,6 +77,14 @@ class Session {
 
   // The connection takes no request before this time (KIP-219).
   std::optional<Instant> muted_until;
+  // Most connections ask for the same permission in request after request. It holds until the metadata changes.
+  struct Allowed {
+    uint64_t image_version;
+    metadata::AclOperation operation;
+    metadata::ResourceType type;
+    std::string name;
+  };
+  std::optional<Allowed> last_allowed;
   // Why the session is in kFailed.
   const std::string& failure() const { return failure_; }
 
