@@ -103,7 +103,7 @@ TEST_F(AlterConfigsTest, WhatCannotBeIsRefusedAndChangesNothing) {
 TEST_F(AlterConfigsTest, OtherResourcesAndDoublesAreRefusedEachByItself) {
   IncrementalAlterConfigsRequest request;
   request.resources.push_back({kTopic, "t", {{"retention.ms", kSet, "1"}}});
-  request.resources.push_back({4, "1", {{"log.retention.ms", kSet, "1"}}});
+  request.resources.push_back({4, "1", {{"log.dirs", kSet, "/tmp"}}});
   request.resources.push_back({99, "x", {}});
   const auto mixed = Reply(request, 1);
   EXPECT_EQ(mixed.responses.at(0).error_code, 0);

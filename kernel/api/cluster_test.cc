@@ -104,7 +104,7 @@ TEST_F(ClusterTest, WhatHasNoConfigsSaysSo) {
   EXPECT_EQ(Describe(kTopicResource, "missing").error_code, Code(KafkaError::kUnknownTopicOrPartition));
   EXPECT_EQ(Describe(kBrokerResource, "2").error_code, Code(KafkaError::kInvalidRequest));
   EXPECT_EQ(Describe(kBrokerResource, "x").error_code, Code(KafkaError::kInvalidRequest));
-  EXPECT_EQ(Describe(8, "1").error_code, Code(KafkaError::kInvalidRequest));
+  EXPECT_EQ(Describe(8, "2").error_code, Code(KafkaError::kInvalidRequest));
   EXPECT_EQ(Describe(kBrokerResource, "").error_code, 0) << "whichever broker is asked";
 }
 

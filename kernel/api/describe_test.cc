@@ -170,8 +170,8 @@ TEST_F(DescribeTest, ConfigResourcesAreTopicsAndBrokers) {
     request.resource_types = std::move(types);
     return Reply(request, version);
   };
-  EXPECT_TRUE(list({}, 0).config_resources.empty());  // client metrics
-  EXPECT_EQ(list({}, 1).config_resources.size(), 2u);
+  EXPECT_TRUE(list({}, 0).config_resources.empty());   // client metrics
+  EXPECT_EQ(list({}, 1).config_resources.size(), 3u);  // with the broker's logger
   const auto topics = list({2}, 1).config_resources;
   ASSERT_EQ(topics.size(), 1u);
   EXPECT_EQ(topics[0].resource_name, "t");
@@ -181,6 +181,7 @@ TEST_F(DescribeTest, ConfigResourcesAreTopicsAndBrokers) {
 
 TEST_F(DescribeTest, OperationsAreToldToThoseWhoAsk) {
   CreateTopic("a");
+  ASSERT_EQ(Reply(protocol::FindCoordinatorRequest{"g", 0, {}}, 1).error_code, 0);
   constexpr int32_t kNotAsked = INT32_MIN;
   for (const bool ask : {false, true}) {
     protocol::MetadataRequest metadata;

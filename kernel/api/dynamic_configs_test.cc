@@ -50,7 +50,7 @@ TEST_F(DynamicConfigsTest, ABrokersDefaultReachesRunningPartitionsThatSetNone) {
   EXPECT_FALSE(Takes("t", 5000));
   for (const char* broker : {"", "1"}) ASSERT_EQ(Change(kBrokerResource, broker, "message.max.bytes", std::nullopt), 0);
   EXPECT_TRUE(Takes("t", 5000));
-  EXPECT_EQ(Change(kBrokerResource, "", "message.max.bytes", "2000000000"), Code(KafkaError::kInvalidRequest));
+  EXPECT_EQ(Change(kBrokerResource, "", "message.max.bytes", "2000000000"), Code(KafkaError::kInvalidConfig));
   EXPECT_EQ(Change(kBrokerResource, "", "log.cleanup.policy", "compact"), Code(KafkaError::kInvalidRequest));
 }
 

@@ -209,12 +209,22 @@ TEST_F(TopicsTest, TwoRequestsForTheSameCountDoNotAddUp) {
   CreateTopic("t", 2);
   CreatePartitionsRequest request;
   request.topics.push_back({"t", 4, std::nullopt});
-  request.topics.push_back({"t", 4, std::nullopt});
   request.timeout_ms = 1000;
-  const auto both = Reply(request, 3);
+  auto first = Begin(request, 3, ShardId(0));
+  const auto second = Reply(request, 3);
   EXPECT_EQ(PartitionCount("t"), 4u);
-  EXPECT_EQ(both.results.at(0).error_code, 0);
-  EXPECT_NE(both.results.at(1).error_code, 0);
+  EXPECT_EQ(first.Get().results.at(0).error_code, 0);
+  EXPECT_NE(second.results.at(0).error_code, 0);
+}
+
+TEST_F(TopicsTest, ATopicThatIsNamedTwiceInOneRequestDoesNotGrow) {
+  CreateTopic("t", 2);
+  CreatePartitionsRequest request;
+  request.topics = {{"t", 3, std::nullopt}, {"t", 4, std::nullopt}};
+  const auto results = Reply(request, 3).results;
+  ASSERT_EQ(results.size(), 1u);
+  EXPECT_EQ(results[0].error_code, Code(KafkaError::kInvalidRequest));
+  EXPECT_EQ(PartitionCount("t"), 2u);
 }
 
 TEST_F(TopicsTest, TopicsAreDeletedByNameAndById) {

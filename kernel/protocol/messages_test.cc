@@ -141,7 +141,11 @@ TEST(Messages, DamageAnywhereTakesNoMoreThanTheMemoryBudget) {
         if (!ok) continue;
         Reader again(Encoded(decoded, version));  // what is accepted has one meaning
         Message repeated;
-        ASSERT_TRUE(repeated.Decode(again, version).ok() && repeated == decoded) << "damage at " << place;
+        ASSERT_TRUE(repeated.Decode(again, version).ok()) << "damage at " << place;
+        const bool has_nan = Message(decoded) != decoded;
+        ASSERT_TRUE(has_nan ? Encoded(repeated, version).text() == Encoded(decoded, version).text()
+                            : repeated == decoded)
+            << "damage at " << place;
       }
     }
   });

@@ -20,7 +20,8 @@ void TryRequest(Reader& reader, int16_t version) {
   Request repeated;
   const Status status = repeated.Decode(again, version);
   CHRONIK_CHECK(status.ok()) << Request::kName << ": " << status.error().message;
-  CHRONIK_CHECK(again.remaining() == 0 && repeated == request) << Request::kName << " version " << version;
+  const bool has_nan = Request(request) != request;  // a quota's value can be one, and equals nothing
+  CHRONIK_CHECK(again.remaining() == 0 && (has_nan || repeated == request)) << Request::kName << " version " << version;
 }
 
 void TryAny(Reader& reader, int16_t api_key, int16_t version) {

@@ -197,7 +197,7 @@ KNOWN = [
     Known(
         "Strict requests",
         r"IncrementalAlterConfigs .*error_code",
-        lambda d: (d.kafka, d.chronik) == (0, 40) and config_of(d)[1].endswith("throttled.rate") and config_of(d)[2] == "0",
+        lambda d: (d.kafka, d.chronik) == (0, 42) and config_of(d)[1].endswith("throttled.rate") and config_of(d)[2] == "0",
     ),
     Known("Truncated batch", r"Produce .*error_code", codes((87, 2))),
     Known("Unknown producer", r"Produce .*error_code", codes((0, 6), (45, 6)), True),
