@@ -100,3 +100,10 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot use its snapshot sink'
           runbook: docs/troubleshooting.md#chronikarchivefailing
+      - alert: ChronikCertificateExpiring
+        expr: chronik_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires within a week'
+          runbook: docs/troubleshooting.md#chronikcertificateexpiring

@@ -145,3 +145,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: chronik, instance: n1}
             exp_annotations: {summary: 'n1 cannot use its snapshot sink', runbook: 'docs/troubleshooting.md#chronikarchivefailing'}
+  - interval: 1m
+    input_series:
+      - {series: 'chronik_tls_certificate_expiry_timestamp_seconds{listener="SSL",job="chronik",instance="n1"}', values: 606600x80}
+    alert_rule_test:
+      - {alertname: ChronikCertificateExpiring, eval_time: 19m, exp_alerts: []}
+      - alertname: ChronikCertificateExpiring
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik, instance: n1, listener: SSL}
+            exp_annotations: {summary: 'The certificate of SSL on n1 expires within a week', runbook: 'docs/troubleshooting.md#chronikcertificateexpiring'}

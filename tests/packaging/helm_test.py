@@ -5,6 +5,7 @@ Method: a real kube-apiserver takes `helm install`. There is no kubelet, so the 
 namespace, with a DNS server that publishes what the rendered service asks for. All of it runs in namespaces of its own.
 """
 
+import base64
 import contextlib
 import json
 import os
@@ -26,6 +27,7 @@ from registries import Etcd
 
 CHART = SOURCE / "packaging/helm/chronik"
 GATEWAY = "10.244.0.1"
+OPEN = ("--set", "security.plaintext=true,security.authorization=false")
 
 
 def run(*command, **options):
@@ -70,6 +72,10 @@ class ApiServer(Server):
                 request, timeout=100) as response:
             return response.read()
 
+    def secrets(self):
+        return [json.loads(self.ask(f"/api/v1/namespaces/queues/secrets/plain-chronik-{name}"))["data"]
+                for name in ("cluster", "tls")]
+
     def ready(self):
         with contextlib.suppress(OSError):
             return self.ask("/readyz")
@@ -108,6 +114,12 @@ class Pod:
         (self.root / "etc/chronik").mkdir(parents=True, exist_ok=True)
         for name, text in objects["ConfigMap"][0]["data"].items():
             (self.root / "etc/chronik" / name).write_text(self.relocated(text))
+        secrets = {secret["metadata"]["name"]: secret["data"] for secret in objects["Secret"]}
+        paths = {mount["name"]: pathlib.Path(self.relocated(mount["mountPath"])) for mount in self.container["volumeMounts"]}
+        for volume in stateful_set["spec"]["template"]["spec"]["volumes"]:
+            paths[volume["name"]].mkdir(exist_ok=True)
+            for name, data in secrets.get(volume.get("secret", {}).get("secretName"), {}).items():
+                (paths[volume["name"]] / name).write_bytes(base64.b64decode(data))
         self.env = {"PATH": f"{BUILD}/bin:/usr/bin:/bin:/usr/sbin", "POD_NAME": self.name}
         self.env |= {item["name"]: item["value"] for item in self.container["env"] if "value" in item}
 
@@ -162,7 +174,9 @@ class Chart(unittest.TestCase):
             for release, values in (("plain", []), ("other", ["--set", "podSecurityContext=null,antiAffinity=required"])):
                 said = helm("install", release, CHART, "--kubeconfig", server.kubeconfig, *values)
                 self.assertNotRegex(said, "(?i)warning|unknown field")
+            before = server.secrets()
             helm("upgrade", "plain", CHART, "--kubeconfig", server.kubeconfig, "--set", "replicas=4,serviceAccountName=s3")
+            self.assertTrue(server.secrets() == before, "an upgrade has replaced a secret")
             installed = json.loads(server.ask("/apis/apps/v1/namespaces/queues/statefulsets/plain-chronik"))
             self.assertEqual(installed["spec"]["replicas"], 4)
             self.assertEqual(installed["spec"]["template"]["spec"]["serviceAccountName"], "s3")
@@ -185,23 +199,36 @@ class Chart(unittest.TestCase):
 
     def found_and_restart(self, *values):
         volumes = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        with self.pods(volumes, 10, *values) as pods:
+        with self.pods(volumes, 10, *OPEN, *values) as pods:
             run("kcat", "-b", pods[0].address, "-P", "-t", "t", input="kept\n")
             members = json.loads(pods[2].execute("chronikctl", "--format", "json", "cluster", "members"))["members"]
             self.assertEqual([(member["id"], member["host"].split(".")[0]) for member in members],
                              [(ordinal + 1, pod.name) for ordinal, pod in enumerate(pods)])
             pods[1].execute(*pods[1].container["lifecycle"]["preStop"]["exec"]["command"])
-        with self.pods(volumes, 20, *values, "--set", "replicas=4") as pods:  # new addresses, one more node
+        with self.pods(volumes, 20, *OPEN, *values, "--set", "replicas=4") as pods:  # new addresses, one more node
             self.assertEqual(run("kcat", "-b", pods[3].address, "-C", "-t", "t", "-e", "-q"), "kept\n")
 
     def test_the_pods_found_a_cluster_and_restart(self):
         self.found_and_restart("--set-string", "config=[log]\nlevel = 'info'")
 
+    def test_by_default_only_users_with_a_password_get_in(self):
+        with self.pods(pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())), 50) as pods:
+            with socket.socket() as probe:
+                self.assertNotEqual(probe.connect_ex((pods[0].address, 9092)), 0)
+            pods[0].execute("chronikctl", "user", "create", "admin", "--password-stdin", input="pass\n")
+            settings = {"security.protocol": "SASL_SSL", "ssl.ca.location": pods[0].root / "etc/chronik-tls/ca.crt",
+                        "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "admin", "sasl.password": "pass"}
+            kcat = ["kcat", "-b", f"{pods[0].name}.r-chronik-nodes.queues.svc.cluster.local:9093", "-t", "t",
+                    *(f"-X{key}={value}" for key, value in settings.items())]
+            run(*kcat, "-P", input="kept\n")
+            self.assertEqual(run(*kcat, "-C", "-e", "-q"), "kept\n")
+            self.assertNotIn("can join the cluster", (pods[0].root / "log").read_text())
+
     def test_one_pod_grows_into_three(self):
         volumes = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        with self.pods(volumes, 30, "--set", "replicas=1") as pods:
+        with self.pods(volumes, 30, *OPEN, "--set", "replicas=1") as pods:
             run("kcat", "-b", pods[0].address, "-P", "-t", "t", input="kept\n")
-        with self.pods(volumes, 40, "--set", "allowFounding=false") as pods:
+        with self.pods(volumes, 40, *OPEN, "--set", "allowFounding=false") as pods:
             self.assertEqual(run("kcat", "-b", pods[2].address, "-C", "-t", "t", "-e", "-q"), "kept\n")
 
     def test_so_they_do_by_the_bare_name_of_the_service(self):

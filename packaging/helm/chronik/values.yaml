@@ -13,6 +13,21 @@ allowFounding: true
 
 clusterDomain: cluster.local
 
+security:
+  # Clients connect to port 9093 with TLS and SASL. This names a kubernetes.io/tls Secret whose certificate covers the
+  # service and the pods, *.NAME-nodes.NAMESPACE.svc.DOMAIN. Empty: the chart makes an authority and a certificate.
+  tlsSecret: ""
+  # Names a Secret whose key `secret` holds the random text that admits nodes. Empty: the chart makes one.
+  # Name both Secrets if you deploy with `helm template`, as Argo CD does: it would make new ones each time.
+  clusterSecret: ""
+  # The `tls` mode between nodes. To secure a running cluster, go through accept and prefer to required.
+  nodeTls: required
+  # Denies what no ACL allows.
+  authorization: true
+  superUsers: ["User:admin"]
+  # Also serves port 9092, without TLS or authentication.
+  plaintext: false
+
 # Further settings, as TOML. The chart's own keys cannot be repeated here; override them with `env`.
 config: ""
 env: []
@@ -40,6 +55,6 @@ podAnnotations: {}
 # An existing service account, such as one that grants access to the archive's bucket. Empty: the namespace's default.
 serviceAccountName: ""
 
-# For certificates, for example.
+# For the credentials of the archive, for example.
 extraVolumes: []
 extraVolumeMounts: []

@@ -8,9 +8,20 @@ data:
   chronik.toml: |
     [broker]
     data_dir = "/var/lib/chronik"
-    listen = "0.0.0.0:9092"
     rpc_listen = "0.0.0.0:19092"
     http_listen = "0.0.0.0:9644"
+
+    [security]
+    authorization = {{ .Values.security.authorization }}
+    {{- if .Values.security.authorization }}
+    super_users = {{ toJson .Values.security.superUsers }}
+    {{- end }}
+    {{- if ne .Values.security.nodeTls "off" }}
+
+    [plugins.transport]
+    tls = {{ quote .Values.security.nodeTls }}
+    secret_file = "/etc/chronik-cluster/secret"
+    {{- end }}
 
     [cluster]
     enabled = true

@@ -10,7 +10,10 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "chronik.selector" . | nindent 4 }}
   ports:
+    - {name: kafka-tls, port: 9093}
+    {{- if .Values.security.plaintext }}
     - {name: kafka, port: 9092}
+    {{- end }}
     - {name: rpc, port: 19092}
     - {name: http, port: 9644}
 ---
@@ -24,5 +27,8 @@ metadata:
 spec:
   selector: {{- include "chronik.selector" . | nindent 4 }}
   ports:
+    - {name: kafka-tls, port: 9093}
+    {{- if .Values.security.plaintext }}
     - {name: kafka, port: 9092}
+    {{- end }}
     - {name: http, port: 9644}

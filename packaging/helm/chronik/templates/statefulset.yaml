@@ -15,8 +15,8 @@ spec:
     metadata:
       labels: {{- include "chronik.labels" . | nindent 8 }}
       annotations:
-        # Restarts the pods when `config` changes, but not when nodes are added.
-        checksum/config: {{ .Values.config | sha256sum }}
+        # Restarts the pods when `config` or `security` changes, but not when nodes are added.
+        checksum/config: {{ list .Values.config .Values.security | toJson | sha256sum }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- with .Values.serviceAccountName }}
@@ -47,15 +47,24 @@ spec:
             - /bin/sh
             - -c
             - >-
+              host="$POD_NAME.{{ include "chronik.domain" . }}";
+              files="tls_cert_file=/etc/chronik-tls/tls.crt;tls_key_file=/etc/chronik-tls/tls.key";
+              own="SASL_SSL@0.0.0.0:9093;advertised=$host:9093;$files";
+              export CHRONIK_BROKER_LISTENERS="${CHRONIK_BROKER_LISTENERS:-$own}";
               exec chronikd --config /etc/chronik/chronik.toml --cluster-config /etc/chronik/extra.toml
               --node-id "$(( ${POD_NAME##*-} + 1 ))"
-              --advertised-listener "$POD_NAME.{{ include "chronik.domain" . }}:9092"
+              {{- if .Values.security.plaintext }}
+              --listen 0.0.0.0:9092 --advertised-listener "$host:9092"
+              {{- end }}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
+            - {name: kafka-tls, containerPort: 9093}
+            {{- if .Values.security.plaintext }}
             - {name: kafka, containerPort: 9092}
+            {{- end }}
             - {name: rpc, containerPort: 19092}
             - {name: http, containerPort: 9644}
           # /livez succeeds during a recovery of any length, so no startup probe is needed.
@@ -83,11 +92,17 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           volumeMounts:
             - {name: config, mountPath: /etc/chronik, readOnly: true}
+            - {name: tls, mountPath: /etc/chronik-tls, readOnly: true}
+            - {name: cluster, mountPath: /etc/chronik-cluster, readOnly: true}
             - {name: data, mountPath: /var/lib/chronik}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
           configMap: {name: {{ include "chronik.name" . }}}
+        - name: tls
+          secret: {secretName: {{ .Values.security.tlsSecret | default (printf "%s-tls" (include "chronik.name" .)) }}}
+        - name: cluster
+          secret: {secretName: {{ .Values.security.clusterSecret | default (printf "%s-cluster" (include "chronik.name" .)) }}}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - metadata: {name: data}
