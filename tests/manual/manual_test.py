@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: the commands of the deployment, operations, balancing, archive, recovery and migration pages work as they are written.
+"""Goal: the commands of the pages in PAGES work as they are written.
 
 Method: a scenario is a list of the pages' `sh` blocks, with failures and checks in between. It runs as one bash script in an
 empty home directory, with free ports in place of the documented ones. prelude.sh has the stand-ins and the added steps.
@@ -20,8 +20,8 @@ import unittest
 from chronik_process import BUILD, free_ports
 
 HERE = pathlib.Path(__file__).resolve().parent
-PAGES = ("deployment", "operations", "balancing", "archive", "recovery", "migration")
-PORTS = ("9092", "19092", "9644")
+PAGES = ("deployment", "security", "operations", "balancing", "archive", "recovery", "migration")
+PORTS = ("9092", "9093", "19092", "9644")
 SCENARIO_TIMEOUT_S = 600
 HEADING_OR_BLOCK = re.compile(r"^#+ (?P<heading>[^\n]*)|^ *```(?P<kind>\w*)(?: exit=(?P<exit>\d+))?\n(?P<text>.*?)^ *```$",
                               re.DOTALL | re.MULTILINE)
@@ -84,6 +84,18 @@ DEPLOYMENT = [
     "expect_records 3 orders 1000",
     *section("deployment", "DNS discovery"),
     *section("deployment", "etcd and Consul"),
+]
+LOCKING = section("security", "From open to locked")
+SECURITY = [
+    *CLUSTER,
+    "start_writing 127.0.0.1:9092,127.0.0.2:9092,127.0.0.3:9092 orders 0",
+    *LOCKING[:4],
+    "stop_writing; start_writing 127.0.0.1:9093,127.0.0.2:9093,127.0.0.3:9093 orders 1 $BASE/shop.properties",
+    *LOCKING[4:],
+    "stop_writing",
+    "if curl -s 127.0.0.1:9092; [ $? != 7 ]; then echo 'the plain port is open'; exit 1; fi",
+    "if ctl 2 --client-config $BASE/shop.properties topic create other; then echo 'it needs no ACL'; exit 1; fi",
+    """until grep '"event":"denied","principal":"User:shop"' $BASE/*/log; do sleep 1; done""",
 ]
 OPERATIONS = [
     *CLUSTER,
@@ -154,7 +166,7 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
     "await_healthy 2",
     "expect_records 2 audit 100",
 ]
-SCENARIOS = [DEPLOYMENT, OPERATIONS, BALANCING, ARCHIVE, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
+SCENARIOS = [DEPLOYMENT, SECURITY, OPERATIONS, BALANCING, ARCHIVE, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
 
 
 def script_of(steps):
@@ -197,6 +209,9 @@ class Manual(unittest.TestCase):
 
     def test_deployment(self):
         self.follow(DEPLOYMENT)
+
+    def test_a_cluster_is_locked_while_clients_write(self):
+        self.follow(SECURITY)
 
     def test_operations(self):
         self.follow(OPERATIONS)

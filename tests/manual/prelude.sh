@@ -84,3 +84,20 @@ await_archived() {
 import json, sys
 print(sum(row["end_offset"] for row in json.load(sys.stdin)["partitions"]))' 2> /dev/null)" = "$2" ]; do sleep 1; done
 }
+
+# start_writing ARGUMENT...: runs keep_writing.py until stop_writing, which fails if it has. It ends with its input, which
+# the brokers must not inherit, so a process of its own holds that open.
+start_writing() {
+  mkfifo "$BASE/input" "$BASE/output"
+  python3 "$MANUAL_TEST/keep_writing.py" "$@" < "$BASE/input" > "$BASE/output" &
+  writer=$!
+  tail -f /dev/null > "$BASE/input" &
+  holder=$!
+  read -r _ < "$BASE/output"
+}
+
+stop_writing() {
+  kill "$holder"
+  wait "$writer"
+  rm "$BASE/input" "$BASE/output"
+}
