@@ -83,11 +83,12 @@ struct ConfigDescriber {
       Add(key, BrokerConfigValues(settings, image, node, key),
           std::ranges::count(dynamic, key.name, &metadata::ConfigKey::name) == 0);
     }
-    // Throttles and connection limits are listed only while they are set. As in Kafka, a throttle has no default.
+    // Throttles and connection limits are listed only while they are set. Kafka names a default only for a limit, and
+    // only when one broker is described.
     for (const metadata::ConfigKey& key : dynamic) {
       ConfigValues values = BrokerConfigValues(settings, image, node, key);
       if (values.size() == 1 || metadata::FindBrokerConfig(key.name) != nullptr) continue;
-      if (key.name.ends_with(".throttled.rate")) values.pop_back();
+      if (node == NodeId{} || key.name.ends_with(".throttled.rate")) values.pop_back();
       Add(key, values);
     }
     return {};
