@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: no API serves a client without authentication or rights, and a revoked right ends at once. Method: a sensible
 // request in every version of every API, from clients with no rights and with all.
+#include <gmock/gmock.h>
+
 #include <algorithm>
 #include <set>
 #include <type_traits>

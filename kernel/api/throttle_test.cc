@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: a client over its quota is told to wait, is muted, and loses nothing. Method: requests on a virtual clock.
+#include <gmock/gmock.h>
+
 #include "kernel/api/test_api.h"
 
 namespace chronik::api {

@@ -54,7 +54,7 @@ void PluginAuthenticator::Check(const security::Credentials& credentials, Identi
                               ToAbi(credentials.secret), ToAbi(credentials.listener),  ToAbi(credentials.address)};
   auto* const pending = new IdentityCallback(std::move(done));  // OnIdentity owns it if the plugin accepts the call
   const chr_status status = table_.authenticate(self_, &asked, {OnIdentity, pending});
-  if (status == CHR_PENDING) return;
+  if (status == CHR_PENDING) return;  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the plugin has the pointer
   const std::unique_ptr<IdentityCallback> refused(pending);
   (*refused)(ErrorOfPlugin(status, ""));
 }

@@ -3,6 +3,7 @@
 // each 16 KiB record, and keeps a write's buffers until it ends, which EvictableWrite cannot allow.
 #pragma once
 
+#include <openssl/bio.h>
 #include <openssl/types.h>
 
 #include <boost/asio/ip/tcp.hpp>

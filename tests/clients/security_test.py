@@ -54,11 +54,11 @@ def is_closed(connection):
 
 
 class NodeTest(unittest.TestCase):
-    OPTIONS = {}
+    AUTHORIZATION, SECURITY = False, ""
 
     @classmethod
     def setUpClass(cls):
-        cls.node = cls.enterClassContext(SecureNode(**cls.OPTIONS))
+        cls.node = cls.enterClassContext(SecureNode(cls.AUTHORIZATION, cls.SECURITY))
         cls.admin = connect(cls.node.address)
         cls.addClassCleanup(cls.admin.close)
         set_password(cls.admin, "alice", PASSWORD)
@@ -194,7 +194,7 @@ class Authentication(NodeTest):
 
 
 class ShortSessions(NodeTest):
-    OPTIONS = {"security": 'max_session_lifetime = "300ms"'}
+    SECURITY = 'max_session_lifetime = "300ms"'
 
     def test_a_session_ends_unless_the_client_authenticates_again(self):
         connection = self.login()
@@ -255,7 +255,8 @@ class Jwks(unittest.TestCase):
 
 
 class Authorization(NodeTest):
-    OPTIONS = {"authorization": True, "security": "principal_mapping_rules = 'RULE:^CN=(.*),OU=Apps$/$1/L,RULE:(.*O=Raw.*)/$1/'"}
+    AUTHORIZATION = True
+    SECURITY = "principal_mapping_rules = 'RULE:^CN=(.*),OU=Apps$/$1/L,RULE:(.*O=Raw.*)/$1/'"
 
     def test_a_producer_needs_write_and_the_denial_is_audited(self):
         self.create("orders")
@@ -316,7 +317,8 @@ class Quotas(NodeTest):
         self.set_quota({"user": "alice", "client-id": "bulk"}, "producer_byte_rate", 100000.0)
         values = [bytes([i]) * 50000 for i in range(6)]
         config = self.librdkafka("PLAIN") | {"client.id": "bulk"}
-        self.assertEqual(produce(config | {"linger.ms": 2000}, "limited", values[:4]) + produce(config, "limited", values[4:]), [])
+        self.assertEqual(produce(config | {"linger.ms": 2000}, "limited", values[:4]), [])
+        self.assertEqual(produce(config, "limited", values[4:]), [])
         self.assertEqual(read_all(self.node.address, "limited"), values)
         self.assertGreater(total([self.node], "chronik_quota_throttle_seconds_total"), 0)
 
