@@ -119,6 +119,13 @@ Json::Value GetAdmin(const Globals& globals, const std::string& target) {
   return std::move(answer.body);
 }
 
+Json::Value RunningConfig(const Globals& globals) {
+  const AdminAnswer answer = AskAdmin(globals, "GET", "/v1/config");
+  if (answer.status == 404) return {};
+  if (answer.status != 200) ThrowRefused(answer);
+  return answer.body;
+}
+
 Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body) {
   AdminAnswer answer = AskAdmin(globals, "POST", target, body);
   if (answer.status != 200) ThrowRefused(answer);

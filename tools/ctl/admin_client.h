@@ -24,6 +24,8 @@ AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const st
                      const std::string& body = "");
 // Failure with the endpoint's message unless the status is 200.
 Json::Value GetAdmin(const Globals& globals, const std::string& target);
+// /v1/config; null from a broker of the first release, which lacks that route.
+Json::Value RunningConfig(const Globals& globals);
 Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body = "");
 // For a body that is made of command-line arguments: status 400 is Failure(kUsage).
 Json::Value PostAdminJson(const Globals& globals, const std::string& target, const Json::Value& body);

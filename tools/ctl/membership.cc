@@ -192,9 +192,7 @@ int ClusterAdd(const Globals& globals, const AddOptions& options) {
   const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
   if (!cluster["serving"].asBool()) throw Failure(kFailed, "the broker that was asked has not joined a cluster yet");
   RefuseInUse(cluster, peer);
-  const AdminAnswer config = AskAdmin(globals, "GET", "/v1/config");  // 404 from a release without security settings
-  if (config.status != 200 && config.status != 404) ThrowRefused(config);
-  const std::string text = ConfigOf(cluster, config.body["settings"], peer);
+  const std::string text = ConfigOf(cluster, RunningConfig(globals)["settings"], peer);
   if (!options.out.empty()) {
     WriteNew(options.out, text);
   } else if (globals.json()) {

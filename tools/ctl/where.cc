@@ -61,7 +61,7 @@ std::string Connectable(config::HostPort address) {
 
 std::vector<KafkaListener> RunningListeners(const Globals& globals) {
   const std::string registered = AddressOfNamed(globals);
-  const Json::Value running = GetAdmin(globals, "/v1/config");
+  const Json::Value running = RunningConfig(globals);
   // A broker of the first release has one listener and does not report it.
   if (running["listeners"].empty()) return {{config::kDefaultListenerName, "plaintext", registered}};
   std::vector<KafkaListener> listeners;
