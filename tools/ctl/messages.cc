@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <charconv>
 #include <iostream>
+#include <map>
 #include <optional>
 #include <set>
 
@@ -118,6 +119,19 @@ class PartitionReader {
   std::vector<int32_t> started_;
 };
 
+// librdkafka reports a partition's end only after an empty fetch, which a busy partition never has. So reading also
+// ends at the high watermark that was known at the partition's first message, which `ends` keeps.
+bool IsBeyondFirstEnd(const Client& client, const rd_kafka_message_t& message, std::map<int32_t, int64_t>& ends) {
+  const auto [end, first] = ends.try_emplace(message.partition, INT64_MAX);
+  if (first) {
+    int64_t low = 0;
+    int64_t high = 0;
+    rd_kafka_get_watermark_offsets(client.get(), rd_kafka_topic_name(message.rkt), message.partition, &low, &high);
+    if (high > message.offset) end->second = high;
+  }
+  return message.offset >= end->second;
+}
+
 void Print(const Globals& globals, const ConsumeOptions& options, const rd_kafka_message_t& message) {
   const auto text = [](const void* data, size_t size) {
     return data == nullptr ? std::optional<std::string_view>() : std::string_view(static_cast<const char*>(data), size);
@@ -190,6 +204,7 @@ int Consume(const Globals& globals, const ConsumeOptions& options) {
   std::set<int32_t> unfinished = PartitionsToRead(globals, client, options);
   PartitionReader reader(client, options.topic);
   for (const int32_t partition : unfinished) reader.Start(partition, start);
+  std::map<int32_t, int64_t> ends;
   int64_t count = 0;
   while ((options.follow || !unfinished.empty()) && (options.count == 0 || count < options.count)) {
     const Message message = reader.Next(globals.timeout_s * 1000);
@@ -202,6 +217,8 @@ int Consume(const Globals& globals, const ConsumeOptions& options) {
       FlushOutput();
     } else if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       ThrowKafka(message->err, rd_kafka_message_errstr(message.get()));
+    } else if (!options.follow && IsBeyondFirstEnd(client, *message, ends)) {
+      unfinished.erase(message->partition);
     } else {
       Print(globals, options, *message);
       if (!std::cout) FlushOutput();
