@@ -75,6 +75,7 @@ class Cluster:
         (self.root / str(number)).mkdir()
         node = Chronikd(args=["--cluster-config", str(config), "--node-id", str(number)], data_dir=self.root / str(number))
         node.env["CHRONIK_BALANCER_MODE"] = self.BALANCER_MODE
+        node.env["CHRONIK_BALANCER_DISK_HIGH_PERCENT"] = "100"  # the machine's disk may be full of other things
         node.host, port = client.split(":")
         node.port = int(port)
         return node

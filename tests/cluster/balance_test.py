@@ -21,7 +21,6 @@ class BalancedCluster(SteadyCluster):
 
     def make_node(self, number, client, config):
         node = super().make_node(number, client, config)
-        node.env["CHRONIK_BALANCER_DISK_HIGH_PERCENT"] = "100"  # the machine's disk may be full of other things
         if not timing.BENCHMARK:
             node.env["CHRONIK_BALANCER_DELAY"] = "500ms"
         return node

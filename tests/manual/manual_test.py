@@ -18,6 +18,7 @@ import textwrap
 import unittest
 
 from chronik_process import BUILD, free_ports
+from cluster_nodes import default_directory
 
 HERE = pathlib.Path(__file__).resolve().parent
 PAGES = ("deployment", "security", "operations", "balancing", "archive", "recovery", "migration")
@@ -196,7 +197,7 @@ def run(script, home):
 
 class Manual(unittest.TestCase):
     def follow(self, steps):
-        with tempfile.TemporaryDirectory(prefix="chronik-manual-", ignore_cleanup_errors=True) as directory:
+        with tempfile.TemporaryDirectory(prefix="chronik-manual-", dir=default_directory(), ignore_cleanup_errors=True) as directory:
             home = pathlib.Path(directory)
             code = run(script_of(steps), home)
             if code != 0:

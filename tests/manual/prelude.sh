@@ -4,6 +4,9 @@
 # The manual itself defines BASE, PREFIX and ctl.
 set -eo pipefail
 
+# The balancer moves nothing to a file system that is nearly full, and the machine's may be full of other things.
+export CHRONIK_BALANCER_DISK_HIGH_PERCENT=100
+
 # Links the build instead of copying it. tests/sdk/guide_test.py runs the real installation.
 cmake() {
   [ "$*" = "--install build/release --prefix $PREFIX --component broker" ]
