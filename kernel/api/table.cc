@@ -44,6 +44,7 @@ constexpr std::array kApis = {
              Rule(kWriteTransactionalId, kWriteTopic, kClusterActionCluster)},
     ApiEntry{25, "AddOffsetsToTxn", 0, 4, &HandleAddOffsetsToTxn, Rule(kWriteTransactionalId, kReadGroup)},
     ApiEntry{26, "EndTxn", 0, 5, &HandleEndTxn, Rule(kWriteTransactionalId)},
+    ApiEntry{27, "WriteTxnMarkers", 1, 1, &HandleWriteTxnMarkers, Rule(kAlterCluster, kClusterActionCluster)},
     ApiEntry{28, "TxnOffsetCommit", 0, 5, &HandleTxnOffsetCommit, Rule(kWriteTransactionalId, kReadGroup, kReadTopic)},
     ApiEntry{29, "DescribeAcls", 1, 3, &HandleDescribeAcls, Rule(kDescribeCluster)},
     ApiEntry{30, "CreateAcls", 1, 3, &HandleCreateAcls, Rule(kAlterCluster)},

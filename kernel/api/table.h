@@ -80,6 +80,7 @@ void HandleDescribeLogDirs(CallPtr call);
 void HandleAddPartitionsToTxn(CallPtr call);
 void HandleAddOffsetsToTxn(CallPtr call);
 void HandleEndTxn(CallPtr call);
+void HandleWriteTxnMarkers(CallPtr call);
 void HandleDescribeTransactions(CallPtr call);
 void HandleListTransactions(CallPtr call);
 void HandleDescribeQuorum(CallPtr call);

@@ -113,6 +113,7 @@ CHRONIK_API_PAIR(DescribeProducers);
 CHRONIK_API_PAIR(AddPartitionsToTxn);
 CHRONIK_API_PAIR(AddOffsetsToTxn);
 CHRONIK_API_PAIR(EndTxn);
+CHRONIK_API_PAIR(WriteTxnMarkers);
 CHRONIK_API_PAIR(DescribeTransactions);
 CHRONIK_API_PAIR(ListTransactions);
 CHRONIK_API_PAIR(TxnOffsetCommit);

@@ -111,6 +111,7 @@ class FakeBroker final : public broker::ClusterView,
     group_requests.emplace_back(std::move(request), std::move(done));
   }
   std::optional<model::PartitionRef> TransactionCoordinatorOf(const std::string&) const override { return coordinator; }
+  void WriteMarkers(std::vector<model::TransactionMarker>, Callback<model::Errors>) override {}
   void PrepareTransactions(Callback<Status>) override {}
   void ListTransactions(txn::ListTransactions, Callback<txn::ListTransactionsReply>) override {}
   void AskTransactionCoordinator(const std::string&, txn::Request, Callback<txn::Response>) override {}

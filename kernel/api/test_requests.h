@@ -70,6 +70,7 @@ class Sensible {
     r.topics.push_back({topic_.name, {{0, 5, -1, "note"}}});
   }
   void Fill(protocol::DescribeProducersRequest& r) const { r.topics.push_back({topic_.name, {0}}); }
+  void Fill(protocol::WriteTxnMarkersRequest& r) const { r.markers.push_back({7, 0, false, {{topic_.name, {0}}}, 0}); }
   void Fill(protocol::DescribeGroupsRequest& r) const { r.groups = {"group", "missing"}; }
   void Fill(protocol::ListGroupsRequest& r) const { r.states_filter = {"Empty", "Stable"}; }
   void Fill(protocol::DeleteGroupsRequest& r) const { r.groups_names = {"missing"}; }

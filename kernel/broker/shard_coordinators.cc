@@ -58,6 +58,10 @@ std::optional<model::PartitionRef> ShardCoordinators::TransactionCoordinatorOf(c
   return coordinators_.transactions().CoordinatorOf(here_, id);
 }
 
+void ShardCoordinators::WriteMarkers(std::vector<model::TransactionMarker> markers, Callback<model::Errors> done) {
+  coordinators_.markers().WriteMarkersHere(here_, std::move(markers), std::move(done));
+}
+
 void ShardCoordinators::PrepareTransactions(Callback<Status> done) {
   coordinators_.transactions().EnsureTopic(here_, std::move(done));
 }

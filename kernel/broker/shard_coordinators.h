@@ -23,6 +23,7 @@ class ShardCoordinators final : public GroupRouter, public TxnRouter {
 
   void AllocateProducerId(Callback<Result<model::NewProducerId>> done) override;
   std::optional<model::PartitionRef> TransactionCoordinatorOf(const std::string& id) const override;
+  void WriteMarkers(std::vector<model::TransactionMarker> markers, Callback<model::Errors> done) override;
   void PrepareTransactions(Callback<Status> done) override;
   void ListTransactions(txn::ListTransactions request, Callback<txn::ListTransactionsReply> done) override;
   void AskTransactionCoordinator(const std::string& id, txn::Request request, Callback<txn::Response> done) override;

@@ -4,10 +4,12 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "kernel/base/async.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/model/topic_requests.h"
+#include "kernel/model/transaction_requests.h"
 #include "kernel/txn/request.h"
 
 namespace chronik::broker {
@@ -22,6 +24,8 @@ class TxnRouter {
   virtual void PrepareTransactions(Callback<Status> done) = 0;
   virtual void ListTransactions(txn::ListTransactions request, Callback<txn::ListTransactionsReply> done) = 0;
   virtual void AskTransactionCoordinator(const std::string& id, txn::Request request, Callback<txn::Response> done) = 0;
+  // Past the coordinator, into partitions that this broker leads.
+  virtual void WriteMarkers(std::vector<model::TransactionMarker> markers, Callback<model::Errors> done) = 0;
 };
 
 }  // namespace chronik::broker

@@ -13,6 +13,7 @@ import confluent_kafka.admin
 
 from chronik_process import Chronikd, wait_until
 from cluster_nodes import Cluster, ClusterTest
+from differential.wire import Connection
 
 CONFIG = ('[groups]\ninitial_rebalance_delay = "100ms"\noffsets_topic_partitions = 3\n'
           '[transactions]\nstate_topic_partitions = 3\ntimeout_check_interval = "200ms"\n')
@@ -99,6 +100,28 @@ class OneNode(unittest.TestCase):
         self.assertEqual(values(self.node.address), [])
         open_one.commit_transaction(120)
         wait_until(lambda: values(self.node.address) == sorted(hidden + behind), 20, "both are seen")
+
+    def test_an_operator_aborts_an_open_transaction_as_kafkas_tool_does(self):
+        hanging, later = transactional(self.node.address, **{"transaction.timeout.ms": 900000}), transactional(self.node.address, "b")
+        hanging.begin_transaction()
+        write(hanging, "hanging", 1)
+        later.begin_transaction()
+        committed = write(later, "later", 1)
+        later.commit_transaction(120)
+        self.assertEqual(values(self.node.address), [])
+        connection = Connection(self.node.address, 120)
+        self.addCleanup(connection.close)
+        topics = [{"name": "t", "partition_indexes": [0]}]
+        producers = connection.ask("DescribeProducers", 0, topics=topics)["topics"][0]["partitions"][0]["active_producers"]
+        [found] = [producer for producer in producers if producer["current_txn_start_offset"] == 0]
+
+        def abort(**changed):
+            marker = {"producer_id": found["producer_id"], "producer_epoch": found["producer_epoch"], "topics": topics} | changed
+            return connection.ask("WriteTxnMarkers", 1, markers=[marker])["markers"][0]["topics"][0]["partitions"][0]["error_code"]
+        self.assertEqual(abort(producer_id=-1), 42)
+        self.assertEqual(abort(topics=[{"name": "__transaction_state", "partition_indexes": [0]}]), 17)
+        self.assertEqual(abort(), 0)
+        wait_until(lambda: values(self.node.address) == committed, 30, "the later transaction is read")
 
     def test_a_second_instance_ends_what_the_first_left_open_and_fences_it(self):
         first = transactional(self.node.address)
