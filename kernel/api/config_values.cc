@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::api {
@@ -89,6 +90,10 @@ ConfigValues BrokerConfigValues(const model::Settings& settings, const metadata:
   return values;
 }
 
+bool IsShown(const metadata::MetadataImage& image, const metadata::ConfigKey& topic_key) {
+  return image.stretched() || topic_key.name != metadata::kHomeDatacenterConfig;
+}
+
 ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::MetadataImage& image,
                                const metadata::Topic& topic, const metadata::ConfigKey& key) {
   ConfigValues values = {{"", std::string(key.default_value), ConfigSource::kDefault}};
@@ -102,7 +107,7 @@ ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::
     values.insert(values.begin(), {key.name, set->second, ConfigSource::kTopic});
   } else if (key.name == "min.insync.replicas" && !topic.partitions.empty()) {
     const int64_t wanted = metadata::ParseConfigInteger(values.front().value).value_or(1);
-    values.front().value = std::to_string(std::min<int64_t>(wanted, std::ssize(topic.partitions.front().replicas)));
+    values.front().value = std::to_string(std::min<int64_t>(wanted, std::ssize(topic.partitions.front().Voters())));
   }
   return values;
 }

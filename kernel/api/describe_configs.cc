@@ -57,8 +57,9 @@ struct ConfigDescriber {
       CHRONIK_RETURN_IF_ERROR(metadata::ValidateTopicName(resource.resource_name));
       return Error{ErrorCode::kUnknownTopic, "there is no topic '" + resource.resource_name + "'"};
     }
-    for (const metadata::ConfigKey& key : metadata::TopicConfigKeys())
-      Add(key, TopicConfigValues(settings, image, *topic, key));
+    for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
+      if (IsShown(image, key)) Add(key, TopicConfigValues(settings, image, *topic, key));
+    }
     return {};
   }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "kernel/base/mutation.h"
+#include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
@@ -53,6 +54,7 @@ Result<uint32_t> GenerationOf(const MetadataImage& image, const RegisterBroker& 
   const Broker* known = image.FindBroker(c.node);
   const bool same = known != nullptr && known->incarnation == c.incarnation;
   const std::optional<uint32_t> retired = image.RetiredGeneration(c.node);
+  if (same && known->given_up) return GivenUp();
   if (!c.generation) {
     if (known == nullptr) return retired ? *retired + 1 : 1;
     return same || CHRONIK_MUTANT(lost_disk_is_the_same_life) ? known->generation : known->generation + 1;
@@ -94,11 +96,7 @@ Status Reassign(const MetadataImage& image, Topic* topic, const Reassignment& to
     return Refuse(ErrorCode::kNoReassignmentInProgress, "the partition is not being reassigned");
   const std::vector<NodeId> replicas = called_off ? p.origin : to.replicas;
   CHRONIK_RETURN_IF_ERROR(CheckReplicas(image, replicas));
-  if (p.replicas == replicas) return {};
-  if (!p.moving()) p.origin = p.replicas;
-  AddTo(&p.previous, p.replicas);
-  p.replicas = replicas;
-  ++p.moves;
+  p.MoveTo(replicas, LearnersOf(image, replicas));
   if (p.Holders().size() > kMaxReplicas)
     return Refuse(ErrorCode::kInvalidReplicaAssignment, "too many replicas while it moves");
   return {};
@@ -124,7 +122,9 @@ Status ReassignAsPlanned(const MetadataImage& image, Topic* topic, const Planned
       std::ranges::any_of(move.to.replicas, is_added_and_leaving))
     return Refuse(ErrorCode::kNotController, "the cluster has changed since the move was planned; try again");
   p.cause = move.cause;
-  if (p.moving() || !std::ranges::is_permutation(p.replicas, move.to.replicas)) return Reassign(image, topic, move.to);
+  const bool reorders =
+      std::ranges::is_permutation(p.replicas, move.to.replicas) && p.learners == LearnersOf(image, move.to.replicas);
+  if (p.moving() || !reorders) return Reassign(image, topic, move.to);
   p.replicas = move.to.replicas;
   ++p.moves;
   return {};
@@ -145,7 +145,7 @@ void PinMovedPartitions(const MetadataImage& image, ImageEditor* editor) {
 std::vector<NodeId> ReplaceMetadataVoter(const MetadataImage& image, NodeId node, NodeId successor) {
   std::vector<NodeId> voters = image.metadata_voters();
   const auto at = std::find(voters.begin(), voters.end(), node);
-  if (at == voters.end()) return voters;
+  if (at == voters.end() || image.stretched()) return voters;
   const auto may_vote = [&voters](const Broker& broker) {
     return !broker.leaving && !std::binary_search(voters.begin(), voters.end(), broker.id);
   };
@@ -165,7 +165,7 @@ std::vector<NodeId> ReplaceMetadataVoter(const MetadataImage& image, NodeId node
 std::vector<NodeId> GrowMetadataVoters(const MetadataImage& image) {
   constexpr size_t kWanted = 3;
   std::vector<NodeId> voters = image.metadata_voters();
-  if (voters.empty() || voters.size() >= kWanted || image.broker_count() < kWanted) return voters;
+  if (image.stretched() || voters.empty() || voters.size() >= kWanted || image.broker_count() < kWanted) return voters;
   for (const Broker& broker : image.Brokers()) {
     if (voters.size() == kWanted) break;
     if (!broker.leaving) AddTo(&voters, {broker.id});
@@ -201,9 +201,11 @@ Result<std::vector<Partition>> PlacePartitions(const MetadataImage& image, size_
   partitions.reserve(assignments.size());
   for (const PartitionAssignment& assignment : assignments) {
     const bool choose = assignment.group == GroupId{};
-    partitions.push_back({.group = choose ? next : assignment.group,
-                          .replicas = assignment.replicas,
-                          .founders = Founders(image, assignment.replicas)});
+    Partition& partition = partitions.emplace_back();
+    partition.group = choose ? next : assignment.group;
+    partition.replicas = assignment.replicas;
+    partition.learners = LearnersOf(image, assignment.replicas);
+    partition.founders = Founders(image, partition.Voters());
     if (choose) ++next;
   }
   if (next.value > kMaxGroupId) return Refuse(ErrorCode::kInvalidReplicaAssignment, "no group ids are left");
@@ -241,10 +243,16 @@ struct Applier {
     if (!generation.ok()) return generation.error();
     ImageEditor editor(image);
     const Broker* known = image.FindBroker(c.node);
-    const bool leaving = known != nullptr && known->leaving;
-    editor.PutBroker({c.node, c.incarnation, *generation, c.host, c.port, c.rack, c.rpc_address, leaving,
-                      known != nullptr && known->maintenance,
-                      known != nullptr ? known->listeners : std::vector<Endpoint>()});
+    Broker broker = known != nullptr ? *known : Broker{};
+    broker.id = c.node;
+    broker.incarnation = c.incarnation;
+    broker.generation = *generation;
+    broker.host = c.host;
+    broker.port = c.port;
+    broker.rack = c.rack;
+    broker.rpc_address = c.rpc_address;
+    broker.given_up = false;
+    editor.PutBroker(std::move(broker));
     editor.SetMetadataVoters(GrowMetadataVoters(editor.image()));
     return Done(&editor, BrokerRegistered{c.node, *generation, known != nullptr && known->generation != *generation});
   }
@@ -364,6 +372,7 @@ struct Applier {
       if (std::find(p.replicas.begin(), p.replicas.end(), node) == p.replicas.end()) p.NoteDeparture(node);
     }
     p.previous.clear();
+    p.previous_learners.clear();
     p.origin.clear();
     return Replace(before, std::move(topic));
   }
@@ -496,6 +505,13 @@ struct Applier {
     ImageEditor editor(image);
     editor.SetClients(std::move(state));
     return Done(&editor, ClientSettingsChanged{});
+  }
+
+  template <class DatacenterCommand>
+  Result<Applied> operator()(const DatacenterCommand& c) const {
+    ImageEditor editor(image);
+    CHRONIK_RETURN_IF_ERROR(ApplyTo(&editor, c));
+    return Done(&editor, DatacentersChanged{});
   }
 };
 

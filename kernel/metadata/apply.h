@@ -40,6 +40,7 @@ struct ClusterIdSet {};
 struct IdsSkipped {};
 struct ClusterSettingsChanged {};  // no replica is added or removed
 struct ClientSettingsChanged {};   // concerns only the handlers of requests
+struct DatacentersChanged {};      // a failover changes the replicas of all topics
 struct PartitionsReassigned {
   TopicPtr before;
   TopicPtr topic;      // as it is now
@@ -55,7 +56,7 @@ struct BrokerRetired {
 
 using Effect = std::variant<BrokerRegistered, TopicCreated, TopicDeleted, PartitionsAdded, TopicConfigsChanged,
                             ProducerIdsAllocated, ClusterIdSet, PartitionsReassigned, BrokerLeaving, BrokerRetired,
-                            IdsSkipped, ClusterSettingsChanged, ClientSettingsChanged>;
+                            IdsSkipped, ClusterSettingsChanged, ClientSettingsChanged, DatacentersChanged>;
 
 struct Applied {
   ImagePtr image;  // shares all that did not change

@@ -19,6 +19,7 @@ inline constexpr ClusterVersion kFirstClusterVersion = 1;  // release 0.1.0
 inline constexpr ClusterVersion kSelfManagingVersion = 2;  // balancer, maintenance, throttles, detection of old copies
 inline constexpr ClusterVersion kArchiveVersion = 2;       // archive entries, manifests in checkpoints, tiered topics
 inline constexpr ClusterVersion kSecurityVersion = 2;      // named listeners, users, ACLs, quotas, group configs
+inline constexpr ClusterVersion kDatacenterVersion = 2;    // datacenters of brokers, learners of partitions
 inline constexpr ClusterVersion kNewestClusterVersion = 2;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

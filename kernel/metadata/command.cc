@@ -35,6 +35,10 @@ enum class CommandType : uint16_t {
   kSetBalancerPaused = 18,
   kSetBrokerListeners = 19,
   kChangeClients = 20,
+  kSetBrokerDatacenter = 21,
+  kStretchCluster = 22,
+  kSetPrimaryDatacenter = 23,
+  kSetMetadataVoters = 24,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -57,6 +61,17 @@ std::vector<PartitionAssignment> TakePartitions(WireReader* in) {
     partition.replicas = TakeReplicas(in);
   }
   return partitions;
+}
+
+void PutMembers(WireWriter* out, const std::vector<ReplicaId>& members) {
+  out->PutCount(members.size());
+  for (const ReplicaId member : members) out->Put(member.value);
+}
+
+std::vector<ReplicaId> TakeMembers(WireReader* in) {
+  std::vector<ReplicaId> members(in->TakeCount(in->left(), sizeof(uint64_t)));
+  for (ReplicaId& member : members) member = ReplicaId(in->Take<uint64_t>());
+  return members;
 }
 
 // One overload a command; the matching Take follows.
@@ -150,8 +165,7 @@ struct FieldWriter {
   void operator()(const SetClusterVersion& c) const {
     Head(CommandType::kSetClusterVersion);
     out->Put(c.version);
-    out->PutCount(c.checked.size());
-    for (const ReplicaId broker : c.checked) out->Put(broker.value);
+    PutMembers(out, c.checked);
   }
   void operator()(const SetBrokerConfigs& c) const {
     Head(CommandType::kSetBrokerConfigs);
@@ -192,6 +206,26 @@ struct FieldWriter {
   void operator()(const ChangeClients& c) const {
     Head(CommandType::kChangeClients);
     for (const ClientCommand& command : c.commands) PutClientCommand(out, command);
+  }
+  void operator()(const SetBrokerDatacenter& c) const {
+    Head(CommandType::kSetBrokerDatacenter);
+    out->Put(c.node);
+    out->Put(c.datacenter);
+    out->Put(static_cast<uint8_t>(c.wanted_mode));
+  }
+  void operator()(const StretchCluster& c) const {
+    Head(CommandType::kStretchCluster);
+    out->Put(c.primary);
+    out->Put(static_cast<uint8_t>(c.mode));
+  }
+  void operator()(const SetPrimaryDatacenter& c) const {
+    Head(CommandType::kSetPrimaryDatacenter);
+    out->Put(c.primary);
+    PutMembers(out, c.given_up);
+  }
+  void operator()(const SetMetadataVoters& c) const {
+    Head(CommandType::kSetMetadataVoters);
+    PutReplicas(out, c.voters);
   }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
@@ -318,8 +352,7 @@ SetBrokerConfigs TakeSetBrokerConfigs(WireReader* in) {
 SetClusterVersion TakeSetClusterVersion(WireReader* in) {
   SetClusterVersion c;
   c.version = in->Take<ClusterVersion>();
-  c.checked.resize(in->TakeCount(in->left(), sizeof(uint64_t)));
-  for (ReplicaId& broker : c.checked) broker = ReplicaId(in->Take<uint64_t>());
+  c.checked = TakeMembers(in);
   return c;
 }
 
@@ -339,8 +372,12 @@ bool TakeBool(WireReader* in) {
 
 MoveCause TakeMoveCause(WireReader* in) {
   const auto cause = static_cast<MoveCause>(in->Take<uint8_t>());
-  if (cause > MoveCause::kLeaderCount) in->Fail();
+  if (cause > MoveCause::kDatacenter) in->Fail();
   return cause;
+}
+
+ReplicationMode TakeReplicationMode(WireReader* in) {
+  return TakeBool(in) ? ReplicationMode::kSync : ReplicationMode::kAsync;
 }
 
 void PutConfigs(WireWriter* out, const ConfigMap& configs) {
@@ -402,6 +439,9 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
     return RequireVersion(current, kSecurityVersion, "broker.listeners");
   if (std::holds_alternative<ChangeClients>(command))
     return RequireVersion(current, kSecurityVersion, "a change of users, ACLs, quotas or group configs");
+  if (std::holds_alternative<SetBrokerDatacenter>(command) || std::holds_alternative<StretchCluster>(command) ||
+      std::holds_alternative<SetPrimaryDatacenter>(command) || std::holds_alternative<SetMetadataVoters>(command))
+    return RequireVersion(current, kDatacenterVersion, "cluster.datacenters");
   return {};
 }
 
@@ -440,6 +480,16 @@ Result<Command> DecodeCommand(ByteView bytes) {
     case CommandType::kSetBalancerPaused: command = SetBalancerPaused{TakeBool(&in)}; break;
     case CommandType::kSetBrokerListeners: command = SetBrokerListeners{in.TakeId<NodeId>(), TakeEndpoints(&in)}; break;
     case CommandType::kChangeClients: command = TakeChangeClients(&in); break;
+    case CommandType::kSetBrokerDatacenter:
+      command = SetBrokerDatacenter{in.TakeId<NodeId>(), in.TakeString(kMaxHostBytes), TakeReplicationMode(&in)};
+      break;
+    case CommandType::kStretchCluster:
+      command = StretchCluster{in.TakeString(kMaxHostBytes), TakeReplicationMode(&in)};
+      break;
+    case CommandType::kSetPrimaryDatacenter:
+      command = SetPrimaryDatacenter{in.TakeString(kMaxHostBytes), TakeMembers(&in)};
+      break;
+    case CommandType::kSetMetadataVoters: command = SetMetadataVoters{TakeReplicas(&in)}; break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

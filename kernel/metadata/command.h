@@ -17,6 +17,7 @@
 #include "kernel/metadata/client_commands.h"
 #include "kernel/metadata/cluster_version.h"
 #include "kernel/metadata/move_cause.h"
+#include "kernel/metadata/replication_mode.h"
 
 namespace chronik::metadata {
 
@@ -28,7 +29,7 @@ inline constexpr uint64_t kMaxGroupId = uint64_t{1} << 62;
 inline constexpr size_t kMaxReplicas = 64;  // of one partition
 inline constexpr size_t kMaxConfigsPerTopic = 256;
 inline constexpr size_t kMaxConfigValueBytes = 32768;
-inline constexpr size_t kMaxHostBytes = 255;  // also rack, cluster id and created_by
+inline constexpr size_t kMaxHostBytes = 255;  // also rack, datacenter, cluster id and created_by
 inline constexpr size_t kMaxListeners = 16;   // of one broker
 inline constexpr int32_t kMaxProducerIdsPerBlock = 1000000;
 
@@ -222,11 +223,40 @@ struct ChangeClients {
   friend bool operator==(const ChangeClients&, const ChangeClients&) = default;
 };
 
+// What a broker's configuration says. Its datacenter is fixed once the cluster is stretched.
+struct SetBrokerDatacenter {
+  NodeId node;
+  std::string datacenter;
+  ReplicationMode wanted_mode = ReplicationMode::kAsync;
+  friend bool operator==(const SetBrokerDatacenter&, const SetBrokerDatacenter&) = default;
+};
+
+// Makes placement obey the datacenters, or changes the mode. `primary` counts only the first time.
+struct StretchCluster {
+  std::string primary;
+  ReplicationMode mode = ReplicationMode::kAsync;
+  friend bool operator==(const StretchCluster&, const StretchCluster&) = default;
+};
+
+// A planned switch, or with `given_up` a failover, which takes their votes from those brokers at once.
+struct SetPrimaryDatacenter {
+  std::string primary;
+  std::vector<ReplicaId> given_up;
+  friend bool operator==(const SetPrimaryDatacenter&, const SetPrimaryDatacenter&) = default;
+};
+
+// In a stretched cluster the metadata's leader chooses the voters.
+struct SetMetadataVoters {
+  std::vector<NodeId> voters;  // ascending
+  friend bool operator==(const SetMetadataVoters&, const SetMetadataVoters&) = default;
+};
+
 using Command =
     std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs, AllocateProducerIds,
                  SetClusterId, ReassignPartitions, FinishReassignment, SetBrokerLeaving, RetireBroker, SkipIds,
                  SetClusterVersion, SetBrokerConfigs, MovePartitions, UnpinTopic, SetBrokerMaintenance,
-                 SetBalancerPaused, SetBrokerListeners, ChangeClients>;
+                 SetBalancerPaused, SetBrokerListeners, ChangeClients, SetBrokerDatacenter, StretchCluster,
+                 SetPrimaryDatacenter, SetMetadataVoters>;
 
 // Whether the command may be proposed at this cluster version. See RequireVersion.
 Status CheckVersion(const Command& command, ClusterVersion current);

@@ -33,6 +33,10 @@ std::vector<Command> OneOfEach() {
       UnpinTopic{MakeTopicId(3, 4)},
       SetBrokerMaintenance{NodeId(4), true},
       SetBalancerPaused{true},
+      SetBrokerDatacenter{NodeId(4), "east", ReplicationMode::kSync},
+      StretchCluster{"east", ReplicationMode::kSync},
+      SetPrimaryDatacenter{"west", {ReplicaId(1), ReplicaId(2)}},
+      SetMetadataVoters{{NodeId(1), NodeId(3)}},
       SetClusterId{"cluster", {NodeId(1), NodeId(2)}}};
 }
 

@@ -19,5 +19,6 @@ std::vector<Endpoint> TakeEndpoints(WireReader* in);
 
 bool TakeBool(WireReader* in);
 MoveCause TakeMoveCause(WireReader* in);
+ReplicationMode TakeReplicationMode(WireReader* in);
 
 }  // namespace chronik::metadata

@@ -2,6 +2,7 @@
 #include "kernel/metadata/image.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace chronik::metadata {
 namespace {
@@ -17,7 +18,36 @@ bool SameContent(const SortedMap<Key, Value>& a, const SortedMap<Key, Value>& b,
   return equal;
 }
 
+std::vector<NodeId> WithoutLearners(std::vector<NodeId> nodes, const std::vector<NodeId>& learners) {
+  std::erase_if(nodes, [&learners](NodeId node) { return std::ranges::binary_search(learners, node); });
+  return nodes;
+}
+
 }  // namespace
+
+std::vector<NodeId> Partition::Voters() const { return WithoutLearners(replicas, learners); }
+
+std::vector<NodeId> Partition::PreviousVoters() const { return WithoutLearners(previous, previous_learners); }
+
+bool Partition::Votes(NodeId node) const {
+  return std::ranges::count(replicas, node) > std::ranges::count(learners, node) ||
+         std::ranges::count(previous, node) > std::ranges::count(previous_learners, node);
+}
+
+bool Partition::MoveTo(std::vector<NodeId> new_replicas, std::vector<NodeId> new_learners) {
+  if (replicas == new_replicas && learners == new_learners) return false;
+  if (!moving()) origin = replicas;
+  std::vector<NodeId> holders = Holders();
+  std::ranges::sort(holders);
+  std::vector<NodeId> never_voted = holders;
+  std::erase_if(never_voted, [this](NodeId node) { return Votes(node); });
+  previous = std::move(holders);
+  previous_learners = std::move(never_voted);
+  replicas = std::move(new_replicas);
+  learners = std::move(new_learners);
+  ++moves;
+  return true;
+}
 
 std::vector<NodeId> Partition::Holders() const {
   std::vector<NodeId> out = replicas;
@@ -54,6 +84,16 @@ std::vector<Broker> MetadataImage::Brokers() const {
   out.reserve(brokers_.size());
   brokers_.ForEach([&out](NodeId, const Broker& broker) { out.push_back(broker); });
   return out;
+}
+
+std::string_view MetadataImage::DatacenterOf(NodeId node) const {
+  const Broker* const broker = FindBroker(node);
+  return broker != nullptr ? broker->datacenter : std::string_view();
+}
+
+bool MetadataImage::IsGivenUp(NodeId node) const {
+  const Broker* const broker = FindBroker(node);
+  return broker != nullptr && broker->given_up;
 }
 
 ReplicaId MetadataImage::ReplicaOf(NodeId node) const {
@@ -96,6 +136,7 @@ bool operator==(const MetadataImage& a, const MetadataImage& b) {
   return a.cluster_id_ == b.cluster_id_ && a.cluster_version_ == b.cluster_version_ && a.version_ == b.version_ &&
          a.next_group_id_ == b.next_group_id_ && a.next_producer_id_ == b.next_producer_id_ &&
          a.metadata_voters_ == b.metadata_voters_ && a.balancer_paused_ == b.balancer_paused_ &&
+         a.primary_datacenter_ == b.primary_datacenter_ && a.replication_mode_ == b.replication_mode_ &&
          a.broker_configs() == b.broker_configs() && a.clients().AsCommands() == b.clients().AsCommands() &&
          SameContent(a.brokers_, b.brokers_, std::equal_to<>()) &&
          SameContent(a.retired_, b.retired_, std::equal_to<>()) &&

@@ -30,6 +30,9 @@ struct Broker {
   bool leaving = false;                  // its partitions move away; then it is retired
   bool maintenance = false;              // it leads only where no other node can, and the balancer leaves it alone
   std::vector<Endpoint> listeners = {};  // empty: only kDefaultListener, at `host` and `port`
+  std::string datacenter = {};           // empty: none
+  ReplicationMode wanted_mode = ReplicationMode::kAsync;  // by its configuration
+  bool given_up = false;                                  // by a failover: this data directory takes no part any more
   ReplicaId replica() const { return {id, generation}; }
   friend bool operator==(const Broker&, const Broker&) = default;
 };
@@ -57,11 +60,19 @@ struct Partition {
   // From cluster version 2 on.
   bool pinned = false;                     // an operator has placed it, so the balancer must not
   MoveCause cause = MoveCause::kOperator;  // of the latest move
+  // In a stretched cluster: those of `replicas` and of `previous` that do not vote. Ascending.
+  std::vector<NodeId> learners = {};
+  std::vector<NodeId> previous_learners = {};
 
   bool moving() const { return !previous.empty(); }
   // And not back to where it was.
   bool IsReassigned() const { return moving() && replicas != origin; }
   std::vector<NodeId> Holders() const;  // replicas, then those that leave
+  std::vector<NodeId> Voters() const;   // in the order of `replicas`
+  std::vector<NodeId> PreviousVoters() const;
+  bool Votes(NodeId node) const;  // before or after the move
+  // Begins a move, or redirects the one in progress. False if that would change nothing.
+  bool MoveTo(std::vector<NodeId> new_replicas, std::vector<NodeId> new_learners);
   bool IsFounder(ReplicaId replica) const;
   uint32_t DeparturesOf(NodeId node) const;
   void NoteDeparture(NodeId node);
@@ -94,6 +105,10 @@ class MetadataImage {
   const std::string& cluster_id() const { return cluster_id_; }  // empty: not set yet
   ClusterVersion cluster_version() const { return cluster_version_; }
   bool balancer_paused() const { return balancer_paused_; }
+  // Whether placement obeys datacenters (datacenters.h).
+  bool stretched() const { return !primary_datacenter_.empty(); }
+  const std::string& primary_datacenter() const { return primary_datacenter_; }
+  ReplicationMode replication_mode() const { return replication_mode_; }
   // Commands that had an effect so far: grows with every new image, equal on every replica.
   uint64_t version() const { return version_; }
   GroupId next_group_id() const { return next_group_id_; }  // above every id ever used
@@ -104,7 +119,9 @@ class MetadataImage {
 
   size_t broker_count() const { return brokers_.size(); }
   const Broker* FindBroker(NodeId id) const { return brokers_.Find(id); }
-  std::vector<Broker> Brokers() const;  // ascending id
+  std::vector<Broker> Brokers() const;               // ascending id
+  std::string_view DatacenterOf(NodeId node) const;  // empty: none, or no such broker
+  bool IsGivenUp(NodeId node) const;
   // The member of groups that this node is now; generation 0 of one that is not registered.
   ReplicaId ReplicaOf(NodeId node) const;
   // The member of a partition's group that this node is now, if it has the partition. One that left has dropped its log
@@ -151,6 +168,8 @@ class MetadataImage {
   std::string cluster_id_;
   ClusterVersion cluster_version_ = kFirstClusterVersion;
   bool balancer_paused_ = false;
+  std::string primary_datacenter_;
+  ReplicationMode replication_mode_ = ReplicationMode::kAsync;
   uint64_t version_ = 0;
   GroupId next_group_id_ = kMetaGroup + 1;
   ProducerId next_producer_id_{0};

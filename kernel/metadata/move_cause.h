@@ -18,9 +18,12 @@ enum class MoveCause : uint8_t {
   kDisk = 6,
   kReplicaCount = 7,
   kLeaderCount = 8,
+  kDatacenter = 9,  // the replication mode or the topic's home demands it, also of a pinned partition
 };
 
-constexpr bool IsBalancing(MoveCause cause) { return cause >= MoveCause::kDeadNode; }
+constexpr bool IsBalancing(MoveCause cause) {
+  return cause >= MoveCause::kDeadNode && cause <= MoveCause::kLeaderCount;
+}
 
 constexpr const char* NameOf(MoveCause cause) {
   switch (cause) {
@@ -33,6 +36,7 @@ constexpr const char* NameOf(MoveCause cause) {
     case MoveCause::kDisk: return "disk";
     case MoveCause::kReplicaCount: return "replica_count";
     case MoveCause::kLeaderCount: return "leader_count";
+    case MoveCause::kDatacenter: return "datacenter";
   }
   return "unknown";
 }

@@ -54,6 +54,8 @@ void PutTopic(WireWriter* out, const Topic& topic, uint32_t version) {
     if (version < kFirstWithSettings) continue;
     out->Put(static_cast<uint8_t>(partition.pinned));
     out->Put(static_cast<uint8_t>(partition.cause));
+    PutReplicas(out, partition.learners);
+    PutReplicas(out, partition.previous_learners);
   }
 }
 
@@ -86,6 +88,8 @@ Topic TakeTopic(WireReader* in, uint32_t version) {
     if (version < kFirstWithSettings) continue;
     partition.pinned = TakeBool(in);
     partition.cause = TakeMoveCause(in);
+    partition.learners = TakeReplicas(in);
+    partition.previous_learners = TakeReplicas(in);
   }
   return topic;
 }
@@ -104,8 +108,13 @@ void TakeBrokers(WireReader* in, uint32_t version, ImageEditor* editor) {
     const auto leaving = in->Take<uint8_t>();
     if (leaving > 1) in->Fail();
     broker.leaving = leaving == 1;
-    broker.maintenance = version >= kFirstWithSettings && TakeBool(in);
-    if (version >= kFirstWithSettings) broker.listeners = TakeEndpoints(in);
+    if (version >= kFirstWithSettings) {
+      broker.maintenance = TakeBool(in);
+      broker.listeners = TakeEndpoints(in);
+      broker.datacenter = in->TakeString(kMaxHostBytes);
+      broker.wanted_mode = TakeReplicationMode(in);
+      broker.given_up = TakeBool(in);
+    }
     if (broker.id <= previous || broker.id > kMaxNodeId) in->Fail();
     previous = broker.id;
     editor->PutBroker(std::move(broker));
@@ -132,7 +141,8 @@ bool Fits(const ImageEditor& editor, const Topic& topic) {
         !std::is_sorted(partition.previous.begin(), partition.previous.end()) ||
         !std::is_sorted(partition.former.begin(), partition.former.end(),
                         [](const Departures& a, const Departures& b) { return a.node < b.node; }) ||
-        partition.moving() != !partition.origin.empty())
+        !std::ranges::is_sorted(partition.learners) || !std::ranges::is_sorted(partition.previous_learners) ||
+        partition.Voters().empty() || partition.moving() != !partition.origin.empty())
       return false;
     if (editor.image().FindGroup(partition.group)) return false;
   }
@@ -173,6 +183,8 @@ void TakeTombstones(WireReader* in, ImageEditor* editor) {
 void PutSettings(WireWriter* out, const MetadataImage& image) {
   out->Put(image.cluster_version());
   out->Put(static_cast<uint8_t>(image.balancer_paused()));
+  out->Put(image.primary_datacenter());
+  out->Put(static_cast<uint8_t>(image.replication_mode()));
   out->PutCount(image.broker_configs().size());
   for (const auto& [node, configs] : image.broker_configs()) {
     out->Put(node);
@@ -199,6 +211,8 @@ void TakeSettings(WireReader* in, ImageEditor* editor) {
   if (version < kSelfManagingVersion) in->Fail();
   editor->SetClusterVersion(version);
   editor->SetBalancerPaused(TakeBool(in));
+  editor->SetPrimaryDatacenter(in->TakeString(kMaxHostBytes));
+  editor->SetReplicationMode(TakeReplicationMode(in));
   for (size_t left = in->TakeCount(editor->image().broker_count() + 1, sizeof(NodeId)); left > 0 && in->ok(); --left) {
     const auto node = in->TakeId<NodeId>();
     ConfigMap configs = TakeConfigs(in);
@@ -235,6 +249,9 @@ Bytes EncodeImage(const MetadataImage& image) {
     if (format < kFirstWithSettings) continue;
     out.Put(static_cast<uint8_t>(broker.maintenance));
     PutEndpoints(&out, broker.listeners);
+    out.Put(broker.datacenter);
+    out.Put(static_cast<uint8_t>(broker.wanted_mode));
+    out.Put(static_cast<uint8_t>(broker.given_up));
   }
   size_t retired = 0;
   image.ForEachRetired([&retired](NodeId, uint32_t) { ++retired; });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of topic configs: names, types and defaults are those of Kafka 4.4; the texts are ours.
+// The table of topic configs: names, types and defaults are those of Kafka 4.4, but for home.datacenter; the texts are
+// ours.
 #include <array>
 
 #include "kernel/metadata/topic_config.h"
@@ -87,6 +88,9 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      0},
     {"follower.replication.throttled.replicas", ConfigType::kList, "", kNoSynonym, kHonoured,
      "Replicas whose catch-up is throttled on the follower's side, as partition:broker, or '*'."},
+    {"home.datacenter", ConfigType::kString, "", kNoSynonym, kHonoured,
+     "Datacenter that leads the topic's partitions; empty for the primary. Only a cluster that spans datacenters has "
+     "it."},
     {"index.interval.bytes",
      ConfigType::kInt,
      "4096",

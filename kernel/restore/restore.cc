@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/snapshot.h"
@@ -30,6 +31,7 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
     metadata::Topic topic = *old;
     topic.configs.erase(std::string(metadata::kLeaderThrottledReplicas));
     topic.configs.erase(std::string(metadata::kFollowerThrottledReplicas));
+    topic.configs.erase(std::string(metadata::kHomeDatacenterConfig));
     for (metadata::Partition& partition : topic.partitions)
       partition = {.group = partition.group, .replicas = {target.node}, .founders = {ReplicaId(target.node, 0)}};
     editor.PutTopic(std::make_shared<const metadata::Topic>(std::move(topic)));

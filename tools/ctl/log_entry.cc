@@ -49,6 +49,10 @@ const char* CommandName(const metadata::Command& command) {
     const char* operator()(const metadata::SetBalancerPaused&) const { return "set_balancer_paused"; }
     const char* operator()(const metadata::SetBrokerListeners&) const { return "set_broker_listeners"; }
     const char* operator()(const metadata::ChangeClients&) const { return "change_clients"; }
+    const char* operator()(const metadata::SetBrokerDatacenter&) const { return "set_broker_datacenter"; }
+    const char* operator()(const metadata::StretchCluster&) const { return "stretch_cluster"; }
+    const char* operator()(const metadata::SetPrimaryDatacenter&) const { return "set_primary_datacenter"; }
+    const char* operator()(const metadata::SetMetadataVoters&) const { return "set_metadata_voters"; }
   };
   return std::visit(Namer(), command);
 }
