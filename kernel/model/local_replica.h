@@ -13,6 +13,15 @@
 
 namespace chronik::model {
 
+// The members of a partition of a stretched cluster, besides its voters. Lists of members ascend.
+struct DatacenterRoles {
+  std::vector<ReplicaId> learners;
+  std::vector<ReplicaId> joining;  // the learners that the move in progress adds
+  std::vector<ReplicaId> leaving;  // the members that it removes
+  std::vector<NodeId> home;        // the voters in the preferred leader's datacenter
+  friend bool operator==(const DatacenterRoles&, const DatacenterRoles&) = default;
+};
+
 struct LocalReplica {
   PartitionRef ref;
   std::string topic;
@@ -22,6 +31,7 @@ struct LocalReplica {
   std::vector<ReplicaId> members;   // the voters that the group should have, ascending
   std::optional<uint32_t> move;     // the number of the reassignment in progress
   uint32_t priority = 0;            // position in the assignment; 0 is the preferred leader
+  std::optional<DatacenterRoles> roles = {};
 };
 
 }  // namespace chronik::model

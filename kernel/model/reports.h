@@ -10,6 +10,7 @@
 
 #include "kernel/base/ids.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/model/datacenters.h"
 #include "kernel/model/node_status.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/raft/types.h"
@@ -61,6 +62,8 @@ struct MemberReport {
   metadata::ClusterVersion highest_version = 0;  // that it supports; 0 unless it is alive
   bool maintenance = false;
   std::optional<ArchiveCondition> archive = {};  // empty unless it is alive and archives
+  std::string datacenter = {};
+  bool given_up = false;  // by a failover
 };
 
 struct ClusterReport {
@@ -83,6 +86,7 @@ struct ClusterReport {
   bool balancer_paused = false;
   size_t default_replication_factor = 1;
   bool has_sink = false;  // this broker has a snapshot sink
+  DatacentersReport datacenters;
 };
 
 // A follower as the leader of its partition sees it.
@@ -130,6 +134,8 @@ struct PartitionReport {
   bool reconfiguring = false;          // see LeaderClaim
   bool move_stalled = false;           // likewise
   std::map<NodeId, ReplicaFault> remote_faults;
+  std::vector<NodeId> learners;  // of `replicas` and of `previous`: those that do not vote
+  std::vector<NodeId> previous_learners;
 };
 
 struct TopicLag {

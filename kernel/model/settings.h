@@ -16,6 +16,7 @@
 #include "kernel/metadata/cluster_version.h"
 #include "kernel/metadata/command.h"
 #include "kernel/model/balance.h"
+#include "kernel/model/datacenters.h"
 #include "kernel/model/reports.h"
 #include "kernel/txn/options.h"
 
@@ -64,6 +65,7 @@ struct Settings {
   int32_t offsets_topic_partitions = 50;                // of __consumer_offsets, when it is created
   groups::Options groups;
   BalancerOptions balancer;
+  DatacenterOptions datacenters;
   int32_t transactions_topic_partitions = 50;  // of __transaction_state, when it is created
   txn::Options transactions;
   // The metadata's log is cut off once it has grown by so much and by so many entries.

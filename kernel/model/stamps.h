@@ -35,7 +35,8 @@ struct WitnessedStamp {
 struct Stamps {
   StampHistory own;
   std::map<NodeId, WitnessedStamp> witnessed;
-  NodeId exposed_by;  // the node that proved this directory to be an old copy; 0: none
+  NodeId exposed_by;      // the node that proved this directory to be an old copy; 0: none
+  bool given_up = false;  // that node said instead that a failover has given the directory up
   friend bool operator==(const Stamps&, const Stamps&) = default;
 };
 

@@ -10,7 +10,9 @@
 #include <string>
 #include <utility>
 
+#include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/planner/datacenter_rule.h"
 #include "kernel/planner/even_counts.h"
 #include "kernel/planner/layout.h"
 
@@ -27,10 +29,20 @@ Holders CopyHolders(const Layout& layout, const Layout::Row& row) {
   return {layout.HoldersOf(row).begin(), layout.HoldersOf(row).end()};
 }
 
+// Empty unless the cluster is stretched, as in Layout::datacenters().
+std::string NextDatacenter(const metadata::MetadataImage& image, const Layout& layout, const Layout::Row& row,
+                           const Holders& holders) {
+  if (!image.stretched()) return {};
+  CountByDatacenter counts;
+  for (const Layout::Position holder : holders) ++counts[std::string(layout.DatacenterAt(holder))];
+  return DatacenterRule(image).Next(counts, metadata::HomeOf(image, layout.topics()[row.topic]->configs)).value_or("");
+}
+
 // False if too few nodes can take a replica.
-bool GrowTo(const Layout& layout, const Layout::Row& row, size_t replicas, Holders& holders) {
+bool GrowTo(const metadata::MetadataImage& image, const Layout& layout, const Layout::Row& row, size_t replicas,
+            Holders& holders) {
   while (holders.size() < replicas) {
-    const auto added = layout.ChooseForRepair(row, holders);
+    const auto added = layout.ChooseForRepair(row, holders, NextDatacenter(image, layout, row, holders));
     if (!added) return false;
     holders.push_back(*added);
   }
@@ -41,11 +53,12 @@ class BalancePlanner {
  public:
   BalancePlanner(const metadata::MetadataImage& image, const ClusterCondition& condition,
                  const model::BalancerOptions& options)
-      : condition_(condition), options_(options), layout_(image, condition, options) {}
+      : image_(image), condition_(condition), options_(options), layout_(image, condition, options) {}
 
   BalancePlan Plan() && {
     DescribeNodes();
-    CountMovesInProgress();
+    in_progress_ = layout_.MovesInProgress();
+    budget_ = options_.max_moves - std::min<size_t>(in_progress_, options_.max_moves);
     ReplaceDeadReplicas();
     GrowInternalTopics();
     const bool calm = IsCalm();
@@ -80,18 +93,18 @@ class BalancePlanner {
     }
   }
 
-  // A move that waits for a node or a leader must not keep the others waiting.
-  void CountMovesInProgress() {
-    for (const Layout::Row& row : layout_.rows()) {
-      if (!row.partition->moving() || row.state == PartitionState::kLeaderless) continue;
-      const bool waits = std::ranges::any_of(layout_.HoldersOf(row), [&](Layout::Position holder) {
-        const auto state = condition_.nodes.find(NodeAt(holder).id);
-        return (state == condition_.nodes.end() || state->second != NodeState::kWorking) &&
-               std::ranges::count(row.partition->origin, NodeAt(holder).id) == 0;
-      });
-      in_progress_ += waits ? 0 : 1;
+  // A replica stays in its datacenter, so that nothing is repaired across a cut. False if none can be replaced.
+  bool ReplaceDead(const Layout::Row& row, Holders& holders) const {
+    const auto is_dead = [this](Layout::Position node) { return NodeAt(node).excluded == Rule::kDead; };
+    if (!image_.stretched()) {
+      std::erase_if(holders, is_dead);
+      return GrowTo(image_, layout_, row, row.partition->replicas.size(), holders);
     }
-    budget_ = options_.max_moves - std::min<size_t>(in_progress_, options_.max_moves);
+    for (Layout::Position& holder : holders) {
+      if (is_dead(holder))
+        holder = layout_.ChooseForRepair(row, holders, layout_.DatacenterAt(holder)).value_or(holder);
+    }
+    return holders != CopyHolders(layout_, row);
   }
 
   // A move in progress is redirected if its target has died.
@@ -107,8 +120,7 @@ class BalancePlanner {
       leaderless += row.state == PartitionState::kLeaderless ? 1 : 0;
       if (row.partition->pinned || row.state == PartitionState::kLeaderless || budget_ == 0) continue;
       Holders holders = CopyHolders(layout_, row);
-      std::erase_if(holders, is_dead);
-      if (GrowTo(layout_, row, row.partition->replicas.size(), holders)) {
+      if (ReplaceDead(row, holders)) {
         Begin(row, holders, MoveCause::kDeadNode);
       } else {
         ++homeless;
@@ -127,7 +139,7 @@ class BalancePlanner {
           !metadata::IsInternalTopic(layout_.topics()[row.topic]->name) || !row.movable())
         continue;
       Holders holders = CopyHolders(layout_, row);
-      if (GrowTo(layout_, row, kInternalTopicReplicas, holders)) Begin(row, holders, MoveCause::kInternalTopic);
+      if (GrowTo(image_, layout_, row, kInternalTopicReplicas, holders)) Begin(row, holders, MoveCause::kInternalTopic);
     }
   }
 
@@ -190,8 +202,8 @@ class BalancePlanner {
   }
 
   // A node is off the mean by 5 % and by two replicas, or has twice the mean.
-  bool IsSkewed() const {
-    const std::vector<Layout::Position> available = layout_.Available();
+  bool IsSkewed(const std::string& datacenter) const {
+    const std::vector<Layout::Position> available = layout_.Available(datacenter);
     const auto nodes = static_cast<int64_t>(available.size());
     int64_t total = 0;
     for (const Layout::Position node : available) total += NodeAt(node).replicas;
@@ -201,11 +213,28 @@ class BalancePlanner {
     });
   }
 
+  int64_t WidestSpread(int64_t Layout::Node::* count) const {
+    int64_t widest = 0;
+    for (const std::string& datacenter : layout_.datacenters())
+      widest = std::max(widest, Spread(layout_, datacenter, count));
+    return widest;
+  }
+
+  template <class Even>
+  void EvenEachDatacenter(Even even, size_t limit) {
+    for (const std::string& datacenter : layout_.datacenters()) {
+      std::vector<model::MoveReport> moves = even(layout_, datacenter, limit);
+      limit -= std::min(limit, moves.size());
+      std::ranges::move(moves, std::back_inserter(plan_.moves));
+    }
+  }
+
   void EvenCounts() {
-    const bool wanted = condition_.evening_out || IsSkewed();
-    if (wanted) std::ranges::move(EvenReplicaCounts(layout_, budget_), std::back_inserter(plan_.moves));
+    const bool wanted = condition_.evening_out ||
+                        std::ranges::any_of(layout_.datacenters(), [this](const auto& name) { return IsSkewed(name); });
+    if (wanted) EvenEachDatacenter(EvenReplicaCounts, budget_);
     const bool busy = !plan_.moves.empty() || in_progress_ > 0;
-    const int64_t spread = Spread(layout_, &Layout::Node::replicas);
+    const int64_t spread = WidestSpread(&Layout::Node::replicas);
     plan_.evening_out = wanted && (busy || spread > 1);
     if (!plan_.moves.empty() || (budget_ == 0 && wanted && spread > 1)) return;
     if (!busy && spread > 1) {
@@ -214,8 +243,8 @@ class BalancePlanner {
                                                                           std::to_string(spread) +
                                                                           ", which is too little to copy data for"});
     }
-    plan_.moves = EvenLeaderCounts(layout_, kReordersPerPlan);
-    const int64_t leaders = Spread(layout_, &Layout::Node::preferred);
+    EvenEachDatacenter(EvenLeaderCounts, kReordersPerPlan);
+    const int64_t leaders = WidestSpread(&Layout::Node::preferred);
     if (!busy && plan_.moves.empty() && leaders > 1)
       plan_.obstacles.push_back(Uneven("leader", leaders, "partitions of one replica, "));
   }
@@ -225,6 +254,7 @@ class BalancePlanner {
                           "pins or replicas out of sync prevent a move, and `balance explain` tells which"};
   }
 
+  const metadata::MetadataImage& image_;
   const ClusterCondition& condition_;
   const model::BalancerOptions& options_;
   Layout layout_;
@@ -256,7 +286,7 @@ Result<std::vector<model::MoveReport>> PlanMoreReplicas(const metadata::Metadata
     const std::string name = "partition " + topic.name + "-" + std::to_string(layout.NumberOf(row).value);
     if (row.state == PartitionState::kLeaderless) return Error{ErrorCode::kLeaderNotAvailable, name + " has no leader"};
     Holders holders = CopyHolders(layout, row);
-    if (!GrowTo(layout, row, replicas, holders)) {
+    if (!GrowTo(image, layout, row, replicas, holders)) {
       return Error{ErrorCode::kInvalidReplicationFactor, "only " + std::to_string(holders.size()) + " nodes can hold " +
                                                              name + " now, not " + std::to_string(replicas)};
     }

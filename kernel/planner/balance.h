@@ -4,6 +4,7 @@
 // The goals, in order: no replica on a dead node; three replicas of internal topics; as many racks as a partition can
 // have; no disk above the high mark; even replica counts; even leader counts. No move breaks an earlier goal, so
 // repeated plans end. Partitions that an operator has placed, and those of leaving brokers, are left alone.
+// In a stretched cluster no replica leaves its datacenter, and counts are compared within each.
 #pragma once
 
 #include <vector>

@@ -12,6 +12,7 @@
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/planner/datacenter_rule.h"
 
 namespace chronik::planner {
 namespace {
@@ -113,6 +114,7 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
     if (value != after.end())
       CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second, image.cluster_version()));
   }
+  CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.set));
   // A tiered topic can be changed through any broker, even one whose sink was removed.
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(after, has_sink || metadata::SettingsOf(topic->configs).tiered));
   return command;

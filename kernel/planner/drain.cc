@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "kernel/metadata/datacenters.h"
+
 namespace chronik::planner {
 namespace {
 
@@ -21,7 +23,7 @@ class Planner {
     for (const metadata::Broker& broker : image.Brokers()) {
       if (broker.leaving) {
         leaving_.insert(broker.id);
-      } else if (alive.contains(broker.id)) {
+      } else if (alive.contains(broker.id) && !broker.given_up) {
         load_[broker.id] = 0;
       }
     }
@@ -46,8 +48,10 @@ class Planner {
   // Whether a move gets on: one that waits for a dead broker must not keep the others waiting.
   bool Proceeds(const metadata::Partition& partition) const {
     const Replicas& from = partition.origin;
-    const auto alive = std::count_if(from.begin(), from.end(), [this](NodeId node) { return alive_.contains(node); });
-    return partition.moving() && static_cast<size_t>(alive) * 2 > from.size() &&
+    Replicas voters = from;
+    std::erase_if(voters, [&partition](NodeId node) { return Contains(partition.previous_learners, node); });
+    const auto alive = std::ranges::count_if(voters, [this](NodeId node) { return alive_.contains(node); });
+    return partition.moving() && static_cast<size_t>(alive) * 2 > voters.size() &&
            std::all_of(partition.replicas.begin(), partition.replicas.end(),
                        [&](NodeId node) { return load_.contains(node) || Contains(from, node); });
   }
@@ -56,11 +60,12 @@ class Planner {
     Replicas replicas = partition.replicas;
     for (NodeId& node : replicas) {
       if (!leaving_.contains(node)) continue;
-      const NodeId to = Choose(replicas);
-      if (to == NodeId{}) return {};
+      const NodeId to = Choose(replicas, node);
+      if (to == NodeId{} && !IsFull(replicas, node)) return {};
       node = to;
-      ++load_[to];
+      if (to != NodeId{}) ++load_[to];
     }
+    std::erase(replicas, NodeId{});
     return replicas;
   }
 
@@ -84,11 +89,20 @@ class Planner {
                                         [&](NodeId node) { return !leaving_.contains(node) && RackOf(node) == rack; });
   }
 
-  NodeId Choose(const Replicas& replicas) const {
+  // Every broker that stays in the datacenter of `node` has a replica already, so the one on `node` is dropped.
+  bool IsFull(const Replicas& replicas, NodeId node) const {
+    return image_.stretched() && std::ranges::none_of(image_.Brokers(), [&](const metadata::Broker& broker) {
+             return metadata::IsUsable(broker) && broker.datacenter == image_.DatacenterOf(node) &&
+                    !Contains(replicas, broker.id);
+           });
+  }
+
+  NodeId Choose(const Replicas& replicas, NodeId from) const {
     NodeId best;
     std::pair<bool, size_t> best_cost;
     for (const auto& [node, load] : load_) {
       if (Contains(replicas, node)) continue;
+      if (image_.stretched() && image_.DatacenterOf(node) != image_.DatacenterOf(from)) continue;
       const std::pair cost(RackUsed(replicas, node), load);
       if (best != NodeId{} && cost >= best_cost) continue;
       best = node;
@@ -135,8 +149,18 @@ DrainPlan PlanDrain(const metadata::MetadataImage& image, const std::set<NodeId>
 Status CheckLeaving(const metadata::MetadataImage& image, NodeId node) {
   if (image.FindBroker(node) == nullptr)
     return Error{ErrorCode::kNotFound, "there is no broker " + std::to_string(node.value)};
-  size_t left = 0;
-  for (const metadata::Broker& broker : image.Brokers()) left += broker.id != node && !broker.leaving ? 1 : 0;
+  if (image.stretched() && image.DatacenterOf(node) != image.primary_datacenter()) return {};
+  const auto stays = [&](const metadata::Broker& broker) {
+    return broker.id != node &&
+           (image.stretched() ? metadata::IsUsable(broker) && broker.datacenter == image.primary_datacenter()
+                              : !broker.leaving);
+  };
+  const auto left = static_cast<size_t>(std::ranges::count_if(image.Brokers(), stays));
+  if (image.stretched()) {
+    if (left > 0) return {};
+    return Error{ErrorCode::kInvalidReplicationFactor,
+                 "it is the last broker of the primary datacenter; switch to another first"};
+  }
   Status status;
   image.ForEachTopic([&](const metadata::TopicPtr& topic) {
     for (const metadata::Partition& partition : topic->partitions) {

@@ -24,12 +24,13 @@ struct DrainPlan {
 // At most `moving_max` partitions move at once, those under way included unless they wait for a dead broker. A replica
 // goes to the living broker with the fewest replicas, in a rack that the partition does not use as long as there is
 // one, and takes the old one's position: the preferred leader stays the first. What has no leader stays where it is:
-// nobody could copy it, and who recovers it would find holders that never had anything.
+// nobody could copy it, and who recovers it would find holders that never had anything. In a stretched cluster a
+// replica stays in its datacenter, and is dropped if every broker that stays there has one.
 DrainPlan PlanDrain(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
                     const std::function<bool(GroupId)>& has_leader, size_t moving_max);
 
 // Whether the broker can leave at all: kInvalidReplicationFactor names a topic that has more replicas than brokers
-// would be left, kNotFound.
+// would be left, or says that the primary datacenter would be empty; kNotFound.
 Status CheckLeaving(const metadata::MetadataImage& image, NodeId node);
 
 // Who is to vote on the metadata in place of a broker that leaves: the lowest living one that does not yet. 0: nobody

@@ -48,8 +48,8 @@ void Transfer(Row* row, std::vector<Row*>& from, std::vector<Row*>& to) {
   to.insert(std::ranges::upper_bound(to, row->topic, {}, &Row::topic), row);
 }
 
-std::vector<Position> Ascending(const Layout& layout, int64_t Layout::Node::* count) {
-  std::vector<Position> nodes = layout.Available();
+std::vector<Position> Ascending(const Layout& layout, std::string_view datacenter, int64_t Layout::Node::* count) {
+  std::vector<Position> nodes = layout.Available(datacenter);
   std::ranges::stable_sort(nodes, {}, [&](Position node) { return layout.nodes()[node].*count; });
   return nodes;
 }
@@ -126,7 +126,10 @@ class LeaderGraph {
 
   void AddEdges(const Row& row, int64_t weight) {
     const auto holders = layout_.HoldersOf(row);
-    for (const Position follower : holders.subspan(1)) edges_[holders.front()][follower] += weight;
+    for (const Position follower : holders.subspan(1)) {
+      if (layout_.nodes()[follower].datacenter == layout_.nodes()[holders.front()].datacenter)
+        edges_[holders.front()][follower] += weight;
+    }
   }
 
   Layout& layout_;
@@ -136,20 +139,21 @@ class LeaderGraph {
 
 }  // namespace
 
-int64_t Spread(const Layout& layout, int64_t Layout::Node::* count) {
-  const std::vector<Position> nodes = Ascending(layout, count);
+int64_t Spread(const Layout& layout, std::string_view datacenter, int64_t Layout::Node::* count) {
+  const std::vector<Position> nodes = Ascending(layout, datacenter, count);
   return nodes.empty() ? 0 : layout.nodes()[nodes.back()].*count - layout.nodes()[nodes.front()].*count;
 }
 
-std::vector<model::MoveReport> EvenReplicaCounts(Layout& layout, size_t limit) {
+std::vector<model::MoveReport> EvenReplicaCounts(Layout& layout, std::string_view datacenter, size_t limit) {
   std::vector<model::MoveReport> moves;
-  if (limit == 0 || Spread(layout, &Layout::Node::replicas) <= 1) return moves;
+  if (limit == 0 || Spread(layout, datacenter, &Layout::Node::replicas) <= 1) return moves;
   std::vector<std::vector<Row*>> held;
   for (const Layout::Node& node : layout.nodes()) held.push_back(node.rows);
-  std::vector<Position> sources = layout.Available();
+  std::vector<Position> sources = layout.Available(datacenter);
   while (moves.size() < limit && !sources.empty()) {
     const Position from = std::ranges::max(sources, {}, [&](Position node) { return layout.nodes()[node].replicas; });
-    const std::optional<Position> target = LightestTarget(layout, from, Ascending(layout, &Layout::Node::replicas));
+    const std::optional<Position> target =
+        LightestTarget(layout, from, Ascending(layout, datacenter, &Layout::Node::replicas));
     if (!target) {
       std::erase(sources, from);
       continue;
@@ -167,11 +171,11 @@ std::vector<model::MoveReport> EvenReplicaCounts(Layout& layout, size_t limit) {
 }
 
 // Two nodes may share no partition, so a leadership is passed along a path; only the counts at its ends change.
-std::vector<model::MoveReport> EvenLeaderCounts(Layout& layout, size_t limit) {
+std::vector<model::MoveReport> EvenLeaderCounts(Layout& layout, std::string_view datacenter, size_t limit) {
   std::vector<model::MoveReport> moves;
-  if (Spread(layout, &Layout::Node::preferred) <= 1) return moves;
+  if (Spread(layout, datacenter, &Layout::Node::preferred) <= 1) return moves;
   LeaderGraph graph(layout);
-  std::vector<Position> sources = layout.Available();
+  std::vector<Position> sources = layout.Available(datacenter);
   while (moves.size() < limit && !sources.empty()) {
     const Position from = std::ranges::max(sources, {}, [&](Position node) { return layout.nodes()[node].preferred; });
     const std::vector<Position> path = graph.FindPath(from);

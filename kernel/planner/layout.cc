@@ -14,12 +14,14 @@ constexpr uint32_t kDiskMarginPercent = 5;
 // A missing replica matters more than a full disk, up to here.
 constexpr uint32_t kRepairDiskPercent = 97;
 
-Rule ExclusionOf(const metadata::Broker& broker, const ClusterCondition& condition) {
+Rule ExclusionOf(const metadata::Broker& broker, const ClusterCondition& condition, bool stretched) {
   if (broker.leaving) return Rule::kLeaving;
+  if (stretched && broker.datacenter.empty()) return Rule::kDatacenter;
   if (broker.maintenance) return Rule::kMaintenance;
   const auto state = condition.nodes.find(broker.id);
   if (state == condition.nodes.end() || state->second == NodeState::kAbsent) return Rule::kAbsent;
-  return state->second == NodeState::kDead ? Rule::kDead : Rule::kNone;
+  if (state->second == NodeState::kDead) return Rule::kDead;
+  return broker.given_up ? Rule::kAbsent : Rule::kNone;
 }
 
 }  // namespace
@@ -35,6 +37,7 @@ const char* NameOf(Rule rule) {
     case Rule::kPartitionLimit: return "partition_limit";
     case Rule::kDisk: return "disk";
     case Rule::kRack: return "rack";
+    case Rule::kDatacenter: return "datacenter";
   }
   return "unknown";
 }
@@ -56,13 +59,17 @@ Layout::Layout(const metadata::MetadataImage& image, const ClusterCondition& con
 }
 
 void Layout::AddNodes(const metadata::MetadataImage& image) {
-  std::map<std::string, uint32_t> racks;
+  std::map<std::pair<uint32_t, std::string>, uint32_t> racks;  // datacenters may name their racks alike
   for (const metadata::Broker& broker : image.Brokers()) {
     const auto own_rack = static_cast<uint32_t>(nodes_.size());
     Node& node = nodes_.emplace_back();
     node.id = broker.id;
-    node.rack = broker.rack.empty() ? own_rack : racks.try_emplace(broker.rack, own_rack).first->second;
-    node.excluded = ExclusionOf(broker, condition_);
+    const std::string datacenter = image.stretched() ? broker.datacenter : "";
+    node.datacenter = static_cast<uint32_t>(std::ranges::find(datacenters_, datacenter) - datacenters_.begin());
+    if (node.datacenter == datacenters_.size()) datacenters_.push_back(datacenter);
+    node.rack =
+        broker.rack.empty() ? own_rack : racks.try_emplace({node.datacenter, broker.rack}, own_rack).first->second;
+    node.excluded = ExclusionOf(broker, condition_, image.stretched());
     const auto usage = condition_.usages.find(broker.id);
     if (usage == condition_.usages.end()) continue;
     node.disk_bytes = usage->second.disk_bytes;
@@ -134,6 +141,23 @@ std::vector<Layout::Position> Layout::Available() const {
   return available;
 }
 
+std::vector<Layout::Position> Layout::Available(std::string_view datacenter) const {
+  std::vector<Position> available = Available();
+  std::erase_if(available, [&](Position node) { return DatacenterAt(node) != datacenter; });
+  return available;
+}
+
+size_t Layout::MovesInProgress() const {
+  return static_cast<size_t>(std::ranges::count_if(rows_, [this](const Row& row) {
+    if (!row.partition->moving() || row.state == PartitionState::kLeaderless) return false;
+    return std::ranges::none_of(HoldersOf(row), [&](Position holder) {
+      const auto state = condition_.nodes.find(nodes_[holder].id);
+      return (state == condition_.nodes.end() || state->second != NodeState::kWorking) &&
+             std::ranges::count(row.partition->origin, nodes_[holder].id) == 0;
+    });
+  }));
+}
+
 bool Layout::SharesRack(std::span<const Position> holders, Position node, Position except) const {
   return std::ranges::any_of(
       holders, [&](Position holder) { return holder != except && nodes_[holder].rack == nodes_[node].rack; });
@@ -151,10 +175,12 @@ Rule Layout::WhyNot(const Row& row, Position from, Position to) const {
   const std::span<const Position> holders = HoldersOf(row);
   const Rule rule = WhyNotAccept(row, holders, to, options_.disk_high_percent - kDiskMarginPercent);
   if (rule != Rule::kNone) return rule;
+  if (nodes_[to].datacenter != nodes_[from].datacenter) return Rule::kDatacenter;
   return SharesRack(holders, to, from) && !SharesRack(holders, from, from) ? Rule::kRack : Rule::kNone;
 }
 
-std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::span<const Position> kept) const {
+std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::span<const Position> kept,
+                                                        std::string_view datacenter) const {
   const auto cost = [&](Position node) {
     return std::tuple(SharesRack(kept, node, node), nodes_[node].IsAbove(options_.disk_high_percent, row.bytes),
                       nodes_[node].replicas);
@@ -162,6 +188,7 @@ std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::spa
   std::optional<Position> best;
   for (size_t i = 0; i < nodes_.size(); ++i) {
     const auto node = static_cast<Position>(i);
+    if (DatacenterAt(node) != datacenter) continue;
     if (WhyNotAccept(row, kept, node, kRepairDiskPercent) == Rule::kNone && (!best || cost(node) < cost(*best)))
       best = node;
   }

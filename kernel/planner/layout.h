@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "kernel/model/balance.h"
@@ -15,7 +17,18 @@
 namespace chronik::planner {
 
 // The rules that keep a replica away from a node.
-enum class Rule : uint8_t { kNone, kHolds, kLeaving, kMaintenance, kDead, kAbsent, kPartitionLimit, kDisk, kRack };
+enum class Rule : uint8_t {
+  kNone,
+  kHolds,
+  kLeaving,
+  kMaintenance,
+  kDead,
+  kAbsent,
+  kPartitionLimit,
+  kDisk,
+  kRack,
+  kDatacenter
+};
 
 const char* NameOf(Rule rule);
 
@@ -46,6 +59,7 @@ class Layout {
   struct Node {
     NodeId id;
     uint32_t rack = 0;            // a node without a rack has one of its own
+    uint32_t datacenter = 0;      // position in datacenters()
     Rule excluded = Rule::kNone;  // from getting anything
     int64_t replicas = 0;
     int64_t preferred = 0;
@@ -73,14 +87,22 @@ class Layout {
     return {holders_.data() + row.first_holder, row.holder_count};
   }
   PartitionId NumberOf(const Row& row) const;
-  // The nodes that are not excluded.
+  // One empty name unless the cluster is stretched.
+  const std::vector<std::string>& datacenters() const { return datacenters_; }
+  std::string_view DatacenterAt(Position node) const { return datacenters_[nodes_[node].datacenter]; }
+  // The nodes that are not excluded: all, or those of one datacenter.
   std::vector<Position> Available() const;
+  std::vector<Position> Available(std::string_view datacenter) const;
+  // Leaves out moves that wait for a node or a leader, which must not keep the others waiting.
+  size_t MovesInProgress() const;
 
-  // For an optional move of the replica on `from`. It must neither fill a disk nor cost the partition a rack.
+  // For an optional move of the replica on `from`. It must not fill a disk, cost the partition a rack, or
+  // leave the datacenter.
   Rule WhyNot(const Row& row, Position from, Position to) const;
-  // For a replica that is missing: the node with the fewest replicas, in a new rack if there is one. `kept` has the
-  // other replicas.
-  std::optional<Position> ChooseForRepair(const Row& row, std::span<const Position> kept) const;
+  // For a replica that is missing in a datacenter: the node with the fewest replicas, in a new rack if there is one.
+  // `kept` has the other replicas.
+  std::optional<Position> ChooseForRepair(const Row& row, std::span<const Position> kept,
+                                          std::string_view datacenter) const;
   bool SharesRack(std::span<const Position> holders, Position node, Position except) const;
 
   // Updates the nodes' counts and disks.
@@ -96,6 +118,7 @@ class Layout {
   const ClusterCondition& condition_;
   const model::BalancerOptions& options_;
   std::vector<const metadata::Topic*> topics_;
+  std::vector<std::string> datacenters_;
   std::vector<Node> nodes_;  // ascending id
   std::vector<Row> rows_;
   std::vector<Position> holders_;

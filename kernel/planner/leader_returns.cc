@@ -6,20 +6,32 @@
 
 namespace chronik::planner {
 
+bool IsAwayFromHome(const metadata::MetadataImage& image, const metadata::Partition& partition, NodeId node) {
+  return image.stretched() && image.DatacenterOf(node) != image.DatacenterOf(partition.replicas.front());
+}
+
 std::optional<Handover> ChooseSuccessor(const metadata::MetadataImage& image, const metadata::Partition& partition,
                                         NodeId self, const std::function<bool(NodeId)>& is_fit) {
   const auto in_maintenance = [&image](NodeId node) {
     const metadata::Broker* const broker = image.FindBroker(node);
     return broker != nullptr && broker->maintenance;
   };
-  const auto can_lead = [&](NodeId node) { return node != self && !in_maintenance(node) && is_fit(node); };
+  const auto can_lead = [&](NodeId node) {
+    return node != self && partition.Votes(node) && !in_maintenance(node) && is_fit(node);
+  };
   if (in_maintenance(self)) {
     const std::vector<NodeId> holders = partition.Holders();
     const auto other = std::ranges::find_if(holders, can_lead);
     return other == holders.end() ? std::nullopt : std::optional(Handover{partition.group, *other, true});
   }
-  if (partition.moving() || !can_lead(partition.replicas.front())) return std::nullopt;
-  return Handover{partition.group, partition.replicas.front(), false};
+  if (partition.moving()) return std::nullopt;
+  const NodeId preferred = partition.replicas.front();
+  const bool away = IsAwayFromHome(image, partition, self);
+  const auto successor = std::ranges::find_if(partition.replicas, [&](NodeId node) {
+    return (node == preferred || (away && !IsAwayFromHome(image, partition, node))) && can_lead(node);
+  });
+  if (successor == partition.replicas.end()) return std::nullopt;
+  return Handover{partition.group, *successor, false, away};
 }
 
 Duration LeaderReturns::DelayAfter(uint32_t attempts) const {
@@ -35,7 +47,7 @@ std::vector<Handover> LeaderReturns::Due(const std::vector<Handover>& possible,
   std::erase_if(kept_, [&](const auto& kept) { return now >= kept.second && !leads(kept.first); });
   std::vector<Handover> due;
   for (const Handover& handover : possible) {
-    if (!handover.urgent && kept_.contains(handover.group)) continue;
+    if (!handover.urgent && !handover.homeward && kept_.contains(handover.group)) continue;
     Wait& wait = waits_[handover.group];
     const bool fresh = std::exchange(wait.round, round_) != round_ - 1;
     if (fresh) wait.since = handover.urgent ? now - delay_ : now;

@@ -19,12 +19,16 @@ namespace chronik::planner {
 struct Handover {
   GroupId group;
   NodeId to;
-  bool urgent = false;  // the leader is in maintenance
+  bool urgent = false;    // the leader is in maintenance
+  bool homeward = false;  // the leader is in another datacenter, where not even an operator's transfer keeps it
   friend bool operator==(const Handover&, const Handover&) = default;
 };
 
-// The replica that the leader `self` should hand over to, if any. `is_fit` tells whether a replica is in sync and
-// works.
+// Whether the node is in another datacenter than the preferred replica.
+bool IsAwayFromHome(const metadata::MetadataImage& image, const metadata::Partition& partition, NodeId node);
+
+// The replica that the leader `self` should hand over to, if any: the preferred one, or from another datacenter any
+// at home. `is_fit` tells whether a replica is in sync and works.
 std::optional<Handover> ChooseSuccessor(const metadata::MetadataImage& image, const metadata::Partition& partition,
                                         NodeId self, const std::function<bool(NodeId)>& is_fit);
 

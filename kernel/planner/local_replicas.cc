@@ -7,15 +7,43 @@
 
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/planner/leader_returns.h"
 
 namespace chronik::planner {
 namespace {
 
-std::vector<ReplicaId> MembersOf(const metadata::Partition& partition, const metadata::MetadataImage& image) {
+std::vector<ReplicaId> MembersOn(const std::vector<NodeId>& nodes, const metadata::Partition& partition,
+                                 const metadata::MetadataImage& image) {
   std::vector<ReplicaId> members;
-  for (const NodeId node : partition.replicas) members.push_back(image.MemberOf(partition, node));
+  for (const NodeId node : nodes) members.push_back(image.MemberOf(partition, node));
   std::sort(members.begin(), members.end());
   return members;
+}
+
+std::vector<ReplicaId> MembersOf(const metadata::Partition& partition, const metadata::MetadataImage& image) {
+  return MembersOn(partition.Voters(), partition, image);
+}
+
+// A broker that was given up is sent nothing, so that its log stays as it was.
+std::optional<model::DatacenterRoles> RolesOf(const metadata::Partition& partition,
+                                              const metadata::MetadataImage& image) {
+  if (!image.stretched()) return std::nullopt;
+  std::vector<NodeId> holders = partition.Holders();
+  std::ranges::sort(holders, {}, [&](NodeId node) { return image.MemberOf(partition, node); });
+  model::DatacenterRoles roles;
+  for (const NodeId node : holders) {
+    if (image.IsGivenUp(node)) continue;
+    const ReplicaId member = image.MemberOf(partition, node);
+    if (std::ranges::count(partition.replicas, node) == 0) {
+      roles.leaving.push_back(member);
+    } else if (std::ranges::binary_search(partition.learners, node)) {
+      roles.learners.push_back(member);
+      if (partition.moving() && std::ranges::count(partition.origin, node) == 0) roles.joining.push_back(member);
+    } else if (!IsAwayFromHome(image, partition, node)) {
+      roles.home.push_back(node);
+    }
+  }
+  return roles;
 }
 
 // The topic that an effect changes, if it changes exactly one.
@@ -54,7 +82,9 @@ class ReplicaPlanner {
       // A node that left a partition and came back is another member, and must not keep the old member's log.
       const bool kept = was && is && was->DeparturesOf(self_.node()) == is->DeparturesOf(self_.node());
       if (was && !kept) plan.removed.push_back(was->group);
-      const bool unchanged = kept && same_configs && *was == *is && MembersOf(*was, before_) == MembersOf(*is, after_);
+      const bool unchanged = kept && same_configs && *was == *is &&
+                             MembersOf(*was, before_) == MembersOf(*is, after_) &&
+                             RolesOf(*was, before_) == RolesOf(*is, after_);
       if (is && !unchanged) plan.assigned.push_back(Describe(*topic, i, settings));
     }
   }
@@ -77,7 +107,8 @@ class ReplicaPlanner {
         .founders = partition.IsFounder(self_) ? partition.founders : std::vector<ReplicaId>{},
         .members = MembersOf(partition, after_),
         .move = partition.moving() ? std::optional(partition.moves) : std::nullopt,
-        .priority = static_cast<uint32_t>(std::find(holders.begin(), holders.end(), self_.node()) - holders.begin())};
+        .priority = static_cast<uint32_t>(std::find(holders.begin(), holders.end(), self_.node()) - holders.begin()),
+        .roles = RolesOf(partition, after_)};
   }
 
   const metadata::MetadataImage& before_;
@@ -107,8 +138,8 @@ metadata::TopicSettings TopicDefaults::For(const metadata::Topic& topic, const m
 }
 
 int32_t MinInSync(const metadata::Partition& partition, const metadata::TopicSettings& settings) {
-  size_t replicas = partition.replicas.size();
-  if (partition.moving()) replicas = std::min(replicas, partition.previous.size());
+  size_t replicas = partition.replicas.size() - partition.learners.size();
+  if (partition.moving()) replicas = std::min(replicas, partition.previous.size() - partition.previous_learners.size());
   return std::min(settings.min_insync_replicas, static_cast<int32_t>(replicas));
 }
 
@@ -121,7 +152,7 @@ ReplicaPlan PlanLocalReplicas(const metadata::MetadataImage& before, const metad
                               const metadata::Effect* effect, ReplicaId self, const TopicDefaults& defaults) {
   const ReplicaPlanner planner(before, after, self, defaults);
   ReplicaPlan plan;
-  if (effect != nullptr && planner.same_defaults()) {
+  if (effect != nullptr && planner.same_defaults() && !std::holds_alternative<metadata::DatacentersChanged>(*effect)) {
     if (const auto topic = TopicOf(*effect)) planner.Compare(*topic, plan);
     const auto* const registered = std::get_if<metadata::BrokerRegistered>(effect);
     if (registered == nullptr || !registered->another_life) return plan;

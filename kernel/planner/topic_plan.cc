@@ -4,36 +4,96 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/assignment.h"
+#include "kernel/planner/datacenter_rule.h"
 
 namespace chronik::planner {
 namespace {
 
 using Replicas = std::vector<std::vector<NodeId>>;
 
+// New partitions, as AssignReplicas takes them.
+struct Range {
+  int32_t count = 0;
+  uint64_t start = 0;
+  int32_t first = 0;
+};
+
 // Brokers that are gone or in maintenance get replicas only if there are too few others, and lead none.
-Result<Replicas> Assign(const metadata::MetadataImage& image, std::set<NodeId> alive, int32_t count,
-                        int32_t replication_factor, uint64_t start, int32_t first_partition) {
+Result<Replicas> Assign(const metadata::MetadataImage& image, std::set<NodeId> alive, const Range& range,
+                        int32_t replication_factor, std::string_view datacenter = {}) {
   std::vector<AssignableBroker> brokers;
   std::vector<AssignableBroker> living;
   for (const metadata::Broker& broker : image.Brokers()) {
-    if (broker.leaving) continue;
+    if (broker.leaving || broker.given_up || (!datacenter.empty() && broker.datacenter != datacenter)) continue;
     if (broker.maintenance) alive.erase(broker.id);
     brokers.push_back({broker.id, broker.rack});
     if (alive.contains(broker.id)) living.push_back(brokers.back());
   }
   const bool enough = static_cast<int64_t>(living.size()) >= replication_factor;
-  auto replicas = AssignReplicas(enough ? std::move(living) : std::move(brokers), count, replication_factor, start,
-                                 first_partition);
+  auto replicas = AssignReplicas(enough ? std::move(living) : std::move(brokers), range.count, replication_factor,
+                                 range.start, range.first);
   if (!replicas.ok() || enough) return replicas;
   for (std::vector<NodeId>& nodes : *replicas)
     std::stable_partition(nodes.begin(), nodes.end(), [&alive](NodeId node) { return alive.contains(node); });
   return replicas;
 }
 
-Status CheckAssignment(const metadata::MetadataImage& image, const Replicas& assignment) {
+// The home's replicas come first. The remote ones take turns, living ones first, because the first of them may vote.
+Result<Replicas> AssignInDatacenters(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
+                                     const Range& range, const CountByDatacenter& counts, const std::string& home) {
+  Replicas out(static_cast<size_t>(range.count));
+  for (const auto& [datacenter, count] : counts) {
+    const auto part = Assign(image, alive, range, static_cast<int32_t>(count), datacenter);
+    if (!part.ok()) return part.error();
+    for (size_t i = 0; i < out.size(); ++i) out[i].insert(out[i].end(), (*part)[i].begin(), (*part)[i].end());
+  }
+  uint64_t turn = range.start + static_cast<uint64_t>(range.first);
+  for (std::vector<NodeId>& nodes : out) {
+    const auto remote = std::ranges::stable_partition(nodes, [&](NodeId n) { return image.DatacenterOf(n) == home; });
+    if (remote.empty()) continue;
+    std::ranges::rotate(remote, remote.begin() + static_cast<std::ptrdiff_t>(turn++ / 2 % remote.size()));
+    std::ranges::stable_partition(remote, [&alive](NodeId node) { return alive.contains(node); });
+  }
+  return out;
+}
+
+// In a stretched cluster the replication factor is a minimum: see DatacenterRule.
+Result<Replicas> AssignTopic(const metadata::MetadataImage& image, const std::set<NodeId>& alive, const Range& range,
+                             int32_t factor, const std::string& home) {
+  if (!image.stretched() || factor < 1) return Assign(image, alive, range, factor);
+  // Brokers that were given up count here, so that the survivors of a failover can create topics as before.
+  const auto brokers = std::ranges::count(image.Brokers(), false, &metadata::Broker::leaving);
+  if (factor > brokers) {
+    return Error{ErrorCode::kInvalidReplicationFactor,
+                 "replication factor " + std::to_string(factor) + " with " + std::to_string(brokers) + " brokers"};
+  }
+  const DatacenterRule rule(image);
+  CountByDatacenter counts;
+  for (int32_t placed = 0; placed < factor; ++placed) {
+    if (const std::optional<std::string> next = rule.Next(counts, home)) ++counts[*next];
+  }
+  return AssignInDatacenters(image, alive, range, rule.Conform(std::move(counts), home), home);
+}
+
+// As many replicas as the topic's first partition has.
+Result<Replicas> AssignMore(const metadata::MetadataImage& image, const std::set<NodeId>& alive, const Range& range,
+                            const metadata::Topic& topic) {
+  const std::vector<NodeId>& model = topic.partitions.front().replicas;
+  if (!image.stretched()) return Assign(image, alive, range, static_cast<int32_t>(model.size()));
+  const DatacenterRule rule(image);
+  CountByDatacenter counts = rule.CountsOf(model);
+  std::erase_if(counts, [&rule](const auto& each) { return !rule.capacity().contains(each.first); });
+  for (auto& [datacenter, count] : counts) count = std::min(count, rule.capacity().at(datacenter));
+  const std::string home = metadata::HomeOf(image, topic.configs);
+  return AssignInDatacenters(image, alive, range, rule.Conform(std::move(counts), home), home);
+}
+
+Status CheckAssignment(const metadata::MetadataImage& image, const Replicas& assignment, const std::string& home) {
+  const DatacenterRule rule(image);
   for (const std::vector<NodeId>& replicas : assignment) {
     if (replicas.empty()) return Error{ErrorCode::kInvalidReplicaAssignment, "a partition has no replica"};
     if (replicas.size() != assignment.front().size()) {
@@ -49,6 +109,7 @@ Status CheckAssignment(const metadata::MetadataImage& image, const Replicas& ass
                      "broker " + std::to_string(node.value) + " is being decommissioned"};
       }
     }
+    if (image.stretched()) CHRONIK_RETURN_IF_ERROR(rule.Check(replicas, home));
   }
   return {};
 }
@@ -78,8 +139,10 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
   }
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs, image.cluster_version()));
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(command.configs, settings.archive.enabled));
+  CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.configs));
+  const std::string home = metadata::HomeOf(image, command.configs);
   if (!topic.assignment.empty()) {
-    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, topic.assignment));
+    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, topic.assignment, home));
     command.partitions = Number(topic.assignment, 0);
     return command;
   }
@@ -90,7 +153,7 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
     return Error{ErrorCode::kInvalidPartitionCount, "a topic has 1 to " + std::to_string(kPartitionsPerTopicMax) +
                                                         " partitions, not " + std::to_string(count)};
   }
-  auto replicas = Assign(image, alive, count, factor, start, 0);
+  auto replicas = AssignTopic(image, alive, {count, start, 0}, factor, home);
   if (!replicas.ok()) return replicas.error();
   command.partitions = Number(*std::move(replicas), 0);
   return command;
@@ -113,11 +176,10 @@ Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& im
                                                              std::to_string(request.assignment.size()) +
                                                              " are assigned"};
     }
-    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, request.assignment));
+    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, request.assignment, metadata::HomeOf(image, topic->configs)));
     return metadata::AddPartitions{topic->id, Number(request.assignment, present)};
   }
-  const auto factor = static_cast<int32_t>(topic->partitions.front().replicas.size());
-  auto replicas = Assign(image, alive, added, factor, topic->partitions.front().group.value, present);
+  auto replicas = AssignMore(image, alive, {added, topic->partitions.front().group.value, present}, *topic);
   if (!replicas.ok()) return replicas.error();
   return metadata::AddPartitions{topic->id, Number(*std::move(replicas), present)};
 }
