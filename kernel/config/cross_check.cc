@@ -131,6 +131,7 @@ std::vector<std::string> CrossCheck(const Config& config) {
   CheckRaftTiming(&check);
   CheckCluster(&check);
   for (std::string& problem : SecurityProblems(config)) check.problems_.push_back(std::move(problem));
+  for (std::string& problem : DatacenterProblems(config)) check.problems_.push_back(std::move(problem));
   return std::move(check.problems_);
 }
 

@@ -44,7 +44,6 @@ std::string ExplainEntry(const Entry& entry) {
   AppendRow(&out, "variable", (two_names ? spec.environment + ", " : "") + spec.variable());
   AppendRow(&out, "flag", spec.flag.empty() ? "" : "--" + spec.flag);
   AppendRow(&out, "", spec.doc);
-  if (!spec.effective) AppendRow(&out, "", "Has no effect in this version: only the default is accepted.");
   return out;
 }
 

@@ -38,7 +38,6 @@ TEST(Explain, OneKeyWithItsOrigin) {
             "  flag      --node-id\n"
             "            This node's id, unique in the cluster and kept for life; clients see it as the broker id.\n");
   EXPECT_THAT(*Explain(*config, "cluster"), HasSubstr("cluster.replication_factor = 3\n"));
-  EXPECT_THAT(*Explain(*config, "cluster.datacenters.replication_mode"), HasSubstr("Has no effect in this version"));
 }
 
 TEST(Explain, AnUnknownKeyGivesTheNearest) {

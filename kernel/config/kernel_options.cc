@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The kernel's own keys: the one table of what can be configured, in the order of the manual.
+#include "kernel/config/datacenter_options.h"
 #include "kernel/config/schema.h"
 #include "kernel/config/security_options.h"
 
@@ -244,12 +245,6 @@ Specs ClusterOptions() {
        .doc = "Without [cluster.peers]: how many nodes discovery names when the cluster is founded, the same on each of "
               "them. The first answer with exactly so many nodes, this one among them, is who founds it; with more or "
               "fewer a new node waits. 0: it joins a cluster that exists, and founds none."},
-      {.section = "cluster.datacenters", .key = "local", .type = kString, .default_text = "", .range = "",
-       .doc = "The datacenter of this node.", .may_be_empty = true, .effective = false},
-      {.section = "cluster.datacenters", .key = "remotes", .type = kStringList, .default_text = "", .range = "",
-       .doc = "The other datacenters.", .effective = false},
-      {.section = "cluster.datacenters", .key = "replication_mode", .type = kEnum, .default_text = "async", .range = "",
-       .choices = {"async", "sync"}, .doc = "Whether a producer waits for another datacenter.", .effective = false},
   };
 }
 
@@ -369,8 +364,8 @@ const std::vector<OptionSpec>& KernelOptions() {
   static const Specs options = [] {
     Specs all;
     for (Specs part : {BrokerOptions(), MemoryOptions(), BrokerLimits(), SecurityOptions(), AdminOptions(),
-                       LogOptions(), ClusterOptions(), BalancerOptions(), ArchiveOptions(), GroupOptions(),
-                       TransactionOptions(), RaftOptions(), PluginOptions(), SecurityPluginOptions()}) {
+                       LogOptions(), ClusterOptions(), DatacenterOptions(), BalancerOptions(), ArchiveOptions(),
+                       GroupOptions(), TransactionOptions(), RaftOptions(), PluginOptions(), SecurityPluginOptions()}) {
       for (OptionSpec& spec : part) all.push_back(std::move(spec));
     }
     return all;
@@ -396,7 +391,7 @@ const std::vector<SectionDoc>& KernelSections() {
       {"cluster", "This node's place in its cluster."},
       {"cluster.peers", "The nodes of the cluster."},
       {"cluster.discovery", "Where the list of nodes comes from."},
-      {"cluster.datacenters", "Clusters that span datacenters."},
+      {"cluster.datacenters", "[Clusters that span datacenters](datacenters.md)."},
       {"balancer", "The automatic placement of leaders and replicas."},
       {"archive", "The copy of all partitions and of the metadata in the snapshot sink."},
       {"groups", "Consumer groups."},

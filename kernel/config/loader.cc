@@ -255,7 +255,6 @@ std::string Loader::PluginName(std::string_view kind) {
   const std::string name = std::string(kPluginSectionPrefix).append(kind) + ".plugin";
   const OptionSpec* spec = FindKernelOption(name);
   CHRONIK_CHECK(spec != nullptr) << kind << " is no kind of plugin";
-  if (!spec->effective) return "";
   std::string plugin = spec->default_text.value_or("");
   if (const auto found = file_values_.find(name); found != file_values_.end()) {
     const auto* text = std::get_if<std::string>(&found->second.node.value);
@@ -365,15 +364,6 @@ std::optional<Entry> Loader::Resolve(const OptionSpec& spec, const std::vector<E
   return entry ? entry : ResolveDefault(spec, resolved);
 }
 
-void Loader::RefuseWithoutEffect(const Entry& entry) {
-  if (entry.spec.effective || entry.origin.layer == Origin::Layer::kDefault) return;
-  const Result<Value> standard = ParseValue(entry.spec, entry.spec.default_text.value_or(""));
-  if (standard.ok() && *standard == entry.value) return;
-  Refuse(entry.origin.where, entry.spec.name(),
-         "has no effect in this version of chronik; only its default " +
-             (standard.ok() ? FormatValue(entry.spec, *standard) : "") + " is accepted");
-}
-
 Result<Config> Loader::Finish() {
   const std::vector<OptionSpec> options = ActiveOptions();
   for (const OptionSpec& spec : options) {
@@ -384,9 +374,7 @@ Result<Config> Loader::Finish() {
   std::vector<Entry> entries;
   for (const OptionSpec& spec : options) {
     std::optional<Entry> entry = Resolve(spec, entries);
-    if (!entry) continue;
-    RefuseWithoutEffect(*entry);
-    entries.push_back(std::move(*entry));
+    if (entry) entries.push_back(std::move(*entry));
   }
   Config config(std::move(entries));
   for (std::string& problem : CrossCheck(config)) problems_.push_back(std::move(problem));

@@ -81,7 +81,6 @@ class Loader {
   std::pair<std::string, std::string_view> AdvertisedAddress();
   std::optional<Entry> Resolve(const OptionSpec& spec, const std::vector<Entry>& resolved);
   std::optional<Entry> ResolveDefault(const OptionSpec& spec, const std::vector<Entry>& resolved);
-  void RefuseWithoutEffect(const Entry& entry);
   void Refuse(std::string_view where, std::string_view name, std::string_view what);
 
   Inputs inputs_;

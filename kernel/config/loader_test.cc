@@ -153,15 +153,6 @@ TEST(Loader, AKeyStandsInOneFileOnly) {
   EXPECT_THAT(Lines(Load(inputs)), ElementsAre("cluster.toml:3: broker.shards: stands at c.toml:2 too"));
 }
 
-TEST(Loader, KeysWithoutEffectAreRefusedUnlessAtTheirDefault) {
-  EXPECT_THAT(Problems("[cluster]\nenabled = false\nreplication_factor = 3\n"), ElementsAre());
-  EXPECT_THAT(
-      Problems("[cluster.datacenters]\nreplication_mode = \"sync\"\n"),
-      ElementsAre(
-          "c.toml:2: cluster.datacenters.replication_mode: has no effect in this version of chronik; only its default "
-          "\"async\" is accepted"));
-}
-
 TEST(Loader, PeersAreCheckedOneByOne) {
   const std::vector<std::string> problems = Problems(
       "[cluster]\nnode_id = 9\n[cluster.peers]\nnodes = [\n  { id = 1, addr = \"a:1\" },\n  { id = 1, addr = \"b:1\" "

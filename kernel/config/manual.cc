@@ -32,8 +32,7 @@ start and from `--check-config`.
 | boolean | `true`, `"yes"`, `"on"`, `"1"`; `false`, `"no"`, `"off"`, `"0"` |
 | host:port | `"host:9092"`, `"[::1]:9092"`, `"PLAINTEXT://host:9092"` |
 
-The `snapshot_` keys of `[raft]` may also stand in `[raft.snapshots]`, without that prefix. Keys marked *no effect yet* are accepted
-at their default only.
+The `snapshot_` keys of `[raft]` may also stand in `[raft.snapshots]`, without that prefix.
 )";
 
 // A table cell: a bar would end it.
@@ -64,7 +63,7 @@ std::string TypeCell(const OptionSpec& spec) {
 
 void AppendRow(const OptionSpec& spec, std::string* out) {
   *out += "| " + Code(spec.key) + " | " + TypeCell(spec) + " | " + DefaultCell(spec) + " | " + OverrideCell(spec) +
-          " | " + Cell(spec.doc) + (spec.effective ? "" : " *No effect yet.*") + " |\n";
+          " | " + Cell(spec.doc) + " |\n";
 }
 
 void AppendTableHead(std::string* out) {

@@ -74,7 +74,6 @@ struct OptionSpec {
   std::string flag = {};                    // the flag that overrides all, "data-dir", or empty
   std::string default_doc = {};             // what stands in the manual for a default that depends on the machine
   bool may_be_empty = false;                // of kString, kSecret, kPath, kHostPort: is "" a value?
-  bool effective = true;                    // false: accepted at its default only, in this version
 
   std::string name() const { return section + '.' + key; }
   std::string variable() const;  // the one that every key has: CHRONIK_BROKER_LISTEN for broker.listen

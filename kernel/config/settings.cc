@@ -97,6 +97,12 @@ PluginSettings MakePluginSettings(const Config& config, const std::string& kind)
   return settings;
 }
 
+void FitToRoundTrip(Duration round_trip, RaftSettings& raft) {
+  raft.heartbeat_interval = std::max(raft.heartbeat_interval, round_trip);
+  raft.election_timeout = std::max(raft.election_timeout, 10 * round_trip);
+  raft.rpc_timeout = std::max(raft.rpc_timeout, 20 * round_trip);
+}
+
 LogLevel LevelOf(const std::string& name) {
   if (name == "debug") return LogLevel::kDebug;
   if (name == "warn") return LogLevel::kWarn;
@@ -150,6 +156,8 @@ Settings MakeSettings(const Config& config) {
   settings.cluster.leadership_transfer = config.Get<bool>("raft.advanced.enable_leadership_transfer");
   settings.cluster.leadership_transfer_timeout = Milliseconds(config, "raft.advanced.leadership_transfer_timeout_ms");
   settings.cluster.peers = config.Get<std::vector<Peer>>("cluster.peers.nodes");
+  settings.cluster.datacenters = MakeDatacenterSettings(config);
+  FitToRoundTrip(settings.cluster.datacenters.round_trip, settings.raft);
   settings.admin = ParseAdminListen(config.Get<std::string>("admin.listen")).value();  // CrossCheck refused others
   settings.log_store = MakePluginSettings(config, "log_store");
   settings.cluster.discovered = config.Get<std::string>("cluster.discovery.mode") != "static";

@@ -13,6 +13,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/base/log.h"
 #include "kernel/config/config.h"
+#include "kernel/config/datacenter_options.h"
 #include "kernel/config/security_options.h"
 
 namespace chronik::config {
@@ -76,6 +77,7 @@ struct ClusterSettings {
   std::vector<Peer> peers;  // this node is among them if there are any
   bool discovered = false;  // cluster.discovery.mode is not "static"
   uint32_t founders = 0;    // without peers: how many nodes discovery has to name for a new cluster; 0: none is founded
+  DatacenterSettings datacenters;
 };
 
 // [balancer]

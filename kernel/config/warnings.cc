@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "kernel/config/datacenter_options.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/security_options.h"
 
@@ -33,8 +34,11 @@ void WarnOfCluster(const Config& config, WarningLines& out) {
   }
   if (peers.size() == 2)
     Warn(config, "cluster.peers.nodes", "a cluster of two nodes stops when either fails; use three", out);
-  if (std::ranges::any_of(peers, [](const Peer& peer) { return !peer.datacenter.empty(); }))
-    Warn(config, "cluster.peers.nodes", "`datacenter` does not affect the placement of replicas; `rack` does", out);
+  if (MakeDatacenterSettings(config).local.empty() &&
+      std::ranges::any_of(peers, [](const Peer& peer) { return !peer.datacenter.empty(); }))
+    Warn(config, "cluster.peers.nodes",
+         "`datacenter` does not affect the placement of replicas unless cluster.datacenters.primary or `local` is set",
+         out);
 }
 
 void WarnOfClearText(const Config& config, WarningLines& out) {
