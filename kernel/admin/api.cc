@@ -8,6 +8,7 @@
 
 #include "kernel/admin/acl_routes.h"
 #include "kernel/admin/audit.h"
+#include "kernel/admin/datacenter_routes.h"
 #include "kernel/admin/errors.h"
 #include "kernel/admin/health.h"
 #include "kernel/admin/render.h"
@@ -76,6 +77,9 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/balance/unpin", &Api::Unpin},
       {"GET", "/v1/partitions/{}/{}/placement", &Api::Explain},
       {"POST", "/v1/topics/{}/add-replicas", &Api::AddReplicas},
+      {"GET", "/v1/datacenters", &Api::Forward<&DescribeDatacenters>},
+      {"POST", "/v1/datacenters/switch", &Api::Forward<&SwitchDatacenter>},
+      {"POST", "/v1/datacenters/failover", &Api::Forward<&FailOver>},
       {"GET", "/v1/users", &Api::Forward<&ListUsers>},
       {"POST", "/v1/users/create", &Api::Forward<&CreateUser>, kSecretBody},
       {"POST", "/v1/users/set-password", &Api::Forward<&SetPassword>, kSecretBody},

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <limits>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "kernel/base/printable.h"
@@ -29,6 +31,29 @@ host::GaugeFamily LagOfGroups(const model::GroupsReport& report) {
   return family;
 }
 
+// An unknown lag is infinite, so that alerts on it fire.
+void AddDatacenters(const model::DatacentersReport& report, std::vector<host::GaugeFamily>& out) {
+  if (report.primary.empty()) return;
+  const auto seconds = [](const std::optional<Duration>& duration) {
+    return duration ? std::chrono::duration<double>(*duration).count() : std::numeric_limits<double>::infinity();
+  };
+  const auto add = [&](const char* name, const char* help, auto value_of) {
+    host::GaugeFamily& family = out.emplace_back(host::GaugeFamily{name, help, {}});
+    for (const model::DatacenterReport& each : report.datacenters)
+      family.series.push_back({{{"datacenter", each.name}}, static_cast<double>(value_of(each))});
+  };
+  add("chronik_datacenter_lag_seconds", "Upper bound on the age of the oldest record that the datacenter lacks",
+      [&](const auto& each) { return seconds(each.lag); });
+  add("chronik_datacenter_silent_seconds", "Time since a node of the datacenter was connected to this one",
+      [&](const auto& each) { return seconds(each.silent_for); });
+  add("chronik_datacenter_leaders", "Partitions that are led in the datacenter",
+      [](const auto& each) { return each.leaders; });
+  add("chronik_datacenter_primary", "1 for the primary datacenter",
+      [&](const auto& each) { return each.name == report.primary; });
+  out.push_back(Single("chronik_datacenter_misplaced_partitions",
+                       "Partitions that are not yet placed as the replication mode demands", report.misplaced));
+}
+
 }  // namespace
 
 std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
@@ -39,7 +64,7 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
   std::set<TopicId> topics;
   for (const model::PartitionReport& partition : status.partitions) topics.insert(partition.topic_id);
   const std::vector<model::MemberReport>& members = status.cluster.members;
-  return {
+  std::vector<host::GaugeFamily> families = {
       Single("chronik_cluster_healthy", "1 if this node sees nothing wrong", status.reasons.empty()),
       std::move(reasons),
       Single("chronik_cluster_brokers", "Members of the cluster", members.size()),
@@ -66,6 +91,8 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
       Single("chronik_consumer_groups", "Groups that this node coordinates", status.groups.groups.size()),
       LagOfGroups(status.groups),
   };
+  AddDatacenters(status.cluster.datacenters, families);
+  return families;
 }
 
 }  // namespace chronik::admin

@@ -32,12 +32,23 @@ size_t CountIn(const std::vector<NodeId>& nodes, const std::set<NodeId>& set) {
   return static_cast<size_t>(std::count_if(nodes.begin(), nodes.end(), [&](NodeId n) { return set.contains(n); }));
 }
 
-// The replicas of which no majority is in `set`; null if there are none such. A reassignment needs the old ones, too.
-const std::vector<NodeId>* WithoutMajority(const PartitionReport& partition, const std::set<NodeId>& set) {
-  for (const std::vector<NodeId>* voters : {&partition.previous, &partition.replicas}) {
-    if (!voters->empty() && CountIn(*voters, set) < Majority(voters->size())) return voters;
+std::vector<NodeId> VotersAmong(std::vector<NodeId> replicas, const std::vector<NodeId>& learners) {
+  std::erase_if(replicas, [&learners](NodeId node) { return std::ranges::count(learners, node) != 0; });
+  return replicas;
+}
+
+// Before or after a reassignment.
+bool Votes(const PartitionReport& p, NodeId node) {
+  return std::ranges::count(p.replicas, node) > std::ranges::count(p.learners, node) ||
+         std::ranges::count(p.previous, node) > std::ranges::count(p.previous_learners, node);
+}
+
+// The voters of which no majority is in `set`, if there are such. A reassignment needs the old ones, too.
+std::optional<std::vector<NodeId>> WithoutMajority(const PartitionReport& p, const std::set<NodeId>& set) {
+  for (const auto& voters : {VotersAmong(p.previous, p.previous_learners), VotersAmong(p.replicas, p.learners)}) {
+    if (!voters.empty() && CountIn(voters, set) < Majority(voters.size())) return voters;
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 std::string OutOf(size_t part, size_t all) { return std::to_string(part) + " of " + std::to_string(all); }
@@ -64,6 +75,8 @@ void AddMemberReasons(const ClusterReport& cluster, const MemberReport& member, 
                       "belongs to cluster " + member.other_cluster +
                           "; correct its address, or stop the nodes of the newer cluster, move their data directories "
                           "aside and start them again"));
+  } else if (member.given_up && !member.other_directory) {
+    out->push_back(Of(member, "dead_broker", "was given up by a failover; rejoin or decommission it"));
   } else if (!member.alive) {
     out->push_back(
         Of(member, "dead_broker", member.host.empty() ? "has never joined" : "is not connected to this broker"));
@@ -115,8 +128,8 @@ void AddReplicaReasons(const PartitionReport& p, NodeId self, std::vector<Reason
 
 void AddPartitionReasons(const PartitionReport& p, const std::set<NodeId>& present, std::vector<Reason>* out) {
   if (!present.contains(p.leader.leader)) {
-    const auto* const voters = WithoutMajority(p, present);
-    if (voters == nullptr) return out->push_back(Of(p, "leaderless", "it has no leader"));
+    const auto voters = WithoutMajority(p, present);
+    if (!voters) return out->push_back(Of(p, "leaderless", "it has no leader"));
     return out->push_back(
         Of(p, "offline", "only " + OutOf(CountIn(*voters, present), voters->size()) + " replicas are alive"));
   }
@@ -124,7 +137,8 @@ void AddPartitionReasons(const PartitionReport& p, const std::set<NodeId>& prese
   if (p.move_stalled) out->push_back(Of(p, "move_stalled", "its reassignment makes no progress"));
   const size_t in_sync = CountIn(p.in_sync, present);
   const std::string copies = OutOf(in_sync, p.replicas.size()) + " replicas are alive and in sync";
-  if (in_sync < static_cast<size_t>(std::max(p.min_in_sync, 0))) {
+  if (std::ranges::count_if(p.in_sync, [&](NodeId node) { return present.contains(node) && Votes(p, node); }) <
+      p.min_in_sync) {
     out->push_back(Of(p, "under_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
   } else if (in_sync < p.replicas.size()) {
     out->push_back(Of(p, "under_replicated", copies));
@@ -139,12 +153,12 @@ void AddStopReasons(const PartitionReport& p, const std::set<NodeId>& others, st
   if (p.reconfiguring) return out->push_back(Of(p, "reconfiguring", "a change of its voters is not committed yet"));
   std::set<NodeId> left;
   for (const NodeId node : p.in_sync) {
-    if (others.contains(node) && !p.remote_faults.contains(node)) left.insert(node);
+    if (others.contains(node) && Votes(p, node) && !p.remote_faults.contains(node)) left.insert(node);
   }
-  const auto* voters = WithoutMajority(p, left);
-  const std::vector<NodeId>& counted = voters != nullptr ? *voters : p.replicas;
+  const auto voters = WithoutMajority(p, left);
+  const std::vector<NodeId> counted = voters.value_or(VotersAmong(p.replicas, p.learners));
   const std::string copies = OutOf(CountIn(counted, left), counted.size()) + " replicas would be left in sync";
-  if (voters != nullptr) {
+  if (voters) {
     out->push_back(Of(p, "loses_majority", copies + ", no majority"));
   } else if (left.size() < static_cast<size_t>(std::max(p.min_in_sync, 0))) {
     out->push_back(Of(p, "below_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
@@ -199,6 +213,11 @@ std::vector<Reason> Warnings(const ClusterReport& cluster, const std::vector<Par
     if (member.maintenance) out.push_back(Of(member, "maintenance", "is in maintenance"));
   }
   AddArchiveWarnings(cluster, &out);
+  for (const model::Obstacle& obstacle : cluster.datacenters.obstacles)
+    out.push_back({"datacenters", obstacle.message});
+  if (const size_t misplaced = cluster.datacenters.misplaced; misplaced > 0)
+    out.push_back(
+        {"datacenters", std::to_string(misplaced) + " partitions are not yet placed as the replication mode demands"});
   const size_t wanted = cluster.default_replication_factor;
   const auto stays = [](const MemberReport& member) { return !member.host.empty() && !member.leaving; };
   if (MembersWhere(cluster, stays).size() < wanted) return out;
@@ -220,8 +239,7 @@ std::vector<Reason> WhyNotStop(const ClusterReport& cluster, const std::vector<P
   others.erase(cluster.self);
   if (auto reason = MetadataStopReason(cluster, others)) out.push_back(*std::move(reason));
   for (const PartitionReport& partition : partitions) {
-    if (CountIn(partition.replicas, {cluster.self}) + CountIn(partition.previous, {cluster.self}) != 0)
-      AddStopReasons(partition, others, &out);
+    if (Votes(partition, cluster.self)) AddStopReasons(partition, others, &out);
   }
   if (out.empty() && !cluster.metadata_confirmed)
     out.push_back({"unknown", "this broker could not confirm that its metadata is current"});

@@ -21,6 +21,7 @@ Json::Value Member(const model::MemberReport& member) {
   out["host"] = member.host;
   out["port"] = member.port;
   out["rack"] = member.rack;
+  if (!member.datacenter.empty()) out["datacenter"] = member.datacenter;
   out["rpc_address"] = member.rpc_address;
   out["founder"] = member.founder;
   out["alive"] = member.alive;
@@ -145,6 +146,7 @@ std::string RenderPartitions(const std::vector<model::PartitionReport>& reports)
     one["epoch"] = report.leader.epoch;
     one["replicas"] = Nodes(report.replicas);
     if (!report.previous.empty()) one["previous"] = Nodes(report.previous);
+    if (!report.learners.empty()) one["learners"] = Nodes(report.learners);
     one["isr"] = Nodes(report.in_sync);
     one["min_isr"] = report.min_in_sync;
     if (report.local) one["local"] = Replica(*report.local);

@@ -158,6 +158,16 @@ Html Nodes(const ClusterStatus& status) {
                  });
 }
 
+Html Datacenters(const model::DatacentersReport& report) {
+  return Section("Datacenters", {"Datacenter", "Role", "Nodes", "Connected", "Leaders", "Lag"}, report.datacenters,
+                 kRowsMax, [&report](const model::DatacenterReport& d) {
+                   const Html lag = d.lag ? Html(std::chrono::ceil<std::chrono::milliseconds>(*d.lag).count()) + " ms"
+                                          : Judged(false, "unknown");
+                   return Html::Row("td", {d.name, d.name == report.primary ? "primary" : "", ListOf(d.nodes),
+                                           Judged(d.connected == d.nodes, d.connected.size()), d.leaders, lag});
+                 });
+}
+
 Html Groups(const model::GroupsReport& report) {
   std::vector<std::pair<uint64_t, const model::GroupReport*>> by_lag;
   for (const model::GroupReport& group : report.groups) {
@@ -192,7 +202,9 @@ Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
     return Html::Row("td", {plugin.kind, plugin.id, plugin.version, plugin.vendor,
                             Judged(failure.empty(), failure.empty() ? "running" : failure)});
   };
-  return Tiles(status, topics.size(), troubles) + Reasons(status.reasons) + Nodes(status) +
+  return Tiles(status, topics.size(), troubles) + Reasons(status.reasons) +
+         (status.cluster.datacenters.datacenters.empty() ? Html() : Datacenters(status.cluster.datacenters)) +
+         Nodes(status) +
          Section("Topics", {"Topic", "Partitions", "Replicas", "Offline", "Under-replicated"}, topics, kRowsMax,
                  topic_row) +
          Groups(status.groups) +

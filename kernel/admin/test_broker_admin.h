@@ -70,6 +70,14 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = topic + " gets " + std::to_string(replicas);
     done(left);
   }
+  void SwitchDatacenter(const std::string& primary, std::chrono::milliseconds, Callback<Status> done) override {
+    asked = "switch to " + primary;
+    done(left);
+  }
+  void FailOver(bool accept_loss, std::chrono::milliseconds, Callback<Result<model::FailoverReport>> done) override {
+    asked = accept_loss ? "fail over" : "preview a failover";
+    done(model::FailoverReport{"west", {NodeId(1), NodeId(2)}, 0});
+  }
   void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override { done(image); }
   void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override {
     const auto applied = metadata::Apply(*image, metadata::ChangeClients{{std::move(command)}});

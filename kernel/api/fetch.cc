@@ -74,14 +74,20 @@ void AddAsked(Work& work, const FetchKey& key, const metadata::TopicPtr& topic) 
   work.topics.back().end = work.partitions.size();
 }
 
-// Whether a consumer in `rack` had better ask an in-sync follower there: only the leader says so (KIP-392). 0: no.
+// Whether a consumer in `rack` had better ask an in-sync follower there: only the leader says so (KIP-392). 0: no. In a
+// stretched cluster, `rack` may also name a datacenter.
 NodeId NearerReplica(const Call& call, const metadata::MetadataImage& image, GroupId group, const std::string& rack) {
   const model::Settings& settings = call.broker.cluster.settings();
-  if (!settings.fetch_from_followers || rack.empty() || rack == settings.rack) return {};
+  if (rack.empty()) return {};
+  const auto is_near = [&](NodeId node) {
+    const metadata::Broker* const broker = image.FindBroker(node);
+    return broker != nullptr && ((settings.fetch_from_followers && broker->rack == rack) ||
+                                 (image.stretched() && broker->datacenter == rack));
+  };
+  if ((!settings.fetch_from_followers && !image.stretched()) || is_near(settings.node_id)) return {};
   if (call.broker.cluster.leader(group).leader != settings.node_id) return {};
   for (const NodeId node : call.broker.cluster.in_sync(group)) {
-    const metadata::Broker* known = image.FindBroker(node);
-    if (known != nullptr && known->rack == rack && call.broker.cluster.IsAlive(node)) return node;
+    if (is_near(node) && call.broker.cluster.IsAlive(node)) return node;
   }
   return {};
 }

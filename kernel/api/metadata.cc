@@ -40,7 +40,8 @@ void AddError(const MetadataRequest::MetadataRequestTopic& asked, int16_t code, 
   out.topic_id = asked.topic_id;
 }
 
-// Lists the brokers that are alive. Returns whether most are out of this node's reach.
+// Lists the brokers that are alive. Returns whether most are out of this node's reach; in a stretched cluster, whose
+// primary works without the others, most of the metadata's voters.
 bool AddBrokers(const Call& call, const metadata::MetadataImage& image, MetadataResponse& response) {
   size_t alive = 0;
   for (const metadata::Broker& broker : image.Brokers()) {
@@ -48,7 +49,10 @@ bool AddBrokers(const Call& call, const metadata::MetadataImage& image, Metadata
     ++alive;
     AddBroker(call, broker, &MetadataResponse::MetadataResponseBroker::node_id, response.brokers);
   }
-  return alive * 2 < image.broker_count();
+  if (!image.stretched()) return alive * 2 < image.broker_count();
+  const std::vector<NodeId>& voters = image.metadata_voters();
+  return std::ranges::count_if(voters, [&call](NodeId node) { return call.broker.cluster.IsAlive(node); }) * 2 <
+         std::ssize(voters);
 }
 
 // Is what is asked for without a leader, as far as a node knows that is cut off? Then elsewhere there may be one, and

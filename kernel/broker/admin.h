@@ -69,6 +69,15 @@ class Admin {
   virtual void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
                            Callback<Status> done) = 0;
 
+  // Begins to move the primary of a stretched cluster, without loss. See planner::CheckSwitch for the errors.
+  virtual void SwitchDatacenter(const std::string& primary, std::chrono::milliseconds timeout,
+                                Callback<Status> done) = 0;
+  // Continues without the brokers that this one is not connected to, and loses what only they hold. kElectionNotNeeded:
+  // no group lacks a majority; kInvalidArgument: without `accept_loss`, and the text says what it would mean;
+  // kTimedOut: a repetition continues it.
+  virtual void FailOver(bool accept_loss, std::chrono::milliseconds timeout,
+                        Callback<Result<model::FailoverReport>> done) = 0;
+
   // The metadata with everything that was committed before the call.
   virtual void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) = 0;
   // Changes users or ACLs. kUnsupportedVersion below cluster version 2.

@@ -95,6 +95,20 @@ void AdminService::AddReplicas(const std::string& topic, size_t replicas, std::c
   });
 }
 
+void AdminService::SwitchDatacenter(const std::string& primary, std::chrono::milliseconds timeout,
+                                    Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.datacenters().Switch(primary, timeout, std::move(done));
+  });
+}
+
+void AdminService::FailOver(bool accept_loss, std::chrono::milliseconds timeout,
+                            Callback<Result<model::FailoverReport>> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.failover().FailOver(accept_loss, timeout, std::move(done));
+  });
+}
+
 void AdminService::ReadMetadata(Callback<Result<metadata::ImagePtr>> done) {
   executor_.Post([this, done = std::move(done)]() mutable {
     if (!controller_.context().serving()) return done(controller::ShuttingDown());

@@ -38,6 +38,9 @@ class AdminService final : public Admin {
   void Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
                    Callback<Status> done) override;
+  void SwitchDatacenter(const std::string& primary, std::chrono::milliseconds timeout, Callback<Status> done) override;
+  void FailOver(bool accept_loss, std::chrono::milliseconds timeout,
+                Callback<Result<model::FailoverReport>> done) override;
   void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override;
   void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override;
 

@@ -29,13 +29,15 @@ enum class Method : uint8_t {
   kJoin = 2,                // to any node, by one that takes no part yet
   kTransferLeadership = 3,  // to the leader of a partition
   kAskTransaction = 4,      // to the coordinator of a transactional id, by the leader of a partition
-  kWriteMarkersV1 = 5,  // to the leader of partitions, by such a coordinator that finds it not to know kWriteMarkers
-  kDescribeQuorum = 6,  // to the leader of __meta
-  kWriteMarkers = 7,    // to the leader of partitions, by such a coordinator
-  kMetadataEnd = 8,     // to any node, by one that is to recover __meta
-  kHighWatermarks = 9,  // to the leader of partitions, for consumer lag
-  kGroupLags = 10,      // to any node, for the groups that it coordinates
-  kLogReports = 11,     // to the other replicas of groups, by a node that starts with cluster.restart_check = "strict"
+  kWriteMarkersV1 = 5,   // to the leader of partitions, by such a coordinator that finds it not to know kWriteMarkers
+  kDescribeQuorum = 6,   // to the leader of __meta
+  kWriteMarkers = 7,     // to the leader of partitions, by such a coordinator
+  kMetadataEnd = 8,      // to any node, by one that is to recover __meta
+  kHighWatermarks = 9,   // to the leader of partitions, for consumer lag
+  kGroupLags = 10,       // to any node, for the groups that it coordinates
+  kLogReports = 11,      // to the other replicas of groups, by a node that starts with cluster.restart_check = "strict"
+  kDatacenterLags = 12,  // to any node of a stretched cluster, for the partitions that it leads
+  kLogEnds = 13,         // to the survivors of a datacenter failover
 };
 
 enum class Topic : uint8_t {
@@ -49,6 +51,8 @@ enum class Topic : uint8_t {
   kTestimony = 8,        // the answer to it
   kUsage = 9,            // the sender's model::NodeUsage
   kKeepLeadership = 10,  // an operator transfers a partition to the receiver; a TransferRequest
+  kGivenUp = 11,         // a failover has given up the receiver's data directory
+  kRecoverGroups = 12,   // in a failover, the receiver has the most of these groups; a FailoverRequest
 };
 
 class Calls {
@@ -95,7 +99,7 @@ class Calls {
   void Fail(uint64_t id, Error error);
   void Finish(Pending pending, Result<Bytes> answer);
 
-  static constexpr size_t kNumbers = 12;
+  static constexpr size_t kNumbers = 14;
 
   Executor& home_;
   Links& links_;

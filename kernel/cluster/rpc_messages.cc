@@ -306,6 +306,54 @@ void Read(WireReader& in, model::NodeUsage& message) {
   message.evening_out = in.Take<uint8_t>() != 0;
 }
 
+void Write(WireWriter& out, const model::LagReport& message) {
+  out.Put(message.group_sum);
+  out.PutVarint(message.datacenters.size());
+  for (const auto& [name, lag] : message.datacenters) {
+    out.Put(name);
+    out.PutVarint(static_cast<uint64_t>(lag.certainty));
+    out.PutVarint(static_cast<uint64_t>(std::chrono::ceil<std::chrono::milliseconds>(lag.age).count()));
+  }
+}
+
+void Read(WireReader& in, model::LagReport& message) {
+  using Certainty = model::CopyLag::Certainty;
+  constexpr uint64_t kAgeMillisecondsMax = uint64_t{1} << 40;
+  message.group_sum = in.Take<uint64_t>();
+  for (size_t left = TakeLength(in); left > 0; --left) {
+    model::CopyLag& lag = message.datacenters[in.TakeString(kHostBytesMax)];
+    lag.certainty = static_cast<Certainty>(TakeAtMost(in, static_cast<uint64_t>(Certainty::kUnknown)));
+    lag.age = std::chrono::milliseconds(TakeAtMost(in, kAgeMillisecondsMax));
+  }
+}
+
+void Write(WireWriter& out, const FailoverRequest& message) {
+  PutIds(out, message.groups);
+  PutIds(out, message.survivors);
+}
+
+void Read(WireReader& in, FailoverRequest& message) {
+  TakeIds(in, message.groups);
+  TakeIds(in, message.survivors);
+}
+
+void Write(WireWriter& out, const LogEndsResponse& message) {
+  out.PutVarint(message.ends.size());
+  for (const auto& [group, end] : message.ends) {
+    out.PutVarint(group.value);
+    Write(out, end);
+  }
+  PutIds(out, message.failed);
+}
+
+void Read(WireReader& in, LogEndsResponse& message) {
+  for (size_t left = TakeLength(in); left > 0; --left) Read(in, message.ends[GroupId(in.TakeVarint())]);
+  TakeIds(in, message.failed);
+}
+
+void Write(WireWriter& out, const GivenUpNotice& message) { out.Put(message.incarnation); }
+void Read(WireReader& in, GivenUpNotice& message) { message.incarnation = in.Take<uint64_t>(); }
+
 void Write(WireWriter& out, const LeadersNotice& message) {
   for (const auto& [group, epoch] : message.epochs) {
     out.PutVarint(group.value);

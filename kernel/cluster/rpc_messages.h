@@ -12,6 +12,7 @@
 #include "kernel/base/bytes.h"
 #include "kernel/base/result.h"
 #include "kernel/base/wire.h"
+#include "kernel/model/datacenters.h"
 #include "kernel/model/join.h"
 #include "kernel/model/leader_claim.h"
 #include "kernel/model/node_status.h"
@@ -75,6 +76,22 @@ struct LogReportsResponse {
   std::map<GroupId, raft::LogReport> reports;
 };
 
+// Request of kLogEnds and kRecoverGroups.
+struct FailoverRequest {
+  std::vector<GroupId> groups;
+  std::vector<NodeId> survivors;
+};
+
+// A replica that is still starting is in neither.
+struct LogEndsResponse {
+  std::map<GroupId, LogEnd> ends;
+  std::vector<GroupId> failed;
+};
+
+struct GivenUpNotice {
+  uint64_t incarnation = 0;
+};
+
 struct ClaimsNotice {
   enum class Kind : uint8_t {
     kDelta = 0,    // with claims, the next sequence number; without, the last one again
@@ -123,6 +140,9 @@ CHRONIK_RPC_MESSAGE(HighWatermarksRequest);
 CHRONIK_RPC_MESSAGE(HighWatermarksResponse);
 CHRONIK_RPC_MESSAGE(LogReportsRequest);
 CHRONIK_RPC_MESSAGE(LogReportsResponse);
+CHRONIK_RPC_MESSAGE(FailoverRequest);
+CHRONIK_RPC_MESSAGE(LogEndsResponse);
+CHRONIK_RPC_MESSAGE(GivenUpNotice);
 CHRONIK_RPC_MESSAGE(ClaimsNotice);
 CHRONIK_RPC_MESSAGE(LeadersNotice);
 CHRONIK_RPC_MESSAGE(InSyncNotice);
@@ -131,6 +151,7 @@ CHRONIK_RPC_MESSAGE(ClusterIdNotice);
 CHRONIK_RPC_MESSAGE(model::GroupsReport);
 CHRONIK_RPC_MESSAGE(model::JoinRequest);
 CHRONIK_RPC_MESSAGE(model::JoinResponse);
+CHRONIK_RPC_MESSAGE(model::LagReport);
 CHRONIK_RPC_MESSAGE(model::LeaderInfo);
 CHRONIK_RPC_MESSAGE(model::NodeStatus);
 CHRONIK_RPC_MESSAGE(model::NodeUsage);

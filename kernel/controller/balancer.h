@@ -35,9 +35,14 @@ class Balancer {
   void Unpin(const std::string& topic, Duration timeout, Callback<Status> done);
   void AddReplicas(const std::string& topic, size_t replicas, Duration timeout, Callback<Status> done);
 
- private:
+  // For other planners, too.
   using Commands = Result<std::vector<metadata::Command>>;
+  planner::ClusterCondition Condition() const;
+  void ProposeAll(const std::vector<metadata::Command>& commands, Duration timeout, Callback<Status> done);
+  // Proposes what `plan` returns for the current metadata.
+  void Change(UniqueFunction<Commands()> plan, Duration timeout, Callback<Status> done);
 
+ private:
   // The inputs of a plan. A plan is not made again while these stay the same.
   struct Inputs {
     std::pair<uint64_t, uint64_t> version;  // ClusterState::version()
@@ -50,12 +55,8 @@ class Balancer {
   void Tick();
   void Step();
   planner::NodeWatch::Sighting SightingOf(NodeId node) const;
-  planner::ClusterCondition Condition() const;
   // Why the balancer begins no moves at all, if so.
   std::optional<model::Obstacle> WhyIdle() const;
-  void ProposeAll(const std::vector<metadata::Command>& commands, Duration timeout, Callback<Status> done);
-  // Proposes what `plan` returns for the current metadata.
-  void Change(UniqueFunction<Commands()> plan, Duration timeout, Callback<Status> done);
 
   Context& context_;
   MetadataClient& metadata_;

@@ -103,6 +103,7 @@ void ClusterGuard::TellClusterId(NodeId to, bool reply_wanted) {
 bool ClusterGuard::Admits(ReplicaId member) const {
   if (!open_) return false;
   const metadata::Broker* const broker = image_->FindBroker(member.node());
+  if (broker != nullptr && broker->given_up && broker->replica() == member) return false;
   return membership::MayShareMetadata(identity_.life(), IdentityOf(member.node()), member.generation(),
                                       broker != nullptr ? std::optional(broker->incarnation) : std::nullopt);
 }

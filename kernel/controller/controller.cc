@@ -34,7 +34,8 @@ cluster::Links::Options LinkOptions(const model::Settings& settings, const Envir
 bool ChangesBrokers(const metadata::Effect* effect) {
   return effect == nullptr || std::holds_alternative<metadata::BrokerRegistered>(*effect) ||
          std::holds_alternative<metadata::BrokerLeaving>(*effect) ||
-         std::holds_alternative<metadata::BrokerRetired>(*effect);
+         std::holds_alternative<metadata::BrokerRetired>(*effect) ||
+         std::holds_alternative<metadata::DatacentersChanged>(*effect);
 }
 
 size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store) {
@@ -62,8 +63,8 @@ Controller::Controller(const model::Settings& settings, Environment& environment
       statuses_(context_, guard_, managers),
       reconciler_(context_, identity_, managers),
       throttles_(context_, metadata_, usages_, recovery_limits),
-      reporter_(context_,
-                {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_, managers}) {
+      reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_,
+                           datacenters_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
   if (environment.sink != nullptr) archiver_ = std::make_shared<MetadataArchiver>(context_, metadata_);
@@ -128,6 +129,9 @@ void Controller::Stop(Task done) {
   usages_.Stop();
   returner_.Stop();
   balancer_.Stop();
+  lags_.Stop();
+  datacenters_.Stop();
+  failover_.Stop();
   throttles_.Stop();
   clients_.Stop();
   log_.Stop();
@@ -183,6 +187,13 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   decommissioner_.OnImage(*before, *image);
   throttles_.OnImage(effect);
   balancer_.OnImage(effect);
+  lags_.OnImage();
+  datacenters_.OnImage(effect);
+  if (image->stretched()) {
+    context_.executor.Post([this] {
+      if (context_.serving()) producer_ids_.KeepBlockAhead();
+    });
+  }
   clients_.OnImage(*image);
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
@@ -276,6 +287,7 @@ void Controller::OnIdentified(NodeId peer) {
 }
 
 void Controller::SetConnected(NodeId peer, bool up, const std::string& why) {
+  if (!up && context_.state().connected.contains(peer)) lags_.OnPeerDown();
   peers_.OnPeer(peer, up, why);
   if (!up) calls_.OnPeerDown(peer);
   leaders_.OnPeer(peer, up);

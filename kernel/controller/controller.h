@@ -9,6 +9,8 @@
 
 #include "kernel/controller/balancer.h"
 #include "kernel/controller/client_settings.h"
+#include "kernel/controller/datacenter_failover.h"
+#include "kernel/controller/datacenters.h"
 #include "kernel/controller/decommissioner.h"
 #include "kernel/controller/floor_exchange.h"
 #include "kernel/controller/forced_recovery.h"
@@ -64,6 +66,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   LeadershipTransfers& transfers() { return transfers_; }
   ForcedRecovery& recovery() { return recovery_; }
   Balancer& balancer() { return balancer_; }
+  Datacenters& datacenters() { return datacenters_; }
+  DatacenterFailover& failover() { return failover_; }
   Throttles& throttles() { return throttles_; }
   ClientSettings& clients() { return clients_; }
   Upgrades& upgrades() { return upgrades_; }
@@ -112,6 +116,9 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   UsageExchange usages_{context_, guard_};
   Throttles throttles_;
   Balancer balancer_{context_, metadata_, statuses_, usages_};
+  LagExchange lags_{context_};
+  Datacenters datacenters_{context_, metadata_, balancer_, lags_};
+  DatacenterFailover failover_{context_, metadata_, recovery_, lags_};
   Upgrades upgrades_{context_, metadata_, guard_, peers_};
   ClientSettings clients_{context_, metadata_};
   Reporter reporter_;

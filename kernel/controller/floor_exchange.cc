@@ -78,6 +78,8 @@ std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const 
     const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
     const metadata::Partition& partition = topic->partitions[static_cast<size_t>(place->partition.value)];
     if (planner::IsHeldBy(partition, context_.self())) others = partition.Holders();
+    std::erase_if(others,
+                  [&](NodeId node) { return !partition.Votes(node) || context_.state().image->IsGivenUp(node); });
   }
   // Release 0.1.0 cannot report.
   std::erase_if(others, [this](NodeId node) {

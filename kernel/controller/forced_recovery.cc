@@ -21,6 +21,21 @@ Status CheckReplica(const replica::Replica& replica, const planner::RecoveryRequ
   return planner::CheckRecovery(request, {raft->configuration(), raft->last_index(), replica.log_end_offset()});
 }
 
+cluster::LogEnd EndOf(const replica::Replica& replica) {
+  const raft::RaftGroup& raft = *replica.raft();
+  const raft::EntryId applied = replica.applied();  // a snapshot may be ahead of the log
+  return std::max(cluster::LogEnd{raft.TermAt(raft.last_index()).value_or(Term(0)), raft.last_index()},
+                  cluster::LogEnd{applied.term, applied.index});
+}
+
+void AddLogEnd(GroupId group, const replica::Replica& replica, cluster::LogEndsResponse& out) {
+  if (replica.failed()) {
+    out.failed.push_back(group);
+  } else if (replica.raft() != nullptr) {
+    out.ends[group] = EndOf(replica);
+  }
+}
+
 // On the partition's shard.
 Status RecoverLocally(partition::Partition* partition, const planner::RecoveryRequest& request) {
   if (partition == nullptr)
@@ -38,6 +53,13 @@ ForcedRecovery::ForcedRecovery(Context& context, const NodeIdentity& identity, M
   cluster::Serve<cluster::Empty, cluster::LogEnd>(
       context.calls, cluster::Method::kMetadataEnd,
       [this](NodeId, cluster::Empty, auto respond) { respond(MetadataEnd()); });
+  cluster::Serve<cluster::FailoverRequest, cluster::LogEndsResponse>(
+      context.calls, cluster::Method::kLogEnds, [this](NodeId, const cluster::FailoverRequest& request, auto respond) {
+        ReportLogEnds(request, std::move(respond));
+      });
+  cluster::Subscribe<cluster::FailoverRequest>(
+      context.calls, cluster::Topic::kRecoverGroups,
+      [this](NodeId, const cluster::FailoverRequest& request) { RecoverGroups(request); });
 }
 
 bool ForcedRecovery::IsPresent(NodeId node) const {
@@ -107,11 +129,62 @@ void ForcedRecovery::RecoverMetadata(bool accept_loss, LeaderCallback done) {
 
 Result<cluster::LogEnd> ForcedRecovery::MetadataEnd() const {
   if (!identity_.life().generation) return cluster::LogEnd{};
-  const raft::RaftGroup* const raft = metadata_.raft();
-  if (raft == nullptr) return Error{ErrorCode::kOverloaded, "it is starting or stopping"};
-  const raft::EntryId applied = metadata_.group()->replica().applied();  // a snapshot may be ahead of the log
-  return std::max(cluster::LogEnd{raft->TermAt(raft->last_index()).value_or(Term(0)), raft->last_index()},
-                  cluster::LogEnd{applied.term, applied.index});
+  if (metadata_.raft() == nullptr) return Error{ErrorCode::kOverloaded, "it is starting or stopping"};
+  return EndOf(metadata_.group()->replica());
+}
+
+void ForcedRecovery::ReportLogEnds(const cluster::FailoverRequest& request,
+                                   Callback<Result<cluster::LogEndsResponse>> done) {
+  using Response = cluster::LogEndsResponse;
+  if (context_.stopping()) return done(ShuttingDown());
+  Response of_metadata;
+  if (metadata_.group() != nullptr) AddLogEnd(kMetaGroup, metadata_.group()->replica(), of_metadata);
+  auto join = [all = std::move(of_metadata), done = std::move(done)](std::vector<Response> parts) mutable {
+    for (Response& part : parts) {
+      all.ends.merge(part.ends);
+      all.failed.insert(all.failed.end(), part.failed.begin(), part.failed.end());
+    }
+    done(std::move(all));
+  };
+  GatherAll<Response>(context_.shards.size(), std::move(join), [&](size_t i, Callback<Response> slot) {
+    const partition::ShardState& shard = context_.shards.at(ShardId(i));
+    CallOn(shard.executor, context_.executor, std::move(slot), [&shard, groups = request.groups](auto answer) {
+      Response part;
+      for (const GroupId group : groups) {
+        if (const partition::Partition* const partition = shard.Find(group))
+          AddLogEnd(group, partition->replica(), part);
+      }
+      answer(std::move(part));
+    });
+  });
+}
+
+// A learner may go on, and so may a replica that has not heard from a leader yet: it is the best that is left.
+// Refusals are not reported, because the asker looks again.
+void ForcedRecovery::RecoverGroups(const cluster::FailoverRequest& request) {
+  if (context_.stopping() || metadata_.raft() == nullptr) return;
+  const metadata::ImagePtr image = metadata_.image();
+  // A follower would otherwise believe in a lost leader until its election timeout, and refuse.
+  const auto forget_lost_leader = [survivors = request.survivors](auto& group, const replica::Replica& replica) {
+    const NodeId leader = replica.soft_state().leader.node();
+    if (std::ranges::count(survivors, leader) == 0) group.PeerLost(leader);
+  };
+  for (const GroupId group : request.groups) {
+    planner::RecoveryRequest recovery{context_.self(), {}, true, true};
+    if (group == kMetaGroup) {
+      for (const NodeId node : request.survivors) recovery.present.push_back(image->ReplicaOf(node));
+      forget_lost_leader(*metadata_.group(), metadata_.group()->replica());
+      if (CheckReplica(metadata_.group()->replica(), recovery).ok())
+        static_cast<void>(metadata_.group()->RecoverAlone());
+    } else if (const auto place = image->FindGroup(group)) {
+      const metadata::Partition& assignment = image->FindTopic(place->topic)->partitions[place->partition.value];
+      for (const NodeId node : request.survivors) recovery.present.push_back(image->MemberOf(assignment, node));
+      context_.shards.Post(group, [recovery, forget_lost_leader](partition::Partition* partition) {
+        if (partition != nullptr) forget_lost_leader(*partition, partition->replica());
+        static_cast<void>(RecoverLocally(partition, recovery));
+      });
+    }
+  }
 }
 
 Status ForcedRecovery::CheckNotAhead(NodeId node, const Result<cluster::LogEnd>& theirs) const {

@@ -23,8 +23,14 @@ class ForcedRecovery {
   void RecoverPartition(const std::string& topic, PartitionId index, bool accept_loss, LeaderCallback done);
   void RecoverMetadata(bool accept_loss, LeaderCallback done);
 
- private:
+  // A survivor's part in a datacenter failover. RecoverGroups leaves out those whose survivors have a majority.
+  void ReportLogEnds(const cluster::FailoverRequest& request, Callback<Result<cluster::LogEndsResponse>> done);
+  void RecoverGroups(const cluster::FailoverRequest& request);
+
+  // The node is connected, and still has its data directory.
   bool IsPresent(NodeId node) const;
+
+ private:
   Status CheckMetadata(bool accept_loss) const;
   Result<cluster::LogEnd> MetadataEnd() const;
   Status CheckNotAhead(NodeId node, const Result<cluster::LogEnd>& theirs) const;

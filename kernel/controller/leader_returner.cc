@@ -45,11 +45,12 @@ void LeaderReturner::FindMisplaced(bool in_maintenance) {
   misplaced_.clear();
   const bool returning =
       context_.settings.balancer.mode != model::BalancerOptions::Mode::kOff && !image_->balancer_paused();
-  if (!returning && !in_maintenance) return;
+  if (!returning && !in_maintenance && !image_->stretched()) return;
   image_->ForEachTopic([&](const metadata::TopicPtr& topic) {
     for (const metadata::Partition& partition : topic->partitions) {
-      if ((in_maintenance || partition.replicas.front() != state.self) &&
-          state.leader(partition.group).leader == state.self)
+      if (state.leader(partition.group).leader != state.self) continue;
+      if (in_maintenance || (returning && partition.replicas.front() != state.self) ||
+          planner::IsAwayFromHome(*image_, partition, state.self))
         misplaced_.push_back(&partition);
     }
   });
@@ -66,7 +67,7 @@ void LeaderReturner::Tick() {
   timer_.Start(kReturnInterval, [this] { Tick(); });
   const metadata::Broker* const self = context_.state().image->FindBroker(context_.self());
   const bool in_maintenance = self != nullptr && self->maintenance;
-  if (in_maintenance) HandOverMetadata();
+  if (in_maintenance) HandOverMetadata(false);
   FindMisplaced(in_maintenance);
   std::vector<planner::Handover> possible;
   for (const metadata::Partition* partition : misplaced_) {
@@ -74,8 +75,11 @@ void LeaderReturner::Tick() {
     if (const auto handover = planner::ChooseSuccessor(*image_, *partition, context_.self(), is_fit))
       possible.push_back(*handover);
   }
+  if (const auto home = MetadataSuccessor(true)) possible.push_back({kMetaGroup, home->node()});
   const auto leads = [this](GroupId group) { return context_.state().leader(group).leader == context_.self(); };
-  const std::vector<planner::Handover> due = returns_.Due(possible, leads, context_.executor.Now());
+  std::vector<planner::Handover> due = returns_.Due(possible, leads, context_.executor.Now());
+  if (std::erase_if(due, [](const planner::Handover& handover) { return handover.group == kMetaGroup; }) != 0)
+    HandOverMetadata(true);
   if (due.empty()) return;
   CHRONIK_LOG(kInfo) << "handing " << due.size() << " partitions "
                      << (in_maintenance ? "over for maintenance" : "back to their preferred leaders");
@@ -86,14 +90,23 @@ void LeaderReturner::Tick() {
   }
 }
 
-void LeaderReturner::HandOverMetadata() {
-  if (!metadata_.leads()) return;
+std::optional<ReplicaId> LeaderReturner::MetadataSuccessor(bool to_primary) const {
+  const metadata::MetadataImage& image = *metadata_.image();
+  const auto in_primary = [&image](NodeId node) {
+    return !image.stretched() || image.DatacenterOf(node) == image.primary_datacenter();
+  };
+  if (!metadata_.leads() || (to_primary && in_primary(context_.self()))) return std::nullopt;
   for (const raft::PeerStatus& peer : metadata_.raft()->peers()) {
-    const metadata::Broker* const broker = metadata_.image()->FindBroker(peer.peer.node());
+    const metadata::Broker* const broker = image.FindBroker(peer.peer.node());
     if (peer.learner || peer.match < metadata_.raft()->commit_index() || broker == nullptr || broker->maintenance)
       continue;
-    if (statuses_.IsWorking(broker->id)) return metadata_.group()->TransferLeadership(peer.peer);
+    if (statuses_.IsWorking(broker->id) && (!to_primary || in_primary(broker->id))) return peer.peer;
   }
+  return std::nullopt;
+}
+
+void LeaderReturner::HandOverMetadata(bool to_primary) {
+  if (const auto successor = MetadataSuccessor(to_primary)) metadata_.group()->TransferLeadership(*successor);
 }
 
 }  // namespace chronik::controller

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Hands this node's partitions back to their preferred leaders, and to any other replica while the node is in
-// maintenance. Each leader decides for itself, so this needs no leader of the metadata. Drives planner::LeaderReturns.
+// maintenance. In a stretched cluster, partitions and the metadata return to their home even if the balancer is off.
+// Each leader decides for itself, so this needs no leader of the metadata. Drives planner::LeaderReturns.
 #pragma once
 
 #include <optional>
@@ -31,7 +32,9 @@ class LeaderReturner {
   void Tick();
   void FindMisplaced(bool in_maintenance);
   bool IsFit(GroupId group, NodeId node) const;
-  void HandOverMetadata();
+  // A voter that can take over the metadata from this node. `to_primary`: only in order to bring it to the primary.
+  std::optional<ReplicaId> MetadataSuccessor(bool to_primary) const;
+  void HandOverMetadata(bool to_primary);
 
   Context& context_;
   MetadataClient& metadata_;

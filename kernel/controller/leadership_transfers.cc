@@ -32,6 +32,9 @@ void LeadershipTransfers::Transfer(const std::string& topic, PartitionId partiti
   if (!found.ok()) return done(found.error());
   if (std::ranges::count((*found)->replicas, to) == 0)
     return done(Error{ErrorCode::kInvalidArgument, NameOf(to) + " has no replica of it"});
+  if (!(*found)->Votes(to))
+    return done(Error{ErrorCode::kInvalidArgument,
+                      NameOf(to) + " is a learner of it; change the topic's home.datacenter instead"});
   if (!context_.state().IsAlive(to))
     return done(Error{ErrorCode::kNotEnoughReplicas, NameOf(to) + " is not connected to " + NameOf(context_.self())});
   if (context_.state().image->FindBroker(to)->maintenance)

@@ -50,7 +50,8 @@ void MetadataGroup::AlignMembers() {
   std::vector<ReplicaId> learners;
   for (const NodeId node : names) voters.push_back(image_->ReplicaOf(node));
   for (const metadata::Broker& broker : image_->Brokers()) {
-    if (!std::binary_search(names.begin(), names.end(), broker.id)) learners.push_back(broker.replica());
+    if (!broker.given_up && !std::binary_search(names.begin(), names.end(), broker.id))
+      learners.push_back(broker.replica());
   }
   std::sort(voters.begin(), voters.end());
   std::sort(learners.begin(), learners.end());

@@ -17,13 +17,24 @@ void ProducerIdAllocator::Allocate(Callback<Result<model::NewProducerId>> done) 
   ServeWaiters();
 }
 
+void ProducerIdAllocator::KeepBlockAhead() {
+  keeps_ahead_ = true;
+  if (!reserve_ && !proposing_) ServeWaiters();
+}
+
 void ProducerIdAllocator::ServeWaiters() {
-  while (!waiters_.empty() && next_ < end_) {
+  while (!waiters_.empty() && (next_ < end_ || reserve_)) {
+    if (next_ == end_) {
+      next_ = reserve_->first;
+      end_ = reserve_->first + reserve_->count;
+      reserve_.reset();
+    }
     auto waiter = std::move(waiters_.back());
     waiters_.pop_back();
     waiter(model::NewProducerId{std::exchange(next_, next_ + 1), 0});
   }
-  if (waiters_.empty() || std::exchange(proposing_, true)) return;
+  const bool wanted = !waiters_.empty() || (keeps_ahead_ && !reserve_);
+  if (!wanted || std::exchange(proposing_, true)) return;
   metadata_.Propose(metadata::AllocateProducerIds{context_.self(), kProducerIdBlock}, kProducerIdTimeout,
                     [this](const Result<metadata::Effect>& effect) { OnBlock(effect); });
 }
@@ -34,9 +45,7 @@ void ProducerIdAllocator::OnBlock(const Result<metadata::Effect>& effect) {
     for (auto& waiter : std::exchange(waiters_, {})) waiter(effect.error());
     return;
   }
-  const auto& block = std::get<metadata::ProducerIdsAllocated>(*effect);
-  next_ = block.first;
-  end_ = block.first + block.count;
+  reserve_ = std::get<metadata::ProducerIdsAllocated>(*effect);
   ServeWaiters();
 }
 

@@ -3,6 +3,7 @@
 // rest of its block.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "kernel/controller/metadata_client.h"
@@ -15,6 +16,9 @@ class ProducerIdAllocator {
   ProducerIdAllocator(Context& context, MetadataClient& metadata) : context_(context), metadata_(metadata) {}
 
   void Allocate(Callback<Result<model::NewProducerId>> done);
+  // From now on, holds a block in reserve, so that a datacenter that is cut off from the metadata's leader still gives
+  // out ids for a while. Tries again at each call.
+  void KeepBlockAhead();
 
  private:
   void ServeWaiters();
@@ -24,6 +28,8 @@ class ProducerIdAllocator {
   MetadataClient& metadata_;
   ProducerId next_{0};
   ProducerId end_{0};
+  std::optional<metadata::ProducerIdsAllocated> reserve_;
+  bool keeps_ahead_ = false;
   bool proposing_ = false;
   std::vector<Callback<Result<model::NewProducerId>>> waiters_;
 };

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "kernel/base/gather.h"
+#include "kernel/metadata/datacenters.h"
+#include "kernel/planner/datacenter_rule.h"
 
 namespace chronik::controller {
 namespace {
@@ -40,7 +42,13 @@ Status Reassignments::Check(const model::PartitionMove& move) const {
     return Error{ErrorCode::kInvalidReplicaAssignment,
                  "broker " + std::to_string(node.value) + " is being decommissioned"};
   }
-  return {};
+  // The recovery of a partition without a leader may need an assignment that breaks the rule.
+  const metadata::MetadataImage& image = *metadata_.image();
+  const metadata::TopicPtr topic = image.stretched() ? image.FindTopic(move.topic) : nullptr;
+  const auto index = static_cast<size_t>(move.partition.value);
+  if (!topic || index >= topic->partitions.size() || !context_.state().HasLiveLeader(topic->partitions[index].group))
+    return {};
+  return planner::DatacenterRule(image).Check(*move.replicas, metadata::HomeOf(image, topic->configs));
 }
 
 // One invalid move fails its whole command. The moves are then proposed one by one.

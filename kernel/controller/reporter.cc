@@ -83,6 +83,7 @@ model::ClusterReport Reporter::DescribeCluster() const {
   if (const raft::RaftGroup* const raft = from_.metadata.raft()) AddMetadataVoters(*raft, out);
   if (const auto plan = from_.decommissioner.Plan()) out.drain_blocked = plan->waiting;
   from_.upgrades.Describe(out);
+  out.datacenters = from_.datacenters.Describe();
   return out;
 }
 
@@ -144,6 +145,8 @@ std::vector<model::MemberReport> Reporter::DescribeMembers() const {
     member.host = broker.host;
     member.port = broker.port;
     member.rack = broker.rack;
+    member.datacenter = broker.datacenter;
+    member.given_up = broker.given_up;
     member.rpc_address = broker.rpc_address;
   }
   for (const auto& [node, cluster_id] : from_.guard.OtherClusters()) members[node].other_cluster = cluster_id;
@@ -182,6 +185,8 @@ void Reporter::DescribeTopic(const metadata::Topic& topic, PartitionReports& out
     report.group = partition.group;
     report.replicas = partition.replicas;
     report.previous = partition.previous;
+    report.learners = partition.learners;
+    report.previous_learners = partition.previous_learners;
     report.leader = context_.state().leader(partition.group);
     report.in_sync = context_.state().in_sync(partition.group);
     report.min_in_sync = planner::MinInSync(partition, settings);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "kernel/controller/datacenters.h"
 #include "kernel/controller/decommissioner.h"
 #include "kernel/controller/membership.h"
 #include "kernel/controller/metadata_client.h"
@@ -29,6 +30,7 @@ class Reporter {
     const StatusExchange& statuses;
     const Decommissioner& decommissioner;
     const Upgrades& upgrades;
+    Datacenters& datacenters;
     const partition::PartitionManagers& managers;
   };
 

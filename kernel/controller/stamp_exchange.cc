@@ -7,6 +7,7 @@
 
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/metadata/datacenters.h"
 
 namespace chronik::controller {
 namespace {
@@ -15,8 +16,9 @@ constexpr std::chrono::milliseconds kAdmissionRetryInterval{100};
 
 }  // namespace
 
-Error OldCopy(NodeId witness) {
-  return {ErrorCode::kConfig, "the data directory is an old copy: node " + std::to_string(witness.value) +
+Error WhyRefused(const model::Stamps& stamps) {
+  if (stamps.given_up) return metadata::GivenUp();
+  return {ErrorCode::kConfig, "the data directory is an old copy: node " + std::to_string(stamps.exposed_by.value) +
                                   " has seen a later state of it, so it may lack records that it has acknowledged. "
                                   "Nothing was deleted. To set the data aside and join as a new generation, run: "
                                   "chronikctl cluster rejoin"};
@@ -39,6 +41,13 @@ StampExchange::StampExchange(Context& context, NodeIdentity& identity, const Met
                                          keeper_.OnTestimony(from, testimony, Situation(), output);
                                          CarryOut(output);
                                        });
+  cluster::Subscribe<cluster::GivenUpNotice>(context.calls, cluster::Topic::kGivenUp,
+                                             [this](NodeId from, const cluster::GivenUpNotice& notice) {
+                                               if (notice.incarnation != identity_.life().incarnation) return;
+                                               Keeper::Output output;
+                                               keeper_.OnGivenUp(from, output);
+                                               CarryOut(output);
+                                             });
 }
 
 void StampExchange::Start() {
@@ -65,14 +74,24 @@ StampExchange::Keeper::Situation StampExchange::Situation() const {
   return situation;
 }
 
+// Such a peer is no witness either: its view of the metadata's voters is outdated.
+bool StampExchange::TellIfGivenUp(NodeId peer) {
+  const metadata::Broker* const broker = metadata_.image()->FindBroker(peer);
+  if (broker == nullptr || !broker->given_up || guard_.IdentityOf(peer).incarnation != broker->incarnation)
+    return false;
+  context_.calls.Notify(peer, cluster::Topic::kGivenUp, cluster::Encode(cluster::GivenUpNotice{broker->incarnation}));
+  return true;
+}
+
 void StampExchange::OnPeer(NodeId peer, bool up) {
-  if (!up) return keeper_.OnPeerDown(peer);
+  if (!up || TellIfGivenUp(peer)) return keeper_.OnPeerDown(peer);
   Keeper::Output output;
   keeper_.OnPeerUp(peer, guard_.RevisionOf(peer) > 0, Situation(), output);
   CarryOut(output);
 }
 
 void StampExchange::Tick() {
+  for (const NodeId peer : context_.state().connected) TellIfGivenUp(peer);
   const uint64_t appends = context_.environment.store->appends();
   Keeper::Output output;
   keeper_.Tick(std::exchange(appends_, appends) != appends, Situation(), output);
@@ -81,7 +100,7 @@ void StampExchange::Tick() {
 }
 
 void StampExchange::OnNotice(NodeId from, const model::StampNotice& notice) {
-  if (ended_) return;
+  if (ended_ || TellIfGivenUp(from)) return;
   Keeper::Output output;
   const bool registered = metadata_.image()->FindBroker(from) != nullptr;
   const model::Testimony testimony = keeper_.Testify(from, notice, registered, Situation(), output);
@@ -94,7 +113,7 @@ void StampExchange::CarryOut(const Keeper::Output& output) {
   if (output.store) Store();
   if (keeper_.exposed()) {
     Stop();
-    return context_.environment.on_fatal(OldCopy(keeper_.stamps().exposed_by));
+    return context_.environment.on_fatal(WhyRefused(keeper_.stamps()));
   }
   for (const NodeId peer : output.tell)
     context_.calls.Notify(peer, cluster::Topic::kStamp, cluster::Encode(keeper_.notice()));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps a node out of Raft until its peers have confirmed that its data directory is no old copy, and ends it if it is.
-// Drives membership::StampKeeper.
+// So does a directory that a failover has given up. Drives membership::StampKeeper.
 #pragma once
 
 #include "kernel/base/timer.h"
@@ -10,8 +10,8 @@
 
 namespace chronik::controller {
 
-// Why a node with an old copy does not run, and what to do about it.
-Error OldCopy(NodeId witness);
+// Why a node with an exposed data directory does not run, and what to do about it.
+Error WhyRefused(const model::Stamps& stamps);
 
 class StampExchange {
  public:
@@ -30,6 +30,7 @@ class StampExchange {
   Keeper::Situation Situation() const;
   void Tick();
   void OnNotice(NodeId from, const model::StampNotice& notice);
+  bool TellIfGivenUp(NodeId peer);
   void CarryOut(const Keeper::Output& output);
   void Store();
 

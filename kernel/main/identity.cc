@@ -69,6 +69,7 @@ void PutStamps(const model::Stamps& stamps, Json::Value& root) {
     one["incarnation"] = static_cast<Json::UInt64>(witnessed.incarnation);
   }
   if (stamps.exposed_by != NodeId(0)) root["old_copy_witness"] = static_cast<Json::UInt64>(stamps.exposed_by.value);
+  if (stamps.given_up) root["given_up"] = true;
 }
 
 model::Stamps ParseStamps(const Json::Value& root) {
@@ -78,6 +79,7 @@ model::Stamps ParseStamps(const Json::Value& root) {
   for (const Json::Value& one : root["witnessed"])
     stamps.witnessed[NodeId(NumberAt(one, "node_id"))] = {NumberAt(one, "incarnation"), ParseStamp(one)};
   stamps.exposed_by = NodeId(NumberAt(root, "old_copy_witness"));
+  stamps.given_up = root["given_up"] == true;
   return stamps;
 }
 

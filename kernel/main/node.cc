@@ -406,7 +406,7 @@ Status Node::Start() {
   auto identity = ReadOrMakeIdentity(b.data_dir, b.node_id, RandomValue<uint64_t>() >> 1);
   if (!identity.ok()) return identity.error();
   CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(identity->life.cluster_version, HighestVersion(n.setup)));
-  if (identity->life.stamps.exposed_by != NodeId(0)) return controller::OldCopy(identity->life.stamps.exposed_by);
+  if (identity->life.stamps.exposed_by != NodeId(0)) return controller::WhyRefused(identity->life.stamps);
   n.identity = *identity;
   KeepFreeHeap(n.resources.free_heap_bytes);
   n.StartThreads();

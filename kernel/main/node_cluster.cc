@@ -39,6 +39,9 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   to.replica_lag_max_entries = from.cluster.replica_lag_max_entries;
   to.bootstrap_grace = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.bootstrap_grace);
   to.balancer = BalancerOptionsOf(from.balancer);
+  const config::DatacenterSettings& datacenters = from.cluster.datacenters;
+  to.datacenters = {datacenters.local, datacenters.remotes, datacenters.primary,
+                    datacenters.sync ? metadata::ReplicationMode::kSync : metadata::ReplicationMode::kAsync};
   to.strict_restart = from.cluster.strict_restart;
   to.join_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.join_timeout);
   for (const config::Peer& peer : from.cluster.peers) {

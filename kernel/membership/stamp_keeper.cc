@@ -46,6 +46,12 @@ void StampKeeper::TellUnconfirmed(Output& output) const {
   }
 }
 
+void StampKeeper::OnGivenUp(NodeId from, Output& output) {
+  stamps_.exposed_by = from;
+  stamps_.given_up = true;
+  output.store = true;
+}
+
 void StampKeeper::OnTestimony(NodeId from, const model::Testimony& testimony, const Situation& situation,
                               Output& output) {
   if (testimony.run != run_ || exposed()) return;

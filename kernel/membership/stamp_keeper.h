@@ -53,6 +53,8 @@ class StampKeeper {
   // Once admitted, every kStampInterval; more often before. `wrote`: the node has appended since the last tick.
   void Tick(bool wrote, const Situation& situation, Output& output);
   void OnTestimony(NodeId from, const model::Testimony& testimony, const Situation& situation, Output& output);
+  // A failover has given this data directory up. It is then refused like an old copy.
+  void OnGivenUp(NodeId from, Output& output);
   void OnStored(bool stored, Output& output);
 
   // The witness's side. Only the stamps of registered brokers are kept.

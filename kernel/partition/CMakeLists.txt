@@ -1,8 +1,8 @@
 # The partitions of one shard: their replicas, produce, fetch, retention, compaction and archiving.
 chronik_library(chronik_partition
-  SOURCES archiver.cc fetch_operation.cc log_cleaner.cc log_compaction.cc partition.cc partition_archive.cc
+  SOURCES append_times.cc archiver.cc fetch_operation.cc log_cleaner.cc log_compaction.cc partition.cc partition_archive.cc
           partition_log_start.cc partition_manager.cc partition_reads.cc partition_tier.cc
-          partition_transactions.cc produce_operation.cc raft_metrics.cc refused_batches.cc
+          partition_transactions.cc produce_operation.cc raft_metrics.cc refused_batches.cc remote_replicas.cc
           replica_lifecycle.cc replica_options.cc shard_archive.cc stored_batch.cc topic_traffic.cc transaction_gate.cc
   PUBLIC chronik_model chronik_metadata chronik_log chronik_sink chronik_replica chronik_cluster chronik_host)
-chronik_test(partition_test SOURCES replica_lifecycle_test.cc topic_traffic_test.cc LIBS chronik_partition)
+chronik_test(partition_test SOURCES append_times_test.cc replica_lifecycle_test.cc topic_traffic_test.cc LIBS chronik_partition)

@@ -230,16 +230,37 @@ void Partition::OnTicked() {
   TransferIfLevel();
   CutOff();
   AlignMembers();
-  if (move_ && (replica_.IsSettled(members_) || CHRONIK_MUTANT(move_ends_before_it_is_done)))
-    events_.OnSettled(ref_, *move_);
+  if (move_ && (HasFinishedMove() || CHRONIK_MUTANT(move_ends_before_it_is_done))) events_.OnSettled(ref_, *move_);
   KeepTicking();
 }
 
-void Partition::SetMembers(std::vector<ReplicaId> members, std::optional<uint32_t> move) {
-  members_ = std::move(members);
-  if (std::exchange(move_, move) != move) move_progress_.Restart(executor_.Now());
+bool Partition::HasFinishedMove() const {
+  return replica_.is_ready() && (!remote_ || remote_->joined()) && replica_.IsSettled(members_, WantedLearners());
+}
+
+void Partition::SetMembers(const model::LocalReplica& assignment) {
+  members_ = assignment.members;
+  if (std::exchange(move_, assignment.move) != assignment.move) move_progress_.Restart(executor_.Now());
+  if (assignment.roles) {
+    if (!remote_) {
+      remote_ = std::make_unique<RemoteReplicas>(in_sync_.lag_max());
+      if (replica_.is_ready()) remote_->Begin(executor_.Now(), *replica_.raft(), replica_.log_end_offset() > Offset(0));
+    }
+    remote_->SetRoles(*assignment.roles);
+    replica_.SetPriority(assignment.priority);
+    ServeFollowerReads();
+  }
   KeepTicking();
   AlignMembers();
+}
+
+std::vector<ReplicaId> Partition::WantedLearners() const {
+  return leads_stretched() ? remote_->Learners(replica_.raft()->configuration()) : std::vector<ReplicaId>();
+}
+
+model::CopyLag Partition::LagOf(const std::vector<NodeId>& nodes) const {
+  if (std::ranges::count(nodes, self_.node()) != 0 || replica_.log_end_offset() == Offset(0)) return {};
+  return remote_->LagOf(nodes, executor_.Now(), *replica_.raft());
 }
 
 void Partition::ConfirmMembers(Term led) {
@@ -250,15 +271,17 @@ void Partition::ConfirmMembers(Term led) {
 // An earlier leader may have finished a move that this node has not heard of. To undo it would ask a replica back that
 // deletes its log.
 void Partition::AlignMembers() {
-  if (!replica_.NeedsAlignment(members_, {})) return;
+  const std::vector<ReplicaId> learners = WantedLearners();
+  if (!replica_.NeedsAlignment(members_, learners)) return;
   const Term led = replica_.soft_state().term;
   if (confirmed_in_ != led) return events_.OnMembersInDoubt(ref_.group, led);
-  replica_.AlignConfiguration(members_, {});
+  replica_.AlignConfiguration(members_, learners);
 }
 
 // A group of one needs no ticks, but this one does if it is to get more members.
 void Partition::KeepTicking() {
-  const bool recovered = members_.size() > 1 && replica_.is_ready() && replica_.Alone();
+  const bool has_others = members_.size() > 1 || (remote_ && !remote_->roles().learners.empty());
+  const bool recovered = has_others && replica_.is_ready() && replica_.Alone();
   replica_.SetAlwaysTicked(move_.has_value() || recovered);
 }
 
@@ -287,11 +310,28 @@ void Partition::TransferIfLevel() {
   if (level && in_time) replica_.TransferLeadership(*target);
 }
 
+bool Partition::IsMoveStalled(const std::vector<raft::PeerStatus>& peers, std::vector<ReplicaId> in_sync) {
+  if (replica_.throttled()) move_progress_.Restart(executor_.Now());
+  if (!move_) return false;
+  std::vector<ReplicaId> targets = members_;
+  if (remote_) targets.insert(targets.end(), remote_->roles().joining.begin(), remote_->roles().joining.end());
+  std::ranges::sort(targets);
+  std::ranges::sort(in_sync);
+  return move_progress_.Look(executor_.Now(), peers, targets, in_sync) > in_sync_.lag_max();
+}
+
+// Learners that keep up are in the ISR that clients see: consumers may read there, and tools count it against the
+// replicas. They do not count for min.insync.replicas.
 void Partition::LookWhoIsInSync() {
   looked_ = ticks_.now();
   const raft::RaftGroup& raft = *replica_.raft();
   const std::vector<raft::PeerStatus> peers = raft.peers();
-  const bool changed = in_sync_.Look(executor_.Now(), raft.last_index(), peers);
+  bool changed = in_sync_.Look(executor_.Now(), raft.last_index(), peers);
+  std::vector<ReplicaId> followers = in_sync_.followers();
+  if (remote_) {
+    changed = remote_->Look(executor_.Now(), raft) || changed;
+    followers.insert(followers.end(), remote_->in_sync().begin(), remote_->in_sync().end());
+  }
   for (const raft::PeerStatus& peer : peers) {
     if (peer.learner) continue;
     std::optional<uint64_t> behind;  // not known before it was heard
@@ -300,14 +340,12 @@ void Partition::LookWhoIsInSync() {
   }
   led_metrics_->DropLagsExceptOf(peers);
   const bool reconfiguring = raft.configuration().joint() || raft.configurations().newest_index() > raft.commit_index();
-  if (replica_.throttled()) move_progress_.Restart(executor_.Now());
-  const bool stalled =
-      move_ && move_progress_.Look(executor_.Now(), peers, members_, in_sync_.followers()) > in_sync_.lag_max();
+  const bool stalled = IsMoveStalled(peers, followers);
   if (!changed && reconfiguring == reconfiguring_ && stalled == move_stalled_) return;
   claimed_ = true;
   reconfiguring_ = reconfiguring;
   move_stalled_ = stalled;
-  model::LeaderClaim claim{leader().epoch, in_sync_.followers(), false, reconfiguring, stalled};
+  model::LeaderClaim claim{leader().epoch, std::move(followers), false, reconfiguring, stalled};
   claim.in_sync.push_back(self_);
   std::set<NodeId> nodes;  // one node may be two members while its new generation replaces the old
   for (const ReplicaId member : claim.in_sync) nodes.insert(member.node());
@@ -504,9 +542,11 @@ void Partition::OnReady() {
   metrics_.OnElected(topic_, ref_.partition, since ? std::optional<Duration>(executor_.Now() - *since) : std::nullopt);
   if (!led_metrics_) led_metrics_ = std::make_unique<LedPartitionMetrics>(metrics_, topic_, ref_.partition);
   in_sync_.Begin(executor_.Now(), replica_.raft()->commit_index());
+  if (remote_) remote_->Begin(executor_.Now(), *replica_.raft(), replica_.log_end_offset() > Offset(0));
   move_progress_.Restart(executor_.Now());
   LookWhoIsInSync();
   KeepTicking();
+  if (remote_) AlignMembers();  // a new partition's learners are no founders
   archive_.Wake();
   events_.OnReady(ref_.group);
 }

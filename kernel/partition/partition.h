@@ -24,6 +24,7 @@
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
 #include "kernel/partition/refused_batches.h"
+#include "kernel/partition/remote_replicas.h"
 #include "kernel/partition/transaction_gate.h"
 #include "kernel/partition/transactions.h"
 #include "kernel/partition/write_queue.h"
@@ -54,8 +55,11 @@ class Partition final : public replica::StateMachine {
   void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
   // Committed data is served while another replica leads, too (KIP-392).
   void ServeFollowerReads() { follower_reads_ = true; }
-  // Who shall vote, ascending; while this replica leads, it sees to that.
-  void SetMembers(std::vector<ReplicaId> members, std::optional<uint32_t> move);
+  // Who shall vote and learn; while this replica leads, it sees to that.
+  void SetMembers(const model::LocalReplica& assignment);
+  // How far the datacenter of `nodes` is behind. Only while leads_stretched().
+  model::CopyLag LagOf(const std::vector<NodeId>& nodes) const;
+  bool leads_stretched() const { return remote_ && replica_.is_ready(); }
   // What SetMembers said last is not older than this replica's leadership in that term.
   void ConfirmMembers(Term led);
   // See replica.h.
@@ -63,7 +67,7 @@ class Partition final : public replica::StateMachine {
   // What is waited for counts from now on by these, too.
   void SetSettings(const metadata::TopicSettings& settings);
   void SetFloor(const raft::Floor& floor) { replica_.SetFloor(floor); }
-  bool HandOver() { return replica_.HandOver(); }
+  bool HandOver() { return remote_ ? replica_.HandOver(remote_->roles().home) : replica_.HandOver(); }
   // Well: this replica leads, also as most others see it.
   void ProveLeadership(Callback<Status> done) { replica_.ReadBarrier(std::move(done)); }
   // Begins once that node's replica is level, if it is in time.
@@ -179,6 +183,9 @@ class Partition final : public replica::StateMachine {
   Error WhyNotServing() const;
   void KeepTicking();
   void AlignMembers();
+  std::vector<ReplicaId> WantedLearners() const;
+  bool HasFinishedMove() const;
+  bool IsMoveStalled(const std::vector<raft::PeerStatus>& peers, std::vector<ReplicaId> in_sync);
   void LookWhoIsInSync();
   void TransferIfLevel();
   size_t CopiesOf(LogIndex index) const;
@@ -269,7 +276,8 @@ class Partition final : public replica::StateMachine {
   WriteQueue writes_;
   Executor::TimerId resume_timer_ = 0;
   Timer local_retention_timer_{executor_};
-  replica::InSyncReplicas in_sync_;
+  replica::InSyncReplicas in_sync_;           // of the voters
+  std::unique_ptr<RemoteReplicas> remote_;    // null unless the cluster is stretched
   uint64_t looked_ = 0;                       // when it looked who is in sync, in ticks
   std::list<PendingInSync> pending_in_sync_;  // ascending
   NodeId successor_;                          // who shall lead instead; 0: nobody

@@ -103,7 +103,7 @@ void PartitionManager::Step(GroupId group, Input input) {
     case Action::kDeleteLog: return DeleteLog(group);
     case Action::kUpdate: {
       const auto assignment = std::move(slot.assignment);
-      shard_.Find(group)->SetMembers(std::move(assignment->members), assignment->move);
+      shard_.Find(group)->SetMembers(*assignment);
       shard_.Find(group)->SetSettings(assignment->settings);
       return;
     }
@@ -140,7 +140,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
       replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log),
       archive_.get());
   ++with_.metrics.held();
-  partition->SetMembers(assignment.members, assignment.move);
+  partition->SetMembers(assignment);
   partition->AskAboutTransactions(shard_.id, with_.transactions);
   if (settings.fetch_from_followers) partition->ServeFollowerReads();
   with_.events.OnOpening(*partition);

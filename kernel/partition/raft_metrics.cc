@@ -27,6 +27,8 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kHighWatermarks: return "high_watermarks";
     case cluster::Method::kGroupLags: return "group_lags";
     case cluster::Method::kLogReports: return "log_reports";
+    case cluster::Method::kDatacenterLags: return "datacenter_lags";
+    case cluster::Method::kLogEnds: return "log_ends";
   }
   return "unknown";
 }

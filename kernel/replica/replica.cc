@@ -336,24 +336,33 @@ void Replica::AlignConfiguration(const std::vector<ReplicaId>& voters, const std
     CHRONIK_LOG(kError) << "group " << options_.group << ": " << changed.error();
 }
 
-bool Replica::IsSettled(const std::vector<ReplicaId>& voters) const {
+bool Replica::IsSettled(const std::vector<ReplicaId>& voters, const std::vector<ReplicaId>& learners) const {
   if (!ready_) return false;
   const raft::Configuration& now = raft_->configuration();
-  return now.phase == raft::ConfigurationPhase::kStable && now.voters == voters && now.learners.empty() &&
+  return now.phase == raft::ConfigurationPhase::kStable && now.voters == voters && now.learners == learners &&
          raft_->configurations().newest_index() <= raft_->commit_index();
+}
+
+void Replica::SetPriority(uint32_t priority) {
+  options_.raft.priority = priority;
+  if (raft_ && !shortage_) raft_->SetPriority(priority);
 }
 
 void Replica::TransferLeadership(ReplicaId target) {
   if (writable().ok()) Step(raft::TransferLeadership{target});
 }
 
-bool Replica::HandOver() {
+bool Replica::HandOver(const std::vector<NodeId>& preferred) {
   if (!raft_ || failed_ || refused_ || closing_ || raft_->soft_state().role != raft::Role::kLeader) return false;
+  const auto rank = [&](const raft::PeerStatus& peer) {
+    const bool first = peer.match >= raft_->commit_index() && std::ranges::count(preferred, peer.peer.node()) != 0;
+    return std::pair(first, peer.match);
+  };
   const raft::PeerStatus* best = nullptr;
   const std::vector<raft::PeerStatus> peers = raft_->peers();
   for (const raft::PeerStatus& peer : peers) {
     if (peer.learner || !peer.recently_active) continue;
-    if (best == nullptr || peer.match > best->match) best = &peer;
+    if (best == nullptr || rank(peer) > rank(*best)) best = &peer;
   }
   if (best == nullptr) return false;
   Step(raft::TransferLeadership{best->peer});

@@ -142,12 +142,14 @@ class Replica final : private Ticked {
   // A state that was pulled may be ahead of the log, and nobody is left to send the rest. Then the state goes back
   // to `fallback`, if one is given, and the log is applied from there. The log begins anew if it lacks that place.
   Status RecoverAlone(raft::RecoverAlone how = {}, const std::optional<Checkpoint>& fallback = std::nullopt);
-  // Exactly these vote, nobody learns, and that is committed.
-  bool IsSettled(const std::vector<ReplicaId>& voters) const;
+  // Exactly these vote and learn, and that is committed.
+  bool IsSettled(const std::vector<ReplicaId>& voters, const std::vector<ReplicaId>& learners) const;
+  // See raft::Options::priority.
+  void SetPriority(uint32_t priority);
   void TransferLeadership(ReplicaId target);
   // A leader with others in its group hands over to whoever has most of the log; takes no proposals meanwhile. False:
-  // there is nothing to hand over.
-  bool HandOver();
+  // there is nothing to hand over. The voters on `preferred` nodes come first if they have all that is committed.
+  bool HandOver(const std::vector<NodeId>& preferred = {});
   // Ends raft::Options::awaits_floor.
   void SetFloor(const raft::Floor& floor);
   // A follower stands for election now.
@@ -348,7 +350,7 @@ class Replica final : private Ticked {
   Executor& executor_;
   log::LogStore& store_;
   StateMachine& machine_;
-  const Options options_;
+  Options options_;
   const log::GroupHandle handle_;
   std::optional<TickSchedule::Slot> slot_;
   uint64_t ticked_ = 0;  // the schedule's time up to which the core has its ticks

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Carries out an operator's datacenter failover, with the decisions of planner/failover.h:
+//
+//   1. If the metadata has lost its majority, the survivor with the longest log recovers it.
+//   2. A committed command gives up the lost brokers, names the primary, and reassigns the partitions to survivors.
+//   3. Each partition without a majority is recovered on the survivor with the longest log.
+//
+// Each round looks at the cluster anew and takes the first step that is missing, so an interrupted failover can be
+// repeated on any survivor.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "kernel/base/timer.h"
+#include "kernel/controller/forced_recovery.h"
+#include "kernel/controller/lag_exchange.h"
+
+namespace chronik::controller {
+
+class DatacenterFailover {
+ public:
+  using Done = Callback<Result<model::FailoverReport>>;
+
+  DatacenterFailover(Context& context, MetadataClient& metadata, ForcedRecovery& recovery, const LagExchange& lags);
+
+  // See broker::Admin.
+  void FailOver(bool accept_loss, Duration timeout, Done done);
+  void Stop();
+
+ private:
+  using Candidates = std::map<GroupId, std::vector<NodeId>>;  // the survivors that hold each group
+  using LogEnds = std::optional<cluster::LogEndsResponse>;
+
+  struct Attempt {
+    std::set<NodeId> survivors;
+    Instant deadline;
+    Done done;
+    model::FailoverReport report = {};
+    bool committed = false;  // step 2
+  };
+
+  std::set<NodeId> Survivors() const;
+  bool IsNeeded(const metadata::SetPrimaryDatacenter& command, const std::set<NodeId>& survivors) const;
+  std::string Preview(const metadata::SetPrimaryDatacenter& command) const;
+  void Round();
+  void RoundLater(const std::string& waiting_for);
+  void Commit();
+  Candidates WithoutLeader();
+  void AskForLogEnds(Candidates candidates);
+  void Recover(const Candidates& candidates, const std::vector<LogEnds>& answers);
+  void Finish(Result<model::FailoverReport> outcome);
+
+  Context& context_;
+  MetadataClient& metadata_;
+  ForcedRecovery& recovery_;
+  const LagExchange& lags_;
+  std::optional<Attempt> attempt_;
+  Timer timer_;
+};
+
+}  // namespace chronik::controller

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/datacenters.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "kernel/base/log.h"
+#include "kernel/membership/bootstrap.h"
+#include "kernel/planner/leader_returns.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kDatacenterInterval{1};
+constexpr std::chrono::milliseconds kDelayAfterChange{50};
+constexpr std::chrono::seconds kDatacenterProposalTimeout{5};
+
+const char* StateOf(const planner::DatacenterPlan& plan, const model::DatacentersReport& report,
+                    bool voters_as_planned) {
+  if (report.primary.empty()) return "forming";
+  if (plan.misplaced > plan.blocked || plan.stretch || !voters_as_planned) return "moving";
+  return plan.obstacles.empty() ? "steady" : "blocked";
+}
+
+}  // namespace
+
+Datacenters::Datacenters(Context& context, MetadataClient& metadata, Balancer& balancer, const LagExchange& lags)
+    : context_(context),
+      metadata_(metadata),
+      balancer_(balancer),
+      lags_(lags),
+      options_(context.settings.datacenters),
+      timer_(context.executor) {}
+
+void Datacenters::OnImage(const metadata::Effect* effect) {
+  const bool urgent = !timer_.pending() || effect == nullptr ||
+                      std::holds_alternative<metadata::DatacentersChanged>(*effect) ||
+                      (metadata_.leads() && std::holds_alternative<metadata::PartitionsReassigned>(*effect));
+  if (enabled() && urgent && !std::exchange(due_soon_, true)) timer_.Start(kDelayAfterChange, [this] { Tick(); });
+}
+
+void Datacenters::Tick() {
+  due_soon_ = false;
+  timer_.Start(kDatacenterInterval, [this] { Tick(); });
+  for (const NodeId node : context_.AliveNodes())
+    last_contacts_[std::string(context_.state().image->DatacenterOf(node))] = context_.executor.Now();
+  if (context_.state().image->cluster_version() < metadata::kDatacenterVersion) return;
+  Register();
+  if (metadata_.leads() && !proposing_) Step();
+}
+
+void Datacenters::Register() {
+  const metadata::Broker* const self = context_.state().image->FindBroker(context_.self());
+  if (options_.local.empty() || self == nullptr ||
+      (self->datacenter == options_.local && self->wanted_mode == options_.mode) || std::exchange(registering_, true))
+    return;
+  metadata_.Propose(metadata::SetBrokerDatacenter{self->id, options_.local, options_.mode}, kDatacenterProposalTimeout,
+                    [this](const Result<metadata::Effect>& effect) {
+                      registering_ = false;
+                      if (!effect.ok() && effect.error().code == ErrorCode::kConfig)
+                        context_.environment.on_fatal(effect.error());
+                    });
+}
+
+const planner::DatacenterPlan& Datacenters::Plan() {
+  const planner::ClusterCondition condition = balancer_.Condition();
+  Inputs inputs{context_.state().version(), condition.nodes};
+  if (std::exchange(planned_for_, inputs) != inputs)
+    plan_ = planner::PlanDatacenters(*context_.state().image, condition, options_, context_.settings.balancer);
+  return plan_;
+}
+
+void Datacenters::Step() {
+  const planner::DatacenterPlan& plan = Plan();
+  if (plan.blocked > 0 && plan.moves.empty()) planned_for_.reset();  // a disk may have room later
+  std::vector<metadata::Command> commands = planner::CommandsFor(*context_.state().image, plan.moves);
+  if (!plan.moves.empty())
+    CHRONIK_LOG(kInfo) << "datacenters: moving " << plan.moves.size() << " of " << plan.misplaced << " partitions";
+  if (plan.voters) {
+    CHRONIK_LOG(kInfo) << "datacenters: nodes " << membership::ListOf(plan.voters->voters)
+                       << " are to vote on the metadata";
+    commands.emplace_back(*plan.voters);
+  }
+  if (plan.stretch) {
+    CHRONIK_LOG(kInfo) << "datacenters: the replication mode becomes " << NameOf(plan.stretch->mode);
+    commands.emplace_back(*plan.stretch);
+  }
+  if (commands.empty()) return;
+  proposing_ = true;
+  balancer_.ProposeAll(commands, kDatacenterProposalTimeout, [this](const Status&) { proposing_ = false; });
+}
+
+void Datacenters::DescribeEach(model::DatacentersReport& report) const {
+  const ClusterState& state = context_.state();
+  const metadata::MetadataImage& image = *metadata_.image();
+  std::map<std::string, model::DatacenterReport, std::less<>> by_name;
+  for (const metadata::Broker& broker : image.Brokers()) {
+    if (broker.datacenter.empty()) continue;
+    model::DatacenterReport& datacenter = by_name[broker.datacenter];
+    datacenter.nodes.push_back(broker.id);
+    if (state.IsAlive(broker.id)) datacenter.connected.push_back(broker.id);
+    if (broker.given_up) datacenter.given_up.push_back(broker.id);
+  }
+  image.ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      const NodeId leader = state.leader(partition.group).leader;
+      if (const auto where = by_name.find(image.DatacenterOf(leader)); where != by_name.end()) ++where->second.leaders;
+      report.led_away += planner::IsAwayFromHome(image, partition, leader) ? 1 : 0;
+    }
+  });
+  for (auto& [name, datacenter] : by_name) {
+    datacenter.name = name;
+    datacenter.lag = lags_.LagOf(name);
+    if (!datacenter.connected.empty()) {
+      datacenter.silent_for = Duration(0);
+    } else if (const auto contact = last_contacts_.find(name); contact != last_contacts_.end()) {
+      datacenter.silent_for = context_.executor.Now() - contact->second;
+    }
+    report.datacenters.push_back(std::move(datacenter));
+  }
+}
+
+model::DatacentersReport Datacenters::Describe() {
+  model::DatacentersReport report;
+  if (!enabled()) return report;
+  const metadata::MetadataImage& image = *metadata_.image();
+  report.local = options_.local.empty() ? image.DatacenterOf(context_.self()) : options_.local;
+  report.primary = image.primary_datacenter();
+  report.mode = image.stretched() ? image.replication_mode() : options_.mode;
+  DescribeEach(report);
+  const raft::RaftGroup* const raft = metadata_.raft();
+  if (!context_.serving() || raft == nullptr) {
+    report.state = "starting";
+    return report;
+  }
+  const planner::DatacenterPlan& plan = Plan();
+  const bool voters_as_planned =
+      !plan.voters &&
+      std::ranges::is_permutation(raft->configuration().voters, image.metadata_voters(), {}, &ReplicaId::node);
+  report.state = StateOf(plan, report, voters_as_planned);
+  report.misplaced = plan.misplaced;
+  report.obstacles = plan.obstacles;
+  const Status allowed = metadata::CheckVersion(metadata::StretchCluster{}, image.cluster_version());
+  if (!allowed.ok()) report.obstacles = {{"needs_upgrade", allowed.error().message}};
+  return report;
+}
+
+void Datacenters::Switch(const std::string& primary, Duration timeout, Callback<Status> done) {
+  auto plan = [this, primary]() -> Balancer::Commands {
+    CHRONIK_RETURN_IF_ERROR(planner::CheckSwitch(*context_.state().image, balancer_.Condition(), primary));
+    return std::vector<metadata::Command>{metadata::SetPrimaryDatacenter{primary, {}}};
+  };
+  balancer_.Change(std::move(plan), timeout, std::move(done));
+}
+
+}  // namespace chronik::controller
