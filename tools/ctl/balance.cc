@@ -44,7 +44,7 @@ void AwaitNone(const Waiting& waiting, const std::string& what, Count count) {
 size_t LeadershipsToHandOver(const Globals& globals, uint64_t node) {
   const Json::Value partitions = GetAdmin(globals, "/v1/partitions")["partitions"];
   return static_cast<size_t>(std::count_if(partitions.begin(), partitions.end(), [node](const Json::Value& p) {
-    return p["leader"].asUInt64() == node && p["replicas"].size() > 1;
+    return p["leader"].asUInt64() == node && p["replicas"].size() - p["learners"].size() > 1;
   }));
 }
 

@@ -7,53 +7,15 @@
 #include <utility>
 
 #include "kernel/config/nearest.h"
-#include "tools/ctl/acl.h"
-#include "tools/ctl/archive.h"
-#include "tools/ctl/balance.h"
-#include "tools/ctl/cluster.h"
-#include "tools/ctl/group.h"
-#include "tools/ctl/log.h"
-#include "tools/ctl/membership.h"
-#include "tools/ctl/messages.h"
-#include "tools/ctl/placement.h"
+#include "tools/ctl/line.h"
 #include "tools/ctl/plugin.h"
-#include "tools/ctl/recover.h"
 #include "tools/ctl/support.h"
-#include "tools/ctl/topic.h"
-#include "tools/ctl/topic_config.h"
 #include "tools/ctl/upgrade.h"
 #include "tools/ctl/user.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
 namespace {
-
-// What parsing fills and commands read; lives as long as the command line.
-struct Line {
-  Globals globals;
-  std::function<int()>* run;
-  std::string topic;
-  TransferOptions transfer;
-  RecoverOptions recover;
-  AddOptions add;
-  LeaveOptions leave;
-  NewTopicOptions new_topic;
-  TopicConfigOptions topic_config;
-  ProduceOptions produce;
-  ConsumeOptions consume;
-  DumpOptions dump;
-  std::string plugin;
-  GroupOptions group;
-  PlacementOptions placement;
-  BalanceOptions balance;
-  ArchiveOptions archive;
-  std::string user;
-  AclOptions acl;
-  std::string client_config;
-  bool all = false;
-  std::string out;
-};
-using LinePtr = std::shared_ptr<Line>;
 
 // A command: what it does with the options that were parsed.
 template <class F>
@@ -149,6 +111,7 @@ void AddMembership(CLI::App* cluster, const LinePtr& line) {
   add->add_option("--rpc-addr", line->add.rpc_address, "Where other nodes are to; else the same host, port + 10000")
       ->type_name("HOST:PORT");
   add->add_option("--rack", line->add.rack, "Its rack")->type_name("NAME");
+  add->add_option("--datacenter", line->add.datacenter, "Its datacenter, if the cluster has any")->type_name("NAME");
   add->add_option("--out", line->add.out, "Writes this new file in place of standard output")->type_name("FILE");
   AddWaiting(add, &line->add.waiting, "it has joined");
   CLI::App* leave = AdminCommand(cluster, "decommission", "Has a broker give all it holds to others, and leave", line,
@@ -212,6 +175,25 @@ void AddBalance(CLI::App* app, const LinePtr& line) {
       ->type_name("NAME");
 }
 
+void AddDatacenters(CLI::App* app, const LinePtr& line) {
+  DatacenterOptions& options = line->datacenter;
+  CLI::App* group = Group(app, "datacenter", "A cluster that spans datacenters");
+  CLI::App* status = AdminCommand(group, "status",
+                                  "The primary, the mode, and the age of the oldest record that each datacenter lacks",
+                                  line, [](Line& l) { return DatacenterStatus(l.globals, l.datacenter); });
+  CLI::App* planned = AdminCommand(group, "switch", "Makes another datacenter the primary, without loss", line,
+                                   [](Line& l) { return DatacenterSwitch(l.globals, l.datacenter); });
+  planned->add_option("datacenter", options.primary, "The new primary")->required()->type_name("NAME");
+  for (CLI::App* command : {status, planned})
+    AddWaiting(command, &options.waiting, "every partition is placed and led at home");
+  AdminCommand(
+      group, "failover",
+      "If a datacenter is lost for good: gives up the nodes that the asked broker cannot reach, and goes on with "
+      "what the others have",
+      line, [](Line& l) { return DatacenterFailover(l.globals, l.datacenter); })
+      ->add_flag("--accept-loss", options.accept_loss, "Does it; without, it only says what would be lost");
+}
+
 void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
   CLI::App* metadata =
       AdminCommand(cluster, "recover-metadata",
@@ -232,10 +214,11 @@ void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
       ->type_name("N");
   for (CLI::App* command : {metadata, partition})
     command->add_flag("--accept-loss", line->recover.accept_loss, "Does it; without, it only says what would be lost");
-  LocalCommand(cluster, "rejoin",
-               "For a stopped node that was found to be an old copy: sets its data aside, so that it joins as a new "
-               "generation",
-               line, [](Line& l) { return Rejoin(l.globals, l.recover); })
+  LocalCommand(
+      cluster, "rejoin",
+      "For a stopped node that was found to be an old copy, or was given up by a failover: sets its data aside, so "
+      "that it joins as a new generation",
+      line, [](Line& l) { return Rejoin(l.globals, l.recover); })
       ->add_flag("--accept-loss", line->recover.accept_loss,
                  "Keeps the copy in use instead; acknowledged records can be lost");
 }
@@ -560,6 +543,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddGlobals(app.get(), &line->globals, &line->client_config);
   AddCluster(app.get(), line);
   AddBalance(app.get(), line);
+  AddDatacenters(app.get(), line);
   AddArchive(app.get(), line);
   AddTopics(app.get(), line);
   AddGroups(app.get(), line);

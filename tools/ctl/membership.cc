@@ -8,6 +8,7 @@
 #include <iostream>
 #include <map>
 
+#include "kernel/config/node_value.h"
 #include "kernel/config/peers.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
@@ -37,7 +38,7 @@ std::vector<config::Peer> PeersOf(const Json::Value& cluster) {
                      {member["host"].asString(), static_cast<uint16_t>(member["port"].asUInt())},
                      *rpc,
                      member["rack"].asString(),
-                     ""});
+                     member["datacenter"].asString()});
   }
   return peers;
 }
@@ -56,6 +57,7 @@ config::Peer NewPeer(const AddOptions& options) {
     peer.rpc_address.port = static_cast<uint16_t>(peer.address.port + config::kRpcPortDistance);
   }
   peer.rack = options.rack;
+  peer.datacenter = options.datacenter;
   for (const config::HostPort& address : {peer.address, peer.rpc_address}) {
     if (address.port == 0 || address.IsWildcard())
       throw Failure(kUsage, address.ToString() + " is no address that others can connect to");
@@ -116,6 +118,22 @@ std::string ListenerLine(const Json::Value& cluster, const Json::Value& settings
          listeners + "\n";
 }
 
+std::string DatacenterSection(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer) {
+  const bool needed =
+      std::ranges::any_of(PeersOf(cluster), [](const auto& other) { return !other.datacenter.empty(); });
+  if (needed && peer.datacenter.empty())
+    throw Failure(kUsage, "--datacenter is needed: the cluster's nodes are in datacenters");
+  if (peer.datacenter.empty()) return "";
+  std::string text = "[cluster.datacenters]\nlocal = " + config::QuoteToml(peer.datacenter) + "\n";
+  for (const std::string key : {"primary", "replication_mode", "max_round_trip"}) {
+    for (const Json::Value& setting : settings) {
+      if (setting["key"] == "cluster.datacenters." + key && !setting["default"].asBool())
+        text += key + " = " + setting["value"].asString() + "\n";
+    }
+  }
+  return text;
+}
+
 std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer) {
   std::vector<config::Peer> peers = PeersOf(cluster);
   std::string others;
@@ -125,7 +143,8 @@ std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, co
          ", whose members are nodes " + others + ".\n# chronikd --config THIS_FILE --data-dir AN_EMPTY_DIRECTORY\n" +
          "[broker]\n" + ListenerLine(cluster, settings, peer) +
          "[cluster]\nenabled = true\nnode_id = " + std::to_string(peer.id) +
-         "\n[cluster.peers]\nnodes = " + config::FormatPeers(peers) + "\n" + SecuritySections(settings);
+         "\n[cluster.peers]\nnodes = " + config::FormatPeers(peers) + "\n" +
+         DatacenterSection(cluster, settings, peer) + SecuritySections(settings);
 }
 
 void WriteNew(const std::string& file, const std::string& text) {

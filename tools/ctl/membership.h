@@ -15,6 +15,7 @@ struct AddOptions {
   std::string address;      // "host:port" for clients
   std::string rpc_address;  // for other nodes; empty: the host of `address`, its port + 10000
   std::string rack;
+  std::string datacenter;
   std::string out;  // empty: standard output
   Waiting waiting;
 };

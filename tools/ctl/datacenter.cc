@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/datacenter.h"
+
+#include <iomanip>
+#include <iostream>
+#include <sstream>
+#include <utility>
+
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+constexpr const char* kDatacentersPath = "/v1/datacenters";
+
+std::string SecondsOf(const Json::Value& milliseconds) {
+  if (milliseconds.isNull()) return "unknown";
+  std::ostringstream out;
+  out << std::fixed << std::setprecision(1) << milliseconds.asDouble() / 1000 << "s";
+  return out.str();
+}
+
+void PrintDatacenters(const Json::Value& status) {
+  if (status["state"] == "off") {
+    std::cout << "the cluster does not span datacenters\n";
+    return;
+  }
+  std::cout << Text(status["state"]) << "; replication is " << Text(status["replication_mode"]) << "; "
+            << Text(status["misplaced"]) << " partitions are misplaced, " << Text(status["led_away"])
+            << " are not led at home\n";
+  for (const Json::Value& obstacle : status["obstacles"])
+    std::cout << "  " << Text(obstacle["kind"]) << "  " << Text(obstacle["message"]) << "\n";
+  Table table({"DATACENTER", "PRIMARY", "NODES", "CONNECTED", "GIVEN-UP", "LEADERS", "LAG", "SILENT"});
+  for (const Json::Value& each : status["datacenters"]) {
+    table.Add({Text(each["name"]), each["name"] == status["primary"] ? "yes" : "-", Text(each["nodes"]),
+               Text(each["connected"]), Text(each["given_up"]), Text(each["leaders"]), SecondsOf(each["lag_ms"]),
+               each["connected"].empty() ? SecondsOf(each["silent_ms"]) : "-"});
+  }
+  std::cout << "\n";
+  table.Print();
+}
+
+// Polls until every partition is placed and led as it should be. `status` is the last answer.
+bool AwaitSteady(const Globals& globals, const Waiting& waiting, Json::Value& status) {
+  std::string told;
+  return WaitUntil(waiting, [&] {
+    status = GetAdmin(globals, kDatacentersPath);
+    if (status["state"] == "off") throw Failure(kFailed, "the cluster does not span datacenters");
+    if (status["state"] == "steady" && status["led_away"].asUInt64() == 0) return true;
+    const std::string progress = Text(status["state"]) + "; partitions to move: " + Text(status["misplaced"]) +
+                                 ", to lead at home: " + Text(status["led_away"]);
+    if (std::exchange(told, progress) != progress) std::cerr << progress << "\n";
+    return false;
+  });
+}
+
+}  // namespace
+
+int DatacenterStatus(const Globals& globals, const DatacenterOptions& options) {
+  Json::Value status;
+  const bool late = options.waiting.wait && !AwaitSteady(globals, options.waiting, status);
+  if (!options.waiting.wait) status = GetAdmin(globals, kDatacentersPath);
+  globals.json() ? PrintJson(status) : PrintDatacenters(status);
+  return late ? kNotInTime : kOk;
+}
+
+int DatacenterSwitch(const Globals& globals, const DatacenterOptions& options) {
+  Json::Value asked;
+  asked["primary"] = options.primary;
+  const Json::Value answer = PostAdmin(globals, "/v1/datacenters/switch", asked.toStyledString());
+  const std::string primary = "datacenter " + Text(answer["primary"]) + " is the primary";
+  if (!options.waiting.wait) return PrintOutcome(globals, answer, primary + "; its partitions are moving there");
+  Json::Value status;
+  if (!AwaitSteady(globals, options.waiting, status)) throw Failure(kNotInTime, primary + ", and the switch goes on");
+  return PrintOutcome(globals, answer, primary + ", and leads its partitions");
+}
+
+// The broker answers within seconds, finished or not; a repetition continues.
+int DatacenterFailover(const Globals& globals, const DatacenterOptions& options) {
+  Json::Value asked;
+  asked["accept_loss"] = options.accept_loss;
+  AdminAnswer answer;
+  const bool finished = WaitUntil(options.waiting, [&] {
+    answer = AskAdmin(globals, "POST", "/v1/datacenters/failover", asked.toStyledString());
+    if (answer.body["error"] != "timed_out") return true;
+    std::cerr << Text(answer.body["message"]) << "\n";
+    return false;
+  });
+  if (!finished) throw Failure(kNotInTime, "the failover has not finished; repeat the command to continue it");
+  if (answer.status != 200) ThrowRefused(answer);
+  std::string text = "datacenter " + Text(answer.body["primary"]) + " is the primary; nodes " +
+                     Text(answer.body["given_up"]) + " are given up";
+  const bool lost = answer.body["lost"].asUInt64() > 0;
+  if (lost) text += "; " + Text(answer.body["lost"]) + " partitions have no surviving replica, and stay offline";
+  PrintOutcome(globals, answer.body, text);
+  return lost ? kFailed : kOk;
+}
+
+}  // namespace chronik::ctl

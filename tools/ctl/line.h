@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options of all commands: parsing fills them, and the command that runs reads them.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "tools/ctl/acl.h"
+#include "tools/ctl/archive.h"
+#include "tools/ctl/balance.h"
+#include "tools/ctl/cluster.h"
+#include "tools/ctl/datacenter.h"
+#include "tools/ctl/group.h"
+#include "tools/ctl/log.h"
+#include "tools/ctl/membership.h"
+#include "tools/ctl/messages.h"
+#include "tools/ctl/placement.h"
+#include "tools/ctl/recover.h"
+#include "tools/ctl/topic.h"
+#include "tools/ctl/topic_config.h"
+
+namespace chronik::ctl {
+
+struct Line {
+  Globals globals;
+  std::function<int()>* run = nullptr;
+  std::string topic;
+  TransferOptions transfer;
+  RecoverOptions recover;
+  AddOptions add;
+  LeaveOptions leave;
+  NewTopicOptions new_topic;
+  TopicConfigOptions topic_config;
+  ProduceOptions produce;
+  ConsumeOptions consume;
+  DumpOptions dump;
+  std::string plugin;
+  GroupOptions group;
+  PlacementOptions placement;
+  BalanceOptions balance;
+  DatacenterOptions datacenter;
+  ArchiveOptions archive;
+  std::string user;
+  AclOptions acl;
+  std::string client_config;
+  bool all = false;
+  std::string out;
+};
+using LinePtr = std::shared_ptr<Line>;
+
+}  // namespace chronik::ctl
