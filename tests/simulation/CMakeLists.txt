@@ -42,11 +42,12 @@ endif()
 find_package(gflags REQUIRED)
 chronik_library(chronik_simulated_cluster
   SOURCES campaign.cc clients.cc cluster.cc faults.cc machine.cc network.cc node.cc oracle.cc run.cc workload.cc
-          brokers/archive.cc brokers/cluster.cc brokers/faults.cc brokers/formation.cc brokers/history.cc brokers/identity.cc
+          brokers/archive.cc brokers/cluster.cc brokers/datacenters.cc brokers/disaster.cc brokers/faults.cc
+          brokers/formation.cc brokers/history.cc brokers/identity.cc
           brokers/node.cc brokers/old_copies.cc brokers/oracle.cc brokers/rolling_upgrade.cc brokers/run.cc
           brokers/transport.cc brokers/workload.cc
   PUBLIC chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
-chronik_alone(brokers/workload.cc)
+chronik_alone(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc)
 chronik_executable(chronik-sim SOURCES sim_main.cc LIBS chronik_simulated_cluster gflags)
 if(CHRONIK_TESTS)
   chronik_test(simulation_test SOURCES simulation_test.cc LIBS chronik_simulated_cluster TIMEOUT 600)
@@ -72,6 +73,14 @@ if(CHRONIK_TESTS)
   add_test(NAME simulation_brokers_long CONFIGURATIONS long
     COMMAND chronik-sim --cluster --seeds 1..${broker_seeds} --jobs 2)
   set_tests_properties(simulation_campaign_long simulation_brokers_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
+  math(EXPR datacenter_seeds "${seeds} / 4")
+  foreach(mode async sync)
+    add_test(NAME simulation_${mode} COMMAND chronik-sim --datacenters ${mode} --seeds 1..${datacenter_seeds} --jobs 1)
+    set_tests_properties(simulation_${mode} PROPERTIES TIMEOUT ${timeout} LABELS simulation)
+    add_test(NAME simulation_${mode}_long CONFIGURATIONS long
+      COMMAND chronik-sim --datacenters ${mode} --seeds 1..${broker_seeds} --jobs 2)
+    set_tests_properties(simulation_${mode}_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
+  endforeach()
   add_test(NAME simulation_same_hash COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/same_hash_test.py)
   set_tests_properties(simulation_same_hash PROPERTIES TIMEOUT 600 LABELS simulation PROCESSORS 2 SKIP_RETURN_CODE 77)
 endif()
@@ -85,6 +94,7 @@ set(mutated
   kernel/controller/cluster_state.cc kernel/controller/controller.cc kernel/controller/leader_tracker.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc kernel/replica/in_sync.cc
   kernel/partition/partition.cc kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
+  kernel/metadata/datacenters.cc kernel/partition/remote_replicas.cc kernel/planner/failover.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/raft.cc kernel/raft/read_barrier.cc kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
   kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
@@ -92,7 +102,7 @@ set(mutated
 list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
 # So that each has an object of its own in those libraries, too.
 set(owners kernel/archive kernel/controller kernel/membership kernel/partition kernel/metadata kernel/raft kernel/replica
-  kernel/sink tests/simulation)
+  kernel/planner kernel/sink tests/simulation)
 list(TRANSFORM owners PREPEND ${PROJECT_SOURCE_DIR}/)
 set_source_files_properties(${mutated} DIRECTORY ${owners} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 add_library(chronik_mutants OBJECT mutants.cc ${mutated})

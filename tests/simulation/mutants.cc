@@ -40,6 +40,8 @@ constexpr Scenario kScenarios[] = {
     {"brokers-old-copies-strict", 3, 2, "old-copy", true, Origin::kEmptyNodes, true},
     {"brokers-archive", 3, 4, "power-loss process-kill transfer isolation pause", true, Origin::kEmptyNodes, false,
      true},
+    {"datacenters-async", 0, 1, "pause", true, Origin::kEmptyNodes, false, false, metadata::ReplicationMode::kAsync},
+    {"datacenters-sync", 0, 1, "pause", true, Origin::kEmptyNodes, false, false, metadata::ReplicationMode::kSync},
 };
 
 constexpr Mutant kMutants[] = {
@@ -89,6 +91,9 @@ constexpr Mutant kMutants[] = {
     {"floor_is_ignored", "a vote without the acknowledged records", "brokers-old-copies-strict", 60, 1},
     {"put_is_believed", "a sink that lies", "brokers-archive", 20, 1},
     {"new_leader_does_not_sweep", "orphans of a deposed uploader", "brokers-archive", 40, 1},
+    {"datacenter_keeps_its_majority", "sync that is not", "datacenters-sync", 20, 6},
+    {"lag_is_understated", "more is lost than was shown", "datacenters-async", 60, 1},
+    {"failover_ignores_log_ends", "an unclean election of any survivor", "datacenters-async", 60, 1},
 };
 
 }  // namespace
@@ -107,6 +112,7 @@ RunOptions OptionsOf(std::string_view name) {
   options.origin = scenario->origin;
   options.strict_restart = scenario->strict_restart;
   options.archive = scenario->archive;
+  options.datacenters = scenario->datacenters;
   options.nodes = scenario->nodes;
   options.faults = 0;
   std::istringstream in{std::string(scenario->faults)};

@@ -34,6 +34,7 @@ struct Scenario {
   Origin origin = Origin::kBySeed;
   bool strict_restart = false;
   bool archive = false;
+  std::optional<metadata::ReplicationMode> datacenters = {};
 };
 std::span<const Scenario> Scenarios();
 RunOptions OptionsOf(std::string_view scenario);

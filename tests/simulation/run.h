@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "kernel/metadata/replication_mode.h"
 #include "tests/simulation/faults.h"
 
 namespace chronik::sim {
@@ -31,9 +32,10 @@ struct RunOptions {
   Duration fault_period = std::chrono::milliseconds(250);
   uint64_t faults = ~uint64_t{0};  // bits of Fault
   Origin origin = Origin::kBySeed;
-  std::optional<bool> strict_restart;  // of whole brokers; empty: by the seed
-  std::optional<bool> archive;         // likewise: whether they have a snapshot sink
-  size_t trace_lines = 0;              // kept for a report
+  std::optional<bool> strict_restart;                    // of whole brokers; empty: by the seed
+  std::optional<bool> archive;                           // likewise: whether they have a snapshot sink
+  std::optional<metadata::ReplicationMode> datacenters;  // of whole brokers; the seed decides their number
+  size_t trace_lines = 0;                                // kept for a report
 };
 
 struct RunResult {

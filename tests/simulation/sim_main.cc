@@ -17,6 +17,8 @@ DEFINE_uint64(minutes, 60, "stop after so many");
 DEFINE_uint32(jobs, 2, "processes to run seeds in");
 DEFINE_bool(cluster, false, "clusters of whole brokers, with their metadata and clients, not of replicas alone");
 DEFINE_bool(archive, false, "with --cluster: every seed has a snapshot sink with faults, not only about half of them");
+DEFINE_string(datacenters, "",
+              "async or sync: whole brokers in two or three datacenters; most seeds end with the loss of one");
 DEFINE_uint64(nodes, 0, "nodes of a cluster, up to 8; 0: each seed has its own, 1, 3 or 5 (--cluster: 3, 4 or 5)");
 DEFINE_uint64(groups, 2, "Raft groups; not with --cluster");
 DEFINE_uint64(seconds, 15, "simulated seconds with faults, of each run");
@@ -98,9 +100,10 @@ int ManySeeds(const RunOptions& options) {
   RunOptions smaller = options;
   smaller.seed = result.failed_seed;
   smaller = Minimise(smaller);
-  std::cout << "smaller: " << (options.brokers ? "--cluster " : "") << (FLAGS_archive ? "--archive " : "") << "--seed "
-            << smaller.seed << " --seconds " << std::chrono::ceil<std::chrono::seconds>(smaller.safety).count()
-            << " --faults " << FaultNames(smaller.faults) << ": " << RunApart(smaller) << '\n'
+  std::cout << "smaller: " << (options.brokers ? "--cluster " : "") << (FLAGS_archive ? "--archive " : "")
+            << (options.datacenters ? "--datacenters " + FLAGS_datacenters + " " : "") << "--seed " << smaller.seed
+            << " --seconds " << std::chrono::ceil<std::chrono::seconds>(smaller.safety).count() << " --faults "
+            << FaultNames(smaller.faults) << ": " << RunApart(smaller) << '\n'
             << "(add --trace 300 for its last events)" << std::endl;
   return 1;
 }
@@ -114,7 +117,14 @@ int main(int argc, char** argv) {
       "Runs simulated clusters of the production kernel and log_wal. Exit code 1: a run violated an invariant.");
   gflags::ParseCommandLineFlags(&argc, &argv, true);
   chronik::sim::RunOptions options;
-  options.brokers = FLAGS_cluster;
+  for (const auto mode : {chronik::metadata::ReplicationMode::kAsync, chronik::metadata::ReplicationMode::kSync}) {
+    if (FLAGS_datacenters == NameOf(mode)) options.datacenters = mode;
+  }
+  if (!FLAGS_datacenters.empty() && !options.datacenters) {
+    std::cerr << "chronik-sim: --datacenters is async or sync, not " << FLAGS_datacenters << '\n';
+    return 2;
+  }
+  options.brokers = FLAGS_cluster || options.datacenters;
   if (FLAGS_archive) options.archive = true;
   options.nodes = std::min<uint64_t>(FLAGS_nodes, chronik::sim::SimNetwork::kSlotsMax);
   options.groups = std::max<uint64_t>(1, FLAGS_groups);

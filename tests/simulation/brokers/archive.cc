@@ -96,7 +96,7 @@ sink::TestSink::Fate Archive::Decide(sink::TestSink::Call call) {
 }
 
 void Archive::Observe() {
-  for (size_t slot = 0; slot < c_.size(); ++slot) {
+  for (size_t slot = 0; checking_ && slot < c_.size(); ++slot) {
     Node* const node = c_.node(slot);
     if (node == nullptr || !node->has_broker()) continue;
     const metadata::ImagePtr image = node->broker().on(ShardId(0)).cluster.image();

@@ -29,6 +29,8 @@ class Archive {
 
   // Now and then.
   void Check();
+  // A failover abandons committed entries, and the manifests among them.
+  void StopChecking() { checking_ = false; }
   // Empty once the archive is complete and clean.
   std::string WhyNotSettled();
 
@@ -47,6 +49,7 @@ class Archive {
   Caller operator_;
   sink::TestSink::Bucket bucket_;
   bool faulty_ = false;
+  bool checking_ = true;
   Weather weather_ = Weather::kFine;
   metadata::ImagePtr image_ = metadata::MetadataImage::Empty();  // the newest that was seen
   std::map<GroupId, archive::Manifest> committed_;               // likewise

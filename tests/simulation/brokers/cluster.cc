@@ -7,6 +7,7 @@
 
 #include "kernel/base/invariant.h"
 #include "kernel/metadata/snapshot.h"
+#include "kernel/planner/datacenter_plan.h"
 #include "tests/simulation/brokers/identity.h"
 
 namespace chronik::sim::brokers {
@@ -16,6 +17,14 @@ using std::chrono::milliseconds;
 
 constexpr size_t kFoundersMax = 3;
 constexpr size_t kImagesKept = 200;
+
+bool ObeysDatacenters(const metadata::MetadataImage& image) {
+  planner::ClusterCondition condition;
+  for (const metadata::Broker& broker : image.Brokers()) condition.nodes[broker.id] = planner::NodeState::kWorking;
+  condition.state_of = [](const metadata::Partition&) { return planner::PartitionState::kInSync; };
+  const planner::DatacenterPlan plan = planner::PlanDatacenters(image, condition, {}, {});
+  return plan.misplaced == 0 && !plan.voters && plan.obstacles.empty();
+}
 
 }  // namespace
 
@@ -155,6 +164,7 @@ std::string Cluster::WhyNotSettled() {
     if (serving(i)->broker().on(ShardId(0)).cluster.image()->version() != image->version())
       return "broker " + std::to_string(i + 1) + " does not have the newest metadata";
   }
+  if (image->stretched() && !ObeysDatacenters(*image)) return "the datacenters have not their replicas";
   std::vector<ReplicaId> voters;
   std::vector<ReplicaId> learners;
   for (const metadata::Broker& b : image->Brokers()) {
@@ -168,8 +178,10 @@ std::string Cluster::WhyNotSettled() {
     for (const metadata::Partition& p : topic->partitions) {
       if (!why.empty()) return;
       std::vector<ReplicaId> members;
-      for (const NodeId n : p.replicas) members.push_back(image->MemberOf(p, n));
-      why = p.moving() ? "group " + std::to_string(p.group.value) + " is moving" : WhyNotSettled(p.group, members, {});
+      std::vector<ReplicaId> remote;
+      for (const NodeId n : p.replicas) (p.Votes(n) ? members : remote).push_back(image->MemberOf(p, n));
+      why = p.moving() ? "group " + std::to_string(p.group.value) + " is moving"
+                       : WhyNotSettled(p.group, members, remote);
     }
   });
   return why;

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "tests/simulation/brokers/archive.h"
+#include "tests/simulation/brokers/disaster.h"
 #include "tests/simulation/brokers/faults.h"
 #include "tests/simulation/brokers/formation.h"
 #include "tests/simulation/brokers/workload.h"
@@ -26,11 +27,16 @@ class Simulation {
         formation_(cluster_, [this](const auto& condition) { return Until(condition); }),
         upgrade_(cluster_, BeginsOld(options)),
         copies_(cluster_, IsStrict(options)),
-        faults_(cluster_, oracle_, upgrade_, copies_, options.faults, Limits(options).replicas_min == 3) {
+        faults_(cluster_, oracle_, upgrade_, copies_, FaultsOf(options), MayLoseDisks(options)) {
     cluster_.AdjustSettings([this](model::Settings& settings) { Adjust(settings); });
     cluster_.OnNeedsOperator([this](size_t slot, const Error& why) {
+      if (disaster_ && disaster_->begun()) return disaster_->OnRefused(slot);
       why.message.find("old copy") != std::string::npos ? copies_.OnExposed(slot) : upgrade_.OnRefused(slot);
     });
+    if (options.datacenters) {
+      datacenters_.emplace(cluster_, Datacenters::ShapeOf(options.seed), *options.datacenters, options.seed % 7 == 0);
+      disaster_.emplace(cluster_, *datacenters_, [this](const auto& condition) { return Until(condition); });
+    }
     if (Archives(options)) {
       archive_.emplace(cluster_);
       cluster_.UseSink([this] { return archive_->Connect(); });
@@ -46,13 +52,15 @@ class Simulation {
       workload_.Start();
       faults_.Start(options_.fault_period);
       if (archive_) archive_->StartFaults();
+      if (datacenters_) datacenters_->StartFaults();
       RunFor(options_.safety);
       faults_.Heal();
+      if (datacenters_) datacenters_->Heal();
       if (archive_) archive_->Heal();
       workload_.Quiesce();
       if (Until([this](std::string* why) { return Rested(why); })) ReadAll();
       workload_.Stop();
-      if (cluster_.violation().empty() && AwaitBalance() && AwaitArchive()) CheckViews();
+      if (cluster_.violation().empty() && AwaitBalance() && AwaitArchive()) End();
     }
     workload_.Stop();
     housekeeping_ = false;
@@ -73,6 +81,7 @@ class Simulation {
  private:
   static size_t Nodes(const RunOptions& options) {
     constexpr size_t kSizes[] = {3, 4, 3, 5};
+    if (options.datacenters) return Datacenters::ShapeOf(options.seed).size();
     return options.nodes != 0 ? std::max<size_t>(options.nodes, 2) : kSizes[options.seed % 4];
   }
   static Origin OriginOf(const RunOptions& options) {
@@ -88,8 +97,17 @@ class Simulation {
     return limits;
   }
 
+  // Datacenters need the newest cluster version, and some of their shapes leave a partition with fewer than three
+  // voters.
+  static uint64_t FaultsOf(const RunOptions& options) {
+    const auto bit = [](Fault fault) { return uint64_t{1} << static_cast<size_t>(fault); };
+    return options.datacenters ? options.faults & ~(bit(Fault::kUpgrade) | bit(Fault::kOldCopy)) : options.faults;
+  }
+  static bool MayLoseDisks(const RunOptions& options) {
+    return Limits(options).replicas_min == 3 && (!options.datacenters || Nodes(options) == 6);
+  }
   static bool BeginsOld(const RunOptions& options) {
-    return (options.faults >> static_cast<size_t>(Fault::kUpgrade) & 1) != 0 && options.seed % 7 < 3;
+    return (FaultsOf(options) >> static_cast<size_t>(Fault::kUpgrade) & 1) != 0 && options.seed % 7 < 3;
   }
   static bool IsStrict(const RunOptions& options) { return options.strict_restart.value_or(options.seed % 11 < 4); }
   static bool Archives(const RunOptions& options) { return options.archive.value_or(options.seed % 17 < 9); }
@@ -107,6 +125,7 @@ class Simulation {
     settings.disk_space = [this, slot] { return faults_.SpaceAt(slot); };
     if (HasRacks()) settings.rack = "rack" + std::to_string(slot % 3);
     if (archive_) Archive::Adjust(settings);
+    if (datacenters_) datacenters_->Adjust(settings);
   }
 
   bool AwaitArchive() {
@@ -115,7 +134,9 @@ class Simulation {
 
   // Then the balancer is paused, because the last checks kill brokers for good.
   bool AwaitBalance() {
-    const bool constrained = HasRacks() || Limits(options_).replicas_min < 3;
+    // In sync mode a partition has one replica at home, so no new order evens out leaders.
+    const bool constrained =
+        HasRacks() || Limits(options_).replicas_min < 3 || options_.datacenters == metadata::ReplicationMode::kSync;
     if (!Until([&](std::string* why) { return (*why = oracle_.WhyUnbalanced(constrained)).empty(); })) return false;
     return Until([this](std::string* why) {
       const metadata::ImagePtr image = cluster_.NewestImage();
@@ -131,9 +152,12 @@ class Simulation {
     scheduler_.After(milliseconds(100), [this] {
       if (!housekeeping_) return;
       cluster_.Housekeep();
-      if (!copies_.restored()) oracle_.CheckInSync();
-      if (archive_) archive_->Check();
-      faults_.Operate();
+      if (!disaster_ || !disaster_->begun()) {
+        if (!copies_.restored()) oracle_.CheckInSync();
+        if (archive_) archive_->Check();
+        if (datacenters_) datacenters_->CheckConfigurations();
+        faults_.Operate();
+      }
       Housekeep();
     });
   }
@@ -147,6 +171,8 @@ class Simulation {
   bool Rested(std::string* why) {
     if (!workload_.idle()) {
       *why = "clients are not answered";
+    } else if (datacenters_) {
+      return (*why = datacenters_->WhyNotAtHome()).empty();
     } else {
       return cluster_.Settled(why);
     }
@@ -159,6 +185,12 @@ class Simulation {
       *why = "not everything can be read";
       return workload_.done();
     });
+  }
+
+  void End() {
+    if (!disaster_ || options_.seed % 5 == 0) return CheckViews();
+    if (archive_) archive_->StopChecking();
+    disaster_->Run();
   }
 
   // With all brokers, and then with two gone for good, so that some partitions lose their leader and get no other.
@@ -193,6 +225,8 @@ class Simulation {
   OldCopies copies_;
   Faults faults_;
   std::optional<Archive> archive_;
+  std::optional<Datacenters> datacenters_;
+  std::optional<Disaster> disaster_;
   bool housekeeping_ = true;
 };
 

@@ -141,7 +141,8 @@ chr_status LinkNetwork::Send(size_t from, size_t to, uint32_t lane, Bytes frame)
     ++counts_.lost;
     return CHR_OK;
   }
-  const Instant soonest = std::max(scheduler_.Now(), l.clogged_until) + random.LogNormal(settings_.delay) + l.more;
+  const Instant soonest =
+      std::max(scheduler_.Now(), l.clogged_until) + random.LogNormal(settings_.delay) + l.more + l.distance;
   const Instant due = std::max(soonest, l.lane_free[lane]);
   l.lane_free[lane] = due;
   scheduler_.Note("frame", {from, to, lane, frame.size()});

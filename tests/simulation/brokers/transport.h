@@ -47,6 +47,8 @@ class LinkNetwork {
   void Cut(size_t from, size_t to, bool cut);
   void Clog(size_t from, size_t to, Instant until) { link(from, to).clogged_until = until; }
   void Slow(size_t from, size_t to, Duration more) { link(from, to).more = more; }
+  // A delay that Heal leaves.
+  void SetDistance(size_t from, size_t to, Duration delay) { link(from, to).distance = delay; }
   // Both connections between the two end, and both ends see it.
   void Break(size_t a, size_t b);
   void FillQueues(bool full) { full_ = full; }  // whoever sends finds the queue full
@@ -66,6 +68,7 @@ class LinkNetwork {
     Instant cut_since{};
     Instant clogged_until{};
     Duration more{0};
+    Duration distance{0};
   };
 
   Link& link(size_t from, size_t to) { return links_[from][to]; }
