@@ -120,6 +120,9 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(daily_work_test FILE cli/daily_work_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(security_ctl_test FILE cli/security_ctl_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(balancer_test FILE cluster/balance_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(datacenters_test FILE cluster/datacenters_test.py TIMEOUT 900 LABEL cluster)
+  chronik_python_test(datacenters_test_thrift FILE cluster/datacenters_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults
+    TRANSPORT transport_thrift)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(archive_test FILE cluster/archive_test.py TIMEOUT 900 LABEL cluster
     TESTS Bootstrap TieringAndRestore OneNode)

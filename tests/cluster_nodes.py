@@ -178,7 +178,7 @@ def admin(node, method, path, body=None):
 def ctl(node, *arguments):
     """Runs chronikctl for a node, and returns the completed process."""
     command = [BUILD / "bin/chronikctl", "--data-dir", node.data_dir, "--timeout", "60", *map(str, arguments)]
-    return subprocess.run(command, capture_output=True, text=True, timeout=deadline_for(120), check=False)
+    return subprocess.run(command, env=node.env, capture_output=True, text=True, timeout=deadline_for(120), check=False)
 
 
 def await_healthy(nodes):

@@ -100,6 +100,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot use its snapshot sink'
           runbook: docs/troubleshooting.md#chronikarchivefailing
+      - alert: ChronikDatacenterLagging
+        expr: min by (job, datacenter) (chronik_datacenter_lag_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Datacenter {{ $labels.datacenter }} lacks records that are over a minute old'
+          runbook: docs/troubleshooting.md#chronikdatacenterlagging
       - alert: ChronikCertificateExpiring
         expr: chronik_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         for: 15m

@@ -21,7 +21,7 @@ from chronik_process import BUILD, free_ports
 from cluster_nodes import default_directory
 
 HERE = pathlib.Path(__file__).resolve().parent
-PAGES = ("deployment", "security", "operations", "balancing", "archive", "recovery", "migration")
+PAGES = ("deployment", "security", "operations", "balancing", "archive", "datacenters", "recovery", "migration")
 PORTS = ("9092", "9093", "19092", "9644")
 SCENARIO_TIMEOUT_S = 600
 HEADING_OR_BLOCK = re.compile(r"^#+ (?P<heading>[^\n]*)|^ *```(?P<kind>\w*)(?: exit=(?P<exit>\d+))?\n(?P<text>.*?)^ *```$",
@@ -123,6 +123,18 @@ ARCHIVE = [
     *section("archive", "Restore"),
     "expect_records 3 orders 1000",
 ]
+DATACENTERS = [
+    *CLUSTER,
+    *section("datacenters", "Stretch a running cluster"),
+    *section("datacenters", "Switch the primary"),
+    """holds 1 'all(x["leader"] in (4, 5) for x in p)'""",
+    "kill_node 4; kill_node 5",
+    """await_that 1 'sum(m["alive"] for m in c["members"]) == 3'""",
+    *section("datacenters", "Fail over"),
+    "seq 1001 1100 | ctl 2 produce orders",
+    *section("datacenters", "Fail back"),
+    "expect_records 5 orders 1100",
+]
 BACKUP_AND_GROWTH = [
     *INSTALL,
     *ONE_NODE,
@@ -167,7 +179,8 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
     "await_healthy 2",
     "expect_records 2 audit 100",
 ]
-SCENARIOS = [DEPLOYMENT, SECURITY, OPERATIONS, BALANCING, ARCHIVE, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY, LOST_PARTITION]
+SCENARIOS = [DEPLOYMENT, SECURITY, OPERATIONS, BALANCING, ARCHIVE, DATACENTERS, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY,
+             LOST_PARTITION]
 
 
 def script_of(steps):
@@ -213,6 +226,9 @@ class Manual(unittest.TestCase):
 
     def test_a_cluster_is_locked_while_clients_write(self):
         self.follow(SECURITY)
+
+    def test_a_cluster_is_stretched_and_fails_over(self):
+        self.follow(DATACENTERS)
 
     def test_operations(self):
         self.follow(OPERATIONS)

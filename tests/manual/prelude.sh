@@ -29,12 +29,16 @@ sleep() {
   command sleep 0.1
 }
 
-lose_disk() {
+kill_node() {
   local pid
   pid=$(cat "$BASE/$1/pid")
   rm "$BASE/$1/pid"
   kill -KILL "$pid"
   wait "$pid" || true
+}
+
+lose_disk() {
+  kill_node "$1"
   rm -r "${BASE:?}/$1/data"
 }
 

@@ -147,6 +147,20 @@ tests:
             exp_annotations: {summary: 'n1 cannot use its snapshot sink', runbook: 'docs/troubleshooting.md#chronikarchivefailing'}
   - interval: 1m
     input_series:
+      - {series: 'chronik_datacenter_lag_seconds{job="chronik",instance="n1",datacenter="west"}', values: 0x9 0+60x60}
+      - {series: 'chronik_datacenter_lag_seconds{job="chronik",instance="n1",datacenter="east"}', values: 0x70}
+      - {series: 'chronik_datacenter_lag_seconds{job="chronik",instance="n3",datacenter="east"}', values: 0x9 0+60x60}
+    alert_rule_test:
+      - {alertname: ChronikDatacenterLagging, eval_time: 12m, exp_alerts: []}
+      - alertname: ChronikDatacenterLagging
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik, datacenter: west}
+            exp_annotations:
+              summary: 'Datacenter west lacks records that are over a minute old'
+              runbook: 'docs/troubleshooting.md#chronikdatacenterlagging'
+  - interval: 1m
+    input_series:
       - {series: 'chronik_tls_certificate_expiry_timestamp_seconds{listener="SSL",job="chronik",instance="n1"}', values: 606600x80}
     alert_rule_test:
       - {alertname: ChronikCertificateExpiring, eval_time: 19m, exp_alerts: []}
