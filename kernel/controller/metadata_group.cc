@@ -53,6 +53,13 @@ void MetadataGroup::AlignMembers() {
     if (!broker.given_up && !std::binary_search(names.begin(), names.end(), broker.id))
       learners.push_back(broker.replica());
   }
+  // A founder that loses its vote before it has registered needs the log to do so.
+  for (const ReplicaId member : raft::Members(replica_.raft()->configuration())) {
+    const NodeId node = member.node();
+    if (image_->stretched() && image_->FindBroker(node) == nullptr && !image_->RetiredGeneration(node) &&
+        !std::ranges::binary_search(names, node))
+      learners.push_back(member);
+  }
   std::sort(voters.begin(), voters.end());
   std::sort(learners.begin(), learners.end());
   // More can only be in by chance (AnswerJoin). They must not stand in the way of a change of voters.
