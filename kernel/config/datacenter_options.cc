@@ -56,8 +56,8 @@ std::vector<OptionSpec> DatacenterOptions() {
        .type = kStringList,
        .default_text = "",
        .range = "",
-       .doc =
-           "The other datacenters; if empty, those of [cluster.peers]. The cluster is stretched once each has a node."},
+       .doc = "The other datacenters; if empty, those of [cluster.peers]. Health warns while one has no node, and sync "
+              "mode waits for it."},
       {.section = "cluster.datacenters",
        .key = "primary",
        .type = kString,
@@ -98,6 +98,8 @@ DatacenterSettings MakeDatacenterSettings(const Config& config) {
   }
   out.remotes.assign(remotes.begin(), remotes.end());
   out.primary = config.Get<std::string>(kPrimaryKey);
+  const auto& peers = config.Get<std::vector<Peer>>(kPeersKey);
+  if (out.primary.empty() && !peers.empty()) out.primary = std::ranges::min_element(peers, {}, &Peer::id)->datacenter;
   out.sync = config.Get<std::string>(kModeKey) == "sync";
   out.round_trip = Duration(config.Get<int64_t>(kRoundTripKey));
   return out;

@@ -25,7 +25,7 @@ std::vector<NodeId> AsyncVoters(const MetadataImage& image, std::vector<NodeId> 
 std::vector<NodeId> SyncVoters(const MetadataImage& image, const std::vector<NodeId>& replicas) {
   std::map<std::string_view, size_t> counts;
   for (const NodeId node : replicas) ++counts[image.DatacenterOf(node)];
-  if (counts.size() == 1 || CHRONIK_MUTANT(datacenter_keeps_its_majority)) return replicas;
+  if (counts.size() == 1) return replicas;
   for (auto& [datacenter, count] : counts) {
     const size_t elsewhere = replicas.size() - count;
     count = std::min(count, counts.size() == 2 ? elsewhere : elsewhere - 1);
@@ -88,9 +88,8 @@ std::vector<NodeId> LearnersOf(const MetadataImage& image, const std::vector<Nod
   std::vector<NodeId> eligible = replicas;
   std::erase_if(eligible, [&image](NodeId node) { return image.IsGivenUp(node); });
   if (eligible.empty()) return {};
-  const std::vector<NodeId> voters = image.replication_mode() == ReplicationMode::kSync
-                                         ? SyncVoters(image, eligible)
-                                         : AsyncVoters(image, std::move(eligible));
+  const bool sync = image.replication_mode() == ReplicationMode::kSync && !CHRONIK_MUTANT(sync_votes_like_async);
+  const std::vector<NodeId> voters = sync ? SyncVoters(image, eligible) : AsyncVoters(image, std::move(eligible));
   std::vector<NodeId> learners = replicas;
   std::erase_if(learners, [&voters](NodeId node) { return std::ranges::count(voters, node) != 0; });
   std::ranges::sort(learners);

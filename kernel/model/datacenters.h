@@ -17,7 +17,7 @@ namespace chronik::model {
 
 struct DatacenterOptions {
   std::string local;                 // empty: the node is not configured for datacenters
-  std::vector<std::string> remotes;  // the cluster is stretched once each of them has a broker
+  std::vector<std::string> remotes;  // sync mode begins once each of them has a broker
   std::string primary;               // the first one; empty: that of the lowest broker
   metadata::ReplicationMode mode = metadata::ReplicationMode::kAsync;
 };

@@ -28,6 +28,7 @@ NodeState StateOf(const ClusterCondition& condition, NodeId node) {
 }
 
 // The mode changes once all brokers want the same, so that a rolling restart changes it and one wrong file does not.
+// Sync mode also waits for all datacenters, because with two of three every commit would need both.
 void PlanStretch(const MetadataImage& image, const model::DatacenterOptions& options, DatacenterPlan& plan) {
   const std::vector<Broker> brokers = image.Brokers();
   const auto lowest = std::ranges::find_if(brokers, metadata::IsUsable);
@@ -43,13 +44,13 @@ void PlanStretch(const MetadataImage& image, const model::DatacenterOptions& opt
   }
   if (lowest == brokers.end()) return;
   const std::string primary = options.primary.empty() ? lowest->datacenter : options.primary;
-  if (!image.stretched()) {
-    for (const std::string& remote : options.remotes) {
-      if (!metadata::HasUsableBroker(image, remote))
-        plan.obstacles.push_back({"no_nodes", "no node of datacenter '" + remote + "' has joined yet"});
-    }
+  bool ready = plan.obstacles.empty() && (image.stretched() || metadata::HasUsableBroker(image, primary));
+  for (const std::string& remote : options.remotes) {
+    if (std::ranges::count(brokers, remote, &Broker::datacenter) != 0) continue;
+    plan.obstacles.push_back({"no_nodes", "datacenter '" + remote + "' of cluster.datacenters.remotes has no node"});
+    ready = ready && lowest->wanted_mode == ReplicationMode::kAsync;
   }
-  if (plan.obstacles.empty() && (!image.stretched() || image.replication_mode() != lowest->wanted_mode))
+  if (ready && (!image.stretched() || image.replication_mode() != lowest->wanted_mode))
     plan.stretch = {primary, lowest->wanted_mode};
 }
 

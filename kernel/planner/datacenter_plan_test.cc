@@ -116,17 +116,30 @@ TEST_F(DatacenterPlanTest, ATopicThatIsCreatedDuringACutHasItsVotersOnLivingNode
     EXPECT_EQ(image->DatacenterOf(partition.learners.at(0)), "b");
 }
 
-TEST_F(DatacenterPlanTest, AClusterIsStretchedOnceEveryRemoteHasANode) {
+TEST_F(DatacenterPlanTest, AClusterThatIsStretchedKeepsItsVotersAtHome) {
   datacenters.remotes = {"b", "c"};
-  Join("aaab");
+  Join("aaa");
   AddTopic("t", {{1, 2, 3}, {2, 3, 1}});
   Settle();
-  EXPECT_FALSE(image->stretched());
+  Join("b");
+  Settle();
+  EXPECT_EQ(ShapeOf("t"), "AAAr");
   EXPECT_THAT(PlanOnce().obstacles.at(0).message, HasSubstr("'c'"));
   Join("c");
   Settle();
   EXPECT_EQ(ShapeOf("t"), "AAArr");
   EXPECT_EQ(MetadataVoters(), "aaa");
+}
+
+TEST_F(DatacenterPlanTest, SyncModeBeginsOnceEveryRemoteHasANode) {
+  datacenters.remotes = {"b", "c"};
+  Join("aaab", ReplicationMode::kSync);
+  AddTopic("t", {{1, 2, 3}, {2, 3, 1}});
+  Settle();
+  EXPECT_FALSE(image->stretched());
+  Join("c", ReplicationMode::kSync);
+  Settle();
+  EXPECT_EQ(ShapeOf("t"), "ARR");
 }
 
 TEST_F(DatacenterPlanTest, ASwitchAndItsReturnKeepTheReplicaCountAndMovePinnedPartitions) {

@@ -65,11 +65,11 @@ constexpr Mutant kMutants[] = {
     {"barrier_without_round", "P19", "network", 15, 3},
     {"ready_before_own_entry", "P19", "network", 15, 3},
     {"applied_twice_after_restart", "P18", "everything", 10, 2},
-    {"pulled_flag_lost", "P34", "snapshots", 15, 1},
+    {"pulled_flag_lost", "P34", "snapshots", 15, 2},
     {"completes_before_fsync", "P35", "alone", 15, 1},
     {"journal_name_not_synced", "P33", "alone", 40, 6},
-    {"recovered_tail_not_synced", "kill -9, then power loss", "alone", 15, 5},
-    {"torn_frame_is_believed", "P39", "alone", 15, 1},
+    {"recovered_tail_not_synced", "kill -9, then power loss", "alone", 15, 4},
+    {"torn_frame_is_believed", "P39", "alone", 15, 5},
     {"damage_cut_like_a_torn_tail", "CTRL", "damage", 200, 50},
     {"payload_checksum_ignored", "P39", "damage", 45, 2},
     {"journal_freed_before_segments_are_synced", "P33", "alone", 15, 2},
@@ -90,10 +90,10 @@ constexpr Mutant kMutants[] = {
     {"stamp_is_told_before_its_disk", "an honest node is accused", "brokers-crash", 40, 1},
     {"floor_is_ignored", "a vote without the acknowledged records", "brokers-old-copies-strict", 60, 1},
     {"put_is_believed", "a sink that lies", "brokers-archive", 20, 1},
-    {"new_leader_does_not_sweep", "orphans of a deposed uploader", "brokers-archive", 40, 1},
-    {"datacenter_keeps_its_majority", "sync that is not", "datacenters-sync", 20, 6},
+    {"new_leader_does_not_sweep", "orphans of a deposed uploader", "brokers-archive", 40, 2},
+    {"sync_votes_like_async", "acks that one datacenter can lose", "datacenters-sync", 20, 1},
     {"lag_is_understated", "more is lost than was shown", "datacenters-async", 60, 1},
-    {"failover_ignores_log_ends", "an unclean election of any survivor", "datacenters-async", 60, 1},
+    {"failover_ignores_log_ends", "an unclean election of any survivor", "datacenters-async", 60, 9},
 };
 
 }  // namespace
