@@ -101,8 +101,13 @@ class LogRequests(Requests):
         topics = [{"name": name, "partition_indexes": self.partitions()} for name in self.names()]
         self.s.ask("DescribeProducers", keep=count, topics=topics)
 
+    def write_markers(self):
+        topics = [{"name": name, "partition_indexes": [0]} for name in self.names(self.f.missing)]
+        self.s.ask("WriteTxnMarkers", markers=[{"producer_id": 1, "topics": topics}])
+
     def steps(self):
-        return [self.produce, self.fetch, self.list_offsets, self.delete_records, self.end_of_epoch, self.describe_producers]
+        return [self.produce, self.fetch, self.list_offsets, self.delete_records, self.end_of_epoch, self.describe_producers,
+                self.write_markers]
 
 
 class GroupRequests(Requests):

@@ -270,6 +270,11 @@ class Transactions:
             )
         )
 
+    def abort_as_operator(self):
+        name, _, partition = self.log.where()
+        marker = {"producer_id": self.producer, "producer_epoch": self.epoch, "coordinator_epoch": 1000}
+        self.s.ask("WriteTxnMarkers", markers=[marker | {"topics": [{"name": name, "partition_indexes": [partition]}]}])
+
     def describe(self):
         self.s.ask("DescribeTransactions", transactional_ids=self.s.some(self.id, self.s.name + "none", ""))
 
@@ -300,3 +305,4 @@ def transactions(s):
             t.log.fetch,
             t.log.describe_producers,
         )()
+    t.abort_as_operator()
