@@ -145,6 +145,15 @@ void GroupHost::Append(const groups::Append& append) {
           [this, marker](auto done) { partition_->WriteMarker(marker, std::move(done)); });
 }
 
+// A deposed coordinator would tell offsets that have been replaced, and a consumer would process records again.
+void GroupHost::Respond(groups::Response response, Callback<groups::Response> done) {
+  const auto* const fetched = std::get_if<groups::OffsetFetchReply>(&response);
+  if (fetched == nullptr || fetched->error != GroupError::kNone) return done(std::move(response));
+  partition_->ConfirmRead([response = std::move(response), done = std::move(done)](const Status& current) mutable {
+    done(current.ok() ? std::move(response) : groups::Failed(response, GroupError::kNotCoordinator));
+  });
+}
+
 void GroupHost::WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done) {
   CHRONIK_CHECK_THREAD(executor_);
   if (const auto refusal = Refusal(true)) return done(MarkerError(*refusal));

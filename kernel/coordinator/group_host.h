@@ -46,6 +46,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   void Serve(groups::Request request, Callback<groups::Response> done) override;
   void Append(const groups::Append& append) override;
   void BeforeStep() override { coordinator_->TakesRecords(!partition_->replica().writes_refused()); }
+  void Respond(groups::Response response, Callback<groups::Response> done) override;
   void Abandon(groups::GroupError code, groups::Output& output) override { coordinator_->Abandon(code, &output); }
 
   void DropOrphans();

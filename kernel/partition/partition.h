@@ -70,6 +70,9 @@ class Partition final : public replica::StateMachine {
   bool HandOver() { return remote_ ? replica_.HandOver(remote_->roles().home) : replica_.HandOver(); }
   // Well: this replica leads, also as most others see it.
   void ProveLeadership(Callback<Status> done) { replica_.ReadBarrier(std::move(done)); }
+  // Calls `done` with OK if the state that was read before this call was current, or with kNotLeader. A sole replica
+  // has no successor, so it needs no proof and can be read on a full disk.
+  void ConfirmRead(Callback<Status> done);
   // Begins once that node's replica is level, if it is in time.
   void TransferLeadership(NodeId to, Duration patience);
   const replica::Replica& replica() const { return replica_; }  // for reports

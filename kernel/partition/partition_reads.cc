@@ -190,6 +190,13 @@ void Partition::ReadBatches(Offset from, replica::DataLimit limit, Callback<Resu
   });
 }
 
+void Partition::ConfirmRead(Callback<Status> done) {
+  if (replica_.Alone()) return done({});
+  ProveLeadership([done = std::move(done)](const Status& leads) mutable {
+    done(leads.ok() ? Status() : Error{ErrorCode::kNotLeader, "this broker was deposed"});
+  });
+}
+
 model::ListOffsetOutcome Partition::OffsetWithEpoch(Offset offset) const {
   return {.error = std::nullopt, .offset = offset, .leader_epoch = EpochAt(offset)};
 }
@@ -202,8 +209,11 @@ void Partition::ListOffset(const model::ListOffsetItem& item, Callback<model::Li
   }
   out.leader_epoch = leader().epoch;
   if (item.timestamp == model::kLatestTimestamp) {
+    // A deposed leader would tell an end before records that its successor has acknowledged.
     out.offset = EndFor(item.read_committed);
-    return done(std::move(out));
+    return ConfirmRead([out = std::move(out), done = std::move(done)](const Status& current) mutable {
+      done(current.ok() ? std::move(out) : model::ListOffsetOutcome{.error = current.error()});
+    });
   }
   if (item.timestamp == model::kEarliestTimestamp) return done(OffsetWithEpoch(log_start_offset()));
   if (item.timestamp == model::kEarliestLocalTimestamp)
