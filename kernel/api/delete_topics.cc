@@ -10,6 +10,7 @@
 #include "kernel/api/errors.h"
 #include "kernel/api/lookup.h"
 #include "kernel/api/table.h"
+#include "kernel/base/mutation.h"
 
 namespace chronik::api {
 namespace {
@@ -93,6 +94,7 @@ void HandleDeleteTopics(CallPtr call) {
   };
   if (!call->access.Allows(kDeleteCluster) && std::ranges::none_of(request.topics, named_and_allowed))
     return Delete(std::move(call), std::move(request), {});
+  if (CHRONIK_MUTANT(deletion_does_not_catch_up)) return Delete(std::move(call), std::move(request), {});
   // A name may have come to stand for another topic through another node.
   broker::Broker& broker = call->broker;
   broker.cluster.CatchUpWithMetadata(

@@ -468,9 +468,12 @@ void Partition::Apply(const log::Entry& entry) {
   CHRONIK_CHECK(batch.ok()) << "entry " << entry.meta.index << " of group " << ref_.group
                             << " holds no batch: " << batch.error().message;
   if (batch->has_producer_id() && !CHRONIK_MUTANT(batches_of_other_leaders_are_unknown)) {
-    const auto known = records::ToProducerBatch(*batch, executor_.WallNow());
+    auto known = records::ToProducerBatch(*batch, executor_.WallNow());
     CHRONIK_CHECK(known.ok()) << "entry " << entry.meta.index << " of group " << ref_.group << ": "
                               << known.error().message;
+    if (CHRONIK_MUTANT(follower_takes_abort_for_commit) && known->is_marker())
+      known->kind = records::BatchKind::kCommit;
+    if (CHRONIK_MUTANT(follower_takes_commit_for_abort) && known->is_marker()) known->kind = records::BatchKind::kAbort;
     producers_.AppendPending(*known);
   }
   producers_end_ = entry.meta.next_offset();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // CHRONIK_MUTANT(name), as in kernel/base/mutation.h, which a plugin does not see: a known bug that can be switched on
-// in tests/simulation/mutation_test, and the constant false everywhere else.
+// in tests/simulation/mutation_test and tests/histories, and the constant false everywhere else.
 #pragma once
 
 #ifdef CHRONIK_MUTATIONS

@@ -15,8 +15,9 @@ import (
 // A short timeout keeps a recent request waiting at a paused node, which it may serve before it learns of its successor.
 const probeTimeout = 700 * time.Millisecond
 
-// The offsets of these groups are committed without members, each for the partition plain-0.
-var groups = []string{"group-a", "group-b"}
+// The offsets of these groups are committed without members, each for the partition plain-0. A fetch waits for the
+// commits of its group, so there are enough groups for some to have none waiting at a deposed coordinator.
+var groups = []string{"group-a", "group-b", "group-c", "group-d", "group-e", "group-f", "group-g", "group-h"}
 
 // probe performs one operation on one node, whether or not that node leads.
 type probe func(c *connection, process string, random *rand.Rand)

@@ -1,0 +1,260 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The faults. Each is a context manager that ends its fault, and counts in `effects` the evidence that it took place."""
+
+import collections
+import contextlib
+import itertools
+import os
+import re
+import signal
+import subprocess
+import time
+from random import Random
+
+from chronik_process import BUILD
+
+# A broker does not start on a full disk, or without the directory of snapshot_local.
+FAILED_START = re.compile(r"cannot start: .*(No space left on device|the log store is full|snapshot.local .*Input/output error)")
+MOVABLE = ("plain", "tiered", "atomic", "copies", "__consumer_offsets", "__transaction_state")
+
+# The counters of `effects` that show a fault at work.
+EVIDENCE = {
+    "kill": ["processes killed"],
+    "stop": ["controlled shutdowns"],
+    "pause": ["processes paused"],
+    "cut": ["probes lost on cut paths"],
+    "delay": ["probes delayed"],
+    "clock": ["readings of a wrong clock"],
+    "wipe": ["new generations"],
+    "full_disk": ["calls failed with ENOSPC"],
+    "power_cut": ["unsynced bytes dropped", "unsynced names dropped"],
+    "move": ["moves accepted", "replicas moved"],
+    "sink": ["sink calls failed"],
+}
+
+
+class BrokerFailed(Exception):
+    """A broker ended by itself, or did not do in time what it must."""
+
+
+def within(seconds, condition):
+    deadline = time.monotonic() + seconds
+    while not (value := condition()) and time.monotonic() < deadline:
+        time.sleep(0.1)
+    return value
+
+
+def names(nodes):
+    return ",".join(str(node.number) for node in nodes)
+
+
+class Faults:
+    """`note` writes a line into the history."""
+
+    def __init__(self, target, random, note):
+        self.target, self.random, self.note = target, random, note
+        self.applied, self.effects, self.wipes = collections.Counter(), collections.Counter(), collections.Counter()
+        self.busy = set()  # nodes that have a fault of their process or disk
+        self.placement = {}  # the nodes of each Raft group
+
+    def begin(self, kind, details):
+        self.applied[kind] += 1
+        self.note(f"{kind} {details}")
+
+    def free_nodes(self):
+        return [node for node in self.target.members if node not in self.busy]
+
+    @contextlib.contextmanager
+    def victims(self, chance_of_several=0.0, chance_of_all=0.0):
+        free, draw = self.free_nodes(), self.random.random()
+        count = len(free) if draw < chance_of_all else 2 if draw < chance_of_all + chance_of_several else 1
+        chosen = self.random.sample(free, min(count, len(free)))
+        self.busy.update(chosen)
+        yield chosen
+        self.busy.difference_update(chosen)
+
+    def check_running(self, nodes):
+        """Starts a node again if a fault kept it from starting, as its operator would."""
+        for node in nodes:
+            if node.broker.process.poll() is not None:
+                self.check_start_failed(node)
+                self.launch([node])
+
+    def check_start_failed(self, node):
+        log = node.broker.log[node.log_at_launch:]
+        if node.broker.process.returncode <= 0 or not FAILED_START.search(log):
+            raise BrokerFailed(f"node {node.number} ended with {node.broker.process.returncode}:\n{log[-1500:]}")
+        self.effects["starts prevented"] += 1
+
+    def kill_at_once(self, nodes):
+        self.check_running(nodes)
+        for node in nodes:
+            os.kill(node.broker.process.pid, signal.SIGKILL)
+        for node in nodes:
+            if node.broker.process.wait() == -signal.SIGKILL:
+                self.effects["processes killed"] += 1
+            else:
+                self.check_start_failed(node)
+
+    def shut_down(self, node):
+        self.check_running([node])
+        if (status := node.broker.terminate()) not in (0, -signal.SIGTERM):  # a starting process has no handler yet
+            self.check_start_failed(node)
+        self.effects["controlled shutdowns"] += status == 0
+
+    def launch(self, nodes):
+        """Does not wait, so that the next fault may hit a node while it recovers."""
+        self.note(f"start {names(nodes)}")
+        for node in nodes:
+            node.log_at_launch = len(node.broker.log)
+            node.broker.launch()
+
+    @contextlib.contextmanager
+    def kill(self):
+        with self.victims(0.3, 0.1) as nodes:
+            self.begin("kill", names(nodes))
+            self.kill_at_once(nodes)
+            yield
+            self.launch(nodes)
+
+    @contextlib.contextmanager
+    def stop(self):
+        with self.victims() as nodes:
+            self.begin("stop", names(nodes))
+            for node in nodes:
+                self.shut_down(node)
+            yield
+            self.launch(nodes)
+
+    @contextlib.contextmanager
+    def pause(self):
+        """Half of the nodes wake up partitioned, so that they do not hear of their successors at once."""
+        with self.victims(0.2) as nodes:
+            self.begin("pause", names(nodes))
+            self.check_running(nodes)
+            paths = self.paths_of(nodes) if self.random.random() < 0.5 else []
+            for node in nodes:
+                os.kill(node.broker.process.pid, signal.SIGSTOP)
+                state = os.waitid(os.P_PID, node.broker.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+                self.effects["processes paused"] += state.si_code == os.CLD_STOPPED
+            with self.on_paths("cut", paths, loss=1.0) if paths else contextlib.nullcontext():
+                yield
+                self.note(f"resume {names(nodes)}")
+                for node in nodes:
+                    os.kill(node.broker.process.pid, signal.SIGCONT)
+                time.sleep(0.5)
+
+    @contextlib.contextmanager
+    def power_cut(self):
+        """The last syncs hang for a moment, so that there are writes to lose."""
+        with self.victims(0.2, 0.4) as nodes:
+            self.begin("power_cut", names(nodes))
+            for node in nodes:
+                node.machine.control.hanging_syncs.setting = 1
+            time.sleep(self.random.uniform(0, 0.4))
+            self.kill_at_once(nodes)
+            for node in nodes:
+                node.machine.control.hanging_syncs.setting = 0
+                dropped_bytes, dropped_names = node.machine.cut_power(Random(self.random.random()))
+                self.effects.update({"unsynced bytes dropped": dropped_bytes, "unsynced names dropped": dropped_names})
+            yield
+            self.launch(nodes)
+
+    @contextlib.contextmanager
+    def wipe(self):
+        """The product promises to survive the loss of a disk only once the last lost one has been rebuilt."""
+        def may_be_lost(node):
+            health = node.ask("/v1/cluster/health")
+            return not node.old and health and health["healthy"] and node.ask("/v1/broker/safe-to-stop")
+
+        with self.victims() as nodes:
+            lost = [node for node in nodes if within(8, lambda node=node: may_be_lost(node))]
+            for node in lost:
+                self.begin("wipe", node.number)
+                self.kill_at_once([node])
+                node.machine.wipe()
+                self.wipes[node.number] += 1
+            yield
+            if lost:
+                self.launch(lost)
+
+    @contextlib.contextmanager
+    def on_machines(self, kind, nodes, setting):
+        faults = [getattr(node.machine.control, kind) for node in nodes]
+        self.begin(kind, f"{names(nodes)}: {setting}" if kind == "clock" else names(nodes))
+        for fault in faults:
+            fault.setting, fault.hits = setting, 0
+        yield
+        within(3, lambda: any(fault.hits for fault in faults))
+        for fault in faults:
+            fault.setting = 0
+            self.effects[EVIDENCE[kind][0]] += fault.hits
+        self.note(f"{kind} ends")
+
+    def some_nodes(self):
+        return self.random.sample(self.target.members, self.random.randint(1, len(self.target.members)))
+
+    def clock(self):
+        """At most half an hour: the broker rightly rejects records that are an hour ahead of its clock."""
+        return self.on_machines("clock", self.some_nodes(), self.random.choice((-1, 1)) * self.random.choice((2, 20, 1800)))
+
+    def sink(self):
+        return self.on_machines("sink", self.some_nodes(), 1)
+
+    @contextlib.contextmanager
+    def full_disk(self):
+        with self.victims(0.3) as nodes, self.on_machines("full_disk", nodes, 1):
+            yield
+
+    def paths_of(self, nodes):
+        return [path for path in itertools.permutations(self.target.nodes, 2) if any(node.number in path for node in nodes)]
+
+    @contextlib.contextmanager
+    def on_paths(self, kind, paths, **fault):
+        self.begin(kind, " ".join([*(f"{a}>{b}" for a, b in paths), *(f"{key}={value}" for key, value in fault.items())]))
+        for path in paths:
+            self.target.network.set_path(*path, **fault)
+        yield self.target.measure_path(*paths[0], timeout=0.4)
+        self.note(f"{kind} ends")
+        for path in paths:
+            self.target.network.set_path(*path)
+
+    @contextlib.contextmanager
+    def cut(self):
+        """Isolates one or two nodes, in both directions or in one, or from all but one node that still reaches both sides."""
+        numbers = self.random.sample(list(self.target.nodes), len(self.target.nodes))
+        size = self.random.randint(1, len(numbers) // 2)
+        shape = self.random.choice(("both", "both", "out", "in", "bridge"))
+        out = list(itertools.product(numbers[:size], numbers[size + (shape == "bridge"):]))
+        back = [(b, a) for a, b in out]
+        with self.on_paths("cut", {"out": out, "in": back}.get(shape, out + back), loss=1.0) as seconds:
+            self.effects["probes lost on cut paths"] += seconds is None
+            yield
+
+    @contextlib.contextmanager
+    def delay(self):
+        paths = self.paths_of(self.some_nodes())
+        delay, loss = self.random.choice((0.02, 0.1, 0.3)), self.random.choice((0, 0, 0.05))
+        with self.on_paths("delay", paths, delay=delay, loss=loss) as seconds:
+            self.effects["probes delayed"] += seconds is not None and seconds >= delay
+            yield
+
+    @contextlib.contextmanager
+    def move(self):
+        """Begins to reassign all partitions of a topic. The move goes on during later faults."""
+        topic, via = self.random.choice(MOVABLE), self.random.choice(self.target.members)
+        replicas = ",".join(map(str, self.random.sample(list(self.target.nodes), 3)))
+        self.begin("move", f"{topic} to {replicas}")
+        command = [BUILD / "bin/chronikctl", "--data-dir", via.broker.data_dir, "--timeout", "3", "partitions", "move",
+                   "--topic", topic, "--replicas", replicas]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+            yield
+        self.effects["moves accepted"] += process.returncode == 0
+
+    def count_moved_replicas(self):
+        """Compares the placement with that of the last call, so it includes the balancer's moves. No node may be paused."""
+        for partition in (self.target.members[0].ask("/v1/partitions") or {}).get("partitions", ()):
+            if "previous" not in partition:
+                replicas = set(partition["replicas"])
+                self.effects["replicas moved"] += len(replicas - self.placement.get(partition["group"], replicas))
+                self.placement[partition["group"]] = replicas

@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: Apache-2.0
+"""One round: a new cluster, clients under faults, healing, a final read, and the verdict."""
+
+import contextlib
+import dataclasses
+import pathlib
+import random
+import shutil
+import time
+
+from clients import Clients
+from faults import EVIDENCE, BrokerFailed, Faults, within
+from target import Target
+
+
+@dataclasses.dataclass
+class Plan:
+    """The seed determines the choices of the nemesis and of the clients, but not the timing of real processes."""
+
+    seed: int
+    episodes: int = 10
+    kinds: tuple = tuple(EVIDENCE)
+    slowdown: float = 1
+    release: pathlib.Path | None = None  # the cluster starts on this installation, and is upgraded
+    planted_bug: str | None = None
+    recovery_seconds: int = 90
+
+
+class Round:
+    def __init__(self, plan):
+        self.plan, self.random = plan, random.Random(plan.seed)
+        self.target = self.clients = self.faults = None
+        self.deck = []
+
+    def run(self, keep_in):
+        """Returns the report of the checkers, with "Faults" and "Effects". After an anomaly or an error, `keep_in` has the
+        history and all logs."""
+        with contextlib.ExitStack() as stack:
+            self.target = stack.enter_context(contextlib.closing(Target(self.random.choice((3, 4, 4, 5)))))
+            addresses = self.target.addresses.split(",")
+            self.clients = stack.enter_context(contextlib.closing(Clients(self.target.root, addresses, self.plan)))
+            self.faults = Faults(self.target, self.random, lambda text: self.clients.tell(f"note {text}"))
+            report = None
+            try:
+                report = self.record_and_judge()
+            finally:
+                if report is None or report["Anomalies"]:
+                    self.keep(keep_in)
+            return report | {"Faults": self.faults.applied, "Effects": self.faults.effects}
+
+    def record_and_judge(self):
+        failures = []
+        for node in self.target.members:
+            self.install(node, old=bool(self.plan.release))
+        self.target.start()
+        self.clients.tell("start")
+        try:
+            time.sleep(2)
+            self.inject()
+            self.await_healthy()
+            self.check_generations()
+        except BrokerFailed as failure:
+            failures.append(failure)
+        self.clients.tell("finish")
+        try:
+            self.faults.check_running([] if failures else self.target.members)
+        except BrokerFailed as failure:
+            failures.append(failure)
+        report = self.clients.judge()
+        report["Anomalies"][:0] = [{"Kind": "broker-failed", "Count": 1, "Message": str(f), "Excerpt": []} for f in failures]
+        return report
+
+    def inject(self):
+        steps = self.upgrade_steps() if self.plan.release else iter(())
+        for _ in range(self.plan.episodes):
+            self.episode()
+            next(steps, None)
+        for _ in steps:
+            pass
+
+    def draw_kinds(self):
+        """One to three kinds, from a shuffled deck so that every kind comes up in every few episodes."""
+        kinds = []
+        for _ in range(self.random.choice((1, 1, 2, 2, 3))):
+            self.deck = self.deck or self.random.sample(self.plan.kinds, len(self.plan.kinds))
+            kinds.append(self.deck.pop())
+        # A wipe needs a healthy cluster, and a cut must replace a delay on its paths.
+        return sorted(dict.fromkeys(kinds), key=lambda kind: (kind != "wipe", kind != "delay"))
+
+    def episode(self):
+        # closing() ends the faults in order after an exception too, so that the final read can succeed.
+        with contextlib.closing(contextlib.ExitStack()) as faults:
+            for kind in self.draw_kinds():
+                if self.faults.free_nodes():
+                    faults.enter_context(getattr(self.faults, kind)())
+                time.sleep(self.random.uniform(0, 0.7))
+            outlasts_timeouts = self.random.random() < 0.06  # those of the ISR, of connections and of metadata requests
+            time.sleep(13 if outlasts_timeouts else self.random.uniform(0.3, 3.5))
+        time.sleep(self.random.uniform(0.1, 2.5))
+        self.faults.check_running(self.target.members)
+        self.faults.count_moved_replicas()
+
+    def install(self, node, old):
+        if old:
+            node.install_release(self.plan.release)
+        else:
+            node.install_build(self.plan.planted_bug)
+        self.clients.tell(f"{'old' if old else 'new'} {node.number}")
+
+    def upgrade_steps(self):
+        """Upgrades one node at each step. The first goes back to the release once. The last step finalizes."""
+        order = self.random.sample(self.target.members, len(self.target.members))
+        for node, old in [(order[0], False), (order[0], True), *((node, False) for node in order)]:
+            self.faults.begin("downgrade" if old else "upgrade", node.number)
+            self.faults.shut_down(node)
+            self.install(node, old)
+            self.faults.launch([node])
+            yield
+        self.faults.begin("finalize", "the upgrade")
+        self.require(lambda: order[0].ask("/v1/cluster/upgrade/finalize", "POST"), "the upgrade is not finalized")
+        self.require(lambda: all((node.ask("/v1/cluster") or {}).get("cluster_version", 0) > 1 for node in order),
+                     "a node stays at cluster version 1")
+        self.faults.effects["upgrades finalized"] += 1
+
+    def require(self, condition, failure):
+        def holds():
+            self.faults.check_running(self.target.members)
+            return condition()
+
+        if not within(self.plan.recovery_seconds, holds):
+            health = [(node.ask("/v1/cluster/health") or {}).get("reasons", ["no response"])[:2] for node in self.target.members]
+            raise BrokerFailed(f"{failure} after {self.plan.recovery_seconds} s without faults; health by node: {health}")
+
+    def await_healthy(self):
+        def healthy(node):
+            health, partitions = node.ask("/v1/cluster/health"), node.ask("/v1/partitions")
+            return health and health["healthy"] and partitions and not any("previous" in p for p in partitions["partitions"])
+
+        self.require(lambda: all(map(healthy, self.target.members)), "the cluster is unhealthy or still moves partitions")
+
+    def check_generations(self):
+        for member in self.target.members[0].ask("/v1/cluster")["members"]:
+            if member["generation"] < self.faults.wipes[member["id"]]:
+                raise BrokerFailed(f"node {member['id']} has generation {member['generation']} after more wipes than that")
+            self.faults.effects["new generations"] += member["generation"]
+
+    def keep(self, directory):
+        directory.mkdir(parents=True, exist_ok=True)
+        for path in (self.clients.history, self.clients.log):
+            if path.exists():
+                shutil.copy(path, directory)
+        for node in self.target.members:
+            (directory / f"node-{node.number}.log").write_text(node.broker.log)
+
+
+def describe(anomalies):
+    lines = []
+    for anomaly in anomalies:
+        lines.append(f"{anomaly['Kind']} ({anomaly['Count']}): {anomaly['Message']}")
+        if anomaly["Excerpt"]:
+            lines += ["    call   return", *anomaly["Excerpt"]]
+    return "\n".join(lines)
