@@ -26,7 +26,7 @@ EVIDENCE = {
     "delay": ["probes delayed"],
     "clock": ["readings of a wrong clock"],
     "wipe": ["new generations"],
-    "full_disk": ["calls failed with ENOSPC"],
+    "full_disk": ["calls failed with ENOSPC", "full disks reported"],
     "power_cut": ["unsynced bytes dropped", "unsynced names dropped"],
     "move": ["moves accepted", "replicas moved"],
     "sink": ["sink calls failed"],
@@ -49,13 +49,14 @@ def names(nodes):
 
 
 class Faults:
-    """`note` writes a line into the history."""
-
-    def __init__(self, target, random, note):
-        self.target, self.random, self.note = target, random, note
+    def __init__(self, target, clients, random):
+        self.target, self.clients, self.random = target, clients, random
         self.applied, self.effects, self.wipes = collections.Counter(), collections.Counter(), collections.Counter()
         self.busy = set()  # nodes that have a fault of their process or disk
         self.placement = {}  # the nodes of each Raft group
+
+    def note(self, text):
+        self.clients.tell(f"note {text}")
 
     def begin(self, kind, details):
         self.applied[kind] += 1
@@ -203,8 +204,13 @@ class Faults:
 
     @contextlib.contextmanager
     def full_disk(self):
+        def reports_full_disk(node):
+            return "full_disk" in (node.ask("/v1/cluster/health") or {}).get("counts", ())
+
         with self.victims(0.3) as nodes, self.on_machines("full_disk", nodes, 1):
+            self.clients.tell("ballast")
             yield
+            self.effects["full disks reported"] += within(2, lambda: any(map(reports_full_disk, nodes)))
 
     def paths_of(self, nodes):
         return [path for path in itertools.permutations(self.target.nodes, 2) if any(node.number in path for node in nodes)]

@@ -39,7 +39,7 @@ class Round:
             self.target = stack.enter_context(contextlib.closing(Target(self.random.choice((3, 4, 4, 5)))))
             addresses = self.target.addresses.split(",")
             self.clients = stack.enter_context(contextlib.closing(Clients(self.target.root, addresses, self.plan)))
-            self.faults = Faults(self.target, self.random, lambda text: self.clients.tell(f"note {text}"))
+            self.faults = Faults(self.target, self.clients, self.random)
             report = None
             try:
                 report = self.record_and_judge()

@@ -5,8 +5,8 @@
 //	histories record [flags] FILE BROKER...   obeys the lines of its input, and writes FILE when that ends
 //	histories check FILE                      prints a report as JSON; exit status 1 if it has anomalies
 //
-// The lines are "old NODE" and "new NODE" (the release that a node runs), "start", "note TEXT" and "finish". Each is
-// answered with "done".
+// The lines are "old NODE" and "new NODE" (the release that a node runs), "start", "note TEXT", "ballast" and
+// "finish". Each is answered with "done".
 package main
 
 import (
@@ -72,6 +72,8 @@ func obey(clients *workload.Workload, line string) error {
 		return clients.Start()
 	case "note":
 		clients.Note(argument)
+	case "ballast":
+		clients.Ballast()
 	case "finish":
 		clients.Finish()
 	default:

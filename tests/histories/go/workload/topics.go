@@ -102,14 +102,16 @@ func (w *Workload) changeTopic(node int, call history.Op) history.Outcome {
 func (w *Workload) createTopics() error {
 	c := &connection{address: w.Brokers[0]}
 	defer c.close()
-	for name, partitions := range map[string]int{"plain": len(copies), "tiered": 1, "atomic": len(transacted), "copies": len(copies)} {
-		var configs []kmsg.CreateTopicsRequestTopicConfig
-		if name == "tiered" && w.Tiered {
-			configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "remote.storage.enable", Value: new("true")},
-				{Name: "local.retention.bytes", Value: new("20000")}}
-		}
+	configs := map[string][]kmsg.CreateTopicsRequestTopicConfig{"ballast": {{Name: "retention.bytes", Value: new("1")}}}
+	if w.Tiered {
+		configs["tiered"] = []kmsg.CreateTopicsRequestTopicConfig{{Name: "remote.storage.enable", Value: new("true")},
+			{Name: "local.retention.bytes", Value: new("20000")}}
+	}
+	counts := map[string]int{"plain": len(copies), "tiered": 1, "atomic": len(transacted), "copies": len(copies),
+		"ballast": ballastPartitions}
+	for name, partitions := range counts {
 		err := w.retry(func() error {
-			if _, err := c.createTopic(name, int32(partitions), configs); !errors.Is(err, kerr.TopicAlreadyExists) {
+			if _, err := c.createTopic(name, int32(partitions), configs[name]); !errors.Is(err, kerr.TopicAlreadyExists) {
 				return err
 			}
 			return nil
