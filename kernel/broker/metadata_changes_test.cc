@@ -46,6 +46,28 @@ TEST_F(ClusterTest, WhatWasDoneThroughAnotherNodeCountsAtOnce) {
   EXPECT_FALSE(CreateTopic(3, "t", 1));
 }
 
+TEST_F(ClusterTest, TheLargerOfTwoConcurrentPartitionCountsHolds) {
+  StartAll();
+  ASSERT_FALSE(CreateTopic(1, "t", 1));
+  std::vector<model::Errors> outcomes;
+  for (const int32_t count : {2, 3}) {
+    At(1).on(ShardId(0)).topics.CreatePartitions({{"t", count, {}}}, false, seconds(5), [&](model::Errors said) {
+      outcomes.push_back(std::move(said));
+    });
+  }
+  Until([&] { return outcomes.size() == 2; });
+  for (const model::Errors& outcome : outcomes) EXPECT_FALSE(outcome.front());
+  EXPECT_EQ(At(1).on(ShardId(0)).cluster.image()->FindTopic("t")->partitions.size(), 3u);
+}
+
+TEST_F(ClusterTest, APartitionedNodeDoesNotSayThatATopicExists) {
+  StartAll();
+  ASSERT_FALSE(CreateTopic(3, "t", 1));
+  CutOff(3);
+  EXPECT_EQ(CreateTopic(3, "t", 1).value_or(Error{}).code, ErrorCode::kTimedOut);
+  Reconnect(3);
+}
+
 TEST_F(ClusterTest, WhatDoesNoHarmTwiceIsAskedAgainIfTheAnswerIsLost) {
   StartAll();
   std::optional<model::ClusterReport> cluster;

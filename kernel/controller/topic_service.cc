@@ -63,8 +63,12 @@ void TopicService::CreateTopic(const model::NewTopic& topic, bool validate_only,
   const auto command = Plan(topic);
   if (command.ok() || !MayBeOutdated(command.error().code))
     return CreatePlanned(command, validate_only, timeout, std::move(done));
-  metadata_.CatchUp([this, topic, validate_only, timeout, done = std::move(done)](const Status&) mutable {
-    CreatePlanned(Plan(topic), validate_only, timeout, std::move(done));
+  metadata_.CatchUp([this, topic, validate_only, timeout, done = std::move(done)](const Status& caught_up) mutable {
+    auto planned = Plan(topic);
+    // A node that cannot catch up may have missed the topic's deletion.
+    if (!caught_up.ok() && !planned.ok() && planned.error().code == ErrorCode::kTopicExists)
+      planned = caught_up.error();
+    CreatePlanned(planned, validate_only, timeout, std::move(done));
   });
 }
 
@@ -165,9 +169,14 @@ void TopicService::AddPartitions(const model::NewPartitions& request, bool valid
   if (validate_only) return done(ErrorOf(metadata::Apply(image, *command)));
   replica_limit_.OnProposed(command->partitions);
   metadata_.Propose(*command, timeout,
-                    [this, timeout, partitions = command->partitions,
+                    [this, request, timeout, partitions = command->partitions,
                      done = std::move(done)](const Result<metadata::Effect>& effect) mutable {
                       replica_limit_.OnDecided(partitions);
+                      // Another request has added partitions since this one was planned, but perhaps too few.
+                      const metadata::TopicPtr topic = metadata_.image()->FindTopic(request.topic);
+                      if (!effect.ok() && effect.error().code == ErrorCode::kInvalidPartitionCount &&
+                          (!topic || std::ssize(topic->partitions) != partitions.front().partition.value))
+                        return AddPartitions(request, false, timeout, std::move(done));
                       if (!effect.ok()) return done(effect.error());
                       const auto& added = std::get<metadata::PartitionsAdded>(*effect);
                       AwaitLeaders(*added.topic, added.first, timeout, std::move(done));
