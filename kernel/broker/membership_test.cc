@@ -326,6 +326,22 @@ TEST_F(MembershipTest, ALateJoinRequestDoesNotRegisterADecommissionedBrokerAgain
   EXPECT_FALSE(registered());
 }
 
+TEST_F(MembershipTest, AJoinThatWaitedForALeaderDoesNotRegisterALostDataDirectory) {
+  StartAll();
+  Stop(2);
+  Stop(3);
+  Until([this] { return At(1).on(kHome).cluster.leader(kMetaGroup).leader == NodeId(0); });
+  Start(4);
+  threads_.Advance(milliseconds(300));
+  Stop(4);
+  nodes_.at(4)->NewDisk();
+  Start(4);
+  threads_.Advance(milliseconds(300));
+  Start(2);
+  Until([this] { return Started(4); });
+  EXPECT_EQ(nodes_.at(4)->life.generation, 1U);
+}
+
 // The partition's leader hears of the second move late, and says meanwhile that the first has ended.
 TEST_F(MembershipTest, TheEndOfAMoveIsNotTakenForTheEndOfTheNext) {
   StartAll();

@@ -23,9 +23,9 @@ bool IsIdempotent(const metadata::Command& command) {
 
 }  // namespace
 
-MetadataClient::MetadataClient(Context& context, const NodeIdentity& identity, replica::Peers& peers,
+MetadataClient::MetadataClient(Context& context, const NodeIdentity& identity, ClusterGuard& guard,
                                MetadataEvents& events)
-    : context_(context), identity_(identity), peers_(peers), events_(events) {
+    : context_(context), identity_(identity), guard_(guard), events_(events) {
   context.calls.Handle(
       cluster::Method::kProposeMetadata,
       [this](NodeId, ByteView command, cluster::Calls::Answer answer) { answer(OnForwarded(command)); });
@@ -36,7 +36,7 @@ Status MetadataClient::Open(log::OpenedGroup log) {
   const model::Settings& settings = context_.settings;
   partition::ShardState& shard = context_.shards.of(kMetaGroup);
   replica::Options options =
-      partition::ReplicaOptions(settings, shard, kMetaGroup, settings.clustered() ? &peers_ : nullptr,
+      partition::ReplicaOptions(settings, shard, kMetaGroup, settings.clustered() ? &guard_ : nullptr,
                                 context_.topic_defaults.entry_bytes_max, context_.environment.random_seed(kMetaGroup));
   options.raft.self = identity_.replica();
   for (const NodeId node : identity_.life().founders) options.voters.emplace_back(node, 0);
@@ -99,7 +99,7 @@ void MetadataClient::AlignMembers() {
 void MetadataClient::Send(uint64_t id) {
   const Bytes& command = proposals_.at(id).command;
   const ReplicaId leader = group_->soft_state().leader;
-  if (leader == ReplicaId{} || leader == identity_.replica()) return OnAppended(id, group_->Propose(command));
+  if (leader == ReplicaId{} || leader == identity_.replica()) return OnAppended(id, Append(command));
   const Duration timeout = proposals_.at(id).idempotent ? kIdempotentCallTimeout : context_.settings.join_timeout;
   context_.calls.Call(leader.node(), cluster::Method::kProposeMetadata, command, timeout,
                       [this, id](const Result<Bytes>& response) {
@@ -107,6 +107,19 @@ void MetadataClient::Send(uint64_t id) {
                         const auto proposed = cluster::Decode<cluster::Proposed>(*response);
                         proposed.ok() ? OnAppended(id, proposed->entry) : Finish(id, proposed.error());
                       });
+}
+
+// A join may wait for a leader longer than its node keeps that data directory. It must not replace the successor.
+Result<raft::EntryId> MetadataClient::Append(Bytes command) {
+  const auto decoded = metadata::DecodeCommand(command);
+  if (!decoded.ok()) return decoded.error();
+  const auto* const join = std::get_if<metadata::RegisterBroker>(&*decoded);
+  if (join != nullptr && !join->generation && context_.state().connected.contains(join->node) &&
+      guard_.IdentityOf(join->node).incarnation != join->incarnation) {
+    return Error{ErrorCode::kReplacedBroker,
+                 "node " + std::to_string(join->node.value) + " is connected with another data directory"};
+  }
+  return group_->Propose(std::move(command));
 }
 
 void MetadataClient::OnAppended(uint64_t id, const Result<raft::EntryId>& entry) {
@@ -132,8 +145,7 @@ void MetadataClient::Finish(uint64_t id, Result<metadata::Effect> effect) {
 
 Result<Bytes> MetadataClient::OnForwarded(ByteView command) {
   if (group() == nullptr) return Error{ErrorCode::kNotController, "the node is starting or stopping"};
-  CHRONIK_RETURN_IF_ERROR(metadata::DecodeCommand(command));
-  const Result<raft::EntryId> entry = group_->Propose(Bytes::Copy(command));
+  const Result<raft::EntryId> entry = Append(Bytes::Copy(command));
   if (!entry.ok()) return entry.error();
   return cluster::Encode(cluster::Proposed{*entry});
 }

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "kernel/base/timer.h"
+#include "kernel/controller/cluster_guard.h"
 #include "kernel/controller/context.h"
 #include "kernel/controller/metadata_group.h"
 #include "kernel/controller/node_identity.h"
@@ -17,7 +18,7 @@ class MetadataClient {
  public:
   using EffectCallback = Callback<Result<metadata::Effect>>;
 
-  MetadataClient(Context& context, const NodeIdentity& identity, replica::Peers& peers, MetadataEvents& events);
+  MetadataClient(Context& context, const NodeIdentity& identity, ClusterGuard& guard, MetadataEvents& events);
 
   Status Open(log::OpenedGroup log);
   // Fails all proposals, then closes the replica and its log.
@@ -52,6 +53,7 @@ class MetadataClient {
   };
 
   void Send(uint64_t id);
+  Result<raft::EntryId> Append(Bytes command);
   void OnAppended(uint64_t id, const Result<raft::EntryId>& entry);
   void OnFailed(uint64_t id, const Error& error);
   void Finish(uint64_t id, Result<metadata::Effect> effect);
@@ -59,7 +61,7 @@ class MetadataClient {
 
   Context& context_;
   const NodeIdentity& identity_;
-  replica::Peers& peers_;
+  ClusterGuard& guard_;
   MetadataEvents& events_;
   const metadata::ImagePtr empty_ = metadata::MetadataImage::Empty();
   std::unique_ptr<MetadataGroup> group_;
