@@ -81,7 +81,7 @@ void DatacenterFailover::FailOver(bool accept_loss, Duration timeout, Done done)
   }
   if (!accept_loss) return done(Error{ErrorCode::kInvalidArgument, Preview(*command)});
   CHRONIK_LOG(kWarn) << "failover: an operator gives up nodes " << membership::ListOf(GivenUpBy(*command));
-  attempt_ = Attempt{std::move(survivors), context_.executor.Now() + timeout, std::move(done)};
+  attempt_ = Attempt{std::move(survivors), command->given_up, context_.executor.Now() + timeout, std::move(done)};
   Round();
 }
 
@@ -102,7 +102,12 @@ void DatacenterFailover::RoundLater(const std::string& waiting_for) {
   Finish(Error{ErrorCode::kTimedOut, "the failover is not finished: it waits for " + waiting_for});
 }
 
+void DatacenterFailover::UpdateSurvivors() {
+  attempt_->survivors = planner::SurvivorsNow(*metadata_.image(), attempt_->survivors, attempt_->lost);
+}
+
 void DatacenterFailover::Round() {
+  UpdateSurvivors();
   const std::set<NodeId>& survivors = attempt_->survivors;
   if (!survivors.contains(metadata_.leader()))
     return AskForLogEnds({{kMetaGroup, {survivors.begin(), survivors.end()}}});
@@ -118,6 +123,7 @@ void DatacenterFailover::Commit() {
   metadata_.CatchUp(
       [this, timeout](const Status& caught_up) {
         if (!attempt_ || !caught_up.ok()) return RoundLater("a leader of the metadata");
+        UpdateSurvivors();
         const auto command = planner::PlanFailover(*metadata_.image(), attempt_->survivors, context_.self());
         if (!command.ok()) return Finish(command.error());
         attempt_->report.primary = command->primary;

@@ -37,6 +37,7 @@ class DatacenterFailover {
 
   struct Attempt {
     std::set<NodeId> survivors;
+    std::vector<ReplicaId> lost;
     Instant deadline;
     Done done;
     model::FailoverReport report = {};
@@ -46,6 +47,7 @@ class DatacenterFailover {
   std::set<NodeId> Survivors() const;
   bool IsNeeded(const metadata::SetPrimaryDatacenter& command, const std::set<NodeId>& survivors) const;
   std::string Preview(const metadata::SetPrimaryDatacenter& command) const;
+  void UpdateSurvivors();
   void Round();
   void RoundLater(const std::string& waiting_for);
   void Commit();

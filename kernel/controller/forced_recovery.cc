@@ -2,6 +2,7 @@
 #include "kernel/controller/forced_recovery.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "kernel/base/gather.h"
@@ -160,25 +161,30 @@ void ForcedRecovery::ReportLogEnds(const cluster::FailoverRequest& request,
 }
 
 // A learner may go on, and so may a replica that has not heard from a leader yet: it is the best that is left.
-// Refusals are not reported, because the asker looks again.
+// Refusals are not reported, because the asker looks again. The request may be late, so brokers that it does not name
+// count too: for the metadata if they are connected, and for a partition unless they were given up.
 void ForcedRecovery::RecoverGroups(const cluster::FailoverRequest& request) {
   if (context_.stopping() || metadata_.raft() == nullptr) return;
   const metadata::ImagePtr image = metadata_.image();
-  // A follower would otherwise believe in a lost leader until its election timeout, and refuse.
-  const auto forget_lost_leader = [survivors = request.survivors](auto& group, const replica::Replica& replica) {
-    const NodeId leader = replica.soft_state().leader.node();
-    if (std::ranges::count(survivors, leader) == 0) group.PeerLost(leader);
-  };
   for (const GroupId group : request.groups) {
+    std::set<NodeId> survivors(request.survivors.begin(), request.survivors.end());
+    for (const metadata::Broker& broker : image->Brokers()) {
+      if (!broker.given_up && (group != kMetaGroup || IsPresent(broker.id))) survivors.insert(broker.id);
+    }
+    // A follower would otherwise believe in a lost leader until its election timeout, and refuse.
+    const auto forget_lost_leader = [survivors](auto& owner, const replica::Replica& replica) {
+      const NodeId leader = replica.soft_state().leader.node();
+      if (!survivors.contains(leader)) owner.PeerLost(leader);
+    };
     planner::RecoveryRequest recovery{context_.self(), {}, true, true};
     if (group == kMetaGroup) {
-      for (const NodeId node : request.survivors) recovery.present.push_back(image->ReplicaOf(node));
+      for (const NodeId node : survivors) recovery.present.push_back(image->ReplicaOf(node));
       forget_lost_leader(*metadata_.group(), metadata_.group()->replica());
       if (CheckReplica(metadata_.group()->replica(), recovery).ok())
         static_cast<void>(metadata_.group()->RecoverAlone());
     } else if (const auto place = image->FindGroup(group)) {
       const metadata::Partition& assignment = image->FindTopic(place->topic)->partitions[place->partition.value];
-      for (const NodeId node : request.survivors) recovery.present.push_back(image->MemberOf(assignment, node));
+      for (const NodeId node : survivors) recovery.present.push_back(image->MemberOf(assignment, node));
       context_.shards.Post(group, [recovery, forget_lost_leader](partition::Partition* partition) {
         if (partition != nullptr) forget_lost_leader(*partition, partition->replica());
         static_cast<void>(RecoverLocally(partition, recovery));

@@ -27,6 +27,19 @@ Result<metadata::SetPrimaryDatacenter> PlanFailover(const metadata::MetadataImag
   return command;
 }
 
+std::set<NodeId> SurvivorsNow(const metadata::MetadataImage& image, std::set<NodeId> survivors,
+                              const std::vector<ReplicaId>& lost) {
+  const auto is_member = [&image](ReplicaId replica) {
+    const metadata::Broker* const broker = image.FindBroker(replica.node());
+    return broker != nullptr && broker->replica() == replica && !broker->given_up;
+  };
+  if (std::ranges::any_of(lost, is_member)) return survivors;
+  for (const metadata::Broker& broker : image.Brokers()) {
+    if (!broker.given_up) survivors.insert(broker.id);
+  }
+  return survivors;
+}
+
 bool LacksMajority(const std::vector<NodeId>& voters, const std::set<NodeId>& present) {
   const auto left = std::ranges::count_if(voters, [&present](NodeId node) { return present.contains(node); });
   return !voters.empty() && left * 2 <= std::ssize(voters);

@@ -21,6 +21,12 @@ namespace chronik::planner {
 Result<metadata::SetPrimaryDatacenter> PlanFailover(const metadata::MetadataImage& image,
                                                     const std::set<NodeId>& present, NodeId self);
 
+// The survivors of a failover that began when the `lost` brokers were missing. Once those are given up or replaced,
+// maybe by the same failover on another node, every usable broker survives, so that one that joins later is never
+// forced out.
+std::set<NodeId> SurvivorsNow(const metadata::MetadataImage& image, std::set<NodeId> survivors,
+                              const std::vector<ReplicaId>& lost);
+
 // Whether there are voters, and too few of them are `present` to elect a leader.
 bool LacksMajority(const std::vector<NodeId>& voters, const std::set<NodeId>& present);
 
