@@ -204,7 +204,8 @@ Result<std::vector<Partition>> PlacePartitions(const MetadataImage& image, size_
     Partition& partition = partitions.emplace_back();
     partition.group = choose ? next : assignment.group;
     partition.replicas = assignment.replicas;
-    partition.learners = LearnersOf(image, assignment.replicas);
+    // A list that was planned before the cluster was stretched must not leave the records on one disk.
+    if (!LacksHomeReplica(image, assignment.replicas)) partition.learners = LearnersOf(image, assignment.replicas);
     partition.founders = Founders(image, partition.Voters());
     if (choose) ++next;
   }

@@ -96,6 +96,15 @@ std::vector<NodeId> LearnersOf(const MetadataImage& image, const std::vector<Nod
   return learners;
 }
 
+bool LacksHomeReplica(const MetadataImage& image, const std::vector<NodeId>& replicas) {
+  if (!image.stretched() || image.replication_mode() != ReplicationMode::kAsync || replicas.size() < 2) return false;
+  const std::string_view home = image.DatacenterOf(replicas.front());
+  if (std::ranges::count(replicas, home, [&image](NodeId node) { return image.DatacenterOf(node); }) > 1) return false;
+  return std::ranges::any_of(image.Brokers(), [&](const Broker& broker) {
+    return IsUsable(broker) && broker.datacenter == home && broker.id != replicas.front();
+  });
+}
+
 Error GivenUp() {
   return {ErrorCode::kConfig,
           "a datacenter failover has given up this data directory, which may hold records that the cluster lacks. "

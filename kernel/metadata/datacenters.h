@@ -30,6 +30,10 @@ std::string HomeOf(const MetadataImage& image, const ConfigMap& topic_configs);
 // A broker that was given up never votes, unless all replicas are on such brokers.
 std::vector<NodeId> LearnersOf(const MetadataImage& image, const std::vector<NodeId>& replicas);
 
+// Whether the first of several replicas would be the only voter in async mode, although its datacenter has another
+// broker.
+bool LacksHomeReplica(const MetadataImage& image, const std::vector<NodeId>& replicas);
+
 // Why a data directory that a failover has given up does not run, and what to do about it.
 Error GivenUp();
 

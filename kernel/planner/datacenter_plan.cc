@@ -151,12 +151,20 @@ class MovePlanner {
     if ((verdict.copies ? copies_left_ : role_changes_left_) == 0) return;
     const Holders before(layout_.HoldersOf(row).begin(), layout_.HoldersOf(row).end());
     const Holders after = Place(row, before, verdict.wanted, home);
-    if (row.state == PartitionState::kLeaderless || (after == before && roles_fit)) {
+    if (row.state == PartitionState::kLeaderless || (after == before && roles_fit) ||
+        LeavesOneVoter(partition, after)) {
       ++plan.blocked;
       return;
     }
     --(verdict.copies ? copies_left_ : role_changes_left_);
     plan.moves.push_back(layout_.Assign(row, after, metadata::MoveCause::kDatacenter));
+  }
+
+  // The votes stay as they are until the home can take its second replica.
+  bool LeavesOneVoter(const metadata::Partition& partition, const Holders& after) const {
+    std::vector<NodeId> nodes;
+    std::ranges::transform(after, std::back_inserter(nodes), [this](auto holder) { return NodeAt(holder).id; });
+    return partition.Voters().size() > 1 && metadata::LacksHomeReplica(image_, nodes);
   }
 
   // Goes as far towards `wanted` as the working nodes allow. A replica is dropped only for one that is added.

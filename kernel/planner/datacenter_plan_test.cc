@@ -105,6 +105,19 @@ TEST_F(DatacenterPlanTest, NewTopicsAreInEveryDatacenter) {
   EXPECT_THAT(Create({"x", 1, 3, {}, {{"home.datacenter", "d"}}}).error().message, HasSubstr("'d'"));
   EXPECT_THAT(Create({"x", -1, -1, {Nodes({1, 2, 3})}, {}}).error().message, HasSubstr("'c' needs a replica"));
   EXPECT_THAT(Create({"x", -1, -1, {Nodes({3, 1, 5})}, {}}).error().message, HasSubstr("home, datacenter 'a'"));
+  EXPECT_THAT(Create({"x", -1, -1, {Nodes({1, 3, 5})}, {}}).error().message, HasSubstr("needs two replicas"));
+}
+
+TEST_F(DatacenterPlanTest, ATopicThatWasPlannedBeforeTheStretchKeepsItsVotersUntilTheHomeHasTwo) {
+  Join("aabbcc");
+  Settle();
+  condition.nodes[NodeId(2)] = NodeState::kAbsent;
+  AddTopic("t", {{1, 3, 4}});
+  Settle();
+  EXPECT_EQ(At("t").Voters(), Nodes({1, 3, 4}));
+  condition.nodes[NodeId(2)] = NodeState::kWorking;
+  Settle();
+  EXPECT_EQ(ShapeOf("t"), "AARr");
 }
 
 TEST_F(DatacenterPlanTest, ATopicThatIsCreatedDuringACutHasItsVotersOnLivingNodes) {
@@ -217,6 +230,19 @@ TEST_F(DatacenterPlanTest, TheBalancerAndDecommissionsStayWithinADatacenter) {
   EXPECT_THAT(CheckLeaving(*image, NodeId(5)).error().message, HasSubstr("last broker of the primary"));
 }
 
+TEST_F(DatacenterPlanTest, TheLastRemoteReplicaMovesToADatacenterThatHasJustJoined) {
+  Join("ab", ReplicationMode::kSync);
+  Settle();
+  AddTopic("t", {{1, 2}});
+  AddNodes({""});
+  Apply(metadata::SetBrokerLeaving{NodeId(2)});
+  const auto has_leader = [](GroupId) { return true; };
+  EXPECT_EQ(PlanDrain(*image, Alive(), has_leader, 100).waiting, 1U);
+  Apply(metadata::SetBrokerDatacenter{NodeId(3), "c", ReplicationMode::kSync});
+  EXPECT_EQ(PlanDrain(*image, {NodeId(1), NodeId(2)}, has_leader, 100).waiting, 1U);
+  EXPECT_EQ(PlanDrain(*image, Alive(), has_leader, 100).moves.at(0).partitions.at(0).replicas, Nodes({1, 3}));
+}
+
 TEST_F(DatacenterPlanTest, ARemoteLeaderHandsOverToAnyReplicaAtHome) {
   Join("aabc");
   Settle();
@@ -232,6 +258,18 @@ TEST_F(DatacenterPlanTest, TheSurvivorsOfAFailoverTakeTopicsOfTheUsualReplicatio
   Apply(*PlanFailover(*image, {NodeId(3), NodeId(4)}, NodeId(3)));
   ASSERT_TRUE(Create({"t", 2, 3, {}, {}}).ok());
   EXPECT_EQ(ShapeOf("t"), "BB");
+}
+
+TEST_F(DatacenterPlanTest, AFailoverThatRunsOnCountsBrokersThatJoinedAfterIt) {
+  Join("aabb");
+  Settle();
+  const std::set<NodeId> survivors = {NodeId(3), NodeId(4)};
+  const auto command = *PlanFailover(*image, survivors, NodeId(3));
+  EXPECT_EQ(SurvivorsNow(*image, survivors, command.given_up), survivors);
+  Apply(command);
+  EXPECT_EQ(SurvivorsNow(*image, survivors, command.given_up), survivors);
+  Apply(metadata::RegisterBroker{NodeId(1), 99, std::nullopt, "host", 9092, "", "host:9093"});
+  EXPECT_THAT(SurvivorsNow(*image, survivors, command.given_up), testing::ElementsAre(NodeId(1), NodeId(3), NodeId(4)));
 }
 
 TEST_F(DatacenterPlanTest, AFailoverNeedsALostDatacenterAndTakesTheLongestLog) {

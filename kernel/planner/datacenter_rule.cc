@@ -95,6 +95,8 @@ Status DatacenterRule::Check(const std::vector<NodeId>& replicas, const std::str
   const CountByDatacenter counts = CountsOf(replicas);
   const auto empty = std::ranges::find_if(capacity_, [&](const auto& each) { return !counts.contains(each.first); });
   if (empty != capacity_.end()) return refuse("datacenter '" + empty->first + "' needs a replica, too");
+  if (metadata::LacksHomeReplica(image_, replicas))
+    return refuse("the home, datacenter '" + home + "', needs two replicas, or one disk would acknowledge alone");
   return {};
 }
 

@@ -58,12 +58,18 @@ class Planner {
   // Empty: there are too few brokers.
   Replicas Move(const metadata::Partition& partition) {
     Replicas replicas = partition.replicas;
-    for (NodeId& node : replicas) {
+    for (size_t i = 0; i < partition.replicas.size(); ++i) {
+      const NodeId node = replicas[i];
       if (!leaving_.contains(node)) continue;
-      const NodeId to = Choose(replicas, node);
-      if (to == NodeId{} && !IsFull(replicas, node)) return {};
-      node = to;
-      if (to != NodeId{}) ++load_[to];
+      const bool full = IsFull(replicas, node);
+      const std::string datacenter = full ? DatacenterWithout(replicas) : std::string(image_.DatacenterOf(node));
+      replicas[i] = NodeId{};
+      if (full && datacenter.empty()) continue;
+      const NodeId to = Choose(replicas, datacenter);
+      if (to == NodeId{}) return {};
+      // A replica in another datacenter must not become the preferred leader.
+      (full ? replicas.emplace_back() : replicas[i]) = to;
+      ++load_[to];
     }
     std::erase(replicas, NodeId{});
     return replicas;
@@ -89,20 +95,31 @@ class Planner {
                                         [&](NodeId node) { return !leaving_.contains(node) && RackOf(node) == rack; });
   }
 
-  // Every broker that stays in the datacenter of `node` has a replica already, so the one on `node` is dropped.
+  // Every broker that stays in the datacenter of `node` has a replica already. One that has just joined, and has not
+  // named its datacenter yet, may be there too.
   bool IsFull(const Replicas& replicas, NodeId node) const {
     return image_.stretched() && std::ranges::none_of(image_.Brokers(), [&](const metadata::Broker& broker) {
+             if (broker.datacenter.empty() && !broker.leaving) return !Contains(replicas, broker.id);
              return metadata::IsUsable(broker) && broker.datacenter == image_.DatacenterOf(node) &&
                     !Contains(replicas, broker.id);
            });
   }
 
-  NodeId Choose(const Replicas& replicas, NodeId from) const {
+  // One that has brokers and no replica yet. A replica is dropped only if there is none, and the result is empty.
+  std::string DatacenterWithout(const Replicas& replicas) const {
+    for (const metadata::Broker& broker : image_.Brokers()) {
+      const auto is_there = [&](NodeId node) { return image_.DatacenterOf(node) == broker.datacenter; };
+      if (metadata::IsUsable(broker) && std::ranges::none_of(replicas, is_there)) return broker.datacenter;
+    }
+    return {};
+  }
+
+  NodeId Choose(const Replicas& replicas, const std::string& datacenter) const {
     NodeId best;
     std::pair<bool, size_t> best_cost;
     for (const auto& [node, load] : load_) {
       if (Contains(replicas, node)) continue;
-      if (image_.stretched() && image_.DatacenterOf(node) != image_.DatacenterOf(from)) continue;
+      if (image_.stretched() && image_.DatacenterOf(node) != datacenter) continue;
       const std::pair cost(RackUsed(replicas, node), load);
       if (best != NodeId{} && cost >= best_cost) continue;
       best = node;
