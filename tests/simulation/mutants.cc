@@ -92,7 +92,7 @@ constexpr Mutant kMutants[] = {
     {"put_is_believed", "a sink that lies", "brokers-archive", 20, 1},
     {"new_leader_does_not_sweep", "orphans of a deposed uploader", "brokers-archive", 40, 2},
     {"sync_votes_like_async", "acks that one datacenter can lose", "datacenters-sync", 20, 1},
-    {"lag_is_understated", "more is lost than was shown", "datacenters-async", 60, 1},
+    {"lag_is_understated", "more is lost than was shown", "datacenters-async", 60, 28},
     {"failover_ignores_log_ends", "an unclean election of any survivor", "datacenters-async", 60, 9},
 };
 

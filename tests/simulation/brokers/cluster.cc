@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/base/invariant.h"
+#include "kernel/membership/bootstrap.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/planner/datacenter_plan.h"
 #include "tests/simulation/brokers/identity.h"
@@ -24,6 +25,24 @@ bool ObeysDatacenters(const metadata::MetadataImage& image) {
   condition.state_of = [](const metadata::Partition&) { return planner::PartitionState::kInSync; };
   const planner::DatacenterPlan plan = planner::PlanDatacenters(image, condition, {}, {});
   return plan.misplaced == 0 && !plan.voters && plan.obstacles.empty();
+}
+
+std::string DescribeAssignments(const metadata::MetadataImage& image) {
+  using membership::ListOf;
+  std::ostringstream out;
+  for (const metadata::Broker& broker : image.Brokers()) {
+    out << "registered " << broker.replica() << ' ' << broker.datacenter << (broker.leaving ? " leaving" : "")
+        << (broker.given_up ? " given up" : "") << '\n';
+  }
+  image.ForEachTopic([&out](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& p : topic->partitions) {
+      out << "assigned group " << p.group << " of " << topic->name << ": " << ListOf(p.replicas) << "; learners "
+          << ListOf(p.learners) << "; previous " << ListOf(p.previous) << "; founders";
+      for (const ReplicaId founder : p.founders) out << ' ' << founder;
+      out << '\n';
+    }
+  });
+  return out.str();
 }
 
 }  // namespace
@@ -164,7 +183,7 @@ std::string Cluster::WhyNotSettled() {
     if (serving(i)->broker().on(ShardId(0)).cluster.image()->version() != image->version())
       return "broker " + std::to_string(i + 1) + " does not have the newest metadata";
   }
-  if (image->stretched() && !ObeysDatacenters(*image)) return "the datacenters have not their replicas";
+  if (image->stretched() && !ObeysDatacenters(*image)) return "replicas are not placed as the replication mode demands";
   std::vector<ReplicaId> voters;
   std::vector<ReplicaId> learners;
   for (const metadata::Broker& b : image->Brokers()) {
@@ -247,6 +266,7 @@ void Cluster::Housekeep() {
 std::string Cluster::Describe() {
   std::ostringstream out;
   const metadata::ImagePtr image = NewestImage();
+  if (image) out << DescribeAssignments(*image);
   for (size_t i = 0; i < size(); ++i) {
     Node* const n = node(i);
     out << "broker " << i + 1 << (n == nullptr ? ": down" : n->serving() ? ": serves" : ": starts");

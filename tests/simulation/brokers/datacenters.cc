@@ -149,24 +149,26 @@ void Datacenters::CheckConfiguration(GroupId group) {
       obeyed_since_.try_emplace(group, index);
     } else if (obeyed_since_.contains(group) && index > obeyed_since_.at(group)) {
       c_.Violate("datacenters: the voters of group " + std::to_string(group.value) + " break the rule of the mode");
+      s_.trace().Line(s_.Now(), c_.Describe());
     }
   }
 }
 
-// Before the cluster is stretched, and while decommissions leave one datacenter, no rule can hold. During the
-// formation, a second cluster may have groups of the same ids.
+// Before the cluster is stretched, and while decommissions leave one datacenter, no rule can hold. A move from that
+// time may end much later. During the formation, a second cluster may have groups of the same ids.
 void Datacenters::CheckConfigurations() {
   const metadata::ImagePtr image = c_.NewestImage();
   if (!formed_ || !image || !image->stretched()) return;
   if (planner::DatacenterRule(*image).capacity().size() < 2) return obeyed_since_.clear();
-  const auto check = [&](GroupId group, const std::vector<NodeId>& planned) {
+  const auto check = [&](GroupId group, const std::vector<NodeId>& planned, bool moving) {
     std::vector<ReplicaId> voters;
     for (const NodeId node : planned) voters.push_back(image->ReplicaOf(node));
-    if (obeyed_since_.contains(group) || Obeys(voters)) CheckConfiguration(group);
+    if (obeyed_since_.contains(group) || (!moving && Obeys(voters))) CheckConfiguration(group);
   };
-  check(kMetaGroup, image->metadata_voters());
+  check(kMetaGroup, image->metadata_voters(), false);
   image->ForEachTopic([&](const metadata::TopicPtr& topic) {
-    for (const metadata::Partition& partition : topic->partitions) check(partition.group, partition.Voters());
+    for (const metadata::Partition& partition : topic->partitions)
+      check(partition.group, partition.Voters(), partition.moving());
   });
 }
 
