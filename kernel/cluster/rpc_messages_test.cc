@@ -80,6 +80,15 @@ TEST(RpcMessages, OldCopiesAndUsage) {
   ExpectBytes(model::NodeUsage{1, 3, 2, {{GroupId(5), 300}}, true}, "01 03 02 01 05 ac02 01");
 }
 
+TEST(RpcMessages, Datacenters) {
+  const std::string one = "0100000000000000";
+  const model::CopyLag lag{model::CopyLag::Certainty::kUnknown, std::chrono::milliseconds(300)};
+  ExpectBytes(model::LagReport{1, {{"a", lag}}}, one + "01 0100000061 02 ac02");
+  ExpectBytes(FailoverRequest{{GroupId(300)}, {NodeId(3), NodeId(4)}}, "01 ac02 02 03 04");
+  ExpectBytes(LogEndsResponse{{{GroupId(5), LogEnd{Term(2), LogIndex(300)}}}, {GroupId(6)}}, "01 05 02 ac02 01 06");
+  ExpectBytes(GivenUpNotice{1}, one);
+}
+
 TEST(RpcMessages, Transactions) {
   ExpectBytes(model::TransactionQuestion{"t", ProducerId(1), 2, {}, PartitionId(3), true},
               "0100000074 0100000000000000 0200" + kZeroTopicId + "03000000 01");

@@ -152,12 +152,14 @@ class Async(DatacentersTest):
             remote_writer = Writer(cluster.addresses_in("west"), "local")
             self.await_more(remote_writer)
             for through in (1, 3):
-                wait_until(lambda node=through: total([cluster.nodes[node]], "chronik_datacenter_lag_seconds", datacenter="west") > 5,
+                asked = [cluster.nodes[through]]
+                wait_until(lambda asked=asked: total(asked, "chronik_datacenter_lag_seconds", datacenter="west") > 5,
                            30, "both sides show the lag")
 
             cluster.connect()
             self.check_written(cluster.addresses, [writer, remote_writer])
-            wait_until(lambda: all(each["lag_ms"] == 0 for each in cluster.status(5)["datacenters"].values()), 60, "no lag is left")
+            wait_until(lambda: all(each["lag_ms"] == 0 for each in cluster.status(5)["datacenters"].values()),
+                       60, "no lag is left")
             self.assertEqual(read_all(cluster.addresses, "copy", more={"isolation.level": "read_committed"}), copied)
             self.check_logs_are_equal(cluster, "t")
 
@@ -172,8 +174,8 @@ class Async(DatacentersTest):
                 consumer = confluent_kafka.Consumer({"bootstrap.servers": cluster.addresses, "group.id": "unused",
                                                      "enable.auto.commit": False, "client.rack": name, "log_level": 0})
                 consumer.assign([confluent_kafka.TopicPartition("t", 0, 0)])
-                wait_until(lambda c=consumer, nodes=nodes: c.consume(100, 0.1) and total(nodes, "chronik_topic_fetched_bytes_total", topic="t"),
-                           60, f"a consumer reads in {name}")
+                wait_until(lambda c=consumer, nodes=nodes: c.consume(100, 0.1)
+                           and total(nodes, "chronik_topic_fetched_bytes_total", topic="t"), 60, f"a consumer reads in {name}")
                 consumer.close()
 
             leader = cluster.nodes[cluster.replicas(1, "t")[0]["replicas"][0]]
@@ -197,7 +199,8 @@ class Async(DatacentersTest):
             writer = Writer(cluster.addresses_in("east"), "t")
             self.await_more(writer, 500)
             wait_until(lambda: cluster.status(3)["datacenters"]["west"]["lag_ms"] is not None, 30, "the lag is known")
-            self.assertIn("every datacenter is connected", ctl(cluster.nodes[3], "datacenter", "failover", "--accept-loss").stderr)
+            refused = ctl(cluster.nodes[3], "datacenter", "failover", "--accept-loss")
+            self.assertIn("every datacenter is connected", refused.stderr)
 
             cluster.connect(but="east")
             self.await_more(writer, 500)
@@ -252,8 +255,10 @@ class Sync(DatacentersTest):
                 for writer in writers:
                     self.await_more(writer, 500)
                 survivor = next(node for node in cluster.nodes if node not in numbers)
-                wait_until(lambda n=name, s=survivor: not cluster.status(s)["datacenters"][n]["connected"], 30, "the loss is noticed")
-                self.assertIn("go on by themselves", ctl(cluster.nodes[survivor], "datacenter", "failover", "--accept-loss").stderr)
+                wait_until(lambda n=name, s=survivor: not cluster.status(s)["datacenters"][n]["connected"],
+                           30, "the loss is noticed")
+                refused = ctl(cluster.nodes[survivor], "datacenter", "failover", "--accept-loss")
+                self.assertIn("go on by themselves", refused.stderr)
                 cluster.start(numbers)
                 await_healthy(cluster.nodes.values())
             self.check_written(cluster.addresses, writers)

@@ -210,7 +210,8 @@ def run(script, home):
 
 class Manual(unittest.TestCase):
     def follow(self, steps):
-        with tempfile.TemporaryDirectory(prefix="chronik-manual-", dir=default_directory(), ignore_cleanup_errors=True) as directory:
+        parent = default_directory()
+        with tempfile.TemporaryDirectory(prefix="chronik-manual-", dir=parent, ignore_cleanup_errors=True) as directory:
             home = pathlib.Path(directory)
             code = run(script_of(steps), home)
             if code != 0:
