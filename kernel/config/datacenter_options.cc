@@ -135,10 +135,10 @@ std::vector<std::string> DatacenterProblems(const Config& config) {
     return !name.empty() && name != settings.local && std::ranges::count(settings.remotes, name) == 0;
   };
   const std::string not_named = " is neither cluster.datacenters.local nor among cluster.datacenters.remotes";
-  if (is_unknown(settings.primary)) return refuse(kPrimaryKey, quoted(settings.primary) + not_named);
   for (const Peer& peer : config.Get<std::vector<Peer>>(kPeersKey)) {
     if (is_unknown(peer.datacenter)) return refuse(kPeersKey, "datacenter " + quoted(peer.datacenter) + not_named);
   }
+  if (is_unknown(settings.primary)) return refuse(kPrimaryKey, quoted(settings.primary) + not_named);
   return {};
 }
 
