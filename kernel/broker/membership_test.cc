@@ -326,20 +326,24 @@ TEST_F(MembershipTest, ALateJoinRequestDoesNotRegisterADecommissionedBrokerAgain
   EXPECT_FALSE(registered());
 }
 
-TEST_F(MembershipTest, AJoinThatWaitedForALeaderDoesNotRegisterALostDataDirectory) {
+// A leader that has lost its majority appends the first join, and answers it when the second process has asked, too.
+// Without a leader the first join waits, and must be dropped.
+TEST_F(MembershipTest, TheJoinOfALostDataDirectoryDoesNotConfuseItsSuccessor) {
   StartAll();
-  Stop(2);
-  Stop(3);
-  Until([this] { return At(1).on(kHome).cluster.leader(kMetaGroup).leader == NodeId(0); });
-  Start(4);
-  threads_.Advance(milliseconds(300));
-  Stop(4);
-  nodes_.at(4)->NewDisk();
-  Start(4);
-  threads_.Advance(milliseconds(300));
-  Start(2);
-  Until([this] { return Started(4); });
-  EXPECT_EQ(nodes_.at(4)->life.generation, 1U);
+  ASSERT_TRUE(At(1).replica(kMetaGroup)->is_ready());
+  for (const uint64_t node : {4, 5}) {
+    for (const uint64_t voter : {2, 3}) Stop(voter);
+    if (node == 5) Until([this] { return !At(1).replica(kMetaGroup)->is_ready(); });
+    Start(node);
+    threads_.Advance(milliseconds(300));
+    Stop(node);
+    nodes_.at(node)->NewDisk();
+    Start(node);
+    threads_.Advance(milliseconds(300));
+    for (const uint64_t voter : {2, 3}) Start(voter);
+    Until([&] { return Started(2) && Started(3) && Started(node); });
+    EXPECT_EQ(nodes_.at(node)->life.generation, node == 4 ? 2U : 1U);
+  }
 }
 
 // The partition's leader hears of the second move late, and says meanwhile that the first has ended.

@@ -53,6 +53,7 @@ enum class Topic : uint8_t {
   kKeepLeadership = 10,  // an operator transfers a partition to the receiver; a TransferRequest
   kGivenUp = 11,         // a failover has given up the receiver's data directory
   kRecoverGroups = 12,   // in a failover, the receiver has the most of these groups; a FailoverRequest
+  kPulse = 13,           // all shards of the sender run; a PulseNotice
 };
 
 class Calls {
@@ -64,7 +65,8 @@ class Calls {
   // What became of a Call, for metrics: `error` if it has none.
   using Observer = UniqueFunction<void(Method method, Duration took, const std::optional<Error>& error)>;
 
-  Calls(Executor& home, Links& links) : home_(home), links_(links) {}
+  // Ids begin at a `random` number, because a peer may send this process its answer to an earlier one of the node.
+  Calls(Executor& home, Links& links, uint64_t random) : home_(home), links_(links), next_(random >> 1) {}
   ~Calls();
   Calls(const Calls&) = delete;
   Calls& operator=(const Calls&) = delete;
@@ -107,7 +109,7 @@ class Calls {
   std::array<NoticeHandler, kNumbers> notice_handlers_;
   std::map<uint64_t, Pending> pending_;
   Observer observer_;
-  uint64_t next_ = 1;
+  uint64_t next_;
 };
 
 }  // namespace chronik::cluster

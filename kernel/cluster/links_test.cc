@@ -32,7 +32,7 @@ struct TestNode : LinkEvents {
     options.backlog_bytes_max = kBacklogMax;
     links = std::make_unique<Links>(std::move(options), *this);
     EXPECT_TRUE(links->Attach(TestTransport::table(), transport.Instance(self)).ok());
-    calls = std::make_unique<Calls>(*shards[0], *links);
+    calls = std::make_unique<Calls>(*shards[0], *links, 1);
     transport.Start(self, links->sink());
   }
   ~TestNode() override { transport.Stop(id); }

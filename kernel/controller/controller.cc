@@ -49,7 +49,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                        const partition::PartitionManagers& managers, partition::RaftMetrics& metrics,
                        replica::RecoveryLimits& recovery_limits, sink::ArchiveMonitor& archive_monitor)
     : links_(LinkOptions(settings, environment, shards, metrics), *this),
-      calls_(*environment.shards.front(), links_),
+      calls_(*environment.shards.front(), links_, environment.random_seed(kMetaGroup)),
       context_{.settings = settings,
                .environment = environment,
                .executor = *environment.shards.front(),
