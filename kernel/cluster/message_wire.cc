@@ -35,6 +35,8 @@ enum class Type : uint8_t {
   kFetchedEntries = 12,
   kArchivedAppend = 13,  // from cluster version 2 on, like the next one
   kArchiveUnreadable = 14,
+  kQuietRequest = 15,  // a heartbeat with `quiet`; only to nodes that send pulses, like the next one
+  kQuietResponse = 16,
 };
 
 void Put(WireWriter& out, EntryId id) {
@@ -104,6 +106,10 @@ Type TypeOf(const raft::Message& message) {
                                     Type::kAppendResponse, Type::kHeartbeatRequest, Type::kHeartbeatResponse,
                                     Type::kTimeoutNow,     Type::kInstallSnapshot};
   static_assert(std::size(kTypes) == std::variant_size_v<decltype(message.body)>);
+  const auto* const request = std::get_if<raft::HeartbeatRequest>(&message.body);
+  const auto* const response = std::get_if<raft::HeartbeatResponse>(&message.body);
+  if (request != nullptr && request->quiet) return Type::kQuietRequest;
+  if (response != nullptr && response->quiet) return Type::kQuietResponse;
   return kTypes[message.body.index()];
 }
 
@@ -204,12 +210,16 @@ class Decoder {
         body = response;
         return {};
       }
-      case Type::kHeartbeatRequest: {
+      case Type::kHeartbeatRequest:
+      case Type::kQuietRequest: {
         const LogIndex commit(in_.TakeVarint());
-        body = raft::HeartbeatRequest{commit, in_.TakeVarint()};
+        body = raft::HeartbeatRequest{commit, in_.TakeVarint(), type == Type::kQuietRequest};
         return {};
       }
-      case Type::kHeartbeatResponse: body = raft::HeartbeatResponse{in_.TakeVarint()}; return {};
+      case Type::kHeartbeatResponse:
+      case Type::kQuietResponse:
+        body = raft::HeartbeatResponse{in_.TakeVarint(), type == Type::kQuietResponse};
+        return {};
       case Type::kTimeoutNow: body = raft::TimeoutNow{}; return {};
       case Type::kInstallSnapshot: return TakeInstall(out);
       default: break;

@@ -90,6 +90,8 @@ TEST(MessageWire, TheBytesOfVersionOneNeverChange) {
             "01010001"
             "05ac0205"
             "0801");
+  EXPECT_EQ(Hex(FrameOf({Raft(5, raft::HeartbeatRequest{LogIndex(8), 0, true})})), "010100010fac02050800");
+  EXPECT_EQ(Hex(FrameOf({Raft(5, raft::HeartbeatResponse{0, true})})), "0101000110ac020500");
   EXPECT_EQ(Hex(FrameOf({Raft(5, raft::HeartbeatResponse{1})})),
             "01010001"
             "06ac0205"

@@ -354,6 +354,9 @@ void Read(WireReader& in, LogEndsResponse& message) {
 void Write(WireWriter& out, const GivenUpNotice& message) { out.Put(message.incarnation); }
 void Read(WireReader& in, GivenUpNotice& message) { message.incarnation = in.Take<uint64_t>(); }
 
+void Write(WireWriter& out, const PulseNotice& message) { out.Put(message.epoch); }
+void Read(WireReader& in, PulseNotice& message) { message.epoch = in.Take<uint64_t>(); }
+
 void Write(WireWriter& out, const LeadersNotice& message) {
   for (const auto& [group, epoch] : message.epochs) {
     out.PutVarint(group.value);

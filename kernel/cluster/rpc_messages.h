@@ -92,6 +92,10 @@ struct GivenUpNotice {
   uint64_t incarnation = 0;
 };
 
+struct PulseNotice {
+  uint64_t epoch = 0;  // see membership::NodeLiveness
+};
+
 struct ClaimsNotice {
   enum class Kind : uint8_t {
     kDelta = 0,    // with claims, the next sequence number; without, the last one again
@@ -143,6 +147,7 @@ CHRONIK_RPC_MESSAGE(LogReportsResponse);
 CHRONIK_RPC_MESSAGE(FailoverRequest);
 CHRONIK_RPC_MESSAGE(LogEndsResponse);
 CHRONIK_RPC_MESSAGE(GivenUpNotice);
+CHRONIK_RPC_MESSAGE(PulseNotice);
 CHRONIK_RPC_MESSAGE(ClaimsNotice);
 CHRONIK_RPC_MESSAGE(LeadersNotice);
 CHRONIK_RPC_MESSAGE(InSyncNotice);

@@ -99,6 +99,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   OnImage(image, nullptr);
   statuses_.OnServing();
   usages_.Start();
+  pulses_.Start();
   returner_.Start();
   balancer_.Start();
   log_.Start();
@@ -127,6 +128,7 @@ void Controller::Stop(Task done) {
   stamps_.Stop();
   floors_.Stop();
   usages_.Stop();
+  pulses_.Stop();
   returner_.Stop();
   balancer_.Stop();
   lags_.Stop();

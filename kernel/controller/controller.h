@@ -19,6 +19,7 @@
 #include "kernel/controller/membership.h"
 #include "kernel/controller/metadata_archiver.h"
 #include "kernel/controller/producer_id_allocator.h"
+#include "kernel/controller/pulse_exchange.h"
 #include "kernel/controller/reassignments.h"
 #include "kernel/controller/reconciler.h"
 #include "kernel/controller/reporter.h"
@@ -114,6 +115,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   LeadershipTransfers transfers_{context_, leaders_.waiters(), returner_};
   ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
   UsageExchange usages_{context_, guard_};
+  PulseExchange pulses_{context_, guard_};
   Throttles throttles_;
   Balancer balancer_{context_, metadata_, statuses_, usages_};
   LagExchange lags_{context_};

@@ -234,6 +234,16 @@ void Partition::OnTicked() {
   KeepTicking();
 }
 
+// OnTicked has no work left, and the ISR already shows which followers answer.
+bool Partition::MayQuiesce() const {
+  if (successor_ != NodeId(0) || reconfiguring_ || NeedsCutOff() || replica_.NeedsAlignment(members_, WantedLearners()))
+    return false;
+  return std::ranges::all_of(replica_.raft()->peers(), [this](const raft::PeerStatus& peer) {
+    const std::vector<ReplicaId>& in_sync = peer.learner && remote_ ? remote_->in_sync() : in_sync_.followers();
+    return !in_sync_.Awaits(peer.peer) && std::ranges::binary_search(in_sync, peer.peer) == peer.recently_active;
+  });
+}
+
 bool Partition::HasFinishedMove() const {
   return replica_.is_ready() && (!remote_ || remote_->joined()) && replica_.IsSettled(members_, WantedLearners());
 }
@@ -273,6 +283,7 @@ void Partition::ConfirmMembers(Term led) {
 void Partition::AlignMembers() {
   const std::vector<ReplicaId> learners = WantedLearners();
   if (!replica_.NeedsAlignment(members_, learners)) return;
+  replica_.Wake({});  // OnTicked tries again
   const Term led = replica_.soft_state().term;
   if (confirmed_in_ != led) return events_.OnMembersInDoubt(ref_.group, led);
   replica_.AlignConfiguration(members_, learners);

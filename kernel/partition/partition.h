@@ -53,6 +53,7 @@ class Partition final : public replica::StateMachine {
   Status Start() { return replica_.Start(); }
   void Receive(replica::PeerMessage message);
   void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
+  void Wake(const raft::Wake& wake) { replica_.Wake(wake); }
   // Committed data is served while another replica leads, too (KIP-392).
   void ServeFollowerReads() { follower_reads_ = true; }
   // Who shall vote and learn; while this replica leads, it sees to that.
@@ -149,6 +150,8 @@ class Partition final : public replica::StateMachine {
   void OnReady() override;
   void OnFailed(const Error&) override { archive_.StopArchiving(); }
   void OnTicked() override;
+  bool MayQuiesce() const override;
+  void OnQuietUntilNow() override { LookWhoIsInSync(); }
   std::optional<replica::ArchivedEntries> FindArchived(LogIndex index) override { return archive_.FindArchived(index); }
   void ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done) override {
     archive_.ReadArchived(location, from, std::move(done));
@@ -239,6 +242,7 @@ class Partition final : public replica::StateMachine {
   void DropOldest(LogIndex next, uint64_t dropped, Offset start);
   void DropDamaged(LogIndex damaged, Offset start);
   void RetainFrom(Offset start);
+  bool NeedsCutOff() const { return cut_off_ < log_start_ && log_start_ >= replica_.first_offset(); }
   void CutOff();
   void CutOffBefore(LogIndex first, Offset start);
   model::LeaderInfo leader() const;

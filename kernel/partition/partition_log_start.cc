@@ -183,7 +183,7 @@ void Partition::RetainFrom(Offset start) {
 // The entry that holds the log start offset becomes the first one; a leader waits for followers that are in sync and
 // about to get what goes: it is tried again at every look and at every retention check. Others get a snapshot.
 void Partition::CutOff() {
-  if (cutting_off_ || replica_.closing() || cut_off_ >= log_start_ || log_start_ < replica_.first_offset()) return;
+  if (cutting_off_ || replica_.closing() || !NeedsCutOff()) return;
   cutting_off_ = true;
   if (log_start_ >= replica_.high_watermark()) return CutOffBefore(replica_.applied().index + 1, log_start_);
   replica_.FindEntry(log::ReadBy::kOffset, log_start_.value, [this, start = log_start_](auto entry) {

@@ -4,6 +4,15 @@
 #include <algorithm>
 
 namespace chronik::partition {
+namespace {
+
+constexpr uint32_t kQuietElectionTimeouts = 30;
+
+}  // namespace
+
+uint32_t IdleHeartbeatTicks(const model::Settings& settings) {
+  return settings.election_ticks / 3 / settings.heartbeat_ticks * settings.heartbeat_ticks;
+}
 
 replica::Options ReplicaOptions(const model::Settings& settings, ShardState& shard, GroupId group,
                                 replica::Peers* peers, size_t entry_bytes_max, uint64_t random_seed) {
@@ -17,8 +26,11 @@ replica::Options ReplicaOptions(const model::Settings& settings, ShardState& sha
   options.snapshot_retry_ticks *= settings.heartbeat_ticks;
   options.raft.election_ticks = settings.election_ticks;
   options.raft.heartbeat_ticks = settings.heartbeat_ticks;
-  // An idle leader sends three heartbeats per election timeout (decision 7).
-  options.raft.idle_heartbeat_ticks = settings.election_ticks / 3 / settings.heartbeat_ticks * settings.heartbeat_ticks;
+  options.raft.idle_heartbeat_ticks = IdleHeartbeatTicks(settings);
+  if (group != kMetaGroup) {
+    options.live_nodes = &shard.live_nodes;
+    options.raft.quiet_ticks = kQuietElectionTimeouts * settings.election_ticks;
+  }
   options.raft.max_inflight_messages = settings.max_inflight_messages;
   // The headers of small entries can add half as much again to a frame.
   options.raft.max_append_bytes =

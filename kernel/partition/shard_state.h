@@ -14,6 +14,7 @@
 #include "kernel/partition/partition.h"
 #include "kernel/partition/read_quota.h"
 #include "kernel/partition/refused_batches.h"
+#include "kernel/replica/live_nodes.h"
 #include "kernel/replica/recovery_throttle.h"
 #include "kernel/replica/tick_schedule.h"
 
@@ -60,6 +61,7 @@ struct ShardState {
   const Duration tick;
   Timer tick_timer{executor};
   replica::TickSchedule ticks;
+  replica::LiveNodes live_nodes;
   replica::RecoveryThrottle recovery;
   log::TailCache cache;
   ReadQuota reads;

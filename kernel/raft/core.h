@@ -2,7 +2,7 @@
 // The insides of RaftGroup: its state, and what it does with each input. raft.cc dispatches and collects the output,
 // election.cc has roles and elections, replication.cc the leader's side, follower.cc the follower's, membership.cc
 // changes of the configuration, recover.cc the way out of a lost majority, read_barrier.cc reads, transfer.cc the
-// handing over of leadership.
+// handing over of leadership, quiescence.cc idle groups.
 //
 // An idle group holds this object, its term table (24 bytes a row), its configuration, and as leader a Progress per
 // peer.
@@ -45,6 +45,7 @@ class RaftGroup::Impl {
     ReplicaId voter;
     bool granted;
   };
+  enum class Quiescence : uint8_t { kAwake, kAsked, kQuiet };  // kAsked: a leader waits for its followers to agree
 
   // --- raft.cc: inputs and outputs
   void Dispatch(Input& input);
@@ -117,6 +118,17 @@ class RaftGroup::Impl {
   void AbandonTransfer();
   void HandOver();  // to whoever can take over at once, and step down in any case
 
+  // --- quiescence.cc
+  bool MayQuiesce() const;
+  bool IsReliedOn() const;
+  void OnQuiesce(const Quiesce& quiesce);
+  void QuiesceIfAgreed();
+  bool FollowQuietly(const HeartbeatRequest& request);
+  void TickQuiet(uint32_t count);
+  void WakeFor(const Input& input);
+  void OnWake(const Wake& wake);
+  void WakeUp(bool tell);
+
   // --- membership.cc
   void OnChangeConfiguration(const ChangeConfiguration& change);
   void AppendConfiguration(Configuration configuration);
@@ -176,6 +188,12 @@ class RaftGroup::Impl {
   uint64_t own_vote_sequence_ = 0;  // candidate: its own vote counts once this is done; 0: it has been counted
   std::vector<Vote> votes_;
   std::optional<EntryId> floor_;  // no log behind it gets this replica's vote; empty while it is awaited
+
+  // Quiescence.
+  Quiescence quiescence_ = Quiescence::kAwake;
+  uint32_t quiet_ticks_left_ = 0;  // until it wakes by itself
+  uint32_t idle_elapsed_ = 0;      // leader: since it last had work
+  LogIndex quiet_index_;           // leader: the commit index when it last asked for quiescence; 0: never
 
   // Leader only.
   std::vector<Progress> peers_;

@@ -62,6 +62,7 @@ bool Impl::InLease() const { return leader_ != ReplicaId{} && election_elapsed_ 
 void Impl::OnTick(uint32_t count) {
   log_.ReleaseMemory();
   persists_.ReleaseIfEmpty();
+  if (quiescence_ == Quiescence::kQuiet) return TickQuiet(count);
   // More than two election timeouts in one go teach nothing new: the process was paused.
   count = std::min(count, 2 * options_.election_ticks);
   for (uint32_t i = 0; i < count; ++i) {
@@ -81,6 +82,7 @@ void Impl::OnTick(uint32_t count) {
   }
   if (role_ != Role::kLeader || heartbeat_elapsed_ < TicksBetweenBeats()) return;
   heartbeat_elapsed_ = 0;
+  if (quiescence_ == Quiescence::kAsked) WakeUp(false);  // a follower has not agreed
   Beat();
 }
 
@@ -91,6 +93,7 @@ uint32_t Impl::TicksBetweenBeats() const {
 
 // What it sends at the moment only says that it is there: the connection says the same of a thousand groups at once.
 bool Impl::Idle() const {
+  if (quiescence_ != Quiescence::kAwake) return true;
   if (!barriers_.empty() || transfer_target_ != ReplicaId{} || commit() != log_.last_index()) return false;
   return std::all_of(peers_.begin(), peers_.end(), [this](const Progress& peer) {
     return peer.replicating() && peer.match() == commit() && peer.told_commit == commit();
@@ -99,6 +102,7 @@ bool Impl::Idle() const {
 
 uint32_t Impl::TicksUntilDue() const {
   const auto left = [](uint32_t elapsed, uint32_t limit) { return limit > elapsed ? limit - elapsed : 1; };
+  if (quiescence_ == Quiescence::kQuiet) return quiet_ticks_left_;
   if (role_ != Role::kLeader) return left(election_elapsed_, election_timeout_);
   uint32_t due =
       std::min(left(heartbeat_elapsed_, TicksBetweenBeats()), left(election_elapsed_, options_.election_ticks));
@@ -118,6 +122,7 @@ void Impl::TickLeader() {
     if (role_ != Role::kLeader) return;
   }
   ++heartbeat_elapsed_;
+  if (!MayQuiesce()) ++idle_elapsed_;
 }
 
 // A leader that no majority answers must not go on believing in itself: its clients would wait for ever.
@@ -249,6 +254,7 @@ void Impl::AdoptTerm(Term term, ReplicaId vote) {
 
 void Impl::BecomeFollower(Term term, ReplicaId leader) {
   if (term == hard_.term) AbandonTransfer();  // stepping down by itself, not for the target
+  if (term == hard_.term && role_ == Role::kLeader && IsReliedOn()) out_->lapsed = true;
   LeaveRole();
   if (term > hard_.term) AdoptTerm(term, ReplicaId{});
   role_ = Role::kFollower;
@@ -280,6 +286,9 @@ void Impl::BecomeLeader() {
 void Impl::LeaveRole() {
   votes_.clear();
   own_vote_sequence_ = 0;
+  quiescence_ = Quiescence::kAwake;
+  idle_elapsed_ = 0;
+  quiet_index_ = LogIndex{};
   if (role_ != Role::kLeader) return;
   for (; !barriers_.empty(); barriers_.pop_front()) out_->barriers_failed.push_back(barriers_.front().context);
   peers_.clear();

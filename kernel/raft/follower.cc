@@ -124,7 +124,7 @@ void Impl::OnHeartbeatRequest(const Message& message, const HeartbeatRequest& re
   // A leader that believes this replica to have more than it has: obeying would commit what was never compared.
   if (request.commit <= log_.last_index()) CommitTo(request.commit);
   // Not behind the disk: a slow write must not look like a dead process.
-  Send(message.from, HeartbeatResponse{.read_context = request.read_context});
+  Send(message.from, HeartbeatResponse{.read_context = request.read_context, .quiet = FollowQuietly(request)});
 }
 
 void Impl::OnInstallSnapshot(const Message& message, const InstallSnapshot& offer) {

@@ -55,10 +55,12 @@ struct AppendResponse {
 struct HeartbeatRequest {
   LogIndex commit;        // min(leader's commit, receiver's match)
   uint64_t read_context;  // read barrier; 0 = none
+  bool quiet = false;     // asks the follower to stop its election timer (quiescence.cc)
 };
 
 struct HeartbeatResponse {
   uint64_t read_context = 0;
+  bool quiet = false;  // it has done so. Without it, a response also wakes a quiet leader
 };
 
 struct TimeoutNow {};  // the receiver starts an election at once

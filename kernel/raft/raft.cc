@@ -49,6 +49,7 @@ void Impl::Step(Input&& input, Output& out) {
   if (failed_) {
     Refuse(input);
   } else {
+    WakeFor(input);
     Dispatch(input);
     AdvanceConfiguration();
   }
@@ -80,6 +81,10 @@ void Impl::Dispatch(Input& input) {
     OnRecoverAlone(*recover);
   } else if (const auto* floor = std::get_if<Floor>(&input)) {
     OnFloor(*floor);
+  } else if (const auto* quiesce = std::get_if<Quiesce>(&input)) {
+    OnQuiesce(*quiesce);
+  } else if (const auto* wake = std::get_if<Wake>(&input)) {
+    OnWake(*wake);
   } else if (std::holds_alternative<CampaignNow>(input)) {
     if (role_ == Role::kFollower || role_ == Role::kPreCandidate) StartPreVote();
   } else if (std::holds_alternative<StorageFailed>(input)) {
@@ -252,6 +257,9 @@ const ConfigurationHistory& RaftGroup::configurations() const { return impl_->co
 void RaftGroup::SetPriority(uint32_t priority) { impl_->priority_ = priority; }
 uint32_t RaftGroup::ticks_until_due() const { return impl_->TicksUntilDue(); }
 uint32_t RaftGroup::ticks_between_beats() const { return impl_->TicksBetweenBeats(); }
+bool RaftGroup::may_quiesce() const { return impl_->MayQuiesce(); }
+bool RaftGroup::is_quiet() const { return impl_->quiescence_ == Impl::Quiescence::kQuiet; }
+bool RaftGroup::is_relied_on() const { return impl_->IsReliedOn(); }
 uint64_t RaftGroup::uncommitted_bytes() const { return impl_->uncommitted_bytes_; }
 uint64_t RaftGroup::offset_conflicts() const { return impl_->offset_conflicts_; }
 

@@ -34,10 +34,14 @@
 // The leader's driver serves chunks of the snapshot that stands at its log's beginning (what TruncatedPrefix said);
 // asked for one that is gone it says so, and the follower waits for the next offer.
 //
+// Quiescence. An idle group stops its heartbeats and election timers when the leader's driver steps Quiesce. From then
+// on the drivers watch nodes instead of groups, and step Wake when one falls silent, returns, or reports a lapse. Only
+// liveness depends on this: a quiet replica votes and commits by the same rules.
+//
 // Reader's order: types.h, message.h, this file, core.h (the state), raft.cc (what an input does), election.cc (roles
 // and elections), replication.cc (leader's side), follower.cc, progress.h (what the leader knows of one follower),
-// membership.cc, recover.cc, transfer.cc, read_barrier.cc, log_view.h (indexes, terms and offsets of the log), quorum.h
-// (majorities). Semantics follow the Raft paper, Ongaro's thesis and etcd/raft; deviations are marked.
+// membership.cc, recover.cc, transfer.cc, read_barrier.cc, quiescence.cc, log_view.h (indexes, terms and offsets of the
+// log), quorum.h (majorities). Semantics follow the Raft paper, Ongaro's thesis and etcd/raft; deviations are marked.
 #pragma once
 
 #include <cstdint>
@@ -64,7 +68,8 @@ struct Options {
   // Likewise, of a leader whose followers have everything and know what is committed. 0: heartbeat_ticks. Less than
   // half of election_ticks, so that a lost one deposes nobody.
   uint32_t idle_heartbeat_ticks = 0;
-  uint32_t priority = 0;  // to lead: 0 first, each step waits half an election timeout longer, 3 ticks at PeerLost
+  uint32_t quiet_ticks = 0;  // a quiet leader checks on its followers after so many; 0: the replica is never quiet
+  uint32_t priority = 0;     // to lead: 0 first, each step waits half an election timeout longer, 3 ticks at PeerLost
   uint32_t max_append_bytes = 1u << 20;  // of one AppendRequest; at least one entry always goes
   uint32_t max_inflight_messages = 256;  // AppendRequests to one follower without an answer
   uint64_t max_inflight_bytes = 8u << 20;
@@ -163,8 +168,21 @@ struct RecoverAlone {
   bool joining = false;  // likewise one that does not know yet who is in the group, and may have nothing
 };
 
-using Input = std::variant<Tick, Message, Propose, StorageDone, StorageFailed, PeerLost, TransferLeadership,
-                           ReadBarrier, CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone, Floor>;
+// Asks a leader for which may_quiesce() holds to go quiet. It does so once every follower has everything and agrees,
+// except those that do not answer and are on `silent` nodes.
+struct Quiesce {
+  std::vector<NodeId> silent;  // of the members, those whose nodes the driver does not hear
+};
+
+// Ends the quiescence of a leader with a follower on `node`, or of a follower whose leader is there.
+struct Wake {
+  NodeId node;                // 0: any
+  uint32_t silent_ticks = 0;  // since the node was last heard; they count towards the election timeout
+};
+
+using Input =
+    std::variant<Tick, Message, Propose, StorageDone, StorageFailed, PeerLost, TransferLeadership, ReadBarrier,
+                 CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone, Floor, Quiesce, Wake>;
 
 // To be made durable as one unit, in order of `sequence`. The first entry's index may be <= the last one in the log:
 // the old suffix goes. Completion is told by StorageDone with the same sequence, also if only hard_state is set.
@@ -203,6 +221,7 @@ struct Output {
   // The leader has another entry where one is committed here: the group was recovered from a replica without it. This
   // one has to start over; its driver steps nothing more.
   bool disowned = false;
+  bool lapsed = false;  // it has stepped down while is_relied_on(), and no successor is known
 
   // Keeps the memory of the lists for the next Step.
   void Clear() {
@@ -220,6 +239,7 @@ struct Output {
     barriers_failed.clear();
     pull_snapshot.reset();
     disowned = false;
+    lapsed = false;
   }
 };
 
@@ -266,6 +286,10 @@ class RaftGroup {
   // anything: > 0. A tick after those may.
   uint32_t ticks_until_due() const;
   uint32_t ticks_between_beats() const;  // of a leader: as things stand
+  bool may_quiesce() const;              // a leader that has had nothing to do for two election timeouts
+  bool is_quiet() const;
+  // Other replicas may be quiet and count on this one. If it fails now, its driver must have them woken.
+  bool is_relied_on() const;
   // AppendRequests refused because their Kafka offsets contradict this log. More than 0 calls for an operator.
   uint64_t offset_conflicts() const;
 

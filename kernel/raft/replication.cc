@@ -188,6 +188,8 @@ void Impl::OnHeartbeatResponse(ReplicaId from, const HeartbeatResponse& response
     Replicate(*peer);
   }
   peer->accepted_since_beat = false;
+  peer->awaits_quiet = !response.quiet;
+  QuiesceIfAgreed();
   MaybeTransfer(*peer);  // what asked it to take over may be lost
   AdvanceBarriers();
 }

@@ -208,6 +208,9 @@ void Replica::OnRaftMessage(RaftMessage in) {
     if (const auto* response = std::get_if<raft::AppendResponse>(&in.message.body)) {
       NoteRoundTrip(in.message.from, *response);
       NoteLoss(in.message.from, *response);
+    } else if (auto* beat = std::get_if<raft::HeartbeatRequest>(&in.message.body); beat != nullptr && beat->quiet) {
+      // Nothing would wake it if a node that is already silent fails.
+      beat->quiet = options_.live_nodes != nullptr && options_.live_nodes->Contains(in.message.from.node());
     }
   }
   CatchUpWithTicks();

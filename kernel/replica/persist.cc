@@ -112,6 +112,7 @@ void Replica::OnAppendFailed(const Error& error) {
     CHRONIK_LOG(kError) << "group " << options_.group << ": append failed: " << error
                         << "; produce is refused until the log store takes it again";
   }
+  if (raft_->is_relied_on()) ReportLapse();
   refused_ = shortage_ = error;
   executor_.Cancel(std::exchange(retry_timer_, 0));  // from now on it waits for what is in flight
   ready_ = false;
@@ -139,6 +140,7 @@ void Replica::FailForGood(Error error) {
   ready_ = false;
   after_.clear();
   if (raft_) {
+    if (raft_->is_relied_on()) ReportLapse();
     out_.Clear();
     raft_->Step(raft::StorageFailed{}, out_);
   }

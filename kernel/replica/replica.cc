@@ -405,6 +405,7 @@ void Replica::Step(raft::Input input) {
 // In the order that raft.h asks for. What calls out of this class comes last, as it may step again.
 void Replica::CarryOut() {
   if (out_.disowned || (state_is_ahead_ && StateIsOfAnotherHistory())) return Disown();
+  if (out_.lapsed) ReportLapse();
   durable_ = raft_->durable_index();
   for (const raft::Persist& persist : out_.persist) Persist(persist);
   for (raft::Message& message : out_.messages) SendRaft(std::move(message));

@@ -32,6 +32,7 @@
 #include "kernel/raft/snapshot_pull.h"
 #include "kernel/replica/checkpoint.h"
 #include "kernel/replica/in_sync.h"
+#include "kernel/replica/live_nodes.h"
 #include "kernel/replica/peers.h"
 #include "kernel/replica/recovery_throttle.h"
 #include "kernel/replica/state_machine.h"
@@ -94,6 +95,7 @@ struct Options {
   std::vector<ReplicaId> voters;               // of the group's creation; none: this replica joins a group that exists
   Peers* peers = nullptr;                      // outlives the replica; null: fails unless the group is alone
   TickSchedule* ticks = nullptr;               // outlives the replica; null: its owner calls Tick
+  LiveNodes* live_nodes = nullptr;             // outlives the replica; null: it is never quiet
   RecoveryThrottle* recovery = nullptr;        // outlives the replica; null: followers are fed without a limit
   size_t entry_bytes_max = SIZE_MAX;           // what the store and the peers take; a larger one is not proposed
   uint64_t checkpoint_every_bytes = 64 << 20;  // of applied entries: bounds what a restart has to read again
@@ -120,6 +122,8 @@ class Replica final : private Ticked {
   void Receive(PeerMessage message);
   // The connection to that node's process broke.
   void PeerLost(NodeId node);
+  // See raft::Wake.
+  void Wake(const raft::Wake& wake);
   // It takes no part any more, and writes no checkpoint. Also for its state machine, if that cannot read an entry: the
   // next start meets the entry again.
   void FailForGood(Error error);
@@ -240,6 +244,9 @@ class Replica final : private Ticked {
   void CatchUpWithTicks();
   void Reschedule();
   bool needs_ticks() const;
+  bool NeedsEveryTick() const;
+  void MaybeQuiesce();
+  void ReportLapse();
 
   // replica.cc
   Status RestoreCheckpoint();

@@ -47,6 +47,10 @@ class StateMachine {
   virtual void OnFailed(const Error& /*why*/) {}
   // After a Tick that the schedule of Options::ticks made.
   virtual void OnTicked() {}
+  // Whether this idle leader can do without OnTicked for a long time.
+  virtual bool MayQuiesce() const { return false; }
+  // A quiet leader may be about to wake. What it knows of its followers held until now. Must not step the replica.
+  virtual void OnQuietUntilNow() {}
 
   // On a leader with a follower that is far behind: the run that holds entry `index`, if it is archived.
   virtual std::optional<ArchivedEntries> FindArchived(LogIndex /*index*/) { return std::nullopt; }

@@ -21,11 +21,33 @@ void Replica::TickBy(uint32_t count) {
 void Replica::OnDue() {
   CatchUpWithTicks();
   machine_.OnTicked();
+  MaybeQuiesce();
   Reschedule();
+}
+
+void Replica::MaybeQuiesce() {
+  if (options_.live_nodes == nullptr || !writable().ok() || !raft_->may_quiesce() || NeedsEveryTick() ||
+      !machine_.MayQuiesce())
+    return;
+  raft::Quiesce quiesce;
+  for (const ReplicaId other : Others()) {
+    if (!options_.live_nodes->Contains(other.node())) quiesce.silent.push_back(other.node());
+  }
+  Step(std::move(quiesce));
+}
+
+// A replica that nobody relies on has not asked for quiescence, or agreed to it.
+void Replica::Wake(const raft::Wake& wake) {
+  if (raft_ && !refused_ && !closing_ && raft_->is_relied_on()) Step(wake);
+}
+
+void Replica::ReportLapse() {
+  if (options_.live_nodes != nullptr) options_.live_nodes->ReportLapse();
 }
 
 void Replica::CatchUpWithTicks() {
   if (!slot_) return;
+  if (ready_ && raft_->is_quiet()) machine_.OnQuietUntilNow();
   const uint64_t passed = options_.ticks->now() - std::exchange(ticked_, options_.ticks->now());
   if (passed > 0) TickBy(static_cast<uint32_t>(std::min<uint64_t>(passed, std::numeric_limits<uint32_t>::max())));
 }
@@ -38,13 +60,16 @@ void Replica::SetAlwaysTicked(bool always) {
 void Replica::Reschedule() {
   if (!slot_) return;
   if (closing_ || !(always_ticked_ || needs_ticks())) return options_.ticks->SetNever(*slot_);
-  if (always_ticked_ || pull_.active() || !served_.empty() || damaged() || !raft_)
-    return options_.ticks->Set(*slot_, 1, 1);
+  if (NeedsEveryTick()) return options_.ticks->Set(*slot_, 1, 1);
   // Together with others only while idle. One that steps all the time would pass its beats on the way, be put off to
   // the next round at each, and never be due.
   const uint32_t beats = raft_->ticks_between_beats();
   const bool idle = raft_->soft_state().role == raft::Role::kLeader && beats > options_.raft.heartbeat_ticks;
   options_.ticks->Set(*slot_, raft_->ticks_until_due(), idle ? beats : 1);
+}
+
+bool Replica::NeedsEveryTick() const {
+  return always_ticked_ || pull_.active() || !served_.empty() || damaged() || !raft_;
 }
 
 // Only groups with other members, or without a leader, need ticks; and one that waits for a repair to start.

@@ -96,7 +96,8 @@ set(mutated
   kernel/partition/partition.cc kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
   kernel/metadata/datacenters.cc kernel/partition/remote_replicas.cc kernel/planner/failover.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
-  kernel/raft/raft.cc kernel/raft/read_barrier.cc kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
+  kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc
+  kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
   kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
   plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
 list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)

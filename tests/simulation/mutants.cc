@@ -89,6 +89,7 @@ constexpr Mutant kMutants[] = {
     {"old_copy_is_admitted", "etcd#13509", "brokers-old-copies", 20, 1},
     {"stamp_is_told_before_its_disk", "an honest node is accused", "brokers-crash", 40, 1},
     {"floor_is_ignored", "a vote without the acknowledged records", "brokers-old-copies-strict", 60, 1},
+    {"silence_wakes_nobody", "P23", "brokers-network", 40, 1},
     {"put_is_believed", "a sink that lies", "brokers-archive", 20, 1},
     {"new_leader_does_not_sweep", "orphans of a deposed uploader", "brokers-archive", 40, 2},
     {"sync_votes_like_async", "acks that one datacenter can lose", "datacenters-sync", 20, 1},

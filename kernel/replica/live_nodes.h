@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the replicas of a shard need in order to go quiet: which other nodes are heard, and a way to have the quiet
+// replicas on those nodes woken. Shard thread only.
+#pragma once
+
+#include <cstdint>
+#include <set>
+
+#include "kernel/base/ids.h"
+
+namespace chronik::replica {
+
+class LiveNodes {
+ public:
+  // The caller then wakes the shard's replicas for that node.
+  void Set(NodeId node, bool live) { live ? void(live_.insert(node)) : void(live_.erase(node)); }
+  bool Contains(NodeId node) const { return live_.contains(node); }
+
+  // A replica that quiet ones rely on has stopped doing its part. The node's next pulse tells them.
+  void ReportLapse() { ++lapses_; }
+  uint64_t lapses() const { return lapses_; }
+
+ private:
+  std::set<NodeId> live_;
+  uint64_t lapses_ = 0;
+};
+
+}  // namespace chronik::replica
