@@ -66,20 +66,22 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
   p.listeners.Add(p.controller.reassignments());
   for (const auto& shard : p.shards) {
     p.managers.push_back(std::make_unique<partition::PartitionManager>(
-        *shard, partition::PartitionManager::Dependencies{
-                    .settings = p.settings,
-                    .store = *p.environment.store,
-                    .control = *p.environment.control,
-                    .metrics = p.metrics,
-                    .events = p.listeners,
-                    .transactions = overrides.coordinators != nullptr ? *overrides.coordinators : verifier(),
-                    .peers = links() != nullptr ? &links()->peers(shard->id) : nullptr,
-                    .entry_bytes_max = p.controller.context().topic_defaults.entry_bytes_max,
-                    .cleaner_bytes = p.settings.cleaner_memory_bytes / p.shards.size(),
-                    .random_seed = p.environment.random_seed,
-                    .sink = p.environment.sink,
-                    .archive_worker = p.environment.ArchiveWorker(shard->id),
-                    .archive_monitor = p.archive_monitor}));
+        *shard,
+        partition::PartitionManager::Dependencies{
+            .settings = p.settings,
+            .store = *p.environment.store,
+            .control = *p.environment.control,
+            .metrics = p.metrics,
+            .events = p.listeners,
+            .transactions = overrides.coordinators != nullptr ? *overrides.coordinators : verifier(),
+            .peers = links() != nullptr ? &links()->peers(shard->id) : nullptr,
+            .entry_bytes_max = p.controller.context().topic_defaults.entry_bytes_max,
+            .cleaner_bytes = p.settings.cleaner_memory_bytes / p.shards.size(),
+            .scrub_bytes_per_second = (p.settings.scrub_bytes_per_second + p.shards.size() - 1) / p.shards.size(),
+            .random_seed = p.environment.random_seed,
+            .sink = p.environment.sink,
+            .archive_worker = p.environment.ArchiveWorker(shard->id),
+            .archive_monitor = p.archive_monitor}));
     p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, shard->id));
   }
   p.admin = std::make_unique<AdminService>(p.controller, p.interfaces.front()->coordinators);

@@ -108,6 +108,11 @@ Specs BrokerLimits() {
       {.section = "broker", .key = "log_retention_ms", .type = kInt, .default_text = "604800000",
        .range = "-1..9223372036854775807",
        .doc = "Age at which records are deleted, by their timestamps; -1: never. A topic's `retention.ms` comes first."},
+      {.section = "broker", .key = "log_scrub_bytes_per_second", .type = kBytes, .default_text = "4MiB",
+       .range = "0..1TiB",
+       .doc = "How fast the node reads its logs in the background, to find and repair corrupt entries; 0: never."},
+      {.section = "broker", .key = "log_scrub_interval", .type = kDuration, .default_text = "24h", .range = "1s..8760h",
+       .doc = "The least time from the beginning of one such pass over all logs to the next."},
       {.section = "broker", .key = "shutdown_timeout", .type = kDuration, .default_text = "30s", .range = "1s..1h",
        .doc = "How long a stop waits for requests that are being served."},
   };

@@ -52,6 +52,8 @@ BrokerSettings MakeBrokerSettings(const Config& config) {
   broker.log_retention_bytes = config.Get<int64_t>("broker.log_retention_bytes");
   broker.log_retention_check_interval = Duration(config.Get<int64_t>("broker.log_retention_check_interval"));
   broker.log_retention_ms = config.Get<int64_t>("broker.log_retention_ms");
+  broker.log_scrub_bytes_per_second = Whole<uint64_t>(config, "broker.log_scrub_bytes_per_second");
+  broker.log_scrub_interval = Duration(config.Get<int64_t>("broker.log_scrub_interval"));
   broker.shutdown_timeout = Duration(config.Get<int64_t>("broker.shutdown_timeout"));
   return broker;
 }

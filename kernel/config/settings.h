@@ -47,6 +47,8 @@ struct BrokerSettings {
   int64_t log_retention_bytes = -1;
   Duration log_retention_check_interval{};
   int64_t log_retention_ms = -1;
+  uint64_t log_scrub_bytes_per_second = 0;
+  Duration log_scrub_interval{};
   Duration shutdown_timeout{};
 };
 

@@ -254,6 +254,8 @@ Status Node::Impl::MakeBroker() {
   settings.retention_check_interval =
       std::chrono::duration_cast<std::chrono::milliseconds>(b.log_retention_check_interval);
   settings.cleaner_backoff = b.log_cleaner_backoff;
+  settings.scrub_bytes_per_second = b.log_scrub_bytes_per_second;
+  settings.scrub_interval = b.log_scrub_interval;
   settings.connections_max_idle = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
   const config::GroupSettings& groups = setup.settings.groups;
   settings.offsets_topic_partitions = groups.offsets_topic_partitions;

@@ -62,6 +62,8 @@ struct Settings {
   std::chrono::milliseconds retention_check_interval{300000};
   Duration cleaner_backoff = std::chrono::seconds(15);  // between looks for logs to compact
   uint64_t cleaner_memory_bytes = 128 << 20;            // for keys, all shards together
+  uint64_t scrub_bytes_per_second = 0;                  // likewise; 0: no scrubbing
+  Duration scrub_interval = std::chrono::hours(24);     // between the beginnings of two passes, at least
   int32_t offsets_topic_partitions = 50;                // of __consumer_offsets, when it is created
   groups::Options groups;
   BalancerOptions balancer;

@@ -54,6 +54,10 @@ class Partition final : public replica::StateMachine {
   void Receive(replica::PeerMessage message);
   void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
   void Wake(const raft::Wake& wake) { replica_.Wake(wake); }
+  // For the scrubber: see Replica::ReadEntries, which has damage repaired.
+  void ReadEntries(LogIndex from, uint64_t max_bytes, Callback<Result<std::vector<log::Entry>>> done) {
+    replica_.ReadEntries(from, max_bytes, std::move(done));
+  }
   // Committed data is served while another replica leads, too (KIP-392).
   void ServeFollowerReads() { follower_reads_ = true; }
   // Who shall vote and learn; while this replica leads, it sees to that.

@@ -18,6 +18,8 @@ PartitionManager::PartitionManager(ShardState& shard, Dependencies dependencies)
     : shard_(shard),
       with_(std::move(dependencies)),
       cleaner_(shard, {with_.settings.cleaner_backoff, with_.cleaner_bytes, with_.random_seed}),
+      scrubber_(shard, with_.metrics.registry(),
+                {with_.scrub_bytes_per_second, with_.settings.scrub_interval, with_.random_seed}),
       retry_timer_(shard.executor),
       retention_timer_(shard.executor) {
   if (with_.sink == nullptr) return;
@@ -39,6 +41,7 @@ void PartitionManager::EnableArchive(const std::string& cluster_id) {
 void PartitionManager::Start() {
   CHRONIK_CHECK_THREAD(shard_.executor);
   cleaner_.Start();
+  scrubber_.Start();
   RetainLater();
 }
 
@@ -62,6 +65,7 @@ void PartitionManager::Apply(const std::vector<GroupId>& removed, std::vector<mo
 void PartitionManager::Stop(Task done) {
   CHRONIK_CHECK_THREAD(shard_.executor);
   cleaner_.Stop();
+  scrubber_.Stop();
   retention_timer_.Cancel();
   if (archive_) archive_->Stop();
   if (slots_.empty()) return done();

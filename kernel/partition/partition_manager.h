@@ -17,6 +17,7 @@
 #include "kernel/model/node_status.h"
 #include "kernel/model/settings.h"
 #include "kernel/partition/log_cleaner.h"
+#include "kernel/partition/log_scrubber.h"
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
 #include "kernel/partition/replica_lifecycle.h"
@@ -39,6 +40,7 @@ class PartitionManager {
     replica::Peers* peers;  // null on a node without a cluster
     size_t entry_bytes_max;
     uint64_t cleaner_bytes;
+    uint64_t scrub_bytes_per_second;
     std::function<uint64_t(GroupId)> random_seed;
     sink::Sink* sink;  // null on a node without one
     Executor& archive_worker;
@@ -47,7 +49,7 @@ class PartitionManager {
 
   PartitionManager(ShardState& shard, Dependencies dependencies);
 
-  // Begins retention and compaction.
+  // Begins retention, compaction and scrubbing.
   void Start();
   // Begins archiving, if the node has a sink.
   void EnableArchive(const std::string& cluster_id);
@@ -85,6 +87,7 @@ class PartitionManager {
   ShardState& shard_;
   const Dependencies with_;
   LogCleaner cleaner_;
+  LogScrubber scrubber_;
   std::unique_ptr<ShardArchive> archive_;  // null without a sink
   std::map<GroupId, Slot> slots_;
   std::set<GroupId> to_retry_;

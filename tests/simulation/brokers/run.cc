@@ -122,6 +122,8 @@ class Simulation {
                          .dead_node_timeout = std::chrono::seconds(1),
                          .max_moves = 2};
     settings.recovery_bytes_per_second = 4 << 20;
+    settings.scrub_bytes_per_second = options_.seed % 19 < 6 ? 1 << 20 : 0;
+    settings.scrub_interval = std::chrono::seconds(2);
     settings.disk_space = [this, slot] { return faults_.SpaceAt(slot); };
     if (HasRacks()) settings.rack = "rack" + std::to_string(slot % 3);
     if (archive_) Archive::Adjust(settings);
