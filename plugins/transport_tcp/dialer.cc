@@ -213,10 +213,15 @@ void Dialer::Fail(const Loss& loss) {
   deadline_ns_ = now_ns + backoff_ns_ / 2 + env_.random() % (backoff_ns_ / 2 + 1);
   backoff_ns_ = std::min(2 * backoff_ns_, settings.reconnect_backoff_max_ns);
   state_ = State::kWaiting;
+  pause_.expires_after(std::chrono::nanoseconds(deadline_ns_ - now_ns));
+  pause_.async_wait([weak = weak_from_this()](error_code ec) {
+    if (const auto self = weak.lock(); self && !ec) self->Tick(self->env_.host.MonoNs());
+  });
   was_up ? peer_.OnDown(loss) : peer_.OnDialFailed(loss);
 }
 
 void Dialer::CloseAll() {
+  pause_.cancel();
   answer_.reset();
   for (auto& socket : connecting_) {
     error_code ignored;

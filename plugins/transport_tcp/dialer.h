@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <string>
 
@@ -52,6 +53,7 @@ class Dialer final : private Connection::Owner, public std::enable_shared_from_t
   uint64_t attempt_ = 0;      // what belongs to an earlier one is ignored
   uint64_t deadline_ns_ = 0;  // of the attempt, or of the pause
   uint64_t backoff_ns_;
+  boost::asio::steady_timer pause_{env_.loop};  // a pause may be shorter than a tick
   uint64_t up_since_ns_ = 0;
 
   // Of this attempt, or of the session.

@@ -23,8 +23,7 @@ namespace {
 
 // Fine enough for the shortest timeout, and no busier than it needs to be.
 uint64_t TickNs(const Settings& settings) {
-  const uint64_t shortest = std::min({settings.connect_timeout_ns / 8, settings.idle_timeout_ns / 12,
-                                      std::max<uint64_t>(settings.reconnect_backoff_min_ns / 2, 10'000'000)});
+  const uint64_t shortest = std::min(settings.connect_timeout_ns / 8, settings.idle_timeout_ns / 12);
   return std::clamp<uint64_t>(shortest, 5'000'000, 100'000'000);
 }
 
