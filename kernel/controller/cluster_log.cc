@@ -93,6 +93,8 @@ void ClusterLog::CheckMetadata(Instant now) {
 void ClusterLog::CheckPartitions(Instant now) {
   const ClusterState& state = context_.state();
   if (state.image->FindBroker(context_.self()) == nullptr) return;
+  const std::pair inputs(state.version(), state.connected);
+  if (std::exchange(checked_, inputs) == inputs && leaderless_.empty()) return;
   std::map<GroupId, Outage> leaderless;
   Events lost;
   state.image->ForEachTopic([&](const metadata::TopicPtr& topic) {

@@ -7,7 +7,9 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "kernel/base/log.h"
@@ -53,6 +55,7 @@ class ClusterLog {
   Events below_minimum_;
   Events expanded_;
   std::map<GroupId, Outage> leaderless_;
+  std::pair<std::pair<uint64_t, uint64_t>, std::set<NodeId>> checked_;  // the state's version, and who was connected
   std::optional<Outage> no_quorum_;
   NodeId metadata_leader_;
 };

@@ -76,15 +76,22 @@ void PartitionManager::Stop(Task done) {
 PartitionManager::Condition PartitionManager::Inspect() const {
   CHRONIK_CHECK_THREAD(shard_.executor);
   Condition condition;
-  for (const auto& [group, slot] : slots_) {
-    const Partition* const partition = shard_.Find(group);
-    const replica::Replica* const replica = partition != nullptr ? &partition->replica() : nullptr;
-    if (slot.lifecycle.failed() || (replica != nullptr && (replica->failed() || replica->damaged()))) {
+  for (const auto& [group, partition] : shard_.partitions) {
+    const replica::Replica& replica = partition->replica();
+    if (replica.failed() || replica.damaged()) {
       condition.faults[group] = model::ReplicaFault::kFailed;
-    } else if (replica != nullptr && replica->writes_refused()) {
+    } else if (replica.writes_refused()) {
       condition.faults[group] =
-          replica->disk_full() ? model::ReplicaFault::kDiskFull : model::ReplicaFault::kWritesRefused;
-    } else if (replica == nullptr || replica->raft() == nullptr) {
+          replica.disk_full() ? model::ReplicaFault::kDiskFull : model::ReplicaFault::kWritesRefused;
+    } else if (replica.raft() == nullptr) {
+      condition.opening = true;
+    }
+  }
+  if (slots_.size() == shard_.partitions.size()) return condition;
+  for (const auto& [group, slot] : slots_) {
+    if (slot.lifecycle.failed()) {
+      condition.faults[group] = model::ReplicaFault::kFailed;
+    } else if (shard_.Find(group) == nullptr) {
       condition.opening = true;
     }
   }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The ticks of all groups of a shard. A group says how many ticks it can do without, and is left alone that long: a
-// follower that hears from its leader is never due, a leader once a heartbeat. What a tick costs is one comparison a
-// group, in one array.
+// follower that hears from its leader is never due, a leader once a heartbeat. A tick at which any is due costs one
+// comparison a group, in one array.
 //
 // Leaders' heartbeats are due together (Options::align), so that they leave in one frame a peer.
 //
 // Shard thread only.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <utility>
@@ -45,7 +46,7 @@ class TickSchedule {
     return slot;
   }
   void Remove(Slot slot) {
-    due_[Index(slot)] = kNever;
+    SetNever(slot);
     ticked_[Index(slot)] = nullptr;
     free_.push_back(slot);
   }
@@ -54,21 +55,26 @@ class TickSchedule {
   void Set(Slot slot, uint64_t ticks, uint32_t align) {
     const uint64_t due = now_ + (ticks == 0 ? 1 : ticks);
     due_[Index(slot)] = (due + align - 1) / align * align;
+    earliest_ = std::min(earliest_, due_[Index(slot)]);
     if (!std::exchange(needed_, true) && on_needed_) on_needed_();
   }
-  void SetNever(Slot slot) { due_[Index(slot)] = kNever; }
+  void SetNever(Slot slot) {
+    if (std::exchange(due_[Index(slot)], kNever) != kNever) earliest_ = now_;  // it may have been the last
+  }
 
   // A tick passed. False: nobody needs the next one.
   bool Advance() {
     ++now_;
-    needed_ = true;  // so that nobody asks for what is said by the answer
+    needed_ = earliest_ != kNever;
+    if (now_ < earliest_) return needed_;
     for (size_t i = 0; i < due_.size(); ++i) {
       if (due_[i] > now_) continue;
       due_[i] = now_ + 1;  // unless it says something else
       ticked_[i]->OnDue();
     }
-    needed_ = false;
-    for (const uint64_t due : due_) needed_ |= due != kNever;
+    earliest_ = kNever;
+    for (const uint64_t due : due_) earliest_ = std::min(earliest_, due);
+    needed_ = earliest_ != kNever;
     return needed_;
   }
   // Ticks that have passed since the schedule was made.
@@ -80,6 +86,7 @@ class TickSchedule {
 
   UniqueFunction<void()> on_needed_;
   uint64_t now_ = 0;
+  uint64_t earliest_ = kNever;  // nobody is due before
   bool needed_ = false;
   std::vector<uint64_t> due_;
   std::vector<Ticked*> ticked_;
