@@ -134,6 +134,9 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
     set_property(TEST minio_archive_test APPEND PROPERTY ENVIRONMENT CHRONIK_TEST_SINK=minio CHRONIK_TEST_LONG=1)
   endif()
 endif()
+if(TARGET transport_tcp AND TARGET chronik-load)
+  chronik_python_test(load_generator_test FILE bench/load_generator_test.py TIMEOUT 600 LABEL clients)
+endif()
 chronik_python_test(service_test FILE cluster/service_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(hostile_test FILE cluster/hostile_test.py TIMEOUT 600 LABEL cluster)
 

@@ -1,3 +1,8 @@
+# The benchmarks: compare.py and the other scripts, and the two clients that they drive.
+if(TARGET chronik_protocol AND TARGET chronik_records)
+  add_subdirectory(generator)
+endif()
+
 # chronik-bench: produce, consume and latency figures of any Kafka-compatible broker, by librdkafka, as JSON.
 # librdkafka starts its threads by thrd_create, which the ThreadSanitizer of gcc 12 does not know: every one of them crashes.
 if(CHRONIK_SANITIZE STREQUAL "thread")
