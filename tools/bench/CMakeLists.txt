@@ -13,7 +13,7 @@ pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 find_package(gflags REQUIRED)
 find_package(jsoncpp REQUIRED)
 chronik_executable(chronik-bench
-  SOURCES bench_main.cc client.cc consume.cc latency.cc produce.cc probe.cc
+  SOURCES bench_main.cc client.cc consume.cc latency.cc produce.cc probe.cc stall_probe.cc
   LIBS PkgConfig::RDKAFKA gflags jsoncpp_lib
   INSTALL broker)
 chronik_alone(produce.cc)  # names of latency.cc

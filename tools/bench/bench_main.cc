@@ -18,6 +18,8 @@ DEFINE_bool(distinct, false, "produce: messages differ, so that no codec shrinks
 DEFINE_int32(clients, 1, "produce: how many producers take turns, each with connections of its own");
 DEFINE_double(rate, 1000, "latency: messages per second");
 DEFINE_int32(seconds, 10, "latency: how long");
+DEFINE_string(stall_dir, "", "latency: meanwhile probe the disk of this directory, and report when it stalled");
+DEFINE_double(stall_ms, 20, "with --stall_dir: a write + fdatasync that takes this long is a stall");
 DEFINE_string(config, "", "librdkafka settings, key=value[,key=value]; they win over the workload's own");
 DEFINE_int32(broker_pid, 0, "report CPU seconds used during the workload, and RSS after it, of this process");
 DEFINE_string(probe_dir, "", "probe, or with any workload: also time write + fdatasync in this directory");
@@ -59,6 +61,10 @@ int main(int argc, char** argv) {
   if (FLAGS_size < 1 || FLAGS_messages < 1 || FLAGS_clients < 1 || FLAGS_partitions < 1)
     bench::Fail("sizes and counts must be above 0");
   if (FLAGS_probe_writes < 1 || FLAGS_probe_bytes < 1) bench::Fail("--probe_writes and --probe_bytes must be above 0");
+  if (!FLAGS_stall_dir.empty() && name != "latency") bench::Fail("--stall_dir is for latency only");
+  if (!gflags::GetCommandLineFlagInfoOrDie("stall_ms").is_default && FLAGS_stall_dir.empty())
+    bench::Fail("--stall_ms needs --stall_dir");
+  if (FLAGS_stall_ms < 0) bench::Fail("--stall_ms must not be negative");
 
   bench::Workload workload;
   workload.brokers = FLAGS_brokers;
@@ -76,6 +82,8 @@ int main(int argc, char** argv) {
   workload.client_config = ParseConfig(FLAGS_config);
   workload.rate_per_second = FLAGS_rate;
   workload.duration = std::chrono::seconds(FLAGS_seconds);
+  workload.stall_directory = FLAGS_stall_dir;
+  workload.stall_ms = FLAGS_stall_ms;
 
   const bench::ProcessUse before = FLAGS_broker_pid != 0 ? bench::UseOf(FLAGS_broker_pid) : bench::ProcessUse();
   Json::Value out = Run(name, workload);

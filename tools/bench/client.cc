@@ -5,12 +5,23 @@
 #include <cmath>
 #include <cstdio>
 #include <cstdlib>
+#include <random>
 
 namespace chronik::bench {
 
 void Fail(const std::string& why) {
   std::fprintf(stderr, "chronik-bench: %s\n", why.c_str());
   std::exit(1);
+}
+
+std::vector<std::string> RandomPayloads(size_t size, bool distinct) {
+  constexpr size_t kDistinctBytes = 16 << 20;
+  std::vector<std::string> payloads(distinct ? kDistinctBytes / size + 1 : 1, std::string(size, '\0'));
+  std::mt19937_64 random(1);
+  for (std::string& payload : payloads) {
+    for (char& c : payload) c = static_cast<char>(random());
+  }
+  return payloads;
 }
 
 double SecondsSince(SteadyClock::time_point start) {

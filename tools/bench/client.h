@@ -30,6 +30,8 @@ struct Workload {
   std::map<std::string, std::string> client_config;  // librdkafka's names; wins over what a workload sets
   double rate_per_second = 0;                        // latency only
   std::chrono::seconds duration{10};                 // latency only
+  std::string stall_directory;                       // latency only; empty: the disk is not watched
+  double stall_ms = 0;                               // latency only
 };
 
 struct KafkaDeleter {
@@ -43,6 +45,9 @@ Client MakeClient(rd_kafka_type_t type, const Workload& workload, std::map<std::
 
 // Creates the topic and waits until every partition has a leader; an existing one is used as it is.
 void EnsureTopic(const Workload& workload);
+
+// Seeded random payloads of `size` bytes: 16 MiB of different ones if `distinct`, otherwise one.
+std::vector<std::string> RandomPayloads(size_t size, bool distinct);
 
 [[noreturn]] void Fail(const std::string& why);
 

@@ -8,9 +8,11 @@
 #include <cmath>
 #include <cstring>
 #include <mutex>
+#include <optional>
 #include <thread>
 
 #include "tools/bench/client.h"
+#include "tools/bench/stall_probe.h"
 
 namespace chronik::bench {
 namespace {
@@ -18,6 +20,7 @@ namespace {
 struct Acks {
   std::vector<double> from_due_ms;
   std::vector<double> from_send_ms;
+  std::vector<double> acked_ms;  // on the steady clock
   int64_t failed = 0;
 };
 
@@ -51,6 +54,18 @@ void OnDelivery(rd_kafka_t*, const rd_kafka_message_t* message, void* opaque) {
   const int64_t now = NowNs();
   acks->from_due_ms.push_back(Milliseconds(now - stamp.due_ns));
   acks->from_send_ms.push_back(Milliseconds(now - stamp.sent_ns));
+  acks->acked_ms.push_back(Milliseconds(now));
+}
+
+// The latencies of the messages that were not on their way during a stall.
+std::vector<double> OutsideStalls(const Acks& acks, const StallProbe& probe) {
+  const auto at = [](double ms) { return SteadyClock::time_point(std::chrono::nanoseconds(std::llround(ms * 1e6))); };
+  std::vector<double> out;
+  for (size_t i = 0; i < acks.acked_ms.size(); ++i) {
+    const double latency = acks.from_due_ms[i];
+    if (!probe.Overlaps(at(acks.acked_ms[i] - latency), at(acks.acked_ms[i]))) out.push_back(latency);
+  }
+  return out;
 }
 
 // Receives until `stop` and everything sent has arrived.
@@ -120,12 +135,14 @@ Json::Value RunLatency(const Workload& workload) {
   single.partitions = 1;
   EnsureTopic(single);
   const auto count = static_cast<int64_t>(single.rate_per_second * static_cast<double>(single.duration.count()));
-  Acks acks{RoomFor(count), RoomFor(count)};
+  Acks acks{RoomFor(count), RoomFor(count), RoomFor(count)};
   const Client client =
       MakeClient(RD_KAFKA_PRODUCER, single, {{"acks", "all"}, {"linger.ms", "0"}}, &acks, &OnDelivery);
   rd_kafka_topic_t* topic = rd_kafka_topic_new(client.get(), single.topic.c_str(), nullptr);
-  std::string payload(std::max(single.message_size, sizeof(Stamp)), 'x');
+  auto payloads = RandomPayloads(std::max(single.message_size, sizeof(Stamp)), /*distinct=*/true);
+  size_t sent = 0;
   const auto send = [&](const Stamp& stamp) {
+    std::string& payload = payloads[sent++ % payloads.size()];
     std::memcpy(payload.data(), &stamp, sizeof stamp);
     if (rd_kafka_produce(topic, 0, RD_KAFKA_MSG_F_COPY, payload.data(), payload.size(), nullptr, 0, nullptr) != 0)
       Fail(rd_kafka_err2str(rd_kafka_last_error()));
@@ -138,6 +155,7 @@ Json::Value RunLatency(const Workload& workload) {
   flush();
   acks.from_due_ms.clear();
   acks.from_send_ms.clear();
+  acks.acked_ms.clear();
   Receiver receiver(single, count);
 
   // More wake-ups than that would keep a core busy, which the broker needs: what is due within one is due at its
@@ -148,6 +166,8 @@ Json::Value RunLatency(const Workload& workload) {
   std::jthread acks_server([&client](const std::stop_token& stop) {
     while (!stop.stop_requested()) rd_kafka_poll(client.get(), 100);
   });
+  std::optional<StallProbe> probe;
+  if (!single.stall_directory.empty()) probe.emplace(single.stall_directory, single.stall_ms);
   ::prctl(PR_SET_TIMERSLACK, 1UL);
   const auto start = SteadyClock::now();
   for (int64_t i = 0; i < count; ++i) {
@@ -165,6 +185,11 @@ Json::Value RunLatency(const Workload& workload) {
   std::vector<double> arrivals = receiver.Finish(count);
 
   Json::Value out(Json::objectValue);
+  if (probe) {
+    out["disk_probe"] = probe->Finish(start);
+    std::vector<double> undisturbed = OutsideStalls(acks, *probe);
+    out["ack_outside_stalls"] = Percentiles(undisturbed);
+  }
   out["target_per_second"] = single.rate_per_second;
   out["reached_per_second"] = static_cast<double>(count) / seconds;
   out["ack_from_due"] = Percentiles(acks.from_due_ms);

@@ -15,9 +15,9 @@ Json::Value ProbeDisk(const std::string& directory, int writes, size_t bytes, do
   const std::string path = directory + "/chronik-bench-probe";
   const int fd = ::open(path.c_str(), O_CREAT | O_TRUNC | O_RDWR | O_CLOEXEC, 0600);
   if (fd < 0) Fail("cannot write in " + directory);
-  const std::vector<char> block(bytes, 'x');
-  const std::vector<char> zeros(bytes, 0);
-  const auto write = [fd](const std::vector<char>& data, int number) {
+  const std::string block = RandomPayloads(bytes, /*distinct=*/false).front();
+  const std::string zeros(bytes, '\0');
+  const auto write = [fd](const std::string& data, int number) {
     const auto size = static_cast<ssize_t>(data.size());
     return ::pwrite(fd, data.data(), data.size(), static_cast<off_t>(number) * size) == size;
   };

@@ -3,7 +3,6 @@
 // message acked, so it does not see them connect.
 #include <algorithm>
 #include <deque>
-#include <random>
 #include <utility>
 
 #include "tools/bench/client.h"
@@ -70,13 +69,7 @@ Json::Value RunProduce(const Workload& workload) {
   EnsureTopic(workload);
   // Unless distinct, the same for all messages: a codec shrinks a batch of them to little more than one, so that what
   // is measured then is how fast a broker unpacks and checks, and not its disk.
-  constexpr size_t kDistinctBytes = 16 << 20;
-  std::vector<std::string> payloads(workload.distinct ? kDistinctBytes / workload.message_size + 1 : 1,
-                                    std::string(workload.message_size, '\0'));
-  std::mt19937_64 random(1);
-  for (std::string& payload : payloads) {
-    for (char& c : payload) c = static_cast<char>(random());
-  }
+  std::vector<std::string> payloads = RandomPayloads(workload.message_size, workload.distinct);
 
   std::deque<Producer> producers;
   const int64_t clients = std::min<int64_t>(workload.clients, workload.messages);
