@@ -6,6 +6,7 @@ CPU time is read beside that.
 import contextlib
 import mmap
 import os
+import random
 import socket
 import subprocess
 import tempfile
@@ -13,6 +14,7 @@ import time
 
 BLOCK = 1 << 20  # about the largest batch of librdkafka
 HUGE_PAGE = 2 << 20
+DISTINCT_BLOCKS = 16
 # With the flags of its file. The first one leaves the bytes in the page cache for consumers, as both brokers do.
 LOOPS = {"bare loop": 0, "bare loop, O_DIRECT": os.O_DIRECT}
 
@@ -38,3 +40,16 @@ def cpu_seconds_per_gib(directory: str | None, flags: int, blocks: int = 200) ->
                 raise OSError("the bare loop got or wrote less than a block")
             os.fdatasync(file)
         return (time.thread_time() - before) / (blocks * BLOCK / 2**30)
+
+
+def bytes_per_second(directory: str | None, block_bytes: int, blocks: int) -> float:
+    """Of a loop that appends a block of random bytes to a new file and calls fdatasync."""
+    pool = memoryview(random.Random(1).randbytes(DISTINCT_BLOCKS * block_bytes))
+    with tempfile.TemporaryFile(dir=directory, buffering=0) as file:
+        begin = time.monotonic()
+        for number in range(blocks):
+            start = number % DISTINCT_BLOCKS * block_bytes
+            if file.write(pool[start:start + block_bytes]) != block_bytes:
+                raise OSError("the bare loop wrote less than a block")
+            os.fdatasync(file.fileno())
+        return blocks * block_bytes / (time.monotonic() - begin)

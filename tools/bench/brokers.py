@@ -27,6 +27,7 @@ KINDS = ["chronik", "kafka-fsync", "kafka-default"]
 # chronik with its data in memory, where a sync costs nothing: no work on the store could give more than this reaches.
 NO_DISK = "chronik-no-disk"
 BENCH = chronik_process.BUILD / "bin/chronik-bench"
+LOAD = chronik_process.BUILD / "bin/chronik-load"
 REPORTING_SECONDS = 2  # PAGE_REPORTING_DELAY of Linux
 
 
@@ -215,9 +216,9 @@ def await_in_sync(broker):
     chronik_process.wait_until(all_in_sync, 120, f"all replicas of {broker.name} are in sync")
 
 
-def bench(broker, workload, *flags):
-    """What chronik-bench says of one workload."""
-    command = [str(BENCH), workload, "--brokers", broker.addresses, *map(str, flags)]
+def bench(broker, workload, *flags, program=BENCH):
+    """What chronik-bench, or chronik-load, says of one workload."""
+    command = [str(program), workload, "--brokers", broker.addresses, *map(str, flags)]
     run = subprocess.run(command, capture_output=True, text=True, timeout=900)
     if run.returncode:
         raise AssertionError(f"{broker.name}: {' '.join(command)}: {run.stderr}")
@@ -237,11 +238,12 @@ def await_still():
         time.sleep(REPORTING_SECONDS * 1.1)
 
 
-def settle(still=False):
+def settle(still=False, size=1 << 30):
     """Before a throughput is measured: the disk has nothing to write, and memory is there. Whoever takes memory again that a
     virtual machine gave back pays more for that than for all else he does with it. What is not used of it is given back during the
     measurement, at any time; with `still` not within REPORTING_SECONDS, which is fair only if all that are compared end by then."""
-    with mmap.mmap(-1, 1 << 30, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS) as memory:
+    pages = min(size // mmap.PAGESIZE + 1, os.sysconf("SC_PHYS_PAGES") // 3)
+    with mmap.mmap(-1, pages * mmap.PAGESIZE, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS) as memory:
         with contextlib.suppress(OSError):
             memory.madvise(mmap.MADV_HUGEPAGE)  # only to be done sooner
         memory[::mmap.PAGESIZE] = bytes(len(memory) // mmap.PAGESIZE)

@@ -60,7 +60,7 @@ def three_nodes(options, report):
 def catch_up(options, report, broker):
     """A follower is stopped, misses what is produced, and starts again: until it is in sync for all partitions."""
     mib, node = 128 if options.short else 1024, 3
-    flags = ["--topic", "bulk", "--partitions", BULK_PARTITIONS, "--replication_factor", 3, "--size", 16384]
+    flags = ["--topic", "bulk", "--partitions", BULK_PARTITIONS, "--replication_factor", 3, "--size", 16384, "--distinct"]
     admin = broker.admin()
 
     def in_sync():

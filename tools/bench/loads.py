@@ -42,6 +42,8 @@ def throughput(cell, replicas, options, report, found):
     label += ", RF 3" if replicas > 1 else ""
     flags = ["--partitions", partitions, "--size", size, "--topic", "load", "--replication_factor", replicas, "--config",
              f"compression.codec={codec}"]
+    if codec == "none":  # librdkafka sends a batch uncompressed if the codec does not shrink it
+        flags.append("--distinct")
     for broker in found:
         with awake(broker):
             # The topic's files and leaders are there, and the JVM knows the way, before the clock runs.
@@ -63,6 +65,7 @@ def throughput(cell, replicas, options, report, found):
 
 
 def add_latency(report, label, broker, run):
+    report.add_latency_run(label, broker.name, run)
     for quantile in ("p50", "p99", "p99_9"):
         what = quantile.replace("_", ".")
         report.add(f"Ack {what}, ms", label, broker.name, run["ack_from_due"][f"{quantile}_ms"])
@@ -70,6 +73,8 @@ def add_latency(report, label, broker, run):
 
 
 def latencies(options, replicas=1):
+    if options.rates:
+        return [functools.partial(latency, options.rates, replicas, options)]
     if replicas > 1:
         return [functools.partial(latency, (200, 1000), replicas, options)]
     rates = (200, 1000) if options.short else (200, 1000, 10000)
@@ -82,7 +87,7 @@ def latency(rates, replicas, options, report, found):
             with awake(broker):
                 await_still()
                 run = bench(broker, "latency", "--rate", rate, "--seconds", 3 if options.short else 5, "--topic", "latency",
-                            "--replication_factor", replicas, "--config", FEW_IN_FLIGHT)
+                            "--replication_factor", replicas, "--config", FEW_IN_FLIGHT, "--stall_dir", options.on)
                 add_latency(report, f"{rate:,}/s" + (", RF 3" if replicas > 1 else ""), broker, run)
 
 
@@ -94,14 +99,14 @@ def latency_at_half(options, report, found):
         with awake(broker):
             settle()
             for messages in (1000, 500_000):
-                run = bench(broker, "produce", "--topic", "peak", "--messages", messages)
+                run = bench(broker, "produce", "--topic", "peak", "--messages", messages, "--distinct")
             peaks.append(run["messages_per_second"])
             broker.delete("peak")
     for broker in found:
         with awake(broker):
             await_still()
             run = bench(broker, "latency", "--rate", min(peaks) / 2, "--seconds", 3 if options.short else 5, "--topic", "half",
-                        "--config", GROUPED)
+                        "--config", GROUPED, "--stall_dir", options.on)
             add_latency(report, "half of the lowest peak", broker, run)
             broker.delete("half")
 
@@ -117,7 +122,7 @@ def journal_share(broker, directory):
     def counted():
         said = broker_metrics.scrape(broker.nodes[1])
         return [said[f"chronik_log_wal_{name}_total"][0][1] for name in ("syncs", "journal_bytes")]
-    flags = ["--topic", "journal", "--size", 1024]
+    flags = ["--topic", "journal", "--size", 1024, "--distinct"]
     with awake(broker):
         bench(broker, "produce", *flags, "--messages", 1000)
         settle(still=True)

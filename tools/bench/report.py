@@ -11,7 +11,8 @@ import svg
 
 FSYNC = "kafka, fsync"
 DEFAULT = "kafka, default"
-MORE_IS_BETTER = ("messages/s", "share of a bare loop")
+MORE_IS_BETTER = ("messages/s", "MB/s", "share of a bare loop")
+WITHOUT_RATIOS = "CPU of the generator"  # the beginning of figures that say nothing about a broker
 
 
 def in_digits(value):
@@ -23,6 +24,7 @@ class Report:
 
     def __init__(self):
         self.figures = {}
+        self.latency_runs = []
 
     @staticmethod
     def higher_is_better(figure):
@@ -34,6 +36,8 @@ class Report:
             if line.startswith('{"figure"'):
                 told = json.loads(line)
                 self.values(told["figure"], told["workload"], told["broker"]).append(told["value"])
+            elif line.startswith('{"latency_run"'):
+                self.latency_runs.append(json.loads(line)["latency_run"])
 
     def values(self, figure, workload, broker):
         return self.figures.setdefault(figure, {}).setdefault(workload, {}).setdefault(broker, [])
@@ -42,6 +46,12 @@ class Report:
         self.values(figure, workload, broker).append(value)
         print(json.dumps({"figure": figure, "workload": workload, "broker": broker, "value": round(value, 4)}),
               file=sys.stderr, flush=True)
+
+    def add_latency_run(self, workload, broker, run):
+        """Keeps what stalls.py shows of a run of `chronik-bench latency --stall_dir`."""
+        kept = {part: run[part] for part in ("ack_from_due", "ack_outside_stalls", "disk_probe")}
+        self.latency_runs.append({"workload": workload, "broker": broker, **kept})
+        print(json.dumps({"latency_run": self.latency_runs[-1]}), file=sys.stderr, flush=True)
 
     def pairs(self):
         """The fewest and the most pairs that a workload has."""
@@ -57,21 +67,22 @@ class Report:
     def tables(self):
         for figure, workloads in self.figures.items():
             peers = sorted({broker for by_broker in workloads.values() for broker in by_broker if broker != "chronik"})
-            yield f"\n### {figure} ({'more' if self.higher_is_better(figure) else 'less'} is better)\n"
+            compared = not figure.startswith(WITHOUT_RATIOS)
+            yield f"\n### {figure}" + f" ({'more' if self.higher_is_better(figure) else 'less'} is better)" * compared + "\n"
             columns = ["workload", "chronik"]
             for peer in peers:
-                columns += [peer, "ratio (range)"]
+                columns += [peer, "ratio (range)"] if compared else [peer]
             yield "| " + " | ".join(columns) + " |\n" + "|---" * len(columns) + "|"
             for workload in workloads:
-                yield "| " + " | ".join(self.row(figure, workload, peers)) + " |"
+                yield "| " + " | ".join(self.row(figure, workload, peers, compared)) + " |"
 
-    def row(self, figure, workload, peers):
+    def row(self, figure, workload, peers, compared):
         by_broker = self.figures[figure][workload]
         cells = [workload]
         for broker in ["chronik", *peers]:
             values = by_broker.get(broker)
             cells.append(in_digits(statistics.median(values)) if values else "-")
-            if broker != "chronik":
+            if broker != "chronik" and compared:
                 ratios = self.ratios(figure, workload, broker)
                 cells.append(f"**{statistics.median(ratios):.2f}** ({min(ratios):.2f}-{max(ratios):.2f})" if ratios else "-")
         return cells

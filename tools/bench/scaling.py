@@ -47,7 +47,7 @@ def produced(broker, options, messages, size, used, *flags):
         brokers.settle()
         before = broker.cpu_seconds()
         reached = bench(broker, "produce", "--topic", "load", "--partitions", used, "--size", size, "--messages", messages,
-                        *flags)["messages_per_second"]
+                        "--distinct", *flags)["messages_per_second"]
         broker.await_quiet()
         runs.append((reached, (broker.cpu_seconds() - before) / (messages * size / 2**30)))
     return max(runs)
