@@ -212,6 +212,12 @@ typedef struct chr_log_store {
   chr_status (*rewrite)(void* self, chr_log_group* group, const chr_log_entry* entries, size_t count,
                         chr_done done) CHR_NX;
   /* --- end of 1.0: append below, never reorder --- */
+#if CHR_TARGET_MINOR >= 1
+  /* The node has stored this cluster version durably, and will not go back to a release that lacks it. Until the first
+   * call the version is 1, and the store writes only formats that the previous release of the store reads. Valid after
+   * create, before or after start. The version never decreases, and may repeat. May be NULL. [control] */
+  void (*set_cluster_version)(void* self, uint32_t version) CHR_NX;
+#endif
 } chr_log_store;
 #define CHR_LOG_STORE_1_0_SIZE (offsetof(chr_log_store, rewrite) + sizeof(void (*)(void)))
 

@@ -32,7 +32,10 @@ void NodeIdentity::Update(model::Life life, Callback<Status> done) {
   }
   Environment& environment = context_.environment;
   CallOn(*environment.control, context_.executor, std::move(done), [&environment, stored = life_](auto answer) {
-    answer(environment.remember ? environment.remember(stored) : Status());
+    Status remembered = environment.remember ? environment.remember(stored) : Status();
+    // Once the version is on disk, an older release refuses the directory before it opens the log store.
+    if (remembered.ok()) environment.store->SetClusterVersion(stored.cluster_version);
+    answer(std::move(remembered));
   });
 }
 

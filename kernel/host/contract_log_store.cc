@@ -117,6 +117,12 @@ struct ContractLogStore::Slots {
       return me->real_.rewrite(me->self_, group, entries, count, mine);
     });
   }
+  static void SetClusterVersion(void* self, uint32_t version) noexcept {
+    ContractLogStore* me = Me(self);
+    if (!CHR_HAS(chr_log_store, &me->real_, set_cluster_version)) return;
+    const ContractMonitor::Call scope(me->monitor_, "set_cluster_version", Kind::kControl);
+    me->real_.set_cluster_version(me->self_, version);
+  }
   static chr_status Submit(void* self, uint32_t lane, const chr_log_op* ops, size_t count, size_t* accepted) noexcept {
     return Me(self)->Submit(lane, ops, count, accepted);
   }
@@ -140,7 +146,8 @@ const chr_log_store& ContractLogStore::Table() {
                                         .checkpoint = &Slots::Checkpoint,
                                         .stats = &Slots::Stats,
                                         .rewritable = &Slots::Rewritable,
-                                        .rewrite = &Slots::Rewrite};
+                                        .rewrite = &Slots::Rewrite,
+                                        .set_cluster_version = &Slots::SetClusterVersion};
   return kTable;
 }
 

@@ -43,7 +43,7 @@ TEST_F(PluginLoaderTest, LoadsAGoodPlugin) {
   EXPECT_EQ(p.built_with, "C11");
   ASSERT_EQ(p.interfaces.size(), 1u);
   EXPECT_EQ(p.interfaces[0].id, CHR_LOG_STORE_1);
-  EXPECT_EQ(p.interfaces[0].size, sizeof(chr_log_store));
+  EXPECT_EQ(p.interfaces[0].size, CHR_LOG_STORE_1_0_SIZE);
   EXPECT_TRUE(p.interfaces[0].known);
   ASSERT_TRUE(p.log_store().ok());
   ASSERT_EQ(p.options.size(), 5u);

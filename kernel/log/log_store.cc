@@ -178,6 +178,10 @@ Status LogStore::Attach(const chr_log_store& table, void* self) {
   return {};
 }
 
+void LogStore::SetClusterVersion(uint32_t version) {
+  if (CHR_HAS(chr_log_store, &table_, set_cluster_version)) table_.set_cluster_version(self_, version);
+}
+
 chr_log_stats LogStore::stats() const {
   chr_log_stats out{};
   out.struct_size = sizeof out;

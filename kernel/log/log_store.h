@@ -93,6 +93,9 @@ class LogStore {
   // How many appends were submitted so far. Any thread.
   uint64_t appends() const;
 
+  // Lets the store write the formats of this cluster version, which must be durable on this node. Control thread.
+  void SetClusterVersion(uint32_t version);
+
   Result<std::vector<GroupId>> ListGroups();
   Result<OpenedGroup> OpenGroup(GroupId id, ShardId lane, bool create);
   void CloseGroup(GroupHandle group);

@@ -81,7 +81,8 @@ const chr_log_store& TestLogStore::table() {
         *end = Of(group).end_index();
         return CHR_OK;
       },
-      .rewrite = &Rewrite};
+      .rewrite = &Rewrite,
+      .set_cluster_version = nullptr};
   return kTable;
 }
 

@@ -214,6 +214,7 @@ Status Node::Impl::StartStore() {
                        << ", but plugins.log_store.plugin is " << store_plugin->plugin().id
                        << ", which may not see it. Configure the former store, or use an empty data directory";
   }
+  store->SetClusterVersion(identity.life.cluster_version);
   CHRONIK_RETURN_IF_ERROR(StartPlugin(*store_plugin, store->sink(), &store_checks));
   // This goes to the disk with the next change of the identity, which a new directory has when it joins or founds.
   if (store->durable()) identity.log_store = writer.empty() ? store_plugin->plugin().id : writer;

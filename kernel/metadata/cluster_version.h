@@ -20,6 +20,7 @@ inline constexpr ClusterVersion kSelfManagingVersion = 2;  // balancer, maintena
 inline constexpr ClusterVersion kArchiveVersion = 2;       // archive entries, manifests in checkpoints, tiered topics
 inline constexpr ClusterVersion kSecurityVersion = 2;      // named listeners, users, ACLs, quotas, group configs
 inline constexpr ClusterVersion kDatacenterVersion = 2;    // datacenters of brokers, learners of partitions
+inline constexpr ClusterVersion kWriteOnceVersion = 2;     // log_wal format 3; the store checks it (LS-33)
 inline constexpr ClusterVersion kNewestClusterVersion = 2;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

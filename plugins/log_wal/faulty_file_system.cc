@@ -247,6 +247,7 @@ int FaultyDisk::Write(Inode& inode, uint64_t position, std::string bytes, uint64
   if (!bytes.empty()) {
     if (end > inode.cache.size()) inode.cache.resize(end, '\0');
     inode.cache.replace(position, bytes.size(), bytes);
+    written_ += ((end - 1) / 4096 - position / 4096 + 1) * 4096;
     for (uint64_t sector = position / kSectorBytes; sector * kSectorBytes < end; ++sector) inode.dirty.insert(sector);
   }
   return full ? ENOSPC : 0;
@@ -541,6 +542,11 @@ std::map<std::string, std::string> FaultyDisk::Snapshot() const {
 uint64_t FaultyDisk::BytesAllocated() const {
   const std::scoped_lock lock(mutex_);
   return allocated_;
+}
+
+uint64_t FaultyDisk::BytesWritten() const {
+  const std::scoped_lock lock(mutex_);
+  return written_ - allocated_;  // Allocate is emulated by a write
 }
 
 uint64_t FaultyDisk::BytesUsed() const {

@@ -69,6 +69,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   std::map<std::string, std::string> Snapshot() const;  // every file
   uint64_t BytesUsed() const;
   uint64_t BytesAllocated() const;  // so far, by files that grew without being written
+  uint64_t BytesWritten() const;    // so far, counting every block of 4 KiB that a write touched
 
  private:
   friend class FaultyFile;
@@ -130,6 +131,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t crash_at_ = 0;
   uint64_t limit_ = 0;
   uint64_t allocated_ = 0;
+  uint64_t written_ = 0;
   std::string full_for_;
   uint64_t full_at_ = 0;
   uint64_t epoch_ = 1;

@@ -48,8 +48,8 @@ class FileSystem {
  public:
   virtual ~FileSystem() = default;
   virtual int Open(const std::string& path, bool create, FilePtr* out) = 0;
-  // The same with `create`, for a file that is written in whole blocks of kFrameAlign and not read while it is open. It
-  // goes past the page cache where the disk's filesystem lets it: no copy there, and no memory for what nobody reads.
+  // The same with `create`, for a descriptor that is only written, in whole blocks of kFrameAlign. It bypasses the page
+  // cache where the filesystem supports that, which saves a copy and the memory for it.
   virtual int OpenUncached(const std::string& path, FilePtr* out) { return Open(path, true, out); }
   virtual int SyncDirectory(const std::string& path) = 0;
   // Keeps it open, so that a sync of it needs no descriptor. Before any other thread uses this object.

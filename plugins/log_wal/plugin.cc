@@ -214,7 +214,8 @@ const chr_log_store kTable{sizeof(chr_log_store),
                            &Checkpoint,
                            &Stats,
                            &Rewritable,
-                           &Rewrite};
+                           &Rewrite,
+                           nullptr};
 const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 const chr_plugin kPlugin{sizeof(chr_plugin),
                          CHR_ABI_EPOCH,

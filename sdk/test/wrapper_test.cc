@@ -65,6 +65,23 @@ TEST(Wrapper, LeavesOutWhatTheClassHasNot) {
   EXPECT_NE(table->bound_address, nullptr);
 }
 
+struct PlainStore {
+  struct Group {};
+  explicit PlainStore(Host&) {}
+  void Start(LogSink) {}
+  void Stop(uint64_t) {}
+};
+struct VersionedStore : PlainStore {
+  using PlainStore::PlainStore;
+  void SetClusterVersion(uint32_t version) { cluster_version = version; }
+  uint32_t cluster_version = 1;
+};
+
+TEST(Wrapper, OffersTheClusterVersionSlotOnlyForAStoreThatTakesIt) {
+  EXPECT_EQ(LogStoreInterface<PlainStore>::SetClusterVersionSlot(), nullptr);
+  EXPECT_NE(LogStoreInterface<VersionedStore>::SetClusterVersionSlot(), nullptr);
+}
+
 TEST(Wrapper, DrivesAnInstanceThroughItsLife) {
   testing::FakeHost fake({.option_table = kOptions});
   void* self = nullptr;

@@ -54,6 +54,9 @@ Instance::Instance(const std::string& data_dir, MayFail) { CreateAndStart(data_d
 // Gives the plugin's other threads time to answer CHR_E_FATAL before the host has heard fatal() (LS-21).
 static void BeSlow() { std::this_thread::sleep_for(std::chrono::milliseconds(20)); }
 
+// That of a new cluster, so that the suite checks the store's newest formats (LS-33).
+constexpr uint32_t kClusterVersion = 2;
+
 void Instance::CreateAndStart(const std::string& data_dir) {
   table_ = sdk::CopyIn(TheTable());
   const chr_plugin& plugin = ThePlugin();
@@ -88,6 +91,7 @@ void Instance::CreateAndStart(const std::string& data_dir) {
   chr_error err = BlankError();
   start_status_ = Calling([&] { return plugin.create(host_->raw(), CHR_LOG_STORE_1, &self_, &err); });
   if (start_status_ >= 0) {
+    if (table_.set_cluster_version != nullptr) table_.set_cluster_version(self_, kClusterVersion);
     DoneWaiter done;
     start_status_ = done.Resolve(Calling([&] { return plugin.start(self_, &sink_, done.Raw(), &err); }));
   }

@@ -72,6 +72,7 @@ Status Node::OpenParts() {
   life_ = *life;
   CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(life_.cluster_version, MakeSettings().highest_cluster_version));
   CHRONIK_RETURN_IF_ERROR(log_->Attach(store_->table(), store_->self()));
+  log_->SetClusterVersion(life_.cluster_version);
   CHRONIK_RETURN_IF_ERROR(store_->Start(log_->sink()));
   broker_ = std::make_unique<broker::BrokerNode>(MakeSettings(), MakeEnvironment());
   return broker_->links() != nullptr ? broker_->links()->Attach(Endpoint::table(), &endpoint_) : Status();

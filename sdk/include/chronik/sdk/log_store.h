@@ -63,6 +63,10 @@ concept RewritingLogStore =
       { store.Rewrite(group, entries, done) } -> std::same_as<chr_status>;
     };
 
+// A store whose formats depend on the cluster version (LS-33).
+template <class S>
+concept VersionedLogStore = requires(S& store, uint32_t version) { store.SetClusterVersion(version); };
+
 template <class S>
 class LogStoreInterface {
  public:
@@ -149,6 +153,16 @@ class LogStoreInterface {
       return nullptr;
   }
 
+  static void SetClusterVersion(void* self, uint32_t version) noexcept {
+    static_cast<void>(Guard(nullptr, [&] { Store(self).SetClusterVersion(version); }));
+  }
+  static constexpr auto SetClusterVersionSlot() {
+    if constexpr (VersionedLogStore<S>)
+      return &SetClusterVersion;
+    else
+      return nullptr;
+  }
+
   static constexpr chr_log_store kTable{.struct_size = sizeof(chr_log_store),
                                         .reserved = 0,
                                         .caps = &Caps,
@@ -163,7 +177,11 @@ class LogStoreInterface {
                                         .checkpoint = &Checkpoint,
                                         .stats = &Stats,
                                         .rewritable = RewritableSlot(),
-                                        .rewrite = RewriteSlot()};
+                                        .rewrite = RewriteSlot(),
+#if CHR_TARGET_MINOR >= 1
+                                        .set_cluster_version = SetClusterVersionSlot()
+#endif
+  };
 
  private:
   static S& Store(void* self) noexcept { return PluginAdapter<S, LogStoreInterface>::Self(self); }
