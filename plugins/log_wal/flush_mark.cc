@@ -18,7 +18,7 @@ constexpr uint64_t kSizeMax = 64ull << 20;
 
 std::string Encode(const FlushMark::Sequences& sequences) {
   ByteWriter out;
-  out.Put(kFormatVersion);
+  out.Put(kBaseFormatVersion);
   out.Put(static_cast<uint32_t>(sequences.size()));
   for (const auto& [journal, sequence] : sequences) {
     out.Put(journal.run);

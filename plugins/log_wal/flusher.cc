@@ -276,6 +276,7 @@ int Store::WriteTailSlowly(const GroupPtr& group) {
 // Everything that the journal has of the group is in files of its own then.
 int Store::FlushGroup(const GroupPtr& group) {
   const std::scoped_lock flush_lock(group->flush_mutex);
+  if (fatal()) return EIO;  // a lane's sync of these files may have failed
   for (bool again = true; again;) {
     if (const int error = WriteTail(group, &again)) return error;
   }
@@ -305,16 +306,8 @@ bool Store::TakeTail(Group& group, TailPiece* out) const {
   if (out->entries.empty() || group.destroyed) return false;
   out->changes = group.changes;
   out->changed_at = {{run_, group.state.lane}, group.changed_at};
-  out->fresh = group.segments.empty() || group.segments.back()->closed ||
-               group.segments.back()->log_bytes >= options_.segment_bytes;
-  if (!out->fresh) {
-    out->segment = group.segments.back();
-    return true;
-  }
-  out->segment = std::make_shared<Segment>();
-  out->segment->first_index = out->entries.front().meta.index;
-  out->segment->fresh = true;
-  out->segment->path = SegmentPath(group.directory, group.state.incarnation, out->segment->first_index);
+  out->segment = group.SegmentToGrow(out->entries.front().meta.index, options_.segment_bytes);
+  out->fresh = out->segment->rows == 0;
   return true;
 }
 
@@ -337,7 +330,8 @@ int Store::WriteTail(const GroupPtr& group, bool* again) {
       if (fresh) group->dead_files.insert(segment->path);
       dropped = group->changes != changes;
     }
-    if (dropped) RemoveSoon(group->id);  // it is in the way: the next attempt writes other entries
+    if (dropped) RemoveSoon(group->id);          // it is in the way: the next attempt writes other entries
+    (void)FlushFailed(error, group->directory);  // as in SyncSegments
     return error;
   }
   int64_t written = 0;
@@ -374,23 +368,27 @@ int Store::WriteTail(const GroupPtr& group, bool* again) {
   return 0;
 }
 
-int Store::SyncSegments(const GroupPtr& group) {
+// A failure is made fatal before the caller releases `flush_mutex`: the next sync of the same file would succeed, and a
+// lane would then record that lost entries are on disk.
+int Store::SyncSegments(const GroupPtr& group, const Segment* except) {
   std::vector<SegmentPtr> unsynced;
   {
     const std::scoped_lock lock(group->mutex);
     for (const SegmentPtr& segment : group->segments) {
-      if (segment->unsynced) unsynced.push_back(segment);
+      if (segment->unsynced && segment.get() != except) unsynced.push_back(segment);
     }
   }
   if (unsynced.empty()) return 0;
   bool fresh = false;
+  int error = 0;
   for (const SegmentPtr& segment : unsynced) {
-    if (const int error = SyncSegment(*fs_, *segment)) return error;
+    if (error == 0) error = SyncSegment(*fs_, *segment);
     fresh = fresh || segment->fresh;
   }
-  if (fresh) {
-    if (const int error = fs_->SyncDirectory(group->directory)) return error;
-    if (const int error = fs_->SyncDirectory(groups_directory())) return error;
+  if (error == 0 && fresh) error = SyncDirectories(*group);
+  if (error != 0) {
+    (void)FlushFailed(error, group->directory);
+    return error;
   }
   const std::scoped_lock lock(group->mutex);
   for (const SegmentPtr& segment : unsynced) {
@@ -404,6 +402,11 @@ int Store::SyncSegments(const GroupPtr& group) {
     }
   }
   return 0;
+}
+
+int Store::SyncDirectories(const Group& group) {
+  const int error = fs_->SyncDirectory(group.directory);
+  return error != 0 ? error : fs_->SyncDirectory(groups_directory());
 }
 
 // checkpoint := version:u32le crc32c(blob):u32le blob; written beside and renamed.
@@ -422,7 +425,7 @@ int Store::WriteCheckpoint(const GroupPtr& group) {
   FilePtr file;
   if (const int error = fs_->Open(path + ".new", true, &file)) return error;
   ByteWriter head;
-  head.Put(kFormatVersion);
+  head.Put(kBaseFormatVersion);
   head.Put(Crc32c(blob.data(), blob.size()));
   std::vector<iovec> parts{{head.out().data(), head.out().size()}};
   if (blob.size() > 0) parts.push_back({blob.writable(), blob.size()});
@@ -430,8 +433,7 @@ int Store::WriteCheckpoint(const GroupPtr& group) {
   if (const int error = file->WriteAt(0, parts)) return error;
   if (file->SyncData() != 0) return EIO;
   if (const int error = fs_->Rename(path + ".new", path)) return error;
-  if (const int error = fs_->SyncDirectory(group->directory)) return error;
-  if (const int error = fs_->SyncDirectory(groups_directory())) return error;
+  if (const int error = SyncDirectories(*group)) return error;
   const std::scoped_lock lock(group->mutex);
   group->has_checkpoint_file = true;
   if (group->checkpoint && group->checkpoint->data() == blob.data()) group->checkpoint.reset();

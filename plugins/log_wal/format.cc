@@ -86,7 +86,7 @@ std::string JournalFileName(const FileHeader& header) {
 std::string EncodeFileHeader(const FileHeader& header) {
   ByteWriter out;
   out.Put(kFileMagic);
-  out.Put(kFormatVersion);
+  out.Put(header.version);
   out.Put(header.file_id);
   out.Put(header.run);
   out.Put(header.lane);
@@ -104,6 +104,7 @@ HeaderState DecodeFileHeader(const uint8_t* block, FileHeader* out, uint32_t* ve
   *version = in.Get<uint32_t>();
   if (magic != kFileMagic) return HeaderState::kDamaged;
   if (*version > kFormatVersion) return HeaderState::kNewer;
+  out->version = *version;
   out->file_id = in.Get<uint64_t>();
   out->run = in.Get<uint64_t>();
   out->lane = in.Get<uint32_t>();
@@ -206,6 +207,21 @@ void FrameBuilder::Add(const Record& record) {
   ++record_count_;
 }
 
+void FrameBuilder::AddReference(const Record& append, const PayloadLocation& location) {
+  const size_t before = meta_.out().size();
+  meta_.Put(static_cast<uint32_t>(RecordType::kReference));
+  meta_.Put(append.hard_state ? kHasHardState : 0);
+  meta_.Put(append.group);
+  if (append.hard_state) PutHardState(meta_, *append.hard_state);
+  meta_.Put(location.segment);
+  meta_.Put(location.generation);
+  meta_.Put(location.position);
+  meta_.Put(static_cast<uint32_t>(append.entries.size()));
+  for (const Entry& entry : append.entries) PutEntryMeta(meta_, entry.meta);
+  body_bytes_ += meta_.out().size() - before;
+  ++record_count_;
+}
+
 uint64_t FrameBuilder::padded_bytes() const { return AlignUp(kFrameHeaderBytes + body_bytes_); }
 
 std::vector<iovec> FrameBuilder::Finish(FrameHeader header) {
@@ -243,7 +259,7 @@ class RecordDecoder {
     const auto type = in_.Get<uint32_t>();
     const auto flags = in_.Get<uint32_t>();
     record->group = in_.Get<uint64_t>();
-    if (type < static_cast<uint32_t>(RecordType::kAppend) || type > static_cast<uint32_t>(RecordType::kLeave)) {
+    if (type < static_cast<uint32_t>(RecordType::kAppend) || type > static_cast<uint32_t>(RecordType::kReference)) {
       return false;
     }
     record->type = static_cast<RecordType>(type);
@@ -258,7 +274,13 @@ class RecordDecoder {
     }
     if (record->type == RecordType::kDestroy) record->birth = in_.Get<uint64_t>();
     if (record->type == RecordType::kLeave) record->residence = in_.Get<uint64_t>();
-    if (record->type == RecordType::kAppend && !Entries(record)) return false;
+    if (record->type == RecordType::kReference) {
+      record->location.segment = in_.Get<uint64_t>();
+      record->location.generation = in_.Get<uint32_t>();
+      record->location.position = in_.Get<uint64_t>();
+    }
+    const bool has_entries = record->type == RecordType::kAppend || record->type == RecordType::kReference;
+    if (has_entries && !Entries(record)) return false;
     if (record->type == RecordType::kCheckpoint) {
       const auto size = in_.Get<uint32_t>();
       const auto expected = in_.Get<uint32_t>();
@@ -276,7 +298,8 @@ class RecordDecoder {
     for (uint32_t i = 0; i < count; ++i) {
       Entry entry;
       entry.meta = GetEntryMeta(in_);
-      if (!Payload(entry.meta.size, entry.meta.crc, &entry.payload)) return false;
+      if (record->type == RecordType::kAppend && !Payload(entry.meta.size, entry.meta.crc, &entry.payload))
+        return false;
       record->entries.push_back(std::move(entry));
     }
     return true;

@@ -14,7 +14,11 @@
 
 namespace chronik_log_wal {
 
-inline constexpr uint32_t kFormatVersion = 2;
+inline constexpr uint32_t kFormatVersion = 3;  // the newest that this build reads
+// What release 0.1.0 reads. Checkpoints and the mark always have it, and journal files until the cluster version rises.
+inline constexpr uint32_t kBaseFormatVersion = 2;
+inline constexpr uint32_t kReferenceFormatVersion = 3;   // adds RecordType::kReference
+inline constexpr uint32_t kReferenceClusterVersion = 2;  // allows that format
 inline constexpr uint64_t kFrameAlign = 4096;
 inline constexpr uint64_t kFileHeaderBytes = 4096;
 inline constexpr size_t kFrameHeaderBytes = 64;
@@ -29,6 +33,7 @@ struct FileHeader {
   uint32_t lane = 0;
   uint64_t sequence = 0;     // of the file within its run and lane, from 1
   uint64_t first_frame = 0;  // sequence of its first frame: files of a run and lane continue each other without a gap
+  uint32_t version = kBaseFormatVersion;
 };
 std::string JournalFileName(const FileHeader& header);
 std::string EncodeFileHeader(const FileHeader& header);  // kFileHeaderBytes long
@@ -54,8 +59,9 @@ enum class RecordType : uint32_t {
   kReset = 3,
   kCheckpoint = 4,
   kDestroy = 5,
-  kState = 6,  // all that older files said of a group, when they may be dropped
-  kLeave = 7,  // the group goes on in another lane's journal
+  kState = 6,      // all that older files said of a group, when they may be dropped
+  kLeave = 7,      // the group goes on in another lane's journal
+  kReference = 8,  // an append whose payloads are in a segment, and were synced before the frame was written
 };
 
 struct EntryMeta {
@@ -102,11 +108,19 @@ struct GroupState {
   bool IsPossible() const;
 };
 
+// Where the payloads of an append by reference are: back to back in one segment of the group's current incarnation.
+struct PayloadLocation {
+  uint64_t segment = 0;  // its first index
+  uint32_t generation = 0;
+  uint64_t position = 0;  // of the first payload in `.log`
+};
+
 struct Record {
   RecordType type = RecordType::kAppend;
   uint64_t group = 0;
-  std::optional<chr_hard_state> hard_state;  // kAppend
-  std::vector<Entry> entries;                // kAppend
+  std::optional<chr_hard_state> hard_state;  // kAppend, kReference
+  std::vector<Entry> entries;                // kAppend; kReference, without payloads
+  PayloadLocation location;                  // kReference
   uint64_t index = 0;                        // kTruncatePrefix
   int64_t offset = 0;                        // kTruncatePrefix: base offset of `index`
   uint64_t prev_term = 0;                    // kTruncatePrefix: term of `index` - 1
@@ -122,6 +136,8 @@ struct Record {
 class FrameBuilder {
  public:
   void Add(const Record& record);
+  // Adds a kAppend as a kReference.
+  void AddReference(const Record& append, const PayloadLocation& location);
   size_t body_bytes() const { return body_bytes_; }
   uint32_t record_count() const { return record_count_; }
   uint64_t padded_bytes() const;

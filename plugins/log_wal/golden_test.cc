@@ -12,8 +12,8 @@
 namespace chronik_log_wal {
 namespace {
 
-Options GoldenOptions() {
-  Options options = SmallOptions();
+Options GoldenOptions(int version = 2) {
+  Options options = version >= 3 ? BulkOptions() : SmallOptions();
   options.journal_file_bytes = 32 << 10;
   options.segment_bytes = 4 << 10;
   options.file_id_seed = 12345;
@@ -61,6 +61,17 @@ void Compact(StoreRig& rig, LogImage& log) {
   ASSERT_EQ(rig.Rewrite(1, hollow), CHR_OK);
 }
 
+// What version 3 added: appends by reference, with a small one between them. Their group is new, so that the flusher
+// has no reason to touch it.
+void AppendBulk(StoreRig& rig, LogImage& log) {
+  ASSERT_TRUE(rig.Open(4, 2).ok());
+  for (const size_t bytes : {10, 700, 30, 600, 800}) {
+    const auto entries = Continue(log, 2, bytes, 6);
+    ASSERT_EQ(rig.Wait(rig.Append(4, entries)), CHR_OK);
+    log.Append(entries);
+  }
+}
+
 void WriteDirectory(const FaultyDisk& disk, const std::string& directory) {
   for (const std::string& file : disk.Files("/data/")) {
     if (file.find("/free-") != std::string::npos) continue;
@@ -88,11 +99,14 @@ TEST_P(GoldenTest, IsRead) {
   std::map<uint64_t, LogImage> logs;
   auto fresh = std::make_shared<FaultyDisk>(1);
   {
-    StoreRig rig(fresh, GoldenOptions());
+    StoreRig rig(fresh, GoldenOptions(GetParam()));
     ASSERT_TRUE(rig.Start().ok());
     ASSERT_NO_FATAL_FAILURE(WriteLogs(rig, &logs));
     if (GetParam() >= 2) {
       ASSERT_NO_FATAL_FAILURE(Compact(rig, logs[1]));
+    }
+    if (GetParam() >= 3) {
+      ASSERT_NO_FATAL_FAILURE(AppendBulk(rig, logs[4]));
     }
   }
   if (const char* directory = std::getenv("CHRONIK_WRITE_GOLDEN")) return WriteDirectory(*fresh, directory);

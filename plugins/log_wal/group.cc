@@ -50,9 +50,36 @@ void Group::Apply(const Record& record, uint64_t position) {
       state.lane = record.state.lane;
       state.residence = record.state.residence;
       return;
+    case RecordType::kReference: return ApplyReference(record);
     case RecordType::kLeave:
     case RecordType::kDestroy: return;
   }
+}
+
+void Group::ApplyReference(const Record& record) {
+  GroupState to = state;
+  const EntryMeta& last = record.entries.back().meta;
+  to.last_index = last.index;
+  to.last_term = last.term;
+  to.next_offset = last.next_offset();
+  Clear(to);
+  state = to;
+}
+
+void Group::ReplaceTailBy(SegmentPtr grown) {
+  (void)DropTail();
+  if (!segments.empty() && segments.back()->path == grown->path) segments.pop_back();
+  segments.push_back(std::move(grown));
+}
+
+SegmentPtr Group::SegmentToGrow(uint64_t next_index, uint64_t segment_bytes) const {
+  if (!segments.empty() && !segments.back()->closed && segments.back()->log_bytes < segment_bytes)
+    return segments.back();
+  auto segment = std::make_shared<Segment>();
+  segment->first_index = next_index;
+  segment->fresh = true;
+  segment->path = SegmentPath(directory, state.incarnation, next_index);
+  return segment;
 }
 
 bool Group::CanApply(const Record& record) const {
@@ -65,6 +92,13 @@ bool Group::CanApply(const Record& record) const {
         return false;
       return record.index <= state.last_index || record.index <= state.first_index ||
              (record.offset == state.next_offset && record.prev_term == state.last_term);
+    case RecordType::kReference: {
+      uint64_t next = state.last_index + 1;
+      if (record.creates || record.entries.empty() || record.location.segment > next) return false;
+      return record.location.position <= kCountMax && std::ranges::all_of(record.entries, [&](const Entry& entry) {
+               return entry.meta.IsPossible() && entry.meta.index == next++;
+             });
+    }
     case RecordType::kReset: return record.state.Emptied().IsPossible();
     default: return true;
   }
@@ -103,6 +137,7 @@ void Group::DropRowsFrom(uint64_t from, uint64_t position) {
     // A new description, as a reader may hold the old one. The files are cut when the next entries are written.
     auto shorter = std::make_shared<Segment>(*segments.back());
     shorter->log_bytes = position;
+    shorter->only_rows_unsynced = false;
     shorter->rows = from - shorter->first_index;
     segments.back() = std::move(shorter);
   }

@@ -56,6 +56,11 @@ class Group {
   std::optional<Leave> unrecorded_leave;
 
   Mutex flush_mutex;  // taken before `mutex`: whoever holds it may change the group's files
+  // Taken before `flush_mutex`, and never by the flusher. The lane holds it from writing an append by reference until
+  // that is applied, so that a rewrite cannot copy the segment without the new entries.
+  Mutex append_mutex;
+  std::atomic<bool> rewrite_waits{false};  // for `append_mutex`; the lane then leaves it alone
+  bool directory_synced = false;           // for an append by reference, in this run; guarded by `flush_mutex`
   // The flusher's own. So many journal files had been retired when its last complete flush began: it needs none of
   // them.
   uint64_t flushed_after = 0;
@@ -83,6 +88,10 @@ class Group {
   // Whether a replayed one can have happened here. (What is submitted is checked by Admit, in submit.cc.)
   bool CanApply(const Record& record) const;
   bool OnlyGrowsBy(const Record& record) const;  // entries behind the last one, or a hard state
+  // The whole tail is in `grown`, which is the last segment or a new one.
+  void ReplaceTailBy(SegmentPtr grown);
+  // The segment that takes `next_index`, the first entry that is in none. One without rows is new.
+  SegmentPtr SegmentToGrow(uint64_t next_index, uint64_t segment_bytes) const;
   void FillBounds(chr_log_bounds* out) const;
   uint64_t bytes() const;  // of payloads in the log
   std::optional<uint64_t> TermAt(uint64_t index) const;
@@ -99,6 +108,8 @@ class Group {
 
  private:
   void AppendOne(const Entry& entry, uint64_t position);
+  // Only replayed. Forgets segments, terms and tail: all entries are in segments, which recovery loads.
+  void ApplyReference(const Record& record);
   void DropSuffix(uint64_t from, uint64_t position);
   void DropPrefix(const Record& record, uint64_t position);
   void DropRowsFrom(uint64_t from, uint64_t position);

@@ -15,9 +15,10 @@ struct JournalFile {
   std::string path;
   FilePtr file;
   FileHeader header;
-  uint64_t size = 0;          // what it may grow to
-  uint64_t ready = 0;         // [0, ready) is allocated and may be overwritten
-  std::set<uint64_t> groups;  // whose records it holds
+  uint64_t size = 0;              // what it may grow to
+  uint64_t ready = 0;             // [0, ready) is allocated and may be overwritten
+  std::set<uint64_t> groups;      // whose records it holds
+  uint64_t referenced_bytes = 0;  // of payloads that its records refer to
   bool asked_for_next = false;
   uint64_t retirement = 0;  // it is the n-th that the flusher got in this run
 

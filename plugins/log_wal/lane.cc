@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstring>
 
+#include "plugins/log_wal/bulk_writer.h"
 #include "plugins/log_wal/mutation.h"
 #include "plugins/log_wal/store.h"
 
@@ -81,12 +82,27 @@ void Lane::Run() {
     std::vector<Operation> round = TakeRound();
     if (round.empty()) break;
     AwaitMemory(round);
-    Outcome outcome{CHR_E_FATAL, "an earlier write failed for good"};
-    if (!store_.fatal()) outcome = Write(round);
-    ApplyRound(round, outcome.status);
-    CompleteRound(round, outcome.message);
+    CompleteRound(round, Commit(round).message);
   }
   if (unsynced_ && !store_.fatal()) (void)Sync();
+}
+
+Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
+  BulkWriter bulk(store_, round);
+  if (!bulk.empty() && PrepareForReferences()) bulk.Write();
+  Outcome outcome{CHR_E_FATAL, "an earlier write failed for good"};
+  if (!store_.fatal()) outcome = Write(round);
+  ApplyRound(round, outcome.status);
+  bulk.Finish();
+  return outcome;
+}
+
+// False: this round goes through the journal. A reference needs a file whose header has its format version, since an
+// older build would take the frame for a torn one. On a full disk the frame would probably fail after the segments were
+// written.
+bool Lane::PrepareForReferences() {
+  if (full_ || store_.fatal()) return false;
+  return file_.header.version >= kReferenceFormatVersion || Rotate(0, ReserveBytes()).status >= 0;
 }
 
 // Clients that write faster than segments take it get the flusher's pace, in many short waits (decision 34).
@@ -206,7 +222,12 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round) {
     if (operation.status < 0) continue;
     must_sync = must_sync || MustSync(operation);
     reserve = std::max(reserve, LeavesFree(operation));
-    if (operation.has_record) frame.Add(operation.record);
+    if (const Segment* const segment = operation.segment.get()) {
+      frame.AddReference(operation.record, {segment->first_index, segment->generation, operation.position});
+      file_.referenced_bytes += operation.bytes;
+    } else if (operation.has_record) {
+      frame.Add(operation.record);
+    }
   }
   if (frame.record_count() > 0) {
     Outcome written = WriteFrame(frame, reserve);
@@ -269,12 +290,13 @@ uint64_t Lane::NextFileBytes(size_t groups) {
   return store_.pool().FileBytesFor(written_bytes_, groups, ReserveBytes());
 }
 
-// Zeros written ahead are worth it for small frames only. The pool keeps files of the full size only.
+// Zeros written ahead are worth it for small commits only. The pool keeps files of the full size only.
 void Lane::PrepareNextFile() {
   if (position_ < file_.size / 4 || std::exchange(file_.asked_for_next, true)) return;
   const uint64_t frames = frame_sequence_ - file_.header.first_frame;
   const bool full_size = NextFileBytes(file_.groups.size()) == store_.options().journal_file_bytes;
-  if (full_size && position_ / frames < store_.options().bulk_frame_bytes) store_.pool().PrepareSoon();
+  const uint64_t bytes_per_frame = (position_ + file_.referenced_bytes) / frames;
+  if (full_size && bytes_per_frame < store_.options().bulk_frame_bytes) store_.pool().PrepareSoon();
 }
 
 Lane::Outcome Lane::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
@@ -348,7 +370,7 @@ Lane::Outcome Lane::Rotate(uint64_t frame_bytes, uint64_t reserve, bool to_begin
   JournalFile next;
   CollectStates(&states, &next.groups);
   const uint64_t start_bytes = kFileHeaderBytes + (states.record_count() > 0 ? states.padded_bytes() : 0);
-  next.header = {store_.NextFileId(), store_.run(), id_, file_sequence_ + 1, frame_sequence_};
+  next.header = {store_.NextFileId(), store_.run(), id_, file_sequence_ + 1, frame_sequence_, store_.journal_version()};
   next.size = start_bytes + frame_bytes + reserve;
   int error = store_.pool().Take(&next, NextFileBytes(next.groups.size()), to_begin);
   if (error == 0) error = MakeRoom(&next, start_bytes, frame_bytes, reserve);
@@ -428,6 +450,7 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
       tail_bytes -= group.tail_bytes;
       const uint64_t changes = group.changes;
       group.Apply(operation.record, position);
+      if (operation.segment) group.ReplaceTailBy(operation.segment);
       dropped = group.changes != changes && !group.dead_files.empty();
       tail_bytes += group.tail_bytes;
       operation.last_index = group.state.last_index;

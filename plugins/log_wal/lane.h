@@ -41,6 +41,9 @@ class Lane {
     chr_done done{};             // instead of a completion: destroy, and the store's own
     chr_status status = CHR_OK;  // below 0: it is not part of the frame
     uint64_t last_index = 0;     // of the group afterwards
+    // Set by BulkWriter for an append by reference: the segment with its entries, and where they begin in `.log`.
+    SegmentPtr segment;
+    uint64_t position = 0;
   };
   // CHR_PENDING, or CHR_E_BUSY without having taken it.
   chr_status Enqueue(Operation operation);
@@ -57,6 +60,8 @@ class Lane {
   void Run();
   std::vector<Operation> TakeRound();
   void AwaitMemory(const std::vector<Operation>& round);
+  Outcome Commit(std::vector<Operation>& round);
+  bool PrepareForReferences();
   Outcome Write(std::vector<Operation>& round);
   chr_status Prepare(Operation& operation, std::string* message);
   uint64_t ReserveBytes() const;

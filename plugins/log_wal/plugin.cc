@@ -67,6 +67,14 @@ const chr_option kOptions[] = {
      "Bytes of recent entries kept in memory before they are written to segments ahead of time. At four times as much, "
      "producers wait for that. Capped at an eighth of the store's share of the memory budget.",
      0},
+    {"bulk_size", "bytes", "256KiB", "1KiB..4GiB",
+     "A partition that appends this much in one commit is written once, to its segment, instead of to the journal too. "
+     "Each such partition costs the commit one more fdatasync. Needs cluster version 2 and sync = \"always\".",
+     0},
+    {"bulk_io", "enum:direct,cached", "direct", nullptr,
+     "direct: bulk appends bypass the page cache, which takes less CPU. cached: consumers that lag can read them from "
+     "the page cache instead of the disk.",
+     0},
 };
 
 chr_status Create(const chr_host* host, const char* iface, void** self, chr_error* err) noexcept {
@@ -83,6 +91,8 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     };
     options.journal_file_bytes = AlignUp(bytes("journal_file_size", options.journal_file_bytes));
     options.segment_bytes = bytes("segment_size", options.segment_bytes);
+    options.bulk_bytes = bytes("bulk_size", options.bulk_bytes);
+    options.bulk_uncached = view.Text("bulk_io", "direct") == "direct";
     options.inflight_bytes_max = bytes("max_inflight", options.inflight_bytes_max);
     // The other half of the budget is for journal buffers and the groups' own state.
     const uint64_t affordable = std::max<uint64_t>(view.BudgetBytes() / 2 / kTailLimitFactor, 1 << 20);
@@ -200,6 +210,8 @@ chr_status Rewrite(void* self, chr_log_group* group, const chr_log_entry* entrie
   return Guard(nullptr, [&] { return Of(self).Rewrite(group, entries, count, done); });
 }
 
+void SetClusterVersion(void* self, uint32_t version) noexcept { Of(self).SetClusterVersion(version); }
+
 const chr_log_store kTable{sizeof(chr_log_store),
                            0,
                            &Caps,
@@ -215,7 +227,7 @@ const chr_log_store kTable{sizeof(chr_log_store),
                            &Stats,
                            &Rewritable,
                            &Rewrite,
-                           nullptr};
+                           &SetClusterVersion};
 const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 const chr_plugin kPlugin{sizeof(chr_plugin),
                          CHR_ABI_EPOCH,

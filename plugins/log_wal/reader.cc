@@ -212,6 +212,8 @@ class ColdRead {
  private:
   static constexpr int kAttempts = 100;
 
+  // With the group's mutex held: entries that this read covers went from the tail to segments.
+  bool TailMoved() const { return view_.end_index > view_.tail_start && group_->segmented_end() != view_.tail_start; }
   // A prefix with the key in it was dropped meanwhile.
   bool BeginsBehindKey(const std::vector<Entry>& entries) const {
     if (entries.empty()) return false;
@@ -224,7 +226,7 @@ class ColdRead {
     if (const int error = FindInSegments(store_.fs(), view_, what_, reader_, &from)) return error;
     if (from == 0) {
       const std::scoped_lock lock(group_->mutex);
-      if (group_->segmented_end() != view_.tail_start) return EAGAIN;  // part of the tail went to segments
+      if (TailMoved()) return EAGAIN;
       *out = ReadTail(*group_, what_, view_.end_index);
       return 0;
     }
@@ -236,7 +238,7 @@ class ColdRead {
     if (const int error = FindNewest(store_.fs(), view_, reader_, &best, &found)) return error;
     {
       const std::scoped_lock lock(group_->mutex);
-      if (group_->segmented_end() != view_.tail_start) return EAGAIN;
+      if (TailMoved()) return EAGAIN;
       const Entry* in_tail = NewestInTail(*group_, view_.end_index);
       if (in_tail != nullptr && (!found || in_tail->meta.max_timestamp > best.max_timestamp)) {
         *out = ReadTail(*group_, FromIndex(what_, in_tail->meta.index), view_.end_index);

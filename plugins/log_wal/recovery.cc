@@ -39,6 +39,7 @@ Failure Recovery::Run() {
   }
   if (const int error = store_.fs().SyncDirectory(store_.journal_directory()))
     return Io(store_.journal_directory(), error);
+  if (Failure f = RestoreJournaledRows(); !f.ok()) return f;
   uint64_t run = 0;
   FlushMark::Sequences ends;
   for (const FoundFile& found : files_) {
@@ -113,6 +114,12 @@ Failure Recovery::ReadFrames(FoundFile& found) {
     if (found.ends_in_frame) break;
     std::vector<Record> records;
     if (!DecodeFrameBody(*header, content.Slice(at + kFrameHeaderBytes, header->body_bytes), &records)) break;
+    for (const Record& record : records) {
+      if (record.type != RecordType::kReference) continue;
+      if (found.file.header.version < kReferenceFormatVersion)
+        return Corrupt(found.file.path + " at " + std::to_string(at) + ": a record is newer than the file's version");
+      ++references_[record.group].left;
+    }
     found.frames.push_back({at, *header});
     at = AlignUp(at + kFrameHeaderBytes + header->body_bytes);
   }
@@ -275,6 +282,7 @@ GroupPtr Recovery::AddGroup(const Record& record) {
   const auto group =
       std::make_shared<Group>(record.group, record.state, store_.group_directory(record.group, record.state.birth));
   store_.groups_[record.group] = group;
+  references_[record.group].rows.reset();
   return group;
 }
 
@@ -305,9 +313,42 @@ Failure Recovery::ApplyRecord(const Record& record) {
   if (!group->CanApply(record))
     return Corrupt(group->directory + ": the journal tells of an operation that cannot follow entry " +
                    std::to_string(group->state.last_index));
-  uint64_t position = 0;
-  const auto lock = store_.LockToApply(*group, record, &position);
-  group->Apply(record, position);
+  {
+    uint64_t position = 0;
+    const auto lock = store_.LockToApply(*group, record, &position);
+    group->Apply(record, position);
+  }
+  if (record.type == RecordType::kAppend && !record.entries.empty()) references_[group->id].interrupted = true;
+  if (record.type != RecordType::kReference) return {};
+  NoteRows(*group, record);
+  --references_[group->id].left;
+  return LoadSegments(group);
+}
+
+void Recovery::NoteRows(const Group& group, const Record& record) {
+  References& known = references_[group.id];
+  const PayloadLocation& location = record.location;
+  std::string path = SegmentPath(group.directory, group.state.incarnation, location.segment, location.generation);
+  const bool continues = known.rows && !known.interrupted && known.rows->path == path &&
+                         known.rows->last_index() + 1 == record.entries.front().meta.index;
+  if (!continues) known.rows = std::make_shared<JournaledRows>(JournaledRows{std::move(path), {}});
+  known.interrupted = false;
+  uint64_t position = location.position;
+  for (const Entry& entry : record.entries) {
+    known.rows->rows.push_back({entry.meta, position, position, {}});
+    position += entry.meta.size;
+  }
+}
+
+// Also those that `.rix` seems to have: as in MakeDurable, they may be in the page cache only.
+Failure Recovery::RestoreJournaledRows() {
+  for (const auto& [id, group] : store_.groups_) {
+    for (const SegmentPtr& segment : group->segments) {
+      if (!segment->journaled) continue;
+      if (const int error = RestoreRows(store_.fs(), *segment)) return Io("writing " + segment->path + ".rix", error);
+      segment->journaled.reset();
+    }
+  }
   return {};
 }
 
@@ -328,6 +369,8 @@ Failure Recovery::ApplyState(const Record& record) {
 }
 
 Failure Recovery::LoadSegments(const GroupPtr& group) {
+  const References& references = references_[group->id];
+  if (references.left > 0) return {};
   std::vector<std::string> names;
   if (const int error = store_.fs().List(group->directory, &names)) {
     return error == ENOENT ? Failure{} : Io(group->directory, error);
@@ -352,7 +395,9 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
     // Those behind the next one's beginning are leftovers of a dropped suffix, even if what replaced them is damaged.
     // (If the next one is itself a leftover, the record that dropped it is still to come.)
     if (const auto next = std::next(at); next != found.end()) end = std::min(end, next->first);
-    if (const int error = LoadSegment(store_.fs(), path, first, end, &segment, &terms))
+    // A newer generation than the journal names was synced with all its rows.
+    const auto journaled = references.rows && references.rows->path == path ? references.rows : nullptr;
+    if (const int error = LoadSegment(store_.fs(), path, first, end, &segment, &terms, journaled))
       return Io("reading " + path, error);
     segment.generation = generation;
     group->AddLoadedSegment(std::move(segment), terms);

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the journal files that an earlier run left and rebuilds the groups from them and from their segments. No
-// byte of a file is changed; a torn end of a lane's last file is passed over, anything else that does not add up
-// refuses the start and says where. Holds one journal file in memory at a time, then what is not in segments.
+// file is written before all checks have passed; a torn end of a lane's last file is passed over, anything else that
+// does not add up refuses the start and says where. Holds one journal file in memory at a time, then what is not in
+// segments.
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -34,6 +37,14 @@ class Recovery {
     uint64_t last_frame() const { return file.header.first_frame + frames.size() - 1; }
   };
 
+  // A group's appends by reference.
+  struct References {
+    uint64_t left = 0;  // to be replayed; its segments are loaded once, at the last one
+    // The latest consecutive ones. A lane syncs all earlier rows before it begins such a sequence.
+    std::shared_ptr<JournaledRows> rows;
+    bool interrupted = false;  // by entries with their payloads in the journal
+  };
+
   Failure ReadFiles();
   Failure ReadFile(const std::string& name);
   Failure ReadFrames(FoundFile& found);
@@ -46,6 +57,8 @@ class Recovery {
   Failure ReplayFrame(FoundFile& found, const Frame& frame);
   Failure ApplyRecord(const Record& record);
   Failure ApplyState(const Record& record);
+  void NoteRows(const Group& group, const Record& record);
+  Failure RestoreJournaledRows();
   Failure LoadSegments(const GroupPtr& group);
   Failure CheckGroups();
   Failure FindDeadFiles(const GroupPtr& group);
@@ -55,7 +68,8 @@ class Recovery {
   Store& store_;
   std::vector<FoundFile> files_;
   std::vector<std::string> free_files_;
-  std::set<std::string> doomed_;  // directories of groups that were destroyed
+  std::set<std::string> doomed_;               // directories of groups that were destroyed
+  std::map<uint64_t, References> references_;  // by group
   uint64_t number_max_ = 0;
 };
 

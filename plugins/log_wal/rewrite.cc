@@ -94,6 +94,9 @@ chr_status Store::Rewrite(chr_log_group* handle, const chr_log_entry* entries, s
 // Everything up to entry `through` lies in segments that do not grow, now or when what follows them is dropped: a copy
 // would miss that.
 int Store::CloseSegments(const GroupPtr& group, uint64_t through, std::vector<SegmentPtr>* closed) {
+  group->rewrite_waits.store(true);
+  const std::scoped_lock append_lock(group->append_mutex);
+  group->rewrite_waits.store(false);
   const std::scoped_lock flush_lock(group->flush_mutex);
   for (bool again = true; again;) {
     {

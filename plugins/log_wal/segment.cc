@@ -14,14 +14,6 @@
 namespace chronik_log_wal {
 namespace {
 
-void EncodeRow(const Row& row, ByteWriter& out) {
-  const size_t start = out.out().size();
-  PutEntryMeta(out, row.meta);
-  out.Put(row.position);
-  out.Put(uint32_t{0});
-  out.Put(Crc32c(out.out().data() + start, out.out().size() - start));
-}
-
 bool DecodeRow(const uint8_t* in, Row* out) {
   ByteReader r(in, kRowBytes);
   out->meta = GetEntryMeta(r);
@@ -53,6 +45,21 @@ int Shorten(File& rix, uint64_t end, Segment* segment, std::vector<chr_log_term>
   return 0;
 }
 
+bool Continues(const Segment& segment, const Row& row, uint64_t log_file_bytes) {
+  return row.meta.IsPossible() && row.meta.index == segment.first_index + segment.rows &&
+         row.position == segment.log_bytes && row.position + row.meta.size <= log_file_bytes;
+}
+
+}  // namespace
+
+void EncodeRow(const Row& row, ByteWriter& out) {
+  const size_t start = out.out().size();
+  PutEntryMeta(out, row.meta);
+  out.Put(row.position);
+  out.Put(uint32_t{0});
+  out.Put(Crc32c(out.out().data() + start, out.out().size() - start));
+}
+
 // It is seldom longer, and to ask is far cheaper than to cut.
 int CutOffAt(File& file, uint64_t end) {
   uint64_t size = 0;
@@ -60,7 +67,16 @@ int CutOffAt(File& file, uint64_t end) {
   return size == end ? 0 : file.Truncate(end);
 }
 
-}  // namespace
+int ReadLogEnd(File& rix, const Segment& segment, uint64_t* end) {
+  *end = 0;
+  if (segment.rows == 0) return 0;
+  uint8_t raw[kRowBytes];
+  Row last;
+  if (const int error = rix.ReadAt((segment.rows - 1) * kRowBytes, raw, kRowBytes)) return error;
+  if (!DecodeRow(raw, &last)) return EBADMSG;
+  *end = last.position + last.meta.size;
+  return 0;
+}
 
 void Extend(Segment& segment, const Row& row, std::vector<chr_log_term>* terms) {
   if (segment.rows == 0) segment.first_offset = row.meta.base_offset;
@@ -109,7 +125,7 @@ bool ParseSegmentName(const std::string& name, uint64_t* incarnation, uint64_t* 
 }
 
 int LoadSegment(FileSystem& fs, const std::string& path, uint64_t first_index, uint64_t end, Segment* out,
-                std::vector<chr_log_term>* terms) {
+                std::vector<chr_log_term>* terms, std::shared_ptr<const JournaledRows> journaled) {
   *out = Segment{};
   out->path = path;
   out->first_index = first_index;
@@ -131,21 +147,38 @@ int LoadSegment(FileSystem& fs, const std::string& path, uint64_t first_index, u
     return Shorten(*rix, end, out, terms);
   }
   std::vector<uint8_t> block(kRowsAtOnce * kRowBytes);
-  const uint64_t stored = std::min(rix_bytes / kRowBytes, end > first_index ? end - first_index : 0);
+  const uint64_t stored_end = journaled ? std::min(end, journaled->first_index()) : end;
+  const uint64_t stored = std::min(rix_bytes / kRowBytes, stored_end > first_index ? stored_end - first_index : 0);
   for (uint64_t done = 0; done < stored;) {
     const uint64_t count = std::min(kRowsAtOnce, stored - done);
     if (const int error = rix->ReadAt(done * kRowBytes, block.data(), count * kRowBytes)) return error;
     for (uint64_t i = 0; i < count; ++i) {
       Row row;
-      const bool fits = DecodeRow(block.data() + i * kRowBytes, &row) && row.meta.IsPossible() &&
-                        row.meta.index == first_index + out->rows && row.position == out->log_bytes &&
-                        row.position + row.meta.size <= log_bytes;
-      if (!fits) return 0;
+      if (!DecodeRow(block.data() + i * kRowBytes, &row) || !Continues(*out, row, log_bytes)) return 0;
       Extend(*out, row, terms);
     }
     done += count;
   }
+  if (!journaled) return 0;
+  for (const Row& row : journaled->rows) {
+    if (row.meta.index >= end || !Continues(*out, row, log_bytes)) break;
+    Extend(*out, row, terms);
+  }
+  out->journaled = std::move(journaled);
   return 0;
+}
+
+int RestoreRows(FileSystem& fs, const Segment& segment) {
+  ByteWriter rows;
+  for (const Row& row : segment.journaled->rows) {
+    if (row.meta.index <= segment.last_index()) EncodeRow(row, rows);
+  }
+  if (rows.out().empty()) return 0;
+  FilePtr rix;
+  if (const int error = fs.Open(segment.path + ".rix", false, &rix)) return error;
+  const uint64_t position = (segment.journaled->first_index() - segment.first_index) * kRowBytes;
+  if (const int error = rix->WriteAt(position, rows.out().data(), rows.out().size())) return error;
+  return SyncError(rix->SyncData());
 }
 
 int WriteSegment(FileSystem& fs, UnsyncedFiles& unsynced, const Segment& segment, const std::vector<Entry>& entries,
@@ -155,16 +188,9 @@ int WriteSegment(FileSystem& fs, UnsyncedFiles& unsynced, const Segment& segment
   FilePtr rix;
   if (const int error = fs.Open(segment.path + ".log", true, &log)) return error;
   if (const int error = fs.Open(segment.path + ".rix", true, &rix)) return error;
-  if (segment.rows > 0) {
-    // The rows that count may end earlier than what was written: a suffix was dropped since.
-    std::vector<uint8_t> raw(kRowBytes);
-    Row last;
-    if (const int error = rix->ReadAt((segment.rows - 1) * kRowBytes, raw.data(), kRowBytes)) return error;
-    if (!DecodeRow(raw.data(), &last)) return EBADMSG;
-    grown->log_bytes = last.position + last.meta.size;
-  } else {
-    grown->log_bytes = 0;
-  }
+  if (const int error = ReadLogEnd(*rix, segment, &grown->log_bytes)) return error;
+  grown->only_rows_unsynced = false;
+  grown->last_block = {};
   const uint64_t log_start = grown->log_bytes;
   ByteWriter rows;
   for (const Entry& entry : entries) {
@@ -237,6 +263,11 @@ int SegmentReader::ReadRow(uint64_t index, uint64_t end, Row* out) {
 }
 
 int ReadPosition(FileSystem& fs, const Segment& segment, uint64_t index, uint64_t* position) {
+  const JournaledRows* const journaled = segment.journaled.get();
+  if (journaled != nullptr && index >= journaled->first_index() && index <= journaled->last_index()) {
+    *position = journaled->rows[index - journaled->first_index()].position;
+    return 0;
+  }
   SegmentReader reader;
   Row row;
   int error = reader.Open(fs, segment);

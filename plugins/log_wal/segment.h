@@ -26,7 +26,16 @@ struct Row {
   Buffer beside;           // the payload, if it is here instead (packed.h)
 };
 
-// What is known of a segment without reading it. Guarded by its group's mutex; only the flusher changes the files.
+// Consecutive rows of one segment that a start found in the journal. `.rix` may lack them after a crash.
+struct JournaledRows {
+  std::string path;
+  std::vector<Row> rows;  // never empty
+
+  uint64_t first_index() const { return rows.front().meta.index; }
+  uint64_t last_index() const { return rows.back().meta.index; }
+};
+
+// What is known of a segment without reading it. Guarded by its group's mutex; its flush_mutex guards the files.
 struct Segment {
   std::string path;         // without ending
   uint32_t generation = 0;  // how often it was rewritten
@@ -42,6 +51,10 @@ struct Segment {
   bool stays_plain = false;  // packing it met damage
   std::shared_ptr<const std::vector<uint64_t>> blocks;   // where they begin in a packed .rix; null: plain rows
   std::shared_ptr<const UnsyncedFiles::Held> held_open;  // while unsynced, if there was a place
+  // Everything unsynced is a row that the journal has, too: the last write was an append by reference.
+  bool only_rows_unsynced = false;
+  Buffer last_block;  // with only_rows_unsynced: the bytes of `.log` behind its last full block, to save a read
+  std::shared_ptr<const JournaledRows> journaled;  // during a start: these take the place of the rows in `.rix`
 
   uint64_t last_index() const { return first_index + rows - 1; }
 };
@@ -58,7 +71,14 @@ void Extend(Segment& segment, const Row& row, std::vector<chr_log_term>* terms =
 // Reads the rows below `end`, until the first that is not whole, in order, or backed by `.log`; gives a description,
 // and where each term begins. Its next_offset is -1 if it ends in a damaged block of packed rows.
 int LoadSegment(FileSystem& fs, const std::string& path, uint64_t first_index, uint64_t end, Segment* out,
-                std::vector<chr_log_term>* terms);
+                std::vector<chr_log_term>* terms, std::shared_ptr<const JournaledRows> journaled = nullptr);
+// Writes the segment's journaled rows to `.rix`, and syncs it.
+int RestoreRows(FileSystem& fs, const Segment& segment);
+
+void EncodeRow(const Row& row, ByteWriter& out);
+// Where the payloads of the rows that count end. The files may be longer, if a suffix was dropped.
+int ReadLogEnd(File& rix, const Segment& segment, uint64_t* end);
+int CutOffAt(File& file, uint64_t end);
 
 // Writes `entries` behind the rows that count and cuts what lay there before. On success `*grown` is the segment's new
 // description; the given one is left alone.

@@ -27,6 +27,8 @@ Counters HostView::DefineCounters() const {
          &c.sync_seconds);
   define(CHR_METRIC_COUNTER, "chronik_log_wal_journal_bytes_total", "bytes", "Bytes written to the journal",
          &c.written_bytes);
+  define(CHR_METRIC_COUNTER, "chronik_log_wal_bulk_bytes_total", "bytes",
+         "Bytes written to segments without a copy in the journal", &c.bulk_bytes);
   define(CHR_METRIC_COUNTER, "chronik_log_wal_operations_total", "", "Operations completed", &c.appends);
   define(CHR_METRIC_COUNTER, "chronik_log_wal_memory_waits_total", "",
          "Commits that waited until entries had left memory for segments", &c.memory_waits);
@@ -50,6 +52,12 @@ std::string Store::group_directory(uint64_t id, uint64_t birth) const {
 }
 
 uint64_t Store::NextFileId() { return next_file_id_.fetch_add(0x9e3779b97f4a7c15u); }
+
+void Store::SetClusterVersion(uint32_t version) { cluster_version_.store(std::max(version, cluster_version_.load())); }
+
+uint32_t Store::journal_version() const {
+  return cluster_version_.load() >= kReferenceClusterVersion ? kReferenceFormatVersion : kBaseFormatVersion;
+}
 
 Failure Store::Start(const chr_log_sink* sink) {
   sink_ = sink;

@@ -35,6 +35,10 @@ struct Options {
   uint64_t journal_file_bytes = 64ull << 20;
   // Frames from this size on get new space without zeros written to it first (decision 22).
   uint64_t bulk_frame_bytes = 64ull << 10;
+  // A group that appends this much in one round bypasses the journal (decision 52).
+  uint64_t bulk_bytes = 256ull << 10;
+  bool bulk_uncached = true;     // and the page cache
+  uint32_t cluster_version = 1;  // until SetClusterVersion raises it
   uint64_t segment_bytes = 128ull << 20;
   uint64_t inflight_bytes_max = 64ull << 20;                      // per lane
   uint64_t tail_bytes_max = 32ull << 20;                          // entries kept in memory until the flusher takes them
@@ -80,6 +84,7 @@ class Store {
   chr_status Rewrite(chr_log_group* group, const chr_log_entry* entries, size_t count, chr_done done);
   Failure Checkpoint(chr_log_group* group, chr_buf* out);
   void Stats(chr_log_stats* out);
+  void SetClusterVersion(uint32_t version);
 
   // For lanes and readers.
   const HostView& host() const { return host_; }
@@ -90,6 +95,7 @@ class Store {
   // Births, incarnations and residences of groups.
   uint64_t NextNumber() { return next_number_.fetch_add(1); }
   uint64_t NextFileId();
+  uint32_t journal_version() const;  // the format of new journal files
   uint64_t run() const { return run_; }
   std::string journal_directory() const { return options_.directory + "/journal"; }
   std::string groups_directory() const { return options_.directory + "/groups"; }
@@ -121,6 +127,7 @@ class Store {
   Counters& counters() { return counters_; }
 
  private:
+  friend class BulkWriter;
   friend class Recovery;
 
   GroupPtr Find(uint64_t id);
@@ -147,7 +154,8 @@ class Store {
   bool TakeTail(Group& group, TailPiece* out) const;
   int WriteTail(const GroupPtr& group, bool* again);
   int WriteCheckpoint(const GroupPtr& group);
-  int SyncSegments(const GroupPtr& group);
+  int SyncSegments(const GroupPtr& group, const Segment* except = nullptr);
+  int SyncDirectories(const Group& group);
   int RemoveDeadFiles(const GroupPtr& group);
   int RemoveSegment(const std::string& path);
   int RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries);
@@ -166,6 +174,7 @@ class Store {
   const Options options_;
   const chr_log_sink* sink_ = nullptr;
   Counters counters_;
+  std::atomic<uint32_t> cluster_version_{options_.cluster_version};
   std::atomic<uint64_t> next_order_{1};
   std::atomic<uint64_t> next_number_{1};
   std::atomic<uint64_t> next_file_id_{1};

@@ -170,6 +170,13 @@ Options SmallOptions() {
   return options;
 }
 
+Options BulkOptions() {
+  Options options = SmallOptions();
+  options.cluster_version = kReferenceClusterVersion;
+  options.bulk_bytes = 1 << 10;
+  return options;
+}
+
 namespace {
 
 std::vector<LogEntry> CopyOut(const chr_log_slice& slice) {

@@ -88,6 +88,8 @@ class FakeHost {
 
 // Small files, so that little data goes through every stage.
 Options SmallOptions();
+// The same at cluster version 2, with appends by reference from 1 KiB on.
+Options BulkOptions();
 
 class StoreRig {
  public:
@@ -105,6 +107,7 @@ class StoreRig {
   chr_status Destroy(uint64_t id);  // waits
   std::vector<uint64_t> Groups();
   bool is_open(uint64_t id) const { return handles_.contains(id); }
+  const Group& group(uint64_t id) const { return *handles_.at(id)->group; }
   uint32_t lane(uint64_t id) const { return handles_.at(id)->lane; }
 
   // Submits and returns the tag, or 0: see refused().

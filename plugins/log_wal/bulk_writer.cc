@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/log_wal/bulk_writer.h"
+
+#include <cerrno>
+#include <map>
+#include <utility>
+
+#include "plugins/log_wal/mutation.h"
+#include "plugins/log_wal/store.h"
+
+namespace chronik_log_wal {
+namespace {
+
+// Earlier entries that are only in the journal must reach the segment first. This many pieces of about 1 MiB are
+// written in one round: more than a round adds, and few enough not to delay the lane for long.
+constexpr int kTailPiecesMax = 8;
+
+}  // namespace
+
+BulkWriter::BulkWriter(Store& store, std::vector<Lane::Operation>& round) : store_(store) {
+  const Options& options = store.options();
+  if (!options.sync_always || store.journal_version() < kReferenceFormatVersion) return;
+  uint64_t bytes = 0;
+  for (const Lane::Operation& operation : round) bytes += operation.bytes;
+  if (bytes < options.bulk_bytes) return;
+  std::map<uint64_t, Run> by_group;
+  for (Lane::Operation& operation : round) {
+    if (operation.group) Offer(by_group[operation.group->id], operation);
+  }
+  for (auto& [id, run] : by_group) {
+    if (!run.operations.empty() && run.bytes >= options.bulk_bytes && ExtendsLog(run)) runs_.push_back(std::move(run));
+  }
+}
+
+void BulkWriter::Offer(Run& run, Lane::Operation& operation) {
+  const Record& record = operation.record;
+  if (record.creates || (record.type != RecordType::kAppend && record.type != RecordType::kCheckpoint))
+    run.ended = true;
+  if (run.ended || record.entries.empty()) return;
+  if (!run.operations.empty())
+    run.ended = record.entries.front().meta.index != run.operations.back()->record.entries.back().meta.index + 1;
+  if (run.ended) return;
+  run.group = operation.group;
+  run.operations.push_back(&operation);
+  for (const Entry& entry : record.entries) run.bytes += entry.meta.size;
+}
+
+// An append that replaces a suffix must be in the journal before anything is overwritten.
+bool BulkWriter::ExtendsLog(const Run& run) {
+  const std::scoped_lock lock(run.group->mutex);
+  return !run.group->failed.load() &&
+         run.operations.front()->record.entries.front().meta.index == run.group->state.last_index + 1;
+}
+
+// All groups are written before any is synced, so that a filesystem with a journal commits once for all of them.
+void BulkWriter::Write() {
+  for (Run& run : runs_) {
+    if (const int error = Lock(run) ? WriteRun(run) : EAGAIN) GiveUp(run, error);
+  }
+  for (Run& run : runs_) {
+    if (!run.appender) continue;
+    if (const int error = SyncRun(run)) GiveUp(run, error);
+    run.appender.reset();
+    run.flush_lock = {};
+  }
+}
+
+// Never waits: the flusher may be deleting gigabytes of this group, and other groups share the lane.
+bool BulkWriter::Lock(Run& run) {
+  if (run.group->rewrite_waits.load()) return false;
+  run.append_lock = std::unique_lock(run.group->append_mutex, std::try_to_lock);
+  if (run.append_lock) run.flush_lock = std::unique_lock(run.group->flush_mutex, std::try_to_lock);
+  return run.flush_lock && !store_.fatal();
+}
+
+// EAGAIN: not in this round.
+int BulkWriter::WriteRun(Run& run) {
+  Group& group = *run.group;
+  bool again = true;
+  for (int piece = 0; again && piece < kTailPiecesMax; ++piece) {
+    if (const int error = store_.WriteTail(run.group, &again)) return error;
+  }
+  FlushMark::Frame changed_at;
+  {
+    const std::scoped_lock lock(group.mutex);
+    // A start loads all segment files that it finds up to a reference, so none may be left of a dropped suffix.
+    if (!group.tail.empty() || !group.dead_files.empty()) return EAGAIN;
+    run.segment = group.SegmentToGrow(group.state.last_index + 1, store_.options().segment_bytes);
+    changed_at = {{store_.run(), group.state.lane}, group.changed_at};
+  }
+  if (const int error = store_.mark().Cover(changed_at)) return error;
+  if (run.segment->rows == 0) {
+    if (const int error = store_.fs().MakeDirectory(group.directory)) return error;
+  }
+  SegmentAppender& appender = run.appender.emplace(*run.segment);
+  if (const int error = appender.Open(store_.fs(), store_.unsynced_files_, store_.options().bulk_uncached))
+    return error;
+  for (Lane::Operation* operation : run.operations) {
+    operation->position = appender.log_bytes();
+    operation->segment = appender.Add(operation->record.entries);
+  }
+  return appender.Write();
+}
+
+// A reference states that the whole log up to it is in segments, durably.
+int BulkWriter::SyncRun(Run& run) {
+  if (const int error = store_.SyncSegments(run.group, run.segment.get())) return error;
+  if (run.appender && !CHRONIK_MUTANT(reference_before_segment_sync)) {
+    if (const int error = run.appender->Sync()) return error;
+  }
+  // A killed process may have renamed or removed segments without syncing the directory.
+  if ((run.segment->fresh || !run.group->directory_synced) && !CHRONIK_MUTANT(referenced_segment_name_not_synced)) {
+    if (const int error = store_.SyncDirectories(*run.group)) return error;
+    run.group->directory_synced = true;
+  }
+  return 0;
+}
+
+// What was written behind the last row of a segment does not count, and is overwritten later.
+void BulkWriter::GiveUp(Run& run, int error) {
+  if (error != 0 && error != EAGAIN && !IsShortage(error)) (void)store_.FlushFailed(error, run.group->directory);
+  for (Lane::Operation* operation : run.operations) operation->segment.reset();
+  bool has_dead_files = false;
+  {
+    const std::scoped_lock lock(run.group->mutex);
+    if (run.segment && run.segment->rows == 0) run.group->dead_files.insert(run.segment->path);
+    has_dead_files = !run.group->dead_files.empty();
+  }
+  run.segment.reset();
+  run.appender.reset();
+  run.flush_lock = {};
+  if (has_dead_files) store_.RemoveSoon(run.group->id);
+}
+
+void BulkWriter::Finish() {
+  for (Run& run : runs_) {
+    if (!run.segment) continue;
+    if (run.operations.front()->status < 0) {
+      GiveUp(run, 0);
+    } else {
+      store_.counters().Add(store_.counters().bulk_bytes, static_cast<double>(run.bytes));
+    }
+  }
+  runs_.clear();
+}
+
+}  // namespace chronik_log_wal
