@@ -2,6 +2,7 @@
 // Goal: no crash loses or invents anything. Method: a random workload over several groups and lanes on a disk whose
 // power goes at the n-th write, sync or rename; after the reboot every group must equal the state after some prefix of
 // its operations that includes all completed ones, and the store must go on from there, through further crashes.
+// The tests run with all appends in the journal, and with the larger ones by reference.
 // CHRONIK_CRASH_SCALE multiplies the cuts, CHRONIK_CRASH_SEED is added to every seed, and
 // CHRONIK_CRASH_KEEP=<directory> gets the files as a failed start found them.
 #include <gtest/gtest.h>
@@ -133,6 +134,7 @@ class Workload {
     if (!rig_->is_open(id) && !rig_->Open(id, static_cast<uint32_t>(Random(kLanes))).ok()) return;
     LogImage state = histories_[id].states.back();
     const uint64_t dice = Random(100);
+    if (dice < 4 && options_.cluster_version > 1) return Rewrite(id, state);
     if (dice < 62) return Append(id, state, false);
     if (dice < 72) return Append(id, state, true);
     if (dice < 80) {
@@ -173,6 +175,13 @@ class Workload {
     Push(id, rig_->Append(id, added, with_state ? &hard_state : nullptr), state);
   }
 
+  // The payload stays the same, so the model need not know which generation survives. An append runs beside it.
+  void Rewrite(uint64_t id, const LogImage& state) {
+    if (state.entries.empty() || !rig_->WaitAll()) return;
+    Append(id, state, false);
+    (void)rig_->Rewrite(id, {state.entries[Random(state.entries.size())]});
+  }
+
   // A barrier makes everything before it durable, under every sync policy.
   void Settle() {
     const bool held = rig_->WaitAll();
@@ -208,20 +217,25 @@ uint64_t Scale() { return FromEnvironment("CHRONIK_CRASH_SCALE", 1); }
 uint32_t Seed(uint64_t n) { return static_cast<uint32_t>(FromEnvironment("CHRONIK_CRASH_SEED", 0) + n); }
 
 // From files that hold two frames, so that the journal is rotated, freed and recycled all the time, to those that
-// hold a dozen.
-Options OptionsOf(uint32_t seed) {
-  Options options = SmallOptions();
-  options.journal_file_bytes = (16 << 10) << seed % 3;
+// hold a dozen. With references also files that hold a whole life, as rows then stay unsynced.
+Options OptionsOf(uint32_t seed, bool by_reference) {
+  Options options = by_reference ? BulkOptions() : SmallOptions();
+  options.journal_file_bytes = (16 << 10) << seed % (by_reference ? 6 : 3);
   return options;
 }
 
-TEST(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
+class CrashTest : public testing::TestWithParam<bool> {};
+
+INSTANTIATE_TEST_SUITE_P(Appends, CrashTest, testing::Bool(),
+                         [](const auto& bulk) { return bulk.param ? "ByReference" : "InTheJournal"; });
+
+TEST_P(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
   // One workload, cut at operation 1, 2, 3, ... of its second life.
   constexpr int kSteps = 60;
   for (uint64_t cut = 1; cut <= 400 * Scale(); ++cut) {
     SCOPED_TRACE("cut at operation " + std::to_string(cut));
     auto disk = std::make_shared<FaultyDisk>(Seed(cut));
-    Workload workload(disk, Seed(7), SmallOptions());
+    Workload workload(disk, Seed(7), GetParam() ? BulkOptions() : SmallOptions());
     ASSERT_NO_FATAL_FAILURE(workload.Round(kSteps));
     workload.Orderly();
     disk->CrashAfter(cut);
@@ -232,12 +246,12 @@ TEST(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
   }
 }
 
-TEST(CrashTest, ManyCrashesInARowLeaveTheLogIntact) {
+TEST_P(CrashTest, ManyCrashesInARowLeaveTheLogIntact) {
   for (uint32_t seed = Seed(1); seed <= Seed(40 * Scale()); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random(seed);
     auto disk = std::make_shared<FaultyDisk>(seed);
-    Workload workload(disk, seed, OptionsOf(seed));
+    Workload workload(disk, seed, OptionsOf(seed, GetParam()));
     for (int life = 0; life < 8; ++life) {
       disk->CrashAfter(1 + random() % 600);
       ASSERT_NO_FATAL_FAILURE(workload.Round(150)) << "life " << life;
@@ -246,11 +260,11 @@ TEST(CrashTest, ManyCrashesInARowLeaveTheLogIntact) {
   }
 }
 
-TEST(CrashTest, WithIntervalSyncAPrefixOfEachGroupSurvives) {
+TEST(IntervalCrashTest, WithIntervalSyncAPrefixOfEachGroupSurvives) {
   for (uint32_t seed = Seed(1); seed <= Seed(30 * Scale()); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random(seed);
-    Options options = OptionsOf(seed);
+    Options options = OptionsOf(seed, false);
     options.sync_always = false;
     options.sync_interval_ns = 300'000;
     auto disk = std::make_shared<FaultyDisk>(seed);
@@ -264,12 +278,13 @@ TEST(CrashTest, WithIntervalSyncAPrefixOfEachGroupSurvives) {
 }
 
 // The process restarts after the failure, the machine does not: what the sync did not write is still to be read.
-TEST(CrashTest, AFailedSyncARestartAndAPowerCutLeaveTheLogIntact) {
+TEST_P(CrashTest, AFailedSyncARestartAndAPowerCutLeaveTheLogIntact) {
   for (const bool always : {true, false}) {
+    if (GetParam() && !always) continue;  // there are no references then
     for (uint32_t seed = Seed(1); seed <= Seed(40 * Scale()); ++seed) {
       SCOPED_TRACE((always ? "always, seed " : "interval, seed ") + std::to_string(seed));
       std::mt19937 random(seed);
-      Options options = OptionsOf(seed);
+      Options options = OptionsOf(seed, GetParam());
       options.sync_always = always;
       options.sync_interval_ns = 300'000;
       auto disk = std::make_shared<FaultyDisk>(seed);

@@ -24,6 +24,7 @@ namespace chronik_log_wal {
 namespace {
 
 constexpr size_t kStateBytes = 100;
+constexpr size_t kLocationBytes = 20;
 constexpr size_t kChunksMax = 16;
 
 template <class T>
@@ -60,6 +61,7 @@ class BodyMender {
   const std::string& body() const { return body_; }
   uint32_t meta_crc() const { return crc_; }
   uint32_t record_count() const { return count_; }
+  bool has_reference() const { return has_reference_; }
 
  private:
   bool Skip(size_t bytes) {
@@ -86,7 +88,7 @@ class BodyMender {
     if (!Skip(16)) return false;
     const auto type = Load<uint32_t>(body_, start);
     const auto flags = Load<uint32_t>(body_, start + 4);
-    if (type < 1 || type > 7) return false;
+    if (type < 1 || type > 8) return false;
     if ((flags & 2) != 0 || type == 3 || type == 6) {
       if (!Skip(kStateBytes)) return false;
       for (size_t number = 0; number < 3; ++number) LeaveRoom(body_, start + 16 + 8 * number);
@@ -96,10 +98,12 @@ class BodyMender {
     if ((type == 4 || type == 5 || type == 7) && !Skip(8)) return false;
     if (type == 5 || type == 7) LeaveRoom(body_, at_ - 8);
     if (type == 4 && !MendPayload()) return false;
-    if (type == 1) {
+    if (type == 8 && !Skip(kLocationBytes)) return false;
+    has_reference_ = has_reference_ || type == 8;
+    if (type == 1 || type == 8) {
       if (!Skip(4)) return false;
       for (auto left = Load<uint32_t>(body_, at_ - 4); left > 0; --left) {
-        if (!Skip(kEntryHeaderBytes) || !MendPayload()) return false;
+        if (!Skip(kEntryHeaderBytes) || (type == 1 && !MendPayload())) return false;
       }
     }
     Cover();
@@ -111,11 +115,13 @@ class BodyMender {
   size_t covered_ = 0;
   uint32_t crc_ = 0;
   uint32_t count_ = 0;
+  bool has_reference_ = false;
 };
 
-std::string MendFrame(std::string frame, const FileHeader& file, uint64_t number) {
+std::string MendFrame(std::string frame, const FileHeader& file, uint64_t number, bool* has_reference) {
   frame.resize(std::max(frame.size(), kFrameHeaderBytes));
   const BodyMender mended(frame.substr(kFrameHeaderBytes));
+  *has_reference = *has_reference || mended.has_reference();
   FrameHeader header;
   header.file_id = file.file_id;
   header.sequence = file.first_frame + number;
@@ -140,6 +146,8 @@ class Directory {
     }
   }
   const std::map<std::string, std::string>& files() const { return files_; }
+  // The checksums that a reference has for its payloads are not set right.
+  bool has_reference() const { return has_reference_; }
 
  private:
   void ReadFile() {
@@ -172,10 +180,11 @@ class Directory {
     header.lane = Load<uint32_t>(chunks[0], 24);
     header.sequence = Load<uint64_t>(chunks[0], 32);
     header.first_frame = Load<uint64_t>(chunks[0], 40);
+    header.version = std::min(Load<uint32_t>(chunks[0], 4), kFormatVersion);
     if (mend_) chunks[0] = EncodeFileHeader(header);
     std::string content;
     for (size_t i = 0; i < chunks.size(); ++i) {
-      content += mend_ && i > 0 ? MendFrame(chunks[i], header, i - 1) : chunks[i];
+      content += mend_ && i > 0 ? MendFrame(chunks[i], header, i - 1, &has_reference_) : chunks[i];
       content.resize(AlignUp(content.size()));
     }
     files_["journal/" + JournalFileName(header)] = content;
@@ -198,6 +207,7 @@ class Directory {
 
   ByteReader in_;
   const bool mend_;
+  bool has_reference_ = false;
   std::map<std::string, std::string> files_;
 };
 
@@ -264,7 +274,8 @@ void Recover(const Directory& directory, bool mended) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const bool mend : {false, true}) {
-    chronik_log_wal::Recover(chronik_log_wal::Directory(data, size, mend), mend);
+    const chronik_log_wal::Directory directory(data, size, mend);
+    chronik_log_wal::Recover(directory, mend && !directory.has_reference());
   }
   return 0;
 }
