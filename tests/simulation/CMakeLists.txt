@@ -99,7 +99,7 @@ set(mutated
   kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc
   kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
   kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
-  plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
+  plugins/log_wal/bulk_writer.cc plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
 list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
 # So that each has an object of its own in those libraries, too.
 set(owners kernel/archive kernel/controller kernel/membership kernel/partition kernel/metadata kernel/raft kernel/replica

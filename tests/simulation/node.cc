@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "kernel/metadata/cluster_version.h"
+
 namespace chronik::sim {
 namespace {
 
@@ -12,6 +14,7 @@ constexpr uint64_t kTailCacheBytes = 48 << 10;
 PluginOptions StoreOptions() {
   return {.numbers = {{"journal_file_size", 128 << 10},
                       {"segment_size", 48 << 10},
+                      {"bulk_size", 2 << 10},
                       {"max_inflight", 256 << 10},
                       {"tail_memory", 64 << 10}},
           .texts = {}};
@@ -74,6 +77,7 @@ void Broker::Start() {
 
 void Broker::Open() {
   Status status = log_->Attach(store_->table(), store_->self());
+  log_->SetClusterVersion(metadata::kWriteOnceVersion);
   if (status.ok()) status = store_->Start(log_->sink());
   for (const GroupId group : context_.groups) {
     if (!status.ok() || dead_) break;

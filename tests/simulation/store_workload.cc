@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/simulation/store_workload.h"
 
+#include "kernel/metadata/cluster_version.h"
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -17,7 +19,9 @@ bool Same(const log::Entry& a, const log::Entry& b) {
 
 // Small files, so that little data goes through every stage of the store.
 PluginOptions SmallFiles() {
-  return {{{"journal_file_size", 64 << 10}, {"segment_size", 16 << 10}, {"tail_memory", 24 << 10}}, {}};
+  return {
+      {{"journal_file_size", 64 << 10}, {"segment_size", 16 << 10}, {"bulk_size", 2 << 10}, {"tail_memory", 24 << 10}},
+      {}};
 }
 
 }  // namespace
@@ -91,6 +95,7 @@ bool StoreWorkload::Round(Duration duration, End end, UniqueFunction<void()> beg
   scheduler_.RunBlocking(node.process, "start", [&] {
     if (const Status attached = node.log.Attach(node.store.table(), node.store.self()); !attached.ok())
       return Fail(attached.error().message);
+    if (rounds_ > 1) node.log.SetClusterVersion(metadata::kWriteOnceVersion);  // the first run is before the upgrade
     if (const Status started = node.store.Start(node.log.sink()); !started.ok())
       return Refused(started.error().message);
     Verify(node);
