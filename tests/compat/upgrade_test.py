@@ -5,14 +5,17 @@ Method: three nodes go up, back and up again under load, while topics are create
 --version-compat=v1.x, or a release's own programs.
 """
 
+import contextlib
 import hashlib
 import itertools
 import json
 import struct
 import unittest
 
+import confluent_kafka
+
 from chronik_process import BUILD, deadline_for, wait_until
-from cluster_nodes import ClusterTest, Writer, admin, await_healthy, ctl, request
+from cluster_nodes import ClusterTest, Writer, admin, await_healthy, ctl, read_all, request
 from releases import RELEASES, build_of
 from stored_nodes import StoredNodes
 
@@ -30,6 +33,19 @@ def update_features(node, level):
 
 def contents(directory):
     return {path: hashlib.sha256(path.read_bytes()).digest() if path.is_file() else None for path in directory.rglob("*")}
+
+
+def journal_versions(node):
+    versions = set()
+    for path in (node.data_dir / "log_store" / "journal").glob("j-*"):
+        with contextlib.suppress(FileNotFoundError), path.open("rb") as file:  # a running node recycles them
+            versions.add(struct.unpack("<4sI", file.read(8))[1])
+    return versions
+
+
+def bulk_bytes(node):
+    return sum(float(line.split()[-1]) for line in node.http("/metrics")[1].splitlines()
+               if line.startswith("chronik_log_wal_bulk_bytes_total"))
 
 
 class Upgrade(ClusterTest):
@@ -64,6 +80,36 @@ class Upgrade(ClusterTest):
         self.assertEqual(contents(node.data_dir), before)
         self.install_new(node)
         node.start(120)
+
+    def write_large(self, node, written):
+        producer = confluent_kafka.Producer({"bootstrap.servers": node.address, "enable.idempotence": True})
+        for _ in range(3):
+            written.append(b"%06d" % len(written) * 100_000)
+            producer.produce("large", written[-1], partition=0)
+            self.assertEqual(producer.flush(deadline_for(60)), 0)
+
+    def check_large_appends(self):
+        """The log store changes its format when the upgrade is finalized, and not before."""
+        with StoredNodes(1) as cluster:
+            node, written = cluster.nodes[1], []
+            self.install_old(node)
+            cluster.start()
+            cluster.client.create_topic("large")
+            for install in (self.install_new, self.install_old, self.install_new):
+                self.write_large(node, written)
+                self.assertEqual(journal_versions(node), {2})
+                node.kill()
+                install(node)
+                node.start(120)
+            self.run_ctl(node, "cluster", "upgrade", "finalize")
+            for _ in ("when it is finalized", "after a restart"):
+                wait_until(lambda: self.write_large(node, written) or bulk_bytes(node) > 0, 60, "an append bypasses the journal")
+                self.assertIn(3, journal_versions(node))
+                node.kill()
+                self.run_ctl(node, "log", "verify")
+                node.start(120)
+            self.check_refuses(node)
+            self.assertTrue(read_all(node.address, "large") == written)
 
     def check_up_back_up_finalize(self):
         self.topics = itertools.count()
@@ -100,6 +146,9 @@ class WithCeiling(Upgrade):
     def test_up_back_up_finalize(self):
         self.check_up_back_up_finalize()
 
+    def test_large_appends(self):
+        self.check_large_appends()
+
     def test_an_empty_node_with_a_ceiling_cannot_join_a_newer_cluster(self):
         with StoredNodes(3) as cluster:
             cluster.start()
@@ -121,6 +170,12 @@ class WithRelease(Upgrade):
             with self.subTest(release=release.name):
                 self.programs = build_of(release.name)
                 self.check_up_back_up_finalize()
+
+    def test_large_appends(self):
+        for release in RELEASES:
+            with self.subTest(release=release.name):
+                self.programs = build_of(release.name)
+                self.check_large_appends()
 
 
 if __name__ == "__main__":
