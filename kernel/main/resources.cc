@@ -9,6 +9,7 @@ namespace {
 constexpr uint64_t kMiB = 1 << 20;
 constexpr uint64_t kBudgetMin = 64 * kMiB;
 constexpr uint64_t kBudgetPerShard = 32 * kMiB;  // a shard has a thread, a journal buffer and a malloc arena
+constexpr uint64_t kCachePerShard = 32 * kMiB;
 constexpr uint32_t kDefaultShardsMax = 64;
 constexpr uint64_t kBudgetPerPartition = 24 << 10;  // an idle replica takes half of it
 constexpr uint64_t kBudgetPerGroup = 4 << 10;
@@ -30,7 +31,7 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   if (resources.shards == 0)
     resources.shards =
         static_cast<uint32_t>(std::min<uint64_t>({machine.cpus, kDefaultShardsMax, budget / kBudgetPerShard}));
-  resources.cache_bytes = std::min(128 * kMiB, budget / 8);
+  resources.cache_bytes = std::min({128 * kMiB, kCachePerShard * resources.shards, budget / 8});
   resources.request_bytes = std::min(settings.request_bytes_max, budget / 8);
   resources.evictable_bytes = resources.request_bytes / 4;
   resources.fetch_bytes =
