@@ -1,8 +1,8 @@
 # The durable log store: one journal per lane, group commit, per-partition segments written behind. FORMAT.md has the bytes.
 # log_wal_core is everything but the C face, so that tests link what the plugin links.
 chronik_library(log_wal_core
-  SOURCES bulk_writer.cc flush_mark.cc flusher.cc format.cc group.cc group_life.cc journal_pool.cc lane.cc packed.cc posix_file_system.cc reader.cc
-    recovery.cc rewrite.cc segment.cc segment_appender.cc staging_pool.cc store.cc submit.cc
+  SOURCES bulk_writer.cc flush_mark.cc flusher.cc format.cc group.cc group_life.cc journal_pool.cc lane.cc locked_mapping.cc
+    packed.cc posix_file_system.cc reader.cc recovery.cc rewrite.cc segment.cc segment_appender.cc staging_pool.cc store.cc submit.cc
   PUBLIC chronik_interfaces isal zstd Threads::Threads)
 set_target_properties(log_wal_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)
@@ -12,7 +12,7 @@ if(CHRONIK_TESTS)
   chronik_test(log_wal_bulk_test SOURCES bulk_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_crash_test SOURCES crash_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_damage_test SOURCES damage_test.cc LIBS log_wal_rig)
-  chronik_test(log_wal_posix_file_system_test SOURCES posix_file_system_test.cc LIBS log_wal_core)
+  chronik_test(log_wal_posix_file_system_test SOURCES locked_mapping_test.cc posix_file_system_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_store_test SOURCES store_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_lanes_test SOURCES lanes_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_rewrite_test SOURCES packed_test.cc rewrite_test.cc LIBS log_wal_rig)

@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "plugins/log_wal/bytes.h"
+
 namespace chronik_log_wal {
 
 inline bool IsFull(int error) { return error == ENOSPC || error == EDQUOT; }
@@ -32,6 +34,8 @@ class File {
   }
   // Reads exactly `size` bytes; ENODATA at the end of the file.
   virtual int ReadAt(uint64_t position, void* out, size_t size) = 0;
+  // The same bytes without a copy, or none; see locked_mapping.h.
+  virtual Buffer Map(uint64_t /*position*/, size_t /*size*/) { return {}; }
   virtual int SyncData() = 0;  // fdatasync
   // Brings this part to the disk now, so that the next sync has less to do. Promises nothing by itself, but an error is
   // as final as one of a sync: that need not tell it again. Size 0: up to the end of the file.

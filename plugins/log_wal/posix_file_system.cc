@@ -15,6 +15,7 @@
 
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/format.h"
+#include "plugins/log_wal/locked_mapping.h"
 #include "plugins/log_wal/staging_pool.h"
 
 namespace chronik_log_wal {
@@ -60,6 +61,7 @@ class PosixFile : public File {
     }
     return 0;
   }
+  Buffer Map(uint64_t position, size_t size) override { return MapLocked(fd_, position, size); }
   int SyncData() override { return ::fdatasync(fd_) == 0 ? 0 : errno; }
   int WriteBack(uint64_t position, uint64_t size) override {
     constexpr unsigned kWriteAndWait = SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;

@@ -60,6 +60,7 @@ struct View {
   uint64_t first_index = 0;
   uint64_t end_index = 0;  // of the read, clipped to the log
   uint64_t tail_start = 0;
+  uint64_t committed = 0;
   uint64_t changes = 0;  // of the group when this was taken
 };
 
@@ -68,6 +69,7 @@ void TakeSegments(const Group& group, View* view) {
   view->segments = group.segments;
   view->first_index = group.state.first_index;
   view->tail_start = group.segmented_end();
+  view->committed = group.state.hard_state.commit;
   view->changes = group.changes;
 }
 
@@ -252,6 +254,7 @@ class ColdRead {
       if (segment->last_index() < from) continue;
       // Mostly it is the one in which the entry was found just now.
       if (const int error = reader_.path() == segment->path ? 0 : reader_.Open(store_.fs(), *segment)) return error;
+      reader_.MapThrough(view_.committed);
       return reader_.ReadEntries(from, std::min(segment->last_index() + 1, view_.end_index), max_bytes, max_entries,
                                  out);
     }

@@ -293,8 +293,11 @@ int SegmentReader::ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, 
     if (row.beside.size() == 0) stored += row.meta.size;
     rows.push_back(std::move(row));
   }
-  Buffer all = Buffer::Allocate(bytes);
-  if (stored > 0) {
+  const bool may_map = stored > 0 && stored == bytes && rows.back().meta.index <= map_through_;
+  Buffer all = may_map ? log_->Map(rows.front().stored_at, stored) : Buffer();
+  const bool mapped = all.size() > 0;
+  if (!mapped) all = Buffer::Allocate(bytes);
+  if (!mapped && stored > 0) {
     if (const int error = ReadStored(*log_, rows.front().stored_at, all.writable(), stored)) return error;
   }
   size_t at = 0;

@@ -98,6 +98,8 @@ class SegmentReader {
   int Open(FileSystem& fs, const Segment& segment);
   // Of payloads: for copies, which keep the checksums, so that what is damaged stays known to be.
   void DoNotVerify() { verifies_ = false; }
+  // Payloads up to this entry are never overwritten, so they may be mapped instead of copied.
+  void MapThrough(uint64_t committed) { map_through_ = committed; }
   const std::string& path() const { return path_; }  // of the segment that was opened last
   // Those up to `end` are read along, as far as that is worth it, for calls that ask for them next.
   int ReadRow(uint64_t index, uint64_t end, Row* out);
@@ -109,6 +111,7 @@ class SegmentReader {
 
   std::string path_;
   bool verifies_ = true;
+  uint64_t map_through_ = 0;
   uint64_t first_index_ = 0;
   FilePtr log_;
   FilePtr rix_;

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// A range of a file as a read-only Buffer that is the page cache itself, so that reading it copies nothing.
+//
+// The pages are locked in memory. The bytes that a caller has checked are therefore the bytes that it sends later: the
+// kernel cannot evict them and read the disk again, and a disk error fails the lock instead of raising SIGBUS.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "plugins/log_wal/bytes.h"
+
+namespace chronik_log_wal {
+
+// Empty if the range is small or near the file's end, cannot be read, or RLIMIT_MEMLOCK is used up; the caller then
+// copies it. The range must never be overwritten or truncated. The file may be closed and removed.
+Buffer MapLocked(int fd, uint64_t position, size_t size);
+
+}  // namespace chronik_log_wal
