@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <functional>
 #include <set>
+#include <tuple>
 
 #include "plugins/log_wal/store_fixture.h"
 
@@ -357,11 +358,25 @@ TEST_F(BulkTest, MissingPayloadsRefuseTheStart) {
   EXPECT_NE(message_.find("entries 3 to 3 are missing"), std::string::npos) << message_;
 }
 
+TEST_F(BulkTest, AReaderThatLagsMakesTheNextTwoSegmentsCached) {
+  for (const auto& [io, before, after] :
+       {std::tuple(BulkIo::kAuto, 2U, 3U), std::tuple(BulkIo::kDirect, 2U, 7U), std::tuple(BulkIo::kCached, 0U, 0U)}) {
+    Options options = QuietOptions();
+    options.bulk_io = io;
+    Begin(1, options);
+    for (int i = 0; i < 2; ++i) Append(1, 1, options.segment_bytes / 2);
+    EXPECT_EQ(disk_->uncached_segment_opens, before);
+    ExpectImage(1);
+    for (int i = 0; i < 5; ++i) Append(1, 1, options.segment_bytes / 2);
+    EXPECT_EQ(disk_->uncached_segment_opens, after);
+  }
+}
+
 // Direct and cached writes and reads take turns on the same blocks.
 TEST(BulkOnRealFilesTest, MixedAppendsAreReadBack) {
-  for (const bool uncached : {true, false}) {
+  for (const BulkIo io : {BulkIo::kAuto, BulkIo::kDirect, BulkIo::kCached}) {
     Options options = QuietOptions();
-    options.bulk_uncached = uncached;
+    options.bulk_io = io;
     options.journal_file_bytes = 256 << 10;
     options.directory = testing::TempDir() + "log_wal_bulk_XXXXXX";
     ASSERT_NE(::mkdtemp(options.directory.data()), nullptr);

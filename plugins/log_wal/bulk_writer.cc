@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/log_wal/bulk_writer.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <map>
 #include <utility>
@@ -73,6 +74,14 @@ bool BulkWriter::Lock(Run& run) {
   return run.flush_lock && !store_.fatal();
 }
 
+bool BulkWriter::BypassesCache(const Run& run) const {
+  if (store_.options().bulk_io != BulkIo::kAuto) return store_.options().bulk_io == BulkIo::kDirect;
+  // Readers only raise it, so it cannot fall below what was loaded.
+  const uint64_t left = run.group->bytes_to_cache.load();
+  run.group->bytes_to_cache.fetch_sub(std::min(left, run.bytes));
+  return left == 0;
+}
+
 // EAGAIN: not in this round.
 int BulkWriter::WriteRun(Run& run) {
   Group& group = *run.group;
@@ -93,8 +102,7 @@ int BulkWriter::WriteRun(Run& run) {
     if (const int error = store_.fs().MakeDirectory(group.directory)) return error;
   }
   SegmentAppender& appender = run.appender.emplace(*run.segment);
-  if (const int error = appender.Open(store_.fs(), store_.unsynced_files_, store_.options().bulk_uncached))
-    return error;
+  if (const int error = appender.Open(store_.fs(), store_.unsynced_files_, BypassesCache(run))) return error;
   for (Lane::Operation* operation : run.operations) {
     operation->position = appender.log_bytes();
     operation->segment = appender.Add(operation->record.entries);

@@ -45,6 +45,7 @@ class BulkWriter {
   static void Offer(Run& run, Lane::Operation& operation);
   static bool ExtendsLog(const Run& run);
   bool Lock(Run& run);
+  bool BypassesCache(const Run& run) const;
   int WriteRun(Run& run);
   int SyncRun(Run& run);
   void GiveUp(Run& run, int error);

@@ -107,6 +107,10 @@ class FaultyMount final : public FileSystem {
  public:
   FaultyMount(std::shared_ptr<FaultyDisk> disk, uint64_t epoch) : disk_(std::move(disk)), epoch_(epoch) {}
 
+  int OpenUncached(const std::string& path, FilePtr* out) override {
+    if (path.ends_with(".log")) ++disk_->uncached_segment_opens;
+    return Open(path, true, out);
+  }
   int Open(const std::string& path, bool create, FilePtr* out) override {
     const FilePtr replaced = *out;  // closes after the lock is released
     std::unique_lock lock(disk_->mutex_);

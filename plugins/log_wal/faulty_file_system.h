@@ -3,6 +3,7 @@
 // keeps a random part of the rest, sector by sector. Also fails syncs, runs full, and rots.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <map>
@@ -70,6 +71,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t BytesUsed() const;
   uint64_t BytesAllocated() const;  // so far, by files that grew without being written
   uint64_t BytesWritten() const;    // so far, counting every block of 4 KiB that a write touched
+  std::atomic<uint64_t> uncached_segment_opens{0};
 
  private:
   friend class FaultyFile;

@@ -59,8 +59,9 @@ class Group {
   // Taken before `flush_mutex`, and never by the flusher. The lane holds it from writing an append by reference until
   // that is applied, so that a rewrite cannot copy the segment without the new entries.
   Mutex append_mutex;
-  std::atomic<bool> rewrite_waits{false};  // for `append_mutex`; the lane then leaves it alone
-  bool directory_synced = false;           // for an append by reference, in this run; guarded by `flush_mutex`
+  std::atomic<bool> rewrite_waits{false};   // for `append_mutex`; the lane then leaves it alone
+  std::atomic<uint64_t> bytes_to_cache{0};  // see BulkIo::kAuto; set by reads of segments, used up by the lane
+  bool directory_synced = false;            // for an append by reference, in this run; guarded by `flush_mutex`
   // The flusher's own. So many journal files had been retired when its last complete flush began: it needs none of
   // them.
   uint64_t flushed_after = 0;

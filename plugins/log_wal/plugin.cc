@@ -71,9 +71,10 @@ const chr_option kOptions[] = {
      "A partition that appends this much in one commit is written once, to its segment, instead of to the journal too. "
      "Each such partition costs the commit one more fdatasync. Needs cluster version 2 and sync = \"always\".",
      0},
-    {"bulk_io", "enum:direct,cached", "direct", nullptr,
+    {"bulk_io", "enum:auto,direct,cached", "auto", nullptr,
      "direct: bulk appends bypass the page cache, which takes less CPU. cached: consumers that lag can read them from "
-     "the page cache instead of the disk.",
+     "the page cache instead of the disk. auto: cached for the next two segments whenever a partition is read from its "
+     "files.",
      0},
 };
 
@@ -92,7 +93,8 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     options.journal_file_bytes = AlignUp(bytes("journal_file_size", options.journal_file_bytes));
     options.segment_bytes = bytes("segment_size", options.segment_bytes);
     options.bulk_bytes = bytes("bulk_size", options.bulk_bytes);
-    options.bulk_uncached = view.Text("bulk_io", "direct") == "direct";
+    const std::string bulk_io = view.Text("bulk_io", "auto");
+    if (bulk_io != "auto") options.bulk_io = bulk_io == "direct" ? BulkIo::kDirect : BulkIo::kCached;
     options.inflight_bytes_max = bytes("max_inflight", options.inflight_bytes_max);
     // The other half of the budget is for journal buffers and the groups' own state.
     const uint64_t affordable = std::max<uint64_t>(view.BudgetBytes() / 2 / kTailLimitFactor, 1 << 20);

@@ -30,6 +30,9 @@ namespace chronik_log_wal {
 
 inline constexpr uint64_t kTailLimitFactor = 4;
 
+// Whether large appends go through the page cache. kAuto: only while their group has readers that lag.
+enum class BulkIo : uint8_t { kAuto, kDirect, kCached };
+
 struct Options {
   std::string directory;
   uint64_t journal_file_bytes = 64ull << 20;
@@ -37,7 +40,7 @@ struct Options {
   uint64_t bulk_frame_bytes = 64ull << 10;
   // A group that appends this much in one round bypasses the journal (decision 52).
   uint64_t bulk_bytes = 256ull << 10;
-  bool bulk_uncached = true;     // and the page cache
+  BulkIo bulk_io = BulkIo::kAuto;
   uint32_t cluster_version = 1;  // until SetClusterVersion raises it
   uint64_t segment_bytes = 128ull << 20;
   uint64_t inflight_bytes_max = 64ull << 20;                      // per lane
