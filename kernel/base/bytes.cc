@@ -2,8 +2,9 @@
 #include "kernel/base/bytes.h"
 
 #include <atomic>
-#include <cstdlib>
 #include <new>
+
+#include "kernel/base/block_pool.h"
 
 namespace chronik {
 namespace {
@@ -12,7 +13,20 @@ namespace {
 struct Block {
   chr_owner owner;
   std::atomic<uint32_t> references;
+  size_t allocated;
 };
+
+// Never destroyed, because threads may still release bytes while the process exits. AddressSanitizer must see every
+// free.
+BlockPool& Pool() {
+#ifdef __SANITIZE_ADDRESS__
+  constexpr size_t kPoolBytes = 0;
+#else
+  constexpr size_t kPoolBytes = 8 << 20;
+#endif
+  static BlockPool& pool = *new BlockPool(kPoolBytes);
+  return pool;
+}
 
 constexpr size_t kHeaderBytes = 64;  // the bytes begin on a cache line of their own
 static_assert(sizeof(Block) <= kHeaderBytes);
@@ -24,8 +38,9 @@ void RetainBlock(chr_owner* self) noexcept {
 void ReleaseBlock(chr_owner* self) noexcept {
   auto* block = reinterpret_cast<Block*>(self);
   if (block->references.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
+  const size_t allocated = block->allocated;
   block->~Block();
-  std::free(static_cast<void*>(block));
+  Pool().Return({block, allocated});
 }
 
 }  // namespace
@@ -51,9 +66,9 @@ Bytes Bytes::Copy(ByteView bytes) {
 }
 
 Bytes Bytes::Allocate(size_t size, uint8_t** writable) {
-  void* memory = std::malloc(kHeaderBytes + size);
+  const auto [memory, allocated] = Pool().Take(kHeaderBytes + size);
   if (memory == nullptr) throw std::bad_alloc();
-  auto* block = ::new (memory) Block{{&RetainBlock, &ReleaseBlock}, {1}};
+  auto* block = ::new (memory) Block{{&RetainBlock, &ReleaseBlock}, {1}, allocated};
   *writable = static_cast<uint8_t*>(memory) + kHeaderBytes;
   return Adopt(chr_buf{*writable, size, &block->owner});
 }
