@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/status_exchange.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -13,6 +14,13 @@ namespace {
 constexpr std::chrono::seconds kStatusInterval{1};
 constexpr std::chrono::milliseconds kInspectIntervalAtStart{25};
 constexpr std::chrono::seconds kStuckAfter{5};
+
+// An inspection visits every replica, so a node with many takes longer pauses.
+Duration InspectInterval(const metadata::MetadataImage& image) {
+  constexpr size_t kReplicasPerInterval = 3000;
+  const size_t replicas = 3 * image.partition_count() / std::max<size_t>(image.broker_count(), 3);
+  return kStatusInterval * static_cast<int>(std::clamp<size_t>(replicas / kReplicasPerInterval, 1, 4));
+}
 
 }  // namespace
 
@@ -92,7 +100,8 @@ void StatusExchange::OnInspected(Conditions shards) {
   // Replicas that are assigned later do not count: they are not in any ISR until they are open.
   status.ready = own_.ready || !opening;
   if (std::exchange(own_, status) != status) Broadcast();
-  inspect_timer_.Start(own_.ready ? Duration(kStatusInterval) : kInspectIntervalAtStart, [this] { Inspect(); });
+  inspect_timer_.Start(own_.ready ? InspectInterval(*context_.state().image) : kInspectIntervalAtStart,
+                       [this] { Inspect(); });
 }
 
 const model::NodeStatus* StatusExchange::StatusOf(NodeId node) const {
