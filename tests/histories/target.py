@@ -38,9 +38,11 @@ allow_ld_env = true
 journal_file_size = "1MiB"
 segment_size = "1MiB"
 """
-NEW_CONFIG = """
+# Continues the last table. Odd nodes write nearly every record by reference, and even nodes through the journal.
+NEW_CONFIG = """bulk_size = "{bulk_size}"
 [balancer]
 delay = "2s"
+disk_high_percent = 100
 [archive]
 max_delay = "2s"
 delete_delay = "2s"
@@ -60,7 +62,7 @@ class Node:
         self.program, self.more_arguments, self.old = None, [], False
         self.log_at_launch = 0  # the length of the log when the present process started
         broker.env |= self.machine.environment
-        del broker.env["CHRONIK_BALANCER_MODE"]
+        broker.env = {name: value for name, value in broker.env.items() if not name.startswith("CHRONIK_BALANCER_")}
         broker.args += ["--config", str(self.config)]
         usual, skip = broker.command, len(broker.prefix) + 1
         broker.command = lambda: [*broker.prefix, str(self.program), *usual()[skip:], *self.more_arguments]
@@ -71,7 +73,7 @@ class Node:
 
     def install_build(self, planted_bug=None):
         self.program, self.more_arguments, self.old = BUILD / "bin/chronikd", [], False
-        self.config.write_text(CONFIG + NEW_CONFIG.format(sink=self.sink))
+        self.config.write_text(CONFIG + NEW_CONFIG.format(sink=self.sink, bulk_size="1KiB" if self.number % 2 else "1MiB"))
         if planted_bug:
             self.program = PLANTED / "chronikd_with_bugs"
             self.more_arguments = ["--plugin-dir", str(plugins_with(PLANTED / "log_wal.so"))]
