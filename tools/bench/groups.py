@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What partitions cost that nobody uses: a cluster of three nodes on loopback gets a topic of so many partitions, three
+"""What partitions cost that nobody uses: a cluster of three nodes on loopback gets topics with so many partitions, three
 replicas each, rests, and is restarted. Prints a Markdown table, a row per number of partitions: CPU of each node at
-rest, resident memory above that of the same cluster without the topic, how long creating took, and how long a restarted
+rest, resident memory above that of the same cluster without them, how long creating took, and how long a restarted
 node took until it had caught up. Run it on a quiet machine:
 
     tools/bench/groups.py [--seconds N] [partitions ...]
@@ -20,6 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "tests"))
 import cluster_nodes  # noqa: E402
 
 TICKS = os.sysconf("SC_CLK_TCK")
+PARTITIONS_PER_TOPIC = 10_000
 
 
 def cpu_seconds(node):
@@ -59,14 +60,15 @@ def follows(topic, node):
                                  p["local"]["applied_index"] == p["local"]["last_index"] for p in answer["partitions"])
 
 
-def restart(cluster, topic):
+def restart(cluster, topics):
     """Seconds from the start of node 3 until it serves, and until all its replicas have a leader and what is committed."""
     node = cluster.nodes[3]
     node.terminate()
     begin = time.monotonic()
     node.start(120)
     serving = time.monotonic() - begin
-    cluster_nodes.wait_until(lambda: follows(topic, node), 300, "all replicas follow")
+    for topic in topics:
+        cluster_nodes.wait_until(lambda: follows(topic, node), 300, "all replicas follow")
     return serving, time.monotonic() - begin
 
 
@@ -75,10 +77,12 @@ def measure(partitions, seconds):
         nodes = list(cluster.nodes.values())
         empty = at_rest(nodes, seconds)
         begin = time.monotonic()
-        cluster.create("many", partitions)
+        topics = {f"many-{first}": min(PARTITIONS_PER_TOPIC, partitions - first) for first in range(0, partitions, PARTITIONS_PER_TOPIC)}
+        for topic, count in topics.items():
+            cluster.create(topic, count)
         created = time.monotonic() - begin
         full = at_rest(nodes, seconds)  # nobody has asked for a list of them, which takes memory that is kept
-        serving, caught_up = restart(cluster, "many")
+        serving, caught_up = restart(cluster, topics)
     cpu = [f[0] for f in full]
     each = statistics.mean(f[1] - e[1] for f, e in zip(full, empty)) / partitions
     print(f"| {partitions:,} | {statistics.mean(e[0] for e in empty):.2f} % | {statistics.mean(cpu):.2f} % (max {max(cpu):.2f} %) "
