@@ -43,6 +43,14 @@ int64_t PartitionsAddedBy(const std::vector<model::NewPartitions>& requests, con
   return partitions;
 }
 
+// The datacenters have changed between planning a command and applying it, and a new plan would be accepted.
+template <class Plan>
+bool PlanWasOutdated(const Error& error, const metadata::MetadataImage& image, Plan plan) {
+  if (error.code != ErrorCode::kInvalidReplicaAssignment || !image.stretched()) return false;
+  const auto command = plan();
+  return command.ok() && metadata::Apply(image, *command).ok();
+}
+
 }  // namespace
 
 void TopicService::CreateTopics(const std::vector<model::NewTopic>& topics, bool validate_only, Duration timeout,
@@ -60,6 +68,11 @@ void TopicService::CreateTopics(const std::vector<model::NewTopic>& topics, bool
 
 void TopicService::CreateTopic(const model::NewTopic& topic, bool validate_only, Duration timeout,
                                Callback<model::CreateTopicOutcome> done) {
+  done = [=, this, answer = std::move(done)](model::CreateTopicOutcome outcome) mutable {
+    if (!outcome.error || !PlanWasOutdated(*outcome.error, *metadata_.image(), [&] { return Plan(topic); }))
+      return answer(std::move(outcome));
+    CreateTopic(topic, validate_only, timeout, std::move(answer));
+  };
   const auto command = Plan(topic);
   if (command.ok() || !MayBeOutdated(command.error().code))
     return CreatePlanned(command, validate_only, timeout, std::move(done));
@@ -176,6 +189,11 @@ void TopicService::AddPartitions(const model::NewPartitions& request, bool valid
                       const metadata::TopicPtr topic = metadata_.image()->FindTopic(request.topic);
                       if (!effect.ok() && effect.error().code == ErrorCode::kInvalidPartitionCount &&
                           (!topic || std::ssize(topic->partitions) != partitions.front().partition.value))
+                        return AddPartitions(request, false, timeout, std::move(done));
+                      const auto plan = [&] {
+                        return planner::PlanPartitions(*metadata_.image(), context_.AliveNodes(), request);
+                      };
+                      if (!effect.ok() && PlanWasOutdated(effect.error(), *metadata_.image(), plan))
                         return AddPartitions(request, false, timeout, std::move(done));
                       if (!effect.ok()) return done(effect.error());
                       const auto& added = std::get<metadata::PartitionsAdded>(*effect);

@@ -188,6 +188,8 @@ Result<std::vector<Partition>> PlacePartitions(const MetadataImage& image, size_
                                                            " where " + std::to_string(first + i) + " must follow");
     }
     CHRONIK_RETURN_IF_ERROR(CheckReplicas(image, assignment.replicas));
+    // A list that was planned for other datacenters would get too few voters.
+    CHRONIK_RETURN_IF_ERROR(CheckSpread(image, assignment.replicas));
     if (assignment.group == GroupId{}) continue;
     // Not far above the next free id either: a jump would waste ids that are never used again.
     if (assignment.group < image.next_group_id() || assignment.group > image.next_group_id() + kMaxPartitionsPerTopic ||
@@ -204,8 +206,7 @@ Result<std::vector<Partition>> PlacePartitions(const MetadataImage& image, size_
     Partition& partition = partitions.emplace_back();
     partition.group = choose ? next : assignment.group;
     partition.replicas = assignment.replicas;
-    // A list that was planned before the cluster was stretched must not leave the records on one disk.
-    if (!LacksHomeReplica(image, assignment.replicas)) partition.learners = LearnersOf(image, assignment.replicas);
+    partition.learners = LearnersOf(image, assignment.replicas);
     partition.founders = Founders(image, partition.Voters());
     if (choose) ++next;
   }

@@ -105,6 +105,19 @@ bool LacksHomeReplica(const MetadataImage& image, const std::vector<NodeId>& rep
   });
 }
 
+Status CheckSpread(const MetadataImage& image, const std::vector<NodeId>& replicas) {
+  if (!image.stretched()) return {};
+  const auto datacenter_of = [&image](NodeId node) { return image.DatacenterOf(node); };
+  for (const Broker& broker : image.Brokers()) {
+    if (IsUsable(broker) && std::ranges::count(replicas, broker.datacenter, datacenter_of) == 0)
+      return Error{ErrorCode::kInvalidReplicaAssignment, "datacenter '" + broker.datacenter + "' needs a replica, too"};
+  }
+  if (!LacksHomeReplica(image, replicas)) return {};
+  return Error{ErrorCode::kInvalidReplicaAssignment, "the home, datacenter '" +
+                                                         std::string(datacenter_of(replicas.front())) +
+                                                         "', needs two replicas, or one disk would acknowledge alone"};
+}
+
 Error GivenUp() {
   return {ErrorCode::kConfig,
           "a datacenter failover has given up this data directory, which may hold records that the cluster lacks. "

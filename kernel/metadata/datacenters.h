@@ -33,6 +33,8 @@ std::vector<NodeId> LearnersOf(const MetadataImage& image, const std::vector<Nod
 // Whether the first of several replicas would be the only voter in async mode, although its datacenter has another
 // broker.
 bool LacksHomeReplica(const MetadataImage& image, const std::vector<NodeId>& replicas);
+// kInvalidReplicaAssignment if that is so, or if a datacenter of a stretched cluster has no replica.
+Status CheckSpread(const MetadataImage& image, const std::vector<NodeId>& replicas);
 
 // Why a data directory that a failover has given up does not run, and what to do about it.
 Error GivenUp();

@@ -58,6 +58,16 @@ TEST(Datacenters, EveryAssignmentKeepsThePromiseOfItsMode) {
   }
 }
 
+TEST(Datacenters, ANewPartitionThatWasPlannedForOtherDatacentersIsRefused) {
+  const auto accepts = [](ReplicationMode mode, const std::vector<uint64_t>& replicas) {
+    const CreateTopic command{"t", MakeTopicId(1), {{PartitionId(0), GroupId(0), NodeIds(replicas)}}, {}, ""};
+    return Apply(*StretchedImage("aabbcc", mode), command).ok();
+  };
+  EXPECT_FALSE(accepts(ReplicationMode::kSync, {1, 3, 4}));
+  EXPECT_TRUE(accepts(ReplicationMode::kSync, {1, 3, 5}));
+  EXPECT_FALSE(accepts(ReplicationMode::kAsync, {1, 3, 5}));
+}
+
 TEST(Datacenters, ANewOrderThatChangesTheVotersIsAMove) {
   ImagePtr image = StretchedImage("aabbcc", ReplicationMode::kAsync);
   MustApply(&image, CreateTopic{"t", MakeTopicId(1), {{PartitionId(0), GroupId(0), NodeIds({1, 2, 3, 5})}}, {}, ""});

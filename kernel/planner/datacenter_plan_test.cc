@@ -108,11 +108,10 @@ TEST_F(DatacenterPlanTest, NewTopicsAreInEveryDatacenter) {
   EXPECT_THAT(Create({"x", -1, -1, {Nodes({1, 3, 5})}, {}}).error().message, HasSubstr("needs two replicas"));
 }
 
-TEST_F(DatacenterPlanTest, ATopicThatWasPlannedBeforeTheStretchKeepsItsVotersUntilTheHomeHasTwo) {
+TEST_F(DatacenterPlanTest, ATopicFromBeforeTheStretchKeepsItsVotersUntilTheHomeHasTwo) {
   Join("aabbcc");
-  Settle();
-  condition.nodes[NodeId(2)] = NodeState::kAbsent;
   AddTopic("t", {{1, 3, 4}});
+  condition.nodes[NodeId(2)] = NodeState::kAbsent;
   Settle();
   EXPECT_EQ(At("t").Voters(), Nodes({1, 3, 4}));
   condition.nodes[NodeId(2)] = NodeState::kWorking;

@@ -92,12 +92,7 @@ Status DatacenterRule::Check(const std::vector<NodeId>& replicas, const std::str
     return refuse("the first replica, broker " + std::to_string(replicas.front().value) +
                   ", is not a working broker of the topic's home, datacenter '" + home + "' (home.datacenter)");
   }
-  const CountByDatacenter counts = CountsOf(replicas);
-  const auto empty = std::ranges::find_if(capacity_, [&](const auto& each) { return !counts.contains(each.first); });
-  if (empty != capacity_.end()) return refuse("datacenter '" + empty->first + "' needs a replica, too");
-  if (metadata::LacksHomeReplica(image_, replicas))
-    return refuse("the home, datacenter '" + home + "', needs two replicas, or one disk would acknowledge alone");
-  return {};
+  return metadata::CheckSpread(image_, replicas);
 }
 
 Status CheckHome(const metadata::MetadataImage& image, const metadata::ConfigMap& configs) {
