@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the replicas of a shard need in order to go quiet: which other nodes are heard, and a way to have the quiet
-// replicas on those nodes woken. Shard thread only.
+// Node liveness for the quiet replicas of a shard: which other nodes are heard, and a way to wake the quiet replicas on
+// those nodes. Shard thread only.
 #pragma once
 
 #include <cstdint>

@@ -124,7 +124,7 @@ int BulkWriter::SyncRun(Run& run) {
   return 0;
 }
 
-// What was written behind the last row of a segment does not count, and is overwritten later.
+// Bytes behind the last row of a segment do not count, and are overwritten later.
 void BulkWriter::GiveUp(Run& run, int error) {
   if (error != 0 && error != EAGAIN && !IsShortage(error)) (void)store_.FlushFailed(error, run.group->directory);
   for (Lane::Operation* operation : run.operations) operation->segment.reset();

@@ -15,7 +15,7 @@
 namespace chronik_log_wal {
 
 inline constexpr uint32_t kFormatVersion = 3;  // the newest that this build reads
-// What release 0.1.0 reads. Checkpoints and the mark always have it, and journal files until the cluster version rises.
+// The format of release 0.1.0. Checkpoints and the mark always have it; journal files until the cluster version rises.
 inline constexpr uint32_t kBaseFormatVersion = 2;
 inline constexpr uint32_t kReferenceFormatVersion = 3;   // adds RecordType::kReference
 inline constexpr uint32_t kReferenceClusterVersion = 2;  // allows that format

@@ -61,8 +61,8 @@ void Compact(StoreRig& rig, LogImage& log) {
   ASSERT_EQ(rig.Rewrite(1, hollow), CHR_OK);
 }
 
-// What version 3 added: appends by reference, with a small one between them. Their group is new, so that the flusher
-// has no reason to touch it.
+// Appends by reference, which are new in version 3, with a small one between them. Their group is new, so that the
+// flusher has no reason to touch it.
 void AppendBulk(StoreRig& rig, LogImage& log) {
   ASSERT_TRUE(rig.Open(4, 2).ok());
   for (const size_t bytes : {10, 700, 30, 600, 800}) {

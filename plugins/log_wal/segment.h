@@ -35,7 +35,7 @@ struct JournaledRows {
   uint64_t last_index() const { return rows.back().meta.index; }
 };
 
-// What is known of a segment without reading it. Guarded by its group's mutex; its flush_mutex guards the files.
+// A segment's description, which needs no read. Guarded by its group's mutex; its flush_mutex guards the files.
 struct Segment {
   std::string path;         // without ending
   uint32_t generation = 0;  // how often it was rewritten

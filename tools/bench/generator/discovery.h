@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the generator asks the cluster before a load: leaders, offsets and a producer id.
+// Requests that precede a load: for leaders, offsets and a producer id.
 #pragma once
 
 #include <chrono>

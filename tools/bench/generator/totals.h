@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a load has moved.
+// The batches, records and bytes that a load has moved.
 #pragma once
 
 #include <cstdint>
