@@ -79,7 +79,11 @@ class Targets(unittest.TestCase):
     def test_kafka_with_fsync_is_shown_and_decides_nothing(self):
         self.assertIsNone(is_met(bulk.PRODUCE, ONE, [500], fsync=[100]))
         row = bulk.row(report_of(bulk.PRODUCE, ONE, [300], [600], [1000], [100]), target_of(bulk.PRODUCE, ONE))
-        self.assertTrue(row.endswith("| 300.00 | 0.50 x | 3.00 x | 30% | **missed** |"), row)
+        self.assertTrue(row.endswith("| 300.00 | 0.50 x | 3.00 x | 30% | 1.67 x | **missed** |"), row)
+
+    def test_the_limit_of_cpu_time_is_the_bare_loop_against_kafka(self):
+        report = report_of(bulk.CONSUME_CPU, ONE, [0.8], [0.3], [0.4])
+        self.assertEqual(bulk.limit(report, target_of(bulk.CONSUME_CPU, ONE)), "0.75 x")
 
     def test_what_was_not_measured_is_not_met(self):
         self.assertEqual({bulk.is_met(Report(), target) for target in bulk.TARGETS}, {None})
@@ -119,7 +123,7 @@ class Page(unittest.TestCase):
         page = (folder / "benchmarks.md").read_text()
         self.assertRegex(page, r"(?s)^before\n.*\nafter\n$")
         self.assertNotIn("stale", page)
-        for text in ["`tools/bench/compare.py --quick`", "| at least 1.3 x | 600.00 | 1.50 x | - | - | met |",
+        for text in ["`tools/bench/compare.py --quick`", "| at least 1.3 x | 600.00 | 1.50 x | - | - | - | met |",
                      f"| {THREE} | 4 | 9 |\n", "at most 9 % of a core", "1: 120 ms at 1.25 s"]:
             self.assertIn(text, page)
 

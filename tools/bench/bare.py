@@ -9,6 +9,7 @@ import os
 import random
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 
@@ -17,6 +18,8 @@ HUGE_PAGE = 2 << 20
 DISTINCT_BLOCKS = 16
 # With the flags of its file. The first one leaves the bytes in the page cache for consumers, as both brokers do.
 LOOPS = {"bare loop": 0, "bare loop, O_DIRECT": os.O_DIRECT}
+# With MSG_TRUNC, TCP drops the bytes without copying them, as it does for the load generator.
+DISCARD = f"import socket\ns, b = socket.socket(fileno=0), bytearray({BLOCK})\nwhile s.recv_into(b, 0, socket.MSG_TRUNC): pass"
 
 
 def cpu_seconds_per_gib(directory: str | None, flags: int, blocks: int = 200) -> float:
@@ -40,6 +43,26 @@ def cpu_seconds_per_gib(directory: str | None, flags: int, blocks: int = 200) ->
                 raise OSError("the bare loop got or wrote less than a block")
             os.fdatasync(file)
         return (time.thread_time() - before) / (blocks * BLOCK / 2**30)
+
+
+def cold_send_cpu_seconds_per_gib(directory: str | None, blocks: int) -> float:
+    """Of a loop of sendfile from a file that is not in the page cache. It checks nothing; another process discards the bytes."""
+    with contextlib.ExitStack() as stack:
+        file = stack.enter_context(tempfile.TemporaryFile(dir=directory, buffering=0))
+        block = random.Random(1).randbytes(BLOCK)
+        for _ in range(blocks):
+            file.write(block)
+        os.fdatasync(file.fileno())
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        listener = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+        with socket.create_connection(listener.getsockname()) as receiving:
+            stack.enter_context(subprocess.Popen([sys.executable, "-c", DISCARD], stdin=receiving.fileno()))
+        connection = stack.enter_context(listener.accept()[0])
+        sent = 0
+        before = time.thread_time()
+        while step := os.sendfile(connection.fileno(), file.fileno(), sent, BLOCK):
+            sent += step
+        return (time.thread_time() - before) / (sent / 2**30)
 
 
 def bytes_per_second(directory: str | None, block_bytes: int, blocks: int) -> float:

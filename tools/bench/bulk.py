@@ -82,8 +82,13 @@ def pair(cell: names.Cell, batches: int, directory: str, report: Any, found: lis
             broker.delete("bulk")
     if cell.replicas == 1:
         brokers.settle()
-        rate = bare.bytes_per_second(directory, BATCH_BYTES, max(1, batches // BARE_LOOP_DIVISOR))
-        report.add(names.PRODUCE, cell.label, names.BARE_LOOP, rate / 1e6)
+        blocks = max(1, batches // BARE_LOOP_DIVISOR)
+        for figure, value in {
+            names.PRODUCE: bare.bytes_per_second(directory, BATCH_BYTES, blocks) / 1e6,
+            names.PRODUCE_CPU: bare.cpu_seconds_per_gib(directory, os.O_DIRECT, blocks),
+            names.CONSUME_CPU: bare.cold_send_cpu_seconds_per_gib(directory, blocks),
+        }.items():
+            report.add(figure, cell.label, names.BARE_LOOP, value)
 
 
 def send(broker: Any, cell: names.Cell, batches: int) -> dict[str, float]:

@@ -85,6 +85,13 @@ def is_met(report: Any, target: Target) -> bool | None:
     return bool(statistics.median(margins) >= 1) if margins else None
 
 
+def limit(report: Any, target: Target) -> str:
+    """How many times better than Apache Kafka without fsync the bare loop is."""
+    shares = report.ratios(target.figure, target.workload, BARE_LOOP)
+    limits = [ratio / share for ratio, share in zip(report.ratios(target.figure, target.workload, DEFAULT), shares, strict=False)]
+    return f"{statistics.median(limits):.2f} x" if limits else "-"
+
+
 def row(report: Any, target: Target) -> str:
     def ratio(peer: str, form: str = "{:.2f} x") -> str:
         ratios = report.ratios(target.figure, target.workload, peer)
@@ -97,7 +104,7 @@ def row(report: Any, target: Target) -> str:
     values = own_values(report, target)
     verdict = {True: "met", False: "**missed**", None: "not measured"}[is_met(report, target)]
     cells = [target.figure, target.workload, wanted, f"{statistics.median(values):,.2f}" if values else "-", ratio(DEFAULT),
-             ratio(FSYNC), ratio(BARE_LOOP, "{:.0%}"), verdict]
+             ratio(FSYNC), ratio(BARE_LOOP, "{:.0%}"), limit(report, target), verdict]
     return "| " + " | ".join(cells) + " |"
 
 
@@ -107,8 +114,9 @@ def table(report: Any) -> Iterator[str]:
         return
     yield "\n### Targets for bulk load and idle partitions\n"
     yield "A ratio says how many times better chronik is. A target that is a ratio refers to Apache Kafka without fsync.\n"
-    yield "| measure | workload | target | chronik | against Kafka | against Kafka with fsync | of the bare loop | |"
-    yield "|---" * 8 + "|"
+    yield ("| measure | workload | target | chronik | against Kafka | against Kafka with fsync | of the bare loop "
+           "| bare loop against Kafka | |")
+    yield "|---" * 9 + "|"
     for target in TARGETS:
         yield row(report, target)
     used = [value for figure in (PRODUCER_CPU, CONSUMER_CPU) for by_broker in report.figures.get(figure, {}).values()
