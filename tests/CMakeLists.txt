@@ -67,6 +67,7 @@ chronik_python_test(plugins_test FILE cluster/plugins_test.py TIMEOUT 600 LABEL 
 chronik_python_test(misbehaving_test FILE cluster/misbehaving_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(startup_test FILE cluster/startup_test.py TIMEOUT 600 LABEL cluster)
 if(TARGET transport_tcp)
+  chronik_python_test(cold_read_test FILE clients/cold_read_test.py TIMEOUT 300 LABEL clients)
   chronik_python_test(overload_test FILE clients/overload_test.py TIMEOUT 600 LABEL clients)
   chronik_python_test(plugin_calls_test FILE cluster/plugin_calls_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(cluster_test FILE cluster/cluster_test.py TIMEOUT 600 LABEL cluster)

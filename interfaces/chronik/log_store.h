@@ -166,6 +166,15 @@ typedef struct chr_log_stats {
   uint64_t sync_ns_max;
 } chr_log_stats;
 
+#if CHR_TARGET_MINOR >= 1
+/* Where the first byte of a payload is in a file. frozen */
+typedef struct chr_log_location {
+  int32_t fd;
+  uint32_t reserved;
+  uint64_t position;
+} chr_log_location;
+#endif
+
 typedef struct chr_log_store {
   uint32_t struct_size;
   uint32_t reserved;
@@ -217,6 +226,11 @@ typedef struct chr_log_store {
    * call the version is 1, and the store writes only formats that the previous release of the store reads. Valid after
    * create, before or after start. The version never decreases, and may repeat. May be NULL. [control] */
   void (*set_cluster_version)(void* self, uint32_t version) CHR_NX;
+  /* CHR_OK if `payload`, a buf that a read returned, is also in a regular file, so that the host can send it with
+   * sendfile; else CHR_E_NOT_FOUND. While the buf's owner is retained, the descriptor stays open and gives exactly the
+   * checked bytes of `payload`, without waiting for a disk. That range is never written again, since a socket may
+   * refer to its pages after the release. The host does not close or seek the descriptor. May be NULL. [any] */
+  chr_status (*locate)(void* self, const chr_buf* payload, chr_log_location* out) CHR_NX;
 #endif
 } chr_log_store;
 #define CHR_LOG_STORE_1_0_SIZE (offsetof(chr_log_store, rewrite) + sizeof(void (*)(void)))

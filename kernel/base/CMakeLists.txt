@@ -2,8 +2,8 @@
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 chronik_library(chronik_base
-  SOURCES block_pool.cc bytes.cc crc32c.cc ids.cc invariant.cc log.cc printable.cc record_wire.cc regular_expression.cc
-          result.cc wire.cc
+  SOURCES block_pool.cc bytes.cc crc32c.cc file_bytes.cc ids.cc invariant.cc log.cc printable.cc record_wire.cc
+          regular_expression.cc result.cc wire.cc
   PUBLIC chronik_interfaces
   PRIVATE isal PkgConfig::RE2)
 chronik_test(base_test SOURCES async_test.cc base_test.cc block_pool_test.cc printable_test.cc LIBS chronik_base)

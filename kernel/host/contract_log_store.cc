@@ -123,6 +123,12 @@ struct ContractLogStore::Slots {
     const ContractMonitor::Call scope(me->monitor_, "set_cluster_version", Kind::kControl);
     me->real_.set_cluster_version(me->self_, version);
   }
+  static chr_status Locate(void* self, const chr_buf* payload, chr_log_location* out) noexcept {
+    if (!CHR_HAS(chr_log_store, &Me(self)->real_, locate)) return CHR_E_NOT_FOUND;
+    chr_error* const none = nullptr;
+    return Ask(self, "locate", Kind::kAny, none,
+               [&](auto* me, auto*) { return me->real_.locate(me->self_, payload, out); });
+  }
   static chr_status Submit(void* self, uint32_t lane, const chr_log_op* ops, size_t count, size_t* accepted) noexcept {
     return Me(self)->Submit(lane, ops, count, accepted);
   }
@@ -147,7 +153,8 @@ const chr_log_store& ContractLogStore::Table() {
                                         .stats = &Slots::Stats,
                                         .rewritable = &Slots::Rewritable,
                                         .rewrite = &Slots::Rewrite,
-                                        .set_cluster_version = &Slots::SetClusterVersion};
+                                        .set_cluster_version = &Slots::SetClusterVersion,
+                                        .locate = &Slots::Locate};
   return kTable;
 }
 

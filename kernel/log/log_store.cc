@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "kernel/base/file_bytes.h"
 #include "kernel/base/log.h"
 
 namespace chronik::log {
@@ -33,8 +34,13 @@ Bounds FromAbi(const chr_log_bounds& b) {
 }
 
 // The payload as one block: shared where the store keeps it in one piece, else copied together.
-Bytes Payload(const chr_log_entry& entry) {
-  if (entry.buf_count == 1 && entry.bufs[0].owner != nullptr) return Bytes::Share(entry.bufs[0]);
+Bytes Payload(const chr_log_store& table, void* store, const chr_log_entry& entry) {
+  if (entry.buf_count == 1 && entry.bufs[0].owner != nullptr) {
+    Bytes shared = Bytes::Share(entry.bufs[0]);
+    chr_log_location at{};
+    const bool in_file = CHR_HAS(chr_log_store, &table, locate) && table.locate(store, entry.bufs, &at) == CHR_OK;
+    return in_file ? WithLocation(std::move(shared), {at.fd, at.position}) : std::move(shared);
+  }
   size_t size = 0;
   for (uint32_t i = 0; i < entry.buf_count; ++i) size += entry.bufs[i].size;
   uint8_t* out = nullptr;
@@ -53,12 +59,12 @@ struct ReleaseOwner {
 };
 using SliceOwner = std::unique_ptr<chr_owner, ReleaseOwner>;
 
-std::vector<Entry> CopyEntries(const chr_log_slice& slice) {
+std::vector<Entry> CopyEntries(const chr_log_store& table, void* store, const chr_log_slice& slice) {
   std::vector<Entry> entries;
   entries.reserve(slice.count);
   for (size_t i = 0; i < slice.count; ++i) {
     const chr_log_entry& e = slice.entries[i];
-    Bytes body = Payload(e);
+    Bytes body = Payload(table, store, e);
     const auto bytes = static_cast<uint32_t>(body.size());
     entries.push_back(Entry{{LogIndex(e.index), Term(e.term), Offset(e.base_offset), e.offset_count, bytes,
                              static_cast<raft::EntryKind>(e.kind)},
@@ -457,11 +463,11 @@ void LogStore::Read(ShardId lane_id, GroupHandle group, const ReadRequest& reque
     l.reads.emplace(what.tag, std::move(done));
     return;
   }
-  l.executor->Post([done = std::move(done), status, slice, owner = SliceOwner(slice.owner)]() mutable {
+  l.executor->Post([this, done = std::move(done), status, slice, owner = SliceOwner(slice.owner)]() mutable {
     if (status < 0) {
       done(FromAbi(status, {}));
     } else {
-      done(CopyEntries(slice));
+      done(CopyEntries(table_, self_, slice));
     }
   });
 }
@@ -537,7 +543,7 @@ void LogStore::OnRead(void* ctx, uint32_t lane_id, uint64_t tag, chr_status stat
     if (status < 0) {
       done(FromAbi(status, text));
     } else {
-      done(CopyEntries(slice));
+      done(CopyEntries(l.store->table_, l.store->self_, slice));
     }
   });
 }

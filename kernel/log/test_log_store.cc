@@ -82,7 +82,8 @@ const chr_log_store& TestLogStore::table() {
         return CHR_OK;
       },
       .rewrite = &Rewrite,
-      .set_cluster_version = nullptr};
+      .set_cluster_version = nullptr,
+      .locate = nullptr};
   return kTable;
 }
 

@@ -25,20 +25,36 @@ EvictableWrite::EvictableWrite(Stream& stream, ServerState& server, ShardState& 
 EvictableWrite::~EvictableWrite() { StopHolding(); }
 
 void EvictableWrite::Send() {
-  std::vector<asio::const_buffer> parts;
-  parts.reserve(response_.parts().size());
-  for (const Bytes& part : response_.parts()) parts.emplace_back(part.data(), part.size());
-  std::span<asio::const_buffer> rest = SkipBytes(parts, sent_);
-  boost::system::error_code error;
-  while (!rest.empty()) {
-    const size_t bytes = stream_.WriteSome(rest, error);
+  for (SendPiece& piece : SplitForSending(response_, sent_, stream_.can_send_files())) {
+    const boost::system::error_code error = Send(piece);
     if (error == asio::error::would_block) return AwaitSocket();
     if (error) return Finish(Outcome::kSocketFailed);
+  }
+  Finish(Outcome::kSent);
+}
+
+boost::system::error_code EvictableWrite::Send(SendPiece& piece) {
+  const size_t end = sent_ + piece.size;
+  std::span<asio::const_buffer> rest = piece.parts;
+  while (sent_ < end) {
+    boost::system::error_code error;
+    const size_t bytes = piece.file ? stream_.SendFile(*piece.file, end - sent_, error)
+                                    : stream_.WriteSome(rest, /*more=*/end < size_, error);
+    if (piece.file && bytes == 0 && error != asio::error::would_block) {
+      // Not every filesystem supports sendfile. If the socket has failed, the copy reports that.
+      piece.file.reset();
+      continue;
+    }
+    if (error) return error;
+    if (piece.file) {
+      piece.file->position += bytes;
+      server_.sendfile_bytes->Add(static_cast<double>(bytes));
+    }
     sent_ += bytes;
     last_progress_ = std::chrono::steady_clock::now();
     rest = SkipBytes(rest, bytes);
   }
-  Finish(Outcome::kSent);
+  return {};
 }
 
 void EvictableWrite::AwaitSocket() {

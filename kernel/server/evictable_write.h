@@ -9,6 +9,7 @@
 
 #include "kernel/base/response_source.h"
 #include "kernel/server/response_memory.h"
+#include "kernel/server/send_pieces.h"
 #include "kernel/server/server_state.h"
 #include "kernel/server/stream.h"
 
@@ -33,6 +34,7 @@ class EvictableWrite final : public std::enable_shared_from_this<EvictableWrite>
 
  private:
   void Send();
+  boost::system::error_code Send(SendPiece& piece);
   void AwaitSocket();
   void OnWritable();
   void OnEvicted() override;

@@ -124,6 +124,8 @@ Server::Server(std::vector<Shard*> shards, host::MetricsRegistry& metrics, Limit
       &metrics.Counter("chronik_connections_refused_total", "Connections closed for what they sent, or over the limit");
   s.evictions = &metrics.Counter("chronik_fetch_responses_evicted_total",
                                  "Fetch responses freed because their clients did not read them");
+  s.sendfile_bytes = &metrics.Counter("chronik_fetch_sendfile_bytes_total",
+                                      "Bytes of Fetch responses sent from the page cache without a copy");
   impl_->open = metrics.GaugeFrom("chronik_connections", "Open client connections", {},
                                   [&s] { return static_cast<double>(s.connections()); });
   impl_->memory = metrics.GaugeFrom("chronik_request_memory_bytes", "Bytes of requests and responses in memory", {},

@@ -41,6 +41,7 @@ struct ServerState {
   std::atomic<uint64_t> evictable_bytes{0};  // the part of `bytes` that is in the shards' ResponseMemory
   std::atomic<size_t> large_answers{0};      // unsent answers to fetches that cannot be evicted
   host::Metric* evictions = nullptr;
+  host::Metric* sendfile_bytes = nullptr;
   host::Metric* requests = nullptr;
   host::Metric* bytes_in = nullptr;
   host::Metric* bytes_out = nullptr;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/log_wal/locked_mapping.h"
 
+#include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -16,10 +18,33 @@ constexpr size_t kMappedBytesMin = 256 << 10;  // less is cheaper to copy
 // A direct write to the file's last block drops the folio that holds it, locked or not, and a folio may be this large.
 constexpr uint64_t kFolioBytesMax = 2 << 20;
 
+// Mappings keep at most this share of RLIMIT_NOFILE open, so that slow consumers cannot starve the store of
+// descriptors.
+constexpr uint64_t kDescriptorShare = 32;
+
+// Process-wide, like the limit.
+std::atomic<uint64_t>& KeptDescriptors() {
+  static std::atomic<uint64_t> count{0};
+  return count;
+}
+
+// A duplicate of `fd`, or -1.
+int KeepDescriptor(int fd) {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return -1;
+  const bool allowed = KeptDescriptors().fetch_add(1) < files.rlim_cur / kDescriptorShare;
+  const int kept = allowed ? ::fcntl(fd, F_DUPFD_CLOEXEC, 0) : -1;
+  if (kept < 0) KeptDescriptors().fetch_sub(1);
+  return kept;
+}
+
 struct Mapping : chr_owner {
   Mapping() : chr_owner{&Retain, &Release} {}
   ~Mapping() {
     if (address != MAP_FAILED) ::munmap(address, size);
+    if (fd < 0) return;
+    ::close(fd);
+    KeptDescriptors().fetch_sub(1);
   }
   Mapping(const Mapping&) = delete;
   Mapping& operator=(const Mapping&) = delete;
@@ -35,6 +60,8 @@ struct Mapping : chr_owner {
   std::atomic<uint32_t> references{0};
   void* address = MAP_FAILED;
   size_t size = 0;
+  int fd = -1;            // for sendfile; there may be none
+  uint64_t position = 0;  // of `address` in the file
 };
 
 }  // namespace
@@ -47,12 +74,24 @@ Buffer MapLocked(int fd, uint64_t position, size_t size) {
   const size_t skipped = position % static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
   auto mapping = std::make_unique<Mapping>();
   mapping->size = skipped + size;
-  mapping->address = ::mmap(nullptr, mapping->size, PROT_READ, MAP_SHARED, fd, static_cast<off_t>(position - skipped));
+  mapping->position = position - skipped;
+  mapping->address = ::mmap(nullptr, mapping->size, PROT_READ, MAP_SHARED, fd, static_cast<off_t>(mapping->position));
   if (mapping->address == MAP_FAILED) return {};
   ::madvise(mapping->address, mapping->size, MADV_SEQUENTIAL);  // reads ahead instead of around
+  ::madvise(mapping->address, mapping->size, MADV_HUGEPAGE);    // into large folios, which cost less per byte
   if (::mlock(mapping->address, mapping->size) != 0) return {};
+  mapping->fd = KeepDescriptor(fd);
   const uint8_t* const data = static_cast<const uint8_t*>(mapping->address) + skipped;
   return Buffer(chr_buf{data, size, mapping.release()});
+}
+
+bool LocateMapped(const chr_buf& bytes, chr_log_location* out) {
+  if (bytes.owner == nullptr || bytes.owner->release != &Mapping::Release) return false;
+  const Mapping& mapping = *Mapping::Of(bytes.owner);
+  if (mapping.fd < 0) return false;
+  const auto offset = static_cast<const uint8_t*>(bytes.data) - static_cast<const uint8_t*>(mapping.address);
+  *out = {mapping.fd, 0, mapping.position + static_cast<uint64_t>(offset)};
+  return true;
 }
 
 }  // namespace chronik_log_wal

@@ -5,6 +5,8 @@
 // kernel cannot evict them and read the disk again, and a disk error fails the lock instead of raising SIGBUS.
 #pragma once
 
+#include <chronik/log_store.h>
+
 #include <cstddef>
 #include <cstdint>
 
@@ -15,5 +17,8 @@ namespace chronik_log_wal {
 // Empty if the range is small or near the file's end, cannot be read, or RLIMIT_MEMLOCK is used up; the caller then
 // copies it. The range must never be overwritten or truncated. The file may be closed and removed.
 Buffer MapLocked(int fd, uint64_t position, size_t size);
+
+// Where a slice of such a Buffer is in its file (LS-34). False for other bytes, and if descriptors were short.
+bool LocateMapped(const chr_buf& bytes, chr_log_location* out);
 
 }  // namespace chronik_log_wal

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: large reads of committed entries copy nothing, and are checked like all others. Method: a store on the real
 // disk.
+#include "plugins/log_wal/locked_mapping.h"
+
 #include <gtest/gtest.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -81,6 +84,34 @@ TEST_F(LockedMappingTest, AMappingOutlivesItsFileAndEndsWithItsLastSlice) {
   EXPECT_TRUE(std::string(payload.data(), payload.data() + payload.size()) == log_.entries[3].payload);
   payload = Buffer();
   EXPECT_FALSE(IsMapped());
+}
+
+TEST_F(LockedMappingTest, AMappedPayloadIsLocatedInItsFileUntilItIsReleased) {
+  Buffer payload = ReadSegment(3, 8).at(1).payload;
+  chr_log_location at{};
+  EXPECT_FALSE(LocateMapped(ReadSegment(8, 8).at(0).payload.abi(), &at));
+  std::filesystem::remove(segment_.path + ".log");
+  ASSERT_TRUE(LocateMapped(payload.abi(), &at));
+  std::string in_file(kEntryBytes, '\0');
+  ASSERT_EQ(::pread(at.fd, in_file.data(), kEntryBytes, static_cast<off_t>(at.position)), kEntryBytes);
+  EXPECT_TRUE(in_file == log_.entries[3].payload);
+  payload = Buffer();
+  EXPECT_EQ(::pread(at.fd, in_file.data(), 1, 0), -1);
+}
+
+TEST_F(LockedMappingTest, MappingsKeepOnlyAShareOfTheDescriptors) {
+  rlimit usual{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit room_for_two{64, usual.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &room_for_two), 0);
+  std::vector<Buffer> payloads(3);
+  for (Buffer& payload : payloads) payload = ReadSegment(3, 8).at(0).payload;
+  chr_log_location at{};
+  EXPECT_TRUE(LocateMapped(payloads[1].abi(), &at));
+  EXPECT_FALSE(LocateMapped(payloads[2].abi(), &at));
+  payloads.clear();
+  EXPECT_TRUE(LocateMapped(ReadSegment(3, 8).at(0).payload.abi(), &at));
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
 }
 
 TEST_F(LockedMappingTest, WhatMayStillChangeIsCopied) {

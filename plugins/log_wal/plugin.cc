@@ -11,6 +11,7 @@
 #include <new>
 #include <system_error>
 
+#include "plugins/log_wal/locked_mapping.h"
 #include "plugins/log_wal/store.h"
 
 namespace chronik_log_wal {
@@ -214,6 +215,10 @@ chr_status Rewrite(void* self, chr_log_group* group, const chr_log_entry* entrie
 
 void SetClusterVersion(void* self, uint32_t version) noexcept { Of(self).SetClusterVersion(version); }
 
+chr_status Locate(void*, const chr_buf* payload, chr_log_location* out) noexcept {
+  return LocateMapped(*payload, out) ? CHR_OK : CHR_E_NOT_FOUND;
+}
+
 const chr_log_store kTable{sizeof(chr_log_store),
                            0,
                            &Caps,
@@ -229,7 +234,8 @@ const chr_log_store kTable{sizeof(chr_log_store),
                            &Stats,
                            &Rewritable,
                            &Rewrite,
-                           &SetClusterVersion};
+                           &SetClusterVersion,
+                           &Locate};
 const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 const chr_plugin kPlugin{sizeof(chr_plugin),
                          CHR_ABI_EPOCH,

@@ -31,6 +31,7 @@ chronik_executable(chronik-log-store-conformance
     log_store/process.cc
     log_store/read_test.cc
     log_store/rewrite_test.cc
+    log_store/locate_test.cc
     log_store/size_test.cc
     log_store/submission.cc
     log_store/sync_failure_test.cc

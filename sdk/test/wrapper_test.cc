@@ -82,6 +82,16 @@ TEST(Wrapper, OffersTheClusterVersionSlotOnlyForAStoreThatTakesIt) {
   EXPECT_NE(LogStoreInterface<VersionedStore>::SetClusterVersionSlot(), nullptr);
 }
 
+struct LocatingStore : PlainStore {
+  using PlainStore::PlainStore;
+  chr_status Locate(const chr_buf&, chr_log_location&) { return CHR_E_NOT_FOUND; }
+};
+
+TEST(Wrapper, OffersTheLocateSlotOnlyForAStoreThatHasIt) {
+  EXPECT_EQ(LogStoreInterface<PlainStore>::LocateSlot(), nullptr);
+  EXPECT_NE(LogStoreInterface<LocatingStore>::LocateSlot(), nullptr);
+}
+
 TEST(Wrapper, DrivesAnInstanceThroughItsLife) {
   testing::FakeHost fake({.option_table = kOptions});
   void* self = nullptr;

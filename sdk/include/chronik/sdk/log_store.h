@@ -67,6 +67,14 @@ concept RewritingLogStore =
 template <class S>
 concept VersionedLogStore = requires(S& store, uint32_t version) { store.SetClusterVersion(version); };
 
+#if CHR_TARGET_MINOR >= 1
+// A store whose payloads the host may send with sendfile (LS-34).
+template <class S>
+concept LocatingLogStore = requires(S& store, const chr_buf& payload, chr_log_location& location) {
+  { store.Locate(payload, location) } -> std::same_as<chr_status>;
+};
+#endif
+
 template <class S>
 class LogStoreInterface {
  public:
@@ -163,6 +171,18 @@ class LogStoreInterface {
       return nullptr;
   }
 
+#if CHR_TARGET_MINOR >= 1
+  static chr_status Locate(void* self, const chr_buf* payload, chr_log_location* out) noexcept {
+    return Guard(nullptr, [&] { return Store(self).Locate(*payload, *out); });
+  }
+  static constexpr auto LocateSlot() {
+    if constexpr (LocatingLogStore<S>)
+      return &Locate;
+    else
+      return nullptr;
+  }
+#endif
+
   static constexpr chr_log_store kTable{.struct_size = sizeof(chr_log_store),
                                         .reserved = 0,
                                         .caps = &Caps,
@@ -179,7 +199,8 @@ class LogStoreInterface {
                                         .rewritable = RewritableSlot(),
                                         .rewrite = RewriteSlot(),
 #if CHR_TARGET_MINOR >= 1
-                                        .set_cluster_version = SetClusterVersionSlot()
+                                        .set_cluster_version = SetClusterVersionSlot(),
+                                        .locate = LocateSlot()
 #endif
   };
 
