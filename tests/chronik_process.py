@@ -188,6 +188,11 @@ class Chronikd:
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
 
+    def freeze(self):
+        """SIGSTOP, and waits for it: on a busy machine the threads go on answering for a while after the signal is sent."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
     def terminate(self, within=30):
         self.process.send_signal(signal.SIGTERM)
         return self.process.wait(deadline_for(within))

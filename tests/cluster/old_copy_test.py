@@ -36,7 +36,7 @@ class OldCopies(ClusterTest):
 
     def copy(self, node):
         """As a snapshot of the disk would, while the process is frozen."""
-        node.process.send_signal(signal.SIGSTOP)
+        node.freeze()
         shutil.copytree(node.data_dir, node.root / "copy", ignore=shutil.ignore_patterns("*.sock"))
         node.process.send_signal(signal.SIGCONT)
         return json.loads((node.root / "copy/identity.json").read_text()).get("stamp", 0)

@@ -2,7 +2,6 @@
 """Goal: settings have the effect on running brokers that the manual states."""
 
 import contextlib
-import signal
 import struct
 import subprocess
 import unittest
@@ -50,7 +49,7 @@ class ThreeNodes(ClusterTest):
         with SteadyCluster(more="[raft]\nrpc_timeout_ms = '300ms'\n") as cluster:
             leader = admin(cluster.nodes[1], "GET", "/v1/cluster")[1]["metadata"]["leader"]
             asked = cluster.nodes[leader % 3 + 1]
-            cluster.nodes[leader].process.send_signal(signal.SIGSTOP)
+            cluster.nodes[leader].freeze()
             # DescribeQuorum v0, which the node forwards to the leader of the metadata.
             topic = b"__cluster_metadata"
             request(asked, 55, 0, b"\0\2" + bytes([len(topic) + 1]) + topic + b"\2" + struct.pack(">i", 0) + b"\0\0\0")
