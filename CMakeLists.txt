@@ -6,6 +6,7 @@ option(CHRONIK_TESTS "Build the tests" ON)
 option(CHRONIK_WERROR "Treat compiler warnings as errors, as CI does" OFF)
 option(CHRONIK_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 set(CHRONIK_SANITIZE "" CACHE STRING "address (with undefined), thread, or empty")
+set(CHRONIK_UNITY_SIZE 1 CACHE STRING "How many sources are compiled as one")
 set(CHRONIK_ONLY "" CACHE STRING "Build these folders only, e.g. \"kernel/base;kernel/raft\" (empty: all)")
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)

@@ -27,11 +27,13 @@ set(CMAKE_C_FLAGS_RELEASE "${CHRONIK_OPTIMIZE} -g1")
 
 find_program(CHRONIK_CCACHE ccache)
 if(CHRONIK_CCACHE)
-  set(CMAKE_C_COMPILER_LAUNCHER ${CHRONIK_CCACHE})
-  # Precompiled headers carry times and defines that ccache must be told to look through. In depend mode a cache miss
-  # does not run the preprocessor a second time.
+  # A base directory makes all paths relative, so that the cache serves a clone in another folder. Precompiled headers carry
+  # times and defines that ccache must be told to look through. In depend mode a cache miss does not run the preprocessor a
+  # second time.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CHRONIK_CCACHE})
+      env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+      CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CHRONIK_CCACHE})
+  set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
 endif()
 
 # mold links the programs, where it is installed and the compiler can use it. Plugins keep the default linker, which is the
@@ -91,6 +93,7 @@ if(CHRONIK_TESTS)
 endif()
 
 include(PrecompiledHeaders)
+include(UnityBuild)
 
 # Adds each folder that exists, or only those in CHRONIK_ONLY.
 function(chronik_folders)
@@ -104,14 +107,13 @@ function(chronik_folders)
   endforeach()
 endfunction()
 
-# chronik_alone(a.cc ...): sources of this folder that use names of their neighbours, so that a unity build compiles them alone.
-function(chronik_alone)
-  set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-endfunction()
-
+# _chronik_root(target [ALONE]): the settings that all targets share. ALONE leaves the target out of the unity build.
 function(_chronik_root target)
   # -iquote, not -I: a file in the root can never shadow a system header.
   target_compile_options(${target} PRIVATE "SHELL:-iquote ${PROJECT_SOURCE_DIR}" "SHELL:-iquote ${PROJECT_BINARY_DIR}")
+  if(NOT "ALONE" IN_LIST ARGN)
+    chronik_unify(${target})
+  endif()
   get_target_property(type ${target} TYPE)
   if(TARGET chronik_sanitizer_options AND type STREQUAL "EXECUTABLE")
     target_link_libraries(${target} PRIVATE chronik_sanitizer_options)

@@ -43,9 +43,10 @@ def foreign_calls(symbols):
 class Alone(unittest.TestCase):
     def sources(self):
         """(file, entry of compile_commands.json) of the library: its tests include gtest, which includes much."""
-        for entry in json.loads((BUILD / "compile_commands.json").read_text()):
-            path = pathlib.Path(entry["file"])
-            if path.parent == ROOT / "kernel/raft" and not path.name.endswith(("_test.cc", "test_cluster.cc")):
+        entries = json.loads((BUILD / "compile_commands.json").read_text())
+        entry = next(entry for entry in entries if "/chronik_raft.dir/" in entry["command"])
+        for path in sorted((ROOT / "kernel/raft").glob("*.cc")):
+            if not path.name.endswith(("_test.cc", "test_cluster.cc")):
                 yield path, entry
 
     def test_headers(self):

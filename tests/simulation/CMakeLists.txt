@@ -100,14 +100,19 @@ set(mutated
   kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
   kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
   plugins/log_wal/bulk_writer.cc plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
+# The mutated sources of a folder are batched apart from its others, so that no object of a library has both kinds.
+foreach(source IN LISTS mutated)
+  cmake_path(GET source PARENT_PATH folder)
+  set_source_files_properties(${PROJECT_SOURCE_DIR}/${source} PROPERTIES UNITY_GROUP ${folder})
+  if(folder MATCHES "^kernel/")
+    set_source_files_properties(${PROJECT_SOURCE_DIR}/${source} DIRECTORY ${PROJECT_SOURCE_DIR}/${folder}
+      PROPERTIES UNITY_GROUP mutated)
+  endif()
+endforeach()
 list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
-# So that each has an object of its own in those libraries, too.
-set(owners kernel/archive kernel/controller kernel/membership kernel/partition kernel/metadata kernel/raft kernel/replica
-  kernel/planner kernel/sink tests/simulation)
-list(TRANSFORM owners PREPEND ${PROJECT_SOURCE_DIR}/)
-set_source_files_properties(${mutated} DIRECTORY ${owners} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 add_library(chronik_mutants OBJECT mutants.cc ${mutated})
 _chronik_root(chronik_mutants)
+chronik_precompile(chronik_mutants product)
 target_compile_definitions(chronik_mutants PRIVATE CHRONIK_MUTATIONS)
 target_link_libraries(chronik_mutants PUBLIC chronik_simulated_cluster)
 chronik_test(mutation_test SOURCES mutation_test.cc LIBS chronik_mutants TIMEOUT 1800)
