@@ -1,6 +1,6 @@
 # chronik: options, warnings, and the folders in layer order; nothing else. Helpers are in cmake/Chronik.cmake.
 cmake_minimum_required(VERSION 3.25)
-project(chronik VERSION 0.1.0 LANGUAGES C CXX)
+project(chronik VERSION 0.3.0 LANGUAGES C CXX)
 
 option(CHRONIK_TESTS "Build the tests" ON)
 option(CHRONIK_WERROR "Treat compiler warnings as errors, as CI does" OFF)

@@ -14,8 +14,9 @@ trap 'rm -rf "$work"' EXIT
 root=$work/chronik/root
 
 # The commit's time orders the packages of one version.
-version=$("$build/bin/chronikd" --version | cut -d ' ' -f 2)
-if commit=$(TZ=UTC git -C "$source" log -1 --date=format-local:%Y%m%d%H%M%S --format='%ct %cd.g%h' 2>/dev/null); then
+read -r _ release _ revision < <("$build/bin/chronikd" --version | tr -d '()')
+version=$release
+if commit=$(TZ=UTC git -C "$source" log -1 --date=format-local:%Y%m%d%H%M%S --format='%ct %cd.g%h' "${revision%-dirty}" -- 2>/dev/null); then
   export SOURCE_DATE_EPOCH=${commit% *}
   version+=+${commit#* }
 fi
@@ -56,8 +57,14 @@ make_tarball() {
   tar -C "$work" --owner=0 --group=0 --mode=go-w --sort=name -czf "$out/$name.tar.gz" "$name"
 }
 
+make_containerfile() {
+  cp "$source/packaging/container/Containerfile" "$out"
+  printf 'LABEL org.opencontainers.image.%s="%s"\n' title chronik version "$release" revision "$revision" >>"$out/Containerfile"
+}
+
 rm -f "$out"/chronik*.{deb,tar.gz} "$out"/debug/chronik*.deb
 install_everything
 make_debs
 make_tarball
+make_containerfile
 ls "$out"/*.deb "$out"/*.tar.gz

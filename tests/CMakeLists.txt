@@ -116,6 +116,7 @@ chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL
 # chronikctl uses librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
 if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(ctl_test FILE cli/ctl_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(version_test FILE cli/version_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(node_security_test FILE cluster/node_security_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(client_access_test FILE cluster/client_access_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(daily_work_test FILE cli/daily_work_test.py TIMEOUT 600 LABEL cluster)

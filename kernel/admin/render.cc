@@ -230,6 +230,7 @@ std::string RenderConfig(const ProgramFacts& facts) {
 std::string RenderVersion(const ProgramFacts& facts) {
   Json::Value out;
   out["version"] = facts.version;
+  out["commit"] = facts.commit;
   return Text(out);
 }
 

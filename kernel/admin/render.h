@@ -50,6 +50,7 @@ struct ProgramFacts {
   std::vector<std::string> warnings = {};
   std::string http_address = {};  // as it was bound; empty if there is no HTTP listener
   std::vector<Listener> listeners = {};
+  std::string commit = {};
 };
 
 std::string RenderCluster(const model::ClusterReport& report);

@@ -240,7 +240,8 @@ Html Subtitle(const ClusterStatus& status, const ProgramFacts& facts) {
   const Html stale =
       age < kStaleSeconds ? Html() : Judged(false, Html(" The broker is slow; this is ") + age + " s old.");
   return Html::Element("p", Html("Cluster ") + (id.empty() ? "(not formed yet)" : id) + " as node " +
-                                status.cluster.self.value + " sees it. Version " + facts.version + "." + stale);
+                                status.cluster.self.value + " sees it. Version " + facts.version + " (commit " +
+                                facts.commit + ")." + stale);
 }
 
 }  // namespace

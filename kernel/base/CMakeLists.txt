@@ -7,3 +7,9 @@ chronik_library(chronik_base
   PUBLIC chronik_interfaces
   PRIVATE isal PkgConfig::RE2)
 chronik_test(base_test SOURCES async_test.cc base_test.cc block_pool_test.cc printable_test.cc LIBS chronik_base)
+
+set(commit ${CMAKE_CURRENT_BINARY_DIR}/generated/commit.cc)
+add_custom_target(chronik_commit BYPRODUCTS ${commit} COMMENT "Reading the commit" VERBATIM
+  COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DOUTPUT=${commit} -P ${PROJECT_SOURCE_DIR}/cmake/WriteCommit.cmake)
+chronik_library(chronik_version SOURCES ${commit})
+add_dependencies(chronik_version chronik_commit)

@@ -6,7 +6,6 @@ chronik_library(chronik_host
   PUBLIC chronik_base Threads::Threads
   PRIVATE Boost::boost dl)
 chronik_alone(plugin_descriptor.cc plugin_elf.cc contract_log_store.cc)  # names of one another
-target_compile_definitions(chronik_host PRIVATE CHRONIK_VERSION="${PROJECT_VERSION}")
 
 if(CHRONIK_TESTS)
   add_subdirectory(${PROJECT_SOURCE_DIR}/tests/fixtures/plugins ${PROJECT_BINARY_DIR}/tests/fixtures/plugins)

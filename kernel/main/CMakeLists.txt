@@ -9,9 +9,8 @@ chronik_executable(chronikd
   SOURCES check_plugins.cc client_security.cc data_directory.cc glog_sink.cc heartbeat.cc main.cc named_listeners.cc node.cc
           node_archive.cc node_clients.cc node_cluster.cc node_discovery.cc node_status.cc service_notifier.cc
   LIBS chronik_identity chronik_setup chronik_admin chronik_server chronik_api chronik_auth chronik_broker chronik_restore chronik_log
-       glog::glog jsoncpp_lib
+       chronik_version glog::glog jsoncpp_lib
   INSTALL broker)
-target_compile_definitions(chronikd PRIVATE CHRONIK_VERSION="${PROJECT_VERSION}")
 # plugins.checks = "auto" means full there.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" OR CHRONIK_SANITIZE)
   target_compile_definitions(chronikd PRIVATE CHRONIK_DEBUG_BUILD)

@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "kernel/base/log.h"
+#include "kernel/base/version.h"
 #include "kernel/cluster/message_wire.h"
 #include "kernel/config/explain.h"
 #include "kernel/config/flags.h"
@@ -77,6 +78,7 @@ void PrintFormats() {
 int Serve(chronik::main::Setup setup) {
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
     return Refuse(logging.error(), kExitConfig);
+  CHRONIK_LOG(kInfo) << "starting chronikd " << chronik::VersionWithCommit();
   for (const std::string& warning : chronik::config::Warnings(setup.config)) CHRONIK_LOG(kWarn) << warning;
   chronik::main::Node node(std::move(setup));
   g_node = &node;
@@ -116,7 +118,7 @@ int Run(int argc, char** argv) {
   if (!command_line.ok()) return Refuse(command_line.error(), kExitUsage);
   switch (command_line->action) {
     case CommandLine::Action::kHelp: return Print(chronik::config::HelpText());
-    case CommandLine::Action::kVersion: std::cout << "chronikd 0.1.0\n"; return 0;
+    case CommandLine::Action::kVersion: std::cout << "chronikd " << chronik::VersionWithCommit() << "\n"; return 0;
     case CommandLine::Action::kVersionCompat: PrintFormats(); return 0;
     case CommandLine::Action::kListPlugins: return Print(chronik::main::ListPlugins(*command_line));
     case CommandLine::Action::kGenerateConfigDocs: return Print(chronik::main::GenerateManual(*command_line));

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <future>
 
+#include "kernel/base/version.h"
 #include "kernel/controller/stamp_exchange.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
@@ -291,7 +292,7 @@ Status Node::Impl::MakeBroker() {
   };
   environment.on_retired = [this] { Retire(); };
   environment.metrics = &metrics;
-  environment.software = "chronik " CHRONIK_VERSION;
+  environment.software = "chronik " + VersionWithCommit();
   environment.life = identity.life;
   if (store->durable()) {
     environment.remember = [this](const model::Life& life) {
@@ -361,7 +362,7 @@ void Node::Impl::Retire() {
 
 void Node::Impl::Summary() const {
   const config::Settings& s = setup.settings;
-  CHRONIK_LOG(kInfo) << "chronikd " CHRONIK_VERSION ", node " << s.broker.node_id << ", " << shards.size()
+  CHRONIK_LOG(kInfo) << "chronikd " << VersionWithCommit() << ", node " << s.broker.node_id << ", " << shards.size()
                      << " shards, process " << ::getpid();
   constexpr int kMiBShift = 20;
   CHRONIK_LOG(kInfo) << "memory budget " << (resources.budget_bytes >> kMiBShift) << " MiB: requests and responses "

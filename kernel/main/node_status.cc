@@ -2,6 +2,7 @@
 // Connects the broker's reports to the HTTP listener.
 #include "kernel/admin/cluster_metrics.h"
 #include "kernel/admin/status_page.h"
+#include "kernel/base/version.h"
 #include "kernel/config/warnings.h"
 #include "kernel/main/node_impl.h"
 
@@ -23,6 +24,7 @@ std::string WithoutUserInfo(std::string text) {
 
 admin::ProgramFacts Node::Impl::Facts() const {
   admin::ProgramFacts out{CHRONIK_VERSION, {}};
+  out.commit = SourceCommit();
   for (const auto& [kind, plugin] : setup.plugins) {
     admin::PluginFacts facts{kind, plugin->path.string(), plugin->id, plugin->version, plugin->vendor, {}};
     for (const host::PluginInterface& i : plugin->interfaces) facts.interfaces.push_back({i.id, i.size});
@@ -63,6 +65,9 @@ void Node::Impl::PublishStatus() {
                           "Free space of the data directory's file system",
                           {{{}, static_cast<double>(space.usable_bytes)}}});
     }
+    families.push_back({"chronik_build_info",
+                        "Always 1; the labels name this node's software",
+                        {{{{"version", CHRONIK_VERSION}, {"commit", SourceCommit()}}, 1}}});
     return families;
   });
   const auto for_pages = std::make_shared<admin::StatusSource>(

@@ -14,7 +14,7 @@ constexpr chr_option kOptions[] = {
 };
 
 constexpr chronik::sdk::PluginInfo kInfo{.id = "chronik.log.memory",
-                                         .version = "0.1.0",
+                                         .version = CHRONIK_VERSION,
                                          .vendor = "chronik",
                                          .license = "Apache-2.0",
                                          .url = "",

@@ -240,7 +240,7 @@ const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 const chr_plugin kPlugin{sizeof(chr_plugin),
                          CHR_ABI_EPOCH,
                          "chronik.log.wal",
-                         "0.1.0",
+                         CHRONIK_VERSION,
                          "chronik",
                          "Apache-2.0",
                          "",

@@ -129,9 +129,12 @@ class Packages(unittest.TestCase):
         run(*buildah, "add", base, bare_root(), "/")
         run(*buildah, "commit", "--rm", base, "base")
         run(*buildah, "build", "--isolation", "chroot", "--pull-never", "--build-arg", "BASE=base", "-t", "chronik", "-f",
-            SOURCE / "packaging/container/Containerfile", self.packages)
+            self.packages / "Containerfile", self.packages)
         image = yaml.safe_load(run(*buildah, "inspect", "--type", "image", "chronik"))["OCIv1"]["config"]
         self.assertEqual(image["User"], "10001:0")
+        version, commit = (image["Labels"][f"org.opencontainers.image.{label}"] for label in ("version", "revision"))
+        self.assertEqual(run(CHRONIKD, "--version"), f"chronikd {version} (commit {commit})\n")
+        self.assertTrue(list(self.packages.glob(f"chronik_{version}[+_]*.deb")))
         root = run(*buildah, "mount", run(*buildah, "from", "--pull-never", "chronik").strip()).strip()
         volume = self.work / "volume"
         run("cp", "-a", f"{root}/var/lib/chronik", volume)  # as a runtime fills a new volume

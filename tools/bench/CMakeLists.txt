@@ -14,6 +14,6 @@ find_package(gflags REQUIRED)
 find_package(jsoncpp REQUIRED)
 chronik_executable(chronik-bench
   SOURCES bench_main.cc client.cc consume.cc latency.cc produce.cc probe.cc stall_probe.cc
-  LIBS PkgConfig::RDKAFKA gflags jsoncpp_lib
+  LIBS chronik_version PkgConfig::RDKAFKA gflags jsoncpp_lib
   INSTALL broker)
 chronik_alone(produce.cc)  # names of latency.cc

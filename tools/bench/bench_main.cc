@@ -6,6 +6,7 @@
 #include <iostream>
 #include <sstream>
 
+#include "kernel/base/version.h"
 #include "tools/bench/client.h"
 
 DEFINE_string(brokers, "127.0.0.1:9092", "bootstrap servers, host:port[,host:port]");
@@ -55,6 +56,7 @@ int main(int argc, char** argv) {
   gflags::SetUsageMessage(
       "chronik-bench produce|consume|latency|probe [flags]\n"
       "Runs one workload against a Kafka-compatible broker and prints one JSON object.");
+  gflags::SetVersionString(chronik::VersionWithCommit());
   gflags::ParseCommandLineFlags(&argc, &argv, true);
   if (argc != 2) bench::Fail("usage: chronik-bench produce|consume|latency|probe [flags]; --help lists them");
   const std::string name = argv[1];

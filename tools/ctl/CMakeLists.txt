@@ -10,9 +10,8 @@ chronik_executable(chronikctl
           group.cc group_client.cc kafka.cc kafka_cluster.cc kafka_connection.cc kafka_login.cc kafka_request.cc log.cc log_entry.cc
           main.cc manual.cc membership.cc messages.cc offline_sink.cc offline_store.cc output.cc placement.cc plugin.cc
           recover.cc scram_client.cc support.cc topic.cc topic_config.cc upgrade.cc user.cc where.cc
-  LIBS chronik_catalog chronik_identity chronik_setup chronik_server chronik_log chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_security PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
+  LIBS chronik_catalog chronik_identity chronik_setup chronik_server chronik_log chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_security chronik_version PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
 chronik_alone(manual.cc)
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc scram_client_test.cc scram_client.cc
   LIBS chronik_security jsoncpp_lib)
-target_compile_definitions(chronikctl PRIVATE CHRONIK_VERSION="${PROJECT_VERSION}")

@@ -6,6 +6,7 @@
 #include <iostream>
 #include <utility>
 
+#include "kernel/base/version.h"
 #include "kernel/config/nearest.h"
 #include "tools/ctl/line.h"
 #include "tools/ctl/plugin.h"
@@ -539,7 +540,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   app->fallthrough();
   app->require_subcommand(1);
   app->set_help_all_flag("--help-all", "Help of all commands");
-  app->set_version_flag("--version", "chronikctl " CHRONIK_VERSION);
+  app->set_version_flag("--version", "chronikctl " + VersionWithCommit());
   AddGlobals(app.get(), &line->globals, &line->client_config);
   AddCluster(app.get(), line);
   AddBalance(app.get(), line);

@@ -24,7 +24,7 @@ using namespace chronik_check;
 
 constexpr const char* kUsage =
     "usage: chronik-plugin-check PLUGIN.so [--config FILE.json] [--level quick|full|soak] [--json FILE]\n"
-    "                            [--timeout SECONDS]\n"
+    "                            [--timeout SECONDS] [--version]\n"
     "  --config  the plugin's options as one JSON object: {\"max_inflight_bytes\": \"4MiB\"}\n"
     "  --level   quick: seconds, no crashes or random histories; full (the default): the whole kit of each interface;\n"
     "            soak: twenty times with other seeds and many crashes\n"
@@ -58,6 +58,10 @@ Arguments Parse(int argc, char** argv) {
     const std::string argument = argv[i];
     if (argument == "--help") {
       std::fputs(kUsage, stdout);
+      std::exit(0);
+    }
+    if (argument == "--version") {
+      std::puts("chronik-plugin-check " CHRONIK_VERSION);
       std::exit(0);
     }
     if (!argument.starts_with("-")) {
