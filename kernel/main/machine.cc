@@ -2,6 +2,7 @@
 #include "kernel/main/machine.h"
 
 #include <sched.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -71,6 +72,13 @@ CgroupLimits ReadCgroupLimits(const fs::path& root) {
   return limits;
 }
 
+void RaiseOpenFileLimit() {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  (void)::setrlimit(RLIMIT_NOFILE, &files);
+}
+
 Machine ThisMachine() {
   const CgroupLimits limits = ReadCgroupLimits("/");
   Machine machine;
@@ -79,6 +87,7 @@ Machine ThisMachine() {
       static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(::sysconf(_SC_PAGE_SIZE));
   if (limits.memory_bytes && *limits.memory_bytes < machine.physical_memory_bytes)
     machine.memory_limit_bytes = limits.memory_bytes;
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) machine.open_files = files.rlim_cur;
   return machine;
 }
 

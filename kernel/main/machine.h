@@ -20,7 +20,11 @@ struct Machine {
   uint32_t cpus = 1;
   uint64_t physical_memory_bytes = 0;
   std::optional<uint64_t> memory_limit_bytes;  // of the cgroup, if it is below the physical memory
+  uint64_t open_files = UINT64_MAX;            // RLIMIT_NOFILE
 };
+
+// Raises the soft limit, which is usually 1,024, to the hard one. Plugins size themselves by it, so call this first.
+void RaiseOpenFileLimit();
 
 Machine ThisMachine();
 

@@ -15,6 +15,7 @@
 #include "kernel/config/warnings.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/glog_sink.h"
+#include "kernel/main/machine.h"
 #include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
 #include "kernel/main/setup.h"
@@ -76,6 +77,7 @@ void PrintFormats() {
 }
 
 int Serve(chronik::main::Setup setup) {
+  chronik::main::RaiseOpenFileLimit();
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
     return Refuse(logging.error(), kExitConfig);
   CHRONIK_LOG(kInfo) << "starting chronikd " << chronik::VersionWithCommit();

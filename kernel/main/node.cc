@@ -4,7 +4,6 @@
 #include <malloc.h>
 #include <poll.h>
 #include <sys/random.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -51,21 +50,6 @@ model::DiskSpace SpaceOf(const std::filesystem::path& directory) {
   const std::filesystem::space_info space = std::filesystem::space(directory, error);
   if (error) return {};
   return {static_cast<int64_t>(space.capacity), static_cast<int64_t>(space.available)};
-}
-
-// Each connection takes a descriptor, and the log store needs some at any time. Usually a process may have 1024, and
-// raise that itself to far more.
-size_t ConnectionsThatFit(size_t wanted) {
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return wanted;
-  files.rlim_cur = files.rlim_max;
-  (void)::setrlimit(RLIMIT_NOFILE, &files);
-  (void)::getrlimit(RLIMIT_NOFILE, &files);
-  const size_t fit = files.rlim_cur - std::min<size_t>(files.rlim_cur / 2, 1024);
-  if (fit >= wanted) return wanted;
-  CHRONIK_LOG(kWarn) << "this process may open " << files.rlim_cur << " files (ulimit -n): " << fit
-                     << " clients can be connected, not " << wanted << " (broker.max_connections)";
-  return fit;
 }
 
 template <class T>
@@ -370,6 +354,10 @@ void Node::Impl::Summary() const {
                      << ", compaction " << (resources.cleaner_bytes >> kMiBShift) << ", log store "
                      << (resources.log_store_bytes >> kMiBShift) << "; at most " << resources.partitions
                      << " partitions";
+  if (resources.connections < s.broker.max_connections)
+    CHRONIK_LOG(kWarn) << "this process may open " << ThisMachine().open_files
+                       << " files (ulimit -n): " << resources.connections << " clients can be connected, not "
+                       << s.broker.max_connections << " (broker.max_connections)";
   for (const auto& [kind, plugin] : setup.plugins) {
     CHRONIK_LOG(kInfo) << "plugin " << kind << ": " << plugin->id << " " << plugin->version << " from "
                        << plugin->path.string();
@@ -428,7 +416,7 @@ Status Node::Start() {
     clocks.push_back(shard.get());
   }
   server::Limits limits;
-  limits.connections_max = ConnectionsThatFit(b.max_connections);
+  limits.connections_max = n.resources.connections;
   limits.request_bytes_max = b.socket_request_bytes_max;
   limits.connection_bytes_max = b.connection_request_bytes_max;
   limits.total_bytes_max = n.resources.request_bytes;

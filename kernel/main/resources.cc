@@ -20,6 +20,15 @@ uint64_t DefaultBudget(const Machine& machine) {
   return machine.memory_limit_bytes ? *machine.memory_limit_bytes / 4 * 3 : machine.physical_memory_bytes / 2;
 }
 
+// The descriptors that client connections must leave to the rest of the node.
+uint64_t ReservedDescriptors(uint64_t open_files, uint64_t shards) {
+  constexpr uint64_t kPerNode = 1024;  // open segments, other nodes, the sink, HTTP and the admin socket
+  constexpr uint64_t kPerShard = 32;   // the event loop, journal files and reads in progress
+  constexpr uint64_t kSendfileShare =
+      32;  // log_wal keeps up to this share open for responses that wait for their client
+  return std::min(open_files / 2, kPerNode + kPerShard * shards) + open_files / kSendfileShare;
+}
+
 }  // namespace
 
 Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine) {
@@ -44,6 +53,8 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   resources.free_heap_bytes = std::min(64 * kMiB, budget / 16 / resources.shards);
   resources.partitions = settings.max_partitions != 0 ? settings.max_partitions : budget / kBudgetPerPartition;
   resources.groups = settings.max_groups != 0 ? settings.max_groups : budget / kBudgetPerGroup;
+  resources.connections = std::min<uint64_t>(
+      settings.max_connections, machine.open_files - ReservedDescriptors(machine.open_files, resources.shards));
   return resources;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Divides the node's memory budget among its users, and chooses the number of shards. A pure function of the settings
-// and the machine; docs/operations.md shows the shares.
+// Divides the node's memory budget and file descriptors among their users, and chooses the number of shards. A pure
+// function of the settings and the machine; docs/operations.md shows the shares.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +26,7 @@ struct Resources {
   uint64_t free_heap_bytes = 0;  // that each arena of malloc may keep
   uint64_t partitions = 0;       // replicas on one node
   uint64_t groups = 0;           // consumer groups, and likewise transactional ids
+  uint64_t connections = 0;      // of clients
 };
 
 Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine);

@@ -27,6 +27,22 @@ TEST(Resources, TheBudgetComesFromTheSettingTheCgroupOrTheMachine) {
   EXPECT_EQ(PlanResources(settings, {4, 16 * kOneGiB, 4 * kOneGiB}).budget_bytes, kOneGiB);
 }
 
+TEST(Resources, ConnectionsAndSendfileTogetherLeaveTheStoreItsDescriptors) {
+  config::BrokerSettings settings = Defaults();
+  settings.max_connections = 1'000'000;
+  for (const uint64_t files : {256, 1024, 4096, 32768, 65536, 524288, 1048576}) {
+    for (const uint32_t cpus : {1, 8, 64}) {
+      const Resources plan = PlanResources(settings, {cpus, 16 * kOneGiB, std::nullopt, files});
+      const uint64_t for_sendfile = files / 32;
+      const uint64_t for_the_store = std::min(files / 2, 1024 + uint64_t{16} * plan.shards);
+      EXPECT_LE(plan.connections + for_sendfile + for_the_store, files) << cpus << " CPUs";
+      EXPECT_GT(plan.connections, files / 3) << cpus << " CPUs";
+    }
+  }
+  settings.max_connections = 10'000;
+  EXPECT_EQ(PlanResources(settings, {64, 16 * kOneGiB, std::nullopt, 16384}).connections, 10'000u);
+}
+
 TEST(Resources, TheSharesFitTheBudgetWhateverTheNumberOfCpus) {
   for (const uint32_t cpus : {1, 2, 64, 256}) {
     for (uint64_t limit = 32 * kOneMiB; limit < 1024 * kOneGiB; limit *= 2) {

@@ -19,7 +19,7 @@ constexpr size_t kMappedBytesMin = 256 << 10;  // less is cheaper to copy
 constexpr uint64_t kFolioBytesMax = 2 << 20;
 
 // Mappings keep at most this share of RLIMIT_NOFILE open, so that slow consumers cannot starve the store of
-// descriptors.
+// descriptors. The broker keeps the same share from its connections (kernel/main/resources.cc).
 constexpr uint64_t kDescriptorShare = 32;
 
 // Process-wide, like the limit.

@@ -2,8 +2,12 @@
 """Goal: a backlog is sent with sendfile, and damage in it still reaches no consumer. Method: one broker, restarted so that its
 caches are empty, and a consumer that checks no checksum of its own."""
 
+import contextlib
+import pathlib
 import random
 import resource
+import socket
+import struct
 import unittest
 
 import broker_metrics
@@ -23,6 +27,14 @@ def write_backlog(node):
     assert node.terminate() == 0
 
 
+def open_segments(node):
+    count = 0
+    for descriptor in pathlib.Path(f"/proc/{node.process.pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            count += descriptor.readlink().match("groups/*/*.log")
+    return count
+
+
 class ColdRead(unittest.TestCase):
     @unittest.skipIf(0 <= resource.getrlimit(resource.RLIMIT_MEMLOCK)[0] < 4 << 20, "RLIMIT_MEMLOCK is too low")
     def test_a_backlog_is_sent_without_a_copy(self):
@@ -31,6 +43,23 @@ class ColdRead(unittest.TestCase):
             node.start()
             self.assertTrue(read_all(node.address, "t", more=UNCHECKED) == VALUES)
             self.assertGreater(broker_metrics.total([node], "chronik_fetch_sendfile_bytes_total"), sum(map(len, VALUES)) / 2)
+
+    def test_consumers_that_leave_in_the_middle_of_a_response_leave_no_descriptor_behind(self):
+        fetch = struct.pack(">hhih" "iiiib" "ih1s" "iiqi", 1, 4, 1, -1, -1, 0, 1, 8 << 20, 0, 1, 1, b"t", 1, 0, 0, 8 << 20)
+        with Chronikd(config=CONFIG) as node:
+            write_backlog(node)
+            node.start()
+            self.assertTrue(read_all(node.address, "t") == VALUES)
+            before = open_segments(node)
+            for _ in range(20):
+                with socket.socket() as consumer:
+                    consumer.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+                    consumer.connect((node.host, node.port))
+                    consumer.sendall(struct.pack(">i", len(fetch)) + fetch)
+                    self.assertGreater(*struct.unpack(">i", consumer.recv(4, socket.MSG_WAITALL)), len(VALUES[0]))
+            node.await_event(lambda: open_segments(node) <= before, 30, "the segments are closed")
+            self.assertTrue(read_all(node.address, "t") == VALUES)
+            self.assertEqual(node.terminate(), 0)
 
     def test_a_flipped_bit_is_not_sent(self):
         damaged = 10
