@@ -106,7 +106,7 @@ def probe(out, interfaces=INTERFACES, minor="0"):
     source.write_text("#include <chronik/all.h>\n" + "".join(f"{s} probe_{s};\n" for s in structs))
     library = out / "abi_probe.so"
     subprocess.run(["cc", *compile_flags(interfaces, minor), "-g", "-O0", "-fPIC", "-shared",
-                    "-o", library, source], check=True, cwd=out)
+                    "-o", library, source.name], check=True, cwd=out)
     return library
 
 

@@ -72,26 +72,29 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
 #endif
   const char* source = std::getenv("CHRONIK_SOURCE");
   ASSERT_NE(source, nullptr) << "ctest sets it to the source tree";
-  const fs::path kept = fs::path(source) / "tests/fixtures/frozen/1_0";
-  std::ifstream sums(kept / "SHA256SUMS");
   size_t loaded = 0;
-  for (std::string sum, file; sums >> sum >> file; ++loaded) {
-    const ScratchDirectory scratch;
-    std::ostringstream bytes;
-    bytes << std::ifstream(kept / file, std::ios::binary).rdbuf();
-    ASSERT_EQ(Sha256(bytes.str()), sum) << file << " is not the file that was kept";
-    scratch.AddFile(file, bytes.str());
-    const LoadedPluginPtr plugin = Load(scratch.path(), file);
-    ASSERT_NE(plugin, nullptr);
-    EXPECT_TRUE(plugin->log_store().ok());
-    if (file == "fixture_five.so") {
-      EXPECT_TRUE(plugin->transport().ok());
-      EXPECT_TRUE(plugin->discovery().ok());
-      EXPECT_TRUE(plugin->snapshot_sink().ok());
-      EXPECT_TRUE(plugin->metrics_exporter().ok());
+  for (const char* version : {"1_0", "1_1"}) {
+    const fs::path kept = fs::path(source) / "tests/fixtures/frozen" / version;
+    std::ifstream sums(kept / "SHA256SUMS");
+    for (std::string sum, file; sums >> sum >> file; ++loaded) {
+      const ScratchDirectory scratch;
+      std::ostringstream bytes;
+      bytes << std::ifstream(kept / file, std::ios::binary).rdbuf();
+      ASSERT_EQ(Sha256(bytes.str()), sum) << file << " is not the file that was kept";
+      scratch.AddFile(file, bytes.str());
+      const LoadedPluginPtr plugin = Load(scratch.path(), file);
+      ASSERT_NE(plugin, nullptr);
+      EXPECT_TRUE(file == "auth_file.so" ? plugin->authenticator().ok() && plugin->authorizer().ok()
+                                         : plugin->log_store().ok());
+      if (file == "fixture_five.so") {
+        EXPECT_TRUE(plugin->transport().ok());
+        EXPECT_TRUE(plugin->discovery().ok());
+        EXPECT_TRUE(plugin->snapshot_sink().ok());
+        EXPECT_TRUE(plugin->metrics_exporter().ok());
+      }
     }
   }
-  EXPECT_EQ(loaded, 2u);
+  EXPECT_EQ(loaded, 5u);
 }
 
 }  // namespace

@@ -7,9 +7,18 @@ add_subdirectory(store_rust)
 # An authenticator and an authorizer in C++.
 add_subdirectory(auth_file)
 
-# The store in C as it was built for 1.0 (tests/fixtures/frozen). It is not instrumented, so not under ThreadSanitizer.
+# The examples as they were built for each release (tests/fixtures/frozen). They are not instrumented, so not under ThreadSanitizer.
 if(CHRONIK_TESTS AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT CHRONIK_SANITIZE STREQUAL "thread")
-  add_test(NAME frozen_1_0_conformance COMMAND chronik-log-store-conformance
-    --plugin ${PROJECT_SOURCE_DIR}/tests/fixtures/frozen/1_0/store_c.so --option compact_bytes=256KiB)
-  set_tests_properties(frozen_1_0_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS "abi;conformance")
+  function(_frozen_conformance name kit plugin)
+    add_test(NAME frozen_${name}_conformance
+      COMMAND chronik-${kit}-conformance --plugin ${PROJECT_SOURCE_DIR}/tests/fixtures/frozen/${plugin}.so ${ARGN})
+    set_tests_properties(frozen_${name}_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS "abi;conformance")
+  endfunction()
+  _frozen_conformance(1_0 log-store 1_0/store_c --option compact_bytes=256KiB)
+  _frozen_conformance(1_1 log-store 1_1/store_c --option compact_bytes=256KiB)
+  set(files ${CMAKE_CURRENT_SOURCE_DIR}/auth_file/test)
+  _frozen_conformance(1_1_authenticator authenticator 1_1/auth_file
+    --option password_file=${files}/passwords.txt --user alice --password not-a-real-password)
+  _frozen_conformance(1_1_authorizer authorizer 1_1/auth_file
+    --option rules_file=${files}/rules.txt --principal User:alice --readable-topic orders)
 endif()

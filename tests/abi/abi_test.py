@@ -22,6 +22,8 @@ sys.path.insert(0, str(FROZEN))
 import freeze  # noqa: E402
 
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror", "-fsyntax-only"]
+RELEASED = ("1_0", "1_1")
+NEXT_MINOR = str(len(RELEASED))
 HAVE_ABIDIFF = shutil.which("abidiff") is not None
 
 
@@ -45,31 +47,34 @@ class Gates(unittest.TestCase):
         path.write_text(text.replace(old, new))
         return copy
 
-    def assertions_hold(self, interfaces, minor="0"):
-        return run("cc", *freeze.compile_flags(interfaces, minor), *STRICT, FROZEN / "1_0.c")
+    def assertions_hold(self, interfaces, version, minor=None):
+        return run("cc", *freeze.compile_flags(interfaces, minor or version[2:]), *STRICT, FROZEN / f"{version}.c")
 
-    def abidiff(self, interfaces):
-        return run("abidiff", FROZEN / "1_0.abi", freeze.probe(self.root, interfaces))
+    def abidiff(self, interfaces, version):
+        return run("abidiff", FROZEN / f"{version}.abi", freeze.probe(self.root, interfaces, version[2:]))
 
-    def expect_noticed(self, interfaces, by_assertions=True, by_abidiff=True):
-        result = self.assertions_hold(interfaces)
-        self.assertEqual(result.returncode == 0, not by_assertions, result.stderr)
-        if by_assertions:
-            self.assertRegex(result.stderr, "frozen since 1.0|redefined|undeclared|no member")
-        if HAVE_ABIDIFF:
-            result = self.abidiff(interfaces)
-            self.assertEqual(result.returncode == 0, not by_abidiff, result.stdout)
+    def expect_noticed(self, interfaces, by_assertions=True, by_abidiff=True, versions=RELEASED):
+        for version in versions:
+            result = self.assertions_hold(interfaces, version)
+            self.assertEqual(result.returncode == 0, not by_assertions, result.stderr)
+            if by_assertions:
+                self.assertRegex(result.stderr, "frozen since|redefined|undeclared|no member")
+            if HAVE_ABIDIFF:
+                result = self.abidiff(interfaces, version)
+                self.assertEqual(result.returncode == 0, not by_abidiff, result.stdout)
 
 
 class Today(Gates):
-    def test_the_headers_keep_what_1_0_promised(self):
-        result = self.assertions_hold(SOURCE / "interfaces")
-        self.assertEqual(result.returncode, 0, result.stderr)
+    def test_the_headers_keep_what_the_releases_promised(self):
+        for version in RELEASED:
+            result = self.assertions_hold(SOURCE / "interfaces", version)
+            self.assertEqual(result.returncode, 0, result.stderr)
 
     @unittest.skipUnless(HAVE_ABIDIFF, "abidiff is not installed (Debian: abigail-tools): the baseline is NOT compared")
-    def test_abidiff_finds_no_difference_to_1_0(self):
-        result = self.abidiff(SOURCE / "interfaces")
-        self.assertEqual(result.returncode, 0, result.stdout)
+    def test_abidiff_finds_no_difference_to_the_releases(self):
+        for version in RELEASED:
+            result = self.abidiff(SOURCE / "interfaces", version)
+            self.assertEqual(result.returncode, 0, result.stdout)
 
     def test_every_header_stands_alone_in_c_and_in_cxx(self):
         for header in HEADERS.glob("*.h"):
@@ -123,14 +128,25 @@ class Forbidden(Gates):
         self.expect_noticed(self.changed("transport.h", "(*on_end)(void* ctx, chr_status status, chr_str message)",
                                          "(*on_end)(void* ctx, chr_str message, chr_status status)"))
 
+    def test_a_slot_joins_a_released_minor(self):
+        slot = "#if CHR_TARGET_MINOR >= 1\n  chr_status (*forget)(void* self) CHR_NX;\n#endif\n"
+        interfaces = self.changed("discovery.h", "} chr_discovery;", slot + "} chr_discovery;")
+        self.expect_noticed(interfaces, by_assertions=False, versions=["1_1"])
+
+    def test_a_slot_of_1_1_changes(self):
+        for header, slot in (("log_store.h", "locate"), ("log_store.h", "set_cluster_version"), ("metrics_exporter.h", "page"),
+                             ("authenticator.h", "authenticate"), ("authorizer.h", "authorize")):
+            with self.subTest(slot):
+                self.expect_noticed(self.changed(header, f"(*{slot})(", f"(*{slot})(int first, "), versions=["1_1"])
+
 
 class Allowed(Gates):
     def test_a_slot_at_the_end_in_the_next_minor(self):
         old = "  /* --- end of 1.0: append below, never reorder --- */\n} chr_discovery;"
-        new = old.replace("} ", "#if CHR_TARGET_MINOR >= 1\n  chr_status (*forget)(void* self) CHR_NX;\n#endif\n} ")
+        new = old.replace("} ", f"#if CHR_TARGET_MINOR >= {NEXT_MINOR}\n  chr_status (*forget)(void* self) CHR_NX;\n#endif\n}} ")
         interfaces = self.changed("discovery.h", old, new)
         self.expect_noticed(interfaces, by_assertions=False, by_abidiff=False)
-        as_next_minor = self.assertions_hold(interfaces, minor="1")
+        as_next_minor = self.assertions_hold(interfaces, RELEASED[-1], NEXT_MINOR)
         self.assertEqual(as_next_minor.returncode, 0, as_next_minor.stderr)
 
     def test_a_new_status_and_a_new_flag(self):
@@ -139,9 +155,9 @@ class Allowed(Gates):
         self.expect_noticed(interfaces, by_assertions=False, by_abidiff=False)
 
     def test_until_the_release_freezing_again_gives_the_same(self):
-        text = freeze.assertions("1_0")
-        self.assertEqual(text.splitlines(), (FROZEN / "1_0.c").read_text().splitlines(),
-                         "interfaces/frozen/README.md says when to run freeze.py")
+        for version in RELEASED:
+            self.assertEqual(freeze.assertions(version).splitlines(), (FROZEN / f"{version}.c").read_text().splitlines(),
+                             "interfaces/frozen/README.md says when to run freeze.py")
 
 
 class Rules(unittest.TestCase):
