@@ -96,6 +96,9 @@ endif()
 include(PrecompiledHeaders)
 include(UnityBuild)
 
+# chronikd and the bundled plugins.
+add_custom_target(broker)
+
 # Adds each folder that exists, or only those in CHRONIK_ONLY.
 function(chronik_folders)
   foreach(folder IN LISTS ARGN)
@@ -162,6 +165,7 @@ function(chronik_plugin name)
     set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${A_DIR})
   else()
     set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CHRONIK_PLUGIN_DIR})
+    add_dependencies(broker ${name})
     install(TARGETS ${name} LIBRARY DESTINATION lib/chronik/plugins COMPONENT broker)
   endif()
 endfunction()

@@ -11,6 +11,7 @@ chronik_executable(chronikd
   LIBS chronik_identity chronik_setup chronik_admin chronik_server chronik_api chronik_auth chronik_broker chronik_restore chronik_log
        chronik_version glog::glog jsoncpp_lib
   INSTALL broker)
+add_dependencies(broker chronikd)
 # plugins.checks = "auto" means full there.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" OR CHRONIK_SANITIZE)
   target_compile_definitions(chronikd PRIVATE CHRONIK_DEBUG_BUILD)
