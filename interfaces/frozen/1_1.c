@@ -3,6 +3,7 @@
 #include <chronik/all.h>
 
 #define IS(condition) _Static_assert(condition, "frozen since 1.1; see interfaces/frozen/README.md")
+/* NOLINTNEXTLINE(bugprone-sizeof-expression): the size of a pointer field is meant */
 #define AT(type, field, offset, size) IS(offsetof(type, field) == (offset) && sizeof(((type*)0)->field) == (size))
 #define SLOT(type, field, offset, size, ...) \
   AT(type, field, offset, size);            \

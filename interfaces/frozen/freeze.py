@@ -76,12 +76,13 @@ def assertions(version, interfaces=INTERFACES):
                           interfaces, minor))
     number_of = {name: next(values) for name in numbers}
     size_of = {struct: next(values) for struct in structs}
+    no_lint = "" if minor == "0" else "/* NOLINTNEXTLINE(bugprone-sizeof-expression): the size of a pointer field is meant */\n"
     out = [f"""/* SPDX-License-Identifier: Apache-2.0
  * What version {version.replace("_", ".")} of the ABI promises, held against today's headers. Written by freeze.py and never edited; README.md. */
 #include <chronik/all.h>
 
 #define IS(condition) _Static_assert(condition, "frozen since {version.replace("_", ".")}; see interfaces/frozen/README.md")
-#define AT(type, field, offset, size) IS(offsetof(type, field) == (offset) && sizeof(((type*)0)->field) == (size))
+{no_lint}#define AT(type, field, offset, size) IS(offsetof(type, field) == (offset) && sizeof(((type*)0)->field) == (size))
 #define SLOT(type, field, offset, size, ...) \\
   AT(type, field, offset, size);            \\
   IS(_Generic(((type*)0)->field, __VA_ARGS__: 1, default: 0))
