@@ -13,12 +13,14 @@ import tarfile
 import tempfile
 
 import surface
-from releases import FOLDER, build_of
+from releases import CLUSTER_VERSIONS, FOLDER, build_of
 from sdk_names import list_names
 from stored_nodes import SIZES, anonymous
+from stretched_nodes import STRETCHED
 from surface_offline import every_key_configs, observe_offline
 from surface_running import observe_running
 from write_data import write_archive
+from write_stretched import write_stretched
 
 
 def write_configs(programs, folder):
@@ -42,10 +44,12 @@ def write_template(programs, archive):
 def record(commit):
     programs, folder = build_of(commit), FOLDER / commit
     writers = {f"{name}.tar.xz": lambda path, size=size: write_archive(programs, size, path) for name, size in SIZES.items()}
+    if CLUSTER_VERSIONS[commit] >= 2:
+        writers[STRETCHED] = lambda path: write_stretched(programs, path)
     writers |= {
         "configs": lambda path: write_configs(programs, path),
         "surface_offline.txt": lambda path: surface.save(path, observe_offline(programs)),
-        "surface_running.txt": lambda path: surface.save(path, observe_running(programs, folder / "one_node_stopped.tar.xz")),
+        "surface_running.txt": lambda path: surface.save(path, observe_running(programs, folder)),
         "sdk_names.txt": lambda path: surface.save(path, list_names(programs / "include")),
         "template.tar.xz": lambda path: write_template(programs, path)}
     folder.mkdir(parents=True, exist_ok=True)

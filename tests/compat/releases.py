@@ -11,8 +11,14 @@ from chronik_process import BUILD, Chronikd
 
 SOURCE = pathlib.Path(os.environ.get("CHRONIK_SOURCE", pathlib.Path(__file__).parents[2]))
 FOLDER = pathlib.Path(__file__).resolve().parent / "releases"
-RELEASES = sorted(path for path in FOLDER.glob("*") if path.is_dir())  # each is named after its commit
+# The commit of each release, oldest first, with the newest cluster version that it supports.
+CLUSTER_VERSIONS = {"e8fb092": 1, "6786eae": 2}
+RELEASES = [FOLDER / commit for commit in CLUSTER_VERSIONS]
 SKIPPED = 77
+
+
+def releases_since(cluster_version):
+    return [release for release in RELEASES if CLUSTER_VERSIONS[release.name] >= cluster_version]
 
 
 @functools.cache

@@ -2,6 +2,7 @@
 """Everything that clients and operators can read from one node, as JSON values that can be stored and compared."""
 
 import wire_client
+from chronik_process import wait_until
 from cluster_nodes import admin
 
 SET_FOR_TOPIC = 1  # DescribeConfigs' source DYNAMIC_TOPIC_CONFIG
@@ -44,7 +45,8 @@ def read_topics(client, node):
 
 def read_groups(client):
     groups = {}
-    for name, protocol_type in client.call(wire_client.LIST_GROUPS)[1]:
+    listed = [group for node in client.nodes for group in wire_client.Client([node]).call(wire_client.LIST_GROUPS)[1]]
+    for name, protocol_type in listed:
         offsets = client.call(wire_client.OFFSET_FETCH, name, None)[1]
         groups[name] = {"protocol_type": protocol_type,
                         "offsets": {f"{topic}-{partition}": [offset, metadata]
@@ -75,3 +77,17 @@ def differences(expected, found, path=""):
             yield from differences(expected.get(key, "(absent)"), found.get(key, "(absent)"), f"{path}/{key}")
     elif expected != found:
         yield f"{path}: expected {str(expected)[:200]}, found {str(found)[:200]}"
+
+
+def await_no_problems(find, what):
+    """Waits until `find` yields nothing. A failure shows what it yielded last."""
+    problems = []
+
+    def solved():
+        problems[:] = find()
+        return not problems
+    try:
+        wait_until(solved, 60, what)
+    except AssertionError as error:
+        error.add_note("\n".join(problems[:20]))
+        raise

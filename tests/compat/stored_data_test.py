@@ -12,7 +12,7 @@ import unittest
 import wire_client
 from chronik_process import BUILD, wait_until
 from releases import RELEASES, build_of
-from stored_content import EPOCH_MS, differences, read_content, row
+from stored_content import EPOCH_MS, await_no_problems, differences, read_content, row
 from stored_nodes import SIZES, StoredNodes
 from wire_client import Record, make_batch
 from write_data import without_aborted, write_archive
@@ -22,17 +22,9 @@ class Checks(unittest.TestCase):
     """Each step that writes also updates `expected`, the archive's expected.json."""
 
     def check_every_replica(self, nodes, expected):
-        for number in nodes.nodes:
-            problems = []
-
-            def matches(number=number, problems=problems):  # a new leader needs a moment to load its coordinators
-                problems[:] = differences(expected["content"], read_content(nodes, number))
-                return not problems
-            try:
-                wait_until(matches, 60, f"node {number} has the expected content")
-            except AssertionError as error:
-                error.add_note("\n".join(problems[:20]))
-                raise
+        for number in nodes.nodes:  # a new leader needs a moment to load its coordinators
+            await_no_problems(lambda number=number: differences(expected["content"], read_content(nodes, number)),
+                              f"node {number} has the expected content")
 
     def check_producers_resume(self, client, expected):
         for last in expected["idempotent"]:
@@ -87,6 +79,7 @@ class Checks(unittest.TestCase):
     def check_archive(self, archive, size):
         with StoredNodes(size) as nodes:
             expected = nodes.unpack(archive)
+            nodes.stop_balancing()
             nodes.start()
             self.check_every_replica(nodes, expected)
             self.check_producers_resume(nodes.client, expected)
@@ -135,6 +128,7 @@ class WithRelease(Checks):
         for release in RELEASES:
             with self.subTest(release=release.name), StoredNodes(3, build_of(release.name)) as nodes:
                 expected = nodes.unpack(release / "three_nodes_killed.tar.xz")
+                nodes.stop_balancing()
                 nodes.start()
                 for number, node in nodes.nodes.items():
                     self.assertEqual(node.terminate(120), 0)

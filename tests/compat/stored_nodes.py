@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One node or three whose data directories are packed into an archive, or unpacked from one."""
+"""Nodes whose data directories are packed into an archive, or unpacked from one."""
 
 import concurrent.futures
 import contextlib
@@ -12,7 +12,7 @@ import tempfile
 
 from chronik_process import BUILD, free_ports, wait_until
 from cluster_nodes import admin
-from releases import Broker
+from releases import RELEASES, Broker
 from wire_client import Client
 
 SIZES = {"one_node_stopped": 1, "three_nodes_killed": 3}
@@ -54,11 +54,12 @@ def anonymous(member):
 class StoredNodes:
     """Nodes 1 to `size`, not started yet. `ports`: two for each node, on `host`. A context manager that kills them."""
 
-    def __init__(self, size, programs=BUILD, host="127.0.0.1", ports=None):
+    def __init__(self, size, programs=BUILD, host="127.0.0.1", ports=None, datacenters=None):
         self.root = pathlib.Path(tempfile.mkdtemp(prefix="chronik-compat-"))
+        self.sink = self.root / "sink"
         ports = ports or free_ports(2 * size)
-        peers = ", ".join(f'{{ id = {i + 1}, addr = "{host}:{ports[i]}", rpc_addr = "{host}:{ports[size + i]}" }}'
-                          for i in range(size))
+        peers = ", ".join(f'{{ id = {i + 1}, addr = "{host}:{ports[i]}", rpc_addr = "{host}:{ports[size + i]}"' +
+                          (f', datacenter = "{datacenters[i + 1]}" }}' if datacenters else " }") for i in range(size))
         config = CONFIG + (f"[cluster]\nenabled = true\n[cluster.peers]\nnodes = [{peers}]\n" if size > 1 else "")
         self.nodes = {}
         for number in range(1, size + 1):
@@ -76,6 +77,12 @@ class StoredNodes:
         for number, node in self.nodes.items() if exc_type else ():
             print(f"--- node {number}, last lines of its log\n" + "\n".join(node.log.splitlines()[-25:]))
         shutil.rmtree(self.root, ignore_errors=True)
+
+    def stop_balancing(self):
+        """Keeps leaders and replicas where a test puts them. The first release has no balancer, and rejects its variable."""
+        for node in self.nodes.values():
+            if RELEASES[0].name not in node.programs.name:
+                node.env["CHRONIK_BALANCER_MODE"] = "off"
 
     def start(self):
         with concurrent.futures.ThreadPoolExecutor(len(self.nodes)) as pool:
@@ -112,7 +119,7 @@ class StoredNodes:
         return Client([node], before_retry=lead_if_responsive)
 
     def pack(self, archive, expected):
-        """Writes the data directories of the stopped nodes, and `expected` as expected.json."""
+        """Writes the data directories of the stopped nodes, their sink, and `expected` as expected.json."""
         text = json.dumps(expected, indent=1).encode()
         with tarfile.open(archive, "w:xz") as tar:
             member = tarfile.TarInfo("expected.json")
@@ -120,6 +127,8 @@ class StoredNodes:
             tar.addfile(member, io.BytesIO(text))
             for number, node in self.nodes.items():
                 tar.add(node.data_dir, f"{number}/data", filter=anonymous)  # leaves out the admin socket
+            if self.sink.exists():
+                tar.add(self.sink, self.sink.name, filter=anonymous)
 
     def unpack(self, archive):
         """Gives the nodes the data directories of an archive, and returns its expected.json."""

@@ -11,16 +11,20 @@ import socket
 import wire_client
 from chronik_process import free_ports, wait_until
 from cluster_nodes import admin
-from releases import Broker
+from releases import Broker, releases_since
 from stored_content import EPOCH_MS
 from stored_nodes import StoredNodes
+from stretched_nodes import STRETCHED
 from surface import json_items, json_values
 from surface_offline import run
+from surface_stretched import observe_stretched
 from wire_client import Record, make_batch
 
-# Items that depend on timing: health reasons while an election runs, and counters of plugin misbehavior.
+# Items that depend on timing: health reasons while an election runs, and counters of plugin misbehavior. A support
+# bundle consists of other responses and of the machine's files, so only its outline counts.
 BY_CHANCE = re.compile(r"reasons\[\]\.kind = (?!dead_broker|offline|loses_majority)|^metric chronik_plugin_|"
-                       r"\.(stuck|previous|next_voters)\b")
+                       r"\.(stuck|previous|next_voters)\b|(warnings|obstacles)\[\]\.kind = (?!few_replicas|paused)|"
+                       r"warnings\[\]\.node|\.elected\[|support-bundle \.\w+\.")
 USAGE_ERROR = 2
 
 OTHER_PLUGINS = """
@@ -183,10 +187,13 @@ def observe_other_plugins(observer):
             observer.metrics([node])
 
 
-def observe_running(programs, archive, with_tools=True):
+def observe_running(programs, release, with_tools=True):
     observer = Observer(programs, with_tools)
-    observe_one_node(observer, archive)
+    observe_one_node(observer, release / "one_node_stopped.tar.xz")
+    if release in releases_since(2):
+        observe_stretched(observer, release / STRETCHED)
     with StoredNodes(3, programs) as stored:
+        stored.stop_balancing()
         stored.start()
         stored.client.create_topic("spread", assignment=[[1, 2], [1, 2]])
         stored.client.create_topic("alone", assignment=[[3]])

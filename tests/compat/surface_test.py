@@ -37,7 +37,7 @@ class Current(unittest.TestCase):
 
     def test_routes_json_metrics_and_kafka_apis(self):
         for release in RELEASES:
-            current = observe_running(BUILD, release / "one_node_stopped.tar.xz", with_tools=not UNDER_TSAN)
+            current = observe_running(BUILD, release, with_tools=not UNDER_TSAN)
             self.check_contains(release, "surface_running.txt", current)
 
     def test_released_configs_are_accepted(self):
@@ -92,7 +92,7 @@ class WithRelease(unittest.TestCase):
         for release in RELEASES:
             programs = build_of(release.name)
             for file, observed in (("surface_offline.txt", observe_offline(programs)),
-                                   ("surface_running.txt", observe_running(programs, release / "one_node_stopped.tar.xz"))):
+                                   ("surface_running.txt", observe_running(programs, release))):
                 with self.subTest(release=release.name, file=file):
                     recorded = surface.load(release / file)
                     self.assertEqual(surface.missing(recorded, observed), [], "recorded, but not in the release")

@@ -16,7 +16,7 @@ import confluent_kafka
 
 from chronik_process import BUILD, deadline_for, wait_until
 from cluster_nodes import ClusterTest, Writer, admin, await_healthy, ctl, read_all, request
-from releases import RELEASES, build_of
+from releases import RELEASES, build_of, releases_since
 from stored_nodes import StoredNodes
 
 NEEDS_OPERATOR = 78
@@ -162,20 +162,40 @@ class WithCeiling(Upgrade):
 
 
 class WithRelease(Upgrade):
+    """A release that supports more than cluster version 1 is held at it, as if its own upgrade had never been finalized."""
+
     def install_old(self, node):
-        node.programs = self.programs
+        node.programs = build_of(self.release.name)
+        if self.release in releases_since(2):
+            node.args.append(CEILING)
 
     def test_up_back_up_finalize(self):
         for release in RELEASES:
             with self.subTest(release=release.name):
-                self.programs = build_of(release.name)
+                self.release = release
                 self.check_up_back_up_finalize()
 
     def test_large_appends(self):
         for release in RELEASES:
             with self.subTest(release=release.name):
-                self.programs = build_of(release.name)
+                self.release = release
                 self.check_large_appends()
+
+    def test_up_and_back_at_the_cluster_version_of_the_release(self):
+        for release in releases_since(2):
+            self.topics, old = itertools.count(), build_of(release.name)
+            with self.subTest(release=release.name), StoredNodes(3, old) as cluster:
+                addresses = ",".join(node.address for node in cluster.nodes.values())
+                cluster.start()
+                await_healthy(cluster.nodes.values())
+                cluster.client.create_topic("large")
+                cluster.client.create_topic("load")
+                writer, written = Writer(addresses, "load", 0, 100), []
+                for programs, number in itertools.product((BUILD, old), cluster.nodes):
+                    self.roll(cluster, lambda node, programs=programs: setattr(node, "programs", programs), [number])
+                    self.write_large(cluster.nodes[number], written)
+                self.check_written(addresses, [writer])
+                self.assertTrue(read_all(addresses, "large") == written)
 
 
 if __name__ == "__main__":

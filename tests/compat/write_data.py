@@ -230,6 +230,7 @@ def check_files(nodes, programs, killed):
 def write_archive(programs, size, archive):
     """One node is stopped with SIGTERM, several are killed with SIGKILL."""
     with StoredNodes(size, programs, HOST, PORTS) as nodes:
+        nodes.stop_balancing()
         nodes.start()
         workload = Workload(nodes.client)
         workload.create_topics()
