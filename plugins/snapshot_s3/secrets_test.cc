@@ -42,6 +42,11 @@ TEST_F(Secrets, DetailsOfAnErrorAreNotShown) {
   MessageFor(Reply(400, "bad header: " + token_));
 }
 
+TEST_F(Secrets, AWrongSecretIsNotTriedAgain) {
+  Open({{"retry_timeout", "10m"}});  // the bucket would accept a second attempt
+  EXPECT_THAT(MessageFor(ErrorReply(403, "SignatureDoesNotMatch")), HasSubstr("HTTP 403 SignatureDoesNotMatch"));
+}
+
 TEST_F(Secrets, EchoInTheMessageOrCodeIsRedacted) {
   Open({{"retry_timeout", "0s"}});
   EXPECT_THAT(MessageFor(ErrorReply(403, "InvalidToken", "token " + token_ + " and key " + secret_key_ + " are bad")),

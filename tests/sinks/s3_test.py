@@ -11,7 +11,6 @@ import shutil
 import subprocess
 import tempfile
 import threading
-import time
 import unittest
 
 import chronik_process
@@ -160,14 +159,12 @@ class S3Test(unittest.TestCase):
     def test_a_wrong_secret_is_refused_with_names(self):
         for server in (self.versitygw, self.minio):
             with self.subTest(server.__name__):  # a server that is not installed skips only its own part
-                began = time.monotonic()
                 status, output = self.run_kit(server(), "--gtest_filter=Put.AnAbortLeaves*",
                                               keys={**KEYS, "AWS_SECRET_ACCESS_KEY": "wrong"})
                 self.assertNotEqual(status, 0)
                 self.assertIn("s3://chronik/kit/", output)
                 self.assertIn("HTTP 403 SignatureDoesNotMatch", output)
                 self.assertNotIn("wrong", output)
-                self.assertLess(time.monotonic() - began, 30, "a refusal is not tried again")
 
 
 if __name__ == "__main__":
