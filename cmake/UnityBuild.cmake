@@ -1,7 +1,6 @@
 # Unity builds: with CHRONIK_UNITY_SIZE above 1, the C++ sources of a target are compiled in batches of that size.
 #
-# CMake's own unity build does not serve, for two reasons. Its files name the sources by absolute path, so ccache misses in every
-# other clone. And clang's analyzer follows included sources only from a file whose name contains "UnifiedSource".
+# CMake's own unity build names the sources by absolute path, so ccache would miss in every other clone.
 #
 # Two source properties apply: SKIP_UNITY_BUILD_INCLUSION compiles a source alone, and sources share a batch only if their
 # UNITY_GROUP is the same.

@@ -5,6 +5,7 @@ Method: tools/lint/new_code.py and the real linters, with the project's settings
 """
 
 import json
+import os
 import pathlib
 import shutil
 import subprocess
@@ -22,21 +23,33 @@ PLANTED = [
     ("tests/a_test.py", "import os\n", "F401"),
     ("tools/a.py", "def twice(x):\n    return 2 * x\n", "no-untyped-def"),
 ]
+NULL_DEREFERENCE = "int Read(bool rare) {\n  int* nothing = nullptr;\n  return rare ? *nothing : 0;\n}\n"
+CALLER = "int Read(bool rare);\nint Call() { return Read(false); }\n"
+PLANTED_IN_A_BATCH = [
+    (NULL_DEREFERENCE, "clang-analyzer-core.NullDereference"),
+    ("int BadName = 0;\n", "readability-identifier-naming"),
+    ("namespace n {\nint Unused();\n}\nusing n::Unused;\n", "misc-unused-using-decls"),
+]
 
 
 class NewCode(unittest.TestCase):
-    def lint(self, files, unlinted=(), env=None):
-        """Returns the exit code and the output for a tree of these files."""
+    def setUp(self):
+        self.cache = self.enterContext(tempfile.TemporaryDirectory(prefix="chronik-lint-"))
+
+    def lint(self, files, unlinted=(), env=(), program=("new_code.py",)):
+        """Returns the exit code and the output for a new tree of these files."""
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="chronik-lint-")))
-        commands = [{"directory": str(root), "file": "kernel/a.cc", "command": "clang++-19 -std=c++20 -c kernel/a.cc"}]
+        commands = [{"directory": str(root), "file": name, "command": f"clang++-19 -std=c++20 -iquote {root} -o a.o -c {name}"}
+                    for name in [name for name in files if name.endswith(".cc")] or ["kernel/a.cc"]]
         files = files | {"tools/lint/unlinted.txt": "\n".join(unlinted), "build/compile_commands.json": json.dumps(commands)}
         for name, text in files.items():
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(text)
         for settings in (".clang-tidy", "ruff.toml"):
             shutil.copy(SOURCE / settings, root)
-        run = subprocess.run([sys.executable, "-B", SOURCE / "tools/lint/new_code.py", "--root", root, "--build", root / "build"],
-                             capture_output=True, text=True, check=False, env=env)
+        run = subprocess.run([sys.executable, "-B", *program, "--root", root, "--build", root / "build"],
+                             cwd=SOURCE / "tools/lint", capture_output=True, text=True, check=False,
+                             env=os.environ | {"XDG_CACHE_HOME": self.cache} | dict(env))
         return run.returncode, run.stdout + run.stderr
 
     def test_a_remark_in_a_new_file_fails(self):
@@ -45,6 +58,39 @@ class NewCode(unittest.TestCase):
                 code, output = self.lint({name: text})
                 self.assertEqual(code, 1, output)
                 self.assertRegex(output, f"{name}:.*{remark}")
+
+    def test_a_remark_in_a_batch_fails(self):
+        for program in ("new_code.py", "clang_tidy.py"):
+            for text, remark in PLANTED_IN_A_BATCH:
+                with self.subTest(program=program, remark=remark):
+                    # Each caller differs, or the cache would take it out of the batch.
+                    code, output = self.lint({"kernel/a.cc": f"{CALLER}// {program} {remark}\n", "kernel/b.cc": text},
+                                             program=[program])
+                    self.assertEqual(code, 1, output)
+                    self.assertRegex(output, f"kernel/b.cc:.*{remark}")
+
+    def test_names_that_collide_in_a_batch_are_no_remark_and_hide_none(self):
+        local = "static int Local() { return 1; }\n"
+        code, output = self.lint({"kernel/a.cc": local + NULL_DEREFERENCE, "kernel/b.cc": local, "kernel/c.cc": local})
+        self.assertEqual(code, 1, output)
+        self.assertIn("NullDereference", output)
+        self.assertIn("new code: 1 problem\n", output)
+
+    def test_a_source_that_relies_on_its_batch_fails_alone(self):
+        code, output = self.lint({"kernel/a.cc": CALLER, "kernel/b.cc": "int Again() { return Call(); }\n"},
+                                 program=["new_code.py", "--alone"])
+        self.assertEqual(code, 1, output)
+        self.assertRegex(output, "kernel/b.cc:.*undeclared identifier")
+
+    def test_the_cache_serves_another_folder_until_a_header_changes(self):
+        files = {"kernel/a.cc": '#include "kernel/a.h"\n', "kernel/a.h": "class Good {};\n"}
+        stamps = []
+        for _ in range(2):
+            self.assertEqual(self.lint(files), (0, "new code: ok\n"))
+            stamps.append({path: path.stat().st_mtime_ns for path in pathlib.Path(self.cache).glob("*/*")})
+        self.assertEqual(len(stamps[0]), 1)
+        self.assertEqual(stamps[0], stamps[1])
+        self.assertEqual(self.lint(files | {"kernel/a.h": "class bad {};\n"})[0], 1)
 
     def test_files_of_the_release_are_not_linted_even_where_new_ones_include_them(self):
         old = {name: text for name, text, _ in PLANTED}
