@@ -86,6 +86,7 @@ if(TARGET transport_tcp)
   chronik_python_test(faults_test FILE cluster/faults_test.py TIMEOUT 900 LABEL cluster)
   chronik_python_test(production_test FILE cluster/production_test.py TIMEOUT 600 LABEL cluster BUSY)
   chronik_python_test(group_endurance_test FILE cluster/group_endurance_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(all_features_test FILE cluster/all_features_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(scale_test FILE cluster/scale_test.py TIMEOUT 600 LABEL cluster)
 endif()
 # A selection; `.ci/run faults` runs all of them on both transports.
@@ -96,6 +97,8 @@ if(TARGET transport_thrift)
           ThreeNodes.test_a_node_that_is_told_to_stop_hands_over_first)
   chronik_python_test(node_security_test_thrift FILE cluster/node_security_test.py TIMEOUT 600 LABEL cluster
     TRANSPORT transport_thrift TESTS BetweenNodes)
+  chronik_python_test(all_features_test_thrift FILE cluster/all_features_test.py TIMEOUT 600 LABEL cluster
+    TRANSPORT transport_thrift CONFIGURATION sanitize)
   chronik_python_test(overload_test_thrift FILE clients/overload_test.py TIMEOUT 600 LABEL clients TRANSPORT transport_thrift
     TESTS LargeMessages)
   chronik_python_test(membership_test_thrift FILE cluster/membership_test.py TIMEOUT 600 LABEL cluster TRANSPORT transport_thrift
@@ -187,6 +190,13 @@ if(TARGET transport_tcp AND TARGET transport_thrift)
   chronik_python_test(toxiproxy_test FILE transports/toxiproxy_test.py TIMEOUT 900 LABEL wide CONFIGURATION wide)
 endif()
 add_subdirectory(compat)
+# `.ci/run sanitize`. These tests need only the target `broker`.
+foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cold_read_test compaction_test groups_test
+                      transactions_test)
+  if(TEST ${test})
+    set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
+  endif()
+endforeach()
 add_subdirectory(histories)
 add_subdirectory(manual)
 add_subdirectory(packaging)

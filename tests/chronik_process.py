@@ -21,6 +21,8 @@ import subprocess
 import tempfile
 import time
 
+import sanitizer_reports
+
 BUILD = pathlib.Path(os.environ.get("CHRONIK_BUILD", pathlib.Path(__file__).parents[1] / "build/release"))
 CHRONIKD = BUILD / "bin/chronikd"
 LOG_STORE = os.environ.get("CHRONIK_TEST_LOG_STORE")
@@ -28,6 +30,7 @@ LONG = bool(os.environ.get("CHRONIK_TEST_LONG"))
 SEED = int(os.environ.get("CHRONIK_TEST_SEED", random.randrange(1 << 30) if LONG else 1))
 # ThreadSanitizer makes everything slower, so tests wait longer.
 UNDER_TSAN = "CHRONIK_SANITIZE:STRING=thread" in (BUILD / "CMakeCache.txt").read_text()
+SANITIZED = UNDER_TSAN or "CHRONIK_SANITIZE:STRING=address" in (BUILD / "CMakeCache.txt").read_text()
 SLOWDOWN = 5 if UNDER_TSAN else 1
 # Added to deadlines, so that a busy machine or a stalled disk fails no test. Only a failing test waits so long.
 STALL_SECONDS = 90
@@ -88,22 +91,6 @@ def plugins_with(plugin):
     return directory
 
 
-@functools.cache
-def races():
-    """Where a broker built with ThreadSanitizer writes its reports. If there are any, the test program fails at its end:
-    nobody sees the exit code of a broker that is killed."""
-    directory = pathlib.Path(tempfile.mkdtemp(prefix="chronik-races-"))
-
-    def fail_if_any():
-        reports = [path.read_text(errors="replace") for path in directory.iterdir()]
-        shutil.rmtree(directory, ignore_errors=True)
-        if reports:
-            print("FAILED: a broker reported\n", *reports, flush=True)
-            os._exit(66)
-    atexit.register(fail_if_any)
-    return directory
-
-
 class Chronikd:
     """One broker and its data directory. Use as a context manager; restart() keeps directory and ports."""
 
@@ -116,7 +103,6 @@ class Chronikd:
         if "--check-plugins" not in self.args:
             self.args += ["--check-plugins", "full"]  # a plugin that breaks its contract fails every test
         self.env = {k: v for k, v in os.environ.items() if not k.startswith("CHRONIK_")} | (env or {})
-        self.env["TSAN_OPTIONS"] = f'{self.env.get("TSAN_OPTIONS", "")}:log_path={races()}/race'
         self.prefix = list(prefix)
         self.process = None
         if LOG_STORE and "[plugins.log_store]" not in (config or ""):
@@ -146,6 +132,8 @@ class Chronikd:
     def launch(self):
         """Starts the process and does not wait for it."""
         with open(self.root / "chronikd.log", "ab") as log:
+            if SANITIZED:
+                sanitizer_reports.watch(log.name)
             self.process = subprocess.Popen(self.command(), stdout=log, stderr=log, stdin=subprocess.DEVNULL,
                                             env=self.env, start_new_session=True)
 
