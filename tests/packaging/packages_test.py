@@ -42,9 +42,10 @@ def run(*command, **options):
 
 
 def isolated(script, network=True):
-    """Runs bash in namespaces that end all its processes and mounts with it."""
+    """Runs bash in namespaces that end all its processes and mounts with it. chronikd would reject the tests' variables."""
+    env = {name: value for name, value in os.environ.items() if not name.startswith("CHRONIK_")}
     return run("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child", *(["--net"] if network else []),
-               "bash", "-euxo", "pipefail", "-c", (SERVE if network else "") + script)
+               "bash", "-euxo", "pipefail", "-c", (SERVE if network else "") + script, env=env)
 
 
 def bare_root():
