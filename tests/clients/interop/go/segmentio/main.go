@@ -25,6 +25,8 @@ func admin(brokers []string, topic string) {
 	deleted, err := client.DeleteTopics(ctx, &kafka.DeleteTopicsRequest{Topics: []string{topic}})
 	interop.Check(err)
 	interop.Check(deleted.Errors[topic])
+	// A transport answers Metadata from its cache, which a deletion does not refresh.
+	client.Transport = &kafka.Transport{}
 	metadata, err = client.Metadata(ctx, &kafka.MetadataRequest{})
 	interop.Check(err)
 	for _, t := range metadata.Topics {
