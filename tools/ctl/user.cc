@@ -15,7 +15,7 @@ std::string ReadPassword() {
   std::string password(kPasswordBytesMax + 3, '\0');  // CRLF, and one byte that shows an excess
   std::cin.read(password.data(), static_cast<std::streamsize>(password.size()));
   password.resize(static_cast<size_t>(std::cin.gcount()));
-  if (password.ends_with('\n')) password.resize(password.size() - (password.ends_with("\r\n") ? 2 : 1));
+  if (password.ends_with('\n')) password.erase(password.size() - (password.ends_with("\r\n") ? 2 : 1));
   const std::string subject = "the password on standard input ";
   if (password.empty()) throw Failure(kUsage, subject + "is empty");
   if (password.size() > kPasswordBytesMax)
