@@ -30,7 +30,7 @@ LONG = bool(os.environ.get("CHRONIK_TEST_LONG"))
 SEED = int(os.environ.get("CHRONIK_TEST_SEED", random.randrange(1 << 30) if LONG else 1))
 # ThreadSanitizer makes everything slower, so tests wait longer.
 UNDER_TSAN = "CHRONIK_SANITIZE:STRING=thread" in (BUILD / "CMakeCache.txt").read_text()
-SANITIZED = UNDER_TSAN or "CHRONIK_SANITIZE:STRING=address" in (BUILD / "CMakeCache.txt").read_text()
+UNDER_ASAN = "CHRONIK_SANITIZE:STRING=address" in (BUILD / "CMakeCache.txt").read_text()
 SLOWDOWN = 5 if UNDER_TSAN else 1
 # Added to deadlines, so that a busy machine or a stalled disk fails no test. Only a failing test waits so long.
 STALL_SECONDS = 90
@@ -132,7 +132,7 @@ class Chronikd:
     def launch(self):
         """Starts the process and does not wait for it."""
         with open(self.root / "chronikd.log", "ab") as log:
-            if SANITIZED:
+            if UNDER_ASAN or UNDER_TSAN:
                 sanitizer_reports.watch(log.name)
             self.process = subprocess.Popen(self.command(), stdout=log, stderr=log, stdin=subprocess.DEVNULL,
                                             env=self.env, start_new_session=True)

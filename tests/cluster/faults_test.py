@@ -18,7 +18,7 @@ import unittest
 
 import faulty_network
 import timing
-from chronik_process import BUILD, LONG, SLOWDOWN, seeded_random, wait_until
+from chronik_process import BUILD, LONG, SLOWDOWN, UNDER_ASAN, seeded_random, wait_until
 from cluster_nodes import Cluster, ClusterTest, Writer, admin, read_all, read_records
 from faulty_network import NetworkCluster, SteadyNetworkCluster
 
@@ -266,7 +266,8 @@ class Deaths(FaultTest):
                 self.await_in_sync(cluster, "t", both[0], NODES)
                 rss = [cluster.nodes[node].rss_kib() // 1024 for node in NODES]
                 print(f"round {round_}: {sum(len(w.acked) for w in writers)} acked, RSS {rss} MiB")
-                self.assertLess(max(rss), 300 * SLOWDOWN)
+                quarantine = 256 if UNDER_ASAN else 0  # freed memory that AddressSanitizer keeps
+                self.assertLess(max(rss) - quarantine, 300 * SLOWDOWN)
             for p, writer in enumerate(writers):
                 writer.stop()
                 self.assertEqual(writer.failed, [])
