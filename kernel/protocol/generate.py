@@ -108,7 +108,8 @@ def decode_value(out, message, field, target, nullable):
         out.add(f"{target}.reset();")
         out.depth -= 1
         out.open("} else")
-        out.add(f"{target}.emplace().Decode(reader, version);")
+        # clang does not count a nested struct with member initializers as default constructible, so emplace() fails.
+        out.add(f"{target}.emplace(decltype({target})::value_type{{}}).Decode(reader, version);")
         out.close()
     else:
         decode_element(out, field, field.kind, target, prefix)
