@@ -252,7 +252,9 @@ FinishReassignment TakeFinishReassignment(WireReader* in) {
   FinishReassignment c;
   c.id = in->TakeTopicId();
   c.reached = TakeReassignment(in);
-  if (in->left() > 0) c.move = in->Take<uint32_t>();
+  if (in->left() == 0) return c;
+  c.move = in->Take<uint32_t>();
+  if (c.move == 0) in->Fail();  // the encoder leaves it out
   return c;
 }
 
@@ -268,7 +270,9 @@ SetBrokerLeaving TakeSetBrokerLeaving(WireReader* in) {
   SetBrokerLeaving c;
   c.node = in->TakeId<NodeId>();
   c.leaving = TakeBool(in);
-  if (in->left() > 0) c.successor = in->TakeId<NodeId>();
+  if (in->left() == 0) return c;
+  c.successor = in->TakeId<NodeId>();
+  if (c.successor == NodeId{}) in->Fail();  // the encoder leaves it out
   return c;
 }
 
