@@ -64,8 +64,8 @@ void Acceptor::Listen() {
 void Acceptor::Run() {
   for (;;) {
     try {
-      const auto socket = std::static_pointer_cast<TSocket>(listener_->accept());
-      const auto link = std::make_shared<Link>(env_, socket);
+      // Only the link holds the socket: ThreadSanitizer cannot see libthrift release its references on another thread.
+      const auto link = std::make_shared<Link>(env_, std::static_pointer_cast<TSocket>(listener_->accept()));
       const auto connection = std::make_shared<InboundConnection>(env_, *this, link);
       env_.loop.RunAndWait([&] { OnAccepted(connection); });
     } catch (const TTransportException& e) {

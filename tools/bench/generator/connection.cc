@@ -6,6 +6,7 @@
 #include <netinet/tcp.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
@@ -103,7 +104,9 @@ void Connection::Take(uint8_t* into, size_t size, int flags) {
   if (size > remaining_) Fail(address_ + " sent a response that is shorter than its content");
   remaining_ -= size;
   for (size_t done = 0; done < size;) {
-    done += Moved(::recv(socket_, into != nullptr ? into + done : nullptr, size - done, flags), "receive from");
+    // Not recv(), which sanitizers take for a write to the null buffer of Skip.
+    uint8_t* const buffer = into != nullptr ? into + done : nullptr;
+    done += Moved(::syscall(SYS_recvfrom, socket_, buffer, size - done, flags, nullptr, nullptr), "receive from");
   }
 }
 
