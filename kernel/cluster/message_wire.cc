@@ -50,8 +50,8 @@ EntryId TakeEntryId(WireReader& in) {
 }
 
 // Offsets and timestamps are -1 or more.
-void PutSigned(WireWriter& out, int64_t value) { out.PutVarint(static_cast<uint64_t>(value + 1)); }
-int64_t TakeSigned(WireReader& in) { return static_cast<int64_t>(in.TakeVarint()) - 1; }
+void PutSigned(WireWriter& out, int64_t value) { out.PutVarint(static_cast<uint64_t>(value) + 1); }
+int64_t TakeSigned(WireReader& in) { return static_cast<int64_t>(in.TakeVarint() - 1); }
 
 // An acceptance with a hint is written as two messages, the hint first: as a refusal of nothing, with a `match`, which
 // no other refusal has. Builds that know no such hint learn nothing from it and take the acceptance as it is.
@@ -334,6 +334,7 @@ class Decoder {
     const Offset offset(TakeSigned(in_));
     replica::FetchedEntries fetched;
     const Status status = TakeEntries({before.index, before.term, offset}, fetched.entries);
+    if (fetched.entries.empty()) in_.Fail();  // its header is derived from its first entry
     out.body = std::move(fetched);
     return status;
   }
