@@ -146,8 +146,8 @@ class Directory {
     }
   }
   const std::map<std::string, std::string>& files() const { return files_; }
-  // The checksums that a reference has for its payloads are not set right.
-  bool has_reference() const { return has_reference_; }
+  // The checksums in references and in packed segments are not set right.
+  bool all_mended() const { return mend_ && !has_reference_ && !has_packed_; }
 
  private:
   void ReadFile() {
@@ -189,8 +189,11 @@ class Directory {
     }
     files_["journal/" + JournalFileName(header)] = content;
   }
-  static void MendRows(std::string& rows, const std::string& log) {
-    if (rows.size() >= 8 && IsPacked(Load<uint64_t>(rows, 0))) return;
+  void MendRows(std::string& rows, const std::string& log) {
+    if (rows.size() >= 8 && IsPacked(Load<uint64_t>(rows, 0))) {
+      has_packed_ = true;
+      return;
+    }
     for (size_t at = 0; at + kRowBytes <= rows.size(); at += kRowBytes) {
       const auto size = Load<uint32_t>(rows, at + kEntryHeaderBytes - 8);
       const auto position = Load<uint64_t>(rows, at + kEntryHeaderBytes);
@@ -208,6 +211,7 @@ class Directory {
   ByteReader in_;
   const bool mend_;
   bool has_reference_ = false;
+  bool has_packed_ = false;
   std::map<std::string, std::string> files_;
 };
 
@@ -232,8 +236,9 @@ std::map<uint64_t, Found> ReadAll(StoreRig& rig, bool mended) {
     const Failure opened = rig.Open(id, id % 2, false);  // many a group moves
     CHRONIK_CHECK(opened.ok()) << opened.message;
     found.status = rig.ReadImage(id, &found.image);
-    // Payloads in segments are checked when they are read.
-    CHRONIK_CHECK(found.status == CHR_OK || (found.status == CHR_E_CORRUPT && !mended))
+    // Payloads in segments are checked when they are read, and so is the version of a checkpoint.
+    const bool refused = found.status == CHR_E_CORRUPT || found.status == CHR_E_UNSUPPORTED;
+    CHRONIK_CHECK(found.status == CHR_OK || (refused && !mended))
         << "group " << id << ": " << found.status << " " << rig.trouble();
   }
   CHRONIK_CHECK(rig.host().fatal_reports().empty()) << rig.host().fatal_reports().front();
@@ -275,7 +280,7 @@ void Recover(const Directory& directory, bool mended) {
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const bool mend : {false, true}) {
     const chronik_log_wal::Directory directory(data, size, mend);
-    chronik_log_wal::Recover(directory, mend && !directory.has_reference());
+    chronik_log_wal::Recover(directory, directory.all_mended());
   }
   return 0;
 }
