@@ -20,9 +20,11 @@ LogWriter::~LogWriter() {
 template <class Call>
 Status LogWriter::OnLane(Call call) {
   const auto post = [&](Callback<Status> done) {
-    lane_.Post([call = std::move(call), done = std::move(done)]() mutable { call(std::move(done)); });
+    target_.lane.Post([call = std::move(call), done = std::move(done)]() mutable { call(std::move(done)); });
   };
-  return Start<Status>(post).get();
+  std::future<Status> done = Start<Status>(post);
+  while (target_.yield && done.wait_for(Duration(0)) != std::future_status::ready) target_.yield();
+  return done.get();
 }
 
 Status LogWriter::Create(GroupId group, archive::Position previous) {

@@ -7,13 +7,14 @@
 
 #include "kernel/archive/manifest.h"
 #include "kernel/log/log_store.h"
+#include "kernel/restore/restore.h"
 
 namespace chronik::restore {
 
 class LogWriter {
  public:
-  // `lane` runs lane 0 of `store`. No entry has a higher term than `term`, in which the group begins.
-  LogWriter(log::LogStore& store, Executor& lane, Term term) : store_(store), lane_(lane), term_(term) {}
+  // No entry has a higher term than `term`, in which the group begins.
+  LogWriter(const RestoreTarget& target, Term term) : target_(target), store_(target.store), term_(term) {}
   ~LogWriter();
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
@@ -31,8 +32,8 @@ class LogWriter {
   template <class Call>
   Status OnLane(Call call);
 
+  const RestoreTarget& target_;
   log::LogStore& store_;
-  Executor& lane_;
   const Term term_;
   log::GroupHandle handle_ = nullptr;
   archive::Position end_;

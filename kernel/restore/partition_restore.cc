@@ -21,7 +21,7 @@ class PartitionRestore {
       : source_(source),
         target_(target),
         manifest_(std::move(manifest)),
-        log_(target.store, target.lane, std::max(manifest_.term, manifest_.end.term) + kTermsSkipped) {}
+        log_(target, std::max(manifest_.term, manifest_.end.term) + kTermsSkipped) {}
 
   Result<RestoredPartition> Run() {
     if (target_.skip_damaged) CHRONIK_RETURN_IF_ERROR(DropDamagedPrefix());

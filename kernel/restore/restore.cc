@@ -77,7 +77,7 @@ Status Restore(Catalog& catalog, const metadata::MetadataImage& source, const Re
   PartitionEnds ends;
   for (const metadata::TopicPtr& topic : topics)
     CHRONIK_RETURN_IF_ERROR(RestoreTopic(catalog, source.cluster_id(), *topic, target, ends));
-  LogWriter metadata_log(target.store, target.lane, Term(1));
+  LogWriter metadata_log(target, Term(1));
   CHRONIK_RETURN_IF_ERROR(metadata_log.Create(kMetaGroup, {LogIndex(1), Term(1), Offset(0)}));
   return metadata_log.Finish(ReplicaId(target.node, 0), metadata::EncodeImage(*image));
 }

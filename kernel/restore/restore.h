@@ -37,6 +37,7 @@ struct RestoreTarget {
   bool skip_damaged = false;  // a partition starts behind its last damaged chunk; otherwise the restore fails
   std::function<void(const RestoredPartition&)> on_restored;
   std::function<Status(uint64_t bytes)> on_progress;  // for each block that was read; an error ends the restore
+  std::function<void()> yield = {};  // for a simulated thread: called while the store works, instead of blocking
 };
 
 // Blocks. The metadata's log is written last, so no broker starts on the remains of a restore that has failed.

@@ -46,8 +46,13 @@ chronik_library(chronik_simulated_cluster
           brokers/formation.cc brokers/history.cc brokers/identity.cc
           brokers/node.cc brokers/old_copies.cc brokers/oracle.cc brokers/rolling_upgrade.cc brokers/run.cc
           brokers/transport.cc brokers/workload.cc
-  PUBLIC chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
+          swarm/audit.cc swarm/chaos.cc swarm/client.cc swarm/fault_scenes.cc swarm/features.cc swarm/fork_scenes.cc
+          swarm/ledger.cc swarm/operations.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc swarm/world.cc
+  PUBLIC chronik_restore
+         chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
 chronik_alone(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc)
+set_source_files_properties(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/run.cc swarm/sink_scenes.cc
+  PROPERTIES UNITY_GROUP scenes)
 chronik_executable(chronik-sim SOURCES sim_main.cc LIBS chronik_simulated_cluster gflags)
 if(CHRONIK_TESTS)
   chronik_test(simulation_test SOURCES simulation_test.cc LIBS chronik_simulated_cluster TIMEOUT 600)

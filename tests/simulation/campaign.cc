@@ -34,6 +34,7 @@ struct Shared {
   std::atomic<uint64_t> acked{0};
   std::atomic<uint64_t> read{0};
   std::array<std::atomic<uint64_t>, kFaults> faults{};
+  std::array<std::atomic<swarm::Features>, swarm::kFeatureCount> pairs{};
   std::atomic<bool> failed{false};
   uint64_t failed_seed = 0;
   char violation[1024] = {};
@@ -88,6 +89,9 @@ void RunSeed(RunOptions options, uint64_t seed) {
   s.events += result.events;
   s.acked += result.acked;
   s.read += result.read;
+  for (size_t i = 0; i < swarm::kFeatureCount; ++i) {
+    if ((result.exercised >> i & 1) != 0) s.pairs[i] |= result.exercised;
+  }
   for (size_t i = 0; i < kFaults; ++i) s.faults[i] += result.faults[i];
 }
 
@@ -141,6 +145,7 @@ CampaignResult RunCampaign(const RunOptions& options, uint64_t first, uint64_t l
   result.acked = shared->acked;
   result.read = shared->read;
   for (size_t i = 0; i < kFaults; ++i) result.faults[i] = shared->faults[i];
+  for (size_t i = 0; i < swarm::kFeatureCount; ++i) result.pairs[i] = shared->pairs[i];
   result.failed = shared->failed;
   result.failed_seed = shared->failed_seed;
   result.violation = shared->violation;

@@ -20,6 +20,7 @@ struct CampaignResult {
   uint64_t acked = 0;
   uint64_t read = 0;
   std::array<uint64_t, kFaults> faults{};
+  swarm::Pairs pairs{};
   bool failed = false;
   uint64_t failed_seed = 0;
   std::string violation;

@@ -5,6 +5,7 @@
 
 #include "tests/simulation/brokers/run.h"
 #include "tests/simulation/clients.h"
+#include "tests/simulation/swarm/run.h"
 
 namespace chronik::sim {
 namespace {
@@ -114,6 +115,7 @@ class Simulation {
 
 // What a violation leaves behind is in no state to be taken down; it is abandoned.
 RunResult Run(const RunOptions& options) {
+  if (options.swarm) return swarm::Run(options);
   if (options.brokers) return brokers::Run(options);
   auto simulation = std::make_unique<Simulation>(options);
   RunResult result = simulation->Run();

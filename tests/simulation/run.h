@@ -11,6 +11,7 @@
 
 #include "kernel/metadata/replication_mode.h"
 #include "tests/simulation/faults.h"
+#include "tests/simulation/swarm/features.h"
 
 namespace chronik::sim {
 
@@ -35,6 +36,8 @@ struct RunOptions {
   std::optional<bool> strict_restart;                    // of whole brokers; empty: by the seed
   std::optional<bool> archive;                           // likewise: whether they have a snapshot sink
   std::optional<metadata::ReplicationMode> datacenters;  // of whole brokers; the seed decides their number
+  bool swarm = false;                                    // whole brokers with all features (swarm/run.h)
+  std::optional<swarm::Features> features;               // of the swarm; empty: by the seed
   size_t trace_lines = 0;                                // kept for a report
 };
 
@@ -47,6 +50,7 @@ struct RunResult {
   uint64_t acked = 0;
   uint64_t read = 0;
   std::array<uint64_t, kFaults> faults{};
+  swarm::Features exercised = 0;
   std::vector<std::string> lines;
 };
 

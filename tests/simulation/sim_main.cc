@@ -16,6 +16,8 @@ DEFINE_uint64(seed, 0, "run this one seed, and print the hash of its trace");
 DEFINE_uint64(minutes, 60, "stop after so many");
 DEFINE_uint32(jobs, 2, "processes to run seeds in");
 DEFINE_bool(cluster, false, "clusters of whole brokers, with their metadata and clients, not of replicas alone");
+DEFINE_bool(swarm, false, "whole brokers; each seed draws a subset of all features, faults and operators' actions");
+DEFINE_string(features, "", "with --swarm: exactly these, comma-separated");
 DEFINE_bool(archive, false, "with --cluster: every seed has a snapshot sink with faults, not only about half of them");
 DEFINE_string(datacenters, "",
               "async or sync: whole brokers in two or three datacenters; most seeds end with the loss of one");
@@ -83,6 +85,15 @@ void Report(const CampaignResult& r, double wall_seconds) {
   }
 }
 
+void ReportPairs(const swarm::Pairs& exercised) {
+  constexpr size_t kShownMax = 20;
+  const std::vector<swarm::Features> missing = swarm::MissingPairs(exercised);
+  const size_t possible = swarm::MissingPairs({}).size();
+  std::cout << possible - missing.size() << " of " << possible << " possible pairs of features exercised\n";
+  for (size_t i = 0; i < missing.size() && missing.size() <= kShownMax; ++i)
+    std::cout << "  missing: " << swarm::NamesOf(missing[i]) << '\n';
+}
+
 int ManySeeds(const RunOptions& options) {
   unsigned long long first = 0;
   unsigned long long last = 0;
@@ -94,9 +105,10 @@ int ManySeeds(const RunOptions& options) {
   const CampaignResult result =
       RunCampaign(options, first, last, std::max(1u, FLAGS_jobs), std::chrono::minutes(FLAGS_minutes));
   Report(result, std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count());
+  if (options.swarm) ReportPairs(result.pairs);
   if (!result.failed) return 0;
   std::cout << "FAILED: seed " << result.failed_seed << ": " << result.violation << std::endl;
-  if (!FLAGS_minimise) return 1;
+  if (!FLAGS_minimise || options.swarm) return 1;
   RunOptions smaller = options;
   smaller.seed = result.failed_seed;
   smaller = Minimise(smaller);
@@ -125,6 +137,15 @@ int main(int argc, char** argv) {
     return 2;
   }
   options.brokers = FLAGS_cluster || options.datacenters;
+  options.swarm = FLAGS_swarm;
+  if (!FLAGS_features.empty()) {
+    options.features = chronik::sim::swarm::ParseFeatures(FLAGS_features);
+    if (!options.features) {
+      std::cerr << "chronik-sim: --features " << FLAGS_features << " is no possible set of "
+                << chronik::sim::swarm::NamesOf(UINT64_MAX) << '\n';
+      return 2;
+    }
+  }
   if (FLAGS_archive) options.archive = true;
   options.nodes = std::min<uint64_t>(FLAGS_nodes, chronik::sim::SimNetwork::kSlotsMax);
   options.groups = std::max<uint64_t>(1, FLAGS_groups);

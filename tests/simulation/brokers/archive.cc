@@ -10,8 +10,6 @@
 namespace chronik::sim::brokers {
 namespace {
 
-constexpr std::chrono::milliseconds kLatest{1500};  // that a request takes effect
-
 bool IsSound(const Bytes& object, const archive::Chunk& chunk) {
   if (object.size() != chunk.object_bytes) return false;
   const auto index = archive::DecodeBlockIndex(object.view().last(chunk.index_bytes), chunk);
@@ -47,7 +45,7 @@ void Archive::StartFaults() {
 }
 
 void Archive::ChangeWeather() {
-  weather_ = faulty_ && s_.random().Percent(60) ? static_cast<Weather>(s_.random().Between(1, 4)) : Weather::kFine;
+  weather_ = faulty_ ? DrawWeather(s_.random()) : Weather::kFine;
   if (!faulty_) return;
   if (s_.random().OneIn(4)) EnableTiering();
   s_.After(s_.random().Between(std::chrono::milliseconds(100), std::chrono::seconds(2)), [this] { ChangeWeather(); });
@@ -75,24 +73,7 @@ void Archive::EnableTiering() {
 sink::TestSink::Fate Archive::Decide(sink::TestSink::Call call) {
   using Call = sink::TestSink::Call;
   if (call == Call::kRemove) Observe();  // the remover may be dead by the next check, and the only one who knew why
-  Random& random = s_.random();
-  sink::TestSink::Fate fate{.delay = random.LogNormal(std::chrono::milliseconds(2))};
-  if (!faulty_ || weather_ == Weather::kFine || (weather_ != Weather::kDown && !random.Percent(40))) return fate;
-  const Duration late = random.Between(fate.delay, kLatest);
-  switch (weather_) {
-    case Weather::kFlaky:
-      fate.fails = true;
-      fate.lost = random.OneIn(2);
-      fate.effect_after = late;
-      break;
-    case Weather::kLate: random.OneIn(2) ? void(fate.delay = late) : void(fate.again_after = late); break;
-    case Weather::kLying:
-      fate.lost = call == Call::kCommit;
-      fate.garbled = call == Call::kGet;
-      break;
-    default: fate.fails = fate.lost = true; break;
-  }
-  return fate;
+  return DrawFate(faulty_ ? weather_ : Weather::kFine, call, s_.random());
 }
 
 void Archive::Observe() {

@@ -13,6 +13,7 @@
 #include "kernel/archive/manifest.h"
 #include "kernel/sink/test_sink.h"
 #include "tests/simulation/brokers/caller.h"
+#include "tests/simulation/brokers/sink_weather.h"
 
 namespace chronik::sim::brokers {
 
@@ -35,8 +36,6 @@ class Archive {
   std::string WhyNotSettled();
 
  private:
-  enum class Weather : uint8_t { kFine, kFlaky, kLate, kLying, kDown };
-
   void ChangeWeather();
   void EnableTiering();
   sink::TestSink::Fate Decide(sink::TestSink::Call call);

@@ -23,9 +23,9 @@ class Cluster {
 
   // Before Start.
   void AdjustSettings(std::function<void(model::Settings&)> adjust) { context_.adjust_settings = std::move(adjust); }
-  void UseSink(std::function<std::unique_ptr<sink::TestSink>()> connect) {
-    context_.connect_to_sink = std::move(connect);
-  }
+  void SetStoreOptions(std::map<std::string, int64_t> options) { context_.store_options = std::move(options); }
+  void BeforeStart(decltype(NodeContext::before_start) prepare) { context_.before_start = std::move(prepare); }
+  void UseSink(decltype(NodeContext::connect_to_sink) connect) { context_.connect_to_sink = std::move(connect); }
   // Hears of a process that ends with exit code 78, before it is started again.
   void OnNeedsOperator(std::function<void(size_t slot, const Error& why)> handler) {
     needs_operator_ = std::move(handler);
@@ -38,6 +38,8 @@ class Cluster {
   void StartLater(size_t slot, Duration delay);
   // Otherwise two cluster ids are a violation.
   void AllowSecondCluster(bool allowed) { second_cluster_allowed_ = allowed; }
+  // The metadata goes on from an earlier version, because an operator accepts a loss.
+  void ForgetImages() { images_.clear(); }
   // Ends all processes and takes them down.
   void Stop();
 

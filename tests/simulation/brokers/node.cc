@@ -41,13 +41,15 @@ Node::Node(const NodeContext& context, SimDisk& disk, size_t slot, uint64_t boot
     executors.push_back(shards_.back().get());
   }
   log_ = std::make_unique<log::LogStore>(executors);
-  if (context.connect_to_sink) sink_ = context.connect_to_sink();
+  if (context.connect_to_sink) sink_ = context.connect_to_sink(slot);
 }
 
 Node::~Node() { CHRONIK_CHECK(end_ == End::kStopped) << "a broker's process ends while it is at work"; }
 
 void Node::Start() {
-  store_ = std::make_unique<SimStore>(process_, disk_, StoreOptions());
+  PluginOptions options = StoreOptions();
+  for (const auto& [name, value] : context_.store_options) options.numbers[name] = value;
+  store_ = std::make_unique<SimStore>(process_, disk_, std::move(options));
   files_ = disk_.View();
   store_->host().OnFatal(
       [this](chr_status, std::string_view why) { Fatal(Error{ErrorCode::kStorage, std::string(why)}); });
@@ -75,6 +77,7 @@ Status Node::OpenParts() {
   CHRONIK_RETURN_IF_ERROR(log_->Attach(store_->table(), store_->self()));
   log_->SetClusterVersion(life_.cluster_version);
   CHRONIK_RETURN_IF_ERROR(store_->Start(log_->sink()));
+  if (context_.before_start) context_.before_start(*log_, *shards_.front(), life_);
   broker_ = std::make_unique<broker::BrokerNode>(MakeSettings(), MakeEnvironment());
   return broker_->links() != nullptr ? broker_->links()->Attach(Endpoint::table(), &endpoint_) : Status();
 }

@@ -34,7 +34,10 @@ struct NodeContext {
   std::function<void(model::Settings&)> adjust_settings = {};
   bool standalone = false;  // processes start without a cluster
   std::chrono::milliseconds bootstrap_grace = model::Settings().bootstrap_grace;
-  std::function<std::unique_ptr<sink::TestSink>()> connect_to_sink = {};  // empty: there is none
+  std::function<std::unique_ptr<sink::TestSink>(size_t slot)> connect_to_sink = {};  // empty: there is none
+  std::map<std::string, int64_t> store_options = {};                                 // instead of the usual ones
+  // Optional: runs on the control thread, between the starts of the log store and of the broker.
+  std::function<void(log::LogStore&, Executor& lane, model::Life&)> before_start = {};
 };
 
 class Node {

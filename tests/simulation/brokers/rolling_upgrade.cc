@@ -7,14 +7,14 @@
 
 namespace chronik::sim::brokers {
 
-using metadata::kFirstClusterVersion;
 using metadata::kNewestClusterVersion;
 
-RollingUpgrade::RollingUpgrade(Cluster& cluster, bool begins_old)
+RollingUpgrade::RollingUpgrade(Cluster& cluster, metadata::ClusterVersion ceiling)
     : c_(cluster),
       operator_(cluster),
-      nodes_(cluster.size(), {begins_old ? kFirstClusterVersion : kNewestClusterVersion, !begins_old}),
-      begun_(!begins_old) {}
+      ceiling_(ceiling),
+      nodes_(cluster.size(), {ceiling, ceiling == kNewestClusterVersion}),
+      begun_(ceiling == kNewestClusterVersion) {}
 
 bool RollingUpgrade::Begin() {
   if (std::exchange(begun_, true)) return false;
@@ -27,11 +27,11 @@ void RollingUpgrade::Step() {
   Random& random = c_.scheduler().random();
   const metadata::ImagePtr image = c_.NewestImage();
   if (image && image->cluster_version() == kNewestClusterVersion) return CheckFinalized(*image);
-  const auto old = std::ranges::find(nodes_, kFirstClusterVersion, &Software::highest);
+  const auto old = std::ranges::find(nodes_, ceiling_, &Software::highest);
   const bool back = random.OneIn(6);
   if (back || old != nodes_.end()) {
     const size_t slot = back ? operator_.AnySlot() : static_cast<size_t>(old - nodes_.begin());
-    nodes_[slot] = {back ? kFirstClusterVersion : kNewestClusterVersion, nodes_[slot].was_upgraded || !back};
+    nodes_[slot] = {back ? ceiling_ : kNewestClusterVersion, nodes_[slot].was_upgraded || !back};
     c_.Shutdown(slot, std::chrono::milliseconds(50));
   }
   operator_.Call<Status>(

@@ -11,8 +11,8 @@ namespace chronik::sim::brokers {
 
 class RollingUpgrade {
  public:
-  // `begins_old`: every node has the ceiling at first.
-  RollingUpgrade(Cluster& cluster, bool begins_old);
+  // Every node has the `ceiling` at first.
+  RollingUpgrade(Cluster& cluster, metadata::ClusterVersion ceiling);
 
   metadata::ClusterVersion HighestAt(size_t slot) const { return nodes_[slot].highest; }
 
@@ -33,6 +33,7 @@ class RollingUpgrade {
 
   Cluster& c_;
   Caller operator_;
+  const metadata::ClusterVersion ceiling_;
   std::vector<Software> nodes_;
   bool begun_;
   bool active_ = true;

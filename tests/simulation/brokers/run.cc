@@ -25,7 +25,7 @@ class Simulation {
         workload_(cluster_, Limits(options)),
         oracle_(cluster_),
         formation_(cluster_, [this](const auto& condition) { return Until(condition); }),
-        upgrade_(cluster_, BeginsOld(options)),
+        upgrade_(cluster_, BeginsOld(options) ? metadata::kFirstClusterVersion : metadata::kNewestClusterVersion),
         copies_(cluster_, IsStrict(options)),
         faults_(cluster_, oracle_, upgrade_, copies_, FaultsOf(options), MayLoseDisks(options)) {
     cluster_.AdjustSettings([this](model::Settings& settings) { Adjust(settings); });
@@ -39,7 +39,7 @@ class Simulation {
     }
     if (Archives(options)) {
       archive_.emplace(cluster_);
-      cluster_.UseSink([this] { return archive_->Connect(); });
+      cluster_.UseSink([this](size_t) { return archive_->Connect(); });
     }
     scheduler_.trace().Record(options.trace_lines);
   }

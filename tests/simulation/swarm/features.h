@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ingredients of a swarm run. Each seed draws its own subset, because a run with everything at once hides the
+// bugs that need something to be absent.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tests/simulation/random.h"
+
+namespace chronik::sim::swarm {
+
+enum class Feature : uint8_t {
+  // The product
+  kGroups,
+  kTransactions,
+  kCompaction,
+  kRetention,  // by size and by age
+  kArchive,
+  kTiering,
+  kBalancer,
+  kDatacenters,
+  kVersions,   // begins at an older cluster version, and is upgraded among the faults
+  kMinInsync,  // a topic needs all its replicas
+  kOneNode,
+  // Faults
+  kCrashes,
+  kNetwork,
+  kClocks,
+  kHungDisk,
+  kFullDisk,
+  kCorruptDisk,
+  kSinkFaults,
+  kSinkOutage,   // lasts until the disks are full
+  kLongAbsence,  // of a node, beyond delete.retention.ms
+  // Operators' actions
+  kConfigs,
+  kDeleteRecords,
+  kTopics,  // are created, extended and deleted
+  kMoves,   // reassignments, leadership transfers and maintenance
+  kDecommission,
+  kReplaceDisk,
+  kForcedRecovery,
+  kFailover,
+  kBackup,  // all nodes go back to one
+  kRestore,
+  // Operators' mistakes
+  kOldCopy,  // of one node's disk is put back
+  kMissingSink,
+  kOtherSink,  // on one node
+  kEmptiedSink,
+  kSecondCopy,  // of the nodes runs beside them
+  kCount,
+};
+inline constexpr size_t kFeatureCount = static_cast<size_t>(Feature::kCount);
+
+using Features = uint64_t;  // one bit for each Feature
+constexpr Features Bit(Feature feature) { return Features{1} << static_cast<size_t>(feature); }
+
+// For each feature, those that some run has exercised together with it.
+using Pairs = std::array<Features, kFeatureCount>;
+
+Features DrawFeatures(Random& random);
+// Takes names between commas, and adds the features that they need. Empty for an unknown name or an impossible set.
+std::optional<Features> ParseFeatures(std::string_view names);
+std::string NamesOf(Features features);
+// The possible pairs that `exercised` lacks.
+std::vector<Features> MissingPairs(const Pairs& exercised);
+
+}  // namespace chronik::sim::swarm

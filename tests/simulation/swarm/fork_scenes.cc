@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+// Scenes in which a cluster's history forks: a copy of it runs, or an operator goes on with older replicas. Records
+// that only the abandoned branch has are then not served, but they must stay in the sink.
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tests/simulation/swarm/audit.h"
+#include "tests/simulation/swarm/operations.h"
+#include "tests/simulation/swarm/scenes.h"
+
+namespace chronik::sim::swarm {
+namespace {
+
+using Disks = std::vector<std::shared_ptr<chronik_log_wal::FaultyDisk>>;
+
+void PowerOff(World& world, size_t slot) {
+  world.cluster.Kill(slot, brokers::Cluster::Loss::kPower, brokers::Cluster::kUntilStarted);
+}
+
+Disks CopyDisks(World& world, bool stopped) {
+  Disks disks;
+  for (size_t slot = 0; slot < world.cluster.size(); ++slot) {
+    if (stopped) world.cluster.Kill(slot, brokers::Cluster::Loss::kProcess, 50ms);
+    disks.push_back(world.cluster.disk(slot).inner().Copy());
+  }
+  world.client.AwaitSettled();
+  return disks;
+}
+
+void StartOn(brokers::Cluster& cluster, const Disks& disks) {
+  for (size_t slot = 0; slot < disks.size(); ++slot) {
+    cluster.Restore(slot, disks[slot]);
+    cluster.StartLater(slot, 10ms);
+  }
+}
+
+// Lets the nodes that run write a branch, and ends them. The ledger goes back to the fork, except that retention in the
+// branch stays in effect. Returns the keys of the branch's chunks.
+std::vector<std::string> AbandonBranch(World& world, Traffic& traffic) {
+  const std::string cluster_id = world.cluster.life(0).cluster_id;
+  Ledger at_fork = world.ledger;
+  traffic.Start();
+  world.client.Sleep(world.random().Between(1s, 4s));
+  for (size_t slot = 0; slot < world.cluster.size(); ++slot) PowerOff(world, slot);
+  traffic.Abandon();
+  world.client.Sleep(100ms);
+  std::vector<std::string> chunks;
+  for (auto& [group, partition] : at_fork.partitions) {
+    const archive::Manifest manifest = PublishedManifest(world.bucket, cluster_id, group);
+    partition.deleted_before = std::max(partition.deleted_before, manifest.start);
+    const auto& log = world.ledger.partitions.at(group).log;
+    const auto first_new =
+        std::ranges::find_if(log, [&](const auto& at) { return !partition.records.contains(at.second); });
+    if (first_new == log.end()) continue;
+    for (const archive::Chunk& chunk : manifest.From(first_new->first))
+      chunks.push_back(archive::ChunkKey(cluster_id, group, chunk));
+  }
+  world.ledger = std::move(at_fork);
+  world.cluster.ForgetImages();
+  return chunks;
+}
+
+void ExpectSetAside(World& world, Traffic& traffic, const std::vector<std::string>& chunks) {
+  SkipLostChunks(world);
+  traffic.RunFor(1s);
+  world.client.Sleep(kSweepTime);
+  for (const std::string& key : chunks) {
+    if (!world.bucket.contains(key)) throw Violated{"the only copy of acknowledged records was deleted: " + key};
+  }
+}
+
+void ReplaceAllBut(World& world, const std::function<bool(size_t)>& survives) {
+  for (size_t slot = 0; slot < world.cluster.size(); ++slot) {
+    if (survives(slot)) continue;
+    world.cluster.Renew(slot);
+    world.cluster.StartLater(slot, 10ms);
+  }
+}
+
+// Gives node 1 a replica of every partition. Returns them by topic name and number.
+std::vector<std::pair<std::string, PartitionId>> GatherOnFirstNode(World& world) {
+  std::vector<std::pair<std::string, PartitionId>> names;
+  std::vector<model::PartitionMove> moves;
+  world.cluster.NewestImage()->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (int32_t i = 0; i < std::ssize(topic->partitions); ++i) {
+      names.emplace_back(topic->name, PartitionId(i));
+      moves.push_back({topic->id, PartitionId(i), std::vector{NodeId(1), NodeId(2), NodeId(3)}});
+    }
+  });
+  world.client.Await("the partitions are not reassigned", [&] {
+    const Status paused = world.client.Administer<void>(
+        0, [](broker::Admin& admin, auto answer) { admin.SetBalancerPaused(true, 1s, answer); });
+    const auto errors = world.client.Call<model::Errors>(
+        0, [moves](broker::Broker& broker, auto answer) { broker.topics.ReassignPartitions(moves, 2s, answer); });
+    return paused.ok() && errors && std::ranges::none_of(*errors, [](const auto& error) { return error.has_value(); });
+  });
+  world.client.AwaitSettled();
+  return names;
+}
+
+}  // namespace
+
+// Below the newest cluster version, a copy is recognized only by what the original has archived since.
+void SecondCopy(World& world, Traffic& traffic) {
+  const bool has_owners = world.cluster.NewestImage()->cluster_version() == metadata::kNewestClusterVersion;
+  const Disks disks = CopyDisks(world, world.random().OneIn(2));
+  if (!has_owners || world.random().OneIn(2)) traffic.RunFor(1s);
+  AwaitArchived(world);
+  Client& copy = world.AddCluster(disks.size(), world.bucket);
+  StartOn(copy.cluster(), disks);
+  copy.AwaitSettled();
+  if (has_owners && world.random().OneIn(2)) {
+    for (const model::PartitionRef& ref : world.Partitions()) DeleteTopic(copy, ref.topic);
+  }
+  world.client.Sleep(kSweepTime);
+  copy.cluster().Stop();
+}
+
+void BackToBackup(World& world, Traffic& traffic) {
+  FinishUpgrade(world);
+  const Disks disks = CopyDisks(world, world.random().OneIn(2));
+  const std::vector<std::string> chunks = AbandonBranch(world, traffic);
+  StartOn(world.cluster, disks);
+  world.client.AwaitSettled();
+  if (world.random().OneIn(2)) traffic.RunFor(3s);
+  world.takes_over_archive = true;
+  for (size_t slot = 0; slot < disks.size(); ++slot) Restart(world, slot);
+  ExpectSetAside(world, traffic, chunks);
+  world.takes_over_archive = false;
+  for (size_t slot = 0; slot < disks.size(); ++slot) Restart(world, slot);
+}
+
+void ForcedRecovery(World& world, Traffic& traffic) {
+  const auto partitions = GatherOnFirstNode(world);
+  PowerOff(world, 0);
+  const std::vector<std::string> chunks = AbandonBranch(world, traffic);
+  world.cluster.StartLater(0, 10ms);
+  const auto recover = [&](const auto& ask) {
+    world.client.Await("the forced recovery fails",
+                       [&] { return world.client.Administer<model::LeaderInfo>(0, ask).ok(); });
+  };
+  recover([](broker::Admin& admin, auto answer) { admin.RecoverMetadata(true, answer); });
+  for (const auto& name : partitions)
+    recover([&](broker::Admin& admin, auto answer) { admin.RecoverPartition(name.first, name.second, true, answer); });
+  ReplaceAllBut(world, [](size_t slot) { return slot == 0; });
+  ExpectSetAside(world, traffic, chunks);
+}
+
+void Failover(World& world, Traffic& traffic) {
+  const std::string lost = world.cluster.NewestImage()->primary_datacenter();
+  const auto survives = [&](size_t slot) { return world.datacenters->Of(slot) != lost; };
+  std::vector<size_t> survivors;
+  for (size_t slot = 0; slot < world.cluster.size(); ++slot) {
+    if (survives(slot)) PowerOff(world, survivors.emplace_back(slot));
+  }
+  const std::vector<std::string> chunks = AbandonBranch(world, traffic);
+  for (const size_t slot : survivors) world.cluster.StartLater(slot, 10ms);
+  world.client.Sleep(3s);  // until they are connected
+  world.client.Await("the failover fails", [&] {
+    const auto fail_over = [](broker::Admin& admin, auto answer) { admin.FailOver(true, 2500ms, answer); };
+    return world.client.Administer<model::FailoverReport>(survivors.front(), fail_over).ok();
+  });
+  ReplaceAllBut(world, survives);
+  ExpectSetAside(world, traffic, chunks);
+}
+
+}  // namespace chronik::sim::swarm

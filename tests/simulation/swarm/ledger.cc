@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/simulation/swarm/ledger.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "tests/simulation/brokers/history.h"
+
+namespace chronik::sim::swarm {
+namespace {
+
+// More than a record's share of its batch, of a transaction marker and of the internal entries around it.
+constexpr int64_t kRecordOverheadBytes = 400;
+
+Error Wrong(const Ledger::Partition& partition, Offset offset, const std::string& what) {
+  return {ErrorCode::kCorrupt, partition.topic + ", group " + std::to_string(partition.ref.group.value) + ", offset " +
+                                   std::to_string(offset.value) + ": " + what};
+}
+
+bool IsAbortedByRestore(const Scan& scan, Offset offset) {
+  return scan.archive_end && scan.aborted.contains(offset) && scan.aborted.at(offset) >= *scan.archive_end;
+}
+
+}  // namespace
+
+Status Ledger::Place(GroupId group, uint64_t number, Offset offset) {
+  Partition& partition = partitions.at(group);
+  const auto record = partition.records.find(number);
+  if (record == partition.records.end()) return Wrong(partition, offset, "no client has sent this record");
+  if (std::exchange(record->second.offset, offset).value_or(offset) != offset)
+    return Wrong(partition, offset, "the record has two offsets");
+  if (partition.log.try_emplace(offset, number).first->second == number) return {};
+  return Wrong(partition, offset, "the offset has two records");
+}
+
+Status Ledger::Decide(uint64_t transaction, Outcome outcome) {
+  if (transaction == 0) return {};
+  const Outcome known = std::exchange(transactions[transaction], outcome);
+  if (known == Outcome::kUnknown || known == outcome) return {};
+  return Error{ErrorCode::kCorrupt, "transaction " + std::to_string(transaction) + " is both committed and aborted"};
+}
+
+Ledger::Outcome Ledger::OutcomeOf(const Record& record) const {
+  return record.transaction == 0 ? Outcome::kCommitted : transactions.at(record.transaction);
+}
+
+Offset Ledger::AckedEnd(GroupId group) const {
+  const auto& log = partitions.at(group).log;
+  return log.empty() ? Offset(0) : log.rbegin()->first + 1;
+}
+
+bool Ledger::MayBeCompacted(const Partition& partition, const Record& record, const Scan& scan) const {
+  const auto supersedes = [&](const Record& other) {
+    if (other.key != record.key || OutcomeOf(other) == Outcome::kNotCommitted) return false;
+    if (!other.offset) return true;
+    const bool restored = *other.offset < scan.end && !IsAbortedByRestore(scan, *other.offset);
+    return other.offset > record.offset && (!scan.archive_end || restored || circumstances_.archive_paused);
+  };
+  return partition.compacted &&
+         (record.tombstone || std::ranges::any_of(std::views::values(partition.records), supersedes));
+}
+
+// Retention by age also takes the empty batches that compaction leaves at the start.
+bool Ledger::MayStartAt(const Partition& partition, const Scan& scan, Instant now) const {
+  const Offset start = scan.start;
+  const auto last_gone =
+      std::find_if(std::reverse_iterator(partition.log.lower_bound(start)), partition.log.rend(), [&](const auto& at) {
+        const Record& record = partition.records.at(at.second);
+        return OutcomeOf(record) == Outcome::kCommitted && !MayBeCompacted(partition, record, scan);
+      });
+  if (last_gone == partition.log.rend()) return true;
+  const auto& [offset, number] = *last_gone;
+  if (offset < partition.deleted_before) return true;
+  const bool old = circumstances_.wrong_clocks || now - partition.records.at(number).sent >= kRetentionTime;
+  int64_t kept_bytes = 0;
+  for (const auto& [later, record] : partition.records) {
+    if (record.offset.value_or(start) > offset)
+      kept_bytes += std::ssize(brokers::ValueOf(later)) + kRecordOverheadBytes;
+  }
+  return (partition.expires_by_age && old) || (partition.expires_by_size && kept_bytes >= kRetentionBytes);
+}
+
+Status Ledger::Check(GroupId group, const Scan& scan, Instant now) {
+  const Partition& partition = partitions.at(group);
+  if (!MayStartAt(partition, scan, now)) return Wrong(partition, scan.start, "the records before it are lost");
+  for (const auto& [offset, number] : scan.records) {
+    CHRONIK_RETURN_IF_ERROR(Place(group, number, offset));
+    CHRONIK_RETURN_IF_ERROR(Decide(partition.records.at(number).transaction, Outcome::kCommitted));
+  }
+  for (const auto& [offset, number] : partition.log) {
+    if (offset < scan.start || offset >= scan.end || scan.records.contains(offset)) continue;
+    const Record& record = partition.records.at(number);
+    if (IsAbortedByRestore(scan, offset) || MayBeCompacted(partition, record, scan)) continue;
+    if (OutcomeOf(record) == Outcome::kCommitted) return Wrong(partition, offset, "an acknowledged record is lost");
+    transactions[record.transaction] = Outcome::kNotCommitted;
+  }
+  return {};
+}
+
+std::set<Offset> Ledger::Resurrected(GroupId group, const Scan& scan) const {
+  const Partition& partition = partitions.at(group);
+  std::map<uint64_t, Offset> live;
+  for (const auto& [offset, number] : scan.records) {
+    const Record& record = partition.records.at(number);
+    record.tombstone ? void(live.erase(record.key)) : void(live[record.key] = offset);
+  }
+  std::set<Offset> resurrected;
+  for (const auto& [offset, number] : partition.log) {
+    const Record& record = partition.records.at(number);
+    const bool deletes = record.tombstone && offset < scan.end && OutcomeOf(record) == Outcome::kCommitted &&
+                         !IsAbortedByRestore(scan, offset);
+    if (deletes && live.contains(record.key) && live[record.key] < offset) resurrected.insert(live[record.key]);
+  }
+  return resurrected;
+}
+
+}  // namespace chronik::sim::swarm

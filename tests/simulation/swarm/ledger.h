@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// The swarm's oracle. It knows what clients have sent and been told, and judges every read by that:
+//   - a record has one offset, and an offset one record;
+//   - an acknowledged record is readable until retention, compaction or a deletion takes it;
+//   - a deleted key stays deleted;
+//   - a transaction is visible as a whole or not at all, with its group offset.
+// A ledger is a value, so that a run can go back to an earlier one when an operator accepts a loss.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "kernel/base/clock.h"
+#include "kernel/base/result.h"
+#include "kernel/model/partition_ref.h"
+
+namespace chronik::sim::swarm {
+
+inline constexpr int64_t kRetentionBytes = 6000;
+inline constexpr std::chrono::milliseconds kRetentionTime{4000};
+
+// One read_committed pass over a replica.
+struct Scan {
+  Offset start;
+  Offset end;
+  std::map<Offset, uint64_t> records = {};  // their numbers
+  std::map<Offset, Offset> aborted = {};    // the records that were skipped, with their markers
+  std::optional<Offset> archive_end = {};   // of a restored partition
+};
+
+class Ledger {
+ public:
+  enum class Outcome : uint8_t { kNotCommitted, kUnknown, kCommitted };
+
+  struct Record {
+    uint64_t key = 0;
+    bool tombstone = false;
+    uint64_t transaction = 0;  // 0: none
+    Instant sent;
+    std::optional<Offset> offset = {};  // once it was acknowledged or read
+  };
+
+  struct Partition {
+    model::PartitionRef ref;
+    std::string topic;
+    std::map<uint64_t, Record> records = {};  // by number
+    std::map<Offset, uint64_t> log = {};
+    // What an operator has ever asked for, even with an unknown outcome.
+    bool compacted = false;
+    bool expires_by_size = false;
+    bool expires_by_age = false;
+    Offset deleted_before{0};
+  };
+
+  struct Circumstances {
+    bool wrong_clocks = false;    // any record may look old
+    bool archive_paused = false;  // compaction has run ahead of the archive
+  };
+
+  explicit Ledger(Circumstances circumstances) : circumstances_(circumstances) {}
+
+  Status Place(GroupId group, uint64_t number, Offset offset);
+  Status Check(GroupId group, const Scan& scan, Instant now);
+  // The offsets of values whose keys the scan shows as live, although it has passed their tombstones.
+  std::set<Offset> Resurrected(GroupId group, const Scan& scan) const;
+  Offset AckedEnd(GroupId group) const;
+  Status Decide(uint64_t transaction, Outcome outcome);
+
+  std::map<GroupId, Partition> partitions;  // of the topics that live
+  std::map<uint64_t, Outcome> transactions;
+  int64_t acked_group_offset = -1;
+
+ private:
+  Outcome OutcomeOf(const Record& record) const;
+  bool MayBeCompacted(const Partition& partition, const Record& record, const Scan& scan) const;
+  bool MayStartAt(const Partition& partition, const Scan& scan, Instant now) const;
+
+  Circumstances circumstances_;
+};
+
+}  // namespace chronik::sim::swarm

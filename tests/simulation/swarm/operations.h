@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands of an operator. Each tells the ledger what it may delete before it is sent.
+#pragma once
+
+#include <string>
+
+#include "tests/simulation/swarm/world.h"
+
+namespace chronik::sim::swarm {
+
+inline constexpr const char* kTieredTopic = "tiered";
+
+// Creates a topic for each of the run's features.
+void CreateTopics(World& world);
+// This needs cluster version 2. One attempt; returns whether it has succeeded, as the next two do.
+bool EnableTiering(World& world, const std::string& topic);
+bool DeleteRecords(World& world, const model::PartitionRef& ref, Offset before);
+bool DeleteTopic(Client& client, TopicId topic);
+void ForgetTopic(World& world, TopicId topic);
+
+// Runs one random command of those that the run has drawn.
+void Operate(World& world);
+// Upgrades all nodes and finalizes, unless that is done.
+void FinishUpgrade(World& world);
+// Restarts the node, so that it reads its settings again.
+void Restart(World& world, size_t slot);
+// As the manual says of chunks that are gone for good: moves each log start past those that no replica can replace.
+// The ledger has to allow that already.
+void SkipLostChunks(World& world);
+
+}  // namespace chronik::sim::swarm

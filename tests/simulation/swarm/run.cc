@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/simulation/swarm/run.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tests/simulation/swarm/audit.h"
+#include "tests/simulation/swarm/chaos.h"
+#include "tests/simulation/swarm/operations.h"
+#include "tests/simulation/swarm/scenes.h"
+
+namespace chronik::sim::swarm {
+namespace {
+
+struct Scene {
+  Feature feature;
+  void (*play)(World&, Traffic&);
+};
+
+std::vector<Scene> DrawScenes(World& world) {
+  std::vector<Scene> scenes = {{Feature::kLongAbsence, &LongAbsence}, {Feature::kSinkOutage, &SinkOutage},
+                               {Feature::kMissingSink, &MissingSink}, {Feature::kOtherSink, &OtherSink},
+                               {Feature::kEmptiedSink, &EmptiedSink}, {Feature::kSecondCopy, &SecondCopy},
+                               {Feature::kBackup, &BackToBackup},     {Feature::kForcedRecovery, &ForcedRecovery},
+                               {Feature::kFailover, &Failover}};
+  for (size_t i = 1; i < scenes.size(); ++i) std::swap(scenes[i], scenes[world.random().Below(i + 1)]);
+  // Corruption may stay unnoticed, so no scene follows that leaves a single copy.
+  scenes.push_back({Feature::kCorruptDisk, &CorruptDisk});
+  scenes.push_back({Feature::kRestore, &Restore});
+  std::erase_if(scenes, [&](const Scene& scene) { return !world.Has(scene.feature); });
+  return scenes;
+}
+
+class Swarm {
+ public:
+  explicit Swarm(const RunOptions& options) : options_(options), world_(options.seed, options.features) {
+    world_.scheduler.trace().Record(options.trace_lines);
+  }
+
+  RunResult Run() {
+    RunResult result;
+    const Instant begin = world_.scheduler.Now();
+    try {
+      Play();
+      world_.Stop();
+    } catch (const Violated& violated) {
+      result.violation = part_ + ": " + violated.what + " [" + NamesOf(world_.features) + "]";
+    }
+    const Trace& trace = world_.scheduler.trace();
+    result.hash = trace.hash();
+    result.lines.assign(trace.lines().begin(), trace.lines().end());
+    result.simulated = world_.scheduler.Now() - begin;
+    result.nodes = world_.cluster.size();
+    result.events = world_.scheduler.events();
+    result.acked = world_.acked;
+    result.read = world_.read;
+    result.faults = chaos_.counts();
+    result.exercised = world_.exercised;
+    return result;
+  }
+
+ private:
+  void Play() {
+    world_.cluster.Start();
+    world_.client.Await("the cluster is not stretched",
+                        [this] { return !world_.datacenters || world_.datacenters->WhyNotAtHome().empty(); });
+    world_.client.AwaitSettled();
+    for (const Feature feature : {Feature::kOneNode, Feature::kDatacenters, Feature::kBalancer})
+      world_.Exercised(feature);
+    CreateTopics(world_);
+    chaos_.Run(options_.safety / 2);
+    if (world_.cluster.NewestImage()->cluster_version() < metadata::kArchiveVersion) FinishUpgrade(world_);
+    if (world_.Has(Feature::kTiering) && world_.Has(Feature::kVersions)) EnableTiering(world_, kTieredTopic);
+    Check();
+    for (const Scene& scene : DrawScenes(world_)) {
+      part_ = NamesOf(Bit(scene.feature));
+      world_.scheduler.trace().Line(world_.scheduler.Now(), "scene " + part_);
+      scene.play(world_, traffic_);
+      world_.Exercised(scene.feature);
+      Check();
+    }
+  }
+
+  void Check() {
+    Client& client = world_.client;
+    for (const TopicId topic : std::exchange(world_.doomed_topics, {}))
+      client.Await("a topic is not deleted",
+                   [&] { return !world_.cluster.NewestImage()->FindTopic(topic) || DeleteTopic(client, topic); });
+    Audit(world_);
+    AwaitArchived(world_);
+    client.Sleep(1ms);  // throws if the audit's last step has failed
+    client.AwaitSettled();
+  }
+
+  const RunOptions options_;
+  World world_;
+  Traffic traffic_{world_};
+  Chaos chaos_{world_, traffic_};
+  std::string part_ = "chaos";
+};
+
+}  // namespace
+
+// A run that has failed is in no state to be taken down, so it is abandoned.
+RunResult Run(const RunOptions& options) {
+  auto swarm = std::make_unique<Swarm>(options);
+  RunResult result = swarm->Run();
+  if (!result.violation.empty()) std::ignore = swarm.release();
+  return result;
+}
+
+}  // namespace chronik::sim::swarm

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// The second part of a swarm run: long faults and whole procedures of the manual, one after the other. Each scene
+// begins and ends with a working cluster and without clients.
+#pragma once
+
+#include <chrono>
+
+#include "tests/simulation/swarm/traffic.h"
+
+namespace chronik::sim::swarm {
+
+// fault_scenes.cc
+void LongAbsence(World& world, Traffic& traffic);
+void CorruptDisk(World& world, Traffic& traffic);
+void SinkOutage(World& world, Traffic& traffic);
+
+// sink_scenes.cc
+void MissingSink(World& world, Traffic& traffic);
+void OtherSink(World& world, Traffic& traffic);
+void EmptiedSink(World& world, Traffic& traffic);
+void Restore(World& world, Traffic& traffic);
+
+// fork_scenes.cc
+void SecondCopy(World& world, Traffic& traffic);
+void BackToBackup(World& world, Traffic& traffic);
+void ForcedRecovery(World& world, Traffic& traffic);
+void Failover(World& world, Traffic& traffic);
+
+// Long enough for every sweep that is due.
+inline constexpr std::chrono::seconds kSweepTime{5};
+
+}  // namespace chronik::sim::swarm

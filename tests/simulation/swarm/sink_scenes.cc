@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+// Scenes in which the sink is not what the nodes expect, and the restore from it.
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <numeric>
+#include "kernel/restore/restore.h"
+#include "tests/simulation/brokers/identity.h"
+#include "tests/simulation/swarm/audit.h"
+#include "tests/simulation/swarm/operations.h"
+#include "tests/simulation/swarm/scenes.h"
+
+namespace chronik::sim::swarm {
+namespace {
+
+void RunWithSink(World& world, Traffic& traffic, const std::vector<size_t>& slots, Bucket* sink) {
+  const auto reconfigure = [&](Bucket* bucket) {
+    for (const size_t slot : slots) {
+      world.sinks[slot] = bucket;
+      Restart(world, slot);
+    }
+  };
+  traffic.Start();
+  reconfigure(sink);
+  world.client.Sleep(500ms);
+  for (const auto& [group, partition] : world.ledger.partitions) {
+    world.cluster.node(slots.front())
+        ->broker()
+        .admin()
+        .TransferLeadership(partition.topic, partition.ref.partition, NodeId(slots.front() + 1), 1s,
+                            [](const auto&) {});
+  }
+  world.client.Sleep(kSweepTime);
+  reconfigure(&world.bucket);
+  traffic.Finish();
+}
+
+// As `chronikd --restore` does, on the node's control thread.
+Status RestoreInto(World& world, log::LogStore& store, Executor& lane, model::Life& life) {
+  sink::TestSink sink(
+      world.other_bucket, [](Duration, Task task) { task(); },
+      [](auto, const auto&) { return sink::TestSink::Fate{}; });
+  restore::Catalog catalog(sink);
+  CHRONIK_RETURN_IF_ERROR(catalog.Load());
+  const auto image = catalog.ReadImage("");
+  if (!image.ok()) return image.error();
+  life = {.incarnation = life.incarnation,
+          .generation = 0,
+          .founders = {NodeId(1)},
+          .established = true,
+          .cluster_id = "restored",
+          .cluster_version = (*image)->cluster_version()};
+  return restore::Restore(catalog, **image,
+                          {.store = store,
+                           .lane = lane,
+                           .node = NodeId(1),
+                           .cluster_id = life.cluster_id,
+                           .now = lane.WallNow(),
+                           .on_restored = [](const auto&) {},
+                           .on_progress = [](const auto&) { return Status(); },
+                           .yield = [] { Scheduler::Sleep(1ms); }});
+}
+
+}  // namespace
+
+void MissingSink(World& world, Traffic& traffic) {
+  std::vector<size_t> slots(world.cluster.size());
+  std::iota(slots.begin(), slots.end(), 0);
+  if (world.random().OneIn(2)) slots = {world.client.AnySlot()};
+  RunWithSink(world, traffic, slots, nullptr);
+}
+
+void OtherSink(World& world, Traffic& traffic) {
+  world.other_bucket.clear();
+  RunWithSink(world, traffic, {world.client.AnySlot()}, &world.other_bucket);
+}
+
+// The records that have left a disk are lost with the objects. All others have to be uploaded again.
+void EmptiedSink(World& world, Traffic& traffic) {
+  const bool all = world.random().OneIn(2);
+  const bool idle = world.random().OneIn(2);
+  if (!idle) traffic.Start();
+  world.client.Sleep(1s);
+  std::erase_if(world.bucket, [&](const auto&) { return all || world.random().OneIn(4); });
+  world.client.Sleep(200ms);  // for the truncations that have begun
+  for (auto& [group, partition] : world.ledger.partitions) {
+    for (size_t slot = 0; slot < world.cluster.size(); ++slot) {
+      if (const replica::Replica* const replica = world.client.ReplicaAt(slot, group))
+        partition.deleted_before = std::max(partition.deleted_before, replica->first_offset());
+    }
+  }
+  world.client.Sleep(2s);
+  traffic.Finish();
+  SkipLostChunks(world);
+}
+
+// The sink is copied at a random moment, while clients write.
+void Restore(World& world, Traffic& traffic) {
+  traffic.Start();
+  world.client.Sleep(world.random().Between(0s, 3s));
+  world.other_bucket = world.bucket;
+  traffic.Finish();
+
+  Client& restored = world.AddCluster(1, world.other_bucket);
+  restored.cluster().BeforeStart([&](log::LogStore& store, Executor& lane, model::Life& life) {
+    const Status status = RestoreInto(world, store, lane, life);
+    if (!status.ok()) restored.cluster().Violate("the restore fails: " + status.error().message);
+  });
+  restored.cluster().Start();
+  restored.AwaitSettled();
+  const std::string cluster_id = world.cluster.NewestImage()->cluster_id();
+  for (const model::PartitionRef& ref : world.Partitions()) {
+    const Offset end = PublishedManifest(world.other_bucket, cluster_id, ref.group).end.offset;
+    restored.Await("the restore lacks archived records of group " + std::to_string(ref.group.value),
+                   [&] { return CheckReplica(world, restored, 0, ref, end) == end; });
+  }
+  if (world.Has(Feature::kGroups)) {
+    const int64_t offset = CommittedOffset(restored, kConsumerGroup);
+    if (offset < 0 || offset > restored.ReplicaAt(0, world.Partitions().front().group)->high_watermark().value)
+      throw Violated{"the restored group has offset " + std::to_string(offset)};
+  }
+  restored.cluster().Stop();
+}
+
+}  // namespace chronik::sim::swarm

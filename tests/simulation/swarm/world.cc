@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/simulation/swarm/world.h"
+
+#include <memory>
+
+#include "tests/simulation/brokers/archive.h"
+
+namespace chronik::sim::swarm {
+
+World::World(uint64_t seed, std::optional<Features> given)
+    : scheduler(seed),
+      features(given.value_or(DrawFeatures(random()))),
+      shape(DrawShape()),
+      sinks(shape.size(), Has(Feature::kArchive) ? &bucket : nullptr),
+      cluster(scheduler, shape.size(), true),
+      upgrade(cluster, !Has(Feature::kVersions)                          ? metadata::kNewestClusterVersion
+                       : Has(Feature::kDatacenters) || random().OneIn(2) ? metadata::kDatacenterVersion
+                                                                         : metadata::kFirstClusterVersion),
+      ledger({.wrong_clocks = Has(Feature::kClocks),
+              .archive_paused = Has(Feature::kMissingSink) || Has(Feature::kVersions)}) {
+  if (Has(Feature::kDatacenters)) {
+    using Mode = metadata::ReplicationMode;
+    datacenters.emplace(cluster, shape, Has(Feature::kFailover) || random().OneIn(2) ? Mode::kAsync : Mode::kSync,
+                        false);
+  }
+  Configure(cluster, [this](size_t slot) { return sinks[slot]; });
+  Housekeep();
+}
+
+// A partition survives the loss of a disk only with three voters.
+std::string World::DrawShape() {
+  if (Has(Feature::kOneNode)) return "a";
+  if (!Has(Feature::kDatacenters)) return Has(Feature::kDecommission) || random().OneIn(3) ? "aaaa" : "aaa";
+  const bool loses_disks = Has(Feature::kReplaceDisk) || Has(Feature::kCorruptDisk) || Has(Feature::kOldCopy);
+  return loses_disks || Has(Feature::kDecommission) ? "aabbcc" : "aabb";
+}
+
+void World::Configure(brokers::Cluster& machines, const std::function<Bucket*(size_t slot)>& sink_of) {
+  machines.SetStandalone(machines.size() == 1);
+  machines.ExpectDisturbances();
+  // The reserve for full disks is a share of a journal file, and has to hold more than a few frames.
+  if (Has(Feature::kSinkOutage)) machines.SetStoreOptions({{"journal_file_size", 2 << 20}, {"segment_size", 16 << 10}});
+  machines.AdjustSettings([this, sink_of](model::Settings& settings) {
+    if (sink_of(settings.node_id.value - 1) != nullptr) brokers::Archive::Adjust(settings);
+    Adjust(settings);
+  });
+  machines.UseSink([this, sink_of](size_t slot) -> std::unique_ptr<sink::TestSink> {
+    if (sink_of(slot) == nullptr) return nullptr;
+    return std::make_unique<sink::TestSink>(
+        *sink_of(slot), [this](Duration delay, Task task) { scheduler.After(delay, std::move(task)); },
+        [this](sink::TestSink::Call call, const std::string&) { return DrawFate(weather, call, random()); });
+  });
+}
+
+void World::Adjust(model::Settings& settings) const {
+  using Mode = model::BalancerOptions::Mode;
+  settings.highest_cluster_version = upgrade.HighestAt(settings.node_id.value - 1);
+  settings.default_replication_factor = settings.clustered() ? 3 : 1;
+  settings.offsets_topic_partitions = settings.transactions_topic_partitions = 1;
+  settings.retention_check_interval = 700ms;
+  settings.cleaner_backoff = 300ms;
+  settings.archive.delete_delay = 2s;
+  settings.balancer = {.mode = Has(Feature::kBalancer) ? Mode::kFull : Mode::kLeaders,
+                       .delay = 500ms,
+                       .dead_node_timeout = 2s,
+                       .max_moves = 2};
+  if (datacenters && settings.clustered()) datacenters->Adjust(settings);
+}
+
+void World::Housekeep() {
+  cluster.Housekeep();
+  for (brokers::Cluster& other : other_clusters_) other.Housekeep();
+  scheduler.After(100ms, [this] { Housekeep(); });
+}
+
+std::vector<model::PartitionRef> World::Partitions() const {
+  std::vector<model::PartitionRef> refs;
+  for (const auto& [group, partition] : ledger.partitions) refs.push_back(partition.ref);
+  return refs;
+}
+
+model::PartitionRef World::AnyPartition() { return Partitions()[random().Below(ledger.partitions.size())]; }
+
+Client& World::AddCluster(size_t nodes, Bucket& sink) {
+  Configure(other_clusters_.emplace_back(scheduler, nodes, true), [&sink](size_t) { return &sink; });
+  return other_clients_.emplace_back(other_clusters_.back());
+}
+
+void World::Stop() {
+  cluster.Stop();
+  for (brokers::Cluster& other : other_clusters_) other.Stop();
+}
+
+}  // namespace chronik::sim::swarm
