@@ -108,12 +108,12 @@ void Partition::Produce(Bytes records, model::Acks acks, bool zstd_allowed,
     return done(std::move(refusal));
   }
   if (info->transactional) return ProduceInTransaction(std::move(records), *info, acks, transaction, std::move(done));
-  if (info->has_producer_id() && AnswerKnown(*info, done)) return;
+  if (info->has_producer_id() && AnswerKnown(*info, acks, done)) return;
   Append(std::move(records), *info, acks, std::move(done));
 }
 
 // Whether a producer's batch is answered without appending it: out of order, or here already.
-bool Partition::AnswerKnown(const records::BatchInfo& info, Callback<model::ProduceOutcome>& done) {
+bool Partition::AnswerKnown(const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome>& done) {
   if (CHRONIK_MUTANT(unknown_producers_begin_anywhere) && !producers_.Knows(info.producer_id)) return false;
   auto check = producers_.Check(info.producer_id, info.producer_epoch, info.base_sequence, info.last_sequence,
                                 info.transactional);
@@ -144,7 +144,8 @@ bool Partition::AnswerKnown(const records::BatchInfo& info, Callback<model::Prod
     return true;
   }
   if (check->verdict == records::SequenceVerdict::kAccept) return false;
-  AnswerWhenCommitted(check->base_offset, std::move(done));
+  AnswerWhenCommitted(check->base_offset, CHRONIK_MUTANT(retry_skips_min_insync_replicas) ? model::Acks::kLeader : acks,
+                      std::move(done));
   return true;
 }
 
@@ -190,22 +191,15 @@ void Partition::Append(Bytes records, const records::BatchInfo& info, model::Ack
   auto shared_done = std::make_shared<Callback<model::ProduceOutcome>>(std::move(done));
   const bool all = acks == model::Acks::kAll && !CHRONIK_MUTANT(acks_before_commit);
   const auto wait = all ? replica::WaitFor::kCommitted : replica::WaitFor::kDurable;
-  // Known once Propose returned; the waiter runs later. Hardly ever needed, so hardly ever allocated.
-  const bool beyond_majority = wait == replica::WaitFor::kCommitted && NeedsMoreThanMajority();
-  const auto index = beyond_majority ? std::make_shared<LogIndex>() : nullptr;
-  const bool commits = wait == replica::WaitFor::kCommitted;
-  const Instant begun = commits ? executor_.Now() : Instant{};
+  const Instant begun = all ? executor_.Now() : Instant{};
   const auto proposed = replica_.Propose(
-      std::move(proposal), wait, [this, index, shared_done, base_offset, log_append_time_ms, begun](Status status) {
-        if (begun != Instant{} && status.ok()) metrics_.OnCommitted(executor_.Now() - begun);
-        model::ProduceOutcome outcome =
-            status.ok() ? Accepted(base_offset, log_append_time_ms) : Refusal(status.error());
-        if (!index || !status.ok() || CopiesOf(*index) >= static_cast<size_t>(settings_.min_insync_replicas))
-          return (*shared_done)(std::move(outcome));
-        pending_in_sync_.push_back({*index, std::move(*shared_done), std::move(outcome)});
+      std::move(proposal), wait, [this, all, shared_done, base_offset, log_append_time_ms, begun](Status status) {
+        if (!status.ok()) return (*shared_done)(Refusal(status.error()));
+        if (!all) return (*shared_done)(Accepted(base_offset, log_append_time_ms));
+        metrics_.OnCommitted(executor_.Now() - begun);
+        Acknowledge(Accepted(base_offset, log_append_time_ms), std::move(*shared_done));
       });
   if (!proposed.ok()) return (*shared_done)(Refusal(proposed.error()));
-  if (index) *index = proposed->first;
   CHRONIK_CHECK(proposed->base_offset == base_offset)
       << "promised offset " << base_offset << ", got " << proposed->base_offset;
   if (info.has_producer_id()) {
@@ -364,9 +358,22 @@ void Partition::LookWhoIsInSync() {
   events_.OnLeading(ref_.group, claim);
 }
 
-bool Partition::NeedsMoreThanMajority() const {
-  const raft::Configuration& configuration = replica_.raft()->configuration();
-  return static_cast<size_t>(settings_.min_insync_replicas) > configuration.voters.size() / 2 + 1;
+// Every response to acks=all passes here once its batch is committed: that of a first copy, of a retry and of a marker.
+// The log does not say which entry holds a retried batch, so the copies have to reach the newest applied one.
+void Partition::Acknowledge(model::ProduceOutcome outcome, Callback<model::ProduceOutcome> done) {
+  const raft::RaftGroup* const raft = replica_.raft();
+  const size_t majority = raft != nullptr ? raft->configuration().voters.size() / 2 + 1 : 1;
+  if (static_cast<size_t>(settings_.min_insync_replicas) <= majority) return done(std::move(outcome));
+  pending_in_sync_.push_back({replica_.applied().index, std::move(done), std::move(outcome)});
+  replica_.is_ready() ? AnswerInSync() : FailPendingInSync();
+}
+
+void Partition::FailPendingInSync() {
+  for (PendingInSync& pending : std::exchange(pending_in_sync_, {})) {
+    pending.outcome.error = Error{ErrorCode::kNotEnoughReplicasAfterAppend,
+                                  "committed, but on fewer replicas than min.insync.replicas as far as is known"};
+    pending.done(std::move(pending.outcome));
+  }
 }
 
 // How many voters have the entry on disk, as far as they said.
@@ -501,7 +508,7 @@ void Partition::OnHighWatermark(Offset high_watermark) {
   while (!duplicates_.empty() && duplicates_.front().base_offset < high_watermark) {
     PendingDuplicate duplicate = std::move(duplicates_.front());
     duplicates_.pop_front();
-    AnswerWhenCommitted(duplicate.base_offset, std::move(duplicate.done));
+    AnswerWhenCommitted(duplicate.base_offset, duplicate.acks, std::move(duplicate.done));
   }
   const Offset stable = producers_.transactions().LastStableOffset(high_watermark);
   for (auto at = watchers_.begin(); at != watchers_.end();) {
@@ -525,11 +532,7 @@ void Partition::OnPendingLost() {
   for (PendingDuplicate& duplicate : std::exchange(duplicates_, {})) {
     duplicate.done(Refusal({ErrorCode::kTimedOut, "the first copy may be lost; the outcome is unknown"}));
   }
-  for (PendingInSync& pending : std::exchange(pending_in_sync_, {})) {
-    pending.outcome.error = Error{ErrorCode::kNotEnoughReplicasAfterAppend,
-                                  "committed, but on fewer replicas than min.insync.replicas as far as is known"};
-    pending.done(std::move(pending.outcome));
-  }
+  FailPendingInSync();
   WakeAllWatchers();
 }
 

@@ -173,6 +173,7 @@ class Partition final : public replica::StateMachine {
   };
   struct PendingDuplicate {
     Offset base_offset;
+    model::Acks acks;
     Callback<model::ProduceOutcome> done;
   };
   struct Watching {
@@ -183,11 +184,11 @@ class Partition final : public replica::StateMachine {
 
   void Append(Bytes records, const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome> done);
   model::ProduceOutcome Refusal(Error error) const;
-  bool AnswerKnown(const records::BatchInfo& info, Callback<model::ProduceOutcome>& done);
+  bool AnswerKnown(const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome>& done);
   bool MemoryIsShort() const;
   void ResumeWrites();
   SequenceGap RefusedBefore(const records::BatchInfo& info) const;
-  void AnswerWhenCommitted(Offset base_offset, Callback<model::ProduceOutcome> done);
+  void AnswerWhenCommitted(Offset base_offset, model::Acks acks, Callback<model::ProduceOutcome> done);
   void RefuseSequence(Error error, Callback<model::ProduceOutcome> done);
   model::ProduceOutcome Accepted(Offset base_offset, int64_t log_append_time_ms) const;
   Error WhyNotServing() const;
@@ -199,7 +200,8 @@ class Partition final : public replica::StateMachine {
   void LookWhoIsInSync();
   void TransferIfLevel();
   size_t CopiesOf(LogIndex index) const;
-  bool NeedsMoreThanMajority() const;
+  void Acknowledge(model::ProduceOutcome outcome, Callback<model::ProduceOutcome> done);
+  void FailPendingInSync();
   void AnswerInSync();
 
   // partition_reads.cc

@@ -48,7 +48,7 @@ void Partition::ProduceInTransaction(Bytes records, const records::BatchInfo& in
   const int16_t epoch = info.producer_epoch;
   const bool waits = gate_->Waits(producer);
   if (!waits) {
-    if (!MayBegin(info, transaction, done) || AnswerKnown(info, done)) return;
+    if (!MayBegin(info, transaction, done) || AnswerKnown(info, acks, done)) return;
     if (producers_.HasOpenTransaction(producer, epoch)) return Append(std::move(records), info, acks, std::move(done));
   }
   auto waiter = [this, records = std::move(records), info, acks, transaction, done = std::move(done)](
@@ -57,7 +57,7 @@ void Partition::ProduceInTransaction(Bytes records, const records::BatchInfo& in
     if (asked != info.producer_epoch)
       return ProduceInTransaction(std::move(records), info, acks, transaction, std::move(done));
     if (const Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
-    if (!AnswerKnown(info, done)) Append(std::move(records), info, acks, std::move(done));
+    if (!AnswerKnown(info, acks, done)) Append(std::move(records), info, acks, std::move(done));
   };
   if (waits) return gate_->Join(producer, std::move(waiter));
   gate_->Ask({*transaction.id, producer, epoch, ref_.topic, ref_.partition, transaction.add}, std::move(waiter));
@@ -126,7 +126,8 @@ void Partition::WriteMarker(const model::TransactionMarker& marker, Callback<std
   if (!check.ok()) return RefuseSequence(check.error(), std::move(answer));
   // Also of one that changes nothing here: what an earlier coordinator answers from now on is too late.
   if (gate_) gate_->OnMarker(marker.producer_id);
-  if (check->verdict != SequenceVerdict::kAccept) return AnswerWhenCommitted(check->base_offset, std::move(answer));
+  if (check->verdict != SequenceVerdict::kAccept)
+    return AnswerWhenCommitted(check->base_offset, model::Acks::kAll, std::move(answer));
   records::BatchInfo info;
   info.marker = records::EndMarker{marker.commit, marker.coordinator_epoch};
   info.record_count = 1;
@@ -139,12 +140,17 @@ void Partition::WriteMarker(const model::TransactionMarker& marker, Callback<std
 }
 
 // What was appended already, and never is again; that first copy may still be lost.
-void Partition::AnswerWhenCommitted(Offset base_offset, Callback<model::ProduceOutcome> done) {
+void Partition::AnswerWhenCommitted(Offset base_offset, model::Acks acks, Callback<model::ProduceOutcome> done) {
   if (base_offset >= replica_.high_watermark()) {
     const auto at = std::upper_bound(duplicates_.begin(), duplicates_.end(), base_offset,
                                      [](Offset o, const PendingDuplicate& d) { return o < d.base_offset; });
-    duplicates_.insert(at, {base_offset, std::move(done)});
+    duplicates_.insert(at, {base_offset, acks, std::move(done)});
     return;
+  }
+  if (acks == model::Acks::kAll) {
+    done = [this, done = std::move(done)](model::ProduceOutcome outcome) mutable {
+      Acknowledge(std::move(outcome), std::move(done));
+    };
   }
   if (!settings_.log_append_time || replica_.closing()) return done(Accepted(base_offset, -1));
   // Only the log knows when it was appended.
