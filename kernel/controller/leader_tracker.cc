@@ -56,6 +56,13 @@ void LeaderTracker::OnOpenFailed(GroupId group, const Error& error) {
   });
 }
 
+// A standalone node must not wait at its start for a replica that will never lead.
+void LeaderTracker::OnFailed(GroupId group) {
+  context_.executor.Post([this, group] {
+    if (starting_ && !CHRONIK_MUTANT(start_waits_for_a_failed_replica)) waiters_.OnSettled(group, {});
+  });
+}
+
 void LeaderTracker::OnLeading(GroupId group, const model::LeaderClaim& claim) {
   context_.executor.Post([this, group, claim] { SetOwn(group, claim); });
 }

@@ -30,6 +30,7 @@ class LeaderTracker final : public partition::PartitionEvents {
   // On the partition's shard.
   void OnOpenFailed(GroupId group, const Error& error) override;
   void OnClosing(GroupId group) override { OnLeadershipLost(group); }
+  void OnFailed(GroupId group) override;
   void OnLeading(GroupId group, const model::LeaderClaim& claim) override;
   void OnLeadershipLost(GroupId group) override;
 

@@ -152,7 +152,10 @@ class Partition final : public replica::StateMachine {
   void OnReadOnly() override;
   void OnSoftState(const raft::SoftState& state) override;
   void OnReady() override;
-  void OnFailed(const Error&) override { archive_.StopArchiving(); }
+  void OnFailed(const Error&) override {
+    archive_.StopArchiving();
+    events_.OnFailed(ref_.group);
+  }
   void OnTicked() override;
   bool MayQuiesce() const override;
   void OnQuietUntilNow() override { LookWhoIsInSync(); }

@@ -19,6 +19,8 @@ class PartitionEvents {
   // The partition is about to start. It stays valid until OnClosing.
   virtual void OnOpening(Partition&) {}
   virtual void OnOpenFailed(GroupId, const Error&) {}
+  // The replica has opened, and takes no part any more.
+  virtual void OnFailed(GroupId) {}
   virtual void OnClosing(GroupId) {}
 
   // The local replica leads; repeated when the claim changes.

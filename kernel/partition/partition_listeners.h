@@ -15,6 +15,7 @@ class PartitionListeners final : public PartitionEvents {
 
   void OnOpening(Partition& partition) override { Tell(&PartitionEvents::OnOpening, partition); }
   void OnOpenFailed(GroupId group, const Error& error) override { Tell(&PartitionEvents::OnOpenFailed, group, error); }
+  void OnFailed(GroupId group) override { Tell(&PartitionEvents::OnFailed, group); }
   void OnClosing(GroupId group) override { Tell(&PartitionEvents::OnClosing, group); }
   void OnLeading(GroupId group, const model::LeaderClaim& claim) override {
     Tell(&PartitionEvents::OnLeading, group, claim);
