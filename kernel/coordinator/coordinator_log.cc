@@ -75,7 +75,7 @@ void CoordinatorLog::ReadMore() {
   const replica::DataLimit limit{kChunkBytes, true};
   model::FetchOutcome read;
   if (partition_.Fetch(item, limit, read)) return OnRead(read);
-  partition_.FetchCold(item, limit, std::move(read),
+  partition_.FetchCold(item, limit, {}, std::move(read),
                        [self = shared_from_this()](const model::FetchOutcome& outcome) { self->OnRead(outcome); });
 }
 

@@ -4,8 +4,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/mutation.h"
+
 namespace chronik::partition {
 namespace {
+
+// The other partitions of a Fetch wait no longer for the sink. The client asks again, and finds the block cached.
+constexpr std::chrono::milliseconds kFetchPatience{500};
 
 model::FetchOutcome NotOpenHere() {
   model::FetchOutcome outcome;
@@ -93,6 +98,8 @@ void FetchOperation::ReadCachedOn(const Visit& visit) {
 void FetchOperation::OnShardRead() {
   if (--pending_ > 0) return;
   quota_ = StoreBytesWanted();
+  sink_wait_ = {home_.executor.Now() + kFetchPatience,
+                std::ranges::any_of(outcomes_, [](const model::FetchOutcome& o) { return !o.records.empty(); })};
   if (quota_ == 0) return Allot();
   home_.reads.Acquire(quota_, [self = shared_from_this()] { self->Allot(); });
 }
@@ -152,12 +159,13 @@ void FetchOperation::ReadAgain(size_t i, uint64_t left) {
     });
   };
   ShardState& shard = shards_.of(item.partition.group);
-  shard.executor.Post([&shard, &item, limit, report = std::move(report)]() mutable {
+  if (CHRONIK_MUTANT(each_partition_waits_for_the_sink)) sink_wait_ = {home_.executor.Now() + kFetchPatience};
+  shard.executor.Post([&shard, &item, limit, wait = sink_wait_, report = std::move(report)]() mutable {
     Partition* const partition = shard.Find(item.partition.group);
     if (partition == nullptr) return report(NotOpenHere());
     model::FetchOutcome outcome;
     if (partition->Fetch(item, limit, outcome)) return report(std::move(outcome));
-    partition->FetchCold(item, limit, std::move(outcome), std::move(report));
+    partition->FetchCold(item, limit, wait, std::move(outcome), std::move(report));
   });
 }
 

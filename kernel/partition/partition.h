@@ -105,7 +105,7 @@ class Partition final : public replica::StateMachine {
   // Committed batches from item.offset on. False: they are not in memory, or the offset is above the end; `out` has the
   // rest, and FetchCold, called at once, completes it.
   bool Fetch(const model::FetchItem& item, replica::DataLimit limit, model::FetchOutcome& out);
-  void FetchCold(const model::FetchItem& item, replica::DataLimit limit, model::FetchOutcome out,
+  void FetchCold(const model::FetchItem& item, replica::DataLimit limit, SinkWait wait, model::FetchOutcome out,
                  Callback<model::FetchOutcome> done);
   void ListOffset(const model::ListOffsetItem& item, Callback<model::ListOffsetOutcome> done);
   model::EpochOutcome OffsetForLeaderEpoch(const model::EpochQuery& query) const;
@@ -222,11 +222,12 @@ class Partition final : public replica::StateMachine {
                 Callback<model::ListOffsetOutcome> done);
   void AnswerFound(const model::ListOffsetItem& item, const Status& status, model::ListOffsetOutcome out,
                    Callback<model::ListOffsetOutcome> done) const;
-  void ReadBatches(Offset from, replica::DataLimit limit, Callback<Result<replica::DataRead>> done);
+  void ReadBatches(Offset from, replica::DataLimit limit, SinkWait wait, Callback<Result<replica::DataRead>> done);
   model::ListOffsetOutcome OffsetWithEpoch(Offset offset) const;
 
   // partition_tier.cc
-  void ReadArchivedBatches(Offset from, replica::DataLimit limit, Callback<Result<replica::DataRead>> done);
+  void ReadArchivedBatches(Offset from, replica::DataLimit limit, SinkWait wait,
+                           Callback<Result<replica::DataRead>> done);
   void SearchArchive(const model::ListOffsetItem& item, Offset from, int64_t timestamp, model::ListOffsetOutcome out,
                      Callback<Result<model::ListOffsetOutcome>> done);
   void SearchBothTiers(const model::ListOffsetItem& item, model::ListOffsetOutcome local,

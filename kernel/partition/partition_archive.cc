@@ -70,12 +70,20 @@ LogIndex PartitionArchive::last_compactable() const { return enabled() ? manifes
 bool PartitionArchive::holds_compaction() const { return archiver_ && archiver_->rewriting(); }
 bool PartitionArchive::stalled() const { return enabled() && shard_->client().Stall(); }
 
+Duration PartitionArchive::PatienceFor(const SinkWait& wait) const {
+  const bool troubled = !enabled() || stalled() || shard_->reader().failure();
+  return troubled && wait.delays_records ? Duration(0)
+                                         : std::max(Duration(0), wait.until - partition_.executor().Now());
+}
+
 void PartitionArchive::ReadBlock(const archive::Chunk& chunk, const archive::BlockQuery& query, bool sequential,
                                  Duration patience, Callback<Result<Block>> done) {
   if (closed_) return done(Error{ErrorCode::kShuttingDown, "this partition is closing"});
   const uint64_t id = ++last_read_;
   const auto read = reads_[id] = std::make_shared<PendingRead>(partition_.executor(), std::move(done));
-  const auto fail_after = [this, id](PendingRead& pending, Duration delay, const Error& error) {
+  const auto fail_after = [this, id, deadline = partition_.executor().Now() + patience](
+                              PendingRead& pending, Duration delay, const Error& error) {
+    delay = std::clamp(deadline - partition_.executor().Now(), Duration(0), delay);
     pending.timer.Start(delay, [this, id, error] { FinishRead(id, error); });
   };
   if (!enabled())

@@ -20,6 +20,12 @@ class Archiver;
 class Partition;
 class ShardArchive;
 
+// How long the archived partitions of one Fetch may hold up its response, all together.
+struct SinkWait {
+  Instant until;
+  bool delays_records = false;  // the response has some already, so it does not wait for a sink that is in trouble
+};
+
 class PartitionArchive {
  public:
   using Block = std::shared_ptr<const std::vector<log::Entry>>;
@@ -56,6 +62,7 @@ class PartitionArchive {
   // the cache. `done` runs inside the call only for a cached block, or after Close.
   void ReadBlock(const archive::Chunk& chunk, const archive::BlockQuery& query, bool sequential, Duration patience,
                  Callback<Result<Block>> done);
+  Duration PatienceFor(const SinkWait& wait) const;
   // The sink has been unanswered for long; a read that timed out is then more than slow.
   bool stalled() const;
 

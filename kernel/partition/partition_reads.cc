@@ -155,8 +155,8 @@ void Partition::FillIn(const model::FetchItem& item, Offset end, replica::DataRe
 
 // Consumers begin anew at this error. A leader that was deposed and does not know it misses what its successor has, so
 // it says only once it is proven to lead that an offset is above the end.
-void Partition::FetchCold(const model::FetchItem& item, replica::DataLimit limit, model::FetchOutcome out,
-                          Callback<model::FetchOutcome> done) {
+void Partition::FetchCold(const model::FetchItem& item, replica::DataLimit limit, SinkWait wait,
+                          model::FetchOutcome out, Callback<model::FetchOutcome> done) {
   if (out.error) {
     return ProveLeadership([out = std::move(out), done = std::move(done)](const Status& leads) mutable {
       if (!leads.ok()) out.error = Error{ErrorCode::kNotLeader, "this broker was deposed"};
@@ -165,7 +165,7 @@ void Partition::FetchCold(const model::FetchItem& item, replica::DataLimit limit
   }
   limit.max_bytes = std::min<uint64_t>(item.max_bytes, limit.max_bytes);
   limit.before = item.read_committed ? out.last_stable_offset : out.high_watermark;
-  ReadBatches(item.offset, limit,
+  ReadBatches(item.offset, limit, wait,
               [this, item, end = limit.before, out = std::move(out),
                done = std::move(done)](Result<replica::DataRead> read) mutable {
                 if (item.offset < log_start_offset()) {
@@ -182,12 +182,14 @@ void Partition::FetchCold(const model::FetchItem& item, replica::DataLimit limit
 }
 
 // Local retention may take the records away while they are read.
-void Partition::ReadBatches(Offset from, replica::DataLimit limit, Callback<Result<replica::DataRead>> done) {
-  if (from < replica_.first_offset()) return ReadArchivedBatches(from, limit, std::move(done));
-  replica_.ReadCold(from, limit, [this, from, limit, done = std::move(done)](Result<replica::DataRead> read) mutable {
-    if (read.ok() || archive_.RemoteChunks(from).empty()) return done(std::move(read));
-    ReadArchivedBatches(from, limit, std::move(done));
-  });
+void Partition::ReadBatches(Offset from, replica::DataLimit limit, SinkWait wait,
+                            Callback<Result<replica::DataRead>> done) {
+  if (from < replica_.first_offset()) return ReadArchivedBatches(from, limit, wait, std::move(done));
+  replica_.ReadCold(from, limit,
+                    [this, from, limit, wait, done = std::move(done)](Result<replica::DataRead> read) mutable {
+                      if (read.ok() || archive_.RemoteChunks(from).empty()) return done(std::move(read));
+                      ReadArchivedBatches(from, limit, wait, std::move(done));
+                    });
 }
 
 void Partition::ConfirmRead(Callback<Status> done) {

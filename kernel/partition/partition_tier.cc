@@ -10,8 +10,6 @@
 namespace chronik::partition {
 namespace {
 
-// The other partitions of a Fetch wait no longer for the sink. The client asks again, and finds the block cached.
-constexpr std::chrono::milliseconds kFetchPatience{500};
 constexpr std::chrono::seconds kLookupPatience{10};
 // A truncation may have to wait for another one, or for a follower.
 constexpr std::chrono::seconds kLocalRetentionRetry{1};
@@ -40,10 +38,11 @@ replica::DataRead GatherBatches(const std::vector<log::Entry>& block, Offset fro
 
 }  // namespace
 
-void Partition::ReadArchivedBatches(Offset from, replica::DataLimit limit, Callback<Result<replica::DataRead>> done) {
+void Partition::ReadArchivedBatches(Offset from, replica::DataLimit limit, SinkWait wait,
+                                    Callback<Result<replica::DataRead>> done) {
   const std::span<const archive::Chunk> chunks = archive_.RemoteChunks(from);
   if (chunks.empty()) return done(OutOfRange(from));
-  archive_.ReadBlock(chunks.front(), {.offset = from}, true, kFetchPatience,
+  archive_.ReadBlock(chunks.front(), {.offset = from}, true, archive_.PatienceFor(wait),
                      [this, from, limit, done = std::move(done)](const Result<PartitionArchive::Block>& block) mutable {
                        if (block.ok()) return done(GatherBatches(**block, from, limit));
                        const bool only_slow = block.error().code == ErrorCode::kTimedOut && !archive_.stalled();
