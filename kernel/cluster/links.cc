@@ -90,6 +90,7 @@ class Links::Outbox final : public replica::Peers {
   Outbox(Links& links, Executor& executor) : links_(links), executor_(executor) {}
 
   void Send(GroupId group, replica::PeerMessage message) override {
+    if (!links_.Understands(message)) return;
     const Key key{message.from, message.to, LaneOf(message)};
     MessageFrame& frame = frames_[key];
     if (!frame.empty() && frame.bytes() + BytesOf(message) + kFrameOverheadBytes > links_.frame_bytes_max_)
@@ -227,6 +228,14 @@ chr_status Links::SendWhole(PeerLane to, const ByteChain& frame) {
   bufs.reserve(frame.parts().size());
   for (const Bytes& part : frame.parts()) bufs.push_back(part.abi());
   return table_.send(self_, to.first.value, to.second, bufs.data(), bufs.size());
+}
+
+// An older release rejects the whole frame around a message that it does not know.
+bool Links::Understands(const replica::PeerMessage& message) {
+  if (!std::holds_alternative<replica::DiskStatus>(message.body)) return true;
+  const std::lock_guard lock(mutex_);
+  const auto known = known_.find(message.to.node());
+  return known != known_.end() && known->second.revision >= 2;
 }
 
 bool Links::TakesPieces(NodeId peer) {
@@ -372,6 +381,7 @@ Status Links::OnHello(NodeId id, chr_str identity, chr_str hello) {
   if (newcomer) peer.newcomer = true;
   peer.refusal.clear();
   peer.incarnation = theirs->incarnation;
+  peer.revision = theirs->revision;
   peer.takes_pieces = theirs->version_max >= kPiecesVersion;
   peer.greeting_until = options_.shards.front()->Now() + kGreetingTime;
   options_.shards.front()->Post([this, id, theirs = *theirs] { events_.OnHello(id, theirs); });

@@ -119,6 +119,7 @@ class Links {
     std::optional<uint32_t> present_generation;
     std::string refusal;  // what was logged last of its hello
     bool takes_pieces = false;
+    uint16_t revision = 0;
     bool newcomer = false;  // it greeted before anybody named it
   };
 
@@ -126,6 +127,7 @@ class Links {
 
   chr_status SendWhole(PeerLane to, const ByteChain& frame);
   chr_status SendInOrder(PeerLane to, const ByteChain& frame);
+  bool Understands(const replica::PeerMessage& message);
   bool TakesPieces(NodeId peer);
   void SendBacklog(PeerLane to);
   void ForgetPieces(NodeId peer);

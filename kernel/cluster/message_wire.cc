@@ -37,6 +37,7 @@ enum class Type : uint8_t {
   kArchiveUnreadable = 14,
   kQuietRequest = 15,  // a heartbeat with `quiet`; only to nodes that send pulses, like the next one
   kQuietResponse = 16,
+  kDiskStatus = 17,  // only to nodes of revision 2, like those that follow
 };
 
 void Put(WireWriter& out, EntryId id) {
@@ -168,6 +169,10 @@ class Decoder {
     if (type == Type::kFetchEntries) return TakeFetchEntries(out);
     if (type == Type::kFetchedEntries) return TakeFetchedEntries(out);
     if (type == Type::kArchivedAppend) return TakeArchivedAppend(out);
+    if (type == Type::kDiskStatus) {
+      out.body = replica::DiskStatus{in_.Take<uint8_t>() != 0, TakeEntryId(in_), Offset(TakeSigned(in_))};
+      return {};
+    }
     if (type == Type::kArchiveUnreadable) {
       out.body = replica::ArchiveUnreadable{};
       return {};
@@ -426,6 +431,12 @@ void MessageFrame::Add(GroupId group, const PeerMessage& message) {
   } else if (std::holds_alternative<replica::ArchiveUnreadable>(message.body)) {
     pending_.Put(static_cast<uint8_t>(Type::kArchiveUnreadable));
     pending_.PutVarint(group.value);
+  } else if (const auto* disk = std::get_if<replica::DiskStatus>(&message.body)) {
+    pending_.Put(static_cast<uint8_t>(Type::kDiskStatus));
+    pending_.PutVarint(group.value);
+    pending_.Put(static_cast<uint8_t>(disk->full ? 1 : 0));
+    Put(pending_, disk->last);
+    PutSigned(pending_, disk->next_offset.value);
   } else {
     const auto& chunk = std::get<replica::SnapshotChunk>(message.body);
     pending_.Put(static_cast<uint8_t>(Type::kSnapshotChunk));

@@ -113,6 +113,9 @@ class RaftGroup::Impl {
 
   // --- transfer.cc
   void OnTransfer(ReplicaId target);
+  bool MayVoteWithoutTail() const;
+  void OnTransferWithoutTail(ReplicaId target);
+  bool VotesWithoutTail(const Message& message, const VoteRequest& request) const;
   void MaybeTransfer(const Progress& peer);
   void TickTransfer();
   void AbandonTransfer();
@@ -197,6 +200,7 @@ class RaftGroup::Impl {
 
   // Leader only.
   std::vector<Progress> peers_;
+  Term votes_without_tail_in_;  // 0: in none
   ReplicaId transfer_target_;
   LogIndex catch_up_mark_;          // a new voter that has this has caught up; moves once an election timeout
   uint64_t uncommitted_bytes_ = 0;  // proposed in this term

@@ -191,8 +191,8 @@ void Impl::StartElection(bool transfer) {
 void Impl::OnVoteRequest(const Message& message, const VoteRequest& request) {
   // Whoever asks believes this replica to be a voter and may know a newer configuration: answer everybody (KIP-853
   // notes the same). It is the candidate that counts only the voters of its configuration.
-  const bool up_to_date =
-      (IsUpToDate(request.last, log_.last()) && ReachesFloor(request.last)) || CHRONIK_MUTANT(vote_for_a_shorter_log);
+  const bool complete = IsUpToDate(request.last, log_.last()) || VotesWithoutTail(message, request);
+  const bool up_to_date = (complete && ReachesFloor(request.last)) || CHRONIK_MUTANT(vote_for_a_shorter_log);
   if (request.pre) {
     const bool may = message.term > hard_.term || (message.term == hard_.term && leader_ == ReplicaId{} &&
                                                    (hard_.vote == ReplicaId{} || hard_.vote == message.from));

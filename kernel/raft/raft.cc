@@ -72,7 +72,7 @@ void Impl::Dispatch(Input& input) {
   } else if (const auto* lost = std::get_if<PeerLost>(&input)) {
     OnPeerLost(lost->peer);
   } else if (const auto* transfer = std::get_if<TransferLeadership>(&input)) {
-    OnTransfer(transfer->target);
+    transfer->without_tail ? OnTransferWithoutTail(transfer->target) : OnTransfer(transfer->target);
   } else if (const auto* change = std::get_if<ChangeConfiguration>(&input)) {
     OnChangeConfiguration(*change);
   } else if (const auto* snapshot = std::get_if<SnapshotReady>(&input)) {
@@ -249,6 +249,7 @@ LogIndex RaftGroup::last_index() const { return impl_->log_.last_index(); }
 LogIndex RaftGroup::durable_index() const { return impl_->durable_; }
 Offset RaftGroup::next_offset() const { return impl_->log_.next_offset(); }
 bool RaftGroup::leader_is_confirmed() const { return impl_->Confirmed(); }
+bool RaftGroup::may_vote_without_tail() const { return impl_->MayVoteWithoutTail(); }
 const std::vector<TermStart>& RaftGroup::term_table() const { return impl_->log_.terms(); }
 std::optional<Term> RaftGroup::TermAt(LogIndex index) const { return impl_->log_.TermAt(index); }
 const Configuration& RaftGroup::configuration() const { return impl_->configuration(); }

@@ -130,6 +130,9 @@ struct PeerLost {
 // with Output::transfer_failed if the target is no voter, or does not lead within an election timeout.
 struct TransferLeadership {
   ReplicaId target;
+  // The target starts its election without the leader's uncommitted entries, which are lost if it wins. It gets the
+  // leader's vote only if RaftGroup::may_vote_without_tail().
+  bool without_tail = false;
 };
 
 // Who shall be voters and learners; new voters receive as learners until they have caught up. Answered by
@@ -274,6 +277,7 @@ class RaftGroup {
   // Leader with a committed entry of its own term: only then is its commit index (and high watermark) known to be
   // current.
   bool leader_is_confirmed() const;
+  bool may_vote_without_tail() const;                               // see TransferLeadership
   const std::vector<TermStart>& term_table() const;                 // ascending; also Kafka's leader epochs
   std::optional<Term> TermAt(LogIndex index) const;                 // for [first - 1, last]
   const Configuration& configuration() const;                       // the one that holds: the newest in the log

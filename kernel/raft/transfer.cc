@@ -20,6 +20,28 @@ void Impl::OnTransfer(ReplicaId target) {
   MaybeTransfer(*peer);
 }
 
+// A voter rejects a shorter log because any of its own entries may be committed. A leader can know better. Once it has
+// committed in its term, nothing beyond its commit index is committed in that term or before. And of two voters, each
+// has every committed entry.
+bool Impl::MayVoteWithoutTail() const {
+  return role_ == Role::kLeader && !configuration().joint() && configurations_.newest_index() <= commit() &&
+         (Confirmed() || configuration().voters.size() == 2);
+}
+
+void Impl::OnTransferWithoutTail(ReplicaId target) {
+  OnTransfer(target);
+  if (transfer_target_ != target) return;
+  if (MayVoteWithoutTail()) votes_without_tail_in_ = hard_.term + 1;
+  Send(target, TimeoutNow{});
+}
+
+// Only for the very next term: another leader in between could have committed the tail.
+bool Impl::VotesWithoutTail(const Message& message, const VoteRequest& request) const {
+  return request.transfer && message.term == votes_without_tail_in_ &&
+         request.last.index >= std::max(commit(), configurations_.newest_index()) &&
+         log_.TermAt(request.last.index) == request.last.term;
+}
+
 // Repeated at every sign of life of the target: its request or the target's vote request may be lost. A second one
 // finds the target a candidate, or in a newer term.
 void Impl::MaybeTransfer(const Progress& peer) {

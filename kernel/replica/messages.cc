@@ -163,6 +163,9 @@ void Replica::Receive(PeerMessage message) {
     OnArchivedAppend(message.from, *append);
   } else if (std::holds_alternative<ArchiveUnreadable>(message.body)) {
     OnArchiveUnreadable(message.from);
+  } else if (const auto* status = std::get_if<DiskStatus>(&message.body)) {
+    if (soft_state().role == raft::Role::kLeader && raft::IsVoter(configuration(), message.from))
+      full_followers_.Note(message.from, *status, executor_.Now());
   }
 }
 
@@ -185,8 +188,11 @@ void Replica::NoteLoss(ReplicaId from, const raft::AppendResponse& response) {
 }
 
 void Replica::OnRaftMessage(RaftMessage in) {
-  if (shortage_ && std::holds_alternative<raft::TimeoutNow>(in.message.body)) return;  // it would refuse producers
+  // It would refuse producers, so it takes over only to unblock the log.
+  if (shortage_ && lacks_records_of_ != in.message.term && std::holds_alternative<raft::TimeoutNow>(in.message.body))
+    return;
   if (auto* request = std::get_if<AppendRequest>(&in.message.body)) {
+    if (disk_full() && DropUnstorable(in)) return;
     request->read_through = LogIndex{};
     request->entries.clear();
     request->configurations.clear();

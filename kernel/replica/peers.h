@@ -49,11 +49,18 @@ struct ArchivedAppend {
 
 struct ArchiveUnreadable {};
 
+// From a follower to its leader: its disk takes no records behind `last`, or takes them again.
+struct DiskStatus {
+  bool full = false;
+  raft::EntryId last;
+  Offset next_offset;
+};
+
 struct PeerMessage {
   ReplicaId from;
   ReplicaId to;
   std::variant<RaftMessage, raft::FetchSnapshot, SnapshotChunk, FetchEntries, FetchedEntries, ArchivedAppend,
-               ArchiveUnreadable>
+               ArchiveUnreadable, DiskStatus>
       body;
 };
 

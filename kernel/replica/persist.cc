@@ -113,6 +113,7 @@ void Replica::OnAppendFailed(const Error& error) {
                         << "; produce is refused until the log store takes it again";
   }
   if (raft_->is_relied_on()) ReportLapse();
+  starts_over_at_once_ = !shortage_ && error.code == ErrorCode::kNoSpace && !Alone();
   refused_ = shortage_ = error;
   executor_.Cancel(std::exchange(retry_timer_, 0));  // from now on it waits for what is in flight
   ready_ = false;
@@ -153,9 +154,11 @@ void Replica::FailForGood(Error error) {
 
 void Replica::ProbeLater() {
   if (!shortage_ || failed_ || closing_ || retry_timer_ != 0 || (refused_ && operations_ != 0)) return;
-  retry_timer_ = executor_.Schedule(options_.no_space_retry, [this] {
+  retry_timer_ = executor_.Schedule(starts_over_at_once_ ? Duration(0) : options_.no_space_retry, [this] {
     retry_timer_ = 0;
-    Probe();
+    if (!std::exchange(starts_over_at_once_, false)) return Probe();
+    if (!failed_) StartOver();
+    ProbeLater();
   });
 }
 
@@ -175,7 +178,43 @@ void Replica::OnProbed(const Status& status) {
   } else if (!MayPass(status.error())) {
     return FailForGood(Error{ErrorCode::kStorage, status.error().message});
   }
-  if (!refused_) return LetOneWithRoomLead();
+  if (refused_) return StartOver();
+  TellDiskStatus(soft_state().leader);
+  LetOneWithRoomLead();
+}
+
+void Replica::TellDiskStatus(ReplicaId leader) {
+  if (!raft_ || leader == ReplicaId{} || leader == options_.raft.self) return;
+  const LogIndex last = raft_->last_index();
+  Send(leader, DiskStatus{disk_full(), {last, raft_->TermAt(last).value_or(Term{})}, raft_->next_offset()});
+}
+
+// A failed append would make the replica start over, and each start costs an election and reserved space. Returns
+// whether the whole message is to be dropped.
+bool Replica::DropUnstorable(RaftMessage& append) {
+  const auto is_new = [this](const Entry& entry) {
+    return entry.meta.index >= first_index() && raft_->TermAt(entry.meta.index) != entry.meta.term;
+  };
+  const auto first =
+      std::ranges::find_if(append.entries, [&](const Entry& e) { return e.meta.offset_count > 0 && is_new(e); });
+  const raft::EntryId previous = std::get<raft::AppendRequest>(append.message.body).previous;
+  if (first == append.entries.end() || raft_->TermAt(previous.index) != previous.term) return false;
+  append.entries.erase(first, append.entries.end());
+  lacks_records_of_ = std::max(lacks_records_of_, append.message.term);
+  TellDiskStatus(append.message.from);
+  return append.entries.empty();
+}
+
+void Replica::UnblockLog() {
+  if (full_followers_.empty() || refused_ || closing_ || soft_state().role != raft::Role::kLeader) return;
+  const std::optional<ReplicaId> successor = full_followers_.ChooseSuccessor(*raft_, executor_.Now());
+  if (!successor) return;
+  CHRONIK_LOG(kWarn) << "group " << options_.group << ": no majority has disk space for the newest records; node "
+                     << *successor << " takes over without them";
+  Step(raft::TransferLeadership{*successor, true});
+}
+
+void Replica::StartOver() {
   auto durable = store_.Reload(handle_);
   if (!durable.ok()) return FailForGood(durable.error());
   refused_.reset();

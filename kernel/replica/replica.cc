@@ -216,6 +216,9 @@ Result<raft::Proposed> Replica::Propose(Proposal proposal, WaitFor wait, log::Do
   CatchUpWithTicks();
   CHRONIK_RETURN_IF_ERROR(writable());
   if (shortage_ && proposal.offset_count > 0) return *shortage_;
+  if (!full_followers_.empty() && proposal.offset_count > 0 &&
+      !full_followers_.CanCommit(*raft_, raft_->next_offset() + 1, executor_.Now()))
+    return Error{ErrorCode::kNoSpace, "no majority of the replicas has free disk space"};
   if (proposal.body.size() > options_.entry_bytes_max) {
     return Error{ErrorCode::kRecordTooLarge, std::to_string(proposal.body.size()) +
                                                  " bytes; the log store and the transport take " +
@@ -460,6 +463,7 @@ void Replica::OnStepped(const std::optional<raft::SoftState>& soft_state, bool c
   if (soft_state && soft_state->role != raft::Role::kLeader) {
     served_.clear();
     referrals_.clear();
+    full_followers_ = {};
     FailWaiters(Error{ErrorCode::kTimedOut, "leadership changed; the outcome is unknown"});
   }
   Reschedule();

@@ -31,6 +31,7 @@
 #include "kernel/raft/raft.h"
 #include "kernel/raft/snapshot_pull.h"
 #include "kernel/replica/checkpoint.h"
+#include "kernel/replica/full_followers.h"
 #include "kernel/replica/in_sync.h"
 #include "kernel/replica/live_nodes.h"
 #include "kernel/replica/peers.h"
@@ -278,6 +279,10 @@ class Replica final : private Ticked {
   void ProbeLater();
   void Probe();
   void OnProbed(const Status& status);
+  void StartOver();
+  void TellDiskStatus(ReplicaId leader);
+  bool DropUnstorable(RaftMessage& append);
+  void UnblockLog();
   void LetOneWithRoomLead();
   void EndShortage();
   void OperationDone();
@@ -385,10 +390,13 @@ class Replica final : private Ticked {
   bool ready_ = false;
   bool applying_ = false;
   bool reading_for_apply_ = false;
-  std::optional<Error> refused_;   // why the store takes nothing now
-  std::optional<Error> shortage_;  // why it takes no records, though the group may have started over
-  bool failed_ = false;            // for good
-  Instant leads_until_{};          // at least, though its disk damaged entries
+  std::optional<Error> refused_;      // why the store takes nothing now
+  std::optional<Error> shortage_;     // why it takes no records, though the group may have started over
+  bool failed_ = false;               // for good
+  Instant leads_until_{};             // at least, though its disk damaged entries
+  bool starts_over_at_once_ = false;  // without a probe, as a leader needs to hear from it
+  Term lacks_records_of_;             // the term of the leader whose records it has dropped for lack of room
+  FullFollowers full_followers_;
   Executor::TimerId retry_timer_ = 0;
   uint32_t operations_ = 0;     // in flight at the store
   uint64_t applied_bytes_ = 0;  // since the last checkpoint

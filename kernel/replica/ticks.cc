@@ -20,6 +20,7 @@ void Replica::TickBy(uint32_t count) {
 
 void Replica::OnDue() {
   CatchUpWithTicks();
+  UnblockLog();
   machine_.OnTicked();
   MaybeQuiesce();
   Reschedule();

@@ -245,7 +245,9 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round) {
 }
 
 uint64_t Lane::ReserveBytes() const {
-  return std::min(kReserveBytesMax, store_.options().journal_file_bytes / 64 / kFrameAlign * kFrameAlign);
+  const uint64_t file_bytes = store_.options().journal_file_bytes;
+  // Files that are smaller than the whole reserve would be rotated for it all the time.
+  return std::min(kReserveBytesMax, file_bytes / (file_bytes > kReserveBytesMax ? 8 : 64) / kFrameAlign * kFrameAlign);
 }
 
 // It takes the journal to make room on a full disk: votes and entries of Raft, commands to the metadata, checkpoints,
@@ -265,7 +267,8 @@ uint64_t Lane::LeavesFree(const Operation& operation) const {
   }
   if (HasRecordsOfClients(operation)) return ReserveBytes();
   const bool has_payload = std::ranges::any_of(record.entries, [](const Entry& entry) { return entry.meta.size > 0; });
-  return has_payload ? 0 : for_what_makes_room;
+  // An entry frees nothing without the checkpoint and the truncation that follow it.
+  return has_payload ? for_what_makes_room / 2 / kFrameAlign * kFrameAlign : for_what_makes_room;
 }
 
 // A file that was not prepared grows, by more than the next frame needs, so that the next syncs have it easier. A full
