@@ -38,6 +38,7 @@ enum class Type : uint8_t {
   kQuietRequest = 15,  // a heartbeat with `quiet`; only to nodes that send pulses, like the next one
   kQuietResponse = 16,
   kDiskStatus = 17,  // only to nodes of revision 2, like those that follow
+  kCompactionStatus = 18,
 };
 
 void Put(WireWriter& out, EntryId id) {
@@ -171,6 +172,11 @@ class Decoder {
     if (type == Type::kArchivedAppend) return TakeArchivedAppend(out);
     if (type == Type::kDiskStatus) {
       out.body = replica::DiskStatus{in_.Take<uint8_t>() != 0, TakeEntryId(in_), Offset(TakeSigned(in_))};
+      return {};
+    }
+    if (type == Type::kCompactionStatus) {
+      out.body =
+          replica::CompactionStatus{LogIndex(in_.TakeVarint()), LogIndex(in_.TakeVarint()), in_.Take<uint32_t>()};
       return {};
     }
     if (type == Type::kArchiveUnreadable) {
@@ -437,6 +443,12 @@ void MessageFrame::Add(GroupId group, const PeerMessage& message) {
     pending_.Put(static_cast<uint8_t>(disk->full ? 1 : 0));
     Put(pending_, disk->last);
     PutSigned(pending_, disk->next_offset.value);
+  } else if (const auto* compaction = std::get_if<replica::CompactionStatus>(&message.body)) {
+    pending_.Put(static_cast<uint8_t>(Type::kCompactionStatus));
+    pending_.PutVarint(group.value);
+    pending_.PutVarint(compaction->compacted.value);
+    pending_.PutVarint(compaction->wanted.value);
+    pending_.Put(compaction->configuration_crc);
   } else {
     const auto& chunk = std::get<replica::SnapshotChunk>(message.body);
     pending_.Put(static_cast<uint8_t>(Type::kSnapshotChunk));

@@ -32,7 +32,7 @@ void LogCleaner::Look() {
   if (filthiest == nullptr) return LookLater(options_.backoff);
   const GroupId group = filthiest->ref().group;
   const records::KeyHash seed{options_.random(group), options_.random(group)};
-  filthiest->compaction().Run({seed, options_.map_bytes}, [this] { LookLater(Duration(0)); });
+  filthiest->compaction().Run({seed, options_.map_bytes, options_.backoff}, [this] { LookLater(Duration(0)); });
 }
 
 }  // namespace chronik::partition

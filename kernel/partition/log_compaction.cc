@@ -5,7 +5,9 @@
 #include <bit>
 #include <utility>
 
+#include "kernel/base/crc32c.h"
 #include "kernel/base/log.h"
+#include "kernel/base/mutation.h"
 #include "kernel/records/validate.h"
 
 namespace chronik::partition {
@@ -15,9 +17,7 @@ using log::Entry;
 
 constexpr uint64_t kReadBytes = 256 << 10;
 constexpr uint64_t kRewriteBytes = 32 << 20;  // a store may copy a whole segment for one call
-// Others are compacted meanwhile; longer after each failure in a row. Nothing: the log's new part is in a transaction
-// that is open, or too young.
-constexpr Duration kAfterNothing = std::chrono::seconds(15);
+// Others are compacted meanwhile; longer after each failure in a row.
 constexpr Duration kAfterFailure = std::chrono::seconds(15);
 constexpr Duration kAfterFailures = std::chrono::minutes(10);
 constexpr int kRestPerWork = 3;  // a pass takes a quarter of the shard's time at most
@@ -50,7 +50,10 @@ void LogCompaction::Applied(const Entry& entry) {
 
 void LogCompaction::StartOver() {
   first_.reset();
-  delete_horizon_.reset();
+  next_tombstones_.reset();
+  horizon_ = {};
+  wanted_ = {};
+  archived_stable_ = sampled_stable_ = sampled_end_ = {};
   since_.reset();
   ended_ = pass_ != nullptr;
 }
@@ -66,13 +69,54 @@ void LogCompaction::FindOldest() {
   });
 }
 
+// A store that cannot compact keeps each tombstone with the values that it deletes, so it only needs to have it. The
+// tier is never compacted.
+replica::CompactionStatus LogCompaction::OwnStatus() const {
+  LogIndex compacted = replica_.can_rewrite() ? first_.value_or(LogIndex{})
+                                              : std::min(replica_.applied().index, replica_.durable_index()) + 1;
+  if (replica_.damaged() || (archive_.has_tier() && !CHRONIK_MUTANT(tombstones_forget_the_tier))) compacted = {};
+  return {compacted, {}, Crc32c(raft::EncodeConfiguration(replica_.raft()->configuration()))};
+}
+
+void LogCompaction::OnStatus(ReplicaId from, const replica::CompactionStatus& status) {
+  if (replica_.raft() == nullptr || replica_.closing() || std::ranges::count(replica_.Others(), from) == 0) return;
+  horizon_.Note(from, status);
+  wanted_ = std::max(wanted_, status.wanted);
+  if (status.wanted != LogIndex{}) replica_.Send(from, OwnStatus());
+}
+
+LogIndex LogCompaction::FirstKeptTombstone() {
+  const auto others = CHRONIK_MUTANT(tombstones_forget_other_replicas) ? std::vector<ReplicaId>() : replica_.Others();
+  return horizon_.Compute(OwnStatus(), others);
+}
+
+// Asks the other replicas if the answer depends on them.
+bool LogCompaction::TombstonesCanGo(WallTime now) {
+  if (!next_tombstones_ || now <= next_tombstones_->due) return false;
+  if (next_tombstones_->index < FirstKeptTombstone()) return true;
+  replica::CompactionStatus status = OwnStatus();
+  status.wanted = next_tombstones_->index + 1;
+  for (const ReplicaId other : replica_.Others()) replica_.Send(other, status);
+  return false;
+}
+
+// A restore aborts the transactions that are open where the archive ends, so their records must not supersede others.
+void LogCompaction::NoteArchivedTransactions() {
+  const auto is_archived = [this](Offset end) { return !archive_.enabled() || end <= archive_.manifest().end.offset; };
+  if (!is_archived(sampled_end_)) return;
+  sampled_end_ = replica_.high_watermark();
+  archived_stable_ = std::exchange(sampled_stable_, producers_.transactions().LastStableOffset(sampled_end_));
+  if (is_archived(sampled_end_)) archived_stable_ = sampled_stable_;
+}
+
 double LogCompaction::Urgency() {
   if (!settings_.compact || pass_ || unreadable_ || !replica_.can_rewrite() || replica_.failed() || replica_.closing())
     return 0;
-  if (replica_.damaged()) return 0;  // until it is repaired
+  if (replica_.damaged() || replica_.raft() == nullptr) return 0;  // until it is repaired, or has started
   if (executor_.Now() < again_ || archive_.holds_compaction()) return 0;
   const WallTime now = executor_.WallNow();
-  if (delete_horizon_ && *delete_horizon_ < now) return 1;
+  NoteArchivedTransactions();
+  if (TombstonesCanGo(now) || first_.value_or(LogIndex{}) < std::min(wanted_, replica_.applied().index + 1)) return 1;
   const uint64_t bytes = NewBytes();
   if (bytes == 0) return 0;
   if (!since_) {
@@ -99,6 +143,7 @@ void LogCompaction::Run(Memory memory, Task done) {
   pass_->done = std::move(done);
   pass_->now = executor_.WallNow();
   pass_->next = first_.value_or(LogIndex{});
+  pass_->keeps_tombstones_from = FirstKeptTombstone();
   ended_ = false;
   LearnKeys();
 }
@@ -140,10 +185,11 @@ void LogCompaction::AddKeysOf(const std::vector<Entry>& entries) {
   if (goes_on) return Rest(begun, &LogCompaction::LearnKeys);
   bytes_ = entries.empty() ? 0 : NewBytes() - std::min(NewBytes(), pass_->new_bytes);
   pass_->end = std::exchange(pass_->next, replica_.first_index());
-  const bool tombstones_go = delete_horizon_ && *delete_horizon_ < pass_->now;
+  const bool tombstones_go =
+      next_tombstones_ && next_tombstones_->due < pass_->now && next_tombstones_->index < pass_->keeps_tombstones_from;
   if (pass_->new_bytes == 0 && !tombstones_go) {
-    again_ = executor_.Now() + kAfterNothing;
-    pass_->delete_horizon = delete_horizon_;
+    again_ = executor_.Now() + pass_->memory.backoff;  // the new records are too young, undecided or not archived
+    pass_->next_tombstones = next_tombstones_;
     pass_->hollow_bytes = hollow_bytes_;
     return Finish({});
   }
@@ -164,6 +210,7 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
     pass_->keys.emplace(MapBytes(keys, pass_->memory.map_bytes), pass_->memory.seed);
   }
   const auto batch = records::BatchView::Parse(entry.body);
+  if (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_) return false;
   if (batch.ok() && !IsAborted(*batch)) {
     const auto added = records::AddKeys(*batch, records::kStoredDecompressedBytesMax, &*pass_->keys);
     if (added.ok() && !*added && pass_->keys->size() > 0) return false;  // the next pass takes it
@@ -206,14 +253,18 @@ Status LogCompaction::CompactOne(const Entry& entry) {
   }
   const auto batch = records::BatchView::Parse(entry.body);
   if (!batch.ok()) return batch.error();
-  const records::CompactionRules rules{*pass_->keys, pass_->now,
-                                       std::chrono::milliseconds(settings_.delete_retention_ms), IsAborted(*batch),
-                                       records::kStoredDecompressedBytesMax};
+  const records::CompactionRules rules{*pass_->keys,
+                                       pass_->now,
+                                       std::chrono::milliseconds(settings_.delete_retention_ms),
+                                       IsAborted(*batch),
+                                       records::kStoredDecompressedBytesMax,
+                                       entry.meta.index >= pass_->keeps_tombstones_from};
   auto compacted = records::CompactBatch(*batch, rules);
   if (!compacted.ok()) return {};  // it stays as it is: AddKeysOf has said why
-  if (compacted->delete_horizon)
-    pass_->delete_horizon =
-        std::min(pass_->delete_horizon.value_or(*compacted->delete_horizon), *compacted->delete_horizon);
+  if (compacted->delete_horizon) {
+    const Tombstones kept{*compacted->delete_horizon, entry.meta.index};
+    pass_->next_tombstones = std::min(pass_->next_tombstones.value_or(kept), kept);
+  }
   if (compacted->batch.empty()) return {};
   // Clients want an answer that ends with a record (replica.h, DataGathering).
   if (compacted->records == 0 && entry.meta.next_offset() == replica_.log_end_offset()) return {};
@@ -251,7 +302,7 @@ void LogCompaction::Finish(const Status& status) {
     failures_ = 0;
     first_ = pass->end;
     since_ = pass->now;  // what is left was too young, or in a transaction, or did not fit
-    delete_horizon_ = pass->delete_horizon;
+    next_tombstones_ = pass->next_tombstones;
     hollow_bytes_ = pass->hollow_bytes;
     if (pass->removed > 0) {
       CHRONIK_LOG(kInfo) << name_ << ": compaction took out " << pass->removed << " records, " << pass->freed_bytes

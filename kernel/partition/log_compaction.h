@@ -20,6 +20,7 @@
 #include "kernel/log/entry.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/partition/partition_archive.h"
+#include "kernel/partition/tombstone_horizon.h"
 #include "kernel/records/compaction.h"
 #include "kernel/records/producer_state.h"
 #include "kernel/replica/replica.h"
@@ -31,6 +32,7 @@ class LogCompaction {
   struct Memory {
     records::KeyHash seed;   // random, new for every pass
     uint64_t map_bytes = 0;  // for keys
+    Duration backoff{};      // after a pass that found nothing to do
   };
 
   // `name`: of the partition, for the log. The others are the partition's own and need not be constructed yet.
@@ -39,7 +41,8 @@ class LogCompaction {
                 const PartitionArchive& archive);
 
   void Applied(const log::Entry& entry);
-  // The log was replaced by a peer's.
+  void OnStatus(ReplicaId from, const replica::CompactionStatus& status);
+  // Some of the log was replaced by a peer's.
   void StartOver();
 
   // 0: nothing to do now. Else more is more urgent; it is Kafka's dirty ratio, or above 1 if max.compaction.lag.ms is
@@ -52,6 +55,12 @@ class LogCompaction {
   void Stop();
 
  private:
+  // A batch with tombstones, and when they may go.
+  struct Tombstones {
+    WallTime due;
+    LogIndex index;
+    friend auto operator<=>(const Tombstones&, const Tombstones&) = default;
+  };
   struct Pass {
     Memory memory;
     Task done;
@@ -65,10 +74,15 @@ class LogCompaction {
     uint64_t removed = 0;  // records
     uint64_t freed_bytes = 0;
     uint64_t hollow_bytes = 0;  // of batches that lost all records: they stay, and there is nothing to gain from them
-    std::optional<WallTime> delete_horizon;  // the earliest of a tombstone that stays
+    LogIndex keeps_tombstones_from;
+    std::optional<Tombstones> next_tombstones;  // the earliest of those that stay
   };
   using Entries = Result<std::vector<log::Entry>>;
 
+  replica::CompactionStatus OwnStatus() const;
+  LogIndex FirstKeptTombstone();
+  bool TombstonesCanGo(WallTime now);
+  void NoteArchivedTransactions();
   void BeginWith(const log::Entry& oldest);
   void FindOldest();
   uint64_t NewBytes() const { return first_ ? bytes_ : replica_.log_bytes(); }
@@ -93,13 +107,18 @@ class LogCompaction {
 
   // Entries below were compacted. None: nothing is remembered over a restart.
   std::optional<LogIndex> first_;
-  uint64_t bytes_ = 0;                      // of record batches from there on, about
-  std::optional<WallTime> since_;           // when the first of them came; none: not looked up yet
-  std::optional<WallTime> delete_horizon_;  // when a tombstone among what was compacted may go
-  uint64_t hollow_bytes_ = 0;               // among what was compacted, about
-  int failures_ = 0;                        // in a row
-  Instant again_{};                         // not before
-  bool unreadable_ = false;                 // a batch is none, here and on every replica
+  uint64_t bytes_ = 0;                         // of record batches from there on, about
+  std::optional<WallTime> since_;              // when the first of them came; none: not looked up yet
+  std::optional<Tombstones> next_tombstones_;  // among what was compacted
+  TombstoneHorizon horizon_;
+  LogIndex wanted_;         // another replica waits until the entries before it are compacted here
+  Offset archived_stable_;  // the transactions before it have their markers in the archive
+  Offset sampled_stable_;   // the last stable offset when the high watermark was sampled_end_
+  Offset sampled_end_;
+  uint64_t hollow_bytes_ = 0;  // among what was compacted, about
+  int failures_ = 0;           // in a row
+  Instant again_{};            // not before
+  bool unreadable_ = false;    // a batch is none, here and on every replica
 
   std::unique_ptr<Pass> pass_;  // under way
   bool ended_ = false;          // what the pass under way finds does not count any more

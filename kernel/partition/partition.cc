@@ -213,6 +213,8 @@ void Partition::Append(Bytes records, const records::BatchInfo& info, model::Ack
 
 void Partition::Receive(replica::PeerMessage message) {
   const ReplicaId from = message.from;
+  const auto* const status = std::get_if<replica::CompactionStatus>(&message.body);
+  if (status != nullptr && message.to == self_) return compaction_.OnStatus(from, *status);
   replica_.Receive(std::move(message));
   AnswerInSync();
   if (replica_.is_ready() && in_sync_.Awaits(from) && in_sync_.HasNews(replica_.raft()->peers())) LookWhoIsInSync();
@@ -452,7 +454,7 @@ Status Partition::RestoreCheckpoint(ByteView checkpoint) {
 Status Partition::RecoverAlone(raft::RecoverAlone how) {
   compaction_.StartOver();
   const raft::RaftGroup* const raft = replica_.raft();
-  const bool has_tier = !archive_.RemoteChunks(log_start_offset()).empty();
+  const bool has_tier = archive_.has_tier();
   if (raft == nullptr || (!has_tier && raft->last_index() < replica_.first_index())) return replica_.RecoverAlone(how);
   replica::Checkpoint fallback;
   fallback.applied = replica_.log_begin();

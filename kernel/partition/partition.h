@@ -156,6 +156,7 @@ class Partition final : public replica::StateMachine {
     archive_.StopArchiving();
     events_.OnFailed(ref_.group);
   }
+  void OnRepaired() override { compaction_.StartOver(); }
   void OnTicked() override;
   bool MayQuiesce() const override;
   void OnQuietUntilNow() override { LookWhoIsInSync(); }

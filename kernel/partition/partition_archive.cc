@@ -18,6 +18,8 @@ constexpr std::chrono::milliseconds kFailurePause{200};
 
 bool PartitionArchive::enabled() const { return shard_ != nullptr && shard_->enabled(); }
 
+bool PartitionArchive::has_tier() const { return !RemoteChunks(partition_.log_start_offset()).empty(); }
+
 bool PartitionArchive::tiered() const {
   return enabled() && partition_.settings().tiered && !partition_.settings().compact;
 }

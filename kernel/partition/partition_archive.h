@@ -45,6 +45,9 @@ class PartitionArchive {
   // Also fails the reads in progress.
   void Close();
 
+  bool enabled() const;
+  // Some records exist only in the archive, even if the topic is not tiered any more.
+  bool has_tier() const;
   // Records may leave the disk once they are archived.
   bool tiered() const;
   // The first offset that the archive and the local log hold between them.
@@ -77,7 +80,6 @@ class PartitionArchive {
     Callback<Result<Block>> done;
   };
 
-  bool enabled() const;
   void FinishRead(uint64_t id, Result<Block> block);
 
   ShardArchive* const shard_;

@@ -108,7 +108,7 @@ struct Verdict {
 Result<Verdict> Judge(const BatchView& batch, const CompactionRules& rules) {
   auto it = RecordIterator::Open(batch, rules.max_decompressed_bytes);
   if (!it.ok()) return it.error();
-  const bool tombstones_go = HasHorizon(batch) && batch.base_timestamp() < rules.now;
+  const bool tombstones_go = !rules.keeps_tombstones && HasHorizon(batch) && batch.base_timestamp() < rules.now;
   Verdict out;
   for (;;) {
     const auto more = it->Next();

@@ -69,6 +69,7 @@ struct CompactionRules {
   std::chrono::milliseconds delete_retention{0};
   bool aborted = false;  // the batch is part of a transaction that was
   size_t max_decompressed_bytes = 64 << 20;
+  bool keeps_tombstones = false;  // also past their horizon
 };
 
 struct CompactedBatch {

@@ -56,11 +56,18 @@ struct DiskStatus {
   Offset next_offset;
 };
 
+// Between the replicas of a compacted partition, whose state machines handle it. See partition/tombstone_horizon.h.
+struct CompactionStatus {
+  LogIndex compacted;  // no record before this entry is superseded by another one before it
+  LogIndex wanted;     // of the receiver, which responds with its own status; 0 in that response
+  uint32_t configuration_crc = 0;
+};
+
 struct PeerMessage {
   ReplicaId from;
   ReplicaId to;
   std::variant<RaftMessage, raft::FetchSnapshot, SnapshotChunk, FetchEntries, FetchedEntries, ArchivedAppend,
-               ArchiveUnreadable, DiskStatus>
+               ArchiveUnreadable, DiskStatus, CompactionStatus>
       body;
 };
 

@@ -230,6 +230,7 @@ void Replica::OnRepaired(ReplicaId from, LogIndex first, LogIndex last, const St
                      << " were damaged and are repaired with those of node " << from;
   damaged_.erase(damaged_.lower_bound(first), damaged_.upper_bound(last));
   asked_for_repair_ = ticks_to_ask_ = 0;
+  machine_.OnRepaired();
   if (closing_ || failed_) return;
   AskForDamaged();
   if (starts_after_repair_of_ > LogIndex{} && !damaged_.contains(starts_after_repair_of_))

@@ -121,6 +121,9 @@ class Replica final : private Ticked {
   void Tick();
   // From another replica; ignored while this one has no working disk, or if it is for another life of this node.
   void Receive(PeerMessage message);
+  void Send(ReplicaId to, decltype(PeerMessage::body) body);
+  // The other members of the group, learners included.
+  std::vector<ReplicaId> Others() const;
   // The connection to that node's process broke.
   void PeerLost(NodeId node);
   // See raft::Wake.
@@ -317,7 +320,6 @@ class Replica final : private Ticked {
   void FindDamaged(log::ReadRequest read, LogIndex sound);
   void FindEndOfDamage(LogIndex next);
   void ReadForDamage(const log::ReadRequest& read, UniqueFunction<void(bool damaged)> done);
-  std::vector<ReplicaId> Others() const;
   void AskForDamaged();
   void TickRepair(uint32_t count);
   void OnFetchEntries(ReplicaId from, const FetchEntries& fetch);
@@ -329,7 +331,6 @@ class Replica final : private Ticked {
   void StartBehind(const raft::InstallSnapshot& offer, std::vector<raft::ConfigurationAt> configurations);
 
   // messages.cc
-  void Send(ReplicaId to, decltype(PeerMessage::body) body);
   void SendRaft(raft::Message message);
   void SendEntries(RaftMessage out);
   void NoteRoundTrip(ReplicaId from, const raft::AppendResponse& response);

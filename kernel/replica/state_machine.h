@@ -45,6 +45,8 @@ class StateMachine {
   virtual void OnReady() = 0;
   // This replica takes no part any more, and why.
   virtual void OnFailed(const Error& /*why*/) {}
+  // Corrupt entries were replaced with those of another replica, which may have compacted less.
+  virtual void OnRepaired() {}
   // After a Tick that the schedule of Options::ticks made.
   virtual void OnTicked() {}
   // Whether this idle leader can do without OnTicked for a long time.
