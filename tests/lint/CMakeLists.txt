@@ -61,7 +61,8 @@ file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/kernel/*.h ${P
 chronik_header_check(chronik_headers cc ${headers})
 set_target_properties(chronik_headers PROPERTIES EXCLUDE_FROM_ALL ON)  # 4 minutes of two cores: `.ci/run headers` builds it
 # With what those headers are made of that include generated ones.
-foreach(library IN ITEMS chronik_sdk GTest::gtest transport_thrift_rpc)
+find_package(jsoncpp QUIET)
+foreach(library IN ITEMS chronik_sdk jsoncpp_lib GTest::gtest transport_thrift_rpc)
   if(TARGET ${library})
     target_link_libraries(chronik_headers PRIVATE ${library})
   endif()
