@@ -282,19 +282,21 @@ void Partition::SearchOn(const model::ListOffsetItem& item, LogIndex next, Insta
   if (goes_on.ok() && executor_.Now() >= until)
     goes_on = Error{ErrorCode::kTimedOut, "few records have a timestamp: the log is too long to look at all of them"};
   if (!goes_on.ok()) return AnswerFound(item, goes_on, std::move(out), std::move(done));
-  replica_.ReadEntries(std::max(next, replica_.first_index()), kSearchedAtOnce,
-                       [this, item, until, out = std::move(out), done = std::move(done)](const auto& entries) mutable {
-                         if (!entries.ok() || entries->empty())
-                           return AnswerFound(item, entries.ok() ? Status() : entries.error(), std::move(out),
-                                              std::move(done));
-                         for (const log::Entry& entry : *entries) {
-                           const Status looked = LookInto(entry, item, out);
-                           const bool is_first = out.offset != Offset(-1) && item.timestamp != model::kMaxTimestamp;
-                           if (!looked.ok() || is_first)
-                             return AnswerFound(item, looked, std::move(out), std::move(done));
-                         }
-                         SearchOn(item, entries->back().meta.index + 1, until, std::move(out), std::move(done));
-                       });
+  replica_.ReadEntries(
+      std::max(next, replica_.first_index()), kSearchedAtOnce,
+      [this, item, next, until, out = std::move(out), done = std::move(done)](const auto& entries) mutable {
+        // The store hides a truncated prefix before the replica hears of it.
+        if (!entries.ok() && entries.error().code == ErrorCode::kOffsetOutOfRange)
+          return SearchOn(item, next, until, std::move(out), std::move(done));
+        if (!entries.ok() || entries->empty())
+          return AnswerFound(item, entries.ok() ? Status() : entries.error(), std::move(out), std::move(done));
+        for (const log::Entry& entry : *entries) {
+          const Status looked = LookInto(entry, item, out);
+          const bool is_first = out.offset != Offset(-1) && item.timestamp != model::kMaxTimestamp;
+          if (!looked.ok() || is_first) return AnswerFound(item, looked, std::move(out), std::move(done));
+        }
+        SearchOn(item, entries->back().meta.index + 1, until, std::move(out), std::move(done));
+      });
 }
 
 void Partition::AnswerFound(const model::ListOffsetItem& item, const Status& status, model::ListOffsetOutcome out,
