@@ -134,11 +134,11 @@ std::unique_ptr<ObjectReader> LocalStore::Get(const std::string& key, uint64_t o
 }
 
 void LocalStore::List(const std::string& prefix, const Each& each, std::stop_token) {
-  for (const Tree::Found& found : tree_->List(prefix)) {
+  tree_->List(prefix, [&each](const Tree::Found& found) {
     // Whatever else lies there is not ours.
-    if (found.file_bytes < ObjectTrailer::kSize || !IsSnapshotKey(found.key)) continue;
+    if (found.file_bytes < ObjectTrailer::kSize || !IsSnapshotKey(found.key)) return;
     each(found.key, found.file_bytes - ObjectTrailer::kSize, found.created_ns);
-  }
+  });
 }
 
 void LocalStore::Remove(const std::string& key, std::stop_token) { tree_->Remove(key); }

@@ -169,20 +169,9 @@ File Tree::Enter(const File& folder, const std::string& name, const std::string&
   return next;
 }
 
-std::vector<Tree::Found> Tree::List(const std::string& prefix) const {
-  std::vector<Found> found;
-  std::vector<std::string> folders{""};  // as the beginning of a key: "" or "a/b/"
-  while (!folders.empty()) {
-    const std::string folder = std::move(folders.back());
-    folders.pop_back();
-    ListFolder(folder, prefix, &found, &folders);
-  }
-  std::sort(found.begin(), found.end(), [](const Found& a, const Found& b) { return a.key < b.key; });
-  return found;
-}
-
-void Tree::ListFolder(const std::string& folder_key, const std::string& prefix, std::vector<Found>* found,
-                      std::vector<std::string>* folders) const {
+// `folder_key` is the beginning of a key: "" or "a/b/".
+void Tree::ListFolder(const std::string& folder_key, const std::string& prefix, const Each& each) const {
+  std::vector<Found> entries;
   const File folder = OpenFolder(folder_key, Missing::kIsNoFile, nullptr);
   if (!folder) return;  // removed meanwhile
   ForEachEntry(folder, PathOf(folder_key), [&](const std::string& name) {
@@ -194,11 +183,13 @@ void Tree::ListFolder(const std::string& folder_key, const std::string& prefix, 
       return;
     }
     if (S_ISDIR(status.st_mode)) {
-      folders->push_back(key + "/");
+      entries.push_back({key + "/", 0, 0});
     } else if (S_ISREG(status.st_mode) && key.size() >= prefix.size()) {
-      found->push_back({key, static_cast<uint64_t>(status.st_size), Nanoseconds(status.st_mtim)});
+      entries.push_back({key, static_cast<uint64_t>(status.st_size), Nanoseconds(status.st_mtim)});
     }
   });
+  std::ranges::sort(entries, {}, &Found::key);
+  for (const Found& entry : entries) entry.key.ends_with('/') ? ListFolder(entry.key, prefix, each) : each(entry);
 }
 
 }  // namespace chronik_snapshot_local

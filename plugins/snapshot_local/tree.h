@@ -39,7 +39,9 @@ class Tree {
     uint64_t file_bytes;
     uint64_t created_ns;
   };
-  std::vector<Found> List(const std::string& prefix) const;  // ascending
+  using Each = std::function<void(const Found&)>;
+  // Ascending, with the entries of one folder of each level in memory.
+  void List(const std::string& prefix, const Each& each) const { ListFolder("", prefix, each); }
   // What an operator calls the object.
   std::string PathOf(const std::string& key) const { return directory_ + "/objects/" + key; }
 
@@ -50,8 +52,7 @@ class Tree {
   // The folder `name` in `folder`, or no file if there is none and none is to be created.
   File Enter(const File& folder, const std::string& name, const std::string& path, Missing missing,
              std::vector<File>* changed) const;
-  void ListFolder(const std::string& folder_key, const std::string& prefix, std::vector<Found>* found,
-                  std::vector<std::string>* folders) const;
+  void ListFolder(const std::string& folder_key, const std::string& prefix, const Each& each) const;
 
   const std::string directory_;
   File objects_;

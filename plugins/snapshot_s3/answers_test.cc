@@ -86,7 +86,7 @@ TEST_F(AnswersTest, AWebPageIsNoSuccess) {
   answer_ = [](const std::string&) { return Ok("<!doctype html><html><title>Console</title></html>"); };
   EXPECT_EQ(StatusOf([](S3Client& s3) { s3.Put("key", {}, {}); }), CHR_E_IO);
   EXPECT_EQ(StatusOf([](S3Client& s3) { s3.PutPart("key", "upload", 1, {}, {}); }), CHR_E_IO);
-  EXPECT_EQ(StatusOf([](S3Client& s3) { s3.List("", {}); }), CHR_E_IO);
+  EXPECT_EQ(StatusOf([](S3Client& s3) { s3.List("", [](const auto&) {}, {}); }), CHR_E_IO);
   EXPECT_EQ(StatusOf([](S3Client& s3) { s3.AbortAbandoned(std::chrono::hours(1), {}); }), CHR_E_IO);
 }
 
@@ -94,12 +94,12 @@ TEST_F(AnswersTest, AListThatGoesOnSaysWhere) {
   answer_ = [](const std::string&) {
     return Ok("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>");
   };
-  EXPECT_EQ(StatusOf([](S3Client& s3) { s3.List("", {}); }), CHR_E_IO);
+  EXPECT_EQ(StatusOf([](S3Client& s3) { s3.List("", [](const auto&) {}, {}); }), CHR_E_IO);
 }
 
 TEST_F(AnswersTest, OnlyUploadsThatAreGoneCountAndAllPagesAreRead) {
-  const auto upload = [](const std::string& id) {
-    return "<Upload><Key>k</Key><UploadId>" + id +
+  const auto upload = [](const std::string& id, const std::string& key = "c/partitions/2/chunk-1-1-7") {
+    return "<Upload><Key>" + key + "</Key><UploadId>" + id +
            "</UploadId><Initiated>2020-01-01T00:00:00.000Z</Initiated></Upload>";
   };
   answer_ = [&](const std::string& request) -> std::string {
@@ -111,9 +111,22 @@ TEST_F(AnswersTest, OnlyUploadsThatAreGoneCountAndAllPagesAreRead) {
       return Ok("<ListMultipartUploadsResult><IsTruncated>true</IsTruncated><NextKeyMarker>k</NextKeyMarker>" +
                 upload("one") + upload("denied") + "</ListMultipartUploadsResult>");
     }
-    return Ok("<ListMultipartUploadsResult>" + upload("two") + "</ListMultipartUploadsResult>");
+    return Ok("<ListMultipartUploadsResult>" + upload("two") + upload("foreign", "backups/database.tar") +
+              "</ListMultipartUploadsResult>");
   };
   EXPECT_EQ(client_.AbortAbandoned(std::chrono::hours(1), {}), 2u);
+}
+
+TEST_F(AnswersTest, ABulkDeletionCountsOnlyIfTheServerHasDeletedEveryKey) {
+  const std::vector<std::string> keys = {"a", "b"};
+  for (const auto& [response, deleted] : std::vector<std::pair<std::string, bool>>{
+           {Ok("<DeleteResult></DeleteResult>"), true},
+           {Ok("<DeleteResult><Error><Key>b</Key><Code>AccessDenied</Code></Error></DeleteResult>"), false},
+           {Ok("<html></html>"), false},
+           {"501 Not Implemented\r\nConnection: close\r\n\r\n", false}}) {
+    answer_ = [text = response](const std::string&) { return text; };
+    EXPECT_EQ(client_.TryRemoveAll(keys, {}), deleted) << response;
+  }
 }
 
 }  // namespace

@@ -47,17 +47,20 @@ inline constexpr chr_option kOptions[] = {
      "Checksum that the server verifies on every upload. crc32c needs less CPU, but not every server supports it. "
      "Buckets with Object Lock reject none.",
      0},
+    {"encryption", "enum:bucket_default,aes256,kms", "bucket_default", nullptr,
+     "Server-side encryption that every upload asks for, as some bucket policies demand.", 0},
+    {"kms_key_id", "string", "", nullptr, "For kms: the id, alias or ARN of the key. Empty: the account's default key.",
+     0},
     {"read_bytes", "bytes", "8MiB", "64KiB..256MiB",
      "Asked for at a time when an object is read; every open get may hold so much in memory.", 0},
-    {"threads", "int", "4", "1..64", "Requests at a time.", 0},
+    {"threads", "int", "16", "1..64", "Requests at a time.", 0},
     {"open_puts", "int", "16", "1..1000", "Objects that may be written at a time.", 0},
     {"connect_timeout", "duration", "5s", "10ms..5m", "For a connection, with TLS.", 0},
     {"stall_timeout", "duration", "30s", "1s..1h", "A request on which nothing moves for so long has failed.", 0},
     {"retry_timeout", "duration", "60s", "0s..24h",
      "How long a request is tried again while the server is away or asks to slow down.", 0},
     {"abandoned_after", "duration", "24h", "0s..720h",
-     "Unfinished uploads below the prefix that are older are removed at start. 0s also ends those of other brokers.",
-     0},
+     "Unfinished uploads of the archive that are older are removed at start. 0s also ends those of other brokers.", 0},
 };
 
 }  // namespace chronik_snapshot_s3

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/s3_client.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <condition_variable>
 #include <ctime>
@@ -74,6 +77,14 @@ bool IsChecksumMismatch(const std::string& code) {
   return code == "BadDigest" || code == "XAmzContentChecksumMismatch";
 }
 
+// Other programs may share the bucket, and even the prefix. The names are those of kernel/archive/FORMAT.md.
+bool IsArchiveKey(const std::string& key) {
+  return std::ranges::any_of(
+      std::array{"*/partitions/[0-9]*/chunk-[0-9]*-[0-9]*-[0-9]*", "*/partitions/[0-9]*/manifest-[0-9]*-[0-9]*",
+                 "*/metadata/image-[0-9]*-[0-9]*"},
+      [&key](const char* pattern) { return ::fnmatch(pattern, key.c_str(), FNM_PATHNAME) == 0; });
+}
+
 bool IsTruncated(const HttpResponse& page) { return ElementText(page.text, "IsTruncated") == "true"; }
 
 chr_status StatusOf(long http, const std::string& code) {  // NOLINT: curl's type
@@ -126,6 +137,11 @@ void S3Client::Validate(const Host& host) {
       prefix.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/") != prefix.npos) {
     throw Error(CHR_E_CONFIG, "prefix: at most 400 characters of A-Z, a-z, 0-9, '._-' and '/' between parts");
   }
+  const std::string_view kms_key = host.GetString("kms_key_id");
+  if (!kms_key.empty() && host.GetString("encryption") != "kms")
+    throw Error(CHR_E_CONFIG, "kms_key_id: needs encryption = \"kms\"");
+  if (std::ranges::any_of(kms_key, [](char c) { return c <= ' ' || c > '~'; }))
+    throw Error(CHR_E_CONFIG, "kms_key_id: has a space, or a character that is not printable ASCII");
   static_cast<void>(RedirectPolicyOf(host));
   ValidateCredentialOptions(host);
   if (host.GetString("credentials") == "file" && host.GetString("credentials_file").empty()) {
@@ -145,6 +161,15 @@ std::string S3Client::SetContent(Call& call, std::span<const std::byte> body) co
   std::string checksum = ComputeChecksum(checksum_, body);
   if (!checksum.empty()) call.request.headers.push_back(ChecksumHeaderName(checksum_) + ": " + checksum);
   return checksum;
+}
+
+void S3Client::AskForEncryption(Call& call) const {
+  const std::string_view kind = host_.GetString("encryption");
+  if (kind == "bucket_default") return;
+  call.request.headers.push_back(std::string("x-amz-server-side-encryption: ") +
+                                 (kind == "kms" ? "aws:kms" : "AES256"));
+  if (const std::string key(host_.GetString("kms_key_id")); !key.empty())
+    call.request.headers.push_back("x-amz-server-side-encryption-aws-kms-key-id: " + key);
 }
 
 HttpResponse S3Client::Send(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
@@ -303,6 +328,7 @@ S3Client::Range S3Client::Get(const std::string& key, uint64_t offset, std::span
 
 void S3Client::Put(const std::string& key, std::span<const std::byte> body, const std::stop_token& stop) {
   Call call = NewCall("PUT", key, "PutObject");
+  AskForEncryption(call);
   SetContent(call, body);
   TagOf(call, Do(call, stop));
 }
@@ -316,8 +342,27 @@ void S3Client::Remove(const std::string& key, const std::stop_token& stop) {
   }
 }
 
-std::vector<S3Client::Object> S3Client::List(const std::string& prefix, const std::stop_token& stop) {
-  std::vector<Object> objects;
+bool S3Client::TryRemoveAll(std::span<const std::string> keys, const std::stop_token& stop) {
+  std::string body = "<Delete><Quiet>true</Quiet>";
+  for (const std::string& key : keys) body += "<Object><Key>" + prefix_ + key + "</Key></Object>";
+  body += "</Delete>";
+  Call call = NewCall("POST", "", "DeleteObjects");
+  call.request.query = {{"delete", ""}};
+  call.returns_document = true;
+  SetContent(call, std::as_bytes(std::span(body)));
+  HttpResponse response;
+  return !Attempt(call, stop, &response) && response.text.find("<DeleteResult") != std::string::npos &&
+         response.text.find("<Error>") == std::string::npos;
+}
+
+void S3Client::List(const std::string& prefix, const std::function<void(const Object&)>& each,
+                    const std::stop_token& stop) {
+  // Servers that keep folders list "a/b" before "a.b". The archive has no such names; a window sorts the others.
+  constexpr size_t kWindowObjects = 10'000;
+  std::map<std::string, Object> window;
+  const auto keep_at_most = [&](size_t count) {
+    while (window.size() > count) each(window.extract(window.begin()).mapped());
+  };
   std::string token;
   do {
     Call call = NewCall("GET", "", "ListObjectsV2");
@@ -327,18 +372,18 @@ std::vector<S3Client::Object> S3Client::List(const std::string& prefix, const st
     ForEachElement(page.text, "Contents", [&](std::string_view contents) {
       std::string key = ElementText(contents, "Key");
       if (!key.starts_with(prefix_ + prefix)) return;
-      objects.push_back({key.substr(prefix_.size()), NumberOf(ElementText(contents, "Size")),
-                         SecondsOf(ElementText(contents, "LastModified")) * 1'000'000'000});
+      window.emplace(key, Object{key.substr(prefix_.size()), NumberOf(ElementText(contents, "Size")),
+                                 SecondsOf(ElementText(contents, "LastModified")) * 1'000'000'000});
     });
+    keep_at_most(kWindowObjects);
     token = IsTruncated(page) ? ElementText(page.text, "NextContinuationToken") : "";
   } while (!token.empty());
-  // Servers that keep folders do not all list bytewise.
-  std::sort(objects.begin(), objects.end(), [](const Object& a, const Object& b) { return a.key < b.key; });
-  return objects;
+  keep_at_most(0);
 }
 
 std::string S3Client::BeginUpload(const std::string& key, const std::stop_token& stop) {
   Call call = NewCall("POST", key, "CreateMultipartUpload");
+  AskForEncryption(call);
   call.request.query = {{"uploads", ""}};
   call.returns_document = true;
   // S3 accepts an x-amz-checksum header on a part only if the upload was created with that algorithm.
@@ -405,8 +450,8 @@ size_t S3Client::AbortAbandoned(std::chrono::seconds age, const std::stop_token&
     ForEachElement(page.text, "Upload", [&](std::string_view upload) {
       const std::string key = ElementText(upload, "Key");
       const uint64_t initiated = SecondsOf(ElementText(upload, "Initiated"));
-      if (!key.starts_with(prefix_) || initiated + static_cast<uint64_t>(age.count()) > static_cast<uint64_t>(now))
-        return;
+      if (!key.starts_with(prefix_) || !IsArchiveKey(key.substr(prefix_.size())) || initiated == 0) return;
+      if (initiated + static_cast<uint64_t>(age.count()) > static_cast<uint64_t>(now)) return;
       if (AbortUpload(key.substr(prefix_.size()), ElementText(upload, "UploadId"))) ++aborted;
     });
     if (!IsTruncated(page)) return aborted;

@@ -32,13 +32,16 @@ class S3Client {
             const std::stop_token& stop);
   void Put(const std::string& key, std::span<const std::byte> body, const std::stop_token& stop);
   void Remove(const std::string& key, const std::stop_token& stop);
+  // One DeleteObjects request, which not every server has. False: some of the keys may be left.
+  bool TryRemoveAll(std::span<const std::string> keys, const std::stop_token& stop);
 
   struct Object {
     std::string key;
     uint64_t bytes;
     uint64_t modified_ns;
   };
-  std::vector<Object> List(const std::string& prefix, const std::stop_token& stop);
+  // Ascending, in bounded memory.
+  void List(const std::string& prefix, const std::function<void(const Object&)>& each, const std::stop_token& stop);
 
   std::string BeginUpload(const std::string& key, const std::stop_token& stop);  // the upload's id
   struct Part {
@@ -52,7 +55,7 @@ class S3Client {
                       const std::stop_token& stop);
   // Tried once. Whether the server has none (any more).
   bool AbortUpload(const std::string& key, const std::string& upload) noexcept;
-  // Those below the prefix that began at least so long ago, by the server's clock. Returns how many.
+  // The archive's uploads that began at least so long ago, by the server's clock. Returns how many.
   size_t AbortAbandoned(std::chrono::seconds age, const std::stop_token& stop);
 
  private:
@@ -73,6 +76,7 @@ class S3Client {
   Call NewCall(const char* method, const std::string& key, const char* what) const;
   // Sets the body and its checksum header, and returns the checksum.
   std::string SetContent(Call& call, std::span<const std::byte> body) const;
+  void AskForEncryption(Call& call) const;
   HttpResponse Do(Call& call, const std::stop_token& stop);
   // Loads the credentials and tries the call once. Returns nullopt on success.
   std::optional<Failure> Attempt(const Call& call, const std::stop_token& stop, HttpResponse* response);

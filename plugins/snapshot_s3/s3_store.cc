@@ -201,10 +201,21 @@ std::unique_ptr<ObjectReader> S3Store::Get(const std::string& key, uint64_t offs
 }
 
 void S3Store::List(const std::string& prefix, const Each& each, std::stop_token stop) {
-  for (const S3Client::Object& object : client_.List(prefix, stop)) {
+  const auto visit = [&each](const S3Client::Object& object) {
     // Whatever else lies there is not ours.
-    if (object.bytes < ObjectTrailer::kSize || !IsSnapshotKey(object.key)) continue;
+    if (object.bytes < ObjectTrailer::kSize || !IsSnapshotKey(object.key)) return;
     each(object.key, object.bytes - ObjectTrailer::kSize, object.modified_ns);
+  };
+  client_.List(prefix, visit, stop);
+}
+
+void S3Store::RemoveInBulk(std::span<const std::string> keys, const std::stop_token& stop) {
+  constexpr size_t kKeysPerRequestMax = 1000;  // S3's limit
+  while (!keys.empty()) {
+    const auto some = keys.first(std::min(keys.size(), kKeysPerRequestMax));
+    keys = keys.subspan(some.size());
+    if (some.size() > 1 && client_.TryRemoveAll(some, stop)) continue;
+    for (const std::string& key : some) client_.Remove(key, stop);
   }
 }
 

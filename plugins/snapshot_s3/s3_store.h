@@ -25,6 +25,7 @@ class S3Store final : public chronik::sdk::ObjectStore {
                                                   std::stop_token stop) override;
   void List(const std::string& prefix, const Each& each, std::stop_token stop) override;
   void Remove(const std::string& key, std::stop_token stop) override;
+  void RemoveInBulk(std::span<const std::string> keys, const std::stop_token& stop);
 
  private:
   chronik::sdk::Host& host_;

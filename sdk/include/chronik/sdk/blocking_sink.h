@@ -60,6 +60,11 @@ class ObjectStore {
   virtual void Remove(const std::string& key, std::stop_token stop) = 0;
 };
 
+// A store that also has this member gets the removals that have queued up in one call, on one thread at a time.
+template <class Store>
+concept RemovesInBulk =
+    requires(Store& store, std::span<const std::string> keys, std::stop_token stop) { store.RemoveInBulk(keys, stop); };
+
 template <class Store>
 class BlockingSink {
  public:
@@ -218,7 +223,15 @@ class BlockingSink {
 
   chr_status Remove(std::string_view key, Done& done) {
     RequireKey(key);
-    return PostCall(done, [this, key = std::string(key)] { store_.Remove(key, stop_.get_token()); });
+    if constexpr (RemovesInBulk<Store>) {
+      const std::scoped_lock lock(mutex_);
+      RequireOpen();
+      removals_.emplace_back(key, std::make_shared<Done>(std::move(done)));
+      if (!std::exchange(removing_, true)) pool_.Post([this] { RunRemovals(); });
+      return CHR_PENDING;
+    } else {
+      return PostCall(done, [this, key = std::string(key)] { store_.Remove(key, stop_.get_token()); });
+    }
   }
 
  private:
@@ -341,6 +354,24 @@ class BlockingSink {
     get.events.Data({&view, 1});
   }
 
+  void RunRemovals()
+    requires RemovesInBulk<Store>
+  {
+    std::unique_lock lock(mutex_);
+    while (!removals_.empty()) {
+      const auto removals = std::exchange(removals_, {});
+      lock.unlock();
+      const Outcome outcome = TryUntil(stop_, [&] {
+        std::vector<std::string> keys;
+        for (const auto& removal : removals) keys.push_back(removal.first);
+        store_.RemoveInBulk(keys, stop_.get_token());
+      });
+      for (const auto& removal : removals) removal.second->Complete(outcome.status, outcome.message);
+      lock.lock();
+    }
+    removing_ = false;
+  }
+
   template <class Body>
   chr_status PostCall(Done& done, Body body) {
     const std::scoped_lock lock(mutex_);
@@ -362,6 +393,8 @@ class BlockingSink {
   uint64_t last_id_ = 0;
   std::map<uint64_t, std::shared_ptr<Put>> puts_;
   std::map<uint64_t, std::shared_ptr<Get>> gets_;
+  std::vector<std::pair<std::string, std::shared_ptr<Done>>> removals_;
+  bool removing_ = false;
   WorkerPool pool_;  // last: its threads use everything above
 };
 
