@@ -122,6 +122,8 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
 
 Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metadata::MetadataImage& image,
                                                                     const model::BrokerConfigChange& change) {
+  if (!change.broker.empty() && !metadata::ParseConfigInteger(change.broker))
+    return Error{ErrorCode::kInvalidArgument, "there is no broker '" + change.broker + "'"};
   const NodeId node(static_cast<uint64_t>(metadata::ParseConfigInteger(change.broker).value_or(0)));
   const bool exists = change.broker.empty() || image.FindBroker(node) != nullptr;
   const bool configured = exists && image.broker_configs().contains(node);
