@@ -13,6 +13,7 @@ namespace {
 
 constexpr uint32_t kIndexMagic = 0x49414843;  // "CHAI"
 constexpr uint8_t kChunkFormat = 1;
+constexpr Offset kUnknownOffset{-1};  // the base offset of a chunk without a description
 constexpr size_t kEntryHeaderBytesMin = 5;
 constexpr size_t kIndexRowBytesMin = 10;
 constexpr size_t kSampleBytes = 16 << 10;
@@ -68,7 +69,8 @@ Result<std::vector<log::Entry>> Split(const Bytes& plain, const BlockInfo& info)
     const size_t position = plain.size() - in.left();
     if (!in.TakeRaw(entry.meta.bytes).empty()) entry.body = plain.Slice(position, entry.meta.bytes);
   }
-  if (!in.done() || offset != info.next_offset) return malformed;
+  if (!in.done() || (offset != info.next_offset && info.base_offset != kUnknownOffset)) return malformed;
+  for (log::Entry& entry : entries) entry.meta.base_offset.value += info.next_offset.value - offset.value;
   return entries;
 }
 
@@ -149,10 +151,34 @@ Result<BlockIndex> DecodeBlockIndex(ByteView bytes, const Chunk& chunk) {
     if (!sized || block.last < block.first || block.next_offset < block.base_offset) return damaged;
     previous = block;
   }
-  const bool complete = previous.last == chunk.last && previous.next_offset == chunk.next_offset &&
+  const bool complete = (chunk.base_offset == kUnknownOffset ||
+                         (previous.last == chunk.last && previous.next_offset == chunk.next_offset)) &&
                         previous.position + previous.stored_bytes + chunk.index_bytes == chunk.object_bytes;
   if (!in.done() || !complete) return damaged;
   return index;
+}
+
+// The index has no length, so it is searched from the end. Only the true one accounts for all bytes of the object.
+Result<std::vector<log::Entry>> DecodeChunk(const Bytes& object, LogIndex first) {
+  Chunk chunk;
+  chunk.first = first;
+  chunk.base_offset = kUnknownOffset;
+  chunk.object_bytes = object.size();
+  for (chunk.index_bytes = sizeof kIndexMagic; chunk.index_bytes < object.size(); ++chunk.index_bytes) {
+    const ByteView tail = object.view().last(chunk.index_bytes);
+    if (LoadLittle<uint32_t>(tail.data()) != kIndexMagic) continue;
+    chunk.index_crc = Crc32c(tail);
+    const auto index = DecodeBlockIndex(tail, chunk);
+    if (!index.ok()) continue;
+    std::vector<log::Entry> entries;
+    for (const BlockInfo& block : *index) {
+      auto more = DecodeBlock(object.Slice(block.position, block.stored_bytes), block);
+      if (!more.ok()) return more;
+      entries.insert(entries.end(), more->begin(), more->end());
+    }
+    return entries;
+  }
+  return Error{ErrorCode::kCorrupt, "the chunk has no block index"};
 }
 
 }  // namespace chronik::archive

@@ -97,5 +97,14 @@ TEST(Block, IsFoundByIndexOffsetAndTime) {
   EXPECT_EQ(FindBlock(index, {.timestamp = 29'001}), std::nullopt);
 }
 
+TEST(Block, AChunkIsReadWithoutItsManifest) {
+  const std::vector<log::Entry> entries = RandomEntries(30, 100, 4);
+  const BuiltChunk built = BuildChunk(entries, records::Codec::kZstd);
+  const auto read = DecodeChunk(built.object, built.chunk.first);
+  ASSERT_TRUE(read.ok()) << read.error();
+  EXPECT_TRUE(std::ranges::equal(*read, entries, {}, &log::Entry::meta, &log::Entry::meta));
+  EXPECT_FALSE(DecodeChunk(built.object.Slice(1, built.object.size() - 1), built.chunk.first).ok());
+}
+
 }  // namespace
 }  // namespace chronik::archive

@@ -57,9 +57,10 @@ std::optional<ParsedKey> ParseKey(std::string_view key) {
     parsed.kind = Consume(key, "/chunk-") ? ParsedKey::Kind::kChunk : ParsedKey::Kind::kManifest;
     if (parsed.kind == ParsedKey::Kind::kManifest && !Consume(key, "/manifest-")) return std::nullopt;
   }
-  uint64_t number = 0;
-  if (!ConsumeNumber(key, parsed.term.value) || !Consume(key, "-") || !ConsumeNumber(key, number)) return std::nullopt;
-  if (parsed.kind == ParsedKey::Kind::kChunk && !(Consume(key, "-") && ConsumeNumber(key, number))) return std::nullopt;
+  if (!ConsumeNumber(key, parsed.term.value) || !Consume(key, "-") || !ConsumeNumber(key, parsed.number))
+    return std::nullopt;
+  if (parsed.kind == ParsedKey::Kind::kChunk && !(Consume(key, "-") && ConsumeNumber(key, parsed.nonce)))
+    return std::nullopt;
   return key.empty() ? std::optional(parsed) : std::nullopt;
 }
 

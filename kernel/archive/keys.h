@@ -39,6 +39,8 @@ struct ParsedKey {
   std::string_view cluster_id;  // points into the key
   GroupId group;                // kMetaGroup for an image
   Term term;
+  uint64_t number = 0;  // a version, or the first index of a chunk
+  uint64_t nonce = 0;
 };
 // Empty for an object that this release would not have written.
 std::optional<ParsedKey> ParseKey(std::string_view key);

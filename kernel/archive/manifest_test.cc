@@ -3,6 +3,7 @@
 // and the retention that follow from it keep what is needed. Method: manifests built change by change.
 #include <gmock/gmock.h>
 
+#include "kernel/archive/cluster_sweep.h"
 #include "kernel/archive/sweep.h"
 #include "kernel/archive/test_chunks.h"
 #include "kernel/archive/tiering.h"
@@ -95,6 +96,32 @@ std::vector<Object> ListingOf(const Manifest& manifest) {
   return listing;
 }
 
+Sweep SweepOf(const Manifest& manifest, Term term, const std::vector<Object>& listing) {
+  PartitionSweep sweep("c", kGroup, manifest, {term});
+  for (const Object& object : listing) sweep.Add(object);
+  return sweep.Finish();
+}
+
+TEST(Sweep, LeavesEverythingBesideAManifestThatItHasNotReached) {
+  std::vector<Object> listing = ListingOf(ManifestOf(3));
+  listing.push_back({ManifestKey("c", kGroup, ManifestOf(1))});
+  const Sweep sweep = SweepOf(ManifestOf(1), Term(2), listing);
+  EXPECT_EQ(sweep.foreign_manifest, ManifestKey("c", kGroup, ManifestOf(3)));
+  EXPECT_THAT(sweep.garbage, IsEmpty());
+}
+
+TEST(Sweep, AfterARecoveryTakesExpiredChunksAndSetsLaterOnesAside) {
+  const Term recovered(70'000);
+  Manifest manifest = ManifestOf(2);
+  std::vector<Object> listing = ListingOf(ManifestOf(3));
+  EXPECT_TRUE(SweepOf(manifest, recovered, listing).outdated);
+  ASSERT_TRUE(manifest.Apply({2, Offset(10), {}, std::nullopt}, recovered));
+  listing.push_back({ManifestKey("c", kGroup, manifest)});
+  const Sweep sweep = SweepOf(manifest, recovered, listing);
+  EXPECT_THAT(sweep.garbage, ElementsAre(listing[0].key, ManifestKey("c", kGroup, ManifestOf(3))));
+  EXPECT_THAT(sweep.set_aside, ElementsAre(testing::Field(&Object::key, listing[2].key)));
+}
+
 TEST(Sweep, TakesOrphansOfItsOwnAndEarlierTermsOnly) {
   const Manifest manifest = ManifestOf(2);
   std::vector<Object> listing = ListingOf(manifest);
@@ -106,8 +133,8 @@ TEST(Sweep, TakesOrphansOfItsOwnAndEarlierTermsOnly) {
   }
   listing.push_back({ManifestKey("c", kGroup, ManifestOf(1))});
   listing.push_back({PartitionPrefix("c", kGroup) + "notes.txt"});
-  const Sweep sweep = PlanPartitionSweep("c", kGroup, manifest, Term(2), listing);
-  EXPECT_THAT(sweep.garbage, ElementsAre(ManifestKey("c", kGroup, ManifestOf(1)), orphans[0], orphans[1]));
+  const Sweep sweep = SweepOf(manifest, Term(2), listing);
+  EXPECT_THAT(sweep.garbage, ElementsAre(orphans[0], orphans[1], ManifestKey("c", kGroup, ManifestOf(1))));
   EXPECT_THAT(sweep.missing, IsEmpty());
 }
 
@@ -115,7 +142,7 @@ TEST(Sweep, DeletesNothingWhileAnOlderManifestIsTheNewestInTheSink) {
   Manifest manifest = ManifestOf(2);
   const std::vector<Object> listing = ListingOf(manifest);
   ASSERT_TRUE(manifest.Apply({2, Offset(10), {}, std::nullopt}, Term(1)));
-  const Sweep sweep = PlanPartitionSweep("c", kGroup, manifest, Term(1), listing);
+  const Sweep sweep = SweepOf(manifest, Term(1), listing);
   EXPECT_TRUE(sweep.unpublished);
   EXPECT_THAT(sweep.garbage, IsEmpty());
 }
@@ -125,7 +152,7 @@ TEST(Sweep, FindsChunksThatAreAbsentOrCutShort) {
   std::vector<Object> listing = ListingOf(manifest);
   --listing[2].bytes;
   listing.erase(listing.begin());
-  const Sweep sweep = PlanPartitionSweep("c", kGroup, manifest, Term(1), listing);
+  const Sweep sweep = SweepOf(manifest, Term(1), listing);
   EXPECT_THAT(sweep.missing, ElementsAre(LogIndex(1), LogIndex(21)));
   EXPECT_THAT(sweep.garbage, IsEmpty());
 }
@@ -133,6 +160,7 @@ TEST(Sweep, FindsChunksThatAreAbsentOrCutShort) {
 TEST(Sweep, OnlyATombstoneEndsAPartition) {
   metadata::ImageEditor editor(*metadata::MetadataImage::Empty());
   editor.SetClusterId("c");
+  editor.SetVersion(5);
   editor.AddTombstones(kGroup, kGroup);
   const std::string image_key = ImageKey("c", Term(2), 5);
   const std::vector<Object> listing = {{ImageKey("c", Term(1), 4)},
@@ -143,8 +171,10 @@ TEST(Sweep, OnlyATombstoneEndsAPartition) {
                                        {ManifestKey("c", kGroup + 1, ManifestOf(1))},
                                        {ManifestKey("c", kGroup + 1, ManifestOf(2))},
                                        {ChunkKey("other", kGroup, ChunkOf(1, 10))}};
-  EXPECT_THAT(PlanClusterSweep(*editor.Publish(), image_key, listing).garbage,
-              ElementsAre(listing[0].key, listing[5].key, listing[3].key));
+  ClusterSweep sweep(editor.Publish(), image_key);
+  for (const Object& object : listing) sweep.Add(object);
+  EXPECT_THAT(sweep.garbage, ElementsAre(listing[0].key, listing[3].key));
+  EXPECT_EQ(sweep.later_image, listing[2].key);
 }
 
 TEST(Tiering, TheDiskKeepsAtLeastItsBytesAndAllThatIsNotVerified) {

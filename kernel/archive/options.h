@@ -19,6 +19,7 @@ struct Options {
   Duration max_delay = std::chrono::minutes(15);  // before a committed record is uploaded
   // Before unused objects are deleted. It must outlast a put that the sink completes after its sender has given up.
   Duration delete_delay = std::chrono::minutes(5);
+  Duration check_interval = std::chrono::hours(1);  // between two looks for objects that have vanished
   Duration full_sweep_interval = std::chrono::hours(24);
   uint64_t cache_bytes_per_shard = 32 << 20;
 };

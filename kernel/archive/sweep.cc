@@ -1,66 +1,64 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/archive/sweep.h"
 
-#include <algorithm>
-#include <map>
-#include <ranges>
-#include <set>
+#include "kernel/base/mutation.h"
 
 namespace chronik::archive {
-namespace {
 
-bool Lists(std::span<const Object> listing, std::string_view key) {
-  return std::ranges::find(listing, key, &Object::key) != listing.end();
-}
-
-// Manifests go before chunks, the oldest first. The newest one that is left then never names a deleted chunk.
-bool GoesFirst(const std::string& a, const std::string& b) {
-  const auto is_chunk = [](const std::string& key) { return ParseKey(key)->kind == ParsedKey::Kind::kChunk; };
-  return is_chunk(a) != is_chunk(b) ? is_chunk(b) : a < b;
-}
-
-}  // namespace
-
-Sweep PlanPartitionSweep(std::string_view cluster_id, GroupId group, const Manifest& manifest, Term term,
-                         std::span<const Object> listing) {
-  const std::string manifest_key = ManifestKey(cluster_id, group, manifest);
-  Sweep sweep;
-  sweep.unpublished = manifest.version > 0 && !Lists(listing, manifest_key);
-  if (sweep.unpublished) return sweep;
-  std::map<std::string, const Chunk*> unseen;
+PartitionSweep::PartitionSweep(std::string cluster_id, GroupId group, const Manifest& manifest, Leader leader)
+    : cluster_id_(std::move(cluster_id)),
+      group_(group),
+      leader_(std::move(leader)),
+      manifest_key_(ManifestKey(cluster_id_, group, manifest)),
+      version_(manifest.version),
+      manifest_is_old_(IsRecoveryBetween(manifest.term, leader_.term)) {
+  sweep_.unpublished = manifest.version > 0;
+  if (!manifest.chunks.empty()) front_ = manifest.chunks.front();
   for (const Chunk& chunk : manifest.chunks) {
-    if (chunk.origin.empty()) unseen.emplace(ChunkKey(cluster_id, group, chunk), &chunk);
+    if (chunk.origin.empty()) unseen_.emplace(ChunkKey(cluster_id_, group, chunk), chunk.object_bytes);
   }
-  for (const Object& object : listing) {
-    if (const auto named = unseen.find(object.key); named != unseen.end()) {
-      if (named->second->object_bytes == object.bytes) unseen.erase(named);
-      continue;
-    }
-    const std::optional<ParsedKey> key = ParseKey(object.key);
-    const bool own = key && key->cluster_id == cluster_id && key->group == group;
-    if (own && key->term <= term && object.key != manifest_key) sweep.garbage.push_back(object.key);
-  }
-  for (const auto& [key, chunk] : unseen) sweep.missing.push_back(chunk->first);
-  std::ranges::sort(sweep.garbage, GoesFirst);
-  return sweep;
 }
 
-Sweep PlanClusterSweep(const metadata::MetadataImage& image, std::string_view image_key,
-                       std::span<const Object> listing) {
-  Sweep sweep;
-  sweep.unpublished = !Lists(listing, image_key);
-  if (sweep.unpublished) return sweep;
-  std::set<GroupId> with_manifest;
-  for (const Object& object : std::views::reverse(listing)) {
-    const std::optional<ParsedKey> key = ParseKey(object.key);
-    if (!key || key->cluster_id != image.cluster_id()) continue;
-    const bool superseded = key->kind == ParsedKey::Kind::kImage
-                                ? object.key < image_key
-                                : key->kind == ParsedKey::Kind::kManifest && !with_manifest.insert(key->group).second;
-    if (superseded || image.IsDeleted(key->group)) sweep.garbage.push_back(object.key);
+bool PartitionSweep::IsBeforeStart(const ParsedKey& chunk) const {
+  return front_ && chunk.number < front_->first.value;
+}
+
+// The branches have in common what precedes a named chunk from before the fork, unless compaction has merged it with
+// later records.
+bool PartitionSweep::IsOfThisBranch(const ParsedKey& chunk) const {
+  if (!IsRecoveryBetween(chunk.term, leader_.term) || leader_.dropped.contains(chunk.nonce)) return true;
+  return !leader_.compacted && IsBeforeStart(chunk) && !IsRecoveryBetween(chunk.term, front_->uploaded_in);
+}
+
+void PartitionSweep::Add(const Object& object) {
+  const std::optional<ParsedKey> key = ParseKey(object.key);
+  if (!key || key->cluster_id != cluster_id_ || key->group != group_) return;
+  sweep_.outdated = manifest_is_old_;
+  const bool is_chunk = key->kind == ParsedKey::Kind::kChunk;
+  const bool unreached = !is_chunk && (key->number >= version_ || object.key > manifest_key_);
+  if (const auto named = unseen_.find(object.key); named != unseen_.end()) {
+    if (named->second == object.bytes) unseen_.erase(named);
+  } else if (object.key == manifest_key_) {
+    sweep_.unpublished = false;
+  } else if (unreached && !IsRecoveryBetween(key->term, leader_.term) && !CHRONIK_MUTANT(copy_sweeps_the_archive)) {
+    sweep_.foreign_manifest = object.key;
+  } else if (is_chunk && !IsOfThisBranch(*key) && !CHRONIK_MUTANT(abandoned_chunks_are_garbage)) {
+    sweep_.set_aside.push_back(object);
+  } else if (key->term <= leader_.term && sweep_.garbage.size() < kGarbageMax) {
+    sweep_.garbage.push_back(object.key);
   }
-  std::ranges::sort(sweep.garbage, GoesFirst);
-  return sweep;
+}
+
+Sweep PartitionSweep::Finish() {
+  if (!sweep_.foreign_manifest.empty()) return {.foreign_manifest = std::move(sweep_.foreign_manifest)};
+  for (const auto& [key, bytes] : unseen_) sweep_.missing.emplace_back(ParseKey(key)->number);
+  if (sweep_.unpublished || sweep_.outdated) sweep_.garbage.clear();
+  // A chunk that a missing one has replaced may be the last copy.
+  std::erase_if(sweep_.garbage, [this](const std::string& name) {
+    const ParsedKey key = *ParseKey(name);
+    return !unseen_.empty() && key.kind == ParsedKey::Kind::kChunk && !IsBeforeStart(key);
+  });
+  return std::move(sweep_);
 }
 
 }  // namespace chronik::archive

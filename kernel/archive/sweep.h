@@ -1,33 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares a listing of the sink with the replicated state, to find what can be deleted and what is missing.
-// Listings ascend by key.
+// Compares the listing of a partition's objects with its manifest: what is missing, and what is proven unneeded.
+//
+// Within one history, Raft proves that a chunk which the manifest does not name repeats committed entries, or holds
+// deleted ones. Histories fork in two ways, and the chunks of the other branch may be the last copy of their records:
+//   - A forced recovery or a failover skips many terms. Unnamed chunks from before it are set aside.
+//   - A copy of a data directory runs. The sink then has a manifest that this branch has not reached, and is left
+//   alone.
 #pragma once
 
-#include <span>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "kernel/archive/keys.h"
-#include "kernel/metadata/image.h"
 
 namespace chronik::archive {
 
+// Bounds the memory of a sweep. The next one finds the rest.
+inline constexpr size_t kGarbageMax = 10000;
+
+// Half of what raft/recover.cc skips, because the abandoned branch may have gone on holding elections.
+inline bool IsRecoveryBetween(Term earlier, Term later) { return later.value >= earlier.value + (1U << 15); }
+
 struct Sweep {
-  // The current manifest or image is not in the sink. Nothing is garbage then, because an older one may name it.
+  // The current manifest is not in the sink. Nothing is garbage then, because an older one may name it.
   bool unpublished = false;
-  std::vector<std::string> garbage;  // in the order of deletion: a manifest precedes its chunks
-  std::vector<LogIndex> missing;     // the first indexes of chunks that are absent or have the wrong size
+  bool outdated = false;  // the manifest needs a change in this term, to sort behind those of an abandoned branch
+  std::string foreign_manifest = {};  // its key; all else is empty then
+  std::vector<std::string> garbage = {};
+  std::vector<Object> set_aside = {};
+  std::vector<LogIndex> missing = {};  // the first indexes of chunks that are absent or have the wrong size
 };
 
 // For the leader of `term`, once it has applied all earlier terms and while it has no change in flight. No later change
-// can then name an object of that term or before. Objects of later terms belong to a successor, and stay.
-Sweep PlanPartitionSweep(std::string_view cluster_id, GroupId group, const Manifest& manifest, Term term,
-                         std::span<const Object> listing);
+// can then name an object of that term or before. The leader has to confirm its leadership after the listing.
+class PartitionSweep {
+ public:
+  struct Leader {
+    Term term;
+    bool compacted = false;
+    std::set<uint64_t> dropped = {};  // the nonces of chunks from before a recovery that it has seen a change drop
+  };
 
-// Finds the objects of deleted partitions, the images before `image_key`, under which `image` was published, and the
-// manifests that a repeated put has brought back after their successor was published.
-Sweep PlanClusterSweep(const metadata::MetadataImage& image, std::string_view image_key,
-                       std::span<const Object> listing);
+  PartitionSweep(std::string cluster_id, GroupId group, const Manifest& manifest, Leader leader);
+
+  void Add(const Object& object);
+  Sweep Finish();
+
+ private:
+  bool IsBeforeStart(const ParsedKey& chunk) const;
+  bool IsOfThisBranch(const ParsedKey& chunk) const;
+
+  const std::string cluster_id_;
+  const GroupId group_;
+  const Leader leader_;
+  const std::string manifest_key_;
+  const uint64_t version_;
+  const bool manifest_is_old_;  // from before a recovery
+  std::optional<Chunk> front_;
+  std::map<std::string, uint64_t> unseen_;  // the sizes of named chunks, by key
+  Sweep sweep_;
+};
 
 }  // namespace chronik::archive

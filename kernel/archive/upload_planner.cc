@@ -48,7 +48,8 @@ bool Upload::EndsWith(LogIndex index, uint64_t bytes) const {
 // may also have left orphans, or an unpublished manifest.
 UploadPlanner::UploadPlanner(const Options& options, const Manifest& manifest, const LeaderLog& log, Instant now)
     : options_(options), sweeps_(options.delete_delay), tiered_(log.tiered), end_(manifest.end.index) {
-  if (log.applied.offset > Offset(0) && !CHRONIK_MUTANT(new_leader_does_not_sweep)) sweeps_.Request(now);
+  if (log.applied.offset > Offset(0) || IsRecoveryBetween(manifest.term, log.applied.term)) sweeps_.Request(now);
+  wrote_all_ = manifest.chunks.empty();
   // A restored manifest has not been published under this cluster's id.
   unpublished_ = !manifest.chunks.empty() && !manifest.chunks.back().origin.empty();
   if (log.applied.offset <= manifest.end.offset) return;
@@ -95,15 +96,33 @@ UploadPlanner::Job UploadPlanner::Next(const Manifest& manifest, const LeaderLog
   }
   std::erase_if(missing_, [&](LogIndex first) { return manifest.FindByIndex(first) == nullptr; });
   if (now < backoff_.until()) return Idle{backoff_.until()};
+  if (unpublished_ && surveyed_) return Publish{};
+  if (sweeps_.due() && *sweeps_.due() <= now) return SweepNow{!CHRONIK_MUTANT(orphans_are_not_swept)};
+  if (check_at_ && *check_at_ <= now) return SweepNow{};
+  Job job = forked_ ? Idle{} : NextWrite(manifest, log, now);
+  auto* const idle = std::get_if<Idle>(&job);
+  if (idle == nullptr) return surveyed_ ? job : SweepNow{};
+  for (const std::optional<Instant>& due : {sweeps_.due(), check_at_}) {
+    if (due) idle->until = std::min(idle->until.value_or(*due), *due);
+  }
+  return job;
+}
+
+UploadPlanner::Job UploadPlanner::NextWrite(const Manifest& manifest, const LeaderLog& log, Instant now) {
   if (unpublished_) return Publish{};
-  if (sweeps_.due() && *sweeps_.due() <= now) return SweepNow{};
-  std::optional<Instant> wake = sweeps_.due();
+  if (outdated_) return Trim{{manifest.version, manifest.start, manifest.end, std::nullopt}};
+  if (must_rewrite_) {
+    if (std::optional<Upload> rewrite = Rewrite(manifest, log)) return *std::move(rewrite);
+    if (must_rewrite_) return Idle{now + std::chrono::seconds(1)};  // until the compaction pass has ended
+  }
+  const bool pending = !marks_.empty();
+  std::optional<Instant> wake;
   if (pending && manifest.chunks.size() < kChunksMax) {
     // A coordinator deletes its log's prefix after it has written its state again, which a restore then needs.
     const bool renewed = log.compacted && log.start > manifest.start;
     const Instant deadline = marks_.front().time + options_.max_delay;
     if (urgent_ || renewed || HasEnough() || deadline <= now) return Append(manifest, log);
-    wake = std::min(wake.value_or(deadline), deadline);
+    wake = deadline;
   } else if (log.start > manifest.start) {
     const Position end = !pending && log.start > manifest.end.offset ? log.applied : manifest.end;
     const Offset start = std::min(log.start, end.offset);
@@ -125,7 +144,7 @@ Upload UploadPlanner::Append(const Manifest& manifest, const LeaderLog& log) {
 
 // The compacted copy of a chunk may lack a tombstone whose key an earlier chunk still has. Rewrite replaces those too.
 std::optional<Upload> UploadPlanner::Repair(const Manifest& manifest, const LeaderLog& log) const {
-  if (log.compacted) return std::nullopt;
+  if (log.compacted || rewriting()) return std::nullopt;
   for (const Chunk& chunk : manifest.chunks) {
     if ((missing_.contains(chunk.first) || (log.tiered && !chunk.verified)) && IsLocal(chunk, log))
       return UploadOf(chunk.first, chunk.last, manifest, log);
@@ -136,10 +155,10 @@ std::optional<Upload> UploadPlanner::Repair(const Manifest& manifest, const Lead
 // Replaces all chunks, oldest first, so that the archive has no old value without the record that superseded it.
 std::optional<Upload> UploadPlanner::Rewrite(const Manifest& manifest, const LeaderLog& log) {
   if (!rewrite_from_) {
-    if (!log.compacted || log.compacting) return std::nullopt;
+    if (!(log.compacted || must_rewrite_) || log.compacting) return std::nullopt;
     const bool bloated = LocalChunkBytes(manifest, log) > 2 * log.local.bytes + options_.chunk_bytes / 4;
     const auto repairable = [&](LogIndex first) { return IsLocal(*manifest.FindByIndex(first), log); };
-    if (!bloated && std::ranges::none_of(missing_, repairable)) return std::nullopt;
+    if (!must_rewrite_ && !bloated && std::ranges::none_of(missing_, repairable)) return std::nullopt;
     rewrite_from_ = LogIndex{};
   }
   std::optional<Upload> upload;
@@ -149,13 +168,30 @@ std::optional<Upload> UploadPlanner::Rewrite(const Manifest& manifest, const Lea
     upload->boundaries.push_back(chunk.last);
   }
   if (upload) upload->enough_bytes = options_.chunk_bytes;
-  if (!upload) rewrite_from_.reset();
-  return upload;
+  if (upload) return upload;
+  rewrite_from_.reset();
+  must_rewrite_ = false;
+  wrote_all_ = true;
+  return std::nullopt;
+}
+
+// Compaction does not pass the archive's end under this leader, so one rewrite serves all its later appends.
+bool UploadPlanner::OnCompactedChunk(const Chunk& chunk, const Manifest& manifest, const LeaderLog& log) {
+  const bool safe = chunk.first > manifest.end.index ? wrote_all_ : rewriting();
+  const auto precedes = [&](const Chunk& other) { return other.last < chunk.first && IsLocal(other, log); };
+  if (safe || std::ranges::none_of(manifest.chunks, precedes) || CHRONIK_MUTANT(archive_misses_tombstones)) return true;
+  must_rewrite_ = true;
+  return false;
+}
+
+void UploadPlanner::CheckSoon(Instant now) {
+  if (missing_.empty()) check_at_ = now;
 }
 
 void UploadPlanner::OnCommitted(const Change& change, size_t chunks_before, const Manifest& manifest, Instant now) {
   backoff_.OnSuccess();
   unpublished_ = true;
+  outdated_ = false;
   if (manifest.chunks.size() < chunks_before + (change.chunk ? 1 : 0)) sweeps_.Request(now);
   const bool appended = std::exchange(end_, manifest.end.index) < manifest.end.index;
   if (!change.chunk) return;
@@ -177,15 +213,22 @@ void UploadPlanner::OnPublished() {
   unpublished_ = false;
 }
 
-void UploadPlanner::OnSwept(const Sweep& sweep, Instant begun) {
+void UploadPlanner::OnSwept(const Sweep& sweep, bool deletes, Instant begun) {
+  forked_ = !sweep.foreign_manifest.empty();
+  surveyed_ = !forked_;
   unpublished_ = sweep.unpublished;
-  if (!sweep.unpublished) missing_ = {sweep.missing.begin(), sweep.missing.end()};
-  sweeps_.OnSwept(begun);
-  if (sweep.unpublished || !missing_.empty()) sweeps_.Request(begun);
+  outdated_ = sweep.outdated;
+  missing_ = {sweep.missing.begin(), sweep.missing.end()};
+  check_at_ = begun + options_.check_interval;
+  if (sweeps_.due() && *sweeps_.due() <= begun) sweeps_.OnSwept(begun);
+  const bool garbage_is_left = sweep.garbage.size() >= (deletes ? kGarbageMax : 1);
+  if (forked_ || unpublished_ || outdated_ || !missing_.empty() || garbage_is_left) sweeps_.Request(begun);
 }
 
 // Uploads go on meanwhile: a bucket may refuse nothing but deletions.
 void UploadPlanner::OnSweepFailed(Instant now) {
+  if (!surveyed_) backoff_.OnFailure(now);
+  check_at_.reset();
   sweeps_.OnSwept(now);
   sweeps_.Request(now);
 }

@@ -3,12 +3,12 @@
 // lives for one leadership. In order of priority:
 //
 //   Publish  copies the manifest to the sink after each change, for a restore
-//   Sweep    deletes unused objects and notices missing ones
+//   Sweep    deletes unused objects and notices missing ones; one precedes the first write, to find a fork
 //   Upload   appends a chunk when enough is pending, or when the oldest pending record has waited max_delay
 //   Trim     commits a new log start while no record is pending
 //   Upload   replaces chunks that are missing, that tiering needs verified, or that compaction has made obsolete
 //
-// Without pending records and without garbage there is no job, so an idle partition causes no request.
+// An idle partition causes one listing every check_interval.
 #pragma once
 
 #include <cstdint>
@@ -55,7 +55,9 @@ class UploadPlanner {
     std::optional<Instant> until;
   };
   struct Publish {};
-  struct SweepNow {};
+  struct SweepNow {
+    bool deletes = false;  // only once delete_delay has passed
+  };
   struct Trim {
     Change change;
   };
@@ -74,7 +76,12 @@ class UploadPlanner {
   // The outcome of a job. `manifest` has the committed change.
   void OnCommitted(const Change& change, size_t chunks_before, const Manifest& manifest, Instant now);
   void OnPublished();
-  void OnSwept(const Sweep& sweep, Instant begun);
+  void OnSwept(const Sweep& sweep, bool deletes, Instant begun);
+  // An uploaded chunk has batches that compaction has changed, so it may lack tombstones of values in earlier chunks.
+  // Returns whether it may be committed; if not, all chunks are replaced first.
+  bool OnCompactedChunk(const Chunk& chunk, const Manifest& manifest, const LeaderLog& log);
+  // A read has not found a chunk.
+  void CheckSoon(Instant now);
   void OnSweepFailed(Instant now);
   void OnFailed(Instant now);
 
@@ -94,6 +101,7 @@ class UploadPlanner {
     Instant time;
   };
 
+  Job NextWrite(const Manifest& manifest, const LeaderLog& log, Instant now);
   bool HasEnough() const;
   Upload Append(const Manifest& manifest, const LeaderLog& log);
   std::optional<Upload> Repair(const Manifest& manifest, const LeaderLog& log) const;
@@ -103,6 +111,10 @@ class UploadPlanner {
   SweepSchedule sweeps_;
   Backoff backoff_;
   bool tiered_ = false;
+  std::optional<Instant> check_at_;
+  bool surveyed_ = false;  // the latest listing has shown no other branch
+  bool forked_ = false;    // it has shown one
+  bool outdated_ = false;
   bool unpublished_ = false;
   bool urgent_ = false;  // the pending records do not wait for more
   uint64_t pending_bytes_ = 0;
@@ -113,6 +125,8 @@ class UploadPlanner {
   LogIndex end_;  // of the manifest
   std::set<LogIndex> missing_;
   std::optional<LogIndex> rewrite_from_;
+  bool must_rewrite_ = false;
+  bool wrote_all_ = false;  // every local chunk comes from this leader's log
 };
 
 }  // namespace chronik::archive

@@ -23,7 +23,14 @@ class UploadPlannerTest : public testing::Test {
     }
   }
   void Elect() { planner_.emplace(options_, manifest_, log_, now_); }
-  UploadPlanner::Job Next() { return planner_->Next(manifest_, log_, now_); }
+  // Sweeps that only look find everything in order.
+  UploadPlanner::Job Next() {
+    UploadPlanner::Job job = planner_->Next(manifest_, log_, now_);
+    const auto* const sweep = std::get_if<UploadPlanner::SweepNow>(&job);
+    if (sweep == nullptr || sweep->deletes) return job;
+    planner_->OnSwept({}, false, now_);
+    return planner_->Next(manifest_, log_, now_);
+  }
   template <class Job>
   bool NextIs() {
     return std::holds_alternative<Job>(Next());
@@ -56,12 +63,12 @@ class UploadPlannerTest : public testing::Test {
   std::optional<UploadPlanner> planner_;
 };
 
-TEST_F(UploadPlannerTest, AnIdlePartitionHasNoJobAndNoTimer) {
+TEST_F(UploadPlannerTest, AnIdlePartitionOnlyChecksItsObjects) {
   Elect();
   EXPECT_EQ(std::get<UploadPlanner::Idle>(Next()).until, std::nullopt);
   AddBatches(10);
   RunUpload();
-  EXPECT_EQ(std::get<UploadPlanner::Idle>(Next()).until, std::nullopt);
+  EXPECT_EQ(std::get<UploadPlanner::Idle>(Next()).until, now_ + options_.check_interval);
 }
 
 TEST_F(UploadPlannerTest, TheOldestPendingRecordBoundsTheDelay) {
@@ -107,7 +114,7 @@ TEST_F(UploadPlannerTest, ANewLeaderUploadsWhatItInheritsAndSweepsOnce) {
   EXPECT_EQ(RunUpload().last, LogIndex(13));
   now_ += options_.delete_delay;
   ASSERT_TRUE(NextIs<UploadPlanner::SweepNow>());
-  planner_->OnSwept({}, now_);
+  planner_->OnSwept({}, true, now_);
   EXPECT_EQ(std::get<UploadPlanner::Idle>(Next()).until, std::nullopt);
 }
 
@@ -154,7 +161,7 @@ TEST_F(UploadPlannerTest, TieringHasUnverifiedChunksUploadedAgain) {
 TEST_F(UploadPlannerTest, AMissingChunkIsReplacedIfTheLogHasIt) {
   Inherit(3, true);
   log_.local = {LogIndex(11), Offset(10), 2000};
-  planner_->OnSwept({.garbage = {}, .missing = {LogIndex(1), LogIndex(21)}}, now_);
+  planner_->OnSwept({.garbage = {}, .missing = {LogIndex(1), LogIndex(21)}}, true, now_);
   EXPECT_EQ(RunUpload().first, LogIndex(21));
   EXPECT_TRUE(NextIs<UploadPlanner::Idle>());
   EXPECT_EQ(planner_->missing_chunks(), 1U);

@@ -53,11 +53,12 @@ void MetadataArchiver::Plan() {
   }
   const bool changed = !published_ || published_->version() != metadata_.image()->version();
   const Instant publish_at = changed ? std::max(publish_after_, backoff_.until()) : Instant::max();
-  const Instant sweep_at = published_ && sweeps_.due() ? *sweeps_.due() : Instant::max();
+  const Instant delete_at = sweeps_.due().value_or(Instant::max());
+  const Instant sweep_at = published_ && !sweeping_ ? std::min(delete_at, check_at_) : Instant::max();
   if (Now() < std::min(publish_at, sweep_at))
     return timer_.Start(std::min({publish_at, sweep_at, full_sweep_at_}) - Now(), [this] { Plan(); });
-  busy_ = true;
-  Now() >= publish_at ? Publish(metadata_.image()) : Sweep();
+  busy_ = Now() >= publish_at;
+  busy_ ? Publish(metadata_.image()) : Sweep(Now() >= delete_at);
 }
 
 void MetadataArchiver::Publish(const metadata::ImagePtr& image) {
@@ -81,29 +82,62 @@ void MetadataArchiver::OnStored(const std::string& key, const metadata::ImagePtr
   backoff_.OnSuccess();
   published_ = image;
   const std::string replaced = std::exchange(published_key_, key);
-  if (replaced.empty() || replaced == key) return EndJob();
-  client_->Remove({replaced}, Guard([this](const Status& removed) { removed.ok() ? EndJob() : OnSwept(removed); }));
+  EndJob();
+  if (replaced.empty() || replaced == key) return;
+  client_->Remove({replaced}, Guard([this](const Status& removed) {
+                    if (!removed.ok()) sweeps_.Request(Now());
+                    Wake();
+                  }));
 }
 
-// Only the published image says which topics a restore does without.
-void MetadataArchiver::Sweep() {
-  sweeps_.OnSwept(Now());
-  if (published_->version() != metadata_.image()->version()) sweeps_.Request(Now());
-  client_->List(archive::ClusterPrefix(published_->cluster_id()), Guard([this](const Result<sink::Listing>& listing) {
-                  if (!listing.ok()) return OnSwept(listing.error());
-                  archive::Sweep sweep = archive::PlanClusterSweep(*published_, published_key_, *listing);
-                  if (sweep.unpublished) {
-                    published_ = nullptr;
-                    sweeps_.Request(Now());
-                  }
-                  client_->Remove(std::move(sweep.garbage), Guard([this](const Status& removed) { OnSwept(removed); }));
-                }));
+// Only the published image says which topics a restore does without. A sweep that deletes nothing only looks whether
+// that image is still there. New images are published meanwhile.
+void MetadataArchiver::Sweep(bool deletes) {
+  sweeping_ = true;
+  check_at_ = Now() + options_.check_interval;
+  if (deletes) sweeps_.OnSwept(Now());
+  if (deletes && published_->version() != metadata_.image()->version()) sweeps_.Request(Now());
+  const std::string& cluster_id = published_->cluster_id();
+  List(deletes ? archive::ClusterPrefix(cluster_id) : archive::MetadataPrefix(cluster_id),
+       [this, deletes](archive::ClusterSweep& sweep) { OnListed(sweep, deletes); });
+  Wake();
+}
+
+void MetadataArchiver::List(const std::string& prefix, Callback<archive::ClusterSweep&> done) {
+  const auto sweep = std::make_shared<archive::ClusterSweep>(published_, published_key_);
+  client_->List(
+      prefix, [sweep](const archive::Object& object) { sweep->Add(object); },
+      Guard([this, sweep, done = std::move(done)](const Status& listed) mutable {
+        listed.ok() ? done(*sweep) : OnSwept(listed);
+      }));
+}
+
+void MetadataArchiver::OnListed(archive::ClusterSweep& sweep, bool deletes) {
+  if (sweep.later_image > published_key_ && !busy_)
+    return OnSwept(Error{ErrorCode::kConfig, "a copy of this cluster has written " + sweep.later_image});
+  if (!sweep.published && sweep.later_image.empty()) published_ = nullptr;
+  const bool newest = sweep.published && sweep.later_image.empty();
+  if (deletes && newest) return Remove(sweep);
+  if (deletes || !sweep.garbage.empty()) sweeps_.Request(Now());
+  sweeping_ = false;
+  Wake();
+}
+
+void MetadataArchiver::Remove(archive::ClusterSweep& sweep) {
+  unfinished_.merge(sweep.unfinished);
+  client_->Remove(std::move(sweep.garbage), Guard([this](const Status& removed) {
+                    if (!removed.ok() || unfinished_.empty() || !published_) return OnSwept(removed);
+                    const GroupId group = unfinished_.extract(unfinished_.begin()).value();
+                    List(archive::PartitionPrefix(published_->cluster_id(), group),
+                         [this](archive::ClusterSweep& more) { Remove(more); });
+                  }));
 }
 
 void MetadataArchiver::OnSwept(const Status& swept) {
   sweep_error_ = swept.ok() ? "" : "deleting unused objects: " + swept.error().message;
   if (!swept.ok()) sweeps_.Request(Now());
-  EndJob();
+  sweeping_ = false;
+  Wake();
 }
 
 void MetadataArchiver::EndJob() {

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "kernel/archive/backoff.h"
+#include "kernel/archive/cluster_sweep.h"
 #include "kernel/archive/sweep_schedule.h"
 #include "kernel/base/timer.h"
 #include "kernel/controller/context.h"
@@ -34,7 +35,10 @@ class MetadataArchiver final : public Cancellable {
   void Plan();
   void Publish(const metadata::ImagePtr& image);
   void OnStored(const std::string& key, const metadata::ImagePtr& image, const Status& stored);
-  void Sweep();
+  void Sweep(bool deletes);
+  void List(const std::string& prefix, Callback<archive::ClusterSweep&> done);
+  void OnListed(archive::ClusterSweep& sweep, bool deletes);
+  void Remove(archive::ClusterSweep& sweep);
   void OnSwept(const Status& swept);
   void EndJob();
 
@@ -45,12 +49,15 @@ class MetadataArchiver final : public Cancellable {
   archive::SweepSchedule sweeps_;
   archive::Backoff backoff_;
   Timer timer_;
-  bool busy_ = false;
+  bool busy_ = false;  // publishing
+  bool sweeping_ = false;
+  std::set<GroupId> unfinished_;  // deleted groups that the sweep has to list again
   Term term_;                     // in which this node leads, or led last
   metadata::ImagePtr published_;  // in that term; null: none yet
   std::string published_key_;
   Instant publish_after_{};
   Instant full_sweep_at_{};
+  Instant check_at_{};
   std::string error_;
   std::string sweep_error_;
 };

@@ -44,6 +44,16 @@ void Print(const restore::RestoredPartition& partition) {
   std::cout << std::endl;
 }
 
+Status PrintUnnamed(restore::Catalog& catalog, const metadata::MetadataImage& image) {
+  const auto unnamed = catalog.FindUnnamed(image);
+  if (!unnamed.ok()) return unnamed.error();
+  for (const restore::UnnamedChunks& some : *unnamed) {
+    std::cout << "not restored: " << some.chunks.size() << " chunks of group " << some.group << ", as " << some.why
+              << "; see `chronikctl archive set-aside --cluster " << image.cluster_id() << "`" << std::endl;
+  }
+  return {};
+}
+
 Result<metadata::ImagePtr> ReadSource(restore::Catalog& catalog, const std::string& cluster_id) {
   CHRONIK_RETURN_IF_ERROR(catalog.Load());
   auto image = catalog.ReadImage(cluster_id);
@@ -63,6 +73,7 @@ archive::Options ArchiveOptionsOf(const config::Settings& settings, const Resour
                   : codec == "gzip" ? records::Codec::kGzip
                                     : records::Codec::kNone;
   options.max_delay = settings.archive.max_delay;
+  options.check_interval = std::clamp<Duration>(4 * options.max_delay, std::chrono::seconds(10), std::chrono::hours(1));
   options.delete_delay = settings.archive.delete_delay;
   options.cache_bytes_per_shard = resources.archive_bytes / resources.shards;
   return options;
@@ -110,13 +121,20 @@ Status Node::Impl::Restore(const std::string& cluster_id, metadata::ClusterVersi
   CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported((*source)->cluster_version(), highest_version));
   notifier.Send("STATUS=Restoring from the archive");
   std::cout << "restoring cluster " << (*source)->cluster_id() << " as cluster " << cluster_id << std::endl;
+  CHRONIK_RETURN_IF_ERROR(PrintUnnamed(catalog, **source));
+  size_t partitions = 0;
+  const auto on_restored = [&partitions](const restore::RestoredPartition& partition) {
+    ++partitions;
+    Print(partition);
+  };
   uint64_t read_bytes = 0;
   Instant reported = control->Now();
   const auto on_progress = [&](uint64_t bytes) -> Status {
     read_bytes += bytes;
     if (control->Now() - reported >= kProgressInterval) {
       reported = control->Now();
-      CHRONIK_LOG(kInfo) << "restoring: " << (read_bytes >> 20) << " MiB read";
+      CHRONIK_LOG(kInfo) << "restoring: " << partitions << " of " << (*source)->partition_count() << " partitions, "
+                         << (read_bytes >> 20) << " MiB read";
     }
     pollfd stop{stop_event, POLLIN, 0};
     if (::poll(&stop, 1, 0) <= 0) return {};
@@ -125,7 +143,7 @@ Status Node::Impl::Restore(const std::string& cluster_id, metadata::ClusterVersi
   const NodeId node = setup.settings.broker.node_id;
   CHRONIK_RETURN_IF_ERROR(restore::Restore(catalog, **source,
                                            {*store, *shards.front(), node, cluster_id, control->WallNow(),
-                                            setup.restore_skips_damage, &Print, on_progress}));
+                                            setup.restore_skips_damage, on_restored, on_progress}));
   identity.life = {.incarnation = identity.life.incarnation,
                    .generation = 0,
                    .founders = {node},

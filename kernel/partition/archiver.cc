@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/log.h"
 #include "kernel/partition/partition.h"
 
 namespace chronik::partition {
@@ -11,6 +12,12 @@ namespace {
 
 // Uploads that are this much later than twice max_delay count as a failure of the sink.
 constexpr std::chrono::minutes kLagTolerance{1};
+
+bool IsCompacted(const log::Entry& entry) {
+  if (entry.meta.kind != raft::EntryKind::kData) return false;
+  const auto batch = records::BatchView::Parse(entry.body);
+  return batch.ok() && static_cast<uint32_t>(batch->record_count()) < entry.meta.offset_count;
+}
 
 // A change of leader, retention that overtakes an upload, and a plugin's limit on open puts pass by themselves.
 bool IsRoutine(const Error& error) {
@@ -54,6 +61,11 @@ void Archiver::OnBootstrap() {
   if (planner_.OnBootstrap()) Wake();
 }
 
+void Archiver::OnChunkNotFound() {
+  planner_.CheckSoon(Now());
+  Wake();
+}
+
 void Archiver::Stop() {
   Cancel();
   timer_.Cancel();
@@ -66,7 +78,10 @@ model::ArchiveCondition Archiver::condition() const {
   const Duration lag = planner_.pending_since() ? Now() - *planner_.pending_since() : Duration(0);
   const auto seconds = static_cast<uint64_t>(std::chrono::floor<std::chrono::seconds>(lag).count());
   std::string error = error_.empty() ? sweep_error_ : error_;
-  if (planner_.missing_chunks() > 0) {
+  if (!foreign_manifest_.empty()) {
+    error =
+        "not archiving: this data directory is a backup or a copy, or a copy of it has written " + foreign_manifest_;
+  } else if (planner_.missing_chunks() > 0) {
     error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
   } else if (manifest().chunks.size() >= archive::kChunksMax) {
     error = "it has " + std::to_string(archive::kChunksMax) + " chunks, which is the limit; lower its retention";
@@ -91,7 +106,7 @@ void Archiver::Plan() {
 
 void Archiver::Rest(const archive::UploadPlanner::Idle& idle) {
   if (!planner_.backing_off(Now())) error_.clear();  // the job that failed is not needed any more
-  shard_.SetListed(group_, condition() != model::ArchiveCondition{} || idle.until ? this : nullptr);
+  shard_.SetListed(group_, condition() != model::ArchiveCondition{} || planner_.pending_since() ? this : nullptr);
   if (idle.until) timer_.Start(std::max(Duration(0), *idle.until - Now()), Guard([this] { Plan(); }));
 }
 
@@ -102,15 +117,17 @@ void Archiver::OnTurn() {
   if (auto* upload = std::get_if<archive::Upload>(&job)) return Upload(std::move(*upload));
   if (const auto* trim = std::get_if<Planner::Trim>(&job)) return Commit(trim->change);
   if (std::holds_alternative<Planner::Idle>(job)) return EndJob();
-  // A deposed leader would publish an old manifest, and miss the chunks that its successor has deleted.
-  replica_.ReadBarrier(Guard([this, sweeps = std::holds_alternative<Planner::SweepNow>(job)](const Status& leads) {
+  if (const auto* sweep = std::get_if<Planner::SweepNow>(&job)) return Sweep(sweep->deletes);
+  // A deposed leader would publish an old manifest.
+  replica_.ReadBarrier(Guard([this](const Status& leads) {
     if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
-    sweeps ? Sweep() : Publish();
+    Publish();
   }));
 }
 
 void Archiver::Upload(archive::Upload upload) {
   log_starts_.clear();
+  read_compacted_ = false;
   const archive::ChunkBuilder builder(shard_.options().codec, term_, shard_.NewNonce(group_));
   archive::Chunk name = builder.chunk();
   name.first = upload.first;
@@ -137,6 +154,7 @@ void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done)
       return done(Error{ErrorCode::kOverloaded, "retention has overtaken the upload"});
     for (size_t i = 0; entries.ok() && i < entries->size(); ++i) {
       const log::Entry& entry = (*entries)[i];
+      read_compacted_ = read_compacted_ || (entry.meta.index <= last && IsCompacted(entry));
       if (entry.meta.kind != raft::EntryKind::kLogStart || entry.meta.index > last) continue;
       if (const auto start = DecodeLogStart(entry.body); start.ok()) log_starts_.emplace_back(entry.meta.index, *start);
     }
@@ -147,6 +165,8 @@ void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done)
 
 // The archive's log start moves only with the entries that preceded the move, so a restore finds a state that existed.
 void Archiver::OnUploaded(Offset start, const archive::Chunk& chunk) {
+  if (read_compacted_ && !planner_.OnCompactedChunk(chunk, manifest(), DescribeLog()))
+    return Fail({ErrorCode::kOverloaded, "the earlier chunks have to be replaced first"});
   for (const auto& [index, offset] : log_starts_) {
     if (index <= chunk.last) start = std::max(start, offset);
   }
@@ -179,34 +199,57 @@ void Archiver::Publish() {
                   planner_.OnPublished();
                   error_.clear();
                   const std::string replaced = std::exchange(published_key_, key);
-                  if (replaced.empty() || replaced == key) return EndJob();
-                  client_.Remove({replaced}, Guard([this](const Status& removed) {
-                                   removed.ok() ? EndJob() : OnSweepFailed(removed.error());
-                                 }));
+                  if (!replaced.empty() && replaced != key) Remove({replaced});
+                  EndJob();
                 }));
 }
 
-void Archiver::Sweep() {
-  client_.List(archive::PartitionPrefix(shard_.cluster_id(), group_),
-               Guard([this, begun = Now()](const Result<sink::Listing>& listing) {
-                 listing.ok() ? OnListed(begun, *listing) : OnSweepFailed(listing.error());
-               }));
+// A deposed leader would take its successor's objects for those of another branch, so the barrier follows the listing.
+void Archiver::Sweep(bool deletes) {
+  const auto sweep = std::make_shared<archive::PartitionSweep>(
+      shard_.cluster_id(), group_, manifest(),
+      archive::PartitionSweep::Leader{term_, partition_.settings().compact, partition_.archive().dropped()});
+  const auto on_confirmed = [this, sweep, deletes, begun = Now()](const Status& leads) {
+    if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
+    OnSwept(sweep->Finish(), deletes && client_.queued_removals() < archive::kGarbageMax, begun);
+  };
+  client_.List(
+      archive::PartitionPrefix(shard_.cluster_id(), group_),
+      [sweep](const archive::Object& object) { sweep->Add(object); }, Guard([this, on_confirmed](const Status& listed) {
+        if (listed.ok()) return replica_.ReadBarrier(Guard(on_confirmed));
+        OnSweepFailed({listed.error().code, "listing its objects: " + listed.error().message});
+        EndJob();
+      }));
 }
 
-void Archiver::OnListed(Instant begun, const sink::Listing& listing) {
-  archive::Sweep sweep = archive::PlanPartitionSweep(shard_.cluster_id(), group_, manifest(), term_, listing);
-  planner_.OnSwept(sweep, begun);
-  client_.Remove(std::move(sweep.garbage), Guard([this](const Status& removed) {
-                   if (!removed.ok()) return OnSweepFailed(removed.error());
-                   sweep_error_.clear();
-                   EndJob();
+void Archiver::OnSwept(archive::Sweep sweep, bool deletes, Instant begun) {
+  planner_.OnSwept(sweep, deletes, begun);
+  foreign_manifest_ = sweep.foreign_manifest;
+  if (std::exchange(set_aside_, sweep.set_aside.size()) < sweep.set_aside.size()) {
+    CHRONIK_LOG(kWarn)
+        << partition_.name() << ": " << set_aside_
+        << " chunks from before a forced recovery or a failover are kept; see `chronikctl archive set-aside`";
+  }
+  if (sweep.garbage.empty()) sweep_error_.clear();
+  if (deletes) Remove(std::move(sweep.garbage));
+  EndJob();
+  // Another replica may still have the records, and uploads them when it leads.
+  if (deletes && std::ranges::any_of(sweep.missing, [this](LogIndex first) { return first < replica_.first_index(); }))
+    replica_.HandOver();
+}
+
+// No later change names these objects, so uploads go on meanwhile.
+void Archiver::Remove(std::vector<std::string> keys) {
+  client_.Remove(std::move(keys), Guard([this](const Status& removed) {
+                   if (removed.ok()) return sweep_error_.clear();
+                   OnSweepFailed({removed.error().code, "deleting unused objects: " + removed.error().message});
+                   Wake();
                  }));
 }
 
 void Archiver::OnSweepFailed(const Error& error) {
   planner_.OnSweepFailed(Now());
-  sweep_error_ = "deleting unused objects: " + error.message;
-  EndJob();
+  sweep_error_ = error.message;
 }
 
 void Archiver::Fail(const Error& error) {

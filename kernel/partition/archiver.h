@@ -24,6 +24,7 @@ class Archiver final : public Cancellable {
   void Wake();
   void OnBatch(const raft::EntryMeta& batch);
   void OnBootstrap();
+  void OnChunkNotFound();
   void Stop();
 
   bool rewriting() const { return planner_.rewriting(); }
@@ -41,8 +42,9 @@ class Archiver final : public Cancellable {
   void OnUploaded(Offset start, const archive::Chunk& chunk);
   void Commit(const archive::Change& change);
   void Publish();
-  void Sweep();
-  void OnListed(Instant begun, const sink::Listing& listing);
+  void Sweep(bool deletes);
+  void OnSwept(archive::Sweep sweep, bool deletes, Instant begun);
+  void Remove(std::vector<std::string> keys);
   void OnSweepFailed(const Error& error);
   void Fail(const Error& error);
   void EndJob();
@@ -61,6 +63,9 @@ class Archiver final : public Cancellable {
   std::string published_key_;                            // of the manifest's copy, which the next one replaces
   std::string error_;                                    // of the latest job but a sweep
   std::string sweep_error_;
+  std::string foreign_manifest_;  // see archive::Sweep
+  size_t set_aside_ = 0;          // chunks
+  bool read_compacted_ = false;   // the upload has a batch that has lost records
 };
 
 }  // namespace chronik::partition

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/mutation.h"
 #include "kernel/partition/archiver.h"
 #include "kernel/partition/partition.h"
 
@@ -34,8 +35,15 @@ Status PartitionArchive::Apply(const log::Entry& entry) {
   if (archiver_ && entry.meta.kind == raft::EntryKind::kLogStart) archiver_->Wake();
   if (entry.meta.kind != raft::EntryKind::kArchive) return {};
   const auto change = archive::DecodeChange(entry.body);
-  if (change.ok() && change->end.index < entry.meta.index) manifest_.Apply(*change, entry.meta.term);
-  return StatusOf(change);
+  if (!change.ok() || change->end.index >= entry.meta.index) return StatusOf(change);
+  std::set<uint64_t> old;
+  for (const archive::Chunk& chunk : manifest_.chunks) {
+    if (archive::IsRecoveryBetween(chunk.uploaded_in, entry.meta.term)) old.insert(chunk.nonce);
+  }
+  manifest_.Apply(*change, entry.meta.term);
+  for (const archive::Chunk& chunk : manifest_.chunks) old.erase(chunk.nonce);
+  dropped_.merge(old);
+  return {};
 }
 
 void PartitionArchive::Wake() {
@@ -50,6 +58,7 @@ void PartitionArchive::StopArchiving() {
 
 void PartitionArchive::Close() {
   closed_ = true;
+  finding_.reset();
   StopArchiving();
   while (!reads_.empty())
     FinishRead(reads_.begin()->first, Error{ErrorCode::kShuttingDown, "this partition is closing"});
@@ -58,6 +67,25 @@ void PartitionArchive::Close() {
 Offset PartitionArchive::first_offset() const {
   const Offset local = replica_.first_offset();
   return manifest_.end.offset >= local ? std::min(manifest_.start, local) : local;
+}
+
+void PartitionArchive::FindInSink(LogIndex first, Callback<LogIndex> done) {
+  if (CHRONIK_MUTANT(replica_trusts_the_uploader)) return done(first);
+  if (finding_) return;
+  finding_ = std::make_shared<Callback<LogIndex>>(std::move(done));
+  FindFrom(replica_.first_index(), first);
+}
+
+void PartitionArchive::FindFrom(LogIndex next, LogIndex end) {
+  const archive::Chunk* const chunk = next < end ? manifest_.FindByIndex(next) : nullptr;
+  if (chunk == nullptr) return (*std::exchange(finding_, nullptr))(next);
+  shard_->Find(partition_.ref().group, *chunk,
+               [this, next, end, last = chunk->last, weak = std::weak_ptr(finding_)](const Status& found) {
+                 if (weak.expired()) return;
+                 if (found.ok()) return FindFrom(last + 1, end);
+                 if (archiver_ && found.error().code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
+                 FindFrom(next, next);
+               });
 }
 
 void PartitionArchive::OnLeavingDisk(LogIndex first) {
@@ -99,6 +127,7 @@ void PartitionArchive::ReadBlock(const archive::Chunk& chunk, const archive::Blo
     const auto pending = weak.lock();
     if (!pending) return;
     if (block.ok()) return FinishRead(id, std::move(block));
+    if (archiver_ && block.error().code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
     fail_after(*pending, kFailurePause, {ErrorCode::kStorage, block.error().message});
   });
 }

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -35,6 +36,7 @@ class PartitionArchive {
       : shard_(shard), partition_(partition), replica_(replica) {}
 
   const archive::Manifest& manifest() const { return manifest_; }
+  const std::set<uint64_t>& dropped() const { return dropped_; }  // see archive::PartitionSweep::Leader
   void Restore(archive::Manifest manifest);
   // Takes every committed entry. An error: it is an archive entry that cannot be read.
   Status Apply(const log::Entry& entry);
@@ -52,6 +54,9 @@ class PartitionArchive {
   bool tiered() const;
   // The first offset that the archive and the local log hold between them.
   Offset first_offset() const;
+  // Looks in this node's own sink for the chunks of the local entries before `first`. `done` gets the first entry that
+  // was not found. It is dropped at Close, or if a search is in progress.
+  void FindInSink(LogIndex first, Callback<LogIndex> done);
   // The log is about to lose the entries before `first`, where a chunk ends. A log store may hide them before it says
   // so.
   void OnLeavingDisk(LogIndex first);
@@ -80,12 +85,15 @@ class PartitionArchive {
     Callback<Result<Block>> done;
   };
 
+  void FindFrom(LogIndex next, LogIndex end);
   void FinishRead(uint64_t id, Result<Block> block);
 
   ShardArchive* const shard_;
   const Partition& partition_;
   replica::Replica& replica_;
   archive::Manifest manifest_;
+  std::set<uint64_t> dropped_;
+  std::shared_ptr<Callback<LogIndex>> finding_;
   Offset leaving_before_;
   std::shared_ptr<Archiver> archiver_;
   std::map<uint64_t, std::shared_ptr<PendingRead>> reads_;

@@ -97,7 +97,7 @@ void Partition::SearchBothTiers(const model::ListOffsetItem& item, model::ListOf
                 });
 }
 
-// Each replica decides this for itself, from the manifest that it has applied.
+// Each replica decides this for itself, from the manifest that it has applied and from what its own sink holds.
 void Partition::CutOffArchived() {
   if (!archive_.tiered() || replica_.closing()) return;
   const int64_t now = executor_.WallNow().time_since_epoch().count();
@@ -106,9 +106,12 @@ void Partition::CutOffArchived() {
       archive::FirstLocalIndex(archive_.manifest(), local_log(), settings_.local_retention_bytes, oldest);
   if (first <= replica_.first_index()) return;
   local_retention_timer_.Start(kLocalRetentionRetry, [this] { CutOffArchived(); });
-  if (std::exchange(cutting_off_, true)) return;
-  archive_.OnLeavingDisk(first);
-  CutOffBefore(first, cut_off_);
+  archive_.FindInSink(first, [this](LogIndex found) {
+    const bool droppable = found > replica_.first_index() && archive_.manifest().FindByIndex(found - 1) != nullptr;
+    if (!droppable || !archive_.tiered() || std::exchange(cutting_off_, true)) return;
+    archive_.OnLeavingDisk(found);
+    CutOffBefore(found, cut_off_);
+  });
 }
 
 }  // namespace chronik::partition

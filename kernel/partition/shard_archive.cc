@@ -41,10 +41,24 @@ void ShardArchive::SetListed(GroupId group, const Archiver* archiver) {
   }
 }
 
+void ShardArchive::Find(GroupId group, const archive::Chunk& chunk, Callback<Status> done) {
+  auto check = [this, chunk, done = std::move(done)](const Result<Bytes>& index) mutable {
+    const Status found = index.ok() ? StatusOf(archive::DecodeBlockIndex(*index, chunk)) : index.error();
+    if (!found.ok()) {
+      not_found_ = {found.error().code,
+                    "tiered records stay on disk, as this node cannot find them in its sink: " + found.error().message};
+      not_found_until_ = client_->executor().Now() + 3 * kReportInterval;
+    }
+    done(found);
+  };
+  client_->Get(Locate(group, chunk).key, chunk.object_bytes - chunk.index_bytes, chunk.index_bytes, std::move(check));
+}
+
 void ShardArchive::Report() {
+  if (client_->executor().Now() >= not_found_until_) not_found_.reset();
   model::ArchiveCondition condition;
   for (const auto& [group, archiver] : listed_) condition.Merge(archiver->condition());
-  for (const std::optional<Error>& error : {reader_->failure(), client_->Stall()}) {
+  for (const std::optional<Error>& error : {reader_->failure(), not_found_, client_->Stall()}) {
     if (error && condition.error.empty()) condition.error = error->message;
   }
   with_.monitor.Report(shard_.value, std::move(condition));

@@ -47,6 +47,9 @@ class ShardArchive {
   // The node's condition includes the archivers that are listed here. Idle ones are not, and cost nothing.
   void SetListed(GroupId group, const Archiver* archiver);
 
+  // Reads the chunk's index, past the cache. A failure shows in the node's condition for some seconds.
+  void Find(GroupId group, const archive::Chunk& chunk, Callback<Status> done);
+
  private:
   static constexpr uint64_t kConcurrentJobs = 2;
 
@@ -59,6 +62,8 @@ class ShardArchive {
   ReadQuota turns_{kConcurrentJobs};
   std::string cluster_id_;
   std::map<GroupId, const Archiver*> listed_;
+  std::optional<Error> not_found_;
+  Instant not_found_until_{};
   Timer report_timer_;
 };
 

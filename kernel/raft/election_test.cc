@@ -466,5 +466,31 @@ TEST(Ticks, AFollowerThatAnswersIsSeenAtEveryTick) {
   EXPECT_GE(silent, 60 - 2 * 12) << "node 3 never answered";
 }
 
+TEST(Election, ALeaderVotesForAShorterLogOnlyIfItsTailCannotBeCommitted) {
+  struct Case {
+    uint64_t voters;
+    bool confirmed;
+    bool without_tail;
+    uint64_t term;
+    EntryId last;
+    bool granted;
+  };
+  int row = 0;
+  for (const Case& c : {Case{3, true, true, 3, At(2, 2), true}, Case{3, true, false, 3, At(2, 2), false},
+                        Case{3, true, true, 4, At(2, 2), false}, Case{3, true, true, 3, At(1, 1), false},
+                        Case{3, true, true, 3, At(2, 1), false}, Case{3, false, true, 3, At(1, 1), false},
+                        Case{2, false, true, 3, At(1, 1), true}}) {
+    Single leader(c.voters, {}, StartWith(1, {Entry(1, 1, 0, 1)}));
+    leader.Lead();
+    leader.Done();
+    if (c.confirmed) leader.Accept(2, 2);
+    static_cast<void>(leader.Propose(1, 10));
+    leader.Go(TransferLeadership{ReplicaId(2), c.without_tail});
+    leader.From(2, c.term, VoteRequest{.pre = false, .transfer = true, .last = c.last});
+    EXPECT_EQ(leader.group.hard_state().vote == ReplicaId(2), c.granted) << "row " << row;
+    ++row;
+  }
+}
+
 }  // namespace
 }  // namespace chronik::raft

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/archive/block.h"
+#include "kernel/archive/sweep.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/restore/blocking.h"
 
@@ -14,6 +15,9 @@ namespace chronik::restore {
 namespace {
 
 constexpr size_t kBlocksInFlight = 8;
+constexpr size_t kChunksInFlight = 32;
+constexpr uint64_t kSmallChunkBytesMax = 2 << 20;  // such a chunk is read with one request
+constexpr const char* kAbandoned = "a forced recovery or a failover has abandoned them";
 constexpr int kNewestAttempts = 5;
 
 Error Naming(const std::string& key, const Error& error) {
@@ -29,12 +33,12 @@ std::future<Result<Bytes>> StartGet(sink::Sink& sink, const std::string& key, ui
 Status Catalog::Load() { return List(""); }
 
 Status Catalog::List(const std::string& prefix) {
-  auto listing = Start<Result<sink::Listing>>([&](auto done) { sink_.List(prefix, std::move(done)); }).get();
-  if (!listing.ok()) return listing.error();
   auto old = objects_.lower_bound(prefix);
   while (old != objects_.end() && old->first.starts_with(prefix)) old = objects_.erase(old);
-  for (const archive::Object& object : *listing) objects_.emplace(object.key, object);
-  return {};
+  const auto add = [this](const archive::Object& object) {
+    if (archive::ParseKey(object.key)) objects_.emplace(object.key, object);
+  };
+  return Start<Status>([&](auto done) { sink_.List(prefix, add, std::move(done)); }).get();
 }
 
 std::vector<ArchivedCluster> Catalog::Clusters() const {
@@ -92,7 +96,11 @@ Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, G
   const std::string prefix = archive::PartitionPrefix(cluster_id, group);
   const auto bytes = ReadNewest(prefix, archive::ParsedKey::Kind::kManifest);
   if (!bytes.ok()) return bytes.error();
-  if (bytes->empty()) return archive::Manifest{};
+  if (bytes->empty()) {
+    const auto chunk = objects_.lower_bound(prefix);
+    if (chunk == objects_.end() || !chunk->first.starts_with(prefix)) return archive::Manifest{};
+    return Error{ErrorCode::kNotFound, prefix + " has chunks, but its manifest is missing"};
+  }
   auto manifest = archive::DecodeManifest(*bytes);
   return manifest.ok() ? std::move(manifest) : Naming(prefix, manifest.error());
 }
@@ -110,14 +118,21 @@ Status Catalog::CheckListed(const std::string& cluster_id, GroupId group, const 
 Status Catalog::ReadChunk(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk,
                           const std::function<Status(std::vector<log::Entry>)>& visit) {
   const std::string key = archive::ChunkKey(cluster_id, group, chunk);
-  const auto tail = StartGet(sink_, key, chunk.object_bytes - chunk.index_bytes, chunk.index_bytes).get();
+  auto fetched = fetched_.extract(key);
+  FetchAhead();
+  const Result<Bytes> whole = fetched ? fetched.mapped().get() : Bytes();
+  const auto get = [&](uint64_t position, uint64_t bytes) {
+    if (!whole.ok() || whole->size() != chunk.object_bytes) return StartGet(sink_, key, position, bytes);
+    return Start<Result<Bytes>>([&](auto done) { done(whole->Slice(position, bytes)); });
+  };
+  const auto tail = get(chunk.object_bytes - chunk.index_bytes, chunk.index_bytes).get();
   const auto index = tail.ok() ? archive::DecodeBlockIndex(*tail, chunk) : tail.error();
   if (!index.ok()) return Naming(key, index.error());
   std::deque<std::future<Result<Bytes>>> gets;
   auto next = index->begin();
   for (const archive::BlockInfo& block : *index) {
     for (; next != index->end() && gets.size() < kBlocksInFlight; ++next)
-      gets.push_back(StartGet(sink_, key, next->position, next->stored_bytes));
+      gets.push_back(get(next->position, next->stored_bytes));
     const Result<Bytes> stored = gets.front().get();
     gets.pop_front();
     auto entries = stored.ok() ? archive::DecodeBlock(*stored, block) : stored.error();
@@ -125,6 +140,65 @@ Status Catalog::ReadChunk(const std::string& cluster_id, GroupId group, const ar
     CHRONIK_RETURN_IF_ERROR(visit(*std::move(entries)));
   }
   return {};
+}
+
+void Catalog::Expect(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk) {
+  const auto listed = objects_.find(archive::ChunkKey(cluster_id, group, chunk));
+  if (listed == objects_.end() || listed->second.bytes != chunk.object_bytes ||
+      chunk.object_bytes > kSmallChunkBytesMax)
+    return;
+  expected_.push_back(listed->second);
+  FetchAhead();
+}
+
+void Catalog::FetchAhead() {
+  for (; !expected_.empty() && fetched_.size() < kChunksInFlight; expected_.pop_front())
+    fetched_[expected_.front().key] = StartGet(sink_, expected_.front().key, 0, expected_.front().bytes);
+}
+
+Result<std::vector<UnnamedChunks>> Catalog::FindUnnamed(const metadata::MetadataImage& image) {
+  std::map<GroupId, std::vector<archive::Object>> by_group;
+  for (const auto& [name, object] : objects_) {
+    const archive::ParsedKey key = *archive::ParseKey(name);
+    if (key.cluster_id == image.cluster_id() && key.kind == archive::ParsedKey::Kind::kChunk &&
+        !image.IsDeleted(key.group))
+      by_group[key.group].push_back(object);
+  }
+  std::vector<UnnamedChunks> all;
+  for (auto& [group, chunks] : by_group) {
+    const auto place = image.FindGroup(group);
+    if (!place) {
+      const bool skipped = group < image.next_group_id();
+      all.push_back({group, "", PartitionId(-1),
+                     skipped ? kAbandoned : "their topic is newer than the archived metadata", skipped,
+                     std::move(chunks)});
+      continue;
+    }
+    const std::string& topic = image.FindTopic(place->topic)->name;
+    const auto manifest = ReadManifest(image.cluster_id(), group);
+    if (!manifest.ok()) {
+      if (!IsDamage(manifest.error())) return manifest.error();
+      all.push_back({group, topic, place->partition, "their manifest is missing or damaged", false, std::move(chunks)});
+      continue;
+    }
+    archive::PartitionSweep sweep(image.cluster_id(), group, *manifest, {.term = manifest->term, .compacted = true});
+    for (const archive::Object& chunk : chunks) sweep.Add(chunk);
+    all.push_back({group, topic, place->partition, kAbandoned, true, sweep.Finish().set_aside});
+    std::erase_if(chunks, [&](const archive::Object& chunk) {
+      const archive::ParsedKey key = *archive::ParseKey(chunk.key);
+      return key.number <= manifest->end.index.value || archive::IsRecoveryBetween(key.term, manifest->term);
+    });
+    all.push_back({group, topic, place->partition, "they are newer than their manifest", false, std::move(chunks)});
+  }
+  std::erase_if(all, [](const UnnamedChunks& some) { return some.chunks.empty(); });
+  return all;
+}
+
+Result<std::vector<log::Entry>> Catalog::ReadUnnamed(const archive::Object& chunk) {
+  const Result<Bytes> object = StartGet(sink_, chunk.key, 0, chunk.bytes).get();
+  auto entries =
+      object.ok() ? archive::DecodeChunk(*object, LogIndex(archive::ParseKey(chunk.key)->number)) : object.error();
+  return entries.ok() ? std::move(entries) : Naming(chunk.key, entries.error());
 }
 
 }  // namespace chronik::restore

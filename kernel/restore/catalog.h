@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
+#include <future>
 #include <map>
 #include <string>
 #include <vector>
@@ -28,6 +30,16 @@ inline bool IsDamage(const Error& error) {
          error.code == ErrorCode::kOffsetOutOfRange;
 }
 
+// Chunks of one group that no manifest of a known partition names.
+struct UnnamedChunks {
+  GroupId group;
+  std::string topic;  // empty if the metadata does not know the group
+  PartitionId partition;
+  std::string why;
+  bool abandoned = false;  // no running cluster can need them
+  std::vector<archive::Object> chunks = {};
+};
+
 class Catalog {
  public:
   // `sink` outlives the catalog.
@@ -41,7 +53,7 @@ class Catalog {
   // The newest metadata of a cluster; of the only one if `cluster_id` is empty. kNotFound and kInvalidArgument name the
   // clusters that there are.
   Result<metadata::ImagePtr> ReadImage(const std::string& cluster_id);
-  // The newest one; of version 0 if the partition has not been archived.
+  // The newest one; of version 0 if the partition has not been archived. kNotFound if it has chunks but no manifest.
   Result<archive::Manifest> ReadManifest(const std::string& cluster_id, GroupId group);
 
   // Whether the chunk was listed, with its size.
@@ -49,13 +61,22 @@ class Catalog {
   // Checks each block and hands it to `visit`, in order, until that fails.
   Status ReadChunk(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk,
                    const std::function<Status(std::vector<log::Entry>)>& visit);
+  // Announces a ReadChunk, so that small chunks are fetched ahead of it, many at a time.
+  void Expect(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk);
+
+  // The chunks that may hold records which a restore of `image` lacks.
+  Result<std::vector<UnnamedChunks>> FindUnnamed(const metadata::MetadataImage& image);
+  Result<std::vector<log::Entry>> ReadUnnamed(const archive::Object& chunk);
 
  private:
+  void FetchAhead();
   Status List(const std::string& prefix);
   Result<Bytes> ReadNewest(const std::string& prefix, archive::ParsedKey::Kind kind);
 
   sink::Sink& sink_;
   std::map<std::string, archive::Object> objects_;  // by key
+  std::deque<archive::Object> expected_;
+  std::map<std::string, std::future<Result<Bytes>>> fetched_;  // whole chunks, by key
 };
 
 }  // namespace chronik::restore

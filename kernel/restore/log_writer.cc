@@ -10,6 +10,7 @@ namespace chronik::restore {
 namespace {
 
 constexpr ShardId kLane{0};
+constexpr uint64_t kFlushBytes = 512 << 10;
 
 }  // namespace
 
@@ -41,12 +42,23 @@ Status LogWriter::Create(GroupId group, archive::Position previous) {
 Status LogWriter::Append(std::vector<log::Entry> entries) {
   const raft::EntryMeta& last = entries.back().meta;
   end_ = {last.index, last.term, last.next_offset()};
-  return OnLane([this, &entries](auto done) {
-    store_.Submit(kLane, handle_, {raft::HardState{term_, {}, end_.index}, std::move(entries)}, std::move(done));
+  for (log::Entry& entry : entries) {
+    unwritten_bytes_ += entry.body.size() + sizeof entry;
+    unwritten_.push_back(std::move(entry));
+  }
+  return unwritten_bytes_ < kFlushBytes ? Status() : Flush();
+}
+
+Status LogWriter::Flush() {
+  if (std::exchange(unwritten_bytes_, 0) == 0) return {};
+  return OnLane([this](auto done) {
+    store_.Submit(kLane, handle_, {raft::HardState{term_, {}, end_.index}, std::exchange(unwritten_, {})},
+                  std::move(done));
   });
 }
 
 Status LogWriter::Finish(ReplicaId voter, Bytes state) {
+  CHRONIK_RETURN_IF_ERROR(Flush());
   const Bytes checkpoint = replica::EncodeCheckpoint({.applied = {end_.index, end_.term},
                                                       .next_offset = end_.offset,
                                                       .configurations = {{LogIndex{}, {{voter}, {}}}},

@@ -29,6 +29,7 @@ class LogWriter {
   const archive::Position& end() const { return end_; }
 
  private:
+  Status Flush();
   template <class Call>
   Status OnLane(Call call);
 
@@ -37,6 +38,8 @@ class LogWriter {
   const Term term_;
   log::GroupHandle handle_ = nullptr;
   archive::Position end_;
+  std::vector<log::Entry> unwritten_;  // small blocks share a sync
+  uint64_t unwritten_bytes_ = 0;
 };
 
 }  // namespace chronik::restore

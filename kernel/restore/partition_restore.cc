@@ -26,6 +26,9 @@ class PartitionRestore {
   Result<RestoredPartition> Run() {
     if (target_.skip_damaged) CHRONIK_RETURN_IF_ERROR(DropDamagedPrefix());
     CHRONIK_RETURN_IF_ERROR(log_.Create(source_.group, LogBegin()));
+    for (const archive::Chunk& chunk : manifest_.chunks) {
+      if (!source_.tiered || chunk.transactional) source_.catalog.Expect(source_.cluster_id, source_.group, chunk);
+    }
     for (const archive::Chunk& chunk : manifest_.chunks) CHRONIK_RETURN_IF_ERROR(RestoreChunk(chunk));
     producers_.Commit(manifest_.end.offset);
     CHRONIK_RETURN_IF_ERROR(AbortOpenTransactions());

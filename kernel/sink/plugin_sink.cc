@@ -118,16 +118,15 @@ void PluginSink::Get(const std::string& key, uint64_t position, uint64_t bytes, 
   PluginGet::OnEnd(get.get(), status, {});
 }
 
-void PluginSink::List(const std::string& prefix, Callback<Result<Listing>> done) {
+void PluginSink::List(const std::string& prefix, Visitor each, Callback<Status> done) {
   constexpr auto kAdd = [](void* context, const chr_object* object) noexcept {
     const std::chrono::nanoseconds created(object->created_ns);
-    static_cast<Listing*>(context)->push_back({std::string(object->key.data, object->key.size), object->size,
-                                               WallTime(std::chrono::floor<std::chrono::milliseconds>(created))});
+    (*static_cast<Visitor*>(context))({std::string(object->key.data, object->key.size), object->size,
+                                       WallTime(std::chrono::floor<std::chrono::milliseconds>(created))});
   };
-  const auto listing = std::make_shared<Listing>();
-  CallAsync([listing, done = std::move(done)](
-                const Status& status) mutable { done(status.ok() ? Result(std::move(*listing)) : status.error()); },
-            [&](chr_done completion) { return table_.list(self_, ToAbi(prefix), kAdd, listing.get(), completion); });
+  const auto visitor = std::make_shared<Visitor>(std::move(each));
+  CallAsync([visitor, done = std::move(done)](Status status) mutable { done(std::move(status)); },
+            [&](chr_done completion) { return table_.list(self_, ToAbi(prefix), kAdd, visitor.get(), completion); });
 }
 
 void PluginSink::Remove(const std::string& key, Callback<Status> done) {

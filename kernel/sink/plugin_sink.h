@@ -15,7 +15,7 @@ class PluginSink final : public Sink {
 
   Result<std::unique_ptr<Put>> BeginPut(const std::string& key) override;
   void Get(const std::string& key, uint64_t position, uint64_t bytes, Callback<Result<Bytes>> done) override;
-  void List(const std::string& prefix, Callback<Result<Listing>> done) override;
+  void List(const std::string& prefix, Visitor each, Callback<Status> done) override;
   void Remove(const std::string& key, Callback<Status> done) override;
 
  private:

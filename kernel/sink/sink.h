@@ -14,7 +14,8 @@
 
 namespace chronik::sink {
 
-using Listing = std::vector<archive::Object>;  // ascending by key
+// Takes the objects of a listing, ascending by key, on one thread at a time.
+using Visitor = UniqueFunction<void(const archive::Object&)>;
 
 // One object on its way into the sink; one call at a time. Destroying it before Commit leaves nothing behind.
 class Put {
@@ -32,7 +33,7 @@ class Sink {
   virtual Result<std::unique_ptr<Put>> BeginPut(const std::string& key) = 0;
   // `bytes` 0 reads the whole object. kNotFound if there is none.
   virtual void Get(const std::string& key, uint64_t position, uint64_t bytes, Callback<Result<Bytes>> done) = 0;
-  virtual void List(const std::string& prefix, Callback<Result<Listing>> done) = 0;
+  virtual void List(const std::string& prefix, Visitor each, Callback<Status> done) = 0;
   virtual void Remove(const std::string& key, Callback<Status> done) = 0;
 };
 

@@ -5,12 +5,15 @@
 #include <utility>
 
 #include "kernel/base/crc32c.h"
+#include "kernel/base/gather.h"
 
 namespace chronik::sink {
 namespace {
 
 // Plugins retry for a minute before they fail. Operators and consumers hear of it sooner.
 constexpr std::chrono::seconds kStalledAfter{10};
+constexpr size_t kRemovalWindowMax = 1000;
+constexpr std::chrono::seconds kRemovalTimeMax{1};
 
 }  // namespace
 
@@ -44,22 +47,39 @@ void SinkClient::Get(const std::string& key, uint64_t position, uint64_t bytes, 
             }));
 }
 
-void SinkClient::List(const std::string& prefix, Callback<Result<Listing>> done) {
-  sink_.List(prefix, Track(prefix, std::move(done)));
+void SinkClient::List(const std::string& prefix, Visitor each, Callback<Status> done) {
+  sink_.List(prefix, std::move(each), Track(prefix, std::move(done)));
 }
 
 void SinkClient::Remove(std::vector<std::string> keys, Callback<Status> done) {
-  std::ranges::reverse(keys);
-  RemoveLast(std::move(keys), std::move(done));
+  if (keys.empty()) return done({});
+  const bool idle = removals_.empty();
+  for (std::string& key : keys) removals_.emplace_back(std::move(key), nullptr);
+  removals_.back().second = std::move(done);
+  if (idle) RemoveSome();
 }
 
-void SinkClient::RemoveLast(std::vector<std::string> keys, Callback<Status> done) {
-  if (keys.empty()) return done({});
-  const std::string key = std::move(keys.back());
-  keys.pop_back();
-  sink_.Remove(key, Track<void>(key, [this, keys = std::move(keys), done = std::move(done)](Status removed) mutable {
-                 removed.ok() ? RemoveLast(std::move(keys), std::move(done)) : done(std::move(removed));
-               }));
+void SinkClient::RemoveSome() {
+  GatherAll<Status>(
+      std::min(removal_window_, removals_.size()),
+      [this, begun = executor_.Now()](const std::vector<Status>& all) { OnRemoved(all, executor_.Now() - begun); },
+      [this](size_t i, Callback<Status> slot) {
+        sink_.Remove(removals_[i].first, Track(removals_[i].first, std::move(slot)));
+      });
+}
+
+// A sink that deletes in bulk earns a large window. With another one, uploads would queue behind it.
+void SinkClient::OnRemoved(const std::vector<Status>& outcomes, Duration took) {
+  const auto failure = std::ranges::find_if_not(outcomes, &Status::ok);
+  const Status status = failure != outcomes.end() ? *failure : Status();
+  const bool quick = status.ok() && took < kRemovalTimeMax;
+  removal_window_ = std::clamp<size_t>(quick ? 2 * outcomes.size() : outcomes.size() / 2, 1, kRemovalWindowMax);
+  std::vector<Callback<Status>> finished;
+  for (size_t left = status.ok() ? outcomes.size() : removals_.size(); left > 0; --left, removals_.pop_front()) {
+    if (removals_.front().second) finished.push_back(std::move(removals_.front().second));
+  }
+  if (!removals_.empty()) RemoveSome();
+  for (Callback<Status>& done : finished) done(status);
 }
 
 void SinkClient::Store(const std::string& key, Bytes bytes, Callback<Status> done) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -31,12 +32,14 @@ class SinkClient final : public Cancellable {
   void Write(const std::string& key, Put& put, Bytes bytes, Callback<Status> done);
   void Commit(const std::string& key, Put& put, uint64_t bytes, uint32_t crc, Callback<Status> done);
   void Get(const std::string& key, uint64_t position, uint64_t bytes, Callback<Result<Bytes>> done);
-  void List(const std::string& prefix, Callback<Result<Listing>> done);
-  // Removes them in order, and stops at the first failure. `done` runs inside the call if there are none.
+  void List(const std::string& prefix, Visitor each, Callback<Status> done);
+  // Queues them for removal, in any order. A failure ends all that is queued. `done` runs inside the call if there are
+  // none.
   void Remove(std::vector<std::string> keys, Callback<Status> done);
   // Writes a whole object and reads it back. `done` runs inside the call if the sink refuses to begin.
   void Store(const std::string& key, Bytes bytes, Callback<Status> done);
 
+  size_t queued_removals() const { return removals_.size(); }
   // An error if a call has been unanswered for long.
   std::optional<Error> Stall() const;
   // Aborts the objects that Store is writing, and drops all callbacks.
@@ -45,13 +48,16 @@ class SinkClient final : public Cancellable {
  private:
   template <class T>
   Callback<Result<T>> Track(const std::string& key, Callback<Result<T>> done);
-  void RemoveLast(std::vector<std::string> keys, Callback<Status> done);
+  void RemoveSome();
+  void OnRemoved(const std::vector<Status>& outcomes, Duration took);
   void Compare(const std::string& key, Bytes written, Callback<Status> done);
 
   Executor& executor_;
   Executor& worker_;
   Sink& sink_;
   ArchiveMonitor& monitor_;
+  std::deque<std::pair<std::string, Callback<Status>>> removals_;  // the last key of each call has its callback
+  size_t removal_window_ = 1;
   uint64_t last_call_ = 0;
   std::map<uint64_t, Instant> calls_;                 // unanswered, with their beginning
   std::map<uint64_t, std::unique_ptr<Put>> storing_;  // for Store

@@ -56,13 +56,13 @@ class TestSink final : public Sink {
     });
   }
 
-  void List(const std::string& prefix, Callback<Result<Listing>> done) override {
-    Respond(decide_(Call::kList, prefix), std::move(done), [prefix, &bucket = bucket_]() -> Result<Listing> {
-      Listing listing;
-      for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at)
-        listing.push_back({at->first, at->second.size()});
-      return listing;
-    });
+  void List(const std::string& prefix, Visitor each, Callback<Status> done) override {
+    Respond(decide_(Call::kList, prefix), std::move(done),
+            [prefix, &bucket = bucket_, each = std::make_shared<Visitor>(std::move(each))] {
+              for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at)
+                (*each)({at->first, at->second.size()});
+              return Status();
+            });
   }
 
   void Remove(const std::string& key, Callback<Status> done) override {

@@ -40,5 +40,17 @@ TEST_F(Multipart, TrailerThatFillsAPartAddsNoEmptyPart) {
 
 TEST_F(Multipart, ObjectOfOnePartIsASinglePut) { EXPECT_EQ(PartSizes(kTestPartBytes), std::vector<size_t>()); }
 
+TEST_F(Multipart, EncryptionIsAskedForWhereAnObjectBegins) {
+  Open({{"encryption", "kms"}, {"kms_key_id", "alias/archive"}});
+  Put("small", "data");
+  Put("large", TestData(2 * kTestPartBytes));
+  for (const char* operation : {"PutObject", "CreateMultipartUpload"}) {
+    const MockRequest request = bucket_.Requests(operation).at(0);
+    EXPECT_EQ(request.Header("x-amz-server-side-encryption"), "aws:kms");
+    EXPECT_EQ(request.Header("x-amz-server-side-encryption-aws-kms-key-id"), "alias/archive");
+  }
+  EXPECT_EQ(bucket_.Requests("UploadPart").at(0).Header("x-amz-server-side-encryption"), "");
+}
+
 }  // namespace
 }  // namespace chronik_snapshot_s3

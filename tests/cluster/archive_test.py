@@ -301,6 +301,27 @@ class OneNode(ClusterTest):
             self.assertRegex(node.log, r"t-0: starts at offset 10, ends at 20,.*skipped: .* is missing")
             self.assertEqual(read_numbers(node.address, "t"), list(range(10, 20)))
 
+    def test_chunks_without_a_manifest_are_damage_and_can_be_exported(self):
+        with DirectorySink() as sink, Chronikd(config=settings(sink)) as node:
+            def archive(*words):
+                return subprocess.run([BUILD / "bin/chronikctl", "--config", node.root / "chronik.toml", "archive", *words],
+                                      capture_output=True, text=True, check=False)
+
+            create(node.address, "t")
+            producer = new_producer(node.address)
+            producer.produce("t", b"the only copy")
+            self.assertEqual(producer.flush(deadline_for(30)), 0)
+            await_published(node, node.root / "chronik.toml", ["t"])
+            node.kill()
+            shutil.rmtree(node.data_dir)
+            for path in objects(sink):
+                if path.name.startswith("manifest-"):
+                    path.unlink()
+            self.assertEqual(archive("verify").returncode, 11)
+            self.assertIn("its manifest is missing", self.refusal(node, "--restore")[1])
+            self.assertRegex(archive("set-aside", "--drop").stdout, r"kept +their manifest is missing")
+            self.assertIn("the only copy", archive("set-aside", "--export").stdout)
+
     def test_a_restore_keeps_users_and_acls(self):
         def access(node):
             with contextlib.closing(connect(node.address)) as connection:

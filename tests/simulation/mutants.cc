@@ -93,10 +93,21 @@ constexpr Mutant kMutants[] = {
     {"floor_is_ignored", "a vote without the acknowledged records", "brokers-old-copies-strict", 60, 2},
     {"silence_wakes_nobody", "P23", "brokers-network", 40, 2},
     {"put_is_believed", "a sink that lies", "brokers-archive", 20, 1},
-    {"new_leader_does_not_sweep", "orphans of a deposed uploader", "brokers-archive", 40, 2},
+    {"orphans_are_not_swept", "orphans of a deposed uploader", "brokers-archive", 40, 2},
     {"sync_votes_like_async", "acks that one datacenter can lose", "datacenters-sync", 20, 1},
     {"lag_is_understated", "more is lost than was shown", "datacenters-async", 60, 18},
     {"failover_ignores_log_ends", "an unclean election of any survivor", "datacenters-async", 60, 12},
+    {"retry_skips_min_insync_replicas", "an ack on too few disks", "swarm:min-insync,long-absence", 20, 1},
+    {"start_waits_for_a_failed_replica", "one bit stops all topics", "swarm:one-node,corrupt-disk", 20, 1},
+    {"each_partition_waits_for_the_sink", "live partitions starve", "swarm:sink-outage", 20, 1},
+    {"records_block_a_full_majority", "full disks stay full", "swarm:sink-outage", 20, 1},
+    {"tombstones_forget_the_tier", "a deleted key is back", "swarm:tiering,compaction,configs", 20, 1},
+    {"tombstones_forget_other_replicas", "a deleted key is back", "swarm:compaction,long-absence", 20, 1},
+    {"archive_misses_tombstones", "a restore brings a key back", "swarm:one-node,compaction,missing-sink,restore", 20,
+     1},
+    {"copy_sweeps_the_archive", "a backup deletes the tier", "swarm:one-node,tiering,second-copy", 20, 1},
+    {"abandoned_chunks_are_garbage", "the last copy is deleted", "swarm:tiering,failover", 20, 1},
+    {"replica_trusts_the_uploader", "a sink that is not shared", "swarm:tiering,other-sink", 20, 1},
 };
 
 }  // namespace
@@ -107,6 +118,12 @@ std::span<const Scenario> Scenarios() { return kScenarios; }
 void SwitchOn(std::string_view name) { g_on = name; }
 
 RunOptions OptionsOf(std::string_view name) {
+  if (constexpr std::string_view kSwarm = "swarm:"; name.starts_with(kSwarm)) {
+    RunOptions options;
+    options.swarm = true;
+    options.features = swarm::ParseFeatures(name.substr(kSwarm.size())).value();
+    return options;
+  }
   const auto* const scenario =
       std::find_if(std::begin(kScenarios), std::end(kScenarios), [&](const Scenario& s) { return s.name == name; });
   CHRONIK_CHECK(scenario != std::end(kScenarios)) << "no scenario is called " << name;

@@ -14,7 +14,7 @@ namespace chronik::sim {
 struct Mutant {
   std::string_view name;
   std::string_view pitfall;   // what it is in the literature and in other systems
-  std::string_view scenario;  // in which it is looked for
+  std::string_view scenario;  // in which it is looked for; or "swarm:" and features
   uint64_t seeds;             // within which it is found
   uint64_t known_seed;        // tried first; a stale one only costs the time of a search
 };

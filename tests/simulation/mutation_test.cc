@@ -102,7 +102,7 @@ TEST(MutationTest, EveryMutantOfTheSourcesIsLookedFor) {
   }
   std::set<std::string> known;
   for (const Mutant& mutant : Mutants()) known.insert(std::string(mutant.name));
-  // The simulator has no transactions and no Kafka API; the nemesis looks for such bugs in real brokers.
+  // The simulator has no Kafka API; the nemesis looks for such bugs in real brokers.
   std::stringstream planted;
   planted << std::ifstream(std::filesystem::path(source) / "tests/histories/planted_bugs_test.py").rdbuf();
   for (const std::string& name : written) {

@@ -6,7 +6,9 @@
 #include <iostream>
 #include <utility>
 
+#include "kernel/base/printable.h"
 #include "kernel/base/utc_time.h"
+#include "kernel/restore/blocking.h"
 #include "kernel/restore/catalog.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/log_entry.h"
@@ -104,6 +106,22 @@ Status VerifyChunk(restore::Catalog& catalog, const std::string& cluster_id, Gro
   });
 }
 
+void Export(const Globals& globals, restore::Catalog& catalog, const archive::Object& chunk) {
+  const auto entries = catalog.ReadUnnamed(chunk);
+  if (!entries.ok()) FailWith(entries.error());
+  if (!globals.json()) std::cout << chunk.key << ":\n";
+  for (const log::Entry& entry : *entries) {
+    Json::Value described = DescribeEntry(entry, true);
+    described["chunk"] = chunk.key;
+    globals.json() ? PrintJsonLine(described) : void(std::cout << Printable(EntryLine(described), "\n") << "\n");
+  }
+}
+
+void Drop(sink::Sink& sink, const archive::Object& chunk) {
+  const Status removed = restore::Start<Status>([&](auto done) { sink.Remove(chunk.key, std::move(done)); }).get();
+  if (!removed.ok()) throw Failure(kFailed, removed.error().message);
+}
+
 void NoteDamage(const ArchivedPartition& partition, const Error& error, Json::Value& out) {
   if (!restore::IsDamage(error)) FailWith(error);
   Json::Value& problem = out["problems"].append(Json::Value());
@@ -165,6 +183,38 @@ int ArchiveList(const Globals& globals, const ArchiveOptions& options) {
   return kOk;
 }
 
+int ArchiveSetAside(const Globals& globals, const ArchiveOptions& options) {
+  OfflineSink sink(globals);
+  restore::Catalog catalog = LoadCatalog(sink);
+  const auto unnamed = catalog.FindUnnamed(*ArchivedImage(catalog, options));
+  if (!unnamed.ok()) FailWith(unnamed.error());
+  Json::Value out;
+  out["groups"] = Json::Value(Json::arrayValue);
+  for (const restore::UnnamedChunks& some : *unnamed) {
+    if (!options.topic.empty() && some.topic != options.topic) continue;
+    const bool drops = options.drops && some.abandoned;
+    uint64_t bytes = 0;
+    for (const archive::Object& chunk : some.chunks) {
+      bytes += chunk.bytes;
+      if (options.exports) Export(globals, catalog, chunk);
+      if (drops) Drop(sink.sink(), chunk);
+    }
+    Json::Value& row = out["groups"].append(Json::Value());
+    row["group"] = Json::UInt64(some.group.value);
+    row["topic"] = some.topic.empty() ? Json::Value() : Json::Value(some.topic);
+    row["partition"] = some.topic.empty() ? Json::Value() : Json::Value(some.partition.value);
+    row["chunks"] = Json::UInt64(some.chunks.size());
+    row["bytes"] = Json::UInt64(bytes);
+    row["state"] = drops ? "dropped" : "kept";
+    row["reason"] = some.why;
+  }
+  if (options.exports) return kOk;
+  if (globals.json()) return PrintOutcome(globals, out, "");
+  PrintRows(out["groups"], {"GROUP", "TOPIC", "PARTITION", "CHUNKS", "BYTES", "STATE", "REASON"},
+            {"group", "topic", "partition", "chunks", "bytes", "state", "reason"});
+  return kOk;
+}
+
 int ArchiveVerify(const Globals& globals, const ArchiveOptions& options) {
   OfflineSink sink(globals);
   restore::Catalog catalog = LoadCatalog(sink);
@@ -182,6 +232,8 @@ int ArchiveVerify(const Globals& globals, const ArchiveOptions& options) {
   auto reported = std::chrono::steady_clock::now();
   for (const ArchivedPartition& partition : partitions) {
     if (!partition.manifest.ok()) continue;
+    for (const archive::Chunk& chunk : partition.manifest->chunks)
+      catalog.Expect(image->cluster_id(), partition.group, chunk);
     for (const archive::Chunk& chunk : partition.manifest->chunks) {
       const Status sound = VerifyChunk(catalog, image->cluster_id(), partition.group, chunk);
       if (!sound.ok()) NoteDamage(partition, sound.error(), out);

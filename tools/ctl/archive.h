@@ -11,12 +11,15 @@ namespace chronik::ctl {
 struct ArchiveOptions {
   std::string cluster;  // empty: the only one in the sink
   std::string topic;    // empty: all
+  bool exports = false;
+  bool drops = false;
 };
 
 // Asks a broker.
 int ArchiveStatus(const Globals& globals, const ArchiveOptions& options);
-// These two read the sink, and need no broker.
+// These read the sink, and need no broker.
 int ArchiveList(const Globals& globals, const ArchiveOptions& options);
+int ArchiveSetAside(const Globals& globals, const ArchiveOptions& options);
 int ArchiveVerify(const Globals& globals, const ArchiveOptions& options);
 
 }  // namespace chronik::ctl

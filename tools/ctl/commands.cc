@@ -498,9 +498,16 @@ void AddArchive(CLI::App* app, const LinePtr& line) {
                    "Reads every chunk from the sink of --config and checks it, with progress on standard "
                    "error; needs no broker; exit code 11 if something is damaged or missing",
                    line, [](Line& l) { return ArchiveVerify(l.globals, l.archive); });
-  for (CLI::App* command : {status, list, verify})
+  CLI::App* aside = LocalCommand(archive, "set-aside",
+                                 "The chunks in the sink of --config that no partition uses, and that may hold the "
+                                 "only copy of records; needs no broker",
+                                 line, [](Line& l) { return ArchiveSetAside(l.globals, l.archive); });
+  CLI::Option* exports = aside->add_flag("--export", line->archive.exports, "Prints their records, as `log dump` does");
+  aside->add_flag("--drop", line->archive.drops, "Deletes those that a forced recovery or a failover has abandoned")
+      ->excludes(exports);
+  for (CLI::App* command : {status, list, verify, aside})
     command->add_option("--topic", line->archive.topic, "Only this topic")->type_name("NAME");
-  for (CLI::App* command : {list, verify})
+  for (CLI::App* command : {list, verify, aside})
     command->add_option("--cluster", line->archive.cluster, "Needed if the sink holds several")->type_name("ID");
 }
 

@@ -28,6 +28,7 @@ void Archive::Adjust(model::Settings& settings) {
                       .block_bytes = 2 << 10,
                       .max_delay = std::chrono::seconds(1),
                       .delete_delay = std::chrono::seconds(6),
+                      .check_interval = std::chrono::seconds(4),
                       .full_sweep_interval = std::chrono::seconds(8),
                       .cache_bytes_per_shard = 24 << 10};
   settings.retention_check_interval = std::chrono::milliseconds(700);

@@ -75,6 +75,11 @@ void ExpectSetAside(World& world, Traffic& traffic, const std::vector<std::strin
   }
 }
 
+void RemoveObjects(World& world, std::string_view part_of_key) {
+  world.client.Sleep(100ms);  // for the puts on their way
+  std::erase_if(world.bucket, [&](const auto& object) { return object.first.find(part_of_key) != std::string::npos; });
+}
+
 void ReplaceAllBut(World& world, const std::function<bool(size_t)>& survives) {
   for (size_t slot = 0; slot < world.cluster.size(); ++slot) {
     if (survives(slot)) continue;
@@ -106,34 +111,27 @@ std::vector<std::pair<std::string, PartitionId>> GatherOnFirstNode(World& world)
 
 }  // namespace
 
-// Below the newest cluster version, a copy is recognized only by what the original has archived since.
+// A copy is recognized by what the original has archived since.
 void SecondCopy(World& world, Traffic& traffic) {
-  const bool has_owners = world.cluster.NewestImage()->cluster_version() == metadata::kNewestClusterVersion;
   const Disks disks = CopyDisks(world, world.random().OneIn(2));
-  if (!has_owners || world.random().OneIn(2)) traffic.RunFor(1s);
+  traffic.RunFor(1s);
   AwaitArchived(world);
   Client& copy = world.AddCluster(disks.size(), world.bucket);
   StartOn(copy.cluster(), disks);
   copy.AwaitSettled();
-  if (has_owners && world.random().OneIn(2)) {
-    for (const model::PartitionRef& ref : world.Partitions()) DeleteTopic(copy, ref.topic);
-  }
   world.client.Sleep(kSweepTime);
   copy.cluster().Stop();
+  RemoveObjects(world, "/image-");
 }
 
+// As the manual says: the operator gives the newer records up by deleting the manifests and the images.
 void BackToBackup(World& world, Traffic& traffic) {
-  FinishUpgrade(world);
   const Disks disks = CopyDisks(world, world.random().OneIn(2));
   const std::vector<std::string> chunks = AbandonBranch(world, traffic);
   StartOn(world.cluster, disks);
-  world.client.AwaitSettled();
-  if (world.random().OneIn(2)) traffic.RunFor(3s);
-  world.takes_over_archive = true;
-  for (size_t slot = 0; slot < disks.size(); ++slot) Restart(world, slot);
   ExpectSetAside(world, traffic, chunks);
-  world.takes_over_archive = false;
-  for (size_t slot = 0; slot < disks.size(); ++slot) Restart(world, slot);
+  RemoveObjects(world, "/image-");
+  RemoveObjects(world, "/manifest-");
 }
 
 void ForcedRecovery(World& world, Traffic& traffic) {

@@ -47,9 +47,8 @@ class World {
   Bucket bucket;
   Bucket other_bucket;
   brokers::Weather weather = brokers::Weather::kFine;
-  // These apply to a node from its next start on.
+  // This applies to a node from its next start on.
   std::vector<Bucket*> sinks;  // by slot; null: none
-  bool takes_over_archive = false;
 
   brokers::Cluster cluster;
   Client client{cluster};

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the objects of deleted partitions and the superseded images in a listing, in bounded memory.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "kernel/archive/sweep.h"
+#include "kernel/metadata/image.h"
+
+namespace chronik::archive {
+
+class ClusterSweep {
+ public:
+  // `image` was published under `image_key`.
+  ClusterSweep(metadata::ImagePtr image, std::string image_key)
+      : image_(std::move(image)), image_key_(std::move(image_key)) {}
+
+  // An image of a version that this one has not reached belongs to another branch, and stays.
+  void Add(const Object& object) {
+    const std::optional<ParsedKey> key = ParseKey(object.key);
+    if (!key || key->cluster_id != image_->cluster_id()) return;
+    const bool is_image = key->kind == ParsedKey::Kind::kImage;
+    if (is_image && object.key == image_key_) published = true;
+    if (is_image && object.key > image_key_) later_image = object.key;
+    if (is_image ? object.key >= image_key_ || key->number > image_->version() : !image_->IsDeleted(key->group)) return;
+    if (garbage.size() < kGarbageMax) return garbage.push_back(object.key);
+    if (!is_image) unfinished.insert(key->group);
+  }
+
+  bool published = false;
+  std::string later_image;  // its key: of a successor, or of another branch
+  std::vector<std::string> garbage;
+  std::set<GroupId> unfinished;  // deleted groups with objects beyond `garbage`
+
+ private:
+  const metadata::ImagePtr image_;
+  const std::string image_key_;
+};
+
+}  // namespace chronik::archive
