@@ -30,6 +30,7 @@ struct Sweep {
   bool unpublished = false;
   bool outdated = false;  // the manifest needs a change in this term, to sort behind those of an abandoned branch
   std::string foreign_manifest = {};  // its key; all else is empty then
+  bool other_sink = false;            // most replicas find what this one misses; likewise
   std::vector<std::string> garbage = {};
   std::vector<Object> set_aside = {};
   std::vector<LogIndex> missing = {};  // the first indexes of chunks that are absent or have the wrong size

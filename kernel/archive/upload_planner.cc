@@ -214,7 +214,7 @@ void UploadPlanner::OnPublished() {
 }
 
 void UploadPlanner::OnSwept(const Sweep& sweep, bool deletes, Instant begun) {
-  forked_ = !sweep.foreign_manifest.empty();
+  forked_ = !sweep.foreign_manifest.empty() || sweep.other_sink;
   surveyed_ = !forked_;
   unpublished_ = sweep.unpublished;
   outdated_ = sweep.outdated;

@@ -233,7 +233,8 @@ chr_status Links::SendWhole(PeerLane to, const ByteChain& frame) {
 // An older release rejects the whole frame around a message that it does not know.
 bool Links::Understands(const replica::PeerMessage& message) {
   if (!std::holds_alternative<replica::DiskStatus>(message.body) &&
-      !std::holds_alternative<replica::CompactionStatus>(message.body))
+      !std::holds_alternative<replica::CompactionStatus>(message.body) &&
+      !std::holds_alternative<replica::ChunkQuery>(message.body))
     return true;
   const std::lock_guard lock(mutex_);
   const auto known = known_.find(message.to.node());

@@ -39,6 +39,7 @@ enum class Type : uint8_t {
   kQuietResponse = 16,
   kDiskStatus = 17,  // only to nodes of revision 2, like those that follow
   kCompactionStatus = 18,
+  kChunkQuery = 19,
 };
 
 void Put(WireWriter& out, EntryId id) {
@@ -177,6 +178,10 @@ class Decoder {
     if (type == Type::kCompactionStatus) {
       out.body =
           replica::CompactionStatus{LogIndex(in_.TakeVarint()), LogIndex(in_.TakeVarint()), in_.Take<uint32_t>()};
+      return {};
+    }
+    if (type == Type::kChunkQuery) {
+      out.body = replica::ChunkQuery{static_cast<replica::ChunkQuery::Kind>(in_.Take<uint8_t>()), in_.Take<uint64_t>()};
       return {};
     }
     if (type == Type::kArchiveUnreadable) {
@@ -449,6 +454,11 @@ void MessageFrame::Add(GroupId group, const PeerMessage& message) {
     pending_.PutVarint(compaction->compacted.value);
     pending_.PutVarint(compaction->wanted.value);
     pending_.Put(compaction->configuration_crc);
+  } else if (const auto* query = std::get_if<replica::ChunkQuery>(&message.body)) {
+    pending_.Put(static_cast<uint8_t>(Type::kChunkQuery));
+    pending_.PutVarint(group.value);
+    pending_.Put(static_cast<uint8_t>(query->kind));
+    pending_.Put(query->nonce);
   } else {
     const auto& chunk = std::get<replica::SnapshotChunk>(message.body);
     pending_.Put(static_cast<uint8_t>(Type::kSnapshotChunk));

@@ -12,6 +12,7 @@ namespace {
 
 // Uploads that are this much later than twice max_delay count as a failure of the sink.
 constexpr std::chrono::minutes kLagTolerance{1};
+constexpr std::chrono::seconds kPollTimeout{2};
 
 bool IsCompacted(const log::Entry& entry) {
   if (entry.meta.kind != raft::EntryKind::kData) return false;
@@ -81,6 +82,8 @@ model::ArchiveCondition Archiver::condition() const {
   if (!foreign_manifest_.empty()) {
     error =
         "not archiving: this data directory is a backup or a copy, or a copy of it has written " + foreign_manifest_;
+  } else if (other_sink_) {
+    error = "not archiving: this node's sink lacks chunks that the other replicas find in theirs";
   } else if (planner_.missing_chunks() > 0) {
     error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
   } else if (manifest().chunks.size() >= archive::kChunksMax) {
@@ -211,7 +214,7 @@ void Archiver::Sweep(bool deletes) {
       archive::PartitionSweep::Leader{term_, partition_.settings().compact, partition_.archive().dropped()});
   const auto on_confirmed = [this, sweep, deletes, begun = Now()](const Status& leads) {
     if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
-    OnSwept(sweep->Finish(), deletes && client_.queued_removals() < archive::kGarbageMax, begun);
+    AskOthers(sweep->Finish(), deletes && client_.queued_removals() < archive::kGarbageMax, begun);
   };
   client_.List(
       archive::PartitionPrefix(shard_.cluster_id(), group_),
@@ -222,9 +225,32 @@ void Archiver::Sweep(bool deletes) {
       }));
 }
 
+// In a sink that the others do not share, a replacement would take the place of a chunk that they depend on.
+void Archiver::AskOthers(archive::Sweep sweep, bool deletes, Instant begun) {
+  if (sweep.missing.empty() || replica_.Alone()) return OnSwept(std::move(sweep), deletes, begun);
+  const uint64_t nonce = manifest().FindByIndex(sweep.missing.front())->nonce;
+  poll_ = std::make_unique<Poll>(Poll{std::move(sweep), deletes, begun, nonce, {}});
+  for (const ReplicaId other : replica_.Others()) replica_.Send(other, replica::ChunkQuery{.nonce = nonce});
+  timer_.Start(kPollTimeout, Guard([this] { EndPoll(); }));
+}
+
+void Archiver::OnChunkResponse(ReplicaId from, const replica::ChunkQuery& response) {
+  if (!poll_ || poll_->nonce != response.nonce) return;
+  poll_->found[from] = response.kind == replica::ChunkQuery::Kind::kFound;
+  if (poll_->found.size() == replica_.Others().size()) timer_.Start(Duration(0), Guard([this] { EndPoll(); }));
+}
+
+void Archiver::EndPoll() {
+  const std::unique_ptr<Poll> poll = std::move(poll_);
+  const auto finders = std::ranges::count_if(poll->found, [](const auto& response) { return response.second; });
+  if (2 * finders > std::ssize(poll->found)) poll->sweep = {.other_sink = true};
+  OnSwept(std::move(poll->sweep), poll->deletes, poll->begun);
+}
+
 void Archiver::OnSwept(archive::Sweep sweep, bool deletes, Instant begun) {
   planner_.OnSwept(sweep, deletes, begun);
   foreign_manifest_ = sweep.foreign_manifest;
+  other_sink_ = sweep.other_sink;
   if (std::exchange(set_aside_, sweep.set_aside.size()) < sweep.set_aside.size()) {
     CHRONIK_LOG(kWarn)
         << partition_.name() << ": " << set_aside_

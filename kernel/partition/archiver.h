@@ -25,12 +25,22 @@ class Archiver final : public Cancellable {
   void OnBatch(const raft::EntryMeta& batch);
   void OnBootstrap();
   void OnChunkNotFound();
+  void OnChunkResponse(ReplicaId from, const replica::ChunkQuery& response);
   void Stop();
 
   bool rewriting() const { return planner_.rewriting(); }
   model::ArchiveCondition condition() const;
 
  private:
+  // A sweep that waits to hear which replicas find a chunk that it has missed.
+  struct Poll {
+    archive::Sweep sweep;
+    bool deletes;
+    Instant begun;
+    uint64_t nonce;
+    std::map<ReplicaId, bool> found;
+  };
+
   const archive::Manifest& manifest() const;
   archive::LeaderLog DescribeLog() const;
   Instant Now() const { return client_.executor().Now(); }
@@ -43,6 +53,8 @@ class Archiver final : public Cancellable {
   void Commit(const archive::Change& change);
   void Publish();
   void Sweep(bool deletes);
+  void AskOthers(archive::Sweep sweep, bool deletes, Instant begun);
+  void EndPoll();
   void OnSwept(archive::Sweep sweep, bool deletes, Instant begun);
   void Remove(std::vector<std::string> keys);
   void OnSweepFailed(const Error& error);
@@ -63,6 +75,8 @@ class Archiver final : public Cancellable {
   std::string published_key_;                            // of the manifest's copy, which the next one replaces
   std::string error_;                                    // of the latest job but a sweep
   std::string sweep_error_;
+  std::unique_ptr<Poll> poll_;
+  bool other_sink_ = false;
   std::string foreign_manifest_;  // see archive::Sweep
   size_t set_aside_ = 0;          // chunks
   bool read_compacted_ = false;   // the upload has a batch that has lost records

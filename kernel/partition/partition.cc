@@ -215,6 +215,7 @@ void Partition::Receive(replica::PeerMessage message) {
   const ReplicaId from = message.from;
   const auto* const status = std::get_if<replica::CompactionStatus>(&message.body);
   if (status != nullptr && message.to == self_) return compaction_.OnStatus(from, *status);
+  if (const auto* query = std::get_if<replica::ChunkQuery>(&message.body)) return archive_.OnChunkQuery(from, *query);
   replica_.Receive(std::move(message));
   AnswerInSync();
   if (replica_.is_ready() && in_sync_.Awaits(from) && in_sync_.HasNews(replica_.raft()->peers())) LookWhoIsInSync();

@@ -59,6 +59,7 @@ void PartitionArchive::StopArchiving() {
 void PartitionArchive::Close() {
   closed_ = true;
   finding_.reset();
+  answering_.reset();
   StopArchiving();
   while (!reads_.empty())
     FinishRead(reads_.begin()->first, Error{ErrorCode::kShuttingDown, "this partition is closing"});
@@ -86,6 +87,19 @@ void PartitionArchive::FindFrom(LogIndex next, LogIndex end) {
                  if (archiver_ && found.error().code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
                  FindFrom(next, next);
                });
+}
+
+void PartitionArchive::OnChunkQuery(ReplicaId from, const replica::ChunkQuery& query) {
+  using Kind = replica::ChunkQuery::Kind;
+  if (query.kind != Kind::kRequest) return archiver_ ? archiver_->OnChunkResponse(from, query) : void();
+  const auto chunk = std::ranges::find(manifest_.chunks, query.nonce, &archive::Chunk::nonce);
+  if (closed_ || !enabled() || answering_ || chunk == manifest_.chunks.end()) return;
+  answering_ = std::make_shared<replica::ChunkQuery>(query);
+  shard_->Find(partition_.ref().group, *chunk, [this, from, weak = std::weak_ptr(answering_)](const Status& found) {
+    if (weak.expired()) return;
+    replica_.Send(from, replica::ChunkQuery{found.ok() ? Kind::kFound : Kind::kNotFound,
+                                            std::exchange(answering_, nullptr)->nonce});
+  });
 }
 
 void PartitionArchive::OnLeavingDisk(LogIndex first) {

@@ -57,6 +57,7 @@ class PartitionArchive {
   // Looks in this node's own sink for the chunks of the local entries before `first`. `done` gets the first entry that
   // was not found. It is dropped at Close, or if a search is in progress.
   void FindInSink(LogIndex first, Callback<LogIndex> done);
+  void OnChunkQuery(ReplicaId from, const replica::ChunkQuery& query);
   // The log is about to lose the entries before `first`, where a chunk ends. A log store may hide them before it says
   // so.
   void OnLeavingDisk(LogIndex first);
@@ -98,6 +99,7 @@ class PartitionArchive {
   std::shared_ptr<Archiver> archiver_;
   std::map<uint64_t, std::shared_ptr<PendingRead>> reads_;
   uint64_t last_read_ = 0;
+  std::shared_ptr<replica::ChunkQuery> answering_;
   bool closed_ = false;
 };
 

@@ -45,8 +45,7 @@ void ShardArchive::Find(GroupId group, const archive::Chunk& chunk, Callback<Sta
   auto check = [this, chunk, done = std::move(done)](const Result<Bytes>& index) mutable {
     const Status found = index.ok() ? StatusOf(archive::DecodeBlockIndex(*index, chunk)) : index.error();
     if (!found.ok()) {
-      not_found_ = {found.error().code,
-                    "tiered records stay on disk, as this node cannot find them in its sink: " + found.error().message};
+      not_found_ = {found.error().code, "this node cannot find a chunk in its sink: " + found.error().message};
       not_found_until_ = client_->executor().Now() + 3 * kReportInterval;
     }
     done(found);

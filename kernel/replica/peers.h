@@ -63,11 +63,18 @@ struct CompactionStatus {
   uint32_t configuration_crc = 0;
 };
 
+// Likewise for state machines: a leader that misses a chunk asks whether the other replicas find it in their sinks.
+struct ChunkQuery {
+  enum class Kind : uint8_t { kRequest, kFound, kNotFound };
+  Kind kind = Kind::kRequest;
+  uint64_t nonce = 0;
+};
+
 struct PeerMessage {
   ReplicaId from;
   ReplicaId to;
   std::variant<RaftMessage, raft::FetchSnapshot, SnapshotChunk, FetchEntries, FetchedEntries, ArchivedAppend,
-               ArchiveUnreadable, DiskStatus, CompactionStatus>
+               ArchiveUnreadable, DiskStatus, CompactionStatus, ChunkQuery>
       body;
 };
 

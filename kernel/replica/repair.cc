@@ -263,6 +263,10 @@ void Replica::ReceiveBeforeStart(const PeerMessage& message) {
     OnSnapshotChunk(message.from, *chunk);
   } else if (const auto* raft = std::get_if<RaftMessage>(&message.body)) {
     const auto* offer = std::get_if<raft::InstallSnapshot>(&raft->message.body);
+    // The damage may hide the configurations that have replaced all the members known here.
+    if (std::holds_alternative<raft::HeartbeatRequest>(raft->message.body) &&
+        std::ranges::count(Others(), message.from) == 0)
+      Send(message.from, FetchEntries{starts_after_repair_of_, starts_after_repair_of_});
     if (offer == nullptr || raft->message.from != message.from || offer->last.index < starts_after_repair_of_) return;
     OnPullSnapshot(raft->message);
   } else {

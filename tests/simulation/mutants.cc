@@ -107,7 +107,7 @@ constexpr Mutant kMutants[] = {
      1},
     {"copy_sweeps_the_archive", "a backup deletes the tier", "swarm:one-node,tiering,second-copy", 20, 1},
     {"abandoned_chunks_are_garbage", "the last copy is deleted", "swarm:tiering,failover", 20, 1},
-    {"replica_trusts_the_uploader", "a sink that is not shared", "swarm:tiering,other-sink", 20, 1},
+    {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 1},
 };
 
 }  // namespace

@@ -88,6 +88,8 @@ void Chaos::Heal() {
   if (world_.datacenters) world_.datacenters->Heal();
   for (size_t slot = 0; slot < cluster.size(); ++slot) {
     cluster.disk(slot).inner().FailNextSync(false);
+    if (brokers::Node* const node = cluster.node(slot))
+      node->process().JumpWall(Process(world_.scheduler, "clock").WallNow() - node->process().WallNow());
     if (cluster.disk(slot).counts().full > 0) world_.Exercised(Feature::kFullDisk);
   }
   traffic_.Finish();
