@@ -102,8 +102,9 @@ void Partition::CutOffArchived() {
   if (!archive_.tiered() || replica_.closing()) return;
   const int64_t now = executor_.WallNow().time_since_epoch().count();
   const int64_t oldest = settings_.local_retention_ms < 0 ? INT64_MIN : now - settings_.local_retention_ms;
-  const LogIndex first =
-      archive::FirstLocalIndex(archive_.manifest(), local_log(), settings_.local_retention_bytes, oldest);
+  // Local retention keeps whole chunks, which may be more than a full disk has room for.
+  const int64_t bytes = replica_.disk_full() ? 0 : settings_.local_retention_bytes;
+  const LogIndex first = archive::FirstLocalIndex(archive_.manifest(), local_log(), bytes, oldest);
   if (first <= replica_.first_index()) return;
   local_retention_timer_.Start(kLocalRetentionRetry, [this] { CutOffArchived(); });
   archive_.FindInSink(first, [this](LogIndex found) {

@@ -231,7 +231,7 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round) {
   }
   if (frame.record_count() > 0) {
     Outcome written = WriteFrame(frame, reserve);
-    if (written.status == CHR_E_NO_SPACE) full_ = true;
+    if (written.status == CHR_E_NO_SPACE && std::exchange(full_, true)) RetireIntoReserve();
     if (written.status >= 0 && reserve == ReserveBytes()) full_ = false;
     if (written.status < 0) return written;
     for (const Operation& operation : round) {
@@ -242,6 +242,20 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round) {
     if (!CHRONIK_MUTANT(completes_before_fsync)) (void)Sync();
   if (store_.fatal()) return {CHR_E_FATAL, "the journal cannot be synced"};
   return {CHR_OK, message};
+}
+
+// Once deletions have made its entries obsolete, the lane's file may hold all the space there is, and only a successor
+// can free it. Half of the reserve becomes that successor, and the flusher gets the other half.
+void Lane::RetireIntoReserve() {
+  constexpr uint64_t kReserveBytesMin = 16 * kFrameAlign;
+  const uint64_t left = std::min(file_.ready - position_, ReserveBytes());
+  if (left < kReserveBytesMin || position_ < 2 * ReserveBytes() || !store_.CanFlushWithin(left / 4)) return;
+  if (file_.file->Truncate(position_) != 0) return;
+  const uint64_t size = std::exchange(file_.size, position_);
+  file_.ready = position_;
+  if (Rotate(0, left / 2 / kFrameAlign * kFrameAlign).status >= 0) return;
+  file_.size = size;
+  (void)MakeRoom(&file_, position_, 0, left);
 }
 
 uint64_t Lane::ReserveBytes() const {

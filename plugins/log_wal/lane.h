@@ -64,6 +64,7 @@ class Lane {
   bool PrepareForReferences();
   Outcome Write(std::vector<Operation>& round);
   chr_status Prepare(Operation& operation, std::string* message);
+  void RetireIntoReserve();
   uint64_t ReserveBytes() const;
   uint64_t LeavesFree(const Operation& operation) const;
   int MakeRoom(JournalFile* file, uint64_t position, uint64_t frame_bytes, uint64_t reserve);
