@@ -26,6 +26,7 @@ bool PartitionSweep::IsBeforeStart(const ParsedKey& chunk) const {
 // The branches have in common what precedes a named chunk from before the fork, unless compaction has merged it with
 // later records.
 bool PartitionSweep::IsOfThisBranch(const ParsedKey& chunk) const {
+  if (chunk.number > leader_.applied.value) return false;
   if (!IsRecoveryBetween(chunk.term, leader_.term) || leader_.dropped.contains(chunk.nonce)) return true;
   return !leader_.compacted && IsBeforeStart(chunk) && !IsRecoveryBetween(chunk.term, front_->uploaded_in);
 }
@@ -43,7 +44,7 @@ void PartitionSweep::Add(const Object& object) {
   } else if (unreached && !IsRecoveryBetween(key->term, leader_.term) && !CHRONIK_MUTANT(copy_sweeps_the_archive)) {
     sweep_.foreign_manifest = object.key;
   } else if (is_chunk && !IsOfThisBranch(*key) && !CHRONIK_MUTANT(abandoned_chunks_are_garbage)) {
-    sweep_.set_aside.push_back(object);
+    if (sweep_.set_aside.size() < kChunksMax) sweep_.set_aside.push_back(object);
   } else if (key->term <= leader_.term && sweep_.garbage.size() < kGarbageMax) {
     sweep_.garbage.push_back(object.key);
   }

@@ -30,7 +30,8 @@ struct Sweep {
   bool unpublished = false;
   bool outdated = false;  // the manifest needs a change in this term, to sort behind those of an abandoned branch
   std::string foreign_manifest = {};  // its key; all else is empty then
-  bool other_sink = false;            // most replicas find what this one misses; likewise
+  Duration took{};
+  bool other_sink = false;  // most replicas find what this one misses; likewise
   std::vector<std::string> garbage = {};
   std::vector<Object> set_aside = {};
   std::vector<LogIndex> missing = {};  // the first indexes of chunks that are absent or have the wrong size
@@ -44,6 +45,7 @@ class PartitionSweep {
     Term term;
     bool compacted = false;
     std::set<uint64_t> dropped = {};  // the nonces of chunks from before a recovery that it has seen a change drop
+    LogIndex applied{UINT64_MAX};
   };
 
   PartitionSweep(std::string cluster_id, GroupId group, const Manifest& manifest, Leader leader);

@@ -14,6 +14,8 @@ namespace {
 constexpr uint64_t kGrowthMax = 4;
 // A replica that bootstraps gets at most about this share of a chunk from the leader.
 constexpr uint64_t kBootstrapShare = 8;
+// A long listing must not occupy the sink all the time.
+constexpr int kRestPerCheck = 5;
 
 // Whether the local log has every record of the chunk that can still be read.
 bool IsLocal(const Chunk& chunk, const LeaderLog& log) {
@@ -219,7 +221,7 @@ void UploadPlanner::OnSwept(const Sweep& sweep, bool deletes, Instant begun) {
   unpublished_ = sweep.unpublished;
   outdated_ = sweep.outdated;
   missing_ = {sweep.missing.begin(), sweep.missing.end()};
-  check_at_ = begun + options_.check_interval;
+  check_at_ = begun + std::max(options_.check_interval, kRestPerCheck * sweep.took);
   if (sweeps_.due() && *sweeps_.due() <= begun) sweeps_.OnSwept(begun);
   const bool garbage_is_left = sweep.garbage.size() >= (deletes ? kGarbageMax : 1);
   if (forked_ || unpublished_ || outdated_ || !missing_.empty() || garbage_is_left) sweeps_.Request(begun);

@@ -211,7 +211,8 @@ void Archiver::Publish() {
 void Archiver::Sweep(bool deletes) {
   const auto sweep = std::make_shared<archive::PartitionSweep>(
       shard_.cluster_id(), group_, manifest(),
-      archive::PartitionSweep::Leader{term_, partition_.settings().compact, partition_.archive().dropped()});
+      archive::PartitionSweep::Leader{term_, partition_.settings().compact, partition_.archive().dropped(),
+                                      replica_.applied().index});
   const auto on_confirmed = [this, sweep, deletes, begun = Now()](const Status& leads) {
     if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
     AskOthers(sweep->Finish(), deletes && client_.queued_removals() < archive::kGarbageMax, begun);
@@ -248,19 +249,21 @@ void Archiver::EndPoll() {
 }
 
 void Archiver::OnSwept(archive::Sweep sweep, bool deletes, Instant begun) {
+  const bool stays_missing = planner_.missing_chunks() > 0 && partition_.archive().has_tier();
+  sweep.took = Now() - begun;
   planner_.OnSwept(sweep, deletes, begun);
   foreign_manifest_ = sweep.foreign_manifest;
   other_sink_ = sweep.other_sink;
   if (std::exchange(set_aside_, sweep.set_aside.size()) < sweep.set_aside.size()) {
-    CHRONIK_LOG(kWarn)
-        << partition_.name() << ": " << set_aside_
-        << " chunks from before a forced recovery or a failover are kept; see `chronikctl archive set-aside`";
+    CHRONIK_LOG(kWarn) << partition_.name() << ": " << set_aside_
+                       << " chunks of another branch of its history are kept; see `chronikctl archive set-aside`";
   }
   if (sweep.garbage.empty()) sweep_error_.clear();
   if (deletes) Remove(std::move(sweep.garbage));
   EndJob();
   // Another replica may still have the records, and uploads them when it leads.
-  if (deletes && std::ranges::any_of(sweep.missing, [this](LogIndex first) { return first < replica_.first_index(); }))
+  if (stays_missing && deletes &&
+      std::ranges::any_of(sweep.missing, [this](LogIndex first) { return first < replica_.first_index(); }))
     replica_.HandOver();
 }
 
