@@ -115,7 +115,7 @@ TEST_F(UploadPlannerTest, ANewLeaderUploadsWhatItInheritsAndSweepsOnce) {
   now_ += options_.delete_delay;
   ASSERT_TRUE(NextIs<UploadPlanner::SweepNow>());
   planner_->OnSwept({}, true, now_);
-  EXPECT_EQ(std::get<UploadPlanner::Idle>(Next()).until, std::nullopt);
+  EXPECT_EQ(std::get<UploadPlanner::Idle>(Next()).until, now_ + options_.check_interval);
 }
 
 TEST_F(UploadPlannerTest, ABootstrapHurriesThePendingRecords) {
@@ -127,10 +127,11 @@ TEST_F(UploadPlannerTest, ABootstrapHurriesThePendingRecords) {
   EXPECT_EQ(RunUpload().last, LogIndex(2));
 }
 
-TEST_F(UploadPlannerTest, AFailedSweepHoldsNoUploadUp) {
+TEST_F(UploadPlannerTest, AFailedDeletionHoldsNoUploadUp) {
   Inherit(1, true);
   now_ += options_.delete_delay;
   ASSERT_TRUE(NextIs<UploadPlanner::SweepNow>());
+  planner_->OnSwept({.garbage = {"orphan"}}, true, now_);
   planner_->OnSweepFailed(now_);
   AddBatches(10);
   EXPECT_TRUE(NextIs<Upload>());
@@ -180,6 +181,18 @@ TEST_F(UploadPlannerTest, CompactedChunksAreRewrittenOldestFirstWhileCompactionP
   EXPECT_EQ(RunUpload(), ChunkOf(21, 40, false));
   EXPECT_TRUE(NextIs<UploadPlanner::Idle>());
   EXPECT_FALSE(planner_->rewriting());
+}
+
+TEST_F(UploadPlannerTest, NothingIsWrittenBeforeAListingOrIntoAForeignArchive) {
+  for (const Sweep& sweep : {Sweep{.foreign_manifest = "manifest"}, Sweep{.other_sink = true}}) {
+    Inherit(1, true);
+    AddBatches(10);
+    ASSERT_TRUE(std::holds_alternative<UploadPlanner::SweepNow>(planner_->Next(manifest_, log_, now_)));
+    planner_->OnSwept(sweep, false, now_);
+    EXPECT_TRUE(NextIs<UploadPlanner::Idle>());
+    planner_->OnSwept({}, false, now_);
+    EXPECT_TRUE(NextIs<Upload>());
+  }
 }
 
 }  // namespace

@@ -389,6 +389,31 @@ class Decoder {
   ReplicaId to_;
 };
 
+// The messages of revision 2. Returns false for any other.
+bool PutStatus(WireWriter& out, GroupId group, const PeerMessage& message) {
+  if (const auto* disk = std::get_if<replica::DiskStatus>(&message.body)) {
+    out.Put(static_cast<uint8_t>(Type::kDiskStatus));
+    out.PutVarint(group.value);
+    out.Put(static_cast<uint8_t>(disk->full ? 1 : 0));
+    Put(out, disk->last);
+    PutSigned(out, disk->next_offset.value);
+  } else if (const auto* compaction = std::get_if<replica::CompactionStatus>(&message.body)) {
+    out.Put(static_cast<uint8_t>(Type::kCompactionStatus));
+    out.PutVarint(group.value);
+    out.PutVarint(compaction->compacted.value);
+    out.PutVarint(compaction->wanted.value);
+    out.Put(compaction->configuration_crc);
+  } else if (const auto* query = std::get_if<replica::ChunkQuery>(&message.body)) {
+    out.Put(static_cast<uint8_t>(Type::kChunkQuery));
+    out.PutVarint(group.value);
+    out.Put(static_cast<uint8_t>(query->kind));
+    out.Put(query->nonce);
+  } else {
+    return false;
+  }
+  return true;
+}
+
 void PutEntryHeader(WireWriter& out, const log::Entry& entry, Term before) {
   out.Put(static_cast<uint8_t>(entry.meta.kind));
   out.PutVarint(entry.meta.term - before);
@@ -442,24 +467,7 @@ void MessageFrame::Add(GroupId group, const PeerMessage& message) {
   } else if (std::holds_alternative<replica::ArchiveUnreadable>(message.body)) {
     pending_.Put(static_cast<uint8_t>(Type::kArchiveUnreadable));
     pending_.PutVarint(group.value);
-  } else if (const auto* disk = std::get_if<replica::DiskStatus>(&message.body)) {
-    pending_.Put(static_cast<uint8_t>(Type::kDiskStatus));
-    pending_.PutVarint(group.value);
-    pending_.Put(static_cast<uint8_t>(disk->full ? 1 : 0));
-    Put(pending_, disk->last);
-    PutSigned(pending_, disk->next_offset.value);
-  } else if (const auto* compaction = std::get_if<replica::CompactionStatus>(&message.body)) {
-    pending_.Put(static_cast<uint8_t>(Type::kCompactionStatus));
-    pending_.PutVarint(group.value);
-    pending_.PutVarint(compaction->compacted.value);
-    pending_.PutVarint(compaction->wanted.value);
-    pending_.Put(compaction->configuration_crc);
-  } else if (const auto* query = std::get_if<replica::ChunkQuery>(&message.body)) {
-    pending_.Put(static_cast<uint8_t>(Type::kChunkQuery));
-    pending_.PutVarint(group.value);
-    pending_.Put(static_cast<uint8_t>(query->kind));
-    pending_.Put(query->nonce);
-  } else {
+  } else if (!PutStatus(pending_, group, message)) {
     const auto& chunk = std::get<replica::SnapshotChunk>(message.body);
     pending_.Put(static_cast<uint8_t>(Type::kSnapshotChunk));
     pending_.PutVarint(group.value);

@@ -249,7 +249,8 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round) {
 void Lane::RetireIntoReserve() {
   constexpr uint64_t kReserveBytesMin = 16 * kFrameAlign;
   const uint64_t left = std::min(file_.ready - position_, ReserveBytes());
-  if (left < kReserveBytesMin || position_ < 2 * ReserveBytes() || !store_.CanFlushWithin(left / 4)) return;
+  if (left < kReserveBytesMin || position_ < 2 * ReserveBytes() || store_.tail_bytes() > static_cast<int64_t>(left / 4))
+    return;
   if (file_.file->Truncate(position_) != 0) return;
   const uint64_t size = std::exchange(file_.size, position_);
   file_.ready = position_;

@@ -117,8 +117,6 @@ class Store {
   bool TailsAreFull() const { return tail_bytes_.load() > TailBytesLimit() + recovered_tail_bytes_.load(); }
   // Waits until they are not, or the flusher cannot write: then the journal's files are the bound.
   void AwaitRoomInTails();
-  // Whether the flusher needs about so much room at most to free a journal file.
-  bool CanFlushWithin(uint64_t bytes) const { return tail_bytes_.load() <= static_cast<int64_t>(bytes); }
   uint64_t memory_waits() const { return memory_waits_.load(); }
   void AddTailBytes(int64_t bytes);
   int64_t tail_bytes() const { return tail_bytes_.load(); }

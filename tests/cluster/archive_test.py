@@ -303,10 +303,7 @@ class OneNode(ClusterTest):
 
     def test_chunks_without_a_manifest_are_damage_and_can_be_exported(self):
         with DirectorySink() as sink, Chronikd(config=settings(sink)) as node:
-            def archive(*words):
-                return subprocess.run([BUILD / "bin/chronikctl", "--config", node.root / "chronik.toml", "archive", *words],
-                                      capture_output=True, text=True, check=False)
-
+            config = node.root / "chronik.toml"
             create(node.address, "t")
             producer = new_producer(node.address)
             producer.produce("t", b"the only copy")
@@ -317,10 +314,10 @@ class OneNode(ClusterTest):
             for path in objects(sink):
                 if path.name.startswith("manifest-"):
                     path.unlink()
-            self.assertEqual(archive("verify").returncode, 11)
+            self.assertEqual(offline(config, "verify").returncode, 11)
             self.assertIn("its manifest is missing", self.refusal(node, "--restore")[1])
-            self.assertRegex(archive("set-aside", "--drop").stdout, r"kept +their manifest is missing")
-            self.assertIn("the only copy", archive("set-aside", "--export").stdout)
+            self.assertEqual(json.loads(offline(config, "set-aside", "--drop").stdout)["groups"][0]["state"], "kept")
+            self.assertIn("the only copy", offline(config, "set-aside", "--export").stdout)
 
     def test_a_restore_keeps_users_and_acls(self):
         def access(node):

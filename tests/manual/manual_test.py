@@ -119,6 +119,7 @@ ARCHIVE = [
     *section("archive", "Tiered topics"),
     "await_archived events 0; await_archived orders 1000",
     *section("archive", "When the sink fails"),
+    *section("archive", "Chunks that are set aside"),
     "for n in 1 2 3; do lose_disk $n; done",
     *section("archive", "Restore"),
     "expect_records 3 orders 1000",

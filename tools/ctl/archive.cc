@@ -168,7 +168,12 @@ int ArchiveList(const Globals& globals, const ArchiveOptions& options) {
   }
   const bool of_one = out["clusters"].size() == 1 || !options.cluster.empty() || !options.topic.empty();
   if (of_one) {
-    for (const ArchivedPartition& partition : ReadManifests(catalog, *ArchivedImage(catalog, options), options)) {
+    for (ArchivedPartition& partition : ReadManifests(catalog, *ArchivedImage(catalog, options), options)) {
+      // A running cluster publishes a partition's first manifest after its first chunk.
+      if (!partition.manifest.ok() && partition.manifest.error().code == ErrorCode::kNotFound) {
+        std::cerr << "warning: " << partition.manifest.error().message << "\n";
+        partition.manifest = archive::Manifest{};
+      }
       if (!partition.manifest.ok()) FailWith(partition.manifest.error());
       out["partitions"].append(AsJson(partition));
     }
