@@ -16,6 +16,8 @@ constexpr uint64_t kGrowthMax = 4;
 constexpr uint64_t kBootstrapShare = 8;
 // A long listing must not occupy the sink all the time.
 constexpr int kRestPerCheck = 5;
+// Health reports a failed listing until another one has succeeded.
+constexpr std::chrono::seconds kCheckAfterFailure{10};
 
 // Whether the local log has every record of the chunk that can still be read.
 bool IsLocal(const Chunk& chunk, const LeaderLog& log) {
@@ -230,7 +232,7 @@ void UploadPlanner::OnSwept(const Sweep& sweep, bool deletes, Instant begun) {
 // Uploads go on meanwhile: a bucket may refuse nothing but deletions.
 void UploadPlanner::OnSweepFailed(Instant now) {
   if (!surveyed_) backoff_.OnFailure(now);
-  check_at_.reset();
+  check_at_ = now + kCheckAfterFailure;
   sweeps_.OnSwept(now);
   sweeps_.Request(now);
 }

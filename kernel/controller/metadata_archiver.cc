@@ -107,8 +107,10 @@ void MetadataArchiver::List(const std::string& prefix, Callback<archive::Cluster
   const auto sweep = std::make_shared<archive::ClusterSweep>(published_, published_key_);
   client_->List(
       prefix, [sweep](const archive::Object& object) { sweep->Add(object); },
-      Guard([this, sweep, done = std::move(done)](const Status& listed) mutable {
-        listed.ok() ? done(*sweep) : OnSwept(listed);
+      Guard([this, sweep, only_checks = prefix == archive::MetadataPrefix(published_->cluster_id()),
+             done = std::move(done)](const Status& listed) mutable {
+        // A failed check has not seen the image. That is published again, and health follows those attempts.
+        listed.ok() || only_checks ? done(*sweep) : OnSwept(listed);
       }));
 }
 

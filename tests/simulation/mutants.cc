@@ -97,17 +97,17 @@ constexpr Mutant kMutants[] = {
     {"sync_votes_like_async", "acks that one datacenter can lose", "datacenters-sync", 20, 1},
     {"lag_is_understated", "more is lost than was shown", "datacenters-async", 60, 18},
     {"failover_ignores_log_ends", "an unclean election of any survivor", "datacenters-async", 60, 12},
-    {"retry_skips_min_insync_replicas", "an ack on too few disks", "swarm:min-insync,long-absence", 20, 1},
+    {"retry_skips_min_insync_replicas", "an ack on too few disks", "swarm:min-insync,long-absence", 20, 4},
     {"start_waits_for_a_failed_replica", "one bit stops all topics", "swarm:one-node,corrupt-disk", 20, 1},
     {"each_partition_waits_for_the_sink", "live partitions starve", "swarm:sink-outage", 20, 1},
     {"records_block_a_full_majority", "full disks stay full", "swarm:sink-outage", 20, 1},
     {"tombstones_forget_the_tier", "a deleted key is back", "swarm:tiering,compaction,configs", 20, 1},
-    {"tombstones_forget_other_replicas", "a deleted key is back", "swarm:compaction,long-absence", 20, 1},
+    {"tombstones_forget_other_replicas", "a deleted key is back", "swarm:compaction,long-absence", 20, 3},
     {"archive_misses_tombstones", "a restore brings a key back", "swarm:one-node,compaction,missing-sink,restore", 20,
      1},
-    {"copy_sweeps_the_archive", "a backup deletes the tier", "swarm:one-node,tiering,second-copy", 20, 1},
+    {"copy_sweeps_the_archive", "a backup deletes the tier", "swarm:one-node,tiering,second-copy", 20, 2},
     {"abandoned_chunks_are_garbage", "the last copy is deleted", "swarm:tiering,failover", 20, 1},
-    {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 1},
+    {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 5},
 };
 
 }  // namespace
