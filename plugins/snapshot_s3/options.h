@@ -53,7 +53,7 @@ inline constexpr chr_option kOptions[] = {
      0},
     {"read_bytes", "bytes", "8MiB", "64KiB..256MiB",
      "Asked for at a time when an object is read; every open get may hold so much in memory.", 0},
-    {"threads", "int", "16", "1..64", "Requests at a time.", 0},
+    {"threads", "int", "4", "1..64", "Requests at a time.", 0},
     {"open_puts", "int", "16", "1..1000", "Objects that may be written at a time.", 0},
     {"connect_timeout", "duration", "5s", "10ms..5m", "For a connection, with TLS.", 0},
     {"stall_timeout", "duration", "30s", "1s..1h", "A request on which nothing moves for so long has failed.", 0},
