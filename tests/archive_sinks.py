@@ -1,17 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Snapshot sinks for tests and benchmarks: a directory, or MinIO on loopback.
 
-CHRONIK_TEST_SINK=minio selects MinIO, which tests/peers/install_minio.sh builds.
+CHRONIK_TEST_SINK=minio selects MinIO: the one that tests/peers/install_minio.sh builds, or else conda-forge's.
 """
 
 import os
 import pathlib
 import shutil
 import tempfile
-import unittest
 
 from chronik_process import free_ports
-from peer_programs import Server, call
+from peer_programs import Server, call, program
 
 PEERS = pathlib.Path(os.environ.get("CHRONIK_PEERS", pathlib.Path.home() / ".cache/chronik-peers"))
 ACCESS_KEY, SECRET_KEY = "test-access-key", "test-secret-key"
@@ -30,12 +29,13 @@ class DirectorySink:
         shutil.rmtree(self.root, ignore_errors=True)
 
 
+def minio_program():
+    return min(PEERS.glob("minio-*"), default=None) or program("minio")
+
+
 class Minio(Server):
-    def __init__(self):
-        programs = sorted(PEERS.glob("minio-*"))
-        if not programs:
-            raise unittest.SkipTest(f"no MinIO in {PEERS}; tests/peers/install_minio.sh builds it")
-        self.program = programs[0]
+    def __init__(self, host="127.0.0.1"):
+        self.program, self.host = minio_program(), host
         super().__init__()
         self.port, self.console_port = free_ports(2)
         self.bucket = self.root / "data/chronik"
@@ -47,7 +47,7 @@ class Minio(Server):
 
     def command(self):
         return ["env", f"MINIO_ROOT_USER={ACCESS_KEY}", f"MINIO_ROOT_PASSWORD={SECRET_KEY}", "MINIO_UPDATE=off",
-                "MINIO_BROWSER=off", self.program, "server", "--quiet", "--address", f"127.0.0.1:{self.port}",
+                "MINIO_BROWSER=off", self.program, "server", "--quiet", "--address", f"{self.host}:{self.port}",
                 "--console-address", f"127.0.0.1:{self.console_port}", "data"]
 
     def ready(self):

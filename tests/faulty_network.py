@@ -98,6 +98,10 @@ class Network:
     def client_host(self, node):
         return f"10.1.{self.subnets[node]}.2"
 
+    def gateway(self, node):
+        """The address at which the node reaches the test."""
+        return f"10.1.{self.subnets[node]}.1"
+
     @staticmethod
     def rpc_host(node):
         return f"10.2.0.{node}"

@@ -13,7 +13,8 @@ import unittest
 from chronik_process import STALL_SECONDS, wait_until
 
 SOURCE = pathlib.Path(__file__).parents[1]
-CONDA_PACKAGES = {"etcd": "etcd=3.4", "consul": "consul", "helm": "kubernetes-helm", "kube-apiserver": "kubernetes-server"}
+CONDA_PACKAGES = {"etcd": "etcd=3.4", "consul": "consul", "helm": "kubernetes-helm", "kube-apiserver": "kubernetes-server",
+                  "minio": "minio-server"}
 
 
 def program(name):

@@ -9,12 +9,13 @@ PROGRAM = pathlib.Path(__file__).parents[2] / "build/peers/histories"
 
 
 class Clients:
-    """Records into directory/history.jsonl."""
+    """Records into the target's history.jsonl."""
 
-    def __init__(self, directory, addresses, plan):
+    def __init__(self, target, plan):
+        directory, addresses = target.root, target.client_addresses()
         self.history, self.log = directory / "history.jsonl", directory / "clients.log"
         flags = [f"-seed={plan.seed}", f"-slowdown={plan.slowdown}", f"-tiered={not plan.release}",
-                 f"-recovery={plan.recovery_seconds}s"]
+                 f"-recovery={plan.recovery_seconds}s", *([f"-ca={target.authority.cert}"] if target.authority else [])]
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen([PROGRAM, "record", *flags, self.history, *addresses], stdin=subprocess.PIPE,
                                             stdout=subprocess.PIPE, stderr=log, text=True, bufsize=1)

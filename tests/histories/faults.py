@@ -15,7 +15,7 @@ from chronik_process import BUILD
 
 # A broker does not start on a full disk, or without the directory of snapshot_local.
 FAILED_START = re.compile(r"cannot start: .*(No space left on device|the log store is full|snapshot.local .*Input/output error)")
-MOVABLE = ("plain", "tiered", "atomic", "copies", "__consumer_offsets", "__transaction_state")
+MOVABLE = ("plain", "tiered", "atomic", "copies", "table", "__consumer_offsets", "__transaction_state")
 
 # The counters of `effects` that show a fault at work.
 EVIDENCE = {
@@ -30,6 +30,8 @@ EVIDENCE = {
     "power_cut": ["unsynced bytes dropped", "unsynced names dropped"],
     "move": ["moves accepted", "replicas moved"],
     "sink": ["sink calls failed"],
+    "s3_outage": ["overdue uploads"],
+    "hung_disk": ["waits of hanging syncs"],
 }
 
 
@@ -180,8 +182,8 @@ class Faults:
                 self.launch(lost)
 
     @contextlib.contextmanager
-    def on_machines(self, kind, nodes, setting):
-        faults = [getattr(node.machine.control, kind) for node in nodes]
+    def on_machines(self, kind, nodes, setting, control=None):
+        faults = [getattr(node.machine.control, control or kind) for node in nodes]
         self.begin(kind, f"{names(nodes)}: {setting}" if kind == "clock" else names(nodes))
         for fault in faults:
             fault.setting, fault.hits = setting, 0
@@ -201,6 +203,23 @@ class Faults:
 
     def sink(self):
         return self.on_machines("sink", self.some_nodes(), 1)
+
+    @contextlib.contextmanager
+    def s3_outage(self):
+        def is_overdue(node):
+            return any((each.get("lag_seconds") or 0) > 2 for each in (node.ask("/v1/archive") or {}).get("nodes", ()))
+
+        self.begin("s3_outage", "begins")
+        self.target.s3.kill()
+        yield
+        self.effects["overdue uploads"] += within(3, lambda: any(map(is_overdue, self.free_nodes())))
+        self.target.s3.start()
+        self.note("s3_outage ends")
+
+    @contextlib.contextmanager
+    def hung_disk(self):
+        with self.victims(0.2) as nodes, self.on_machines("hung_disk", nodes, 1, "hanging_syncs"):
+            yield
 
     @contextlib.contextmanager
     def full_disk(self):
@@ -249,7 +268,7 @@ class Faults:
     def move(self):
         """Begins to reassign all partitions of a topic. The move goes on during later faults."""
         topic, via = self.random.choice(MOVABLE), self.random.choice(self.target.members)
-        replicas = ",".join(map(str, self.random.sample(list(self.target.nodes), 3)))
+        replicas = ",".join(map(str, self.target.draw_replicas(self.random)))
         self.begin("move", f"{topic} to {replicas}")
         command = [BUILD / "bin/chronikctl", "--data-dir", via.broker.data_dir, "--timeout", "3", "partitions", "move",
                    "--topic", topic, "--replicas", replicas]

@@ -13,10 +13,12 @@ import signal
 import subprocess
 import sys
 import time
+import unittest
 
 import clients
 import faulty_network
 import machine
+from archive_sinks import minio_program
 from chronik_process import BUILD
 from cluster_nodes import TRANSPORT
 from faults import EVIDENCE
@@ -50,6 +52,21 @@ def last_release():
         return None
     built.check_returncode()
     return pathlib.Path(built.stdout.strip())
+
+
+def has_s3():
+    try:
+        return bool(minio_program())
+    except unittest.SkipTest as why:
+        print(f"no round will use S3: {why}")
+        return False
+
+
+def features_of(seed, release, s3):
+    """A round that upgrades has only what the release has. The others go through all combinations in 12 seeds."""
+    if release and seed % UPGRADE_EVERY == 0:
+        return {"release": release}
+    return {"secured": True, "s3": s3 and seed % 2 == 1, "replication_mode": (None, "async", "sync")[seed % 3]}
 
 
 class Totals:
@@ -93,11 +110,12 @@ def parse_arguments():
 
 def main():
     arguments = parse_arguments()
+    s3 = has_s3()  # it may install MinIO, and the namespaces have no way out
     prepare()
     release, totals, begin = last_release(), Totals(), time.monotonic()
     for seed in itertools.count(arguments.seed):
-        plan = Plan(seed, kinds=tuple(arguments.faults), slowdown=arguments.slowdown,
-                    release=release if seed % UPGRADE_EVERY == 0 else None)
+        plan = Plan(seed, kinds=tuple(arguments.faults), slowdown=arguments.slowdown, restores=True,
+                    **features_of(seed, release, s3))
         kept = BUILD / f"histories/failed/{TRANSPORT}-{seed}"
         print(f"seed {seed}:", end=" ", flush=True)
         report = Round(plan).run(kept)

@@ -3,14 +3,19 @@
 
 import contextlib
 import dataclasses
+import json
 import pathlib
 import random
 import shutil
+import subprocess
 import time
 
+from chronik_process import BUILD
 from clients import Clients
 from faults import EVIDENCE, BrokerFailed, Faults, within
 from target import Target
+
+CHECKED_TOPICS = ("plain", "tiered", "atomic", "copies", "table")
 
 
 @dataclasses.dataclass
@@ -24,21 +29,30 @@ class Plan:
     release: pathlib.Path | None = None  # the cluster starts on this installation, and is upgraded
     planted_bug: str | None = None
     recovery_seconds: int = 90
+    secured: bool = False  # TLS, SASL and ACLs
+    s3: bool = False
+    replication_mode: str | None = None  # of a stretched cluster
+    restores: bool = False
 
 
 class Round:
     def __init__(self, plan):
         self.plan, self.random = plan, random.Random(plan.seed)
         self.target = self.clients = self.faults = None
+        self.kinds = [kind for kind in plan.kinds if kind != ("sink" if plan.s3 else "s3_outage")]
         self.deck = []
 
     def run(self, keep_in):
         """Returns the report of the checkers, with "Faults" and "Effects". After an anomaly or an error, `keep_in` has the
         history and all logs."""
         with contextlib.ExitStack() as stack:
-            self.target = stack.enter_context(contextlib.closing(Target(self.random.choice((3, 4, 4, 5)))))
-            addresses = self.target.addresses.split(",")
-            self.clients = stack.enter_context(contextlib.closing(Clients(self.target.root, addresses, self.plan)))
+            size = self.random.choice((3, 4, 4, 5))
+            self.target = stack.enter_context(contextlib.closing(Target(size, self.plan.replication_mode)))
+            if self.plan.s3:
+                self.target.use_s3()
+            if self.plan.secured:
+                self.target.secure()
+            self.clients = stack.enter_context(contextlib.closing(Clients(self.target, self.plan)))
             self.faults = Faults(self.target, self.clients, self.random)
             report = None
             try:
@@ -52,7 +66,7 @@ class Round:
         failures = []
         for node in self.target.members:
             self.install(node, old=bool(self.plan.release))
-        self.target.start()
+        self.target.open_for_clients()
         self.clients.tell("start")
         try:
             time.sleep(2)
@@ -64,9 +78,12 @@ class Round:
         self.clients.tell("finish")
         try:
             self.faults.check_running([] if failures else self.target.members)
+            if self.plan.restores and not failures:
+                self.restore()
         except BrokerFailed as failure:
             failures.append(failure)
         report = self.clients.judge()
+        self.faults.effects["records compacted away"] += report["Compacted"]
         report["Anomalies"][:0] = [{"Kind": "broker-failed", "Count": 1, "Message": str(f), "Excerpt": []} for f in failures]
         return report
 
@@ -81,8 +98,8 @@ class Round:
     def draw_kinds(self):
         """One to three kinds, from a shuffled deck so that every kind comes up in every few episodes."""
         kinds = []
-        for _ in range(self.random.choice((1, 1, 2, 2, 3))):
-            self.deck = self.deck or self.random.sample(self.plan.kinds, len(self.plan.kinds))
+        for _ in range(self.random.choice((1, 1, 2, 2, 3)) if self.kinds else 0):
+            self.deck = self.deck or self.random.sample(self.kinds, len(self.kinds))
             kinds.append(self.deck.pop())
         # A wipe needs a healthy cluster, and a cut must replace a delay on its paths.
         return sorted(dict.fromkeys(kinds), key=lambda kind: (kind != "wipe", kind != "delay"))
@@ -143,6 +160,34 @@ class Round:
             if member["generation"] < self.faults.wipes[member["id"]]:
                 raise BrokerFailed(f"node {member['id']} has generation {member['generation']} after more wipes than that")
             self.faults.effects["new generations"] += member["generation"]
+
+    def is_archived(self):
+        command = [BUILD / "bin/chronikctl", "--config", self.target.members[0].config, "--format", "json", "archive", "list"]
+        listed = subprocess.run(command, capture_output=True, text=True, env={}, check=False)
+        rows = json.loads(listed.stdout)["partitions"] if listed.returncode == 0 else ()
+        ends = {(row["topic"], row["partition"]): row["end_offset"] for row in rows}
+        replicas = [row for node in self.target.members for row in node.ask("/v1/archive")["partitions"]]
+        return all(ends.get((row["topic"], row["partition"])) == row["high_watermark"]
+                   for row in replicas if row["topic"] in CHECKED_TOPICS)
+
+    def restore(self):
+        """All disks are lost, and the operator follows the manual."""
+        def has_replicas():
+            partitions = (first.ask("/v1/partitions") or {}).get("partitions")
+            return partitions and all(len(partition["replicas"]) >= 3 for partition in partitions)
+
+        first, *others = self.target.members
+        self.require(self.is_archived, "the archive is incomplete")
+        self.faults.begin("restore", first.number)
+        self.faults.kill_at_once(self.target.members)
+        for node in self.target.members:
+            node.machine.wipe()
+        first.more_arguments.append("--restore")
+        first.broker.start(self.plan.recovery_seconds)
+        self.faults.launch(others)
+        self.require(has_replicas, "the restored partitions lack replicas")
+        self.await_healthy()
+        self.clients.tell("restored")
 
     def keep(self, directory):
         directory.mkdir(parents=True, exist_ok=True)

@@ -2,16 +2,19 @@
 """The cluster under test: each node has a network namespace and a machine that can fail."""
 
 import concurrent.futures
+import contextlib
 import ctypes
 import os
 import select
 import socket
 import time
 
-from chronik_process import BUILD, plugins_with
+from archive_sinks import Minio
+from chronik_process import BUILD, plugins_with, wait_until
 from cluster_nodes import Cluster, admin
 from faulty_network import CLONE_NEWNET, Network, NetworkCluster
 from machine import TMPFS, Machine
+from secure_nodes import ALL, GROUP, TOPIC, TRANSACTIONAL_ID, Authority, allow, connect, set_password
 
 PLANTED = BUILD / "histories"
 
@@ -22,6 +25,7 @@ CONFIG = """
 shards = 2
 auto_create_topics = false
 log_retention_check_interval = "1s"
+log_cleaner_backoff = "1s"
 [groups]
 offsets_topic_partitions = 2
 initial_rebalance_delay = "0s"
@@ -46,17 +50,31 @@ disk_high_percent = 100
 [archive]
 max_delay = "2s"
 delete_delay = "2s"
-[plugins.snapshot_sink]
-plugin = "snapshot_local"
-directory = "{sink}"
 """
+SECURED_PORT = 9093
+# The plain listener stays open for the nemesis itself.
+SECURED_CONFIG = """[[broker.listeners]]
+name = "SASL_SSL"
+listen = "{address}"
+{files}
+[plugins.transport]
+tls = "required"
+tls_ca_file = "{authority}"
+{files}
+[security]
+authorization = true
+super_users = ["User:ANONYMOUS"]
+"""
+# The datacenter of each node, by replication mode. Both give a partition three voters, so that a disk may be lost.
+STRETCHED = {"async": "aaabb", "sync": "aabc"}
 
 
 class Node:
     """A Chronikd that starts the program which is installed on its machine."""
 
     def __init__(self, broker, number, sink):
-        self.broker, self.number, self.sink = broker, number, sink
+        self.broker, self.number = broker, number
+        self.more_config = f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{sink}"\n'
         self.machine = Machine(broker.root, sink)
         self.config = broker.root / "chronik.toml"
         self.program, self.more_arguments, self.old = None, [], False
@@ -73,7 +91,7 @@ class Node:
 
     def install_build(self, planted_bug=None):
         self.program, self.more_arguments, self.old = BUILD / "bin/chronikd", [], False
-        self.config.write_text(CONFIG + NEW_CONFIG.format(sink=self.sink, bulk_size="1KiB" if self.number % 2 else "1MiB"))
+        self.config.write_text(CONFIG + NEW_CONFIG.format(bulk_size="1KiB" if self.number % 2 else "1MiB") + self.more_config)
         if planted_bug:
             self.program = PLANTED / "chronikd_with_bugs"
             self.more_arguments = ["--plugin-dir", str(plugins_with(PLANTED / "log_wal.so"))]
@@ -91,15 +109,56 @@ class Node:
 class Target(NetworkCluster):
     """Its nodes are in `members`. They are not started yet, and have no program."""
 
-    def __init__(self, size):
-        self.network = Network()
-        Cluster.__init__(self, size, directory=TMPFS)  # NetworkCluster takes no directory
+    def __init__(self, size, replication_mode=None):
+        self.network, self.s3, self.authority = Network(), None, None
+        self.datacenters = dict(enumerate(STRETCHED.get(replication_mode, ""), 1))
+        more = f'[cluster.datacenters]\nprimary = "a"\nreplication_mode = "{replication_mode}"\n' if replication_mode else ""
+        Cluster.__init__(self, len(self.datacenters) or size, more, directory=TMPFS)  # NetworkCluster takes no directory
         self.network.start()
         self.members = [Node(broker, number, self.root / "sink") for number, broker in self.nodes.items()]
         self.sockets = {}
         for number in self.nodes:
             with concurrent.futures.ThreadPoolExecutor(1) as thread:  # it stays in the namespace, so it is used once
                 self.sockets[number] = thread.submit(self.socket_of, number).result()
+
+    def peer(self, number, client, rpc):
+        entry = super().peer(number, client, rpc)
+        return entry.replace(" }", f', datacenter = "{self.datacenters[number]}" }}') if self.datacenters else entry
+
+    def use_s3(self):
+        """MinIO listens on all addresses of the test's own namespace, because each node has another link to it."""
+        self.s3 = Minio("0.0.0.0")
+        self.s3.start()
+        for node in self.members:
+            node.more_config = self.s3.config.replace("127.0.0.1", self.network.gateway(node.number))
+
+    def secure(self):
+        self.authority = Authority(self.root)
+        for node, address in zip(self.members, self.client_addresses(), strict=True):
+            files = 'tls_cert_file = "{}"\ntls_key_file = "{}"'.format(*self.authority.issue(f"node-{node.number}"))
+            node.more_config += SECURED_CONFIG.format(address=address, files=files, authority=self.authority.cert)
+
+    def client_addresses(self):
+        return [f"{broker.host}:{SECURED_PORT if self.authority else broker.port}" for broker in self.nodes.values()]
+
+    def open_for_clients(self):
+        self.start()
+        if self.datacenters:
+            wait_until(lambda: self.members[0].ask("/v1/datacenters")["state"] == "steady", 60, "the cluster is stretched")
+        if self.authority:
+            with contextlib.closing(connect(self.nodes[1].address)) as connection:
+                for resource_type in (TOPIC, GROUP, TRANSACTIONAL_ID):
+                    allow(connection, "User:clients", ALL, resource_type, "*")
+                set_password(connection, "clients", "secret")
+
+    def draw_replicas(self, random):
+        """A list that the cluster accepts for a partition."""
+        numbers = random.sample(list(self.nodes), len(self.nodes))
+        if not self.datacenters:
+            return numbers[:3]
+        home = [number for number in numbers if self.datacenters[number] == "a"]
+        remote = {self.datacenters[number]: number for number in numbers if number not in home}
+        return [*home[:3 if len(remote) == 1 else 1], *remote.values()]
 
     def socket_of(self, number):
         if ctypes.CDLL(None, use_errno=True).setns(self.network.namespaces[number], CLONE_NEWNET) != 0:
@@ -121,3 +180,5 @@ class Target(NetworkCluster):
         for probe in self.sockets.values():
             probe.close()
         self.__exit__(None, None, None)
+        if self.s3:
+            self.s3.__exit__()

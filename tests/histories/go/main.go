@@ -5,8 +5,8 @@
 //	histories record [flags] FILE BROKER...   obeys the lines of its input, and writes FILE when that ends
 //	histories check FILE                      prints a report as JSON; exit status 1 if it has anomalies
 //
-// The lines are "old NODE" and "new NODE" (the release that a node runs), "start", "note TEXT", "ballast" and
-// "finish". Each is answered with "done".
+// The lines are "old NODE" and "new NODE" (the release that a node runs), "start", "note TEXT", "ballast",
+// "finish" and "restored". Each is answered with "done".
 package main
 
 import (
@@ -46,7 +46,8 @@ func record(arguments []string) (err error) {
 	flags := flag.NewFlagSet("record", flag.ExitOnError)
 	flags.Uint64Var(&options.Seed, "seed", 1, "the seed of the clients' choices")
 	flags.Float64Var(&options.Slowdown, "slowdown", 1, "multiplies the pauses of the clients")
-	flags.BoolVar(&options.Tiered, "tiered", false, "use a tiered topic")
+	flags.BoolVar(&options.Tiered, "tiered", false, "use a tiered and a compacted topic")
+	flags.Func("ca", "the authority of the brokers; turns on TLS and SASL", options.Trust)
 	flags.DurationVar(&options.Recovery, "recovery", time.Minute, "the longest wait for the cluster after the last fault")
 	flags.Parse(arguments)
 	options.Brokers = flags.Args()[1:]
@@ -76,6 +77,8 @@ func obey(clients *workload.Workload, line string) error {
 		clients.Ballast()
 	case "finish":
 		clients.Finish()
+	case "restored":
+		clients.ReadRestored()
 	default:
 		return fmt.Errorf("unknown command %q", command)
 	}

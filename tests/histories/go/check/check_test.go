@@ -102,6 +102,28 @@ func TestAppends(t *testing.T) {
 	expect(t, "unreadable-partition", at(9, 10, history.FinalRead, "p", 0, failed))
 }
 
+func TestTable(t *testing.T) {
+	put := func(text string, tombstone bool, outcome history.Outcome) *op {
+		o := withRecords(at(1, 2, history.Put, "", 0, outcome), text)
+		o.Records[0].Tombstone = tombstone
+		return o
+	}
+	read := func(text string) *op { return withRecords(at(3, 4, history.TableRead, "", 0, ok), text) }
+	x, y := put("t@0=x", false, ok), put("t@1=y", false, ok)
+	expect(t, "", x, y, put("t@2=x", true, ok), read("t@1=y"))
+	expect(t, "", x, y, put("t@-1=x", true, unknown), read("t@1=y"))
+	expect(t, "lost-write", x, y, read("t@1=y"))
+	expect(t, "lost-write", x, put("t@1=x", false, ok), read("t@0=x"))
+	expect(t, "resurrected-key", x, y, put("t@2=x", true, ok), read("t@0=x t@1=y"))
+}
+
+func TestRestore(t *testing.T) {
+	restored := func(text string) *op { return withRecords(at(200, 201, history.RestoredRead, "", 0, ok), text) }
+	x := appended(1, 2, "p@0=x", ok)
+	expect(t, "", x, final("p", "p@0=x"), restored("p@0=x"))
+	expect(t, "restore-differs", x, final("p", "p@0=x"), restored("p@1=x"))
+}
+
 func TestAppendWithoutResponse(t *testing.T) {
 	x, y := by("other", appended(1, 2, "p@-1=x", unknown)), appended(3, 4, "p@0=y", ok)
 	expect(t, "", x, y, final("p", "p@0=y"))

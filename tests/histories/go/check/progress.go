@@ -24,7 +24,7 @@ func Stalled(ops []*op) []string {
 		if succeeded {
 			waiting[string(o.Kind)] = false
 		}
-		if o.Kind != history.Append && o.Kind != history.Transaction {
+		if o.Kind != history.Append && o.Kind != history.Transaction && o.Kind != history.Put {
 			continue
 		}
 		for _, record := range o.Records {
@@ -48,6 +48,9 @@ func checkProgress(report *Report, l *logs) {
 	}
 	unread := map[string]*op{}
 	for _, o := range l.ops {
+		if o.Kind == history.Put || o.Kind == history.TableRead {
+			continue // checkTable judges these
+		}
 		for _, record := range o.Records {
 			unread[record.Partition] = nil
 		}

@@ -31,6 +31,7 @@ type Anomaly struct {
 type Report struct {
 	Operations map[history.Kind]map[history.Outcome]int
 	Anomalies  []*Anomaly
+	Compacted  int64 // records that the reads of the compacted topic did not get
 	notes      []*op
 }
 
@@ -53,6 +54,8 @@ func All(ops []*op, timeout time.Duration) *Report {
 	checkTransactions(report, logs)
 	checkCopies(report, logs)
 	checkPolls(report, logs)
+	checkTable(report, ops)
+	checkRestore(report, logs)
 	checkLinearizable(report, "appends", appendModel, appendOperations(logs), timeout)
 	checkLinearizable(report, "offsets", offsetModel, offsetOperations(ops), timeout)
 	checkLinearizable(report, "topics", topicModel, topicOperations(ops), timeout)

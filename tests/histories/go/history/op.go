@@ -13,18 +13,21 @@ import (
 type Kind string
 
 const (
-	Append      Kind = "append"        // one record of an idempotent producer
-	Transaction Kind = "transaction"   // records on several partitions
-	Copy        Kind = "copy"          // a transaction that also commits the offsets of the records that it copies
-	Poll        Kind = "poll"          // the next records of a read_committed consumer, on one partition
-	EndOffset   Kind = "end-offset"    // ListOffsets for the latest offset
-	Commit      Kind = "commit-offset" // OffsetCommit with a value that is used only once
-	Fetch       Kind = "fetch-offset"  // OffsetFetch
-	CreateTopic Kind = "create-topic"
-	GrowTopic   Kind = "grow-topic"
-	DeleteTopic Kind = "delete-topic"
-	FinalRead   Kind = "final-read" // a whole partition with read_committed, after all other clients have stopped
-	Note        Kind = "note"       // an action of the nemesis
+	Append       Kind = "append"        // one record of an idempotent producer
+	Transaction  Kind = "transaction"   // records on several partitions
+	Copy         Kind = "copy"          // a transaction that also commits the offsets of the records that it copies
+	Poll         Kind = "poll"          // the next records of a read_committed consumer, on one partition
+	EndOffset    Kind = "end-offset"    // ListOffsets for the latest offset
+	Commit       Kind = "commit-offset" // OffsetCommit with a value that is used only once
+	Fetch        Kind = "fetch-offset"  // OffsetFetch
+	CreateTopic  Kind = "create-topic"
+	GrowTopic    Kind = "grow-topic"
+	DeleteTopic  Kind = "delete-topic"
+	FinalRead    Kind = "final-read"    // a whole partition with read_committed, after all other clients have stopped
+	RestoredRead Kind = "restored-read" // likewise, from a cluster that was restored from the complete archive
+	Put          Kind = "put"           // a value or a tombstone for the compacted topic; the ID of its record is the key
+	TableRead    Kind = "table-read"    // the whole compacted topic, after all other clients have stopped
+	Note         Kind = "note"          // an action of the nemesis
 )
 
 // Outcome is the client's knowledge of an operation's effect.
@@ -53,6 +56,7 @@ type Record struct {
 	Offset    int64
 	ID        string // unique in the history
 	Source    string `json:",omitempty"` // the ID of the record that this one is a copy of
+	Tombstone bool   `json:",omitempty"`
 }
 
 // Op is one operation. A history lists them in the order of their calls.

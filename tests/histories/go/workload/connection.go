@@ -3,6 +3,7 @@
 package workload
 
 import (
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -20,10 +21,10 @@ var errNotSent = errors.New("not sent")
 // and would avoid a deposed leader, which is the node most likely to give a wrong response.
 type connection struct {
 	address string
+	tls     *tls.Config // nil: plain and anonymous
 	socket  net.Conn
 }
 
-// request needs a request with a flexible version.
 func (c *connection) request(request kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
 	if c.socket == nil {
 		socket, err := net.DialTimeout("tcp", c.address, timeout)
@@ -31,6 +32,10 @@ func (c *connection) request(request kmsg.Request, timeout time.Duration) (kmsg.
 			return nil, fmt.Errorf("%w: %w", errNotSent, err)
 		}
 		c.socket = socket
+		if err := c.logIn(timeout); err != nil {
+			c.close()
+			return nil, fmt.Errorf("%w: %w", errNotSent, err)
+		}
 	}
 	response, err := c.exchange(request, timeout)
 	if err != nil {
@@ -40,7 +45,10 @@ func (c *connection) request(request kmsg.Request, timeout time.Duration) (kmsg.
 }
 
 func (c *connection) exchange(request kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
-	const headerBytes = 5 // the correlation id, and no tagged fields
+	headerBytes := 4 // the correlation id
+	if request.IsFlexible() {
+		headerBytes++ // no tagged fields
+	}
 	if err := c.socket.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return nil, err
 	}

@@ -21,20 +21,35 @@ func (w *Workload) readFinalState() {
 			log.Printf("fencing %s: %v", id, err)
 		}
 	}
+	w.readPartitions(history.FinalRead)
+	// The response to a deletion names the topic that existed, if any.
+	for number := range w.names.open {
+		w.changeTopic(number%len(w.Brokers), history.Op{Kind: history.DeleteTopic, Key: topicName(number)})
+	}
+}
+
+// ReadRestored reads all partitions again, after Finish.
+func (w *Workload) ReadRestored() {
+	w.readPartitions(history.RestoredRead)
+}
+
+func (w *Workload) readPartitions(kind history.Kind) {
 	var readers sync.WaitGroup
-	for _, of := range slices.Concat(appended, transacted, copies) {
+	read := func(kind history.Kind, of partition) {
 		readers.Go(func() {
-			op := w.Recorder.Begin(history.Op{Process: "final", Kind: history.FinalRead, Key: of.String()})
+			op := w.Recorder.Begin(history.Op{Process: "final", Kind: kind, Key: of.String()})
 			records, end, err := w.readWhole(of)
 			w.Recorder.Update(func(time.Duration) { op.Records = records })
 			w.endRead(op, end, err)
 		})
 	}
-	readers.Wait()
-	// The response to a deletion names the topic that existed, if any.
-	for number := range w.names.open {
-		w.changeTopic(number%len(w.Brokers), history.Op{Kind: history.DeleteTopic, Key: topicName(number)})
+	for _, of := range slices.Concat(appended, transacted, copies) {
+		read(kind, of)
 	}
+	if w.Tiered {
+		read(history.TableRead, table)
+	}
+	readers.Wait()
 }
 
 // fence ends a transaction that was left open. Its timeout may be far away if it began while a clock was ahead.
@@ -70,7 +85,7 @@ func (w *Workload) readWhole(of partition) (records []history.Record, end int64,
 
 func (w *Workload) highWatermark(of partition) (end int64, err error) {
 	for _, address := range w.Brokers {
-		c := &connection{address: address}
+		c := &connection{address: address, tls: w.tls}
 		end, err = c.endOffset(of)
 		c.close()
 		if err == nil {

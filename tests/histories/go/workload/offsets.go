@@ -23,7 +23,7 @@ var groups = []string{"group-a", "group-b", "group-c", "group-d", "group-e", "gr
 type probe func(c *connection, process string, random *rand.Rand)
 
 func (w *Workload) repeat(operation probe, node int, random *rand.Rand) {
-	c := &connection{address: w.Brokers[node]}
+	c := &connection{address: w.Brokers[node], tls: w.tls}
 	defer c.close()
 	for w.pause(random, 80*time.Millisecond) {
 		if !w.old[node].Load() {

@@ -26,7 +26,7 @@ func describe(records ...*kgo.Record) []history.Record {
 	for _, r := range records {
 		if !r.Attrs.IsControl() {
 			described = append(described, history.Record{Partition: partition{r.Topic, r.Partition}.String(), Offset: r.Offset,
-				ID: string(r.Key), Source: string(r.Headers[0].Value)})
+				ID: string(r.Key), Source: string(r.Headers[0].Value), Tombstone: r.Value == nil})
 		}
 	}
 	return described

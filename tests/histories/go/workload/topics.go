@@ -69,7 +69,7 @@ func (w *Workload) changeTopics(random *rand.Rand) {
 }
 
 func (w *Workload) changeTopic(node int, call history.Op) history.Outcome {
-	c := &connection{address: w.Brokers[node]}
+	c := &connection{address: w.Brokers[node], tls: w.tls}
 	defer c.close()
 	call.Process = viaNode(node)
 	op := w.Recorder.Begin(call)
@@ -100,15 +100,17 @@ func (w *Workload) changeTopic(node int, call history.Op) history.Outcome {
 
 // createTopics creates the topics of the producers.
 func (w *Workload) createTopics() error {
-	c := &connection{address: w.Brokers[0]}
+	c := &connection{address: w.Brokers[0], tls: w.tls}
 	defer c.close()
 	configs := map[string][]kmsg.CreateTopicsRequestTopicConfig{"ballast": {{Name: "retention.bytes", Value: new("1")}}}
 	if w.Tiered {
 		configs["tiered"] = []kmsg.CreateTopicsRequestTopicConfig{{Name: "remote.storage.enable", Value: new("true")},
 			{Name: "local.retention.bytes", Value: new("20000")}}
+		configs[table.topic] = []kmsg.CreateTopicsRequestTopicConfig{{Name: "cleanup.policy", Value: new("compact")},
+			{Name: "max.compaction.lag.ms", Value: new("1000")}, {Name: "delete.retention.ms", Value: new("2000")}}
 	}
 	counts := map[string]int{"plain": len(copies), "tiered": 1, "atomic": len(transacted), "copies": len(copies),
-		"ballast": ballastPartitions}
+		"ballast": ballastPartitions, table.topic: 1}
 	for name, partitions := range counts {
 		err := w.retry(func() error {
 			if _, err := c.createTopic(name, int32(partitions), configs[name]); !errors.Is(err, kerr.TopicAlreadyExists) {

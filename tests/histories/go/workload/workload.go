@@ -5,9 +5,11 @@ package workload
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,8 +24,9 @@ type Options struct {
 	Brokers  []string // the addresses of nodes 1, 2 and so on
 	Seed     uint64
 	Slowdown float64       // multiplies the pauses of all clients
-	Tiered   bool          // whether the cluster supports tiered topics
+	Tiered   bool          // whether the cluster supports tiered topics, and keeps deleted keys deleted
 	Recovery time.Duration // the longest wait for anything that must succeed once there are no faults
+	tls      *tls.Config   // see Trust
 }
 
 // Workload is the set of all clients.
@@ -70,6 +73,9 @@ func (w *Workload) Start() error {
 	var clients []func(*rand.Rand)
 	for range 3 {
 		clients = append(clients, w.produce)
+	}
+	if w.Tiered {
+		clients = append(clients, w.put)
 	}
 	for _, id := range transactionalIDs {
 		clients = append(clients, func(random *rand.Rand) { w.transact(id, random) })
@@ -148,7 +154,7 @@ func (w *Workload) unique(prefix string) string {
 
 // clientOptions shortens the timeouts, so that clients act during a fault instead of waiting for its end.
 func (w *Workload) clientOptions(process string, more ...kgo.Opt) []kgo.Opt {
-	return append([]kgo.Opt{
+	return slices.Concat([]kgo.Opt{
 		kgo.SeedBrokers(w.Brokers...),
 		kgo.WithLogger(kgo.BasicLogger(os.Stderr, kgo.LogLevelWarn, func() string { return process + " " })),
 		kgo.DialTimeout(time.Second),
@@ -162,7 +168,7 @@ func (w *Workload) clientOptions(process string, more ...kgo.Opt) []kgo.Opt {
 		kgo.FetchMaxWait(500 * time.Millisecond),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
-	}, more...)
+	}, w.securityOptions(), more)
 }
 
 func (w *Workload) newClient(process string, more ...kgo.Opt) *kgo.Client {
