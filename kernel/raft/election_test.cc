@@ -479,7 +479,8 @@ TEST(Election, ALeaderVotesForAShorterLogOnlyIfItsTailCannotBeCommitted) {
   for (const Case& c : {Case{3, true, true, 3, At(2, 2), true}, Case{3, true, false, 3, At(2, 2), false},
                         Case{3, true, true, 4, At(2, 2), false}, Case{3, true, true, 3, At(1, 1), false},
                         Case{3, true, true, 3, At(2, 1), false}, Case{3, false, true, 3, At(1, 1), false},
-                        Case{2, false, true, 3, At(1, 1), true}}) {
+                        Case{2, false, true, 3, At(1, 1), true}, Case{4, false, true, 3, At(1, 1), true},
+                        Case{5, false, true, 3, At(1, 1), false}}) {
     Single leader(c.voters, {}, StartWith(1, {Entry(1, 1, 0, 1)}));
     leader.Lead();
     leader.Done();

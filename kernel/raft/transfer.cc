@@ -21,11 +21,11 @@ void Impl::OnTransfer(ReplicaId target) {
 }
 
 // A voter rejects a shorter log because any of its own entries may be committed. A leader can know better. Once it has
-// committed in its term, nothing beyond its commit index is committed in that term or before. And of two voters, each
-// has every committed entry.
+// committed in its term, nothing beyond its commit index is committed in that term or before. And with an even number
+// of voters any two majorities share two, so another voter rejects a log that lacks a committed entry.
 bool Impl::MayVoteWithoutTail() const {
   return role_ == Role::kLeader && !configuration().joint() && configurations_.newest_index() <= commit() &&
-         (Confirmed() || configuration().voters.size() == 2);
+         (Confirmed() || configuration().voters.size() % 2 == 0);
 }
 
 void Impl::OnTransferWithoutTail(ReplicaId target) {
