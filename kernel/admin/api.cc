@@ -88,6 +88,7 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/acls/create", &Api::Forward<&CreateAcls>},
       {"POST", "/v1/acls/delete", &Api::Forward<&DeleteAcls>},
       {"GET", "/v1/archive", &Api::Archive},
+      {"POST", "/v1/archive/take-over", &Api::TakeOverArchive},
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
       {"GET", "/v1/plugins", &Api::Plugins},
       {"GET", "/v1/config", &Api::Config},
@@ -201,6 +202,11 @@ void Api::SetMaintenance(Call call) {
   if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
   broker_.SetMaintenance(NodeId(static_cast<uint64_t>(*node)), kMaintenance, kCommitTimeout,
                          AnswerFlag(std::move(call.respond), "maintenance", kMaintenance));
+}
+
+void Api::TakeOverArchive(Call call) {
+  if (!call.request.body.empty()) return call.respond(BadRequest("this path takes no body"));
+  broker_.TakeOverArchive(AnswerFlag(std::move(call.respond), "taken_over", true));
 }
 
 void Api::Archive(Call call) {

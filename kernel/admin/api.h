@@ -53,6 +53,7 @@ class Api {
   void Upgrade(Call call);
   void Finalize(Call call);
   void Archive(Call call);
+  void TakeOverArchive(Call call);
   void Balance(Call call);
   void Explain(Call call);
   template <bool kPaused>

@@ -52,6 +52,7 @@ TEST_F(ApiTest, RequestsToTheBalancerArePassedOnOrRefused) {
     const unsigned status = Ask("POST", target, body)->status;
     return status == 200 ? broker_.asked : std::to_string(status);
   };
+  EXPECT_EQ(post("/v1/archive/take-over"), "take over");
   EXPECT_EQ(post("/v1/balance/pause"), "pause");
   EXPECT_EQ(post("/v1/balance/unpin?topic=t"), "unpin 't'");
   EXPECT_EQ(post("/v1/balance/unpin?topic="), "400") << "it must not mean all topics";

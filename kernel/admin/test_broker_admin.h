@@ -53,6 +53,10 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = "explain " + topic + "-" + std::to_string(partition.value);
     done(model::PlacementReport{});
   }
+  void TakeOverArchive(Callback<Status> done) override {
+    asked = "take over";
+    done(left);
+  }
   void SetBalancerPaused(bool paused, std::chrono::milliseconds, Callback<Status> done) override {
     asked = paused ? "pause" : "resume";
     done(left);

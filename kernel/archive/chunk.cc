@@ -6,6 +6,7 @@ namespace {
 
 constexpr uint8_t kTransactionalFlag = 1;
 constexpr uint8_t kVerifiedFlag = 2;
+constexpr uint8_t kCompactableFlag = 4;
 constexpr size_t kOriginBytesMax = 255;
 
 }  // namespace
@@ -30,7 +31,8 @@ void PutChunk(WireWriter& out, const Chunk& chunk) {
   out.Put(chunk.index_bytes);
   out.Put(chunk.index_crc);
   out.Put(chunk.nonce);
-  out.Put(static_cast<uint8_t>((chunk.transactional ? kTransactionalFlag : 0) | (chunk.verified ? kVerifiedFlag : 0)));
+  out.Put(static_cast<uint8_t>((chunk.transactional ? kTransactionalFlag : 0) | (chunk.verified ? kVerifiedFlag : 0) |
+                               (chunk.compactable ? kCompactableFlag : 0)));
   out.Put(chunk.origin);
 }
 
@@ -48,6 +50,7 @@ Chunk TakeChunk(WireReader& in) {
   const auto flags = in.Take<uint8_t>();
   chunk.transactional = (flags & kTransactionalFlag) != 0;
   chunk.verified = (flags & kVerifiedFlag) != 0;
+  chunk.compactable = (flags & kCompactableFlag) != 0;
   chunk.origin = in.TakeString(kOriginBytesMax);
   const bool ordered = LogIndex{} < chunk.first && chunk.first <= chunk.last && chunk.last.value < INT64_MAX &&
                        chunk.first_term <= chunk.last_term && chunk.base_offset <= chunk.next_offset;

@@ -27,7 +27,10 @@ struct Chunk {
   uint64_t nonce = 0;          // makes the key unique
   bool transactional = false;  // it has transactional batches or markers
   bool verified = false;       // it was read back in full, so replicas may drop their copies
-  std::string origin;          // the cluster that owns the object, after a restore; empty: this cluster
+  // The topic was compacted at its upload. Local logs may then lack tombstones whose values this chunk or an earlier
+  // one still has, so no reader may begin in those chunks and continue in a log.
+  bool compactable = false;
+  std::string origin;  // the cluster that owns the object, after a restore; empty: this cluster
   friend bool operator==(const Chunk&, const Chunk&) = default;
 };
 

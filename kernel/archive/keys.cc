@@ -35,6 +35,12 @@ std::string PartitionPrefix(std::string_view cluster_id, GroupId group) {
   return ClusterPrefix(cluster_id) + "partitions/" + std::to_string(group.value) + "/";
 }
 
+std::string LeasePrefix(std::string_view cluster_id) { return MetadataPrefix(cluster_id) + "lease-"; }
+
+std::string LeaseKey(std::string_view cluster_id, Term term, uint64_t epoch) {
+  return LeasePrefix(cluster_id) + Padded(term.value) + "-" + Padded(epoch);
+}
+
 std::string ImageKey(std::string_view cluster_id, Term term, uint64_t version) {
   return MetadataPrefix(cluster_id) + "image-" + Padded(term.value) + "-" + Padded(version);
 }
@@ -52,7 +58,9 @@ std::string ChunkKey(std::string_view cluster_id, GroupId group, const Chunk& ch
 std::optional<ParsedKey> ParseKey(std::string_view key) {
   ParsedKey parsed{ParsedKey::Kind::kImage, key.substr(0, key.find('/')), kMetaGroup, {}};
   key.remove_prefix(parsed.cluster_id.size());
-  if (!Consume(key, "/metadata/image-")) {
+  if (Consume(key, "/metadata/lease-")) {
+    parsed.kind = ParsedKey::Kind::kLease;
+  } else if (!Consume(key, "/metadata/image-")) {
     if (!Consume(key, "/partitions/") || !ConsumeNumber(key, parsed.group.value)) return std::nullopt;
     parsed.kind = Consume(key, "/chunk-") ? ParsedKey::Kind::kChunk : ParsedKey::Kind::kManifest;
     if (parsed.kind == ParsedKey::Kind::kManifest && !Consume(key, "/manifest-")) return std::nullopt;

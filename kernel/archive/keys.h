@@ -2,6 +2,7 @@
 // The names of the archive's objects:
 //
 //   <cluster id>/metadata/image-<term>-<image version>
+//   <cluster id>/metadata/lease-<term>-<epoch>
 //   <cluster id>/partitions/<group>/manifest-<term>-<manifest version>
 //   <cluster id>/partitions/<group>/chunk-<term>-<first index>-<nonce>
 //
@@ -28,18 +29,20 @@ struct Object {
 std::string ClusterPrefix(std::string_view cluster_id);
 std::string MetadataPrefix(std::string_view cluster_id);
 std::string PartitionPrefix(std::string_view cluster_id, GroupId group);
+std::string LeasePrefix(std::string_view cluster_id);
+std::string LeaseKey(std::string_view cluster_id, Term term, uint64_t epoch);
 std::string ImageKey(std::string_view cluster_id, Term term, uint64_t version);
 std::string ManifestKey(std::string_view cluster_id, GroupId group, const Manifest& manifest);
 // Below the prefix of `chunk.origin`, if it has one.
 std::string ChunkKey(std::string_view cluster_id, GroupId group, const Chunk& chunk);
 
 struct ParsedKey {
-  enum class Kind : uint8_t { kImage, kManifest, kChunk };
+  enum class Kind : uint8_t { kImage, kManifest, kChunk, kLease };
   Kind kind;
   std::string_view cluster_id;  // points into the key
-  GroupId group;                // kMetaGroup for an image
+  GroupId group;                // kMetaGroup for an image or a lease
   Term term;
-  uint64_t number = 0;  // a version, or the first index of a chunk
+  uint64_t number = 0;  // a version, an epoch, or the first index of a chunk
   uint64_t nonce = 0;
 };
 // Empty for an object that this release would not have written.

@@ -68,6 +68,11 @@ const Chunk* Manifest::FindByIndex(LogIndex index) const {
   return found != chunks.end() && found->first <= index ? &*found : nullptr;
 }
 
+bool Manifest::HasCompactableFrom(LogIndex index) const {
+  return std::ranges::any_of(std::ranges::lower_bound(chunks, index, {}, &Chunk::last), chunks.end(),
+                             &Chunk::compactable);
+}
+
 std::span<const Chunk> Manifest::From(Offset offset) const {
   return {std::ranges::upper_bound(chunks, offset, {}, &Chunk::next_offset), chunks.end()};
 }

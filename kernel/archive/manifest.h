@@ -50,6 +50,8 @@ struct Manifest {
   void TruncateAfter(LogIndex last);
 
   const Chunk* FindByIndex(LogIndex index) const;  // null if there is none
+  // See Chunk::compactable.
+  bool HasCompactableFrom(LogIndex index) const;
   // The chunks from the one that holds `offset` on.
   std::span<const Chunk> From(Offset offset) const;
 };

@@ -3,9 +3,9 @@
 //
 // Within one history, Raft proves that a chunk which the manifest does not name repeats committed entries, or holds
 // deleted ones. Histories fork in two ways, and the chunks of the other branch may be the last copy of their records:
-//   - A forced recovery or a failover skips many terms. Unnamed chunks from before it are set aside.
+//   - A forced recovery, a failover or a take-over skips many terms. Unnamed chunks from before it are set aside.
 //   - A copy of a data directory runs. The sink then has a manifest that this branch has not reached, and is left
-//   alone.
+//   alone. From cluster version 3 on, the lease (lease_watch.h) stops such a copy earlier.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +22,11 @@ namespace chronik::archive {
 // Bounds the memory of a sweep. The next one finds the rest.
 inline constexpr size_t kGarbageMax = 10000;
 
-// Half of what raft/recover.cc skips, because the abandoned branch may have gone on holding elections.
-inline bool IsRecoveryBetween(Term earlier, Term later) { return later.value >= earlier.value + (1U << 15); }
+// By a take-over, and at least as many by raft/recover.cc.
+inline constexpr uint64_t kTermsBetweenBranches = 1 << 16;
+
+// Half of them suffice, because the abandoned branch may have gone on holding elections.
+inline bool IsRecoveryBetween(Term earlier, Term later) { return later >= earlier + kTermsBetweenBranches / 2; }
 
 struct Sweep {
   // The current manifest is not in the sink. Nothing is garbage then, because an older one may name it.

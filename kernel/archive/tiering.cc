@@ -14,6 +14,7 @@ std::span<const Chunk> RemoteChunks(const Manifest& manifest, Offset from, Offse
 
 LogIndex FirstLocalIndex(const Manifest& manifest, const LocalLog& log, int64_t bytes, int64_t oldest_timestamp) {
   LogIndex first = log.first_index;
+  if (manifest.HasCompactableFrom(first)) return first;
   uint64_t left = log.bytes;
   for (const Chunk* chunk = manifest.FindByIndex(first); chunk != nullptr; chunk = manifest.FindByIndex(first)) {
     // The log may begin inside the chunk; its share of the bytes is then estimated.

@@ -115,6 +115,11 @@ UploadPlanner::Job UploadPlanner::Next(const Manifest& manifest, const LeaderLog
 UploadPlanner::Job UploadPlanner::NextWrite(const Manifest& manifest, const LeaderLog& log, Instant now) {
   if (unpublished_) return Publish{};
   if (outdated_) return Trim{{manifest.version, manifest.start, manifest.end, std::nullopt}};
+  // The replacement of a compactable chunk may lack the mark, which the earlier ones depend on.
+  must_rewrite_ = must_rewrite_ || std::ranges::any_of(manifest.chunks, [&](const Chunk& chunk) {
+                    return chunk.compactable && !log.compacted && (log.tiered || missing_.contains(chunk.first)) &&
+                           IsLocal(chunk, log);
+                  });
   if (must_rewrite_) {
     if (std::optional<Upload> rewrite = Rewrite(manifest, log)) return *std::move(rewrite);
     if (must_rewrite_) return Idle{now + std::chrono::seconds(1)};  // until the compaction pass has ended

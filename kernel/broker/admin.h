@@ -59,6 +59,8 @@ class Admin {
   virtual void DescribeBalance(Callback<Result<model::BalanceReport>> done) = 0;
   virtual void ExplainPlacement(const std::string& topic, PartitionId partition,
                                 Callback<Result<model::PlacementReport>> done) = 0;
+  // See controller::LeaseKeeper. kUnsupportedVersion below cluster version 3.
+  virtual void TakeOverArchive(Callback<Status> done) = 0;
   // The next three answer kUnsupportedVersion below cluster version 2.
   virtual void SetBalancerPaused(bool paused, std::chrono::milliseconds timeout, Callback<Status> done) = 0;
   virtual void SetMaintenance(NodeId node, bool maintenance, std::chrono::milliseconds timeout,

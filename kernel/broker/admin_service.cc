@@ -70,6 +70,10 @@ void AdminService::ExplainPlacement(const std::string& topic, PartitionId partit
       [=, this, done = std::move(done)]() mutable { done(controller_.balancer().Explain(topic, partition)); });
 }
 
+void AdminService::TakeOverArchive(Callback<Status> done) {
+  executor_.Post([this, done = std::move(done)]() mutable { controller_.TakeOverArchive(std::move(done)); });
+}
+
 void AdminService::SetBalancerPaused(bool paused, std::chrono::milliseconds timeout, Callback<Status> done) {
   executor_.Post([=, this, done = std::move(done)]() mutable {
     controller_.balancer().SetPaused(paused, timeout, std::move(done));

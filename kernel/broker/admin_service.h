@@ -33,6 +33,7 @@ class AdminService final : public Admin {
   void DescribeBalance(Callback<Result<model::BalanceReport>> done) override;
   void ExplainPlacement(const std::string& topic, PartitionId partition,
                         Callback<Result<model::PlacementReport>> done) override;
+  void TakeOverArchive(Callback<Status> done) override;
   void SetBalancerPaused(bool paused, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void SetMaintenance(NodeId node, bool maintenance, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) override;

@@ -29,6 +29,32 @@ class ArchiveTest : public ArchiveFixture {
     At(1).on(ShardId(0)).data.Produce(std::move(request), [&](const auto& outcomes) { acked = !outcomes[0].error; });
     Until([&] { return acked; });
   }
+  // The first chunk is verified and has a value. Its tombstone is in a later chunk, and has left all logs.
+  void CompactAKeyAway() {
+    follower_reads_ = true;
+    StartAll();
+    Create({{"remote.storage.enable", "true"}, {"max.compaction.lag.ms", "100"}, {"delete.retention.ms", "0"}});
+    Put("deleted", "old");
+    AwaitArchived();
+    ASSERT_FALSE(SetConfig("remote.storage.enable", "false"));
+    ASSERT_FALSE(SetConfig("cleanup.policy", "compact"));
+    Put("deleted", std::nullopt);
+    Put("kept", "value");
+    end_ = 3;
+    threads_.Advance(seconds(30));
+    ASSERT_EQ(FirstRecordAt(1), Offset(2));
+    ASSERT_FALSE(SetConfig("cleanup.policy", "delete"));
+  }
+
+  Offset FirstRecordAt(uint64_t at) {
+    for (Offset from(0);;) {
+      const Bytes bytes = Fetch(at, ref_, from).records.Flatten();
+      const auto batch = records::BatchView::Parse(bytes);
+      if (batch->record_count() > 0) return batch->base_offset();
+      from = batch->next_offset();
+    }
+  }
+
   // The keys and values that a consumer would see after a restore.
   std::map<std::string, std::string> ArchivedTable() {
     std::map<std::string, std::string> table;
@@ -52,7 +78,7 @@ class ArchiveTest : public ArchiveFixture {
   }
 };
 
-TEST_F(ArchiveTest, ALoneRecordIsUploadedAfterTheDelayAndThenNothingIsAsked) {
+TEST_F(ArchiveTest, ALoneRecordIsUploadedAfterTheDelayAndThenOnlyTheLeaseIsRenewed) {
   StartAll();
   Create();
   Write(1);
@@ -64,7 +90,7 @@ TEST_F(ArchiveTest, ALoneRecordIsUploadedAfterTheDelayAndThenNothingIsAsked) {
   threads_.Advance(2 * kDeleteDelay);
   requests_.clear();
   threads_.Advance(std::chrono::minutes(2));
-  EXPECT_THAT(requests_, testing::IsEmpty());
+  EXPECT_THAT(requests_, testing::Each(HasSubstr("/lease-")));
 }
 
 TEST_F(ArchiveTest, TheChunkOfADeposedLeaderNeverCountsAndIsSwept) {
@@ -74,7 +100,7 @@ TEST_F(ArchiveTest, TheChunkOfADeposedLeaderNeverCountsAndIsSwept) {
   Write(3);
   std::string orphan;
   fate_ = [&](Call call) {
-    if (call == Call::kCommit && orphan.empty()) {
+    if (call == Call::kCommit && orphan.empty() && requests_.back().find("/chunk-") != std::string::npos) {
       orphan = requests_.back();
       CutOff(1);
     }
@@ -102,7 +128,7 @@ TEST_F(ArchiveTest, DeletedRecordsAndDeletedTopicsLeaveTheSink) {
   EXPECT_EQ(ObjectsOfThePartition(), chunks - 2 + 1);
   At(2).on(ShardId(0)).topics.DeleteTopics({ref_.topic}, seconds(5), [](const model::Errors&) {});
   threads_.Advance(kMaxDelay + 3 * kDeleteDelay);
-  EXPECT_EQ(bucket_.size(), 1U) << "only the metadata's image";
+  EXPECT_EQ(bucket_.size(), 2U) << "only the metadata's image and the lease";
 }
 
 TEST_F(ArchiveTest, ASinkThatIsDownBlocksNothingAndShowsOnEveryNode) {
@@ -246,6 +272,50 @@ TEST_F(ArchiveTest, CompactionWaitsForTheArchiveWhichThenShrinksToo) {
   EXPECT_LT(archived, written / 3);
   EXPECT_EQ(ArchivedTable(), table);
   EXPECT_EQ(ObjectsOfThePartition(), ManifestAt(1).chunks.size() + 1);
+}
+
+TEST_F(ArchiveTest, ATopicThatWasCompactedComesFromItsLeader) {
+  CompactAKeyAway();
+  WipeNodeThree();
+  EXPECT_EQ(FirstRecordAt(3), Offset(2));
+}
+
+TEST_F(ArchiveTest, ATopicThatWasCompactedIsUploadedAgainBeforeItIsTiered) {
+  CompactAKeyAway();
+  const archive::Chunk old = ManifestAt(1).chunks.front();
+  fate_ = [](Call call) { return sink::TestSink::Fate{.fails = call == Call::kWrite}; };
+  ASSERT_FALSE(SetConfig("local.retention.bytes", "1"));
+  ASSERT_FALSE(SetConfig("remote.storage.enable", "true"));
+  threads_.Advance(seconds(5));
+  EXPECT_EQ(FirstRecordAt(1), Offset(2));
+  fate_ = nullptr;
+  Until([&] { return ReplicaAt(1).first_offset() > Offset(0); });
+  EXPECT_NE(ManifestAt(1).chunks.front(), old);
+  EXPECT_EQ(FirstRecordAt(1), Offset(2));
+}
+
+TEST_F(ArchiveTest, ALeaseOfAnotherCopyStopsAllWritesUntilTheTakeOver) {
+  StartAll();
+  Create();
+  Write(1);
+  AwaitArchived();
+  const metadata::ImagePtr image = At(1).on(ShardId(0)).cluster.image();
+  archive::Chunk other = ManifestAt(1).chunks.front();
+  ++other.nonce;
+  bucket_[KeyOf(other)] =
+      bucket_[archive::LeaseKey(image->cluster_id(), Term(1), image->archive_lease().epoch + 1'000'000)] =
+          Bytes::Copy(AsBytes("x"));
+  Until([&] { return Health(2).find("chronikctl archive take-over") != std::string::npos; });
+  threads_.Advance(seconds(1));
+  const sink::TestSink::Bucket before = bucket_;
+  Write(30);
+  threads_.Advance(3 * kMaxDelay);
+  EXPECT_TRUE(bucket_ == before);
+  At(2).admin().TakeOverArchive([](const Status& status) { EXPECT_TRUE(status.ok()); });
+  AwaitArchived();
+  threads_.Advance(3 * kDeleteDelay);
+  EXPECT_EQ(Health(2), "");
+  EXPECT_TRUE(bucket_.contains(KeyOf(other)));
 }
 
 }  // namespace

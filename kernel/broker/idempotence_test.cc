@@ -116,5 +116,25 @@ TEST_F(ClusterTest, AProducerOfOldRecordsIsNotForgottenSooner) {
   EXPECT_EQ(produce(leader % 3 + 1), Offset(0));
 }
 
+TEST_F(ClusterTest, ABatchThatOvertakesOneForTheOldLeaderGetsOneRetry) {
+  StartAll();
+  ASSERT_FALSE(CreateTopic(1, "t", 1));
+  const model::PartitionRef ref = Ref(1, "t", 0);
+  uint64_t leader = Leader(1, "t", 0);
+  const auto produce = [&](int64_t producer, int32_t sequence) {
+    const records::BatchOptions options{
+        .producer_id = ProducerId(producer), .producer_epoch = 0, .base_sequence = sequence};
+    const auto error = Produce(leader, ref, "x", seconds(30), options).error;
+    return error ? std::optional(error->code) : std::nullopt;
+  };
+  for (const int64_t producer : {77, 78}) EXPECT_EQ(produce(producer, 0), std::nullopt);
+  leader = leader % 3 + 1;
+  ASSERT_TRUE(Transfer(1, "t", 0, leader).ok());
+  EXPECT_EQ(produce(77, 2), ErrorCode::kNotLeader);
+  for (const int32_t sequence : {1, 2}) EXPECT_EQ(produce(77, sequence), std::nullopt);
+  EXPECT_EQ(produce(78, 2), ErrorCode::kNotLeader);
+  EXPECT_EQ(produce(78, 2), ErrorCode::kOutOfOrderSequence) << "its client has nothing to send before it";
+}
+
 }  // namespace
 }  // namespace chronik::broker

@@ -236,6 +236,23 @@ TEST(MessageWire, EntriesForARepair) {
   EXPECT_EQ(entries[1].body, second.body);
 }
 
+TEST(MessageWire, TheStatusesOfAReplicaKeepTheirFields) {
+  const Bytes frame = FrameOf({{kFrom, kTo, replica::CompactionStatus{LogIndex(1), LogIndex(2), 3}},
+                               {kFrom, kTo, replica::DiskStatus{true, {LogIndex(4), Term(5)}, Offset(6)}},
+                               {kFrom, kTo, replica::ChunkQuery{replica::ChunkQuery::Kind::kNotFound, 7}}});
+  const auto decoded = DecodeMessages(frame, kFrom.node(), kTo.node());
+  ASSERT_EQ(decoded->size(), 3U);
+  const auto& compaction = std::get<replica::CompactionStatus>((*decoded)[0].message.body);
+  EXPECT_EQ(std::tuple(compaction.compacted, compaction.wanted, compaction.configuration_crc),
+            std::tuple(LogIndex(1), LogIndex(2), 3U));
+  const auto& disk = std::get<replica::DiskStatus>((*decoded)[1].message.body);
+  EXPECT_EQ(std::tuple(disk.full, disk.last.index, disk.last.term, disk.next_offset),
+            std::tuple(true, LogIndex(4), Term(5), Offset(6)));
+  const auto& query = std::get<replica::ChunkQuery>((*decoded)[2].message.body);
+  EXPECT_EQ(query.kind, replica::ChunkQuery::Kind::kNotFound);
+  EXPECT_EQ(query.nonce, 7U);
+}
+
 TEST(MessageWire, AnAppendFromTheArchiveAndItsRefusal) {
   const replica::ArchivedAppend append{Term(5), {LogIndex(9), Term(4)}, LogIndex(8), Bytes::Copy(AsBytes("x"))};
   const Bytes frame = FrameOf({{kFrom, kTo, append}, {kFrom, kTo, replica::ArchiveUnreadable{}}});

@@ -2,7 +2,7 @@
 chronik_library(chronik_controller
   SOURCES balancer.cc client_settings.cc cluster_guard.cc cluster_log.cc cluster_state.cc controller.cc
           datacenter_failover.cc datacenters.cc decommissioner.cc floor_exchange.cc forced_recovery.cc lag_exchange.cc
-          leader_returner.cc leader_tracker.cc leader_waiters.cc leadership_transfers.cc membership.cc
+          leader_returner.cc leader_tracker.cc leader_waiters.cc leadership_transfers.cc lease_keeper.cc membership.cc
           metadata_archiver.cc metadata_client.cc metadata_group.cc
           metadata_log.cc node_identity.cc peer_directory.cc producer_id_allocator.cc pulse_exchange.cc reassignments.cc
           reconciler.cc reporter.cc stamp_exchange.cc status_exchange.cc throttles.cc topic_service.cc upgrades.cc

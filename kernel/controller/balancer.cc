@@ -233,7 +233,11 @@ void Balancer::AddReplicas(const std::string& topic, size_t replicas, Duration t
     if (!moves.ok()) return moves.error();
     return planner::CommandsFor(image, *moves);
   };
-  Change(std::move(plan), timeout, std::move(done));
+  // After a restore the balancer adds replicas too, and its move may have come between the plan and its commit.
+  Change(plan, timeout, [this, plan, timeout, done = std::move(done)](const Status& added) mutable {
+    if (added.ok() || added.error().code != ErrorCode::kNotController) return done(added);
+    Change(plan, timeout, std::move(done));
+  });
 }
 
 }  // namespace chronik::controller

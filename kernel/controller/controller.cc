@@ -67,7 +67,13 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                            datacenters_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
-  if (environment.sink != nullptr) archiver_ = std::make_shared<MetadataArchiver>(context_, metadata_);
+  if (environment.sink != nullptr) {
+    archiver_ = std::make_shared<MetadataArchiver>(context_, metadata_);
+    lease_ = std::make_shared<LeaseKeeper>(context_, metadata_, statuses_, [this](const archive::Access& access) {
+      reconciler_.EnableArchive(metadata_.image()->cluster_id(), access);
+      archiver_->SetAccess(access);
+    });
+  }
   calls_.Observe([&metrics](cluster::Method method, Duration took, const std::optional<Error>& error) {
     metrics.OnCall(method, took, error);
   });
@@ -138,8 +144,15 @@ void Controller::Stop(Task done) {
   clients_.Stop();
   log_.Stop();
   if (archiver_) archiver_->Stop();
+  if (lease_) lease_->Stop();
   decommissioner_.Stop();
   membership_.Stop([this, done = std::move(done)]() mutable { metadata_.Close(std::move(done)); });
+}
+
+void Controller::TakeOverArchive(Callback<Status> done) {
+  if (!context_.serving()) return done(ShuttingDown());
+  if (!lease_) return done(Error{ErrorCode::kInvalidArgument, "this broker has no plugins.snapshot_sink.plugin"});
+  lease_->TakeOver(std::move(done));
 }
 
 // --- requests from the shards
@@ -178,6 +191,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
     if (ChangesBrokers(effect)) peers_.OnStoredImage(*image);
     return;
   }
+  if (lease_) lease_->Wake();  // before any replica opens
   const metadata::ImagePtr before = context_.state().image;
   for (const metadata::TopicPtr& topic : reconciler_.OnImage(image, effect)) {
     leaders_.OnTopicDeleted(*topic);

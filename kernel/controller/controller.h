@@ -16,6 +16,7 @@
 #include "kernel/controller/forced_recovery.h"
 #include "kernel/controller/leader_tracker.h"
 #include "kernel/controller/leadership_transfers.h"
+#include "kernel/controller/lease_keeper.h"
 #include "kernel/controller/membership.h"
 #include "kernel/controller/metadata_archiver.h"
 #include "kernel/controller/producer_id_allocator.h"
@@ -45,6 +46,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   void OnHandOver() { statuses_.OnHandOver(); }
   // No replica is assigned to a shard once this returns.
   void Stop(Task done);
+  void TakeOverArchive(Callback<Status> done);
   void OnDiscovered(const cluster::Discovered& found);
 
   // On the shard `here`.
@@ -125,6 +127,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   ClientSettings clients_{context_, metadata_};
   Reporter reporter_;
   std::shared_ptr<MetadataArchiver> archiver_;  // null without a sink
+  std::shared_ptr<LeaseKeeper> lease_;          // likewise
   Callback<const metadata::Topic&> on_topic_deleted_;
   Callback<Status> started_;
   std::optional<Instant> refused_since_;  // when the log store first refused a metadata entry

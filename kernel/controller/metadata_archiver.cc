@@ -28,6 +28,11 @@ void MetadataArchiver::Wake() {
   if (!busy_ && !cancelled()) timer_.Start(Duration(0), [this] { Plan(); });
 }
 
+void MetadataArchiver::SetAccess(const archive::Access& access) {
+  access_ = access;
+  Wake();
+}
+
 void MetadataArchiver::OnTopicDeleted() { sweeps_.Request(Now()); }
 
 void MetadataArchiver::Stop() {
@@ -37,13 +42,14 @@ void MetadataArchiver::Stop() {
 }
 
 void MetadataArchiver::Plan() {
-  const bool leads = context_.archives() && metadata_.leads();
+  const bool leads = access_.uploads && metadata_.leads();
   if (!leads) error_ = sweep_error_ = "";
   const std::string& error = error_.empty() ? sweep_error_ : error_;
   context_.archive_monitor.Report(sink::ArchiveMonitor::kMetadataSource,
                                   {.error = error.empty() ? "" : "the metadata: " + error});
   if (!leads) return;
   const Term term = metadata_.group()->soft_state().term;
+  if (term < access_.floor.term) return metadata_.group()->Campaign(access_.floor.term);
   const bool elected = std::exchange(term_, term) != term;
   if (elected) published_ = nullptr;
   // A partition's leader that was cut off from the metadata may have gone on uploading after its topic was deleted.
@@ -51,7 +57,7 @@ void MetadataArchiver::Plan() {
     sweeps_.Request(Now());
     full_sweep_at_ = Now() + options_.full_sweep_interval;
   }
-  const bool changed = !published_ || published_->version() != metadata_.image()->version();
+  const bool changed = !published_ || published_->changes() != metadata_.image()->changes();
   const Instant publish_at = changed ? std::max(publish_after_, backoff_.until()) : Instant::max();
   const Instant delete_at = sweeps_.due().value_or(Instant::max());
   const Instant sweep_at = published_ && !sweeping_ ? std::min(delete_at, check_at_) : Instant::max();
@@ -96,7 +102,7 @@ void MetadataArchiver::Sweep(bool deletes) {
   sweeping_ = true;
   check_at_ = Now() + options_.check_interval;
   if (deletes) sweeps_.OnSwept(Now());
-  if (deletes && published_->version() != metadata_.image()->version()) sweeps_.Request(Now());
+  if (deletes && published_->changes() != metadata_.image()->changes()) sweeps_.Request(Now());
   const std::string& cluster_id = published_->cluster_id();
   List(deletes ? archive::ClusterPrefix(cluster_id) : archive::MetadataPrefix(cluster_id),
        [this, deletes](archive::ClusterSweep& sweep) { OnListed(sweep, deletes); });
@@ -116,10 +122,11 @@ void MetadataArchiver::List(const std::string& prefix, Callback<archive::Cluster
 
 void MetadataArchiver::OnListed(archive::ClusterSweep& sweep, bool deletes) {
   if (sweep.later_image > published_key_ && !busy_)
-    return OnSwept(Error{ErrorCode::kConfig, "a copy of this cluster has written " + sweep.later_image});
+    return OnSwept(Error{ErrorCode::kConfig, "a copy of this cluster has written " + sweep.later_image +
+                                                 "; see `chronikctl archive take-over`"});
   if (!sweep.published && sweep.later_image.empty()) published_ = nullptr;
   const bool newest = sweep.published && sweep.later_image.empty();
-  if (deletes && newest) return Remove(sweep);
+  if (deletes && newest && access_.deletes) return Remove(sweep);
   if (deletes || !sweep.garbage.empty()) sweeps_.Request(Now());
   sweeping_ = false;
   Wake();
@@ -128,7 +135,8 @@ void MetadataArchiver::OnListed(archive::ClusterSweep& sweep, bool deletes) {
 void MetadataArchiver::Remove(archive::ClusterSweep& sweep) {
   unfinished_.merge(sweep.unfinished);
   client_->Remove(std::move(sweep.garbage), Guard([this](const Status& removed) {
-                    if (!removed.ok() || unfinished_.empty() || !published_) return OnSwept(removed);
+                    if (!removed.ok() || unfinished_.empty() || !published_ || !access_.deletes)
+                      return OnSwept(removed);
                     const GroupId group = unfinished_.extract(unfinished_.begin()).value();
                     List(archive::PartitionPrefix(published_->cluster_id(), group),
                          [this](archive::ClusterSweep& more) { Remove(more); });

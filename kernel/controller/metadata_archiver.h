@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 
+#include "kernel/archive/access.h"
 #include "kernel/archive/backoff.h"
 #include "kernel/archive/cluster_sweep.h"
 #include "kernel/archive/sweep_schedule.h"
@@ -27,6 +28,7 @@ class MetadataArchiver final : public Cancellable {
 
   // The image or the leadership may have changed.
   void Wake();
+  void SetAccess(const archive::Access& access);
   void OnTopicDeleted();
   void Stop();
 
@@ -46,6 +48,7 @@ class MetadataArchiver final : public Cancellable {
   MetadataClient& metadata_;
   const archive::Options& options_;
   const std::shared_ptr<sink::SinkClient> client_;
+  archive::Access access_;
   archive::SweepSchedule sweeps_;
   archive::Backoff backoff_;
   Timer timer_;

@@ -66,7 +66,7 @@ class MetadataGroup final : public replica::StateMachine {
   bool HandOver() { return replica_.HandOver(); }
   void TransferLeadership(ReplicaId to) { replica_.TransferLeadership(to); }
   void SetFloor(const raft::Floor& floor) { replica_.SetFloor(floor); }
-  void Campaign() { replica_.Campaign(); }
+  void Campaign(Term from = {}) { replica_.Campaign(from); }
   // Also if it only learns. The caller knows of nobody who has more.
   Status RecoverAlone() { return replica_.RecoverAlone({.learner = true}); }
 

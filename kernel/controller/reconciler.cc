@@ -22,18 +22,17 @@ void Reconciler::Start(const metadata::MetadataImage& image, const std::vector<G
 std::vector<metadata::TopicPtr> Reconciler::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
   planner::ReplicaPlan plan =
       planner::PlanLocalReplicas(*context_.state().image, *image, effect, identity_.replica(), context_.topic_defaults);
-  const bool archived = context_.archives();
   context_.Publish([image](ClusterState& state) { state.image = image; });
-  if (context_.archives() && !archived) {
-    for (const auto& shard : context_.shards)
-      shard->executor.Post(
-          [&manager = *managers_[shard->id.value], image] { manager.EnableArchive(image->cluster_id()); });
-  }
   Send(plan.removed, std::move(plan.assigned));
   LogChange(*image, effect);
   for (const metadata::TopicPtr& topic : plan.deleted_topics)
     CHRONIK_LOG(kInfo) << "topic '" << topic->name << "' deleted";
   return std::move(plan.deleted_topics);
+}
+
+void Reconciler::EnableArchive(const std::string& cluster_id, const archive::Access& access) {
+  for (const auto& shard : context_.shards)
+    shard->executor.Post([=, &manager = *managers_[shard->id.value]] { manager.EnableArchive(cluster_id, access); });
 }
 
 void Reconciler::Send(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned) {

@@ -18,6 +18,7 @@ class Reconciler {
 
   // Starts the shards' maintenance, and deletes the logs that an earlier process did not get to delete.
   void Start(const metadata::MetadataImage& image, const std::vector<GroupId>& stored_groups);
+  void EnableArchive(const std::string& cluster_id, const archive::Access& access);
   // `effect` is null at the start and after a snapshot. Returns the topics that were deleted.
   std::vector<metadata::TopicPtr> OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect);
 

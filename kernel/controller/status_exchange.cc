@@ -22,6 +22,11 @@ Duration InspectInterval(const metadata::MetadataImage& image) {
   return kStatusInterval * static_cast<int>(std::clamp<size_t>(replicas / kReplicasPerInterval, 1, 4));
 }
 
+bool HasFullDisk(const model::NodeStatus& status) {
+  return std::ranges::any_of(status.faults,
+                             [](const auto& fault) { return fault.second == model::ReplicaFault::kDiskFull; });
+}
+
 }  // namespace
 
 StatusExchange::StatusExchange(Context& context, const ClusterGuard& guard,
@@ -53,8 +58,8 @@ void StatusExchange::OnHandOver() {
 }
 
 void StatusExchange::OnServing() {
-  if (context_.settings.clustered()) return Inspect();
-  own_.ready = true;
+  if (!context_.settings.clustered()) own_.ready = true;
+  if (context_.settings.clustered() || context_.environment.sink != nullptr) Inspect();
 }
 
 void StatusExchange::OnPeer(NodeId peer, bool up) {
@@ -97,6 +102,10 @@ void StatusExchange::OnInspected(Conditions shards) {
     opening = opening || !shard || shard->opening;
     if (shard) status.faults.merge(shard->faults);
   }
+  if (HasFullDisk(status)) {
+    for (const auto& shard : context_.shards)
+      shard->executor.Post([&manager = *managers_[shard->id.value]] { manager.MakeRoom(); });
+  }
   // Replicas that are assigned later do not count: they are not in any ISR until they are open.
   status.ready = own_.ready || !opening;
   if (std::exchange(own_, status) != status) Broadcast();
@@ -119,6 +128,13 @@ bool StatusExchange::IsWorking(NodeId node) const {
   const model::NodeStatus* const status = StatusOf(node);
   return context_.state().IsAlive(node) && IsReady(node) && !IsSilent(node) &&
          (status == nullptr || !status->shard_stuck);
+}
+
+bool StatusExchange::AnyDiskIsFull() const {
+  return std::ranges::any_of(context_.AliveNodes(), [this](NodeId node) {
+    const model::NodeStatus* const status = StatusOf(node);
+    return status != nullptr && HasFullDisk(*status);
+  });
 }
 
 bool StatusExchange::IsSilent(NodeId node) const {

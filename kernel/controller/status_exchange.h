@@ -32,6 +32,8 @@ class StatusExchange {
   bool IsSilent(NodeId node) const;
   // The node is connected, ready, and neither stuck nor silent.
   bool IsWorking(NodeId node) const;
+  // A replica on a connected node has no room for records. A single node knows this only if it has a sink.
+  bool AnyDiskIsFull() const;
 
  private:
   struct Received {

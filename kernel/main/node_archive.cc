@@ -151,7 +151,11 @@ Status Node::Impl::Restore(const std::string& cluster_id, metadata::ClusterVersi
                    .cluster_id = cluster_id,
                    .cluster_version = (*source)->cluster_version()};
   CHRONIK_RETURN_IF_ERROR(WriteIdentity(setup.settings.broker.data_dir, identity));
-  std::cout << "restored; every partition has one replica, on this node" << std::endl;
+  std::cout << "restored; every partition has one replica, on this node\n"
+            << ((*source)->cluster_version() >= metadata::kArchiveLeaseVersion
+                    ? "the balancer adds the others when nodes have joined"
+                    : "`chronikctl topic add-replicas` adds the others when nodes have joined")
+            << std::endl;
   return {};
 }
 

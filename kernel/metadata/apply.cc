@@ -107,6 +107,7 @@ Status ReassignForOperator(const MetadataImage& image, Topic* topic, const Reass
   Partition& p = topic->partitions[static_cast<size_t>(to.partition.value)];
   p.pinned = image.cluster_version() >= kSelfManagingVersion;
   p.cause = MoveCause::kOperator;
+  p.restored_replicas = 0;
   return {};
 }
 
@@ -376,6 +377,7 @@ struct Applier {
     p.previous.clear();
     p.previous_learners.clear();
     p.origin.clear();
+    if (p.replicas.size() >= p.restored_replicas) p.restored_replicas = 0;
     return Replace(before, std::move(topic));
   }
 
@@ -507,6 +509,19 @@ struct Applier {
     ImageEditor editor(image);
     editor.SetClients(std::move(state));
     return Done(&editor, ClientSettingsChanged{});
+  }
+
+  Result<Applied> operator()(const RenewArchiveLease& c) const {
+    if (c.floor.term.value > INT32_MAX / 2 || c.floor.next_group.value > kMaxGroupId / 2)
+      return Refuse(ErrorCode::kInvalidArgument, "the archive has an object whose term or group id is too large");
+    ArchiveLease lease = image.archive_lease();
+    lease.epoch = std::max(lease.epoch, c.epoch);
+    ++lease.renewals;
+    lease.floor = {std::max(lease.floor.term, c.floor.term), std::max(lease.floor.next_group, c.floor.next_group)};
+    ImageEditor editor(image);
+    editor.SetArchiveLease(lease);
+    editor.RaiseNextGroupId(lease.floor.next_group);
+    return Done(&editor, ArchiveLeaseRenewed{});
   }
 
   template <class DatacenterCommand>

@@ -38,6 +38,7 @@ struct ProducerIdsAllocated {
 };
 struct ClusterIdSet {};
 struct IdsSkipped {};
+struct ArchiveLeaseRenewed {};
 struct ClusterSettingsChanged {};  // no replica is added or removed
 struct ClientSettingsChanged {};   // concerns only the handlers of requests
 struct DatacentersChanged {};      // a failover changes the replicas of all topics
@@ -54,9 +55,10 @@ struct BrokerRetired {
   uint32_t generation = 0;
 };
 
-using Effect = std::variant<BrokerRegistered, TopicCreated, TopicDeleted, PartitionsAdded, TopicConfigsChanged,
-                            ProducerIdsAllocated, ClusterIdSet, PartitionsReassigned, BrokerLeaving, BrokerRetired,
-                            IdsSkipped, ClusterSettingsChanged, ClientSettingsChanged, DatacentersChanged>;
+using Effect =
+    std::variant<BrokerRegistered, TopicCreated, TopicDeleted, PartitionsAdded, TopicConfigsChanged,
+                 ProducerIdsAllocated, ClusterIdSet, PartitionsReassigned, BrokerLeaving, BrokerRetired, IdsSkipped,
+                 ClusterSettingsChanged, ClientSettingsChanged, DatacentersChanged, ArchiveLeaseRenewed>;
 
 struct Applied {
   ImagePtr image;  // shares all that did not change

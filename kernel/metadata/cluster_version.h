@@ -21,7 +21,8 @@ inline constexpr ClusterVersion kArchiveVersion = 2;       // archive entries, m
 inline constexpr ClusterVersion kSecurityVersion = 2;      // named listeners, users, ACLs, quotas, group configs
 inline constexpr ClusterVersion kDatacenterVersion = 2;    // datacenters of brokers, learners of partitions
 inline constexpr ClusterVersion kWriteOnceVersion = 2;     // log_wal format 3; the store checks it (LS-33)
-inline constexpr ClusterVersion kNewestClusterVersion = 2;
+inline constexpr ClusterVersion kArchiveLeaseVersion = 3;  // also compactable chunks, replica counts of a restore
+inline constexpr ClusterVersion kNewestClusterVersion = 3;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).
 inline constexpr std::string_view kClusterVersionFeature = "cluster.version";

@@ -110,5 +110,21 @@ TEST(ReplicationThrottle, ListsAreReadAsKafkasToolWritesThem) {
     EXPECT_THAT(CheckTopicConfig(kFollowerThrottledReplicas, bad).error().message, HasSubstr(bad));
 }
 
+TEST(ClusterVersion, TheArchiveLeaseNeedsVersion3AndSurvivesASnapshot) {
+  const RenewArchiveLease take_over{7, {Term(8), GroupId(90)}};
+  EXPECT_EQ(HexOf(EncodeCommand(take_over)), "01001900070000000000000008000000000000005a00000000000000");
+  ImagePtr image = AtVersion1();
+  MustApply(&image, kToVersion2);
+  EXPECT_EQ(Apply(*image, take_over).error().code, ErrorCode::kUnsupportedVersion);
+  MustApply(&image, SetClusterVersion{3, kToVersion2.checked});
+  const uint64_t changes = image->changes();
+  MustApply(&image, take_over);
+  MustApply(&image, RenewArchiveLease{6});
+  EXPECT_EQ(image->archive_lease(), (ArchiveLease{7, 2, take_over.floor}));
+  EXPECT_EQ(image->next_group_id(), GroupId(90));
+  EXPECT_EQ(image->changes(), changes);
+  EXPECT_TRUE(**DecodeImage(EncodeImage(*image)) == *image);
+}
+
 }  // namespace
 }  // namespace chronik::metadata

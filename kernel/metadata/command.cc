@@ -39,6 +39,7 @@ enum class CommandType : uint16_t {
   kStretchCluster = 22,
   kSetPrimaryDatacenter = 23,
   kSetMetadataVoters = 24,
+  kRenewArchiveLease = 25,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -226,6 +227,12 @@ struct FieldWriter {
   void operator()(const SetMetadataVoters& c) const {
     Head(CommandType::kSetMetadataVoters);
     PutReplicas(out, c.voters);
+  }
+  void operator()(const RenewArchiveLease& c) const {
+    Head(CommandType::kRenewArchiveLease);
+    out->Put(c.epoch);
+    out->Put(c.floor.term);
+    out->Put(c.floor.next_group);
   }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
@@ -446,6 +453,8 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
   if (std::holds_alternative<SetBrokerDatacenter>(command) || std::holds_alternative<StretchCluster>(command) ||
       std::holds_alternative<SetPrimaryDatacenter>(command) || std::holds_alternative<SetMetadataVoters>(command))
     return RequireVersion(current, kDatacenterVersion, "cluster.datacenters");
+  if (std::holds_alternative<RenewArchiveLease>(command))
+    return RequireVersion(current, kArchiveLeaseVersion, "taking over the archive");
   return {};
 }
 
@@ -494,6 +503,9 @@ Result<Command> DecodeCommand(ByteView bytes) {
       command = SetPrimaryDatacenter{in.TakeString(kMaxHostBytes), TakeMembers(&in)};
       break;
     case CommandType::kSetMetadataVoters: command = SetMetadataVoters{TakeReplicas(&in)}; break;
+    case CommandType::kRenewArchiveLease:
+      command = RenewArchiveLease{in.Take<uint64_t>(), {in.TakeId<Term>(), in.TakeId<GroupId>()}};
+      break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

@@ -14,6 +14,7 @@
 #include "kernel/base/bytes.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
+#include "kernel/metadata/archive_lease.h"
 #include "kernel/metadata/client_commands.h"
 #include "kernel/metadata/cluster_version.h"
 #include "kernel/metadata/move_cause.h"
@@ -251,12 +252,18 @@ struct SetMetadataVoters {
   friend bool operator==(const SetMetadataVoters&, const SetMetadataVoters&) = default;
 };
 
+struct RenewArchiveLease {
+  uint64_t epoch = 0;
+  TermFloor floor = {};  // of a take-over; else zero
+  friend bool operator==(const RenewArchiveLease&, const RenewArchiveLease&) = default;
+};
+
 using Command =
     std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs, AllocateProducerIds,
                  SetClusterId, ReassignPartitions, FinishReassignment, SetBrokerLeaving, RetireBroker, SkipIds,
                  SetClusterVersion, SetBrokerConfigs, MovePartitions, UnpinTopic, SetBrokerMaintenance,
                  SetBalancerPaused, SetBrokerListeners, ChangeClients, SetBrokerDatacenter, StretchCluster,
-                 SetPrimaryDatacenter, SetMetadataVoters>;
+                 SetPrimaryDatacenter, SetMetadataVoters, RenewArchiveLease>;
 
 // Whether the command may be proposed at this cluster version. See RequireVersion.
 Status CheckVersion(const Command& command, ClusterVersion current);

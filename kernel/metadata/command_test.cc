@@ -33,6 +33,7 @@ std::vector<Command> OneOfEach() {
       UnpinTopic{MakeTopicId(3, 4)},
       SetBrokerMaintenance{NodeId(4), true},
       SetBalancerPaused{true},
+      RenewArchiveLease{7, {Term(8), GroupId(9)}},
       SetBrokerDatacenter{NodeId(4), "east", ReplicationMode::kSync},
       StretchCluster{"east", ReplicationMode::kSync},
       SetPrimaryDatacenter{"west", {ReplicaId(1), ReplicaId(2)}},

@@ -135,9 +135,10 @@ bool MetadataImage::IsDeleted(GroupId id) const {
 bool operator==(const MetadataImage& a, const MetadataImage& b) {
   return a.cluster_id_ == b.cluster_id_ && a.cluster_version_ == b.cluster_version_ && a.version_ == b.version_ &&
          a.next_group_id_ == b.next_group_id_ && a.next_producer_id_ == b.next_producer_id_ &&
-         a.metadata_voters_ == b.metadata_voters_ && a.balancer_paused_ == b.balancer_paused_ &&
-         a.primary_datacenter_ == b.primary_datacenter_ && a.replication_mode_ == b.replication_mode_ &&
-         a.broker_configs() == b.broker_configs() && a.clients().AsCommands() == b.clients().AsCommands() &&
+         a.metadata_voters_ == b.metadata_voters_ && a.archive_lease_ == b.archive_lease_ &&
+         a.balancer_paused_ == b.balancer_paused_ && a.primary_datacenter_ == b.primary_datacenter_ &&
+         a.replication_mode_ == b.replication_mode_ && a.broker_configs() == b.broker_configs() &&
+         a.clients().AsCommands() == b.clients().AsCommands() &&
          SameContent(a.brokers_, b.brokers_, std::equal_to<>()) &&
          SameContent(a.retired_, b.retired_, std::equal_to<>()) &&
          SameContent(a.deleted_groups_, b.deleted_groups_, std::equal_to<>()) &&

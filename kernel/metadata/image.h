@@ -63,6 +63,8 @@ struct Partition {
   // In a stretched cluster: those of `replicas` and of `previous` that do not vote. Ascending.
   std::vector<NodeId> learners = {};
   std::vector<NodeId> previous_learners = {};
+  // From cluster version 3 on: the number of replicas before a restore, until the partition has them again.
+  uint8_t restored_replicas = 0;
 
   bool moving() const { return !previous.empty(); }
   // And not back to where it was.
@@ -111,6 +113,9 @@ class MetadataImage {
   ReplicationMode replication_mode() const { return replication_mode_; }
   // Commands that had an effect so far: grows with every new image, equal on every replica.
   uint64_t version() const { return version_; }
+  // Likewise, without the periodic renewals of the lease.
+  uint64_t changes() const { return version_ - archive_lease_.renewals; }
+  const ArchiveLease& archive_lease() const { return archive_lease_; }
   GroupId next_group_id() const { return next_group_id_; }  // above every id ever used
   ProducerId next_producer_id() const { return next_producer_id_; }
 
@@ -170,6 +175,7 @@ class MetadataImage {
   bool balancer_paused_ = false;
   std::string primary_datacenter_;
   ReplicationMode replication_mode_ = ReplicationMode::kAsync;
+  ArchiveLease archive_lease_;
   uint64_t version_ = 0;
   GroupId next_group_id_ = kMetaGroup + 1;
   ProducerId next_producer_id_{0};

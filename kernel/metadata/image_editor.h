@@ -24,6 +24,7 @@ class ImageEditor {
   void SetClusterId(std::string id) { image_->cluster_id_ = std::move(id); }
   void SetClusterVersion(ClusterVersion version) { image_->cluster_version_ = version; }
   void SetBalancerPaused(bool paused) { image_->balancer_paused_ = paused; }
+  void SetArchiveLease(ArchiveLease lease) { image_->archive_lease_ = lease; }
   void SetPrimaryDatacenter(std::string name) { image_->primary_datacenter_ = std::move(name); }
   void SetReplicationMode(ReplicationMode mode) { image_->replication_mode_ = mode; }
   void SetMetadataVoters(std::vector<NodeId> voters) { image_->metadata_voters_ = std::move(voters); }

@@ -21,6 +21,7 @@ constexpr uint32_t kMagic = 0x4d524843;     // "CHRM"
 constexpr uint32_t kFirstWithOrigin = 2;    // Partition::origin, and how often who left has left
 constexpr uint32_t kFirstWithMoves = 3;     // Partition::moves
 constexpr uint32_t kFirstWithSettings = 4;  // the cluster version, and what version 2 added
+constexpr uint32_t kFirstWithLease = 5;     // also Partition::restored_replicas
 constexpr size_t kCrcBytes = sizeof(uint32_t);
 constexpr size_t kMaxElements = 100000000;  // of any list; the bytes at hand bound it further
 constexpr size_t kMinBrokerBytes = 8 + 8 + 4 + 4 + 2 + 4 + 4 + 1;
@@ -56,6 +57,7 @@ void PutTopic(WireWriter* out, const Topic& topic, uint32_t version) {
     out->Put(static_cast<uint8_t>(partition.cause));
     PutReplicas(out, partition.learners);
     PutReplicas(out, partition.previous_learners);
+    if (version >= kFirstWithLease) out->Put(partition.restored_replicas);
   }
 }
 
@@ -90,6 +92,7 @@ Topic TakeTopic(WireReader* in, uint32_t version) {
     partition.cause = TakeMoveCause(in);
     partition.learners = TakeReplicas(in);
     partition.previous_learners = TakeReplicas(in);
+    if (version >= kFirstWithLease) partition.restored_replicas = in->Take<uint8_t>();
   }
   return topic;
 }
@@ -193,6 +196,10 @@ void PutSettings(WireWriter* out, const MetadataImage& image) {
   const std::vector<ClientCommand> commands = image.clients().AsCommands();
   out->PutCount(commands.size());
   for (const ClientCommand& command : commands) PutClientCommand(out, command);
+  if (image.cluster_version() < kArchiveLeaseVersion) return;
+  const ArchiveLease& lease = image.archive_lease();
+  for (const uint64_t number : {lease.epoch, lease.renewals, lease.floor.term.value, lease.floor.next_group.value})
+    out->Put(number);
 }
 
 ClientState TakeClients(WireReader* in) {
@@ -206,9 +213,9 @@ ClientState TakeClients(WireReader* in) {
   return state;
 }
 
-void TakeSettings(WireReader* in, ImageEditor* editor) {
+void TakeSettings(WireReader* in, uint32_t format, ImageEditor* editor) {
   const auto version = in->Take<ClusterVersion>();
-  if (version < kSelfManagingVersion) in->Fail();
+  if (FormatsOf(version).snapshot != format) in->Fail();
   editor->SetClusterVersion(version);
   editor->SetBalancerPaused(TakeBool(in));
   editor->SetPrimaryDatacenter(in->TakeString(kMaxHostBytes));
@@ -221,6 +228,8 @@ void TakeSettings(WireReader* in, ImageEditor* editor) {
     editor->SetBrokerConfigs(node, std::move(configs));
   }
   editor->SetClients(TakeClients(in));
+  if (format < kFirstWithLease) return;
+  editor->SetArchiveLease({in->Take<uint64_t>(), in->Take<uint64_t>(), {in->TakeId<Term>(), in->TakeId<GroupId>()}});
 }
 
 }  // namespace
@@ -294,7 +303,7 @@ Result<ImagePtr> DecodeImage(ByteView bytes) {
   TakeRetired(&in, &editor);
   TakeTopics(&in, version, &editor);
   TakeTombstones(&in, &editor);
-  if (version >= kFirstWithSettings) TakeSettings(&in, &editor);
+  if (version >= kFirstWithSettings) TakeSettings(&in, version, &editor);
   if (!in.done()) return Corrupt("malformed");
   // Every group in use must lie below the next id, or that id would be given out twice.
   if (next_group_id < editor.image().next_group_id() || next_group_id.value > kMaxGroupId + 1 ||

@@ -80,22 +80,29 @@ model::ArchiveCondition Archiver::condition() const {
   const auto seconds = static_cast<uint64_t>(std::chrono::floor<std::chrono::seconds>(lag).count());
   std::string error = error_.empty() ? sweep_error_ : error_;
   if (!foreign_manifest_.empty()) {
-    error =
-        "not archiving: this data directory is a backup or a copy, or a copy of it has written " + foreign_manifest_;
+    error = "not archiving: this data directory is a backup or a copy, or a copy of it has written " +
+            foreign_manifest_ + "; see `chronikctl archive take-over`";
   } else if (other_sink_) {
     error = "not archiving: this node's sink lacks chunks that the other replicas find in theirs";
   } else if (planner_.missing_chunks() > 0) {
     error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
   } else if (manifest().chunks.size() >= archive::kChunksMax) {
     error = "it has " + std::to_string(archive::kChunksMax) + " chunks, which is the limit; lower its retention";
-  } else if (error.empty() && lag > 2 * shard_.options().max_delay + kLagTolerance) {
+  } else if (error.empty() && shard_.access().uploads && lag > 2 * shard_.options().max_delay + kLagTolerance) {
     error = "the sink is too slow: records have waited for " + std::to_string(seconds) + " s";
   }
   return {seconds, planner_.pending_bytes(), error.empty() ? "" : partition_.name() + ": " + error};
 }
 
+// A change of the access wakes the archiver.
+archive::UploadPlanner::Job Archiver::NextJob() {
+  if (!shard_.access().uploads || term_ < shard_.access().floor.For(group_)) return archive::UploadPlanner::Idle{};
+  return planner_.Next(manifest(), DescribeLog(), Now());
+}
+
 void Archiver::Plan() {
-  const archive::UploadPlanner::Job job = planner_.Next(manifest(), DescribeLog(), Now());
+  if (const Term floor = shard_.access().floor.For(group_); term_ < floor) return replica_.Campaign(floor);
+  const archive::UploadPlanner::Job job = NextJob();
   if (const auto* idle = std::get_if<archive::UploadPlanner::Idle>(&job)) return Rest(*idle);
   state_ = State::kQueued;
   shard_.SetListed(group_, this);
@@ -116,7 +123,7 @@ void Archiver::Rest(const archive::UploadPlanner::Idle& idle) {
 // The job is planned again, because the wait for a turn may have been long.
 void Archiver::OnTurn() {
   using Planner = archive::UploadPlanner;
-  Planner::Job job = planner_.Next(manifest(), DescribeLog(), Now());
+  Planner::Job job = NextJob();
   if (auto* upload = std::get_if<archive::Upload>(&job)) return Upload(std::move(*upload));
   if (const auto* trim = std::get_if<Planner::Trim>(&job)) return Commit(trim->change);
   if (std::holds_alternative<Planner::Idle>(job)) return EndJob();
@@ -167,7 +174,8 @@ void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done)
 }
 
 // The archive's log start moves only with the entries that preceded the move, so a restore finds a state that existed.
-void Archiver::OnUploaded(Offset start, const archive::Chunk& chunk) {
+void Archiver::OnUploaded(Offset start, archive::Chunk chunk) {
+  chunk.compactable = partition_.settings().compact && shard_.access().marks_compactable;
   if (read_compacted_ && !planner_.OnCompactedChunk(chunk, manifest(), DescribeLog()))
     return Fail({ErrorCode::kOverloaded, "the earlier chunks have to be replaced first"});
   for (const auto& [index, offset] : log_starts_) {
@@ -215,7 +223,8 @@ void Archiver::Sweep(bool deletes) {
                                       replica_.applied().index});
   const auto on_confirmed = [this, sweep, deletes, begun = Now()](const Status& leads) {
     if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
-    AskOthers(sweep->Finish(), deletes && client_.queued_removals() < archive::kGarbageMax, begun);
+    AskOthers(sweep->Finish(), deletes && shard_.access().deletes && client_.queued_removals() < archive::kGarbageMax,
+              begun);
   };
   client_.List(
       archive::PartitionPrefix(shard_.cluster_id(), group_),

@@ -44,12 +44,13 @@ class Archiver final : public Cancellable {
   const archive::Manifest& manifest() const;
   archive::LeaderLog DescribeLog() const;
   Instant Now() const { return client_.executor().Now(); }
+  archive::UploadPlanner::Job NextJob();
   void Plan();
   void Rest(const archive::UploadPlanner::Idle& idle);
   void OnTurn();
   void Upload(archive::Upload upload);
   void ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done);
-  void OnUploaded(Offset start, const archive::Chunk& chunk);
+  void OnUploaded(Offset start, archive::Chunk chunk);
   void Commit(const archive::Change& change);
   void Publish();
   void Sweep(bool deletes);

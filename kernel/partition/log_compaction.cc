@@ -74,7 +74,8 @@ void LogCompaction::FindOldest() {
 replica::CompactionStatus LogCompaction::OwnStatus() const {
   LogIndex compacted = replica_.can_rewrite() ? first_.value_or(LogIndex{})
                                               : std::min(replica_.applied().index, replica_.durable_index()) + 1;
-  if (replica_.damaged() || (archive_.has_tier() && !CHRONIK_MUTANT(tombstones_forget_the_tier))) compacted = {};
+  if (replica_.damaged() || (archive_.holds_tombstones() && !CHRONIK_MUTANT(tombstones_forget_the_tier)))
+    compacted = {};
   return {compacted, {}, Crc32c(raft::EncodeConfiguration(replica_.raft()->configuration()))};
 }
 

@@ -140,6 +140,8 @@ bool Partition::AnswerKnown(const records::BatchInfo& info, model::Acks acks, Ca
     return true;
   }
   if (!check.ok()) {
+    if (!fits && gap == SequenceGap::kNone && MayHaveOvertaken(info))
+      check = Error{ErrorCode::kNotLeader, check.error().message + "; retry, oldest batch first"};
     RefuseSequence(check.error(), std::move(done));
     return true;
   }
@@ -153,6 +155,16 @@ bool Partition::AnswerKnown(const records::BatchInfo& info, model::Acks acks, Ca
 // sent the refused one before, to a leader that was lost.
 SequenceGap Partition::RefusedBefore(const records::BatchInfo& info) const {
   return refused_.GapBefore(ref_.group, {info.producer_id, info.base_sequence, info.producer_epoch}, executor_.Now());
+}
+
+// When the previous leader fails a batch, librdkafka may send the next one here before it has queued the first for its
+// retry. It would take the sequence error for fatal, so the first gap under a new leader gets one retry.
+bool Partition::MayHaveOvertaken(const records::BatchInfo& info) const {
+  const std::vector<raft::TermStart>& terms = replica_.term_table();
+  return !replica_.Alone() && !terms.empty() && producers_.Knows(info.producer_id) &&
+         producers_.NewestOffsetOf(info.producer_id) < terms.back().first_offset &&
+         !refused_.IsRetryOfOldest(ref_.group, {info.producer_id, info.base_sequence, info.producer_epoch},
+                                   executor_.Now());
 }
 
 // Producers take these errors for final. A leader that was deposed and does not know it misses what the producer sent
@@ -216,7 +228,9 @@ void Partition::Receive(replica::PeerMessage message) {
   const auto* const status = std::get_if<replica::CompactionStatus>(&message.body);
   if (status != nullptr && message.to == self_) return compaction_.OnStatus(from, *status);
   if (const auto* query = std::get_if<replica::ChunkQuery>(&message.body)) return archive_.OnChunkQuery(from, *query);
+  const bool had_full_follower = replica_.has_full_follower();
   replica_.Receive(std::move(message));
+  if (!had_full_follower && replica_.has_full_follower()) CutOffArchived();
   AnswerInSync();
   if (replica_.is_ready() && in_sync_.Awaits(from) && in_sync_.HasNews(replica_.raft()->peers())) LookWhoIsInSync();
 }

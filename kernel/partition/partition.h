@@ -129,6 +129,8 @@ class Partition final : public replica::StateMachine {
   void DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done);
   // Called every so often: drops what is older or more than is to be retained, if this replica leads.
   void Retain();
+  // Applies the local retention of a tiered topic. With `all`, nothing that is archived stays on the disk.
+  void CutOffArchived(bool all = false);
   LogCompaction& compaction() { return compaction_; }
   const LogCompaction& compaction() const { return compaction_; }
   PartitionArchive& archive() { return archive_; }
@@ -193,6 +195,7 @@ class Partition final : public replica::StateMachine {
   void ResumeWrites();
   SequenceGap RefusedBefore(const records::BatchInfo& info) const;
   void AnswerWhenCommitted(Offset base_offset, model::Acks acks, Callback<model::ProduceOutcome> done);
+  bool MayHaveOvertaken(const records::BatchInfo& info) const;
   void RefuseSequence(Error error, Callback<model::ProduceOutcome> done);
   model::ProduceOutcome Accepted(Offset base_offset, int64_t log_append_time_ms) const;
   Error WhyNotServing() const;
@@ -233,7 +236,6 @@ class Partition final : public replica::StateMachine {
                      Callback<Result<model::ListOffsetOutcome>> done);
   void SearchBothTiers(const model::ListOffsetItem& item, model::ListOffsetOutcome local,
                        Callback<model::ListOffsetOutcome> done);
-  void CutOffArchived();
   archive::LocalLog local_log() const {
     return {replica_.first_index(), replica_.first_offset(), replica_.log_bytes()};
   }

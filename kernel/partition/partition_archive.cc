@@ -112,6 +112,11 @@ std::span<const archive::Chunk> PartitionArchive::RemoteChunks(Offset from) cons
 
 LogIndex PartitionArchive::last_compactable() const { return enabled() ? manifest_.end.index : LogIndex(UINT64_MAX); }
 bool PartitionArchive::holds_compaction() const { return archiver_ && archiver_->rewriting(); }
+bool PartitionArchive::holds_tombstones() const {
+  const bool unmarked = !manifest_.chunks.empty() && !manifest_.chunks.back().compactable;
+  return has_tier() || (unmarked && enabled() && shard_->access().marks_compactable);
+}
+
 bool PartitionArchive::stalled() const { return enabled() && shard_->client().Stall(); }
 
 Duration PartitionArchive::PatienceFor(const SinkWait& wait) const {
@@ -156,7 +161,8 @@ void PartitionArchive::FinishRead(uint64_t id, Result<Block> block) {
 // their tombstones, would bring deleted keys back.
 std::optional<replica::ArchivedEntries> PartitionArchive::FindArchived(LogIndex index) {
   const archive::Chunk* const chunk = manifest_.FindByIndex(index);
-  if (chunk == nullptr || !archiver_ || partition_.settings().compact) return std::nullopt;
+  if (chunk == nullptr || !archiver_ || partition_.settings().compact || manifest_.HasCompactableFrom(index))
+    return std::nullopt;
   archiver_->OnBootstrap();
   WireWriter location;
   archive::PutChunk(location, *chunk);

@@ -66,6 +66,8 @@ class PartitionArchive {
   // Compaction must not touch the entries behind this one, or it could drop a tombstone before that is archived.
   LogIndex last_compactable() const;
   bool holds_compaction() const;
+  // Readers may still combine the chunks with the local log; see archive::Chunk::compactable.
+  bool holds_tombstones() const;
 
   // The block is null if none of the chunk matches. Fails with kTimedOut after `patience`, while the load goes on into
   // the cache. `done` runs inside the call only for a cached block, or after Close.

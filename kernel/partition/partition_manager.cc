@@ -29,13 +29,18 @@ PartitionManager::PartitionManager(ShardState& shard, Dependencies dependencies)
                                                                 *with_.sink, with_.archive_monitor, with_.random_seed});
 }
 
-void PartitionManager::EnableArchive(const std::string& cluster_id) {
+void PartitionManager::EnableArchive(const std::string& cluster_id, const archive::Access& access) {
   CHRONIK_CHECK_THREAD(shard_.executor);
-  if (!archive_) return;
   archive_->Enable(cluster_id);
+  archive_->SetAccess(access);
   for (const auto& [group, slot] : slots_) {
     if (Partition* const partition = shard_.Find(group)) partition->archive().Wake();
   }
+}
+
+void PartitionManager::MakeRoom() {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  for (const auto& [group, partition] : shard_.partitions) partition->CutOffArchived(true);
 }
 
 void PartitionManager::Start() {

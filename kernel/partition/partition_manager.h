@@ -51,8 +51,10 @@ class PartitionManager {
 
   // Begins retention, compaction and scrubbing.
   void Start();
-  // Begins archiving, if the node has a sink.
-  void EnableArchive(const std::string& cluster_id);
+  // The disk is full. The replicas that notice may be others than those which hold the space.
+  void MakeRoom();
+  // Begins archiving, or changes the access. The node must have a sink.
+  void EnableArchive(const std::string& cluster_id, const archive::Access& access);
   // Deletes `removed` with their data, then opens or updates `assigned`.
   void Apply(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned);
   // Closes every replica with a checkpoint, and finishes the deletions in progress. No Apply may follow.

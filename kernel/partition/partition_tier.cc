@@ -98,12 +98,14 @@ void Partition::SearchBothTiers(const model::ListOffsetItem& item, model::ListOf
 }
 
 // Each replica decides this for itself, from the manifest that it has applied and from what its own sink holds.
-void Partition::CutOffArchived() {
+void Partition::CutOffArchived(bool all) {
   if (!archive_.tiered() || replica_.closing()) return;
   const int64_t now = executor_.WallNow().time_since_epoch().count();
   const int64_t oldest = settings_.local_retention_ms < 0 ? INT64_MIN : now - settings_.local_retention_ms;
-  // Local retention keeps whole chunks, which may be more than a full disk has room for.
-  const int64_t bytes = replica_.disk_full() ? 0 : settings_.local_retention_bytes;
+  // Local retention keeps whole chunks, which may be more than a full disk has room for. A full follower that lacks
+  // a batch cannot apply the archive entries behind it, and gets past it only by a snapshot.
+  const int64_t bytes =
+      all || replica_.disk_full() || replica_.has_full_follower() ? 0 : settings_.local_retention_bytes;
   const LogIndex first = archive::FirstLocalIndex(archive_.manifest(), local_log(), bytes, oldest);
   if (first <= replica_.first_index()) return;
   local_retention_timer_.Start(kLocalRetentionRetry, [this] { CutOffArchived(); });

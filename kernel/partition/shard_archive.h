@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include "kernel/archive/access.h"
 #include "kernel/archive/options.h"
 #include "kernel/base/timer.h"
 #include "kernel/partition/read_quota.h"
@@ -34,6 +35,8 @@ class ShardArchive {
   // Nothing is archived until the cluster has an id, and a version that allows it.
   void Enable(std::string cluster_id);
   bool enabled() const { return !cluster_id_.empty(); }
+  void SetAccess(const archive::Access& access) { access_ = access; }
+  const archive::Access& access() const { return access_; }
   void Stop();
 
   const std::string& cluster_id() const { return cluster_id_; }
@@ -61,6 +64,7 @@ class ShardArchive {
   const std::shared_ptr<sink::ChunkReader> reader_;
   ReadQuota turns_{kConcurrentJobs};
   std::string cluster_id_;
+  archive::Access access_;
   std::map<GroupId, const Archiver*> listed_;
   std::optional<Error> not_found_;
   Instant not_found_until_{};

@@ -61,6 +61,7 @@ class BalancePlanner {
     budget_ = options_.max_moves - std::min<size_t>(in_progress_, options_.max_moves);
     ReplaceDeadReplicas();
     GrowInternalTopics();
+    GrowRestoredPartitions();
     const bool calm = IsCalm();
     if (calm) SpreadOverRacks();
     for (const Layout::Position node : layout_.Available()) RelieveDisk(node);
@@ -140,6 +141,18 @@ class BalancePlanner {
         continue;
       Holders holders = CopyHolders(layout_, row);
       if (GrowTo(image_, layout_, row, kInternalTopicReplicas, holders)) Begin(row, holders, MoveCause::kInternalTopic);
+    }
+  }
+
+  // They skip two replicas for the same reason.
+  void GrowRestoredPartitions() {
+    const size_t nodes = layout_.Available().size();
+    for (Layout::Row& row : layout_.rows()) {
+      const size_t before = row.partition->restored_replicas;
+      const size_t wanted = nodes >= kInternalTopicReplicas ? std::min(before, nodes) : before;
+      if (budget_ == 0 || layout_.HoldersOf(row).size() >= wanted || !row.movable()) continue;
+      Holders holders = CopyHolders(layout_, row);
+      if (GrowTo(image_, layout_, row, wanted, holders)) Begin(row, holders, MoveCause::kAddReplicas);
     }
   }
 

@@ -17,7 +17,7 @@ TEST(PlanUpgrade, NamesEveryBrokerThatBlocksIt) {
 
 TEST(PlanUpgrade, GoesUpOnlyAndNotBeyondThisRelease) {
   metadata::ImagePtr image = metadata::WithBrokers(1);
-  EXPECT_EQ(PlanUpgrade(*image, 3, {{NodeId(1), 3}}).error().code, ErrorCode::kInvalidArgument);
+  EXPECT_EQ(PlanUpgrade(*image, 99, {{NodeId(1), 99}}).error().code, ErrorCode::kInvalidArgument);
   metadata::MustApply(&image, *PlanUpgrade(*image, 2, {{NodeId(1), 3}}));
   EXPECT_EQ(image->cluster_version(), 2);
   EXPECT_TRUE(PlanUpgrade(*image, 2, {}).ok()) << "a repeated request";

@@ -75,6 +75,7 @@ class RaftGroup::Impl {
   void OnVoteRequest(const Message& message, const VoteRequest& request);
   void OnVoteResponse(const Message& message, const VoteResponse& response);
   void OnTimeoutNow();
+  void OnCampaign(Term from);
   bool InLease() const;  // it leads, or has heard its leader within an election timeout
   bool CanCampaign() const;
   bool Stalled() const;  // the disk has been completing nothing for long

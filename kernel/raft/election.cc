@@ -220,6 +220,14 @@ void Impl::OnVoteResponse(const Message& message, const VoteResponse& response) 
   RecordVote(message.from, response.granted);
 }
 
+void Impl::OnCampaign(Term from) {
+  if (role_ == Role::kFollower || role_ == Role::kPreCandidate) return StartPreVote();
+  if (role_ != Role::kLeader || hard_.term >= from) return;
+  BecomeFollower(hard_.term, ReplicaId{});
+  AdoptTerm(from, ReplicaId{});
+  OnTimeoutNow();
+}
+
 void Impl::OnTimeoutNow() {
   if ((role_ == Role::kFollower || role_ == Role::kPreCandidate) && CanCampaign()) StartElection(true);
 }

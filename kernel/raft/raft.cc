@@ -85,8 +85,8 @@ void Impl::Dispatch(Input& input) {
     OnQuiesce(*quiesce);
   } else if (const auto* wake = std::get_if<Wake>(&input)) {
     OnWake(*wake);
-  } else if (std::holds_alternative<CampaignNow>(input)) {
-    if (role_ == Role::kFollower || role_ == Role::kPreCandidate) StartPreVote();
+  } else if (const auto* campaign = std::get_if<CampaignNow>(&input)) {
+    OnCampaign(campaign->from);
   } else if (std::holds_alternative<StorageFailed>(input)) {
     OnStorageFailed();
   }

@@ -160,7 +160,9 @@ struct ReadBarrier {
 };
 
 // A follower that is alone in its configuration (or told so by an operator) does not wait for its timeout.
-struct CampaignNow {};
+struct CampaignNow {
+  Term from = {};  // a leader of a lower term skips to this one, and stands for election again
+};
 
 // An operator's word that the voters which this one misses are lost for good, and whatever only they had with them. It
 // goes on as the only voter; what it has in its log is committed. Answered by Output::configuration_change:

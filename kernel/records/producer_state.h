@@ -91,6 +91,8 @@ class ProducerStateTable {
   // With that epoch, committed or pending.
   bool HasOpenTransaction(ProducerId producer_id, int16_t epoch) const;
   bool Knows(ProducerId producer_id) const { return Find(producer_id) != nullptr; }
+  // The offset of the newest batch of a producer that is known.
+  Offset NewestOffsetOf(ProducerId producer_id) const { return Find(producer_id)->newest_at; }
 
   // A batch was appended behind everything known so far. Not checked again: the leader did that, followers obey.
   void AppendPending(const ProducerBatch& batch);

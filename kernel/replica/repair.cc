@@ -25,6 +25,7 @@ constexpr uint32_t kAskAgainTicksMax = 1000;
 constexpr uint32_t kAskAllTicks = 20;    // by one that waits to start, as the others may need its vote
 constexpr uint32_t kSilentTicks = 200;   // whoever sends a snapshot and says nothing for so long is given up
 constexpr uint32_t kHopefulRounds = 60;  // so many times all are asked before an operator is
+constexpr uint32_t kAloneTimeouts = 10;  // of elections, for which a replica that knows no other waits for one
 
 Error DamagedIndex() {
   return {ErrorCode::kCorrupt, "the index of its log is damaged, and this replica has to be replaced"};
@@ -178,6 +179,13 @@ void Replica::TickRepair(uint32_t count) {
   ticks_to_try_ -= std::min(ticks_to_try_, count);
   if (unreadable_ && ticks_to_try_ == 0) TryUnreadable();
   if (damaged_.empty()) return;
+  // The damage may hide that others have joined. Their leader would have been heard by now.
+  if (!raft_ && Alone() && !repairing_ && !pull_.active()) {
+    asked_for_repair_ += count;
+    if (asked_for_repair_ > kAloneTimeouts * options_.raft.election_ticks)
+      return FailForGood({ErrorCode::kCorrupt, "entry " + std::to_string(damaged_.begin()->value) +
+                                                   " fails its checksum, and there is no other replica"});
+  }
   // It would lead without being able to serve.
   if (damaged_.contains(applied_.index + 1)) LetAnotherLead();
   ticks_to_ask_ -= std::min(ticks_to_ask_, count);

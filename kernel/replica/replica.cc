@@ -126,24 +126,23 @@ void Replica::OpenGroup(log::OpenedGroup opened, std::vector<raft::Configuration
 // A damaged entry may be one: it is repaired before the group starts, with what the members known so far have.
 void Replica::ReadConfigurations(LogIndex next) {
   ++operations_;
-  ReadStore(
-      {.by = log::ReadBy::kIndex,
-       .key = static_cast<int64_t>(next.value),
-       .end_index = durable_ + 1,
-       .max_bytes = 4 << 20},
-      [this, next](Result<std::vector<Entry>> entries) {
-        Status status = entries.ok() ? CollectConfigurations(*entries) : Status(entries.error());
-        if (damaged_.contains(next) && !entries.ok() && store_.can_rewrite() && options_.peers != nullptr && !Alone()) {
-          starts_after_repair_of_ = next;
-          Reschedule();
-        } else if (!status.ok()) {
-          FailForGood(status.error());
-        } else if (!closing_) {
-          const LogIndex last = entries->back().meta.index;
-          last < durable_ ? ReadConfigurations(last + 1) : StartGroup();
-        }
-        OperationDone();
-      });
+  ReadStore({.by = log::ReadBy::kIndex,
+             .key = static_cast<int64_t>(next.value),
+             .end_index = durable_ + 1,
+             .max_bytes = 4 << 20},
+            [this, next](Result<std::vector<Entry>> entries) {
+              Status status = entries.ok() ? CollectConfigurations(*entries) : Status(entries.error());
+              if (damaged_.contains(next) && !entries.ok() && store_.can_rewrite() && options_.peers != nullptr) {
+                starts_after_repair_of_ = next;
+                Reschedule();
+              } else if (!status.ok()) {
+                FailForGood(status.error());
+              } else if (!closing_) {
+                const LogIndex last = entries->back().meta.index;
+                last < durable_ ? ReadConfigurations(last + 1) : StartGroup();
+              }
+              OperationDone();
+            });
 }
 
 Status Replica::CollectConfigurations(const std::vector<Entry>& entries) {
@@ -381,8 +380,8 @@ void Replica::SetFloor(const raft::Floor& floor) {
   if (Alone()) Campaign();
 }
 
-void Replica::Campaign() {
-  if (raft_ && !failed_ && !refused_ && !closing_) Step(raft::CampaignNow{});
+void Replica::Campaign(Term from) {
+  if (raft_ && !failed_ && !refused_ && !closing_) Step(raft::CampaignNow{from});
 }
 
 void Replica::PeerLost(NodeId node) {

@@ -160,8 +160,8 @@ class Replica final : private Ticked {
   bool HandOver(const std::vector<NodeId>& preferred = {});
   // Ends raft::Options::awaits_floor.
   void SetFloor(const raft::Floor& floor);
-  // A follower stands for election now.
-  void Campaign();
+  // See raft::CampaignNow.
+  void Campaign(Term from = {});
   // Calls back once this replica is proven to lead and has applied all that was committed when it was asked; with
   // kNotLeader if it does not.
   void ReadBarrier(log::DoneCallback done);
@@ -192,6 +192,7 @@ class Replica final : private Ticked {
   bool writes_refused() const { return shortage_ && !failed_; }
   // Likewise, as it has no room. What may make some is written all the same: entries without offsets, truncations.
   bool disk_full() const { return writes_refused() && shortage_->code == ErrorCode::kNoSpace; }
+  bool has_full_follower() const { return !full_followers_.empty(); }
   // It cannot serve something of its log: what it read from its disk was damaged and is not repaired yet, or the disk
   // does not give it.
   bool damaged() const { return unreadable_ || (!damaged_.empty() && first_index() <= *damaged_.rbegin()); }

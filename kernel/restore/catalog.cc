@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kBlocksInFlight = 8;
 constexpr size_t kChunksInFlight = 32;
 constexpr uint64_t kSmallChunkBytesMax = 2 << 20;  // such a chunk is read with one request
-constexpr const char* kAbandoned = "a forced recovery or a failover has abandoned them";
+constexpr const char* kAbandoned = "a forced recovery, a failover or a take-over has abandoned them";
 constexpr int kNewestAttempts = 5;
 
 Error Naming(const std::string& key, const Error& error) {
@@ -33,10 +33,10 @@ std::future<Result<Bytes>> StartGet(sink::Sink& sink, const std::string& key, ui
 Status Catalog::Load() { return List(""); }
 
 Status Catalog::List(const std::string& prefix) {
-  auto old = objects_.lower_bound(prefix);
-  while (old != objects_.end() && old->first.starts_with(prefix)) old = objects_.erase(old);
+  auto old = objects_.lower_bound({prefix});
+  while (old != objects_.end() && old->key.starts_with(prefix)) old = objects_.erase(old);
   const auto add = [this](const archive::Object& object) {
-    if (archive::ParseKey(object.key)) objects_.emplace(object.key, object);
+    if (archive::ParseKey(object.key)) objects_.insert(object);
   };
   return Start<Status>([&](auto done) { sink_.List(prefix, add, std::move(done)); }).get();
 }
@@ -44,8 +44,8 @@ Status Catalog::List(const std::string& prefix) {
 std::vector<ArchivedCluster> Catalog::Clusters() const {
   std::map<std::string, ArchivedCluster> all;
   std::set<std::string> with_image;
-  for (const auto& [name, object] : objects_) {
-    const std::optional<archive::ParsedKey> key = archive::ParseKey(name);
+  for (const archive::Object& object : objects_) {
+    const std::optional<archive::ParsedKey> key = archive::ParseKey(object.key);
     if (!key) continue;
     ArchivedCluster& cluster = all[std::string(key->cluster_id)];
     cluster.id = key->cluster_id;
@@ -63,8 +63,8 @@ std::vector<ArchivedCluster> Catalog::Clusters() const {
 Result<Bytes> Catalog::ReadNewest(const std::string& prefix, archive::ParsedKey::Kind kind) {
   for (int attempt = 1;; ++attempt) {
     std::string newest;
-    for (auto at = objects_.lower_bound(prefix); at != objects_.end() && at->first.starts_with(prefix); ++at) {
-      if (const auto key = archive::ParseKey(at->first); key && key->kind == kind) newest = at->first;
+    for (auto at = objects_.lower_bound({prefix}); at != objects_.end() && at->key.starts_with(prefix); ++at) {
+      if (const auto key = archive::ParseKey(at->key); key && key->kind == kind) newest = at->key;
     }
     if (newest.empty()) return Bytes();
     Result<Bytes> bytes = StartGet(sink_, newest, 0, 0).get();
@@ -97,8 +97,8 @@ Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, G
   const auto bytes = ReadNewest(prefix, archive::ParsedKey::Kind::kManifest);
   if (!bytes.ok()) return bytes.error();
   if (bytes->empty()) {
-    const auto chunk = objects_.lower_bound(prefix);
-    if (chunk == objects_.end() || !chunk->first.starts_with(prefix)) return archive::Manifest{};
+    const auto chunk = objects_.lower_bound({prefix});
+    if (chunk == objects_.end() || !chunk->key.starts_with(prefix)) return archive::Manifest{};
     return Error{ErrorCode::kNotFound, prefix + " has chunks, but its manifest is missing"};
   }
   auto manifest = archive::DecodeManifest(*bytes);
@@ -107,11 +107,11 @@ Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, G
 
 Status Catalog::CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk) {
   const std::string key = archive::ChunkKey(cluster_id, group, chunk);
-  if (!objects_.contains(key)) CHRONIK_RETURN_IF_ERROR(List(key));  // it may be newer than the listing
-  const auto listed = objects_.find(key);
+  if (!objects_.contains({key})) CHRONIK_RETURN_IF_ERROR(List(key));  // it may be newer than the listing
+  const auto listed = objects_.find({key});
   if (listed == objects_.end()) return Error{ErrorCode::kNotFound, key + " is missing"};
-  if (listed->second.bytes == chunk.object_bytes) return {};
-  return Error{ErrorCode::kCorrupt, key + " has " + std::to_string(listed->second.bytes) + " bytes instead of " +
+  if (listed->bytes == chunk.object_bytes) return {};
+  return Error{ErrorCode::kCorrupt, key + " has " + std::to_string(listed->bytes) + " bytes instead of " +
                                         std::to_string(chunk.object_bytes)};
 }
 
@@ -143,11 +143,10 @@ Status Catalog::ReadChunk(const std::string& cluster_id, GroupId group, const ar
 }
 
 void Catalog::Expect(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk) {
-  const auto listed = objects_.find(archive::ChunkKey(cluster_id, group, chunk));
-  if (listed == objects_.end() || listed->second.bytes != chunk.object_bytes ||
-      chunk.object_bytes > kSmallChunkBytesMax)
+  const auto listed = objects_.find({archive::ChunkKey(cluster_id, group, chunk)});
+  if (listed == objects_.end() || listed->bytes != chunk.object_bytes || chunk.object_bytes > kSmallChunkBytesMax)
     return;
-  expected_.push_back(listed->second);
+  expected_.push_back(*listed);
   FetchAhead();
 }
 
@@ -157,15 +156,17 @@ void Catalog::FetchAhead() {
 }
 
 Result<std::vector<UnnamedChunks>> Catalog::FindUnnamed(const metadata::MetadataImage& image) {
-  std::map<GroupId, std::vector<archive::Object>> by_group;
-  for (const auto& [name, object] : objects_) {
-    const archive::ParsedKey key = *archive::ParseKey(name);
+  std::set<GroupId> groups;
+  for (const archive::Object& object : objects_) {
+    const archive::ParsedKey key = *archive::ParseKey(object.key);
     if (key.cluster_id == image.cluster_id() && key.kind == archive::ParsedKey::Kind::kChunk &&
         !image.IsDeleted(key.group))
-      by_group[key.group].push_back(object);
+      groups.insert(key.group);
   }
   std::vector<UnnamedChunks> all;
-  for (auto& [group, chunks] : by_group) {
+  for (const GroupId group : groups) {
+    const std::string prefix = archive::PartitionPrefix(image.cluster_id(), group) + "chunk-";
+    std::vector<archive::Object> chunks(objects_.lower_bound({prefix}), objects_.lower_bound({prefix + "~"}));
     const auto place = image.FindGroup(group);
     if (!place) {
       const bool skipped = group < image.next_group_id();
@@ -188,7 +189,8 @@ Result<std::vector<UnnamedChunks>> Catalog::FindUnnamed(const metadata::Metadata
       const archive::ParsedKey key = *archive::ParseKey(chunk.key);
       return key.number <= manifest->end.index.value || archive::IsRecoveryBetween(key.term, manifest->term);
     });
-    all.push_back({group, topic, place->partition, "they are newer than their manifest", false, std::move(chunks)});
+    all.push_back(
+        {group, topic, place->partition, "they are newer than their manifest", false, {chunks.begin(), chunks.end()}});
   }
   std::erase_if(all, [](const UnnamedChunks& some) { return some.chunks.empty(); });
   return all;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include <set>
 #include "kernel/archive/keys.h"
 #include "kernel/log/entry.h"
 #include "kernel/metadata/image.h"
@@ -69,12 +70,16 @@ class Catalog {
   Result<std::vector<log::Entry>> ReadUnnamed(const archive::Object& chunk);
 
  private:
+  struct ByKey {
+    bool operator()(const archive::Object& a, const archive::Object& b) const { return a.key < b.key; }
+  };
+
   void FetchAhead();
   Status List(const std::string& prefix);
   Result<Bytes> ReadNewest(const std::string& prefix, archive::ParsedKey::Kind kind);
 
   sink::Sink& sink_;
-  std::map<std::string, archive::Object> objects_;  // by key
+  std::set<archive::Object, ByKey> objects_;
   std::deque<archive::Object> expected_;
   std::map<std::string, std::future<Result<Bytes>>> fetched_;  // whole chunks, by key
 };

@@ -26,9 +26,7 @@ class PartitionRestore {
   Result<RestoredPartition> Run() {
     if (target_.skip_damaged) CHRONIK_RETURN_IF_ERROR(DropDamagedPrefix());
     CHRONIK_RETURN_IF_ERROR(log_.Create(source_.group, LogBegin()));
-    for (const archive::Chunk& chunk : manifest_.chunks) {
-      if (!source_.tiered || chunk.transactional) source_.catalog.Expect(source_.cluster_id, source_.group, chunk);
-    }
+    ExpectChunks();
     for (const archive::Chunk& chunk : manifest_.chunks) CHRONIK_RETURN_IF_ERROR(RestoreChunk(chunk));
     producers_.Commit(manifest_.end.offset);
     CHRONIK_RETURN_IF_ERROR(AbortOpenTransactions());
@@ -44,18 +42,26 @@ class PartitionRestore {
   }
 
  private:
+  void ExpectChunks() const {
+    for (const archive::Chunk& chunk : manifest_.chunks) {
+      if (!source_.tiered || chunk.transactional) source_.catalog.Expect(source_.cluster_id, source_.group, chunk);
+    }
+  }
+
   // A log has no gaps, so the chunks before a damaged one go with it.
   Status DropDamagedPrefix() {
     std::vector<archive::Chunk>& chunks = manifest_.chunks;
-    for (auto chunk = chunks.rbegin(); chunk != chunks.rend(); ++chunk) {
+    ExpectChunks();
+    auto first_kept = chunks.begin();
+    for (auto chunk = chunks.begin(); chunk != chunks.end(); ++chunk) {
       const Status sound = ReadChunk(*chunk, [this](const std::vector<log::Entry>&) { return target_.on_progress(0); });
       if (sound.ok()) continue;
       if (!IsDamage(sound.error())) return sound;
       restored_.damage = sound.error().message;
       manifest_.start = chunk->next_offset;
-      chunks.erase(chunks.begin(), chunk.base());
-      break;
+      first_kept = std::next(chunk);
     }
+    chunks.erase(chunks.begin(), first_kept);
     return {};
   }
 

@@ -32,8 +32,11 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
     topic.configs.erase(std::string(metadata::kLeaderThrottledReplicas));
     topic.configs.erase(std::string(metadata::kFollowerThrottledReplicas));
     topic.configs.erase(std::string(metadata::kHomeDatacenterConfig));
-    for (metadata::Partition& partition : topic.partitions)
+    for (metadata::Partition& partition : topic.partitions) {
+      const auto replicas = std::max(static_cast<uint8_t>(partition.replicas.size()), partition.restored_replicas);
       partition = {.group = partition.group, .replicas = {target.node}, .founders = {ReplicaId(target.node, 0)}};
+      if (source.cluster_version() >= metadata::kArchiveLeaseVersion) partition.restored_replicas = replicas;
+    }
     editor.PutTopic(std::make_shared<const metadata::Topic>(std::move(topic)));
   });
   editor.SetClients(source.clients());

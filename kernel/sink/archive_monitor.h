@@ -17,8 +17,9 @@ class ArchiveMonitor {
   // `registry` outlives the monitor.
   explicit ArchiveMonitor(host::MetricsRegistry& registry);
 
-  // Each shard reports under its number, and the metadata under kMetadataSource. Logs when failures begin and end.
+  // Each shard reports under its number, and the controller under these. Logs when failures begin and end.
   static constexpr size_t kMetadataSource = SIZE_MAX;
+  static constexpr size_t kLeaseSource = SIZE_MAX - 1;
   void Report(size_t source, model::ArchiveCondition condition);
   model::ArchiveCondition condition() const;
 

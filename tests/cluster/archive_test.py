@@ -319,6 +319,61 @@ class OneNode(ClusterTest):
             self.assertEqual(json.loads(offline(config, "set-aside", "--drop").stdout)["groups"][0]["state"], "kept")
             self.assertIn("the only copy", offline(config, "set-aside", "--export").stdout)
 
+    def test_a_backup_takes_the_archive_over_and_the_newer_chunks_stay_until_they_are_dropped(self):
+        def set_aside(*flags):
+            return {(row["topic"], row["state"]) for row in json.loads(offline(config, "set-aside", *flags).stdout)["groups"]}
+
+        def leases():
+            return {path for path in objects(sink) if path.name.startswith("lease-")}
+
+        with DirectorySink() as sink, Chronikd(config=settings(sink)) as node:
+            config = node.root / "chronik.toml"
+            create(node.address, "t")
+            self.assertEqual(node.terminate(), 0)
+            shutil.copytree(node.data_dir, node.root / "backup", ignore=shutil.ignore_patterns("*.sock"))
+            before = leases()
+            node.start()
+            create(node.address, "newer")
+            for topic in ("t", "newer"):
+                write(new_producer(node.address), topic, range(3))
+            await_published(node, config, ["t", "newer"])
+            node.await_event(lambda: leases() - before, 60, "the lease is renewed")
+            node.kill()
+            shutil.rmtree(node.data_dir)
+            (node.root / "backup").rename(node.data_dir)
+            node.start()
+            node.await_log("run `chronikctl archive take-over`")
+            write(new_producer(node.address), "t", [7])
+            self.run_ctl(node, "archive", "take-over")
+            await_published(node, config, ["t"])
+            await_healthy([node])
+            node.await_event(lambda: set_aside() == {("t", "kept"), (None, "kept")}, 60, "the newer chunks are set aside")
+            self.assertEqual(set_aside("--drop"), {("t", "dropped"), (None, "dropped")})
+            self.assertEqual(set_aside(), set())
+            self.assertEqual(offline(config, "verify").returncode, 0)
+
+    def test_a_restore_names_a_topic_that_is_newer_than_the_archived_metadata(self):
+        def images():
+            return [path for path in objects(sink) if path.name.startswith("image-")]
+
+        with DirectorySink() as sink, Chronikd(config=settings(sink)) as node:
+            node.await_event(images, 60, "the metadata is archived")
+            node.kill()
+            older = {path: path.read_bytes() for path in images()}
+            node.start()
+            create(node.address, "t")
+            write(new_producer(node.address), "t", [0])
+            await_published(node, node.root / "chronik.toml", ["t"])
+            node.kill()
+            shutil.rmtree(node.data_dir)
+            for path in images():
+                path.unlink()
+            for path, content in older.items():
+                path.write_bytes(content)
+            node.args.append("--restore")
+            node.start()
+            self.assertRegex(node.log, "not restored: 1 chunks .* newer than the archived metadata")
+
     def test_a_restore_keeps_users_and_acls(self):
         def access(node):
             with contextlib.closing(connect(node.address)) as connection:

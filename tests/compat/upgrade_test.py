@@ -131,9 +131,9 @@ class Upgrade(ClusterTest):
             self.roll(cluster, self.install_old, (3, 1, 2))
             self.roll(cluster, self.install_new, (2, 3, 1))
             self.assertEqual(update_features(two, 2), 0)
-            self.assertIn("cluster version 2", self.run_ctl(one, "cluster", "upgrade", "finalize"))
+            self.assertIn("cluster version 3", self.run_ctl(one, "cluster", "upgrade", "finalize"))
             for node in cluster.nodes.values():
-                wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 2, 30,
+                wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 3, 30,
                            "the version is stored")
             self.check_refuses(one)
             self.check_written(addresses, writers)
@@ -158,7 +158,7 @@ class WithCeiling(Upgrade):
             self.install_old(node)
             node.launch()
             self.assertEqual(node.process.wait(deadline_for(30)), NEEDS_OPERATOR)
-            self.assertIn("the cluster runs cluster version 2", node.log)
+            self.assertIn("the cluster runs cluster version 3", node.log)
 
 
 class WithRelease(Upgrade):

@@ -120,8 +120,10 @@ ARCHIVE = [
     "await_archived events 0; await_archived orders 1000",
     *section("archive", "When the sink fails"),
     *section("archive", "Chunks that are set aside"),
+    *section("archive", "A backup or a copy of a node"),
     "for n in 1 2 3; do lose_disk $n; done",
     *section("archive", "Restore"),
+    """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
     "expect_records 3 orders 1000",
 ]
 DATACENTERS = [

@@ -81,6 +81,8 @@ if(CHRONIK_TESTS)
   math(EXPR datacenter_seeds "${seeds} / 4")
   add_test(NAME simulation_swarm COMMAND chronik-sim --swarm --seeds 1..${datacenter_seeds} --jobs 1)
   set_tests_properties(simulation_swarm PROPERTIES TIMEOUT ${timeout} LABELS simulation)
+  add_test(NAME simulation_swarm_long CONFIGURATIONS long COMMAND chronik-sim --swarm --seeds 1..${long_seeds} --jobs 2)
+  set_tests_properties(simulation_swarm_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
   foreach(mode async sync)
     add_test(NAME simulation_${mode} COMMAND chronik-sim --datacenters ${mode} --seeds 1..${datacenter_seeds} --jobs 1)
     set_tests_properties(simulation_${mode} PROPERTIES TIMEOUT ${timeout} LABELS simulation)
@@ -102,7 +104,7 @@ set(mutated
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc kernel/replica/in_sync.cc
   kernel/partition/partition.cc kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
   kernel/metadata/datacenters.cc kernel/partition/remote_replicas.cc kernel/planner/failover.cc
-  kernel/archive/sweep.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc
+  kernel/archive/lease_watch.cc kernel/archive/sweep.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc
   kernel/partition/partition_archive.cc kernel/replica/full_followers.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc

@@ -105,7 +105,9 @@ constexpr Mutant kMutants[] = {
     {"tombstones_forget_other_replicas", "a deleted key is back", "swarm:compaction,long-absence", 20, 3},
     {"archive_misses_tombstones", "a restore brings a key back", "swarm:one-node,compaction,missing-sink,restore", 20,
      1},
-    {"copy_sweeps_the_archive", "a backup deletes the tier", "swarm:one-node,tiering,second-copy", 20, 2},
+    {"copy_sweeps_the_archive", "a backup deletes the tier", "swarm:one-node,tiering,second-copy,versions", 20, 2},
+    {"copy_ignores_the_lease", "a copy deletes the original's topic", "swarm:one-node,tiering,second-copy", 20, 1},
+    {"young_copy_takes_the_lease", "a snapshot ousts its original", "swarm:one-node,tiering,second-copy", 20, 1},
     {"abandoned_chunks_are_garbage", "the last copy is deleted", "swarm:tiering,failover", 20, 1},
     {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 5},
 };

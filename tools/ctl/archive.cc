@@ -153,6 +153,11 @@ int ArchiveStatus(const Globals& globals, const ArchiveOptions& options) {
   return kOk;
 }
 
+int ArchiveTakeOver(const Globals& globals) {
+  return PrintOutcome(globals, PostAdmin(globals, "/v1/archive/take-over"),
+                      "this cluster archives from now on; the chunks of its other copies are being set aside");
+}
+
 int ArchiveList(const Globals& globals, const ArchiveOptions& options) {
   OfflineSink sink(globals);
   restore::Catalog catalog = LoadCatalog(sink);

@@ -15,7 +15,8 @@ struct ArchiveOptions {
   bool drops = false;
 };
 
-// Asks a broker.
+// These ask a broker.
+int ArchiveTakeOver(const Globals& globals);
 int ArchiveStatus(const Globals& globals, const ArchiveOptions& options);
 // These read the sink, and need no broker.
 int ArchiveList(const Globals& globals, const ArchiveOptions& options);

@@ -489,6 +489,9 @@ void AddArchive(CLI::App* app, const LinePtr& line) {
   CLI::App* archive = Group(app, "archive", "The copy of the cluster in the snapshot sink");
   CLI::App* status = AdminCommand(archive, "status", "How far each node and each local replica is with its uploads",
                                   line, [](Line& l) { return ArchiveStatus(l.globals, l.archive); });
+  AdminCommand(archive, "take-over",
+               "Lets this copy of the cluster, such as a backup, continue the archive; stop all other copies first",
+               line, [](Line& l) { return ArchiveTakeOver(l.globals); });
   CLI::App* list = LocalCommand(archive, "list",
                                 "The clusters in the sink of --config, and where a restore would end each partition; "
                                 "needs no broker",
@@ -503,7 +506,9 @@ void AddArchive(CLI::App* app, const LinePtr& line) {
                                  "only copy of records; needs no broker",
                                  line, [](Line& l) { return ArchiveSetAside(l.globals, l.archive); });
   CLI::Option* exports = aside->add_flag("--export", line->archive.exports, "Prints their records, as `log dump` does");
-  aside->add_flag("--drop", line->archive.drops, "Deletes those that a forced recovery or a failover has abandoned")
+  aside
+      ->add_flag("--drop", line->archive.drops,
+                 "Deletes those that a forced recovery, a failover or a take-over has abandoned")
       ->excludes(exports);
   for (CLI::App* command : {status, list, verify, aside})
     command->add_option("--topic", line->archive.topic, "Only this topic")->type_name("NAME");

@@ -40,6 +40,7 @@ const char* CommandName(const metadata::Command& command) {
     const char* operator()(const metadata::FinishReassignment&) const { return "finish_reassignment"; }
     const char* operator()(const metadata::SetBrokerLeaving&) const { return "set_broker_leaving"; }
     const char* operator()(const metadata::RetireBroker&) const { return "retire_broker"; }
+    const char* operator()(const metadata::RenewArchiveLease&) const { return "renew_archive_lease"; }
     const char* operator()(const metadata::SkipIds&) const { return "skip_ids"; }
     const char* operator()(const metadata::SetClusterVersion&) const { return "set_cluster_version"; }
     const char* operator()(const metadata::SetBrokerConfigs&) const { return "set_broker_configs"; }

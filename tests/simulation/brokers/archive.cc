@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/archive/block.h"
+#include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/snapshot.h"
 
 namespace chronik::sim::brokers {
@@ -19,6 +20,15 @@ bool IsSound(const Bytes& object, const archive::Chunk& chunk) {
 }
 
 }  // namespace
+
+bool HoldsImage(const Bytes& object, const metadata::MetadataImage& image) {
+  const auto archived = metadata::DecodeImage(object);
+  if (!archived.ok() || (*archived)->changes() != image.changes()) return false;
+  metadata::ImageEditor editor(**archived);
+  editor.SetVersion(image.version());
+  editor.SetArchiveLease(image.archive_lease());
+  return editor.image() == image;
+}
 
 // The delay of deletions outlasts a pause of a process and a late put behind it.
 void Archive::Adjust(model::Settings& settings) {
@@ -78,7 +88,7 @@ sink::TestSink::Fate Archive::Decide(sink::TestSink::Call call) {
 }
 
 void Archive::Observe() {
-  for (size_t slot = 0; checking_ && slot < c_.size(); ++slot) {
+  for (size_t slot = 0; slot < c_.size(); ++slot) {
     Node* const node = c_.node(slot);
     if (node == nullptr || !node->has_broker()) continue;
     const metadata::ImagePtr image = node->broker().on(ShardId(0)).cluster.image();
@@ -86,6 +96,11 @@ void Archive::Observe() {
     image->ForEachTopic([&](const metadata::TopicPtr& topic) {
       for (const metadata::Partition& partition : topic->partitions) {
         const archive::Manifest* const manifest = node->broker().manifest(partition.group);
+        if (forked_ && manifest != nullptr) {
+          for (const archive::Chunk& chunk : manifest->chunks)
+            chunks_of_branches_.insert(archive::ChunkKey(image->cluster_id(), partition.group, chunk));
+          continue;
+        }
         archive::Manifest& known = committed_[partition.group];
         if (manifest == nullptr || manifest->version < known.version) continue;
         if (manifest->version > known.version) known = *manifest;
@@ -105,6 +120,9 @@ void Archive::CheckChunksExist(GroupId group, const archive::Manifest& manifest,
 
 void Archive::Check() {
   Observe();
+  for (const std::string& key : chunks_of_branches_) {
+    if (!bucket_.contains(key)) c_.Violate("archive: the failover has cost " + key);
+  }
   std::erase_if(committed_, [this](const auto& known) { return image_->IsDeleted(known.first); });
   for (const auto& [group, manifest] : committed_) {
     CheckChunksExist(group, manifest, "the state");
@@ -141,10 +159,11 @@ std::string Archive::WhyNotSettled() {
     if (std::string why = WhyIncomplete(group, named); !why.empty()) return why;
   }
   size_t images = 0;
+  size_t leases = 0;
   for (const auto& [key, object] : bucket_) {
     if (!key.starts_with(archive::ClusterPrefix(image_->cluster_id())) || named.contains(key)) continue;
-    const bool current =
-        key.starts_with(archive::MetadataPrefix(image_->cluster_id())) && object == metadata::EncodeImage(*image_);
+    if (key.starts_with(archive::LeasePrefix(image_->cluster_id())) && ++leases == 1) continue;
+    const bool current = key.starts_with(archive::MetadataPrefix(image_->cluster_id())) && HoldsImage(object, *image_);
     if (!current || ++images > 1) return "nothing names " + key;
   }
   if (images == 0) return "the metadata is not archived";

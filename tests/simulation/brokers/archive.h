@@ -17,6 +17,9 @@
 
 namespace chronik::sim::brokers {
 
+// Whether the object has all of the image but the latest renewals of the lease.
+bool HoldsImage(const Bytes& object, const metadata::MetadataImage& image);
+
 class Archive {
  public:
   explicit Archive(Cluster& cluster) : c_(cluster), s_(cluster.scheduler()), operator_(cluster) {}
@@ -30,8 +33,9 @@ class Archive {
 
   // Now and then.
   void Check();
-  // A failover abandons committed entries, and the manifests among them.
-  void StopChecking() { checking_ = false; }
+  // A failover abandons committed entries, and the manifests among them. From now on the chunks of every branch have to
+  // stay, so the clients must have stopped deleting.
+  void OnFork() { forked_ = true; }
   // Empty once the archive is complete and clean.
   std::string WhyNotSettled();
 
@@ -48,7 +52,8 @@ class Archive {
   Caller operator_;
   sink::TestSink::Bucket bucket_;
   bool faulty_ = false;
-  bool checking_ = true;
+  bool forked_ = false;
+  std::set<std::string> chunks_of_branches_;
   Weather weather_ = Weather::kFine;
   metadata::ImagePtr image_ = metadata::MetadataImage::Empty();  // the newest that was seen
   std::map<GroupId, archive::Manifest> committed_;               // likewise

@@ -154,9 +154,9 @@ class Simulation {
     scheduler_.After(milliseconds(100), [this] {
       if (!housekeeping_) return;
       cluster_.Housekeep();
+      if (archive_) archive_->Check();
       if (!disaster_ || !disaster_->begun()) {
         if (!copies_.restored()) oracle_.CheckInSync();
-        if (archive_) archive_->Check();
         if (datacenters_) datacenters_->CheckConfigurations();
         faults_.Operate();
       }
@@ -191,7 +191,7 @@ class Simulation {
 
   void End() {
     if (!disaster_ || options_.seed % 5 == 0) return CheckViews();
-    if (archive_) archive_->StopChecking();
+    if (archive_) archive_->OnFork();
     disaster_->Run();
   }
 

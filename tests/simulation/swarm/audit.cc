@@ -5,8 +5,8 @@
 #include <set>
 
 #include "kernel/base/endian.h"
-#include "kernel/metadata/snapshot.h"
 #include "kernel/records/record.h"
+#include "tests/simulation/brokers/archive.h"
 #include "tests/simulation/brokers/history.h"
 
 namespace chronik::sim::swarm {
@@ -165,7 +165,7 @@ void AwaitArchived(World& world) {
   world.client.Await(why, [&] {
     const metadata::ImagePtr image = world.cluster.NewestImage();
     const Bytes* const archived = NewestObject(world.bucket, archive::MetadataPrefix(image->cluster_id()) + "image-");
-    why = archived != nullptr && *archived == metadata::EncodeImage(*image) ? "" : "the metadata is not archived";
+    why = archived != nullptr && brokers::HoldsImage(*archived, *image) ? "" : "the metadata is not archived";
     image->ForEachTopic([&](const metadata::TopicPtr& topic) {
       for (const metadata::Partition& partition : topic->partitions) {
         if (!IsArchived(world, image->cluster_id(), partition.group))

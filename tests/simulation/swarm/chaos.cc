@@ -23,11 +23,13 @@ constexpr auto kFaultsOfFeatures = std::to_array<std::pair<Feature, Fault>>({
     {Feature::kVersions, Fault::kUpgrade},
 });
 
-uint64_t EnabledFaults(const World& world) {
+uint64_t EnabledFaults(World& world) {
   uint64_t faults = 0;
   for (const auto& [feature, fault] : kFaultsOfFeatures) {
     if (world.Has(feature)) faults |= uint64_t{1} << static_cast<size_t>(fault);
   }
+  // Some runs stay at the older cluster version, whose protections have to work too.
+  if (world.random().OneIn(3)) faults &= ~(uint64_t{1} << static_cast<size_t>(Fault::kUpgrade));
   return faults;
 }
 

@@ -75,9 +75,34 @@ void ExpectSetAside(World& world, Traffic& traffic, const std::vector<std::strin
   }
 }
 
-void RemoveObjects(World& world, std::string_view part_of_key) {
-  world.client.Sleep(100ms);  // for the puts on their way
-  std::erase_if(world.bucket, [&](const auto& object) { return object.first.find(part_of_key) != std::string::npos; });
+bool HasLease(World& world) {
+  return world.Has(Feature::kArchive) &&
+         world.cluster.NewestImage()->cluster_version() >= metadata::kArchiveLeaseVersion;
+}
+
+void AwaitRenewal(World& world) {
+  if (!HasLease(world)) return;
+  const auto renewals = [&] { return world.cluster.NewestImage()->archive_lease().renewals; };
+  world.client.Await("the lease is not renewed", [&, before = renewals()] { return renewals() > before + 1; });
+}
+
+void TakeOver(World& world) {
+  if (!world.Has(Feature::kArchive)) return;
+  FinishUpgrade(world);
+  world.client.Await("the take-over fails", [&] {
+    const auto take_over = [](broker::Admin& admin, auto answer) { admin.TakeOverArchive(answer); };
+    return world.client.Administer<void>(world.client.AnySlot(), take_over).ok();
+  });
+}
+
+// Someone who rehearses on the copy deletes topics and records.
+void DeleteOn(Client& copy, const std::vector<model::PartitionRef>& partitions) {
+  for (const model::PartitionRef& ref : partitions) {
+    if (copy.random().OneIn(3)) DeleteTopic(copy, ref.topic);
+    copy.Call<std::vector<model::DeleteRecordsOutcome>>(
+        copy.LeaderOf(ref.group),
+        [ref](broker::Broker& broker, auto answer) { broker.data.DeleteRecords({{ref, model::kAllRecords}}, answer); });
+  }
 }
 
 void ReplaceAllBut(World& world, const std::function<bool(size_t)>& survives) {
@@ -111,27 +136,36 @@ std::vector<std::pair<std::string, PartitionId>> GatherOnFirstNode(World& world)
 
 }  // namespace
 
-// A copy is recognized by what the original has archived since.
+// Without a lease, a copy is recognized only by what the original has archived since. A young one is started before the
+// original has renewed the lease, and may upload for a moment. The original then has to take its archive back.
 void SecondCopy(World& world, Traffic& traffic) {
-  const Disks disks = CopyDisks(world, world.random().OneIn(2));
-  traffic.RunFor(1s);
-  AwaitArchived(world);
+  const bool young = HasLease(world) && world.random().OneIn(3);
+  AwaitRenewal(world);
+  const Disks disks = CopyDisks(world, !young && world.random().OneIn(2));
+  if (!young) {
+    if (!HasLease(world) || world.random().OneIn(2)) traffic.RunFor(1s);
+    AwaitArchived(world);
+    AwaitRenewal(world);
+  }
   Client& copy = world.AddCluster(disks.size(), world.bucket);
   StartOn(copy.cluster(), disks);
   copy.AwaitSettled();
+  if (HasLease(world)) DeleteOn(copy, world.Partitions());
   world.client.Sleep(kSweepTime);
   copy.cluster().Stop();
-  RemoveObjects(world, "/image-");
+  if (young || !HasLease(world)) TakeOver(world);
 }
 
-// As the manual says: the operator gives the newer records up by deleting the manifests and the images.
+// As the manual says: the operator keeps the backup, and takes the archive over.
 void BackToBackup(World& world, Traffic& traffic) {
   const Disks disks = CopyDisks(world, world.random().OneIn(2));
+  AwaitRenewal(world);
   const std::vector<std::string> chunks = AbandonBranch(world, traffic);
   StartOn(world.cluster, disks);
+  world.client.AwaitSettled();
+  if (world.random().OneIn(2)) ExpectSetAside(world, traffic, chunks);
+  TakeOver(world);
   ExpectSetAside(world, traffic, chunks);
-  RemoveObjects(world, "/image-");
-  RemoveObjects(world, "/manifest-");
 }
 
 void ForcedRecovery(World& world, Traffic& traffic) {

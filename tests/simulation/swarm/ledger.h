@@ -49,7 +49,7 @@ class Ledger {
     std::string topic;
     std::map<uint64_t, Record> records = {};  // by number
     std::map<Offset, uint64_t> log = {};
-    // What an operator has ever asked for, even with an unknown outcome.
+    // The deletions that an operator has ever asked for, even with an unknown outcome.
     bool compacted = false;
     bool expires_by_size = false;
     bool expires_by_age = false;

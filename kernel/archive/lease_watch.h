@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides whether this node's cluster holds the lease on its archive, or is a backup or a copy of the one that does.
+//
+// The metadata's leader renews the lease periodically: it commits a higher epoch, and then puts a marker with that
+// epoch into the sink. Each node lists the markers as often. One that its metadata has not reached was written by
+// another branch of the history, and the node then leaves the sink alone. Such a cluster does not renew, so it stays
+// behind.
+//
+// A copy that is younger than the last renewal looks like a restart. So a node that starts neither deletes nor renews
+// until the original, if it runs, must have renewed again. After a forced recovery or a failover it waits likewise, and
+// then passes the markers of the abandoned branch, unless that branch has shown that it still runs.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "kernel/base/clock.h"
+#include "kernel/base/ids.h"
+
+namespace chronik::archive {
+
+// The metadata's term and the lease's epoch, in a marker or on this node.
+struct LeaseMark {
+  Term term;
+  uint64_t epoch = 0;
+};
+
+class LeaseWatch {
+ public:
+  // The wait after a start fits into `delete_delay`, unless that is very short.
+  explicit LeaseWatch(Duration delete_delay);
+
+  // Between two listings, and between two renewals.
+  Duration interval() const { return interval_; }
+  // The marker of the highest epoch that any listing had. A listing can miss a marker that is being replaced.
+  const LeaseMark& newest() const { return newest_; }
+
+  // `found` is zero if there is no marker. `own_term` and `begun` are from before the listing.
+  void OnListed(LeaseMark found, Term own_term, Instant begun);
+  void OnListFailed() { watching_since_.reset(); }
+
+  // Another branch holds the lease, and only an operator can change that. A lagging follower may think so too.
+  bool IsLost(LeaseMark own) const;
+  bool MayUpload(LeaseMark own) const;
+  bool MayDelete(LeaseMark own) const { return MayUpload(own) && MayRenew(own); }
+  bool MayRenew(LeaseMark own) const;
+
+ private:
+  const Duration interval_;
+  LeaseMark newest_;
+  std::optional<Term> listed_in_;  // the own term at the latest listing
+  std::optional<Instant> watching_since_;
+  bool waited_ = false;
+  bool abandoned_branch_runs_ = false;
+};
+
+}  // namespace chronik::archive

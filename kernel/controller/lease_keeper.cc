@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/lease_keeper.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+#include "kernel/archive/sweep.h"
+#include "kernel/base/log.h"
+#include "kernel/base/utc_time.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kRenewalTimeout{5};
+constexpr std::chrono::seconds kLeaseRetry{2};
+constexpr std::chrono::seconds kLeaseCheckTimeMax{12};
+
+}  // namespace
+
+LeaseKeeper::LeaseKeeper(Context& context, MetadataClient& metadata, const StatusExchange& statuses,
+                         Callback<const archive::Access&> on_access)
+    : context_(context),
+      metadata_(metadata),
+      statuses_(statuses),
+      on_access_(std::move(on_access)),
+      client_(std::make_shared<sink::SinkClient>(context.executor, context.environment.ArchiveWorker(ShardId(0)),
+                                                 *context.environment.sink, context.archive_monitor)),
+      watch_(context.settings.archive.delete_delay),
+      timer_(context.executor),
+      stall_timer_(context.executor) {}
+
+void LeaseKeeper::Stop() {
+  Cancel();
+  timer_.Cancel();
+  stall_timer_.Cancel();
+  client_->Stop();
+}
+
+archive::LeaseMark LeaseKeeper::Own() const {
+  return {metadata_.group()->soft_state().term, metadata_.image()->archive_lease().epoch};
+}
+
+void LeaseKeeper::Wake() {
+  const metadata::MetadataImage& image = *metadata_.image();
+  if (image.cluster_version() < metadata::kArchiveVersion) return;
+  if (!access_) Check();
+  const archive::Access access{watch_.MayUpload(Own()), watch_.MayDelete(Own()),
+                               image.cluster_version() >= metadata::kArchiveLeaseVersion, image.archive_lease().floor};
+  if (std::exchange(access_, access) != access) on_access_(access);
+}
+
+void LeaseKeeper::List(const std::string& prefix, Callback<Result<Listing>> done) {
+  const auto listing = std::make_shared<Listing>();
+  const auto add = [listing](const archive::Object& object) {
+    const std::optional<archive::ParsedKey> key = archive::ParseKey(object.key);
+    if (!key) return;
+    listing->floor = {std::max(listing->floor.term, key->term + archive::kTermsBetweenBranches),
+                      std::max(listing->floor.next_group, key->group + 1)};
+    if (key->kind != archive::ParsedKey::Kind::kLease) return;
+    if (key->number > listing->newest.epoch) listing->newest = {key->term, key->number};
+    if (listing->markers.size() < archive::kGarbageMax) listing->markers.push_back(object.key);
+  };
+  client_->List(prefix, add, Guard([listing, done = std::move(done)](const Status& listed) mutable {
+                  listed.ok() ? done(std::move(*listing)) : done(listed.error());
+                }));
+}
+
+// Renewals would use up the space that a full disk has reserved for the commands that free it. Without producers no
+// replica notices a full disk, so its free space counts too.
+bool LeaseKeeper::HasRoom() const {
+  constexpr int64_t kFreeBytesMin = 1 << 20;
+  const model::DiskSpace space = context_.settings.disk_space ? context_.settings.disk_space() : model::DiskSpace{};
+  return !statuses_.AnyDiskIsFull() &&
+         (space.total_bytes <= 0 || space.usable_bytes >= std::min(kFreeBytesMin, space.total_bytes / 100));
+}
+
+void LeaseKeeper::Check() {
+  stall_timer_.Start(kLeaseCheckTimeMax, [this] {
+    context_.archive_monitor.Report(sink::ArchiveMonitor::kLeaseSource,
+                                    {.error = "the lease: the snapshot sink leaves a call unanswered"});
+  });
+  auto on_listed = [this, term = Own().term, begun = context_.executor.Now()](Result<Listing> listing) {
+    listing.ok() ? watch_.OnListed(listing->newest, term, begun) : watch_.OnListFailed();
+    Wake();
+    const bool renews = listing.ok() && metadata_.leads() && watch_.MayRenew(Own()) && HasRoom() &&
+                        metadata_.image()->cluster_version() >= metadata::kArchiveLeaseVersion;
+    if (!renews) return EndCheck(StatusOf(listing));
+    listing->floor = {};
+    Renew(*std::move(listing), [this](const Status& renewed) {
+      EndCheck(renewed.ok() || !metadata_.leads() || renewed.error().code == ErrorCode::kOverloaded ? Status()
+                                                                                                    : renewed);
+    });
+  };
+  List(archive::LeasePrefix(metadata_.image()->cluster_id()), on_listed);
+}
+
+// The epoch is committed first, so that no crash leaves a marker which this branch has not reached. Old markers that
+// cannot be removed come up again in the next listing.
+void LeaseKeeper::Renew(Listing listing, Callback<Status> done) {
+  const auto now = static_cast<uint64_t>(std::max<int64_t>(context_.executor.WallNow().time_since_epoch().count(), 0));
+  const metadata::RenewArchiveLease command{
+      std::max({now, Own().epoch, watch_.newest().epoch, listing.newest.epoch}) + 1, listing.floor};
+  const std::string key =
+      archive::LeaseKey(metadata_.image()->cluster_id(), std::max(Own().term, command.floor.term), command.epoch);
+  auto finish = [this, old = std::move(listing.markers), done = std::move(done)](const Status& stored) mutable {
+    if (stored.ok() && client_->queued_removals() == 0) client_->Remove(std::move(old), [](const Status&) {});
+    done(stored);
+  };
+  auto store = [this, key, finish = std::move(finish)](const Result<metadata::Effect>& committed) mutable {
+    if (!committed.ok()) return finish(committed.error());
+    client_->Store(key, Bytes::Copy(AsBytes(key)), Guard(std::move(finish)));
+  };
+  metadata_.Propose(command, kRenewalTimeout, Guard(std::move(store)));
+}
+
+void LeaseKeeper::EndCheck(const Status& status) {
+  std::string error = status.ok() ? "" : "the lease: " + status.error().message;
+  if (metadata_.leads() && watch_.IsLost(Own())) {
+    error = "not archiving: another copy of this cluster has used the archive at " +
+            FormatUtc(static_cast<int64_t>(watch_.newest().epoch)) +
+            "; if this is the one to keep, stop the other and run `chronikctl archive take-over`";
+  }
+  context_.archive_monitor.Report(sink::ArchiveMonitor::kLeaseSource, {.error = std::move(error)});
+  stall_timer_.Cancel();
+  timer_.Start(status.ok() ? watch_.interval() : std::min<Duration>(watch_.interval(), kLeaseRetry),
+               [this] { Check(); });
+}
+
+void LeaseKeeper::TakeOver(Callback<Status> done) {
+  List(archive::ClusterPrefix(metadata_.image()->cluster_id()),
+       [this, done = std::move(done)](Result<Listing> listing) mutable {
+         if (!listing.ok()) return done(listing.error());
+         CHRONIK_LOG(kWarn) << "archive: an operator takes it over; the groups continue in term "
+                            << listing->floor.term;
+         Renew(*std::move(listing), std::move(done));
+       });
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// Watches the lease on the archive, renews it while this node leads the metadata, and tells the node's archivers what
+// they may do. Drives archive::LeaseWatch.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kernel/archive/access.h"
+#include "kernel/archive/lease_watch.h"
+#include "kernel/base/timer.h"
+#include "kernel/controller/metadata_client.h"
+#include "kernel/controller/status_exchange.h"
+#include "kernel/sink/sink_client.h"
+
+namespace chronik::controller {
+
+class LeaseKeeper final : public Cancellable {
+ public:
+  // The node must have a sink. `on_access` first runs when the cluster version allows the archive.
+  LeaseKeeper(Context& context, MetadataClient& metadata, const StatusExchange& statuses,
+              Callback<const archive::Access&> on_access);
+
+  // The image may have changed. The node must be serving.
+  void Wake();
+  // Takes the lease from the branch that holds it, and has all groups set that branch's chunks aside.
+  void TakeOver(Callback<Status> done);
+  void Stop();
+
+ private:
+  struct Listing {
+    archive::LeaseMark newest;
+    std::vector<std::string> markers;
+    metadata::TermFloor floor;  // beyond all objects
+  };
+
+  archive::LeaseMark Own() const;
+  void List(const std::string& prefix, Callback<Result<Listing>> done);
+  bool HasRoom() const;
+  void Check();
+  void Renew(Listing listing, Callback<Status> done);
+  void EndCheck(const Status& status);
+
+  Context& context_;
+  MetadataClient& metadata_;
+  const StatusExchange& statuses_;
+  Callback<const archive::Access&> on_access_;
+  const std::shared_ptr<sink::SinkClient> client_;
+  archive::LeaseWatch watch_;
+  std::optional<archive::Access> access_;
+  Timer timer_;
+  Timer stall_timer_;
+};
+
+}  // namespace chronik::controller
