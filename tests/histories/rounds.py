@@ -162,7 +162,9 @@ class Round:
             self.faults.effects["new generations"] += member["generation"]
 
     def is_archived(self):
-        command = [BUILD / "bin/chronikctl", "--config", self.target.members[0].config, "--format", "json", "archive", "list"]
+        config = self.target.root / "sink.toml"
+        config.write_text(self.target.members[0].sink_config)
+        command = [BUILD / "bin/chronikctl", "--config", config, "--format", "json", "archive", "list"]
         listed = subprocess.run(command, capture_output=True, text=True, env={}, check=False)
         rows = json.loads(listed.stdout)["partitions"] if listed.returncode == 0 else ()
         ends = {(row["topic"], row["partition"]): row["end_offset"] for row in rows}

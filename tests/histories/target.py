@@ -74,7 +74,8 @@ class Node:
 
     def __init__(self, broker, number, sink):
         self.broker, self.number = broker, number
-        self.more_config = f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{sink}"\n'
+        self.security_config = ""
+        self.sink_config = f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{sink}"\n'
         self.machine = Machine(broker.root, sink)
         self.config = broker.root / "chronik.toml"
         self.program, self.more_arguments, self.old = None, [], False
@@ -91,7 +92,8 @@ class Node:
 
     def install_build(self, planted_bug=None):
         self.program, self.more_arguments, self.old = BUILD / "bin/chronikd", [], False
-        self.config.write_text(CONFIG + NEW_CONFIG.format(bulk_size="1KiB" if self.number % 2 else "1MiB") + self.more_config)
+        new_config = NEW_CONFIG.format(bulk_size="1KiB" if self.number % 2 else "1MiB")
+        self.config.write_text(CONFIG + new_config + self.sink_config + self.security_config)
         if planted_bug:
             self.program = PLANTED / "chronikd_with_bugs"
             self.more_arguments = ["--plugin-dir", str(plugins_with(PLANTED / "log_wal.so"))]
@@ -130,13 +132,13 @@ class Target(NetworkCluster):
         self.s3 = Minio("0.0.0.0")
         self.s3.start()
         for node in self.members:
-            node.more_config = self.s3.config.replace("127.0.0.1", self.network.gateway(node.number))
+            node.sink_config = self.s3.config.replace("127.0.0.1", self.network.gateway(node.number))
 
     def secure(self):
         self.authority = Authority(self.root)
         for node, address in zip(self.members, self.client_addresses(), strict=True):
             files = 'tls_cert_file = "{}"\ntls_key_file = "{}"'.format(*self.authority.issue(f"node-{node.number}"))
-            node.more_config += SECURED_CONFIG.format(address=address, files=files, authority=self.authority.cert)
+            node.security_config = SECURED_CONFIG.format(address=address, files=files, authority=self.authority.cert)
 
     def client_addresses(self):
         return [f"{broker.host}:{SECURED_PORT if self.authority else broker.port}" for broker in self.nodes.values()]
