@@ -13,6 +13,7 @@
 namespace chronik::controller {
 namespace {
 
+constexpr size_t kMarkersMax = 500;  // keeps the listings short in a sink that refuses deletions
 constexpr std::chrono::seconds kRenewalTimeout{5};
 constexpr std::chrono::seconds kLeaseRetry{2};
 constexpr std::chrono::seconds kLeaseCheckTimeMax{12};
@@ -87,6 +88,10 @@ void LeaseKeeper::Check() {
     const bool renews = listing.ok() && metadata_.leads() && watch_.MayRenew(Own()) && HasRoom() &&
                         metadata_.image()->cluster_version() >= metadata::kArchiveLeaseVersion;
     if (!renews) return EndCheck(StatusOf(listing));
+    if (listing->markers.size() > kMarkersMax) {
+      listing->markers.pop_back();
+      return client_->Remove(std::move(listing->markers), Guard([this](const Status& removed) { EndCheck(removed); }));
+    }
     listing->floor = {};
     Renew(*std::move(listing), [this](const Status& renewed) {
       EndCheck(renewed.ok() || !metadata_.leads() || renewed.error().code == ErrorCode::kOverloaded ? Status()
