@@ -33,7 +33,10 @@ class ArchiveTest : public ArchiveFixture {
   void CompactAKeyAway() {
     follower_reads_ = true;
     StartAll();
-    Create({{"remote.storage.enable", "true"}, {"max.compaction.lag.ms", "100"}, {"delete.retention.ms", "0"}});
+    Create({{"remote.storage.enable", "true"},
+            {"retention.ms", "-1"},
+            {"max.compaction.lag.ms", "100"},
+            {"delete.retention.ms", "0"}});
     Put("deleted", "old");
     AwaitArchived();
     ASSERT_FALSE(SetConfig("remote.storage.enable", "false"));

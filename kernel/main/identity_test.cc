@@ -84,7 +84,7 @@ TEST_F(IdentityTest, DamageAndLaterVersionsAreNamedAndKept) {
   const Error damaged = ReadOrMakeIdentity(directory_, NodeId(2), 1).error();
   EXPECT_EQ(damaged.code, ErrorCode::kCorrupt);
   EXPECT_THAT(damaged.message, HasSubstr("Without cluster.enabled, remove this file only"));
-  Write("{\"version\": 3, \"node_id\": 2, \"incarnation\": 5}");
+  Write("{\"version\": 99, \"node_id\": 2, \"incarnation\": 5}");
   EXPECT_EQ(ReadOrMakeIdentity(directory_, NodeId(2), 1).error().code, ErrorCode::kUnsupportedVersion);
   Write("");
   EXPECT_EQ(ReadOrMakeIdentity(directory_, NodeId(2), 1).error().code, ErrorCode::kCorrupt);

@@ -482,8 +482,12 @@ TEST(Election, ALeaderVotesForAShorterLogOnlyIfItsTailCannotBeCommitted) {
                         Case{2, false, true, 3, At(1, 1), true}, Case{4, false, true, 3, At(1, 1), true},
                         Case{5, false, true, 3, At(1, 1), false}}) {
     Single leader(c.voters, {}, StartWith(1, {Entry(1, 1, 0, 1)}));
-    leader.Lead();
-    leader.Done();
+    leader.Go(CampaignNow{});
+    for (const bool pre : {true, false}) {
+      for (uint64_t peer = 2; peer <= c.voters; ++peer) leader.From(peer, 2, VoteResponse{.pre = pre, .granted = true});
+      leader.Done();
+    }
+    ASSERT_EQ(leader.group.soft_state().role, Role::kLeader);
     if (c.confirmed) leader.Accept(2, 2);
     static_cast<void>(leader.Propose(1, 10));
     leader.Go(TransferLeadership{ReplicaId(2), c.without_tail});

@@ -22,7 +22,10 @@ class FaultyFile final : public File {
   FaultyFile& operator=(const FaultyFile&) = delete;
 
   int WriteAt(uint64_t position, std::vector<iovec>& parts) override {
+    size_t size = 0;
+    for (const iovec& part : parts) size += part.iov_len;
     std::string bytes;
+    bytes.reserve(size);
     for (const iovec& part : parts) bytes.append(static_cast<const char*>(part.iov_base), part.iov_len);
     std::unique_lock lock(disk_->mutex_);
     disk_->PassGate(lock, FaultyDisk::Held::kWrite, path_);
@@ -31,7 +34,7 @@ class FaultyFile final : public File {
     if (torn) bytes.resize(bytes.empty() ? 0 : disk_->random_() % bytes.size());
     uint64_t size_max = UINT64_MAX;
     if (!disk_->full_for_.empty() && path_.find(disk_->full_for_) != std::string::npos) size_max = disk_->full_at_;
-    const int error = disk_->Write(*inode_, position, bytes, size_max);
+    const int error = disk_->Write(*inode_, position, std::move(bytes), size_max);
     inode_->written = true;
     if (torn) disk_->Die();
     return torn ? EIO : error;

@@ -100,6 +100,7 @@ Status Ledger::Check(GroupId group, const Scan& scan, Instant now) {
 
 std::set<Offset> Ledger::Resurrected(GroupId group, const Scan& scan) const {
   const Partition& partition = partitions.at(group);
+  if (!partition.compacted) return {};  // Check reports a missing tombstone as lost
   std::map<uint64_t, Offset> live;
   for (const auto& [offset, number] : scan.records) {
     const Record& record = partition.records.at(number);
