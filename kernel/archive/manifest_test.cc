@@ -197,5 +197,12 @@ TEST(Tiering, RetentionBySizeCountsBothTiers) {
   EXPECT_THAT(RemoteChunks(manifest, Offset(0), Offset(41)), IsEmpty());
 }
 
+TEST(Tiering, EntriesWithoutRecordsBeforeTheFirstChunkDoNotHoldTheLog) {
+  Manifest manifest = ManifestOf(3);
+  ASSERT_TRUE(manifest.Apply({manifest.version, Offset(10), manifest.end, std::nullopt}, Term(1)));
+  EXPECT_EQ(FirstLocalIndex(manifest, {LogIndex(9), Offset(10), 2000}, 0, INT64_MIN), LogIndex(31));
+  EXPECT_EQ(FirstLocalIndex(manifest, {LogIndex(9), Offset(8), 2200}, 0, INT64_MIN), LogIndex(9));
+}
+
 }  // namespace
 }  // namespace chronik::archive

@@ -16,10 +16,13 @@ LogIndex FirstLocalIndex(const Manifest& manifest, const LocalLog& log, int64_t 
   LogIndex first = log.first_index;
   if (manifest.HasCompactableFrom(first)) return first;
   uint64_t left = log.bytes;
-  for (const Chunk* chunk = manifest.FindByIndex(first); chunk != nullptr; chunk = manifest.FindByIndex(first)) {
+  // The uploader's log may have begun a few entries later than this one, with the same record.
+  const bool begins_alike = !manifest.chunks.empty() && manifest.chunks.front().base_offset == log.first_offset;
+  const LogIndex archived = begins_alike ? std::max(first, manifest.chunks.front().first) : first;
+  for (const Chunk* chunk = manifest.FindByIndex(archived); chunk != nullptr; chunk = manifest.FindByIndex(first)) {
     // The log may begin inside the chunk; its share of the bytes is then estimated.
-    const double share =
-        static_cast<double>(chunk->last - first + 1) / static_cast<double>(chunk->last - chunk->first + 1);
+    const double share = static_cast<double>(chunk->last - std::max(first, chunk->first) + 1) /
+                         static_cast<double>(chunk->last - chunk->first + 1);
     left -= std::min(left, static_cast<uint64_t>(share * static_cast<double>(chunk->log_bytes)));
     const bool too_much = bytes >= 0 && left >= static_cast<uint64_t>(bytes);
     if (!chunk->verified || !(too_much || chunk->max_timestamp < oldest_timestamp)) break;

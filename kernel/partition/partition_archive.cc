@@ -74,7 +74,7 @@ void PartitionArchive::FindInSink(LogIndex first, Callback<LogIndex> done) {
   if (CHRONIK_MUTANT(replica_trusts_the_uploader)) return done(first);
   if (finding_) return;
   finding_ = std::make_shared<Callback<LogIndex>>(std::move(done));
-  FindFrom(replica_.first_index(), first);
+  FindFrom(std::max(replica_.first_index(), manifest_.chunks.front().first), first);
 }
 
 void PartitionArchive::FindFrom(LogIndex next, LogIndex end) {
