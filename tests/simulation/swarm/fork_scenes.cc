@@ -196,7 +196,10 @@ void Failover(World& world, Traffic& traffic) {
   world.client.Sleep(3s);  // until they are connected
   world.client.Await("the failover fails", [&] {
     const auto fail_over = [](broker::Admin& admin, auto answer) { admin.FailOver(true, 2500ms, answer); };
-    return world.client.Administer<model::FailoverReport>(survivors.front(), fail_over).ok();
+    const auto outcome = world.client.Administer<model::FailoverReport>(survivors.front(), fail_over);
+    // A node that had only just joined does not know its datacenter yet.
+    if (!outcome.ok() && outcome.error().message.ends_with("in no datacenter")) survivors.front() = survivors.back();
+    return outcome.ok();
   });
   ReplaceAllBut(world, survives);
   ExpectSetAside(world, traffic, chunks);
