@@ -309,14 +309,14 @@ TEST_F(ArchiveTest, ALeaseOfAnotherCopyStopsAllWritesUntilTheTakeOver) {
       bucket_[archive::LeaseKey(image->cluster_id(), Term(1), image->archive_lease().epoch + 1'000'000)] =
           Bytes::Copy(AsBytes("x"));
   Until([&] { return Health(2).find("chronikctl archive take-over") != std::string::npos; });
-  threads_.Advance(seconds(1));
+  threads_.Advance(seconds(11));
   const sink::TestSink::Bucket before = bucket_;
   Write(30);
   threads_.Advance(3 * kMaxDelay);
   EXPECT_TRUE(bucket_ == before);
   At(2).admin().TakeOverArchive([](const Status& status) { EXPECT_TRUE(status.ok()); });
   AwaitArchived();
-  threads_.Advance(3 * kDeleteDelay);
+  threads_.Advance(seconds(60));
   EXPECT_EQ(Health(2), "");
   EXPECT_TRUE(bucket_.contains(KeyOf(other)));
 }

@@ -18,6 +18,12 @@ constexpr std::chrono::seconds kRenewalTimeout{5};
 constexpr std::chrono::seconds kLeaseRetry{2};
 constexpr std::chrono::seconds kLeaseCheckTimeMax{12};
 
+// An operator's short delete_delay must not multiply the requests, or make a copy wait less than its original needs to
+// renew. Only a simulation, which also shortens the full sweep, gets less than the longest interval.
+Duration LeaseWaitMax(const archive::Options& options) {
+  return std::max(options.delete_delay, options.full_sweep_interval / 4);
+}
+
 }  // namespace
 
 LeaseKeeper::LeaseKeeper(Context& context, MetadataClient& metadata, const StatusExchange& statuses,
@@ -28,7 +34,7 @@ LeaseKeeper::LeaseKeeper(Context& context, MetadataClient& metadata, const Statu
       on_access_(std::move(on_access)),
       client_(std::make_shared<sink::SinkClient>(context.executor, context.environment.ArchiveWorker(ShardId(0)),
                                                  *context.environment.sink, context.archive_monitor)),
-      watch_(context.settings.archive.delete_delay),
+      watch_(LeaseWaitMax(context.settings.archive)),
       timer_(context.executor),
       stall_timer_(context.executor) {}
 
@@ -83,6 +89,9 @@ void LeaseKeeper::Check() {
                                     {.error = "the lease: the snapshot sink leaves a call unanswered"});
   });
   auto on_listed = [this, term = Own().term, begun = context_.executor.Now()](Result<Listing> listing) {
+    // A data directory that this process has created is no copy, so it skips the wait, as in a new archive.
+    if (listing.ok() && watch_.newest().epoch == 0 && !context_.environment.life.established)
+      watch_.OnListed({}, term, begun);
     listing.ok() ? watch_.OnListed(listing->newest, term, begun) : watch_.OnListFailed();
     Wake();
     const bool renews = listing.ok() && metadata_.leads() && watch_.MayRenew(Own()) && HasRoom() &&

@@ -10,6 +10,7 @@ import json
 import os
 import random
 import shutil
+import signal
 import subprocess
 import time
 import unittest
@@ -323,21 +324,21 @@ class OneNode(ClusterTest):
         def set_aside(*flags):
             return {(row["topic"], row["state"]) for row in json.loads(offline(config, "set-aside", *flags).stdout)["groups"]}
 
-        def leases():
-            return {path for path in objects(sink) if path.name.startswith("lease-")}
+        def is_renewed():
+            return any(int(path.name.split("-")[2]) > copied_at for path in objects(sink) if path.name.startswith("lease-"))
 
         with DirectorySink() as sink, Chronikd(config=settings(sink)) as node:
             config = node.root / "chronik.toml"
             create(node.address, "t")
-            self.assertEqual(node.terminate(), 0)
+            node.freeze()
             shutil.copytree(node.data_dir, node.root / "backup", ignore=shutil.ignore_patterns("*.sock"))
-            before = leases()
-            node.start()
+            copied_at = time.time() * 1000 + 1
+            node.process.send_signal(signal.SIGCONT)
             create(node.address, "newer")
             for topic in ("t", "newer"):
                 write(new_producer(node.address), topic, range(3))
             await_published(node, config, ["t", "newer"])
-            node.await_event(lambda: leases() - before, 60, "the lease is renewed")
+            node.await_event(is_renewed, 60, "the lease is renewed")
             node.kill()
             shutil.rmtree(node.data_dir)
             (node.root / "backup").rename(node.data_dir)
