@@ -55,8 +55,8 @@ std::vector<std::string> AbandonBranch(World& world, Traffic& traffic) {
     const archive::Manifest manifest = PublishedManifest(world.bucket, cluster_id, group);
     partition.deleted_before = std::max(partition.deleted_before, manifest.start);
     const auto& log = world.ledger.partitions.at(group).log;
-    const auto first_new =
-        std::ranges::find_if(log, [&](const auto& at) { return !partition.records.contains(at.second); });
+    const auto& shared = partition.records;
+    const auto first_new = std::ranges::find_if(log, [&](const auto& at) { return !shared.contains(at.second); });
     if (first_new == log.end()) continue;
     for (const archive::Chunk& chunk : manifest.From(first_new->first))
       chunks.push_back(archive::ChunkKey(cluster_id, group, chunk));
