@@ -182,6 +182,17 @@ Status Links::Attach(const chr_transport& table, void* self) {
   return {};
 }
 
+void Links::Detach() {
+  const std::lock_guard lock(calls_mutex_);
+  detached_ = true;
+}
+
+template <class Call>
+chr_status Links::IfAttached(Call call) {
+  const std::shared_lock lock(calls_mutex_);
+  return detached_ ? CHR_E_CLOSED : call();
+}
+
 Result<std::string> Links::bound_address() const {
   char address[256] = "";
   if (const chr_status status = table_.bound_address(self_, address, sizeof address); status < 0)
@@ -192,7 +203,7 @@ Result<std::string> Links::bound_address() const {
 Status Links::SetPeer(NodeId peer, const std::string& address) {
   chr_error error{};
   error.struct_size = sizeof error;
-  if (table_.set_peer(self_, peer.value, {address.data(), address.size()}, &error) < 0) {
+  if (IfAttached([&] { return table_.set_peer(self_, peer.value, {address.data(), address.size()}, &error); }) < 0) {
     return Error{ErrorCode::kConfig,
                  "node " + std::to_string(peer.value) + " at '" + address + "': " + std::string(error.message)};
   }
@@ -202,7 +213,7 @@ Status Links::SetPeer(NodeId peer, const std::string& address) {
 }
 
 void Links::RemovePeer(NodeId peer) {
-  static_cast<void>(table_.remove_peer(self_, peer.value));
+  IfAttached([&] { return table_.remove_peer(self_, peer.value); });
   ForgetPieces(peer);
   const std::lock_guard lock(mutex_);
   std::erase_if(refused_frames_, [peer](const auto& refused) { return refused.first.second == peer; });
@@ -227,7 +238,7 @@ chr_status Links::SendWhole(PeerLane to, const ByteChain& frame) {
   std::vector<chr_buf> bufs;
   bufs.reserve(frame.parts().size());
   for (const Bytes& part : frame.parts()) bufs.push_back(part.abi());
-  return table_.send(self_, to.first.value, to.second, bufs.data(), bufs.size());
+  return IfAttached([&] { return table_.send(self_, to.first.value, to.second, bufs.data(), bufs.size()); });
 }
 
 // An older release rejects the whole frame around a message that it does not know.
@@ -476,7 +487,10 @@ void Links::Handled(size_t bytes) {
     const std::lock_guard lock(mutex_);
     waiting = std::exchange(waiting_, {});
   }
-  for (const auto& [peer, lane] : waiting) table_.resume(self_, peer.value, lane);
+  IfAttached([&]() -> chr_status {
+    for (const auto& [peer, lane] : waiting) table_.resume(self_, peer.value, lane);
+    return CHR_OK;
+  });
 }
 
 }  // namespace chronik::cluster

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include <shared_mutex>
 #include "kernel/base/clock.h"
 #include "kernel/base/function.h"
 #include "kernel/base/result.h"
@@ -72,6 +73,8 @@ class Links {
   const chr_transport_sink* sink() const { return &sink_; }
   // The created (not yet started) instance.
   Status Attach(const chr_transport& table, void* self);
+  // The instance is about to be stopped, and is not called once this returns. Shards may still have frames to send.
+  void Detach();
   Result<std::string> bound_address() const;
   // The largest log entry that can travel to another node.
   static constexpr size_t entry_bytes_max() { return kWholeFrameBytesMax - kFrameOverheadBytes; }
@@ -125,6 +128,8 @@ class Links {
 
   using PeerLane = std::pair<NodeId, uint32_t>;
 
+  template <class Call>
+  chr_status IfAttached(Call call);
   chr_status SendWhole(PeerLane to, const ByteChain& frame);
   chr_status SendInOrder(PeerLane to, const ByteChain& frame);
   bool Understands(const replica::PeerMessage& message);
@@ -149,6 +154,8 @@ class Links {
   chr_transport_sink sink_{};
   chr_transport table_{};
   void* self_ = nullptr;
+  std::shared_mutex calls_mutex_;  // shared during each call of the instance
+  bool detached_ = false;
   size_t frame_bytes_max_ = SIZE_MAX;  // what the transport carries
   std::vector<std::unique_ptr<Outbox>> outboxes_;
   Counters counters_;

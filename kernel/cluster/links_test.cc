@@ -101,6 +101,14 @@ TEST_F(LinksTest, WhatOneTaskSendsIsOneFrameAndReachesTheShardsOfItsGroups) {
   EXPECT_EQ(two_.received[0].message.to, ReplicaId(2));
 }
 
+TEST_F(LinksTest, ADetachedTransportGetsNoMoreFrames) {
+  one_.Beat(ShardId(0), NodeId(2), {2});
+  one_.links->Detach();
+  threads_.Run();
+  EXPECT_THAT(two_.batches, IsEmpty());
+  EXPECT_EQ(one_.links->counters().frames_dropped, 1u);
+}
+
 TEST_F(LinksTest, EntriesTravelOnAnotherLaneThanVotesAndHeartbeats) {
   one_.shards[0]->Post([this] {
     const auto send = [this](auto body) {

@@ -481,6 +481,7 @@ bool Node::Stop() {
       ::_exit(n.exit_code.load() != 0 ? n.exit_code.load() : kExitSoftware);
     }
   }
+  if (n.transport) n.broker->links()->Detach();
   if (n.transport) n.StopPlugin(*n.transport, &n.transport_checks);
   if (n.sink_plugin) n.StopPlugin(*n.sink_plugin, &n.sink_checks, kSinkStop);
   for (const auto& worker : n.archive_workers) worker->Stop();

@@ -86,12 +86,17 @@ class Node:
         usual, skip = broker.command, len(broker.prefix) + 1
         broker.command = lambda: [*broker.prefix, str(self.program), *usual()[skip:], *self.more_arguments]
 
+    def check_plugins(self, level):
+        self.broker.args[self.broker.args.index("--check-plugins") + 1] = level
+
     def install_release(self, programs):
         self.program, self.more_arguments, self.old = programs / "bin/chronikd", [], True
         self.config.write_text(CONFIG)
+        self.check_plugins("off")  # a release may send to its stopped transport
 
     def install_build(self, planted_bug=None):
         self.program, self.more_arguments, self.old = BUILD / "bin/chronikd", [], False
+        self.check_plugins("full")
         new_config = NEW_CONFIG.format(bulk_size="1KiB" if self.number % 2 else "1MiB")
         self.config.write_text(CONFIG + new_config + self.sink_config + self.security_config)
         if planted_bug:
