@@ -26,6 +26,7 @@ class ClusterSweep {
     if (is_image && object.key == image_key_) published = true;
     if (is_image && object.key > image_key_) later_image = object.key;
     if (is_image ? object.key >= image_key_ || key->number > image_->version() : !image_->IsDeleted(key->group)) return;
+    if (key->kind == ParsedKey::Kind::kChunk && image_->archive_lease().IsContested(key->group, key->term)) return;
     if (garbage.size() < kGarbageMax) return garbage.push_back(object.key);
     if (!is_image) unfinished.insert(key->group);
   }

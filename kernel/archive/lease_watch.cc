@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/archive/lease_watch.h"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -9,9 +8,6 @@
 #include "kernel/base/mutation.h"
 
 namespace chronik::archive {
-
-LeaseWatch::LeaseWatch(Duration delete_delay)
-    : interval_(std::clamp<Duration>(delete_delay / 4, std::chrono::milliseconds(500), std::chrono::seconds(10))) {}
 
 void LeaseWatch::OnListed(LeaseMark found, Term own_term, Instant begun) {
   constexpr int kIntervalsWaited = 3;
@@ -33,7 +29,12 @@ bool LeaseWatch::IsLost(LeaseMark own) const {
 bool LeaseWatch::MayUpload(LeaseMark own) const { return listed_in_ && newest_.epoch <= own.epoch; }
 
 bool LeaseWatch::MayRenew(LeaseMark own) const {
-  return waited_ && !IsRecoveryBetween(listed_in_.value_or(Term{}), own.term) && !IsLost(own);
+  return waited_ && listed_in_ && !IsRecoveryBetween(*listed_in_, own.term) && !IsLost(own);
+}
+
+bool LeaseWatch::IsOverdue(LeaseMark found, WallTime now) const {
+  const auto oldest = std::chrono::floor<std::chrono::milliseconds>(now - interval_ * 3 / 2).time_since_epoch();
+  return std::cmp_less(found.epoch, oldest.count());
 }
 
 }  // namespace chronik::archive

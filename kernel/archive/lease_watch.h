@@ -27,8 +27,8 @@ struct LeaseMark {
 
 class LeaseWatch {
  public:
-  // The wait after a start fits into `delete_delay`, unless that is very short.
-  explicit LeaseWatch(Duration delete_delay);
+  // A data directory that this process has created is no copy, so it does not wait after the start.
+  LeaseWatch(Duration interval, bool new_directory) : interval_(interval), waited_(new_directory) {}
 
   // Between two listings, and between two renewals.
   Duration interval() const { return interval_; }
@@ -44,13 +44,15 @@ class LeaseWatch {
   bool MayUpload(LeaseMark own) const;
   bool MayDelete(LeaseMark own) const { return MayUpload(own) && MayRenew(own); }
   bool MayRenew(LeaseMark own) const;
+  // The metadata's leader has let `found` grow old, for example because it has no sink. The other nodes renew then.
+  bool IsOverdue(LeaseMark found, WallTime now) const;
 
  private:
   const Duration interval_;
   LeaseMark newest_;
   std::optional<Term> listed_in_;  // the own term at the latest listing
   std::optional<Instant> watching_since_;
-  bool waited_ = false;
+  bool waited_;
   bool abandoned_branch_runs_ = false;
 };
 

@@ -22,7 +22,7 @@ class LeaseWatchTest : public testing::Test {
            (watch_.MayRenew(own_) ? "renew" : "") + (watch_.IsLost(own_) ? "lost" : "");
   }
 
-  LeaseWatch watch_{std::chrono::minutes(5)};
+  LeaseWatch watch_{std::chrono::seconds(10), false};
   LeaseMark own_{Term(2), 100};
   Instant now_;
 };

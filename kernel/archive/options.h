@@ -21,6 +21,9 @@ struct Options {
   Duration delete_delay = std::chrono::minutes(5);
   Duration check_interval = std::chrono::hours(1);  // between two looks for objects that have vanished
   Duration full_sweep_interval = std::chrono::hours(24);
+  // Between two renewals of the lease. It is no setting, because a copy has to know how long its original may be
+  // silent.
+  Duration lease_interval = std::chrono::seconds(10);
   uint64_t cache_bytes_per_shard = 32 << 20;
 };
 

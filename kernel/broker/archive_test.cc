@@ -321,5 +321,78 @@ TEST_F(ArchiveTest, ALeaseOfAnotherCopyStopsAllWritesUntilTheTakeOver) {
   EXPECT_TRUE(bucket_.contains(KeyOf(other)));
 }
 
+class LeaseTest : public ArchiveFixture {
+ protected:
+  metadata::ImagePtr Image() { return At(1).on(ShardId(0)).cluster.image(); }
+  void PutMarker(uint64_t epoch) {
+    bucket_[archive::LeaseKey(Image()->cluster_id(), Term(1), epoch)] = Bytes::Copy(AsBytes("x"));
+  }
+  void SetFreeBytes(int64_t bytes) {
+    adjust_ = [bytes, usual = adjust_](model::Settings& settings, BrokerNode::Environment& environment) {
+      usual(settings, environment);
+      settings.disk_space = [bytes] { return model::DiskSpace{1 << 30, bytes}; };
+    };
+  }
+};
+
+TEST_F(LeaseTest, FollowersRenewAndReportForALeaderWithoutASink) {
+  without_sink_ = {1};
+  StartAll();
+  ASSERT_TRUE(At(1).replica(kMetaGroup)->is_ready());
+  for (int i = 0; i < 3; ++i) {
+    const uint64_t epoch = Image()->archive_lease().epoch;
+    Until([&] { return Image()->archive_lease().epoch > epoch; }, seconds(25));
+  }
+  PutMarker(Image()->archive_lease().epoch + 1'000'000);
+  threads_.Advance(seconds(12));
+  EXPECT_THAT(Health(2), testing::HasSubstr("chronikctl archive take-over"));
+}
+
+TEST_F(LeaseTest, AFollowerThatIsCutOffBlamesNoCopy) {
+  StartAll();
+  CutOff(3);
+  threads_.Advance(seconds(60));
+  EXPECT_THAT(Health(3), testing::Not(testing::HasSubstr("take-over")));
+}
+
+TEST_F(LeaseTest, RenewalsSpareTheLastFreeSpace) {
+  SetFreeBytes(1000);
+  StartAll();
+  threads_.Advance(seconds(60));
+  EXPECT_EQ(Image()->archive_lease().renewals, 0u);
+}
+
+TEST_F(LeaseTest, MarkersThatCannotBeRemovedDoNotPileUp) {
+  StartAll();
+  threads_.Advance(seconds(15));
+  fate_ = [](Call call) { return sink::TestSink::Fate{.fails = call == Call::kRemove, .lost = call == Call::kRemove}; };
+  for (uint64_t epoch = 1; epoch <= 500; ++epoch) PutMarker(epoch);
+  const size_t objects = bucket_.size();
+  threads_.Advance(seconds(30));
+  EXPECT_EQ(bucket_.size(), objects);
+  EXPECT_THAT(Health(1), testing::HasSubstr("archive_failing"));
+  fate_ = nullptr;
+  Until([&] { return bucket_.size() < 10; });
+}
+
+TEST_F(LeaseTest, DeletingATopicOfABackupSparesTheOriginalsChunksOfTheSameGroup) {
+  StartAll();
+  threads_.Advance(seconds(15));
+  PutMarker(Image()->archive_lease().epoch + 1'000'000);
+  threads_.Advance(seconds(11));
+  Create();
+  archive::Chunk theirs;
+  theirs.uploaded_in = Term(1);
+  bucket_[KeyOf(theirs)] = Bytes::Copy(AsBytes("x"));
+  At(1).admin().TakeOverArchive([](const Status& status) { EXPECT_TRUE(status.ok()); });
+  threads_.Advance(seconds(5));
+  Write(1);
+  AwaitArchived();
+  At(1).on(ShardId(0)).topics.DeleteTopics({Image()->FindTopic("t")->id}, seconds(5), [](const model::Errors&) {});
+  threads_.Advance(seconds(60));
+  EXPECT_EQ(ObjectsOfThePartition(), 1u);
+  EXPECT_TRUE(bucket_.contains(KeyOf(theirs)));
+}
+
 }  // namespace
 }  // namespace chronik::broker

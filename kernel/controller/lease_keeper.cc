@@ -18,12 +18,6 @@ constexpr std::chrono::seconds kRenewalTimeout{5};
 constexpr std::chrono::seconds kLeaseRetry{2};
 constexpr std::chrono::seconds kLeaseCheckTimeMax{12};
 
-// An operator's short delete_delay must not multiply the requests, or make a copy wait less than its original needs to
-// renew. Only a simulation, which also shortens the full sweep, gets less than the longest interval.
-Duration LeaseWaitMax(const archive::Options& options) {
-  return std::max(options.delete_delay, options.full_sweep_interval / 4);
-}
-
 }  // namespace
 
 LeaseKeeper::LeaseKeeper(Context& context, MetadataClient& metadata, const StatusExchange& statuses,
@@ -34,7 +28,7 @@ LeaseKeeper::LeaseKeeper(Context& context, MetadataClient& metadata, const Statu
       on_access_(std::move(on_access)),
       client_(std::make_shared<sink::SinkClient>(context.executor, context.environment.ArchiveWorker(ShardId(0)),
                                                  *context.environment.sink, context.archive_monitor)),
-      watch_(LeaseWaitMax(context.settings.archive)),
+      watch_(context.settings.archive.lease_interval, !context.environment.life.established),
       timer_(context.executor),
       stall_timer_(context.executor) {}
 
@@ -83,20 +77,22 @@ bool LeaseKeeper::HasRoom() const {
          (space.total_bytes <= 0 || space.usable_bytes >= std::min(kFreeBytesMin, space.total_bytes / 100));
 }
 
+// A cluster that is behind the marker renews on a full disk too, because only uploads can free that.
+bool LeaseKeeper::ShouldRenew(archive::LeaseMark found) const {
+  return metadata_.image()->cluster_version() >= metadata::kArchiveLeaseVersion && watch_.MayRenew(Own()) &&
+         (metadata_.leads() || watch_.IsOverdue(found, context_.executor.WallNow())) &&
+         (HasRoom() || !watch_.MayUpload(Own()));
+}
+
 void LeaseKeeper::Check() {
   stall_timer_.Start(kLeaseCheckTimeMax, [this] {
     context_.archive_monitor.Report(sink::ArchiveMonitor::kLeaseSource,
                                     {.error = "the lease: the snapshot sink leaves a call unanswered"});
   });
   auto on_listed = [this, term = Own().term, begun = context_.executor.Now()](Result<Listing> listing) {
-    // A data directory that this process has created is no copy, so it skips the wait, as in a new archive.
-    if (listing.ok() && watch_.newest().epoch == 0 && !context_.environment.life.established)
-      watch_.OnListed({}, term, begun);
     listing.ok() ? watch_.OnListed(listing->newest, term, begun) : watch_.OnListFailed();
     Wake();
-    const bool renews = listing.ok() && metadata_.leads() && watch_.MayRenew(Own()) && HasRoom() &&
-                        metadata_.image()->cluster_version() >= metadata::kArchiveLeaseVersion;
-    if (!renews) return EndCheck(StatusOf(listing));
+    if (!listing.ok() || !ShouldRenew(listing->newest)) return EndCheck(StatusOf(listing));
     if (listing->markers.size() > kMarkersMax) {
       listing->markers.pop_back();
       return client_->Remove(std::move(listing->markers), Guard([this](const Status& removed) { EndCheck(removed); }));
@@ -129,15 +125,23 @@ void LeaseKeeper::Renew(Listing listing, Callback<Status> done) {
   metadata_.Propose(command, kRenewalTimeout, Guard(std::move(store)));
 }
 
+// A node whose metadata lags is behind the markers too, so it catches up before it blames a copy.
 void LeaseKeeper::EndCheck(const Status& status) {
+  stall_timer_.Cancel();
+  if (!watch_.IsLost(Own())) return Report(status, false);
+  metadata_.CatchUp(
+      Guard([this, status](const Status& caught_up) { Report(status, caught_up.ok() && watch_.IsLost(Own())); }),
+      watch_.interval());
+}
+
+void LeaseKeeper::Report(const Status& status, bool lost) {
   std::string error = status.ok() ? "" : "the lease: " + status.error().message;
-  if (metadata_.leads() && watch_.IsLost(Own())) {
+  if (lost) {
     error = "not archiving: another copy of this cluster has used the archive at " +
             FormatUtc(static_cast<int64_t>(watch_.newest().epoch)) +
             "; if this is the one to keep, stop the other and run `chronikctl archive take-over`";
   }
   context_.archive_monitor.Report(sink::ArchiveMonitor::kLeaseSource, {.error = std::move(error)});
-  stall_timer_.Cancel();
   timer_.Start(status.ok() ? watch_.interval() : std::min<Duration>(watch_.interval(), kLeaseRetry),
                [this] { Check(); });
 }

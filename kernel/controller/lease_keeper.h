@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Watches the lease on the archive, renews it while this node leads the metadata, and tells the node's archivers what
+// Watches the lease on the archive, renews it, and tells the node's archivers what
 // they may do. Drives archive::LeaseWatch.
 #pragma once
 
@@ -39,9 +39,11 @@ class LeaseKeeper final : public Cancellable {
   archive::LeaseMark Own() const;
   void List(const std::string& prefix, Callback<Result<Listing>> done);
   bool HasRoom() const;
+  bool ShouldRenew(archive::LeaseMark found) const;
   void Check();
   void Renew(Listing listing, Callback<Status> done);
   void EndCheck(const Status& status);
+  void Report(const Status& status, bool lost);
 
   Context& context_;
   MetadataClient& metadata_;

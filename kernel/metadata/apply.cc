@@ -518,6 +518,7 @@ struct Applier {
     lease.epoch = std::max(lease.epoch, c.epoch);
     ++lease.renewals;
     lease.floor = {std::max(lease.floor.term, c.floor.term), std::max(lease.floor.next_group, c.floor.next_group)};
+    if (lease.floor == TermFloor{}) lease.first_contested = image.next_group_id();
     ImageEditor editor(image);
     editor.SetArchiveLease(lease);
     editor.RaiseNextGroupId(lease.floor.next_group);

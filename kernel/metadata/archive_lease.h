@@ -22,7 +22,12 @@ struct ArchiveLease {
   uint64_t epoch = 0;  // grows with each renewal, and follows the clock in milliseconds since 1970
   uint64_t renewals = 0;
   TermFloor floor = {};
+  // A backup and its original may have given the group ids from here on to different topics. It is the next id at the
+  // last renewal before the first take-over.
+  GroupId first_contested = {};
 
+  // The object may belong to another topic, of the branch that was taken over.
+  bool IsContested(GroupId group, Term term) const { return group >= first_contested && term < floor.For(group); }
   friend bool operator==(const ArchiveLease&, const ArchiveLease&) = default;
 };
 

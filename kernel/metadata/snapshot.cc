@@ -198,7 +198,8 @@ void PutSettings(WireWriter* out, const MetadataImage& image) {
   for (const ClientCommand& command : commands) PutClientCommand(out, command);
   if (image.cluster_version() < kArchiveLeaseVersion) return;
   const ArchiveLease& lease = image.archive_lease();
-  for (const uint64_t number : {lease.epoch, lease.renewals, lease.floor.term.value, lease.floor.next_group.value})
+  for (const uint64_t number :
+       {lease.epoch, lease.renewals, lease.floor.term.value, lease.floor.next_group.value, lease.first_contested.value})
     out->Put(number);
 }
 
@@ -229,7 +230,8 @@ void TakeSettings(WireReader* in, uint32_t format, ImageEditor* editor) {
   }
   editor->SetClients(TakeClients(in));
   if (format < kFirstWithLease) return;
-  editor->SetArchiveLease({in->Take<uint64_t>(), in->Take<uint64_t>(), {in->TakeId<Term>(), in->TakeId<GroupId>()}});
+  editor->SetArchiveLease(
+      {in->Take<uint64_t>(), in->Take<uint64_t>(), {in->TakeId<Term>(), in->TakeId<GroupId>()}, in->TakeId<GroupId>()});
 }
 
 }  // namespace

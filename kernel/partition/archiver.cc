@@ -88,8 +88,10 @@ model::ArchiveCondition Archiver::condition() const {
     error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
   } else if (manifest().chunks.size() >= archive::kChunksMax) {
     error = "it has " + std::to_string(archive::kChunksMax) + " chunks, which is the limit; lower its retention";
-  } else if (error.empty() && shard_.access().uploads && lag > 2 * shard_.options().max_delay + kLagTolerance) {
-    error = "the sink is too slow: records have waited for " + std::to_string(seconds) + " s";
+  } else if (error.empty() && lag > 2 * shard_.options().max_delay + kLagTolerance) {
+    error = std::string(shard_.access().uploads ? "the sink is too slow"
+                                                : "this cluster lacks the lease (see `chronikctl archive take-over`)") +
+            ": records have waited for " + std::to_string(seconds) + " s";
   }
   return {seconds, planner_.pending_bytes(), error.empty() ? "" : partition_.name() + ": " + error};
 }

@@ -160,7 +160,7 @@ Result<std::vector<UnnamedChunks>> Catalog::FindUnnamed(const metadata::Metadata
   for (const archive::Object& object : objects_) {
     const archive::ParsedKey key = *archive::ParseKey(object.key);
     if (key.cluster_id == image.cluster_id() && key.kind == archive::ParsedKey::Kind::kChunk &&
-        !image.IsDeleted(key.group))
+        (!image.IsDeleted(key.group) || image.archive_lease().IsContested(key.group, key.term)))
       groups.insert(key.group);
   }
   std::vector<UnnamedChunks> all;

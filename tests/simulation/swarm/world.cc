@@ -60,6 +60,7 @@ void World::Adjust(model::Settings& settings) const {
   settings.retention_check_interval = 700ms;
   settings.cleaner_backoff = 300ms;
   settings.archive.delete_delay = 2s;
+  settings.archive.lease_interval = 500ms;
   // A chunk costs three frames of the journal, and has to free more than that.
   if (Has(Feature::kSinkOutage)) settings.archive.chunk_bytes = 4 << 20;
   settings.balancer = {.mode = Has(Feature::kBalancer) ? Mode::kFull : Mode::kLeaders,
