@@ -204,5 +204,12 @@ TEST(Tiering, EntriesWithoutRecordsBeforeTheFirstChunkDoNotHoldTheLog) {
   EXPECT_EQ(FirstLocalIndex(manifest, {LogIndex(9), Offset(8), 2200}, 0, INT64_MIN), LogIndex(9));
 }
 
+TEST(Tiering, ACompactableChunkThatReachesIntoTheTierHoldsNothingUp) {
+  Manifest manifest = ManifestOf(2);
+  manifest.chunks.front().compactable = true;
+  EXPECT_EQ(FirstLocalIndex(manifest, {LogIndex(5), Offset(4), 1600, false}, 0, INT64_MIN), LogIndex(5));
+  EXPECT_EQ(FirstLocalIndex(manifest, {LogIndex(5), Offset(4), 1600, true}, 0, INT64_MIN), LogIndex(21));
+}
+
 }  // namespace
 }  // namespace chronik::archive

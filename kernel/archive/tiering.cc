@@ -14,7 +14,9 @@ std::span<const Chunk> RemoteChunks(const Manifest& manifest, Offset from, Offse
 
 LogIndex FirstLocalIndex(const Manifest& manifest, const LocalLog& log, int64_t bytes, int64_t oldest_timestamp) {
   LogIndex first = log.first_index;
-  if (manifest.HasCompactableFrom(first)) return first;
+  // A chunk that reaches into the tier cannot be replaced. Its mark does not matter, as a tier holds all tombstones.
+  const Chunk* const tier_end = log.has_tier ? manifest.FindByIndex(first - 1) : nullptr;
+  if (manifest.HasCompactableFrom(tier_end != nullptr ? tier_end->last + 1 : first)) return first;
   uint64_t left = log.bytes;
   // The uploader's log may have begun a few entries later than this one, with the same record.
   const bool begins_alike = !manifest.chunks.empty() && manifest.chunks.front().base_offset == log.first_offset;

@@ -15,6 +15,7 @@ struct LocalLog {
   LogIndex first_index;
   Offset first_offset;
   uint64_t bytes = 0;
+  bool has_tier = false;  // readable records precede it
 };
 
 // The chunks that hold the offsets from `from` up to the local log. Empty if the archive does not reach that log.

@@ -34,10 +34,13 @@ uint64_t LocalChunkBytes(const Manifest& manifest, const LeaderLog& log) {
 // If retention has deleted `first`, the archive begins anew with the local log.
 Upload UploadOf(LogIndex first, LogIndex last, const Manifest& manifest, const LeaderLog& log) {
   const bool deleted = first < log.local.first_index;
+  // Another replica may have dropped the records of a verified chunk, so its replacement is verified too.
+  const bool replaces_verified =
+      std::ranges::any_of(manifest.chunks, [&](const Chunk& chunk) { return chunk.verified && chunk.last >= first; });
   return {.first = deleted ? log.local.first_index : first,
           .last = last,
           .start = deleted ? log.local.first_offset : manifest.start,
-          .read_back = log.tiered};
+          .read_back = log.tiered || replaces_verified};
 }
 
 }  // namespace

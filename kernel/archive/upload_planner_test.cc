@@ -195,5 +195,11 @@ TEST_F(UploadPlannerTest, NothingIsWrittenBeforeAListingOrIntoAForeignArchive) {
   }
 }
 
+TEST_F(UploadPlannerTest, TheReplacementOfAVerifiedChunkIsVerified) {
+  Inherit(2, true);
+  planner_->OnSwept({.missing = {LogIndex(1)}}, false, now_);
+  EXPECT_TRUE(RunUpload().verified);
+}
+
 }  // namespace
 }  // namespace chronik::archive

@@ -237,7 +237,7 @@ class Partition final : public replica::StateMachine {
   void SearchBothTiers(const model::ListOffsetItem& item, model::ListOffsetOutcome local,
                        Callback<model::ListOffsetOutcome> done);
   archive::LocalLog local_log() const {
-    return {replica_.first_index(), replica_.first_offset(), replica_.log_bytes()};
+    return {replica_.first_index(), replica_.first_offset(), replica_.log_bytes(), archive_.has_tier()};
   }
 
   // partition_transactions.cc

@@ -288,6 +288,14 @@ std::string Cluster::Describe() {
         for (const raft::TermStart& start : r->term_table()) out << ' ' << start.term << '@' << start.first_index;
         for (const raft::PeerStatus& peer : r->raft()->peers())
           out << " peer " << peer.peer << (peer.recently_active ? " active" : " silent") << " has " << peer.match;
+        const archive::Manifest* const manifest = n->broker().manifest(group);
+        if (manifest == nullptr || manifest->chunks.empty()) return;
+        out << "\n    log from " << r->first_index() << '@' << r->first_offset() << ", archive from @"
+            << manifest->start;
+        for (const archive::Chunk& chunk : manifest->chunks) {
+          out << ' ' << chunk.first << '@' << chunk.base_offset << (chunk.compactable ? " compactable" : "")
+              << (chunk.verified ? "" : " unverified");
+        }
       };
       show(kMetaGroup);
       if (n->serving()) {
