@@ -228,6 +228,7 @@ void Partition::Receive(replica::PeerMessage message) {
   const auto* const status = std::get_if<replica::CompactionStatus>(&message.body);
   if (status != nullptr && message.to == self_) return compaction_.OnStatus(from, *status);
   if (const auto* query = std::get_if<replica::ChunkQuery>(&message.body)) return archive_.OnChunkQuery(from, *query);
+  if (const auto* fetch = std::get_if<replica::FetchEntries>(&message.body)) archive_.OnFetchEntries(from, *fetch);
   const bool had_full_follower = replica_.has_full_follower();
   replica_.Receive(std::move(message));
   if (!had_full_follower && replica_.has_full_follower()) CutOffArchived();

@@ -102,6 +102,14 @@ void PartitionArchive::OnChunkQuery(ReplicaId from, const replica::ChunkQuery& q
   });
 }
 
+void PartitionArchive::OnFetchEntries(ReplicaId from, const replica::FetchEntries& fetch) {
+  const archive::Chunk* const chunk = manifest_.FindByIndex(fetch.first);
+  if (chunk == nullptr || fetch.first >= replica_.first_index() || !has_tier()) return;
+  ReadBlock(*chunk, {.index = fetch.first}, false, kBootstrapPatience, [this, from](const Result<Block>& block) {
+    if (block.ok() && *block) replica_.Send(from, replica::FetchedEntries{**block});
+  });
+}
+
 void PartitionArchive::OnLeavingDisk(LogIndex first) {
   leaving_before_ = std::max(leaving_before_, manifest_.FindByIndex(first - 1)->next_offset);
 }

@@ -58,6 +58,8 @@ class PartitionArchive {
   // was not found. It is dropped at Close, or if a search is in progress.
   void FindInSink(LogIndex first, Callback<LogIndex> done);
   void OnChunkQuery(ReplicaId from, const replica::ChunkQuery& query);
+  // Answers from the tier, because another replica may have found corrupt entries that have left this disk.
+  void OnFetchEntries(ReplicaId from, const replica::FetchEntries& fetch);
   // The log is about to lose the entries before `first`, where a chunk ends. A log store may hide them before it says
   // so.
   void OnLeavingDisk(LogIndex first);
