@@ -321,6 +321,43 @@ TEST_F(ArchiveTest, ALeaseOfAnotherCopyStopsAllWritesUntilTheTakeOver) {
   EXPECT_TRUE(bucket_.contains(KeyOf(other)));
 }
 
+TEST_F(ArchiveTest, AReplicaThatLeavesAndJoinsWhileItIsDownKeepsNoDeletedKey) {
+  follower_reads_ = true;
+  StartAll();
+  Create({{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}, {"delete.retention.ms", "0"}});
+  const auto move_to = [this](const std::vector<NodeId>& nodes) {
+    At(1)
+        .on(ShardId(0))
+        .topics.ReassignPartitions({{ref_.topic, ref_.partition, nodes}}, seconds(5),
+                                   [](const model::Errors& errors) { EXPECT_FALSE(errors.front()); });
+    threads_.Advance(seconds(30));
+  };
+  Put("deleted", "old");
+  Stop(3);
+  Put("deleted", std::nullopt);
+  Put("kept", "value");
+  move_to({NodeId(1), NodeId(2)});
+  move_to({NodeId(1), NodeId(2), NodeId(3)});
+  Start(3);
+  threads_.Advance(seconds(30));
+  EXPECT_EQ(FirstRecordAt(3), Offset(2));
+}
+
+TEST_F(ArchiveTest, ACorruptEntryThatHasLeftTheOtherDisksComesFromTheirTier) {
+  follower_reads_ = true;
+  tail_cache_bytes_ = 1000;
+  without_sink_ = {3};
+  StartAll();
+  Create(Tiered());
+  Write(60);
+  AwaitArchived();
+  ASSERT_GT(ReplicaAt(2).first_index(), LogIndex(3));
+  nodes_.at(3)->disk->Damage(ref_.group.value, 3);
+  ASSERT_TRUE(Fetch(3, ref_, Offset(1)).error);
+  threads_.Advance(seconds(10));
+  ExpectWhole(3);
+}
+
 class LeaseTest : public ArchiveFixture {
  protected:
   metadata::ImagePtr Image() { return At(1).on(ShardId(0)).cluster.image(); }

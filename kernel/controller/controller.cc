@@ -48,7 +48,8 @@ size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store
 Controller::Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
                        const partition::PartitionManagers& managers, partition::RaftMetrics& metrics,
                        replica::RecoveryLimits& recovery_limits, sink::ArchiveMonitor& archive_monitor)
-    : links_(LinkOptions(settings, environment, shards, metrics), *this),
+    : managers_(managers),
+      links_(LinkOptions(settings, environment, shards, metrics), *this),
       calls_(*environment.shards.front(), links_, environment.random_seed(kMetaGroup)),
       context_{.settings = settings,
                .environment = environment,
@@ -263,15 +264,14 @@ void Controller::OnDiscovered(const cluster::Discovered& found) {
 
 // On the shard of the messages' groups.
 void Controller::OnMessages(ShardId shard, std::vector<cluster::GroupMessage> messages) {
-  const partition::ShardState& here = context_.shards.at(shard);
-  CHRONIK_CHECK_THREAD(here.executor);
+  CHRONIK_CHECK_THREAD(context_.shards.at(shard).executor);
   for (cluster::GroupMessage& message : messages) {
     const ReplicaId from = message.message.from;
     if (state(shard).foreign.contains(from.node())) continue;
     if (message.group == kMetaGroup) {
       if (metadata_.group() != nullptr && guard_.Admits(from)) metadata_.group()->Receive(std::move(message.message));
-    } else if (partition::Partition* const partition = here.Find(message.group)) {
-      partition->Receive(std::move(message.message));
+    } else {
+      managers_[shard.value]->Receive(message.group, std::move(message.message));
     }
   }
 }

@@ -95,6 +95,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   void Serve(const std::vector<GroupId>& stored_groups);
   void FinishStart(Status status);
 
+  const partition::PartitionManagers& managers_;
   cluster::Links links_;
   cluster::Calls calls_;
   Context context_;

@@ -32,6 +32,7 @@ struct LocalReplica {
   std::optional<uint32_t> move;     // the number of the reassignment in progress
   uint32_t priority = 0;            // position in the assignment; 0 is the preferred leader
   std::optional<DatacenterRoles> roles = {};
+  bool rejoined = false;  // the node has left the partition before
 };
 
 }  // namespace chronik::model

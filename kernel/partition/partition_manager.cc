@@ -6,6 +6,7 @@
 #include "kernel/base/async.h"
 #include "kernel/base/log.h"
 #include "kernel/partition/replica_options.h"
+#include "kernel/partition/stale_log_check.h"
 
 namespace chronik::partition {
 namespace {
@@ -67,6 +68,25 @@ void PartitionManager::Apply(const std::vector<GroupId>& removed, std::vector<mo
   }
 }
 
+void PartitionManager::Receive(GroupId group, replica::PeerMessage message) {
+  Partition* const partition = shard_.Find(group);
+  if (partition != nullptr && TrustsLog(group, partition->replica(), message)) partition->Receive(std::move(message));
+}
+
+bool PartitionManager::TrustsLog(GroupId group, const replica::Replica& replica, const replica::PeerMessage& message) {
+  const auto doubted = in_doubt_.find(group);
+  if (doubted == in_doubt_.end() || replica.raft() == nullptr) return true;
+  const auto* const raft = std::get_if<replica::RaftMessage>(&message.body);
+  if (raft == nullptr || message.to != doubted->second.self)
+    return std::holds_alternative<replica::FetchEntries>(message.body);
+  const LogVerdict verdict = JudgeFoundLog(*replica.raft(), raft->message);
+  if (verdict == LogVerdict::kOwn) in_doubt_.erase(doubted);
+  if (verdict != LogVerdict::kStale) return verdict == LogVerdict::kOwn;
+  CHRONIK_LOG(kInfo) << "group " << group << ": this node has left it and joined again; its log is copied anew";
+  Apply({group}, {doubted->second});
+  return false;
+}
+
 void PartitionManager::Stop(Task done) {
   CHRONIK_CHECK_THREAD(shard_.executor);
   cleaner_.Stop();
@@ -119,6 +139,7 @@ void PartitionManager::Step(GroupId group, Input input) {
     case Action::kDeleteLog: return DeleteLog(group);
     case Action::kUpdate: {
       const auto assignment = std::move(slot.assignment);
+      if (in_doubt_.contains(group)) in_doubt_[group] = *assignment;
       shard_.Find(group)->SetMembers(*assignment);
       shard_.Find(group)->SetSettings(assignment->settings);
       return;
@@ -149,6 +170,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   options.raft.priority = assignment.priority;
   options.raft.max_uncommitted_bytes = UINT64_MAX;  // the WriteQueue makes producers wait where Raft would refuse
   const auto log = std::move(slot.log);
+  if (assignment.rejoined && log->bounds.last_index > LogIndex{}) in_doubt_[group] = assignment;
   auto& partition = shard_.partitions[group];
   partition = std::make_unique<Partition>(
       shard_.executor, with_.store, shard_.cache, with_.events, with_.metrics, shard_.refused, assignment.ref,
@@ -193,6 +215,7 @@ void PartitionManager::OnFailed(GroupId group, const Error& error) {
 }
 
 void PartitionManager::Close(GroupId group, Slot& slot) {
+  in_doubt_.erase(group);
   if (const auto log = std::move(slot.log)) return CloseLog(group, log->handle);
   with_.events.OnClosing(group);
   shard_.Find(group)->Close([this, group] {

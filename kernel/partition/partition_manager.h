@@ -57,6 +57,8 @@ class PartitionManager {
   void EnableArchive(const std::string& cluster_id, const archive::Access& access);
   // Deletes `removed` with their data, then opens or updates `assigned`.
   void Apply(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned);
+  // From another replica of the group.
+  void Receive(GroupId group, replica::PeerMessage message);
   // Closes every replica with a checkpoint, and finishes the deletions in progress. No Apply may follow.
   void Stop(Task done);
 
@@ -80,6 +82,7 @@ class PartitionManager {
   void Step(GroupId group, Input input);
   void OpenLog(GroupId group);
   void StartReplica(GroupId group, Slot& slot);
+  bool TrustsLog(GroupId group, const replica::Replica& replica, const replica::PeerMessage& message);
   void OnFailed(GroupId group, const Error& error);
   void Close(GroupId group, Slot& slot);
   void CloseLog(GroupId group, log::GroupHandle handle);
@@ -92,6 +95,7 @@ class PartitionManager {
   LogScrubber scrubber_;
   std::unique_ptr<ShardArchive> archive_;  // null without a sink
   std::map<GroupId, Slot> slots_;
+  std::map<GroupId, model::LocalReplica> in_doubt_;  // see JudgeFoundLog
   std::set<GroupId> to_retry_;
   Timer retry_timer_;
   Timer retention_timer_;

@@ -108,7 +108,8 @@ class ReplicaPlanner {
         .members = MembersOf(partition, after_),
         .move = partition.moving() ? std::optional(partition.moves) : std::nullopt,
         .priority = static_cast<uint32_t>(std::find(holders.begin(), holders.end(), self_.node()) - holders.begin()),
-        .roles = RolesOf(partition, after_)};
+        .roles = RolesOf(partition, after_),
+        .rejoined = partition.DeparturesOf(self_.node()) > 0};
   }
 
   const metadata::MetadataImage& before_;
