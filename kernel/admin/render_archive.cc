@@ -20,6 +20,8 @@ const char* ArchiveState(const model::ClusterReport& cluster) {
 std::string RenderArchive(const model::ClusterReport& cluster, const std::vector<model::PartitionReport>& partitions) {
   Json::Value out;
   out["state"] = ArchiveState(cluster);
+  out["complete"] = std::ranges::all_of(cluster.members, &model::MemberReport::alive) &&
+                    std::ranges::none_of(partitions, &model::PartitionReport::stuck);
   out["cluster_id"] = cluster.cluster_id;
   out["nodes"] = out["partitions"] = Json::Value(Json::arrayValue);
   for (const model::MemberReport& member : cluster.members) {

@@ -8,6 +8,7 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/coordinator/group_host.h"
 
 namespace chronik::broker {
 namespace {
@@ -147,8 +148,13 @@ void GroupReporter::ReadWatermarks(const std::vector<GroupId>& groups, Callback<
 void GroupReporter::DescribeAll(Callback<GroupsReport> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   const std::set<NodeId> nodes = context_.AliveNodes();
-  auto join = [done = std::move(done)](std::vector<GroupsReport> parts) mutable {
-    GroupsReport all;
+  const metadata::TopicPtr offsets = context_.state().image->FindTopic(coordinator::kOffsetsTopic);
+  const bool all_led =
+      !offsets || std::ranges::all_of(offsets->partitions, [this](const metadata::Partition& partition) {
+        return context_.state().HasLiveLeader(partition.group);
+      });
+  auto join = [all_led, done = std::move(done)](std::vector<GroupsReport> parts) mutable {
+    GroupsReport all{{}, all_led};
     for (GroupsReport& part : parts) {
       all.complete &= part.complete;
       std::ranges::move(part.groups, std::back_inserter(all.groups));

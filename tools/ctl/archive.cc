@@ -143,7 +143,8 @@ int ArchiveStatus(const Globals& globals, const ArchiveOptions& options) {
   status["partitions"] = partitions;
   if (globals.json()) return PrintOutcome(globals, status, "");
   if (status["state"] == "off") return PrintOutcome(globals, status, "off: this broker has no snapshot sink");
-  std::cout << Text(status["state"]) << "\n\n";
+  std::cout << Text(status["state"])
+            << (status["complete"] == false ? "\npartial: a node or a shard does not answer\n\n" : "\n\n");
   PrintRows(status["nodes"], {"NODE", "LAG_SECONDS", "PENDING_BYTES", "ERROR"},
             {"id", "lag_seconds", "pending_bytes", "error"});
   std::cout << "\nreplicas on this broker:\n";

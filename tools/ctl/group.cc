@@ -109,7 +109,9 @@ int GroupList(const Globals& globals) {
     const Json::Value& one = out["groups"].append(Summary(groups[i], committed[i], ends));
     table.Add({groups[i].id, groups[i].type, groups[i].state, Text(one["coordinator"]), Text(one["lag"])});
   }
+  out["complete"] = cluster.HasAllCoordinators();
   globals.json() ? PrintJson(out) : table.Print();
+  if (!cluster.HasAllCoordinators()) std::cerr << "chronikctl: the list is partial, because a coordinator is down\n";
   return kOk;
 }
 
@@ -158,6 +160,7 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
   const std::vector<ListedGroup> groups =
       options.topic.empty() ? std::vector{FindGroup(cluster, options.id)} : ListGroups(cluster);
   const auto group = std::ranges::find(groups, options.id, &ListedGroup::id);
+  if (group == groups.end()) RequireAllCoordinators(cluster, options.id);
   const OffsetMap committed = group != groups.end() ? CommittedOffsets(cluster, *group) : OffsetMap();
   std::set<TopicPartition> partitions;
   if (options.topic.empty()) {

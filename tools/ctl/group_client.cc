@@ -96,9 +96,15 @@ std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster) {
   return groups;
 }
 
+void RequireAllCoordinators(const KafkaCluster& cluster, const std::string& id) {
+  if (!cluster.HasAllCoordinators())
+    throw Failure(kFailed, Subject(id) + " is not known now, because a coordinator is down");
+}
+
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id) {
   const std::vector<ListedGroup> groups = ListGroups(cluster);
   const auto found = std::ranges::find(groups, id, &ListedGroup::id);
+  if (found == groups.end()) RequireAllCoordinators(cluster, id);
   if (found == groups.end())
     throw Failure(kNotFound, "no live broker coordinates a " + Subject(id) + " that this client may describe");
   return *found;

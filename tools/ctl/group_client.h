@@ -26,6 +26,8 @@ struct GroupMember {
 
 // Asks every live broker; ascending by id. Unlike FindCoordinator, this never creates __consumer_offsets.
 std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster);
+// For a group that is not listed: Failure(kFailed) unless that proves its absence.
+void RequireAllCoordinators(const KafkaCluster& cluster, const std::string& id);
 // Failure(kNotFound) if there is no such group.
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id);
 std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group);

@@ -44,6 +44,16 @@ std::vector<int32_t> KafkaCluster::Brokers() const {
   return ids;
 }
 
+bool KafkaCluster::HasAllCoordinators() const {
+  const std::vector<int32_t> brokers = Brokers();
+  const auto is_led = [&brokers](const auto& partition) {
+    return std::ranges::count(brokers, partition.leader_id) != 0;
+  };
+  return std::ranges::all_of(metadata_.topics, [&](const auto& topic) {
+    return topic.name != "__consumer_offsets" || std::ranges::all_of(topic.partitions, is_led);
+  });
+}
+
 Globals KafkaCluster::At(int32_t broker) const {
   const auto found = std::ranges::find(metadata_.brokers, broker, &MetadataResponse::MetadataResponseBroker::node_id);
   if (found == metadata_.brokers.end())

@@ -32,6 +32,8 @@ class KafkaCluster {
   explicit KafkaCluster(const Globals& globals);
 
   std::vector<int32_t> Brokers() const;
+  // False if a partition of __consumer_offsets has no leader, so that no broker lists its groups.
+  bool HasAllCoordinators() const;
   // The options with which Ask reaches that broker.
   Globals At(int32_t broker) const;
   // Failure(kNotFound) if there is no such topic.
