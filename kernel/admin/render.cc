@@ -214,6 +214,7 @@ std::string RenderConfig(const ProgramFacts& facts) {
     one["value"] = setting.value;
     one["origin"] = setting.origin;
     one["default"] = setting.is_default;
+    one["scope"] = setting.scope;
   }
   for (const std::string& warning : facts.warnings) out["warnings"].append(warning);
   out["listeners"] = Json::Value(Json::arrayValue);

@@ -38,6 +38,7 @@ struct ProgramFacts {
     std::string value;  // as in a TOML file, without secrets
     std::string origin;
     bool is_default = false;
+    std::string scope = {};
   };
   struct Listener {
     std::string name;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // docs/configuration.md from the registry.
 #include "kernel/config/explain.h"
+#include "kernel/config/scope.h"
 
 namespace chronik::config {
 namespace {
@@ -23,6 +24,10 @@ Every key has an environment variable: `CHRONIK_`, its section and its name, in 
 `CHRONIK_BROKER_LISTEN` and `CHRONIK_PLUGINS_TRANSPORT_TLS`. The tables list flags and additional variables. A name of Apache
 Kafka's, such as `num.partitions`, is refused with the key to use instead. Settings that are valid but risky get a warning at the
 start and from `--check-config`.
+
+The scope says whose a setting is. `node`: its own. `copied`: `chronikctl cluster add` gives it to a new node, but nodes may
+differ. `cluster`: likewise, and health warns with `settings_differ` while nodes differ. Nodes compare checksums, into which no
+secret goes; of listeners they compare only names, protocols and `tls_client_auth`.
 
 | type | spellings, in any letter case |
 |---|---|
@@ -63,11 +68,11 @@ std::string TypeCell(const OptionSpec& spec) {
 
 void AppendRow(const OptionSpec& spec, std::string* out) {
   *out += "| " + Code(spec.key) + " | " + TypeCell(spec) + " | " + DefaultCell(spec) + " | " + OverrideCell(spec) +
-          " | " + Cell(spec.doc) + " |\n";
+          " | " + Cell(spec.doc) + " | " + NameOf(ScopeOf(spec)) + " |\n";
 }
 
 void AppendTableHead(std::string* out) {
-  *out += "\n| key | type | default | variable, flag | meaning |\n|---|---|---|---|---|\n";
+  *out += "\n| key | type | default | variable, flag | meaning | scope |\n|---|---|---|---|---|---|\n";
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "kernel/admin/cluster_metrics.h"
 #include "kernel/admin/status_page.h"
 #include "kernel/base/version.h"
+#include "kernel/config/scope.h"
 #include "kernel/config/warnings.h"
 #include "kernel/main/node_impl.h"
 
@@ -33,7 +34,8 @@ admin::ProgramFacts Node::Impl::Facts() const {
   }
   for (const config::Entry& entry : setup.config.entries()) {
     out.settings.push_back({entry.spec.name(), WithoutUserInfo(config::FormatValue(entry.spec, entry.value)),
-                            entry.origin.where, entry.origin.layer == config::Origin::Layer::kDefault});
+                            entry.origin.where, entry.origin.layer == config::Origin::Layer::kDefault,
+                            config::NameOf(config::ScopeOf(entry.spec))});
   }
   out.warnings = config::Warnings(setup.config);
   out.http_address = HttpAddress();

@@ -2,7 +2,6 @@
 #include "tools/ctl/membership.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -10,6 +9,7 @@
 
 #include "kernel/config/node_value.h"
 #include "kernel/config/peers.h"
+#include "kernel/config/scope.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
 
@@ -77,24 +77,23 @@ void RefuseInUse(const Json::Value& cluster, const config::Peer& peer) {
   }
 }
 
-bool IsSecuritySetting(std::string_view key) {
-  return std::ranges::any_of(std::array{"security.", "plugins.authenticator.", "plugins.authorizer.",
-                                        "plugins.transport.tls", "plugins.transport.secret_file"},
-                             [&](const char* prefix) { return key.starts_with(prefix); });
-}
+using Sections = std::map<std::string, std::string>;  // their lines, by name
 
-// The security settings of the broker that was asked. A new node without them would be a way into a locked cluster.
-std::string SecuritySections(const Json::Value& settings) {
-  std::map<std::string, std::string> sections;
+// The settings of the broker that was asked, except its own. An older release does not tell the scopes.
+void AddSharedSettings(const Json::Value& settings, Sections& sections) {
   for (const Json::Value& setting : settings) {
-    const std::string key = setting["key"].asString();
-    if (setting["default"].asBool() || !IsSecuritySetting(key)) continue;
-    const size_t dot = key.rfind('.');
-    sections[key.substr(0, dot)] += key.substr(dot + 1) + " = " + setting["value"].asString() + "\n";
+    const std::string name = setting["key"].asString();
+    config::OptionSpec spec;
+    spec.section = name.substr(0, name.rfind('.'));
+    spec.key = name.substr(name.rfind('.') + 1);
+    if (setting["default"].asBool() || name == "broker.listeners" ||
+        setting.get("scope", config::NameOf(config::ScopeOf(spec))) == "node")
+      continue;
+    const std::string line = spec.key + " = " + setting["value"].asString();
+    const bool secret = line.find("***") != std::string::npos;
+    if (secret) std::cerr << "chronikctl: " << name << " holds a secret; fill it in\n";
+    sections[spec.section] += (secret ? "# Fill in the secret: " : "") + line + "\n";
   }
-  std::string text;
-  for (const auto& [name, lines] : sections) text.append("[").append(name).append("]\n").append(lines);
-  return text;
 }
 
 // The named listeners of the broker that was asked, moved to the new node's host; without any, the plain listener.
@@ -118,20 +117,13 @@ std::string ListenerLine(const Json::Value& cluster, const Json::Value& settings
          listeners + "\n";
 }
 
-std::string DatacenterSection(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer) {
+void AddDatacenter(const Json::Value& cluster, const config::Peer& peer, Sections& sections) {
   const bool needed =
       std::ranges::any_of(PeersOf(cluster), [](const auto& other) { return !other.datacenter.empty(); });
   if (needed && peer.datacenter.empty())
     throw Failure(kUsage, "--datacenter is needed: the cluster's nodes are in datacenters");
-  if (peer.datacenter.empty()) return "";
-  std::string text = "[cluster.datacenters]\nlocal = " + config::QuoteToml(peer.datacenter) + "\n";
-  for (const std::string key : {"primary", "replication_mode", "max_round_trip"}) {
-    for (const Json::Value& setting : settings) {
-      if (setting["key"] == "cluster.datacenters." + key && !setting["default"].asBool())
-        text += key + " = " + setting["value"].asString() + "\n";
-    }
-  }
-  return text;
+  if (!peer.datacenter.empty())
+    sections["cluster.datacenters"] = "local = " + config::QuoteToml(peer.datacenter) + "\n";
 }
 
 std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer) {
@@ -139,12 +131,16 @@ std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, co
   std::string others;
   for (const config::Peer& other : peers) others += (others.empty() ? "" : ", ") + std::to_string(other.id);
   peers.push_back(peer);
-  return "# Node " + std::to_string(peer.id) + " of cluster " + cluster["cluster_id"].asString() +
-         ", whose members are nodes " + others + ".\n# chronikd --config THIS_FILE --data-dir AN_EMPTY_DIRECTORY\n" +
-         "[broker]\n" + ListenerLine(cluster, settings, peer) +
-         "[cluster]\nenabled = true\nnode_id = " + std::to_string(peer.id) +
-         "\n[cluster.peers]\nnodes = " + config::FormatPeers(peers) + "\n" +
-         DatacenterSection(cluster, settings, peer) + SecuritySections(settings);
+  Sections sections{{"broker", ListenerLine(cluster, settings, peer)},
+                    {"cluster", "enabled = true\nnode_id = " + std::to_string(peer.id) + "\n"},
+                    {"cluster.peers", "nodes = " + config::FormatPeers(peers) + "\n"}};
+  AddDatacenter(cluster, peer, sections);
+  AddSharedSettings(settings, sections);
+  std::string text = "# Node " + std::to_string(peer.id) + " of cluster " + cluster["cluster_id"].asString() +
+                     ", whose members are nodes " + others +
+                     ".\n# chronikd --config THIS_FILE --data-dir AN_EMPTY_DIRECTORY\n";
+  for (const auto& [name, lines] : sections) text.append("[").append(name).append("]\n").append(lines);
+  return text;
 }
 
 void WriteNew(const std::string& file, const std::string& text) {
