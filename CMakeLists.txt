@@ -18,7 +18,7 @@ chronik_folders(
   kernel/base kernel/config kernel/records kernel/protocol kernel/raft kernel/metadata
   kernel/groups
   kernel/txn kernel/security
-  kernel/archive kernel/model kernel/planner kernel/membership
+  kernel/archive kernel/model kernel/health kernel/planner kernel/membership
   kernel/host kernel/log kernel/sink kernel/replica kernel/cluster kernel/restore
   kernel/partition kernel/controller kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
   kernel/admin kernel/main

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "kernel/base/printable.h"
+#include "kernel/health/conditions.h"
 
 namespace chronik::admin {
 namespace {
@@ -28,6 +29,20 @@ host::GaugeFamily LagOfGroups(const model::GroupsReport& report) {
                            {lags.begin(), lags.end()}};
   std::ranges::stable_sort(family.series, std::greater{}, [](const auto& series) { return series.second; });
   family.series.resize(std::min(family.series.size(), kLagSeriesMax));
+  return family;
+}
+
+host::GaugeFamily Conditions(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings) {
+  std::map<std::string_view, double> counts;
+  for (const auto* list : {&reasons, &warnings}) {
+    for (const Reason& reason : *list) ++counts[reason.kind];
+  }
+  host::GaugeFamily family{"chronik_cluster_health_conditions", "Reasons and warnings of the health report", {}};
+  for (const health::Condition& condition : health::kConditions) {
+    if (condition.level != health::Level::kStop)
+      family.series.push_back(
+          {{{"alert", std::string(condition.alert)}, {"kind", condition.kind}}, counts[condition.kind]});
+  }
   return family;
 }
 
@@ -61,6 +76,7 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
   for (const Reason& reason : status.reasons) ++kinds[reason.kind];
   host::GaugeFamily reasons{"chronik_cluster_health_reasons", "Reasons why the cluster is unhealthy, by kind", {}};
   for (const auto& [kind, count] : kinds) reasons.series.push_back({{{"kind", kind}}, static_cast<double>(count)});
+  const std::vector<Reason> warnings = Warnings(status.cluster, status.partitions);
   std::set<TopicId> topics;
   for (const model::PartitionReport& partition : status.partitions) topics.insert(partition.topic_id);
   const std::vector<model::MemberReport>& members = status.cluster.members;
@@ -87,7 +103,8 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
       Single("chronik_cluster_moving_partitions", "Partitions that are being reassigned",
              std::ranges::count_if(status.partitions, [](const auto& p) { return !p.previous.empty(); })),
       Single("chronik_cluster_health_warnings", "Warnings of the health report, which leave the cluster healthy",
-             Warnings(status.cluster, status.partitions).size()),
+             warnings.size()),
+      Conditions(status.reasons, warnings),
       Single("chronik_consumer_groups", "Groups that this node coordinates", status.groups.groups.size()),
       LagOfGroups(status.groups),
   };

@@ -2,9 +2,14 @@
 #include "kernel/admin/health.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
+
+#include "kernel/base/mutation.h"
+#include "kernel/base/printable.h"
+#include "kernel/health/conditions.h"
 
 namespace chronik::admin {
 namespace {
@@ -24,7 +29,9 @@ std::set<NodeId> MembersWhere(const ClusterReport& cluster, Predicate holds) {
 }
 
 bool HasItsData(const MemberReport& member) { return member.alive && !member.other_directory; }
-bool IsWorking(const MemberReport& member) { return HasItsData(member) && member.ready && !member.stuck; }
+bool IsWorking(const MemberReport& member) {
+  return HasItsData(member) && member.ready && !member.stuck && member.store_works;
+}
 
 size_t Majority(size_t voters) { return voters / 2 + 1; }
 
@@ -54,18 +61,82 @@ std::optional<std::vector<NodeId>> WithoutMajority(const PartitionReport& p, con
 std::string OutOf(size_t part, size_t all) { return std::to_string(part) + " of " + std::to_string(all); }
 std::string Name(NodeId node) { return "node " + std::to_string(node.value); }
 
-Reason Of(const PartitionReport& partition, const char* kind, std::string message, NodeId node = {}) {
-  return {kind, std::move(message), partition.topic, partition.partition.value, node};
+Reason Of(const PartitionReport& partition, health::Kind kind, std::string message, NodeId node = {}) {
+  return {kind.name, std::move(message), partition.topic, partition.partition.value, node};
 }
 
-Reason Of(const MemberReport& member, const char* kind, const std::string& message) {
-  return {kind, Name(member.id) + " " + message, "", -1, member.id};
+Reason Of(const MemberReport& member, health::Kind kind, const std::string& message) {
+  return {kind.name, Name(member.id) + " " + message, "", -1, member.id};
+}
+
+Reason Of(health::Kind kind, std::string message, std::string topic = "") {
+  return {kind.name, std::move(message), std::move(topic)};
+}
+
+void AddFindings(const ClusterReport& cluster, health::Level level, std::vector<Reason>* out) {
+  for (const MemberReport& member : cluster.members) {
+    for (const model::Finding& finding : member.findings) {
+      const health::Condition& condition = health::ConditionOf(finding.kind);
+      if (condition.level == level)
+        out->push_back({condition.kind, Name(member.id) + ": " + Printable(finding.message), "", -1, member.id});
+    }
+  }
+}
+
+void AddSettingWarnings(const ClusterReport& cluster, std::vector<Reason>* out) {
+  std::map<std::string, std::string> nodes_by_key;
+  for (const MemberReport& member : cluster.members) {
+    for (const std::string& key : member.other_settings) nodes_by_key[key] += ", " + Name(member.id);
+  }
+  for (const auto& [key, nodes] : nodes_by_key)
+    out->push_back(Of("settings_differ", key + ": " + Name(cluster.self) + " differs from " + nodes.substr(2)));
+}
+
+// A rack belongs to its datacenter, because datacenters may name their racks alike.
+void AddRackWarnings(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions,
+                     std::vector<Reason>* out) {
+  const auto rack_of = [](const MemberReport& member) {
+    return member.datacenter + (member.datacenter.empty() ? "" : "/") + member.rack;
+  };
+  std::set<std::string> racks;
+  for (const MemberReport& member : cluster.members) {
+    if (!member.rack.empty() && cluster.members.size() > 1) racks.insert(rack_of(member));
+  }
+  for (const std::string& rack : racks) {
+    const std::set<NodeId> left =
+        MembersWhere(cluster, [&](const MemberReport& member) { return rack_of(member) != rack; });
+    const auto stopped = std::ranges::count_if(partitions, [&left](const PartitionReport& p) {
+      const size_t voters = CountIn(p.replicas, left) - CountIn(p.learners, left);
+      return voters < Majority(p.replicas.size() - p.learners.size()) || std::cmp_less(voters, p.min_in_sync);
+    });
+    const bool metadata = CountIn(cluster.metadata_voters, left) < Majority(cluster.metadata_voters.size());
+    if (stopped == 0 && !metadata) continue;
+    out->push_back(Of("rack_risk", "the loss of rack " + Printable(rack) + " would stop " +
+                                       (metadata ? "the metadata and " : "") + std::to_string(stopped) +
+                                       " partitions"));
+  }
+}
+
+// Any of the nodes may become the leader, so only those count that all hear each other. Drops the worst one first.
+std::set<NodeId> FullyLinked(const ClusterReport& cluster, std::set<NodeId> nodes) {
+  for (;;) {
+    std::map<NodeId, size_t> broken;
+    for (const MemberReport& member : cluster.members) {
+      for (const NodeId other : member.unreachable) {
+        if (!nodes.contains(member.id) || !nodes.contains(other)) continue;
+        ++broken[member.id];
+        ++broken[other];
+      }
+    }
+    if (broken.empty() || CHRONIK_MUTANT(safe_to_stop_ignores_links)) return nodes;
+    nodes.erase(std::ranges::max_element(broken, {}, [](const auto& node) { return node.second; })->first);
+  }
 }
 
 void AddClusterReasons(const ClusterReport& cluster, std::vector<Reason>* out) {
-  if (!cluster.serving) out->push_back({"not_serving", "this broker has not joined its cluster yet"});
+  if (!cluster.serving) out->push_back(Of("not_serving", "this broker has not joined its cluster yet"));
   if (cluster.metadata_leader == NodeId(0))
-    out->push_back({"no_metadata_leader", "the metadata group has no leader that this broker knows"});
+    out->push_back(Of("no_metadata_leader", "the metadata group has no leader that this broker knows"));
 }
 
 void AddMemberReasons(const ClusterReport& cluster, const MemberReport& member, const std::set<NodeId>& working,
@@ -97,7 +168,7 @@ void AddMemberReasons(const ClusterReport& cluster, const MemberReport& member, 
 // Warnings, because a sink is added one node at a time.
 void AddArchiveWarnings(const ClusterReport& cluster, std::vector<Reason>* out) {
   if (cluster.serving && cluster.has_sink && cluster.cluster_version < metadata::kArchiveVersion)
-    out->push_back({"not_archiving", "nothing is archived until `chronikctl cluster upgrade finalize`"});
+    out->push_back(Of("not_archiving", "nothing is archived until `chronikctl cluster upgrade finalize`"));
   if (MembersWhere(cluster, [](const MemberReport& member) { return member.archive.has_value(); }).empty()) return;
   for (const MemberReport& member : cluster.members) {
     if (!member.archive && IsWorking(member))
@@ -112,6 +183,9 @@ void AddFault(const PartitionReport& p, ReplicaFault fault, NodeId node, std::ve
       return out->push_back(Of(p, "failed_disk", replica + " lost its disk, or some of its data is damaged", node));
     case ReplicaFault::kDiskFull:
       return out->push_back(Of(p, "full_disk", replica + " takes no records until its disk has room", node));
+    case ReplicaFault::kUnreadableTier:
+      return out->push_back(
+          Of(p, "unreadable_tier", replica + " has no snapshot sink, or cannot read its tiered records there", node));
     case ReplicaFault::kWritesRefused:
       return out->push_back(
           Of(p, "refused_writes", "the log store of " + Name(node) + " is late, busy or out of memory", node));
@@ -123,6 +197,7 @@ void AddReplicaReasons(const PartitionReport& p, NodeId self, std::vector<Reason
   if (p.local && p.local->failed) AddFault(p, ReplicaFault::kFailed, self, out);
   if (p.local && (p.local->disk_full || p.local->writes_refused))
     AddFault(p, p.local->disk_full ? ReplicaFault::kDiskFull : ReplicaFault::kWritesRefused, self, out);
+  if (p.local && p.local->tier_unreadable) AddFault(p, ReplicaFault::kUnreadableTier, self, out);
   for (const auto& [node, fault] : p.remote_faults) AddFault(p, fault, node, out);
 }
 
@@ -147,14 +222,17 @@ void AddPartitionReasons(const PartitionReport& p, const std::set<NodeId>& prese
   }
 }
 
-void AddStopReasons(const PartitionReport& p, const std::set<NodeId>& others, std::vector<Reason>* out) {
+void AddStopReasons(const ClusterReport& cluster, const PartitionReport& p, const std::set<NodeId>& others,
+                    std::vector<Reason>* out) {
   if (p.leader.leader == NodeId(0) || p.in_sync.empty())
     return out->push_back(Of(p, "unknown", "its leader, or who is in sync with it, is not known here"));
   if (p.reconfiguring) return out->push_back(Of(p, "reconfiguring", "a change of its voters is not committed yet"));
   std::set<NodeId> left;
   for (const NodeId node : p.in_sync) {
-    if (others.contains(node) && Votes(p, node) && !p.remote_faults.contains(node)) left.insert(node);
+    const bool writes = !p.remote_faults.contains(node) || p.remote_faults.at(node) == ReplicaFault::kUnreadableTier;
+    if (others.contains(node) && Votes(p, node) && writes) left.insert(node);
   }
+  left = FullyLinked(cluster, std::move(left));
   const auto voters = WithoutMajority(p, left);
   const std::vector<NodeId> counted = voters.value_or(VotersAmong(p.replicas, p.learners));
   const std::string copies = OutOf(CountIn(counted, left), counted.size()) + " replicas would be left in sync";
@@ -162,19 +240,24 @@ void AddStopReasons(const PartitionReport& p, const std::set<NodeId>& others, st
     out->push_back(Of(p, "loses_majority", copies + ", no majority"));
   } else if (left.size() < static_cast<size_t>(std::max(p.min_in_sync, 0))) {
     out->push_back(Of(p, "below_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
+  } else if (p.local && !p.local->tier_unreadable &&
+             std::ranges::all_of(left, [&p](NodeId node) { return p.remote_faults.contains(node); })) {
+    out->push_back(Of(p, "loses_tier", "no other replica can read its tiered records"));
   }
 }
 
 std::optional<Reason> MetadataStopReason(const ClusterReport& cluster, std::set<NodeId> others) {
   for (const NodeId node : cluster.metadata_lost_voters) others.erase(node);
   for (const std::vector<NodeId>* voters : {&cluster.metadata_voters, &cluster.metadata_next_voters}) {
-    const size_t left = CountIn(*voters, others);
+    std::set<NodeId> working(voters->begin(), voters->end());
+    std::erase_if(working, [&others](NodeId node) { return !others.contains(node); });
+    const size_t left = FullyLinked(cluster, std::move(working)).size();
     if (CountIn(*voters, {cluster.self}) == 0 || left >= Majority(voters->size())) continue;
-    return Reason{"metadata_loses_majority",
-                  OutOf(left, voters->size()) + " voters of the metadata group would be left, no majority"};
+    return Of("metadata_loses_majority",
+              OutOf(left, voters->size()) + " voters of the metadata group would be left, no majority");
   }
   if (cluster.metadata_reconfiguring)
-    return Reason{"reconfiguring", "a change of the metadata's voters is not committed yet"};
+    return Of("reconfiguring", "a change of the metadata's voters is not committed yet");
   return std::nullopt;
 }
 
@@ -186,16 +269,17 @@ std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<
   const std::set<NodeId> working = MembersWhere(cluster, IsWorking);
   for (const MemberReport& member : cluster.members) AddMemberReasons(cluster, member, working, &out);
   if (cluster.serving && (cluster.metadata_reconfiguring || !cluster.metadata_voters_as_planned))
-    out.push_back({"reconfiguring", "the voters of the metadata group are being replaced"});
+    out.push_back(Of("reconfiguring", "the voters of the metadata group are being replaced"));
   if (cluster.drain_blocked > 0) {
-    out.push_back({"decommission_blocked",
-                   std::to_string(cluster.drain_blocked) +
-                       " partitions of leaving brokers wait for a leader, or for a broker that can take them"});
+    out.push_back(Of("decommission_blocked",
+                     std::to_string(cluster.drain_blocked) +
+                         " partitions of leaving brokers wait for a leader, or for a broker that can take them"));
   }
   for (const MemberReport& member : cluster.members) {
     if (member.archive && !member.archive->error.empty())
       out.push_back(Of(member, "archive_failing", "has trouble with the archive: " + member.archive->error));
   }
+  AddFindings(cluster, health::Level::kFault, &out);
   const std::set<NodeId> present = MembersWhere(cluster, HasItsData);
   for (const PartitionReport& partition : partitions) {
     AddReplicaReasons(partition, cluster.self, &out);
@@ -207,27 +291,30 @@ std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<
 std::vector<Reason> Warnings(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions) {
   std::vector<Reason> out;
   if (cluster.serving && cluster.cluster_version < metadata::kNewestClusterVersion && cluster.upgrade_blocked.empty())
-    out.push_back({"upgrade_pending", "every node is upgraded; run `chronikctl cluster upgrade finalize`"});
-  if (cluster.balancer_paused) out.push_back({"balancer_paused", "the balancer is paused"});
+    out.push_back(Of("upgrade_pending", "every node is upgraded; run `chronikctl cluster upgrade finalize`"));
+  if (cluster.balancer_paused) out.push_back(Of("balancer_paused", "the balancer is paused"));
   for (const MemberReport& member : cluster.members) {
     if (member.maintenance) out.push_back(Of(member, "maintenance", "is in maintenance"));
   }
   AddArchiveWarnings(cluster, &out);
+  AddFindings(cluster, health::Level::kWarning, &out);
+  AddSettingWarnings(cluster, &out);
+  AddRackWarnings(cluster, partitions, &out);
   for (const model::Obstacle& obstacle : cluster.datacenters.obstacles)
-    out.push_back({"datacenters", obstacle.message});
+    out.push_back(Of("datacenters", obstacle.message));
   if (const size_t misplaced = cluster.datacenters.misplaced; misplaced > 0)
-    out.push_back(
-        {"datacenters", std::to_string(misplaced) + " partitions are not yet placed as the replication mode demands"});
+    out.push_back(Of("datacenters",
+                     std::to_string(misplaced) + " partitions are not yet placed as the replication mode demands"));
   const size_t wanted = cluster.default_replication_factor;
   const auto stays = [](const MemberReport& member) { return !member.host.empty() && !member.leaving; };
   if (MembersWhere(cluster, stays).size() < wanted) return out;
   for (const PartitionReport& p : partitions) {
     if (p.replicas.size() >= wanted || (!out.empty() && out.back().topic == p.topic)) continue;
-    out.push_back({"few_replicas",
-                   "its replication factor is " + std::to_string(p.replicas.size()) +
-                       ", and the cluster's default is " + std::to_string(wanted) +
-                       "; run `chronikctl topic add-replicas " + p.topic + "`",
-                   p.topic});
+    out.push_back(Of("few_replicas",
+                     "its replication factor is " + std::to_string(p.replicas.size()) +
+                         ", and the cluster's default is " + std::to_string(wanted) +
+                         "; run `chronikctl topic add-replicas " + p.topic + "`",
+                     p.topic));
   }
   return out;
 }
@@ -239,10 +326,16 @@ std::vector<Reason> WhyNotStop(const ClusterReport& cluster, const std::vector<P
   others.erase(cluster.self);
   if (auto reason = MetadataStopReason(cluster, others)) out.push_back(*std::move(reason));
   for (const PartitionReport& partition : partitions) {
-    if (Votes(partition, cluster.self)) AddStopReasons(partition, others, &out);
+    if (Votes(partition, cluster.self)) AddStopReasons(cluster, partition, others, &out);
+  }
+  for (const MemberReport& member : cluster.members) {
+    for (const model::Finding& finding : member.findings) {
+      if (member.id == cluster.self && finding.bars_return)
+        out.push_back(Of(member, "cannot_return", "could not come back: " + Printable(finding.message)));
+    }
   }
   if (out.empty() && !cluster.metadata_confirmed)
-    out.push_back({"unknown", "this broker could not confirm that its metadata is current"});
+    out.push_back(Of("unknown", "this broker could not confirm that its metadata is current"));
   return out;
 }
 

@@ -11,7 +11,7 @@
 namespace chronik::admin {
 
 struct Reason {
-  const char* kind;  // one of docs/admin-api.md
+  const char* kind;  // of kernel/health/conditions.h
   std::string message;
   std::string topic = {};  // of a partition; else empty
   int32_t partition = -1;
@@ -27,7 +27,8 @@ std::vector<Reason> Warnings(const model::ClusterReport& cluster,
                              const std::vector<model::PartitionReport>& partitions);
 
 // Empty: if the reporting broker stopped now, every partition would keep a majority and min.insync.replicas in-sync
-// replicas, and the metadata its majority. What is not known counts as unsafe.
+// replicas, and the metadata its majority, all of which reach each other; and the broker could come back. What is not
+// known counts as unsafe.
 std::vector<Reason> WhyNotStop(const model::ClusterReport& cluster,
                                const std::vector<model::PartitionReport>& partitions);
 

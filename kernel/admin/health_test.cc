@@ -225,5 +225,34 @@ TEST_F(HealthTest, APartitionWhoseOldReplicasDiedWhileItMovedIsOffline) {
   EXPECT_THAT(Wrong(), Contains("t2 offline"));
 }
 
+TEST_F(HealthTest, TheOthersHaveToReachEachOtherAndToWrite) {
+  cluster_.members[1].unreachable = {NodeId(3)};
+  EXPECT_STREQ(WhyNotStop(cluster_, partitions_).at(1).kind, "loses_majority");
+  cluster_.members[1].unreachable.clear();
+  cluster_.members[1].store_works = false;
+  EXPECT_STREQ(WhyNotStop(cluster_, partitions_).at(0).kind, "metadata_loses_majority");
+}
+
+TEST_F(HealthTest, TheLastReaderOfATierStaysUnlessItCannotReadEither) {
+  partitions_[0].local.emplace();
+  for (const uint64_t node : {2, 3}) partitions_[0].remote_faults[NodeId(node)] = model::ReplicaFault::kUnreadableTier;
+  EXPECT_STREQ(WhyNotStop(cluster_, partitions_).at(0).kind, "loses_tier");
+  partitions_[0].local->tier_unreadable = true;
+  EXPECT_THAT(WhyNotStop(cluster_, partitions_), IsEmpty());
+}
+
+TEST_F(HealthTest, AFindingOfALaterReleaseIsNotHealthyAndStaysText) {
+  cluster_.members[1].findings = {{"novel", "\x1b"}};
+  EXPECT_EQ(WhatIsWrong(cluster_, partitions_).at(0).message, "node 2: \\x1b");
+}
+
+TEST_F(HealthTest, ARackThatHoldsAMajorityIsNamed) {
+  for (model::MemberReport& member : cluster_.members) member.rack = std::to_string(member.id.value);
+  EXPECT_THAT(Warnings(cluster_, partitions_), IsEmpty());
+  cluster_.members[1].rack = "1";
+  EXPECT_EQ(Warnings(cluster_, partitions_).at(0).message,
+            "the loss of rack 1 would stop the metadata and 1 partitions");
+}
+
 }  // namespace
 }  // namespace chronik::admin

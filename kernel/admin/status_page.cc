@@ -120,18 +120,18 @@ Html Tiles(const ClusterStatus& status, size_t topics, const Troubles& troubles)
 }
 
 // One row for each kind, with its first example.
-Html Reasons(const std::vector<Reason>& reasons) {
+Html Reasons(const char* title, const std::vector<Reason>& reasons) {
   std::map<std::string, size_t> counts;
   std::vector<const Reason*> shown;
   for (const Reason& reason : reasons) {
     if (++counts[reason.kind] == 1 || reason.topic.empty()) shown.push_back(&reason);
   }
   if (shown.empty()) return {};
-  return Section("Why the cluster is unhealthy", {"Reason", "Count", "Example"}, shown, kReasonRowsMax,
-                 [&counts](const Reason* r) {
-                   const Html where = r->topic.empty() ? Html() : TopicLink(r->topic) + "-" + r->partition + ": ";
-                   return Html::Row("td", {Judged(false, r->kind), counts[r->kind], where + r->message});
-                 });
+  return Section(title, {"Reason", "Count", "Example"}, shown, kReasonRowsMax, [&counts](const Reason* r) {
+    const Html where =
+        r->topic.empty() ? Html() : TopicLink(r->topic) + (r->partition < 0 ? Html() : Html("-") + r->partition) + ": ";
+    return Html::Row("td", {Judged(false, r->kind), counts[r->kind], where + r->message});
+  });
 }
 
 Html Nodes(const ClusterStatus& status) {
@@ -144,15 +144,16 @@ Html Nodes(const ClusterStatus& status) {
   const model::ClusterReport& cluster = status.cluster;
   return Section("Nodes", {"Node", "State", "Address", "Rack", "Metadata", "Leaders", "Replicas"}, cluster.members,
                  kRowsMax, [&](const model::MemberReport& m) {
-                   const char* state = !m.alive        ? "down"
-                                       : m.stuck       ? "stuck"
-                                       : !m.ready      ? "not ready"
-                                       : m.leaving     ? "leaving"
-                                       : m.maintenance ? "in maintenance"
-                                                       : "up";
+                   const char* state = !m.alive         ? "down"
+                                       : m.stuck        ? "stuck"
+                                       : !m.store_works ? "disk hangs"
+                                       : !m.ready       ? "not ready"
+                                       : m.leaving      ? "leaving"
+                                       : m.maintenance  ? "in maintenance"
+                                                        : "up";
                    const bool votes = std::ranges::count(cluster.metadata_voters, m.id) != 0;
                    const char* role = cluster.metadata_leader == m.id ? "leader" : votes ? "voter" : "observer";
-                   return Html::Row("td", {m.id.value, Judged(m.alive && m.ready && !m.stuck, state),
+                   return Html::Row("td", {m.id.value, Judged(m.alive && m.ready && !m.stuck && m.store_works, state),
                                            m.host.empty() ? Html() : Html(m.host) + ":" + m.port, m.rack, role,
                                            leaders[m.id], replicas[m.id]});
                  });
@@ -186,6 +187,10 @@ Html Groups(const model::GroupsReport& report) {
     return Html::Row("td", {group->id, group->state, group->type, group->coordinator.value, topics,
                             Html(complete ? "" : "at least ") + lag});
   };
+  if (!report.complete && by_lag.empty()) {
+    return Html::Element("section", Html::Element("h2", "Consumer groups (some are missing)") +
+                                        Html::Element("p", "Not known: a coordinator does not answer."));
+  }
   return Section(report.complete ? "Consumer groups" : "Consumer groups (some are missing)",
                  {"Group", "State", "Type", "Coordinator", "Topics", "Lag"}, by_lag, kRowsMax, row);
 }
@@ -202,7 +207,8 @@ Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
     return Html::Row("td", {plugin.kind, plugin.id, plugin.version, plugin.vendor,
                             Judged(failure.empty(), failure.empty() ? "running" : failure)});
   };
-  return Tiles(status, topics.size(), troubles) + Reasons(status.reasons) +
+  return Tiles(status, topics.size(), troubles) + Reasons("Why the cluster is unhealthy", status.reasons) +
+         Reasons("Warnings", Warnings(status.cluster, status.partitions)) +
          (status.cluster.datacenters.datacenters.empty() ? Html() : Datacenters(status.cluster.datacenters)) +
          Nodes(status) +
          Section("Topics", {"Topic", "Partitions", "Replicas", "Offline", "Under-replicated"}, topics, kRowsMax,

@@ -18,6 +18,12 @@ std::shared_ptr<const security::KeySet> KeyCache::keys() const {
   return keys_;
 }
 
+std::string KeyCache::failure() const {
+  const std::scoped_lock lock(mutex_);
+  if (keys_) return failure_;
+  return (failure_.empty() ? "no answer yet" : failure_) + "; no token is accepted";
+}
+
 void KeyCache::OnUnknownKey(Task done) {
   thread_.Post([this, done = std::move(done)]() mutable {
     if (!last_demand_ || thread_.Now() - *last_demand_ >= kShortestInterval) {
@@ -36,7 +42,8 @@ void KeyCache::Read() {
   const Result<std::string> document = fetch_();
   Result<security::KeySet> read = document.ok() ? security::KeySet::Parse(*document) : document.error();
   timer_.Start(read.ok() ? interval_ : std::min<Duration>(interval_, kShortestInterval), [this] { Read(); });
-  const bool had_keys = keys() != nullptr;
+  const std::scoped_lock lock(mutex_);
+  const bool had_keys = keys_ != nullptr;
   if (!read.ok()) {
     if (std::exchange(failure_, read.error().message).empty()) {
       CHRONIK_LOG(kWarn) << "security.oauth.jwks_url: " << failure_
@@ -46,7 +53,6 @@ void KeyCache::Read() {
   }
   if (!std::exchange(failure_, "").empty() || !had_keys)
     CHRONIK_LOG(kInfo) << "security.oauth.jwks_url: read " << read->size() << " keys";
-  const std::scoped_lock lock(mutex_);
   keys_ = std::make_shared<const security::KeySet>(*std::move(read));
 }
 

@@ -25,6 +25,8 @@ class KeyCache {
 
   // Any thread. Null until the first success.
   std::shared_ptr<const security::KeySet> keys() const;
+  // Any thread. Empty if the latest read has succeeded.
+  std::string failure() const;
   // Any thread. Reads the keys unless an unknown key caused that recently, then runs `done` on the cache's thread.
   void OnUnknownKey(Task done);
   // Any thread; the destructor may run once `thread` has ended.
@@ -38,8 +40,8 @@ class KeyCache {
   const Duration interval_;
   Timer timer_;
   std::optional<Instant> last_demand_;
-  std::string failure_;  // the last one that was logged
   mutable std::mutex mutex_;
+  std::string failure_;  // of the latest read
   std::shared_ptr<const security::KeySet> keys_;
 };
 

@@ -49,7 +49,22 @@ bool PluginAuthenticator::Checks(security::Mechanism mechanism) const {
   return (table_.mechanisms & BitOf(mechanism)) != 0;
 }
 
+std::string PluginAuthenticator::Failure(Instant now) {
+  constexpr std::chrono::seconds kUndecidedMax{10};
+  const uint64_t decided = counts_->decided.load();
+  if (std::exchange(seen_decided_, decided) != decided || !counts_->asked.load()) worked_at_ = now;
+  return now - worked_at_ < kUndecidedMax ? "" : "fails or does not answer; the audit log has its messages";
+}
+
 void PluginAuthenticator::Check(const security::Credentials& credentials, IdentityCallback done) const {
+  counts_->asked.store(true);
+  done = [counts = counts_, answer = std::move(done)](Result<security::Identity> identity) mutable {
+    if (identity.ok() || identity.error().code == ErrorCode::kUnauthorized) {
+      ++counts->decided;
+      counts->asked.store(false);
+    }
+    answer(std::move(identity));
+  };
   const chr_credentials asked{sizeof(chr_credentials),   BitOf(credentials.mechanism), ToAbi(credentials.user),
                               ToAbi(credentials.secret), ToAbi(credentials.listener),  ToAbi(credentials.address)};
   auto* const pending = new IdentityCallback(std::move(done));  // OnIdentity owns it if the plugin accepts the call

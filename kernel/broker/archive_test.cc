@@ -358,6 +358,21 @@ TEST_F(ArchiveTest, ACorruptEntryThatHasLeftTheOtherDisksComesFromTheirTier) {
   ExpectWhole(3);
 }
 
+TEST_F(ArchiveTest, ANodeThatCannotReadItsTierDoesNotLead) {
+  StartAll();
+  Create(Tiered());
+  Write(60);
+  AwaitArchived();
+  Stop(3);
+  without_sink_ = {3};
+  Start(3);
+  threads_.Advance(seconds(5));
+  At(1).admin().TransferLeadership("t", PartitionId(0), NodeId(3), seconds(5), [](const auto&) {});
+  Until([&] { return ReplicaAt(3).is_ready(); });
+  Until([&] { return ReplicaAt(1).is_ready(); }, seconds(3));
+  EXPECT_EQ(Partitions(1, "t")->front().remote_faults.at(NodeId(3)), model::ReplicaFault::kUnreadableTier);
+}
+
 class LeaseTest : public ArchiveFixture {
  protected:
   metadata::ImagePtr Image() { return At(1).on(ShardId(0)).cluster.image(); }

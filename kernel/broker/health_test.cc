@@ -138,5 +138,16 @@ TEST_F(ClusterHealthTest, ABrokenLinkAndAStuckShardShowOnOtherNodes) {
   AwaitHealthOnAll();
 }
 
+TEST_F(ClusterHealthTest, ANodeThatHasShutDownLeavesTheIsrAtOnce) {
+  StartAll();
+  CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});
+  threads_.Advance(seconds(20));
+  Stop(3);
+  threads_.Advance(std::chrono::milliseconds(500));
+  EXPECT_EQ(Partitions(2, "t")->front().in_sync.size(), 2u);
+  Start(3);
+  AwaitHealthOnAll();
+}
+
 }  // namespace
 }  // namespace chronik::broker

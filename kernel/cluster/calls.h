@@ -38,6 +38,8 @@ enum class Method : uint8_t {
   kLogReports = 11,      // to the other replicas of groups, by a node that starts with cluster.restart_check = "strict"
   kDatacenterLags = 12,  // to any node of a stretched cluster, for the partitions that it leads
   kLogEnds = 13,         // to the survivors of a datacenter failover
+  kSelfTest = 14,        // to any node, by one that is asked whether it is safe to stop
+  kPing = 15,            // to any node, as part of that
 };
 
 enum class Topic : uint8_t {
@@ -101,7 +103,7 @@ class Calls {
   void Fail(uint64_t id, Error error);
   void Finish(Pending pending, Result<Bytes> answer);
 
-  static constexpr size_t kNumbers = 14;
+  static constexpr size_t kNumbers = 16;
 
   Executor& home_;
   Links& links_;

@@ -115,6 +115,12 @@ void Discovery::Listen(Executor& executor, std::function<void(const Discovered&)
   if (newest_) executor_->Post([this, said = *newest_] { listener_(said); });
 }
 
+std::string Discovery::failure() {
+  const std::lock_guard lock(mutex_);
+  if (newest_ && newest_->origin == Origin::kFresh) return "";
+  return newest_ && !newest_->why.empty() ? newest_->why : "its source does not answer";
+}
+
 void Discovery::Refresh() { static_cast<void>(table_.refresh(self_)); }
 
 chr_status Discovery::Announce(NodeId self, const std::string& address, chr_done done) {

@@ -51,6 +51,8 @@ class Discovery {
   // From now on every report that differs from the one before is handed over on `executor`, and at once the newest one
   // that there is. Once.
   void Listen(Executor& executor, std::function<void(const Discovered&)> listener);
+  // Empty if the latest report is fresh. Any thread.
+  std::string failure();
   // Asks the source again. Any thread.
   void Refresh();
   // Whether the source wants to be told by the nodes where they are.

@@ -24,6 +24,7 @@ constexpr uint8_t kClaimMoveStalled = 8;
 constexpr size_t kArchiveErrorBytesMax = 1000;
 constexpr uint8_t kStatusReady = 1;
 constexpr uint8_t kStatusShardStuck = 2;
+constexpr uint8_t kStatusHasEvidence = 4;
 
 uint64_t TakeAtMost(WireReader& in, uint64_t most) {
   const uint64_t value = in.TakeVarint();
@@ -256,14 +257,50 @@ void Read(WireReader& in, ClaimsNotice& message) {
   }
 }
 
+void Write(WireWriter& out, const model::NodeEvidence& message) {
+  out.PutVarint(message.findings.size());
+  for (const model::Finding& finding : message.findings) {
+    out.Put(finding.kind);
+    out.Put(std::string_view(finding.message).substr(0, kNameBytesMax));
+  }
+  out.Put(message.settings_sum);
+  out.PutVarint(message.settings.size());
+  for (const auto& [key, digest] : message.settings) {
+    out.Put(key);
+    out.Put(digest);
+  }
+}
+
+void Read(WireReader& in, model::NodeEvidence& message) {
+  for (size_t left = TakeLength(in); left > 0 && in.ok(); --left)
+    message.findings.push_back({in.TakeString(kHostBytesMax), in.TakeString(kNameBytesMax)});
+  message.settings_sum = in.Take<uint32_t>();
+  for (size_t left = TakeLength(in); left > 0; --left) {
+    const std::string key = in.TakeString(kNameBytesMax);
+    message.settings[key] = in.Take<uint32_t>();
+  }
+}
+
+void Write(WireWriter& out, const model::SelfTest& message) {
+  out.Put(static_cast<uint8_t>(message.store_works));
+  PutIds(out, message.reached);
+}
+
+void Read(WireReader& in, model::SelfTest& message) {
+  message.store_works = in.Take<uint8_t>() != 0;
+  TakeIds(in, message.reached);
+}
+
 void Write(WireWriter& out, const model::NodeStatus& message) {
-  out.Put(static_cast<uint8_t>((message.ready ? kStatusReady : 0) | (message.shard_stuck ? kStatusShardStuck : 0)));
+  out.Put(static_cast<uint8_t>((message.ready ? kStatusReady : 0) | (message.shard_stuck ? kStatusShardStuck : 0) |
+                               (message.evidence ? kStatusHasEvidence : 0)));
   PutIds(out, message.connected);
   out.PutVarint(message.faults.size());
   for (const auto& [group, fault] : message.faults) {
     out.PutVarint(group.value);
     out.Put(static_cast<uint8_t>(fault));
   }
+  if (message.evidence) Write(out, *message.evidence);
   if (!message.archive) return;
   out.PutVarint(message.archive->lag_seconds);
   out.PutVarint(message.archive->pending_bytes);
@@ -278,9 +315,10 @@ void Read(WireReader& in, model::NodeStatus& message) {
   for (size_t left = TakeLength(in); left > 0; --left) {
     const GroupId group(in.TakeVarint());
     const auto fault = static_cast<model::ReplicaFault>(in.Take<uint8_t>());
-    const bool known = fault == model::ReplicaFault::kDiskFull || fault == model::ReplicaFault::kWritesRefused;
+    const bool known = fault >= model::ReplicaFault::kFailed && fault <= model::ReplicaFault::kUnreadableTier;
     message.faults[group] = known ? fault : model::ReplicaFault::kFailed;
   }
+  if ((flags & kStatusHasEvidence) != 0) Read(in, message.evidence.emplace());
   if (in.left() > 0) message.archive = {in.TakeVarint(), in.TakeVarint(), in.TakeString(kArchiveErrorBytesMax)};
 }
 

@@ -160,6 +160,8 @@ CHRONIK_RPC_MESSAGE(model::LagReport);
 CHRONIK_RPC_MESSAGE(model::LeaderInfo);
 CHRONIK_RPC_MESSAGE(model::NodeStatus);
 CHRONIK_RPC_MESSAGE(model::NodeUsage);
+CHRONIK_RPC_MESSAGE(model::NodeEvidence);
+CHRONIK_RPC_MESSAGE(model::SelfTest);
 CHRONIK_RPC_MESSAGE(model::QuorumReport);
 CHRONIK_RPC_MESSAGE(model::StampNotice);
 CHRONIK_RPC_MESSAGE(model::Testimony);

@@ -78,6 +78,9 @@ TEST(RpcMessages, OldCopiesAndUsage) {
   ExpectBytes(LogReportsRequest{1, {GroupId(5)}}, one + "01 05");
   const raft::LogReport report{Term(2), {LogIndex(3), Term(2)}, true, {LogIndex(1), Term(1)}, {NodeId(4)}};
   ExpectBytes(LogReportsResponse{1, {{GroupId(5), report}}}, one + "01 05 02 0302 0101 01 01 04");
+  ExpectBytes(model::SelfTest{true, {NodeId(3)}}, "01 01 03");
+  ExpectBytes(model::NodeEvidence{{{"k", "m"}}, 7, {{"s", 8}}},
+              "01 010000006b 010000006d 07000000 01 0100000073 08000000");
   ExpectBytes(model::NodeUsage{1, 3, 2, {{GroupId(5), 300}}, true}, "01 03 02 01 05 ac02 01");
 }
 

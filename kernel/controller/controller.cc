@@ -61,11 +61,11 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .topic_defaults = {settings, EntryBytesMax(settings, *environment.store)},
                .states = std::vector(shards.size(), ClusterState{settings.node_id})},
       leaders_(context_, guard_, log_, metrics),
-      statuses_(context_, guard_, managers),
+      statuses_(context_, guard_, managers, store_),
       reconciler_(context_, identity_, managers),
       throttles_(context_, metadata_, usages_, recovery_limits),
       reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_,
-                           datacenters_, managers}) {
+                           datacenters_, self_tests_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
   if (environment.sink != nullptr) {
@@ -302,7 +302,16 @@ void Controller::OnIdentified(NodeId peer) {
   membership_.OnPeer(peer, true);
 }
 
+// A node says that it is not ready before it shuts down. It then leaves the ISRs without their usual patience.
+void Controller::NoteShutdown(NodeId peer, bool up) {
+  const model::NodeStatus* const status = statuses_.StatusOf(peer);
+  if (!up && (status == nullptr || status->ready)) return;
+  for (const auto& shard : context_.shards)
+    shard->executor.Post([&nodes = shard->live_nodes, peer, up] { nodes.SetShutDown(peer, !up); });
+}
+
 void Controller::SetConnected(NodeId peer, bool up, const std::string& why) {
+  NoteShutdown(peer, up);
   if (!up && context_.state().connected.contains(peer)) lags_.OnPeerDown();
   peers_.OnPeer(peer, up, why);
   if (!up) calls_.OnPeerDown(peer);

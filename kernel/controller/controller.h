@@ -91,6 +91,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
 
   void OnIdentified(NodeId peer);
   void RememberCluster(const metadata::MetadataImage& image);
+  void NoteShutdown(NodeId peer, bool up);
   void SetConnected(NodeId peer, bool up, const std::string& why);
   void Serve(const std::vector<GroupId>& stored_groups);
   void FinishStart(Status status);
@@ -108,6 +109,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   FloorExchange floors_{context_, identity_, metadata_, guard_};
   ClusterLog log_{context_, metadata_};
   LeaderTracker leaders_;
+  StoreMonitor store_{context_, metadata_};
+  SelfTests self_tests_{context_, guard_, store_};
   StatusExchange statuses_;
   Reconciler reconciler_;
   TopicService topics_{context_, metadata_, leaders_};

@@ -63,11 +63,27 @@ bool LeaderReturner::IsFit(GroupId group, NodeId node) const {
          std::ranges::count(context_.state().in_sync(group), node) != 0;
 }
 
+// Whatever the balancer's mode. In an outage of the sink the others have trouble too, and nothing moves.
+void LeaderReturner::HandOverUnreadable() {
+  const ClusterState& state = context_.state();
+  for (const auto& [group, fault] : statuses_.StatusOf(state.self)->faults) {
+    const auto place = state.image->FindGroup(group);
+    if (fault != model::ReplicaFault::kUnreadableTier || !place || state.leader(group).leader != state.self) continue;
+    for (const NodeId node : state.image->FindTopic(place->topic)->partitions[place->partition.value].Voters()) {
+      const model::NodeStatus* const status = statuses_.StatusOf(node);
+      if (!IsFit(group, node) || (status != nullptr && status->archive && !status->archive->error.empty())) continue;
+      Transfer({group, node});
+      break;
+    }
+  }
+}
+
 void LeaderReturner::Tick() {
   timer_.Start(kReturnInterval, [this] { Tick(); });
   const metadata::Broker* const self = context_.state().image->FindBroker(context_.self());
   const bool in_maintenance = self != nullptr && self->maintenance;
   if (in_maintenance) HandOverMetadata(false);
+  HandOverUnreadable();
   FindMisplaced(in_maintenance);
   std::vector<planner::Handover> possible;
   for (const metadata::Partition* partition : misplaced_) {
@@ -83,11 +99,13 @@ void LeaderReturner::Tick() {
   if (due.empty()) return;
   CHRONIK_LOG(kInfo) << "handing " << due.size() << " partitions "
                      << (in_maintenance ? "over for maintenance" : "back to their preferred leaders");
-  for (const planner::Handover& handover : due) {
-    context_.shards.Post(handover.group, [to = handover.to](partition::Partition* partition) {
-      if (partition != nullptr) partition->TransferLeadership(to, kReturnPatience);
-    });
-  }
+  for (const planner::Handover& handover : due) Transfer(handover);
+}
+
+void LeaderReturner::Transfer(const planner::Handover& handover) {
+  context_.shards.Post(handover.group, [to = handover.to](partition::Partition* partition) {
+    if (partition != nullptr) partition->TransferLeadership(to, kReturnPatience);
+  });
 }
 
 std::optional<ReplicaId> LeaderReturner::MetadataSuccessor(bool to_primary) const {

@@ -64,6 +64,7 @@ class MetadataGroup final : public replica::StateMachine {
   void Receive(replica::PeerMessage message) { replica_.Receive(std::move(message)); }
   void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
   bool HandOver() { return replica_.HandOver(); }
+  bool ProbeLane() { return replica_.ProbeLane(); }
   void TransferLeadership(ReplicaId to) { replica_.TransferLeadership(to); }
   void SetFloor(const raft::Floor& floor) { replica_.SetFloor(floor); }
   void Campaign(Term from = {}) { replica_.Campaign(from); }

@@ -31,6 +31,7 @@ model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
   for (const archive::Chunk& chunk : manifest.chunks) out.archived_bytes += chunk.object_bytes;
   out.failed = replica.failed() || replica.damaged();
   out.writes_refused = replica.writes_refused();
+  out.tier_unreadable = partition.archive().tier_unreadable();
   out.disk_full = replica.disk_full();
   const raft::RaftGroup* const raft = replica.raft();
   if (raft == nullptr) return out;  // it is still reading its log
@@ -56,6 +57,19 @@ std::vector<NodeId> NodesOf(const std::vector<ReplicaId>& replicas) {
   std::vector<NodeId> out;
   for (const ReplicaId replica : replicas) out.push_back(replica.node());
   return out;
+}
+
+void AddSelfTests(const SelfTests::Results& tests, model::ClusterReport& report) {
+  for (model::MemberReport& member : report.members) {
+    const auto test = tests.find(member.id);
+    if (test == tests.end()) continue;
+    member.store_works = member.store_works && test->second.store_works;
+    member.unreachable.clear();
+    for (const model::MemberReport& other : report.members) {
+      if (other.id != member.id && std::ranges::count(test->second.reached, other.id) == 0)
+        member.unreachable.push_back(other.id);
+    }
+  }
 }
 
 }  // namespace
@@ -88,13 +102,20 @@ model::ClusterReport Reporter::DescribeCluster() const {
 }
 
 void Reporter::DescribeConfirmedCluster(Callback<model::ClusterReport> done) {
-  auto describe = [this, done = std::move(done)](const Status& caught_up) mutable {
+  const auto tests = std::make_shared<SelfTests::Results>();
+  auto describe = [this, tests, done = std::move(done)](const std::vector<Status>& steps) mutable {
     model::ClusterReport report = DescribeCluster();
-    report.metadata_confirmed = caught_up.ok();
+    report.metadata_confirmed = steps.front().ok();
+    AddSelfTests(*tests, report);
     done(std::move(report));
   };
-  if (!context_.serving() || from_.metadata.leader() == NodeId(0)) return describe(ShuttingDown());
-  from_.metadata.CatchUp(std::move(describe), kConfirmTimeout);
+  if (!context_.serving() || from_.metadata.leader() == NodeId(0)) return describe({ShuttingDown()});
+  const auto steps = std::make_shared<Gather<Status>>(2, std::move(describe));
+  from_.metadata.CatchUp(steps->Slot(0), kConfirmTimeout);
+  from_.self_tests.AskPeers([tests, steps](SelfTests::Results results) {
+    *tests = std::move(results);
+    steps->Put(1, {});
+  });
 }
 
 void Reporter::AddMetadataVoters(const raft::RaftGroup& raft, model::ClusterReport& out) const {
@@ -117,6 +138,9 @@ void Reporter::AddStatus(model::MemberReport& member) const {
   member.ready = from_.statuses.IsReady(member.id);
   const model::NodeStatus* const status = from_.statuses.StatusOf(member.id);
   if (status == nullptr) return;
+  if (status->evidence) member.findings = status->evidence->findings;
+  member.store_works = !from_.statuses.HasHungDisk(member.id);
+  member.other_settings = from_.statuses.OtherSettingsOf(member.id);
   member.archive = status->archive;
   if (member.id == context_.self() && context_.archives()) member.archive = context_.archive_monitor.condition();
   member.stuck = status->shard_stuck || from_.statuses.IsSilent(member.id);

@@ -10,6 +10,7 @@
 #include "kernel/controller/membership.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/controller/peer_directory.h"
+#include "kernel/controller/self_tests.h"
 #include "kernel/controller/status_exchange.h"
 #include "kernel/controller/upgrades.h"
 #include "kernel/model/reports.h"
@@ -31,13 +32,14 @@ class Reporter {
     const Decommissioner& decommissioner;
     const Upgrades& upgrades;
     Datacenters& datacenters;
+    SelfTests& self_tests;
     const partition::PartitionManagers& managers;
   };
 
   Reporter(Context& context, Sources sources);
 
   model::ClusterReport DescribeCluster() const;
-  // The same after catching up with the metadata, if that succeeds within two seconds.
+  // The same after catching up with the metadata, if that succeeds within two seconds, and with the peers' self-tests.
   void DescribeConfirmedCluster(Callback<model::ClusterReport> done);
   // Of one topic, or of all if `topic` is empty. A shard that does not respond leaves its partitions marked as stuck.
   void DescribePartitions(const std::string& topic, Callback<Result<PartitionReports>> done);

@@ -5,7 +5,11 @@
 #include <memory>
 #include <utility>
 
+#include <iterator>
+#include "kernel/base/crc32c.h"
 #include "kernel/base/gather.h"
+#include "kernel/base/log.h"
+#include "kernel/base/printable.h"
 #include "kernel/cluster/rpc.h"
 
 namespace chronik::controller {
@@ -30,21 +34,23 @@ bool HasFullDisk(const model::NodeStatus& status) {
 }  // namespace
 
 StatusExchange::StatusExchange(Context& context, const ClusterGuard& guard,
-                               const partition::PartitionManagers& managers)
+                               const partition::PartitionManagers& managers, StoreMonitor& store)
     : context_(context),
       guard_(guard),
       managers_(managers),
+      store_(store),
       heartbeat_timer_(context.executor),
       inspect_timer_(context.executor) {
+  std::string settings;
+  for (const auto& [key, digest] : context.settings.shared_settings) settings += key + std::to_string(digest);
+  own_.evidence = {{}, Crc32c(AsBytes(settings))};
   cluster::Subscribe<model::NodeStatus>(context.calls, cluster::Topic::kStatus,
                                         [this](NodeId from, model::NodeStatus status) {
                                           received_[from] = {std::move(status), context_.executor.Now()};
                                         });
 }
 
-void StatusExchange::Start() {
-  if (context_.settings.clustered()) Heartbeat();
-}
+void StatusExchange::Start() { Heartbeat(); }
 
 void StatusExchange::Stop() {
   heartbeat_timer_.Cancel();
@@ -59,26 +65,63 @@ void StatusExchange::OnHandOver() {
 
 void StatusExchange::OnServing() {
   if (!context_.settings.clustered()) own_.ready = true;
-  if (context_.settings.clustered() || context_.environment.sink != nullptr) Inspect();
+  Inspect();
 }
 
 void StatusExchange::OnPeer(NodeId peer, bool up) {
   if (!up) received_.erase(peer);
-  const std::vector<NodeId> connected(context_.state().connected.begin(), context_.state().connected.end());
+  const std::vector<NodeId> connected = HeardPeers();
   if (std::exchange(own_.connected, connected) != connected) Broadcast();
 }
 
+std::vector<NodeId> StatusExchange::HeardPeers() const {
+  std::vector<NodeId> peers(context_.state().connected.begin(), context_.state().connected.end());
+  std::erase_if(peers, [this](NodeId peer) { return IsSilent(peer); });
+  return peers;
+}
+
+// Logs when a finding begins and ends.
+void StatusExchange::CollectFindings() {
+  std::vector<model::Finding> findings = store_.findings();
+  if (context_.environment.findings) std::ranges::move(context_.environment.findings(), std::back_inserter(findings));
+  const std::vector<model::Finding> before = std::exchange(own_.evidence->findings, findings);
+  for (const model::Finding& finding : findings) {
+    if (std::ranges::count(before, finding) == 0)
+      CHRONIK_LOG(kWarn) << "health: " << finding.kind << ": " << Printable(finding.message);
+  }
+  for (const model::Finding& finding : before) {
+    if (std::ranges::count(findings, finding.kind, &model::Finding::kind) == 0)
+      CHRONIK_LOG(kInfo) << "health: resolved: " << finding.kind;
+  }
+}
+
 void StatusExchange::Heartbeat() {
+  own_.connected = HeardPeers();
+  CollectFindings();
+  store_.Tick([this] { CollectFindings(); });
   Broadcast();
   heartbeat_timer_.Start(kStatusInterval, [this] { Heartbeat(); });
 }
 
-void StatusExchange::Broadcast() {
+// An older release cannot read the evidence, and would take an unreadable tier for a failed disk.
+model::NodeStatus StatusExchange::StatusFor(NodeId peer) const {
   model::NodeStatus status = own_;
   if (context_.archives()) status.archive = context_.archive_monitor.condition();
-  const Bytes notice = cluster::Encode(status);
+  const model::NodeStatus* const theirs = StatusOf(peer);
+  if (guard_.RevisionOf(peer) < 2) {
+    status.evidence.reset();
+    std::erase_if(status.faults,
+                  [](const auto& fault) { return fault.second == model::ReplicaFault::kUnreadableTier; });
+  } else if (theirs != nullptr && theirs->evidence && theirs->evidence->settings_sum != own_.evidence->settings_sum) {
+    status.evidence->settings = context_.settings.shared_settings;
+  }
+  return status;
+}
+
+void StatusExchange::Broadcast() {
   for (const NodeId peer : context_.state().connected) {
-    if (guard_.RevisionOf(peer) > 0) context_.calls.Notify(peer, cluster::Topic::kStatus, notice);
+    if (guard_.RevisionOf(peer) > 0)
+      context_.calls.Notify(peer, cluster::Topic::kStatus, cluster::Encode(StatusFor(peer)));
   }
 }
 
@@ -96,6 +139,7 @@ void StatusExchange::OnInspected(Conditions shards) {
   if (handing_over_) return;
   model::NodeStatus status;
   status.connected = own_.connected;
+  status.evidence = own_.evidence;
   bool opening = false;
   for (auto& shard : shards) {
     status.shard_stuck = status.shard_stuck || !shard;
@@ -126,7 +170,7 @@ bool StatusExchange::IsReady(NodeId node) const {
 
 bool StatusExchange::IsWorking(NodeId node) const {
   const model::NodeStatus* const status = StatusOf(node);
-  return context_.state().IsAlive(node) && IsReady(node) && !IsSilent(node) &&
+  return context_.state().IsAlive(node) && IsReady(node) && !IsSilent(node) && !HasHungDisk(node) &&
          (status == nullptr || !status->shard_stuck);
 }
 
@@ -135,6 +179,23 @@ bool StatusExchange::AnyDiskIsFull() const {
     const model::NodeStatus* const status = StatusOf(node);
     return status != nullptr && HasFullDisk(*status);
   });
+}
+
+bool StatusExchange::HasHungDisk(NodeId node) const {
+  const model::NodeStatus* const status = StatusOf(node);
+  return status != nullptr && status->evidence &&
+         std::ranges::count(status->evidence->findings, "hung_disk", &model::Finding::kind) != 0;
+}
+
+std::vector<std::string> StatusExchange::OtherSettingsOf(NodeId node) const {
+  const model::NodeStatus* const status = StatusOf(node);
+  if (status == nullptr || !status->evidence) return {};
+  const model::SettingDigests& own = context_.settings.shared_settings;
+  std::vector<std::string> keys;
+  for (const auto& [key, digest] : status->evidence->settings) {
+    if (own.contains(key) && own.at(key) != digest) keys.push_back(key);
+  }
+  return keys;
 }
 
 bool StatusExchange::IsSilent(NodeId node) const {

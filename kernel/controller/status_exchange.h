@@ -6,8 +6,10 @@
 #include <optional>
 #include <vector>
 
+#include <string>
 #include "kernel/base/timer.h"
 #include "kernel/controller/cluster_guard.h"
+#include "kernel/controller/store_monitor.h"
 #include "kernel/model/node_status.h"
 #include "kernel/partition/partition_manager.h"
 
@@ -15,7 +17,8 @@ namespace chronik::controller {
 
 class StatusExchange {
  public:
-  StatusExchange(Context& context, const ClusterGuard& guard, const partition::PartitionManagers& managers);
+  StatusExchange(Context& context, const ClusterGuard& guard, const partition::PartitionManagers& managers,
+                 StoreMonitor& store);
 
   void Start();
   void Stop();
@@ -30,10 +33,13 @@ class StatusExchange {
   bool IsReady(NodeId node) const;
   // The node is connected, but its shard 0 has stopped sending.
   bool IsSilent(NodeId node) const;
-  // The node is connected, ready, and neither stuck nor silent.
+  // The node is connected, ready, neither stuck nor silent, and its disk answers.
   bool IsWorking(NodeId node) const;
-  // A replica on a connected node has no room for records. A single node knows this only if it has a sink.
+  // A replica on a connected node has no room for records.
   bool AnyDiskIsFull() const;
+  bool HasHungDisk(NodeId node) const;
+  // The keys of the cluster's settings that both nodes know, and for which they have different values.
+  std::vector<std::string> OtherSettingsOf(NodeId node) const;
 
  private:
   struct Received {
@@ -45,11 +51,15 @@ class StatusExchange {
   void Heartbeat();
   void Inspect();
   void OnInspected(Conditions shards);
+  void CollectFindings();
+  std::vector<NodeId> HeardPeers() const;
+  model::NodeStatus StatusFor(NodeId peer) const;
   void Broadcast();
 
   Context& context_;
   const ClusterGuard& guard_;
   const partition::PartitionManagers& managers_;
+  StoreMonitor& store_;
   model::NodeStatus own_;
   bool handing_over_ = false;
   std::map<NodeId, Received> received_;

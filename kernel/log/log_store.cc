@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include <ranges>
 #include "kernel/base/file_bytes.h"
 #include "kernel/base/log.h"
 
@@ -99,6 +100,7 @@ Error FromAbi(chr_status status, std::string message) {
 
 // One operation from Submit until its completion; the ABI wants its bytes alive for that long.
 struct LogStore::PendingOp {
+  uint64_t number = 0;  // see LaneProgress
   uint32_t opcode = CHR_LOG_APPEND;
   GroupHandle group = nullptr;
   Append append;
@@ -146,6 +148,7 @@ struct LogStore::Lane {
   std::map<GroupHandle, std::vector<std::unique_ptr<PendingOp>>> behind_probes;
   bool busy = false;  // the store said CHR_E_BUSY; on_writable will tell
   bool flush_posted = false;
+  LaneProgress progress;
   std::unordered_map<uint64_t, ReadCallback> reads;
   uint64_t next_read_tag = 1;
   std::vector<chr_log_op> ops;  // reused by Flush
@@ -294,6 +297,15 @@ uint64_t LogStore::appends() const {
   return sum;
 }
 
+LaneProgress LogStore::ProgressOf(ShardId lane_id) const {
+  const Lane& l = *lanes_[lane_id.value];
+  LaneProgress progress = l.progress;
+  if (!l.queue.empty()) progress.oldest_write = l.queue.front()->number;
+  for (const PendingOp* op = l.in_flight; op != nullptr; op = op->after) progress.oldest_write = op->number;
+  if (!l.reads.empty()) progress.oldest_read = std::ranges::min(std::views::keys(l.reads));
+  return progress;
+}
+
 void LogStore::Submit(ShardId lane_id, GroupHandle group, Append append, DoneCallback done) {
   lane(lane_id).CountAppend();
   auto op = std::make_unique<PendingOp>();
@@ -342,17 +354,22 @@ void LogStore::Probe(ShardId lane_id, GroupHandle group, DoneCallback done) {
   if (l.HasAnyOf(group)) return done(Error{ErrorCode::kOverloaded, "operations of the group are in flight"});
   const auto durable = Reload(group);
   if (!durable.ok()) return done(durable.error());
-  Submit(lane_id, group, {durable->bounds.hard_state, {}}, [&l, group, done = std::move(done)](Status status) mutable {
+  auto probe = std::make_unique<PendingOp>();
+  probe->group = group;
+  probe->append.hard_state = durable->bounds.hard_state;
+  probe->done = [&l, group, done = std::move(done)](Status status) mutable {
     const auto behind = l.behind_probes.extract(group);
     for (auto& op : behind.mapped()) l.queue.push_back(std::move(op));
     done(std::move(status));
-  });
+  };
+  Enqueue(lane_id, std::move(probe));
   l.behind_probes[group];
 }
 
 // Operations of one turn of the event loop go to the store together: one lock and one wake-up for all groups.
 void LogStore::Enqueue(ShardId lane_id, std::unique_ptr<PendingOp> op) {
   Lane& l = lane(lane_id);
+  op->number = ++l.progress.submitted;
   if (const auto probed = l.behind_probes.find(op->group); probed != l.behind_probes.end())
     return probed->second.push_back(std::move(op));
   l.queue.push_back(std::move(op));
@@ -439,6 +456,11 @@ void LogStore::Complete(Lane& l, const std::vector<chr_log_cqe>& cqes, const std
   for (const chr_log_cqe& cqe : cqes) {
     std::unique_ptr<PendingOp> op = l.Take(reinterpret_cast<PendingOp*>(static_cast<uintptr_t>(cqe.tag)));
     op->append = {};
+    if (cqe.status >= 0) l.progress.newest_done = std::max(l.progress.newest_done, op->number);
+    if (cqe.status < 0 && cqe.status != CHR_E_CANCELLED && op->opcode == CHR_LOG_APPEND) {
+      ++l.progress.refusals;
+      l.progress.refusal = FromAbi(cqe.status, message);
+    }
     op->done(cqe.status < 0 ? Status(FromAbi(cqe.status, message)) : Status());
     const chr_status refused_with = cqe.status < 0 ? CHR_E_CANCELLED : CHR_E_INVALID;
     for (std::unique_ptr<PendingOp>& refused : op->refused) refused->done(FromAbi(refused_with, {}));

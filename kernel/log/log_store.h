@@ -21,6 +21,7 @@
 #include "kernel/base/function.h"
 #include "kernel/base/result.h"
 #include "kernel/log/entry.h"
+#include "kernel/log/lane_progress.h"
 
 namespace chronik::log {
 
@@ -90,8 +91,9 @@ class LogStore {
   // Whether Rewrite and RewritableEnd can be called.
   bool can_rewrite() const { return (caps_.flags & CHR_LOG_CAP_REWRITE) != 0; }
   chr_log_stats stats() const;
-  // How many appends were submitted so far. Any thread.
+  // How many appends were submitted so far, without probes. Any thread.
   uint64_t appends() const;
+  LaneProgress ProgressOf(ShardId lane) const;
 
   // Lets the store write the formats of this cluster version, which must be durable on this node. Control thread.
   void SetClusterVersion(uint32_t version);

@@ -38,6 +38,7 @@ class ClientSecurity {
   void StopAudit();
 
   const api::SecurityServices& services() const { return services_; }
+  const auth::KeyCache* keys() const { return keys_.get(); }  // null without a JWKS
 
  private:
   Status StartSasl(std::vector<Executor*> shards);

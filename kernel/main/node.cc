@@ -10,6 +10,7 @@
 #include <future>
 
 #include "kernel/base/version.h"
+#include "kernel/config/scope.h"
 #include "kernel/controller/stamp_exchange.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
@@ -260,6 +261,7 @@ Status Node::Impl::MakeBroker() {
   settings.disk_space = [data_dir] { return SpaceOf(data_dir); };
   SetMemoryLimits(resources, settings);
   SetClusterSettings(setup.settings, settings);
+  settings.shared_settings = config::DigestsOfClusterSettings(setup.config);
   SetListeners(settings);
   SetOwnRpcAddress(&settings);
   settings.archive = ArchiveOptionsOf(setup.settings, resources);
@@ -275,6 +277,7 @@ Status Node::Impl::MakeBroker() {
     Fail(error.code == ErrorCode::kConfig ? kExitNeedsOperator : kExitSoftware, error.message);
   };
   environment.on_retired = [this] { Retire(); };
+  environment.findings = [this] { return Findings(); };
   environment.metrics = &metrics;
   environment.software = "chronik " + VersionWithCommit();
   environment.life = identity.life;
@@ -432,6 +435,7 @@ Status Node::Start() {
   CHRONIK_RETURN_IF_ERROR(n.OnControlThread([&n] { return n.StartTransport(); }));
   n.Announce();
   n.FollowDiscovery();
+  n.WatchDependencies();
   n.PublishStatus();
   CHRONIK_RETURN_IF_ERROR(n.StartAdmin());
   n.notifier.Send(n.transport ? "STATUS=Waiting for the cluster" : "STATUS=Opening the partitions");
@@ -462,6 +466,7 @@ void Node::RequestStop() { Impl::Raise(impl_->stop_event); }
 bool Node::Stop() {
   Impl& n = *impl_;
   n.phase.store(Impl::Phase::kStopping);
+  n.tasks.Cancel(n.dependency_timer);
   n.notifier.Send("STOPPING=1\nSTATUS=Handing over and closing the logs");
   const auto deadline = std::chrono::duration_cast<std::chrono::milliseconds>(n.setup.settings.broker.shutdown_timeout);
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);

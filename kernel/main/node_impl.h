@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include <mutex>
 #include "kernel/admin/api.h"
 #include "kernel/admin/endpoint.h"
 #include "kernel/api/services.h"
@@ -32,6 +33,7 @@
 #include "kernel/host/tasks.h"
 #include "kernel/log/log_store.h"
 #include "kernel/main/client_security.h"
+#include "kernel/main/credential_files.h"
 #include "kernel/main/heartbeat.h"
 #include "kernel/main/identity.h"
 #include "kernel/main/named_listeners.h"
@@ -71,6 +73,7 @@ struct Node::Impl {
     tasks.Cancel(watchdog_timer);
     tasks.Cancel(heartbeat_timer);
     tasks.Cancel(certificate_timer);
+    tasks.Cancel(dependency_timer);
     ::close(stop_event);
     ::close(started_event);
   }
@@ -119,6 +122,10 @@ struct Node::Impl {
   std::unique_ptr<ClientSecurity> security;
   NamedListeners listeners;
   uint64_t certificate_timer = 0;
+  uint64_t dependency_timer = 0;
+  std::mutex findings_mutex;
+  std::vector<model::Finding> findings;  // of the latest CheckDependencies
+  Instant findings_time;
   std::unique_ptr<broker::BrokerNode> broker;
   std::unique_ptr<api::Services> api;
   std::unique_ptr<server::ApiDispatcher> dispatcher;
@@ -169,6 +176,9 @@ struct Node::Impl {
   Status StartTransport();
   admin::ProgramFacts Facts() const;
   std::string HttpAddress() const;
+  void WatchDependencies();
+  void CheckDependencies(CredentialFiles& files);
+  std::vector<model::Finding> Findings();
   void PublishStatus();
   void WithdrawStatus();
   Status StartAdmin();

@@ -64,6 +64,10 @@ struct MemberReport {
   std::optional<ArchiveCondition> archive = {};  // empty unless it is alive and archives
   std::string datacenter = {};
   bool given_up = false;  // by a failover
+  bool store_works = true;
+  std::vector<Finding> findings = {};
+  std::vector<std::string> other_settings =
+      {};  // the keys of the cluster's settings in which it differs from this node
 };
 
 struct ClusterReport {
@@ -117,6 +121,7 @@ struct ReplicaReport {
   Offset archived_offset = {};            // the records before it are in the archive, unless they are deleted
   uint64_t archived_chunks = 0;
   uint64_t archived_bytes = 0;
+  bool tier_unreadable = false;
 };
 
 struct PartitionReport {

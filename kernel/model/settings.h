@@ -74,6 +74,7 @@ struct Settings {
   uint64_t snapshot_max_log_bytes = 64ull << 20;
   uint64_t snapshot_min_interval_entries = 10000;
   archive::Options archive;
+  SettingDigests shared_settings;
   // Who may found the cluster, this node included, ascending; one that is founded already is joined. Empty: this node
   // alone, no cluster, unless discovery finds the others.
   std::vector<NodeId> founders;

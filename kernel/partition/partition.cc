@@ -349,10 +349,11 @@ void Partition::LookWhoIsInSync() {
   looked_ = ticks_.now();
   const raft::RaftGroup& raft = *replica_.raft();
   const std::vector<raft::PeerStatus> peers = raft.peers();
-  bool changed = in_sync_.Look(executor_.Now(), raft.last_index(), peers);
+  const std::vector<raft::PeerStatus> running = replica_.RunningPeers();
+  bool changed = in_sync_.Look(executor_.Now(), raft.last_index(), running);
   std::vector<ReplicaId> followers = in_sync_.followers();
   if (remote_) {
-    changed = remote_->Look(executor_.Now(), raft) || changed;
+    changed = remote_->Look(executor_.Now(), raft, running) || changed;
     followers.insert(followers.end(), remote_->in_sync().begin(), remote_->in_sync().end());
   }
   for (const raft::PeerStatus& peer : peers) {

@@ -53,6 +53,7 @@ class Partition final : public replica::StateMachine {
   Status Start() { return replica_.Start(); }
   void Receive(replica::PeerMessage message);
   void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
+  bool ProbeLane() { return replica_.ProbeLane(); }
   void Wake(const raft::Wake& wake) { replica_.Wake(wake); }
   // For the scrubber: see Replica::ReadEntries, which has damage repaired.
   void ReadEntries(LogIndex from, uint64_t max_bytes, Callback<Result<std::vector<log::Entry>>> done) {

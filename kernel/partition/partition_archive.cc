@@ -21,6 +21,30 @@ bool PartitionArchive::enabled() const { return shard_ != nullptr && shard_->ena
 
 bool PartitionArchive::has_tier() const { return !RemoteChunks(partition_.log_start_offset()).empty(); }
 
+bool PartitionArchive::tier_unreadable() const {
+  if (shard_ == nullptr) return has_tier();
+  return tier_failure_ &&
+         partition_.executor().Now() - tier_failure_->since > shard_->options().lease_interval * 3 / 2 && has_tier();
+}
+
+void PartitionArchive::ProbeTier() {
+  if (probed_ || closed_) return;
+  const Offset start = partition_.log_start_offset();
+  const auto failed = RemoteChunks(tier_failure_ ? std::max(start, tier_failure_->offset) : Offset(INT64_MAX));
+  probed_ = std::make_shared<archive::Chunk>(failed.empty() ? RemoteChunks(start).back() : failed.front());
+  shard_->Find(partition_.ref().group, *probed_, [this, weak = std::weak_ptr(probed_)](const Status& found) {
+    if (weak.expired()) return;
+    const Offset offset = std::exchange(probed_, nullptr)->base_offset;
+    found.ok() ? tier_failure_.reset() : OnReadFailed(offset, found.error());
+  });
+}
+
+void PartitionArchive::OnReadFailed(Offset offset, const Error& error) {
+  if (!tier_failure_ && has_tier())
+    tier_failure_ = std::make_unique<TierFailure>(TierFailure{offset, partition_.executor().Now()});
+  if (archiver_ && error.code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
+}
+
 bool PartitionArchive::tiered() const {
   return enabled() && partition_.settings().tiered && !partition_.settings().compact;
 }
@@ -60,6 +84,7 @@ void PartitionArchive::Close() {
   closed_ = true;
   finding_.reset();
   answering_.reset();
+  probed_.reset();
   StopArchiving();
   while (!reads_.empty())
     FinishRead(reads_.begin()->first, Error{ErrorCode::kShuttingDown, "this partition is closing"});
@@ -150,11 +175,12 @@ void PartitionArchive::ReadBlock(const archive::Chunk& chunk, const archive::Blo
   sink::ChunkReader::Request request{shard_->Locate(group, chunk), query, sequential};
   const archive::Chunk* const next = manifest_.FindByIndex(chunk.last + 1);
   if (next != nullptr && next->first < replica_.first_index()) request.next = shard_->Locate(group, *next);
-  shard_->reader().Read(std::move(request), [this, id, fail_after, weak = std::weak_ptr(read)](Result<Block> block) {
+  shard_->reader().Read(std::move(request), [this, id, fail_after, offset = chunk.base_offset,
+                                             weak = std::weak_ptr(read)](Result<Block> block) {
     const auto pending = weak.lock();
     if (!pending) return;
     if (block.ok()) return FinishRead(id, std::move(block));
-    if (archiver_ && block.error().code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
+    OnReadFailed(offset, block.error());
     fail_after(*pending, kFailurePause, {ErrorCode::kStorage, block.error().message});
   });
 }

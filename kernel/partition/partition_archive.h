@@ -50,6 +50,12 @@ class PartitionArchive {
   bool enabled() const;
   // Some records exist only in the archive, even if the topic is not tiered any more.
   bool has_tier() const;
+  // This node has no sink, or has failed to read the tier for longer than all nodes need to notice an outage.
+  bool tier_unreadable() const;
+  bool tier_suspect() const { return tier_failure_ != nullptr; }
+  // Reads the index of the chunk that has failed, or else of the newest one in the tier. There must be a tier and a
+  // sink.
+  void ProbeTier();
   // Records may leave the disk once they are archived.
   bool tiered() const;
   // The first offset that the archive and the local log hold between them.
@@ -90,6 +96,12 @@ class PartitionArchive {
     Callback<Result<Block>> done;
   };
 
+  struct TierFailure {
+    Offset offset;  // in the chunk
+    Instant since;
+  };
+
+  void OnReadFailed(Offset offset, const Error& error);
   void FindFrom(LogIndex next, LogIndex end);
   void FinishRead(uint64_t id, Result<Block> block);
 
@@ -104,6 +116,8 @@ class PartitionArchive {
   std::map<uint64_t, std::shared_ptr<PendingRead>> reads_;
   uint64_t last_read_ = 0;
   std::shared_ptr<replica::ChunkQuery> answering_;
+  std::unique_ptr<TierFailure> tier_failure_;
+  std::shared_ptr<archive::Chunk> probed_;
   bool closed_ = false;
 };
 

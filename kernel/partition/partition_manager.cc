@@ -48,6 +48,7 @@ void PartitionManager::Start() {
   CHRONIK_CHECK_THREAD(shard_.executor);
   cleaner_.Start();
   scrubber_.Start();
+  if (archive_) tier_prober_.Start();
   RetainLater();
 }
 
@@ -91,6 +92,7 @@ void PartitionManager::Stop(Task done) {
   CHRONIK_CHECK_THREAD(shard_.executor);
   cleaner_.Stop();
   scrubber_.Stop();
+  tier_prober_.Stop();
   retention_timer_.Cancel();
   if (archive_) archive_->Stop();
   if (slots_.empty()) return done();
@@ -110,6 +112,8 @@ PartitionManager::Condition PartitionManager::Inspect() const {
           replica.disk_full() ? model::ReplicaFault::kDiskFull : model::ReplicaFault::kWritesRefused;
     } else if (replica.raft() == nullptr) {
       condition.opening = true;
+    } else if (partition->archive().tier_unreadable()) {
+      condition.faults[group] = model::ReplicaFault::kUnreadableTier;
     }
   }
   if (slots_.size() == shard_.partitions.size()) return condition;

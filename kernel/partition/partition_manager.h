@@ -23,6 +23,7 @@
 #include "kernel/partition/replica_lifecycle.h"
 #include "kernel/partition/shard_archive.h"
 #include "kernel/partition/shard_state.h"
+#include "kernel/partition/tier_prober.h"
 #include "kernel/partition/transactions.h"
 
 namespace chronik::partition {
@@ -93,6 +94,7 @@ class PartitionManager {
   const Dependencies with_;
   LogCleaner cleaner_;
   LogScrubber scrubber_;
+  TierProber tier_prober_{shard_, with_.settings.archive.lease_interval};
   std::unique_ptr<ShardArchive> archive_;  // null without a sink
   std::map<GroupId, Slot> slots_;
   std::map<GroupId, model::LocalReplica> in_doubt_;  // see JudgeFoundLog

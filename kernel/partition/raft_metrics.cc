@@ -29,6 +29,8 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kLogReports: return "log_reports";
     case cluster::Method::kDatacenterLags: return "datacenter_lags";
     case cluster::Method::kLogEnds: return "log_ends";
+    case cluster::Method::kSelfTest: return "self_test";
+    case cluster::Method::kPing: return "ping";
   }
   return "unknown";
 }

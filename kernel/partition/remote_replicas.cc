@@ -20,7 +20,7 @@ void RemoteReplicas::Begin(Instant now, const raft::RaftGroup& raft, bool has_re
   times_.Begin(has_records ? raft.last_index() : LogIndex{}, now);
 }
 
-bool RemoteReplicas::Look(Instant now, const raft::RaftGroup& raft) {
+bool RemoteReplicas::Look(Instant now, const raft::RaftGroup& raft, const std::vector<raft::PeerStatus>& running) {
   std::vector<LogIndex> matches;
   std::vector<raft::PeerStatus> learners;
   for (raft::PeerStatus peer : raft.peers()) {
@@ -31,6 +31,9 @@ bool RemoteReplicas::Look(Instant now, const raft::RaftGroup& raft) {
   // A learner that is about to be added has nothing.
   if (learners.size() < roles_.learners.size()) matches.emplace_back();
   times_.Sample(raft.last_index(), now, matches);
+  std::erase_if(learners, [&](const raft::PeerStatus& one) {
+    return std::ranges::count(running, one.peer, &raft::PeerStatus::peer) == 0;
+  });
   const bool changed = in_sync_.Look(now, raft.last_index(), learners);
   joined_ = joined_ || std::ranges::includes(in_sync(), roles_.joining);
   return changed;

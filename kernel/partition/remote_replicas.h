@@ -24,7 +24,7 @@ class RemoteReplicas {
   // The replica begins to lead. `has_records`: otherwise no datacenter lacks any so far.
   void Begin(Instant now, const raft::RaftGroup& raft, bool has_records);
   // Returns whether in_sync() has changed.
-  bool Look(Instant now, const raft::RaftGroup& raft);
+  bool Look(Instant now, const raft::RaftGroup& raft, const std::vector<raft::PeerStatus>& running);
   const std::vector<ReplicaId>& in_sync() const { return in_sync_.followers(); }
 
   // The learners that a move adds have been in sync.

@@ -162,6 +162,13 @@ void Replica::ProbeLater() {
   });
 }
 
+bool Replica::ProbeLane() {
+  if (!raft_ || shortage_ || refused_ || closing_ || durable_ == LogIndex{}) return false;
+  ++operations_;
+  store_.Probe(options_.shard, handle_, [this](const Status&) { OperationDone(); });
+  return true;
+}
+
 void Replica::Probe() {
   ++operations_;
   store_.Probe(options_.shard, handle_, [this](const Status& status) {

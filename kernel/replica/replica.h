@@ -124,6 +124,8 @@ class Replica final : private Ticked {
   void Send(ReplicaId to, decltype(PeerMessage::body) body);
   // The other members of the group, learners included.
   std::vector<ReplicaId> Others() const;
+  // As the core sees them, but without those whose nodes have shut down. The group must have started.
+  std::vector<raft::PeerStatus> RunningPeers() const;
   // The connection to that node's process broke.
   void PeerLost(NodeId node);
   // See raft::Wake.
@@ -158,6 +160,8 @@ class Replica final : private Ticked {
   // A leader with others in its group hands over to whoever has most of the log; takes no proposals meanwhile. False:
   // there is nothing to hand over. The voters on `preferred` nodes come first if they have all that is committed.
   bool HandOver(const std::vector<NodeId>& preferred = {});
+  // Writes the hard state again, to see whether the lane works: see LogStore::ProgressOf. False if it cannot now.
+  bool ProbeLane();
   // Ends raft::Options::awaits_floor.
   void SetFloor(const raft::Floor& floor);
   // See raft::CampaignNow.

@@ -42,6 +42,14 @@ void Replica::Wake(const raft::Wake& wake) {
   if (raft_ && !refused_ && !closing_ && raft_->is_relied_on()) Step(wake);
 }
 
+std::vector<raft::PeerStatus> Replica::RunningPeers() const {
+  std::vector<raft::PeerStatus> peers = raft_->peers();
+  if (options_.live_nodes != nullptr)
+    std::erase_if(peers,
+                  [this](const raft::PeerStatus& peer) { return options_.live_nodes->HasShutDown(peer.peer.node()); });
+  return peers;
+}
+
 void Replica::ReportLapse() {
   if (options_.live_nodes != nullptr) options_.live_nodes->ReportLapse();
 }

@@ -50,6 +50,7 @@ struct Server::Impl {
   struct Port {
     tcp::acceptor acceptor;
     std::shared_ptr<const Listener> listener;
+    const tcp::endpoint any_port;  // of its address
     Executor::TimerId retry = 0;
   };
 
@@ -152,7 +153,8 @@ Result<uint16_t> Server::Listen(const std::string& host, uint16_t port, Listener
                  "cannot listen on " + where + ": " + error.message() +
                      (error == asio::error::address_in_use ? "; another program has this port" : "")};
   }
-  impl_->ports.push_back({std::move(acceptor), std::make_shared<const Listener>(std::move(listener))});
+  impl_->ports.push_back(
+      {std::move(acceptor), std::make_shared<const Listener>(std::move(listener)), {endpoint.address(), 0}});
   return impl_->ports.back().acceptor.local_endpoint().port();
 }
 
@@ -161,6 +163,23 @@ void Server::Accept(Dispatcher& dispatcher) {
   impl_->accepting->Post([impl = impl_.get()] {
     for (Impl::Port& port : impl->ports) impl->AcceptNext(port);
   });
+}
+
+// Binding a socket needs a descriptor and the address, as accepting does, and no client or metric notices it.
+std::string Server::WhyNotAccepting() const {
+  const ServerState& state = *impl_->state;
+  if (state.connections() >= state.limits.connections_max)
+    return "it has " + std::to_string(state.limits.connections_max) + " connections (broker.max_connections)";
+  for (const Impl::Port& port : impl_->ports) {
+    const tcp::endpoint& address = port.any_port;
+    const int probe = ::socket(address.protocol().family(), SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    const int error =
+        probe < 0 || ::bind(probe, address.data(), static_cast<socklen_t>(address.size())) != 0 ? errno : 0;
+    if (probe >= 0) ::close(probe);
+    if (error != 0)
+      return "the listener at " + address.address().to_string() + ": " + std::system_category().message(error);
+  }
+  return "";
 }
 
 void Server::AwaitQuiet(std::chrono::milliseconds quiet, std::chrono::milliseconds limit) {

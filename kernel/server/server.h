@@ -26,6 +26,8 @@ class Server {
   Result<uint16_t> Listen(const std::string& host, uint16_t port, Listener listener = {});
   // From now on clients are accepted, and their requests handed over. After Listen.
   void Accept(Dispatcher& dispatcher);
+  // Empty if every listener could take another client. After Listen; any thread.
+  std::string WhyNotAccepting() const;
   // Goes on serving until no request came for `quiet`, at most for `limit`: clients of a broker that gave its
   // partitions away learn from it where they are now. Blocks; as Stop.
   void AwaitQuiet(std::chrono::milliseconds quiet, std::chrono::milliseconds limit);

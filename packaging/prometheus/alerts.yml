@@ -45,7 +45,7 @@ groups:
           summary: 'The metadata of {{ $labels.job }} has no leader'
           runbook: docs/troubleshooting.md#chroniknometadataleader
       - alert: ChronikReplicaFault
-        expr: max by (job, kind) (chronik_cluster_health_reasons{kind=~"failed_disk|full_disk|refused_writes|stuck"}) > 0
+        expr: max by (job, kind) (chronik_cluster_health_reasons{kind=~"failed_disk|full_disk|hung_disk|refused_writes|stuck|unreadable_tier"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -114,3 +114,24 @@ groups:
         annotations:
           summary: 'The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires within a week'
           runbook: docs/troubleshooting.md#chronikcertificateexpiring
+      - alert: ChronikDependencyFailing
+        expr: max by (job, kind) (chronik_cluster_health_conditions{alert="ChronikDependencyFailing"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.job }} reports {{ $labels.kind }}'
+          runbook: docs/troubleshooting.md#chronikdependencyfailing
+      - alert: ChronikUnhealthy
+        expr: max by (job, kind) (chronik_cluster_health_conditions{alert="ChronikUnhealthy"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.job }} reports {{ $labels.kind }}'
+          runbook: docs/troubleshooting.md#chronikunhealthy
+      - alert: ChronikHealthWarning
+        expr: max by (job, kind) (chronik_cluster_health_conditions{alert="ChronikHealthWarning"}) > 0
+        for: 45m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.job }} reports {{ $labels.kind }}'
+          runbook: docs/troubleshooting.md#chronikhealthwarning

@@ -169,3 +169,33 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: chronik, instance: n1, listener: SSL}
             exp_annotations: {summary: 'The certificate of SSL on n1 expires within a week', runbook: 'docs/troubleshooting.md#chronikcertificateexpiring'}
+  - interval: 1m
+    input_series:
+      - {series: 'chronik_cluster_health_conditions{job="chronik",alert="ChronikDependencyFailing",kind="token_keys_failing"}', values: 0x19 1x60}
+    alert_rule_test:
+      - {alertname: ChronikDependencyFailing, eval_time: 19m, exp_alerts: []}
+      - alertname: ChronikDependencyFailing
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: chronik, kind: token_keys_failing}
+            exp_annotations: {summary: 'chronik reports token_keys_failing', runbook: 'docs/troubleshooting.md#chronikdependencyfailing'}
+  - interval: 1m
+    input_series:
+      - {series: 'chronik_cluster_health_conditions{job="chronik",alert="ChronikUnhealthy",kind="broken_link"}', values: 0x19 1x60}
+    alert_rule_test:
+      - {alertname: ChronikUnhealthy, eval_time: 19m, exp_alerts: []}
+      - alertname: ChronikUnhealthy
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik, kind: broken_link}
+            exp_annotations: {summary: 'chronik reports broken_link', runbook: 'docs/troubleshooting.md#chronikunhealthy'}
+  - interval: 1m
+    input_series:
+      - {series: 'chronik_cluster_health_conditions{job="chronik",alert="ChronikHealthWarning",kind="settings_differ"}', values: 0x19 1x60}
+    alert_rule_test:
+      - {alertname: ChronikHealthWarning, eval_time: 19m, exp_alerts: []}
+      - alertname: ChronikHealthWarning
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik, kind: settings_differ}
+            exp_annotations: {summary: 'chronik reports settings_differ', runbook: 'docs/troubleshooting.md#chronikhealthwarning'}

@@ -12,6 +12,7 @@ import pathlib
 import re
 import subprocess
 
+import conditions
 import tree
 
 FOLDER_ROW = re.compile(r"^\|\s*`([\w./-]+)/`\s*\|")
@@ -41,6 +42,7 @@ TOPIC_CONFIG_SECTIONS = {
     "kNoEffect": "## Accepted without effect\n\nAny valid value is accepted. These configs tune files that chronik does not have.",
     "kNotYet": "## Not supported\n\nOnly the default is accepted.",
 }
+TROUBLESHOOTING = pathlib.Path("docs/troubleshooting.md")
 
 
 def check_readme(root):
@@ -123,6 +125,15 @@ def check_topic_configs(root, fix):
         yield f"{TOPIC_CONFIGS}:1: differs from {TOPIC_CONFIG_KEYS}; run tools/lint/docs.py --fix"
 
 
+def check_conditions(root, fix):
+    page = (root / TROUBLESHOOTING).read_text()
+    wanted = conditions.with_index(page, conditions.read(root))
+    if fix:
+        (root / TROUBLESHOOTING).write_text(wanted)
+    elif page != wanted:
+        yield f"{TROUBLESHOOTING}:1: differs from {conditions.TABLE}; run tools/lint/docs.py --fix"
+
+
 def check_generated(root, document, program, argument, fix):
     run = subprocess.run([program.resolve(), argument], capture_output=True, text=True, check=True, env={})
     if fix:
@@ -139,7 +150,7 @@ def main():
     parser.add_argument("--root", type=pathlib.Path, default=tree.ROOT)
     arguments = parser.parse_args()
     problems = [*check_topic_configs(arguments.root, arguments.fix), *check_readme(arguments.root),
-                *check_packages(arguments.root), *check_links(arguments.root)]
+                *check_conditions(arguments.root, arguments.fix), *check_packages(arguments.root), *check_links(arguments.root)]
     if arguments.chronikd:
         problems += check_generated(arguments.root, MANUAL, arguments.chronikd, "--generate-config-docs", arguments.fix)
     if arguments.chronikctl:

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+// The table of all that health and safe-to-stop can report. It decides what is a fault and what a warning, and yields
+// the series of the metrics and the index in docs/troubleshooting.md (tools/lint/docs.py). A test holds the alerts
+// against it.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include <utility>
+
+#include "kernel/model/node_status.h"
+
+namespace chronik::health {
+
+enum class Level : uint8_t {
+  kFault,    // the cluster is unhealthy
+  kWarning,  // it may be intended
+  kStop,     // only safe-to-stop reports it
+};
+
+struct Condition {
+  const char* kind;
+  Level level;
+  std::string_view plugin;  // the kind of plugin that it watches, if any
+  std::string_view alert;
+  const char* meaning;
+  const char* action;
+};
+
+inline constexpr auto kConditions = std::to_array<Condition>({
+    {"not_serving", Level::kFault, "", "ChronikUnhealthy",
+     "A node has not joined yet, is opening its replicas, or is stopping.",
+     "Wait. If it lasts, see [above](#a-node-does-not-start)."},
+    {"dead_broker", Level::kFault, "transport", "ChronikNodeDown",
+     "This node is not connected to a member, or a failover has given it up.",
+     "Start the member, check the network, or [decommission](operations.md#decommission-a-node) it."},
+    {"broken_link", Level::kFault, "transport", "ChronikUnhealthy", "Two running nodes do not hear each other.",
+     "Check the network between their RPC ports, and their TLS settings."},
+    {"other_cluster", Level::kFault, "", "ChronikUnhealthy",
+     "A peer address is wrong, or empty nodes founded a second cluster.",
+     "Correct the address. For a second cluster, stop its nodes, move their data directories aside, and start them "
+     "while the original nodes run."},
+    {"no_metadata_leader", Level::kFault, "", "ChronikNoMetadataLeader", "Topics cannot be created or changed.",
+     "Start a majority of the voters, or [recover it](recovery.md#recover-a-lost-majority)."},
+    {"offline", Level::kFault, "", "ChronikOfflinePartitions",
+     "A partition has too few live replicas to elect a leader.",
+     "Start them, or [recover the lost majority](recovery.md#recover-a-lost-majority)."},
+    {"leaderless", Level::kFault, "", "ChronikOfflinePartitions",
+     "An election is in progress. If it lasts, a majority has lost its data.",
+     "Wait a few seconds, then [recover the partition](recovery.md#recover-one-partition)."},
+    {"under_min_isr", Level::kFault, "", "ChronikUnderMinIsr",
+     "Fewer replicas are in sync than `min.insync.replicas`, so `acks=all` is rejected.",
+     "Bring the missing replicas back."},
+    {"under_replicated", Level::kFault, "", "ChronikUnderReplicated",
+     "A replica is down, lags, or is still being filled.",
+     "Check its node, and `LAG` in `partitions list` on the leader."},
+    {"reconfiguring", Level::kFault, "", "ChronikUnhealthy",
+     "The voters of a partition or of the metadata are being replaced.",
+     "Wait. If it lasts, start the nodes that are down."},
+    {"move_stalled", Level::kFault, "", "ChronikUnhealthy",
+     "A reassignment has made no progress for `raft.advanced.replica_lag_max_ms`.", "Start its target, or cancel it."},
+    {"decommission_blocked", Level::kFault, "", "ChronikUnhealthy",
+     "Partitions of a leaving node have no leader, or no node can take them.",
+     "Recover them, or start or add a node with room that is not in maintenance."},
+    {"unknown", Level::kFault, "", "ChronikUnhealthy",
+     "This node has not received an ISR yet, or a check has given no result.", "Wait, or ask another node."},
+    {"stuck", Level::kFault, "authorizer", "ChronikReplicaFault",
+     "A shard does not respond, for example because a plugin blocks it.", "Restart the node if `/livez` fails."},
+    {"hung_disk", Level::kFault, "log_store", "ChronikReplicaFault",
+     "The log store has left a write or a read unanswered for 5 seconds.", "Check the disk and the kernel's log."},
+    {"failed_disk", Level::kFault, "log_store", "ChronikReplicaFault",
+     "A replica cannot be opened or written, is corrupt, or has diverged.", "[Rebuild it](recovery.md#corrupt-data)."},
+    {"full_disk", Level::kFault, "log_store", "ChronikReplicaFault",
+     "A disk refuses records, or did so in the last 3 seconds.", "[Free space](recovery.md#full-disk)."},
+    {"refused_writes", Level::kFault, "log_store", "ChronikReplicaFault",
+     "The log store is slow, busy or out of memory.", "Check disk latency and memory."},
+    {"archive_failing", Level::kFault, "snapshot_sink", "ChronikArchiveFailing",
+     "The sink is down, slow, refuses the credentials, or has lost objects; or this node is [a backup or a "
+     "copy](archive.md#a-backup-or-a-copy-of-a-node).",
+     "The message has the cause; see [the archive](archive.md#when-the-sink-fails)."},
+    {"unreadable_tier", Level::kFault, "snapshot_sink", "ChronikReplicaFault",
+     "A replica cannot read its tiered records. One that can takes over as the leader.",
+     "Give the node the same sink as the others."},
+    {"listener_failing", Level::kFault, "", "ChronikDependencyFailing",
+     "A listener cannot take clients: connections or files are at their limit, or its address is gone.",
+     "Raise `broker.max_connections` and `ulimit -n`, or restore the address."},
+    {"certificate_expired", Level::kFault, "", "ChronikDependencyFailing",
+     "A certificate, or an authority that it needs, is not valid now.",
+     "Replace the file; no restart is needed. Check the clock."},
+    {"unusable_credentials", Level::kFault, "", "ChronikDependencyFailing",
+     "A certificate, key, secret or password file cannot be used, so the node would not start again.",
+     "Repair the file that the message names."},
+    {"token_keys_failing", Level::kFault, "", "ChronikDependencyFailing",
+     "The latest read of `security.oauth.jwks_url` has failed.",
+     "Check the identity provider. Keys that were read before stay in use."},
+    {"authenticator_failing", Level::kFault, "authenticator", "ChronikDependencyFailing",
+     "The authenticator plugin has decided no login for 10 seconds, though it was asked.",
+     "Check the service behind it. The next login that it decides clears this."},
+    {"discovery_failing", Level::kFault, "discovery", "ChronikDependencyFailing",
+     "Discovery does not answer, so nodes that move are not found.", "Check DNS, etcd or Consul."},
+    {"plugin_failed", Level::kFault, "metrics_exporter", "ChronikDependencyFailing", "A plugin has failed for good.",
+     "Read the log, and restart the node."},
+    {"settings_differ", Level::kWarning, "", "ChronikHealthWarning",
+     "Nodes have different values of a [cluster setting](configuration.md).",
+     "Finish the rolling change, or compare `config show` on those nodes."},
+    {"certificate_expiring", Level::kWarning, "", "ChronikHealthWarning",
+     "A certificate or an authority is in its last week, and in the last fifth of its life.",
+     "Replace it, or remove an authority that is no longer used."},
+    {"rack_risk", Level::kWarning, "", "ChronikHealthWarning",
+     "The loss of one rack would stop partitions or the metadata.",
+     "Use three racks and three replicas; see `balance status`."},
+    {"few_replicas", Level::kWarning, "", "ChronikHealthWarning",
+     "A topic has fewer replicas than `cluster.replication_factor`, though there are enough nodes.",
+     "Run `topic add-replicas`."},
+    {"upgrade_pending", Level::kWarning, "", "ChronikHealthWarning", "Every node supports a higher cluster version.",
+     "[Finalize](operations.md#upgrade) it."},
+    {"balancer_paused", Level::kWarning, "", "ChronikHealthWarning", "The balancer is paused.",
+     "Run `balance resume`."},
+    {"maintenance", Level::kWarning, "", "ChronikHealthWarning", "A node is in maintenance.",
+     "[End it](balancing.md#maintenance)."},
+    {"datacenters", Level::kWarning, "", "ChronikHealthWarning",
+     "Partitions are not yet placed as the replication mode demands, or there is [an "
+     "obstacle](admin-api.md#datacenters).",
+     "See `datacenter status`."},
+    {"not_archiving", Level::kWarning, "snapshot_sink", "ChronikHealthWarning",
+     "A node lacks the sink that others have, or the cluster version is too low for the archive.",
+     "Configure the sink, or finalize the upgrade."},
+    {"loses_majority", Level::kStop, "", "", "A partition would have no leader until this node is back.",
+     "Repair its other replicas, and the links between them."},
+    {"below_min_isr", Level::kStop, "", "", "`acks=all` would be rejected.", "Likewise."},
+    {"metadata_loses_majority", Level::kStop, "", "", "Topics could not be created or changed.",
+     "Repair the other voters, and the links between them."},
+    {"loses_tier", Level::kStop, "", "", "No other replica can read the tiered records of a partition.",
+     "Give their nodes the sink first."},
+    {"cannot_return", Level::kStop, "", "", "This node would not start, or the others would refuse it.",
+     "Repair the file that the message names."},
+});
+
+// A kind of a later release counts as "unknown".
+constexpr const Condition& ConditionOf(std::string_view kind) {
+  const auto* const found = std::ranges::find(kConditions, kind, &Condition::kind);
+  return found != kConditions.end() ? *found
+                                    : *std::ranges::find(kConditions, std::string_view("unknown"), &Condition::kind);
+}
+
+// A literal that compiles only if the table has it.
+struct Kind {
+  consteval Kind(const char* kind)  // NOLINT(google-explicit-constructor): literals convert
+      : name(kConditions
+                 .at(static_cast<size_t>(std::ranges::find(kConditions, std::string_view(kind), &Condition::kind) -
+                                         kConditions.begin()))
+                 .kind) {}
+  const char* name;
+};
+
+inline model::Finding Found(Kind kind, std::string message, bool bars_return = false) {
+  return {kind.name, std::move(message), bars_return};
+}
+
+}  // namespace chronik::health

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Watches the certificates, keys and secrets that the configuration names, for the kernel and for plugins alike.
+//
+// Whoever uses such a file reads it again when it is replaced, so the file tells what the next connection or start
+// gets. Settings are recognized by their names: see docs/plugin-guide.md.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "kernel/config/config.h"
+#include "kernel/health/certificates.h"
+#include "kernel/host/metrics.h"
+
+namespace chronik::main {
+
+class CredentialFiles {
+ public:
+  CredentialFiles(const config::Config& config, host::MetricsRegistry& metrics);
+
+  // May block; one call at a time. `now` is in seconds since 1970.
+  void Check(int64_t now, std::vector<model::Finding>& out);
+
+ private:
+  enum class Role : uint8_t { kChain, kKey, kAuthorities, kSecret };
+
+  struct File {
+    std::string setting;
+    std::string path;
+    std::array<int64_t, 3> version = {-1};  // that was parsed
+    std::vector<health::Certificate> certificates = {};
+    std::string problem = {};
+  };
+  // The files of one listener or plugin.
+  using Owner = std::map<Role, File>;
+
+  void Add(const std::string& owner, const std::string& key, const std::string& path);
+  void Refresh(Owner& files);
+
+  host::MetricsRegistry& metrics_;
+  std::map<std::string, Owner> owners_;
+};
+
+}  // namespace chronik::main
