@@ -47,12 +47,13 @@ chronik_library(chronik_simulated_cluster
           brokers/node.cc brokers/old_copies.cc brokers/oracle.cc brokers/rolling_upgrade.cc brokers/run.cc
           brokers/transport.cc brokers/workload.cc
           swarm/audit.cc swarm/chaos.cc swarm/client.cc swarm/fault_scenes.cc swarm/features.cc swarm/fork_scenes.cc
+          swarm/health_oracle.cc swarm/health_scenes.cc
           swarm/ledger.cc swarm/operations.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc swarm/world.cc
   PUBLIC chronik_restore
          chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
 chronik_alone(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc)
-set_source_files_properties(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/run.cc swarm/sink_scenes.cc
-  PROPERTIES UNITY_GROUP scenes)
+set_source_files_properties(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/health_scenes.cc swarm/run.cc
+  swarm/sink_scenes.cc PROPERTIES UNITY_GROUP scenes)
 chronik_executable(chronik-sim SOURCES sim_main.cc LIBS chronik_simulated_cluster gflags)
 if(CHRONIK_TESTS)
   chronik_test(simulation_test SOURCES simulation_test.cc LIBS chronik_simulated_cluster TIMEOUT 600)
@@ -105,7 +106,7 @@ set(mutated
   kernel/partition/partition.cc kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
   kernel/metadata/datacenters.cc kernel/partition/remote_replicas.cc kernel/planner/failover.cc
   kernel/archive/lease_watch.cc kernel/archive/sweep.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc
-  kernel/partition/partition_archive.cc kernel/replica/full_followers.cc
+  kernel/partition/partition_archive.cc kernel/replica/full_followers.cc kernel/health/lane_watch.cc kernel/admin/health.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc
   kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc

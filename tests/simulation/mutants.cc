@@ -110,6 +110,8 @@ constexpr Mutant kMutants[] = {
     {"young_copy_takes_the_lease", "a snapshot ousts its original", "swarm:one-node,tiering,second-copy", 20, 1},
     {"abandoned_chunks_are_garbage", "the last copy is deleted", "swarm:tiering,failover", 20, 1},
     {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 5},
+    {"hung_disk_is_healthy", "clients wait while health is good", "swarm:one-node,lasting-fault", 20, 1},
+    {"safe_to_stop_ignores_links", "the others cannot reach each other", "swarm:safe-stop", 60, 1},
 };
 
 }  // namespace

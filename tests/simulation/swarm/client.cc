@@ -37,6 +37,20 @@ void Client::AwaitSettled() {
   Await(why, [&] { return cluster_.Settled(&why); });
 }
 
+std::optional<std::string> Client::Inquire(size_t slot, brokers::Question question) {
+  std::optional<std::string> text;
+  Wait([&](const std::function<void()>& wake) {
+    brokers::Inquire(caller_, slot, question, [&text, wake](const brokers::Reasons* reasons) {
+      if (reasons != nullptr)
+        text = reasons->empty()
+                   ? ""
+                   : reasons->front().kind + (" " + reasons->front().topic) + ": " + reasons->front().message;
+      wake();
+    });
+  });
+  return text;
+}
+
 size_t Client::LeaderOf(GroupId group) {
   const size_t slot = AnySlot();
   brokers::Node* const node = cluster_.serving(slot);

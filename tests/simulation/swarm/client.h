@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/simulation/brokers/caller.h"
+#include "tests/simulation/brokers/inquiry.h"
 
 namespace chronik::sim::swarm {
 
@@ -62,6 +62,9 @@ class Client {
     }
     return response->value_or(Error{ErrorCode::kTimedOut, "no response"});
   }
+
+  // The reasons as text, which is empty for a yes. No value if the node does not answer.
+  std::optional<std::string> Inquire(size_t slot, brokers::Question question);
 
   // As some node believes, or else any node.
   size_t LeaderOf(GroupId group);

@@ -50,6 +50,9 @@ constexpr auto kFeatureRows = std::to_array<FeatureRow>({
     {.name = "other-sink", .needs = Bit(Feature::kArchive), .excludes = Bit(Feature::kOneNode)},
     {.name = "emptied-sink", .needs = Bit(Feature::kArchive)},
     {.name = "second-copy", .needs = Bit(Feature::kArchive)},
+    {.name = "lasting-fault"},
+    {.name = "safe-stop", .excludes = Bit(Feature::kOneNode)},
+    {.name = "calm"},
 });
 static_assert(kFeatureRows.size() == kFeatureCount);
 

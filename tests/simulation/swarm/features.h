@@ -54,6 +54,10 @@ enum class Feature : uint8_t {
   kOtherSink,  // on one node
   kEmptiedSink,
   kSecondCopy,  // of the nodes runs beside them
+  // Health
+  kLastingFault,
+  kSafeStop,  // a node stops if it says that this is safe
+  kCalm,
   kCount,
 };
 inline constexpr size_t kFeatureCount = static_cast<size_t>(Feature::kCount);

@@ -24,7 +24,8 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kMissingSink, &MissingSink}, {Feature::kOtherSink, &OtherSink},
                                {Feature::kEmptiedSink, &EmptiedSink}, {Feature::kSecondCopy, &SecondCopy},
                                {Feature::kBackup, &BackToBackup},     {Feature::kForcedRecovery, &ForcedRecovery},
-                               {Feature::kFailover, &Failover}};
+                               {Feature::kFailover, &Failover},       {Feature::kLastingFault, &LastingFault},
+                               {Feature::kSafeStop, &SafeStop},       {Feature::kCalm, &Calm}};
   for (size_t i = 1; i < scenes.size(); ++i) std::swap(scenes[i], scenes[world.random().Below(i + 1)]);
   // Corruption may stay unnoticed, so no scene follows that leaves a single copy.
   scenes.push_back({Feature::kCorruptDisk, &CorruptDisk});

@@ -14,6 +14,11 @@ void LongAbsence(World& world, Traffic& traffic);
 void CorruptDisk(World& world, Traffic& traffic);
 void SinkOutage(World& world, Traffic& traffic);
 
+// health_scenes.cc
+void LastingFault(World& world, Traffic& traffic);
+void SafeStop(World& world, Traffic& traffic);
+void Calm(World& world, Traffic& traffic);
+
 // sink_scenes.cc
 void MissingSink(World& world, Traffic& traffic);
 void OtherSink(World& world, Traffic& traffic);

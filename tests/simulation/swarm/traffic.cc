@@ -34,6 +34,17 @@ void Traffic::Start(std::string flooded_topic) {
   });
 }
 
+void Traffic::StartProbers() {
+  phase_ = Phase::kRunning;
+  flooded_topic_.clear();
+  for (const model::PartitionRef& ref : world_.Partitions()) {
+    Repeat(600ms, [this, ref] {
+      Producer anonymous{{}, {{ref.group, -1}}};
+      Send(NewBatch(anonymous, ref, 0));
+    });
+  }
+}
+
 void Traffic::Spawn(Task body) {
   ++threads_;
   world_.scheduler.Spawn(process_, "client", [this, body = std::move(body)]() mutable {
@@ -103,12 +114,14 @@ bool Traffic::Send(const Batch& batch) {
         });
       });
   if (!Lives(group)) return true;
+  world_.health.Note(group, "write", outcome && !outcome->error);
   if (outcome && outcome->error && world_.scheduler.trace().recording())
     world_.scheduler.trace().Line(client_.Now(),
                                   "produce to group " + std::to_string(group.value) + ": " + outcome->error->message);
   if (!outcome || outcome->error) return false;
   for (size_t i = 0; i < batch.numbers.size(); ++i)
     world_.Expect(world_.ledger.Place(group, batch.numbers[i], outcome->base_offset + static_cast<int64_t>(i)));
+  acked_at_[group] = client_.Now();
   world_.acked += batch.numbers.size();
   return true;
 }

@@ -22,6 +22,8 @@ class Traffic {
 
   // With a topic, there are only producers, which write large batches to it.
   void Start(std::string flooded_topic = "");
+  // One slow producer for each partition, so that none waits for another. They need no producer id, and retry nothing.
+  void StartProbers();
   // Also runs `step` repeatedly until the clients end.
   void Repeat(Duration longest_pause, std::function<void()> step);
   // Each client has to complete what it has begun, and to succeed once more on every partition.
@@ -29,6 +31,7 @@ class Traffic {
   // The clients give up.
   void Abandon() { End(Phase::kAbandoned); }
   void RunFor(Duration duration);
+  Instant LastAckOf(GroupId group) { return acked_at_[group]; }
 
  private:
   enum class Phase : uint8_t { kRunning, kFinishing, kAbandoned };
@@ -65,6 +68,7 @@ class Traffic {
   Process process_;
   Phase phase_ = Phase::kRunning;
   std::string flooded_topic_;
+  std::map<GroupId, Instant> acked_at_;
   size_t threads_ = 0;
 };
 

@@ -14,6 +14,7 @@
 #include "tests/simulation/brokers/sink_weather.h"
 #include "tests/simulation/swarm/client.h"
 #include "tests/simulation/swarm/features.h"
+#include "tests/simulation/swarm/health_oracle.h"
 #include "tests/simulation/swarm/ledger.h"
 
 namespace chronik::sim::swarm {
@@ -56,6 +57,7 @@ class World {
   std::optional<brokers::Datacenters> datacenters;
 
   Ledger ledger;
+  HealthOracle health{cluster};
   std::vector<TopicId> doomed_topics;  // their deletion has begun
   uint64_t last_number = 0;            // of records and transactions
   uint64_t acked = 0;
