@@ -19,7 +19,7 @@ constexpr KafkaName kKafkaNames[] = {
     {"authorizer.class.name", "security.authorization"},
     {"auto.create.topics.enable", "broker.auto_create_topics"},
     {"broker.id", "cluster.node_id"},
-    {"broker.rack", "the rack of this node in cluster.peers.nodes"},
+    {"broker.rack", "cluster.rack"},
     {"connections.max.idle.ms", "broker.connections_max_idle"},
     {"connections.max.reauth.ms", "security.max_session_lifetime"},
     {"controller.listener.names", ""},

@@ -216,6 +216,9 @@ Specs ClusterOptions() {
       {.section = "cluster", .key = "node_id", .type = kInt, .default_text = "1", .range = "1..2147483647",
        .doc = "This node's id, unique in the cluster and kept for life; clients see it as the broker id.",
        .environment = "CHRONIK_NODE_ID", .flag = "node-id"},
+      {.section = "cluster", .key = "rack", .type = kString, .default_text = "", .range = "",
+       .doc = "This node's rack or zone, over which replicas are spread; if empty, that of its entry in [cluster.peers].",
+       .may_be_empty = true},
       {.section = "cluster", .key = "replication_factor", .type = kInt, .default_text = "3", .range = "1..15",
        .doc = "Replicas of a new partition, unless its creator says otherwise; 1 where `cluster.enabled` is false."},
       {.section = "cluster", .key = "join_timeout", .type = kDuration, .default_text = "5m", .range = "1s..24h",
@@ -281,6 +284,10 @@ Specs BalancerOptions() {
               "below it."},
       {.section = "balancer", .key = "max_moves", .type = kInt, .default_text = "16", .range = "1..1000",
        .doc = "Reassignments in progress beyond which neither the balancer nor a decommission begins another."},
+      {.section = "balancer", .key = "traffic_window", .type = kDuration, .default_text = "5m", .range = "1s..24h",
+       .doc = "The time over which the traffic of leaders is averaged. After moving some, the balancer waits twice as long."},
+      {.section = "balancer", .key = "traffic_floor", .type = kBytes, .default_text = "1MiB", .range = "1..1TiB",
+       .doc = "Bytes a second, in and out, below which a node gives no leaderships away for their traffic."},
   };
 }
 

@@ -63,7 +63,9 @@ BalancerSettings MakeBalancerSettings(const Config& config) {
           .delay = Duration(config.Get<int64_t>("balancer.delay")),
           .dead_node_timeout = Duration(config.Get<int64_t>("balancer.dead_node_timeout")),
           .disk_high_percent = Whole<uint32_t>(config, "balancer.disk_high_percent"),
-          .max_moves = Whole<uint32_t>(config, "balancer.max_moves")};
+          .max_moves = Whole<uint32_t>(config, "balancer.max_moves"),
+          .traffic_window = Duration(config.Get<int64_t>("balancer.traffic_window")),
+          .traffic_floor = Whole<uint64_t>(config, "balancer.traffic_floor")};
 }
 
 GroupSettings MakeGroupSettings(const Config& config) {
@@ -153,6 +155,7 @@ Settings MakeSettings(const Config& config) {
   settings.cluster.replica_lag_max = Milliseconds(config, "raft.advanced.replica_lag_max_ms");
   settings.cluster.replica_lag_max_entries = Whole<uint64_t>(config, "raft.advanced.replica_lag_max_entries");
   settings.cluster.bootstrap_grace = Duration(config.Get<int64_t>("cluster.bootstrap_grace"));
+  settings.cluster.rack = config.Get<std::string>("cluster.rack");
   settings.cluster.strict_restart = config.Get<std::string>("cluster.restart_check") == "strict";
   settings.cluster.join_timeout = Duration(config.Get<int64_t>("cluster.join_timeout"));
   settings.cluster.leadership_transfer = config.Get<bool>("raft.advanced.enable_leadership_transfer");

@@ -74,6 +74,7 @@ struct ClusterSettings {
   Duration join_timeout{};
   Duration bootstrap_grace{};
   bool strict_restart = false;
+  std::string rack;
   bool leadership_transfer = true;  // at a stop
   Duration leadership_transfer_timeout{};
   std::vector<Peer> peers;  // this node is among them if there are any
@@ -89,6 +90,8 @@ struct BalancerSettings {
   Duration dead_node_timeout{};
   uint32_t disk_high_percent = 0;
   uint32_t max_moves = 0;
+  Duration traffic_window{};
+  uint64_t traffic_floor = 0;
 };
 
 // [archive]

@@ -7,6 +7,7 @@
 #include "kernel/base/gather.h"
 #include "kernel/base/log.h"
 #include "kernel/controller/lookup.h"
+#include "kernel/membership/bootstrap.h"
 #include "kernel/model/topic_requests.h"
 
 namespace chronik::controller {
@@ -120,22 +121,43 @@ planner::ClusterCondition Balancer::Condition() const {
   condition.settled = watch_.IsSettled(context_.executor.Now());
   const model::NodeUsage* const of_leader = usages_.UsageOf(metadata_.leader());
   condition.evening_out = metadata_.leads() || of_leader == nullptr ? evening_out_ : of_leader->evening_out;
+  condition.traffic_rests = context_.executor.Now() < traffic_rests_until_;
+  return condition;
+}
+
+planner::ClusterCondition Balancer::ConditionForCreation() const {
+  planner::ClusterCondition condition = Condition();
+  for (const NodeId node : context_.AliveNodes()) {
+    if (!statuses_.HasHungDisk(node)) condition.nodes[node] = planner::NodeState::kWorking;
+  }
   return condition;
 }
 
 void Balancer::Step() {
   const planner::ClusterCondition condition = Condition();
-  Inputs inputs{context_.state().version(), condition.nodes, {}, condition.settled};
+  Inputs inputs{context_.state().version(),
+                condition.nodes,
+                {},
+                condition.settled,
+                context_.executor.Now().time_since_epoch() / (options_.traffic_window / 4)};
   for (const auto& [node, usage] : condition.usages)
     inputs.disk_percents[node] = usage.used_bytes * 100 / std::max<uint64_t>(usage.disk_bytes, 1);
   if (std::exchange(planned_for_, inputs) == inputs) return;
   const metadata::MetadataImage& image = *context_.state().image;
   const planner::BalancePlan plan = planner::PlanBalance(image, condition, options_);
   evening_out_ = plan.evening_out;
-  if (plan.moves.empty()) return;
+  std::vector<metadata::Command> commands = planner::CommandsFor(image, plan.moves);
+  if (plan.voters) {
+    CHRONIK_LOG(kInfo) << "balancer: nodes " << membership::ListOf(plan.voters->voters)
+                       << " are to vote on the metadata";
+    commands.emplace_back(*plan.voters);
+  }
+  if (commands.empty()) return;
+  if (!plan.moves.empty() && plan.moves.front().cause == metadata::MoveCause::kLeaderTraffic)
+    traffic_rests_until_ = context_.executor.Now() + 2 * options_.traffic_window;
   LogMoves(plan.moves);
   proposing_ = true;
-  ProposeAll(planner::CommandsFor(image, plan.moves), kMoveProposalTimeout, [this](const Status&) {
+  ProposeAll(commands, kMoveProposalTimeout, [this](const Status&) {
     proposing_ = false;
     planned_for_.reset();  // the next plan sees the outcome
   });

@@ -38,6 +38,8 @@ class Balancer {
   // For other planners, too.
   using Commands = Result<std::vector<metadata::Command>>;
   planner::ClusterCondition Condition() const;
+  // A node that is still starting counts as working, so that a new cluster spreads its first topics.
+  planner::ClusterCondition ConditionForCreation() const;
   void ProposeAll(const std::vector<metadata::Command>& commands, Duration timeout, Callback<Status> done);
   // Proposes what `plan` returns for the current metadata.
   void Change(UniqueFunction<Commands()> plan, Duration timeout, Callback<Status> done);
@@ -49,6 +51,7 @@ class Balancer {
     std::map<NodeId, planner::NodeState> nodes;
     std::map<NodeId, uint64_t> disk_percents;
     bool settled = false;
+    int64_t traffic_round = 0;  // rates change all the time, so they are looked at a few times a window
     friend bool operator==(const Inputs&, const Inputs&) = default;
   };
 
@@ -66,6 +69,7 @@ class Balancer {
   planner::NodeWatch watch_;
   std::optional<Inputs> planned_for_;
   bool evening_out_ = true;  // a new leader finishes what its predecessor may have begun
+  Instant traffic_rests_until_;
   bool proposing_ = false;
   bool due_soon_ = false;
   Timer timer_;

@@ -113,10 +113,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   SelfTests self_tests_{context_, guard_, store_};
   StatusExchange statuses_;
   Reconciler reconciler_;
-  TopicService topics_{context_, metadata_, leaders_};
   ProducerIdAllocator producer_ids_{context_, metadata_};
   Reassignments reassignments_{context_, metadata_};
-  Decommissioner decommissioner_{context_, identity_, metadata_};
   LeaderReturner returner_{context_, metadata_, statuses_};
   LeadershipTransfers transfers_{context_, leaders_.waiters(), returner_};
   ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
@@ -124,6 +122,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   PulseExchange pulses_{context_, guard_};
   Throttles throttles_;
   Balancer balancer_{context_, metadata_, statuses_, usages_};
+  TopicService topics_{context_, metadata_, leaders_, balancer_};
+  Decommissioner decommissioner_{context_, identity_, metadata_, balancer_};
   LagExchange lags_{context_};
   Datacenters datacenters_{context_, metadata_, balancer_, lags_};
   DatacenterFailover failover_{context_, metadata_, recovery_, lags_};

@@ -7,6 +7,7 @@
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/planner/balance.h"
+#include "kernel/planner/metadata_voters.h"
 
 namespace chronik::controller {
 namespace {
@@ -26,8 +27,9 @@ std::vector<model::MoveReport> MovesOf(const metadata::MetadataImage& image, con
 
 }  // namespace
 
-Decommissioner::Decommissioner(Context& context, const NodeIdentity& identity, MetadataClient& metadata)
-    : context_(context), identity_(identity), metadata_(metadata), timer_(context.executor) {
+Decommissioner::Decommissioner(Context& context, const NodeIdentity& identity, MetadataClient& metadata,
+                               const Balancer& balancer)
+    : context_(context), identity_(identity), metadata_(metadata), balancer_(balancer), timer_(context.executor) {
   cluster::Subscribe<cluster::RetiredNotice>(
       context.calls, cluster::Topic::kRetired,
       [this](NodeId, const cluster::RetiredNotice& notice) { OnSelfRetired(notice.generation); });
@@ -38,7 +40,8 @@ void Decommissioner::SetLeaving(NodeId node, bool leaving, Duration timeout, Cal
   if (!context_.serving()) return done(ShuttingDown());
   const metadata::MetadataImage& image = *metadata_.image();
   if (const Status allowed = planner::CheckLeaving(image, node); leaving && !allowed.ok()) return done(allowed);
-  const NodeId successor = leaving ? planner::MetadataSuccessor(image, context_.AliveNodes(), node) : NodeId{};
+  const NodeId successor =
+      leaving ? planner::MetadataSuccessor(image, balancer_.ConditionForCreation(), node) : NodeId{};
   metadata_.Propose(
       metadata::SetBrokerLeaving{node, leaving, successor}, timeout,
       [done = std::move(done)](const Result<metadata::Effect>& effect) mutable { done(StatusOf(effect)); });
@@ -62,8 +65,7 @@ void Decommissioner::OnImage(const metadata::MetadataImage& before, const metada
 std::optional<planner::DrainPlan> Decommissioner::Plan() const {
   const metadata::MetadataImage& image = *metadata_.image();
   if (std::ranges::none_of(image.Brokers(), &metadata::Broker::leaving)) return std::nullopt;
-  const auto has_leader = [this](GroupId group) { return context_.state().HasLiveLeader(group); };
-  return planner::PlanDrain(image, context_.AliveNodes(), has_leader, context_.settings.balancer.max_moves);
+  return planner::PlanDrain(image, balancer_.Condition(), context_.settings.balancer);
 }
 
 void Decommissioner::Drain() {

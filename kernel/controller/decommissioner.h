@@ -4,6 +4,7 @@
 #pragma once
 
 #include "kernel/base/timer.h"
+#include "kernel/controller/balancer.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/planner/drain.h"
 
@@ -11,7 +12,7 @@ namespace chronik::controller {
 
 class Decommissioner {
  public:
-  Decommissioner(Context& context, const NodeIdentity& identity, MetadataClient& metadata);
+  Decommissioner(Context& context, const NodeIdentity& identity, MetadataClient& metadata, const Balancer& balancer);
 
   void SetLeaving(NodeId node, bool leaving, Duration timeout, Callback<Status> done);
   void OnImage(const metadata::MetadataImage& before, const metadata::MetadataImage& after);
@@ -28,6 +29,7 @@ class Decommissioner {
   Context& context_;
   const NodeIdentity& identity_;
   MetadataClient& metadata_;
+  const Balancer& balancer_;
   Timer timer_;
   bool retired_ = false;
 };

@@ -89,7 +89,7 @@ Result<metadata::CreateTopic> TopicService::Plan(const model::NewTopic& topic) {
   if (!context_.serving()) return ShuttingDown();
   const metadata::MetadataImage& image = *metadata_.image();
   groups_planned_ = std::max(groups_planned_, image.next_group_id().value);
-  auto command = planner::PlanTopic(image, context_.AliveNodes(), context_.settings, topic,
+  auto command = planner::PlanTopic(image, balancer_.ConditionForCreation(), context_.settings, topic,
                                     context_.environment.random_id(), groups_planned_);
   if (!command.ok()) return command;
   CHRONIK_RETURN_IF_ERROR(CheckMessageBytes(command->configs));
@@ -176,7 +176,8 @@ void TopicService::AddPartitions(const model::NewPartitions& request, bool valid
   if (metadata::IsInternalTopic(request.topic))
     return done(Error{ErrorCode::kInvalidTopicName, "'" + request.topic + "' is an internal topic"});
   const metadata::MetadataImage& image = *metadata_.image();
-  const auto command = planner::PlanPartitions(image, context_.AliveNodes(), request);
+  const auto command =
+      planner::PlanPartitions(image, balancer_.ConditionForCreation(), context_.settings.balancer, request);
   if (!command.ok()) return done(command.error());
   if (const Status fits = replica_limit_.Check(image, command->partitions); !fits.ok()) return done(fits.error());
   if (validate_only) return done(ErrorOf(metadata::Apply(image, *command)));
@@ -191,7 +192,8 @@ void TopicService::AddPartitions(const model::NewPartitions& request, bool valid
                           (!topic || std::ssize(topic->partitions) != partitions.front().partition.value))
                         return AddPartitions(request, false, timeout, std::move(done));
                       const auto plan = [&] {
-                        return planner::PlanPartitions(*metadata_.image(), context_.AliveNodes(), request);
+                        return planner::PlanPartitions(*metadata_.image(), balancer_.ConditionForCreation(),
+                                                       context_.settings.balancer, request);
                       };
                       if (!effect.ok() && PlanWasOutdated(effect.error(), *metadata_.image(), plan))
                         return AddPartitions(request, false, timeout, std::move(done));

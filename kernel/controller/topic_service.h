@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "kernel/controller/balancer.h"
 #include "kernel/controller/leader_tracker.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/model/topic_requests.h"
@@ -17,10 +18,11 @@ namespace chronik::controller {
 
 class TopicService {
  public:
-  TopicService(Context& context, MetadataClient& metadata, LeaderTracker& leaders)
+  TopicService(Context& context, MetadataClient& metadata, LeaderTracker& leaders, const Balancer& balancer)
       : context_(context),
         metadata_(metadata),
         leaders_(leaders),
+        balancer_(balancer),
         replica_limit_(context.settings.max_partitions_per_node) {}
 
   void CreateTopics(const std::vector<model::NewTopic>& topics, bool validate_only, Duration timeout,
@@ -51,6 +53,7 @@ class TopicService {
   Context& context_;
   MetadataClient& metadata_;
   LeaderTracker& leaders_;
+  const Balancer& balancer_;
   planner::ReplicaLimit replica_limit_;
   uint64_t groups_planned_ = 0;  // counts proposals too, so that the leaders of concurrent topics go round robin
   std::map<std::string, std::vector<Callback<Status>>> internal_topic_waiters_;

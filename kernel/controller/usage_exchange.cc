@@ -48,41 +48,49 @@ const model::NodeUsage* UsageExchange::UsageOf(NodeId node) const {
 }
 
 void UsageExchange::Send(NodeId to) {
-  if (guard_.RevisionOf(to) > 0)
-    context_.calls.Notify(to, cluster::Topic::kUsage, cluster::Encode(usages_[context_.self()]));
+  model::NodeUsage usage = usages_[context_.self()];
+  if (guard_.RevisionOf(to) < 2) usage.traffic.reset();
+  if (guard_.RevisionOf(to) > 0) context_.calls.Notify(to, cluster::Topic::kUsage, cluster::Encode(usage));
 }
 
 // The log store is not asked about partitions without records, which keeps many idle ones cheap.
 void UsageExchange::Measure() {
-  auto done = [this](const std::vector<Sizes>& shards) { OnMeasured(shards); };
-  GatherAll<Sizes>(context_.shards.size(), done, [this](size_t i, Callback<Sizes> slot) {
+  auto done = [this](const std::vector<Measured>& shards) { OnMeasured(shards); };
+  GatherAll<Measured>(context_.shards.size(), done, [this](size_t i, Callback<Measured> slot) {
     const partition::ShardState& shard = context_.shards.at(ShardId(i));
     CallOn(shard.executor, context_.executor, std::move(slot), [&shard](auto answer) {
-      Sizes sizes;
+      Measured measured;
       for (const auto& [group, partition] : shard.partitions) {
         const replica::Replica& replica = partition->replica();
         if (!replica.closing() && replica.log_end_offset() > replica.first_offset())
-          sizes.emplace_back(replica.log_bytes(), group);
+          measured.sizes.emplace_back(replica.log_bytes(), group);
+        if (const uint64_t bytes = partition->TakeClientBytes(); bytes > 0) measured.client_bytes[group] = bytes;
       }
-      KeepLargest(sizes);
-      answer(std::move(sizes));
+      KeepLargest(measured.sizes);
+      answer(std::move(measured));
     });
   });
 }
 
-void UsageExchange::OnMeasured(const std::vector<Sizes>& shards) {
+void UsageExchange::OnMeasured(const std::vector<Measured>& shards) {
   if (context_.stopping()) return;
   Sizes sizes;
-  for (const Sizes& shard : shards) sizes.insert(sizes.end(), shard.begin(), shard.end());
+  std::map<GroupId, uint64_t> client_bytes;
+  for (const Measured& shard : shards) {
+    sizes.insert(sizes.end(), shard.sizes.begin(), shard.sizes.end());
+    client_bytes.insert(shard.client_bytes.begin(), shard.client_bytes.end());
+  }
   KeepLargest(sizes);
   model::NodeUsage& own = usages_[context_.self()];
+  own.traffic = meter_.Add(client_bytes, context_.executor.Now());
   own.largest.clear();
   for (const auto& [bytes, group] : sizes) own.largest[group] = bytes;
   const model::DiskSpace space = context_.settings.disk_space ? context_.settings.disk_space() : model::DiskSpace{};
   own.disk_bytes = static_cast<uint64_t>(std::max<int64_t>(space.total_bytes, 0));
   own.used_bytes = static_cast<uint64_t>(std::max<int64_t>(space.total_bytes - space.usable_bytes, 0));
   for (const NodeId peer : context_.state().connected) Send(peer);
-  timer_.Start(kUsageInterval, [this] { Measure(); });
+  timer_.Start(std::min<Duration>(kUsageInterval, context_.settings.balancer.traffic_window / 4),
+               [this] { Measure(); });
 }
 
 }  // namespace chronik::controller

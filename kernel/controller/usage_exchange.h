@@ -9,6 +9,7 @@
 #include "kernel/base/timer.h"
 #include "kernel/controller/cluster_guard.h"
 #include "kernel/model/node_usage.h"
+#include "kernel/planner/traffic_meter.h"
 
 namespace chronik::controller {
 
@@ -27,14 +28,19 @@ class UsageExchange {
 
  private:
   using Sizes = std::vector<std::pair<uint64_t, GroupId>>;
+  struct Measured {
+    Sizes sizes;
+    std::map<GroupId, uint64_t> client_bytes;
+  };
 
   void Measure();
-  void OnMeasured(const std::vector<Sizes>& shards);
+  void OnMeasured(const std::vector<Measured>& shards);
   void Send(NodeId to);
 
   Context& context_;
   const ClusterGuard& guard_;
   std::map<NodeId, model::NodeUsage> usages_;
+  planner::TrafficMeter meter_{context_.settings.balancer.traffic_window};
   Timer timer_;
 };
 

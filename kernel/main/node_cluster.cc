@@ -14,7 +14,8 @@ constexpr uint32_t kTicksPerHeartbeat = 4;
 model::BalancerOptions BalancerOptionsOf(const config::BalancerSettings& from) {
   using Mode = model::BalancerOptions::Mode;
   const Mode mode = from.mode == "full" ? Mode::kFull : from.mode == "leaders" ? Mode::kLeaders : Mode::kOff;
-  return {mode, from.delay, from.dead_node_timeout, from.disk_high_percent, from.max_moves};
+  return {mode,           from.delay,          from.dead_node_timeout, from.disk_high_percent,
+          from.max_moves, from.traffic_window, from.traffic_floor};
 }
 
 }  // namespace
@@ -32,6 +33,7 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   to.recovery_bytes_per_second = raft.recovery_bytes_per_second;
   to.snapshot_max_log_bytes = raft.snapshot_max_log_bytes;
   to.snapshot_min_interval_entries = raft.snapshot_min_interval_entries;
+  to.rack = from.cluster.rack;
   if (!from.cluster.enabled) return;
   to.default_replication_factor = from.cluster.replication_factor;
   to.min_insync_replicas = from.cluster.min_insync_replicas;
@@ -51,7 +53,7 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
       continue;
     }
     to.rpc_address = peer.rpc_address.ToString();
-    to.rack = peer.rack;
+    if (to.rack.empty()) to.rack = peer.rack;
     if (from.broker.advertised_listener || peer.address.empty()) continue;
     to.host = peer.address.host;
     to.port = peer.address.port;

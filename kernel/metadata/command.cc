@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include <algorithm>
 #include "kernel/metadata/client_wire.h"
 #include "kernel/metadata/command_wire.h"
 #include "kernel/metadata/topic_name.h"
@@ -383,7 +384,7 @@ bool TakeBool(WireReader* in) {
 
 MoveCause TakeMoveCause(WireReader* in) {
   const auto cause = static_cast<MoveCause>(in->Take<uint8_t>());
-  if (cause > MoveCause::kDatacenter) in->Fail();
+  if (cause > MoveCause::kLeaderTraffic) in->Fail();
   return cause;
 }
 
@@ -443,7 +444,10 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
   };
   if (std::holds_alternative<SetBrokerConfigs>(command)) return require("a broker config that changes while it runs");
   if (std::holds_alternative<SetBrokerMaintenance>(command)) return require("maintenance mode");
-  if (std::holds_alternative<MovePartitions>(command) || std::holds_alternative<UnpinTopic>(command) ||
+  const auto* const moves = std::get_if<MovePartitions>(&command);
+  if (moves != nullptr && std::ranges::count(moves->moves, MoveCause::kLeaderTraffic, &PlannedMove::cause) != 0)
+    return RequireVersion(current, kPlacementVersion, "balancing by traffic");
+  if (moves != nullptr || std::holds_alternative<UnpinTopic>(command) ||
       std::holds_alternative<SetBalancerPaused>(command))
     return require("the balancer");
   if (std::holds_alternative<SetBrokerListeners>(command))

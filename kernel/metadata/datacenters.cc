@@ -180,7 +180,8 @@ Status ApplyTo(ImageEditor* editor, const SetPrimaryDatacenter& command) {
 Status ApplyTo(ImageEditor* editor, const SetMetadataVoters& command) {
   const auto may_vote = [editor](NodeId node) {
     const Broker* const broker = editor->image().FindBroker(node);
-    return broker != nullptr && IsUsable(*broker);
+    const bool anywhere = !editor->image().stretched() && editor->image().cluster_version() >= kPlacementVersion;
+    return broker != nullptr && (anywhere ? !broker->leaving : IsUsable(*broker));
   };
   const bool ascending = std::ranges::adjacent_find(command.voters, std::greater_equal{}) == command.voters.end();
   if (command.voters.empty() || !ascending || !std::ranges::all_of(command.voters, may_vote))

@@ -18,11 +18,12 @@ enum class MoveCause : uint8_t {
   kDisk = 6,
   kReplicaCount = 7,
   kLeaderCount = 8,
-  kDatacenter = 9,  // the replication mode or the topic's home demands it, also of a pinned partition
+  kDatacenter = 9,      // the replication mode or the topic's home demands it, also of a pinned partition
+  kLeaderTraffic = 10,  // the balancer's last goal, from cluster version 3 on
 };
 
 constexpr bool IsBalancing(MoveCause cause) {
-  return cause >= MoveCause::kDeadNode && cause <= MoveCause::kLeaderCount;
+  return (cause >= MoveCause::kDeadNode && cause <= MoveCause::kLeaderCount) || cause == MoveCause::kLeaderTraffic;
 }
 
 constexpr const char* NameOf(MoveCause cause) {
@@ -37,6 +38,7 @@ constexpr const char* NameOf(MoveCause cause) {
     case MoveCause::kReplicaCount: return "replica_count";
     case MoveCause::kLeaderCount: return "leader_count";
     case MoveCause::kDatacenter: return "datacenter";
+    case MoveCause::kLeaderTraffic: return "leader_traffic";
   }
   return "unknown";
 }

@@ -5,9 +5,20 @@
 #include <cstdint>
 #include <map>
 
+#include <optional>
 #include "kernel/base/ids.h"
 
 namespace chronik::model {
+
+// Moving averages of the bytes a second that a node has taken and served as a leader. Its share of a partition fades as
+// the next leader's grows, so the sum over all nodes is that partition's rate.
+struct NodeTraffic {
+  static constexpr size_t kBusiestMax = 32;
+
+  uint64_t total = 0;
+  std::map<GroupId, uint64_t> busiest = {};
+  friend bool operator==(const NodeTraffic&, const NodeTraffic&) = default;
+};
 
 struct NodeUsage {
   static constexpr size_t kLargestMax = 32;
@@ -15,8 +26,9 @@ struct NodeUsage {
   uint64_t recovery_bytes_per_second = 0;  // that it wants to receive; 0: any
   uint64_t disk_bytes = 0;                 // of the data directory's file system; 0: not known
   uint64_t used_bytes = 0;
-  std::map<GroupId, uint64_t> largest;  // the sizes of its largest replicas that are not empty
-  bool evening_out = false;             // of the metadata's leader: see planner::ClusterCondition
+  std::map<GroupId, uint64_t> largest;      // the sizes of its largest replicas that are not empty
+  bool evening_out = false;                 // of the metadata's leader: see planner::ClusterCondition
+  std::optional<NodeTraffic> traffic = {};  // once it has measured for a window; from revision 2 on
   friend bool operator==(const NodeUsage&, const NodeUsage&) = default;
 };
 

@@ -219,6 +219,7 @@ void Partition::Append(Bytes records, const records::BatchInfo& info, model::Ack
   }
   producers_end_ = base_offset + info.record_count;
   writes_.OnAppended(bytes);
+  client_bytes_ += bytes;
   traffic().produced_bytes += bytes;
   traffic().produced_records += static_cast<uint64_t>(info.record_count);
 }

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 
+#include <utility>
 #include "kernel/base/async.h"
 #include "kernel/base/clock.h"
 #include "kernel/log/log_store.h"
@@ -53,6 +54,8 @@ class Partition final : public replica::StateMachine {
   Status Start() { return replica_.Start(); }
   void Receive(replica::PeerMessage message);
   void PeerLost(NodeId peer) { replica_.PeerLost(peer); }
+  // The bytes that clients have written and read at this leader since the previous call.
+  uint64_t TakeClientBytes() { return std::exchange(client_bytes_, 0); }
   bool ProbeLane() { return replica_.ProbeLane(); }
   void Wake(const raft::Wake& wake) { replica_.Wake(wake); }
   // For the scrubber: see Replica::ReadEntries, which has damage repaired.
@@ -271,6 +274,7 @@ class Partition final : public replica::StateMachine {
   const log::TailCache& cache_;
   std::unique_ptr<LedPartitionMetrics> led_metrics_;  // while it leads
   mutable std::shared_ptr<TopicTraffic> traffic_;     // from the first client on, so that idle topics have no series
+  mutable uint64_t client_bytes_ = 0;
   std::optional<Instant> leaderless_since_;
   const model::PartitionRef ref_;
   const std::string topic_;

@@ -148,6 +148,7 @@ bool Partition::Fetch(const model::FetchItem& item, replica::DataLimit limit, mo
 void Partition::FillIn(const model::FetchItem& item, Offset end, replica::DataRead read,
                        model::FetchOutcome& out) const {
   out.records = std::move(read.batches);
+  if (replica_.is_ready()) client_bytes_ += out.records.size();
   traffic().fetched_bytes += out.records.size();
   out.more = read.next < end;
   if (item.read_committed) out.aborted = producers_.transactions().Aborted(item.offset, read.next);

@@ -1,7 +1,8 @@
 # Decisions that follow from the metadata image: new topics, configs, placement, draining, balancing, datacenters, upgrades, local
 # replicas, forced recovery. Pure: no I/O, thread, clock or log.
 chronik_library(chronik_planner
-  SOURCES assignment.cc balance.cc config_plan.cc datacenter_plan.cc datacenter_rule.cc drain.cc even_counts.cc
+  SOURCES assignment.cc balance.cc config_plan.cc constraints.cc datacenter_plan.cc datacenter_rule.cc drain.cc even_counts.cc
+          even_traffic.cc metadata_voters.cc traffic_meter.cc
           explain_placement.cc failover.cc lag_watch.cc layout.cc leader_returns.cc local_replicas.cc node_watch.cc
           partition_limits.cc recovery.cc topic_plan.cc upgrade.cc
   PUBLIC chronik_model chronik_metadata chronik_raft)
@@ -9,3 +10,4 @@ chronik_alone(datacenter_plan.cc topic_plan.cc)
 chronik_test(planner_test SOURCES assignment_test.cc drain_test.cc local_replicas_test.cc LIBS chronik_planner)
 chronik_test(datacenter_plan_test SOURCES datacenter_plan_test.cc lag_watch_test.cc LIBS chronik_planner)
 chronik_test(balance_test SOURCES balance_test.cc leader_returns_test.cc upgrade_test.cc LIBS chronik_planner)
+chronik_test(placement_test SOURCES constraints_test.cc even_traffic_test.cc LIBS chronik_planner)

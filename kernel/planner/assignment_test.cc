@@ -8,9 +8,9 @@
 namespace chronik::planner {
 namespace {
 
-std::vector<AssignableBroker> Brokers(uint64_t count, uint64_t racks = 0) {
-  std::vector<AssignableBroker> out;
-  for (uint64_t i = 1; i <= count; ++i) out.push_back({NodeId(i), racks == 0 ? "" : "r" + std::to_string(i % racks)});
+std::vector<Target> Brokers(uint64_t count, uint64_t racks = 0) {
+  std::vector<Target> out;
+  for (uint64_t i = 1; i <= count; ++i) out.push_back({NodeId(i), static_cast<uint32_t>(racks == 0 ? i : i % racks)});
   return out;
 }
 
@@ -55,9 +55,9 @@ TEST(AssignReplicas, IsEvenForEverySizeAndStart) {
 
 TEST(AssignReplicas, ReplicasSitInDifferentRacksWhileThereAreAny) {
   for (const uint64_t racks : {2, 3}) {
-    std::vector<AssignableBroker> brokers = Brokers(6, racks);
+    std::vector<Target> brokers = Brokers(6, racks);
     std::map<NodeId, std::string> rack_of;
-    for (const AssignableBroker& broker : brokers) rack_of[broker.id] = broker.rack;
+    for (const Target& broker : brokers) rack_of[broker.id] = broker.rack;
     const auto assignment = AssignReplicas(brokers, 12, 3, 1);
     for (const auto& replicas : *assignment) {
       std::set<std::string> used;

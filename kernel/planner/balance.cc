@@ -14,7 +14,9 @@
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/datacenter_rule.h"
 #include "kernel/planner/even_counts.h"
+#include "kernel/planner/even_traffic.h"
 #include "kernel/planner/layout.h"
+#include "kernel/planner/metadata_voters.h"
 
 namespace chronik::planner {
 namespace {
@@ -67,6 +69,10 @@ class BalancePlanner {
     for (const Layout::Position node : layout_.Available()) RelieveDisk(node);
     plan_.evening_out = condition_.evening_out;
     if (calm) EvenCounts();
+    if (calm && image_.cluster_version() >= metadata::kPlacementVersion) {
+      PlaceMetadataVoters();
+      EvenLeaderTraffic();
+    }
     return std::move(plan_);
   }
 
@@ -172,12 +178,12 @@ class BalancePlanner {
   void SpreadOverRacks() {
     for (Layout::Row& row : layout_.rows()) {
       const auto holders = layout_.HoldersOf(row);
-      const auto crowded = std::find_if(holders.rbegin(), holders.rend(), [&](Layout::Position node) {
-        return NodeAt(node).excluded == Rule::kNone && layout_.SharesRack(holders, node, node);
-      });
-      if (budget_ == 0 || crowded == holders.rend() || !row.steady()) continue;
-      MoveToBest(row, *crowded, MoveCause::kRack,
-                 [&](Layout::Position to) { return !layout_.SharesRack(holders, to, to); });
+      const auto mates = [&](Layout::Position node) {
+        return NodeAt(node).excluded == Rule::kNone ? layout_.RackMates(holders, node, node) : 0;
+      };
+      const Layout::Position crowded = *std::ranges::max_element(holders.rbegin(), holders.rend(), {}, mates);
+      if (budget_ == 0 || mates(crowded) == 0 || !row.steady()) continue;
+      MoveToBest(row, crowded, MoveCause::kRack, [&](Layout::Position to) { return mates(to) < mates(crowded); });
     }
   }
 
@@ -199,14 +205,17 @@ class BalancePlanner {
                                            " %, and no other node can take one of its replicas"});
   }
 
-  // To the node with the fewest replicas among those that are `wanted` and allowed, if there is one.
+  // Among the nodes that are `wanted` and allowed, to one in the emptiest rack, and then with the fewest replicas.
   template <class Wanted>
   void MoveToBest(Layout::Row& row, Layout::Position from, MoveCause cause, Wanted wanted) {
+    const auto cost = [&](Layout::Position to) {
+      return std::pair(layout_.RackMates(layout_.HoldersOf(row), to, from), NodeAt(to).replicas);
+    };
     std::optional<Layout::Position> best;
     for (size_t i = 0; i < layout_.nodes().size(); ++i) {
       const auto to = static_cast<Layout::Position>(i);
       if (!wanted(to) || layout_.WhyNot(row, from, to) != Rule::kNone) continue;
-      if (!best || NodeAt(to).replicas < NodeAt(*best).replicas) best = to;
+      if (!best || cost(to) < cost(*best)) best = to;
     }
     if (!best) return;
     Holders holders = CopyHolders(layout_, row);
@@ -260,6 +269,25 @@ class BalancePlanner {
     const int64_t leaders = WidestSpread(&Layout::Node::preferred);
     if (!busy && plan_.moves.empty() && leaders > 1)
       plan_.obstacles.push_back(Uneven("leader", leaders, "partitions of one replica, "));
+  }
+
+  // PlanDatacenters does this in a stretched cluster. A founder that has not registered yet keeps its vote.
+  void PlaceMetadataVoters() {
+    const std::vector<NodeId>& present = image_.metadata_voters();
+    if (image_.stretched() ||
+        std::ranges::any_of(present, [this](NodeId node) { return image_.FindBroker(node) == nullptr; }))
+      return;
+    std::vector<NodeId> voters = ChooseMetadataVoters(image_, condition_);
+    if (voters.size() == present.size() && voters != present) plan_.voters = {std::move(voters)};
+  }
+
+  void EvenLeaderTraffic() {
+    if (!plan_.moves.empty() || in_progress_ > 0 || condition_.traffic_rests) return;
+    EvenEachDatacenter(
+        [this](Layout& layout, const std::string& datacenter, size_t limit) {
+          return EvenTraffic(layout, condition_, options_.traffic_floor, datacenter, limit);
+        },
+        kReordersPerPlan);
   }
 
   static model::Obstacle Uneven(const std::string& what, int64_t spread, const std::string& causes) {

@@ -2,13 +2,14 @@
 // Plans the next reassignments that make a cluster safer or more even, and says why a goal stays unmet.
 //
 // The goals, in order: no replica on a dead node; three replicas of internal topics; as many racks as a partition can
-// have; no disk above the high mark; even replica counts; even leader counts. No move breaks an earlier goal, so
-// repeated plans end. Partitions that an operator has placed, and those of leaving brokers, are left alone.
-// In a stretched cluster no replica leaves its datacenter, and counts are compared within each.
+// have; no disk above the high mark; even replica counts; even leader counts; even traffic. No move breaks an earlier
+// goal, so repeated plans end. Partitions that an operator has placed, and those of leaving brokers, are left alone. In
+// a stretched cluster no replica leaves its datacenter, and counts are compared within each.
 #pragma once
 
 #include <vector>
 
+#include <optional>
 #include "kernel/base/result.h"
 #include "kernel/metadata/command.h"
 #include "kernel/model/balance.h"
@@ -22,7 +23,8 @@ struct BalancePlan {
   std::vector<model::MoveReport> moves;  // with those in progress, at most BalancerOptions::max_moves copy data
   std::vector<model::Obstacle> obstacles;
   std::vector<model::NodeBalance> nodes;  // before the moves; without the actual leaders
-  bool evening_out = false;               // for the next ClusterCondition
+  std::optional<metadata::SetMetadataVoters> voters;
+  bool evening_out = false;  // for the next ClusterCondition
 };
 
 BalancePlan PlanBalance(const metadata::MetadataImage& image, const ClusterCondition& condition,

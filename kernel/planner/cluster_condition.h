@@ -27,6 +27,7 @@ struct ClusterCondition {
   bool settled = true;  // no node has changed its state within BalancerOptions::delay
   // Replica counts are evened out completely. Otherwise a small imbalance is tolerated, because a move copies data.
   bool evening_out = true;
+  bool traffic_rests = false;  // leaders have moved for their traffic within the last two windows
 };
 
 }  // namespace chronik::planner

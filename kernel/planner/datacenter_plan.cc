@@ -11,6 +11,7 @@
 #include "kernel/metadata/datacenters.h"
 #include "kernel/planner/datacenter_rule.h"
 #include "kernel/planner/layout.h"
+#include "kernel/planner/metadata_voters.h"
 
 namespace chronik::planner {
 namespace {
@@ -19,7 +20,6 @@ using metadata::Broker;
 using metadata::MetadataImage;
 using metadata::ReplicationMode;
 
-constexpr size_t kMetadataVoters = 3;
 constexpr size_t kRoleChangesPerPlan = 1000;  // they copy nothing
 
 NodeState StateOf(const ClusterCondition& condition, NodeId node) {
@@ -52,43 +52,6 @@ void PlanStretch(const MetadataImage& image, const model::DatacenterOptions& opt
   }
   if (ready && (!image.stretched() || image.replication_mode() != lowest->wanted_mode))
     plan.stretch = {primary, lowest->wanted_mode};
-}
-
-CountByDatacenter MetadataVoterCounts(const MetadataImage& image, const DatacenterRule& rule) {
-  const CountByDatacenter& capacity = rule.capacity();
-  CountByDatacenter counts;
-  for (const auto& [name, brokers] : capacity) {
-    if (image.replication_mode() == ReplicationMode::kSync && capacity.size() > 1) {
-      const bool pairs = capacity.size() == 2 && capacity.begin()->second > 1 && capacity.rbegin()->second > 1;
-      counts[name] = pairs ? 2 : 1;
-    } else if (name == image.primary_datacenter()) {
-      counts[name] = std::min(brokers, kMetadataVoters);
-    }
-  }
-  return counts;
-}
-
-// A voter keeps its place until it is dead, so that a restart changes nothing.
-std::vector<NodeId> ChooseMetadataVoters(const MetadataImage& image, const ClusterCondition& condition,
-                                         const DatacenterRule& rule) {
-  std::vector<Broker> candidates = image.Brokers();
-  std::erase_if(candidates, [](const Broker& broker) { return !metadata::IsUsable(broker); });
-  std::ranges::stable_sort(candidates, {}, [&](const Broker& broker) {
-    const NodeState state = StateOf(condition, broker.id);
-    return std::tuple(state == NodeState::kDead, !std::ranges::binary_search(image.metadata_voters(), broker.id),
-                      state != NodeState::kWorking);
-  });
-  CountByDatacenter left = MetadataVoterCounts(image, rule);
-  bool tie_breaker = left.size() == 1 && left.begin()->second % 2 == 0;
-  std::vector<NodeId> voters;
-  for (const Broker& broker : candidates) {
-    const auto places = left.find(broker.datacenter);
-    if (places == left.end() ? !std::exchange(tie_breaker, false) : places->second == 0) continue;
-    if (places != left.end()) --places->second;
-    voters.push_back(broker.id);
-  }
-  std::ranges::sort(voters);
-  return voters;
 }
 
 class MovePlanner {
@@ -199,8 +162,9 @@ class MovePlanner {
   }
 
   Layout::Position LeastWanted(const Holders& holders) const {
-    return std::ranges::max(holders, {}, [this](Layout::Position holder) {
-      return std::tuple(NodeAt(holder).excluded != Rule::kNone, NodeAt(holder).replicas, holder);
+    return std::ranges::max(holders, {}, [&](Layout::Position holder) {
+      return std::tuple(NodeAt(holder).excluded != Rule::kNone, layout_.RackMates(holders, holder, holder),
+                        NodeAt(holder).replicas, holder);
     });
   }
 
@@ -228,7 +192,7 @@ DatacenterPlan PlanDatacenters(const MetadataImage& image, const ClusterConditio
   PlanStretch(image, options, plan);
   if (!image.stretched()) return plan;
   const DatacenterRule rule(image);
-  std::vector<NodeId> voters = ChooseMetadataVoters(image, condition, rule);
+  std::vector<NodeId> voters = ChooseMetadataVoters(image, condition);
   if (!voters.empty() && voters != image.metadata_voters()) plan.voters = {std::move(voters)};
   MovePlanner(image, condition, balancer, rule).Plan(plan);
   return plan;

@@ -47,16 +47,8 @@ class DatacenterPlanTest : public testing::Test, public TestBalance {
     FAIL() << "the plans do not end";
   }
 
-  std::set<NodeId> Alive() const {
-    std::set<NodeId> alive;
-    for (const auto& [node, state] : condition.nodes) {
-      if (state == NodeState::kWorking) alive.insert(node);
-    }
-    return alive;
-  }
-
   Status Create(const model::NewTopic& topic) {
-    const auto command = PlanTopic(*image, Alive(), {}, topic, metadata::MakeTopicId(200, image->topic_count()), 0);
+    const auto command = PlanTopic(*image, condition, {}, topic, metadata::MakeTopicId(200, image->topic_count()), 0);
     if (command.ok()) Apply(*command);
     return command.ok() ? Status() : command.error();
   }
@@ -98,7 +90,7 @@ TEST_F(DatacenterPlanTest, NewTopicsAreInEveryDatacenter) {
   EXPECT_EQ(ShapeOf("one"), "CCRr");
   EXPECT_EQ(MetadataVoters(), "aab");
   EXPECT_EQ(PlanOnce().misplaced, 0U);
-  Apply(*PlanPartitions(*image, Alive(), {"one", 5, {}}));
+  Apply(*PlanPartitions(*image, condition, options, {"one", 5, {}}));
   EXPECT_EQ(ShapeOf("one"), "CCRr");
 
   EXPECT_THAT(Create({"x", 1, 7, {}, {}}).error().message, HasSubstr("replication factor 7 with 6 brokers"));
@@ -222,7 +214,7 @@ TEST_F(DatacenterPlanTest, TheBalancerAndDecommissionsStayWithinADatacenter) {
     EXPECT_EQ(node.preferred, datacenter == "a" ? 4U : 0U) << node.id;
   }
   for (const uint64_t node : {3, 4}) Apply(metadata::SetBrokerLeaving{NodeId(node)});
-  const DrainPlan drain = PlanDrain(*image, Alive(), [](GroupId) { return true; }, 100);
+  const DrainPlan drain = PlanDrain(*image, condition, {.max_moves = 100});
   for (const metadata::Reassignment& move : drain.moves.at(0).partitions)
     EXPECT_EQ(DatacenterRule(*image).CountsOf(move.replicas), (CountByDatacenter{{"a", 2}, {"b", 1}}));
   for (const uint64_t node : {1, 2}) Apply(metadata::SetBrokerLeaving{NodeId(node)});
@@ -235,11 +227,12 @@ TEST_F(DatacenterPlanTest, TheLastRemoteReplicaMovesToADatacenterThatHasJustJoin
   AddTopic("t", {{1, 2}});
   AddNodes({""});
   Apply(metadata::SetBrokerLeaving{NodeId(2)});
-  const auto has_leader = [](GroupId) { return true; };
-  EXPECT_EQ(PlanDrain(*image, Alive(), has_leader, 100).waiting, 1U);
+  EXPECT_EQ(PlanDrain(*image, condition, options).waiting, 1U);
   Apply(metadata::SetBrokerDatacenter{NodeId(3), "c", ReplicationMode::kSync});
-  EXPECT_EQ(PlanDrain(*image, {NodeId(1), NodeId(2)}, has_leader, 100).waiting, 1U);
-  EXPECT_EQ(PlanDrain(*image, Alive(), has_leader, 100).moves.at(0).partitions.at(0).replicas, Nodes({1, 3}));
+  condition.nodes[NodeId(3)] = NodeState::kAbsent;
+  EXPECT_EQ(PlanDrain(*image, condition, options).waiting, 1U);
+  condition.nodes[NodeId(3)] = NodeState::kWorking;
+  EXPECT_EQ(PlanDrain(*image, condition, options).moves.at(0).partitions.at(0).replicas, Nodes({1, 3}));
 }
 
 TEST_F(DatacenterPlanTest, ARemoteLeaderHandsOverToAnyReplicaAtHome) {

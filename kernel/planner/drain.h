@@ -4,14 +4,13 @@
 #pragma once
 
 #include <cstddef>
-#include <functional>
-#include <set>
 #include <vector>
 
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
 #include "kernel/metadata/command.h"
 #include "kernel/metadata/image.h"
+#include "kernel/planner/constraints.h"
 
 namespace chronik::planner {
 
@@ -21,20 +20,16 @@ struct DrainPlan {
   size_t waiting = 0;                               // partitions without a leader, or that no living broker can take
 };
 
-// At most `moving_max` partitions move at once, those under way included unless they wait for a dead broker. A replica
-// goes to the living broker with the fewest replicas, in a rack that the partition does not use as long as there is
-// one, and takes the old one's position: the preferred leader stays the first. What has no leader stays where it is:
-// nobody could copy it, and who recovers it would find holders that never had anything. In a stretched cluster a
-// replica stays in its datacenter, and is dropped if every broker that stays there has one.
-DrainPlan PlanDrain(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
-                    const std::function<bool(GroupId)>& has_leader, size_t moving_max);
+// At most max_moves partitions move at once, those under way included unless they wait for a dead broker. A replica
+// goes where Layout::ChooseForRepair says, and takes the old one's position: the preferred leader stays the first. What
+// has no leader stays where it is: nobody could copy it, and who recovers it would find holders that never had
+// anything. In a stretched cluster a replica stays in its datacenter, and is dropped if every broker that stays there
+// has one.
+DrainPlan PlanDrain(const metadata::MetadataImage& image, const ClusterCondition& condition,
+                    const model::BalancerOptions& options);
 
 // Whether the broker can leave at all: kInvalidReplicationFactor names a topic that has more replicas than brokers
 // would be left, or says that the primary datacenter would be empty; kNotFound.
 Status CheckLeaving(const metadata::MetadataImage& image, NodeId node);
-
-// Who is to vote on the metadata in place of a broker that leaves: the lowest living one that does not yet. 0: nobody
-// can, or has to.
-NodeId MetadataSuccessor(const metadata::MetadataImage& image, const std::set<NodeId>& alive, NodeId leaving);
 
 }  // namespace chronik::planner

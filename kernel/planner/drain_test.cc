@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "kernel/metadata/test_images.h"
+#include "kernel/planner/metadata_voters.h"
 
 namespace chronik::planner {
 namespace {
@@ -27,8 +28,20 @@ metadata::ImagePtr Example() {
   return image;
 }
 
-DrainPlan Plan(const metadata::MetadataImage& image, const std::set<NodeId>& alive, size_t moving_max) {
-  return PlanDrain(image, alive, [](GroupId) { return true; }, moving_max);
+ClusterCondition Alive(const std::set<NodeId>& alive) {
+  ClusterCondition condition;
+  for (const NodeId node : alive) condition.nodes[node] = NodeState::kWorking;
+  return condition;
+}
+
+// Without `only_led`, every partition has a leader.
+DrainPlan Plan(const metadata::MetadataImage& image, const std::set<NodeId>& alive, uint32_t moving_max,
+               GroupId only_led = {}) {
+  ClusterCondition condition = Alive(alive);
+  condition.state_of = [only_led](const metadata::Partition& partition) {
+    return only_led == GroupId{} || partition.group == only_led ? PartitionState::kInSync : PartitionState::kLeaderless;
+  };
+  return PlanDrain(image, condition, {.max_moves = moving_max});
 }
 
 TEST(Drain, NothingMovesWhileNobodyLeaves) {
@@ -102,7 +115,7 @@ TEST(Drain, APartitionWithoutALeaderStaysWhereItIsUntilItHasOne) {
       &image, metadata::CreateTopic{"whole", metadata::MakeTopicId(2), {{PartitionId(0), GroupId(0), three}}, {}, ""});
   metadata::MustApply(&image, metadata::SetBrokerLeaving{NodeId(1)});
   const GroupId whole = image->FindTopic("whole")->partitions[0].group;
-  const DrainPlan plan = PlanDrain(*image, Nodes({2, 3, 4}), [whole](GroupId group) { return group == whole; }, 1);
+  const DrainPlan plan = Plan(*image, Nodes({2, 3, 4}), 1, whole);
   ASSERT_EQ(plan.moves.size(), 1u);
   EXPECT_EQ(plan.moves[0].id, metadata::MakeTopicId(2));
   EXPECT_EQ(plan.waiting, 2u);
@@ -118,7 +131,7 @@ TEST(Drain, WhatADeadBrokerTookAlongKeepsItsOtherPartitionsNotWaiting) {
       &image, metadata::CreateTopic{"whole", metadata::MakeTopicId(2), {{PartitionId(0), GroupId(0), three}}, {}, ""});
   metadata::MustApply(&image, metadata::SetBrokerLeaving{NodeId(1)});
   metadata::MustApply(&image, Plan(*image, Nodes({2, 3, 4}), 2).moves.at(0));
-  const DrainPlan plan = Plan(*image, Nodes({2, 3, 4}), 2);
+  const DrainPlan plan = Plan(*image, Nodes({2, 3, 4}), 2, image->FindTopic("whole")->partitions[0].group);
   ASSERT_EQ(plan.moves.size(), 1u);
   EXPECT_EQ(plan.moves[0].id, metadata::MakeTopicId(2));
 }
@@ -154,9 +167,9 @@ TEST(Drain, TheSuccessorOfAVoterIsAliveAndStays) {
   metadata::MustApply(&image, metadata::SetClusterId{"c", {NodeId(1), NodeId(2), NodeId(3)}});
   for (uint64_t node = 1; node <= 6; ++node) metadata::MustApply(&image, metadata::Founder(node));
   metadata::MustApply(&image, metadata::SetBrokerLeaving{NodeId(5)});
-  EXPECT_EQ(MetadataSuccessor(*image, Nodes({1, 2, 3, 5, 6}), NodeId(3)), NodeId(6));
-  EXPECT_EQ(MetadataSuccessor(*image, Nodes({1, 2, 3, 5, 6}), NodeId(4)), NodeId{}) << "it does not vote";
-  EXPECT_EQ(MetadataSuccessor(*image, Nodes({1, 2, 3, 5}), NodeId(3)), NodeId{});
+  EXPECT_EQ(MetadataSuccessor(*image, Alive(Nodes({1, 2, 3, 5, 6})), NodeId(3)), NodeId(6));
+  EXPECT_EQ(MetadataSuccessor(*image, Alive(Nodes({1, 2, 3, 5, 6})), NodeId(4)), NodeId{}) << "it does not vote";
+  EXPECT_EQ(MetadataSuccessor(*image, Alive(Nodes({1, 2, 3, 5})), NodeId(3)), NodeId{});
 }
 
 }  // namespace

@@ -116,9 +116,7 @@ class LeaderGraph {
     CHRONIK_CHECK(row != nullptr) << "an edge without a partition";
     AddEdges(*row, -1);
     Transfer(row, led_[from], led_[to]);
-    std::vector<Position> holders(layout_.HoldersOf(*row).begin(), layout_.HoldersOf(*row).end());
-    std::iter_swap(holders.begin(), std::ranges::find(holders, to));
-    return layout_.Assign(*row, holders, metadata::MoveCause::kLeaderCount);
+    return layout_.Prefer(*row, to, metadata::MoveCause::kLeaderCount);
   }
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The balancer's last two goals, within one datacenter. Each step lowers the sum of the squared counts, so repeated
-// plans end.
+// The balancer's goals of even counts, within one datacenter. Each step lowers the sum of the squared counts, so
+// repeated plans end.
 #pragma once
 
 #include <string_view>

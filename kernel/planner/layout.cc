@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <string>
-#include <tuple>
 #include <utility>
 
 namespace chronik::planner {
@@ -11,40 +10,12 @@ namespace {
 
 // An optional move leaves its target this far below the high mark, so that no move causes the next.
 constexpr uint32_t kDiskMarginPercent = 5;
-// A missing replica matters more than a full disk, up to here.
-constexpr uint32_t kRepairDiskPercent = 97;
-
-Rule ExclusionOf(const metadata::Broker& broker, const ClusterCondition& condition, bool stretched) {
-  if (broker.leaving) return Rule::kLeaving;
-  if (stretched && broker.datacenter.empty()) return Rule::kDatacenter;
-  if (broker.maintenance) return Rule::kMaintenance;
-  const auto state = condition.nodes.find(broker.id);
-  if (state == condition.nodes.end() || state->second == NodeState::kAbsent) return Rule::kAbsent;
-  if (state->second == NodeState::kDead) return Rule::kDead;
-  return broker.given_up ? Rule::kAbsent : Rule::kNone;
-}
 
 }  // namespace
 
-const char* NameOf(Rule rule) {
-  switch (rule) {
-    case Rule::kNone: return "working";
-    case Rule::kHolds: return "holds";
-    case Rule::kLeaving: return "leaving";
-    case Rule::kMaintenance: return "maintenance";
-    case Rule::kDead: return "dead";
-    case Rule::kAbsent: return "absent";
-    case Rule::kPartitionLimit: return "partition_limit";
-    case Rule::kDisk: return "disk";
-    case Rule::kRack: return "rack";
-    case Rule::kDatacenter: return "datacenter";
-  }
-  return "unknown";
-}
-
 Layout::Layout(const metadata::MetadataImage& image, const ClusterCondition& condition,
                const model::BalancerOptions& options)
-    : condition_(condition), options_(options) {
+    : condition_(condition), constraints_{condition.replicas_per_node_max, options.disk_high_percent} {
   AddNodes(image);
   std::map<GroupId, uint64_t> sizes;
   for (const auto& [node, usage] : condition.usages) {
@@ -59,21 +30,12 @@ Layout::Layout(const metadata::MetadataImage& image, const ClusterCondition& con
 }
 
 void Layout::AddNodes(const metadata::MetadataImage& image) {
-  std::map<std::pair<uint32_t, std::string>, uint32_t> racks;  // datacenters may name their racks alike
-  for (const metadata::Broker& broker : image.Brokers()) {
-    const auto own_rack = static_cast<uint32_t>(nodes_.size());
-    Node& node = nodes_.emplace_back();
-    node.id = broker.id;
-    const std::string datacenter = image.stretched() ? broker.datacenter : "";
-    node.datacenter = static_cast<uint32_t>(std::ranges::find(datacenters_, datacenter) - datacenters_.begin());
-    if (node.datacenter == datacenters_.size()) datacenters_.push_back(datacenter);
-    node.rack =
-        broker.rack.empty() ? own_rack : racks.try_emplace({node.datacenter, broker.rack}, own_rack).first->second;
-    node.excluded = ExclusionOf(broker, condition_, image.stretched());
-    const auto usage = condition_.usages.find(broker.id);
+  Targets targets = TargetsOf(image, condition_);
+  datacenters_ = std::move(targets.datacenters);
+  for (const Target& target : targets.nodes) {
+    Node& node = nodes_.emplace_back(Node{target});
+    const auto usage = condition_.usages.find(node.id);
     if (usage == condition_.usages.end()) continue;
-    node.disk_bytes = usage->second.disk_bytes;
-    node.used_bytes = usage->second.used_bytes;
     const auto& largest = usage->second.largest;
     if (largest.size() >= model::NodeUsage::kLargestMax)
       node.unlisted_bytes = std::ranges::min_element(largest, {}, [](const auto& size) { return size.second; })->second;
@@ -148,49 +110,51 @@ std::vector<Layout::Position> Layout::Available(std::string_view datacenter) con
 }
 
 size_t Layout::MovesInProgress() const {
-  return static_cast<size_t>(std::ranges::count_if(rows_, [this](const Row& row) {
-    if (!row.partition->moving() || row.state == PartitionState::kLeaderless) return false;
-    return std::ranges::none_of(HoldersOf(row), [&](Position holder) {
-      const auto state = condition_.nodes.find(nodes_[holder].id);
-      return (state == condition_.nodes.end() || state->second != NodeState::kWorking) &&
-             std::ranges::count(row.partition->origin, nodes_[holder].id) == 0;
-    });
-  }));
+  return static_cast<size_t>(std::ranges::count_if(rows_, [this](const Row& row) { return IsProgressing(row); }));
 }
 
-bool Layout::SharesRack(std::span<const Position> holders, Position node, Position except) const {
-  return std::ranges::any_of(
-      holders, [&](Position holder) { return holder != except && nodes_[holder].rack == nodes_[node].rack; });
+bool Layout::IsProgressing(const Row& row) const {
+  if (!row.partition->moving() || row.state == PartitionState::kLeaderless) return false;
+  return std::ranges::none_of(HoldersOf(row), [&](Position holder) {
+    const auto state = condition_.nodes.find(nodes_[holder].id);
+    return (state == condition_.nodes.end() || state->second != NodeState::kWorking) &&
+           std::ranges::count(row.partition->origin, nodes_[holder].id) == 0;
+  });
 }
 
-Rule Layout::WhyNotAccept(const Row& row, std::span<const Position> holders, Position to, uint32_t disk_percent) const {
-  const Node& node = nodes_[to];
-  if (std::ranges::find(holders, to) != holders.end()) return Rule::kHolds;
-  if (node.excluded != Rule::kNone) return node.excluded;
-  if (std::cmp_greater_equal(node.replicas, condition_.replicas_per_node_max)) return Rule::kPartitionLimit;
-  return node.IsAbove(disk_percent, row.bytes) ? Rule::kDisk : Rule::kNone;
+size_t Layout::RackMates(std::span<const Position> holders, Position node, Position except) const {
+  return static_cast<size_t>(std::ranges::count_if(
+      holders, [&](Position holder) { return holder != except && nodes_[holder].rack == nodes_[node].rack; }));
 }
 
 Rule Layout::WhyNot(const Row& row, Position from, Position to) const {
   const std::span<const Position> holders = HoldersOf(row);
-  const Rule rule = WhyNotAccept(row, holders, to, options_.disk_high_percent - kDiskMarginPercent);
-  if (rule != Rule::kNone) return rule;
+  if (std::ranges::find(holders, to) != holders.end()) return Rule::kHolds;
+  const Constraints stricter{constraints_.replicas_per_node_max, constraints_.disk_high_percent - kDiskMarginPercent};
+  const Breaches breaches = stricter.Judge(nodes_[to], RackMates(holders, to, from), row.bytes);
+  if (breaches.excluded) return nodes_[to].excluded;
+  if (breaches.partition_limit) return Rule::kPartitionLimit;
+  if (breaches.disk_high) return Rule::kDisk;
   if (nodes_[to].datacenter != nodes_[from].datacenter) return Rule::kDatacenter;
-  return SharesRack(holders, to, from) && !SharesRack(holders, from, from) ? Rule::kRack : Rule::kNone;
+  return breaches.rack_mates > RackMates(holders, from, from) ? Rule::kRack : Rule::kNone;
 }
 
 std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::span<const Position> kept,
                                                         std::string_view datacenter) const {
-  const auto cost = [&](Position node) {
-    return std::tuple(SharesRack(kept, node, node), nodes_[node].IsAbove(options_.disk_high_percent, row.bytes),
-                      nodes_[node].replicas);
-  };
+  std::vector<Position> staying(kept.begin(), kept.end());
+  std::erase_if(staying, [this](Position node) {
+    return nodes_[node].excluded == Rule::kDead || nodes_[node].excluded == Rule::kLeaving;
+  });
   std::optional<Position> best;
+  std::pair<Breaches, int64_t> best_cost;
   for (size_t i = 0; i < nodes_.size(); ++i) {
     const auto node = static_cast<Position>(i);
-    if (DatacenterAt(node) != datacenter) continue;
-    if (WhyNotAccept(row, kept, node, kRepairDiskPercent) == Rule::kNone && (!best || cost(node) < cost(*best)))
-      best = node;
+    if (DatacenterAt(node) != datacenter || std::ranges::count(kept, node) != 0) continue;
+    const std::pair cost(constraints_.Judge(nodes_[node], RackMates(staying, node, node), row.bytes),
+                         nodes_[node].replicas);
+    if (cost.first.forbid_a_move() || (best && cost >= best_cost)) continue;
+    best = node;
+    best_cost = cost;
   }
   return best;
 }
@@ -210,6 +174,12 @@ model::MoveReport Layout::Assign(Row& row, std::span<const Position> holders, me
   ++nodes_[holders.front()].preferred;
   --nodes_[HoldersOf(row).front()].preferred;
   return move;
+}
+
+model::MoveReport Layout::Prefer(Row& row, Position leader, metadata::MoveCause cause) {
+  std::vector<Position> holders(HoldersOf(row).begin(), HoldersOf(row).end());
+  std::iter_swap(holders.begin(), std::ranges::find(holders, leader));
+  return Assign(row, holders, cause);
 }
 
 }  // namespace chronik::planner

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A working copy of where all replicas are, with the rules for where one may go. Moves in progress count as done.
+// A working copy of where all replicas are. Moves in progress count as done.
 //
 // It is flat, and nodes are positions in it, so that a pass over 100,000 partitions takes about a millisecond.
 #pragma once
@@ -12,25 +12,9 @@
 #include <vector>
 
 #include "kernel/model/balance.h"
-#include "kernel/planner/cluster_condition.h"
+#include "kernel/planner/constraints.h"
 
 namespace chronik::planner {
-
-// The rules that keep a replica away from a node.
-enum class Rule : uint8_t {
-  kNone,
-  kHolds,
-  kLeaving,
-  kMaintenance,
-  kDead,
-  kAbsent,
-  kPartitionLimit,
-  kDisk,
-  kRack,
-  kDatacenter
-};
-
-const char* NameOf(Rule rule);
 
 class Layout {
  public:
@@ -56,21 +40,10 @@ class Layout {
     bool steady() const { return movable() && state == PartitionState::kInSync; }
   };
 
-  struct Node {
-    NodeId id;
-    uint32_t rack = 0;            // a node without a rack has one of its own
-    uint32_t datacenter = 0;      // position in datacenters()
-    Rule excluded = Rule::kNone;  // from getting anything
-    int64_t replicas = 0;
+  struct Node : Target {
     int64_t preferred = 0;
-    uint64_t disk_bytes = 0;  // 0: not known
-    uint64_t used_bytes = 0;
     uint64_t unlisted_bytes = 0;  // the most that a replica can have which is not among its largest
-    std::vector<Row*> rows;       // before any Assign, ascending by topic
-
-    bool IsAbove(uint32_t percent, uint64_t more = 0) const {
-      return disk_bytes != 0 && (used_bytes + more) * 100 > disk_bytes * percent;
-    }
+    std::vector<Row*> rows = {};  // before any Assign, ascending by topic
   };
 
   // The arguments outlive the layout.
@@ -95,28 +68,31 @@ class Layout {
   std::vector<Position> Available(std::string_view datacenter) const;
   // Leaves out moves that wait for a node or a leader, which must not keep the others waiting.
   size_t MovesInProgress() const;
+  bool IsProgressing(const Row& row) const;
 
   // For an optional move of the replica on `from`. It must not fill a disk, cost the partition a rack, or
   // leave the datacenter.
   Rule WhyNot(const Row& row, Position from, Position to) const;
-  // For a replica that is missing in a datacenter: the node with the fewest replicas, in a new rack if there is one.
-  // `kept` has the other replicas.
+  // For a replica that is missing in a datacenter: the node with the least Breaches, and then the fewest replicas.
+  // `kept` has the other replicas; those on dead or leaving nodes do not count for racks.
   std::optional<Position> ChooseForRepair(const Row& row, std::span<const Position> kept,
                                           std::string_view datacenter) const;
-  bool SharesRack(std::span<const Position> holders, Position node, Position except) const;
+  // The holders in the rack of `node`, other than `except`.
+  size_t RackMates(std::span<const Position> holders, Position node, Position except) const;
 
   // Updates the nodes' counts and disks.
   model::MoveReport Assign(Row& row, std::span<const Position> holders, metadata::MoveCause cause);
+  // Makes one of its holders the preferred leader.
+  model::MoveReport Prefer(Row& row, Position leader, metadata::MoveCause cause);
 
  private:
   void AddNodes(const metadata::MetadataImage& image);
   void AddRow(const metadata::Partition& partition, const std::map<GroupId, uint64_t>& sizes);
   void DiscountMovedAway(const metadata::MetadataImage& image);
   Position PositionOf(NodeId node) const;
-  Rule WhyNotAccept(const Row& row, std::span<const Position> holders, Position to, uint32_t disk_percent) const;
 
   const ClusterCondition& condition_;
-  const model::BalancerOptions& options_;
+  const Constraints constraints_;
   std::vector<const metadata::Topic*> topics_;
   std::vector<std::string> datacenters_;
   std::vector<Node> nodes_;  // ascending id

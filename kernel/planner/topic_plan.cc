@@ -22,32 +22,46 @@ struct Range {
   int32_t first = 0;
 };
 
-// Brokers that are gone or in maintenance get replicas only if there are too few others, and lead none.
-Result<Replicas> Assign(const metadata::MetadataImage& image, std::set<NodeId> alive, const Range& range,
-                        int32_t replication_factor, std::string_view datacenter = {}) {
-  std::vector<AssignableBroker> brokers;
-  std::vector<AssignableBroker> living;
-  for (const metadata::Broker& broker : image.Brokers()) {
-    if (broker.leaving || broker.given_up || (!datacenter.empty() && broker.datacenter != datacenter)) continue;
-    if (broker.maintenance) alive.erase(broker.id);
-    brokers.push_back({broker.id, broker.rack});
-    if (alive.contains(broker.id)) living.push_back(brokers.back());
+// The brokers that may get replicas of new partitions.
+struct Room {
+  // Counting reads all partitions, so it is left out unless a node could reach its limit.
+  Room(const metadata::MetadataImage& image, const ClusterCondition& condition, const model::BalancerOptions& options,
+       int32_t added)
+      : nodes(TargetsOf(image, condition).nodes),
+        constraints{condition.replicas_per_node_max, options.disk_high_percent} {
+    if (image.partition_count() + static_cast<size_t>(added) > constraints.replicas_per_node_max) {
+      image.ForEachTopic([this](const metadata::TopicPtr& topic) {
+        for (const metadata::Partition& partition : topic->partitions) {
+          for (const NodeId node : partition.replicas)
+            ++std::ranges::lower_bound(nodes, node, {}, &Target::id)->replicas;
+        }
+      });
+    }
+    std::erase_if(nodes,
+                  [&image](const Target& node) { return node.excluded == Rule::kLeaving || image.IsGivenUp(node.id); });
   }
-  const bool enough = static_cast<int64_t>(living.size()) >= replication_factor;
-  auto replicas = AssignReplicas(enough ? std::move(living) : std::move(brokers), range.count, replication_factor,
-                                 range.start, range.first);
-  if (!replicas.ok() || enough) return replicas;
-  for (std::vector<NodeId>& nodes : *replicas)
-    std::stable_partition(nodes.begin(), nodes.end(), [&alive](NodeId node) { return alive.contains(node); });
-  return replicas;
+  bool IsAvailable(NodeId node) const {
+    return std::ranges::lower_bound(nodes, node, {}, &Target::id)->excluded == Rule::kNone;
+  }
+
+  std::vector<Target> nodes;
+  Constraints constraints;
+};
+
+Result<Replicas> Assign(const metadata::MetadataImage& image, const Room& room, const Range& range,
+                        int32_t replication_factor, std::string_view datacenter = {}) {
+  std::vector<Target> nodes = room.nodes;
+  std::erase_if(nodes,
+                [&](const Target& node) { return !datacenter.empty() && image.DatacenterOf(node.id) != datacenter; });
+  return AssignReplicas(std::move(nodes), range.count, replication_factor, range.start, range.first, room.constraints);
 }
 
 // The home's replicas come first. The remote ones take turns, living ones first, because the first of them may vote.
-Result<Replicas> AssignInDatacenters(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
-                                     const Range& range, const CountByDatacenter& counts, const std::string& home) {
+Result<Replicas> AssignInDatacenters(const metadata::MetadataImage& image, const Room& room, const Range& range,
+                                     const CountByDatacenter& counts, const std::string& home) {
   Replicas out(static_cast<size_t>(range.count));
   for (const auto& [datacenter, count] : counts) {
-    const auto part = Assign(image, alive, range, static_cast<int32_t>(count), datacenter);
+    const auto part = Assign(image, room, range, static_cast<int32_t>(count), datacenter);
     if (!part.ok()) return part.error();
     for (size_t i = 0; i < out.size(); ++i) out[i].insert(out[i].end(), (*part)[i].begin(), (*part)[i].end());
   }
@@ -56,15 +70,15 @@ Result<Replicas> AssignInDatacenters(const metadata::MetadataImage& image, const
     const auto remote = std::ranges::stable_partition(nodes, [&](NodeId n) { return image.DatacenterOf(n) == home; });
     if (remote.empty()) continue;
     std::ranges::rotate(remote, remote.begin() + static_cast<std::ptrdiff_t>(turn++ / 2 % remote.size()));
-    std::ranges::stable_partition(remote, [&alive](NodeId node) { return alive.contains(node); });
+    std::ranges::stable_partition(remote, [&room](NodeId node) { return room.IsAvailable(node); });
   }
   return out;
 }
 
 // In a stretched cluster the replication factor is a minimum: see DatacenterRule.
-Result<Replicas> AssignTopic(const metadata::MetadataImage& image, const std::set<NodeId>& alive, const Range& range,
-                             int32_t factor, const std::string& home) {
-  if (!image.stretched() || factor < 1) return Assign(image, alive, range, factor);
+Result<Replicas> AssignTopic(const metadata::MetadataImage& image, const Room& room, const Range& range, int32_t factor,
+                             const std::string& home) {
+  if (!image.stretched() || factor < 1) return Assign(image, room, range, factor);
   // Brokers that were given up count here, so that the survivors of a failover can create topics as before.
   const auto brokers = std::ranges::count(image.Brokers(), false, &metadata::Broker::leaving);
   if (factor > brokers) {
@@ -76,20 +90,20 @@ Result<Replicas> AssignTopic(const metadata::MetadataImage& image, const std::se
   for (int32_t placed = 0; placed < factor; ++placed) {
     if (const std::optional<std::string> next = rule.Next(counts, home)) ++counts[*next];
   }
-  return AssignInDatacenters(image, alive, range, rule.Conform(std::move(counts), home), home);
+  return AssignInDatacenters(image, room, range, rule.Conform(std::move(counts), home), home);
 }
 
 // As many replicas as the topic's first partition has.
-Result<Replicas> AssignMore(const metadata::MetadataImage& image, const std::set<NodeId>& alive, const Range& range,
+Result<Replicas> AssignMore(const metadata::MetadataImage& image, const Room& room, const Range& range,
                             const metadata::Topic& topic) {
   const std::vector<NodeId>& model = topic.partitions.front().replicas;
-  if (!image.stretched()) return Assign(image, alive, range, static_cast<int32_t>(model.size()));
+  if (!image.stretched()) return Assign(image, room, range, static_cast<int32_t>(model.size()));
   const DatacenterRule rule(image);
   CountByDatacenter counts = rule.CountsOf(model);
   std::erase_if(counts, [&rule](const auto& each) { return !rule.capacity().contains(each.first); });
   for (auto& [datacenter, count] : counts) count = std::min(count, rule.capacity().at(datacenter));
   const std::string home = metadata::HomeOf(image, topic.configs);
-  return AssignInDatacenters(image, alive, range, rule.Conform(std::move(counts), home), home);
+  return AssignInDatacenters(image, room, range, rule.Conform(std::move(counts), home), home);
 }
 
 Status CheckAssignment(const metadata::MetadataImage& image, const Replicas& assignment, const std::string& home) {
@@ -122,7 +136,7 @@ std::vector<metadata::PartitionAssignment> Number(Replicas replicas, int32_t fir
 
 }  // namespace
 
-Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
+Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, const ClusterCondition& condition,
                                         const model::Settings& settings, const model::NewTopic& topic, TopicId id,
                                         uint64_t start) {
   CHRONIK_RETURN_IF_ERROR(metadata::ValidateTopicName(topic.name));
@@ -153,13 +167,14 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
     return Error{ErrorCode::kInvalidPartitionCount, "a topic has 1 to " + std::to_string(kPartitionsPerTopicMax) +
                                                         " partitions, not " + std::to_string(count)};
   }
-  auto replicas = AssignTopic(image, alive, {count, start, 0}, factor, home);
+  auto replicas = AssignTopic(image, Room(image, condition, settings.balancer, count), {count, start, 0}, factor, home);
   if (!replicas.ok()) return replicas.error();
   command.partitions = Number(*std::move(replicas), 0);
   return command;
 }
 
-Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& image, const std::set<NodeId>& alive,
+Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& image, const ClusterCondition& condition,
+                                               const model::BalancerOptions& options,
                                                const model::NewPartitions& request) {
   const metadata::TopicPtr topic = image.FindTopic(request.topic);
   if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + request.topic + "'"};
@@ -179,7 +194,8 @@ Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& im
     CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, request.assignment, metadata::HomeOf(image, topic->configs)));
     return metadata::AddPartitions{topic->id, Number(request.assignment, present)};
   }
-  auto replicas = AssignMore(image, alive, {added, topic->partitions.front().group.value, present}, *topic);
+  auto replicas = AssignMore(image, Room(image, condition, options, added),
+                             {added, topic->partitions.front().group.value, present}, *topic);
   if (!replicas.ok()) return replicas.error();
   return metadata::AddPartitions{topic->id, Number(*std::move(replicas), present)};
 }

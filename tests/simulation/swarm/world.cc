@@ -66,7 +66,10 @@ void World::Adjust(model::Settings& settings) const {
   settings.balancer = {.mode = Has(Feature::kBalancer) ? Mode::kFull : Mode::kLeaders,
                        .delay = 500ms,
                        .dead_node_timeout = 2s,
-                       .max_moves = 2};
+                       .max_moves = 2,
+                       .traffic_window = 4s,
+                       .traffic_floor = 2000};
+  if (Has(Feature::kBalancer)) settings.rack = std::to_string(settings.node_id.value / 2);
   if (datacenters && settings.clustered()) datacenters->Adjust(settings);
 }
 
