@@ -48,7 +48,10 @@ HttpResponse EtcdRegistry::Send(HttpRequest request) {
     Json::Value login;
     login["name"] = username_;
     login["password"] = password_;
-    token_ = http_.Send({"POST", "/v3/auth/authenticate", login}).Parse()["token"].asString();
+    const HttpResponse session = http_.Send({"POST", "/v3/auth/authenticate", login});
+    // Clients get their credentials before authentication is turned on.
+    if (session.body.find("authentication is not enabled") == std::string::npos)
+      token_ = session.Parse()["token"].asString();
   }
   if (!token_.empty()) request.header = "Authorization: " + token_;
   HttpResponse response = http_.Send(request);

@@ -95,15 +95,19 @@ HttpClient::HttpClient(const chronik::sdk::Host& host, Cancelled cancelled)
   }
 }
 
+// A server that is cut off from its peers answers 500 or 503. The last answer goes to the caller, who may know better.
 HttpResponse HttpClient::Send(const HttpRequest& request) {
   const auto deadline = steady_clock::now() + kFailoverTime;
   for (size_t tried = 1;; ++tried) {
-    try {
-      return SendTo(servers_[current_], request);
-    } catch (const Error& error) {
-      if (error.status() == CHR_E_CLOSED) throw;
+    const auto go_on = [&] {
       current_ = (current_ + 1) % servers_.size();
-      if (tried == servers_.size() || steady_clock::now() >= deadline) throw;
+      return tried < servers_.size() && steady_clock::now() < deadline;
+    };
+    try {
+      HttpResponse response = SendTo(servers_[current_], request);
+      if ((response.status < 500 && response.status != 429) || !go_on()) return response;
+    } catch (const Error& error) {
+      if (error.status() == CHR_E_CLOSED || !go_on()) throw;
     }
   }
 }
