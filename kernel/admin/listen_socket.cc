@@ -13,6 +13,7 @@
 #include <cstring>
 #include <filesystem>
 #include <utility>
+#include "kernel/base/start_errors.h"
 
 namespace chronik::admin {
 namespace {
@@ -40,7 +41,10 @@ Error CannotListen(const std::string& where, const std::string& what) {
   return {ErrorCode::kConfig, "admin.listen: " + where + ": " + what};
 }
 
-Error CannotListen(const std::string& where) { return CannotListen(where, std::strerror(errno)); }
+Error CannotListen(const std::string& where) {
+  const int error = errno;
+  return {StartErrorOf(error), CannotListen(where, std::strerror(error)).message};
+}
 
 sockaddr_un UnixAddress(const std::string& path) {
   sockaddr_un address{};

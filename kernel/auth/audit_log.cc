@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/base/start_errors.h"
 
 namespace chronik::auth {
 namespace {
@@ -43,7 +44,7 @@ Status AuditLog::Append(const std::string& text) const {
   }
   if (file >= 0) ::close(file);
   if (error == 0) return {};
-  return Error{ErrorCode::kConfig, "security.audit_log = \"" + options_.file + "\": " + std::strerror(error)};
+  return Error{StartErrorOf(error), "security.audit_log = \"" + options_.file + "\": " + std::strerror(error)};
 }
 
 Status AuditLog::CheckFile() const { return options_.file.empty() ? Status() : Append(""); }

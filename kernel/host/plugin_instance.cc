@@ -22,14 +22,25 @@ namespace fs = std::filesystem;
 
 constexpr Duration kGrace = std::chrono::seconds(5);  // what a plugin gets beyond the timeout that it was told
 
+// I/O may work at the next start: a port is free again, or a mount or a server is there.
+ErrorCode CodeOfFailedCall(const LoadedPlugin& plugin, chr_status status) {
+  switch (status) {
+    case CHR_E_CONFIG: return ErrorCode::kConfig;
+    case CHR_E_CORRUPT: return ErrorCode::kCorrupt;
+    case CHR_E_NO_SPACE: return ErrorCode::kNoSpace;
+    case CHR_E_IO: return plugin.log_store().ok() ? ErrorCode::kStorage : ErrorCode::kOverloaded;
+    case CHR_E_BUSY:
+    case CHR_E_CLOSED:
+    case CHR_E_NO_MEMORY:
+    case CHR_E_TIMEOUT: return ErrorCode::kOverloaded;
+    default: return ErrorCode::kPlugin;
+  }
+}
+
 Error FromPlugin(const LoadedPlugin& plugin, const std::string& call, chr_status status, const std::string& message) {
-  const ErrorCode code = status == CHR_E_CONFIG     ? ErrorCode::kConfig
-                         : status == CHR_E_CORRUPT  ? ErrorCode::kCorrupt
-                         : status == CHR_E_NO_SPACE ? ErrorCode::kNoSpace
-                         : status == CHR_E_BUSY     ? ErrorCode::kOverloaded
-                                                    : ErrorCode::kPlugin;
-  return {code, "plugin " + plugin.id + " failed to " + call + " (status " + std::to_string(status) +
-                    "): " + (message.empty() ? "it gave no reason" : message)};
+  return {CodeOfFailedCall(plugin, status), "plugin " + plugin.id + " failed to " + call + " (status " +
+                                                std::to_string(status) +
+                                                "): " + (message.empty() ? "it gave no reason" : message)};
 }
 
 chr_error NewError() {

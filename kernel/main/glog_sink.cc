@@ -12,6 +12,7 @@
 
 #include "kernel/base/invariant.h"
 #include "kernel/base/log.h"
+#include "kernel/base/start_errors.h"
 
 namespace chronik::main {
 namespace {
@@ -89,7 +90,8 @@ void RemoveOldLogs(const config::LogSettings& settings) {
 Status StartLogging(const config::LogSettings& settings) {
   if (!settings.directory.empty()) {
     if (const std::error_code error = OpenDirectory(settings.directory))
-      return Error{ErrorCode::kConfig, "log.directory: cannot write to " + settings.directory + ": " + error.message()};
+      return Error{StartErrorOf(error.value()),
+                   "log.directory: cannot write to " + settings.directory + ": " + error.message()};
     for (const google::LogSeverity s :
          {google::GLOG_INFO, google::GLOG_WARNING, google::GLOG_ERROR, google::GLOG_FATAL}) {
       const std::string file = settings.directory + "/chronikd.log." + google::GetLogSeverityName(s) + ".";

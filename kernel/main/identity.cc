@@ -12,6 +12,7 @@
 #include <sstream>
 #include <string>
 #include <system_error>
+#include "kernel/base/start_errors.h"
 
 namespace chronik::main {
 namespace {
@@ -138,7 +139,8 @@ Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint6
   std::error_code error;
   fs::create_directories(data_dir, error);
   if (error)
-    return Error{ErrorCode::kConfig, "broker.data_dir: " + data_dir.string() + " cannot be made: " + error.message()};
+    return Error{StartErrorOf(error.value()),
+                 "broker.data_dir: " + data_dir.string() + " cannot be made: " + error.message()};
   if (fs::exists(data_dir / "identity.json", error)) {
     auto identity = ReadIdentity(data_dir);
     if (identity.ok() && identity->retired) {

@@ -40,6 +40,9 @@ int ExitCodeFor(const chronik::Error& error) {
     case kStorage:
     case kNoSpace:
     case kCorrupt: return kExitIoError;
+    case kLeaderNotAvailable:
+    case kNotController:
+    case kShuttingDown:
     case kTimedOut:
     case kOverloaded: return kExitTryAgain;
     default: return kExitConfig;
@@ -79,7 +82,7 @@ void PrintFormats() {
 int Serve(chronik::main::Setup setup) {
   chronik::main::RaiseOpenFileLimit();
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
-    return Refuse(logging.error(), kExitConfig);
+    return Refuse(logging.error(), ExitCodeFor(logging.error()));
   CHRONIK_LOG(kInfo) << "starting chronikd " << chronik::VersionWithCommit();
   for (const std::string& warning : chronik::config::Warnings(setup.config)) CHRONIK_LOG(kWarn) << warning;
   chronik::main::Node node(std::move(setup));

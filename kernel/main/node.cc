@@ -372,6 +372,10 @@ void Node::Impl::Summary() const {
   if (transport) {
     const auto bound = OnControlThread([this] { return broker->links()->bound_address(); });
     CHRONIK_LOG(kInfo) << "other nodes: " << (bound.ok() ? *bound : bound.error().message);
+    const auto announced = config::ParseHostPort(broker->settings().rpc_address);
+    if (bound.ok() && bound->starts_with("127.") && announced.ok() && !announced->IsLoopback())
+      CHRONIK_LOG(kWarn) << "other nodes are sent to " << announced->ToString() << ", but no other machine can reach "
+                         << *bound << "; see /etc/hosts, or set broker.rpc_listen";
   }
   if (admin) CHRONIK_LOG(kInfo) << "admin: " << admin_address;
   const std::vector<config::Listener> all = BoundListeners();

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/base/start_errors.h"
 #include "kernel/server/connection.h"
 #include "kernel/server/greeting.h"
 #include "kernel/server/server_state.h"
@@ -141,15 +142,18 @@ Result<uint16_t> Server::Listen(const std::string& host, uint16_t port, Listener
   tcp::resolver resolver(impl_->accepting->io());
   const auto found =
       resolver.resolve(host, std::to_string(port), tcp::resolver::passive | tcp::resolver::numeric_service, error);
-  if (error || found.empty()) return Error{ErrorCode::kConfig, "cannot listen on " + where + ": " + error.message()};
+  if (error || found.empty()) return Error{ErrorCode::kTimedOut, "cannot listen on " + where + ": " + error.message()};
   const tcp::endpoint endpoint = found.begin()->endpoint();
+  if (endpoint.address().is_loopback() && host != "localhost" && host != endpoint.address().to_string())
+    CHRONIK_LOG(kWarn) << where << " resolves to " << endpoint.address().to_string()
+                       << ", which no other machine can reach; see /etc/hosts";
   tcp::acceptor acceptor(impl_->accepting->io());
   acceptor.open(endpoint.protocol(), error);
   if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) acceptor.bind(endpoint, error);
   if (!error) acceptor.listen(1024, error);
   if (error) {
-    return Error{ErrorCode::kConfig,
+    return Error{StartErrorOf(error.value()),
                  "cannot listen on " + where + ": " + error.message() +
                      (error == asio::error::address_in_use ? "; another program has this port" : "")};
   }

@@ -53,11 +53,12 @@ class Startup(unittest.TestCase):
 
     def test_the_kafka_port_is_in_use(self):
         port = self.taken_port()
-        self.refused(listen=f"127.0.0.1:{port}", words=[f"127.0.0.1:{port}", "another program has this port"])
+        self.refused(listen=f"127.0.0.1:{port}", code=EX_TEMPFAIL, words=[f"127.0.0.1:{port}", "another program has this port"])
 
     def test_the_http_port_is_in_use(self):
         port = self.taken_port()
-        self.refused(http_listen=f"127.0.0.1:{port}", words=["chronik.metrics.prometheus", f"127.0.0.1:{port}", "in use"])
+        self.refused(http_listen=f"127.0.0.1:{port}", code=EX_TEMPFAIL,
+                     words=["chronik.metrics.prometheus", f"127.0.0.1:{port}", "in use"])
 
     def test_an_address_that_is_not_this_machines(self):
         self.refused(listen="192.0.2.1:9092", words=["192.0.2.1:9092", "Cannot assign requested address"])
@@ -148,7 +149,7 @@ class Startup(unittest.TestCase):
 
     def test_after_a_failed_start_the_next_one_works(self):
         port = self.taken_port()
-        self.refused(listen=f"127.0.0.1:{port}", words=["another program has this port"])
+        self.refused(listen=f"127.0.0.1:{port}", code=EX_TEMPFAIL, words=["another program has this port"])
         with Chronikd(data_dir=self.root) as broker:
             self.assertEqual(broker.terminate(), 0)
 
