@@ -286,6 +286,15 @@ TEST_F(BulkTest, AFullDiskRefusesAppendsUntilAPrefixIsDropped) {
   CutPowerAndCheck();
 }
 
+TEST_F(BulkTest, NoRoomForTheDirectoryOfANewGroupIsNotFatal) {
+  ASSERT_TRUE(rig_->Open(2).ok());
+  const chr_hard_state hard_state{1, 0, 0};
+  ASSERT_EQ(rig_->Wait(rig_->Append(2, {}, &hard_state)), CHR_OK);
+  disk_->LimitFiles("/groups/2-", 0);
+  for (int i = 0; i < 20; ++i) Append(2, 1, 9000);
+  EXPECT_TRUE(rig_->host().fatal_reports().empty());
+}
+
 TEST_F(BulkTest, ReplayPassesReferencesToSegmentsThatAreGone) {
   for (int i = 0; i < 12; ++i) Append(1, 2, 3000);
   const std::string first = disk_->Files(".log").front();

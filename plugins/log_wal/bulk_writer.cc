@@ -90,17 +90,19 @@ int BulkWriter::WriteRun(Run& run) {
     if (const int error = store_.WriteTail(run.group, &again)) return error;
   }
   FlushMark::Frame changed_at;
+  SegmentPtr segment;
   {
     const std::scoped_lock lock(group.mutex);
     // A start loads all segment files that it finds up to a reference, so none may be left of a dropped suffix.
     if (!group.tail.empty() || !group.dead_files.empty()) return EAGAIN;
-    run.segment = group.SegmentToGrow(group.state.last_index + 1, store_.options().segment_bytes);
+    segment = group.SegmentToGrow(group.state.last_index + 1, store_.options().segment_bytes);
     changed_at = {{store_.run(), group.state.lane}, group.changed_at};
   }
   if (const int error = store_.mark().Cover(changed_at)) return error;
-  if (run.segment->rows == 0) {
+  if (segment->rows == 0) {
     if (const int error = store_.fs().MakeDirectory(group.directory)) return error;
   }
+  run.segment = std::move(segment);  // only now, because GiveUp has its directory synced
   SegmentAppender& appender = run.appender.emplace(*run.segment);
   if (const int error = appender.Open(store_.fs(), store_.unsynced_files_, BypassesCache(run))) return error;
   for (Lane::Operation* operation : run.operations) {

@@ -152,6 +152,7 @@ class FaultyMount final : public FileSystem {
     const std::scoped_lock lock(disk_->mutex_);
     if (disk_->dead_ || epoch_ != disk_->epoch_) return EIO;
     if (disk_->names_.contains(path)) return 0;
+    if (!disk_->full_for_.empty() && disk_->full_at_ == 0 && path.find(disk_->full_for_) != path.npos) return ENOSPC;
     auto inode = std::make_shared<FaultyDisk::Inode>();
     inode->directory = true;
     return Name({"", path, inode});
