@@ -47,6 +47,23 @@ def await_even(node, replicas, leaders):
 
 
 class Leaders(ClusterTest):
+    def test_six_busy_partitions_of_one_node_end_as_two_on_each(self):
+        with BalancedCluster(more='[balancer]\ntraffic_window = "2s"\ntraffic_floor = "1KiB"\n') as cluster:
+            node = cluster.nodes[1]
+            cluster.create("t", 18)
+            await_even(node, 18, 6)
+            busy = [row["partition"] for row in partitions(node, "t") if row["leader"] == 1]
+            producer = confluent_kafka.Producer({"bootstrap.servers": cluster.addresses, "log_level": 0})
+
+            def is_spread():
+                for partition in busy:
+                    producer.produce("t", b"x" * 10_000, partition=partition)
+                producer.flush()
+                leaders = [row["leader"] or 0 for row in partitions(node, "t") if row["partition"] in busy]
+                return sorted(leaders) == [1, 1, 2, 2, 3, 3]
+            node.await_event(is_spread, 60, "each node leads two busy partitions")
+            await_even(node, 18, 6)
+
     def test_leadership_returns_after_a_rolling_restart(self):
         with BalancedCluster() as cluster:
             cluster.create("t", 12)

@@ -7,7 +7,7 @@ import unittest
 from broker_metrics import scrape, total
 from chronik_process import wait_until
 from cluster.observed_cluster import ObservedCluster
-from cluster_nodes import read_all, request
+from cluster_nodes import ctl, read_all, request
 
 
 class Outage(unittest.TestCase):
@@ -55,6 +55,17 @@ class Outage(unittest.TestCase):
             self.await_total(watched, "chronik_cluster_offline_partitions", 4)
             self.await_total(watched, "chronik_cluster_metadata_has_leader", 0)
             self.assertIn("no_metadata_leader", watched[0].http("/")[1])
+
+    def test_groups_whose_coordinators_are_down_are_not_called_absent(self):
+        with ObservedCluster() as cluster:
+            cluster.create("t")
+            cluster.commit("g", "t", [0])
+            node = cluster.nodes[1]
+            cluster.nodes[2].kill()
+            cluster.nodes[3].kill()
+            wait_until(lambda: "the list is partial" in ctl(node, "group", "list").stderr, 30, "the command says so")
+            wait_until(lambda: "some are missing" in node.http("/")[1], 30, "the page says so")
+            self.assertIn("a coordinator is down", ctl(node, "group", "describe", "other").stderr)
 
 
 if __name__ == "__main__":

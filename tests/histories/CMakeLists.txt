@@ -1,4 +1,4 @@
-# The nemesis with recorded histories; see README.md. Nothing here is part of the default build or of the default tests.
+# The nemesis with recorded histories; see README.md. Only faulty_machine is part of the default build.
 if(CHRONIK_SANITIZE OR NOT TARGET chronikd OR NOT TARGET chronikctl OR NOT TARGET log_wal OR NOT TARGET snapshot_local)
   return()
 endif()
@@ -16,6 +16,7 @@ list(TRANSFORM owners PREPEND ${PROJECT_SOURCE_DIR}/)
 set_source_files_properties(${mutated} DIRECTORY ${owners} . PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 find_package(glog REQUIRED)
 find_package(jsoncpp REQUIRED)
+find_package(OpenSSL REQUIRED)
 get_target_property(libraries chronikd LINK_LIBRARIES)
 chronik_executable(chronikd_with_bugs SOURCES planted_bug.cc ${mutated} $<TARGET_OBJECTS:chronikd> LIBS ${libraries})
 
@@ -30,6 +31,7 @@ target_compile_definitions(chronikd_with_bugs PRIVATE CHRONIK_MUTATIONS)
 target_compile_definitions(log_wal_with_bugs PRIVATE CHRONIK_MUTATIONS)
 set(targets faulty_machine chronikd_with_bugs log_wal_with_bugs)
 set_target_properties(${targets} PROPERTIES EXCLUDE_FROM_ALL ON RUNTIME_OUTPUT_DIRECTORY ${output} LIBRARY_OUTPUT_DIRECTORY ${output})
+set_target_properties(faulty_machine PROPERTIES EXCLUDE_FROM_ALL OFF)
 add_custom_target(histories DEPENDS ${targets})
 
 chronik_python_test(histories_machine_test FILE machine_test.py TIMEOUT 600 LABEL histories CONFIGURATION histories)
