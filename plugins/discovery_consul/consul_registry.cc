@@ -55,12 +55,15 @@ void ConsulRegistry::Register(const Endpoint& self) {
   service["Check"]["TTL"] = std::to_string(ttl_ms_) + "ms";
   service["Check"]["Status"] = "passing";
   service["Check"]["DeregisterCriticalServiceAfter"] = "10m";
+  http_.Send({"GET", HealthTarget(), {}, token_header_});  // as in Renew
   http_.Send({"PUT", "/v1/agent/service/register", service, token_header_}).Check();
   Renew();  // the agent keeps the state of a check that it had before, which may be critical
 }
 
-// An agent that does not know the check answers 404, or 500 in older versions.
+// An agent that does not know the check answers 404, or 500 in older versions. One that has lost its servers would
+// still answer 200, so a listing first moves on from it.
 bool ConsulRegistry::Renew() {
+  http_.Send({"GET", HealthTarget(), {}, token_header_});
   return http_.Send({"PUT", "/v1/agent/check/pass/service:" + instance_, {}, token_header_}).status == 200;
 }
 

@@ -45,8 +45,8 @@ class HttpClient {
   // Reads the options endpoints, timeout and tls_*. Throws Error(CHR_E_CONFIG).
   HttpClient(const chronik::sdk::Host& host, Cancelled cancelled);
 
-  // Goes on to the next server if one is unreachable. Throws Error if none answers, with CHR_E_CLOSED if cancelled. A
-  // long poll whose time is up returns what has arrived.
+  // Goes on to the next server if one is unreachable or fails. Throws Error if none answers, with CHR_E_CLOSED if
+  // cancelled. A long poll whose time is up returns what has arrived.
   HttpResponse Send(const HttpRequest& request);
   // Any thread.
   void Wake() const { curl_multi_wakeup(multi_.get()); }
