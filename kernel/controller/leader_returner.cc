@@ -63,19 +63,27 @@ bool LeaderReturner::IsFit(GroupId group, NodeId node) const {
          std::ranges::count(context_.state().in_sync(group), node) != 0;
 }
 
-// Whatever the balancer's mode. In an outage of the sink the others have trouble too, and nothing moves.
-void LeaderReturner::HandOverUnreadable() {
+// A node with a hung disk or an unreadable tier hands over, whatever the balancer's mode. In an outage of the sink the
+// others have trouble too, and nothing moves.
+void LeaderReturner::HandOverUnserved() {
   const ClusterState& state = context_.state();
-  for (const auto& [group, fault] : statuses_.StatusOf(state.self)->faults) {
-    const auto place = state.image->FindGroup(group);
-    if (fault != model::ReplicaFault::kUnreadableTier || !place || state.leader(group).leader != state.self) continue;
-    for (const NodeId node : state.image->FindTopic(place->topic)->partitions[place->partition.value].Voters()) {
-      const model::NodeStatus* const status = statuses_.StatusOf(node);
-      if (!IsFit(group, node) || (status != nullptr && status->archive && !status->archive->error.empty())) continue;
-      Transfer({group, node});
-      break;
+  const bool hung = statuses_.HasHungDisk(state.self);
+  const auto& faults = statuses_.StatusOf(state.self)->faults;
+  if (!hung && faults.empty()) return;
+  if (hung) HandOverMetadata(false);
+  state.image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      const GroupId group = partition.group;
+      const bool unreadable = faults.contains(group) && faults.at(group) == model::ReplicaFault::kUnreadableTier;
+      if (!(hung || unreadable) || state.leader(group).leader != state.self) continue;
+      const std::vector<NodeId> voters = partition.Voters();
+      const auto successor = std::ranges::find_if(voters, [&](NodeId node) {
+        const model::NodeStatus* const status = statuses_.StatusOf(node);
+        return IsFit(group, node) && (hung || status == nullptr || !status->archive || status->archive->error.empty());
+      });
+      if (successor != voters.end()) Transfer({group, *successor});
     }
-  }
+  });
 }
 
 void LeaderReturner::Tick() {
@@ -83,7 +91,7 @@ void LeaderReturner::Tick() {
   const metadata::Broker* const self = context_.state().image->FindBroker(context_.self());
   const bool in_maintenance = self != nullptr && self->maintenance;
   if (in_maintenance) HandOverMetadata(false);
-  HandOverUnreadable();
+  HandOverUnserved();
   FindMisplaced(in_maintenance);
   std::vector<planner::Handover> possible;
   for (const metadata::Partition* partition : misplaced_) {

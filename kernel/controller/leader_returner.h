@@ -31,7 +31,7 @@ class LeaderReturner {
   void Keep(const cluster::TransferRequest& transfer);
   void Tick();
   void FindMisplaced(bool in_maintenance);
-  void HandOverUnreadable();
+  void HandOverUnserved();
   void Transfer(const planner::Handover& handover);
   bool IsFit(GroupId group, NodeId node) const;
   // A voter that can take over the metadata from this node. `to_primary`: only in order to bring it to the primary.

@@ -26,9 +26,8 @@ Duration InspectInterval(const metadata::MetadataImage& image) {
   return kStatusInterval * static_cast<int>(std::clamp<size_t>(replicas / kReplicasPerInterval, 1, 4));
 }
 
-bool HasFullDisk(const model::NodeStatus& status) {
-  return std::ranges::any_of(status.faults,
-                             [](const auto& fault) { return fault.second == model::ReplicaFault::kDiskFull; });
+bool HasFault(const model::NodeStatus& status, model::ReplicaFault kind) {
+  return std::ranges::any_of(status.faults, [kind](const auto& fault) { return fault.second == kind; });
 }
 
 }  // namespace
@@ -146,7 +145,12 @@ void StatusExchange::OnInspected(Conditions shards) {
     opening = opening || !shard || shard->opening;
     if (shard) status.faults.merge(shard->faults);
   }
-  if (HasFullDisk(status)) {
+  const bool was_unreadable = HasFault(own_, model::ReplicaFault::kUnreadableTier);
+  const bool is_unreadable = HasFault(status, model::ReplicaFault::kUnreadableTier);
+  if (is_unreadable && !was_unreadable)
+    CHRONIK_LOG(kWarn) << "health: unreadable_tier: this node has no snapshot sink, or cannot read its tiered records";
+  if (was_unreadable && !is_unreadable) CHRONIK_LOG(kInfo) << "health: resolved: unreadable_tier";
+  if (HasFault(status, model::ReplicaFault::kDiskFull)) {
     for (const auto& shard : context_.shards)
       shard->executor.Post([&manager = *managers_[shard->id.value]] { manager.MakeRoom(); });
   }
@@ -177,7 +181,7 @@ bool StatusExchange::IsWorking(NodeId node) const {
 bool StatusExchange::AnyDiskIsFull() const {
   return std::ranges::any_of(context_.AliveNodes(), [this](NodeId node) {
     const model::NodeStatus* const status = StatusOf(node);
-    return status != nullptr && HasFullDisk(*status);
+    return status != nullptr && HasFault(*status, model::ReplicaFault::kDiskFull);
   });
 }
 

@@ -38,8 +38,7 @@ class Etcd(http.server.BaseHTTPRequestHandler):
             self.server.keys[request["key"]] = request
         if self.path.endswith("/watch"):
             self.server.closing.wait(0.3)
-        found = [entry for key, entry in list(self.server.keys.items()) if "range_end" in request or key == request.get("key")]
-        status, body = 200, {"ID": "1", "result": {"TTL": "10"}, "kvs": found}
+        status, body = 200, {"ID": "1", "result": {"TTL": "10"}, "keys": ["any"], "kvs": list(self.server.keys.values())}
         if self.path.endswith("/authenticate"):
             status, body = 400, {"error": "etcdserver: authentication is not enabled"}
         with contextlib.suppress(OSError):
@@ -86,7 +85,7 @@ class DependentCluster(SteadyCluster):
         self.authority, self.jwks, self.victim = Authority(self.root), self.root / "jwks.json", self.nodes[1]
         self.jwks.write_text(IdentityProvider(self.root).jwks())
         machine = Machine(self.victim.root, self.root / "sink")
-        self.victim.env |= machine.environment
+        self.victim.env |= machine.environment | {"CHRONIK_PLUGINS_ALLOW_LD_ENV": "true"}
         self.control = machine.control
         for number, node in self.nodes.items():
             self.configure(number, node)
