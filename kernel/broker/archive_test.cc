@@ -373,6 +373,23 @@ TEST_F(ArchiveTest, ANodeThatCannotReadItsTierDoesNotLead) {
   EXPECT_EQ(Partitions(1, "t")->front().remote_faults.at(NodeId(3)), model::ReplicaFault::kUnreadableTier);
 }
 
+TEST_F(ArchiveTest, AOnceTieredTopicKeepsItsTombstonesAtClusterVersion2) {
+  highest_version_ = metadata::kArchiveVersion;
+  StartAll();
+  Create({{"remote.storage.enable", "true"},
+          {"retention.ms", "-1"},
+          {"max.compaction.lag.ms", "100"},
+          {"delete.retention.ms", "0"}});
+  Put("deleted", "old");
+  AwaitArchived();
+  ASSERT_FALSE(SetConfig("remote.storage.enable", "false"));
+  ASSERT_FALSE(SetConfig("cleanup.policy", "compact"));
+  Put("deleted", std::nullopt);
+  Put("kept", "value");
+  threads_.Advance(seconds(30));
+  EXPECT_EQ(FirstRecordAt(1), Offset(1));
+}
+
 class LeaseTest : public ArchiveFixture {
  protected:
   metadata::ImagePtr Image() { return At(1).on(ShardId(0)).cluster.image(); }

@@ -145,9 +145,13 @@ std::span<const archive::Chunk> PartitionArchive::RemoteChunks(Offset from) cons
 
 LogIndex PartitionArchive::last_compactable() const { return enabled() ? manifest_.end.index : LogIndex(UINT64_MAX); }
 bool PartitionArchive::holds_compaction() const { return archiver_ && archiver_->rewriting(); }
+
+// Verified chunks would serve a later tier as they are. So they hold tombstones also where no mark can be set: below
+// cluster version 3, and without a sink.
 bool PartitionArchive::holds_tombstones() const {
   const bool unmarked = !manifest_.chunks.empty() && !manifest_.chunks.back().compactable;
-  return has_tier() || (unmarked && enabled() && shard_->access().marks_compactable);
+  const bool marks = enabled() && shard_->access().marks_compactable;
+  return has_tier() || (unmarked && (marks || std::ranges::any_of(manifest_.chunks, &archive::Chunk::verified)));
 }
 
 bool PartitionArchive::stalled() const { return enabled() && shard_->client().Stall(); }
@@ -192,10 +196,11 @@ void PartitionArchive::FinishRead(uint64_t id, Result<Block> block) {
 }
 
 // A compacted partition is served by its leader alone. Old values from the archive, followed by a log that has lost
-// their tombstones, would bring deleted keys back.
+// their tombstones, would bring deleted keys back. Below cluster version 3 any partition may have been compacted.
 std::optional<replica::ArchivedEntries> PartitionArchive::FindArchived(LogIndex index) {
   const archive::Chunk* const chunk = manifest_.FindByIndex(index);
-  if (chunk == nullptr || !archiver_ || partition_.settings().compact || manifest_.HasCompactableFrom(index))
+  if (chunk == nullptr || !archiver_ || partition_.settings().compact || manifest_.HasCompactableFrom(index) ||
+      !shard_->access().marks_compactable)
     return std::nullopt;
   archiver_->OnBootstrap();
   WireWriter location;
