@@ -99,7 +99,9 @@ void Archive::Observe() {
         const archive::Manifest* const manifest = node->broker().manifest(partition.group);
         if (forked_ && manifest != nullptr) {
           for (const archive::Chunk& chunk : manifest->chunks)
-            chunks_of_branches_.insert(archive::ChunkKey(image->cluster_id(), partition.group, chunk));
+            chunks_of_branches_[archive::ChunkKey(image->cluster_id(), partition.group, chunk)] = chunk.next_offset;
+          if (topic->configs.contains("retention.bytes"))
+            expired_before_[partition.group] = std::max(expired_before_[partition.group], manifest->start);
           continue;
         }
         archive::Manifest& known = committed_[partition.group];
@@ -115,14 +117,16 @@ void Archive::Observe() {
 void Archive::CheckChunksExist(GroupId group, const archive::Manifest& manifest, const char* whose) {
   for (const archive::Chunk& chunk : manifest.chunks) {
     const std::string key = archive::ChunkKey(image_->cluster_id(), group, chunk);
-    if (!bucket_.contains(key)) c_.Violate(std::string("archive: ") + whose + " names " + key + ", which is missing");
+    if (!bucket_.contains(key) && chunk.next_offset > expired_before_[group])
+      c_.Violate(std::string("archive: ") + whose + " names " + key + ", which is missing");
   }
 }
 
 void Archive::Check() {
   Observe();
-  for (const std::string& key : chunks_of_branches_) {
-    if (!bucket_.contains(key)) c_.Violate("archive: the failover has cost " + key);
+  for (const auto& [key, end] : chunks_of_branches_) {
+    if (!bucket_.contains(key) && end > expired_before_[archive::ParseKey(key)->group])
+      c_.Violate("archive: the failover has cost " + key);
   }
   std::erase_if(committed_, [this](const auto& known) { return image_->IsDeleted(known.first); });
   for (const auto& [group, manifest] : committed_) {

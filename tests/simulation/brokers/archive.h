@@ -53,7 +53,8 @@ class Archive {
   sink::TestSink::Bucket bucket_;
   bool faulty_ = false;
   bool forked_ = false;
-  std::set<std::string> chunks_of_branches_;
+  std::map<std::string, Offset> chunks_of_branches_;  // with their ends
+  std::map<GroupId, Offset> expired_before_;          // retention goes on after the fork
   Weather weather_ = Weather::kFine;
   metadata::ImagePtr image_ = metadata::MetadataImage::Empty();  // the newest that was seen
   std::map<GroupId, archive::Manifest> committed_;               // likewise
