@@ -142,6 +142,8 @@ TEST_F(ClusterHealthTest, ANodeThatHasShutDownLeavesTheIsrAtOnce) {
   StartAll();
   CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});
   threads_.Advance(seconds(20));
+  At(3).HandOver(seconds(1), [] {});
+  threads_.Run();
   Stop(3);
   threads_.Advance(std::chrono::milliseconds(500));
   EXPECT_EQ(Partitions(2, "t")->front().in_sync.size(), 2u);

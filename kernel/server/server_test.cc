@@ -230,7 +230,7 @@ TEST_F(ServerTest, APortInUseIsSaidInOneLine) {
   Server second({shards_[0].get()}, metrics_, {});
   const auto port = second.Listen(OwnAddress(), port_);
   ASSERT_FALSE(port.ok());
-  EXPECT_EQ(port.error().code, ErrorCode::kConfig);
+  EXPECT_EQ(port.error().code, ErrorCode::kOverloaded);
   EXPECT_THAT(port.error().message, AllOf(HasSubstr(OwnAddress() + ":" + std::to_string(port_)),
                                           HasSubstr("another program has this port"), Not(HasSubstr("\n"))));
   const auto nowhere = second.Listen("no.such.host.invalid", 1);

@@ -33,7 +33,7 @@ class OneNode(CtlTest):
 
     def test_reading_creates_no_topic(self):
         self.ok(*self.there, "consume", "t")
-        self.assertEqual(self.ask(self.node, "group", "list"), {"groups": []})
+        self.assertEqual(self.ask(self.node, "group", "list"), {"complete": True, "groups": []})
         self.assertEqual(ctl(*self.there, "group", "describe", "none").code, 4)
         self.assertEqual([topic["name"] for topic in self.ask(self.node, "topic", "list")["topics"]], ["t"])
 
@@ -68,7 +68,7 @@ class OneNode(CtlTest):
             self.assertNotRegex(answer.out + answer.err, "[\x07\x1b\u009b]")
         consumer.close()
         self.ok(*self.there, "group", "delete", name)
-        self.assertEqual(self.ask(self.node, "group", "list"), {"groups": []})
+        self.assertEqual(self.ask(self.node, "group", "list"), {"complete": True, "groups": []})
 
     def test_records_are_escaped_on_a_terminal_only(self):
         self.ok(*self.there, "produce", "t", stdin="\x1b[2J\n")
@@ -93,7 +93,7 @@ class OneNode(CtlTest):
     def test_the_running_config_and_a_support_bundle(self):
         settings = self.ask(self.node, "config", "show")["settings"]
         listen = {"key": "broker.listen", "value": f'"{self.node.address}"', "origin": "--listen", "default": False}
-        self.assertIn(listen, settings)
+        self.assertIn(listen | {"scope": "node"}, settings)
         self.assertGreater(len(self.ask(self.node, "config", "show", "--all")["settings"]), len(settings))
         self.assertEqual(ctl(*self.there, "support-bundle", "--out", self.node.root / "chronik.toml").code, 1, "it exists")
 

@@ -22,6 +22,7 @@ from chronik_process import BUILD, Chronikd, wait_until
 SOURCE = pathlib.Path(__file__).parents[2]
 FIXTURES = BUILD / "test/plugins"
 EX_SOFTWARE = 70
+EX_TEMPFAIL = 75
 EX_CONFIG = 78
 
 
@@ -57,10 +58,10 @@ class Misbehaving(unittest.TestCase):
                                 errors="replace")
         return result.returncode, [line for line in result.stderr.splitlines() if re.match(r"chronikd: |[EF]\d{8} ", line)]
 
-    def expect_refused(self, broker, *words):
+    def expect_refused(self, broker, *words, expected=EX_CONFIG):
         """It does not start, and the one line about it has these words."""
         code, errors = self.run_to_its_end(broker)
-        self.assertEqual(code, EX_CONFIG, errors)
+        self.assertEqual(code, expected, errors)
         self.assertEqual(len(errors), 1, errors)
         for word in words:
             self.assertIn(word, errors[0])
@@ -92,7 +93,8 @@ class Refused(Misbehaving):
         self.expect_refused(self.broker("metrics_exporter", "fixture_throws"), "chronik.fixture.throws", "the constructor threw")
 
     def test_a_plugin_that_fails_to_start(self):
-        self.expect_refused(self.exporter("refuse_start"), "chronik.fixture.exporter", "it does not want to start")
+        self.expect_refused(self.exporter("refuse_start"), "chronik.fixture.exporter", "it does not want to start",
+                            expected=EX_TEMPFAIL)
 
     def test_a_plugin_that_starts_with_a_status_that_is_none(self):
         self.expect_refused(self.exporter("unknown_status"), "chronik.fixture.exporter", "-99")

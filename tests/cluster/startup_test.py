@@ -61,7 +61,7 @@ class Startup(unittest.TestCase):
                      words=["chronik.metrics.prometheus", f"127.0.0.1:{port}", "in use"])
 
     def test_an_address_that_is_not_this_machines(self):
-        self.refused(listen="192.0.2.1:9092", words=["192.0.2.1:9092", "Cannot assign requested address"])
+        self.refused(listen="192.0.2.1:9092", code=EX_TEMPFAIL, words=["192.0.2.1:9092", "Cannot assign requested address"])
 
     def test_the_data_directory_cannot_be_made(self):
         (self.root / "file").write_text("")

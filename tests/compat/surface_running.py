@@ -148,7 +148,7 @@ def observe_healthy_cluster(observer, stored):
     observer.route(nodes, "GET", "/v1/partitions", awaited=of_partitions)
     observer.command(first, "cluster members", awaited=[".incarnation"])
     observer.command(nodes, "partitions list", awaited=of_partitions)
-    observer.command(first, "cluster add", 4, "--addr", "127.0.0.1:1")  # only prints a config
+    observer.command(first, "cluster add", 4, "--addr", "127.0.0.4:1")  # only prints a config
     observer.route(first, "GET", "/v1/cluster/health", awaited=[".healthy"])
     observer.metrics(nodes, ["follower_lag_entries", "follower_lag_ms", "isr_size", "rpc_latency_ms"])
 
