@@ -38,9 +38,11 @@ void Traffic::StartProbers() {
   phase_ = Phase::kRunning;
   flooded_topic_.clear();
   for (const model::PartitionRef& ref : world_.Partitions()) {
-    Repeat(600ms, [this, ref] {
-      Producer anonymous{{}, {{ref.group, -1}}};
-      Send(NewBatch(anonymous, ref, 0));
+    Spawn([this, ref] {
+      while (phase_ == Phase::kRunning && Pause(600ms) && phase_ == Phase::kRunning) {
+        Producer anonymous{{}, {{ref.group, -1}}};
+        Send(NewBatch(anonymous, ref, 0));
+      }
     });
   }
 }
