@@ -127,6 +127,10 @@ UploadPlanner::Job UploadPlanner::NextWrite(const Manifest& manifest, const Lead
     if (std::optional<Upload> rewrite = Rewrite(manifest, log)) return *std::move(rewrite);
     if (must_rewrite_) return Idle{now + std::chrono::seconds(1)};  // until the compaction pass has ended
   }
+  // A tiered log is freed from its start, and each change takes some of the space that a full disk has in reserve.
+  if (log.tiered && log.disk_full) {
+    if (std::optional<Upload> repair = Repair(manifest, log)) return *std::move(repair);
+  }
   const bool pending = !marks_.empty();
   std::optional<Instant> wake;
   if (pending && manifest.chunks.size() < kChunksMax) {
@@ -157,11 +161,17 @@ Upload UploadPlanner::Append(const Manifest& manifest, const LeaderLog& log) {
 // The compacted copy of a chunk may lack a tombstone whose key an earlier chunk still has. Rewrite replaces those too.
 std::optional<Upload> UploadPlanner::Repair(const Manifest& manifest, const LeaderLog& log) const {
   if (log.compacted || rewriting()) return std::nullopt;
-  for (const Chunk& chunk : manifest.chunks) {
-    if ((missing_.contains(chunk.first) || (log.tiered && !chunk.verified)) && IsLocal(chunk, log))
-      return UploadOf(chunk.first, chunk.last, manifest, log);
+  const auto needs_repair = [&](const Chunk& chunk) {
+    return (missing_.contains(chunk.first) || (log.tiered && !chunk.verified)) && IsLocal(chunk, log);
+  };
+  const auto first = std::ranges::find_if(manifest.chunks, needs_repair);
+  if (first == manifest.chunks.end()) return std::nullopt;
+  // A small chunk frees less of a full disk than its change takes. Otherwise chunks stay apart, for retention.
+  auto end = first + 1;
+  for (uint64_t bytes = first->log_bytes; log.disk_full && bytes < options_.chunk_bytes; bytes += (end++)->log_bytes) {
+    if (end == manifest.chunks.end() || !needs_repair(*end)) break;
   }
-  return std::nullopt;
+  return UploadOf(first->first, std::prev(end)->last, manifest, log);
 }
 
 // Replaces all chunks, oldest first, so that the archive has no old value without the record that superseded it.

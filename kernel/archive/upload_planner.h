@@ -33,6 +33,7 @@ struct LeaderLog {
   bool tiered = false;
   bool compacted = false;
   bool compacting = false;  // a pass is running
+  bool disk_full = false;
 };
 
 struct Upload {

@@ -201,5 +201,25 @@ TEST_F(UploadPlannerTest, TheReplacementOfAVerifiedChunkIsVerified) {
   EXPECT_TRUE(RunUpload().verified);
 }
 
+TEST_F(UploadPlannerTest, OnAFullDiskTheChunkThatBlocksTieringComesFirst) {
+  Inherit(1, false);
+  log_.tiered = true;
+  AddBatches(30);
+  EXPECT_EQ(RunUpload().first, LogIndex(11));
+  log_.disk_full = true;
+  EXPECT_EQ(RunUpload().first, LogIndex(1));
+  EXPECT_EQ(RunUpload().first, LogIndex(21));
+}
+
+TEST_F(UploadPlannerTest, OnAFullDiskSmallChunksAreReplacedTogether) {
+  options_.chunk_bytes = 3000;
+  Inherit(6, false);
+  log_.tiered = true;
+  EXPECT_EQ(RunUpload().last, LogIndex(10));
+  log_.disk_full = true;
+  EXPECT_EQ(RunUpload().last, LogIndex(40));
+  EXPECT_EQ(RunUpload().last, LogIndex(60));
+}
+
 }  // namespace
 }  // namespace chronik::archive

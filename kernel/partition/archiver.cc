@@ -47,7 +47,8 @@ archive::LeaderLog Archiver::DescribeLog() const {
           .start = partition_.log_start_offset(),
           .tiered = partition_.archive().tiered(),
           .compacted = partition_.settings().compact,
-          .compacting = partition_.compaction().running()};
+          .compacting = partition_.compaction().running(),
+          .disk_full = replica_.disk_full()};
 }
 
 void Archiver::Wake() {
