@@ -99,6 +99,7 @@ void Store::RunFlusher() {
     lock.unlock();
     const int error = FlushOnce();
     lock.lock();
+    if (IsFull(error) && ReleaseRetiredReserves()) continue;
     flush_error_ = error;
     room_made_.notify_all();
     retries_ = false;
@@ -109,6 +110,24 @@ void Store::RunFlusher() {
                            [&] { return stopping_ || retries_; });
     }
   }
+}
+
+// The lanes may have taken the last space while whole journal files wait for a few entries to be written. The unused
+// ends of these files are given up only when that is enough, or the lanes would take them too. With `flush_mutex_`
+// held.
+bool Store::ReleaseRetiredReserves() {
+  uint64_t unused = 0;
+  for (const JournalFile& file : retired_) {
+    if (uint64_t size = 0; file.file->Size(&size) == 0) unused += size - std::min(size, file.ready);
+  }
+  if (static_cast<int64_t>(unused / 2) <= tail_bytes_.load()) return false;
+  bool released = false;
+  for (JournalFile& file : retired_) {
+    if (file.size == file.ready || file.file->Truncate(file.ready) != 0) continue;
+    file.size = file.ready;
+    released = true;
+  }
+  return released;
 }
 
 bool Store::FlushDue() const {
@@ -122,7 +141,7 @@ bool Store::IsStopping() {
 
 // Lanes or memory would soon have to wait for the flusher, or somebody else does.
 bool Store::FlushHurried() const {
-  return stopping_ || fatal() || !doomed_.empty() || !dropped_.empty() ||
+  return stopping_ || fatal() || shortage_.load() || !doomed_.empty() || !dropped_.empty() ||
          retired_.size() > kJournalFilesPendingMax / 2 || tail_bytes_.load() > HurriedTailBytes();
 }
 

@@ -402,6 +402,7 @@ Lane::Outcome Lane::Rotate(uint64_t frame_bytes, uint64_t reserve, bool to_begin
   store_.mark().Note({{store_.run(), id_}, durable_sequence_});
   ++file_sequence_;
   if (file_) {
+    file_.ready = position_;
     store_.RetireJournalFile(std::move(file_));
   }
   file_ = std::move(next);

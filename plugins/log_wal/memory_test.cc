@@ -98,5 +98,26 @@ TEST_F(MemoryTest, WhatAStartFindsInTheJournalDoesNotDelayTheFirstRecords) {
   EXPECT_NE(AppendUntilOneWaits(), 0u);
 }
 
+TEST_F(MemoryTest, OnAFullDiskTheFlusherGetsTheUnusedEndOfARetiredFile) {
+  Options options = Limited();
+  options.tail_bytes_max = options.tail_bytes_limit = 100 * kLimit;
+  Restart(options);
+  ASSERT_TRUE(rig_->Open(1).ok());
+  ASSERT_TRUE(rig_->Open(2).ok());
+  disk_->HoldNextWrite(".log");
+  Append(1, 1);
+  const std::string first = Journal().back();
+  while (Journal().back() == first) Append(2, 1, kEntryBytes);
+  disk_->AwaitHeld();
+  ASSERT_EQ(rig_->Wait(rig_->TruncatePrefix(2, model_[2].last_index())), CHR_OK);
+  disk_->LimitBytes(disk_->BytesUsed());
+  disk_->Release();
+  while (Journal().front() == first) std::this_thread::yield();
+  disk_->LimitBytes(0);
+  PowerCut();
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  ExpectImage(1);
+}
+
 }  // namespace
 }  // namespace chronik_log_wal

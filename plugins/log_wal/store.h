@@ -142,6 +142,7 @@ class Store {
   int64_t TailBytesMax() const { return static_cast<int64_t>(options_.tail_bytes_max); }
   int64_t HurriedTailBytes() const { return TailBytesMax() + TailBytesMax() / 2; }
   int64_t TailBytesLimit() const { return static_cast<int64_t>(options_.tail_bytes_limit); }
+  bool ReleaseRetiredReserves();
   bool FlushDue() const;
   bool FlushHurried() const;
   bool IsStopping();
