@@ -120,7 +120,7 @@ void PartitionArchive::OnChunkQuery(ReplicaId from, const replica::ChunkQuery& q
   const auto chunk = std::ranges::find(manifest_.chunks, query.nonce, &archive::Chunk::nonce);
   if (closed_ || !enabled() || answering_ || chunk == manifest_.chunks.end()) return;
   answering_ = std::make_shared<replica::ChunkQuery>(query);
-  shard_->Find(partition_.ref().group, *chunk, [this, from, weak = std::weak_ptr(answering_)](const Status& found) {
+  shard_->Check(partition_.ref().group, *chunk, [this, from, weak = std::weak_ptr(answering_)](const Status& found) {
     if (weak.expired()) return;
     replica_.Send(from, replica::ChunkQuery{found.ok() ? Kind::kFound : Kind::kNotFound,
                                             std::exchange(answering_, nullptr)->nonce});

@@ -41,16 +41,21 @@ void ShardArchive::SetListed(GroupId group, const Archiver* archiver) {
   }
 }
 
+void ShardArchive::Check(GroupId group, const archive::Chunk& chunk, Callback<Status> done) {
+  client_->Get(Locate(group, chunk).key, chunk.object_bytes - chunk.index_bytes, chunk.index_bytes,
+               [chunk, done = std::move(done)](const Result<Bytes>& index) mutable {
+                 done(index.ok() ? StatusOf(archive::DecodeBlockIndex(*index, chunk)) : index.error());
+               });
+}
+
 void ShardArchive::Find(GroupId group, const archive::Chunk& chunk, Callback<Status> done) {
-  auto check = [this, chunk, done = std::move(done)](const Result<Bytes>& index) mutable {
-    const Status found = index.ok() ? StatusOf(archive::DecodeBlockIndex(*index, chunk)) : index.error();
+  Check(group, chunk, [this, done = std::move(done)](const Status& found) mutable {
     if (!found.ok()) {
       not_found_ = {found.error().code, "this node cannot find a chunk in its sink: " + found.error().message};
       not_found_until_ = client_->executor().Now() + 3 * kReportInterval;
     }
     done(found);
-  };
-  client_->Get(Locate(group, chunk).key, chunk.object_bytes - chunk.index_bytes, chunk.index_bytes, std::move(check));
+  });
 }
 
 void ShardArchive::Report() {

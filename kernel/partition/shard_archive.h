@@ -50,7 +50,9 @@ class ShardArchive {
   // The node's condition includes the archivers that are listed here. Idle ones are not, and cost nothing.
   void SetListed(GroupId group, const Archiver* archiver);
 
-  // Reads the chunk's index, past the cache. A failure shows in the node's condition for some seconds.
+  // Reads the chunk's index, past the cache.
+  void Check(GroupId group, const archive::Chunk& chunk, Callback<Status> done);
+  // Likewise, for a chunk that this node needs: a failure shows in the node's condition for some seconds.
   void Find(GroupId group, const archive::Chunk& chunk, Callback<Status> done);
 
  private:
