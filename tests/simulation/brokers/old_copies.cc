@@ -17,6 +17,8 @@ bool OldCopies::Copy() {
   if (busy() || whole_at_ != c_.wipes() || c_.serving(slot) == nullptr || image->broker_count() != c_.size() ||
       std::ranges::any_of(image->Brokers(), &metadata::Broker::leaving))
     return false;
+  // After a cancelled decommission in a home of two nodes, the other one is the only voter until the replicas are back.
+  if (image->stretched() && !c_.Settled()) return false;
   slot_ = slot;
   copy_ = c_.disk(slot).inner().Copy();
   life_ = *ReadOrMakeLife(*copy_->Mount(), 0);
