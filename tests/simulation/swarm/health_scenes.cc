@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/scenes.h"
 
 namespace chronik::sim::swarm {
@@ -117,6 +118,10 @@ void SafeStop(World& world, Traffic& traffic) {
 
 // A move or a transfer of the balancer may show for a moment, far below the delay of any alert.
 void Calm(World& world, Traffic& traffic) {
+  if (world.Has(Feature::kEmptiedSink)) {
+    AwaitArchived(world);    // a missing chunk is a fault, also before a node has noticed it
+    world.client.Sleep(2s);  // until the last report of one has reached every node
+  }
   AwaitHealthy(world);
   if (world.random().OneIn(2)) traffic.StartProbers();
   const size_t slot = world.client.AnySlot();
