@@ -103,11 +103,18 @@ bool Move(World& world, const Ledger::Partition& partition) {
   const size_t first = client.AnySlot();
   if (world.datacenters || world.random().OneIn(3)) {
     const auto set = [&](bool on) {
-      return client
-          .Administer<void>(
-              client.AnySlot(),
-              [&](broker::Admin& admin, auto answer) { admin.SetMaintenance(NodeId(first + 1), on, 1s, answer); })
-          .ok();
+      const size_t asked = client.AnySlot();
+      const Status status = client.Administer<void>(
+          asked, [&](broker::Admin& admin, auto answer) { admin.SetMaintenance(NodeId(first + 1), on, 1s, answer); });
+      world.scheduler.trace().Line(
+          client.Now(), "maintenance of " + std::to_string(first + 1) + (on ? " begins" : " ends") + " through " +
+                            std::to_string(asked + 1) + ": " + (status.ok() ? "ok" : status.error().message));
+      // A paused node carries the request out when it resumes, which must not be after the next one.
+      if (!status.ok())
+        client.Poll(20s, [&] {
+          return world.cluster.serving(asked) == nullptr || client.Inquire(asked, brokers::Question::kHealth);
+        });
+      return status.ok();
     };
     const bool begun = set(true);
     client.Sleep(1s);
