@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/auth/download.h"
 
+#include <chronik/sdk/curl_tls.h>
 #include <curl/curl.h>
 
 #include <array>
@@ -25,7 +26,8 @@ int IsCancelled(void* flag, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
 
 }  // namespace
 
-Result<std::string> Download(const std::string& url, const std::string& ca_file, const std::atomic<bool>& cancelled) {
+Result<std::string> Download(const std::string& url, const std::string& ca_file, const std::string& token_file,
+                             const std::atomic<bool>& cancelled) {
   const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(), curl_easy_cleanup);
   if (!curl) return Error{ErrorCode::kInternal, "libcurl cannot start"};
   std::string document;
@@ -41,9 +43,15 @@ Result<std::string> Download(const std::string& url, const std::string& ca_file,
   curl_easy_setopt(curl.get(), CURLOPT_NOPROGRESS, 0L);
   curl_easy_setopt(curl.get(), CURLOPT_XFERINFOFUNCTION, IsCancelled);
   curl_easy_setopt(curl.get(), CURLOPT_XFERINFODATA, &cancelled);
-  if (!ca_file.empty()) {
-    curl_easy_setopt(curl.get(), CURLOPT_CAINFO, ca_file.c_str());
-    curl_easy_setopt(curl.get(), CURLOPT_CAPATH, nullptr);
+  curl_easy_setopt(curl.get(), CURLOPT_USERAGENT, "chronik");  // web application firewalls refuse requests without one
+  try {
+    if (url.starts_with("https://")) sdk::CurlTls({.ca_file = ca_file, .ca_option = "ca_file"}).Apply(curl.get());
+    if (!token_file.empty()) {
+      curl_easy_setopt(curl.get(), CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+      curl_easy_setopt(curl.get(), CURLOPT_XOAUTH2_BEARER, sdk::ReadSecret("bearer_token_file", token_file).c_str());
+    }
+  } catch (const sdk::Error& error) {
+    return Error{ErrorCode::kConfig, error.what()};
   }
   const CURLcode code = curl_easy_perform(curl.get());
   if (code == CURLE_WRITE_ERROR) return Error{ErrorCode::kInvalidArgument, "the document has more than 1 MiB"};

@@ -10,7 +10,8 @@
 namespace chronik::auth {
 
 // Blocks for ten seconds at most, or until `cancelled` is set. Follows no redirect. `ca_file` empty: the system's
-// authorities.
-Result<std::string> Download(const std::string& url, const std::string& ca_file, const std::atomic<bool>& cancelled);
+// authorities. `token_file`, unless empty, holds a bearer token.
+Result<std::string> Download(const std::string& url, const std::string& ca_file, const std::string& token_file,
+                             const std::atomic<bool>& cancelled);
 
 }  // namespace chronik::auth

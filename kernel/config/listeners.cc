@@ -19,12 +19,14 @@ constexpr std::array<std::string_view, 4> kProtocols = {"plaintext", "ssl", "sas
 
 using ListenerFields = std::vector<std::pair<std::string, std::string>>;
 
-constexpr std::array<std::pair<std::string_view, std::string Listener::*>, 6> kTextFields = {{
+constexpr std::array<std::pair<std::string_view, std::string Listener::*>, 8> kTextFields = {{
     {"name", &Listener::name},
     {"protocol", &Listener::protocol},
     {"tls_cert_file", &Listener::tls_cert_file},
     {"tls_key_file", &Listener::tls_key_file},
+    {"tls_key_password_file", &Listener::tls_key_password_file},
     {"tls_ca_file", &Listener::tls_ca_file},
+    {"tls_crl_file", &Listener::tls_crl_file},
     {"tls_client_auth", &Listener::tls_client_auth},
 }};
 
@@ -50,12 +52,15 @@ Status SetListenerField(const std::string& name, const std::string& text, Listen
 
 Status CheckTlsFields(Listener& listener) {
   if (!listener.tls()) {
-    const bool unused =
-        !(listener.tls_cert_file + listener.tls_key_file + listener.tls_ca_file + listener.tls_client_auth).empty();
+    const bool unused = std::ranges::any_of(kTextFields, [&](const auto& field) {
+      return field.first.starts_with("tls_") && !(listener.*field.second).empty();
+    });
     return unused ? BadListener("its tls_ fields need the protocol ssl or sasl_ssl") : Status();
   }
   if (listener.tls_cert_file.empty() || listener.tls_key_file.empty())
     return BadListener(listener.protocol + " needs tls_cert_file and tls_key_file");
+  if (listener.tls_ca_file.empty() && !listener.tls_crl_file.empty())
+    return BadListener("tls_crl_file needs tls_ca_file");
   if (listener.tls_ca_file.empty())
     return listener.tls_client_auth.empty() ? Status() : BadListener("tls_client_auth needs tls_ca_file");
   if (listener.tls_client_auth.empty()) listener.tls_client_auth = "required";

@@ -54,6 +54,8 @@ struct Listener {
   std::string tls_key_file = {};
   std::string tls_ca_file = {};      // empty: clients are not asked for certificates
   std::string tls_client_auth = {};  // with tls_ca_file: "required" or "requested"
+  std::string tls_key_password_file = {};
+  std::string tls_crl_file = {};
 
   friend bool operator==(const Listener&, const Listener&) = default;
 };

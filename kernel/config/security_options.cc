@@ -63,6 +63,8 @@ void CheckMechanisms(Findings& found) {
 
 void CheckOAuth(Findings& found) {
   const std::string url = found.Text("security.oauth.jwks_url");
+  if (!url.starts_with("http") && !found.Text("security.oauth.bearer_token_file").empty())
+    found.Add("security.oauth.bearer_token_file", "needs a security.oauth.jwks_url with https://");
   if (url.empty()) {
     if (!found.Text("security.oauth.issuer").empty())
       found.Add("security.oauth.issuer", "needs security.oauth.jwks_url");
@@ -128,7 +130,10 @@ std::vector<OptionSpec> SecurityOptions() {
               "is accepted.",
        .may_be_empty = true},
       {.section = "security.oauth", .key = "ca_file", .type = kPath, .default_text = "", .range = "",
-       .doc = "The authorities for `jwks_url`, PEM; empty: the system's.", .may_be_empty = true},
+       .doc = "The authorities for `jwks_url`; empty: the system's.", .may_be_empty = true},
+      {.section = "security.oauth", .key = "bearer_token_file", .type = kPath, .default_text = "", .range = "",
+       .doc = "A token that is sent with each request to `jwks_url`, such as that of a Kubernetes service account.",
+       .may_be_empty = true},
       {.section = "security.oauth", .key = "issuer", .type = kString, .default_text = "", .range = "",
        .doc = "The `iss` that a token must have. Required with `jwks_url`.", .may_be_empty = true},
       {.section = "security.oauth", .key = "audience", .type = kStringList, .default_text = "", .range = "",
@@ -156,6 +161,7 @@ SecuritySettings MakeSecuritySettings(const Config& config) {
           .audit_log = keys.Text("security.audit_log"),
           .oauth = {.jwks_url = keys.Text("security.oauth.jwks_url"),
                     .ca_file = keys.Text("security.oauth.ca_file"),
+                    .bearer_token_file = keys.Text("security.oauth.bearer_token_file"),
                     .issuer = keys.Text("security.oauth.issuer"),
                     .audience = keys.Get<StringList>("security.oauth.audience"),
                     .principal_claim = keys.Text("security.oauth.principal_claim"),

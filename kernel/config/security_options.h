@@ -14,6 +14,7 @@ namespace chronik::config {
 struct OAuthSettings {
   std::string jwks_url;  // empty: no tokens are checked
   std::string ca_file;
+  std::string bearer_token_file;
   std::string issuer;
   std::vector<std::string> audience;
   std::string principal_claim;

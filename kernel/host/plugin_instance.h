@@ -12,6 +12,7 @@
 #include <string>
 #include <variant>
 
+#include <atomic>
 #include "kernel/base/clock.h"
 #include "kernel/base/result.h"
 #include "kernel/host/metrics.h"
@@ -41,6 +42,7 @@ struct HostServices {
   // A plugin says that its instance, one of `kind`, is poisoned. At most once an instance, on the plugin's thread; must
   // not block.
   std::function<void(const std::string& kind, const std::string& plugin, const Error&)> on_fatal;
+  const std::atomic<uint32_t>* cluster_version = nullptr;  // HOST-14; null: 0
 };
 
 class HostSide;

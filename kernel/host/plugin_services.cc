@@ -235,6 +235,10 @@ struct HostTables {
   static chr_str DataDir(const chr_host* host) noexcept {
     return {Of(host).data_dir_.data(), Of(host).data_dir_.size()};
   }
+  static uint32_t ClusterVersion(const chr_host* host) noexcept {
+    const auto* const version = Of(host).services_.cluster_version;
+    return version != nullptr ? version->load() : 0;
+  }
 
   // --- memory
   struct Block {
@@ -331,7 +335,8 @@ struct HostTables {
   static const void* GetService(const chr_host*, const char* id) noexcept {
     static const chr_host_log kLog{sizeof(chr_host_log), 0, &LogIsEnabled, &WriteLog, &Fatal};
     static const chr_host_metrics kMetrics{sizeof(chr_host_metrics), 0, &Define, &Add, &Set, &Observe};
-    static const chr_host_config kConfig{sizeof(chr_host_config), 0, &GetStr, &GetInt, &GetF64, &DataDir};
+    static const chr_host_config kConfig{sizeof(chr_host_config), 0, &GetStr, &GetInt, &GetF64, &DataDir,
+                                         &ClusterVersion};
     static const chr_host_mem kMem{sizeof(chr_host_mem), 0, &BufAlloc, &BudgetBytes};
     static const chr_host_task kTask{sizeof(chr_host_task), 0,           &MonoNs,     &WallNs, &Post,
                                      &PostBlocking,         &StartTimer, &CancelTimer};

@@ -7,11 +7,11 @@ chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC ch
 # identity.json, which chronikctl changes too.
 chronik_library(chronik_identity SOURCES identity.cc old_copy.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
 chronik_executable(chronikd
-  SOURCES check_plugins.cc client_security.cc credential_files.cc data_directory.cc glog_sink.cc heartbeat.cc main.cc
+  SOURCES check_files.cc check_plugins.cc client_security.cc credential_files.cc data_directory.cc glog_sink.cc heartbeat.cc main.cc
           named_listeners.cc node.cc node_archive.cc node_clients.cc node_cluster.cc node_discovery.cc node_health.cc
           node_status.cc service_notifier.cc
   LIBS chronik_identity chronik_setup chronik_admin chronik_server chronik_api chronik_auth chronik_broker chronik_restore chronik_log
-       chronik_version glog::glog jsoncpp_lib OpenSSL::SSL
+       chronik_sdk chronik_version glog::glog jsoncpp_lib OpenSSL::SSL
   INSTALL broker)
 add_dependencies(broker chronikd)
 # plugins.checks = "auto" means full there.

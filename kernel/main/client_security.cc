@@ -29,7 +29,8 @@ Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
   if (!oauth.jwks_url.empty()) {
     jwks_thread_ = std::make_unique<server::Shard>("jwks");
     keys_ = std::make_unique<auth::KeyCache>(
-        *jwks_thread_, [this, &oauth] { return auth::Download(oauth.jwks_url, oauth.ca_file, stopping_); },
+        *jwks_thread_,
+        [this, &oauth] { return auth::Download(oauth.jwks_url, oauth.ca_file, oauth.bearer_token_file, stopping_); },
         oauth.refresh_interval);
   }
   password_thread_ = std::make_unique<server::Shard>("sasl");

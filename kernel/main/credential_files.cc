@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/main/credential_files.h"
 
-#include <openssl/err.h>
-#include <openssl/pem.h>
-#include <openssl/ssl.h>
-#include <sys/stat.h>
-#include <unistd.h>
+#include <chronik/sdk/cluster_secret_file.h>
+#include <chronik/sdk/file_versions.h>
+#include <chronik/sdk/tls_credentials.h>
 
 #include <algorithm>
 #include <ctime>
-#include <memory>
+#include <filesystem>
 #include <string_view>
 #include <utility>
 
@@ -19,6 +17,9 @@ namespace chronik::main {
 namespace {
 
 constexpr std::string_view kTransportSection = "plugins.transport";
+constexpr auto kTlsKeys = std::to_array<std::string_view>(
+    {"tls_cert_file", "tls_key_file", "tls_key_password_file", "tls_ca_file", "ca_file", "tls_crl_file"});
+constexpr auto kSecretKeys = std::to_array<std::string_view>({"secret_file", "password_file", "bearer_token_file"});
 
 int64_t SecondsOf(const ASN1_TIME* time) {
   std::tm parts{};
@@ -32,27 +33,25 @@ std::string TextOfName(const X509_NAME* name) {
   return text.data();
 }
 
-std::vector<health::Certificate> ReadCertificates(const std::string& path) {
-  const std::unique_ptr<BIO, decltype(&BIO_free)> file(BIO_new_file(path.c_str(), "r"), &BIO_free);
+std::vector<health::Certificate> Summaries(const sdk::Certificates& certificates) {
   std::vector<health::Certificate> all;
-  while (X509* const one = file ? PEM_read_bio_X509_AUX(file.get(), nullptr, nullptr, nullptr) : nullptr) {
-    all.push_back({TextOfName(X509_get_subject_name(one)), TextOfName(X509_get_issuer_name(one)),
-                   SecondsOf(X509_get0_notBefore(one)), SecondsOf(X509_get0_notAfter(one))});
-    X509_free(one);
+  for (const auto& one : certificates) {
+    all.push_back({TextOfName(X509_get_subject_name(one.get())), TextOfName(X509_get_issuer_name(one.get())),
+                   SecondsOf(X509_get0_notBefore(one.get())), SecondsOf(X509_get0_notAfter(one.get()))});
   }
-  ERR_clear_error();
   return all;
 }
 
-bool IsKeyOf(const std::string& key_path, const std::string& certificate_path) {
-  const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
-  if (!context) return false;
-  SSL_CTX_set_default_passwd_cb(context.get(), [](char*, int, int, void*) { return 0; });
-  const bool matches = SSL_CTX_use_certificate_chain_file(context.get(), certificate_path.c_str()) == 1 &&
-                       SSL_CTX_use_PrivateKey_file(context.get(), key_path.c_str(), SSL_FILETYPE_PEM) == 1 &&
-                       SSL_CTX_check_private_key(context.get()) == 1;
-  ERR_clear_error();
-  return matches;
+// Only an authenticator knows the format of its passwords.
+void CheckSecret(const std::string& owner, const std::string& key, const std::string& path) {
+  constexpr size_t kFileBytesMax = 64 << 20;
+  if (owner == kTransportSection && key == "secret_file") {
+    (void)sdk::ClusterSecretFile::Read(path);
+  } else if (owner == "plugins.metrics_exporter" || owner == "security.oauth") {
+    (void)sdk::ReadSecret(key, path);
+  } else if (sdk::ReadCredentialFile(key, path, kFileBytesMax).empty()) {
+    throw sdk::UnusableFile(key, path, "the file is empty");
+  }
 }
 
 }  // namespace
@@ -71,6 +70,8 @@ CredentialFiles::CredentialFiles(const config::Config& config, host::MetricsRegi
     Add(owner, "tls_cert_file", listener.tls_cert_file);
     Add(owner, "tls_key_file", listener.tls_key_file);
     Add(owner, "tls_ca_file", listener.tls_ca_file);
+    Add(owner, "tls_key_password_file", listener.tls_key_password_file);
+    Add(owner, "tls_crl_file", listener.tls_crl_file);
   }
   const bool alone = !config.Get<bool>("cluster.enabled");
   if (alone) owners_.erase("plugins.discovery");
@@ -79,50 +80,59 @@ CredentialFiles::CredentialFiles(const config::Config& config, host::MetricsRegi
     owners_.erase("security.oauth");
 }
 
+// Reading a pipe would take its content from its user.
 void CredentialFiles::Add(const std::string& owner, const std::string& key, const std::string& path) {
-  const std::map<std::string_view, Role> roles{{"tls_cert_file", Role::kChain},     {"tls_key_file", Role::kKey},
-                                               {"tls_ca_file", Role::kAuthorities}, {"ca_file", Role::kAuthorities},
-                                               {"secret_file", Role::kSecret},      {"password_file", Role::kSecret}};
-  if (!path.empty() && roles.contains(key)) owners_[owner][roles.at(key)] = {owner + "." + key, path};
+  std::error_code ignored;
+  const bool known = std::ranges::count(kTlsKeys, key) + std::ranges::count(kSecretKeys, key) > 0;
+  if (known && !path.empty() && !std::filesystem::is_other(path, ignored)) owners_[owner].paths[key] = path;
 }
 
-void CredentialFiles::Refresh(Owner& files) {
-  bool changed = false;  // the key follows its certificate in `files`
-  for (auto& [role, file] : files) {
-    struct stat status{};
-    const bool readable = ::stat(file.path.c_str(), &status) == 0 && ::access(file.path.c_str(), R_OK) == 0;
-    const std::array<int64_t, 3> version{static_cast<int64_t>(status.st_ino), status.st_ctim.tv_sec,
-                                         status.st_ctim.tv_nsec};
-    changed = std::exchange(file.version, version) != version || changed || !file.problem.empty();
-    if (!changed || (readable && !S_ISREG(status.st_mode))) continue;
-    file.problem = !readable ? "cannot be read" : status.st_size == 0 ? "is empty" : "";
-    if (!file.problem.empty() || role == Role::kSecret) continue;
-    if (role == Role::kKey) {
-      if (files.contains(Role::kChain) && !IsKeyOf(file.path, files.at(Role::kChain).path))
-        file.problem = "is not the key of the certificate";
-    } else if (file.certificates = ReadCertificates(file.path); file.certificates.empty()) {
-      file.problem = "has no certificate in PEM";
-    } else {
-      metrics_
-          .Gauge("chronik_tls_file_expiry_timestamp_seconds", "When the first certificate in a file expires",
-                 {{"setting", file.setting}})
-          .Set(static_cast<double>(std::ranges::min(file.certificates, {}, &health::Certificate::not_after).not_after));
+void CredentialFiles::ReadCertificates(Owner& owner) {
+  auto paths = owner.paths;
+  const std::string ca = paths.contains("ca_file") ? "ca_file" : "tls_ca_file";
+  const auto credentials =
+      sdk::TlsCredentials::Read({paths["tls_cert_file"], paths["tls_key_file"], paths["tls_key_password_file"],
+                                 paths[ca], paths["tls_crl_file"], ca});
+  owner.certificates = {{"tls_cert_file", Summaries(credentials.chain)}, {ca, Summaries(credentials.authorities)}};
+}
+
+void CredentialFiles::Refresh(const std::string& name, Owner& owner) {
+  std::vector<std::string> paths;
+  for (const auto& [key, path] : owner.paths) paths.push_back(path);
+  const sdk::FileVersions versions = sdk::VersionsOf(paths);
+  if (std::exchange(owner.versions, versions) == versions && owner.problems.empty()) return;
+  owner.problems.clear();
+  const auto attempt = [&](const auto& read) {
+    try {
+      read();
+    } catch (const sdk::Error& error) {
+      owner.problems.push_back(name + "." + error.what());
     }
+  };
+  attempt([&] { ReadCertificates(owner); });
+  for (const auto& file : owner.paths) {
+    if (std::ranges::count(kSecretKeys, file.first) > 0) attempt([&] { CheckSecret(name, file.first, file.second); });
   }
 }
 
 void CredentialFiles::Check(int64_t now, std::vector<model::Finding>& out) {
-  for (auto& [owner, files] : owners_) {
-    Refresh(files);
-    const auto chain =
-        files.contains(Role::kChain) ? files.at(Role::kChain).certificates : std::vector<health::Certificate>();
-    for (const auto& [role, file] : files) {
-      const std::string name = file.setting + " = \"" + file.path + "\"";
-      if (!file.problem.empty()) out.push_back(health::Found("unusable_credentials", name + " " + file.problem, true));
-      auto finding = role == Role::kChain ? health::JudgeChain(name, chain, now)
-                                          : health::JudgeAuthorities(name, file.certificates, chain, now);
+  for (auto& [name, owner] : owners_) {
+    Refresh(name, owner);
+    for (const std::string& problem : owner.problems)
+      out.push_back(health::Found("unusable_credentials", problem, true));
+    for (const auto& [key, certificates] : owner.certificates) {
+      if (certificates.empty()) continue;
+      const std::string setting = name + "." + key;
+      metrics_
+          .Gauge("chronik_tls_file_expiry_timestamp_seconds", "When the first certificate in a file expires",
+                 {{"setting", setting}})
+          .Set(static_cast<double>(std::ranges::min(certificates, {}, &health::Certificate::not_after).not_after));
+      const std::string file = setting + " = \"" + owner.paths.at(key) + "\"";
+      auto finding = key == "tls_cert_file"
+                         ? health::JudgeChain(file, certificates, now)
+                         : health::JudgeAuthorities(file, certificates, owner.certificates.at("tls_cert_file"), now);
       if (!finding) continue;
-      finding->bars_return = owner == kTransportSection && finding->kind == "certificate_expired";
+      finding->bars_return = name == kTransportSection && finding->kind == "certificate_expired";
       out.push_back(*std::move(finding));
     }
   }

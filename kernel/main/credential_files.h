@@ -25,20 +25,17 @@ class CredentialFiles {
   void Check(int64_t now, std::vector<model::Finding>& out);
 
  private:
-  enum class Role : uint8_t { kChain, kKey, kAuthorities, kSecret };
-
-  struct File {
-    std::string setting;
-    std::string path;
-    std::array<int64_t, 3> version = {-1};  // that was parsed
-    std::vector<health::Certificate> certificates = {};
-    std::string problem = {};
-  };
   // The files of one listener or plugin.
-  using Owner = std::map<Role, File>;
+  struct Owner {
+    std::map<std::string, std::string> paths;                              // by key
+    std::vector<std::array<int64_t, 5>> versions;                          // that were read
+    std::map<std::string, std::vector<health::Certificate>> certificates;  // by key
+    std::vector<std::string> problems;
+  };
 
   void Add(const std::string& owner, const std::string& key, const std::string& path);
-  void Refresh(Owner& files);
+  static void Refresh(const std::string& name, Owner& owner);
+  static void ReadCertificates(Owner& owner);
 
   host::MetricsRegistry& metrics_;
   std::map<std::string, Owner> owners_;

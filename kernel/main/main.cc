@@ -13,10 +13,10 @@
 #include "kernel/config/explain.h"
 #include "kernel/config/flags.h"
 #include "kernel/config/warnings.h"
+#include "kernel/main/check_files.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/glog_sink.h"
 #include "kernel/main/machine.h"
-#include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
 #include "kernel/main/setup.h"
 #include "kernel/metadata/cluster_version.h"
@@ -141,8 +141,8 @@ int Run(int argc, char** argv) {
       if (const chronik::Status taken = chronik::main::CheckPlugins(*setup); !taken.ok())
         return Refuse(taken.error(), kExitConfig);
       // The user who checks may lack the files, or the right to read the keys.
-      if (const auto listeners = chronik::main::NamedListeners::Load(setup->settings); !listeners.ok())
-        std::cerr << "chronikd: warning: " << listeners.error().message << "\n";
+      for (const std::string& problem : chronik::main::FileProblems(*setup))
+        std::cerr << "chronikd: warning: " << problem << "\n";
       std::cout << "the configuration is valid\n";
       return 0;
     case CommandLine::Action::kExplain: return Print(chronik::config::Explain(setup->config, command_line->argument));

@@ -14,7 +14,8 @@ Result<NamedListeners> NamedListeners::Load(const config::Settings& settings) {
     server::Listener listener{config.name, config.sasl(), nullptr, *mapper};
     if (config.tls()) {
       auto tls = server::TlsContext::Load({config.name, config.tls_cert_file, config.tls_key_file, config.tls_ca_file,
-                                           config.tls_client_auth == "required"});
+                                           config.tls_client_auth == "required", config.tls_key_password_file,
+                                           config.tls_crl_file});
       if (!tls.ok()) return tls.error();
       listener.tls = *std::move(tls);
     }

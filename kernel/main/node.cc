@@ -87,6 +87,8 @@ metadata::ClusterVersion HighestVersion(const Setup& setup) {
   return std::min(setup.highest_cluster_version.value_or(UINT16_MAX), metadata::kNewestClusterVersion);
 }
 
+uint32_t VersionForPlugins(const model::Life& life) { return life.cluster_id.empty() ? 0 : life.cluster_version; }
+
 void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
@@ -134,6 +136,7 @@ void Node::Impl::StartThreads() {
   services.clock = control.get();
   services.metrics = &metrics;
   services.tasks = &tasks;
+  services.cluster_version = &stored_version;
   services.on_fatal = [this](const std::string& kind, const std::string& plugin, const Error& error) {
     OnPluginFailed(kind, plugin, error);
   };
@@ -201,6 +204,7 @@ Status Node::Impl::StartStore() {
                        << ", which may not see it. Configure the former store, or use an empty data directory";
   }
   store->SetClusterVersion(identity.life.cluster_version);
+  stored_version = VersionForPlugins(identity.life);
   CHRONIK_RETURN_IF_ERROR(StartPlugin(*store_plugin, store->sink(), &store_checks));
   // This goes to the disk with the next change of the identity, which a new directory has when it joins or founds.
   if (store->durable()) identity.log_store = writer.empty() ? store_plugin->plugin().id : writer;
@@ -284,7 +288,9 @@ Status Node::Impl::MakeBroker() {
   if (store->durable()) {
     environment.remember = [this](const model::Life& life) {
       identity.life = life;
-      return WriteIdentity(setup.settings.broker.data_dir, identity);
+      Status written = WriteIdentity(setup.settings.broker.data_dir, identity);
+      if (written.ok()) stored_version = VersionForPlugins(life);
+      return written;
     };
   } else {
     environment.life = {RandomValue<uint64_t>() >> 1, std::nullopt, {}, false};  // every start is a new life

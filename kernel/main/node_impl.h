@@ -92,6 +92,7 @@ struct Node::Impl {
   uint64_t watchdog_timer = 0;
   host::MetricsRegistry metrics;
   host::TaskPool tasks;
+  std::atomic<uint32_t> stored_version{0};  // for plugins
   host::HostServices services;
   std::vector<std::unique_ptr<server::Shard>> shards;
   std::unique_ptr<server::Shard> control;  // may block

@@ -4,7 +4,7 @@ chronik_library(chronik_server
   SOURCES asio_impl.cc certificate_subject.cc connection.cc evictable_write.cc greeting.cc request_metrics.cc round_trip.cc
           send_pieces.cc server.cc server_state.cc shard.cc tls_channel.cc tls_context.cc
   PUBLIC chronik_base chronik_host chronik_api
-  PRIVATE Boost::boost OpenSSL::SSL)
+  PRIVATE chronik_sdk Boost::boost OpenSSL::SSL)
 chronik_alone(round_trip.cc)
 
 chronik_test(server_test

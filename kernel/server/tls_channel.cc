@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/server/tls_channel.h"
 
+#include <chronik/sdk/tls_files.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
@@ -70,7 +71,7 @@ TlsChannel::SocketError TlsChannel::ErrorOf(int result) {
   if (reason == SSL_ERROR_ZERO_RETURN) return asio::error::eof;
   broken_ = true;
   const bool not_tls = ERR_GET_REASON(ERR_peek_error()) == SSL_R_WRONG_VERSION_NUMBER;
-  failure_ = "TLS: " + TakeTlsError() + (not_tls ? "; the client probably does not use TLS" : "");
+  failure_ = "TLS: " + sdk::TakeOpenSslError() + (not_tls ? "; the client probably does not use TLS" : "");
   if (const long verified = SSL_get_verify_result(ssl_); verified != X509_V_OK)
     failure_ = std::string("TLS: the client's certificate: ") + X509_verify_cert_error_string(verified);
   return asio::error::connection_aborted;

@@ -5,6 +5,7 @@
 #include <openssl/types.h>
 
 #include <array>
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -24,6 +25,8 @@ class TlsContext {
     std::string key_file;
     std::string ca_file;  // empty: clients are not asked for certificates
     bool require_client_certificate = true;
+    std::string key_password_file = {};
+    std::string crl_file = {};
   };
 
   // kConfig names the file at fault.
@@ -34,24 +37,21 @@ class TlsContext {
   void Refresh();
 
   std::shared_ptr<SSL_CTX> current() const;
+  // Rises after each change of `current`.
+  uint64_t generation() const { return generation_.load(); }
   // When the certificate in use expires, in seconds since 1970.
   int64_t expiry() const;
 
  private:
-  using FileStamps = std::vector<std::array<int64_t, 4>>;
-
   explicit TlsContext(Options options) : options_(std::move(options)) {}
-  FileStamps Stamps() const;
   Status Read();
 
   const Options options_;
-  FileStamps stamps_;    // of the files in use
+  std::vector<std::array<int64_t, 5>> versions_;  // of the files in use
+  std::atomic<uint64_t> generation_{0};
   std::string failure_;  // the last one that was logged
   mutable std::mutex mutex_;
   std::shared_ptr<SSL_CTX> context_;
 };
-
-// The reason of the thread's oldest OpenSSL error. Clears all of them.
-std::string TakeTlsError();
 
 }  // namespace chronik::server

@@ -19,6 +19,7 @@ constexpr chr_option kOptions[] = {
     kCaOption,
     kCertOption,
     kKeyOption,
+    chronik::sdk::kTlsKeyPasswordFileOption,
 };
 
 constexpr chronik::sdk::PluginInfo kInfo{.id = "chronik.discovery.consul",

@@ -6,7 +6,6 @@
 #include <strings.h>
 
 #include <stdexcept>
-#include <vector>
 
 #include <chronik/sdk/secret_file.h>
 
@@ -24,12 +23,9 @@ std::string Base64(const std::string& bytes) {
 }  // namespace
 
 BasicAuth::BasicAuth(const std::string& username, const std::string& password_file) {
-  const std::vector<std::string> lines = chronik::sdk::ReadSecretLines("password_file", password_file);
-  if (lines.size() != 1) {
-    throw chronik::sdk::UnusableFile("password_file", password_file,
-                                     "the file must have one line, and has " + std::to_string(lines.size()));
-  }
-  expected_ = DigestOf(Base64(username + ":" + lines.front()));
+  const std::string password = chronik::sdk::ReadSecret("password_file", password_file);
+  expected_ = DigestOf(Base64(username + ":" + password));
+  with_mark_ = DigestOf(Base64(username + ":" + std::string(chronik::sdk::kByteOrderMark) + password));
 }
 
 bool BasicAuth::Admits(std::string_view authorization) const {
@@ -39,7 +35,8 @@ bool BasicAuth::Admits(std::string_view authorization) const {
     return false;
   }
   const Digest presented = DigestOf(authorization.substr(token));
-  return CRYPTO_memcmp(presented.data(), expected_.data(), expected_.size()) == 0;
+  return CRYPTO_memcmp(presented.data(), expected_.data(), expected_.size()) == 0 ||
+         CRYPTO_memcmp(presented.data(), with_mark_.data(), with_mark_.size()) == 0;
 }
 
 BasicAuth::Digest BasicAuth::DigestOf(std::string_view token) {

@@ -20,7 +20,8 @@ class BasicAuth {
   using Digest = std::array<unsigned char, 32>;
   static Digest DigestOf(std::string_view token);
 
-  Digest expected_{};  // digests are compared, so that the length of the password is hidden too
+  Digest expected_{};   // digests are compared, so that the length of the password is hidden too
+  Digest with_mark_{};  // Prometheus sends the byte order mark of its password file
 };
 
 }  // namespace chronik_metrics_prometheus

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The plugin's face: its options, and what each path answers.
 #include <chronik/sdk/metrics_exporter.h>
+#include <chronik/sdk/node_tls_settings.h>
 
 #include <optional>
 #include <string>
@@ -81,8 +82,9 @@ constexpr chr_option kOptions[] = {
      "not bind it to a public address.",
      0},
     {"tls_cert_file", "path", "", nullptr,
-     "The endpoint's certificate and its chain, PEM. With it, all paths are served over HTTPS only.", 0},
-    {"tls_key_file", "path", "", nullptr, "The private key of tls_cert_file, PEM.", 0},
+     "The endpoint's certificate and its chain. With it, all paths are served over HTTPS only.", 0},
+    chronik::sdk::kTlsKeyFileOption,
+    chronik::sdk::kTlsKeyPasswordFileOption,
     {"username", "string", kDefaultUsername, nullptr, "The user whose password is in password_file.", 0},
     {"password_file", "path", "", nullptr,
      "One line with the password for HTTP Basic authentication, which all paths but /livez and /readyz then need.", 0},

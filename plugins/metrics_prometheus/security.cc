@@ -16,10 +16,14 @@ namespace {
 using chronik::sdk::Reloadable;
 using TlsContext = boost::asio::ssl::context;
 
+chronik::sdk::TlsFiles FilesOf(const SecuritySettings& settings) {
+  return {settings.tls_cert_file, settings.tls_key_file, settings.tls_key_password_file};
+}
+
 std::shared_ptr<TlsContext> MakeTlsContext(const SecuritySettings& settings) {
   auto context = std::make_shared<TlsContext>(TlsContext::tls_server);
   chronik::sdk::SetTlsDefaults(context->native_handle());
-  chronik::sdk::LoadCertificate(context->native_handle(), settings.tls_cert_file, settings.tls_key_file);
+  chronik::sdk::LoadTlsFiles(context->native_handle(), FilesOf(settings));
   return context;
 }
 
@@ -31,11 +35,14 @@ bool IsProbe(std::string_view path) { return path == "/livez" || path == "/ready
 SecuritySettings ReadSecuritySettings(const chronik::sdk::Host& host) {
   SecuritySettings settings{.tls_cert_file = std::string(host.GetString("tls_cert_file")),
                             .tls_key_file = std::string(host.GetString("tls_key_file")),
+                            .tls_key_password_file = std::string(host.GetString("tls_key_password_file")),
                             .username = std::string(host.GetString("username")),
                             .password_file = std::string(host.GetString("password_file"))};
   if (settings.tls_cert_file.empty() != settings.tls_key_file.empty()) {
     throw chronik::sdk::Error(CHR_E_CONFIG, "set both tls_cert_file and tls_key_file, or neither");
   }
+  if (settings.tls_key_file.empty() && !settings.tls_key_password_file.empty())
+    throw chronik::sdk::Error(CHR_E_CONFIG, "tls_key_password_file needs tls_key_file");
   if (settings.username.empty() || settings.username.find(':') != std::string::npos) {
     throw chronik::sdk::Error(CHR_E_CONFIG, "username must not be empty or contain a colon");
   }
@@ -48,9 +55,8 @@ SecuritySettings ReadSecuritySettings(const chronik::sdk::Host& host) {
 HttpSecurity LoadSecurity(const chronik::sdk::Host& host, const SecuritySettings& settings) {
   HttpSecurity security;
   if (!settings.tls_cert_file.empty()) {
-    const auto context =
-        std::make_shared<Reloadable<TlsContext>>(host, std::vector{settings.tls_cert_file, settings.tls_key_file},
-                                                 [settings] { return MakeTlsContext(settings); });
+    const auto context = std::make_shared<Reloadable<TlsContext>>(host, FilesOf(settings).Paths(),
+                                                                  [settings] { return MakeTlsContext(settings); });
     security.tls = [context] { return context->Get(); };
   }
   if (!settings.password_file.empty()) {

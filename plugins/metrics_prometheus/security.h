@@ -15,6 +15,7 @@ inline constexpr const char* kDefaultUsername = "chronik";
 struct SecuritySettings {
   std::string tls_cert_file;  // empty: no TLS
   std::string tls_key_file;
+  std::string tls_key_password_file;
   std::string username;
   std::string password_file;  // empty: no authentication
 };

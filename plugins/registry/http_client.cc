@@ -84,11 +84,10 @@ HttpClient::HttpClient(const chronik::sdk::Host& host, Cancelled cancelled)
     : cancelled_(std::move(cancelled)),
       servers_(ParseServers(host.GetString("endpoints"))),
       timeout_(std::chrono::duration_cast<milliseconds>(std::chrono::nanoseconds(host.GetInt("timeout")))),
-      tls_files_{{CURLOPT_CAINFO, std::string(host.GetString("tls_ca_file"))},
-                 {CURLOPT_SSLCERT, std::string(host.GetString("tls_cert_file"))},
-                 {CURLOPT_SSLKEY, std::string(host.GetString("tls_key_file"))}},
+      tls_({std::string(host.GetString("tls_cert_file")), std::string(host.GetString("tls_key_file")),
+            std::string(host.GetString("tls_key_password_file")), std::string(host.GetString("tls_ca_file"))}),
       multi_(NewMultiHandle(), &curl_multi_cleanup) {
-  const bool has_files = std::ranges::any_of(tls_files_, [](const auto& file) { return !file.second.empty(); });
+  const bool has_files = std::ranges::any_of(tls_.files().Paths(), [](const auto& file) { return !file.empty(); });
   for (const std::string& server : servers_) {
     if (has_files && !server.starts_with("https://"))
       throw Error(CHR_E_CONFIG, "endpoints: " + server + " would ignore the tls_ options; write https://");
@@ -132,9 +131,8 @@ HttpResponse HttpClient::SendTo(const std::string& server, const HttpRequest& re
   set(CURLOPT_WRITEDATA, &response);
   set(CURLOPT_HEADERFUNCTION, &OnHeader);
   set(CURLOPT_HEADERDATA, &response);
-  for (const auto& [option, file] : tls_files_) {
-    if (!file.empty()) set(option, file.c_str());
-  }
+  set(CURLOPT_USERAGENT, "chronik");
+  tls_.Apply(transfer.get());
   const CURLcode code = Perform(transfer.get(), request, response);
   curl_easy_getinfo(transfer.get(), CURLINFO_RESPONSE_CODE, &response.status);
   if (code == CURLE_ABORTED_BY_CALLBACK) throw Error(CHR_E_CLOSED, "the request was cancelled");

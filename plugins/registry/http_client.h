@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include <chronik/sdk/curl_tls.h>
 #include <chronik/sdk/host.h>
 
 namespace chronik_registry {
@@ -58,7 +59,7 @@ class HttpClient {
   const Cancelled cancelled_;
   const std::vector<std::string> servers_;
   const std::chrono::milliseconds timeout_;
-  const std::map<CURLoption, std::string> tls_files_;
+  chronik::sdk::CurlTls tls_;
   const std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_;
   size_t current_ = 0;  // in servers_
 };

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chronik/plugin.h>
+#include <chronik/sdk/node_tls_settings.h>
 
 namespace chronik_registry {
 

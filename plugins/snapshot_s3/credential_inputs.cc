@@ -2,10 +2,11 @@
 #include "plugins/snapshot_s3/credential_inputs.h"
 
 #include <cstdlib>
-#include <fstream>
 
 #include "plugins/snapshot_s3/redaction.h"
 #include "plugins/snapshot_s3/url.h"
+
+#include <chronik/sdk/secret_file.h>
 
 namespace chronik_snapshot_s3 {
 
@@ -30,18 +31,6 @@ std::string CheckedServiceUrl(const std::string& name, std::string url) {
   return url;
 }
 
-std::string ReadTokenFile(const std::string& path) {
-  constexpr size_t kTokenBytesMax = 64 << 10;
-  constexpr const char* kWhiteSpace = " \t\r\n";
-  std::ifstream file(path, std::ios::binary);
-  std::string token(kTokenBytesMax + 1, '\0');
-  file.read(token.data(), static_cast<std::streamsize>(token.size()));
-  if (!file.is_open() || file.bad()) throw Error(CHR_E_CONFIG, "cannot read the token file " + path);
-  token.resize(static_cast<size_t>(file.gcount()));
-  if (token.size() > kTokenBytesMax) throw Error(CHR_E_CONFIG, "the token file " + path + " is larger than 64 KiB");
-  const size_t begin = token.find_first_not_of(kWhiteSpace);
-  if (begin == std::string::npos) throw Error(CHR_E_CONFIG, "the token file " + path + " is empty");
-  return token.substr(begin, token.find_last_not_of(kWhiteSpace) - begin + 1);
-}
+std::string ReadTokenFile(const std::string& path) { return chronik::sdk::ReadSecret("the token file", path); }
 
 }  // namespace chronik_snapshot_s3

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/credentials.h"
 
-#include <fstream>
 #include <sstream>
 
 #include "plugins/snapshot_s3/credential_cache.h"
 #include "plugins/snapshot_s3/credential_inputs.h"
 #include "plugins/snapshot_s3/credential_options.h"
+
+#include <chronik/sdk/secret_file.h>
 
 namespace chronik_snapshot_s3 {
 namespace {
@@ -73,11 +74,9 @@ Credentials CredentialSource::Load(const std::stop_token& stop, std::chrono::mil
     }
     return found;
   }
-  std::ifstream file(file_);
-  std::ostringstream text;
-  text << file.rdbuf();
-  if (!file) throw Error(CHR_E_CONFIG, "credentials_file " + file_ + " cannot be read");
-  Credentials found = ParseProfile(text.str(), profile_);
+  constexpr size_t kFileBytesMax = 16 << 20;
+  const std::string bytes = chronik::sdk::ReadCredentialFile("credentials_file", file_, kFileBytesMax);
+  Credentials found = ParseProfile(chronik::sdk::PlainText(bytes), profile_);
   if (found.access_key.empty() || found.secret_key.empty()) {
     throw Error(CHR_E_CONFIG, "credentials_file " + file_ + " has no aws_access_key_id and aws_secret_access_key in [" +
                                   profile_ + "]");

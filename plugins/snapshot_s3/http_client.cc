@@ -164,7 +164,8 @@ void HttpClient::SetOptions(const HttpRequest& request, const Credentials& crede
     set(CURLOPT_USERNAME, credentials.access_key.c_str());
     set(CURLOPT_PASSWORD, credentials.secret_key.c_str());
   }
-  if (!settings_.ca_file.empty()) set(CURLOPT_CAINFO, settings_.ca_file.c_str());
+  set(CURLOPT_USERAGENT, "chronik");
+  if (!url.starts_with("http://")) tls_.Apply(easy_);
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(settings_.connect_timeout.count()));  // NOLINT: curl's type
   set(CURLOPT_LOW_SPEED_LIMIT, 1L);
   set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(settings_.stall_timeout.count()));  // NOLINT: curl's type

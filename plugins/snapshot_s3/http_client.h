@@ -67,6 +67,7 @@ class HttpClient {
   CURLcode Perform(const std::stop_token& stop);
 
   const Settings settings_;
+  chronik::sdk::CurlTls tls_{{.ca_file = settings_.ca_file, .ca_option = "ca_file"}};
   CURLM* multi_ = nullptr;
   CURL* easy_ = nullptr;
 };

@@ -12,7 +12,7 @@ Settings ReadSettings(const chronik::sdk::Host& host) {
                     .max_frame_bytes = static_cast<uint32_t>(number("max_frame_bytes")),
                     .max_queued_bytes = number("max_queued_bytes"),
                     .body_checksum = host.GetBool("body_checksum"),
-                    .tls = chronik::sdk::NodeTlsSettings::Read(host)};
+                    .tls = chronik::sdk::NodeTlsSettings::ReadAll(host)};
   if (settings.tls.required()) settings.body_checksum = false;
   if (settings.reconnect_backoff_min_ns > settings.reconnect_backoff_max_ns) {
     throw chronik::sdk::Error(CHR_E_CONFIG, "reconnect_backoff_min is above reconnect_backoff_max");

@@ -47,7 +47,9 @@ inline constexpr chr_option kOptions[] = {
     chronik::sdk::kSecretFileOption,
     chronik::sdk::kTlsCertFileOption,
     chronik::sdk::kTlsKeyFileOption,
+    chronik::sdk::kTlsKeyPasswordFileOption,
     chronik::sdk::kTlsCaFileOption,
+    chronik::sdk::kTlsCrlFileOption,
 };
 
 // Throws chronik::sdk::Error(CHR_E_CONFIG) where two options do not go together.

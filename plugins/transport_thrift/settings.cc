@@ -14,7 +14,7 @@ Settings ReadSettings(const chronik::sdk::Host& host) {
   out.reconnect_backoff_max_ns = static_cast<uint64_t>(host.GetInt("reconnect_backoff_max"));
   out.max_frame_bytes = static_cast<uint32_t>(host.GetInt("max_frame_bytes"));
   out.max_queued_bytes = static_cast<uint64_t>(host.GetInt("max_queued_bytes"));
-  out.tls = chronik::sdk::NodeTlsSettings::Read(host);
+  out.tls = chronik::sdk::NodeTlsSettings::ReadAll(host);
   out.body_checksum = host.GetBool("body_checksum");
   out.checksums = out.body_checksum && !out.tls.dials_tls();
   if (out.reconnect_backoff_min_ns > out.reconnect_backoff_max_ns) {

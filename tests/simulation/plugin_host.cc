@@ -28,7 +28,8 @@ SimHost::SimHost(Process& process, PluginOptions options) : process_(process), o
       &GetText,
       &GetInt,
       [](const chr_host*, const char*, double*) noexcept -> chr_status { return CHR_E_NOT_FOUND; },
-      [](const chr_host* host) noexcept { return chr_str{Of(host).data_dir_.data(), Of(host).data_dir_.size()}; }};
+      [](const chr_host* host) noexcept { return chr_str{Of(host).data_dir_.data(), Of(host).data_dir_.size()}; },
+      nullptr};
   host_ = {sizeof host_, CHR_ABI_EPOCH, this, "chronik-sim", "0", &GetService};
 }
 

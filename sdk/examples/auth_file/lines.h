@@ -2,7 +2,7 @@
 // The syntax that both files share: lines of words, empty lines, and lines that begin with '#'.
 #pragma once
 
-#include <chronik/sdk/guard.h>
+#include <chronik/sdk/secret_file.h>
 
 #include <cerrno>
 #include <fstream>
@@ -26,7 +26,7 @@ void ReadLines(const std::string& option, const std::string& path, Parse parse) 
   std::ifstream in(path);
   std::string line;
   for (int number = 1; std::getline(in, line); ++number) {
-    std::istringstream stream(line);
+    std::istringstream stream(sdk::PlainText(line));
     const Words words(std::istream_iterator<std::string>(stream), {});
     if (words.empty() || words[0].starts_with('#')) continue;
     try {

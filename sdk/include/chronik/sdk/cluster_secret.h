@@ -14,18 +14,20 @@
 #include <string_view>
 #include <vector>
 
-#include <chronik/sdk/secret_file.h>
+#include <chronik/sdk/cluster_secret_file.h>
+#include <chronik/sdk/host.h>
 #include <chronik/sdk/tls_files.h>
 
 CHRONIK_SDK_BEGIN
 
 class ClusterSecret {
  public:
-  static constexpr size_t kSecretBytesMin = 16;
+  static constexpr size_t kSecretBytesMin = ClusterSecretFile::kSecretBytesMin;
 
   // Reads one or two secrets and sets `context` up to offer the first and to accept both. This object must outlive the
   // context's handshakes. Throws Error(CHR_E_CONFIG).
-  ClusterSecret(SSL_CTX* context, const std::string& path) : keys_(ReadKeys(path)) {
+  ClusterSecret(SSL_CTX* context, const std::string& path, const Host* host = nullptr) : host_(host) {
+    ReadKeys(path);
     // One cipher suite, because a PSK is bound to the hash of a suite.
     if (SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) != 1 ||
         SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256") != 1 ||
@@ -55,23 +57,31 @@ class ClusterSecret {
   // OpenSSL requires a session context where peers are verified. It is never sent.
   static constexpr std::array<unsigned char, 3> kSessionContext{'p', 's', 'k'};
 
-  static std::vector<Key> ReadKeys(const std::string& path) {
-    const std::vector<std::string> secrets = ReadSecretLines("secret_file", path);
-    const auto unusable = [&](const std::string& why) {
-      return UnusableFile("secret_file", path, why + "; make a secret with `openssl rand -base64 32`");
-    };
-    if (secrets.empty() || secrets.size() > 2) {
-      throw unusable("the file must have one or two lines, and has " + std::to_string(secrets.size()));
+  static Key KeyOf(const std::string& secret) {
+    return {Derive(secret, "chronik cluster secret 1 identity"), Derive(secret, "chronik cluster secret 1 key")};
+  }
+
+  void ReadKeys(const std::string& path) {
+    const ClusterSecretFile file = ClusterSecretFile::Read(path);
+    for (const std::string& secret : file.secrets) keys_.push_back(KeyOf(secret));
+    has_comment_ = !file.leading_comment.empty();
+    if (has_comment_) keys_.push_back(KeyOf(file.leading_comment));
+    if (host_ == nullptr) return;
+    if (!file.warning.empty()) host_->Warn(file.warning);
+    if (CommentIsKey()) {
+      host_->Warn(
+          "secret_file = \"" + path +
+          "\" begins with a comment, which release 0.2 uses as the key, so anybody who knows the comment can pose as a "
+          "node. Make sure that all nodes have the same secret below it; then remove the comment on all of them, or "
+          "finalize the upgrade");
     }
-    std::vector<Key> keys;
-    for (const std::string& secret : secrets) {
-      if (secret.size() < kSecretBytesMin) {
-        throw unusable("a secret must have at least " + std::to_string(kSecretBytesMin) + " bytes");
-      }
-      keys.push_back(
-          {Derive(secret, "chronik cluster secret 1 identity"), Derive(secret, "chronik cluster secret 1 key")});
-    }
-    return keys;
+  }
+
+  // Only while the node is a member of a cluster that may still have nodes of release 0.2.
+  bool CommentIsKey() const {
+    constexpr uint32_t kFirstVersionWithComments = 3;
+    const uint32_t version = has_comment_ && host_ != nullptr ? host_->ClusterVersion() : 0;
+    return version != 0 && version < kFirstVersionWithComments;
   }
 
   static Digest Derive(const std::string& secret, std::string_view label) {
@@ -90,8 +100,8 @@ class ClusterSecret {
     return kSlot;
   }
 
-  static const std::vector<Key>& KeysOf(const SSL* ssl) {
-    return static_cast<const ClusterSecret*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), Slot()))->keys_;
+  static const ClusterSecret& Of(const SSL* ssl) {
+    return *static_cast<const ClusterSecret*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), Slot()));
   }
 
   // The caller owns the session. Null if OpenSSL fails.
@@ -108,7 +118,11 @@ class ClusterSecret {
   }
 
   static int Offer(SSL* ssl, const EVP_MD*, const unsigned char** identity, size_t* size, SSL_SESSION** session) {
-    const Key& key = KeysOf(ssl).front();
+    const ClusterSecret& self = Of(ssl);
+    // A peer may share only the comment, or refuse it by now, so attempts draw one of the two.
+    unsigned char draw = 0;
+    SSL_get_client_random(ssl, &draw, 1);
+    const Key& key = self.CommentIsKey() && draw % 2 == 0 ? self.keys_.back() : self.keys_.front();
     *identity = key.identity.data();
     *size = key.identity.size();
     *session = NewSession(ssl, key);
@@ -118,7 +132,9 @@ class ClusterSecret {
   // With an unknown identity the handshake goes on without a key, and fails because the listener has no certificate.
   static int Find(SSL* ssl, const unsigned char* identity, size_t size, SSL_SESSION** session) {
     *session = nullptr;
-    for (const Key& key : KeysOf(ssl)) {
+    const ClusterSecret& self = Of(ssl);
+    const size_t refused = self.has_comment_ && !self.CommentIsKey() ? 1 : 0;
+    for (const Key& key : std::span(self.keys_).first(self.keys_.size() - refused)) {
       if (!std::ranges::equal(key.identity, std::span(identity, size))) continue;
       *session = NewSession(ssl, key);
       return *session != nullptr ? 1 : 0;
@@ -126,7 +142,9 @@ class ClusterSecret {
     return 1;
   }
 
-  const std::vector<Key> keys_;
+  const Host* const host_;
+  std::vector<Key> keys_;
+  bool has_comment_ = false;  // its key is the last one
 };
 
 CHRONIK_SDK_END

@@ -24,11 +24,12 @@ class NodeTls {
     // With a secret the context trusts no authority, so this refuses every certificate.
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
     if (!settings.secret_file.empty()) {
-      secret_.emplace(context, settings.secret_file);
+      secret_.emplace(context, settings.secret_file, &host);
       return;
     }
-    LoadCertificate(context, settings.cert_file, settings.key_file);
-    LoadAuthorities(context, settings.ca_file);
+    if (settings.cert_file.empty()) throw UnusableFile("tls_cert_file", "", "it names no file");
+    LoadTlsFiles(context, {settings.cert_file, settings.key_file, settings.key_password_file, settings.ca_file,
+                           settings.crl_file});
     // Not fatal: a cluster of one node runs with such a certificate.
     constexpr uint32_t kBothUsages = XKU_SSL_SERVER | XKU_SSL_CLIENT;
     if ((X509_get_extended_key_usage(SSL_CTX_get0_certificate(context)) & kBothUsages) != kBothUsages) {

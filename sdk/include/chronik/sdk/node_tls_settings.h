@@ -2,6 +2,7 @@
 // The TLS options of a transport, and which connections each value of `tls` makes and admits.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -31,11 +32,16 @@ inline constexpr chr_option kSecretFileOption{"secret_file",
                                               "line holds another secret that is accepted too.",
                                               0};
 inline constexpr chr_option kTlsCertFileOption{
-    "tls_cert_file", "path", "", nullptr, "This node's certificate and the chain to its authority, PEM.", 0};
+    "tls_cert_file", "path", "", nullptr, "This node's certificate and the chain to its authority.", 0};
 inline constexpr chr_option kTlsKeyFileOption{
-    "tls_key_file", "path", "", nullptr, "The private key of tls_cert_file, PEM.", 0};
+    "tls_key_file", "path", "", nullptr, "The private key of tls_cert_file; it may be the same file.", 0};
 inline constexpr chr_option kTlsCaFileOption{
-    "tls_ca_file", "path", "", nullptr, "The authorities whose certificates other nodes may present, PEM.", 0};
+    "tls_ca_file", "path", "", nullptr, "The authorities whose certificates other nodes may present.", 0};
+// NodeTlsSettings::ReadAll also needs these.
+inline constexpr chr_option kTlsKeyPasswordFileOption{
+    "tls_key_password_file", "path", "", nullptr, "The password of an encrypted key or of PKCS#12 files.", 0};
+inline constexpr chr_option kTlsCrlFileOption{
+    "tls_crl_file", "path", "", nullptr, "Revocation lists; a node whose certificate is on one cannot connect.", 0};
 
 // Nodes whose modes are neighbours in this order can talk to each other.
 enum class TlsMode { kOff, kAccept, kPrefer, kRequired };
@@ -49,6 +55,8 @@ struct NodeTlsSettings {
   std::string cert_file;
   std::string key_file;
   std::string ca_file;
+  std::string key_password_file = {};
+  std::string crl_file = {};
 
   // Throws Error(CHR_E_CONFIG) if the options do not go together. Reads no file.
   static NodeTlsSettings Read(const Host& host) {
@@ -73,6 +81,15 @@ struct NodeTlsSettings {
     return out;
   }
 
+  static NodeTlsSettings ReadAll(const Host& host) {
+    NodeTlsSettings out = Read(host);
+    out.key_password_file = host.GetString("tls_key_password_file");
+    out.crl_file = host.GetString("tls_crl_file");
+    if (out.cert_file.empty() && !(out.key_password_file + out.crl_file).empty())
+      throw Error(CHR_E_CONFIG, "tls_key_password_file and tls_crl_file need tls_cert_file");
+    return out;
+  }
+
   bool enabled() const { return mode != TlsMode::kOff; }
   bool dials_tls() const { return mode >= TlsMode::kPrefer; }
   bool required() const { return mode == TlsMode::kRequired; }
@@ -80,7 +97,9 @@ struct NodeTlsSettings {
   // The files to watch for replacement.
   std::vector<std::string> Files() const {
     if (!secret_file.empty()) return {secret_file};
-    return {cert_file, key_file, ca_file};
+    std::vector<std::string> files{cert_file, key_file, ca_file, key_password_file, crl_file};
+    files.erase(std::remove(files.begin() + 3, files.end(), ""), files.end());
+    return files;
   }
 
   // Why an accepted connection that begins with this byte is refused; empty if it is admitted.

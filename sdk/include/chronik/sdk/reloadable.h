@@ -2,10 +2,6 @@
 // What a plugin makes of files that are replaced while it runs, such as certificates.
 #pragma once
 
-#include <sys/stat.h>
-
-#include <array>
-#include <cstdint>
 #include <exception>
 #include <functional>
 #include <memory>
@@ -14,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include <chronik/sdk/file_versions.h>
 #include <chronik/sdk/host.h>
 
 CHRONIK_SDK_BEGIN
@@ -25,13 +22,12 @@ class Reloadable {
 
   // Throws what `load` throws.
   Reloadable(const Host& host, std::vector<std::string> files, Load load)
-      : host_(host), files_(std::move(files)), load_(std::move(load)), versions_(Versions()), value_(load_()) {}
+      : host_(host), files_(std::move(files)), load_(std::move(load)), versions_(VersionsOf(files_)), value_(load_()) {}
 
   // Of the files as they are now; as long as they cannot be used, what was made before. [any]
   std::shared_ptr<T> Get() {
     const std::scoped_lock lock(mutex_);
-    // Looked at before they are read: what changes meanwhile is read next time.
-    std::vector<Version> versions = Versions();
+    FileVersions versions = VersionsOf(files_);
     if (versions == versions_) return value_;
     std::string said;
     try {
@@ -47,24 +43,11 @@ class Reloadable {
   }
 
  private:
-  using Version = std::array<int64_t, 5>;  // all zero: it is not there
-
-  std::vector<Version> Versions() const {
-    std::vector<Version> versions;
-    for (const std::string& file : files_) {
-      struct stat at{};
-      (void)::stat(file.c_str(), &at);
-      versions.push_back({static_cast<int64_t>(at.st_dev), static_cast<int64_t>(at.st_ino), at.st_size,
-                          at.st_ctim.tv_sec, at.st_ctim.tv_nsec});
-    }
-    return versions;
-  }
-
   const Host& host_;
   const std::vector<std::string> files_;
   const Load load_;
   std::mutex mutex_;
-  std::vector<Version> versions_;  // that value_ was made of
+  FileVersions versions_;  // that value_ was made of
   std::shared_ptr<T> value_;
   std::string said_;  // why the newer ones cannot be used
 };

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads secrets from a file that an option names. No error contains any of the file's content.
+// Reads secrets from a file that an option names, as editors and configuration managers save it. The functions throw
+// Error(CHR_E_CONFIG). No error contains any of the file's content.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <fstream>
 #include <sstream>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <vector>
 
@@ -13,30 +17,73 @@
 
 CHRONIK_SDK_BEGIN
 
+inline constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+
 // The error for a file that cannot be used; `option` is the key that names it.
 inline Error UnusableFile(const std::string& option, const std::string& path, const std::string& why) {
   return {CHR_E_CONFIG, option + " = \"" + path + "\": " + why};
 }
 
-// The lines of the file that are not blank, without surrounding whitespace. Throws Error(CHR_E_CONFIG).
-inline std::vector<std::string> ReadSecretLines(const std::string& option, const std::string& path) {
-  constexpr size_t kFileBytesMax = 4096;
-  constexpr const char* kWhitespace = " \t\r\v\f";
-  std::string text(kFileBytesMax + 1, '\0');
+inline std::string ReadCredentialFile(const std::string& option, const std::string& path, size_t bytes_max = 64 << 10) {
   std::ifstream file(path, std::ios::binary);
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!file.is_open() || file.bad()) throw UnusableFile(option, path, std::system_category().message(errno));
-  text.resize(static_cast<size_t>(file.gcount()));
-  if (text.size() > kFileBytesMax) {
-    throw UnusableFile(option, path, "the file has more than " + std::to_string(kFileBytesMax) + " bytes");
+  std::string bytes;
+  for (std::array<char, 4096> block{}; file && bytes.size() <= bytes_max;) {
+    file.read(block.data(), block.size());
+    bytes.append(block.data(), static_cast<size_t>(file.gcount()));
   }
+  if (!file.is_open() || file.bad()) throw UnusableFile(option, path, std::system_category().message(errno));
+  if (bytes.size() > bytes_max)
+    throw UnusableFile(option, path, "the file has more than " + std::to_string(bytes_max) + " bytes");
+  return bytes;
+}
+
+// Removes a byte order mark. Also decodes ASCII in UTF-16, which Windows PowerShell's `>` writes.
+inline std::string PlainText(std::string_view bytes) {
+  if (bytes.starts_with(kByteOrderMark)) bytes.remove_prefix(kByteOrderMark.size());
+  if (!bytes.starts_with("\xFF\xFE") || bytes.size() % 2 != 0) return std::string(bytes);
+  std::string text;
+  for (size_t i = 2; i < bytes.size(); i += 2) {
+    if (static_cast<unsigned char>(bytes[i]) >= 0x80 || bytes[i + 1] != 0) return std::string(bytes);
+    text += bytes[i];
+  }
+  return text;
+}
+
+// The lines that are not blank, without the surrounding characters that are in `trimmed`.
+inline std::vector<std::string> FilledLines(const std::string& text, const char* trimmed = " \t\r\v\f") {
   std::vector<std::string> lines;
   std::istringstream stream(text);
   for (std::string line; std::getline(stream, line);) {
-    const size_t first = line.find_first_not_of(kWhitespace);
-    if (first != std::string::npos) lines.push_back(line.substr(first, line.find_last_not_of(kWhitespace) - first + 1));
+    if (line.find_first_not_of(" \t\r\v\f") == std::string::npos) continue;
+    const size_t first = line.find_first_not_of(trimmed);
+    lines.push_back(line.substr(first, line.find_last_not_of(trimmed) - first + 1));
   }
   return lines;
+}
+
+// A secret may begin with '#', so such lines are comments only beside a line that looks less like one.
+inline std::vector<std::string> WithoutComments(std::vector<std::string> lines) {
+  for (const std::string_view mark : {"#", "# "}) {
+    const auto is_comment = [mark](const std::string& line) { return line == "#" || line.starts_with(mark); };
+    if (!std::ranges::all_of(lines, is_comment)) std::erase_if(lines, is_comment);
+  }
+  return lines;
+}
+
+// The only password or token in the file.
+inline std::string ReadSecret(const std::string& option, const std::string& path) {
+  const std::vector<std::string> lines = WithoutComments(FilledLines(PlainText(ReadCredentialFile(option, path))));
+  if (lines.empty()) throw UnusableFile(option, path, "the file must have one line, and is empty");
+  if (lines.size() > 1)
+    throw UnusableFile(option, path, "the file must have one line, and has " + std::to_string(lines.size()));
+  if (lines.front().find('\0') != std::string::npos) throw UnusableFile(option, path, "save the file as UTF-8");
+  return lines.front();
+}
+
+// The lines of the file that are not blank, without surrounding whitespace, but with comments and a byte order mark.
+inline std::vector<std::string> ReadSecretLines(const std::string& option, const std::string& path) {
+  constexpr size_t kFileBytesMax = 4096;
+  return FilledLines(ReadCredentialFile(option, path, kFileBytesMax));
 }
 
 CHRONIK_SDK_END

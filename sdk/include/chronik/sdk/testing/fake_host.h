@@ -88,6 +88,7 @@ class FakeHost {
 
   const chr_host* raw() const { return &host_; }
   const std::string& data_dir() const { return data_dir_; }
+  void SetClusterVersion(uint32_t version) { cluster_version_ = version; }
 
   // --- tasks and time
   size_t RunTasks() { return post_.RunAll() + blocking_.RunAll(); }
@@ -150,7 +151,8 @@ class FakeHost {
   static const void* GetService(const chr_host*, const char* id) noexcept {
     static constexpr chr_host_log kLog{sizeof(chr_host_log), 0, &LogEnabled, &LogWrite, &LogFatal};
     static constexpr chr_host_metrics kMetrics{sizeof(chr_host_metrics), 0, &Define, &Add, &Set, &Add};
-    static constexpr chr_host_config kConfig{sizeof(chr_host_config), 0, &GetStr, &GetInt, &GetF64, &DataDir};
+    static constexpr chr_host_config kConfig{sizeof(chr_host_config), 0, &GetStr, &GetInt, &GetF64, &DataDir,
+                                             &ClusterVersion};
     static constexpr chr_host_mem kMem{sizeof(chr_host_mem), 0, &BufAlloc, &BudgetBytes};
     static constexpr chr_host_task kTask{sizeof(chr_host_task), 0,           &MonoNs,     &WallNs, &Post,
                                          &PostBlocking,         &StartTimer, &CancelTimer};
@@ -213,6 +215,7 @@ class FakeHost {
     return real == nullptr ? CHR_E_NOT_FOUND : CHR_OK;
   }
   static chr_str DataDir(const chr_host* host) noexcept { return ToStr(Of(host).data_dir_); }
+  static uint32_t ClusterVersion(const chr_host* host) noexcept { return Of(host).cluster_version_; }
 
   static chr_status BufAlloc(const chr_host* host, size_t size, size_t align, chr_buf* out, void** writable) noexcept {
     FakeHost& me = Of(host);
@@ -260,6 +263,7 @@ class FakeHost {
   const OptionValues options_;
   const std::unique_ptr<TempDir> temp_dir_;  // none beside a given data_dir: a killed child would leave it
   const std::string data_dir_;
+  std::atomic<uint32_t> cluster_version_{0};
   std::atomic<int64_t> allocations_left_{-1};
   std::atomic<int64_t> live_buffers_{0};
   std::atomic<uint64_t> live_bytes_{0};
