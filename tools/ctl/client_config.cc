@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/client_config.h"
 
+#include <chronik/sdk/tls_credentials.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <fstream>
+#include <filesystem>
 #include <utility>
 #include <vector>
 
 #include "kernel/config/nearest.h"
 #include "kernel/config/text.h"
 #include "tools/ctl/command.h"
+#include "tools/ctl/properties.h"
 
 namespace chronik::ctl {
 namespace {
@@ -30,21 +33,93 @@ constexpr auto kClientProperties = std::to_array<std::pair<std::string_view, std
     {"bootstrap.servers", &ClientConfig::bootstrap_servers},
 });
 
-void SetClientProperty(std::string_view line, const std::string& where, ClientConfig& client) {
-  const size_t equals = line.find('=');
-  if (equals == std::string_view::npos || line.find('\0') != std::string_view::npos)
-    throw Failure(kUsage, where + ": the line is not KEY=VALUE");
-  const std::string key(config::Trim(line.substr(0, equals)));
-  std::vector<std::string> known;
-  for (const auto& [name, member] : kClientProperties) {
-    known.emplace_back(name);
-    if (name != key) continue;
-    // White space may be part of a password.
-    const std::string_view value = line.substr(equals + 1);
-    client.*member = key.ends_with(".password") ? value : config::Trim(value);
-    return;
+// The names that only Java has, and aliases.
+constexpr auto kOtherProperties = std::to_array<std::pair<std::string_view, std::string ClientConfig::*>>({
+    {"metadata.broker.list", &ClientConfig::bootstrap_servers},
+    {"ssl.truststore.location", &ClientConfig::ca_location},
+    {"ssl.truststore.password", &ClientConfig::truststore_password},
+    {"ssl.keystore.password", &ClientConfig::keystore_password},
+});
+constexpr auto kInlinePem = std::to_array<std::pair<std::string_view, std::string ClientConfig::*>>({
+    {"ssl.truststore.certificates", &ClientConfig::ca_location},
+    {"ssl.keystore.certificate.chain", &ClientConfig::certificate_location},
+    {"ssl.keystore.key", &ClientConfig::key_location},
+});
+// The format of a file is detected, and listeners offer only TLS 1.2 and 1.3.
+constexpr auto kNeedlessProperties = std::to_array<std::string_view>(
+    {"ssl.truststore.type", "ssl.keystore.type", "ssl.protocol", "ssl.enabled.protocols"});
+
+// The path of a file in memory that lasts as long as the process.
+std::string MemoryFile(const std::string& content) {
+  const int file = ::memfd_create("tls", MFD_CLOEXEC);
+  if (file < 0 || ::write(file, content.data(), content.size()) != std::ssize(content))
+    throw Failure(kFailed, std::string("cannot keep a TLS file in memory: ") + std::strerror(errno));
+  return "/proc/self/fd/" + std::to_string(file);
+}
+
+// Java's continued lines leave PEM on one line.
+std::string WithPemLines(std::string pem) {
+  constexpr std::string_view kDashes = "-----";
+  bool opens = true;
+  for (size_t at = pem.find(kDashes); at != std::string::npos;
+       at = pem.find(kDashes, at + kDashes.size()), opens = !opens) {
+    if (opens && at > 0 && pem[at - 1] != '\n') pem.insert(at++, "\n");
+    if (!opens && pem[at + kDashes.size()] != '\n') pem.insert(at + kDashes.size(), "\n");
   }
-  throw Failure(kUsage, where + ": unsupported property '" + key + "'" + config::Suggestion(key, known));
+  return pem;
+}
+
+std::string ClientConfig::* MemberNamed(const auto& table, std::string_view key) {
+  const auto row = std::ranges::find_if(table, [key](const auto& each) { return each.first == key; });
+  return row != table.end() ? row->second : nullptr;
+}
+
+void RefuseIfAboutSecurity(const std::string& key, const std::string& where) {
+  if (std::ranges::count(kNeedlessProperties, key) != 0) return;
+  std::vector<std::string> known;
+  for (const auto& [name, member] : kClientProperties) known.emplace_back(name);
+  if (key.starts_with("ssl.") || key.starts_with("sasl.") || key.starts_with("sec"))
+    throw Failure(kUsage, where + ": unsupported property '" + key + "'" + config::Suggestion(key, known));
+}
+
+void SetClientProperty(const Property& property, const std::string& where, ClientConfig& client) {
+  const std::string& key = property.key;
+  if (key.empty()) throw Failure(kUsage, where + ": the line is not KEY=VALUE");
+  if (key == "bootstrap.servers") {
+    client.bootstrap_servers = property.java;
+  } else if (const auto own = MemberNamed(kClientProperties, key)) {
+    // White space may be part of a password.
+    client.*own = key.ends_with(".password") ? property.literal : std::string(config::Trim(property.literal));
+  } else if (const auto other = MemberNamed(kOtherProperties, key)) {
+    client.*other = property.java;
+  } else if (const auto pem = MemberNamed(kInlinePem, key)) {
+    client.*pem = MemoryFile(WithPemLines(property.java));
+  } else if (key == "ssl.keystore.location") {
+    client.certificate_location = client.key_location = property.java;
+  } else if (key == "sasl.jaas.config") {
+    client.username = JaasOption(property.java, "username");
+    client.password = JaasOption(property.java, "password");
+  } else if (key == "ssl.endpoint.identification.algorithm") {
+    client.checks_host_name = !property.java.empty() && property.java != "none";
+  } else {
+    RefuseIfAboutSecurity(key, where);
+  }
+}
+
+// libcurl and librdkafka then read the same plain PEM, whatever the files were.
+void ConvertTlsFiles(ClientConfig& client) {
+  std::error_code ignored;
+  if (!client.ca_location.empty() && !std::filesystem::is_directory(client.ca_location, ignored)) {
+    const sdk::TlsObjects authorities("ssl.ca.location", client.ca_location, client.truststore_password);
+    client.ca_location = MemoryFile(sdk::ToPem(authorities.certificates()));
+  }
+  if (client.certificate_location.empty()) return;
+  const std::string& password = client.keystore_password.empty() ? client.key_password : client.keystore_password;
+  const sdk::TlsObjects own("ssl.certificate.location", client.certificate_location, password);
+  const sdk::TlsObjects keys("ssl.key.location", client.key_location, password);
+  const sdk::Certificates chain = sdk::ChainOf(keys.key().get(), own.certificates());
+  if (chain.empty()) throw keys.Unusable("it is not the key of the certificate");
+  client.certificate_location = client.key_location = MemoryFile(sdk::ToPem(chain, keys.key().get()));
 }
 
 void CheckClientConfig(const ClientConfig& client, const std::string& path) {
@@ -81,26 +156,24 @@ std::map<std::string, std::string> ClientConfig::Properties() const {
   for (const auto& [name, member] : kClientProperties) {
     if (member != &ClientConfig::bootstrap_servers && !(this->*member).empty()) properties.emplace(name, this->*member);
   }
-  if (tls()) properties["ssl.endpoint.identification.algorithm"] = "https";  // not the default before librdkafka 2.0
+  if (tls()) properties["ssl.endpoint.identification.algorithm"] = checks_host_name ? "https" : "none";
   return properties;
 }
 
 ClientConfig ReadClientConfig(const std::string& path) {
-  std::ifstream file(path);
   ClientConfig client;
-  std::string line;
-  for (int number = 1; std::getline(file, line); ++number) {
-    if (line.ends_with('\r')) line.pop_back();
-    const std::string_view content = config::Trim(line);
-    if (!content.empty() && !content.starts_with('#'))
-      SetClientProperty(line, path + ":" + std::to_string(number), client);
+  std::string failure = "cannot read ";
+  try {
+    for (const Property& property :
+         ParseProperties(sdk::PlainText(sdk::ReadCredentialFile("--client-config", path, 1 << 20))))
+      SetClientProperty(property, path + ":" + std::to_string(property.line), client);
+    client.protocol = config::ToLower(client.protocol);
+    CheckClientConfig(client, path);
+    failure = "a TLS file of --client-config cannot be used: ";
+    ConvertTlsFiles(client);
+  } catch (const sdk::Error& error) {
+    throw Failure(kUsage, failure + error.what());
   }
-  if (!file.eof()) {
-    const std::string why = std::strerror(errno);
-    throw Failure(kUsage, "cannot read --client-config " + path + ": " + why);
-  }
-  client.protocol = config::ToLower(client.protocol);
-  CheckClientConfig(client, path);
   return client;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The TLS and SASL settings of --client-config, under librdkafka's names.
+// The TLS and SASL settings of --client-config, under librdkafka's or Java's names.
 #pragma once
 
 #include <map>
@@ -18,14 +18,17 @@ struct ClientConfig {
   std::string certificate_location;
   std::string key_location;
   std::string key_password;
+  std::string keystore_password;
+  std::string truststore_password;
+  bool checks_host_name = true;
   std::string mechanism;
   std::string username;
   std::string password;
   std::string bootstrap_servers;
 };
 
-// Reads KEY=VALUE lines. Failure(kUsage) names the problem and never a password. Unknown keys are rejected, because
-// only some commands use librdkafka, and a setting must not hold for some commands only.
+// Failure(kUsage) names the problem and never a password. Unknown security settings are rejected; those of producers
+// and consumers are the application's, and are skipped.
 ClientConfig ReadClientConfig(const std::string& path);
 
 }  // namespace chronik::ctl

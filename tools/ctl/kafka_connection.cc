@@ -28,6 +28,7 @@ KafkaConnection::KafkaConnection(std::string server, const ClientConfig& client,
 // libcurl verifies the certificate and the host name by default.
 void KafkaConnection::ConfigureTls(const ClientConfig& client) {
   curl_easy_setopt(curl_.get(), CURLOPT_SSL_ENABLE_ALPN, 0L);
+  if (!client.checks_host_name) curl_easy_setopt(curl_.get(), CURLOPT_SSL_VERIFYHOST, 0L);
   if (!client.ca_location.empty()) {
     // Setting both options removes the system's authorities.
     std::error_code ignored;
@@ -38,7 +39,6 @@ void KafkaConnection::ConfigureTls(const ClientConfig& client) {
   if (client.certificate_location.empty()) return;
   curl_easy_setopt(curl_.get(), CURLOPT_SSLCERT, client.certificate_location.c_str());
   curl_easy_setopt(curl_.get(), CURLOPT_SSLKEY, client.key_location.c_str());
-  curl_easy_setopt(curl_.get(), CURLOPT_KEYPASSWD, client.key_password.c_str());
 }
 
 void KafkaConnection::CheckConnected(CURLcode code) const {

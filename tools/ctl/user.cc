@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/user.h"
 
+#include <chronik/sdk/secret_file.h>
+
 #include <iostream>
 
 #include "kernel/base/printable.h"
@@ -20,6 +22,14 @@ std::string ReadPassword() {
   if (password.empty()) throw Failure(kUsage, subject + "is empty");
   if (password.size() > kPasswordBytesMax)
     throw Failure(kUsage, subject + "has more than " + std::to_string(kPasswordBytesMax) + " bytes");
+  // Spaces may be part of a password.
+  const auto lines = sdk::WithoutComments(sdk::FilledLines(sdk::PlainText(password), "\r"));
+  if (lines.size() == 1) {
+    password = lines.front();
+  } else {
+    std::cerr << "chronikctl: warning: " << subject << "has " << lines.size()
+              << " lines of text, and is taken as it is\n";
+  }
   if (password.find('\0') != std::string::npos) throw Failure(kUsage, subject + "contains a NUL byte");
   return password;
 }

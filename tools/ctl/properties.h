@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Parses the properties files of Java's and librdkafka's clients.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace chronik::ctl {
+
+struct Property {
+  int line = 0;
+  std::string key;
+  std::string literal;  // the value as librdkafka reads it: the rest of the line
+  std::string java;     // as Java reads it, with continued lines and escapes
+};
+
+// A line without '=' or ':' has an empty key.
+std::vector<Property> ParseProperties(const std::string& text);
+
+// The value of an option in sasl.jaas.config, or an empty string.
+std::string JaasOption(const std::string& config, std::string_view name);
+
+}  // namespace chronik::ctl
