@@ -65,6 +65,7 @@ int32_t Access::Operations(ResourceType type, std::string_view name) const {
 }
 
 void Access::Finish(std::span<const int16_t> errors) {
+  if (session_.TakeNewFailure()) RecordFailedAuthentication();
   if (changes_.empty() || security_.audit == nullptr) return;
   std::string result;
   for (const int16_t code : errors)
@@ -75,11 +76,13 @@ void Access::Finish(std::span<const int16_t> errors) {
   }
 }
 
-void Access::RecordFailedAuthentication(const std::string& why) const {
+void Access::RecordFailedAuthentication() const {
   if (security_.audit == nullptr) return;
+  const bool in_exchange = api_.empty() || api_ == "SaslAuthenticate";
   security_.audit->Record({security::AuditEvent::Kind::kAuthenticationFailed, session_.claimed_user(),
                            session_.listener(), session_.address(),
-                           std::string(security::MechanismName(session_.mechanism())), why});
+                           std::string(in_exchange ? security::MechanismName(session_.mechanism()) : api_),
+                           session_.failure()});
 }
 
 }  // namespace chronik::api

@@ -45,11 +45,11 @@ class Access {
 
   // Notes an administrative change that the client has asked for. Finish writes the notes to the audit log.
   void NoteChange(std::string what) { changes_.push_back(std::move(what)); }
-  // `errors` are those of the whole response.
+  // `errors` are those of the whole response. Also records it if the request has failed the session.
   void Finish(std::span<const int16_t> errors);
-  void RecordFailedAuthentication(const std::string& why) const;
 
  private:
+  void RecordFailedAuthentication() const;
   bool Decide(Permission permission, std::optional<std::string_view> name) const;
   int16_t Deny(Permission permission, std::string_view name) const;
 

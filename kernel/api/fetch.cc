@@ -150,7 +150,15 @@ bool AddOutcome(Work& work, const FetchKey& key, model::FetchOutcome& outcome, F
   return moved;
 }
 
+// A client that has to authenticate again gets no records.
+bool MayHaveRecords(Call& call) { return !call.session.HasExpired(call.services.Now(call.shard)); }
+
 void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
+  if (const Status valid = work.call->session.CheckNotRevoked(*work.call->broker.cluster.image()); !valid.ok())
+    return work.call->Close(valid.error().message);
+  if (!MayHaveRecords(*work.call)) {
+    for (model::FetchOutcome& outcome : outcomes) outcome.records = {};
+  }
   FetchResponse response;
   response.session_id = work.session->id;
   bool moved = false;

@@ -50,7 +50,6 @@ void SendMessage(Call& call, bool bare, const std::string& message, std::optiona
 // Clients give up at SASL_AUTHENTICATION_FAILED, so credentials that could not be checked only close the connection.
 // The client is not told the reason, which would show whether a user exists.
 void SendFailure(Call& call, bool bare, const Error& error) {
-  call.access.RecordFailedAuthentication(error.message);
   if (bare || error.code != ErrorCode::kUnauthorized) return call.Close(error.message);
   protocol::SaslAuthenticateResponse response;
   response.error_code = protocol::ToInt16(KafkaError::kSaslAuthenticationFailed);

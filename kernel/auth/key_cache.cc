@@ -20,6 +20,8 @@ std::shared_ptr<const security::KeySet> KeyCache::keys() const {
 
 std::string KeyCache::failure() const {
   const std::scoped_lock lock(mutex_);
+  if (keys_ && keys_->size() == 0)
+    return "it has no signing key of RSA with at least 2048 bits, EC or Ed25519; no token is accepted";
   if (keys_) return failure_;
   return (failure_.empty() ? "no answer yet" : failure_) + "; no token is accepted";
 }
@@ -40,8 +42,9 @@ void KeyCache::Stop() {
 
 void KeyCache::Read() {
   const Result<std::string> document = fetch_();
-  Result<security::KeySet> read = document.ok() ? security::KeySet::Parse(*document) : document.error();
-  timer_.Start(read.ok() ? interval_ : std::min<Duration>(interval_, kShortestInterval), [this] { Read(); });
+  Result<security::KeySet> read = document.ok() ? security::KeySet::Parse(*document, keys().get()) : document.error();
+  timer_.Start(read.ok() && read->size() > 0 ? interval_ : std::min<Duration>(interval_, kShortestInterval),
+               [this] { Read(); });
   const std::scoped_lock lock(mutex_);
   const bool had_keys = keys_ != nullptr;
   if (!read.ok()) {
@@ -51,7 +54,7 @@ void KeyCache::Read() {
     }
     return;
   }
-  if (!std::exchange(failure_, "").empty() || !had_keys)
+  if (!std::exchange(failure_, "").empty() || !had_keys || read->size() != keys_->size())
     CHRONIK_LOG(kInfo) << "security.oauth.jwks_url: read " << read->size() << " keys";
   keys_ = std::make_shared<const security::KeySet>(*std::move(read));
 }

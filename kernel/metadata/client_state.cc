@@ -37,7 +37,16 @@ struct ClientApplier {
     for (const Acl& acl : c.add) state.acls.Add(acl);
     return state.acls.size() <= kMaxAcls ? Status() : TooMany(kMaxAcls, "ACLs");
   }
-  Status operator()(const ChangeUser& c) const { return ChangeEntry(state.users, c.name, c.credentials, "users"); }
+  Status operator()(const ChangeUser& c) const {
+    CHRONIK_RETURN_IF_ERROR(ChangeEntry(state.users, c.name, c.credentials, "users"));
+    const ClientState::Credentials* const user = state.users.Find(c.name);
+    if (user == nullptr) {
+      state.user_origins.Erase(c.name);
+    } else if (state.user_origins.Find(c.name) == nullptr) {
+      state.user_origins.Put(c.name, user->begin()->second.stored_key);
+    }
+    return {};
+  }
   Status operator()(const ChangeQuotas& c) const {
     return ChangeEntry(state.quotas, c.entity, c.rates, "entities with quotas");
   }

@@ -28,6 +28,9 @@ struct ClientState {
 
   AclTable acls;
   SortedMap<std::string, Credentials> users;
+  // Tells a user from a deleted one of the same name: its first stored key. Kept in memory only, so after a snapshot it
+  // is the current key, and older sessions of a user whose password was changed end too.
+  SortedMap<std::string, std::string> user_origins;
   SortedMap<QuotaEntity, Quotas> quotas;
   SortedMap<std::string, std::map<std::string, std::string>> group_configs;
 };

@@ -109,7 +109,7 @@ bool IsSignature(const SignatureAlgorithm& algorithm, EVP_PKEY* key, std::string
 
 }  // namespace
 
-Result<KeySet> KeySet::Parse(std::string_view jwks) {
+Result<KeySet> KeySet::Parse(std::string_view jwks, const KeySet* former) {
   const Json::Value document = ParseJsonObject(jwks);
   if (!document["keys"].isArray())
     return Error{ErrorCode::kInvalidArgument, "it is no JSON object with a list of keys"};
@@ -119,15 +119,22 @@ Result<KeySet> KeySet::Parse(std::string_view jwks) {
     if ((!use.empty() && use != "sig") || set.keys_.size() == kMaxKeys) continue;
     const std::string kind = StringMember(jwk, "kty") == "RSA" ? "RSA" : StringMember(jwk, "crv");
     if (auto key = ImportKey(jwk))
-      set.keys_.push_back({StringMember(jwk, "kid"), kind, StringMember(jwk, "alg"), std::move(key)});
+      set.keys_.push_back({StringMember(jwk, "kid"), kind, StringMember(jwk, "alg"),
+                           set.Shared(former != nullptr ? former->Shared(key) : key)});
   }
   ERR_clear_error();
-  if (!set.keys_.empty()) return set;
-  return Error{ErrorCode::kInvalidArgument, "it has no signing key of RSA with at least 2048 bits, EC or Ed25519"};
+  return set;
 }
 
-Status KeySet::Verify(std::string_view algorithm, std::string_view key_id, std::string_view data,
-                      std::string_view signature) const {
+std::shared_ptr<EVP_PKEY> KeySet::Shared(std::shared_ptr<EVP_PKEY> key) const {
+  for (const Key& known : keys_) {
+    if (EVP_PKEY_eq(known.key.get(), key.get()) == 1) return known.key;
+  }
+  return key;
+}
+
+Result<std::weak_ptr<const void>> KeySet::Verify(std::string_view algorithm, std::string_view key_id,
+                                                 std::string_view data, std::string_view signature) const {
   const auto* const known = std::ranges::find(kSignatureAlgorithms, algorithm, &SignatureAlgorithm::name);
   if (known == kSignatureAlgorithms.end())
     return Refusal("the token's algorithm '" + std::string(algorithm) + "' is not accepted");
@@ -136,8 +143,9 @@ Status KeySet::Verify(std::string_view algorithm, std::string_view key_id, std::
     if (!key_id.empty() && key.id != key_id) continue;
     found = true;
     const bool fits = key.kind == known->kind && (key.algorithm.empty() || key.algorithm == algorithm);
-    if (fits && IsSignature(*known, key.key.get(), data, signature)) return {};
+    if (fits && IsSignature(*known, key.key.get(), data, signature)) return std::weak_ptr<const void>(key.key);
   }
+  if (key_id.empty()) return Error{ErrorCode::kNotFound, "the token names no key, and none of the JWKS has signed it"};
   if (found) return Refusal("the token's signature is wrong");
   return Error{ErrorCode::kNotFound, "the JWKS has no key '" + std::string(key_id) + "'"};
 }

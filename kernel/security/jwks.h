@@ -16,13 +16,15 @@ namespace chronik::security {
 
 class KeySet {
  public:
-  // Skips keys that are malformed, weak or not for signatures. kInvalidArgument if none is left.
-  static Result<KeySet> Parse(std::string_view jwks);
+  // Skips keys that are malformed, weak or not for signatures; none may be left. Keys that `former` has too are shared
+  // with it, so a key lives for as long as it is published.
+  static Result<KeySet> Parse(std::string_view jwks, const KeySet* former = nullptr);
 
   size_t size() const { return keys_.size(); }
-  // An empty `key_id` tries all keys. kNotFound: no key has this id; kUnauthorized: the signature is wrong.
-  Status Verify(std::string_view algorithm, std::string_view key_id, std::string_view data,
-                std::string_view signature) const;
+  // Returns the key that signed. An empty `key_id` tries all keys. kNotFound: a newer set may have the key;
+  // kUnauthorized: the signature is wrong.
+  Result<std::weak_ptr<const void>> Verify(std::string_view algorithm, std::string_view key_id, std::string_view data,
+                                           std::string_view signature) const;
 
  private:
   struct Key {
@@ -31,6 +33,8 @@ class KeySet {
     std::string algorithm;  // empty: any of its kind
     std::shared_ptr<EVP_PKEY> key;
   };
+
+  std::shared_ptr<EVP_PKEY> Shared(std::shared_ptr<EVP_PKEY> key) const;
 
   std::vector<Key> keys_;
 };

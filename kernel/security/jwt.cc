@@ -52,9 +52,11 @@ Result<Identity> VerifyToken(std::string_view token, const KeySet& keys, const T
   if (!header.isObject() || !claims || !signature) return Refusal("the token is no signed JWT");
   if (header.isMember("crit")) return Refusal("the token has a critical extension");
   const std::string_view signed_part = token.substr(0, token.size() - rest.size() - 1);
-  CHRONIK_RETURN_IF_ERROR(
-      keys.Verify(StringMember(header, "alg"), StringMember(header, "kid"), signed_part, *signature));
-  return CheckClaims(*claims, rules, now);
+  const auto key = keys.Verify(StringMember(header, "alg"), StringMember(header, "kid"), signed_part, *signature);
+  if (!key.ok()) return key.error();
+  Result<Identity> identity = CheckClaims(*claims, rules, now);
+  if (identity.ok()) identity->signing_key = *key;
+  return identity;
 }
 
 }  // namespace chronik::security

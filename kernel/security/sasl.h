@@ -3,6 +3,7 @@
 // OAUTHBEARER (RFC 7628).
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,7 +34,8 @@ struct Credentials {
 
 struct Identity {
   std::string principal;
-  std::optional<Duration> lifetime = {};  // of the credentials
+  std::optional<Duration> lifetime = {};                      // of the credentials
+  std::optional<std::weak_ptr<const void>> signing_key = {};  // of a token; expires when its provider withdraws it
 };
 
 // Checks credentials off the shard, because that takes milliseconds or a request to another server.

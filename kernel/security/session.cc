@@ -8,8 +8,21 @@
 
 namespace chronik::security {
 
+void Session::NoteFailure(const std::string& why) {
+  if (!failure_.empty()) return;
+  failure_ = why.empty() ? "the credentials are refused" : why;
+  new_failure_ = true;
+}
+
+void Session::Claim(const std::string& user, const metadata::MetadataImage& image) {
+  claimed_user_ = user;
+  const std::string* const origin = user.empty() ? nullptr : image.clients().user_origins.Find(user);
+  user_origin_ = origin != nullptr ? std::optional(*origin) : std::nullopt;
+}
+
 Error Session::Fail(Error why) {
-  if (std::exchange(state_, State::kFailed) != State::kFailed) failure_ = why.message;
+  state_ = State::kFailed;
+  NoteFailure(why.message);
   scram_.reset();
   return why;
 }
@@ -29,14 +42,14 @@ Status Session::Begin(Exchange exchange) {
 
 Session::Step Session::Feed(std::string_view message, const metadata::MetadataImage& image, Instant now) {
   if (state_ != State::kExchanging) return Fail(Refusal("a SaslAuthenticate request came without a SaslHandshake"));
+  if (!failure_.empty()) return Fail(Refusal(failure_));
   if (scram_) return FeedScram(message, image, now);
   Result<Credentials> credentials = mechanism() == Mechanism::kPlain ? ParsePlain(message) : ParseOAuthBearer(message);
   if (!credentials.ok()) return Fail(credentials.error());
-  claimed_user_ = credentials->user;
+  Claim(credentials->user, image);
   acts_as_ = credentials->acts_as;
   const auto* const stored = claimed_user_.empty() ? nullptr : image.clients().users.Find(claimed_user_);
-  stored_user_ = stored != nullptr;
-  if (stored_user_) credentials->stored = *stored;
+  if (stored != nullptr) credentials->stored = *stored;
   credentials->listener = listener_;
   credentials->address = address_;
   return *std::move(credentials);
@@ -47,15 +60,18 @@ Session::Step Session::FeedScram(std::string_view message, const metadata::Metad
   // A client learns the cluster id only after it has authenticated, and all nodes have the same.
   const Result<std::string> answer =
       last ? scram_->Verify(message) : scram_->Challenge(message, image.clients(), image.cluster_id());
-  claimed_user_ = scram_->user();
+  if (!last) Claim(scram_->user(), image);
   if (!answer.ok()) return Fail(answer.error());
   if (!last) return Challenge{*answer};
-  stored_user_ = true;
   return Succeed({"User:" + claimed_user_}, *answer, now);
 }
 
 Session::Step Session::OnChecked(const Result<Identity>& identity, Instant now) {
   if (state_ != State::kExchanging) return Fail(Refusal("the exchange has ended"));
+  if (!identity.ok() && identity.error().code == ErrorCode::kUnauthorized && mechanism() == Mechanism::kOAuthBearer) {
+    NoteFailure(identity.error().message);
+    return Challenge{R"({"status":"invalid_token"})"};  // RFC 7628, section 3.2.2
+  }
   if (!identity.ok()) return Fail(identity.error());
   if (!acts_as_.empty() && identity->principal != "User:" + acts_as_)
     return Fail(Refusal("the authorization id differs from the token's principal"));
@@ -73,6 +89,7 @@ Session::Step Session::Succeed(const Identity& identity, std::string message, In
   SetPrincipal(identity.principal);
   proven_by_ = mechanism();
   expires_ = lifetime ? std::optional(now + *lifetime) : std::nullopt;
+  signing_key_ = identity.signing_key;
   user_seen_in_.reset();
   quotas_seen_in_.reset();
   scram_.reset();
@@ -83,12 +100,18 @@ Status Session::CheckUsable(const metadata::MetadataImage& image, Instant now) {
   if (state_ == State::kFixed) return {};
   if (state_ != State::kAuthenticated)
     return Fail(Refusal("the listener " + listener_ + " needs SASL, and the client has not authenticated"));
-  if (expires_ && now >= *expires_)
+  if (HasExpired(now))
     return Fail(Refusal("the session of " + principal_ + " has expired, and the client has not re-authenticated"));
-  const bool changed = std::exchange(user_seen_in_, image.version()) != image.version();
-  if (changed && stored_user_ && image.clients().users.Find(claimed_user_) == nullptr)
-    return Fail(Refusal(principal_ + " was deleted"));
-  return {};
+  return CheckNotRevoked(image);
+}
+
+Status Session::CheckNotRevoked(const metadata::MetadataImage& image) {
+  if (state_ == State::kFailed) return Refusal(failure_);
+  if (signing_key_ && signing_key_->expired())
+    return Fail(Refusal("the key of the token of " + principal_ + " was withdrawn"));
+  if (!user_origin_ || std::exchange(user_seen_in_, image.version()) == image.version()) return {};
+  const std::string* const origin = image.clients().user_origins.Find(claimed_user_);
+  return origin != nullptr && *origin == *user_origin_ ? Status() : Fail(Refusal(principal_ + " was deleted"));
 }
 
 const ClientQuotas& Session::Quotas(const metadata::MetadataImage& image, std::string_view client_id) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 
 #include "kernel/base/clock.h"
@@ -69,8 +70,13 @@ class Session {
   Step OnChecked(const Result<Identity>& identity, Instant now);
   Error Fail(Error why);
 
-  // Whether a request other than those of SASL may be served. A session ends with its lifetime and with its user.
+  // Whether a request other than those of SASL may be served. A session ends with its lifetime, and if it is revoked.
   Status CheckUsable(const metadata::MetadataImage& image, Instant now);
+  // Fails the session if its user was deleted, or the key of its token was withdrawn.
+  Status CheckNotRevoked(const metadata::MetadataImage& image);
+  bool HasExpired(Instant now) const { return expires_ && now >= *expires_; }
+  // True once after `failure` was set, for the audit log.
+  bool TakeNewFailure() { return std::exchange(new_failure_, false); }
 
   // The quotas are looked up again only when the metadata or the client id has changed.
   const ClientQuotas& Quotas(const metadata::MetadataImage& image, std::string_view client_id);
@@ -85,10 +91,12 @@ class Session {
     std::string name;
   };
   std::optional<Allowed> last_allowed;
-  // Why the session is in kFailed.
+  // Why the session is in kFailed, or will be after the next message.
   const std::string& failure() const { return failure_; }
 
  private:
+  void NoteFailure(const std::string& why);
+  void Claim(const std::string& user, const metadata::MetadataImage& image);
   Step FeedScram(std::string_view message, const metadata::MetadataImage& image, Instant now);
   Step Succeed(const Identity& identity, std::string message, Instant now);
 
@@ -98,14 +106,16 @@ class Session {
   std::string principal_{kAnonymous};
   std::optional<Mechanism> proven_by_;
   std::optional<Instant> expires_;
+  std::optional<std::weak_ptr<const void>> signing_key_;
   std::string failure_;
+  bool new_failure_ = false;
 
   Exchange exchange_;
   std::optional<ScramServer> scram_;
   std::string claimed_user_;
   std::string acts_as_;
-  bool stored_user_ = false;              // `claimed_user_` is in the metadata
-  std::optional<uint64_t> user_seen_in_;  // the image's version
+  std::optional<std::string> user_origin_;  // of `claimed_user_`, if it was in the metadata
+  std::optional<uint64_t> user_seen_in_;    // the image's version
 
   ClientQuotas quotas_;
   std::optional<uint64_t> quotas_seen_in_;

@@ -110,6 +110,14 @@ bool Connection::IsThrottled() {
   return true;
 }
 
+bool Connection::CloseIfRevoked() {
+  if (stream_.tls() == nullptr || !stream_.tls()->IsRevoked()) return false;
+  const std::string why = "TLS: the client's certificate was revoked: " + stream_.tls()->PeerSubject().value_or("");
+  state_.dispatcher->OnTlsFailure(*session_, why);
+  Refuse(why);
+  return true;
+}
+
 // Whether so many bytes more may be taken for what is still arriving.
 bool Connection::MayTake(size_t bytes) {
   if (state_.bytes.load(std::memory_order_relaxed) + bytes <= state_.limits.total_bytes_max) return true;
@@ -234,7 +242,7 @@ bool Connection::TakeFrames() {
   taking_frames_ = true;
   const auto began = SteadyClock::now();
   const uint64_t first_id = next_id_;
-  while (!closed_ && end_ - begin_ >= kLengthBytes && MayRead() && !IsThrottled()) {
+  while (!closed_ && end_ - begin_ >= kLengthBytes && MayRead() && !IsThrottled() && !CloseIfRevoked()) {
     const auto length = LoadBig<int32_t>(block_.data() + begin_);
     if (!CheckLength(length)) break;
     const auto size = static_cast<size_t>(length);
@@ -343,7 +351,7 @@ void Connection::Followed() {
 
 void Connection::OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response, const std::string& why,
                           std::unique_ptr<ResponseSource> source) {
-  if (closed_) return;
+  if (closed_ || CloseIfRevoked()) return;
   CHRONIK_CHECK(!slots_.empty() && id >= slots_.front().id && id - slots_.front().id < slots_.size())
       << "an answer to a request that is not in flight";
   Slot& slot = slots_[id - slots_.front().id];

@@ -20,7 +20,7 @@ Status TakePrincipal(const Greeting& greeting, const TlsChannel& tls) {
 
 void Secure(const Greeting& greeting, Callback<Status> done) {
   if (!greeting.listener.tls) return done({});
-  TlsChannel& tls = greeting.stream.BeginTls(greeting.listener.tls->current().get());
+  TlsChannel& tls = greeting.stream.BeginTls(*greeting.listener.tls);
   tls.Handshake([greeting, &tls, done = std::move(done)](const boost::system::error_code& error, size_t) mutable {
     const Status outcome = error ? security::Refusal(tls.failure()) : TakePrincipal(greeting, tls);
     const bool open = greeting.stream.socket().is_open();  // else the dispatcher may be gone

@@ -21,8 +21,9 @@ class Stream {
   explicit Stream(boost::asio::ip::tcp::socket socket) : socket_(std::move(socket)) {}
 
   boost::asio::ip::tcp::socket& socket() { return socket_; }
+  TlsChannel* tls() { return tls_.get(); }  // null: plain text
   // Before anything is read. The socket must be non-blocking.
-  TlsChannel& BeginTls(SSL_CTX* context) { return *(tls_ = std::make_unique<TlsChannel>(socket_, context)); }
+  TlsChannel& BeginTls(const TlsContext& context) { return *(tls_ = std::make_unique<TlsChannel>(socket_, context)); }
 
   template <class Handler>
   void AsyncReadSome(boost::asio::mutable_buffer buffer, Handler handler) {

@@ -13,7 +13,6 @@
 
 #include "kernel/base/invariant.h"
 #include "kernel/server/certificate_subject.h"
-#include "kernel/server/tls_context.h"
 
 namespace chronik::server {
 namespace {
@@ -43,7 +42,11 @@ BIO_METHOD* TlsChannel::MakeBioMethod() {
   return method;
 }
 
-TlsChannel::TlsChannel(asio::ip::tcp::socket& socket, SSL_CTX* context) : socket_(socket), ssl_(SSL_new(context)) {
+TlsChannel::TlsChannel(asio::ip::tcp::socket& socket, const TlsContext& context)
+    : socket_(socket),
+      context_(context),
+      checked_generation_(context.generation()),
+      ssl_(SSL_new(context.current().get())) {
   static const BIO_METHOD* const kMethod = MakeBioMethod();
   BIO* const bio = BIO_new(kMethod);
   CHRONIK_CHECK(ssl_ != nullptr && bio != nullptr) << "out of memory";
@@ -114,6 +117,18 @@ void TlsChannel::Handshake(Handler done) {
 std::optional<std::string> TlsChannel::PeerSubject() const {
   const X509* const certificate = SSL_get0_peer_certificate(ssl_);
   return certificate != nullptr ? std::optional(SubjectOf(certificate)) : std::nullopt;
+}
+
+bool TlsChannel::IsRevoked() {
+  const uint64_t generation = context_.generation();
+  if (generation == checked_generation_) return false;
+  const std::shared_ptr<SSL_CTX> current = context_.current();
+  const STACK_OF(X509)* const chain = SSL_get0_verified_chain(ssl_);
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    if (sdk::IsRevoked(SSL_CTX_get_cert_store(current.get()), sk_X509_value(chain, i))) return true;
+  }
+  checked_generation_ = generation;
+  return false;
 }
 
 void TlsChannel::AsyncReadSome(asio::mutable_buffer buffer, Handler done) {

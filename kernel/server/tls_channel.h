@@ -13,6 +13,7 @@
 #include <string>
 
 #include "kernel/base/function.h"
+#include "kernel/server/tls_context.h"
 
 namespace chronik::server {
 
@@ -24,7 +25,7 @@ class TlsChannel {
   using Handler = UniqueFunction<void(const SocketError&, size_t bytes)>;
   using Parts = std::span<const boost::asio::const_buffer>;
 
-  TlsChannel(boost::asio::ip::tcp::socket& socket, SSL_CTX* context);
+  TlsChannel(boost::asio::ip::tcp::socket& socket, const TlsContext& context);
   ~TlsChannel();
   TlsChannel(const TlsChannel&) = delete;
   TlsChannel& operator=(const TlsChannel&) = delete;
@@ -34,6 +35,8 @@ class TlsChannel {
   const std::string& failure() const { return failure_; }
   // The subject of the client's verified certificate, if it has shown one.
   std::optional<std::string> PeerSubject() const;
+  // After the handshake: whether the current revocation lists have a certificate of the client's chain. Cheap.
+  bool IsRevoked();
 
   void AsyncReadSome(boost::asio::mutable_buffer buffer, Handler done);
   void AsyncWriteSome(Parts parts, Handler done);
@@ -53,6 +56,8 @@ class TlsChannel {
   void Complete(Handler done, const SocketError& error, size_t bytes);
 
   boost::asio::ip::tcp::socket& socket_;
+  const TlsContext& context_;
+  uint64_t checked_generation_;
   SSL* const ssl_;
   std::string outgoing_;      // records that the socket has not taken yet
   size_t sent_ = 0;           // of outgoing_
