@@ -150,8 +150,12 @@ bool AddOutcome(Work& work, const FetchKey& key, model::FetchOutcome& outcome, F
   return moved;
 }
 
-// A client that has to authenticate again gets no records.
-bool MayHaveRecords(Call& call) { return !call.session.HasExpired(call.services.Now(call.shard)); }
+// A client that has to authenticate again gets no records. Nor does one that is over its quota, or it could escape the
+// wait with a new connection.
+bool MayHaveRecords(Call& call) {
+  return !call.session.HasExpired(call.services.Now(call.shard)) &&
+         !call.throttle.IsInDebt(metadata::QuotaKind::kFetchedBytes);
+}
 
 void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
   if (const Status valid = work.call->session.CheckNotRevoked(*work.call->broker.cluster.image()); !valid.ok())

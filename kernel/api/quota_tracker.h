@@ -12,9 +12,7 @@ namespace chronik::api {
 
 class QuotaTracker {
  public:
-  // A debt is never forgiven, but a client hears from the broker often enough not to time out, and a raised quota
-  // applies soon.
-  static constexpr std::chrono::seconds kLongestDelay{20};
+  static constexpr std::chrono::hours kLongestDelay{24 * 24};  // a response has 31 bits for milliseconds
 
   // Returns how long the client has to wait.
   Duration Charge(const security::Quota& quota, double amount, Instant now);

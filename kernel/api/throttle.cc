@@ -17,14 +17,20 @@ const security::Quota* Throttle::Find(metadata::QuotaKind kind) const {
   return quota ? &*quota : nullptr;
 }
 
+bool Throttle::IsInDebt(metadata::QuotaKind kind) const {
+  const security::Quota* const quota = Find(kind);
+  return quota != nullptr && services_->quotas().Charge(*quota, 0, services_->Now(shard_)) > Duration(0);
+}
+
 void Throttle::Charge(metadata::QuotaKind kind, double amount) {
   const security::Quota* const quota = Find(kind);
   if (quota == nullptr) return;
   const Instant now = services_->Now(shard_);
   const Duration delay = services_->quotas().Charge(*quota, amount, now);
   if (delay == Duration(0)) return;
+  constexpr std::chrono::minutes kLongestMute{10};  // a muted connection does not notice that its client has gone
   delay_ = std::max(delay_, delay);
-  session_->muted_until = std::max(session_->muted_until.value_or(now), now + delay);
+  session_->muted_until = std::max(session_->muted_until.value_or(now), now + std::min<Duration>(delay, kLongestMute));
 }
 
 bool Throttle::AdmitMutations(int64_t partitions, bool strict) {
@@ -35,12 +41,11 @@ bool Throttle::AdmitMutations(int64_t partitions, bool strict) {
     Charge(metadata::QuotaKind::kMutations, amount);
     return true;
   }
-  const Instant now = services_->Now(shard_);
-  const bool in_debt = services_->quotas().Charge(*quota, 0, now) > Duration(0);
+  const bool in_debt = IsInDebt(metadata::QuotaKind::kMutations);
   if (in_debt) {
     Charge(metadata::QuotaKind::kMutations, 0);
   } else {
-    services_->quotas().Charge(*quota, amount, now);
+    services_->quotas().Charge(*quota, amount, services_->Now(shard_));
   }
   return !in_debt;
 }

@@ -21,6 +21,7 @@ class Throttle {
   // Null if the client has no such quota.
   const security::Quota* Find(metadata::QuotaKind kind) const;
 
+  bool IsInDebt(metadata::QuotaKind kind) const;
   void Charge(metadata::QuotaKind kind, double amount);
   // Charges partitions that are created or deleted. If the client knows THROTTLING_QUOTA_EXCEEDED (`strict`) and is
   // in debt, returns false instead, and the change must not be made (KIP-599).

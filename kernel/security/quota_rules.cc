@@ -19,9 +19,9 @@ constexpr TokenBucket::Seconds kMutationBurst{11};  // Kafka's default window
 constexpr size_t kBucketClientIdBytes = 256;        // a client chooses its id, and must not choose the memory it takes
 
 TokenBucket::Limit LimitOf(QuotaKind kind, double rate) {
-  if (kind == QuotaKind::kRequestPercent) return {rate / 100};
+  constexpr std::chrono::seconds kQuotaWindow{11};  // Kafka's quota.window.num times quota.window.size.seconds
   if (kind == QuotaKind::kMutations) return {rate, kMutationBurst};
-  return {rate};
+  return {.per_second = kind == QuotaKind::kRequestPercent ? rate / 100 : rate, .window = kQuotaWindow};
 }
 
 std::array<QuotaName, 3> MatchesOf(std::string_view name) {
