@@ -99,6 +99,8 @@ std::string RenderAcls(const std::vector<Acl>& acls) {
     one["resource_type"] = std::string(security::NameOf(resource.type));
     one["pattern_type"] = std::string(security::NameOf(resource.pattern));
     one["resource_name"] = resource.name;
+    if (const std::string warning = security::WarningOf({principal, resource, grant}); !warning.empty())
+      one["warning"] = warning;
   }
   return Text(out);
 }

@@ -6,6 +6,8 @@
 
 #include "kernel/api/client_change.h"
 #include "kernel/api/table.h"
+#include "kernel/base/log.h"
+#include "kernel/base/printable.h"
 #include "kernel/protocol/generated/create_acls.h"
 #include "kernel/protocol/generated/delete_acls.h"
 #include "kernel/protocol/generated/describe_acls.h"
@@ -110,6 +112,7 @@ void HandleCreateAcls(CallPtr call) {
     return call->Reply(response);
   }
   metadata::ChangeAcls change;
+  bool warned = false;
   for (size_t i = 0; i < request.creations.size(); ++i) {
     const auto& wire = request.creations[i];
     metadata::Acl acl{
@@ -121,6 +124,8 @@ void HandleCreateAcls(CallPtr call) {
       SetError(response.results[i], valid.error());
       continue;
     }
+    if (const std::string warning = security::WarningOf(acl); !warning.empty() && !std::exchange(warned, true))
+      CHRONIK_LOG(kWarn) << "a new ACL: " << Printable(warning);
     call->access.NoteChange(security::Describe(acl));
     change.add.push_back(std::move(acl));
   }

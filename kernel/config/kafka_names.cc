@@ -15,7 +15,7 @@ struct KafkaName {
 
 constexpr KafkaName kKafkaNames[] = {
     {"advertised.listeners", "broker.advertised_listener"},
-    {"allow.everyone.if.no.acl.found", "an ACL for User:*"},
+    {"allow.everyone.if.no.acl.found", "security.allow_everyone_if_no_acl_found"},
     {"authorizer.class.name", "security.authorization"},
     {"auto.create.topics.enable", "broker.auto_create_topics"},
     {"broker.id", "cluster.node_id"},

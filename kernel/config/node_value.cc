@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/config/node_value.h"
 
+#include <iomanip>
+#include <sstream>
 #include "kernel/config/listeners.h"
 
 namespace chronik::config {
@@ -106,6 +108,17 @@ std::vector<std::string> SplitList(std::string_view text) {
     while (item.ends_with(' ')) item.remove_suffix(1);
     items.emplace_back(item);
     text.remove_prefix(std::min(comma + 1, text.size()));
+  }
+  return items;
+}
+
+std::vector<std::string> SplitQuotedList(std::string_view text) {
+  const bool bracketed = text.starts_with('[') && text.ends_with(']');
+  std::istringstream in(std::string(bracketed ? text.substr(1, text.size() - 2) : text) + ',');
+  std::vector<std::string> items;
+  while (!(in >> std::ws).eof()) {
+    char comma = 0;
+    if (in.peek() != '"' || !(in >> std::quoted(items.emplace_back()) >> comma) || comma != ',') return SplitList(text);
   }
   return items;
 }

@@ -17,6 +17,8 @@ namespace chronik::config {
 std::optional<Value> ValueOfNode(const OptionSpec& spec, const Node& node, std::vector<NodeProblem>* problems);
 
 std::vector<std::string> SplitList(std::string_view text);  // "a, b" -> a b; "" -> nothing
-std::string QuoteToml(std::string_view text);               // a TOML basic string
+// Also takes "a,b","c" and ["a,b", "c"], for items with commas.
+std::vector<std::string> SplitQuotedList(std::string_view text);
+std::string QuoteToml(std::string_view text);  // a TOML basic string
 
 }  // namespace chronik::config

@@ -115,7 +115,7 @@ Result<Value> ParseUnchecked(const OptionSpec& spec, std::string_view text) {
     case OptionType::kBool: return ParseBool(text);
     case OptionType::kFloat: return ToValue(ParseFloat(text));
     case OptionType::kHostPort: return text.empty() ? Value(HostPort{}) : ToValue(ParseHostPort(text));
-    case OptionType::kStringList: return Value(SplitList(text));
+    case OptionType::kStringList: return Value(SplitQuotedList(text));
     case OptionType::kPeers: return ToValue(ParsePeers(text));
     case OptionType::kListeners: return ToValue(ParseListeners(text));
   }

@@ -107,6 +107,9 @@ std::vector<OptionSpec> SecurityOptions() {
   return {
       {.section = "security", .key = "authorization", .type = kBool, .default_text = "false", .range = "",
        .doc = "Checks every request against the ACLs, and denies what none allows. Use one value on all nodes."},
+      {.section = "security", .key = "allow_everyone_if_no_acl_found", .type = kBool, .default_text = "false", .range = "",
+       .doc = "Everybody may use a resource that no ACL covers. That includes the cluster, and so its ACLs and users, until "
+              "it has an ACL."},
       {.section = "security", .key = "super_users", .type = kStringList, .default_text = "", .range = "",
        .doc = "Principals that may do everything, such as `User:admin`."},
       {.section = "security", .key = "sasl_mechanisms", .type = kStringList, .default_text = "", .range = "",
@@ -152,6 +155,7 @@ SecuritySettings MakeSecuritySettings(const Config& config) {
   const Findings keys{config};
   const auto time = [&keys](const char* name) { return Duration(keys.Get<int64_t>(name)); };
   return {.authorization = keys.Get<bool>("security.authorization"),
+          .allow_everyone_if_no_acl_found = keys.Get<bool>("security.allow_everyone_if_no_acl_found"),
           .super_users = keys.Get<StringList>("security.super_users"),
           .sasl_mechanisms = keys.Get<StringList>("security.sasl_mechanisms"),
           .principal_mapping_rules = keys.Text("security.principal_mapping_rules"),
@@ -176,7 +180,9 @@ std::vector<std::string> SecurityProblems(const Config& config) {
   CheckOAuth(found);
   for (const std::string& user : found.Get<StringList>("security.super_users")) {
     if (user.find(':') == std::string::npos) {
-      found.Add("security.super_users", "'" + user + "' lacks its type: write User:" + user);
+      found.Add("security.super_users",
+                "'" + user + "' lacks its type: write User:" + user +
+                    (user.find('=') != std::string::npos ? ", or put a subject with commas in double quotes" : ""));
     } else if (user.find(";User:") != std::string::npos || user == "User:*") {
       found.Add("security.super_users", "'" + user + "' is not one principal; list each by itself");
     }
@@ -195,6 +201,12 @@ std::vector<std::string> SecurityWarnings(const Config& config) {
   if (!found.Get<bool>("security.authorization") && !found.Get<StringList>("security.super_users").empty())
     found.Add("security.super_users",
               "has no effect while security.authorization is false: everybody may do everything");
+  if (found.Get<bool>("security.allow_everyone_if_no_acl_found")) {
+    found.Add("security.allow_everyone_if_no_acl_found",
+              found.Get<bool>("security.authorization")
+                  ? "every client can change ACLs and users unless the cluster resource has an ACL"
+                  : "has no effect while security.authorization is false");
+  }
   if (std::ranges::none_of(listeners, &Listener::sasl)) {
     if (!found.Text("security.oauth.jwks_url").empty()) found.Add("security.oauth.jwks_url", "no listener has SASL");
     if (found.HasPlugin("authenticator")) found.Add("plugins.authenticator.plugin", "no listener has SASL");

@@ -24,6 +24,7 @@ struct OAuthSettings {
 
 struct SecuritySettings {
   bool authorization = false;
+  bool allow_everyone_if_no_acl_found = false;
   std::vector<std::string> super_users;
   std::vector<std::string> sasl_mechanisms;  // empty: all that are possible
   std::string principal_mapping_rules;

@@ -17,7 +17,8 @@ Status ClientSecurity::Start(std::vector<Executor*> shards) {
   CHRONIK_RETURN_IF_ERROR(audit_->CheckFile());
   services_.audit = audit_.get();
   if (security.authorization)
-    services_.authorizer = &authorizer_.emplace(security.super_users, plugins_.policy ? &*plugins_.policy : nullptr);
+    services_.authorizer = &authorizer_.emplace(security.super_users, plugins_.policy ? &*plugins_.policy : nullptr,
+                                                security.allow_everyone_if_no_acl_found);
   services_.max_session_lifetime = security.max_session_lifetime;
   return std::ranges::any_of(settings_.broker.listeners, &config::Listener::sasl) ? StartSasl(std::move(shards))
                                                                                   : Status();

@@ -19,6 +19,12 @@ void AclTable::Set(const Acl& acl, bool present) {
   if (present == (at != grants.end() && *at == acl.grant)) return;
   present ? grants.insert(at, acl.grant) : grants.erase(at);
   present ? ++size_ : --size_;
+  const size_t count = counts_.Find(key) != nullptr ? *counts_.Find(key) : 0;
+  if (present || count > 1) {
+    counts_.Put(key, present ? count + 1 : count - 1);
+  } else {
+    counts_.Erase(key);
+  }
   if (grants.empty()) {
     resources->Erase(key);
   } else {
@@ -29,6 +35,12 @@ void AclTable::Set(const Acl& acl, bool present) {
   } else {
     by_principal_.Put(acl.principal, std::move(resources));
   }
+}
+
+bool AclTable::Covers(ResourceType type, std::string_view name) const {
+  bool covered = false;
+  ForEachPattern(counts_, type, name, [&covered](size_t) { covered = true; });
+  return covered;
 }
 
 std::vector<Acl> AclTable::List() const {

@@ -38,7 +38,12 @@ class AclTable {
   }
   // Calls f(const AclGrant&) for each ACL of exactly this principal whose pattern covers the resource.
   template <class F>
-  void ForEachCovering(std::string_view principal, ResourceType type, std::string_view name, const F& f) const;
+  void ForEachCovering(std::string_view principal, ResourceType type, std::string_view name, const F& f) const {
+    if (const auto* const found = by_principal_.Find(principal))
+      ForEachPattern(**found, type, name, [&f](const Grants& grants) { std::ranges::for_each(grants, f); });
+  }
+  // Whether an ACL of any principal covers the resource.
+  bool Covers(ResourceType type, std::string_view name) const;
 
   friend bool operator==(const AclTable& a, const AclTable& b) { return a.List() == b.List(); }
 
@@ -48,21 +53,23 @@ class AclTable {
   using Grants = std::vector<AclGrant>;  // ascending
   using Resources = SortedMap<Key, Grants>;
 
+  // Calls `f` with the value of each pattern that covers the resource.
+  template <class Value, class F>
+  static void ForEachPattern(const SortedMap<Key, Value>& resources, ResourceType type, std::string_view name,
+                             const F& f);
   void Set(const Acl& acl, bool present);
   std::vector<Acl> List() const;
 
   SortedMap<std::string, std::shared_ptr<const Resources>> by_principal_;
+  SortedMap<Key, size_t> counts_;  // of all principals' ACLs
   size_t size_ = 0;
 };
 
-template <class F>
-void AclTable::ForEachCovering(std::string_view principal, ResourceType type, std::string_view name, const F& f) const {
-  const auto* const found = by_principal_.Find(principal);
-  if (found == nullptr) return;
-  const Resources& resources = **found;
+template <class Value, class F>
+void AclTable::ForEachPattern(const SortedMap<Key, Value>& resources, ResourceType type, std::string_view name,
+                              const F& f) {
   for (const std::string_view literal : {name, kWildcard}) {
-    if (const Grants* grants = resources.Find(KeyView(type, PatternType::kLiteral, literal)))
-      std::ranges::for_each(*grants, f);
+    if (const Value* value = resources.Find(KeyView(type, PatternType::kLiteral, literal))) f(*value);
   }
   // The greatest stored prefix up to `name` is either a prefix of it, or shows how much of it a shorter one can have.
   while (!name.empty()) {
@@ -71,7 +78,7 @@ void AclTable::ForEachCovering(std::string_view principal, ResourceType type, st
     const auto& [its_type, pattern, prefix] = floor->first;
     if (its_type != type || pattern != PatternType::kPrefixed) return;
     const auto common = static_cast<size_t>(std::ranges::mismatch(prefix, name).in1 - prefix.begin());
-    if (common == prefix.size()) std::ranges::for_each(floor->second, f);
+    if (common == prefix.size()) f(floor->second);
     name = name.substr(0, std::min(common, prefix.size() - 1));
   }
 }

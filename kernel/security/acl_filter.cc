@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "kernel/metadata/topic_name.h"
 #include "kernel/security/acl_names.h"
 #include "kernel/security/address.h"
 
@@ -84,6 +85,24 @@ std::vector<metadata::Acl> FindAcls(const metadata::AclTable& acls, const AclFil
 bool Covers(const metadata::AclResource& pattern, std::string_view name) {
   if (pattern.pattern == metadata::PatternType::kPrefixed) return name.starts_with(pattern.name);
   return pattern.name == name || pattern.name == metadata::kWildcard;
+}
+
+std::string WarningOf(const metadata::Acl& acl) {
+  const std::string& name = acl.resource.name;
+  const bool prefixed = acl.resource.pattern == metadata::PatternType::kPrefixed;
+  const std::string principal = "the principal '" + acl.principal + "' ";
+  if (!acl.principal.starts_with("User:")) return principal + "matches no user: their principals begin with 'User:'";
+  if (acl.principal.starts_with("User: ") || acl.principal.ends_with(' '))
+    return principal + "matches only a name with that space";
+  if (acl.principal != metadata::kEveryUser && acl.principal.find('*') != std::string::npos)
+    return principal + "matches only that very name: only User:* is a wildcard";
+  if (!prefixed && name == metadata::kWildcard) return "";
+  if (name.find('*') != std::string::npos)
+    return "'" + name + "' matches only a name with an asterisk: use a prefix without it, or the literal name * alone";
+  const bool dots = prefixed && (name == "." || name == "..");
+  if (acl.resource.type == metadata::ResourceType::kTopic && !dots && !metadata::ValidateTopicName(name).ok())
+    return "'" + name + "' matches no valid topic name";
+  return "";
 }
 
 }  // namespace chronik::security

@@ -28,6 +28,9 @@ Status CheckPrincipal(std::string_view principal);
 Status CheckAcl(const metadata::Acl& acl);
 Status CheckFilter(const AclFilter& filter);
 
+// Why a valid ACL probably matches nothing that its author meant; or empty.
+std::string WarningOf(const metadata::Acl& acl);
+
 std::vector<metadata::Acl> FindAcls(const metadata::AclTable& acls, const AclFilter& filter);
 
 // Whether the pattern applies to the resource of this name.

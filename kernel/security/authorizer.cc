@@ -56,6 +56,8 @@ bool Authorizer::Allows(const metadata::AclTable& acls, const Action& action) co
   if (super_users_.contains(action.principal)) return true;
   const auto decision = engine_ != nullptr ? engine_->Decide(action) : PolicyEngine::Decision::kAbstain;
   if (decision != PolicyEngine::Decision::kAbstain) return decision == PolicyEngine::Decision::kAllow;
+  constexpr std::string_view kUnusedName("\0", 1);
+  if (allow_without_acls_ && !acls.Covers(action.type, action.name.value_or(kUnusedName))) return true;
   return action.name ? AclsAllow(acls, action, *action.name) : AclsAllowAny(acls, action);
 }
 

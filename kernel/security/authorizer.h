@@ -2,7 +2,8 @@
 // Decides whether a principal may perform an operation, as Kafka's StandardAuthorizer does:
 //   1. A super user may do everything.
 //   2. The policy engine, if there is one, allows, denies or abstains.
-//   3. A matching DENY denies, else a matching ALLOW allows, else the operation is denied.
+//   3. With `allow_without_acls`, everybody may use a resource that nobody's ACL covers.
+//   4. A matching DENY denies, else a matching ALLOW allows, else the operation is denied.
 // An ALLOW of READ, WRITE, DELETE or ALTER implies DESCRIBE, and of ALTER_CONFIGS implies DESCRIBE_CONFIGS. A DENY
 // implies nothing.
 #pragma once
@@ -38,8 +39,11 @@ class PolicyEngine {
 class Authorizer {
  public:
   // `engine` may be null, and outlives this.
-  explicit Authorizer(const std::vector<std::string>& super_users, PolicyEngine* engine = nullptr)
-      : super_users_(super_users.begin(), super_users.end()), engine_(engine) {}
+  explicit Authorizer(const std::vector<std::string>& super_users, PolicyEngine* engine = nullptr,
+                      bool allow_without_acls = false)
+      : super_users_(super_users.begin(), super_users.end()),
+        engine_(engine),
+        allow_without_acls_(allow_without_acls) {}
 
   bool Allows(const metadata::AclTable& acls, const Action& action) const;
   // Without an engine, a decision changes only with the ACLs.
@@ -48,6 +52,7 @@ class Authorizer {
  private:
   const std::set<std::string, std::less<>> super_users_;
   PolicyEngine* const engine_;
+  const bool allow_without_acls_;
 };
 
 }  // namespace chronik::security

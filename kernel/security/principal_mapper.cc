@@ -2,9 +2,10 @@
 #include "kernel/security/principal_mapper.h"
 
 #include <re2/re2.h>
+#include <unicase.h>
 
 #include <algorithm>
-#include <cctype>
+#include <cstdlib>
 #include <memory>
 #include <utility>
 
@@ -46,6 +47,16 @@ std::string RewriteOf(std::string_view replacement, int groups) {
   return rewrite;
 }
 
+// Unicode's full mapping, as Java's toLowerCase and toUpperCase in the English locale.
+std::string InCase(const std::string& name, bool lower) {
+  size_t size = 0;
+  const std::unique_ptr<uint8_t, void (*)(void*)> mapped(
+      (lower ? u8_tolower : u8_toupper)(reinterpret_cast<const uint8_t*>(name.data()), name.size(), nullptr, nullptr,
+                                        nullptr, &size),
+      &std::free);
+  return mapped ? std::string(mapped.get(), mapped.get() + size) : name;
+}
+
 }  // namespace
 
 Result<PrincipalMapper::Rule> PrincipalMapper::TakeRule(std::string_view& text) {
@@ -84,12 +95,7 @@ std::optional<std::string> PrincipalMapper::PrincipalOf(const std::string& subje
     std::string name = subject;
     if (rule.pattern && !RE2::Extract(subject, *rule.pattern, rule.rewrite, &name)) continue;
     if (name.empty()) break;
-    for (char& c : name) {
-      const auto letter = static_cast<unsigned char>(c);
-      if (rule.letter_case != 0)
-        c = static_cast<char>(rule.letter_case == 'L' ? std::tolower(letter) : std::toupper(letter));
-    }
-    return "User:" + name;
+    return "User:" + (rule.letter_case != 0 ? InCase(name, rule.letter_case == 'L') : name);
   }
   return std::nullopt;
 }

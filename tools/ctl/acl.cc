@@ -4,6 +4,7 @@
 #include <iostream>
 #include <set>
 
+#include "kernel/base/printable.h"
 #include "kernel/metadata/acl.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
@@ -88,6 +89,11 @@ Json::Value ExpandAclOptions(const AclOptions& options) {
 
 // `outcome` follows the count in the line below the table; empty: no such line.
 int PrintAcls(const Globals& globals, const Json::Value& response, const std::string& outcome) {
+  std::set<std::string> warnings;
+  for (const Json::Value& acl : response["acls"]) {
+    if (acl.isMember("warning") && outcome != "deleted" && warnings.insert(acl["warning"].asString()).second)
+      std::cerr << "chronikctl: warning: " << Printable(acl["warning"].asString()) << "\n";
+  }
   if (globals.json()) {
     PrintJson(response);
     return kOk;
