@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "kernel/auth/key_cache.h"
+#include "kernel/auth/password_cache.h"
 #include "kernel/auth/plugin_authenticator.h"
 #include "kernel/security/jwt.h"
 #include "kernel/security/sasl.h"
@@ -17,8 +18,8 @@ namespace chronik::auth {
 
 class Authenticator final : public security::CredentialChecker {
  public:
-  // Checks under way. Beyond it clients are disconnected and try again, so that strangers cannot queue work without
-  // end.
+  // Checks of passwords under way, and likewise of tokens. Beyond it clients are disconnected and try again, so that
+  // strangers cannot queue work without end.
   static constexpr size_t kChecksMax = 1000;
 
   // Everything that it points to outlives the checks.
@@ -28,6 +29,7 @@ class Authenticator final : public security::CredentialChecker {
     KeyCache* keys = nullptr;  // null: there is no JWKS
     security::TokenRules rules = {};
     const PluginAuthenticator* plugin = nullptr;  // may be null
+    Executor* password_worker = nullptr;          // keeps slow hashes out of the way of tokens; null: `worker`
   };
 
   explicit Authenticator(Parts parts) : parts_(std::move(parts)) {}
@@ -45,7 +47,9 @@ class Authenticator final : public security::CredentialChecker {
   void CheckToken(std::string token, Done done) const;
 
   const Parts parts_;
-  std::atomic<size_t> checks_{0};
+  PasswordCache passwords_;
+  std::atomic<size_t> password_checks_{0};
+  std::atomic<size_t> token_checks_{0};
 };
 
 }  // namespace chronik::auth

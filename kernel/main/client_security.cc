@@ -28,6 +28,7 @@ Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
   using enum security::Mechanism;
   const config::OAuthSettings& oauth = settings_.security.oauth;
   if (!oauth.jwks_url.empty()) {
+    token_thread_ = std::make_unique<server::Shard>("tokens");
     jwks_thread_ = std::make_unique<server::Shard>("jwks");
     keys_ = std::make_unique<auth::KeyCache>(
         *jwks_thread_,
@@ -37,10 +38,11 @@ Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
   password_thread_ = std::make_unique<server::Shard>("sasl");
   authenticator_ = std::make_unique<auth::Authenticator>(
       auth::Authenticator::Parts{std::move(shards),
-                                 password_thread_.get(),
+                                 token_thread_.get(),
                                  keys_.get(),
                                  {oauth.issuer, oauth.audience, oauth.principal_claim, oauth.clock_skew},
-                                 plugins_.authenticator ? &*plugins_.authenticator : nullptr});
+                                 plugins_.authenticator ? &*plugins_.authenticator : nullptr,
+                                 password_thread_.get()});
   services_.checker = authenticator_.get();
   const std::vector<std::string>& wanted = settings_.security.sasl_mechanisms;
   for (const security::Mechanism mechanism : {kPlain, kScramSha256, kScramSha512, kOAuthBearer}) {
@@ -57,8 +59,9 @@ Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
 
 void ClientSecurity::StopChecks() {
   stopping_.store(true);
-  if (password_thread_) password_thread_->Stop();  // first: it passes tokens on to the other
+  if (password_thread_) password_thread_->Stop();
   if (!keys_) return;
+  token_thread_->Stop();  // first: it passes tokens on to the other
   keys_->Stop();
   jwks_thread_->Stop();
 }

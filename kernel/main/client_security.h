@@ -50,6 +50,7 @@ class ClientSecurity {
   std::atomic<bool> stopping_{false};
   // An open broker needs none of these threads.
   std::unique_ptr<server::Shard> password_thread_;
+  std::unique_ptr<server::Shard> token_thread_;
   std::unique_ptr<server::Shard> jwks_thread_;
   std::unique_ptr<server::Shard> audit_thread_;
   std::unique_ptr<auth::KeyCache> keys_;
