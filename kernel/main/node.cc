@@ -430,6 +430,7 @@ Status Node::Start() {
   }
   server::Limits limits;
   limits.connections_max = n.resources.connections;
+  limits.lobby_bytes_max = n.resources.lobby_bytes;
   limits.request_bytes_max = b.socket_request_bytes_max;
   limits.connection_bytes_max = b.connection_request_bytes_max;
   limits.total_bytes_max = n.resources.request_bytes;

@@ -31,6 +31,7 @@ constexpr uint32_t kShortestRequest = 8;  // api key, version, correlation id
 // own.
 constexpr size_t kSliceBytesMin = kReadAheadBytes / 4;
 constexpr auto kTimerStep = std::chrono::seconds(5);
+constexpr auto kLobbyCheck = std::chrono::seconds(1);
 constexpr auto kTaskTime = std::chrono::milliseconds(1);  // many small requests, and few large ones
 constexpr auto kMemoryRetry = std::chrono::milliseconds(20);
 
@@ -68,7 +69,7 @@ void Connection::Start() {
   stream_.socket().set_option(asio::ip::tcp::no_delay(true), ignored);
   stream_.socket().non_blocking(true, ignored);  // for EvictableWrite and TLS
   ArmTimer();
-  Greet({*state_.dispatcher, shard_, *listener_, stream_, *session_, place_},
+  Greet({*state_.dispatcher, shard_, *listener_, stream_, *session_, place_, ticket_, state_.limits},
         [self = shared_from_this()](const Status& status) {
           if (self->closed_) return;
           if (!status.ok())
@@ -175,6 +176,7 @@ void Connection::DropBlock() {
 
 // Reads into the block; grows it towards the request's length as its bytes arrive, never far ahead of them.
 void Connection::Read() {
+  if (ticket_ != 0 && Identified()) shard_.lobby.Leave(std::exchange(ticket_, 0));
   if (reading_ || closed_) return;
   if (!MayRead()) return Pause();
   const size_t present = end_ - begin_;
@@ -466,17 +468,24 @@ void Connection::ArmTimer() {
 }
 
 void Connection::WakeAt(SteadyClock::time_point when) {
-  timer_.expires_at(Identified() ? when : std::min(when, identify_by_));
+  timer_.expires_at(Identified() ? when : std::min({when, identify_by_, SteadyClock::now() + kLobbyCheck}));
   timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
     const auto self = weak.lock();
     if (!error && self && !self->closed_) self->OnTimer();
   });
 }
 
+// Whether others wait for this connection's place, and it was the client's turn at three checks.
+bool Connection::BlocksLobby() {
+  const bool waits_for_us = !slots_.empty() || (stream_.tls() != nullptr && stream_.tls()->on_worker());
+  return shard_.lobby.IsInside(ticket_) && !waits_for_us && ++stalled_checks_ >= 3 && shard_.lobby.crowded();
+}
+
 void Connection::OnTimer() {
   const auto now = SteadyClock::now();
   if (!Identified() && now >= identify_by_)
     return Refuse("it did not authenticate within security.authentication_timeout");
+  if (BlocksLobby()) return Refuse("it authenticates slowly while other clients wait for memory");
   if (Unread() > state_.limits.idle_timeout) return Refuse("it does not read its responses");
   if (ending_ && !writing_) {
     const auto end = std::ranges::find_if(slots_, [](const Slot& slot) { return slot.end.has_value(); });
@@ -536,6 +545,7 @@ void Connection::Close() {
   if (std::exchange(closed_, true)) return;
   stream_.Close();
   place_.reset();
+  shard_.lobby.Leave(std::exchange(ticket_, 0));
   timer_.cancel();
   for (const Slot& slot : slots_) {
     if (slot.answered) Uncharge(slot.charged);

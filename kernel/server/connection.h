@@ -91,6 +91,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void RefuseInTurn(std::string why);   // after the answers to what was asked before
   void Refuse(const std::string& why);  // closes, and says so in the log
   bool Identified() const { return greeted_ && session_->identified(); }
+  bool BlocksLobby();
   bool IsThrottled();
   bool CloseIfRevoked();
 
@@ -104,6 +105,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   const std::shared_ptr<security::Session> session_;
   const std::chrono::steady_clock::time_point identify_by_;
   std::shared_ptr<void> place_;  // api::Admission
+  Lobby::Ticket ticket_ = 0;
+  int stalled_checks_ = 0;  // in the lobby
   bool greeted_ = false;
   bool throttled_ = false;
   // [begin_, end_) of the block has arrived and is not taken yet.

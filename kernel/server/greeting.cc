@@ -21,13 +21,30 @@ Status TakePrincipal(const Greeting& greeting, const TlsChannel& tls) {
 void Secure(const Greeting& greeting, Callback<Status> done) {
   if (!greeting.listener.tls) return done({});
   TlsChannel& tls = greeting.stream.BeginTls(*greeting.listener.tls);
-  tls.Handshake([greeting, &tls, done = std::move(done)](const boost::system::error_code& error, size_t) mutable {
-    const Status outcome = error ? security::Refusal(tls.failure()) : TakePrincipal(greeting, tls);
-    const bool open = greeting.stream.socket().is_open();  // else the dispatcher may be gone
-    if (open && !outcome.ok() && !outcome.error().message.empty())
-      greeting.dispatcher.OnTlsFailure(greeting.session, outcome.error().message);
-    done(outcome);
-  });
+  tls.Handshake(*greeting.shard.handshakes,
+                [greeting, &tls, done = std::move(done)](const boost::system::error_code& error, size_t) mutable {
+                  const Status outcome = error ? security::Refusal(tls.failure()) : TakePrincipal(greeting, tls);
+                  const bool open = greeting.stream.socket().is_open();  // else the dispatcher may be gone
+                  if (open && !outcome.ok() && !outcome.error().message.empty())
+                    greeting.dispatcher.OnTlsFailure(greeting.session, outcome.error().message);
+                  done(outcome);
+                });
+}
+
+// A client that has sent nothing needs no memory yet.
+void EnterLobby(const Greeting& greeting, Callback<Status> done) {
+  if (!greeting.listener.tls && !greeting.listener.sasl) return done({});
+  greeting.stream.socket().async_wait(
+      boost::asio::socket_base::wait_read,
+      [greeting, done = std::move(done)](const boost::system::error_code& error) mutable {
+        if (error || !greeting.stream.socket().is_open()) return done(security::Refusal(""));
+        constexpr uint64_t kHandshakeBytes = 176 << 10;  // OpenSSL takes a ClientHello of 128 KiB
+        const uint64_t bytes = greeting.limits.authentication_bytes_max + (greeting.listener.tls ? kHandshakeBytes : 0);
+        greeting.ticket = greeting.shard.lobby.Enter(bytes, [greeting, done = std::move(done)]() mutable {
+          greeting.shard.shard->Post(
+              [greeting, done = std::move(done)]() mutable { Secure(greeting, std::move(done)); });
+        });
+      });
 }
 
 }  // namespace
@@ -36,9 +53,9 @@ void Greet(const Greeting& greeting, Callback<Status> done) {
   Result<api::Admission> admission = greeting.dispatcher.Admit(greeting.shard.id, greeting.session.address());
   if (!admission.ok()) return done(admission.error());
   greeting.place = std::move(admission->place);
-  if (admission->delay == Duration(0)) return Secure(greeting, std::move(done));
-  greeting.shard.shard->Schedule(admission->delay,
-                                 [greeting, done = std::move(done)]() mutable { Secure(greeting, std::move(done)); });
+  if (admission->delay == Duration(0)) return EnterLobby(greeting, std::move(done));
+  greeting.shard.shard->Schedule(
+      admission->delay, [greeting, done = std::move(done)]() mutable { EnterLobby(greeting, std::move(done)); });
 }
 
 std::string PeerOf(const boost::asio::ip::tcp::socket& socket) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The admission of a new connection, before its first request: the limits of its address, then the TLS handshake.
+// The admission of a new connection, before its first request: the limits of its address, a place in the lobby, then
+// the TLS handshake.
 #pragma once
 
 #include <memory>
@@ -21,6 +22,8 @@ struct Greeting {
   Stream& stream;
   security::Session& session;
   std::shared_ptr<void>& place;  // see api::Admission
+  Lobby::Ticket& ticket;         // set if there is TLS or SASL; the connection leaves the lobby
+  const Limits& limits;
 };
 
 // `done` must keep everything in `greeting` alive, and may run inside the call. An error without a text means that the

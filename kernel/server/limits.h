@@ -29,6 +29,7 @@ struct Limits {
   // For TLS and SASL together, and the largest request before SASL has succeeded.
   std::chrono::milliseconds authentication_timeout{10000};
   uint32_t authentication_bytes_max = 16u << 10;
+  uint64_t lobby_bytes_max = 256u << 20;  // of all connections that are in TLS or SASL
 };
 
 // What a connection reads when it expects nothing; not counted above.

@@ -58,6 +58,7 @@ struct Server::Impl {
   std::shared_ptr<ServerState> state = std::make_shared<ServerState>();
   host::ComputedGauge open;
   host::ComputedGauge memory;
+  std::vector<std::unique_ptr<Shard>> handshake_threads;
   Shard* accepting;
   // The rest: the accepting shard's thread only, but for Listen.
   std::list<Port> ports;
@@ -65,6 +66,15 @@ struct Server::Impl {
   bool stopping = false;
 
   explicit Impl(Shard* shard) : accepting(shard) {}
+
+  // Signatures take milliseconds, which Raft on the shards cannot spare.
+  void StartHandshakeThreads() {
+    constexpr size_t kShardsPerThread = 2;
+    for (const auto& shard : state->shards) {
+      if (shard->id.value % kShardsPerThread == 0) handshake_threads.push_back(std::make_unique<Shard>("tls"));
+      shard->handshakes = handshake_threads.back().get();
+    }
+  }
 
   void AcceptNext(Port& port) {
     ShardState& target = *state->shards[next_shard++ % state->shards.size()];
@@ -116,8 +126,8 @@ Server::Server(std::vector<Shard*> shards, host::MetricsRegistry& metrics, Limit
   ServerState& s = *impl_->state;
   s.limits = limits;
   for (size_t i = 0; i < shards.size(); ++i) {
-    s.shards.push_back(
-        std::make_unique<ShardState>(ShardState{ShardId(static_cast<uint32_t>(i)), shards[i], {}, false}));
+    s.shards.push_back(std::make_unique<ShardState>(ShardState{
+        ShardId(static_cast<uint32_t>(i)), shards[i], {}, false, {}, Lobby(limits.lobby_bytes_max / shards.size())}));
   }
   s.requests = &metrics.Counter("chronik_requests_total", "Requests received from clients");
   s.bytes_in = &metrics.Counter("chronik_received_bytes_total", "Bytes received from clients");
@@ -151,12 +161,13 @@ Result<uint16_t> Server::Listen(const std::string& host, uint16_t port, Listener
   acceptor.open(endpoint.protocol(), error);
   if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) acceptor.bind(endpoint, error);
-  if (!error) acceptor.listen(1024, error);
+  if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);
   if (error) {
     return Error{StartErrorOf(error.value()),
                  "cannot listen on " + where + ": " + error.message() +
                      (error == asio::error::address_in_use ? "; another program has this port" : "")};
   }
+  if (listener.tls && impl_->handshake_threads.empty()) impl_->StartHandshakeThreads();
   impl_->ports.push_back(
       {std::move(acceptor), std::make_shared<const Listener>(std::move(listener)), {endpoint.address(), 0}});
   return impl_->ports.back().acceptor.local_endpoint().port();
@@ -214,6 +225,7 @@ void Server::Stop(std::chrono::milliseconds deadline) {
   end_all(&Connection::Drain);
   impl_->state->WaitUntilEmpty(until);
   end_all(&Connection::Close);
+  for (const auto& thread : impl_->handshake_threads) thread->Stop();
 }
 
 }  // namespace chronik::server

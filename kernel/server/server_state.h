@@ -17,6 +17,7 @@
 #include "kernel/host/metrics.h"
 #include "kernel/server/dispatcher.h"
 #include "kernel/server/limits.h"
+#include "kernel/server/lobby.h"
 #include "kernel/server/response_memory.h"
 #include "kernel/server/shard.h"
 
@@ -30,6 +31,8 @@ struct ShardState {
   std::unordered_set<std::shared_ptr<Connection>> connections;  // the shard's thread only
   bool draining = false;
   ResponseMemory responses = {};
+  Lobby lobby{0};
+  Executor* handshakes = nullptr;  // set if a listener has TLS
 };
 
 // Members and functions: any thread, but for what belongs to a shard.

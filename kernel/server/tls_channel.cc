@@ -60,7 +60,11 @@ TlsChannel::~TlsChannel() { SSL_free(ssl_); }
 
 // OpenSSL is told to retry whatever happened; ErrorOf then reports the socket's error.
 int TlsChannel::Receive(char* data, int size) {
-  if (socket_error_ || drained_) return -1;
+  if (const size_t bytes = incoming_.copy(data, static_cast<size_t>(size))) {
+    incoming_.substr(bytes).swap(incoming_);
+    return static_cast<int>(bytes);
+  }
+  if (on_worker_ || socket_error_ || drained_) return -1;
   SocketError error;
   const size_t bytes = socket_.read_some(asio::buffer(data, static_cast<size_t>(size)), error);
   drained_ = bytes < static_cast<size_t>(size);
@@ -101,15 +105,41 @@ void TlsChannel::Complete(Handler done, const SocketError& error, size_t bytes) 
   asio::post(socket_.get_executor(), [done = std::move(done), error, bytes]() mutable { done(error, bytes); });
 }
 
-void TlsChannel::Handshake(Handler done) {
-  ERR_clear_error();
-  const int result = SSL_do_handshake(ssl_);
-  const SocketError error = result == 1 ? SocketError() : ErrorOf(result);
+void TlsChannel::Handshake(Executor& worker, Handler done) {
+  std::array<char, kRecordBytes> block;
+  SocketError error;
+  incoming_.append(block.data(), socket_.read_some(asio::buffer(block), error));
+  if (!error) return Compute(worker, std::move(done));
+  OnComputed(worker, error, std::move(done));
+}
+
+void TlsChannel::Compute(Executor& worker, Handler done) {
+  on_worker_ = true;
+  worker.Post([this, &worker, home = socket_.get_executor(), done = std::move(done)]() mutable {
+    SocketError error = asio::error::operation_aborted;
+    if (!abandoned_.load()) {
+      ERR_clear_error();
+      const int result = SSL_do_handshake(ssl_);
+      error = result == 1 ? SocketError() : ErrorOf(result);
+    }
+    asio::post(home, [this, &worker, error, done = std::move(done)]() mutable {
+      on_worker_ = false;
+      OnComputed(worker, error, std::move(done));
+    });
+  });
+}
+
+void TlsChannel::OnComputed(Executor& worker, const SocketError& error, Handler done) {
   const SocketError flushed = Flush();  // also the alert of a failure
-  const auto again = [this](Handler next) { Handshake(std::move(next)); };
   if (error && error != asio::error::would_block) return Complete(std::move(done), error, 0);
-  if (flushed == asio::error::would_block) return Await(asio::socket_base::wait_write, std::move(done), again);
-  if (!flushed && error) return Await(asio::socket_base::wait_read, std::move(done), again);
+  if (flushed == asio::error::would_block) {
+    return Await(asio::socket_base::wait_write, std::move(done),
+                 [this, &worker, error](Handler next) { OnComputed(worker, error, std::move(next)); });
+  }
+  if (!flushed && error) {
+    return Await(asio::socket_base::wait_read, std::move(done),
+                 [this, &worker](Handler next) { Handshake(worker, std::move(next)); });
+  }
   SSL_set_default_read_buffer_len(ssl_, kTlsBatchBytes + kBatchOverheadBytes);
   Complete(std::move(done), flushed, 0);
 }
@@ -191,7 +221,8 @@ void TlsChannel::AsyncWriteSome(Parts parts, Handler done) {
 }
 
 void TlsChannel::Shutdown() {
-  if (broken_ || SSL_is_init_finished(ssl_) != 1 || !outgoing_.empty()) return;
+  abandoned_.store(true);
+  if (on_worker_ || broken_ || SSL_is_init_finished(ssl_) != 1 || !outgoing_.empty()) return;
   SSL_shutdown(ssl_);
   ERR_clear_error();
   static_cast<void>(Flush());

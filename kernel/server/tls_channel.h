@@ -6,12 +6,14 @@
 #include <openssl/bio.h>
 #include <openssl/types.h>
 
+#include <atomic>
 #include <boost/asio/ip/tcp.hpp>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 
+#include "kernel/base/clock.h"
 #include "kernel/base/function.h"
 #include "kernel/server/tls_context.h"
 
@@ -30,7 +32,9 @@ class TlsChannel {
   TlsChannel(const TlsChannel&) = delete;
   TlsChannel& operator=(const TlsChannel&) = delete;
 
-  void Handshake(Handler done);
+  // Computes on `worker`, which never touches the socket.
+  void Handshake(Executor& worker, Handler done);
+  bool on_worker() const { return on_worker_; }
   // Why the handshake failed; empty if the client merely went away.
   const std::string& failure() const { return failure_; }
   // The subject of the client's verified certificate, if it has shown one.
@@ -47,6 +51,8 @@ class TlsChannel {
 
  private:
   static BIO_METHOD* MakeBioMethod();
+  void Compute(Executor& worker, Handler done);
+  void OnComputed(Executor& worker, const SocketError& error, Handler done);
   int Receive(char* data, int size);
   size_t Encrypt(Parts parts);
   SocketError Flush();
@@ -59,6 +65,9 @@ class TlsChannel {
   const TlsContext& context_;
   uint64_t checked_generation_;
   SSL* const ssl_;
+  bool on_worker_ = false;  // the worker owns `ssl_` and the members below
+  std::atomic<bool> abandoned_{false};
+  std::string incoming_;      // read for the worker
   std::string outgoing_;      // records that the socket has not taken yet
   size_t sent_ = 0;           // of outgoing_
   size_t encrypted_ = 0;      // the caller's bytes in outgoing_
