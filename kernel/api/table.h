@@ -20,6 +20,7 @@ struct ApiEntry {
   int16_t max_version;
   void (*handle)(CallPtr call);
   Rule rule;
+  uint32_t element_bytes = 512;  // the memory for serving one element of a list; see weight.h
 };
 
 std::span<const ApiEntry> Apis();  // ascending by key

@@ -432,6 +432,7 @@ Status Node::Start() {
   limits.connections_max = n.resources.connections;
   limits.lobby_bytes_max = n.resources.lobby_bytes;
   limits.request_bytes_max = b.socket_request_bytes_max;
+  limits.request_weight_max = n.resources.request_weight;
   limits.connection_bytes_max = b.connection_request_bytes_max;
   limits.total_bytes_max = n.resources.request_bytes;
   limits.evictable_bytes_max = n.resources.evictable_bytes;

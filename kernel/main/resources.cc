@@ -43,6 +43,7 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   resources.cache_bytes = std::min({128 * kMiB, kCachePerShard * resources.shards, budget / 8});
   resources.request_bytes = std::min(settings.request_bytes_max, budget / 8);
   resources.evictable_bytes = resources.request_bytes / 4;
+  resources.request_weight = std::min(256 * kMiB, budget / 4);
   resources.fetch_bytes =
       static_cast<uint32_t>(std::clamp(resources.evictable_bytes / 2, 2 * kMiB, kKafkaFetchMaxBytes));
   resources.read_bytes = std::min(256 * kMiB, budget / 16);

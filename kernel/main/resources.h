@@ -17,6 +17,7 @@ struct Resources {
   uint64_t cache_bytes = 0;
   uint64_t request_bytes = 0;    // requests and responses
   uint64_t evictable_bytes = 0;  // the part of them for Fetch responses that wait for their client
+  uint64_t request_weight = 0;   // of one decoded request with its answer
   uint32_t fetch_bytes = 0;      // of one Fetch response
   uint64_t read_bytes = 0;       // reads from the log store in progress
   uint64_t archive_bytes = 0;    // blocks read from the snapshot sink, and read ahead

@@ -62,8 +62,15 @@ std::optional<size_t> Reader::ReadCount(Encoding encoding, size_t element_wire_b
     return Fail("array of " + std::to_string(*count) + " elements in " + std::to_string(remaining()) + " bytes"), 0;
   }
   // No overflow: count <= remaining() and an element is small.
-  if (!ChargeMemory(*count * element_memory_bytes)) return 0;
+  if (!AddWeight(*count * (element_weight_ + 2 * text_around_)) || !ChargeMemory(*count * element_memory_bytes))
+    return 0;
   return count;
+}
+
+bool Reader::AddWeight(size_t bytes) {
+  weight_ += bytes;
+  if (weight_ > weight_max_) Fail("request too heavy");
+  return ok();
 }
 
 bool Reader::ChargeMemory(size_t bytes) {
@@ -85,7 +92,9 @@ std::string Reader::ReadString(Encoding encoding) {
 std::optional<std::string> Reader::ReadNullableString(Encoding encoding) {
   const std::optional<size_t> length = ReadLength(encoding, /*is_string=*/true);
   if (!length) return std::nullopt;
-  if (!ChargeMemory(*length)) return std::string();
+  constexpr size_t kCopiesOfText = 6;  // decoded, as a key, in the answer and its error message, and both encoded
+  if (!AddWeight(kCopiesOfText * *length) || !ChargeMemory(*length)) return std::string();
+  text_around_ += *length;
   std::string text(AsText({frame_.data() + position_, *length}));
   position_ += *length;
   return text;

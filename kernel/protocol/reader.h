@@ -49,6 +49,16 @@ class Reader {
   Reader(Bytes frame, size_t memory_budget)
       : frame_(std::move(frame)), end_(frame_.size()), memory_left_(memory_budget) {}
 
+  // From now on the elements of lists are dropped, and `weight` estimates the memory for serving the request: so many
+  // bytes for each element, and a few copies of each string. Handlers copy a topic's name for each partition, so an
+  // element also weighs the strings of the structures around it. Fails above `weight_max`.
+  void OnlyWeigh(size_t element_bytes, size_t weight_max) {
+    element_weight_ = element_bytes;
+    weight_max_ = weight_max;
+    weight_ = text_around_ = 0;
+  }
+  size_t weight() const { return weight_; }
+
   bool ok() const { return !error_.has_value(); }
   Status status() const { return ok() ? Status() : Status(*error_); }
   // Bytes not read yet; 0 after an error.
@@ -114,18 +124,27 @@ class Reader {
   uint32_t ReadTagCount();
   void LeaveTaggedField(uint32_t tag, bool known, size_t outer_end);
   bool ChargeMemory(size_t bytes);
+  bool AddWeight(size_t bytes);
 
   template <class T, class ReadElement>
   void ReadElements(std::vector<T>& out, size_t count, ReadElement& read) {
     out.clear();
-    out.reserve(count);
-    for (; count > 0 && ok(); --count) read(out.emplace_back());
+    const bool weighs = element_weight_ != 0;
+    out.reserve(weighs ? 0 : count);
+    for (const size_t outer = text_around_; count > 0 && ok(); --count, text_around_ = outer) {
+      if (weighs) out.clear();
+      read(out.emplace_back());
+    }
   }
 
   Bytes frame_;
   size_t position_ = 0;
   size_t end_;  // of the frame, or of the tagged field being read
   size_t memory_left_;
+  size_t element_weight_ = 0;
+  size_t weight_max_ = SIZE_MAX;
+  size_t weight_ = 0;
+  size_t text_around_ = 0;
   std::optional<Error> error_;
 };
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/api/table.h"
+#include "kernel/api/weight.h"
 #include "kernel/base/endian.h"
 #include "kernel/server/dispatcher.h"
 #include "kernel/server/request_metrics.h"
@@ -21,6 +22,7 @@ class ApiDispatcher final : public Dispatcher {
 
   bool AnswerMayBeLarge(ByteView frame) const override { return api::AnswerMayBeLarge(frame); }
   std::optional<int> PipelineOf(ByteView frame) const override { return api::PipelineOf(frame); }
+  Result<size_t> WeightOf(const Bytes& frame, size_t max) const override { return api::WeightOf(frame, max); }
   void Dispatch(Request request, Responder responder) override {
     const bool bare = request.origin.session && request.origin.session->expects_bare_message();
     const int16_t key =

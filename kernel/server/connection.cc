@@ -30,6 +30,7 @@ constexpr uint32_t kShortestRequest = 8;  // api key, version, correlation id
 // A slice keeps its whole block alive, and a record batch stays in memory for long: what is smaller gets bytes of its
 // own.
 constexpr size_t kSliceBytesMin = kReadAheadBytes / 4;
+constexpr size_t kLightRequestBytes = 512;  // shorter requests are not worth weighing
 constexpr auto kTimerStep = std::chrono::seconds(5);
 constexpr auto kLobbyCheck = std::chrono::seconds(1);
 constexpr auto kTaskTime = std::chrono::milliseconds(1);  // many small requests, and few large ones
@@ -254,6 +255,7 @@ bool Connection::TakeFrames() {
     const bool bare = session_->expects_bare_message();
     const bool large = !bare && state_.dispatcher->AnswerMayBeLarge(frame);
     const std::optional<int> pipeline = bare ? std::nullopt : state_.dispatcher->PipelineOf(frame);
+    if (!bare && !Weigh(start, size)) break;
     next_waits_ = MustWait(large, pipeline);
     if (next_waits_) break;
     begin_ = start + size;
@@ -279,16 +281,26 @@ bool Connection::TakeFrames() {
   return !closed_;
 }
 
+// False: the request is refused.
+bool Connection::Weigh(size_t start, size_t size) {
+  if (next_weight_ != 0 || size < kLightRequestBytes) return true;
+  const Result<size_t> weight =
+      state_.dispatcher->WeightOf(block_.Slice(start, size), state_.limits.request_weight_max);
+  if (!weight.ok()) RefuseInTurn(weight.error().message);
+  next_weight_ = weight.ok() && *weight > kReadAheadBytes ? *weight : 0;
+  return weight.ok();
+}
+
 // Whether the next request has to wait for earlier ones, or for memory.
 bool Connection::MustWait(bool large, std::optional<int> pipeline) {
   // A fetch does not end the wait of another: two consumers on one connection would do that to each other without end.
   if (!large) Followed();
   if (!slots_.empty() && (!pipeline || pipeline != slots_.back().pipeline)) return true;
-  if (!large) return false;
-  if (large_in_flight_) return true;
+  if (large && large_in_flight_) return true;
   // The size of the answer is not known yet. Only answers that cannot be evicted hold a fetch back, so that producers
   // that fill the memory do not starve consumers.
-  if (state_.large_answers.load() == 0 || MayTake(1)) return false;
+  const size_t needed = next_weight_ + (large && state_.large_answers.load() != 0 ? 1 : 0);
+  if (needed == 0 || MayTake(needed)) return false;
   WaitForMemory();
   return true;
 }
@@ -331,8 +343,8 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
   const uint64_t id = next_id_++;
   large_in_flight_ |= large;
   half_then_ = 0;
-  slots_.push_back({id, large, false, {}, frame.size(), std::nullopt, pipeline});
-  Charge(frame.size());
+  slots_.push_back({id, large, false, {}, frame.size() + std::exchange(next_weight_, 0), std::nullopt, pipeline});
+  Charge(slots_.back().charged);
   Responder responder([self = shared_from_this(), id](Responder::Kind kind, ByteChain response, const std::string& why,
                                                       std::unique_ptr<ResponseSource> source) {
     self->OnAnswer(id, kind, std::move(response), why, std::move(source));

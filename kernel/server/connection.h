@@ -67,6 +67,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void GiveWay();
   void NoteProgress();
   bool CheckLength(int32_t length);
+  bool Weigh(size_t start, size_t size);
   bool MustWait(bool large, std::optional<int> pipeline);
   void Dispatch(Bytes frame, bool large, std::optional<int> pipeline);
   void Followed();
@@ -129,7 +130,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool gives_way_ = false;  // other tasks of the shard run before the next request is taken
   std::optional<std::chrono::steady_clock::time_point> paused_since_;  // not reading, for reasons of ours
   bool waits_for_memory_ = false;
-  bool has_turn_ = false;  // ServerState::TakeTurn
+  bool has_turn_ = false;   // ServerState::TakeTurn
+  size_t next_weight_ = 0;  // of the next request in the block; 0: light, or not weighed yet
   uint64_t next_id_ = 0;
   std::deque<Slot> slots_;
   size_t charged_ = 0;

@@ -61,6 +61,8 @@ class Dispatcher {
   // Requests of one pipeline take effect in the order of their dispatch, so several may be in flight. Any other
   // request, and one without a pipeline, is dispatched only after all earlier ones were answered.
   virtual std::optional<int> PipelineOf(ByteView frame) const = 0;
+  // The memory for serving the request, beside its frame. An error above `max` closes the connection.
+  virtual Result<size_t> WeightOf(const Bytes& /*frame*/, size_t /*max*/) const { return size_t{0}; }
   // The rest: on the connection's shard.
   virtual void Dispatch(Request request, Responder responder) = 0;
   // For a new connection from this IP address. An error closes it.

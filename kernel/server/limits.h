@@ -11,6 +11,7 @@ namespace chronik::server {
 struct Limits {
   size_t connections_max = 10000;
   uint32_t request_bytes_max = 100u << 20;
+  size_t request_weight_max = 256u << 20;  // Dispatcher::WeightOf
   // A connection reads no further request while it has this many, or these bytes of them and of unsent responses.
   size_t requests_in_flight_max = 64;
   size_t connection_bytes_max = 8u << 20;

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/api/weight.h"
+
+#include <algorithm>
+#include <span>
+#include <string>
+
+#include "kernel/api/table.h"
+#include "kernel/protocol/generated/all_messages.h"
+
+namespace chronik::api {
+
+Result<size_t> WeightOf(const Bytes& frame, size_t weight_max) {
+  protocol::Reader reader(frame);
+  protocol::RequestHeader header;
+  if (!header.Decode(reader).ok()) return size_t{0};
+  const std::span<const ApiEntry> apis = Apis();
+  const auto api = std::ranges::find(apis, header.api_key, &ApiEntry::key);
+  if (api == apis.end()) return size_t{0};
+  reader.OnlyWeigh(api->element_bytes, weight_max);
+  protocol::ForEachRequest([&]<class Request>(std::type_identity<Request>) {
+    if (Request::kApiKey == header.api_key) (void)Request().Decode(reader, header.api_version);
+  });
+  if (reader.weight() <= weight_max) return reader.weight();
+  return Error{ErrorCode::kPolicyViolation,
+               "a request of " + std::string(api->name) + " would take more than " + std::to_string(weight_max >> 20) +
+                   " MiB to serve; its lists may have about " + std::to_string(weight_max / api->element_bytes) +
+                   " elements in all (broker.memory_budget)"};
+}
+
+}  // namespace chronik::api
