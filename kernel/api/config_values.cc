@@ -27,6 +27,7 @@ std::optional<std::string> CoordinatorSettingOf(const model::Settings& settings,
   if (name == "offset.metadata.max.bytes") return std::to_string(groups.max_offset_metadata_bytes);
   if (name == "offsets.retention.minutes") return TextIn<std::chrono::minutes>(groups.offsets_retention);
   if (name == "offsets.topic.num.partitions") return std::to_string(settings.offsets_topic_partitions);
+  if (name == "producer.id.expiration.ms") return TextIn(settings.producer_id_expiration);
   if (name == "transaction.max.timeout.ms") return TextIn(settings.transactions.max_timeout);
   if (name == "transaction.state.log.num.partitions") return std::to_string(settings.transactions_topic_partitions);
   if (name == "transactional.id.expiration.ms") return TextIn(settings.transactions.id_expiration);

@@ -56,6 +56,7 @@ constexpr KafkaName kKafkaNames[] = {
     {"offsets.topic.num.partitions", "groups.offsets_topic_partitions"},
     {"offsets.topic.replication.factor", "cluster.replication_factor"},
     {"process.roles", ""},
+    {"producer.id.expiration.ms", "broker.producer_id_expiration"},
     {"queued.max.request.bytes", "broker.max_request_memory"},
     {"replica.lag.time.max.ms", "raft.advanced.replica_lag_max_ms"},
     {"replica.selector.class", "broker.fetch_from_followers"},

@@ -103,6 +103,9 @@ Specs BrokerLimits() {
        .range = "-1..9223372036854775807",
        .doc = "Size of a partition from which on its oldest records are deleted; -1: any. A topic's `retention.bytes` "
               "comes first."},
+      {.section = "broker", .key = "producer_id_expiration", .type = kDuration, .default_text = "24h", .range = "1ms..596h",
+       .doc = "How long a partition remembers an idle producer; checked with retention. Keep it above the producers' "
+              "`delivery.timeout.ms`, or a late retry is stored twice."},
       {.section = "broker", .key = "log_retention_check_interval", .type = kDuration, .default_text = "5m",
        .range = "100ms..24h", .doc = "How often leaders look for records that are older or more than is to be kept."},
       {.section = "broker", .key = "log_retention_ms", .type = kInt, .default_text = "604800000",

@@ -27,6 +27,7 @@ constexpr auto kScopesByPrefix = std::to_array<std::pair<std::string_view, Scope
     {"broker.fetch_from_followers", Scope::kCluster},
     {"broker.message_max_bytes", Scope::kCluster},
     {"broker.log_retention_", Scope::kCluster},
+    {"broker.producer_id_expiration", Scope::kCluster},
     {"security.", Scope::kCluster},
     {"cluster.replication_factor", Scope::kCluster},
     {"cluster.min_insync_replicas", Scope::kCluster},

@@ -50,6 +50,7 @@ BrokerSettings MakeBrokerSettings(const Config& config) {
   broker.log_cleaner_backoff = Duration(config.Get<int64_t>("broker.log_cleaner_backoff"));
   broker.log_cleaner_dedupe_buffer_bytes = Whole<uint64_t>(config, "broker.log_cleaner_dedupe_buffer_size");
   broker.log_retention_bytes = config.Get<int64_t>("broker.log_retention_bytes");
+  broker.producer_id_expiration = Duration(config.Get<int64_t>("broker.producer_id_expiration"));
   broker.log_retention_check_interval = Duration(config.Get<int64_t>("broker.log_retention_check_interval"));
   broker.log_retention_ms = config.Get<int64_t>("broker.log_retention_ms");
   broker.log_scrub_bytes_per_second = Whole<uint64_t>(config, "broker.log_scrub_bytes_per_second");

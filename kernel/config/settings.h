@@ -46,6 +46,7 @@ struct BrokerSettings {
   uint64_t log_cleaner_dedupe_buffer_bytes = 0;
   int64_t log_retention_bytes = -1;
   Duration log_retention_check_interval{};
+  Duration producer_id_expiration{};
   int64_t log_retention_ms = -1;
   uint64_t log_scrub_bytes_per_second = 0;
   Duration log_scrub_interval{};

@@ -92,6 +92,7 @@ uint32_t VersionForPlugins(const model::Life& life) { return life.cluster_id.emp
 void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
+  settings.producer_bytes_per_shard = resources.producer_bytes / resources.shards;
   settings.fetch_max_bytes = resources.fetch_bytes;
   settings.peer_backlog_bytes = resources.peer_bytes;
   settings.cleaner_memory_bytes = resources.cleaner_bytes;
@@ -244,6 +245,7 @@ Status Node::Impl::MakeBroker() {
   settings.retention_bytes = b.log_retention_bytes;
   settings.retention_check_interval =
       std::chrono::duration_cast<std::chrono::milliseconds>(b.log_retention_check_interval);
+  settings.producer_id_expiration = std::chrono::duration_cast<std::chrono::milliseconds>(b.producer_id_expiration);
   settings.cleaner_backoff = b.log_cleaner_backoff;
   settings.scrub_bytes_per_second = b.log_scrub_bytes_per_second;
   settings.scrub_interval = b.log_scrub_interval;

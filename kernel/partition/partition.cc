@@ -31,9 +31,10 @@ int64_t Milliseconds(WallTime time) { return time.time_since_epoch().count(); }
 }  // namespace
 
 Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& cache, PartitionEvents& events,
-                     RaftMetrics& metrics, const RefusedBatches& refused, model::PartitionRef ref, std::string topic,
-                     metadata::TopicSettings settings, replica::Options options,
-                     replica::InSyncReplicas::Limits in_sync, log::OpenedGroup opened, ShardArchive* archive)
+                     RaftMetrics& metrics, const RefusedBatches& refused, records::ProducerPool& producers,
+                     model::PartitionRef ref, std::string topic, metadata::TopicSettings settings,
+                     replica::Options options, replica::InSyncReplicas::Limits in_sync, log::OpenedGroup opened,
+                     ShardArchive* archive)
     : executor_(executor),
       events_(events),
       metrics_(metrics),
@@ -44,6 +45,7 @@ Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& c
       topic_(std::move(topic)),
       self_(options.raft.self),
       settings_(settings),
+      producer_share_(producers),
       producers_end_(opened.bounds.first_offset),
       writes_(WriteLimits(in_sync)),
       in_sync_(in_sync),
@@ -464,6 +466,7 @@ Status Partition::RestoreCheckpoint(ByteView checkpoint) {
   archive_.Restore(std::move(state->manifest));
   producers_ = *std::move(table);
   producers_end_ = producers_.committed_end();
+  metrics_.OnProducersForgotten(producer_share_.Enforce(producers_));
   return {};
 }
 
@@ -524,6 +527,7 @@ void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
 
 void Partition::OnHighWatermark(Offset high_watermark) {
   producers_.Commit(high_watermark);
+  metrics_.OnProducersForgotten(producer_share_.Enforce(producers_));
   ResumeWrites();
   while (!duplicates_.empty() && duplicates_.front().base_offset < high_watermark) {
     PendingDuplicate duplicate = std::move(duplicates_.front());

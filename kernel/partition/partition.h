@@ -29,6 +29,7 @@
 #include "kernel/partition/transaction_gate.h"
 #include "kernel/partition/transactions.h"
 #include "kernel/partition/write_queue.h"
+#include "kernel/records/producer_share.h"
 #include "kernel/records/producer_state.h"
 #include "kernel/records/validate.h"
 #include "kernel/replica/replica.h"
@@ -47,9 +48,9 @@ class DataWatcher {
 class Partition final : public replica::StateMachine {
  public:
   Partition(Executor& executor, log::LogStore& store, log::TailCache& cache, PartitionEvents& events,
-            RaftMetrics& metrics, const RefusedBatches& refused, model::PartitionRef ref, std::string topic,
-            metadata::TopicSettings settings, replica::Options options, replica::InSyncReplicas::Limits in_sync,
-            log::OpenedGroup opened, ShardArchive* archive);
+            RaftMetrics& metrics, const RefusedBatches& refused, records::ProducerPool& producers,
+            model::PartitionRef ref, std::string topic, metadata::TopicSettings settings, replica::Options options,
+            replica::InSyncReplicas::Limits in_sync, log::OpenedGroup opened, ShardArchive* archive);
 
   Status Start() { return replica_.Start(); }
   void Receive(replica::PeerMessage message);
@@ -294,6 +295,7 @@ class Partition final : public replica::StateMachine {
   bool retaining_ = false;
   std::shared_ptr<TransactionGate> gate_;  // questions under way hold on to it
   records::ProducerStateTable producers_;
+  records::ProducerShare producer_share_;
   Offset producers_end_{0};                 // batches below are in producers_, pending ones included
   std::list<PendingDuplicate> duplicates_;  // ascending base_offset
   std::map<const DataWatcher*, Watching> watchers_;

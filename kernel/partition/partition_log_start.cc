@@ -103,8 +103,8 @@ void Partition::ApplyLogStart(const log::Entry& entry) {
 // --- retention
 
 void Partition::Retain() {
-  constexpr std::chrono::hours kProducerExpiration{24};  // Kafka's producer.id.expiration.ms
-  producers_.Expire(executor_.WallNow(), kProducerExpiration);
+  producers_.Expire(executor_.WallNow(), producer_share_.pool().expiration);
+  metrics_.OnProducersForgotten(producer_share_.Enforce(producers_));
   CutOff();
   CutOffArchived();
   archive_.Wake();

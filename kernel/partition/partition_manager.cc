@@ -177,8 +177,8 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   if (assignment.rejoined && log->bounds.last_index > LogIndex{}) in_doubt_[group] = assignment;
   auto& partition = shard_.partitions[group];
   partition = std::make_unique<Partition>(
-      shard_.executor, with_.store, shard_.cache, with_.events, with_.metrics, shard_.refused, assignment.ref,
-      assignment.topic, assignment.settings, std::move(options),
+      shard_.executor, with_.store, shard_.cache, with_.events, with_.metrics, shard_.refused, shard_.producers,
+      assignment.ref, assignment.topic, assignment.settings, std::move(options),
       replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log),
       archive_.get());
   ++with_.metrics.held();

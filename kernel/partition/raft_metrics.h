@@ -42,6 +42,9 @@ class RaftMetrics {
   void OnCommitted(Duration took) { commit_latency_.Observe(Milliseconds(took)); }
   void OnSnapshotInstalled(const std::string& topic, PartitionId partition, uint64_t bytes, Duration took);
   void OnAppendFailed(bool rejected) { (rejected ? appends_rejected_ : appends_lost_).Increment(); }
+  void OnProducersForgotten(size_t count) {
+    if (count > 0) producers_forgotten_.Add(static_cast<double>(count));
+  }
   void OnRoundTrip(Duration took) { append_latency_.Observe(Milliseconds(took)); }
   void OnCall(cluster::Method method, Duration took, const std::optional<Error>& error);
   void OnDropped(cluster::Lane lane, ErrorCode error);
@@ -74,6 +77,9 @@ class RaftMetrics {
   host::Metric& append_latency_;
   host::Metric& appends_rejected_;
   host::Metric& appends_lost_;
+  host::Metric& producers_forgotten_ =
+      registry_.Counter("chronik_producers_evicted_total",
+                        "Idle producers that a partition forgot early, to stay within the memory budget");
   TopicTrafficTable traffic_{registry_};
   std::mutex labels_mutex_;
   std::set<host::Labels> elected_;

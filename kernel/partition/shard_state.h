@@ -31,7 +31,9 @@ struct ShardState {
         ticks([this] { TickLater(); }),
         recovery(shard_executor, limits),
         cache(settings.tail_cache_bytes_per_shard),
-        reads(settings.read_bytes_per_shard) {}
+        reads(settings.read_bytes_per_shard),
+        producers{settings.producer_bytes_per_shard / records::ProducerPool::kBytesPerProducer,
+                  settings.producer_id_expiration} {}
 
   Partition* Find(GroupId group) const {
     const auto found = partitions.find(group);
@@ -65,6 +67,7 @@ struct ShardState {
   replica::RecoveryThrottle recovery;
   log::TailCache cache;
   ReadQuota reads;
+  records::ProducerPool producers;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;
   // Replicas that start with raft::Options::awaits_floor, and the floors that came before they were open.
   std::map<GroupId, std::optional<raft::Floor>> floors;

@@ -248,6 +248,14 @@ size_t ProducerStateTable::Expire(WallTime now, std::chrono::milliseconds max_ag
   return expired.size();
 }
 
+bool ProducerStateTable::ForgetOldest() {
+  const auto idle =
+      std::ranges::find_if(by_last_batch_, [this](const auto& one) { return !overlay_.contains(one.second); });
+  if (idle == by_last_batch_.end()) return false;
+  Forget(idle->second);
+  return true;
+}
+
 ProducerStateTable ProducerStateTable::OnlyAbortedBefore(Offset end) const {
   std::vector<AbortedTransaction> aborted;
   const auto abort_at_end = [&](ProducerId producer_id, Offset first_offset) {

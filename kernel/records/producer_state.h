@@ -105,6 +105,8 @@ class ProducerStateTable {
   // Forgets committed producers without pending batches whose last batch is older than `max_age` (Kafka's
   // producer.id.expiration.ms). Returns how many.
   size_t Expire(WallTime now, std::chrono::milliseconds max_age);
+  // Forgets the committed producer that has been idle longest. False if all are in use.
+  bool ForgetOldest();
 
   size_t committed_producers() const { return committed_.size(); }
   size_t pending_batches() const { return pending_.size(); }
