@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include <chronik/sdk/curl_tls.h>
+
 #include "plugins/snapshot_s3/credentials.h"
 
 namespace chronik_snapshot_s3 {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/transport_tcp/settings.h"
 
+#include <algorithm>
+
 namespace chronik_transport_tcp {
 Settings ReadSettings(const chronik::sdk::Host& host) {
   const auto number = [&](const char* key) { return static_cast<uint64_t>(host.GetInt(key)); };
@@ -10,7 +12,7 @@ Settings ReadSettings(const chronik::sdk::Host& host) {
                     .reconnect_backoff_min_ns = number("reconnect_backoff_min"),
                     .reconnect_backoff_max_ns = number("reconnect_backoff_max"),
                     .max_frame_bytes = static_cast<uint32_t>(number("max_frame_bytes")),
-                    .max_queued_bytes = number("max_queued_bytes"),
+                    .max_queued_bytes = std::min(number("max_queued_bytes"), host.BudgetBytes() / 64),
                     .body_checksum = host.GetBool("body_checksum"),
                     .tls = chronik::sdk::NodeTlsSettings::ReadAll(host)};
   if (settings.tls.required()) settings.body_checksum = false;

@@ -38,7 +38,9 @@ inline constexpr chr_option kOptions[] = {
     {"max_frame_bytes", "bytes", "16MiB", "2MiB..256MiB",
      "The longest frame that is sent or taken. A peer may make this node hold one such frame a lane.", 0},
     {"max_queued_bytes", "bytes", "16MiB", "64KiB..1GiB",
-     "What may wait to be sent to one peer in one lane, and in one stream; beyond it the sender is told to wait.", 0},
+     "What may wait to be sent to one peer in one lane, and in one stream; beyond it the sender is told to wait. "
+     "Capped at 1/64 of the memory budget.",
+     0},
     {"body_checksum", "bool", "true", nullptr,
      "CRC-32C of each frame's bytes, besides the one of its header. Never computed with tls = required, which "
      "authenticates them.",

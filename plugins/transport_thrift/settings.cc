@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/transport_thrift/settings.h"
 
+#include <algorithm>
+
 namespace chronik_transport_thrift {
 
 using chronik::sdk::Error;
@@ -13,7 +15,7 @@ Settings ReadSettings(const chronik::sdk::Host& host) {
   out.reconnect_backoff_min_ns = static_cast<uint64_t>(host.GetInt("reconnect_backoff_min"));
   out.reconnect_backoff_max_ns = static_cast<uint64_t>(host.GetInt("reconnect_backoff_max"));
   out.max_frame_bytes = static_cast<uint32_t>(host.GetInt("max_frame_bytes"));
-  out.max_queued_bytes = static_cast<uint64_t>(host.GetInt("max_queued_bytes"));
+  out.max_queued_bytes = std::min(static_cast<uint64_t>(host.GetInt("max_queued_bytes")), host.BudgetBytes() / 64);
   out.tls = chronik::sdk::NodeTlsSettings::ReadAll(host);
   out.body_checksum = host.GetBool("body_checksum");
   out.checksums = out.body_checksum && !out.tls.dials_tls();
