@@ -85,8 +85,9 @@ SegmentPtr Group::SegmentToGrow(uint64_t next_index, uint64_t segment_bytes) con
 bool Group::CanApply(const Record& record) const {
   switch (record.type) {
     case RecordType::kAppend:
-      return std::all_of(record.entries.begin(), record.entries.end(),
-                         [](const Entry& entry) { return entry.meta.IsPossible(); });
+      return std::ranges::all_of(record.entries, [&, behind_first = uint64_t{0}](const Entry& entry) mutable {
+        return entry.meta.IsPossible() && entry.meta.index == record.entries.front().meta.index + behind_first++;
+      });
     case RecordType::kTruncatePrefix:
       if (record.index > state.last_index + 1 || record.offset < 0 || static_cast<uint64_t>(record.offset) > kCountMax)
         return false;
@@ -241,7 +242,7 @@ int64_t Group::DropTail() {
   return std::exchange(tail_bytes, 0);
 }
 
-std::string Group::Gap() const {
+std::string Group::Gap(uint64_t journaled) const {
   const auto missing = [](uint64_t from, uint64_t to) {
     return "entries " + std::to_string(from) + " to " + std::to_string(to) + " are missing or damaged";
   };
@@ -250,12 +251,10 @@ std::string Group::Gap() const {
     if (segment->first_index > next) return missing(next, segment->first_index - 1);
     next = segment->last_index() + 1;
   }
-  if (!tail.empty()) {
-    if (tail.front().meta.index != next) return missing(next, tail.front().meta.index - 1);
-    next = tail.back().meta.index + 1;
-  }
+  journaled = std::max(journaled, state.first_index);
+  if (journaled <= state.last_index) return journaled == next ? "" : missing(next, journaled - 1);
   if (next <= state.last_index) return missing(next, state.last_index);
-  if (state.IsEmpty() || !tail.empty()) return "";
+  if (state.IsEmpty()) return "";
   const bool ends = terms.back().term == state.last_term && segments.back()->next_offset == state.next_offset;
   return ends ? "" : "entry " + std::to_string(state.last_index) + " is not the one that the journal tells of";
 }

@@ -102,8 +102,8 @@ class Group {
   void Restore(const GroupState& to);
   void AddLoadedSegment(Segment segment, const std::vector<chr_log_term>& its_terms);
   int64_t DropTail();  // returns its payload bytes
-  // Empty, or what of [first, last] is neither in segments nor in the tail.
-  std::string Gap() const;
+  // Empty, or what of [first, last] is neither in segments nor in the journal, which has all from `journaled` on.
+  std::string Gap(uint64_t journaled) const;
   // Base offset of `index` in [first, last + 1], where memory knows it: else `*row_in` is the segment that has it.
   std::optional<int64_t> OffsetOf(uint64_t index, SegmentPtr* row_in) const;
 

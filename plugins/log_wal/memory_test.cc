@@ -119,5 +119,20 @@ TEST_F(MemoryTest, OnAFullDiskTheFlusherGetsTheUnusedEndOfARetiredFile) {
   ExpectImage(1);
 }
 
+TEST_F(MemoryTest, AStartKeepsOnlyItsShareOfTheJournalInMemory) {
+  Options options = Limited();
+  options.tail_bytes_max = options.tail_bytes_limit = 100 * kLimit;
+  Restart(options);
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int i = 0; i < 95; ++i) Append(1, 1, kEntryBytes);
+  options.recovery_bytes_max = kLimit;
+  for (int start = 0; start < 2; ++start) {
+    PowerCut(options);
+    EXPECT_LE(rig_->store().tail_bytes(), kLimit);
+    ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+    ExpectImage(1);
+  }
+}
+
 }  // namespace
 }  // namespace chronik_log_wal

@@ -101,6 +101,7 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     const uint64_t affordable = std::max<uint64_t>(view.BudgetBytes() / 2 / kTailLimitFactor, 1 << 20);
     options.tail_bytes_max = std::min(bytes("tail_memory", options.tail_bytes_max), affordable);
     options.tail_bytes_limit = kTailLimitFactor * options.tail_bytes_max;
+    options.recovery_bytes_max = view.BudgetBytes() / 2;
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0)  // leaves enough to open them again for the sync
       options.unsynced_segments_open_max = std::min<size_t>(options.unsynced_segments_open_max, files.rlim_cur / 32);
     options.sync_always = view.Text("sync", "always") == "always";

@@ -2,6 +2,7 @@
 #include "plugins/log_wal/recovery.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <iterator>
@@ -56,7 +57,7 @@ Failure Recovery::Run() {
     // Others are used again. What is left of short lives may be many files, each with room for much more than it holds.
     if (found.file.size < store_.options().journal_file_bytes && found.file.file->Truncate(found.end) == 0)
       found.file.size = found.end;
-    store_.RetireJournalFile(std::move(found.file));
+    store_.RetireJournalFile(found.file);
   }
   return {};
 }
@@ -103,17 +104,25 @@ Failure Recovery::ReadFile(const std::string& name) {
 }
 
 Failure Recovery::ReadFrames(FoundFile& found) {
-  Buffer content = Buffer::Allocate(found.file.size);
-  if (const int error = found.file.file->ReadAt(0, content.writable(), content.size()))
-    return Io(found.file.path, error);
+  const uint64_t size = found.file.size;
   uint64_t at = kFileHeaderBytes;
-  while (at + kFrameHeaderBytes <= content.size()) {
-    const auto header = DecodeFrameHeader(content.data() + at, found.file.header.file_id);
+  while (at < size) {
+    std::array<uint8_t, kFrameHeaderBytes> head{};
+    if (const int error = found.file.file->ReadAt(at, head.data(), std::min<uint64_t>(head.size(), size - at)))
+      return Io(found.file.path, error);
+    if (size - at < kFrameHeaderBytes) {
+      found.ends_in_frame = head[0] != 0;
+      break;
+    }
+    const auto header = DecodeFrameHeader(head.data(), found.file.header.file_id);
     if (!header || header->sequence != found.file.header.first_frame + found.frames.size()) break;
-    found.ends_in_frame = header->body_bytes > content.size() - at - kFrameHeaderBytes;
+    found.ends_in_frame = header->body_bytes > size - at - kFrameHeaderBytes;
     if (found.ends_in_frame) break;
+    Buffer body = Buffer::Allocate(header->body_bytes);
+    if (const int error = found.file.file->ReadAt(at + kFrameHeaderBytes, body.writable(), body.size()))
+      return Io(found.file.path, error);
     std::vector<Record> records;
-    if (!DecodeFrameBody(*header, content.Slice(at + kFrameHeaderBytes, header->body_bytes), &records)) break;
+    if (!DecodeFrameBody(*header, body, &records)) break;
     for (const Record& record : records) {
       if (record.type != RecordType::kReference) continue;
       if (found.file.header.version < kReferenceFormatVersion)
@@ -121,34 +130,37 @@ Failure Recovery::ReadFrames(FoundFile& found) {
       ++references_[record.group].left;
     }
     found.frames.push_back({at, *header});
-    at = AlignUp(at + kFrameHeaderBytes + header->body_bytes);
+    at = found.frames.back().end();
   }
-  found.end = std::min<uint64_t>(at, content.size());
-  const bool ends_in_header = at < content.size() && content.size() < at + kFrameHeaderBytes && content.data()[at] != 0;
-  found.ends_in_frame |= ends_in_header || content.size() < at;
-  found.later_frames = HasSyncedFrameBehind(found, content);
-  KeepWindow(found, content);
-  return {};
-}
-
-void Recovery::KeepWindow(FoundFile& found, const Buffer& content) {
-  if (found.frames.empty()) return;
-  const uint64_t durable = found.frames.back().header.durable_sequence;
-  const auto first = std::find_if(found.frames.begin(), found.frames.end(),
-                                  [&](const Frame& frame) { return frame.header.sequence > durable; });
-  if (first == found.frames.end()) return;
-  found.unvouched = first->position;
-  found.window = Buffer::Copy(content.data() + first->position, found.end - first->position);
+  found.end = std::min(at, size);
+  found.ends_in_frame |= size < at;
+  return FindSyncedFrameBehind(found);
 }
 
 // A frame tells up to where the journal was synced when it was written: a damaged one below that is no torn write.
-bool Recovery::HasSyncedFrameBehind(const FoundFile& found, const Buffer& content) const {
+Failure Recovery::FindSyncedFrameBehind(FoundFile& found) {
   const uint64_t expected = found.file.header.first_frame + found.frames.size();
-  for (uint64_t at = found.end; at + kFrameHeaderBytes <= content.size(); at += kFrameAlign) {
-    const auto header = DecodeFrameHeader(content.data() + at, found.file.header.file_id);
-    if (header && header->sequence > expected && header->durable_sequence >= expected) return true;
+  Buffer block = Buffer::Allocate(256 * kFrameAlign);
+  for (uint64_t from = found.end; from < found.file.size; from += block.size()) {
+    const uint64_t bytes = std::min<uint64_t>(block.size(), found.file.size - from);
+    if (const int error = found.file.file->ReadAt(from, block.writable(), bytes)) return Io(found.file.path, error);
+    for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign) {
+      const auto header = DecodeFrameHeader(block.data() + at, found.file.header.file_id);
+      found.later_frames |= header && header->sequence > expected && header->durable_sequence >= expected;
+    }
   }
-  return false;
+  return {};
+}
+
+// `bytes` gets the frame with its header and padding.
+Failure Recovery::ReadAgain(const FoundFile& found, const Frame& frame, Buffer* bytes, std::vector<Record>* records) {
+  *bytes = Buffer::Allocate(std::min(frame.end(), found.end) - frame.position);
+  if (const int error = found.file.file->ReadAt(frame.position, bytes->writable(), bytes->size()))
+    return Io(found.file.path, error);
+  if (DecodeFrameHeader(bytes->data(), found.file.header.file_id) &&
+      DecodeFrameBody(frame.header, bytes->Slice(kFrameHeaderBytes, frame.header.body_bytes), records))
+    return {};
+  return Io(found.file.path + " at " + std::to_string(frame.position) + " reads differently every time", EIO);
 }
 
 // Files of one run and lane continue each other; only the end of the last may be torn, as the next begins after a sync.
@@ -227,17 +239,20 @@ Failure Recovery::CheckLength(const FoundFile& found, bool last_frame_is_marked)
 Failure Recovery::MakeDurable(FoundFile& found) {
   if (CHRONIK_MUTANT(recovered_tail_not_synced)) return {};
   File& file = *found.file.file;
-  if (found.window.size() > 0) {
-    if (const int error = file.WriteAt(found.unvouched, found.window.data(), found.window.size()))
+  for (const Frame& frame : found.frames) {
+    if (frame.header.sequence <= found.frames.back().header.durable_sequence) continue;
+    Buffer bytes;
+    std::vector<Record> records;
+    if (Failure f = ReadAgain(found, frame, &bytes, &records); !f.ok()) return f;
+    if (const int error = file.WriteAt(frame.position, bytes.data(), bytes.size()))
       return Io("writing " + found.file.path + " again", error);
-    found.window = {};
   }
   if (const int error = file.SyncData()) return Io("fdatasync of " + found.file.path, error);
   return {};
 }
 
 Failure Recovery::Replay() {
-  std::vector<std::pair<FoundFile*, const Frame*>> all;
+  auto& all = in_order_;
   for (FoundFile& found : files_) {
     for (const Frame& frame : found.frames) all.emplace_back(&found, &frame);
   }
@@ -257,15 +272,12 @@ Failure Recovery::Replay() {
 }
 
 Failure Recovery::ReplayFrame(FoundFile& found, const Frame& frame) {
-  Buffer body = Buffer::Allocate(frame.header.body_bytes);
-  if (const int error = found.file.file->ReadAt(frame.position + kFrameHeaderBytes, body.writable(), body.size())) {
-    return Io(found.file.path, error);
-  }
+  Buffer bytes;
   std::vector<Record> records;
-  if (!DecodeFrameBody(frame.header, body, &records)) {
-    return Io(found.file.path + " at " + std::to_string(frame.position) + " reads differently every time", EIO);
-  }
-  for (const Record& record : records) {
+  if (Failure f = ReadAgain(found, frame, &bytes, &records); !f.ok()) return f;
+  for (Record& record : records) {
+    ++record_number_;
+    if (record.blob.size() > 0) record.blob = Buffer::Copy(record.blob.data(), record.blob.size());  // frees the frame
     found.file.groups.insert(record.group);
     // If two lanes vouched for one stay of a group, the files of one could go while the other's bring the group back.
     const bool has_state = record.type == RecordType::kState || record.creates;
@@ -283,6 +295,7 @@ GroupPtr Recovery::AddGroup(const Record& record) {
       std::make_shared<Group>(record.group, record.state, store_.group_directory(record.group, record.state.birth));
   store_.groups_[record.group] = group;
   references_[record.group].rows.reset();
+  tails_.erase(record.group);
   return group;
 }
 
@@ -317,12 +330,70 @@ Failure Recovery::ApplyRecord(const Record& record) {
     uint64_t position = 0;
     const auto lock = store_.LockToApply(*group, record, &position);
     group->Apply(record, position);
+    NoteTail(*group, record);
   }
   if (record.type == RecordType::kAppend && !record.entries.empty()) references_[group->id].interrupted = true;
   if (record.type != RecordType::kReference) return {};
   NoteRows(*group, record);
   --references_[group->id].left;
   return LoadSegments(group);
+}
+
+void Recovery::NoteTail(Group& group, const Record& record) {
+  if (record.type == RecordType::kReset || record.type == RecordType::kReference) tails_.erase(group.id);
+  if (!group.tail.empty())
+    tails_[group.id].OnAppend(record_number_, group.tail.front().meta.index, group.tail.back().meta.index);
+  (void)group.DropTail();
+}
+
+Failure Recovery::FillTails() {
+  record_number_ = 0;
+  uint64_t held_bytes = 0;
+  bool spills = true;
+  for (const auto& [found, frame] : in_order_) {
+    Buffer bytes;
+    std::vector<Record> records;
+    if (Failure f = ReadAgain(*found, *frame, &bytes, &records); !f.ok()) return f;
+    for (const Record& record : records) held_bytes += AddToTail(record);
+    if (!spills || held_bytes <= store_.options().recovery_bytes_max) continue;
+    spills = SpillTails();  // on a full disk the store still has to start, so that something can be deleted
+    held_bytes = 0;
+    if (store_.fatal()) return Io("writing segments in " + store_.groups_directory(), EIO);
+  }
+  return {};
+}
+
+// Returns the memory that it has taken.
+uint64_t Recovery::AddToTail(const Record& record) {
+  constexpr uint64_t kBytesPerEntry = sizeof(Entry) + 48;  // and the header of its payload
+  ++record_number_;
+  const GroupPtr group = record.type == RecordType::kAppend ? store_.Find(record.group) : nullptr;
+  if (!group) return 0;
+  const std::scoped_lock lock(group->mutex);
+  uint64_t bytes = 0;
+  for (const auto& [meta, payload] : record.entries) {
+    if (meta.index < group->state.first_index || !tails_[group->id].Keeps(record_number_, meta.index)) continue;
+    group->tail.push_back({meta, meta.size > 0 ? Buffer::Copy(payload.data(), payload.size()) : Buffer()});
+    group->tail_bytes += meta.size;
+    store_.tail_bytes_.fetch_add(meta.size);
+    bytes += kBytesPerEntry + meta.size;
+  }
+  return bytes;
+}
+
+// Does what the flusher would, in its order. False after an error.
+bool Recovery::SpillTails() {
+  if (store_.RemoveDropped() != 0 || store_.fatal()) return false;
+  for (const auto& [id, group] : store_.groups_) {
+    const std::scoped_lock flush_lock(group->flush_mutex);
+    for (bool again = true; again;) {
+      if (const int error = store_.WriteTail(group, &again)) {
+        (void)store_.FlushFailed(error, group->directory);
+        return false;
+      }
+    }
+  }
+  return true;
 }
 
 void Recovery::NoteRows(const Group& group, const Record& record) {
@@ -418,12 +489,11 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
 Failure Recovery::CheckGroups() {
   std::set<std::string> known = doomed_;
   for (const auto& [id, group] : store_.groups_) {
-    const std::string gap = group->damage.empty() ? group->Gap() : group->damage;
+    const std::string gap = group->damage.empty() ? group->Gap(tails_[id].first_index()) : group->damage;
     if (!gap.empty()) return Corrupt(group->directory + ": " + gap);
     if (doomed_.contains(group->directory))
       return Corrupt(group->directory + ": the journal goes on after it was destroyed");
     if (Failure f = FindDeadFiles(group); !f.ok()) return f;
-    store_.tail_bytes_.fetch_add(group->tail_bytes);
     known.insert(group->directory);
   }
   std::vector<std::string> names;

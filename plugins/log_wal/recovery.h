@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the journal files that an earlier run left and rebuilds the groups from them and from their segments. No
 // file is written before all checks have passed; a torn end of a lane's last file is passed over, anything else that
-// does not add up refuses the start and says where. Holds one journal file in memory at a time, then what is not in
-// segments.
+// does not add up refuses the start and says where. Holds one frame in memory at a time.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "plugins/log_wal/journaled_tail.h"
 #include "plugins/log_wal/store.h"
 
 namespace chronik_log_wal {
@@ -19,12 +19,17 @@ namespace chronik_log_wal {
 class Recovery {
  public:
   explicit Recovery(Store& store) : store_(store) {}
+  // Leaves the groups' tails empty.
   Failure Run();
+  // Reads the tails from the journal, and writes what exceeds Options::recovery_bytes_max to segments. After the lanes
+  // have taken their disk space, and before the flusher starts.
+  Failure FillTails();
 
  private:
   struct Frame {
     uint64_t position;
     FrameHeader header;
+    uint64_t end() const { return AlignUp(position + kFrameHeaderBytes + header.body_bytes); }
   };
   struct FoundFile {
     JournalFile file;
@@ -32,8 +37,6 @@ class Recovery {
     uint64_t end = 0;            // position after the last valid frame
     bool ends_in_frame = false;  // the file ends before its last frame does
     bool later_frames = false;   // frames that were written after the one at `end` was synced exist behind it
-    uint64_t unvouched = 0;      // position of the first frame that no later one tells to be on disk
-    Buffer window;               // what is from there to `end`
     uint64_t last_frame() const { return file.header.first_frame + frames.size() - 1; }
   };
 
@@ -48,8 +51,8 @@ class Recovery {
   Failure ReadFiles();
   Failure ReadFile(const std::string& name);
   Failure ReadFrames(FoundFile& found);
-  static void KeepWindow(FoundFile& found, const Buffer& content);
-  bool HasSyncedFrameBehind(const FoundFile& found, const Buffer& content) const;
+  static Failure FindSyncedFrameBehind(FoundFile& found);
+  static Failure ReadAgain(const FoundFile& found, const Frame& frame, Buffer* bytes, std::vector<Record>* records);
   Failure CheckChains();
   Failure CheckMark();
   Failure CheckLength(const FoundFile& found, bool last_frame_is_marked);
@@ -57,6 +60,9 @@ class Recovery {
   Failure ReplayFrame(FoundFile& found, const Frame& frame);
   Failure ApplyRecord(const Record& record);
   Failure ApplyState(const Record& record);
+  void NoteTail(Group& group, const Record& record);
+  uint64_t AddToTail(const Record& record);
+  bool SpillTails();
   void NoteRows(const Group& group, const Record& record);
   Failure RestoreJournaledRows();
   Failure LoadSegments(const GroupPtr& group);
@@ -70,6 +76,9 @@ class Recovery {
   std::vector<std::string> free_files_;
   std::set<std::string> doomed_;               // directories of groups that were destroyed
   std::map<uint64_t, References> references_;  // by group
+  std::vector<std::pair<FoundFile*, const Frame*>> in_order_;
+  std::map<uint64_t, JournaledTail> tails_;  // by group
+  uint64_t record_number_ = 0;
   uint64_t number_max_ = 0;
 };
 

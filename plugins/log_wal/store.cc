@@ -77,8 +77,8 @@ Failure Store::Start(const chr_log_sink* sink) {
     if (const int error = fs_->HoldDirectory(directory))
       return {CHR_E_IO, directory + ": " + std::strerror(error), error};
   }
-  if (Failure recovered = Recovery(*this).Run(); !recovered.ok()) return recovered;
-  recovered_tail_bytes_ = tail_bytes_.load();
+  Recovery recovery(*this);
+  if (Failure recovered = recovery.Run(); !recovered.ok()) return recovered;
   if (!options_.sync_always) {
     host_.Log(CHR_LOG_WARN, "sync = \"interval\": a power cut may lose the acknowledged messages of the last interval");
   }
@@ -92,6 +92,8 @@ Failure Store::Start(const chr_log_sink* sink) {
   // From now on damage to the last frames that were found is no torn write. With a full disk the flusher does it later.
   if (const int error = mark_.CoverAll(); error != 0 && !IsFull(error))
     return {CHR_E_IO, "writing " + mark_.path() + ": " + std::strerror(error), error};
+  if (Failure filled = recovery.FillTails(); !filled.ok()) return filled;
+  recovered_tail_bytes_ = tail_bytes_.load();
   flusher_ = Thread([this] { RunFlusher(); });
   return {};
 }

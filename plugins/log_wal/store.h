@@ -46,6 +46,7 @@ struct Options {
   uint64_t inflight_bytes_max = 64ull << 20;                      // per lane
   uint64_t tail_bytes_max = 32ull << 20;                          // entries kept in memory until the flusher takes them
   uint64_t tail_bytes_limit = kTailLimitFactor * tail_bytes_max;  // beyond it records of clients wait for the flusher
+  uint64_t recovery_bytes_max = UINT64_MAX;                       // of entries in memory at a start
   size_t unsynced_segments_open_max = 64;                         // two descriptors each
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;

@@ -166,6 +166,7 @@ Options SmallOptions() {
   options.bulk_frame_bytes = 8 << 10;
   options.segment_bytes = 16 << 10;
   options.tail_bytes_max = 24 << 10;
+  options.recovery_bytes_max = 32 << 10;
   options.flush_retry_ns = 1'000'000;
   return options;
 }

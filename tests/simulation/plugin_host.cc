@@ -38,7 +38,12 @@ const void* SimHost::GetService(const chr_host* host, const char* id) noexcept {
   if (std::strcmp(id, CHR_HOST_LOG_1) == 0) return &self.log_;
   if (std::strcmp(id, CHR_HOST_TASK_1) == 0) return &self.task_;
   if (std::strcmp(id, CHR_HOST_CONFIG_1) == 0) return &self.config_;
-  return nullptr;
+  // So small that a start of the store has to write segments.
+  static constexpr chr_host_mem kMemory{
+      sizeof(chr_host_mem), 0,
+      [](const chr_host*, size_t, size_t, chr_buf*, void**) noexcept -> chr_status { return CHR_E_NO_MEMORY; },
+      [](const chr_host*) noexcept -> uint64_t { return 64 << 10; }};
+  return std::strcmp(id, CHR_HOST_MEM_1) == 0 ? &kMemory : nullptr;
 }
 
 chr_status SimHost::Post(const chr_host* host, void (*fn)(void* arg) noexcept, void* arg) noexcept {
