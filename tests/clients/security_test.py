@@ -156,8 +156,9 @@ class Authentication(NodeTest):
         forger.key_id = provider.key_id
         for token in (provider.token("alice", -60), provider.token("alice", aud="other"), provider.token("alice", iss="other"),
                       forger.token("alice"), provider.token("alice").rsplit(".", 1)[0] + "."):
-            response = authenticate(self.open("SASL_SSL"), "OAUTHBEARER", bearer(token))
-            self.assertEqual(response["error_code"], AUTHENTICATION_FAILED)
+            connection = self.open("SASL_SSL")
+            self.assertEqual(authenticate(connection, "OAUTHBEARER", bearer(token))["auth_bytes"], b'{"status":"invalid_token"}')
+            self.assertEqual(connection.ask("SaslAuthenticate", 2, auth_bytes=b"\1")["error_code"], AUTHENTICATION_FAILED)
         response = authenticate(self.open("SASL_SSL"), "OAUTHBEARER", bearer(provider.token("alice", 600)))
         self.assertEqual(response["error_code"], 0)
         self.assertTrue(0 < response["session_lifetime_ms"] <= 630000, response)

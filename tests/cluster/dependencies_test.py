@@ -102,6 +102,7 @@ class DependentCluster(SteadyCluster):
             "plugins_transport_tls": "required", "plugins_transport_tls_ca_file": self.authority.cert,
             "plugins_transport_tls_cert_file": cert, "plugins_transport_tls_key_file": key,
             "security_oauth_jwks_url": f"file://{self.jwks}", "security_oauth_refresh_interval": "1s",
+            "security_oauth_ca_file": Authority(self.root, f"provider-{number}").cert,
             "security_oauth_issuer": "issuer", "security_oauth_audience": "audience"}
         node.env |= {f"CHRONIK_{name.upper()}": str(value) for name, value in settings.items()}
 
@@ -133,7 +134,7 @@ FAULTS = {
     "certificate_expired: node 1.*transport.tls_cert_file": lambda c: c.expired("chronik-node-1"),
     "certificate_expired: node 1.*transport.tls_ca_file": lambda c: c.expired("ca"),
     "certificate_expired: node 1.*SASL_SSL.tls_cert_file": lambda c: c.expired("listener-1"),
-    "unusable_credentials: node 1.*tls_key_file": lambda c: replaced(c.root / "listener-1.key", c.authority.key.read_bytes()),
+    "unusable_credentials: node 1.*oauth.ca_file": lambda c: replaced(c.root / "provider-1.pem", b""),
 }
 SILENT_PEER = {"(stuck|dead_broker): node 1": DependentCluster.frozen}
 

@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Compares a node's peak resident memory with its budget of 256 MiB, under loads that aim at it. Fails above 1.25 times.
+
+    PYTHONPATH=tests tests/bench/budget_bench.py [requests|handshakes|producers|restarts|churn]...
+
+`churn` runs only if it is named, for CHURN_MINUTES (60).
+"""
+
+import concurrent.futures
+import contextlib
+import itertools
+import os
+import pathlib
+import re
+import resource
+import socket
+import struct
+import sys
+import time
+
+from chronik_process import BUILD, Chronikd
+from compat.releases import RELEASES, build_of
+from differential.wire import encode_request
+from kafka.record.default_records import DefaultRecordBatchBuilder
+from large_requests import EXISTING, all_lists, exchange
+from secure_nodes import SecureNode, connect, login, set_password
+
+BUDGET_MIB, RATIO_MAX = 256, 1.25
+OPTIONS = {"args": ["--check-plugins", "off"], "env": {"CHRONIK_BROKER_MEMORY_BUDGET": f"{BUDGET_MIB}MiB"}}
+
+
+def memory_mib(node, field="VmHWM"):
+    return int(re.search(field + r":\s*(\d+)", pathlib.Path(f"/proc/{node.process.pid}/status").read_text())[1]) / 1024
+
+
+def create(connection, partitions, name=EXISTING):
+    connection.ask("CreateTopics", 7, topics=[{"name": name, "num_partitions": partitions, "replication_factor": 1}],
+                   timeout_ms=60000)
+
+
+def batch(value, producer=-1):
+    first = 0 if producer >= 0 else -1
+    builder = DefaultRecordBatchBuilder(2, 0, False, producer, first, first, 1 << 20)
+    builder.append(0, None, None, value, [])
+    return bytes(builder.build())
+
+
+def produce_request(records, partitions, name=EXISTING):
+    return {"acks": -1, "timeout_ms": 60000,
+            "topic_data": [{"name": name, "partition_data": [{"index": i, "records": records} for i in range(partitions)]}]}
+
+
+def pipeline(connection, frames, partitions):
+    """Sends Produce requests of version 3 for EXISTING, and checks that every batch is acknowledged."""
+    connection.socket.sendall(b"".join(frames))
+    for _ in frames:
+        answer = connection.stream.read(struct.unpack(">i", connection.stream.read(4))[0])
+        assert not any(error for _, error, _, _ in struct.iter_unpack(">ihqq", answer[-4 - 22 * partitions:-4]))
+
+
+def largest_served(client, each, **form):
+    """Returns the request, after shrinking it until it is answered."""
+    count = (BUDGET_MIB << 20) // 4 // 520
+    while count > 1 and exchange(client(), each.frame(count, **form)) is None:
+        count = count * 3 // 4
+    return each.frame(count, **form)
+
+
+def requests():
+    with SecureNode(True, **OPTIONS) as node, concurrent.futures.ThreadPoolExecutor(4) as pool:
+        admin = connect(node.address)
+        set_password(admin, "guest", "guest")
+        clients = (lambda: login(node.address_of("SASL_PLAINTEXT"), "guest", "guest"), lambda: connect(node.address))
+        for each in all_lists(admin):
+            create(admin, 50)
+            pathlib.Path(f"/proc/{node.process.pid}/clear_refs").write_text("5")
+            longest = 0
+            for client, form in itertools.product(clients, ({}, {"distinct": True}, {"distinct": True, "text": "x" * 30000})):
+                frame, began = largest_served(client, each, **form), time.monotonic()
+                list(pool.map(exchange, [client() for _ in range(4)], itertools.repeat(frame)))
+                longest = max(longest, time.monotonic() - began)
+            yield f"{each}, four at once in {longest:.1f} s", memory_mib(node)
+
+
+def handshakes():
+    hello = b"\1" + struct.pack(">i", 130100)[1:] + b"\3\3" + b"x" * 16000
+    with SecureNode(**OPTIONS) as node, contextlib.ExitStack() as stack:
+        for _ in range(10000):
+            stranger = stack.enter_context(socket.create_connection(("127.0.0.1", node.ports["SASL_SSL"])))
+            stranger.send(b"\x16\3\1" + struct.pack(">h", len(hello)) + hello)
+        time.sleep(8)
+        yield "10,000 unfinished handshakes", memory_mib(node)
+
+
+def producers():
+    with Chronikd(**OPTIONS) as node:
+        connection = connect(node.address)
+        create(connection, 100)
+        time.sleep(1)
+        template = batch(b"x")
+        frame = encode_request("Produce", 3, produce_request(template, 100))
+        for _ in range(50000 // 20):
+            ids = [connection.ask("InitProducerId", 0)["producer_id"] for _ in range(20)]
+            pipeline(connection, [frame.replace(template, batch(b"x", each)) for each in ids], 100)
+        yield "50,000 producers on 100 partitions", memory_mib(node)
+        node.restart()
+        yield "a start after them", memory_mib(node)
+
+
+def restarts():
+    frame = encode_request("Produce", 3, produce_request(batch(os.urandom(10000)), 96))
+    writers = {"this build": BUILD, RELEASES[-1].name: build_of(RELEASES[-1].name)}
+    for (name, programs), shards in itertools.product(writers.items(), (2, 8, 48)):
+        node = Chronikd(config=f"[broker]\nshards = {shards}\n", **OPTIONS)
+        node.command = lambda usual=node.command, programs=programs: [str(programs / "bin/chronikd"), *usual()[1:]]
+        with node:
+            connection = connect(node.address)
+            create(connection, 96)
+            time.sleep(1)
+            for _ in range(125):
+                pipeline(connection, [frame] * 4, 96)
+            node.kill()
+            del node.command
+            began = time.monotonic()
+            node.start(120)
+            took = time.monotonic() - began
+            time.sleep(3)
+            yield f"a start in {took:.1f} s with {shards} shards, on journals of {name}", memory_mib(node)
+
+
+def churn():
+    with SecureNode(**OPTIONS) as node:
+        set_password(connect(node.address), "guest", "guest")
+        names = (f"name-{i}" for i in itertools.count())
+        for _ in range(int(os.environ.get("CHURN_MINUTES", "60"))):
+            end = time.monotonic() + 60
+            while time.monotonic() < end:
+                name, connection = next(names), login(node.address_of("SASL_SSL"), "guest", "guest", node.authority)
+                create(connection, 2, name)
+                producer = connection.ask("InitProducerId", 0)["producer_id"]
+                connection.ask("Produce", 9, **produce_request(batch(b"x", producer), 2, name))
+                connection.ask("FindCoordinator", 3, key=name)
+                connection.ask("OffsetCommit", 8, group_id=name, topics=[{"name": name, "partitions": [{}]}])
+                connection.ask("DeleteGroups", 2, groups_names=[name])
+                connection.ask("DeleteTopics", 5, topic_names=[name], timeout_ms=60000)
+                connection.close()
+            yield f"anonymous memory after {name}", memory_mib(node, "RssAnon")
+
+
+def main():
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    loads = {load.__name__: load for load in (requests, handshakes, producers, restarts, churn)}
+    worst = 0
+    for name in sys.argv[1:] or list(loads)[:-1]:
+        for what, mib in loads[name]():
+            print(f"{mib / BUDGET_MIB:.2f} of the budget, {mib:.0f} MiB: {what}", flush=True)
+            worst = max(worst, mib / BUDGET_MIB)
+    return worst > RATIO_MAX
+
+
+if __name__ == "__main__":
+    sys.exit(main())
