@@ -89,6 +89,21 @@ metadata::ClusterVersion HighestVersion(const Setup& setup) {
 
 uint32_t VersionForPlugins(const model::Life& life) { return life.cluster_id.empty() ? 0 : life.cluster_version; }
 
+void SetCoordinators(const config::Settings& config, model::Settings& settings) {
+  const config::GroupSettings& groups = config.groups;
+  settings.offsets_topic_partitions = groups.offsets_topic_partitions;
+  settings.groups.initial_rebalance_delay = groups.initial_rebalance_delay;
+  settings.groups.min_session_timeout = groups.min_session_timeout;
+  settings.groups.max_session_timeout = groups.max_session_timeout;
+  settings.groups.offsets_retention = groups.offsets_retention;
+  const config::TransactionSettings& transactions = config.transactions;
+  settings.transactions_topic_partitions = transactions.state_topic_partitions;
+  settings.transactions.max_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(transactions.max_timeout);
+  settings.transactions.id_expiration =
+      std::chrono::duration_cast<std::chrono::milliseconds>(transactions.id_expiration);
+  settings.transactions.abort_interval = transactions.timeout_check_interval;
+}
+
 void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
@@ -250,18 +265,7 @@ Status Node::Impl::MakeBroker() {
   settings.scrub_bytes_per_second = b.log_scrub_bytes_per_second;
   settings.scrub_interval = b.log_scrub_interval;
   settings.connections_max_idle = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
-  const config::GroupSettings& groups = setup.settings.groups;
-  settings.offsets_topic_partitions = groups.offsets_topic_partitions;
-  settings.groups.initial_rebalance_delay = groups.initial_rebalance_delay;
-  settings.groups.min_session_timeout = groups.min_session_timeout;
-  settings.groups.max_session_timeout = groups.max_session_timeout;
-  settings.groups.offsets_retention = groups.offsets_retention;
-  const config::TransactionSettings& transactions = setup.settings.transactions;
-  settings.transactions_topic_partitions = transactions.state_topic_partitions;
-  settings.transactions.max_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(transactions.max_timeout);
-  settings.transactions.id_expiration =
-      std::chrono::duration_cast<std::chrono::milliseconds>(transactions.id_expiration);
-  settings.transactions.abort_interval = transactions.timeout_check_interval;
+  SetCoordinators(setup.settings, settings);
   const std::filesystem::path data_dir = std::filesystem::absolute(b.data_dir);
   settings.log_dir = data_dir.string();
   settings.disk_space = [data_dir] { return SpaceOf(data_dir); };

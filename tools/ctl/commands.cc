@@ -84,7 +84,7 @@ void AddGlobals(CLI::App* app, Globals* g, std::string* client_config) {
                   "the one in --config. Of several, the first with the client's security.protocol")
       ->type_name("HOST:PORT");
   app->add_option("--client-config", *client_config,
-                  "TLS and SASL settings for Kafka listeners, as librdkafka properties")
+                  "TLS and SASL settings for Kafka listeners, as Java or librdkafka properties")
       ->type_name("FILE");
   app->add_option("--timeout", g->timeout_s, "Seconds until a question counts as not answered")
       ->check(CLI::Range(1, 3600))
