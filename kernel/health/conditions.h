@@ -107,7 +107,7 @@ inline constexpr auto kConditions = std::to_array<Condition>({
      "Nodes have different values of a [cluster setting](configuration.md).",
      "Finish the rolling change, or compare `config show` on those nodes."},
     {"certificate_expiring", Level::kWarning, "", "ChronikHealthWarning",
-     "A certificate or an authority is in its last week, and in the last fifth of its life.",
+     "A certificate or an authority expires within seven days, and has less than a fifth of its validity left.",
      "Replace it, or remove an authority that is no longer used."},
     {"rack_risk", Level::kWarning, "", "ChronikHealthWarning",
      "The loss of one rack would stop partitions or the metadata.",

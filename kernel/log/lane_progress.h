@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a lane of the log store has done so far, as evidence for health.
+// The progress of one lane of the log store, as evidence for health.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Watches the certificates, keys and secrets that the configuration names, for the kernel and for plugins alike.
 //
-// Whoever uses such a file reads it again when it is replaced, so the file tells what the next connection or start
-// gets. Settings are recognized by their names: see docs/plugin-guide.md.
+// Listeners and plugins reload these files, so a file's content is what the next connection or start will use.
+// Settings are recognized by their names: see docs/plugin-guide.md.
 #pragma once
 
 #include <array>

@@ -34,7 +34,7 @@ struct NodeEvidence {
   friend bool operator==(const NodeEvidence&, const NodeEvidence&) = default;
 };
 
-// What a node finds when safe-to-stop has it try its disk and its links.
+// The result of the test of a node's disk and links that safe-to-stop requests.
 struct SelfTest {
   bool store_works = false;
   std::vector<NodeId> reached = {};

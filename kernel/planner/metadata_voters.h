@@ -12,7 +12,7 @@ namespace chronik::planner {
 // their number stays, unless too few brokers are registered.
 std::vector<NodeId> ChooseMetadataVoters(const metadata::MetadataImage& image, const ClusterCondition& condition);
 
-// Who is to vote in place of a broker that leaves. 0: nobody can, or has to.
+// The broker that replaces `leaving` as a voter; 0 if none is needed or available.
 NodeId MetadataSuccessor(const metadata::MetadataImage& image, const ClusterCondition& condition, NodeId leaving);
 
 }  // namespace chronik::planner
