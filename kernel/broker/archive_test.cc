@@ -29,9 +29,8 @@ class ArchiveTest : public ArchiveFixture {
     At(1).on(ShardId(0)).data.Produce(std::move(request), [&](const auto& outcomes) { acked = !outcomes[0].error; });
     Until([&] { return acked; });
   }
-  // The first chunk is verified and has a value. Its tombstone is in a later chunk, and has left all logs.
-  void CompactAKeyAway() {
-    follower_reads_ = true;
+  // The first chunk is verified and has a value. Its tombstone is in a later chunk.
+  void DeleteAKeyOfAOnceTieredTopic() {
     StartAll();
     Create({{"remote.storage.enable", "true"},
             {"retention.ms", "-1"},
@@ -45,6 +44,11 @@ class ArchiveTest : public ArchiveFixture {
     Put("kept", "value");
     end_ = 3;
     threads_.Advance(seconds(30));
+  }
+  // The same, and the tombstone has left all logs.
+  void CompactAKeyAway() {
+    follower_reads_ = true;
+    DeleteAKeyOfAOnceTieredTopic();
     ASSERT_EQ(FirstRecordAt(1), Offset(2));
     ASSERT_FALSE(SetConfig("cleanup.policy", "delete"));
   }
@@ -375,19 +379,24 @@ TEST_F(ArchiveTest, ANodeThatCannotReadItsTierDoesNotLead) {
 
 TEST_F(ArchiveTest, AOnceTieredTopicKeepsItsTombstonesAtClusterVersion2) {
   highest_version_ = metadata::kArchiveVersion;
-  StartAll();
-  Create({{"remote.storage.enable", "true"},
-          {"retention.ms", "-1"},
-          {"max.compaction.lag.ms", "100"},
-          {"delete.retention.ms", "0"}});
-  Put("deleted", "old");
-  AwaitArchived();
-  ASSERT_FALSE(SetConfig("remote.storage.enable", "false"));
-  ASSERT_FALSE(SetConfig("cleanup.policy", "compact"));
-  Put("deleted", std::nullopt);
-  Put("kept", "value");
-  threads_.Advance(seconds(30));
+  DeleteAKeyOfAOnceTieredTopic();
   EXPECT_EQ(FirstRecordAt(1), Offset(1));
+}
+
+TEST_F(ArchiveTest, AReadFailureOfADeletedTierIsNotHeldAgainstTheNextTier) {
+  const auto unreadable = [&] { return Partitions(1, "t")->front().local->tier_unreadable; };
+  StartAll();
+  Create(Tiered());
+  Write(60);
+  AwaitArchived();
+  SinkIsDown();
+  threads_.Advance(seconds(40));
+  ASSERT_TRUE(unreadable());
+  ASSERT_FALSE(DeleteRecords(1, ref_, Offset(60)).error);
+  fate_ = nullptr;
+  Write(60);
+  Until([&] { return ReplicaAt(1).first_offset() > Offset(60); });
+  EXPECT_FALSE(unreadable());
 }
 
 class LeaseTest : public ArchiveFixture {

@@ -136,6 +136,7 @@ void PartitionArchive::OnFetchEntries(ReplicaId from, const replica::FetchEntrie
 }
 
 void PartitionArchive::OnLeavingDisk(LogIndex first) {
+  if (!has_tier()) tier_failure_.reset();  // the records that could not be read have been deleted
   leaving_before_ = std::max(leaving_before_, manifest_.FindByIndex(first - 1)->next_offset);
 }
 
