@@ -25,7 +25,7 @@ const Protocol* ClassicMember::Find(std::string_view protocol) const {
 
 size_t ClassicMember::bytes() const {
   size_t total = id.size() + instance.value_or("").size() + client.id.size() + client.host.size() + assignment.size();
-  for (const Protocol& protocol : protocols) total += protocol.name.size() + protocol.metadata.size();
+  for (const Protocol& protocol : protocols) total += sizeof protocol + protocol.name.size() + protocol.metadata.size();
   return total;
 }
 

@@ -11,7 +11,8 @@ constexpr size_t kMaxIdBytes = kMaxNameBytes - 64;
 
 size_t BytesOf(const JoinGroup& request) {
   size_t bytes = request.client.id.size() + request.client.host.size() + request.instance.value_or("").size();
-  for (const Protocol& protocol : request.protocols) bytes += protocol.name.size() + protocol.metadata.size();
+  for (const Protocol& protocol : request.protocols)
+    bytes += sizeof protocol + protocol.name.size() + protocol.metadata.size();
   return bytes;
 }
 
@@ -23,12 +24,14 @@ bool NamesFit(const JoinGroup& request) {
 }
 
 // Is there room for it? Members that are there already find room, unless too many others joined first.
-bool HasRoom(ClassicGroup& group, const JoinGroup& request, const Options& options) {
+bool HasRoom(ClassicGroup& group, const JoinGroup& request, const Core& core) {
+  const Options& options = core.options;
   const auto instance = group.static_members.find(request.instance.value_or(""));
   const bool is_static = request.member.empty() && instance != group.static_members.end();
   const ClassicMember* const member = group.Find(is_static ? instance->second : request.member);
   const size_t before = member == nullptr ? 0 : member->bytes();
-  if (group.bytes - before + BytesOf(request) > options.max_group_bytes) return false;
+  const size_t after = group.bytes - before + BytesOf(request);
+  if (after > options.max_group_bytes || !core.MayGrow(group.bytes, after)) return false;
   switch (group.state) {
     case ClassicState::kEmpty: return true;
     case ClassicState::kPreparingRebalance:
@@ -79,7 +82,7 @@ void ClassicProtocol::Join(uint64_t token, const JoinGroup& request) {
   if (group->consumer() != nullptr && !group->HasMembers()) core_.EmitTombstones(*group);  // becomes a classic one
   if (group->classic() == nullptr) {
     FailJoin(token, request.member, GroupError::kInconsistentGroupProtocol);
-  } else if (!HasRoom(*group->classic(), request, core_.options)) {
+  } else if (!HasRoom(*group->classic(), request, core_)) {
     FailJoin(token, request.member, GroupError::kGroupMaxSizeReached);
     group->classic()->pending_members.erase(request.member);
   } else if (!group->classic()->Supports(request.protocol_type, request.protocols)) {

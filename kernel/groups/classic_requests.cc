@@ -44,10 +44,11 @@ void ClassicProtocol::SyncReceived(ClassicGroup& classic, ClassicMember& member)
 
 GroupError ClassicProtocol::Assign(ClassicGroup& classic, const SyncGroup& request) {
   constexpr size_t kMemberBytes = 64;  // of its record: lengths and timeouts
-  size_t bytes = classic.bytes + classic.members.size() * kMemberBytes;
+  const size_t before = classic.bytes + classic.members.size() * kMemberBytes;
+  size_t bytes = before;
   for (const auto& [id, member] : classic.members) bytes -= member.assignment.size();
   for (const SyncGroup::Assignment& assignment : request.assignments) bytes += assignment.assignment.size();
-  if (bytes > core_.options.max_group_bytes) return GroupError::kMessageTooLarge;
+  if (bytes > core_.options.max_group_bytes || !core_.MayGrow(before, bytes)) return GroupError::kMessageTooLarge;
   for (auto& [id, member] : classic.members) {
     classic.Count(member, false);
     member.assignment.clear();

@@ -10,7 +10,8 @@ size_t BytesOf(const std::string& id, const ConsumerMemberValue& member) {
                  member.client_id.size() + member.client_host.size() + member.topic_pattern.value_or("").size();
   for (const std::string& topic : member.topics) bytes += topic.size();
   if (!member.classic) return bytes;
-  for (const Protocol& protocol : member.classic->protocols) bytes += protocol.name.size() + protocol.metadata.size();
+  for (const Protocol& protocol : member.classic->protocols)
+    bytes += sizeof protocol + protocol.name.size() + protocol.metadata.size();
   return bytes;
 }
 

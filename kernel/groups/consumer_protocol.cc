@@ -83,7 +83,8 @@ bool ConsumerProtocol::HasRoom(const ConsumerGroup& group, const std::string& id
   const bool is_new = old == group.members.end();
   const size_t less = is_new ? 0 : BytesOf(old->first, old->second);
   if (is_new && group.members.size() >= core_.options.max_consumer_group_size) return false;
-  return group.bytes - less + BytesOf(id, member) <= core_.options.max_group_bytes;
+  const size_t after = group.bytes - less + BytesOf(id, member);
+  return after <= core_.options.max_group_bytes && core_.MayGrow(group.bytes, after);
 }
 
 bool ConsumerProtocol::ChangesNothing(const ConsumerGroupHeartbeat& request, const ConsumerGroup& group) {

@@ -17,6 +17,30 @@ bool Group::IsNothing() const {
          classic->pending_members.empty() && offsets.empty();
 }
 
+size_t Group::bytes() const {
+  constexpr size_t kMemberBytes = 300;
+  size_t total = name.size() + offsets.bytes();
+  if (const auto* classic = std::get_if<ClassicGroup>(&state)) {
+    for (const auto& [id, until] : classic->pending_members) total += id.size() + kMemberBytes;
+  }
+  return total + std::visit([](const auto& group) { return group.bytes + group.members.size() * kMemberBytes; }, state);
+}
+
+Core::~Core() {
+  for (const auto& [name, group] : groups_) Count(*group, 0);
+}
+
+void Core::Count(Group& group, size_t bytes) const {
+  if (bytes != group.counted_bytes) *options.total_bytes += bytes - std::exchange(group.counted_bytes, bytes);
+}
+
+// Large groups leave a quarter to small ones, so that a few cannot lock all others out.
+bool Core::MayGrow(size_t before, size_t after) const {
+  constexpr size_t kSmallBytes = 64 << 10;
+  const size_t limit = after <= kSmallBytes ? options.max_total_bytes : options.max_total_bytes / 4 * 3;
+  return after <= before || options.total_bytes->load() + (after - before) <= limit;
+}
+
 Group* Core::Find(const std::string& name) {
   const auto found = groups_.find(name);
   return found == groups_.end() ? nullptr : found->second.get();
@@ -33,7 +57,9 @@ Group& Core::FindOrMake(const std::string& name) {
 
 void Core::Forget(const std::string& name) {
   Group* const group = Find(name);
-  if (group == nullptr || !group->IsNothing()) return;
+  if (group == nullptr) return;
+  Count(*group, group->IsNothing() ? 0 : group->bytes());
+  if (!group->IsNothing()) return;
   SetWake(*group, std::nullopt);
   groups_.erase(name);
 }

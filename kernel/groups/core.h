@@ -32,10 +32,12 @@ struct Group {
   uint64_t last_append = 0;  // sequence
   uint64_t renewed = 0;      // the order of the record that last told all of its membership
   std::optional<Instant> wake;
+  size_t counted_bytes = 0;  // in Options::total_bytes
 
   ClassicGroup* classic() { return std::get_if<ClassicGroup>(&state); }
   ConsumerGroup* consumer() { return std::get_if<ConsumerGroup>(&state); }
   bool HasMembers() const;
+  size_t bytes() const;  // of memory, about
   // Neither durable nor of use to anybody: a name that was asked for.
   bool IsNothing() const;
 };
@@ -43,6 +45,7 @@ struct Group {
 class Core {
  public:
   Core(const Options& given_options, MakeUuid make_uuid) : options(given_options), uuid(std::move(make_uuid)) {}
+  ~Core();
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
 
@@ -55,6 +58,8 @@ class Core {
   Group* Find(const std::string& name);
   Group& FindOrMake(const std::string& name);
   bool HasRoomForGroup() const { return groups_.size() < options.max_groups; }
+  // Whether a group's members, or its offsets, may go from taking `before` bytes to `after`.
+  bool MayGrow(size_t before, size_t after) const;
   const std::map<std::string, std::unique_ptr<Group>>& groups() const { return groups_; }
 
   // ---- a step's output ----
@@ -99,13 +104,14 @@ class Core {
   std::optional<Instant> next_wake() const;
   Group* TakeDue();  // a group whose time has come; it is not waiting any more
 
-  // Forgets the group if it IsNothing().
+  // After a change of the group: counts its memory, and forgets it if it IsNothing().
   void Forget(const std::string& name);
   bool HasOpenTransactions(ProducerId producer) const { return open_transactions_.contains(producer); }
   uint64_t last_sequence() const { return last_sequence_; }
 
  private:
   void Put(const Record& record);
+  void Count(Group& group, size_t bytes) const;
   void FinishAppend(Group* group);
   void ApplyClassic(const ClassicGroupRecord& record);
   void ApplyConsumer(const Record& record);

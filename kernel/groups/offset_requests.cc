@@ -65,7 +65,12 @@ GroupError OffsetRequests::PutOne(const OffsetCommit& request, const OffsetCommi
   const std::string metadata = partition.metadata.value_or("");
   if (metadata.size() > core_.options.max_offset_metadata_bytes) return GroupError::kOffsetMetadataTooLarge;
   if (topic.name.size() > kMaxNameBytes) return GroupError::kUnknownTopicOrPartition;
-  const bool known = group.offsets.Find({topic.name, partition.partition}) != nullptr && transaction == nullptr;
+  const GroupOffsets::Entry* const old = group.offsets.Find({topic.name, partition.partition});
+  const bool known = old != nullptr && transaction == nullptr;
+  const size_t others =
+      group.offsets.bytes() - (old != nullptr ? GroupOffsets::BytesOf(topic.name, old->value.metadata) : 0);
+  if (!core_.MayGrow(group.offsets.bytes(), others + GroupOffsets::BytesOf(topic.name, metadata)))
+    return GroupError::kInvalidCommitOffsetSize;
   if (!known && group.offsets.size() >= core_.options.max_group_offsets) return GroupError::kInvalidCommitOffsetSize;
   constexpr size_t kNumbersBytes = 100;
   if (!core_.HasRoomFor(request.group.size() + topic.name.size() + metadata.size() + kNumbersBytes))

@@ -5,13 +5,32 @@
 
 namespace chronik::groups {
 
+size_t GroupOffsets::BytesOf(const std::string& topic, const std::string& metadata) {
+  constexpr size_t kEntryBytes = 208;
+  return kEntryBytes + topic.size() + metadata.size();
+}
+
+bool GroupOffsets::Put(Entries& entries, const PartitionName& partition, Entry entry) {
+  const auto [at, added] = entries.try_emplace(partition);
+  if (!added) bytes_ -= BytesOf(partition.first, at->second.value.metadata);
+  bytes_ += BytesOf(partition.first, entry.value.metadata);
+  std::swap(at->second, entry);  // an assignment could keep the buffer of longer metadata
+  return added;
+}
+
+bool GroupOffsets::Drop(Entries& entries, const PartitionName& partition) {
+  const auto dropped = entries.extract(partition);
+  if (dropped) bytes_ -= BytesOf(partition.first, dropped.mapped().value.metadata);
+  return !dropped.empty();
+}
+
 void GroupOffsets::Commit(const PartitionName& partition, CommittedOffset value, uint64_t order) {
-  committed_[partition] = Entry{std::move(value), order, 0};
+  Put(committed_, partition, {std::move(value), order, 0});
 }
 
 void GroupOffsets::AddPending(ProducerId producer, const PartitionName& partition, CommittedOffset value,
                               uint64_t order) {
-  const bool added = pending_[producer].insert_or_assign(partition, Entry{std::move(value), order, 0}).second;
+  const bool added = Put(pending_[producer], partition, {std::move(value), order, 0});
   if (!added) return;
   ++pending_counts_[partition];
   ++pending_size_;
@@ -25,10 +44,10 @@ void GroupOffsets::Uncount(const PartitionName& partition) {
 }
 
 void GroupOffsets::Erase(const PartitionName& partition) {
-  committed_.erase(partition);
+  Drop(committed_, partition);
   if (!HasPending(partition)) return;
   for (auto producer = pending_.begin(); producer != pending_.end();) {
-    if (producer->second.erase(partition) != 0) Uncount(partition);
+    if (Drop(producer->second, partition)) Uncount(partition);
     producer = producer->second.empty() ? pending_.erase(producer) : std::next(producer);
   }
 }
@@ -38,9 +57,10 @@ void GroupOffsets::EndTransaction(ProducerId producer, bool commit) {
   if (found == pending_.end()) return;
   for (auto& [partition, entry] : found->second) {
     Uncount(partition);
+    bytes_ -= BytesOf(partition.first, entry.value.metadata);
     if (!commit) continue;
     const auto held = committed_.find(partition);
-    if (held == committed_.end() || held->second.order < entry.order) committed_[partition] = std::move(entry);
+    if (held == committed_.end() || held->second.order < entry.order) Put(committed_, partition, std::move(entry));
   }
   pending_.erase(found);
 }

@@ -40,6 +40,8 @@ class GroupOffsets {
   bool HasOpenTransactions() const { return !pending_.empty(); }
   bool empty() const { return committed_.empty() && pending_.empty(); }
   size_t size() const { return committed_.size() + pending_size_; }  // with each transaction's
+  size_t bytes() const { return bytes_; }                            // of memory, about
+  static size_t BytesOf(const std::string& topic, const std::string& metadata);
   const Entries& committed() const { return committed_; }
   const std::map<ProducerId, Entries>& pending() const { return pending_; }
 
@@ -48,12 +50,15 @@ class GroupOffsets {
   }
 
  private:
+  bool Put(Entries& entries, const PartitionName& partition, Entry entry);  // true: it is new
+  bool Drop(Entries& entries, const PartitionName& partition);
   void Uncount(const PartitionName& partition);
 
   Entries committed_;
   std::map<ProducerId, Entries> pending_;
   std::map<PartitionName, uint32_t> pending_counts_;  // how many transactions have one for it
   size_t pending_size_ = 0;
+  size_t bytes_ = 0;
 };
 
 }  // namespace chronik::groups

@@ -2,9 +2,11 @@
 // What is configured of group coordinators. The names in comments are Kafka's.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "kernel/base/clock.h"
@@ -32,6 +34,9 @@ struct Options {
   // some 300 bytes a member, and max_group_offsets times (max_offset_metadata_bytes plus some 200 bytes and the name).
   size_t max_groups = SIZE_MAX;  // of this coordinator; requests create no more, but its log may hold more
   size_t max_group_bytes = 16u << 20;
+  // Of the members and offsets of all coordinators that share `total_bytes`. Beyond it no group grows.
+  size_t max_total_bytes = SIZE_MAX;
+  std::shared_ptr<std::atomic<size_t>> total_bytes = std::make_shared<std::atomic<size_t>>(0);
   size_t max_group_offsets = 100000;  // committed and pending ones
   // Of an Append's records: what the partition takes as one batch. At least a record with the largest group.
   size_t max_append_bytes = 18u << 20;
