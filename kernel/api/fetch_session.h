@@ -4,6 +4,7 @@
 // another shard starts anew.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -62,8 +63,8 @@ using RandomNumber = std::function<uint32_t()>;  // called on any shard
 class FetchSessionCache {
  public:
   // By its id alone any client can use a session, or end it.
-  FetchSessionCache(size_t sessions_max, RandomNumber random)
-      : sessions_max_(sessions_max), random_(std::move(random)) {}
+  FetchSessionCache(size_t sessions_max, RandomNumber random, size_t bytes_max = SIZE_MAX)
+      : sessions_max_(sessions_max), bytes_max_(bytes_max), random_(std::move(random)) {}
 
   struct Begun {
     protocol::KafkaError error = protocol::KafkaError::kNone;
@@ -81,6 +82,7 @@ class FetchSessionCache {
 
   static constexpr Duration kIdleBeforeEviction = std::chrono::minutes(2);
   static constexpr size_t kPartitionsPerSession = 500;  // on average
+  static constexpr size_t kBytesPerPartition = 448;     // with the longest topic name
   static constexpr size_t kPartitionsPerRequest = 100000;
 
   static bool IsTooMuch(const protocol::FetchRequest& request);
@@ -88,9 +90,12 @@ class FetchSessionCache {
   bool MakeRoom(size_t partitions, Instant now);
   void Count(FetchSession& session);
   void Drop(Sessions::iterator session);
-  size_t partitions_max() const { return sessions_max_ * kPartitionsPerSession; }
+  size_t partitions_max() const {
+    return std::min(sessions_max_ * kPartitionsPerSession, bytes_max_ / kBytesPerPartition);
+  }
 
   const size_t sessions_max_;
+  const size_t bytes_max_;
   const RandomNumber random_;
   Sessions sessions_;
   size_t partitions_ = 0;  // of all of them

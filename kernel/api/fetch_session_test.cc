@@ -241,6 +241,12 @@ TEST(FetchSessionCache, ARequestThatNoClientNeedsIsRefusedBeforeItCostsMemory) {
   EXPECT_EQ(cache.Begin(Opening("a", 100000), false, Instant{}).error, KafkaError::kNone);
 }
 
+TEST(FetchSessionCache, SessionsStayWithinTheirShareOfTheBudget) {
+  FetchSessionCache cache(1000, CountFrom(1), 64 << 10);
+  EXPECT_EQ(cache.Begin(Opening("a", 100), false, Instant{}).session->id, 1);
+  EXPECT_EQ(cache.Begin(Opening("b", 100), false, Instant{}).session->id, 0);
+}
+
 TEST(FetchSessionCache, EpochsWrapToOne) {
   FetchSessionCache cache(2, CountFrom(1));
   const auto begun = cache.Begin(Opening("a"), false, Instant{});

@@ -42,8 +42,10 @@ class Services {
         random_(random),
         security_(std::move(security)) {
     const size_t shards = clocks_.size();
+    const size_t bytes = brokers_.front().cluster.settings().fetch_session_bytes_per_shard;
     for (size_t i = 0; i < shards; ++i)
-      sessions_.push_back(std::make_unique<FetchSessionCache>(std::max<size_t>(1, kFetchSessions / shards), random));
+      sessions_.push_back(
+          std::make_unique<FetchSessionCache>(std::max<size_t>(1, kFetchSessions / shards), random, bytes));
   }
 
   broker::Broker& broker(ShardId shard) { return brokers_[shard.value]; }

@@ -12,6 +12,10 @@
 namespace chronik::api {
 namespace {
 
+constexpr Cost kListsConfigs{.element_bytes = 5 << 10};
+// The group keeps what it needs, within its own limits, and may wait for its other members for minutes.
+constexpr Cost kKeptByGroup{.held_until_answer = false};
+
 // An API is here only with a handler for every version of its range. Its rule lists the permissions that the
 // handler checks, which are those of Apache Kafka. An open API is served before authentication, too.
 constexpr std::array kApis = {
@@ -25,15 +29,16 @@ constexpr std::array kApis = {
     ApiEntry{8, "OffsetCommit", 2, 10, &HandleOffsetCommit, Rule(kReadGroup, kReadTopic)},
     ApiEntry{9, "OffsetFetch", 1, 10, &HandleOffsetFetch, Rule(kDescribeGroup, kDescribeTopic)},
     ApiEntry{10, "FindCoordinator", 0, 6, &HandleFindCoordinator, Rule(kDescribeGroup, kDescribeTransactionalId)},
-    ApiEntry{11, "JoinGroup", 0, 9, &HandleJoinGroup, Rule(kReadGroup)},
+    ApiEntry{11, "JoinGroup", 0, 9, &HandleJoinGroup, Rule(kReadGroup), kKeptByGroup},
     ApiEntry{12, "Heartbeat", 0, 4, &HandleHeartbeat, Rule(kReadGroup)},
     ApiEntry{13, "LeaveGroup", 0, 5, &HandleLeaveGroup, Rule(kReadGroup)},
-    ApiEntry{14, "SyncGroup", 0, 5, &HandleSyncGroup, Rule(kReadGroup)},
+    ApiEntry{14, "SyncGroup", 0, 5, &HandleSyncGroup, Rule(kReadGroup), kKeptByGroup},
     ApiEntry{15, "DescribeGroups", 0, 6, &HandleDescribeGroups, Rule(kDescribeGroup)},
     ApiEntry{16, "ListGroups", 0, 5, &HandleListGroups, Rule(kDescribeGroup, kDescribeCluster)},
     ApiEntry{17, "SaslHandshake", 0, 1, &HandleSaslHandshake, Rule::Open()},
     ApiEntry{18, "ApiVersions", 0, 4, &HandleApiVersions, Rule::Open()},
-    ApiEntry{19, "CreateTopics", 2, 7, &HandleCreateTopics, Rule(kCreateTopic, kCreateCluster, kDescribeConfigsTopic)},
+    ApiEntry{19, "CreateTopics", 2, 7, &HandleCreateTopics, Rule(kCreateTopic, kCreateCluster, kDescribeConfigsTopic),
+             kListsConfigs},
     ApiEntry{20, "DeleteTopics", 1, 6, &HandleDeleteTopics, Rule(kDeleteTopic, kDeleteCluster, kDescribeTopic)},
     ApiEntry{21, "DeleteRecords", 0, 2, &HandleDeleteRecords, Rule(kDeleteTopic)},
     ApiEntry{22, "InitProducerId", 0, 5, &HandleInitProducerId,
@@ -50,7 +55,7 @@ constexpr std::array kApis = {
     ApiEntry{30, "CreateAcls", 1, 3, &HandleCreateAcls, Rule(kAlterCluster)},
     ApiEntry{31, "DeleteAcls", 1, 3, &HandleDeleteAcls, Rule(kAlterCluster)},
     ApiEntry{32, "DescribeConfigs", 1, 4, &HandleDescribeConfigs,
-             Rule(kDescribeConfigsTopic, kDescribeConfigsGroup, kDescribeConfigsCluster)},
+             Rule(kDescribeConfigsTopic, kDescribeConfigsGroup, kDescribeConfigsCluster), kListsConfigs},
     ApiEntry{33, "AlterConfigs", 0, 2, &HandleAlterConfigs,
              Rule(kAlterConfigsTopic, kAlterConfigsGroup, kAlterConfigsCluster)},
     ApiEntry{35, "DescribeLogDirs", 1, 5, &HandleDescribeLogDirs, Rule(kDescribeCluster)},

@@ -13,6 +13,12 @@
 
 namespace chronik::api {
 
+// The memory for serving a request; see weight.h.
+struct Cost {
+  uint32_t element_bytes = protocol::Reader::kElementWeight;  // for each element of its outermost lists
+  bool held_until_answer = true;
+};
+
 struct ApiEntry {
   int16_t key;
   std::string_view name;
@@ -20,7 +26,7 @@ struct ApiEntry {
   int16_t max_version;
   void (*handle)(CallPtr call);
   Rule rule;
-  uint32_t element_bytes = 512;  // the memory for serving one element of a list; see weight.h
+  Cost cost = {};
 };
 
 std::span<const ApiEntry> Apis();  // ascending by key

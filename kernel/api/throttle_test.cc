@@ -44,6 +44,10 @@ TEST_F(ThrottleTest, AFetchReturnsAboutOneSecondOfItsQuota) {
   const auto second = Reply(FetchFrom("t", 0, 2), kFetchVersion);
   EXPECT_FALSE(OnlyPartition(second).records->empty());
   EXPECT_NEAR(second.throttle_time_ms, 600, 20);
+  session_ = std::make_shared<security::Session>("PLAINTEXT", "10.0.0.1", false);
+  const auto reconnected = Reply(FetchFrom("t", 0, 4), kFetchVersion);
+  EXPECT_TRUE(OnlyPartition(reconnected).records->empty());
+  EXPECT_NEAR(reconnected.throttle_time_ms, 600, 20);
 }
 
 TEST_F(ThrottleTest, MutationsBeyondTheBurstAreRefusedUnlessTheClientIsOld) {

@@ -17,14 +17,14 @@ Result<size_t> WeightOf(const Bytes& frame, size_t weight_max) {
   const std::span<const ApiEntry> apis = Apis();
   const auto api = std::ranges::find(apis, header.api_key, &ApiEntry::key);
   if (api == apis.end()) return size_t{0};
-  reader.OnlyWeigh(api->element_bytes, weight_max);
+  reader.OnlyWeigh(api->cost.element_bytes, weight_max);
   protocol::ForEachRequest([&]<class Request>(std::type_identity<Request>) {
     if (Request::kApiKey == header.api_key) (void)Request().Decode(reader, header.api_version);
   });
-  if (reader.weight() <= weight_max) return reader.weight();
+  if (reader.weight() <= weight_max) return api->cost.held_until_answer ? reader.weight() : 0;
   return Error{ErrorCode::kPolicyViolation,
                "a request of " + std::string(api->name) + " would take more than " + std::to_string(weight_max >> 20) +
-                   " MiB to serve; its lists may have about " + std::to_string(weight_max / api->element_bytes) +
+                   " MiB to serve; its lists may have about " + std::to_string(weight_max / api->cost.element_bytes) +
                    " elements in all (broker.memory_budget)"};
 }
 

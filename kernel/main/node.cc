@@ -108,11 +108,13 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
   settings.producer_bytes_per_shard = resources.producer_bytes / resources.shards;
+  settings.fetch_session_bytes_per_shard = resources.fetch_session_bytes / resources.shards;
   settings.fetch_max_bytes = resources.fetch_bytes;
   settings.peer_backlog_bytes = resources.peer_bytes;
   settings.cleaner_memory_bytes = resources.cleaner_bytes;
   settings.max_partitions_per_node = resources.partitions;
   const auto part = [&](int32_t partitions) { return (resources.groups - 1) / static_cast<uint64_t>(partitions) + 1; };
+  settings.groups.max_total_bytes = resources.group_bytes;
   settings.groups.max_groups = part(settings.offsets_topic_partitions);
   settings.transactions.max_ids = part(settings.transactions_topic_partitions);
 }

@@ -24,6 +24,8 @@ struct Resources {
   uint64_t peer_bytes = 0;       // messages of other nodes not yet handled
   uint64_t lobby_bytes = 0;      // connections in TLS or SASL
   uint64_t producer_bytes = 0;   // the state of idempotent producers
+  uint64_t fetch_session_bytes = 0;
+  uint64_t group_bytes = 0;  // members and offsets
   uint64_t cleaner_bytes = 0;
   uint64_t log_store_bytes = 0;
   uint64_t free_heap_bytes = 0;  // that each arena of malloc may keep

@@ -62,8 +62,8 @@ std::optional<size_t> Reader::ReadCount(Encoding encoding, size_t element_wire_b
     return Fail("array of " + std::to_string(*count) + " elements in " + std::to_string(remaining()) + " bytes"), 0;
   }
   // No overflow: count <= remaining() and an element is small.
-  if (!AddWeight(*count * (element_weight_ + 2 * text_around_)) || !ChargeMemory(*count * element_memory_bytes))
-    return 0;
+  const size_t each = (depth_ == 0 ? element_weight_ : kElementWeight) + 2 * text_around_;
+  if (!AddWeight(*count * each) || !ChargeMemory(*count * element_memory_bytes)) return 0;
   return count;
 }
 

@@ -49,9 +49,12 @@ class Reader {
   Reader(Bytes frame, size_t memory_budget)
       : frame_(std::move(frame)), end_(frame_.size()), memory_left_(memory_budget) {}
 
-  // From now on the elements of lists are dropped, and `weight` estimates the memory for serving the request: so many
-  // bytes for each element, and a few copies of each string. Handlers copy a topic's name for each partition, so an
-  // element also weighs the strings of the structures around it. Fails above `weight_max`.
+  static constexpr uint32_t kElementWeight = 512;
+
+  // From now on the elements of lists are dropped, and `weight` estimates the memory for serving the request:
+  // `element_bytes` for each element of an outermost list, kElementWeight for those of inner lists, and a few copies of
+  // each string. Handlers copy a topic's name for each partition, so an element also weighs the strings of the
+  // structures around it. Fails above `weight_max`.
   void OnlyWeigh(size_t element_bytes, size_t weight_max) {
     element_weight_ = element_bytes;
     weight_max_ = weight_max;
@@ -131,10 +134,12 @@ class Reader {
     out.clear();
     const bool weighs = element_weight_ != 0;
     out.reserve(weighs ? 0 : count);
+    ++depth_;
     for (const size_t outer = text_around_; count > 0 && ok(); --count, text_around_ = outer) {
       if (weighs) out.clear();
       read(out.emplace_back());
     }
+    --depth_;
   }
 
   Bytes frame_;
@@ -145,6 +150,7 @@ class Reader {
   size_t weight_max_ = SIZE_MAX;
   size_t weight_ = 0;
   size_t text_around_ = 0;
+  int depth_ = 0;  // of lists
   std::optional<Error> error_;
 };
 

@@ -299,8 +299,8 @@ bool Connection::MustWait(bool large, std::optional<int> pipeline) {
   if (large && large_in_flight_) return true;
   // The size of the answer is not known yet. Only answers that cannot be evicted hold a fetch back, so that producers
   // that fill the memory do not starve consumers.
-  const size_t needed = next_weight_ + (large && state_.large_answers.load() != 0 ? 1 : 0);
-  if (needed == 0 || MayTake(needed)) return false;
+  const bool answer_fits = !large || state_.large_answers.load() == 0 || MayTake(1);
+  if (answer_fits && (next_weight_ == 0 || state_.weights.TryTake(next_weight_, large))) return false;
   WaitForMemory();
   return true;
 }
@@ -343,10 +343,13 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
   const uint64_t id = next_id_++;
   large_in_flight_ |= large;
   half_then_ = 0;
-  slots_.push_back({id, large, false, {}, frame.size() + std::exchange(next_weight_, 0), std::nullopt, pipeline});
-  Charge(slots_.back().charged);
-  Responder responder([self = shared_from_this(), id](Responder::Kind kind, ByteChain response, const std::string& why,
-                                                      std::unique_ptr<ResponseSource> source) {
+  slots_.push_back({id, large, false, {}, frame.size(), std::nullopt, pipeline});
+  Charge(frame.size());
+  const size_t weight = std::exchange(next_weight_, 0);
+  Responder responder([self = shared_from_this(), id, weight](Responder::Kind kind, ByteChain response,
+                                                              const std::string& why,
+                                                              std::unique_ptr<ResponseSource> source) {
+    if (weight != 0) self->state_.weights.Release(weight);
     self->OnAnswer(id, kind, std::move(response), why, std::move(source));
   });
   Origin origin{.peer = peer_, .session = session_};
@@ -506,6 +509,7 @@ void Connection::OnTimer() {
   if (!ending_ && reading_ && end_ > begin_ && now - half_since_ > state_.limits.partial_timeout)
     return RefuseInTurn("half a request, and little or nothing more for too long");
   if (slots_.empty() && !writing_ && !throttled_ && now - last_activity_ > state_.limits.idle_timeout) return Close();
+  if (state_.weights.crowded()) Followed();
   rests_ = slots_.empty() && !writing_ && begin_ == end_;
   if (rests_) return WakeAt(last_activity_ + state_.limits.idle_timeout);
   ArmTimer();
@@ -563,6 +567,7 @@ void Connection::Close() {
     if (slot.answered) Uncharge(slot.charged);
   }
   slots_.clear();
+  Followed();  // a fetch keeps its memory until it is answered
   if (!reading_) DropBlock();
   if (has_turn_) EndTurn();
   shard_.connections.erase(shared_from_this());

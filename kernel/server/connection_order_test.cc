@@ -65,5 +65,30 @@ TEST_F(ConnectionOrderTest, RequestsThatFillTheMemoryDoNotHoldFetchesBack) {
   for (size_t i = 0; i < 3; ++i) Answer(i, "done");
 }
 
+TEST_F(ConnectionOrderTest, AHeavyRequestWaitsForAnotherAndALighterOnePasses) {
+  Start({.request_weight_max = 2000 << 10});
+  const Client first(port_);
+  const Client second(port_);
+  const Client lighter(port_);
+  ASSERT_TRUE(first.Ask(std::string(2000, '#')));
+  ASSERT_TRUE(requests_.Came(1));
+  ASSERT_TRUE(second.Ask(std::string(2000, '#')));
+  ASSERT_TRUE(Becomes("chronik_received_bytes_total", 2 * 2004));
+  ASSERT_TRUE(lighter.Ask(std::string(600, '#')));
+  ASSERT_TRUE(requests_.Came(2));
+  EXPECT_EQ(requests_.payload(1).size(), 600U);
+  Answer(0, "0");
+  Answer(1, "1");
+  EXPECT_TRUE(requests_.Came(3));
+}
+
+TEST_F(ConnectionOrderTest, AHeavyFetchDoesNotWaitForDataForLong) {
+  std::promise<void> ended;
+  requests_.on_followed = [&] { ended.set_value(); };
+  Start({.request_weight_max = 2000 << 10, .partial_timeout = std::chrono::milliseconds(50)});
+  const auto client = ConnectWithRequest("large" + std::string(2000, '#'));
+  EXPECT_EQ(ended.get_future().wait_for(kPatience), std::future_status::ready);
+}
+
 }  // namespace
 }  // namespace chronik::server

@@ -20,6 +20,7 @@
 #include "kernel/server/lobby.h"
 #include "kernel/server/response_memory.h"
 #include "kernel/server/shard.h"
+#include "kernel/server/weight_pool.h"
 
 namespace chronik::server {
 
@@ -43,6 +44,7 @@ struct ServerState {
   std::atomic<uint64_t> bytes{0};            // of requests, half of them too, and responses in memory
   std::atomic<uint64_t> evictable_bytes{0};  // the part of `bytes` that is in the shards' ResponseMemory
   std::atomic<size_t> large_answers{0};      // unsent answers to fetches that cannot be evicted
+  WeightPool weights;
   host::Metric* evictions = nullptr;
   host::Metric* sendfile_bytes = nullptr;
   host::Metric* requests = nullptr;

@@ -59,6 +59,11 @@ class HeldRequests final : public Dispatcher {
     return AnswerMayBeLarge(frame) || AsText(frame).starts_with("alone") ? std::nullopt : std::optional(1);
   }
 
+  // Each '#' weighs 1 KiB.
+  Result<size_t> WeightOf(const Bytes& frame, size_t) const override {
+    return static_cast<size_t>(std::ranges::count(frame.text(), '#')) << 10;
+  }
+
   void Dispatch(Request request, Responder responder) override {
     std::unique_lock lock(mutex_);
     EXPECT_FALSE(forbidden_) << "a request after Stop";
