@@ -195,7 +195,7 @@ endif()
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cold_read_test
-                      groups_test transactions_test)
+                      groups_test large_requests_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
   endif()

@@ -63,6 +63,18 @@ TEST_F(AuthenticatorTest, AStoredUserNeverReachesThePlugin) {
   EXPECT_TRUE(pending_.empty());
 }
 
+TEST(PasswordCache, AnOutcomeIsKnownUntilThePasswordChanges) {
+  constexpr auto kSha = metadata::ScramMechanism::kSha256;
+  PasswordCache cache;
+  security::Credentials credentials{Mechanism::kPlain, "ann", "old", ""};
+  for (const std::string stored : {"old", "new"}) {
+    credentials.stored[kSha] = security::CredentialOfPassword(kSha, stored, "salt");
+    EXPECT_EQ(cache.Find(credentials), std::nullopt);
+    EXPECT_EQ(cache.IsPassword(credentials), stored == "old");
+    EXPECT_EQ(cache.Find(credentials), stored == "old");
+  }
+}
+
 TEST_F(AuthenticatorTest, OnlyThePluginsCompletionAdmits) {
   const security::Credentials credentials{Mechanism::kPlain, "ann", "secret", ""};
   Begin(with_plugin_, credentials);

@@ -3,6 +3,7 @@
 
 #include <iomanip>
 #include <sstream>
+
 #include "kernel/config/listeners.h"
 
 namespace chronik::config {

@@ -5,6 +5,7 @@
 
 #include <chronik/plugin.h>
 
+#include <atomic>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -12,7 +13,6 @@
 #include <string>
 #include <variant>
 
-#include <atomic>
 #include "kernel/base/clock.h"
 #include "kernel/base/result.h"
 #include "kernel/host/metrics.h"

@@ -3,6 +3,7 @@
 // snapshots. Method: cases of each rule; a random history compared with a plain model that keeps the whole log.
 #include <gtest/gtest.h>
 
+#include "kernel/records/producer_share.h"
 #include "kernel/records/producer_state.h"
 
 namespace chronik::records {
@@ -259,6 +260,32 @@ TEST(ProducerStateTable, AgreesWithAModelThatKeepsTheWholeLog) {
     }
     EXPECT_GT(accepted, 5) << round;
   }
+}
+
+TEST(ProducerShare, AFloodCostsOnlyItsOwnPartitionItsIdlestProducers) {
+  ProducerPool pool{.producers_max = 100};
+  const auto fill = [](ProducerStateTable& table, ProducerShare& share, int from, int to) {
+    size_t forgotten = 0;
+    for (int id = from; id < to; ++id) {
+      table.AppendPending(Batch(ProducerId(id), 0, 0, 0, id));
+      table.Commit(Offset(id + 1));
+      forgotten += share.Enforce(table);
+    }
+    return forgotten;
+  };
+  ProducerStateTable quiet;
+  ProducerShare quiet_share(pool);
+  fill(quiet, quiet_share, 0, 30);
+  {
+    ProducerStateTable flooded;
+    ProducerShare share(pool);
+    EXPECT_EQ(fill(flooded, share, 0, 500), 430U);
+    EXPECT_EQ(VerdictOf(flooded.Check(ProducerId(430), 0, 0, 0)), SequenceVerdict::kDuplicateCommitted);
+    EXPECT_EQ(VerdictOf(flooded.Check(ProducerId(429), 0, 1, 1)), SequenceVerdict::kAccept);
+    EXPECT_EQ(fill(quiet, quiet_share, 30, 50), 0U);
+    EXPECT_EQ(share.Enforce(flooded), 20U);
+  }
+  EXPECT_EQ(pool.producers, 50U);
 }
 
 }  // namespace

@@ -30,5 +30,10 @@ TEST(PrincipalMapper, MalformedRulesAreRefused) {
     EXPECT_FALSE(PrincipalMapper::Parse(rules).ok()) << rules;
 }
 
+TEST(PrincipalMapper, CaseIsMappedAsInJava) {
+  EXPECT_EQ(PrincipalMapper::Parse("RULE:CN=(.*)/$1/L")->PrincipalOf("CN=MÜHLE"), "User:mühle");
+  EXPECT_EQ(PrincipalMapper::Parse("RULE:CN=(.*)/$1/U")->PrincipalOf("CN=straße"), "User:STRASSE");
+}
+
 }  // namespace
 }  // namespace chronik::security

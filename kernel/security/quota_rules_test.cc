@@ -56,5 +56,14 @@ TEST(TokenBucket, AClientThatWaitsAsToldGetsItsRate) {
   EXPECT_EQ(bucket.Take(2000, {1000}, now + std::chrono::hours(1)).count(), 1) << "idle time is not saved up";
 }
 
+TEST(TokenBucket, TheWholeWaitIsAnnouncedAndTheDebtEndsWithItsWindows) {
+  const TokenBucket::Limit limit{.per_second = 1000, .window = std::chrono::seconds(11)};
+  TokenBucket bucket;
+  const Instant start{};
+  EXPECT_EQ(bucket.Take(500'000, limit, start).count(), 499);
+  EXPECT_EQ(bucket.Take(0, limit, start + std::chrono::seconds(21)).count(), 478);
+  EXPECT_EQ(bucket.Take(1, limit, start + std::chrono::seconds(22)).count(), 0);
+}
+
 }  // namespace
 }  // namespace chronik::security

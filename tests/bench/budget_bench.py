@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares a node's peak resident memory with its budget of 256 MiB, under loads that aim at it. Fails above 1.25 times.
 
-    PYTHONPATH=tests tests/bench/budget_bench.py [requests|handshakes|producers|restarts|churn]...
+    PYTHONPATH=tests tests/bench/budget_bench.py [requests|groups|sessions|handshakes|producers|restarts|churn]...
 
 `churn` runs only if it is named, for CHURN_MINUTES (60).
 """
@@ -73,6 +73,9 @@ def requests():
         clients = (lambda: login(node.address_of("SASL_PLAINTEXT"), "guest", "guest"), lambda: connect(node.address))
         for each in all_lists(admin):
             create(admin, 50)
+            if each.api == "DescribeConfigs":  # only topics that exist have large answers
+                admin.ask("CreateTopics", 4, timeout_ms=60000,
+                          topics=[{"name": f"{i:08}", "num_partitions": 1, "replication_factor": 1} for i in range(3000)])
             pathlib.Path(f"/proc/{node.process.pid}/clear_refs").write_text("5")
             longest = 0
             for client, form in itertools.product(clients, ({}, {"distinct": True}, {"distinct": True, "text": "x" * 30000})):
@@ -80,6 +83,33 @@ def requests():
                 list(pool.map(exchange, [client() for _ in range(4)], itertools.repeat(frame)))
                 longest = max(longest, time.monotonic() - began)
             yield f"{each}, four at once in {longest:.1f} s", memory_mib(node)
+
+
+def groups():
+    with Chronikd(**OPTIONS) as node:
+        connection = connect(node.address)
+        create(connection, 500)
+        connection.ask("FindCoordinator", 3, key=EXISTING)
+        time.sleep(1)
+        offsets = [{"partition_index": i, "committed_metadata": "x" * 4000} for i in range(500)]
+        for i in range(300):
+            connection.ask("OffsetCommit", 8, group_id=str(i), topics=[{"name": EXISTING, "partitions": offsets}])
+        yield "600 MB of offset metadata", memory_mib(node)
+        connection.ask("DeleteGroups", 2, groups_names=[str(i) for i in range(300)])
+        members = [connect(node.address) for _ in range(100)]
+        for i, member in enumerate(members):
+            member.send("JoinGroup", 3, {"group_id": str(i), "session_timeout_ms": 60000, "rebalance_timeout_ms": 100,
+                                         "protocol_type": "x", "protocols": [{"name": "x", "metadata": bytes(6_000_000)}]})
+            member.receive("JoinGroup", 3)
+        yield "600 MB of members' metadata", memory_mib(node)
+
+
+def sessions():
+    with Chronikd(**OPTIONS) as node:
+        frame = encode_request("Fetch", 11, {"replica_id": -1, "session_epoch": 0, "topics": [
+            {"topic": "x" * 249, "partitions": [{"partition": i} for i in range(500)]}]})
+        assert all(exchange(connect(node.address), frame) for _ in range(2000))
+        yield "2,000 fetch sessions of 500 partitions", memory_mib(node)
 
 
 def handshakes():
@@ -149,7 +179,7 @@ def churn():
 
 def main():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    loads = {load.__name__: load for load in (requests, handshakes, producers, restarts, churn)}
+    loads = {load.__name__: load for load in (requests, groups, sessions, handshakes, producers, restarts, churn)}
     worst = 0
     for name in sys.argv[1:] or list(loads)[:-1]:
         for what, mib in loads[name]():

@@ -24,7 +24,8 @@ class SmallBudget(unittest.TestCase):
     def test_every_list(self):
         lists = all_lists(self.admin)
         self.assertGreater(len(lists), 70)
-        for client in (lambda: connect(self.node.address), lambda: login(self.node.address_of("SASL_PLAINTEXT"), "guest", "guest")):
+        sasl = self.node.address_of("SASL_PLAINTEXT")
+        for client in (lambda: connect(self.node.address), lambda: login(sasl, "guest", "guest")):
             for each in lists:
                 with self.subTest(str(each)):
                     self.assertIsNotNone(exchange(client(), each.frame(1000)))

@@ -197,6 +197,20 @@ class WithRelease(Upgrade):
                 self.check_written(addresses, [writer])
                 self.assertTrue(read_all(addresses, "large") == written)
 
+    def test_secret_files_whose_first_line_the_release_takes_for_the_key(self):
+        for text in ("# Ansible managed\nthe-unused-secret-of-node-{}\n", "#a-real-secret-of-the-cluster\n",
+                     "\ufeffa-secret-that-notepad-saved\r\n"):
+            self.topics = itertools.count()
+            with self.subTest(text), StoredNodes(3, build_of("6786eae")) as cluster:
+                for number, node in cluster.nodes.items():
+                    secret = cluster.root / f"secret-{number}"
+                    secret.write_text(text.format(number))
+                    node.env |= {"CHRONIK_PLUGINS_TRANSPORT_TLS": "required",
+                                 "CHRONIK_PLUGINS_TRANSPORT_SECRET_FILE": str(secret)}
+                cluster.start()
+                self.roll(cluster, self.install_new, cluster.nodes)
+                self.assertEqual("a comment" in cluster.nodes[1].log, text.startswith("#"))
+
 
 if __name__ == "__main__":
     unittest.main()
