@@ -3,6 +3,7 @@
 #include "kernel/protocol/generated/alter_partition_reassignments.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,8 @@ namespace {
 
 using protocol::AlterPartitionReassignmentsRequest;
 using protocol::AlterPartitionReassignmentsResponse;
+
+constexpr int kMovesOfAPartitionMax = 4;  // in one request; each may become an entry of the metadata's log
 
 // A move that can be asked for, or why not.
 Result<model::PartitionMove> MoveOf(const metadata::MetadataImage& image, const std::string& topic_name,
@@ -64,6 +67,7 @@ void HandleAlterPartitionReassignments(CallPtr call) {
   const metadata::ImagePtr image = call->broker.cluster.image();
   std::vector<model::PartitionMove> moves;
   std::vector<std::pair<size_t, size_t>> places;  // of the moves in the response
+  std::map<std::pair<TopicId, PartitionId>, int> times;
   for (const auto& topic : request.topics) {
     auto& answers = response.responses.emplace_back();
     answers.name = topic.name;
@@ -72,6 +76,8 @@ void HandleAlterPartitionReassignments(CallPtr call) {
       auto& answer = answers.partitions.emplace_back();
       answer.partition_index = asked.partition_index;
       auto move = MoveOf(*image, topic.name, asked, request.allow_replication_factor_change);
+      if (move.ok() && ++times[{move->topic, move->partition}] > kMovesOfAPartitionMax)
+        move = Error{ErrorCode::kInvalidArgument, "the partition is named more than four times"};
       if (move.ok()) {
         places.emplace_back(response.responses.size() - 1, answers.partitions.size() - 1);
         moves.push_back(*std::move(move));

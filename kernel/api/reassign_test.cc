@@ -162,6 +162,15 @@ class AloneTest : public ApiTest {
   }
 };
 
+TEST_F(AloneTest, APartitionThatIsNamedOverAndOverIsMovedOnlyAFewTimes) {
+  CreateTopic("t");
+  AlterPartitionReassignmentsRequest request;
+  request.topics.assign(5, {"t", {{0, To({1})}}});
+  const auto response = Reply(request, 1);
+  EXPECT_EQ(response.responses.at(3).partitions.at(0).error_code, 0);
+  EXPECT_EQ(response.responses.at(4).partitions.at(0).error_code, Code(KafkaError::kInvalidRequest));
+}
+
 TEST_F(AloneTest, ReplicasThatCannotBeAreRefused) {
   CreateTopic("t");
   EXPECT_EQ(Reassign(std::nullopt), Code(KafkaError::kNoReassignmentInProgress));
