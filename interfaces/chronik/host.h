@@ -66,9 +66,11 @@ typedef struct chr_host_config {
   chr_status (*get_f64)(const chr_host* host, const char* key, double* out) CHR_NX; /* float */
   /* A directory of this instance's own under the broker's data directory; exists, mode 0700. */
   chr_str (*data_dir)(const chr_host* host) CHR_NX;
+#if CHR_TARGET_MINOR >= 2
   /* Since 1.2; check with CHR_HAS. The cluster version that the node has stored, which only rises. 0: the node is not a
    * member of a cluster yet. */
   uint32_t (*cluster_version)(const chr_host* host) CHR_NX;
+#endif
 } chr_host_config;
 
 /* --- memory: [any] ----------------------------------------------------------------------------------------------- */

@@ -129,7 +129,12 @@ class Host {
   }
   std::string_view DataDir() const { return ToView(Need(config_.data_dir, CHR_HOST_CONFIG_1)(raw_)); }
   // 0: the node is not a member of a cluster yet, or the host is older than ABI 1.2.
-  uint32_t ClusterVersion() const { return config_.cluster_version != nullptr ? config_.cluster_version(raw_) : 0; }
+  uint32_t ClusterVersion() const {
+#if CHR_TARGET_MINOR >= 2
+    if (config_.cluster_version != nullptr) return config_.cluster_version(raw_);
+#endif
+    return 0;
+  }
 
   // --- memory: throws Error(CHR_E_NO_MEMORY) over the budget ---------------------------------------------------------
   WritableBuffer Allocate(size_t size, size_t align = alignof(std::max_align_t)) const {
