@@ -7,6 +7,16 @@
 #include "kernel/security/acl_filter.h"
 
 namespace chronik::security {
+namespace {
+
+// Nothing if there is no such user.
+std::optional<std::string> OriginOf(const std::string& user, const metadata::ClientState& clients) {
+  if (user.empty() || clients.users.Find(user) == nullptr) return std::nullopt;
+  const std::string* const origin = clients.user_origins.Find(user);
+  return origin != nullptr ? *origin : "";
+}
+
+}  // namespace
 
 void Session::NoteFailure(const std::string& why) {
   if (!failure_.empty()) return;
@@ -16,8 +26,7 @@ void Session::NoteFailure(const std::string& why) {
 
 void Session::Claim(const std::string& user, const metadata::MetadataImage& image) {
   claimed_user_ = user;
-  const std::string* const origin = user.empty() ? nullptr : image.clients().user_origins.Find(user);
-  user_origin_ = origin != nullptr ? std::optional(*origin) : std::nullopt;
+  user_origin_ = OriginOf(user, image.clients());
 }
 
 Error Session::Fail(Error why) {
@@ -110,8 +119,8 @@ Status Session::CheckNotRevoked(const metadata::MetadataImage& image) {
   if (signing_key_ && signing_key_->expired())
     return Fail(Refusal("the key of the token of " + principal_ + " was withdrawn"));
   if (!user_origin_ || std::exchange(user_seen_in_, image.version()) == image.version()) return {};
-  const std::string* const origin = image.clients().user_origins.Find(claimed_user_);
-  return origin != nullptr && *origin == *user_origin_ ? Status() : Fail(Refusal(principal_ + " was deleted"));
+  return OriginOf(claimed_user_, image.clients()) == user_origin_ ? Status()
+                                                                  : Fail(Refusal(principal_ + " was deleted"));
 }
 
 const ClientQuotas& Session::Quotas(const metadata::MetadataImage& image, std::string_view client_id) {
