@@ -120,11 +120,11 @@ TEST(Jwt, NoChangedOrUnsignedTokenVerifies) {
   EXPECT_EQ(Verify(signer, signer.Token(R"(,"kid":"new")")).error().code, ErrorCode::kNotFound);
 }
 
-TEST(Jwt, AWeakOrMissingKeyIsNoKeySet) {
-  EXPECT_FALSE(KeySet::Parse(Signer("RS256", EVP_RSA_gen(1024)).Jwks()).ok());
-  for (const char* text :
-       {"", "[]", "{}", R"({"keys":[]})", R"({"keys":[{"kty":"EC","crv":"P-256","x":"AA","y":"AA"}]})"})
-    EXPECT_FALSE(KeySet::Parse(text).ok()) << text;
+TEST(Jwt, AWeakOrMalformedKeyIsSkippedAndOtherTextIsNoKeySet) {
+  EXPECT_EQ(KeySet::Parse(Signer("RS256", EVP_RSA_gen(1024)).Jwks())->size(), 0U);
+  for (const char* text : {R"({"keys":[]})", R"({"keys":[{"kty":"EC","crv":"P-256","x":"AA","y":"AA"}]})"})
+    EXPECT_EQ(KeySet::Parse(text)->size(), 0U) << text;
+  for (const char* text : {"", "[]", "{}"}) EXPECT_FALSE(KeySet::Parse(text).ok()) << text;
 }
 
 TEST(Jwt, ClaimsAreChecked) {

@@ -17,6 +17,7 @@ class MemoryTest : public StoreTest {
     Options options = SmallOptions();
     options.journal_file_bytes = 4 << 20;  // is not what bounds
     options.tail_bytes_limit = kLimit;
+    options.recovery_bytes_max = 100 * kLimit;
     return options;
   }
   void TearDown() override { disk_->Release(); }

@@ -56,6 +56,7 @@ class MetricsPrometheusTest : public testing::Test {
                                             {{"listen", listen},
                                              {"tls_cert_file", ""},
                                              {"tls_key_file", ""},
+                                             {"tls_key_password_file", ""},
                                              {"username", "chronik"},
                                              {"password_file", ""}},
                                             {}});

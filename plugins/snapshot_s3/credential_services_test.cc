@@ -195,9 +195,9 @@ TEST_F(CredentialServices, WebIdentityOptionsOverrideTheEnvironment) {
 TEST_F(CredentialServices, WebIdentityNamesMissingInputs) {
   Open({{"credentials", "web_identity"}});
   WriteToken("\n");
-  EXPECT_THAT(TryPut().message, HasSubstr(token_file_ + " is empty"));
+  EXPECT_THAT(TryPut().message, HasSubstr(token_file_ + "\": the file must have one line, and is empty"));
   Set("AWS_WEB_IDENTITY_TOKEN_FILE", token_file_ + "-absent");
-  EXPECT_THAT(TryPut().message, HasSubstr("cannot read the token file"));
+  EXPECT_THAT(TryPut().message, HasSubstr("-absent\": No such file"));
   ::unsetenv("AWS_ROLE_ARN");
   EXPECT_THAT(TryPut().message, HasSubstr("role_arn or the environment variable AWS_ROLE_ARN"));
   EXPECT_EQ(service_.connections(), 0U);
@@ -224,6 +224,8 @@ TEST_F(CredentialServices, ContainerPrefersTheTokenFileAndTheRelativeUri) {
 TEST_F(CredentialServices, ContainerRejectsBadInputs) {
   Open({{"credentials", "container"}});
   WriteToken("HIDE\r\nX-Other: HIDE");
+  EXPECT_THAT(TryPut().message, testing::EndsWith("the file must have one line, and has 2"));
+  WriteToken("HIDE\rX-Other: HIDE");
   EXPECT_EQ(TryPut().message, "the value of the header Authorization contains a line break");
   Set("AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://user:HIDE@" + service_.authority());
   EXPECT_THAT(TryPut().message, StartsWith("AWS_CONTAINER_CREDENTIALS_FULL_URI: 'http://[redacted]@"));

@@ -86,7 +86,7 @@ def requests():
 
 
 def groups():
-    with Chronikd(**OPTIONS) as node:
+    with Chronikd(config='[groups]\ninitial_rebalance_delay = "0s"\n', **OPTIONS) as node:
         connection = connect(node.address)
         create(connection, 500)
         connection.ask("FindCoordinator", 3, key=EXISTING)
@@ -158,23 +158,30 @@ def restarts():
             yield f"a start in {took:.1f} s with {shards} shards, on journals of {name}", memory_mib(node)
 
 
+def come_and_go(connection, name):
+    """A topic, a producer and a group."""
+    create(connection, 2, name)
+    producer = connection.ask("InitProducerId", 0)["producer_id"]
+    connection.ask("Produce", 9, **produce_request(batch(b"x", producer), 2, name))
+    connection.ask("FindCoordinator", 3, key=name)
+    connection.ask("OffsetCommit", 8, group_id=name, topics=[{"name": name, "partitions": [{}]}])
+    connection.ask("DeleteGroups", 2, groups_names=[name])
+    assert connection.ask("DeleteTopics", 5, topic_names=[name], timeout_ms=60000)["responses"][0]["error_code"] == 0
+
+
 def churn():
     with SecureNode(**OPTIONS) as node:
         set_password(connect(node.address), "guest", "guest")
-        names = (f"name-{i}" for i in itertools.count())
+        topics = 0
         for _ in range(int(os.environ.get("CHURN_MINUTES", "60"))):
             end = time.monotonic() + 60
             while time.monotonic() < end:
-                name, connection = next(names), login(node.address_of("SASL_SSL"), "guest", "guest", node.authority)
-                create(connection, 2, name)
-                producer = connection.ask("InitProducerId", 0)["producer_id"]
-                connection.ask("Produce", 9, **produce_request(batch(b"x", producer), 2, name))
-                connection.ask("FindCoordinator", 3, key=name)
-                connection.ask("OffsetCommit", 8, group_id=name, topics=[{"name": name, "partitions": [{}]}])
-                connection.ask("DeleteGroups", 2, groups_names=[name])
-                connection.ask("DeleteTopics", 5, topic_names=[name], timeout_ms=60000)
-                connection.close()
-            yield f"anonymous memory after {name}", memory_mib(node, "RssAnon")
+                with contextlib.closing(login(node.address_of("SASL_SSL"), "guest", "guest", node.authority)) as connection:
+                    for _ in range(20):
+                        topics += 1
+                        come_and_go(connection, f"name-{topics}")
+                time.sleep(0.7)
+            yield f"anonymous memory after {topics} topics", memory_mib(node, "RssAnon")
 
 
 def main():
