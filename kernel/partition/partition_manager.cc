@@ -173,6 +173,9 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   options.raft.self = assignment.self;
   options.raft.priority = assignment.priority;
   options.raft.max_uncommitted_bytes = UINT64_MAX;  // the WriteQueue makes producers wait where Raft would refuse
+  // At a start all partitions of the shard replay at once.
+  options.replay_bytes = static_cast<uint32_t>(
+      std::clamp<uint64_t>(settings.read_bytes_per_shard / slots_.size(), 4 << 10, options.replay_bytes));
   const auto log = std::move(slot.log);
   if (assignment.rejoined && log->bounds.last_index > LogIndex{}) in_doubt_[group] = assignment;
   auto& partition = shard_.partitions[group];

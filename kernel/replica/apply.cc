@@ -48,7 +48,7 @@ void Replica::ReadForApply(LogIndex next) {
   ReadStore({.by = log::ReadBy::kIndex,
              .key = static_cast<int64_t>(next.value),
              .end_index = std::min(raft_->commit_index(), durable_) + 1,
-             .max_bytes = 4 << 20},
+             .max_bytes = options_.replay_bytes},
             [this, next](Result<std::vector<Entry>> entries) {
               reading_for_apply_ = false;
               const bool overtaken = applied_.index >= next;  // by a snapshot

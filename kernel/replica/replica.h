@@ -104,6 +104,7 @@ struct Options {
   uint32_t snapshot_chunk_bytes = 1 << 20;
   uint32_t snapshot_retry_ticks = 10;         // an answer to a question for a chunk is overdue after so many
   uint64_t snapshot_max_bytes = 64ull << 20;  // a larger one is not pulled
+  uint32_t replay_bytes = 1 << 20;            // of one read of entries to apply after a restart
 };
 
 class Replica final : private Ticked {
