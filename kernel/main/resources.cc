@@ -49,7 +49,8 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   resources.read_bytes = std::min(256 * kMiB, budget / 16);
   resources.archive_bytes = std::min(128 * kMiB, budget / 16);
   resources.peer_bytes = std::min(64 * kMiB, budget / 16);
-  resources.lobby_bytes = budget / 8;
+  // With thousands of handshakes under way, each step waits behind all others, and all time out together.
+  resources.lobby_bytes = std::min(64 * kMiB * resources.shards, budget / 8);
   resources.producer_bytes = budget / 8;
   resources.fetch_session_bytes = budget / 16;
   resources.group_bytes = budget / 2;

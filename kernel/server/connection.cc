@@ -76,6 +76,7 @@ void Connection::Start() {
           if (!status.ok())
             return status.error().message.empty() ? self->Close() : self->Refuse(status.error().message);
           self->greeted_ = true;
+          self->stalled_checks_ = 0;
           self->Read();
         });
 }
@@ -343,6 +344,7 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
   const uint64_t id = next_id_++;
   large_in_flight_ |= large;
   half_then_ = 0;
+  stalled_checks_ = 0;
   slots_.push_back({id, large, false, {}, frame.size(), std::nullopt, pipeline});
   Charge(frame.size());
   const size_t weight = std::exchange(next_weight_, 0);
@@ -498,6 +500,8 @@ bool Connection::BlocksLobby() {
 
 void Connection::OnTimer() {
   const auto now = SteadyClock::now();
+  // The wait for a place in the lobby is not the client's fault.
+  if (ticket_ != 0 && !shard_.lobby.IsInside(ticket_)) identify_by_ = now + state_.limits.authentication_timeout;
   if (!Identified() && now >= identify_by_)
     return Refuse("it did not authenticate within security.authentication_timeout");
   if (BlocksLobby()) return Refuse("it authenticates slowly while other clients wait for memory");

@@ -104,10 +104,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   boost::asio::steady_timer timer_;
   const std::string peer_;
   const std::shared_ptr<security::Session> session_;
-  const std::chrono::steady_clock::time_point identify_by_;
+  std::chrono::steady_clock::time_point identify_by_;
   std::shared_ptr<void> place_;  // api::Admission
   Lobby::Ticket ticket_ = 0;
-  int stalled_checks_ = 0;  // in the lobby
+  int stalled_checks_ = 0;  // in the lobby, since the last step of TLS or SASL
   bool greeted_ = false;
   bool throttled_ = false;
   // [begin_, end_) of the block has arrived and is not taken yet.

@@ -4,12 +4,11 @@
 Fails after an election, or above 250 ms.
 """
 
-import asyncio
 import concurrent.futures
 import resource
+import selectors
 import socket
 import ssl
-import struct
 import sys
 import time
 
@@ -20,26 +19,54 @@ from cluster_nodes import Cluster, await_healthy
 from differential.wire import encode_request
 from secure_nodes import connect, openssl, set_password
 
-CLIENTS, WAIT_MAX = 3000, 0.25
+CLIENTS, ATTEMPTS, WAIT_MAX = 3000, 2, 0.25
 LOGIN = (encode_request("SaslHandshake", 1, {"mechanism": "PLAIN"}),
          encode_request("SaslAuthenticate", 1, {"auth_bytes": b"\0fleet\0secret"}))
 
 
-async def log_in(connection, context):
-    reader, writer = await asyncio.open_connection(sock=connection, ssl=context, server_hostname="localhost")
+def when_readable(call, *arguments):
+    while True:
+        try:
+            return call(*arguments)
+        except ssl.SSLWantReadError:
+            yield
+
+
+def log_in(connection):
+    """Yields while it waits for the broker. asyncio would take more CPU than the broker does."""
+    yield from when_readable(connection.do_handshake)
     for frame in LOGIN:
-        writer.write(frame)
-        answer = await reader.readexactly(struct.unpack(">i", await reader.readexactly(4))[0])
-    return answer[4:6] == b"\0\0"
+        connection.send(frame)
+        answer = yield from when_readable(connection.recv, 4096)
+    return answer[8:10] == b"\0\0"
+
+
+def wave(port, cert, clients):
+    """Returns how many have logged in."""
+    context, selector, logins = ssl.create_default_context(cafile=cert), selectors.DefaultSelector(), 0
+    for _ in range(clients):
+        connection = context.wrap_socket(socket.create_connection(("127.0.0.1", port)), server_hostname="localhost",
+                                         do_handshake_on_connect=False)
+        connection.setblocking(False)
+        selector.register(connection, selectors.EVENT_READ, log_in(connection))
+    ready = list(selector.get_map().values())
+    while ready:
+        for key in ready:
+            try:
+                next(key.data)
+            except (StopIteration, OSError) as end:
+                logins += getattr(end, "value", False)
+                selector.unregister(key.fileobj)
+        ready = [key for key, _ in selector.select(None if selector.get_map() else 0)]
+    return logins
 
 
 def storm(port, cert):
-    """Returns how many have logged in."""
-    async def all_at_once():
-        context = ssl.create_default_context(cafile=cert)
-        connections = [socket.create_connection(("127.0.0.1", port)) for _ in range(CLIENTS)]
-        return await asyncio.gather(*(log_in(each, context) for each in connections), return_exceptions=True)
-    return asyncio.run(all_at_once()).count(True)
+    """Returns the logins of each attempt. This one thread is so slow that the broker closes some connections; they try again."""
+    logins = []
+    while sum(logins) < CLIENTS and len(logins) < ATTEMPTS:
+        logins.append(wave(port, cert, CLIENTS - sum(logins)))
+    return logins
 
 
 def produce(connection):
@@ -70,9 +97,9 @@ def main():
             longest = max(longest, time.monotonic() - began)
             time.sleep(0.01)
         elections = total(ports, "chronik_raft_election_count") - elections
-        print(f"{logins.result()} logins in {time.monotonic() - start:.1f} s; {elections:.0f} elections; "
+        print(f"logins by attempt: {logins.result()} in {time.monotonic() - start:.1f} s; {elections:.0f} elections; "
               f"the producer waited up to {1000 * longest:.0f} ms")
-        return elections > 0 or longest > WAIT_MAX or logins.result() < CLIENTS
+        return elections > 0 or longest > WAIT_MAX or sum(logins.result()) < CLIENTS
 
 
 if __name__ == "__main__":
