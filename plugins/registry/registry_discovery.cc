@@ -120,7 +120,8 @@ void RegistryDiscovery::KeepRegistered() {
   do {
     const bool failed_before = !failure.empty();
     failure = FailureOf([&] {
-      if (registered && lease_->Renew()) return;
+      // Consul reports a lost registration with status 500, which the failure of the next endpoint can hide.
+      if (registered && !failed_before && lease_->Renew()) return;
       registered = false;
       lease_->Register(self);
       registered = true;
