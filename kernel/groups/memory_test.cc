@@ -41,6 +41,21 @@ TEST(GroupMemory, WhenItIsFullOnlyKnownOffsetsAreCommitted) {
   EXPECT_EQ(commit(100), GroupError::kNone);
 }
 
+TEST(GroupMemory, OffsetsLeaveRoomForMembersAndForABoundedNumberOfTransactions) {
+  Options options;
+  options.max_total_bytes = 10'000;
+  TestCoordinator c(options);
+  for (int32_t partition = 0; partition < 100; ++partition) c.Ask<OffsetCommitReply>(CommitOf("t", partition, 1));
+  MakeStable(c, {JoinOf("")});
+  const auto commit = [&](int64_t producer) {
+    const TxnOffsetCommit request{CommitOf("t", 0, 2), ProducerId(producer), 1, "id", false};
+    return c.Ask<OffsetCommitReply>(request).partitions.at(0).error;
+  };
+  EXPECT_EQ(commit(0), GroupError::kNone);
+  for (int64_t producer = 1; producer < 100; ++producer) commit(producer);
+  EXPECT_LE(options.total_bytes->load(), options.max_total_bytes);
+}
+
 }  // namespace
 
 }  // namespace chronik::groups

@@ -20,6 +20,20 @@ GroupError CheckEpoch(const ConsumerGroup& group, const std::string& id, int32_t
   return member->second.classic ? GroupError::kIllegalGeneration : GroupError::kStaleMemberEpoch;
 }
 
+// New offsets leave an eighth of the groups' memory to members and to transactions on known offsets, so that existing
+// applications can restart and commit when offsets have used up the rest.
+bool HasMemoryFor(const Core& core, const GroupOffsets& offsets, const PartitionName& partition,
+                  const std::string& metadata, bool transactional) {
+  const GroupOffsets::Entry* const old = offsets.Find(partition);
+  const size_t before = old != nullptr ? GroupOffsets::BytesOf(partition.first, old->value.metadata) : 0;
+  const size_t after = GroupOffsets::BytesOf(partition.first, metadata);
+  const size_t total = core.options.total_bytes->load();
+  if (after <= before) return !transactional || total + after <= core.options.max_total_bytes;
+  const size_t added = transactional ? after : after - before;  // a pending offset stands beside the committed one
+  return total + added <= core.options.max_total_bytes / 8 * 7 &&
+         core.MayGrow(offsets.bytes(), offsets.bytes() + added);
+}
+
 }  // namespace
 
 // ---- commit ----
@@ -65,11 +79,9 @@ GroupError OffsetRequests::PutOne(const OffsetCommit& request, const OffsetCommi
   const std::string metadata = partition.metadata.value_or("");
   if (metadata.size() > core_.options.max_offset_metadata_bytes) return GroupError::kOffsetMetadataTooLarge;
   if (topic.name.size() > kMaxNameBytes) return GroupError::kUnknownTopicOrPartition;
-  const GroupOffsets::Entry* const old = group.offsets.Find({topic.name, partition.partition});
-  const bool known = old != nullptr && transaction == nullptr;
-  const size_t others =
-      group.offsets.bytes() - (old != nullptr ? GroupOffsets::BytesOf(topic.name, old->value.metadata) : 0);
-  if (!core_.MayGrow(group.offsets.bytes(), others + GroupOffsets::BytesOf(topic.name, metadata)))
+  const PartitionName name{topic.name, partition.partition};
+  const bool known = transaction == nullptr && group.offsets.Find(name) != nullptr;
+  if (!HasMemoryFor(core_, group.offsets, name, metadata, transaction != nullptr))
     return GroupError::kInvalidCommitOffsetSize;
   if (!known && group.offsets.size() >= core_.options.max_group_offsets) return GroupError::kInvalidCommitOffsetSize;
   constexpr size_t kNumbersBytes = 100;
