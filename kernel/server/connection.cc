@@ -492,10 +492,11 @@ void Connection::WakeAt(SteadyClock::time_point when) {
   });
 }
 
-// Whether others wait for this connection's place, and it was the client's turn at three checks.
+// Whether others wait for this connection's place, and it was the client's turn for three whole intervals.
 bool Connection::BlocksLobby() {
+  if (stream_.tls() != nullptr && stream_.tls()->TakeProgress()) stalled_checks_ = 0;
   const bool waits_for_us = !slots_.empty() || (stream_.tls() != nullptr && stream_.tls()->on_worker());
-  return shard_.lobby.IsInside(ticket_) && !waits_for_us && ++stalled_checks_ >= 3 && shard_.lobby.crowded();
+  return shard_.lobby.IsInside(ticket_) && !waits_for_us && ++stalled_checks_ > 3 && shard_.lobby.crowded();
 }
 
 void Connection::OnTimer() {

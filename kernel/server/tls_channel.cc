@@ -124,6 +124,7 @@ void TlsChannel::Compute(Executor& worker, Handler done) {
     }
     asio::post(home, [this, &worker, error, done = std::move(done)]() mutable {
       on_worker_ = false;
+      progressed_ = progressed_ || !outgoing_.empty();
       OnComputed(worker, error, std::move(done));
     });
   });

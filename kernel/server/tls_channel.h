@@ -12,6 +12,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "kernel/base/clock.h"
 #include "kernel/base/function.h"
@@ -35,6 +36,8 @@ class TlsChannel {
   // Computes on `worker`, which never touches the socket.
   void Handshake(Executor& worker, Handler done);
   bool on_worker() const { return on_worker_; }
+  // Whether a step of the handshake has been answered since the previous call.
+  bool TakeProgress() { return std::exchange(progressed_, false); }
   // Why the handshake failed; empty if the client merely went away.
   const std::string& failure() const { return failure_; }
   // The subject of the client's verified certificate, if it has shown one.
@@ -65,6 +68,7 @@ class TlsChannel {
   const TlsContext& context_;
   uint64_t checked_generation_;
   SSL* const ssl_;
+  bool progressed_ = false;
   bool on_worker_ = false;  // the worker owns `ssl_` and the members below
   std::atomic<bool> abandoned_{false};
   std::string incoming_;      // read for the worker
