@@ -152,7 +152,10 @@ class FakeHost {
     static constexpr chr_host_log kLog{sizeof(chr_host_log), 0, &LogEnabled, &LogWrite, &LogFatal};
     static constexpr chr_host_metrics kMetrics{sizeof(chr_host_metrics), 0, &Define, &Add, &Set, &Add};
     static constexpr chr_host_config kConfig{sizeof(chr_host_config), 0, &GetStr, &GetInt, &GetF64, &DataDir,
-                                             &ClusterVersion};
+#if CHR_TARGET_MINOR >= 2
+                                             &ClusterVersion
+#endif
+    };
     static constexpr chr_host_mem kMem{sizeof(chr_host_mem), 0, &BufAlloc, &BudgetBytes};
     static constexpr chr_host_task kTask{sizeof(chr_host_task), 0,           &MonoNs,     &WallNs, &Post,
                                          &PostBlocking,         &StartTimer, &CancelTimer};
