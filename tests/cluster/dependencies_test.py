@@ -173,6 +173,11 @@ class Dependencies(ClusterTest):
         self.break_and_repair()
         self.check_written(self.cluster.addresses, [writer])
 
+    def test_a_key_that_does_not_fit_the_certificate(self):
+        with replaced(self.cluster.root / "listener-1.key", self.cluster.authority.key.read_bytes()):
+            self.await_said("unusable_credentials: node 1.*tls_key_file")
+        await_healthy(self.cluster.nodes.values())
+
     def test_safe_to_stop_asks_the_other_disks_and_its_own_certificate(self):
         path = "/v1/broker/safe-to-stop"
         self.await_said("^$", path=path)
