@@ -42,19 +42,19 @@ std::vector<health::Certificate> Summaries(const sdk::Certificates& certificates
   return all;
 }
 
+}  // namespace
+
 // Only an authenticator knows the format of its passwords.
-void CheckSecret(const std::string& owner, const std::string& key, const std::string& path) {
+void CredentialFiles::CheckSecret(const std::string& owner, const std::string& key, const std::string& path) {
   constexpr size_t kFileBytesMax = 64 << 20;
   if (owner == kTransportSection && key == "secret_file") {
-    (void)sdk::ClusterSecretFile::Read(path);
+    secret_has_comment_ = !sdk::ClusterSecretFile::Read(path).leading_comment.empty();
   } else if (owner == "plugins.metrics_exporter" || owner == "security.oauth") {
     (void)sdk::ReadSecret(key, path);
   } else if (sdk::ReadCredentialFile(key, path, kFileBytesMax).empty()) {
     throw sdk::UnusableFile(key, path, "the file is empty");
   }
 }
-
-}  // namespace
 
 CredentialFiles::CredentialFiles(const config::Config& config, host::MetricsRegistry& metrics) : metrics_(metrics) {
   const auto is = [&config](const char* key, const std::string& value) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks what the process depends on besides its log store, its peers and its sink, which the broker watches itself.
 
+#include <chronik/sdk/cluster_secret_file.h>
+
 #include <chrono>
 #include <memory>
 #include <string>
@@ -30,6 +32,8 @@ void Node::Impl::CheckDependencies(CredentialFiles& files) {
     if (!failure.empty()) found.push_back(health::Found(kind, subject + failure));
   };
   files.Check(std::chrono::floor<std::chrono::seconds>(control->WallNow()).time_since_epoch().count(), found);
+  if (files.secret_has_comment() && sdk::ClusterSecretFile::CommentIsKeyAt(stored_version))
+    add("comment_as_secret", "plugins.transport.secret_file ", "begins with a comment, which is accepted as the key");
   add("listener_failing", "", server->WhyNotAccepting());
   if (security->keys() != nullptr) add("token_keys_failing", "security.oauth.jwks_url: ", security->keys()->failure());
   if (auto& plugin = security->plugins().authenticator)

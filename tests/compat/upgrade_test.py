@@ -210,6 +210,8 @@ class WithRelease(Upgrade):
                 cluster.start()
                 self.roll(cluster, self.install_new, cluster.nodes)
                 self.assertEqual("a comment" in cluster.nodes[1].log, text.startswith("#"))
+                warnings = admin(cluster.nodes[1], "GET", "/v1/cluster/health")[1]["warnings"]
+                self.assertEqual(any(one["kind"] == "comment_as_secret" for one in warnings), "Ansible" in text)
 
 
 if __name__ == "__main__":

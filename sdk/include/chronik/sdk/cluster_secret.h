@@ -77,11 +77,8 @@ class ClusterSecret {
     }
   }
 
-  // Only while the node is a member of a cluster that may still have nodes of release 0.2.
   bool CommentIsKey() const {
-    constexpr uint32_t kFirstVersionWithComments = 3;
-    const uint32_t version = has_comment_ && host_ != nullptr ? host_->ClusterVersion() : 0;
-    return version != 0 && version < kFirstVersionWithComments;
+    return has_comment_ && host_ != nullptr && ClusterSecretFile::CommentIsKeyAt(host_->ClusterVersion());
   }
 
   static Digest Derive(const std::string& secret, std::string_view label) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,12 @@ struct ClusterSecretFile {
   std::vector<std::string> secrets;  // the first is offered, all are accepted
   std::string leading_comment;       // which release 0.2 offers instead; or empty
   std::string warning;               // or empty
+
+  // Only in a cluster that may still have nodes of release 0.2. A node that is no member yet has version 0.
+  static bool CommentIsKeyAt(uint32_t cluster_version) {
+    constexpr uint32_t kFirstVersionWithComments = 3;
+    return cluster_version != 0 && cluster_version < kFirstVersionWithComments;
+  }
 
   // Throws Error(CHR_E_CONFIG).
   static ClusterSecretFile Read(const std::string& path) {
