@@ -51,27 +51,29 @@ void ShardDataPlane::Scatter(const std::vector<Item>& items, Callback<std::vecto
 
 void ShardDataPlane::ListOffsets(std::vector<model::ListOffsetItem> items,
                                  Callback<std::vector<model::ListOffsetOutcome>> done) {
-  Scatter(items, std::move(done),
-          [](auto& partition, const auto& item, auto answer) { partition.ListOffset(item, std::move(answer)); });
+  Scatter(items, std::move(done), [](auto& partition, const auto& item, auto answer) {
+    partition.reader().ListOffset(item, std::move(answer));
+  });
 }
 
 void ShardDataPlane::OffsetForLeaderEpoch(std::vector<model::EpochQuery> items,
                                           Callback<std::vector<model::EpochOutcome>> done) {
-  Scatter(items, std::move(done),
-          [](auto& partition, const auto& item, auto answer) { answer(partition.OffsetForLeaderEpoch(item)); });
+  Scatter(items, std::move(done), [](auto& partition, const auto& item, auto answer) {
+    answer(partition.reader().OffsetForLeaderEpoch(item));
+  });
 }
 
 void ShardDataPlane::DeleteRecords(std::vector<model::DeleteRecordsItem> items,
                                    Callback<std::vector<model::DeleteRecordsOutcome>> done) {
   Scatter(items, std::move(done), [](auto& partition, const auto& item, auto answer) {
-    partition.DeleteRecords(item.before, std::move(answer));
+    partition.retention().DeleteRecords(item.before, std::move(answer));
   });
 }
 
 void ShardDataPlane::DescribeProducers(std::vector<model::PartitionRef> partitions,
                                        Callback<std::vector<model::ProducersOutcome>> done) {
   Scatter(partitions, std::move(done), [](auto& partition, const auto&, auto answer) {
-    if (partition.replica().is_ready()) return answer({std::nullopt, partition.DescribeProducers()});
+    if (partition.replica().is_ready()) return answer({std::nullopt, partition.context().state.producers().Describe()});
     answer(NotLeader<model::ProducersOutcome>("this broker does not lead the partition"));
   });
 }
@@ -88,7 +90,8 @@ void ShardDataPlane::SizesOfReplicas(Callback<std::vector<model::ReplicaSize>> d
     CallOn(shard.executor, here_.executor, std::move(slot), [&shard](auto answer) {
       Sizes sizes;
       for (const auto& [group, partition] : shard.partitions)
-        sizes.push_back({partition->topic(), partition->ref().partition, partition->replica().log_bytes()});
+        sizes.push_back(
+            {partition->context().topic, partition->context().ref.partition, partition->replica().log_bytes()});
       answer(std::move(sizes));
     });
   });

@@ -333,7 +333,7 @@ void Controller::OnPeer(NodeId peer, bool up, bool process_gone, const std::stri
   if (MetadataGroup* const group = metadata_.group()) group->PeerLost(peer);
   for (const auto& shard : context_.shards) {
     shard->executor.Post([&partitions = shard->partitions, peer] {
-      for (const auto& [group, partition] : partitions) partition->PeerLost(peer);
+      for (const auto& [group, partition] : partitions) partition->replica().PeerLost(peer);
     });
   }
 }

@@ -186,7 +186,7 @@ void ForcedRecovery::RecoverGroups(const cluster::FailoverRequest& request) {
       const metadata::Partition& assignment = image->FindTopic(place->topic)->partitions[place->partition.value];
       for (const NodeId node : survivors) recovery.present.push_back(image->MemberOf(assignment, node));
       context_.shards.Post(group, [recovery, forget_lost_leader](partition::Partition* partition) {
-        if (partition != nullptr) forget_lost_leader(*partition, partition->replica());
+        if (partition != nullptr) forget_lost_leader(partition->replica(), partition->replica());
         static_cast<void>(RecoverLocally(partition, recovery));
       });
     }

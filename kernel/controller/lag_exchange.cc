@@ -21,9 +21,10 @@ model::LagReport MeasureShard(const partition::ShardState& shard, const NodesByD
   model::LagReport report;
   for (const auto& [name, nodes] : datacenters) report.datacenters[name];
   for (const auto& [group, partition] : shard.partitions) {
-    if (!partition->leads_stretched()) continue;
+    if (!partition->replicas().leads_stretched()) continue;
     report.group_sum += group.value;
-    for (const auto& [name, nodes] : datacenters) planner::Merge(partition->LagOf(nodes), report.datacenters[name]);
+    for (const auto& [name, nodes] : datacenters)
+      planner::Merge(partition->replicas().LagOf(nodes), report.datacenters[name]);
   }
   return report;
 }

@@ -112,7 +112,7 @@ void LeaderReturner::Tick() {
 
 void LeaderReturner::Transfer(const planner::Handover& handover) {
   context_.shards.Post(handover.group, [to = handover.to](partition::Partition* partition) {
-    if (partition != nullptr) partition->TransferLeadership(to, kReturnPatience);
+    if (partition != nullptr) partition->replicas().TransferLeadership(to, kReturnPatience);
   });
 }
 

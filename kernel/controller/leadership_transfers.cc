@@ -65,7 +65,7 @@ void LeadershipTransfers::TransferHere(const cluster::TransferRequest& request, 
         done(Error{ErrorCode::kNotLeader, NameOf(elected->leader) + " was elected meanwhile"});
       });
   context_.shards.Post(request.group, [request](partition::Partition* partition) {
-    if (partition != nullptr) partition->TransferLeadership(request.to, request.timeout);
+    if (partition != nullptr) partition->replicas().TransferLeadership(request.to, request.timeout);
   });
 }
 

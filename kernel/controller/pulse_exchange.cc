@@ -64,7 +64,7 @@ void PulseExchange::Publish(NodeId node, bool live) {
   for (const auto& shard : context_.shards) {
     shard->executor.Post([&state = *shard, wake, live] {
       state.live_nodes.Set(wake.node, live);
-      for (const auto& [group, partition] : state.partitions) partition->Wake(wake);
+      for (const auto& [group, partition] : state.partitions) partition->replica().Wake(wake);
     });
   }
 }

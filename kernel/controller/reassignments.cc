@@ -102,7 +102,7 @@ void Reassignments::ConfirmMembers() {
     if (!caught_up.ok()) return;
     for (const auto& leader : waiting) {
       context_.shards.Post(leader.first, [term = leader.second](partition::Partition* partition) {
-        if (partition != nullptr) partition->ConfirmMembers(term);
+        if (partition != nullptr) partition->replicas().ConfirmMembers(term);
       });
     }
     ConfirmMembers();

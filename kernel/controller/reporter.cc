@@ -21,7 +21,7 @@ model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
   out.term = replica.soft_state().term;
   out.first_index = replica.first_index();
   out.applied_index = replica.applied().index;
-  out.log_start_offset = partition.log_start_offset();
+  out.log_start_offset = partition.context().log_start_offset();
   out.high_watermark = replica.high_watermark();
   out.log_end_offset = replica.log_end_offset();
   out.local_start_offset = std::max(out.log_start_offset, replica.first_offset());

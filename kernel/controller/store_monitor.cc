@@ -39,7 +39,7 @@ std::vector<model::Finding> StoreMonitor::findings() const {
 bool StoreMonitor::Probe(ShardId lane) {
   if (lane == ShardId(0) && metadata_.group() != nullptr && metadata_.group()->ProbeLane()) return true;
   return std::ranges::any_of(context_.shards.at(lane).partitions,
-                             [](const auto& each) { return each.second->ProbeLane(); });
+                             [](const auto& each) { return each.second->replica().ProbeLane(); });
 }
 
 void StoreMonitor::Test(Duration timeout, Callback<bool> done) {

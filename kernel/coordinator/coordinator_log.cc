@@ -55,7 +55,7 @@ void CoordinatorLog::Start(bool again) {
 
 void CoordinatorLog::Begin() {
   next_ = partition_.log_start_offset();
-  end_ = partition_.replica().log_end_offset();
+  end_ = partition_.log_end_offset();
   executor_.Post([self = shared_from_this()] { self->ReadMore(); });
 }
 
@@ -67,16 +67,9 @@ void CoordinatorLog::Cancel() {
 void CoordinatorLog::ReadMore() {
   if (cancelled_) return;
   // A restart of the replica may have taken an end back that was never on disk.
-  if (next_ >= std::min(end_, partition_.replica().log_end_offset())) return Finish({});
-  model::FetchItem item;
-  item.partition = partition_.ref();
-  item.offset = next_;
-  item.max_bytes = kChunkBytes;
-  const replica::DataLimit limit{kChunkBytes, true};
-  model::FetchOutcome read;
-  if (partition_.Fetch(item, limit, read)) return OnRead(read);
-  partition_.FetchCold(item, limit, {}, std::move(read),
-                       [self = shared_from_this()](const model::FetchOutcome& outcome) { self->OnRead(outcome); });
+  if (next_ >= std::min(end_, partition_.log_end_offset())) return Finish({});
+  partition_.Read(next_, kChunkBytes,
+                  [self = shared_from_this()](const model::FetchOutcome& outcome) { self->OnRead(outcome); });
 }
 
 void CoordinatorLog::OnRead(const model::FetchOutcome& read) {

@@ -12,7 +12,7 @@
 #include "kernel/base/clock.h"
 #include "kernel/base/function.h"
 #include "kernel/base/result.h"
-#include "kernel/partition/partition.h"
+#include "kernel/coordinator/partition_log.h"
 #include "kernel/records/batch.h"
 #include "kernel/records/control.h"
 #include "kernel/records/record.h"
@@ -31,7 +31,7 @@ Status ReplayBatches(ByteView batches, CoordinatorReplay& replay, Offset* next);
 class CoordinatorLog final : public std::enable_shared_from_this<CoordinatorLog> {
  public:
   // `partition` outlives it until Cancel.
-  CoordinatorLog(Executor& executor, partition::Partition& partition, CoordinatorReplay replay, Callback<Status> done)
+  CoordinatorLog(Executor& executor, PartitionLog partition, CoordinatorReplay replay, Callback<Status> done)
       : executor_(executor), partition_(partition), replay_(std::move(replay)), done_(std::move(done)) {}
 
   // `done` runs once, never inside the call, unless it is cancelled: with an error if the partition cannot be read, and
@@ -46,7 +46,7 @@ class CoordinatorLog final : public std::enable_shared_from_this<CoordinatorLog>
   void Finish(Status status);
 
   Executor& executor_;
-  partition::Partition& partition_;
+  PartitionLog partition_;
   CoordinatorReplay replay_;
   Callback<Status> done_;
   bool cancelled_ = false;

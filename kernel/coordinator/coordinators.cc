@@ -15,12 +15,12 @@ Coordinators::Coordinators(controller::Controller& controller, partition::Transa
 }
 
 void Coordinators::OnOpening(partition::Partition& partition) {
-  const GroupId group = partition.ref().group;
+  const GroupId group = partition.context().ref.group;
   const partition::ShardState& shard = controller_.context().shards.of(group);
-  if (partition.topic() == kOffsetsTopic)
-    groups_.Add(group, std::make_shared<GroupHost>(controller_, shard, partition));
-  if (partition.topic() == kTransactionsTopic)
-    transactions_.Add(group, std::make_shared<TxnHost>(controller_, markers_, shard, partition));
+  if (partition.context().topic == kOffsetsTopic)
+    groups_.Add(group, std::make_shared<GroupHost>(controller_, shard, PartitionLog(partition)));
+  if (partition.context().topic == kTransactionsTopic)
+    transactions_.Add(group, std::make_shared<TxnHost>(controller_, markers_, shard, PartitionLog(partition)));
 }
 
 void Coordinators::OnClosing(GroupId group) {

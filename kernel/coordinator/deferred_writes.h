@@ -10,19 +10,18 @@
 
 #include "kernel/base/clock.h"
 #include "kernel/base/function.h"
-#include "kernel/partition/partition.h"
+#include "kernel/coordinator/partition_log.h"
 
 namespace chronik::coordinator {
 
 class DeferredWrites {
  public:
   // `partition` outlives the last Clear.
-  DeferredWrites(Executor& executor, const partition::Partition& partition)
-      : executor_(executor), partition_(partition) {}
+  DeferredWrites(Executor& executor, PartitionLog partition) : executor_(executor), partition_(partition) {}
 
   // Runs `write` now, or once records are taken.
   void Run(Task write) {
-    if (!partition_.replica().writes_refused()) return write();
+    if (!partition_.writes_refused()) return write();
     writes_.push_back(std::move(write));
     LookLater();
   }
@@ -39,7 +38,7 @@ class DeferredWrites {
     if (timer_ != 0 || writes_.empty()) return;
     timer_ = executor_.Schedule(kLookAfter, [this] {
       timer_ = 0;
-      while (!writes_.empty() && !partition_.replica().writes_refused()) {
+      while (!writes_.empty() && !partition_.writes_refused()) {
         Task write = std::move(writes_.front());
         writes_.pop_front();
         write();
@@ -49,7 +48,7 @@ class DeferredWrites {
   }
 
   Executor& executor_;
-  const partition::Partition& partition_;
+  PartitionLog partition_;
   std::deque<Task> writes_;
   Executor::TimerId timer_ = 0;
 };

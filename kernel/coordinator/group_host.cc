@@ -60,8 +60,7 @@ Error MarkerError(GroupError error) {
 
 }  // namespace
 
-GroupHost::GroupHost(controller::Controller& controller, const partition::ShardState& shard,
-                     partition::Partition& partition)
+GroupHost::GroupHost(controller::Controller& controller, const partition::ShardState& shard, PartitionLog partition)
     : CoordinatorRuntime(shard.executor, partition),
       controller_(controller),
       shard_(shard.id),
@@ -71,7 +70,7 @@ GroupHost::GroupHost(controller::Controller& controller, const partition::ShardS
 CoordinatorReplay GroupHost::CreateCoordinator() {
   // The coordinator itself refuses what is too large for the partition, because an append must not fail.
   groups::Options options = controller_.context().settings.groups;
-  const auto batch = static_cast<size_t>(partition_->settings().max_message_bytes);
+  const auto batch = static_cast<size_t>(partition_->max_message_bytes());
   options.max_append_bytes = std::min(options.max_append_bytes, batch - std::min(batch, kBatchHeaderBytesMax));
   options.max_group_bytes = std::min(options.max_group_bytes, options.max_append_bytes);
   coordinator_ = std::make_unique<groups::Coordinator>(options, topics_, [this] { return MakeUuid(); });
@@ -176,7 +175,7 @@ void GroupHost::WriteMarker(const model::TransactionMarker& marker, Callback<std
 // Members outlive this object, so the leader epoch keeps ids distinct across restarts.
 std::string GroupHost::MakeUuid() {
   constexpr const char* kDigits = "0123456789abcdef";
-  const uint64_t epoch = partition_->replica().soft_state().term.value;
+  const uint64_t epoch = partition_->term().value;
   uint64_t bits = Mix(seed_ ^ Mix(epoch));
   std::string text;
   for (int half = 0; half < 2; ++half) {

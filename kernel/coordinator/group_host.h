@@ -33,7 +33,7 @@ struct GroupTraits {
 
 class GroupHost final : public CoordinatorRuntime<GroupTraits> {
  public:
-  GroupHost(controller::Controller& controller, const partition::ShardState& shard, partition::Partition& partition);
+  GroupHost(controller::Controller& controller, const partition::ShardState& shard, PartitionLog partition);
 
   void OnTopicDeleted(const std::string& name, const TopicId& id);
   // Ends a transaction that has offsets in this partition. Calls back once that is committed.
@@ -45,7 +45,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   bool Writes(const groups::Request& request) const override;
   void Serve(groups::Request request, Callback<groups::Response> done) override;
   void Append(const groups::Append& append) override;
-  void BeforeStep() override { coordinator_->TakesRecords(!partition_->replica().writes_refused()); }
+  void BeforeStep() override { coordinator_->TakesRecords(!partition_->writes_refused()); }
   void Respond(groups::Response response, Callback<groups::Response> done) override;
   void Abandon(groups::GroupError code, groups::Output& output) override { coordinator_->Abandon(code, &output); }
 

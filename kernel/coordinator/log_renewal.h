@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
-#include "kernel/partition/partition.h"
+#include "kernel/coordinator/partition_log.h"
 
 namespace chronik::coordinator {
 
@@ -42,7 +42,7 @@ class LogRenewal {
     complete_ = complete;
   }
   // Transactions that were open at the beginning need their records until they end.
-  void OnCommitted(uint64_t sequence, partition::Partition& partition) {
+  void OnCommitted(uint64_t sequence, PartitionLog partition) {
     if (!complete_ || sequence < last_ || partition.last_stable_offset() < *begin_) return;
     complete_ = false;
     due_ = std::max(kBytesMin, bytes_ * kTimesLonger);

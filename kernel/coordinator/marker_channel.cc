@@ -97,7 +97,7 @@ void MarkerChannel::WriteMarkersHere(ShardId here, std::vector<model::Transactio
                                                 partition::Partition* partition) mutable {
       if (GroupHost* const host = groups_.Find(marker.partition.group))
         return host->WriteMarker(marker, std::move(answer));
-      if (partition != nullptr) return partition->WriteMarker(marker, std::move(answer));
+      if (partition != nullptr) return partition->writer().WriteMarker(marker, std::move(answer));
       answer(Error{ErrorCode::kNotLeader, "the partition is not open on this broker"});
     });
   });

@@ -23,7 +23,7 @@
 #include "kernel/coordinator/coordinator_log.h"
 #include "kernel/coordinator/deferred_writes.h"
 #include "kernel/coordinator/log_renewal.h"
-#include "kernel/partition/partition.h"
+#include "kernel/coordinator/partition_log.h"
 
 namespace chronik::coordinator {
 
@@ -40,7 +40,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
 
   // The replica leads, and has applied all committed entries.
   void OnReady() {
-    if (partition_ != nullptr && (state_ == State::kIdle || state_ == State::kUnreadable)) Load(false);
+    if (partition_ && (state_ == State::kIdle || state_ == State::kUnreadable)) Load(false);
   }
 
   void OnLeadershipLost() { Unload(Code::kNotCoordinator, State::kIdle); }
@@ -48,7 +48,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   // Before the partition closes.
   void Stop() {
     OnLeadershipLost();
-    partition_ = nullptr;
+    partition_.reset();
   }
 
   void Ask(Request request, Callback<Response> done) {
@@ -62,8 +62,8 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
 
  protected:
   // `partition` outlives Stop.
-  CoordinatorRuntime(Executor& executor, partition::Partition& partition)
-      : executor_(executor), partition_(&partition), deferred_(executor, partition), timer_(executor) {}
+  CoordinatorRuntime(Executor& executor, PartitionLog partition)
+      : executor_(executor), partition_(partition), deferred_(executor, partition), timer_(executor) {}
 
   // Sets coordinator_, and returns how to replay the log into it.
   virtual CoordinatorReplay CreateCoordinator() = 0;
@@ -88,7 +88,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   std::optional<Code> Refusal(bool writes) const {
     if (state_ == State::kIdle) return Code::kNotCoordinator;
     if (state_ == State::kLoading) return Code::kCoordinatorLoadInProgress;
-    if (!serving() || (writes && partition_->replica().writes_refused())) return Code::kCoordinatorNotAvailable;
+    if (!serving() || (writes && partition_->writes_refused())) return Code::kCoordinatorNotAvailable;
     return std::nullopt;
   }
 
@@ -142,7 +142,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     Enqueue(sequence, bytes, [this, batch = std::move(batch), transactional](auto done) mutable {
       auto on_produced = [done = std::move(done)](const model::ProduceOutcome& outcome) { done(outcome.error); };
       if (transactional) return partition_->AppendForProducer(std::move(batch), std::move(on_produced));
-      partition_->Produce(std::move(batch), model::Acks::kAll, true, {}, std::move(on_produced));
+      partition_->Append(std::move(batch), std::move(on_produced));
     });
   }
 
@@ -150,7 +150,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   uint64_t committed() const { return committed_; }
 
   Executor& executor_;
-  partition::Partition* partition_;  // null once stopped
+  std::optional<PartitionLog> partition_;  // empty once stopped
   std::unique_ptr<typename Traits::Coordinator> coordinator_;
   AppendQueue appends_;
   DeferredWrites deferred_;
@@ -177,13 +177,13 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
       return Unload(Code::kCoordinatorNotAvailable, State::kUnreadable);
     }
     state_ = State::kServing;
-    renewal_.Start(partition_->replica().log_bytes());
+    renewal_.Start(partition_->log_bytes());
     StartCoordinator();
   }
 
   void OnAppended(uint64_t sequence, const std::optional<Error>& error) {
     if (error) {
-      const bool leads = partition_->replica().is_ready();
+      const bool leads = partition_->is_ready();
       CHRONIK_LOG(kWarn) << kTopic << '-' << partition_->ref().partition.value
                          << ": an append failed, the coordinator begins again: " << *error;
       Unload(leads ? Code::kCoordinatorNotAvailable : Code::kNotCoordinator, State::kIdle);
@@ -215,7 +215,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   void RenewLog() {
     if (!serving() || !renewal_.IsDue(committed_)) return;
     Output output;
-    const bool begins = renewal_.BeginPortion(partition_->replica().log_end_offset());
+    const bool begins = renewal_.BeginPortion(partition_->log_end_offset());
     coordinator_->Step(0, typename Traits::Renew{begins}, Now(), &output);
     renewal_.EndPortion(output.appends.empty() ? committed_ : output.appends.back().sequence, output.renewed);
     CarryOut(std::move(output));

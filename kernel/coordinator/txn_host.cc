@@ -29,7 +29,7 @@ bool IsFinalRefusal(const txn::Response& response) {
 }  // namespace
 
 CoordinatorReplay TxnHost::CreateCoordinator() {
-  epoch_ = static_cast<int32_t>(partition_->replica().soft_state().term.value);
+  epoch_ = static_cast<int32_t>(partition_->term().value);
   coordinator_ = std::make_unique<txn::Coordinator>(controller_.context().settings.transactions);
   return {[coordinator = coordinator_.get()](const records::BatchView&, const records::RecordView& record) {
     return coordinator->Replay(*record.key, record.value);

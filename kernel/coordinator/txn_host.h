@@ -33,7 +33,7 @@ struct TxnTraits {
 class TxnHost final : public CoordinatorRuntime<TxnTraits> {
  public:
   TxnHost(controller::Controller& controller, MarkerChannel& markers, const partition::ShardState& shard,
-          partition::Partition& partition)
+          PartitionLog partition)
       : CoordinatorRuntime(shard.executor, partition), controller_(controller), markers_(markers), shard_(shard.id) {}
 
  private:

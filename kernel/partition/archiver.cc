@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
-#include "kernel/partition/partition.h"
+#include "kernel/partition/log_start.h"
 
 namespace chronik::partition {
 namespace {
@@ -27,27 +27,28 @@ bool IsRoutine(const Error& error) {
 
 }  // namespace
 
-Archiver::Archiver(ShardArchive& shard, const Partition& partition, replica::Replica& replica)
+Archiver::Archiver(ShardArchive& shard, const PartitionContext& context, const PartitionArchive& archive)
     : shard_(shard),
       client_(shard.client()),
-      partition_(partition),
-      replica_(replica),
-      group_(partition.ref().group),
-      term_(replica.soft_state().term),
+      context_(context),
+      archive_(archive),
+      replica_(context.replica),
+      group_(context.ref.group),
+      term_(replica_.soft_state().term),
       planner_(shard.options(), manifest(), DescribeLog(), Now()),
       timer_(client_.executor()) {
   if (manifest().version > 0) published_key_ = archive::ManifestKey(shard_.cluster_id(), group_, manifest());
 }
 
-const archive::Manifest& Archiver::manifest() const { return partition_.archive().manifest(); }
+const archive::Manifest& Archiver::manifest() const { return archive_.manifest(); }
 
 archive::LeaderLog Archiver::DescribeLog() const {
   return {.local = {replica_.first_index(), replica_.first_offset(), replica_.log_bytes()},
           .applied = {replica_.applied().index, replica_.applied().term, replica_.high_watermark()},
-          .start = partition_.log_start_offset(),
-          .tiered = partition_.archive().tiered(),
-          .compacted = partition_.settings().compact,
-          .compacting = partition_.compaction().running(),
+          .start = context_.log_start_offset(),
+          .tiered = archive_.tiered(),
+          .compacted = context_.settings.compact,
+          .compacting = archive_.compacting(),
           .disk_full = replica_.disk_full()};
 }
 
@@ -94,7 +95,7 @@ model::ArchiveCondition Archiver::condition() const {
                                                 : "this cluster lacks the lease (see `chronikctl archive take-over`)") +
             ": records have waited for " + std::to_string(seconds) + " s";
   }
-  return {seconds, planner_.pending_bytes(), error.empty() ? "" : partition_.name() + ": " + error};
+  return {seconds, planner_.pending_bytes(), error.empty() ? "" : context_.name() + ": " + error};
 }
 
 // A change of the access wakes the archiver.
@@ -178,7 +179,7 @@ void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done)
 
 // The archive's log start moves only with the entries that preceded the move, so a restore finds a state that existed.
 void Archiver::OnUploaded(Offset start, archive::Chunk chunk) {
-  chunk.compactable = partition_.settings().compact && shard_.access().marks_compactable;
+  chunk.compactable = context_.settings.compact && shard_.access().marks_compactable;
   if (read_compacted_ && !planner_.OnCompactedChunk(chunk, manifest(), DescribeLog()))
     return Fail({ErrorCode::kOverloaded, "the earlier chunks have to be replaced first"});
   for (const auto& [index, offset] : log_starts_) {
@@ -222,8 +223,7 @@ void Archiver::Publish() {
 void Archiver::Sweep(bool deletes) {
   const auto sweep = std::make_shared<archive::PartitionSweep>(
       shard_.cluster_id(), group_, manifest(),
-      archive::PartitionSweep::Leader{term_, partition_.settings().compact, partition_.archive().dropped(),
-                                      replica_.applied().index});
+      archive::PartitionSweep::Leader{term_, context_.settings.compact, archive_.dropped(), replica_.applied().index});
   const auto on_confirmed = [this, sweep, deletes, begun = Now()](const Status& leads) {
     if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
     AskOthers(sweep->Finish(), deletes && shard_.access().deletes && client_.queued_removals() < archive::kGarbageMax,
@@ -261,13 +261,13 @@ void Archiver::EndPoll() {
 }
 
 void Archiver::OnSwept(archive::Sweep sweep, bool deletes, Instant begun) {
-  const bool stays_missing = planner_.missing_chunks() > 0 && partition_.archive().has_tier();
+  const bool stays_missing = planner_.missing_chunks() > 0 && archive_.has_tier();
   sweep.took = Now() - begun;
   planner_.OnSwept(sweep, deletes, begun);
   foreign_manifest_ = sweep.foreign_manifest;
   other_sink_ = sweep.other_sink;
   if (std::exchange(set_aside_, sweep.set_aside.size()) < sweep.set_aside.size()) {
-    CHRONIK_LOG(kWarn) << partition_.name() << ": " << set_aside_
+    CHRONIK_LOG(kWarn) << context_.name() << ": " << set_aside_
                        << " chunks of another branch of its history are kept; see `chronikctl archive set-aside`";
   }
   if (sweep.garbage.empty()) sweep_error_.clear();

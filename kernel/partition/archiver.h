@@ -7,18 +7,16 @@
 
 #include "kernel/archive/upload_planner.h"
 #include "kernel/base/timer.h"
+#include "kernel/partition/partition_archive.h"
 #include "kernel/partition/shard_archive.h"
-#include "kernel/replica/replica.h"
 #include "kernel/sink/chunk_upload.h"
 
 namespace chronik::partition {
 
-class Partition;
-
 class Archiver final : public Cancellable {
  public:
-  // The arguments outlive Stop. `replica` is the partition's; it leads and is ready.
-  Archiver(ShardArchive& shard, const Partition& partition, replica::Replica& replica);
+  // The arguments outlive Stop. The replica leads and is ready.
+  Archiver(ShardArchive& shard, const PartitionContext& context, const PartitionArchive& archive);
 
   // Plans again, in a task of its own.
   void Wake();
@@ -64,7 +62,8 @@ class Archiver final : public Cancellable {
 
   ShardArchive& shard_;
   sink::SinkClient& client_;
-  const Partition& partition_;
+  const PartitionContext& context_;
+  const PartitionArchive& archive_;
   replica::Replica& replica_;
   const GroupId group_;
   const Term term_;

@@ -90,7 +90,7 @@ void FetchOperation::ReadCachedOn(const Visit& visit) {
       continue;
     }
     const uint64_t left = request_.max_bytes - std::min<uint64_t>(bytes, request_.max_bytes);
-    cold_[i] = partition->Fetch(item, {left, bytes == 0}, outcomes_[i]) ? 0 : 1;
+    cold_[i] = partition->reader().Fetch(item, {left, bytes == 0}, outcomes_[i]) ? 0 : 1;
     bytes += outcomes_[i].records.size();
   }
 }
@@ -164,8 +164,8 @@ void FetchOperation::ReadAgain(size_t i, uint64_t left) {
     Partition* const partition = shard.Find(item.partition.group);
     if (partition == nullptr) return report(NotOpenHere());
     model::FetchOutcome outcome;
-    if (partition->Fetch(item, limit, outcome)) return report(std::move(outcome));
-    partition->FetchCold(item, limit, wait, std::move(outcome), std::move(report));
+    if (partition->reader().Fetch(item, limit, outcome)) return report(std::move(outcome));
+    partition->reader().FetchCold(item, limit, wait, std::move(outcome), std::move(report));
   });
 }
 
@@ -223,7 +223,7 @@ void FetchOperation::WatchAll() {
     auto watch = [self = shared_from_this(), &shard, all_seen = std::move(all_seen)] {
       for (const Seen& seen : all_seen) {
         Partition* partition = shard.Find(seen.group);
-        if (partition == nullptr || !partition->Watch(seen.end, seen.read_committed, self)) self->OnData();
+        if (partition == nullptr || !partition->reader().Watch(seen.end, seen.read_committed, self)) self->OnData();
       }
     };
     if (&shard == &home_) {
@@ -252,7 +252,7 @@ void FetchOperation::Finish() {
       const auto unwatch = [self = shared_from_this(), &shard, &visit] {
         for (const size_t i : visit.items) {
           if (Partition* partition = shard.Find(self->request_.items[i].partition.group))
-            partition->Unwatch(self.get());
+            partition->reader().Unwatch(self.get());
         }
       };
       if (&shard == &home_) {

@@ -25,12 +25,12 @@ void LogCleaner::Look() {
     const double urgency = partition->compaction().Urgency();
     // Not by the order of a hash table: a simulated run is the same every time.
     if (urgency == 0 || urgency < most) continue;
-    if (urgency == most && filthiest != nullptr && filthiest->ref().group < group) continue;
+    if (urgency == most && filthiest != nullptr && filthiest->context().ref.group < group) continue;
     most = urgency;
     filthiest = partition.get();
   }
   if (filthiest == nullptr) return LookLater(options_.backoff);
-  const GroupId group = filthiest->ref().group;
+  const GroupId group = filthiest->context().ref.group;
   const records::KeyHash seed{options_.random(group), options_.random(group)};
   filthiest->compaction().Run({seed, options_.map_bytes, options_.backoff}, [this] { LookLater(Duration(0)); });
 }

@@ -58,7 +58,7 @@ void LogScrubber::ReadNext() {
     if (last_ == LogIndex{}) last_ = std::min(replica.applied().index, replica.durable_index());
     next_ = std::max(next_, replica.first_index());
     if (next_ <= last_)
-      return partition->ReadEntries(next_, kScrubReadBytes, [this](const auto& entries) { OnRead(entries); });
+      return partition->replica().ReadEntries(next_, kScrubReadBytes, [this](const auto& entries) { OnRead(entries); });
   }
   pending_.shrink_to_fit();
   passes_.Increment();

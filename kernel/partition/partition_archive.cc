@@ -6,7 +6,6 @@
 
 #include "kernel/base/mutation.h"
 #include "kernel/partition/archiver.h"
-#include "kernel/partition/partition.h"
 
 namespace chronik::partition {
 namespace {
@@ -17,22 +16,27 @@ constexpr std::chrono::milliseconds kFailurePause{200};
 
 }  // namespace
 
+Error ArchiveReadError(const Error& cause) {
+  if (cause.code == ErrorCode::kShuttingDown) return cause;
+  return {ErrorCode::kStorage, "the archive cannot be read: " + cause.message};
+}
+
 bool PartitionArchive::enabled() const { return shard_ != nullptr && shard_->enabled(); }
 
-bool PartitionArchive::has_tier() const { return !RemoteChunks(partition_.log_start_offset()).empty(); }
+bool PartitionArchive::has_tier() const { return !RemoteChunks(context_.log_start_offset()).empty(); }
 
 bool PartitionArchive::tier_unreadable() const {
   if (shard_ == nullptr) return has_tier();
-  return tier_failure_ &&
-         partition_.executor().Now() - tier_failure_->since > shard_->options().lease_interval * 3 / 2 && has_tier();
+  return tier_failure_ && context_.executor.Now() - tier_failure_->since > shard_->options().lease_interval * 3 / 2 &&
+         has_tier();
 }
 
 void PartitionArchive::ProbeTier() {
   if (probed_ || closed_) return;
-  const Offset start = partition_.log_start_offset();
+  const Offset start = context_.log_start_offset();
   const auto failed = RemoteChunks(tier_failure_ ? std::max(start, tier_failure_->offset) : Offset(INT64_MAX));
   probed_ = std::make_shared<archive::Chunk>(failed.empty() ? RemoteChunks(start).back() : failed.front());
-  shard_->Find(partition_.ref().group, *probed_, [this, weak = std::weak_ptr(probed_)](const Status& found) {
+  shard_->Find(context_.ref.group, *probed_, [this, weak = std::weak_ptr(probed_)](const Status& found) {
     if (weak.expired()) return;
     const Offset offset = std::exchange(probed_, nullptr)->base_offset;
     found.ok() ? tier_failure_.reset() : OnReadFailed(offset, found.error());
@@ -41,38 +45,21 @@ void PartitionArchive::ProbeTier() {
 
 void PartitionArchive::OnReadFailed(Offset offset, const Error& error) {
   if (!tier_failure_ && has_tier())
-    tier_failure_ = std::make_unique<TierFailure>(TierFailure{offset, partition_.executor().Now()});
+    tier_failure_ = std::make_unique<TierFailure>(TierFailure{offset, context_.executor.Now()});
   if (archiver_ && error.code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
 }
 
-bool PartitionArchive::tiered() const {
-  return enabled() && partition_.settings().tiered && !partition_.settings().compact;
-}
+bool PartitionArchive::tiered() const { return enabled() && context_.settings.tiered && !context_.settings.compact; }
 
-void PartitionArchive::Restore(archive::Manifest manifest) {
-  manifest_ = std::move(manifest);
-  leaving_before_ = std::min(leaving_before_, manifest_.end.offset);
-}
-
-Status PartitionArchive::Apply(const log::Entry& entry) {
-  if (archiver_ && entry.meta.kind == raft::EntryKind::kData) archiver_->OnBatch(entry.meta);
-  if (archiver_ && entry.meta.kind == raft::EntryKind::kLogStart) archiver_->Wake();
-  if (entry.meta.kind != raft::EntryKind::kArchive) return {};
-  const auto change = archive::DecodeChange(entry.body);
-  if (!change.ok() || change->end.index >= entry.meta.index) return StatusOf(change);
-  std::set<uint64_t> old;
-  for (const archive::Chunk& chunk : manifest_.chunks) {
-    if (archive::IsRecoveryBetween(chunk.uploaded_in, entry.meta.term)) old.insert(chunk.nonce);
-  }
-  manifest_.Apply(*change, entry.meta.term);
-  for (const archive::Chunk& chunk : manifest_.chunks) old.erase(chunk.nonce);
-  dropped_.merge(old);
-  return {};
+void PartitionArchive::OnApplied(const raft::EntryMeta& entry, const PartitionState::Changes& changes) {
+  if (archiver_ && entry.kind == raft::EntryKind::kData) archiver_->OnBatch(entry);
+  if (archiver_ && entry.kind == raft::EntryKind::kLogStart) archiver_->Wake();
+  dropped_.insert(changes.dropped.begin(), changes.dropped.end());
 }
 
 void PartitionArchive::Wake() {
   if (closed_ || !enabled() || !replica_.is_ready()) return;
-  if (!archiver_) archiver_ = std::make_shared<Archiver>(*shard_, partition_, replica_);
+  if (!archiver_) archiver_ = std::make_shared<Archiver>(*shard_, context_, *this);
   archiver_->Wake();
 }
 
@@ -90,11 +77,6 @@ void PartitionArchive::Close() {
     FinishRead(reads_.begin()->first, Error{ErrorCode::kShuttingDown, "this partition is closing"});
 }
 
-Offset PartitionArchive::first_offset() const {
-  const Offset local = replica_.first_offset();
-  return manifest_.end.offset >= local ? std::min(manifest_.start, local) : local;
-}
-
 void PartitionArchive::FindInSink(LogIndex first, Callback<LogIndex> done) {
   if (CHRONIK_MUTANT(replica_trusts_the_uploader)) return done(first);
   if (finding_) return;
@@ -105,7 +87,7 @@ void PartitionArchive::FindInSink(LogIndex first, Callback<LogIndex> done) {
 void PartitionArchive::FindFrom(LogIndex next, LogIndex end) {
   const archive::Chunk* const chunk = next < end ? manifest_.FindByIndex(next) : nullptr;
   if (chunk == nullptr) return (*std::exchange(finding_, nullptr))(next);
-  shard_->Find(partition_.ref().group, *chunk,
+  shard_->Find(context_.ref.group, *chunk,
                [this, next, end, last = chunk->last, weak = std::weak_ptr(finding_)](const Status& found) {
                  if (weak.expired()) return;
                  if (found.ok()) return FindFrom(last + 1, end);
@@ -120,7 +102,7 @@ void PartitionArchive::OnChunkQuery(ReplicaId from, const replica::ChunkQuery& q
   const auto chunk = std::ranges::find(manifest_.chunks, query.nonce, &archive::Chunk::nonce);
   if (closed_ || !enabled() || answering_ || chunk == manifest_.chunks.end()) return;
   answering_ = std::make_shared<replica::ChunkQuery>(query);
-  shard_->Check(partition_.ref().group, *chunk, [this, from, weak = std::weak_ptr(answering_)](const Status& found) {
+  shard_->Check(context_.ref.group, *chunk, [this, from, weak = std::weak_ptr(answering_)](const Status& found) {
     if (weak.expired()) return;
     replica_.Send(from, replica::ChunkQuery{found.ok() ? Kind::kFound : Kind::kNotFound,
                                             std::exchange(answering_, nullptr)->nonce});
@@ -159,24 +141,23 @@ bool PartitionArchive::stalled() const { return enabled() && shard_->client().St
 
 Duration PartitionArchive::PatienceFor(const SinkWait& wait) const {
   const bool troubled = !enabled() || stalled() || shard_->reader().failure();
-  return troubled && wait.delays_records ? Duration(0)
-                                         : std::max(Duration(0), wait.until - partition_.executor().Now());
+  return troubled && wait.delays_records ? Duration(0) : std::max(Duration(0), wait.until - context_.executor.Now());
 }
 
 void PartitionArchive::ReadBlock(const archive::Chunk& chunk, const archive::BlockQuery& query, bool sequential,
                                  Duration patience, Callback<Result<Block>> done) {
   if (closed_) return done(Error{ErrorCode::kShuttingDown, "this partition is closing"});
   const uint64_t id = ++last_read_;
-  const auto read = reads_[id] = std::make_shared<PendingRead>(partition_.executor(), std::move(done));
-  const auto fail_after = [this, id, deadline = partition_.executor().Now() + patience](
+  const auto read = reads_[id] = std::make_shared<PendingRead>(context_.executor, std::move(done));
+  const auto fail_after = [this, id, deadline = context_.executor.Now() + patience](
                               PendingRead& pending, Duration delay, const Error& error) {
-    delay = std::clamp(deadline - partition_.executor().Now(), Duration(0), delay);
+    delay = std::clamp(deadline - context_.executor.Now(), Duration(0), delay);
     pending.timer.Start(delay, [this, id, error] { FinishRead(id, error); });
   };
   if (!enabled())
     return fail_after(*read, kFailurePause, {ErrorCode::kStorage, "this broker has no plugins.snapshot_sink.plugin"});
   fail_after(*read, patience, {ErrorCode::kTimedOut, "the snapshot sink has not answered in time"});
-  const GroupId group = partition_.ref().group;
+  const GroupId group = context_.ref.group;
   sink::ChunkReader::Request request{shard_->Locate(group, chunk), query, sequential};
   const archive::Chunk* const next = manifest_.FindByIndex(chunk.last + 1);
   if (next != nullptr && next->first < replica_.first_index()) request.next = shard_->Locate(group, *next);
@@ -200,7 +181,7 @@ void PartitionArchive::FinishRead(uint64_t id, Result<Block> block) {
 // their tombstones, would bring deleted keys back. Below cluster version 3 any partition may have been compacted.
 std::optional<replica::ArchivedEntries> PartitionArchive::FindArchived(LogIndex index) {
   const archive::Chunk* const chunk = manifest_.FindByIndex(index);
-  if (chunk == nullptr || !archiver_ || partition_.settings().compact || manifest_.HasCompactableFrom(index) ||
+  if (chunk == nullptr || !archiver_ || context_.settings.compact || manifest_.HasCompactableFrom(index) ||
       !shard_->access().marks_compactable)
     return std::nullopt;
   archiver_->OnBootstrap();

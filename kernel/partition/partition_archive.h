@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One replica's side of the archive: the manifest, which every replica derives from its log, the Archiver while it
-// leads, and reads of archived blocks. Shard thread only.
+// One replica's side of the archive: the Archiver while it leads, and reads of archived blocks. Shard thread only.
 #pragma once
 
 #include <map>
@@ -10,15 +9,17 @@
 #include <span>
 #include <vector>
 
+#include <algorithm>
+#include <functional>
+#include <utility>
 #include "kernel/archive/block.h"
 #include "kernel/archive/tiering.h"
 #include "kernel/base/timer.h"
-#include "kernel/replica/replica.h"
+#include "kernel/partition/partition_context.h"
 
 namespace chronik::partition {
 
 class Archiver;
-class Partition;
 class ShardArchive;
 
 // How long the archived partitions of one Fetch may hold up its response, all together.
@@ -27,19 +28,26 @@ struct SinkWait {
   bool delays_records = false;  // the response has some already, so it does not wait for a sink that is in trouble
 };
 
+// For a client, which retries at this error and keeps its position.
+Error ArchiveReadError(const Error& cause);
+
 class PartitionArchive {
  public:
   using Block = std::shared_ptr<const std::vector<log::Entry>>;
 
-  // `shard` is null on a node without a sink. The others are the owner and its replica, which need not be constructed.
-  PartitionArchive(ShardArchive* shard, const Partition& partition, replica::Replica& replica)
-      : shard_(shard), partition_(partition), replica_(replica) {}
+  // `shard` is null on a node without a sink. `compacting` tells whether a pass of log compaction is running.
+  PartitionArchive(ShardArchive* shard, const PartitionContext& context, std::function<bool()> compacting)
+      : shard_(shard),
+        context_(context),
+        replica_(context.replica),
+        manifest_(context.state.manifest()),
+        compacting_(std::move(compacting)) {}
 
   const archive::Manifest& manifest() const { return manifest_; }
   const std::set<uint64_t>& dropped() const { return dropped_; }  // see archive::PartitionSweep::Leader
-  void Restore(archive::Manifest manifest);
-  // Takes every committed entry. An error: it is an archive entry that cannot be read.
-  Status Apply(const log::Entry& entry);
+  bool compacting() const { return compacting_(); }
+  void OnRestored() { leaving_before_ = std::min(leaving_before_, manifest_.end.offset); }
+  void OnApplied(const raft::EntryMeta& entry, const PartitionState::Changes& changes);
 
   // Starts archiving if the replica leads and the cluster archives, or has the Archiver look at what has changed.
   void Wake();
@@ -58,8 +66,6 @@ class PartitionArchive {
   void ProbeTier();
   // Records may leave the disk once they are archived.
   bool tiered() const;
-  // The first offset that the archive and the local log hold between them.
-  Offset first_offset() const;
   // Looks in this node's own sink for the chunks of the local entries before `first`. `done` gets the first entry that
   // was not found. It is dropped at Close, or if a search is in progress.
   void FindInSink(LogIndex first, Callback<LogIndex> done);
@@ -106,9 +112,10 @@ class PartitionArchive {
   void FinishRead(uint64_t id, Result<Block> block);
 
   ShardArchive* const shard_;
-  const Partition& partition_;
+  const PartitionContext& context_;
   replica::Replica& replica_;
-  archive::Manifest manifest_;
+  const archive::Manifest& manifest_;
+  const std::function<bool()> compacting_;
   std::set<uint64_t> dropped_;
   std::shared_ptr<Callback<LogIndex>> finding_;
   Offset leaving_before_;

@@ -31,7 +31,7 @@ class PartitionEvents {
 
   // The group has committed the voters of this reassignment. Repeated until SetMembers ends the reassignment.
   virtual void OnSettled(const model::PartitionRef&, uint32_t /*move*/) {}
-  // The leader of this term wants to change the voters. Repeated until Partition::ConfirmMembers.
+  // The leader of this term wants to change the voters. Repeated until ReplicaSet::ConfirmMembers.
   virtual void OnMembersInDoubt(GroupId, Term) {}
 };
 

@@ -41,7 +41,7 @@ void PartitionManager::EnableArchive(const std::string& cluster_id, const archiv
 
 void PartitionManager::MakeRoom() {
   CHRONIK_CHECK_THREAD(shard_.executor);
-  for (const auto& [group, partition] : shard_.partitions) partition->CutOffArchived(true);
+  for (const auto& [group, partition] : shard_.partitions) partition->retention().CutOffArchived(true);
 }
 
 void PartitionManager::Start() {
@@ -54,7 +54,7 @@ void PartitionManager::Start() {
 
 void PartitionManager::RetainLater() {
   retention_timer_.Start(with_.settings.retention_check_interval, [this] {
-    for (const auto& [group, partition] : shard_.partitions) partition->Retain();
+    for (const auto& [group, partition] : shard_.partitions) partition->retention().Retain();
     RetainLater();
   });
 }
@@ -144,7 +144,7 @@ void PartitionManager::Step(GroupId group, Input input) {
     case Action::kUpdate: {
       const auto assignment = std::move(slot.assignment);
       if (in_doubt_.contains(group)) in_doubt_[group] = *assignment;
-      shard_.Find(group)->SetMembers(*assignment);
+      shard_.Find(group)->replicas().SetMembers(*assignment);
       shard_.Find(group)->SetSettings(assignment->settings);
       return;
     }
@@ -185,15 +185,15 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
       replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log),
       archive_.get());
   ++with_.metrics.held();
-  partition->SetMembers(assignment);
-  partition->AskAboutTransactions(shard_.id, with_.transactions);
-  if (settings.fetch_from_followers) partition->ServeFollowerReads();
+  partition->replicas().SetMembers(assignment);
+  partition->writer().AskAboutTransactions(shard_.id, with_.transactions);
+  if (settings.fetch_from_followers) partition->reader().ServeFollowerReads();
   with_.events.OnOpening(*partition);
-  if (const Status started = partition->Start(); !started.ok()) {
+  if (const Status started = partition->replica().Start(); !started.ok()) {
     // A replica that did not start must not write a checkpoint, so only its log is closed.
     with_.events.OnClosing(group);
     slot.log = std::make_unique<log::OpenedGroup>();
-    slot.log->handle = partition->handle();
+    slot.log->handle = partition->replica().handle();
     shard_.partitions.erase(group);
     --with_.metrics.held();
     return OnFailed(group, started.error());
@@ -202,7 +202,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
     if (const std::optional<raft::Floor> floor = held->second) shard_.SetFloor(group, *floor);
   }
   if (assignment.priority == 0 && assignment.founders.size() > 1)
-    partition->CampaignSoon(settings.tick, settings.election_ticks);
+    partition->replicas().CampaignSoon(settings.tick, settings.election_ticks);
   slot.assignment.reset();
 }
 
@@ -228,7 +228,7 @@ void PartitionManager::Close(GroupId group, Slot& slot) {
   shard_.Find(group)->Close([this, group] {
     // This runs inside the partition, which therefore is destroyed by a task of its own.
     shard_.executor.Post([this, group] {
-      const log::GroupHandle handle = shard_.Find(group)->handle();
+      const log::GroupHandle handle = shard_.Find(group)->replica().handle();
       shard_.partitions.erase(group);
       --with_.metrics.held();
       CloseLog(group, handle);

@@ -74,12 +74,12 @@ void ProduceOperation::AppendOn(ShardState& shard, const std::vector<size_t>& it
   for (const size_t i : items) {
     const size_t bytes = request_.items[i].records.size();
     Partition* const partition = shard.Find(request_.items[i].partition.group);
-    if (partition == nullptr || !partition->MustWait(bytes)) {
+    if (partition == nullptr || !partition->writer().MustWait(bytes)) {
       Append(shard, partition, i);
       continue;
     }
     ++queued_;
-    partition->WaitForRoom(bytes, [self = shared_from_this(), &shard, partition, i](bool open) {
+    partition->writer().WaitForRoom(bytes, [self = shared_from_this(), &shard, partition, i](bool open) {
       self->deadline_ = self->DeadlineFrom(shard.executor.Now());
       --self->queued_;
       self->Append(shard, open ? partition : nullptr, i);
@@ -100,7 +100,8 @@ void ProduceOperation::Append(ShardState& shard, Partition* partition, size_t i)
         [self, i, outcome = std::move(outcome)]() mutable { self->Answered(i, std::move(outcome)); });
   };
   if (partition != nullptr) {
-    partition->Produce(std::move(item.records), request_.acks, request_.zstd_allowed, request_.transaction, answer);
+    partition->writer().Produce(std::move(item.records), request_.acks, request_.zstd_allowed, request_.transaction,
+                                answer);
   } else {
     answer({.error = Error{ErrorCode::kNotLeader, "the partition is not open on this broker"},
             .base_offset = Offset(-1),

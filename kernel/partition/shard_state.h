@@ -47,7 +47,7 @@ struct ShardState {
       return;
     }
     floors.erase(group);
-    partition->SetFloor(floor);
+    partition->replica().SetFloor(floor);
   }
 
   // The timer rests while no replica needs ticks.

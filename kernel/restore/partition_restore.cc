@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "kernel/partition/log_start.h"
+#include "kernel/partition/partition_state.h"
 #include "kernel/records/assign.h"
 #include "kernel/records/control.h"
-#include "kernel/records/producer_state.h"
 
 namespace chronik::restore {
 namespace {
@@ -26,16 +26,16 @@ class PartitionRestore {
   Result<RestoredPartition> Run() {
     if (target_.skip_damaged) CHRONIK_RETURN_IF_ERROR(DropDamagedPrefix());
     CHRONIK_RETURN_IF_ERROR(log_.Create(source_.group, LogBegin()));
+    state_ = partition::PartitionState(Offset(0), InheritedManifest());
     ExpectChunks();
     for (const archive::Chunk& chunk : manifest_.chunks) CHRONIK_RETURN_IF_ERROR(RestoreChunk(chunk));
-    producers_.Commit(manifest_.end.offset);
+    state_.Commit(manifest_.end.offset);
     CHRONIK_RETURN_IF_ERROR(AbortOpenTransactions());
     CHRONIK_RETURN_IF_ERROR(LowerGroupOffsets());
-    CHRONIK_RETURN_IF_ERROR(
-        log_.Append({NextEntry(raft::EntryKind::kLogStart, partition::EncodeLogStart(manifest_.start))}));
-    producers_.TrimTransactions(manifest_.start);
-    const Bytes state = partition::EncodePartitionState(manifest_.start, InheritedManifest(), producers_.Encode());
-    CHRONIK_RETURN_IF_ERROR(log_.Finish(ReplicaId(target_.node, 0), state));
+    const log::Entry start = NextEntry(raft::EntryKind::kLogStart, partition::EncodeLogStart(manifest_.start));
+    CHRONIK_RETURN_IF_ERROR(StatusOf(state_.Apply(start, target_.now)));
+    CHRONIK_RETURN_IF_ERROR(log_.Append({start}));
+    CHRONIK_RETURN_IF_ERROR(log_.Finish(ReplicaId(target_.node, 0), state_.Encode()));
     restored_.start = manifest_.start;
     restored_.end = log_.end().offset;
     return restored_;
@@ -105,17 +105,14 @@ class PartitionRestore {
     if (source_.offsets != nullptr && entry.meta.next_offset() > manifest_.start)
       CHRONIK_RETURN_IF_ERROR(source_.offsets->Replay(*batch));
     // A producer's sequence is not known for sure if chunks are skipped; a wrong one would be worse than none.
-    if (batch->has_producer_id() && (batch->is_transactional() || !source_.tiered)) {
-      const auto known = records::ToProducerBatch(*batch, target_.now);
-      if (!known.ok()) return known.error();
-      producers_.AppendPending(*known);
-    }
-    producers_.Commit(entry.meta.next_offset());
+    if (batch->is_transactional() || !source_.tiered)
+      CHRONIK_RETURN_IF_ERROR(StatusOf(state_.Apply(entry, target_.now)));
+    state_.Commit(entry.meta.next_offset());
     return {};
   }
 
   Status AbortOpenTransactions() {
-    for (const records::ProducerStateTable::Description& producer : producers_.Describe()) {
+    for (const records::ProducerStateTable::Description& producer : state_.producers().Describe()) {
       if (!producer.open_since) continue;
       const records::EndMarker abort{.commit = false, .coordinator_epoch = std::max(producer.coordinator_epoch, 0)};
       CHRONIK_RETURN_IF_ERROR(
@@ -164,7 +161,7 @@ class PartitionRestore {
   const RestoreTarget& target_;
   archive::Manifest manifest_;
   LogWriter log_;
-  records::ProducerStateTable producers_;
+  partition::PartitionState state_{Offset(0)};
   RestoredPartition restored_;
 };
 

@@ -9,7 +9,8 @@ target_link_libraries(faulty_machine PRIVATE ${CMAKE_DL_LIBS})
 
 # A broker with known bugs (kernel/base/mutation.h). As in tests/simulation, only the sources that have them are compiled again,
 # and each needs an object of its own in its library.
-set(mutated kernel/api/delete_topics.cc kernel/partition/partition.cc kernel/raft/read_barrier.cc)
+set(mutated kernel/api/delete_topics.cc kernel/partition/partition_state.cc kernel/partition/partition_writer.cc
+  kernel/raft/read_barrier.cc)
 list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
 set(owners kernel/api kernel/partition kernel/raft)
 list(TRANSFORM owners PREPEND ${PROJECT_SOURCE_DIR}/)

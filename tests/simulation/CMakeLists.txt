@@ -103,7 +103,8 @@ endif()
 set(mutated
   kernel/controller/cluster_state.cc kernel/controller/controller.cc kernel/controller/leader_tracker.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc kernel/replica/in_sync.cc
-  kernel/partition/partition.cc kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
+  kernel/partition/partition_state.cc kernel/partition/partition_writer.cc kernel/partition/replica_set.cc
+  kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
   kernel/metadata/datacenters.cc kernel/partition/remote_replicas.cc kernel/planner/failover.cc
   kernel/archive/lease_watch.cc kernel/archive/sweep.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc
   kernel/partition/partition_archive.cc kernel/replica/full_followers.cc kernel/health/lane_watch.cc kernel/admin/health.cc

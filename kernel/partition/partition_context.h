@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// What all parts of one partition share. Shard thread only.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "kernel/metadata/topic_config.h"
+#include "kernel/partition/partition_events.h"
+#include "kernel/partition/partition_state.h"
+#include "kernel/partition/raft_metrics.h"
+#include "kernel/replica/replica.h"
+
+namespace chronik::partition {
+
+struct PartitionContext {
+  std::string name() const { return topic + "-" + std::to_string(ref.partition.value); }
+  Offset log_start_offset() const { return state.FirstReadable(replica.first_offset()); }
+  Offset last_stable_offset() const {
+    return state.producers().transactions().LastStableOffset(replica.high_watermark());
+  }
+  TopicTraffic& traffic() { return *(topic_traffic ? topic_traffic : topic_traffic = metrics.traffic().Of(topic)); }
+
+  Executor& executor;
+  PartitionEvents& events;
+  RaftMetrics& metrics;
+  replica::Replica& replica;  // constructed after the parts
+  const model::PartitionRef ref;
+  const std::string topic;
+  metadata::TopicSettings settings;
+  PartitionState state;
+  std::shared_ptr<TopicTraffic> topic_traffic =
+      nullptr;                // from the first client on, so that idle topics have no series
+  uint64_t client_bytes = 0;  // written and read at this leader since the balancer's last sample
+};
+
+}  // namespace chronik::partition

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/partition_state.h"
+
+#include <set>
+
+#include "kernel/archive/sweep.h"
+#include "kernel/base/async.h"
+#include "kernel/base/mutation.h"
+#include "kernel/base/wire.h"
+#include "kernel/partition/log_start.h"
+
+namespace chronik::partition {
+namespace {
+
+constexpr uint8_t kVersionWithManifest = 2;
+
+}  // namespace
+
+Bytes PartitionState::Encode() const {
+  WireWriter out;
+  if (manifest_.version == 0) {
+    out.PutRaw(EncodeLogStart(log_start_));
+  } else {
+    out.Put(kVersionWithManifest);
+    out.Put(log_start_);
+    out.Put(archive::EncodeManifest(manifest_).text());
+  }
+  out.PutRaw(producers_.Encode());
+  return Bytes::Copy(out.bytes());
+}
+
+Result<PartitionState> PartitionState::Decode(ByteView checkpoint) {
+  PartitionState state(Offset(0));
+  WireReader in(checkpoint);
+  if (in.Take<uint8_t>() != kVersionWithManifest)
+    CHRONIK_RETURN_IF_ERROR(StatusOf(DecodeLogStart(checkpoint.first(std::min(kLogStartBytes, checkpoint.size())))));
+  state.log_start_ = in.TakeId<Offset>();
+  if (checkpoint[0] == kVersionWithManifest) {
+    auto manifest = archive::DecodeManifest(in.TakeRaw(in.Take<uint32_t>()));
+    if (!manifest.ok()) return manifest.error();
+    state.manifest_ = *std::move(manifest);
+  }
+  if (state.log_start_ < Offset(0)) return Error{ErrorCode::kCorrupt, "a negative log start"};
+  auto producers = records::ProducerStateTable::Decode(in.TakeRaw(in.left()));
+  if (!producers.ok()) return producers.error();
+  state.producers_ = *std::move(producers);
+  state.producers_end_ = state.producers_.committed_end();
+  return state;
+}
+
+Result<PartitionState::Changes> PartitionState::Apply(const log::Entry& entry, WallTime now) {
+  const raft::EntryKind kind = entry.meta.kind;
+  // An internal entry may truncate the log, and that checkpoint must include the batches applied just before.
+  if (kind != raft::EntryKind::kData) producers_.Commit(entry.meta.base_offset);
+  if (kind == raft::EntryKind::kArchive) return ApplyArchive(entry);
+  if (kind == raft::EntryKind::kLogStart) CHRONIK_RETURN_IF_ERROR(ApplyLogStart(entry));
+  if (kind == raft::EntryKind::kData) CHRONIK_RETURN_IF_ERROR(ApplyBatch(entry, now));
+  return Changes{};
+}
+
+Status PartitionState::ApplyBatch(const log::Entry& entry, WallTime now) {
+  if (entry.meta.base_offset < producers_end_) return {};  // OnAppended had it
+  const auto batch = records::BatchView::Parse(entry.body);
+  if (!batch.ok()) return batch.error();
+  if (batch->has_producer_id() && !CHRONIK_MUTANT(batches_of_other_leaders_are_unknown)) {
+    auto known = records::ToProducerBatch(*batch, now);
+    if (!known.ok()) return known.error();
+    if (CHRONIK_MUTANT(follower_takes_abort_for_commit) && known->is_marker())
+      known->kind = records::BatchKind::kCommit;
+    if (CHRONIK_MUTANT(follower_takes_commit_for_abort) && known->is_marker()) known->kind = records::BatchKind::kAbort;
+    producers_.AppendPending(*known);
+  }
+  producers_end_ = entry.meta.next_offset();
+  return {};
+}
+
+// The new start was committed before its entry was proposed.
+Status PartitionState::ApplyLogStart(const log::Entry& entry) {
+  const auto offset = DecodeLogStart(entry.body);
+  if (!offset.ok()) return offset.error();
+  if (*offset > entry.meta.base_offset) return Error{ErrorCode::kCorrupt, "a log start beyond the end of the log"};
+  log_start_ = std::max(log_start_, *offset);
+  producers_.TrimTransactions(log_start_);
+  return {};
+}
+
+Result<PartitionState::Changes> PartitionState::ApplyArchive(const log::Entry& entry) {
+  const auto change = archive::DecodeChange(entry.body);
+  if (!change.ok()) return change.error();
+  if (change->end.index >= entry.meta.index) return Changes{};
+  std::set<uint64_t> old;
+  for (const archive::Chunk& chunk : manifest_.chunks) {
+    if (archive::IsRecoveryBetween(chunk.uploaded_in, entry.meta.term)) old.insert(chunk.nonce);
+  }
+  manifest_.Apply(*change, entry.meta.term);
+  for (const archive::Chunk& chunk : manifest_.chunks) old.erase(chunk.nonce);
+  return Changes{{old.begin(), old.end()}};
+}
+
+void PartitionState::OnAppended(const records::BatchInfo& batch, Offset base_offset, WallTime now) {
+  if (batch.has_producer_id()) producers_.AppendPending(records::ToProducerBatch(batch, base_offset, now));
+  producers_end_ = base_offset + batch.record_count;
+}
+
+void PartitionState::DropPending(Offset first_local) {
+  producers_.DropPending();
+  producers_end_ = std::min(producers_end_, std::max(producers_.committed_end(), first_local));
+}
+
+PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optional<LogIndex> last) const {
+  PartitionState state(next, manifest_);
+  if (last) state.manifest_.TruncateAfter(*last);
+  state.log_start_ = log_start;
+  state.producers_ = producers_.OnlyAbortedBefore(next);
+  state.producers_.TrimTransactions(log_start);
+  return state;
+}
+
+}  // namespace chronik::partition

@@ -1,0 +1,388 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/partition_writer.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "kernel/base/log.h"
+#include "kernel/base/mutation.h"
+#include "kernel/partition/stored_batch.h"
+#include "kernel/records/assign.h"
+#include "kernel/records/control.h"
+
+namespace chronik::partition {
+namespace {
+
+using records::SequenceVerdict;
+
+constexpr uint64_t kCacheExcessBytesMax = 4 << 20;
+
+// Fewer uncommitted batches than a follower may lag by. Otherwise a burst would empty the ISR, and producers with
+// acks=all would be refused.
+WriteQueue::Limits WriteLimits(const replica::InSyncReplicas::Limits& in_sync) {
+  WriteQueue::Limits limits;
+  limits.batches = std::clamp<uint64_t>(in_sync.lag_max_entries / 2, 1, limits.batches);
+  return limits;
+}
+
+int64_t Milliseconds(WallTime time) { return time.time_since_epoch().count(); }
+
+// As Kafka's ReplicaManager has it: what an old client takes for final although it passes, it is told in a way that
+// makes it try again.
+Error ForProducer(const Error& error, const model::ProduceTransaction& transaction) {
+  switch (error.code) {
+    case ErrorCode::kProducerFenced: return {ErrorCode::kInvalidProducerEpoch, error.message};
+    case ErrorCode::kTransactionAbortable:
+      return {transaction.knows_abortable ? error.code : ErrorCode::kInvalidTransaction, error.message};
+    case ErrorCode::kConcurrentTransactions:
+      if (transaction.add) return error;
+      [[fallthrough]];
+    case ErrorCode::kNotCoordinator:
+    case ErrorCode::kCoordinatorLoadInProgress:
+    case ErrorCode::kCoordinatorNotAvailable:
+    case ErrorCode::kTimedOut:
+      return {ErrorCode::kNotEnoughReplicas,
+              "the coordinator could not be asked about the transaction: " + error.message};
+    default: return error;
+  }
+}
+
+}  // namespace
+
+PartitionWriter::PartitionWriter(PartitionContext& context, const ReplicaSet& replicas, const RefusedBatches& refused,
+                                 const log::TailCache& cache, const replica::InSyncReplicas::Limits& in_sync)
+    : context_(context),
+      replica_(context.replica),
+      replicas_(replicas),
+      refused_(refused),
+      cache_(cache),
+      writes_(WriteLimits(in_sync)),
+      resume_timer_(context.executor) {}
+
+model::ProduceOutcome PartitionWriter::Refusal(Error error) const {
+  return {.error = std::move(error),
+          .base_offset = Offset(-1),
+          .log_start_offset = context_.log_start_offset(),
+          .leader = replicas_.leader()};
+}
+
+model::ProduceOutcome PartitionWriter::Accepted(Offset base_offset, int64_t log_append_time_ms) const {
+  return {.error = std::nullopt,
+          .base_offset = base_offset,
+          .log_append_time_ms = log_append_time_ms,
+          .log_start_offset = context_.log_start_offset(),
+          .leader = replicas_.leader()};
+}
+
+bool PartitionWriter::MemoryIsShort() const { return cache_.excess_bytes() > kCacheExcessBytesMax; }
+
+// The writes run in a task of their own, not inside the replica's step that made room.
+void PartitionWriter::ResumeWrites() {
+  if (writes_.empty() || resume_timer_.pending()) return;
+  resume_timer_.Start(Duration(0), [this] {
+    while (WriteQueue::Write write = writes_.PopIfRoom(MemoryIsShort())) write(true);
+  });
+}
+
+void PartitionWriter::Produce(Bytes records, model::Acks acks, bool zstd_allowed,
+                              const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done) {
+  if (Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
+  // An awaited follower counts here only: the response still waits for enough copies.
+  const auto in_sync = static_cast<int32_t>(replicas_.presumed_in_sync());
+  if (acks == model::Acks::kAll && in_sync < context_.settings.min_insync_replicas) {
+    return done(Refusal({ErrorCode::kNotEnoughReplicas, std::to_string(in_sync) + " replicas are in sync, " +
+                                                            std::to_string(context_.settings.min_insync_replicas) +
+                                                            " are demanded (min.insync.replicas)"}));
+  }
+  records::ValidationLimits limits;
+  limits.max_message_bytes = static_cast<size_t>(context_.settings.max_message_bytes);
+  limits.max_decompressed_bytes = static_cast<size_t>(context_.settings.max_decompressed_bytes);
+  limits.allow_zstd = zstd_allowed;
+  limits.require_keys = context_.settings.compact;
+  if (!context_.settings.log_append_time) {
+    limits.now = context_.executor.WallNow();
+    limits.timestamp_before_max_ms = context_.settings.timestamp_before_max_ms;
+    limits.timestamp_after_max_ms = context_.settings.timestamp_after_max_ms;
+  }
+  std::vector<records::BadRecord> bad_records;
+  const Result<records::BatchInfo> info = records::ValidateForProduce(records, limits, &bad_records);
+  if (!info.ok()) {
+    model::ProduceOutcome refusal = Refusal(info.error());
+    refusal.bad_records = std::move(bad_records);
+    return done(std::move(refusal));
+  }
+  if (info->transactional) return ProduceInTransaction(std::move(records), *info, acks, transaction, std::move(done));
+  if (info->has_producer_id() && AnswerKnown(*info, acks, done)) return;
+  Append(std::move(records), *info, acks, std::move(done));
+}
+
+// Whether a producer's batch is answered without appending it: out of order, or here already.
+bool PartitionWriter::AnswerKnown(const records::BatchInfo& info, model::Acks acks,
+                                  Callback<model::ProduceOutcome>& done) {
+  if (CHRONIK_MUTANT(unknown_producers_begin_anywhere) && !producers().Knows(info.producer_id)) return false;
+  auto check = producers().Check(info.producer_id, info.producer_epoch, info.base_sequence, info.last_sequence,
+                                 info.transactional);
+  const bool fits = check.ok() || (check.error().code != ErrorCode::kOutOfOrderSequence &&
+                                   check.error().code != ErrorCode::kUnknownProducer);
+  const SequenceGap gap = fits && producers().Knows(info.producer_id) ? SequenceGap::kNone : RefusedBefore(info);
+  if (gap != SequenceGap::kNone) {
+    const bool may_close = gap == SequenceGap::kMayClose;
+    check = Error{may_close ? ErrorCode::kNotLeader : ErrorCode::kOutOfOrderSequence,
+                  "producer " + std::to_string(info.producer_id.value) + " sent sequence " +
+                      std::to_string(info.base_sequence) + " behind one that was refused"};
+    if (may_close) {
+      done(Refusal(check.error()));
+      return true;
+    }
+  }
+  if (!check.ok() && check.error().code == ErrorCode::kUnknownProducer) {
+    // Either its earlier batches are still on their way, or the topic was created again. A client retries its oldest
+    // unacknowledged batch first, so a retry of this one rules out the former (decision 26).
+    if (refused_.IsRetryOfOldest(context_.ref.group, {info.producer_id, info.base_sequence, info.producer_epoch},
+                                 context_.executor.Now()))
+      return false;
+    done(Refusal({ErrorCode::kNotLeader, check.error().message + "; retry, oldest batch first"}));
+    return true;
+  }
+  if (!check.ok()) {
+    if (!fits && gap == SequenceGap::kNone && MayHaveOvertaken(info))
+      check = Error{ErrorCode::kNotLeader, check.error().message + "; retry, oldest batch first"};
+    RefuseSequence(check.error(), std::move(done));
+    return true;
+  }
+  if (check->verdict == records::SequenceVerdict::kAccept) return false;
+  AnswerWhenCommitted(check->base_offset, CHRONIK_MUTANT(retry_skips_min_insync_replicas) ? model::Acks::kLeader : acks,
+                      std::move(done));
+  return true;
+}
+
+// While the gap may close, both are to be sent again: at an error of sequence librdkafka gives up for good if it had
+// sent the refused one before, to a leader that was lost.
+SequenceGap PartitionWriter::RefusedBefore(const records::BatchInfo& info) const {
+  return refused_.GapBefore(context_.ref.group, {info.producer_id, info.base_sequence, info.producer_epoch},
+                            context_.executor.Now());
+}
+
+// When the previous leader fails a batch, librdkafka may send the next one here before it has queued the first for its
+// retry. It would take the sequence error for fatal, so the first gap under a new leader gets one retry.
+bool PartitionWriter::MayHaveOvertaken(const records::BatchInfo& info) const {
+  const std::vector<raft::TermStart>& terms = replica_.term_table();
+  return !replica_.Alone() && !terms.empty() && producers().Knows(info.producer_id) &&
+         producers().NewestOffsetOf(info.producer_id) < terms.back().first_offset &&
+         !refused_.IsRetryOfOldest(context_.ref.group, {info.producer_id, info.base_sequence, info.producer_epoch},
+                                   context_.executor.Now());
+}
+
+// Producers take these errors for final. A leader that was deposed and does not know it misses what the producer sent
+// to its successor, so it says so only once it is proven to lead.
+void PartitionWriter::RefuseSequence(Error error, Callback<model::ProduceOutcome> done) {
+  replica_.ReadBarrier([this, error = std::move(error), done = std::move(done)](const Status& leads) mutable {
+    done(Refusal(leads.ok() ? std::move(error) : Error{ErrorCode::kNotLeader, "this broker was deposed"}));
+  });
+}
+
+void PartitionWriter::ProduceInTransaction(Bytes records, const records::BatchInfo& info, model::Acks acks,
+                                           const model::ProduceTransaction& transaction,
+                                           Callback<model::ProduceOutcome> done) {
+  if (!transaction.id || transaction.id->empty())
+    return done(Refusal({ErrorCode::kInvalidTransaction, "a transactional batch without a transactional id"}));
+  if (!gate_) return done(Refusal({ErrorCode::kInvalidTransaction, "nobody coordinates transactions here"}));
+  if (acks == model::Acks::kLeader)
+    acks = model::Acks::kAll;  // what is answered well must be there when the transaction commits
+  const ProducerId producer = info.producer_id;
+  const int16_t epoch = info.producer_epoch;
+  const bool waits = gate_->Waits(producer);
+  if (!waits) {
+    if (!MayBegin(info, transaction, done) || AnswerKnown(info, acks, done)) return;
+    if (producers().HasOpenTransaction(producer, epoch)) return Append(std::move(records), info, acks, std::move(done));
+  }
+  auto waiter = [this, records = std::move(records), info, acks, transaction, done = std::move(done)](
+                    const Status& status, int16_t asked) mutable {
+    if (!status.ok()) return done(Refusal(ForProducer(status.error(), transaction)));
+    if (asked != info.producer_epoch)
+      return ProduceInTransaction(std::move(records), info, acks, transaction, std::move(done));
+    if (const Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
+    if (!AnswerKnown(info, acks, done)) Append(std::move(records), info, acks, std::move(done));
+  };
+  if (waits) return gate_->Join(producer, std::move(waiter));
+  gate_->Ask({*transaction.id, producer, epoch, context_.ref.topic, context_.ref.partition, transaction.add},
+             std::move(waiter));
+}
+
+// The first batch of a transaction here. Those of a producer that is known, or behind one that was refused, are left to
+// AnswerKnown. With V2 each transaction has an epoch of its own, and an epoch begins at 0.
+bool PartitionWriter::MayBegin(const records::BatchInfo& info, const model::ProduceTransaction& transaction,
+                               Callback<model::ProduceOutcome>& done) {
+  if (producers().Knows(info.producer_id) || !transaction.add || info.base_sequence == 0) return true;
+  if (RefusedBefore(info) != SequenceGap::kNone) return true;
+  RefuseSequence(
+      {ErrorCode::kOutOfOrderSequence, "producer " + std::to_string(info.producer_id.value) +
+                                           " begins a transaction with sequence " + std::to_string(info.base_sequence)},
+      std::move(done));
+  return false;
+}
+
+void PartitionWriter::VerifyTransaction(ProducerId producer, int16_t epoch,
+                                        const model::ProduceTransaction& transaction, Callback<Status> done) {
+  if (!gate_ || !transaction.id || transaction.id->empty())
+    return done(Error{ErrorCode::kInvalidTransaction, "no transactional id, or nobody who coordinates transactions"});
+  if (const auto check = producers().CheckMarker(producer, epoch, INT32_MAX, false); !check.ok())
+    return done(check.error());
+  if (producers().HasOpenTransaction(producer, epoch)) return done({});
+  auto waiter = [this, producer, epoch, transaction, done = std::move(done)](const Status& status,
+                                                                             int16_t asked) mutable {
+    if (status.ok() && asked != epoch) return VerifyTransaction(producer, epoch, transaction, std::move(done));
+    done(status);
+  };
+  if (gate_->Waits(producer)) return gate_->Join(producer, std::move(waiter));
+  gate_->Ask({*transaction.id, producer, epoch, context_.ref.topic, context_.ref.partition, transaction.add},
+             std::move(waiter));
+}
+
+void PartitionWriter::AppendForProducer(Bytes batch, Callback<model::ProduceOutcome> done) {
+  if (const Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
+  const auto view = records::BatchView::Parse(batch);
+  CHRONIK_CHECK(view.ok() && view->is_transactional() && !view->is_control()) << "no batch of a transaction";
+  if (batch.size() > static_cast<size_t>(context_.settings.max_message_bytes))
+    return done(Refusal({ErrorCode::kRecordTooLarge, "a batch of " + std::to_string(batch.size()) + " bytes"}));
+  records::BatchInfo info;
+  info.bytes = batch.size();
+  info.record_count = view->record_count();
+  info.transactional = true;
+  info.producer_id = view->producer_id();
+  info.producer_epoch = view->producer_epoch();
+  info.max_timestamp = view->max_timestamp();
+  Append(std::move(batch), info, model::Acks::kAll, std::move(done));
+}
+
+Result<records::SequenceCheck> PartitionWriter::CheckMarker(const model::TransactionMarker& marker) const {
+  if (const Status writable = replica_.writable(); !writable.ok()) return writable.error();
+  return producers().CheckMarker(marker.producer_id, marker.producer_epoch, marker.coordinator_epoch,
+                                 marker.epoch_is_new);
+}
+
+// Kafka appends a marker also where nothing is open. Here it is appended then only if it brings an epoch, which keeps
+// late batches of the transaction out; else it would change nothing for any reader, and a repeated one is not to be
+// written twice.
+void PartitionWriter::WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done) {
+  auto answer = [done = std::move(done)](model::ProduceOutcome outcome) mutable { done(std::move(outcome.error)); };
+  if (const Status writable = replica_.writable(); !writable.ok()) return answer(Refusal(writable.error()));
+  const auto check = CheckMarker(marker);
+  if (!check.ok()) return RefuseSequence(check.error(), std::move(answer));
+  // Also of one that changes nothing here: what an earlier coordinator answers from now on is too late.
+  if (gate_) gate_->OnMarker(marker.producer_id);
+  if (check->verdict != SequenceVerdict::kAccept)
+    return AnswerWhenCommitted(check->base_offset, model::Acks::kAll, std::move(answer));
+  records::BatchInfo info;
+  info.marker = records::EndMarker{marker.commit, marker.coordinator_epoch};
+  info.record_count = 1;
+  info.transactional = true;
+  info.producer_id = marker.producer_id;
+  info.producer_epoch = marker.producer_epoch;
+  info.max_timestamp = context_.executor.WallNow();
+  Append(records::BuildEndMarker(marker.producer_id, marker.producer_epoch, *info.marker, info.max_timestamp), info,
+         model::Acks::kAll, std::move(answer));
+}
+
+void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, model::Acks acks,
+                             Callback<model::ProduceOutcome> done) {
+  // Markers stay as they are: followers read them.
+  if (context_.settings.compression != metadata::CompressionType::kProducer && !info.marker) {
+    auto stored =
+        AsStored(std::move(records), context_.settings, static_cast<size_t>(context_.settings.max_decompressed_bytes));
+    if (!stored.ok()) return done(Refusal(stored.error()));
+    records = *std::move(stored);
+  }
+  replica::Proposal proposal;
+  proposal.offset_count = static_cast<uint32_t>(info.record_count);
+  const WallTime now = context_.executor.WallNow();
+  // What says no time is as old as its entry: retention would take it for older than everything.
+  proposal.max_timestamp = Milliseconds(info.max_timestamp < WallTime{} ? now : info.max_timestamp);
+  int64_t log_append_time_ms = -1;
+  if (context_.settings.log_append_time) {
+    proposal.log_append_time = now;
+    log_append_time_ms = Milliseconds(now);
+  } else if (records::BatchView::Parse(records)->max_timestamp() != info.max_timestamp) {
+    records::SetMaxTimestamp({records.unsafe_mutable_data(), records.size()}, info.max_timestamp);
+  }
+  const size_t bytes = records.size();
+  proposal.body = std::move(records);
+
+  const Offset base_offset = replica_.log_end_offset();
+  // Shared by the two ways out: refused at once, or answered later.
+  auto shared_done = std::make_shared<Callback<model::ProduceOutcome>>(std::move(done));
+  const bool all = acks == model::Acks::kAll && !CHRONIK_MUTANT(acks_before_commit);
+  const auto wait = all ? replica::WaitFor::kCommitted : replica::WaitFor::kDurable;
+  const Instant begun = all ? context_.executor.Now() : Instant{};
+  const auto proposed =
+      replica_.Propose(std::move(proposal), wait,
+                       [this, all, shared_done, base_offset, log_append_time_ms, begun](const Status& status) {
+                         if (!status.ok()) return (*shared_done)(Refusal(status.error()));
+                         if (!all) return (*shared_done)(Accepted(base_offset, log_append_time_ms));
+                         context_.metrics.OnCommitted(context_.executor.Now() - begun);
+                         Acknowledge(Accepted(base_offset, log_append_time_ms), std::move(*shared_done));
+                       });
+  if (!proposed.ok()) return (*shared_done)(Refusal(proposed.error()));
+  CHRONIK_CHECK(proposed->base_offset == base_offset)
+      << "promised offset " << base_offset << ", got " << proposed->base_offset;
+  context_.state.OnAppended(info, base_offset, now);
+  writes_.OnAppended(bytes);
+  context_.client_bytes += bytes;
+  context_.traffic().produced_bytes += bytes;
+  context_.traffic().produced_records += static_cast<uint64_t>(info.record_count);
+}
+
+// What was appended already, and never is again; that first copy may still be lost.
+void PartitionWriter::AnswerWhenCommitted(Offset base_offset, model::Acks acks, Callback<model::ProduceOutcome> done) {
+  if (base_offset >= replica_.high_watermark()) return acks_.AwaitCommit({base_offset, acks, std::move(done)});
+  if (acks == model::Acks::kAll) {
+    done = [this, done = std::move(done)](model::ProduceOutcome outcome) mutable {
+      Acknowledge(std::move(outcome), std::move(done));
+    };
+  }
+  if (!context_.settings.log_append_time || replica_.closing()) return done(Accepted(base_offset, -1));
+  // Only the log knows when it was appended.
+  replica_.FindEntry(
+      log::ReadBy::kOffset, base_offset.value,
+      [this, base_offset, done = std::move(done)](const Result<std::optional<log::Entry>>& entry) mutable {
+        const bool found = entry.ok() && *entry && (*entry)->meta.base_offset == base_offset;
+        done(Accepted(base_offset, found ? (*entry)->max_timestamp : -1));
+      });
+}
+
+// Every response to acks=all passes here once its batch is committed: that of a first copy, of a retry and of a marker.
+// The log does not say which entry holds a retried batch, so the copies have to reach the newest applied one.
+void PartitionWriter::Acknowledge(model::ProduceOutcome outcome, Callback<model::ProduceOutcome> done) {
+  const raft::RaftGroup* const raft = replica_.raft();
+  const size_t voters = raft != nullptr ? raft->configuration().voters.size() : 1;
+  if (acks_.Acknowledge(replica_.applied().index, voters, min_copies(), std::move(outcome), std::move(done))) return;
+  replica_.is_ready() ? AnswerInSync() : acks_.FailCommitted();
+}
+
+void PartitionWriter::AnswerInSync() {
+  acks_.Release(min_copies(), [this](LogIndex index) { return replicas_.CopiesOf(index); });
+}
+
+void PartitionWriter::OnHighWatermark(Offset high_watermark) {
+  ResumeWrites();
+  while (auto retry = acks_.PopCommitted(high_watermark))
+    AnswerWhenCommitted(retry->base_offset, retry->acks, std::move(retry->done));
+}
+
+void PartitionWriter::OnPendingLost() {
+  writes_.OnUncommittedLost();
+  ResumeWrites();
+  if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "leadership changed before the transaction was found right"});
+  for (AckQueue::Retry& retry : acks_.TakeRetries())
+    retry.done(Refusal({ErrorCode::kTimedOut, "the first copy may be lost; the outcome is unknown"}));
+  acks_.FailCommitted();
+}
+
+void PartitionWriter::Close() {
+  if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "this partition is closing"});
+  resume_timer_.Cancel();
+  writes_.Close();
+}
+
+}  // namespace chronik::partition

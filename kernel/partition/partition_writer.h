@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Appends clients' batches and transaction markers (KIP-98, KIP-890) to a partition. A batch waits for room, is
+// validated, is checked against its producer's state, is appended, and is acknowledged. Shard thread only.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "kernel/model/transaction_requests.h"
+#include "kernel/partition/ack_queue.h"
+#include "kernel/partition/refused_batches.h"
+#include "kernel/partition/replica_set.h"
+#include "kernel/partition/transaction_gate.h"
+#include "kernel/partition/write_queue.h"
+
+namespace chronik::partition {
+
+class PartitionWriter {
+ public:
+  PartitionWriter(PartitionContext& context, const ReplicaSet& replicas, const RefusedBatches& refused,
+                  const log::TailCache& cache, const replica::InSyncReplicas::Limits& in_sync);
+
+  // Whom to ask about transactions that write here for the first time. Without it they are refused.
+  void AskAboutTransactions(ShardId here, TransactionCoordinators& coordinators) {
+    gate_ = std::make_shared<TransactionGate>(context_.executor, here, coordinators);
+  }
+
+  // Back-pressure: a client's batch for which MustWait is true goes to WaitForRoom, and is produced from there.
+  bool MustWait(size_t bytes) const { return !replica_.closing() && writes_.MustWait(bytes, MemoryIsShort()); }
+  void WaitForRoom(size_t bytes, WriteQueue::Write write) { writes_.Push(bytes, std::move(write)); }
+  // `done` runs once, possibly inside the call.
+  void Produce(Bytes records, model::Acks acks, bool zstd_allowed, const model::ProduceTransaction& transaction,
+               Callback<model::ProduceOutcome> done);
+
+  // `done` once a majority has the marker, also if it had it before.
+  void WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done);
+  // Whether WriteMarker would append something, would just answer well, or would refuse.
+  Result<records::SequenceCheck> CheckMarker(const model::TransactionMarker& marker) const;
+  // A batch that a coordinator on this partition wrote as part of a producer's transaction, which was found open.
+  void AppendForProducer(Bytes batch, Callback<model::ProduceOutcome> done);
+  // Answers at once if the producer has written in this transaction before, else once the coordinator said so.
+  void VerifyTransaction(ProducerId producer, int16_t epoch, const model::ProduceTransaction& transaction,
+                         Callback<Status> done);
+
+  // The replica's events. Call AnswerInSync when followers may have advanced, or min.insync.replicas has changed.
+  void AnswerInSync();
+  void OnCommitted(const raft::EntryMeta& batch) { writes_.OnCommitted(batch.bytes); }
+  void OnHighWatermark(Offset high_watermark);
+  void OnPendingLost();
+  void Close();
+
+ private:
+  const records::ProducerStateTable& producers() const { return context_.state.producers(); }
+  size_t min_copies() const { return static_cast<size_t>(context_.settings.min_insync_replicas); }
+  model::ProduceOutcome Refusal(Error error) const;
+  model::ProduceOutcome Accepted(Offset base_offset, int64_t log_append_time_ms) const;
+  bool MemoryIsShort() const;
+  void ResumeWrites();
+  bool AnswerKnown(const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome>& done);
+  SequenceGap RefusedBefore(const records::BatchInfo& info) const;
+  bool MayHaveOvertaken(const records::BatchInfo& info) const;
+  void RefuseSequence(Error error, Callback<model::ProduceOutcome> done);
+  void ProduceInTransaction(Bytes records, const records::BatchInfo& info, model::Acks acks,
+                            const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done);
+  bool MayBegin(const records::BatchInfo& info, const model::ProduceTransaction& transaction,
+                Callback<model::ProduceOutcome>& done);
+  void Append(Bytes records, const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome> done);
+  void AnswerWhenCommitted(Offset base_offset, model::Acks acks, Callback<model::ProduceOutcome> done);
+  void Acknowledge(model::ProduceOutcome outcome, Callback<model::ProduceOutcome> done);
+
+  PartitionContext& context_;
+  replica::Replica& replica_;
+  const ReplicaSet& replicas_;
+  const RefusedBatches& refused_;
+  const log::TailCache& cache_;
+  std::shared_ptr<TransactionGate> gate_;  // questions under way hold on to it
+  WriteQueue writes_;
+  Timer resume_timer_;
+  AckQueue acks_;
+};
+
+}  // namespace chronik::partition

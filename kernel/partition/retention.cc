@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/retention.h"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "kernel/base/log.h"
+#include "kernel/partition/log_start.h"
+
+namespace chronik::partition {
+namespace {
+
+// A truncation may have to wait for another one, or for a follower.
+constexpr std::chrono::seconds kLocalRetentionRetry{1};
+
+}  // namespace
+
+void Retention::DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done) {
+  if (const Status writable = replica_.writable(); !writable.ok())
+    return done(
+        {writable.error().code == ErrorCode::kNotLeader ? replicas_.WhyNotServing() : writable.error(), Offset(-1)});
+  const Offset end = replica_.high_watermark();
+  if (before == model::kAllRecords) before = end;
+  if (before < Offset(0) || before > end) {
+    return done({Error{ErrorCode::kOffsetOutOfRange, "offset " + std::to_string(before.value) +
+                                                         " is not between 0 and the high watermark " +
+                                                         std::to_string(end.value)},
+                 Offset(-1)});
+  }
+  before = std::min(before, context_.last_stable_offset());  // an open transaction stays whole (decision 29)
+  if (before <= context_.log_start_offset()) return done({std::nullopt, context_.log_start_offset()});
+  MoveLogStart(before, [this, done = std::move(done)](const Status& status) mutable {
+    done({status.ok() ? std::nullopt : std::optional<Error>(status.error()),
+          status.ok() ? context_.log_start_offset() : Offset(-1)});
+  });
+}
+
+void Retention::MoveLogStart(Offset to, log::DoneCallback done) {
+  replica::Proposal proposal;
+  proposal.kind = raft::EntryKind::kLogStart;
+  proposal.body = EncodeLogStart(to);
+  auto shared = std::make_shared<log::DoneCallback>(std::move(done));
+  const auto proposed = replica_.Propose(std::move(proposal), replica::WaitFor::kCommitted,
+                                         [shared](Status status) { (*shared)(std::move(status)); });
+  if (!proposed.ok()) (*shared)(proposed.error());
+}
+
+void Retention::Retain() {
+  context_.state.mutable_producers().Expire(context_.executor.WallNow(), producer_share_.pool().expiration);
+  LimitProducers();
+  CutOff();
+  CutOffArchived();
+  archive_.Wake();
+  if (retaining_ || !replica_.is_ready() || replica_.closing()) return;
+  retaining_ = true;
+  if (context_.settings.retention_ms < 0) return RetainBySize(context_.log_start_offset());
+  RetainByAge(
+      (context_.executor.WallNow().time_since_epoch() - std::chrono::milliseconds(context_.settings.retention_ms))
+          .count());
+}
+
+// The archive is looked at last, because local retention may move records there during the search.
+void Retention::RetainByAge(int64_t oldest) {
+  // It finds nothing among what there is now: what comes meanwhile is not old.
+  const Offset end = replica_.high_watermark();
+  replica_.FindEntry(log::ReadBy::kTimestamp, std::max<int64_t>(oldest, 0), [this, end, oldest](const auto& entry) {
+    if (!entry.ok()) return RetainBySize(context_.log_start_offset());  // damaged, and in the way until it is dropped
+    for (const archive::Chunk& chunk : archive_.RemoteChunks(context_.log_start_offset())) {
+      if (chunk.max_timestamp >= oldest) return RetainBySize(chunk.base_offset);
+    }
+    RetainBySize(entry->has_value() ? (*entry)->meta.base_offset : end);
+  });
+}
+
+// Kafka keeps at least so much: the oldest entries go while what is left is no less.
+void Retention::RetainBySize(Offset start) {
+  start = std::max(start, context_.log_start_offset());
+  if (context_.settings.retention_bytes < 0 || replica_.closing()) return RetainFrom(start);
+  if (const auto remote = archive_.RemoteChunks(start); !remote.empty()) {
+    const auto bytes = static_cast<uint64_t>(context_.settings.retention_bytes);
+    start = std::max(start, archive::RetainedStart(remote, local_log(), bytes));
+  }
+  DropOldest(replica_.first_index(), 0, start);
+}
+
+// `dropped`: bytes before `next`. The log may shrink meanwhile, as it is compacted: its size is asked for each time.
+void Retention::DropOldest(LogIndex next, uint64_t dropped, Offset start) {
+  constexpr uint64_t kBytesAtATime = 1 << 20;
+  const uint64_t kept = dropped + static_cast<uint64_t>(context_.settings.retention_bytes);
+  if (next > replica_.applied().index || replica_.closing() || replica_.log_bytes() <= kept) return RetainFrom(start);
+  replica_.ReadEntries(next, kBytesAtATime, [=, this](const auto& entries) {
+    // Unlimited since the walk began: nothing goes, and the next look begins anew.
+    if (context_.settings.retention_bytes < 0) return RetainFrom(context_.log_start_offset());
+    if (!entries.ok() && entries.error().code == ErrorCode::kCorrupt) return DropDamaged(next, start);
+    if (!entries.ok() || entries->empty()) return RetainFrom(start);
+    const uint64_t all = replica_.log_bytes();
+    uint64_t size = 0;
+    Offset before = start;
+    for (const log::Entry& entry : *entries) {
+      size += entry.body.size();
+      if (kept + size > all) return RetainFrom(std::max(before, entry.meta.base_offset));
+      before = std::max(before, entry.meta.next_offset());
+    }
+    DropOldest(entries->back().meta.index + 1, dropped + size, before);
+  });
+}
+
+// Nobody knows the size of one that is damaged: it goes, and what follows is for the next look.
+void Retention::DropDamaged(LogIndex damaged, Offset start) {
+  if (damaged >= replica_.applied().index || replica_.closing()) return RetainFrom(start);
+  replica_.FindEntry(log::ReadBy::kIndex, static_cast<int64_t>(damaged.value) + 1, [=, this](const auto& entry) {
+    if (!entry.ok() && entry.error().code == ErrorCode::kCorrupt) return DropDamaged(damaged + 1, start);
+    RetainFrom(entry.ok() && entry->has_value() ? std::max(start, (*entry)->meta.base_offset) : start);
+  });
+}
+
+void Retention::RetainFrom(Offset start) {
+  retaining_ = false;
+  start = std::min(start, context_.last_stable_offset());
+  if (start <= context_.log_start_offset() || !replica_.is_ready() || replica_.closing()) return;
+  CHRONIK_LOG(kInfo) << "'" << context_.topic << "' partition " << context_.ref.partition << ": records before offset "
+                     << start << " are older or more than is to be retained";
+  MoveLogStart(start, [](const Status&) {});  // if it comes to nothing, the next look finds the same
+}
+
+// The entry that holds the log start offset becomes the first one; a leader waits for followers that are in sync and
+// about to get what goes: it is tried again at every look and at every retention check. Others get a snapshot.
+void Retention::CutOff() {
+  if (cutting_off_ || replica_.closing() || !NeedsCutOff()) return;
+  cutting_off_ = true;
+  if (context_.state.log_start() >= replica_.high_watermark())
+    return CutOffBefore(replica_.applied().index + 1, context_.state.log_start());
+  replica_.FindEntry(log::ReadBy::kOffset, context_.state.log_start().value,
+                     [this, start = context_.state.log_start()](const auto& entry) {
+                       if (entry.ok() && entry->has_value() && !replica_.closing())
+                         return CutOffBefore((*entry)->meta.index, start);
+                       cutting_off_ = false;
+                     });
+}
+
+// Each replica decides this for itself, from the manifest that it has applied and from what its own sink holds.
+void Retention::CutOffArchived(bool all) {
+  if (!archive_.tiered() || replica_.closing()) return;
+  const int64_t now = context_.executor.WallNow().time_since_epoch().count();
+  const int64_t oldest =
+      context_.settings.local_retention_ms < 0 ? INT64_MIN : now - context_.settings.local_retention_ms;
+  // Local retention keeps whole chunks, which may be more than a full disk has room for. A full follower that lacks
+  // a batch cannot apply the archive entries behind it, and gets past it only by a snapshot.
+  const int64_t bytes =
+      all || replica_.disk_full() || replica_.has_full_follower() ? 0 : context_.settings.local_retention_bytes;
+  const LogIndex first = archive::FirstLocalIndex(archive_.manifest(), local_log(), bytes, oldest);
+  if (first <= replica_.first_index()) return;
+  local_retention_timer_.Start(kLocalRetentionRetry, [this] { CutOffArchived(); });
+  archive_.FindInSink(first, [this](LogIndex found) {
+    const bool droppable = found > replica_.first_index() && archive_.manifest().FindByIndex(found - 1) != nullptr;
+    if (!droppable || !archive_.tiered() || std::exchange(cutting_off_, true)) return;
+    archive_.OnLeavingDisk(found);
+    CutOffBefore(found, cut_off_);
+  });
+}
+
+void Retention::CutOffBefore(LogIndex first, Offset start) {
+  const LogIndex needed = replicas_.FirstNeeded(first);
+  if (needed <= replica_.first_index()) {
+    cutting_off_ = false;
+    if (first <= replica_.first_index()) cut_off_ = start;
+    return;
+  }
+  replica_.TruncatePrefix(needed, [this, start, all = needed == first](const Status& status) {
+    cutting_off_ = false;
+    if (status.ok() && all) cut_off_ = start;
+  });
+}
+
+}  // namespace chronik::partition

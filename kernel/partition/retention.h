@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Deletes the beginning of a partition. The leader turns DeleteRecords and retention into a replicated log start; each
+// replica then truncates its log, applies the local retention of a tiered topic and forgets idle producers.
+// Shard thread only.
+#pragma once
+
+#include <cstdint>
+
+#include "kernel/partition/partition_archive.h"
+#include "kernel/partition/replica_set.h"
+#include "kernel/records/producer_share.h"
+
+namespace chronik::partition {
+
+class Retention {
+ public:
+  Retention(PartitionContext& context, const ReplicaSet& replicas, PartitionArchive& archive,
+            records::ProducerPool& producers)
+      : context_(context),
+        replica_(context.replica),
+        replicas_(replicas),
+        archive_(archive),
+        producer_share_(producers),
+        local_retention_timer_(context.executor) {}
+
+  // Answers once a majority has decided it, or with what is known of it when leadership is lost.
+  void DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done);
+  // Called every so often: drops what is older or more than is to be retained, if this replica leads.
+  void Retain();
+  // Applies the local retention of a tiered topic. With `all`, nothing that is archived stays on the disk.
+  void CutOffArchived(bool all = false);
+  // Truncates the log to its log start offset.
+  void CutOff();
+  bool NeedsCutOff() const {
+    return cut_off_ < context_.state.log_start() && context_.state.log_start() >= replica_.first_offset();
+  }
+  // Call it when producers may have been added.
+  void LimitProducers() {
+    context_.metrics.OnProducersForgotten(producer_share_.Enforce(context_.state.mutable_producers()));
+  }
+  void Close() { local_retention_timer_.Cancel(); }
+
+ private:
+  void MoveLogStart(Offset to, log::DoneCallback done);
+  void RetainByAge(int64_t oldest);
+  void RetainBySize(Offset start);
+  void DropOldest(LogIndex next, uint64_t dropped, Offset start);
+  void DropDamaged(LogIndex damaged, Offset start);
+  void RetainFrom(Offset start);
+  void CutOffBefore(LogIndex first, Offset start);
+  archive::LocalLog local_log() const {
+    return {replica_.first_index(), replica_.first_offset(), replica_.log_bytes(), archive_.has_tier()};
+  }
+
+  PartitionContext& context_;
+  replica::Replica& replica_;
+  const ReplicaSet& replicas_;
+  PartitionArchive& archive_;
+  records::ProducerShare producer_share_;
+  Offset cut_off_{0};  // the log begins as late as this allows
+  bool cutting_off_ = false;
+  bool retaining_ = false;
+  Timer local_retention_timer_;
+};
+
+}  // namespace chronik::partition
