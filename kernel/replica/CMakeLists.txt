@@ -1,7 +1,7 @@
 # Drives one Raft group each: the core's decisions become writes, messages, applied entries and answers.
 chronik_library(chronik_replica
   SOURCES apply.cc bootstrap.cc checkpoint.cc in_sync.cc messages.cc persist.cc reads.cc recovery_limits.cc recovery_throttle.cc
-    full_followers.cc repair.cc replica.cc rewrite.cc snapshots.cc ticks.cc
+    full_followers.cc repair.cc replica.cc rewrite.cc snapshot_transfer.cc snapshots.cc ticks.cc
   PUBLIC chronik_base chronik_log chronik_raft
   PRIVATE chronik_records)
 

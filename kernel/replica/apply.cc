@@ -20,7 +20,7 @@ void Replica::ApplyCommitted() {
     const LogIndex next = applied_.index + 1;
     const Entry* cached = tail_.At(next);
     if (cached == nullptr) {
-      if (!damaged_.contains(next)) ReadForApply(next);  // else it goes on once that is repaired
+      if (!repair_.IsDamaged(next)) ReadForApply(next);  // else it goes on once that is repaired
       break;
     }
     // A copy: what the state machine proposes meanwhile goes into the same memory.
@@ -52,7 +52,7 @@ void Replica::ReadForApply(LogIndex next) {
             [this, next](Result<std::vector<Entry>> entries) {
               reading_for_apply_ = false;
               const bool overtaken = applied_.index >= next;  // by a snapshot
-              const bool repairable = damaged_.contains(next) && store_.can_rewrite() && !Alone();
+              const bool repairable = repair_.IsDamaged(next) && store_.can_rewrite() && !Alone();
               if (!overtaken && !repairable && (!entries.ok() || entries->empty())) {
                 Error why = entries.ok() ? Error{ErrorCode::kStorage, "the store returned nothing"} : entries.error();
                 why.message = "cannot read entry " + std::to_string(next.value) + " to apply it: " + why.message;
@@ -68,6 +68,16 @@ void Replica::ReadForApply(LogIndex next) {
               }
               OperationDone();
             });
+}
+
+void Replica::OnRepaired() {
+  machine_.OnRepaired();
+  if (closing_ || failed_) return;
+  if (repair_.start_waits_for() > LogIndex{} && !repair_.IsDamaged(repair_.start_waits_for()))
+    ReadConfigurations(repair_.EndWaitToStart());
+  if (!raft_) return;
+  ApplyCommitted();  // may have waited for them
+  CompleteWaiters();
 }
 
 void Replica::AfterApply() {

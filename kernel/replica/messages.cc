@@ -151,7 +151,8 @@ void Replica::Receive(PeerMessage message) {
   if (failed_ || refused_ || closing_ || message.to != options_.raft.self) return;
   // Repairs may have to come before the group can start, here and there.
   if (const auto* entries = std::get_if<FetchEntries>(&message.body)) return OnFetchEntries(message.from, *entries);
-  if (const auto* fetched = std::get_if<FetchedEntries>(&message.body)) return OnFetchedEntries(message.from, *fetched);
+  if (const auto* fetched = std::get_if<FetchedEntries>(&message.body))
+    return repair_.OnFetchedEntries(message.from, *fetched);
   if (!raft_) return ReceiveBeforeStart(message);
   if (auto* raft = std::get_if<RaftMessage>(&message.body)) {
     if (raft->message.from == message.from) OnRaftMessage(std::move(*raft));
@@ -225,6 +226,30 @@ void Replica::OnRaftMessage(RaftMessage in) {
   raft_->Step(std::move(in.message), out_);
   CarryOut();
   incoming_.clear();
+}
+
+std::vector<ReplicaId> Replica::Others() const {
+  if (options_.peers == nullptr) return {};
+  std::vector<ReplicaId> others = raft::Members(configuration());
+  std::erase(others, options_.raft.self);
+  return others;
+}
+
+// Also what is not known to be committed: that may take the one who asks.
+void Replica::OnFetchEntries(ReplicaId from, const FetchEntries& fetch) {
+  if (fetch.first < first_index()) OfferSnapshot(from);
+  const LogIndex first = std::max(fetch.first, first_index());
+  const LogIndex last = std::min(fetch.last, durable_);
+  if (first > last || repair_.IsDamaged(first)) return;
+  ++operations_;
+  ReadStore({.by = log::ReadBy::kIndex,
+             .key = static_cast<int64_t>(first.value),
+             .end_index = last + 1,
+             .max_bytes = options_.raft.max_append_bytes},
+            [this, from](Result<std::vector<Entry>> entries) {
+              if (entries.ok() && !entries->empty() && !closing_) Send(from, FetchedEntries{*std::move(entries)});
+              OperationDone();
+            });
 }
 
 }  // namespace chronik::replica

@@ -228,6 +228,13 @@ void Replica::StartOver() {
   OpenGroup(*std::move(durable), raft_->configurations().rows());
 }
 
+// Theirs may be damaged, too, and leadership must not go round and round.
+void Replica::LetAnotherLead() {
+  constexpr std::chrono::seconds kBetweenHandOvers{10};
+  const Instant now = executor_.Now();
+  if (now >= leads_until_ && HandOver()) leads_until_ = now + kBetweenHandOvers;
+}
+
 // Who has none either does not take over. Meanwhile this one takes no proposals, so it is not tried all the time.
 void Replica::LetOneWithRoomLead() {
   constexpr std::chrono::minutes kBetweenHandOvers{1};

@@ -56,8 +56,17 @@ void Replica::ReadStore(log::ReadRequest request, log::ReadCallback done) {
                   return ReadStore(request, std::move(done));
                 }
                 if (!entries.ok())
-                  damaged ? OnDamage(request, entries.error()) : OnUnreadable(request, entries.error());
+                  damaged ? repair_.OnDamage(request, entries.error()) : repair_.OnUnreadable(request, entries.error());
                 done(std::move(entries));
+              });
+}
+
+void Replica::ReadAsIs(const log::ReadRequest& request, log::ReadCallback done) {
+  ++operations_;
+  store_.Read(options_.shard, handle_, request,
+              [this, done = std::move(done)](Result<std::vector<Entry>> entries) mutable {
+                done(std::move(entries));
+                OperationDone();
               });
 }
 

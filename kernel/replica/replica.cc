@@ -44,8 +44,7 @@ Replica::Replica(Executor& executor, log::LogStore& store, log::TailCache& cache
       options_(std::move(options)),
       handle_(opened.handle),
       opened_(std::move(opened)),
-      tail_(cache),
-      pull_(options_.snapshot_chunk_bytes, options_.snapshot_retry_ticks) {
+      tail_(cache) {
   if (options_.ticks != nullptr) slot_ = options_.ticks->Add(*this);
 }
 
@@ -132,8 +131,8 @@ void Replica::ReadConfigurations(LogIndex next) {
              .max_bytes = 4 << 20},
             [this, next](Result<std::vector<Entry>> entries) {
               Status status = entries.ok() ? CollectConfigurations(*entries) : Status(entries.error());
-              if (damaged_.contains(next) && !entries.ok() && store_.can_rewrite() && options_.peers != nullptr) {
-                starts_after_repair_of_ = next;
+              if (repair_.IsDamaged(next) && !entries.ok() && store_.can_rewrite() && options_.peers != nullptr) {
+                repair_.WaitToStart(next);
                 Reschedule();
               } else if (!status.ok()) {
                 FailForGood(status.error());
@@ -163,7 +162,7 @@ void Replica::StartGroup() {
       IsCommittedPrefix(opened_) ? applied_.index : LogIndex{};  // looks at the terms, given away below
   tail_.Clear();
   after_.clear();
-  pull_.Abandon();
+  transfer_.StopPulling();
   raft::Configuration base = std::move(configurations_.front().configuration);
   configurations_.erase(configurations_.begin());
   raft::Options options = options_.raft;
@@ -260,7 +259,7 @@ Status Replica::RecoverAlone(raft::RecoverAlone how, const std::optional<Checkpo
   const bool ahead = IsAheadOfLog();
   if (to_install_ || (ahead && (checkpoint_in_flight_ || truncated_ || reading_for_apply_)))
     return Error{ErrorCode::kOverloaded, "this replica is busy with its checkpoint; try again"};
-  pull_.Abandon();
+  transfer_.StopPulling();
   if (!ahead) return GoOnAlone(how);
   return fallback ? ReturnTo(how, *fallback) : GoOnBehindState(how);
 }
@@ -461,7 +460,7 @@ void Replica::OnStepped(const std::optional<raft::SoftState>& soft_state, bool c
   if (committed || soft_state) ApplyCommitted();
   CompleteWaiters();
   if (soft_state && soft_state->role != raft::Role::kLeader) {
-    served_.clear();
+    transfer_.StopServing();
     referrals_.clear();
     full_followers_ = {};
     FailWaiters(Error{ErrorCode::kTimedOut, "leadership changed; the outcome is unknown"});

@@ -8,18 +8,17 @@
 // the same; entries up to applied_ are skipped when they come.
 //
 // Reader's order: this file, replica.cc (start, steps, what is proposed), ticks.cc, persist.cc (the disk), apply.cc
-// (what is committed, who waits, checkpoints), messages.cc (the other replicas), snapshots.cc (pulling, serving,
-// truncating), bootstrap.cc (catching up from the archive), reads.cc, rewrite.cc (log compaction), repair.cc (what the
-// disk damaged).
+// (what is committed, who waits, checkpoints), messages.cc (the other replicas), snapshots.cc (offering, installing,
+// truncating), bootstrap.cc (catching up from the archive), reads.cc, rewrite.cc (log compaction).
 //
 // Shard thread only. Destroy it only after Close called back.
 #pragma once
 
+#include <algorithm>
 #include <limits>
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "kernel/base/clock.h"
@@ -29,15 +28,11 @@
 #include "kernel/log/log_store.h"
 #include "kernel/log/tail_cache.h"
 #include "kernel/raft/raft.h"
-#include "kernel/raft/snapshot_pull.h"
 #include "kernel/replica/checkpoint.h"
 #include "kernel/replica/full_followers.h"
 #include "kernel/replica/in_sync.h"
-#include "kernel/replica/live_nodes.h"
-#include "kernel/replica/peers.h"
-#include "kernel/replica/recovery_throttle.h"
+#include "kernel/replica/repair.h"
 #include "kernel/replica/state_machine.h"
-#include "kernel/replica/tick_schedule.h"
 
 namespace chronik::replica {
 
@@ -89,25 +84,7 @@ class DataGathering {
   Bytes last_hollow_;
 };
 
-struct Options {
-  GroupId group;
-  ShardId shard;
-  raft::Options raft;
-  std::vector<ReplicaId> voters;               // of the group's creation; none: this replica joins a group that exists
-  Peers* peers = nullptr;                      // outlives the replica; null: fails unless the group is alone
-  TickSchedule* ticks = nullptr;               // outlives the replica; null: its owner calls Tick
-  LiveNodes* live_nodes = nullptr;             // outlives the replica; null: it is never quiet
-  RecoveryThrottle* recovery = nullptr;        // outlives the replica; null: followers are fed without a limit
-  size_t entry_bytes_max = SIZE_MAX;           // what the store and the peers take; a larger one is not proposed
-  uint64_t checkpoint_every_bytes = 64 << 20;  // of applied entries: bounds what a restart has to read again
-  std::chrono::milliseconds no_space_retry{1000};
-  uint32_t snapshot_chunk_bytes = 1 << 20;
-  uint32_t snapshot_retry_ticks = 10;         // an answer to a question for a chunk is overdue after so many
-  uint64_t snapshot_max_bytes = 64ull << 20;  // a larger one is not pulled
-  uint32_t replay_bytes = 1 << 20;            // of one read of entries to apply after a restart
-};
-
-class Replica final : private Ticked {
+class Replica final : private Ticked, private RepairHost {
  public:
   Replica(Executor& executor, log::LogStore& store, log::TailCache& cache, StateMachine& machine, Options options,
           log::OpenedGroup opened);
@@ -200,7 +177,7 @@ class Replica final : private Ticked {
   bool has_full_follower() const { return !full_followers_.empty(); }
   // It cannot serve something of its log: what it read from its disk was damaged and is not repaired yet, or the disk
   // does not give it.
-  bool damaged() const { return unreadable_ || (!damaged_.empty() && first_index() <= *damaged_.rbegin()); }
+  bool damaged() const { return repair_.damaged(); }
   // Why every entry is refused: not leader, failed disk, full disk; ok() if they are not. See also disk_full().
   Status writable() const;
 
@@ -236,12 +213,6 @@ class Replica final : private Ticked {
     LogIndex through;
     Instant sent;
   };
-  // A snapshot that a follower pulls.
-  struct Served {
-    Bytes bytes;
-    uint32_t idle_ticks = 0;
-  };
-
   // A follower that was told to read from the archive.
   struct Referral {
     LogIndex next;             // the entry that it was told last
@@ -252,7 +223,7 @@ class Replica final : private Ticked {
   void OnDue() override;
   void TickBy(uint32_t count);
   void CatchUpWithTicks();
-  void Reschedule();
+  void Reschedule() override;
   bool needs_ticks() const;
   bool NeedsEveryTick() const;
   void MaybeQuiesce();
@@ -264,7 +235,7 @@ class Replica final : private Ticked {
   void OpenGroup(log::OpenedGroup opened, std::vector<raft::ConfigurationAt> configurations);
   void ReadConfigurations(LogIndex next);
   const raft::Configuration& configuration() const;
-  std::optional<Term> TermAt(LogIndex index) const;
+  std::optional<Term> TermAt(LogIndex index) const override;
   Status CollectConfigurations(const std::vector<log::Entry>& entries);
   void StartGroup();
   bool IsAheadOfLog() const;
@@ -318,23 +289,12 @@ class Replica final : private Ticked {
   // rewrite.cc
   void RewriteNext();
 
-  // repair.cc
-  void OnDamage(const log::ReadRequest& read, const Error& error);
-  void OnUnreadable(const log::ReadRequest& read, const Error& error);
-  void TryUnreadable();
-  void LetAnotherLead();
-  void FindDamaged(log::ReadRequest read, LogIndex sound);
-  void FindEndOfDamage(LogIndex next);
-  void ReadForDamage(const log::ReadRequest& read, UniqueFunction<void(bool damaged)> done);
-  void AskForDamaged();
-  void TickRepair(uint32_t count);
-  void OnFetchEntries(ReplicaId from, const FetchEntries& fetch);
-  void OnFetchedEntries(ReplicaId from, const FetchedEntries& fetched);
-  void OnRepaired(ReplicaId from, LogIndex first, LogIndex last, const Status& status);
-  void OnBeyondRepair(LogIndex first, LogIndex last);
-  void OfferSnapshot(ReplicaId to);
-  void ReceiveBeforeStart(const PeerMessage& message);
-  void StartBehind(const raft::InstallSnapshot& offer, std::vector<raft::ConfigurationAt> configurations);
+  // RepairHost
+  void ReadAsIs(const log::ReadRequest& request, log::ReadCallback done) override;
+  LogIndex LastRepairable() const override { return raft_ ? std::min(Readable(), durable_) : durable_; }
+  bool TakesWrites() const override { return !closing_ && !failed_ && !refused_; }
+  void LetAnotherLead() override;
+  void OnRepaired() override;
 
   // messages.cc
   void SendRaft(raft::Message message);
@@ -347,6 +307,7 @@ class Replica final : private Ticked {
   void ReadBodies(RaftMessage out);
   void SendWhatWasRead(RaftMessage out, std::vector<log::Entry> read);
   void SendDurable(uint64_t sequence);
+  void OnFetchEntries(ReplicaId from, const FetchEntries& fetch);
   void OnRaftMessage(RaftMessage message);
 
   // bootstrap.cc
@@ -357,12 +318,13 @@ class Replica final : private Ticked {
   // snapshots.cc
   void OnFetchSnapshot(ReplicaId from, const raft::FetchSnapshot& fetch);
   void OnPullSnapshot(const raft::Message& offer);
-  void PullNext();
   void OnSnapshotChunk(ReplicaId from, const SnapshotChunk& chunk);
   void InstallPulled();
   void EndInstall();
   void OnPulledIsDurable();
-  void TickSnapshots(uint32_t count);
+  void OfferSnapshot(ReplicaId to);
+  void ReceiveBeforeStart(const PeerMessage& message);
+  void StartBehind(const raft::InstallSnapshot& offer, std::vector<raft::ConfigurationAt> configurations);
   void TruncateNow();
   void OnTruncated(const Status& status);
 
@@ -409,12 +371,11 @@ class Replica final : private Ticked {
   uint64_t applied_bytes_ = 0;  // since the last checkpoint
   LogIndex checkpoint_index_;   // what the durable checkpoint covers
   bool checkpoint_in_flight_ = false;
-  raft::SnapshotPull pull_;
-  std::vector<uint8_t> pulled_;  // its bytes so far
+  SnapshotTransfer transfer_{options_};
+  Repair repair_{options_, *this, *this, transfer_};
   std::optional<Checkpoint> to_install_;
   Instant installing_since_{};
   std::optional<Watched> watched_;
-  std::map<ReplicaId, Served> served_;
   std::vector<ReplicaId> waiting_to_be_fed_;
   std::map<ReplicaId, Referral> referrals_;
   bool reading_archive_ = false;
@@ -423,18 +384,9 @@ class Replica final : private Ticked {
     std::vector<log::Entry> entries;
     log::DoneCallback done;
   };
-  Ring<Rewriting> rewrites_;                    // the first is under way
-  std::set<LogIndex> damaged_;                  // entries that the disk damaged, as far as they were found
-  std::set<LogIndex> beyond_repair_;            // of them: the store cannot take their copies
-  std::optional<log::ReadRequest> unreadable_;  // this fails without being damaged
-  uint32_t ticks_to_try_ = 0;                   // again
-  bool finding_damage_ = false;                 // more of them
-  bool repairing_ = false;                      // what a peer sent is being written
-  LogIndex starts_after_repair_of_;             // 0: the group does not wait for a damaged entry to start
-  uint32_t asked_for_repair_ = 0;               // times in a row without success
-  uint32_t ticks_to_ask_ = 0;                   // again
-  LogIndex truncate_to_;                        // 0: nothing is to be truncated
-  LogIndex truncation_state_;                   // the checkpoint must reach this entry before that
+  Ring<Rewriting> rewrites_;   // the first is under way
+  LogIndex truncate_to_;       // 0: nothing is to be truncated
+  LogIndex truncation_state_;  // the checkpoint must reach this entry before that
   log::DoneCallback truncated_;
   bool closing_ = false;
   Task closed_;

@@ -12,70 +12,27 @@
 #include "kernel/replica/replica.h"
 
 namespace chronik::replica {
-namespace {
-
-constexpr uint32_t kServeTicksMax = 100;  // a follower that asks for nothing any more is forgotten after so many
-
-}  // namespace
 
 void Replica::OnFetchSnapshot(ReplicaId from, const raft::FetchSnapshot& fetch) {
-  SnapshotChunk answer{{.last = fetch.last, .position = fetch.position, .bytes = 0, .total = 0, .gone = false}, {}};
   // Also before it is ready, or if it does not lead: without the follower it may never commit what makes it so, or have
   // no majority. But the state must not be ahead of the log, which has the configurations.
   // Only to members: what is kept for each must not grow with the ids that somebody makes up.
   const std::vector<ReplicaId> members = Members(raft_->configuration());
   const bool here = fetch.last == log_begin_ && raft_->TermAt(applied_.index) == applied_.term &&
                     std::find(members.begin(), members.end(), from) != members.end();
-  if (here && fetch.position == 0) served_[from].bytes = EncodeState();
-  const auto served = served_.find(from);
-  if (!here || served == served_.end() || fetch.position >= served->second.bytes.size()) {
-    answer.chunk.gone = true;
-  } else {
-    const Bytes& all = served->second.bytes;
-    served->second.idle_ticks = 0;
-    const uint64_t size = std::min<uint64_t>(
-        {fetch.max_bytes, options_.snapshot_chunk_bytes, all.size() - static_cast<size_t>(fetch.position)});
-    answer.chunk.total = all.size();
-    answer.chunk.bytes = static_cast<uint32_t>(size);
-    answer.bytes = all.Slice(fetch.position, size);
-  }
-  Send(from, std::move(answer));
+  if (here && fetch.position == 0) transfer_.BeginServing(from, EncodeState());
+  transfer_.Serve(from, fetch, here);
 }
 
 void Replica::OnPullSnapshot(const raft::Message& offer) {
-  if (to_install_) return;  // the last one is about to become durable
-  if (pull_.Offer(offer) == raft::SnapshotPull::Action::kStartOver) pulled_.clear();
-  PullNext();
-}
-
-void Replica::PullNext() {
-  if (auto fetch = pull_.Next()) Send(fetch->to, *fetch);
+  if (!to_install_) transfer_.Pull(offer);  // else the last one is about to become durable
 }
 
 void Replica::OnSnapshotChunk(ReplicaId from, const SnapshotChunk& chunk) {
-  if (chunk.bytes.size() != chunk.chunk.bytes) return;
-  if (chunk.chunk.total > options_.snapshot_max_bytes) {
-    CHRONIK_LOG(kError) << "group " << options_.group << ": the snapshot of node " << from << " has "
-                        << chunk.chunk.total << " bytes; this node takes " << options_.snapshot_max_bytes;
-    return pull_.Abandon();
-  }
-  switch (pull_.OnChunk(from, chunk.chunk)) {
-    case raft::SnapshotPull::Action::kWrite:
-      pulled_.insert(pulled_.end(), chunk.bytes.data(), chunk.bytes.data() + chunk.bytes.size());
-      return PullNext();
-    case raft::SnapshotPull::Action::kComplete: {
-      pulled_.insert(pulled_.end(), chunk.bytes.data(), chunk.bytes.data() + chunk.bytes.size());
-      auto checkpoint = DecodeCheckpoint(Bytes::Copy(std::exchange(pulled_, {})));
-      if (!checkpoint.ok() || checkpoint->applied.index < pull_.offer().last.index) {
-        CHRONIK_LOG(kError) << "group " << options_.group << ": the snapshot of node " << from << " is no good";
-        return pull_.Abandon();
-      }
-      to_install_ = *std::move(checkpoint);
-      if (!checkpoint_in_flight_) InstallPulled();
-      return;
-    }
-    default: return;
-  }
+  std::optional<Checkpoint> pulled = transfer_.OnChunk(from, chunk);
+  if (!pulled) return;
+  to_install_ = std::move(pulled);
+  if (!checkpoint_in_flight_) InstallPulled();
 }
 
 // Makes it durable, then the state of this replica, then tells the core, which resets the log.
@@ -123,17 +80,9 @@ void Replica::OnPulledIsDurable() {
     machine_.OnHighWatermark(high_watermark_);
     machine_.OnSnapshotInstalled(to_install_->state.size(), executor_.Now() - installing_since_);
   }
-  const raft::InstallSnapshot& offer = pull_.offer();
-  if (starts_after_repair_of_ > LogIndex{}) return StartBehind(offer, std::move(to_install_->configurations));
+  const raft::InstallSnapshot& offer = transfer_.offer();
+  if (repair_.start_waits_for() > LogIndex{}) return StartBehind(offer, std::move(to_install_->configurations));
   if (raft_) Step(raft::SnapshotReady{offer.last, offer.next_offset, offer.configuration});
-}
-
-void Replica::TickSnapshots(uint32_t count) {
-  if (!pull_.active() && served_.empty()) return;
-  pull_.Tick(count);
-  if (!refused_) PullNext();
-  for (auto& [node, served] : served_) served.idle_ticks += count;
-  std::erase_if(served_, [](const auto& served) { return served.second.idle_ticks > kServeTicksMax; });
 }
 
 void Replica::TruncatePrefix(LogIndex first, log::DoneCallback done) {
@@ -169,7 +118,7 @@ void Replica::TruncateNow() {
                               log_begin_ = durable->bounds.previous;
                               first_offset_ = durable->bounds.first_offset;
                               raft_->TruncatedPrefix(durable->bounds.first_index, first_offset_);
-                              served_.clear();
+                              transfer_.StopServing();
                             } else {
                               status = durable.error();
                             }
@@ -183,6 +132,66 @@ void Replica::TruncateNow() {
 void Replica::OnTruncated(const Status& status) {
   truncate_to_ = LogIndex{};
   if (truncated_) std::exchange(truncated_, {})(status);
+}
+
+// --- a start without what nobody has any more
+
+// Of no term, as this replica need not lead: a group that has started takes no notice.
+void Replica::OfferSnapshot(ReplicaId to) {
+  if (!raft_) return;
+  const auto* held = raft_->configurations().ForSnapshotAt(log_begin_.index, raft_->commit_index());
+  if (held == nullptr) return;
+  const raft::InstallSnapshot offer{log_begin_, first_offset_, *held};
+  Send(to, RaftMessage{{options_.raft.self, to, Term{}, offer}});
+}
+
+void Replica::ReceiveBeforeStart(const PeerMessage& message) {
+  if (repair_.start_waits_for() == LogIndex{}) return;
+  if (const auto* chunk = std::get_if<SnapshotChunk>(&message.body)) {
+    OnSnapshotChunk(message.from, *chunk);
+  } else if (const auto* raft = std::get_if<RaftMessage>(&message.body)) {
+    const auto* offer = std::get_if<raft::InstallSnapshot>(&raft->message.body);
+    // The damage may hide the configurations that have replaced all the members known here.
+    if (std::holds_alternative<raft::HeartbeatRequest>(raft->message.body) &&
+        std::ranges::count(Others(), message.from) == 0)
+      Send(message.from, FetchEntries{repair_.start_waits_for(), repair_.start_waits_for()});
+    if (offer == nullptr || raft->message.from != message.from || offer->last.index < repair_.start_waits_for()) return;
+    OnPullSnapshot(raft->message);
+  } else {
+    return;
+  }
+  if (transfer_.pulling() || to_install_) repair_.OnSnapshotProgress();
+}
+
+// The state has all up to there. What the log holds behind it was promised, and stays; unless it is another log, of
+// which nothing there was committed: the rule of InstallSnapshot (Raft, figure 13).
+void Replica::StartBehind(const raft::InstallSnapshot& offer, std::vector<raft::ConfigurationAt> configurations) {
+  CHRONIK_LOG(kWarn) << "group " << options_.group << ": entry " << repair_.EndWaitToStart()
+                     << " was damaged, and others have dropped it: the log begins behind entry " << offer.last.index
+                     << " now, as theirs";
+  if (configurations.empty()) configurations.emplace_back();
+  configurations.front().configuration = offer.configuration;
+  log::DoneCallback done = [this, configurations = std::move(configurations)](const Status& status) mutable {
+    if (!status.ok())  // the damage is met again, and what follows
+      CHRONIK_LOG(kWarn) << "group " << options_.group << ": dropping damaged entries: " << status.error();
+    auto opened = store_.Reload(handle_);
+    if (!opened.ok()) {
+      FailForGood(opened.error());
+    } else if (!closing_ && !failed_) {
+      OpenGroup(*std::move(opened), std::move(configurations));
+    }
+    OperationDone();
+  };
+  ++operations_;
+  if (TermAt(offer.last.index) == offer.last.term)
+    return store_.TruncatePrefix(options_.shard, handle_, offer.last.index + 1, std::move(done));
+  raft::HardState hard_state = opened_.bounds.hard_state;
+  if (hard_state.term < offer.last.term) {  // first, as a log must have no later one after a crash in between either
+    hard_state = {offer.last.term, ReplicaId{}, hard_state.commit};
+    store_.Submit(options_.shard, handle_, {hard_state, {}}, [](const Status&) {});
+  }
+  hard_state.commit = offer.last.index;
+  store_.Reset(options_.shard, handle_, offer.last, offer.next_offset, hard_state, std::move(done));
 }
 
 }  // namespace chronik::replica

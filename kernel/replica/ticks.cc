@@ -14,8 +14,8 @@ void Replica::TickBy(uint32_t count) {
     raft_->Step(raft::Tick{count}, out_);
     CarryOut();
   }
-  TickSnapshots(count);
-  TickRepair(count);
+  transfer_.Tick(count, !refused_);
+  repair_.Tick(count);
 }
 
 void Replica::OnDue() {
@@ -77,15 +77,13 @@ void Replica::Reschedule() {
   options_.ticks->Set(*slot_, raft_->ticks_until_due(), idle ? beats : 1);
 }
 
-bool Replica::NeedsEveryTick() const {
-  return always_ticked_ || pull_.active() || !served_.empty() || damaged() || !raft_;
-}
+bool Replica::NeedsEveryTick() const { return always_ticked_ || transfer_.active() || damaged() || !raft_; }
 
 // Only groups with other members, or without a leader, need ticks; and one that waits for a repair to start.
 bool Replica::needs_ticks() const {
   if (failed_ || refused_) return false;
   if (!raft_) return damaged();
-  return !Alone() || unreadable_ || raft_->soft_state().role != raft::Role::kLeader;
+  return !Alone() || repair_.unreadable() || raft_->soft_state().role != raft::Role::kLeader;
 }
 
 // Asked after every step, hence without building the list of members.
