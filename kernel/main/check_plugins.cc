@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kernel/cluster/links.h"
+#include "kernel/main/plugin_kinds.h"
 #include "kernel/server/shard.h"
 
 namespace chronik::main {
@@ -11,33 +12,14 @@ namespace {
 
 constexpr uint64_t kCheckpointBytesMin = 16ull << 20;  // LS-15; without checkpoints no log is ever cut
 
-struct Interface {
-  const char* kind;
-  const char* id;
-  config::PluginSettings config::Settings::* settings;
-};
-constexpr Interface kInterfaces[] = {
-    {"log_store", CHR_LOG_STORE_1, &config::Settings::log_store},
-    {"transport", CHR_TRANSPORT_1, &config::Settings::transport},
-    {"discovery", CHR_DISCOVERY_1, &config::Settings::discovery},
-    {"metrics_exporter", CHR_METRICS_EXPORTER_1, &config::Settings::metrics_exporter},
-    {"snapshot_sink", CHR_SNAPSHOT_SINK_1, &config::Settings::snapshot_sink},
-    {"authenticator", CHR_AUTHENTICATOR_1, &config::Settings::authenticator},
-    {"authorizer", CHR_AUTHORIZER_1, &config::Settings::authorizer},
-};
-
-Status CheckPlugin(const Setup& setup, const Interface& interface, host::HostServices& services, Executor& lane) {
-  const auto plugin = setup.plugins.find(interface.kind);
+Status CheckPlugin(const Setup& setup, const PluginKind& kind, host::HostServices& services, Executor& lane) {
+  const auto plugin = setup.plugins.find(std::string(kind.name));
   if (plugin == setup.plugins.end()) return {};
-  host::InstanceSettings settings = InstanceOf(setup.settings, setup.settings.*interface.settings);
+  host::InstanceSettings settings = InstanceOf(setup.settings, setup.settings.*kind.settings);
   settings.make_data_dir = false;
-  auto instance = host::PluginInstance::Create(plugin->second, interface.id, services, std::move(settings));
+  auto instance = host::PluginInstance::Create(plugin->second, kind.interface_id, services, std::move(settings));
   if (!instance.ok()) return instance.error();
-  if (interface.settings == &config::Settings::transport) {
-    const auto table = plugin->second->transport();
-    return table.ok() ? Status() : Status(table.error());
-  }
-  if (interface.settings != &config::Settings::log_store) return {};
+  if (kind.settings != &config::Settings::log_store) return {};
   const auto table = plugin->second->log_store();
   if (!table.ok()) return table.error();
   log::LogStore store({&lane});
@@ -53,8 +35,8 @@ Status CheckPlugins(const Setup& setup) {
   host::TaskPool tasks;
   host::HostServices services{&lane, &metrics, &tasks, {}};
   std::string problems;
-  for (const Interface& interface : kInterfaces) {
-    const Status status = CheckPlugin(setup, interface, services, lane);
+  for (const PluginKind& kind : kPluginKinds) {
+    const Status status = CheckPlugin(setup, kind, services, lane);
     if (!status.ok()) problems += (problems.empty() ? "" : "\n") + status.error().message;
   }
   lane.Stop();

@@ -21,7 +21,6 @@ namespace chronik::main {
 namespace {
 
 // sysexits.h: what supervisors know.
-constexpr int kExitIoError = 74;
 constexpr int kExitSoftware = 70;
 constexpr int kExitNeedsOperator = 78;
 
@@ -123,21 +122,12 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
 
 // HOST-4
 void Node::Impl::OnPluginFailed(const std::string& kind, const std::string& plugin, const Error& error) {
-  if (kind == "log_store" || kind == "transport") return Fail(kExitIoError, "plugin " + plugin + ": " + error.message);
-  // Clients are better served by the other nodes than refused by this one.
-  if (kind == "authenticator" || kind == "authorizer")
-    return Fail(kExitSoftware, "plugin " + plugin + ": " + error.message);
+  if (const int code = KindNamed(kind).exit_code) return Fail(code, "plugin " + plugin + ": " + error.message);
   CHRONIK_LOG(kWarn) << "the broker goes on without plugins." << kind << " until it is started again";
 }
 
 std::string Node::Impl::FailureOf(const std::string& kind) const {
-  const auto& instance = kind == "log_store"       ? store_plugin
-                         : kind == "transport"     ? transport
-                         : kind == "discovery"     ? discovery
-                         : kind == "snapshot_sink" ? sink_plugin
-                         : kind == "authenticator" ? authenticator
-                         : kind == "authorizer"    ? authorizer
-                                                   : exporter;
+  const host::PluginInstance* const instance = instances[&KindNamed(kind) - kPluginKinds.data()];
   return instance ? instance->failure() : "";
 }
 
@@ -175,26 +165,17 @@ std::pair<bool, std::string> Node::Impl::Health(int32_t which) const {
 }
 
 Status Node::Impl::StartExporter() {
-  const auto plugin = setup.plugins.find("metrics_exporter");
-  if (plugin == setup.plugins.end()) return {};
-  auto created = host::PluginInstance::Create(plugin->second, CHR_METRICS_EXPORTER_1, services,
-                                              InstanceOf(setup.settings, setup.settings.metrics_exporter));
-  if (!created.ok()) return created.error();
-  exporter = *std::move(created);
-  auto table = plugin->second->metrics_exporter();
-  if (!table.ok()) return table.error();
-  Check(*table, *exporter, &exporter_checks);
-  CHRONIK_RETURN_IF_ERROR(StartPlugin(*exporter, metrics.source(), &exporter_checks));
-  host::ContractMetricsExporter* layer = exporter_checks.layer.get();
-  exporter_table = layer != nullptr ? layer->table() : *table;
-  exporter_self = layer != nullptr ? static_cast<void*>(layer) : exporter->self();
+  CHRONIK_RETURN_IF_ERROR(Create("metrics_exporter", &host::LoadedPlugin::metrics_exporter, exporter));
+  if (!exporter) return {};
+  CHRONIK_RETURN_IF_ERROR(exporter.Start(metrics.source()));
+  exporter_started = true;
   return {};
 }
 
 void Node::Impl::FlushExporter() {
-  if (exporter_table.flush == nullptr || !exporter->failure().empty()) return;
-  const auto flush = [this](chr_done done) { return exporter_table.flush(exporter_self, done); };
-  const Status flushed = exporter->Call("flush", flush, kPluginStop);
+  if (exporter.table().flush == nullptr || !exporter->failure().empty()) return;
+  const auto flush = [this](chr_done done) { return exporter.table().flush(exporter.self(), done); };
+  const Status flushed = exporter->Call("flush", flush, exporter.kStopTimeout);
   if (!flushed.ok()) CHRONIK_LOG(kWarn) << flushed.error();
 }
 
@@ -203,15 +184,8 @@ Status Node::Impl::StartStore() {
   lanes.reserve(shards.size());
   for (const auto& shard : shards) lanes.push_back(shard.get());
   store = std::make_unique<log::LogStore>(std::move(lanes));
-  auto table = setup.plugins.at("log_store")->log_store();
-  if (!table.ok()) return table.error();
-  auto created = host::PluginInstance::Create(setup.plugins.at("log_store"), CHR_LOG_STORE_1, services,
-                                              InstanceOf(setup.settings, setup.settings.log_store));
-  if (!created.ok()) return created.error();
-  store_plugin = *std::move(created);
-  Check(*table, *store_plugin, &store_checks);
-  CHRONIK_RETURN_IF_ERROR(store_checks.layer ? store->Attach(host::ContractLogStore::Table(), store_checks.layer.get())
-                                             : store->Attach(*table, store_plugin->self()));
+  CHRONIK_RETURN_IF_ERROR(Create("log_store", &host::LoadedPlugin::log_store, store_plugin));
+  CHRONIK_RETURN_IF_ERROR(store->Attach(store_plugin.table(), store_plugin.self()));
   CHRONIK_RETURN_IF_ERROR(CheckStore(setup.settings, *store));
   // Another store may know how to read the files, so this is not refused.
   const std::string& data_dir = setup.settings.broker.data_dir;
@@ -223,26 +197,16 @@ Status Node::Impl::StartStore() {
   }
   store->SetClusterVersion(identity.life.cluster_version);
   stored_version = VersionForPlugins(identity.life);
-  CHRONIK_RETURN_IF_ERROR(StartPlugin(*store_plugin, store->sink(), &store_checks));
+  CHRONIK_RETURN_IF_ERROR(store_plugin.Start(store->sink()));
   // This goes to the disk with the next change of the identity, which a new directory has when it joins or founds.
   if (store->durable()) identity.log_store = writer.empty() ? store_plugin->plugin().id : writer;
   return {};
 }
 
-std::string Node::Impl::CheckLevel() const {
+std::optional<host::CheckLevel> Node::Impl::CheckLevel() const {
   const std::string& level = setup.settings.plugin_checks;
-  return level != "auto" ? level : kDebugBuild ? "full" : "off";
-}
-
-void Node::Impl::BeginChecks(const host::PluginInstance& instance, std::unique_ptr<host::ContractMonitor>* monitor,
-                             uint64_t* stuck_timer) {
-  const std::string level = CheckLevel();
-  *monitor = std::make_unique<host::ContractMonitor>(
-      instance.plugin().id, level == "full" ? host::CheckLevel::kFull : host::CheckLevel::kReport, &metrics,
-      control.get());
-  constexpr std::chrono::seconds kLookAgain{1};
-  *stuck_timer = tasks.Schedule(kLookAgain, kLookAgain, [seen = monitor->get()] { seen->ReportStuckCalls(); });
-  CHRONIK_LOG(kInfo) << "plugin " << instance.plugin().id << " is held to its contract, level " << level;
+  if (level == "off" || (level == "auto" && !kDebugBuild)) return std::nullopt;
+  return level == "report" ? host::CheckLevel::kReport : host::CheckLevel::kFull;
 }
 
 Status Node::Impl::MakeBroker() {
@@ -492,7 +456,7 @@ bool Node::Stop() {
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);
   if (n.server) n.server->Stop(deadline);
   if (n.security) n.security->StopChecks();
-  if (n.authenticator) n.StopPlugin(*n.authenticator, &n.authenticator_checks);
+  n.authenticator.Stop();
   n.WithdrawStatus();
   if (n.admin) n.admin->Stop();
   if (n.discovery) n.StopDiscovery();
@@ -507,33 +471,30 @@ bool Node::Stop() {
     }
   }
   if (n.transport) n.broker->links()->Detach();
-  if (n.transport) n.StopPlugin(*n.transport, &n.transport_checks);
-  if (n.sink_plugin) n.StopPlugin(*n.sink_plugin, &n.sink_checks, kSinkStop);
+  n.transport.Stop();
+  n.sink_plugin.Stop(kSinkStop);
   for (const auto& worker : n.archive_workers) worker->Stop();
-  if (n.store_plugin) n.StopPlugin(*n.store_plugin, &n.store_checks);
-  if (n.exporter) {
-    n.FlushExporter();
-    n.StopPlugin(*n.exporter, &n.exporter_checks);
-  }
+  n.store_plugin.Stop();
+  if (n.exporter_started) n.FlushExporter();
+  n.exporter.Stop();
   for (const auto& shard : n.shards) shard->Stop();
-  if (n.authorizer) n.StopPlugin(*n.authorizer, &n.authorizer_checks);  // requests ask it until the shards end
+  n.authorizer.Stop();  // requests ask it until the shards end
   if (n.control) n.control->Stop();
   if (n.admin_thread) n.admin_thread->Stop();  // last: others answer to it
   if (n.security) n.security->StopAudit();
   n.tasks.Cancel(n.farewell.load());  // nobody retires this node any more
-  for (const auto* plugin : {n.discovery.get(), n.transport.get(), n.store_plugin.get(), n.exporter.get(),
-                             n.sink_plugin.get(), n.authenticator.get(), n.authorizer.get()}) {
+  for (const host::PluginInstance* plugin : n.instances) {
     if (plugin != nullptr && plugin->abandoned()) return false;
   }
   n.server.reset();
-  Impl::DestroyPlugin(&n.discovery, n.discovery_checks);
-  Impl::DestroyPlugin(&n.transport, n.transport_checks);
+  n.discovery.Destroy();
+  n.transport.Destroy();
   n.broker.reset();
-  Impl::DestroyPlugin(&n.sink_plugin, n.sink_checks);
-  Impl::DestroyPlugin(&n.store_plugin, n.store_checks);
-  Impl::DestroyPlugin(&n.authenticator, n.authenticator_checks);
-  Impl::DestroyPlugin(&n.authorizer, n.authorizer_checks);
-  Impl::DestroyPlugin(&n.exporter, n.exporter_checks);
+  n.sink_plugin.Destroy();
+  n.store_plugin.Destroy();
+  n.authenticator.Destroy();
+  n.authorizer.Destroy();
+  n.exporter.Destroy();
   return true;
 }
 

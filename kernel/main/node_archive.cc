@@ -80,18 +80,9 @@ archive::Options ArchiveOptionsOf(const config::Settings& settings, const Resour
 }
 
 Status Node::Impl::StartSink() {
-  const auto plugin = setup.plugins.find("snapshot_sink");
-  if (plugin == setup.plugins.end()) return {};
-  const auto table = plugin->second->snapshot_sink();
-  if (!table.ok()) return table.error();
-  auto created = host::PluginInstance::Create(plugin->second, CHR_SNAPSHOT_SINK_1, services,
-                                              InstanceOf(setup.settings, setup.settings.snapshot_sink));
-  if (!created.ok()) return created.error();
-  sink_plugin = *std::move(created);
-  Check(*table, *sink_plugin, &sink_checks);
-  sink = sink_checks.layer
-             ? std::make_unique<sink::PluginSink>(host::ContractSnapshotSink::Table(), sink_checks.layer.get())
-             : std::make_unique<sink::PluginSink>(*table, sink_plugin->self());
+  CHRONIK_RETURN_IF_ERROR(Create("snapshot_sink", &host::LoadedPlugin::snapshot_sink, sink_plugin));
+  if (!sink_plugin) return {};
+  sink = std::make_unique<sink::PluginSink>(sink_plugin.table(), sink_plugin.self());
   return StartInBackground([this] {
     for (uint32_t i = 0; i < std::max(1U, resources.shards / kShardsPerArchiveWorker); ++i)
       archive_workers.push_back(std::make_unique<server::Shard>("archive-" + std::to_string(i)));

@@ -12,36 +12,6 @@ constexpr std::chrono::seconds kCertificateCheck{1};
 
 }  // namespace
 
-Status Node::Impl::StartAuthenticator() {
-  const auto plugin = setup.plugins.find("authenticator");
-  if (plugin == setup.plugins.end()) return {};
-  auto created = host::PluginInstance::Create(plugin->second, CHR_AUTHENTICATOR_1, services,
-                                              InstanceOf(setup.settings, setup.settings.authenticator));
-  if (!created.ok()) return created.error();
-  authenticator = *std::move(created);
-  const chr_authenticator table = *plugin->second->authenticator();  // SetUp has refused a plugin without it
-  Check(table, *authenticator, &authenticator_checks);
-  host::ContractAuthenticator* const layer = authenticator_checks.layer.get();
-  security->plugins().authenticator.emplace(layer != nullptr ? layer->table() : table,
-                                            layer != nullptr ? layer : authenticator->self());
-  return authenticator->Start(nullptr);
-}
-
-Status Node::Impl::StartAuthorizer() {
-  const auto plugin = setup.plugins.find("authorizer");
-  if (plugin == setup.plugins.end()) return {};
-  auto created = host::PluginInstance::Create(plugin->second, CHR_AUTHORIZER_1, services,
-                                              InstanceOf(setup.settings, setup.settings.authorizer));
-  if (!created.ok()) return created.error();
-  authorizer = *std::move(created);
-  const chr_authorizer table = *plugin->second->authorizer();
-  Check(table, *authorizer, &authorizer_checks);
-  host::ContractAuthorizer* const layer = authorizer_checks.layer.get();
-  security->plugins().policy.emplace(layer != nullptr ? host::ContractAuthorizer::Table() : table,
-                                     layer != nullptr ? layer : authorizer->self());
-  return authorizer->Start(nullptr);
-}
-
 Status Node::Impl::StartSecurity() {
   auto loaded = NamedListeners::Load(setup.settings);
   if (!loaded.ok()) return loaded.error();
@@ -51,8 +21,16 @@ Status Node::Impl::StartSecurity() {
     certificate_timer =
         tasks.Schedule(kCertificateCheck, kCertificateCheck, [this] { listeners.RefreshCertificates(); });
   security = std::make_unique<ClientSecurity>(setup.settings, *control, metrics);
-  CHRONIK_RETURN_IF_ERROR(StartAuthenticator());
-  CHRONIK_RETURN_IF_ERROR(StartAuthorizer());
+  CHRONIK_RETURN_IF_ERROR(Create("authenticator", &host::LoadedPlugin::authenticator, authenticator));
+  if (authenticator) {
+    security->plugins().authenticator.emplace(authenticator.table(), authenticator.self());
+    CHRONIK_RETURN_IF_ERROR(authenticator->Start(nullptr));
+  }
+  CHRONIK_RETURN_IF_ERROR(Create("authorizer", &host::LoadedPlugin::authorizer, authorizer));
+  if (authorizer) {
+    security->plugins().policy.emplace(authorizer.table(), authorizer.self());
+    CHRONIK_RETURN_IF_ERROR(authorizer->Start(nullptr));
+  }
   std::vector<Executor*> executors;
   for (const auto& shard : shards) executors.push_back(shard.get());
   return security->Start(std::move(executors));

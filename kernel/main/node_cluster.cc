@@ -65,19 +65,10 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
 
 Status Node::Impl::StartTransport() {
   if (broker->links() == nullptr) return {};
-  const host::LoadedPluginPtr& plugin = setup.plugins.at("transport");
-  const auto table = plugin->transport();
-  if (!table.ok()) return table.error();
-  auto created = host::PluginInstance::Create(plugin, CHR_TRANSPORT_1, services,
-                                              InstanceOf(setup.settings, setup.settings.transport));
-  if (!created.ok()) return created.error();
-  transport = *std::move(created);
+  CHRONIK_RETURN_IF_ERROR(Create("transport", &host::LoadedPlugin::transport, transport));
   cluster::Links& links = *broker->links();
-  Check(*table, *transport, &transport_checks);
-  CHRONIK_RETURN_IF_ERROR(transport_checks.layer
-                              ? links.Attach(host::ContractTransport::Table(), transport_checks.layer.get())
-                              : links.Attach(*table, transport->self()));
-  CHRONIK_RETURN_IF_ERROR(StartPlugin(*transport, links.sink(), &transport_checks));
+  CHRONIK_RETURN_IF_ERROR(links.Attach(transport.table(), transport.self()));
+  CHRONIK_RETURN_IF_ERROR(transport.Start(links.sink()));
   for (const auto& [peer, address] : broker->settings().peer_addresses)
     CHRONIK_RETURN_IF_ERROR(links.SetPeer(peer, address));
   return {};
@@ -94,7 +85,7 @@ bool Node::Impl::HandOver() {
   // A shard that hangs never answers.
   if (over.wait_for(cluster.leadership_transfer_timeout + std::chrono::seconds(1)) != std::future_status::ready)
     CHRONIK_LOG(kWarn) << "not every shard handed its partitions over in time";
-  return transport != nullptr;
+  return static_cast<bool>(transport);
 }
 
 }  // namespace chronik::main

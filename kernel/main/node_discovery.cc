@@ -23,19 +23,12 @@ uint16_t TransportPort(const config::Settings& settings) {
 }  // namespace
 
 Status Node::Impl::StartDiscovery() {
-  const auto plugin = setup.plugins.find("discovery");
-  if (plugin == setup.plugins.end() || !setup.settings.cluster.enabled) return {};
-  const auto table = plugin->second->discovery();
-  if (!table.ok()) return table.error();
-  auto created = host::PluginInstance::Create(plugin->second, CHR_DISCOVERY_1, services,
-                                              InstanceOf(setup.settings, setup.settings.discovery));
-  if (!created.ok()) return created.error();
-  discovery = *std::move(created);
-  Check(*table, *discovery, &discovery_checks);
-  host::ContractDiscovery* layer = discovery_checks.layer.get();
-  layer != nullptr ? discovered.Attach(layer->table(), layer) : discovered.Attach(*table, discovery->self());
+  CHRONIK_RETURN_IF_ERROR(Create("discovery", &host::LoadedPlugin::discovery, discovery));
+  if (!discovery) return {};
+  discovered.Attach(discovery.table(), discovery.self());
   discovered.SetOwnPort(TransportPort(setup.settings));
-  CHRONIK_RETURN_IF_ERROR(StartPlugin(*discovery, discovered.sink(), &discovery_checks));
+  CHRONIK_RETURN_IF_ERROR(discovery.Start(discovered.sink()));
+  host::ContractDiscovery* const layer = discovery.layer();
   if (layer == nullptr) return {};
   layer->Started();
   discovery_timers.push_back(
@@ -83,7 +76,7 @@ void Node::Impl::FollowDiscovery() {
 
 void Node::Impl::StopDiscovery() {
   for (const uint64_t timer : discovery_timers) tasks.Cancel(timer);
-  StopPlugin(*discovery, &discovery_checks);
+  discovery.Stop();
 }
 
 }  // namespace chronik::main

@@ -29,7 +29,7 @@
 #include "kernel/host/contract_snapshot_sink.h"
 #include "kernel/host/contract_transport.h"
 #include "kernel/host/metrics.h"
-#include "kernel/host/plugin_instance.h"
+#include "kernel/host/plugin_slot.h"
 #include "kernel/host/tasks.h"
 #include "kernel/log/log_store.h"
 #include "kernel/main/client_security.h"
@@ -38,6 +38,7 @@
 #include "kernel/main/identity.h"
 #include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
+#include "kernel/main/plugin_kinds.h"
 #include "kernel/main/resources.h"
 #include "kernel/main/service_notifier.h"
 #include "kernel/server/api_dispatcher.h"
@@ -47,21 +48,10 @@
 
 namespace chronik::main {
 
-inline constexpr std::chrono::seconds kPluginStop{10};
-
 // node_cluster.cc: who is in the cluster, and the pace of Raft; node_discovery.cc: where the nodes are.
 void SetClusterSettings(const config::Settings& from, model::Settings& to);
 // node_archive.cc
 archive::Options ArchiveOptionsOf(const config::Settings& settings, const Resources& resources);
-
-// The layer that holds one instance to its contract; empty where nothing is checked.
-template <class Layer>
-struct Checked {
-  std::unique_ptr<host::ContractMonitor> monitor;
-  std::unique_ptr<Layer> layer;
-  uint64_t stuck_timer = 0;
-  bool stopped = false;
-};
 
 struct Node::Impl {
   explicit Impl(Setup s) : setup(std::move(s)) {
@@ -98,28 +88,21 @@ struct Node::Impl {
   std::unique_ptr<server::Shard> control;  // may block
   std::unique_ptr<Heartbeat> heartbeat;    // of the shards
   uint64_t heartbeat_timer = 0;
-  // The plugins behind their contracts, if plugins.checks says so; outlive the instances.
-  Checked<host::ContractMetricsExporter> exporter_checks;
-  Checked<host::ContractTransport> transport_checks;
-  Checked<host::ContractDiscovery> discovery_checks;
-  Checked<host::ContractLogStore> store_checks;
-  Checked<host::ContractSnapshotSink> sink_checks;
-  Checked<host::ContractAuthenticator> authenticator_checks;
-  Checked<host::ContractAuthorizer> authorizer_checks;
-  std::unique_ptr<host::PluginInstance> exporter;
-  chr_metrics_exporter exporter_table{};  // once it is started; to be called with exporter_self
-  void* exporter_self = nullptr;
-  std::unique_ptr<host::PluginInstance> transport;  // of a node of a cluster
+  // The slots come before their users, which may hold buffers that a contract layer has lent. Stop empties them.
+  host::PluginSlot<chr_metrics_exporter, host::ContractMetricsExporter> exporter;
+  host::PluginSlot<chr_transport, host::ContractTransport> transport;
+  host::PluginSlot<chr_discovery, host::ContractDiscovery> discovery;
+  host::PluginSlot<chr_log_store, host::ContractLogStore> store_plugin;
+  host::PluginSlot<chr_snapshot_sink, host::ContractSnapshotSink> sink_plugin;
+  host::PluginSlot<chr_authenticator, host::ContractAuthenticator> authenticator;
+  host::PluginSlot<chr_authorizer, host::ContractAuthorizer> authorizer;
+  std::array<std::atomic<const host::PluginInstance*>, kPluginKinds.size()> instances{};  // of the slots, by kind
+  bool exporter_started = false;
   cluster::Discovery discovered;
-  std::unique_ptr<host::PluginInstance> discovery;  // of a node of a cluster; may be none
   std::vector<uint64_t> discovery_timers;
   std::unique_ptr<log::LogStore> store;
-  std::unique_ptr<host::PluginInstance> store_plugin;
-  std::unique_ptr<host::PluginInstance> sink_plugin;  // may be none
   std::unique_ptr<sink::PluginSink> sink;
   std::vector<std::unique_ptr<server::Shard>> archive_workers;
-  std::unique_ptr<host::PluginInstance> authenticator;  // may be none
-  std::unique_ptr<host::PluginInstance> authorizer;     // may be none
   std::unique_ptr<ClientSecurity> security;
   NamedListeners listeners;
   uint64_t certificate_timer = 0;
@@ -163,8 +146,6 @@ struct Node::Impl {
   Status Restore(const std::string& cluster_id, metadata::ClusterVersion highest_version);
   Status PrepareRestore();
   Status StartSecurity();
-  Status StartAuthenticator();
-  Status StartAuthorizer();
   Status Listen();
   std::vector<config::Listener> BoundListeners() const;
   void SetListeners(model::Settings& settings) const;
@@ -199,41 +180,20 @@ struct Node::Impl {
     return result.get();
   }
 
-  // "off", "report" or "full"
-  std::string CheckLevel() const;
-  void BeginChecks(const host::PluginInstance& instance, std::unique_ptr<host::ContractMonitor>* monitor,
-                   uint64_t* stuck_timer);
-  // Puts the layer in place, if there shall be one.
-  template <class Layer, class Table>
-  void Check(const Table& table, const host::PluginInstance& instance, Checked<Layer>* checked) {
-    if (CheckLevel() == "off") return;
-    BeginChecks(instance, &checked->monitor, &checked->stuck_timer);
-    if constexpr (std::is_constructible_v<Layer, const Table&, void*, host::ContractMonitor*, const Clock*>) {
-      checked->layer = std::make_unique<Layer>(table, instance.self(), checked->monitor.get(), control.get());
-    } else {
-      checked->layer = std::make_unique<Layer>(table, instance.self(), checked->monitor.get());
-    }
-  }
-  // Starts it with the kernel's sink, or with the one of the layer.
-  template <class Layer, class Sink>
-  static Status StartPlugin(host::PluginInstance& instance, const Sink* sink, Checked<Layer>* checked) {
-    if (!checked->layer) return instance.Start(sink);
-    const host::ContractMonitor::Call call(checked->monitor.get(), "start",
-                                           host::ContractMonitor::Call::Kind::kControl);
-    return instance.Start(checked->layer->WrapSink(sink));
-  }
-  template <class Layer>
-  void StopPlugin(host::PluginInstance& instance, Checked<Layer>* checked, Duration timeout = kPluginStop) {
-    const Status status = instance.Stop(timeout);
-    if (!status.ok()) CHRONIK_LOG(kWarn) << status.error();
-    checked->stopped = status.ok();
-    tasks.Cancel(checked->stuck_timer);
-    if (checked->layer && checked->stopped) checked->layer->Stopped();
-  }
-  template <class Layer>
-  static void DestroyPlugin(std::unique_ptr<host::PluginInstance>* instance, const Checked<Layer>& checked) {
-    instance->reset();
-    if (checked.layer && checked.stopped) checked.layer->Destroyed();
+  std::optional<host::CheckLevel> CheckLevel() const;
+  // Leaves the slot empty if no plugin of that kind is configured. SetUp has checked that it has the table.
+  template <class Table, class Layer>
+  Status Create(const std::string& name, Result<Table> (host::LoadedPlugin::*table)() const,
+                host::PluginSlot<Table, Layer>& slot) {
+    if (!setup.plugins.contains(name)) return {};
+    const PluginKind& kind = KindNamed(name);
+    const host::LoadedPluginPtr& plugin = setup.plugins.at(name);
+    auto created = host::PluginInstance::Create(plugin, kind.interface_id, services,
+                                                InstanceOf(setup.settings, setup.settings.*kind.settings));
+    if (!created.ok()) return created.error();
+    slot.Fill(*std::move(created), *((*plugin).*table)(), CheckLevel(), services);
+    instances[&kind - kPluginKinds.data()] = slot.get();
+    return {};
   }
 };
 

@@ -45,7 +45,7 @@ admin::ProgramFacts Node::Impl::Facts() const {
 std::string Node::Impl::HttpAddress() const {
   char where[128] = "";
   const bool works = exporter && exporter->failure().empty();
-  return works && exporter_table.bound_address(exporter_self, where, sizeof where) >= 0 ? where : "";
+  return works && exporter.table().bound_address(exporter.self(), where, sizeof where) >= 0 ? where : "";
 }
 
 // Before the broker starts, so that a node that waits for its cluster shows why.

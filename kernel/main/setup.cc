@@ -15,6 +15,7 @@
 #include "kernel/config/option.h"
 #include "kernel/config/source.h"
 #include "kernel/host/plugin_path.h"
+#include "kernel/main/plugin_kinds.h"
 #include "kernel/main/resources.h"
 #include "kernel/security/principal_mapper.h"
 
@@ -23,13 +24,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The kinds that this version of the kernel runs.
-constexpr const char* kKinds[] = {"log_store",     "transport",     "discovery", "metrics_exporter",
-                                  "snapshot_sink", "authenticator", "authorizer"};
-
 // Whether the configuration, as far as it is read, asks for a plugin of this kind.
-bool IsWanted(config::Loader& loader, const std::string& kind) {
-  if (kind != "transport" && kind != "discovery") return true;
+bool IsWanted(config::Loader& loader, const PluginKind& kind) {
+  if (!kind.only_in_cluster) return true;
   const auto enabled = loader.Peek("cluster.enabled");
   return enabled && std::get<bool>(*enabled);
 }
@@ -71,43 +68,20 @@ Status AddOptions(config::Loader& loader, const std::string& kind, const std::st
   return loader.schema().AddPluginOptions(kind, name, std::move(specs));
 }
 
-// Whether the plugin can serve as this kind.
-Status CheckKind(const std::string& kind, const host::LoadedPlugin& plugin) {
-  if (kind == "log_store") {
-    const auto table = plugin.log_store();
-    return table.ok() ? Status() : Status(table.error());
-  }
-  if (kind == "transport") {
-    const auto table = plugin.transport();
-    return table.ok() ? Status() : Status(table.error());
-  }
-  if (kind == "discovery") {
-    const auto table = plugin.discovery();
-    return table.ok() ? Status() : Status(table.error());
-  }
-  if (kind == "snapshot_sink") {
-    const auto table = plugin.snapshot_sink();
-    return table.ok() ? Status() : Status(table.error());
-  }
-  if (kind == "authenticator") return StatusOf(plugin.authenticator());
-  if (kind == "authorizer") return StatusOf(plugin.authorizer());
-  const auto table = plugin.metrics_exporter();
-  return table.ok() ? Status() : Status(table.error());
-}
-
 }  // namespace
 
 Result<Setup> SetUp(const config::CommandLine& command_line) {
   config::Loader loader(ReadAll(command_line));
   const host::LoadRules rules = Rules(loader);
   std::map<std::string, host::LoadedPluginPtr> plugins;
-  for (const std::string kind : kKinds) {
+  for (const PluginKind& row : kPluginKinds) {
+    const std::string kind(row.name);
     const std::string name = loader.PluginName(kind);
-    if (name.empty() || !IsWanted(loader, kind)) continue;
+    if (name.empty() || !IsWanted(loader, row)) continue;
     const auto pin = loader.Peek("plugins." + kind + ".sha256");
     if (!pin) continue;  // Finish says what is wrong with it
     const auto loaded = host::LoadPlugin(rules, name, std::get<std::string>(*pin));
-    Status usable = loaded.ok() ? CheckKind(kind, **loaded) : Status(loaded.error());
+    Status usable = loaded.ok() ? row.check(**loaded) : Status(loaded.error());
     if (usable.ok()) usable = AddOptions(loader, kind, name, **loaded);
     if (!usable.ok()) {
       loader.RefusePlugin(kind, usable.error().message, host::PluginNames(rules.directory));
@@ -192,9 +166,9 @@ Result<std::string> GenerateManual(const config::CommandLine& command_line) {
   if (!listed.ok()) return listed.error();
   for (const host::ListedPlugin& plugin : *listed) {
     if (!plugin.plugin.ok()) return plugin.plugin.error();
-    for (const std::string kind : kKinds) {
-      if (!CheckKind(kind, **plugin.plugin).ok()) continue;
-      CHRONIK_RETURN_IF_ERROR(AddOptions(loader, kind, plugin.name, **plugin.plugin));
+    for (const PluginKind& kind : kPluginKinds) {
+      if (!kind.check(**plugin.plugin).ok()) continue;
+      CHRONIK_RETURN_IF_ERROR(AddOptions(loader, std::string(kind.name), plugin.name, **plugin.plugin));
     }
   }
   return config::GenerateManual(loader.schema());
