@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/admin/uri.h"
 
+#include <charconv>
 #include <utility>
 
 namespace chronik::admin {
 namespace {
-
-int HexDigit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 std::optional<std::string> Decode(std::string_view text, bool slash_allowed) {
   std::string out;
@@ -20,10 +14,10 @@ std::optional<std::string> Decode(std::string_view text, bool slash_allowed) {
       out += text[i];
       continue;
     }
-    const int high = i + 2 < text.size() ? HexDigit(text[i + 1]) : -1;
-    const int low = i + 2 < text.size() ? HexDigit(text[i + 2]) : -1;
-    if (high < 0 || low < 0) return std::nullopt;
-    const char c = static_cast<char>(high * 16 + low);
+    uint8_t byte = 0;
+    const std::string_view digits = text.substr(i + 1, 2);
+    if (std::from_chars(digits.begin(), digits.end(), byte, 16).ptr - digits.begin() != 2) return std::nullopt;
+    const auto c = static_cast<char>(byte);
     if (c == '\0' || (c == '/' && !slash_allowed)) return std::nullopt;
     out += c;
     i += 2;

@@ -1,10 +1,11 @@
 # Loads plugins through Boost.DLL, checks them, and lends them the host's services; the registry of metrics.
+find_package(OpenSSL 3 REQUIRED)
 chronik_library(chronik_host
   SOURCES contract_discovery.cc contract_log_store.cc contract_metrics_exporter.cc contract_monitor.cc contract_parts.cc
           contract_snapshot_sink.cc contract_transport.cc drafts.cc metrics.cc plugin_descriptor.cc plugin_tables.cc plugin_elf.cc plugin_instance.cc plugin_loader.cc plugin_path.cc plugin_services.cc
           sha256.cc tasks.cc contract_authenticator.cc contract_authorizer.cc
   PUBLIC chronik_base Threads::Threads
-  PRIVATE Boost::boost dl)
+  PRIVATE Boost::boost OpenSSL::Crypto dl)
 chronik_alone(plugin_descriptor.cc plugin_elf.cc contract_log_store.cc)  # names of one another
 
 if(CHRONIK_TESTS)
@@ -20,7 +21,7 @@ if(CHRONIK_TESTS)
   # The loader as it would be in the next minor version of the interfaces.
   chronik_test(host_next_minor_test
     SOURCES minor_versions_test.cc drafts.cc plugin_descriptor.cc plugin_elf.cc plugin_loader.cc plugin_path.cc plugin_tables.cc sha256.cc
-    LIBS chronik_base Boost::boost dl)
+    LIBS chronik_base Boost::boost OpenSSL::Crypto dl)
   get_property(next_minor GLOBAL PROPERTY chronik_next_minor)
   target_include_directories(host_next_minor_test BEFORE PRIVATE ${next_minor})
   target_compile_definitions(host_next_minor_test PRIVATE CHRONIK_NEXT_MINOR)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// SHA-256 (FIPS 180-4), for pins of plugin files: a few megabytes at a start, so plain code will do.
+// SHA-256 (FIPS 180-4), for pins of plugin files.
 #pragma once
 
 #include <string>

@@ -7,7 +7,7 @@ chronik_library(chronik_security
   SOURCES acl_filter.cc acl_names.cc address.cc audit.cc authorizer.cc crypto.cc json_object.cc jwks.cc jwt.cc
           principal_mapper.cc quota_rules.cc sasl.cc scram.cc session.cc
   PUBLIC chronik_base chronik_metadata
-  PRIVATE OpenSSL::Crypto jsoncpp_lib PkgConfig::RE2 unistring)
+  PRIVATE chronik_sdk OpenSSL::Crypto jsoncpp_lib PkgConfig::RE2 unistring)
 chronik_test(security_test
   SOURCES audit_test.cc authorizer_test.cc jwt_test.cc principal_mapper_test.cc quota_rules_test.cc session_test.cc
   LIBS chronik_security OpenSSL::Crypto)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/security/crypto.h"
 
+#include <chronik/sdk/base64.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
@@ -46,8 +47,7 @@ bool SameSecret(std::string_view a, std::string_view b) {
 }
 
 std::string EncodeBase64(std::string_view bytes, Base64 form) {
-  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');
-  text.resize(static_cast<size_t>(EVP_EncodeBlock(BufferOf(text), BytesOf(bytes), LengthOf(bytes))));
+  std::string text = sdk::EncodeBase64(bytes);
   if (form == Base64::kStandard) return text;
   std::ranges::replace(text, '+', '-');
   std::ranges::replace(text, '/', '_');
@@ -57,15 +57,11 @@ std::string EncodeBase64(std::string_view bytes, Base64 form) {
 
 std::optional<std::string> DecodeBase64(std::string_view text, Base64 form) {
   std::string padded(text.substr(0, text.find('=')));
-  const size_t size = padded.size() * 3 / 4;
   std::ranges::replace(padded, '-', '+');
   std::ranges::replace(padded, '_', '/');
   padded.resize((padded.size() + 3) / 4 * 4, '=');
-  std::string bytes(padded.size(), '\0');
-  if (EVP_DecodeBlock(BufferOf(bytes), BytesOf(padded), LengthOf(padded)) < 0) return std::nullopt;
-  bytes.resize(size);
-  if (EncodeBase64(bytes, form) != text) return std::nullopt;
-  return bytes;
+  const auto bytes = sdk::DecodeBase64(padded);
+  return bytes && EncodeBase64(*bytes, form) == text ? bytes : std::nullopt;
 }
 
 }  // namespace chronik::security

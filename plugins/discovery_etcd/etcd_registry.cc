@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/discovery_etcd/etcd_registry.h"
 
-#include <openssl/evp.h>
+#include <chronik/sdk/base64.h>
 
 #include <algorithm>
 
@@ -13,21 +13,7 @@ using chronik_registry::HttpRequest;
 using chronik_registry::HttpResponse;
 
 // The gateway writes bytes in base64, and 64-bit numbers as strings.
-std::string ToBase64(const std::string& bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4, '\0');
-  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), reinterpret_cast<const unsigned char*>(bytes.data()),
-                  static_cast<int>(bytes.size()));
-  return text;
-}
-
-std::string FromBase64(const std::string& text) {
-  std::string bytes(text.size(), '\0');
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
-  bytes.resize(static_cast<size_t>(std::max<ptrdiff_t>(0, size - std::ranges::count(text, '='))));
-  return bytes;
-}
-
+std::string FromBase64(const std::string& text) { return chronik::sdk::DecodeBase64(text).value_or(""); }
 int64_t NumberOf(const Json::Value& value) { return value.isNull() ? 0 : std::stoll(value.asString()); }
 
 std::string AsDirectory(std::string_view prefix) { return std::string(prefix) + (prefix.ends_with('/') ? "" : "/"); }
@@ -70,8 +56,8 @@ Json::Value EtcdRegistry::Range() const {
   std::string end = prefix_;
   ++end.back();
   Json::Value range;
-  range["key"] = ToBase64(prefix_);
-  range["range_end"] = ToBase64(end);
+  range["key"] = chronik::sdk::EncodeBase64(prefix_);
+  range["range_end"] = chronik::sdk::EncodeBase64(end);
   return range;
 }
 
@@ -104,8 +90,8 @@ void EtcdRegistry::Register(const Endpoint& self) {
   grant["TTL"] = std::to_string(ttl_s_);
   lease_ = Call("lease/grant", grant)["ID"].asString();
   Json::Value put;
-  put["key"] = ToBase64(prefix_ + std::to_string(self.node_id));
-  put["value"] = ToBase64(self.address);
+  put["key"] = chronik::sdk::EncodeBase64(prefix_ + std::to_string(self.node_id));
+  put["value"] = chronik::sdk::EncodeBase64(self.address);
   put["lease"] = lease_;
   Call("kv/put", put);
 }

@@ -7,25 +7,16 @@
 
 #include <stdexcept>
 
+#include <chronik/sdk/base64.h>
 #include <chronik/sdk/secret_file.h>
 
 namespace chronik_metrics_prometheus {
-namespace {
-
-std::string Base64(const std::string& bytes) {
-  std::string text(4 * ((bytes.size() + 2) / 3) + 1, '\0');  // OpenSSL appends a NUL
-  text.resize(static_cast<size_t>(EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
-                                                  reinterpret_cast<const unsigned char*>(bytes.data()),
-                                                  static_cast<int>(bytes.size()))));
-  return text;
-}
-
-}  // namespace
 
 BasicAuth::BasicAuth(const std::string& username, const std::string& password_file) {
   const std::string password = chronik::sdk::ReadSecret("password_file", password_file);
-  expected_ = DigestOf(Base64(username + ":" + password));
-  with_mark_ = DigestOf(Base64(username + ":" + std::string(chronik::sdk::kByteOrderMark) + password));
+  expected_ = DigestOf(chronik::sdk::EncodeBase64(username + ":" + password));
+  with_mark_ =
+      DigestOf(chronik::sdk::EncodeBase64(username + ":" + std::string(chronik::sdk::kByteOrderMark) + password));
 }
 
 bool BasicAuth::Admits(std::string_view authorization) const {

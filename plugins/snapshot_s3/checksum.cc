@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include <chronik/sdk/base64.h>
 #include <chronik/sdk/crc32c.h>
 #include <chronik/sdk/guard.h>
 
@@ -13,9 +14,7 @@ namespace {
 
 template <size_t Size>
 std::string Base64(const std::array<unsigned char, Size>& bytes) {
-  std::array<unsigned char, (Size + 2) / 3 * 4 + 1> text{};  // OpenSSL appends a NUL
-  const int length = EVP_EncodeBlock(text.data(), bytes.data(), Size);
-  return {text.begin(), text.begin() + length};
+  return chronik::sdk::EncodeBase64({reinterpret_cast<const char*>(bytes.data()), Size});
 }
 
 std::array<unsigned char, 16> Md5(std::span<const std::byte> body) {

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include "kernel/security/crypto.h"
+
 namespace chronik::ctl {
 namespace {
 
@@ -35,24 +37,13 @@ bool IsUtf8(std::string_view bytes) {
   return true;
 }
 
-std::string Base64(std::string_view bytes) {
-  constexpr char kDigits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  for (size_t i = 0; i < bytes.size(); i += 3) {
-    uint32_t group = 0;
-    for (size_t j = 0; j < 3; ++j) group = group << 8 | (i + j < bytes.size() ? static_cast<uint8_t>(bytes[i + j]) : 0);
-    for (size_t j = 0; j < 4; ++j) out += i + j <= bytes.size() ? kDigits[group >> (18 - 6 * j) & 63] : '=';
-  }
-  return out;
-}
-
 void PutBytes(Json::Value* out, const std::string& name, std::optional<std::string_view> bytes) {
   if (!bytes) {
     (*out)[name] = Json::Value();
   } else if (IsUtf8(*bytes)) {
     (*out)[name] = std::string(*bytes);
   } else {
-    (*out)[name + "_base64"] = Base64(*bytes);
+    (*out)[name + "_base64"] = security::EncodeBase64(*bytes);
   }
 }
 

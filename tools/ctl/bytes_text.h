@@ -14,6 +14,5 @@ namespace chronik::ctl {
 void PutBytes(Json::Value* out, const std::string& name, std::optional<std::string_view> bytes);
 
 bool IsUtf8(std::string_view bytes);
-std::string Base64(std::string_view bytes);
 
 }  // namespace chronik::ctl

@@ -2,6 +2,7 @@
 // Goal: what is printed as text is text, and the rest is Base64 (RFC 4648). Method: bytes on the edges of the rules.
 #include <gtest/gtest.h>
 
+#include "kernel/security/crypto.h"
 #include "tools/ctl/bytes_text.h"
 
 namespace chronik::ctl {
@@ -17,12 +18,12 @@ TEST(BytesText, KnowsWellFormedUtf8) {
 }
 
 TEST(BytesText, EncodesAsTheStandardsExamples) {
-  EXPECT_EQ(Base64(""), "");
-  EXPECT_EQ(Base64("f"), "Zg==");
-  EXPECT_EQ(Base64("fo"), "Zm8=");
-  EXPECT_EQ(Base64("foo"), "Zm9v");
-  EXPECT_EQ(Base64("foobar"), "Zm9vYmFy");
-  EXPECT_EQ(Base64("\xff\xfe"), "//4=");
+  EXPECT_EQ(security::EncodeBase64(""), "");
+  EXPECT_EQ(security::EncodeBase64("f"), "Zg==");
+  EXPECT_EQ(security::EncodeBase64("fo"), "Zm8=");
+  EXPECT_EQ(security::EncodeBase64("foo"), "Zm9v");
+  EXPECT_EQ(security::EncodeBase64("foobar"), "Zm9vYmFy");
+  EXPECT_EQ(security::EncodeBase64("\xff\xfe"), "//4=");
 }
 
 TEST(BytesText, NullTextAndBytesDiffer) {
