@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/registry/http_client.h"
 
+#include <chronik/sdk/curl_transfer.h>
 #include <json/reader.h>
 #include <json/writer.h>
 
@@ -39,18 +40,13 @@ std::vector<std::string> ParseServers(std::string_view text) {
 }
 
 CURLM* NewMultiHandle() {
-  static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
-  CURLM* const multi = initialized == CURLE_OK ? curl_multi_init() : nullptr;
+  chronik::sdk::InitializeCurl();
+  CURLM* const multi = curl_multi_init();
   if (multi == nullptr) throw Error(CHR_E_INTERNAL, "libcurl cannot be initialized");
   return multi;
 }
 
-// These two return 0, which aborts the transfer, if the response is too large.
-size_t OnBody(const char* data, size_t, size_t size, void* context) {
-  std::string& body = static_cast<HttpResponse*>(context)->body;
-  return body.append(data, size).size() <= kBodyBytesMax ? size : 0;
-}
-
+// Returns 0, which aborts the transfer, if there are too many.
 size_t OnHeader(const char* data, size_t, size_t size, void* context) {
   constexpr size_t kHeadersMax = 100;
   std::istringstream line(std::string(data, size));
@@ -115,26 +111,20 @@ HttpResponse HttpClient::SendTo(const std::string& server, const HttpRequest& re
   const std::string body = Json::writeString(Json::StreamWriterBuilder(), request.body);
   const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> header(
       request.header.empty() ? nullptr : curl_slist_append(nullptr, request.header.c_str()), &curl_slist_free_all);
-  const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> transfer(curl_easy_init(), &curl_easy_cleanup);
-  if (!transfer) throw Error(CHR_E_NO_MEMORY, "libcurl has no memory for a request");
   HttpResponse response;
-  const auto set = [&transfer](CURLoption option, auto value) { curl_easy_setopt(transfer.get(), option, value); };
-  set(CURLOPT_URL, (server + request.target).c_str());
-  set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
-  if (!request.body.isNull()) set(CURLOPT_POSTFIELDS, body.c_str());
-  set(CURLOPT_HTTPHEADER, header.get());
-  set(CURLOPT_PROXY, "");
-  set(CURLOPT_NOSIGNAL, 1L);
-  set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(timeout_.count()));
-  set(CURLOPT_TIMEOUT_MS, static_cast<long>((timeout_ + request.wait).count()));
-  set(CURLOPT_WRITEFUNCTION, &OnBody);
-  set(CURLOPT_WRITEDATA, &response);
-  set(CURLOPT_HEADERFUNCTION, &OnHeader);
-  set(CURLOPT_HEADERDATA, &response);
-  set(CURLOPT_USERAGENT, "chronik");
+  chronik::sdk::CurlTransfer transfer(server + request.target);
+  transfer.CollectBody(&response.body, kBodyBytesMax);
+  transfer.Set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  if (!request.body.isNull()) transfer.Set(CURLOPT_POSTFIELDS, body.c_str());
+  transfer.Set(CURLOPT_HTTPHEADER, header.get());
+  transfer.Set(CURLOPT_PROXY, "");
+  transfer.Set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(timeout_.count()));
+  transfer.Set(CURLOPT_TIMEOUT_MS, static_cast<long>((timeout_ + request.wait).count()));
+  transfer.Set(CURLOPT_HEADERFUNCTION, &OnHeader);
+  transfer.Set(CURLOPT_HEADERDATA, &response);
   tls_.Apply(transfer.get());
   const CURLcode code = Perform(transfer.get(), request, response);
-  curl_easy_getinfo(transfer.get(), CURLINFO_RESPONSE_CODE, &response.status);
+  response.status = transfer.status();
   if (code == CURLE_ABORTED_BY_CALLBACK) throw Error(CHR_E_CLOSED, "the request was cancelled");
   const bool poll_ended = code == CURLE_OPERATION_TIMEDOUT && request.wait.count() > 0 && response.status != 0;
   if (code != CURLE_OK && !poll_ended) throw Error(CHR_E_IO, server + ": " + curl_easy_strerror(code));

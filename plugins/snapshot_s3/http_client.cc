@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cstring>
 #include <memory>
-#include <mutex>
 
 namespace chronik_snapshot_s3 {
 namespace {
@@ -32,17 +31,15 @@ void Append(HeaderList* list, const std::string& header) {
 }  // namespace
 
 struct HttpClient::Transfer {
-  CURL* easy;
+  chronik::sdk::CurlTransfer curl;
   std::span<std::byte> into;
   HttpResponse response;
   HeaderList headers{nullptr, &curl_slist_free_all};
-  char error[CURL_ERROR_SIZE] = {};
   bool headers_complete = false;
 
   static size_t OnBody(char* data, size_t, size_t size, void* self) noexcept {
     auto& me = *static_cast<Transfer*>(self);
-    long status = 0;  // NOLINT: curl's type
-    curl_easy_getinfo(me.easy, CURLINFO_RESPONSE_CODE, &status);
+    const auto status = me.curl.status();
     if (me.into.empty() || status < 200 || status > 299) {
       if (me.response.text.size() + size > kTextBytesMax) return 0;
       try {
@@ -85,18 +82,6 @@ std::string HttpResponse::Header(const std::string& name) const {
   return found == headers.end() ? "" : found->second;
 }
 
-std::string PercentEncode(const std::string& text) {
-  constexpr const char* kHex = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-                       c == '.' || c == '_' || c == '~';
-    const auto byte = static_cast<unsigned char>(c);
-    out += plain ? std::string(1, c) : std::string{'%', kHex[byte >> 4], kHex[byte & 15]};
-  }
-  return out;
-}
-
 HttpClient::Settings HttpClient::SettingsOf(const chronik::sdk::Host& host) {
   return {.region = std::string(host.GetString("region")),
           .ca_file = std::string(host.GetString("ca_file")),
@@ -105,86 +90,70 @@ HttpClient::Settings HttpClient::SettingsOf(const chronik::sdk::Host& host) {
 }
 
 HttpClient::HttpClient(const Settings& settings) : settings_(settings) {
-  static std::once_flag once;  // never undone: the plugin is never unloaded
-  std::call_once(once, [] {
-    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) throw Error(CHR_E_INTERNAL, "libcurl does not initialise");
-  });
+  chronik::sdk::InitializeCurl();
   multi_ = curl_multi_init();
-  easy_ = curl_easy_init();
-  if (multi_ == nullptr || easy_ == nullptr) throw std::bad_alloc();
+  if (multi_ == nullptr) throw std::bad_alloc();
 }
 
-HttpClient::~HttpClient() {
-  curl_easy_cleanup(easy_);
-  curl_multi_cleanup(multi_);
-}
+HttpClient::~HttpClient() { curl_multi_cleanup(multi_); }
 
 HttpResponse HttpClient::Do(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
                             std::chrono::milliseconds deadline) {
-  Transfer transfer{.easy = easy_, .into = request.into, .response = {}};
-  curl_easy_reset(easy_);
+  std::string url = request.url;
+  for (char separator = '?'; const auto& [name, value] : request.query) {
+    url += separator + name + "=" + PercentEncode(value);
+    separator = '&';
+  }
+  Transfer transfer{.curl = chronik::sdk::CurlTransfer(url), .into = request.into, .response = {}};
   SetOptions(request, credentials, &transfer);
-  curl_easy_setopt(easy_, CURLOPT_TIMEOUT_MS, static_cast<long>(deadline.count()));  // NOLINT: curl's type
-  const CURLcode code = Perform(stop);
+  transfer.curl.Set(CURLOPT_TIMEOUT_MS, static_cast<long>(deadline.count()));  // NOLINT: curl's type
+  const CURLcode code = Perform(transfer.curl.get(), stop);
   if (code == CURLE_OK && !transfer.headers_complete) {
     transfer.response.failure = "the response headers are cut off";  // libcurl 7.88 accepts that
   } else if (code == CURLE_OK || transfer.response.overflowed) {
-    curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &transfer.response.status);
+    transfer.response.status = transfer.curl.status();
   } else {
-    transfer.response.failure = transfer.error[0] != '\0' ? transfer.error : curl_easy_strerror(code);
+    transfer.response.failure = transfer.curl.Explain(code);
     transfer.response.timed_out = code == CURLE_OPERATION_TIMEDOUT;
   }
   return std::move(transfer.response);
 }
 
 void HttpClient::SetOptions(const HttpRequest& request, const Credentials& credentials, Transfer* transfer) {
-  std::string url = request.url;
-  for (char separator = '?'; const auto& [name, value] : request.query) {
-    url += separator + name + "=" + PercentEncode(value);
-    separator = '&';
-  }
   for (const std::string& header : request.headers) Append(&transfer->headers, header);
   // libcurl 7.88 hashes no body for us; TLS protects it on the way, and the object's own checksum afterwards.
   if (request.sign) Append(&transfer->headers, "x-amz-content-sha256: UNSIGNED-PAYLOAD");
   if (!credentials.session_token.empty()) {
     Append(&transfer->headers, "x-amz-security-token: " + credentials.session_token);
   }
-  const auto set = [&](CURLoption option, auto value) {
-    const CURLcode code = curl_easy_setopt(easy_, option, value);
-    if (code != CURLE_OK) throw Error(CHR_E_CONFIG, url + ": " + curl_easy_strerror(code));
-  };
-  set(CURLOPT_URL, url.c_str());
-  set(CURLOPT_PATH_AS_IS, 1L);
-  set(CURLOPT_PROTOCOLS_STR, "http,https");
-  set(CURLOPT_NOSIGNAL, 1L);
-  set(CURLOPT_ERRORBUFFER, transfer->error);
-  if (request.bypass_proxy) set(CURLOPT_PROXY, "");
+  chronik::sdk::CurlTransfer& curl = transfer->curl;
+  curl.Set(CURLOPT_PATH_AS_IS, 1L);
+  if (request.bypass_proxy) curl.Set(CURLOPT_PROXY, "");
   if (request.sign) {
-    set(CURLOPT_AWS_SIGV4, ("aws:amz:" + settings_.region + ":s3").c_str());
-    set(CURLOPT_USERNAME, credentials.access_key.c_str());
-    set(CURLOPT_PASSWORD, credentials.secret_key.c_str());
+    curl.Set(CURLOPT_AWS_SIGV4, ("aws:amz:" + settings_.region + ":s3").c_str());
+    curl.Set(CURLOPT_USERNAME, credentials.access_key.c_str());
+    curl.Set(CURLOPT_PASSWORD, credentials.secret_key.c_str());
   }
-  set(CURLOPT_USERAGENT, "chronik");
-  if (!url.starts_with("http://")) tls_.Apply(easy_);
-  set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(settings_.connect_timeout.count()));  // NOLINT: curl's type
-  set(CURLOPT_LOW_SPEED_LIMIT, 1L);
-  set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(settings_.stall_timeout.count()));  // NOLINT: curl's type
-  if (request.into.size() >= kReceiveBufferBytes) set(CURLOPT_BUFFERSIZE, kReceiveBufferBytes);
-  set(CURLOPT_WRITEFUNCTION, &Transfer::OnBody);
-  set(CURLOPT_WRITEDATA, transfer);
-  set(CURLOPT_HEADERFUNCTION, &Transfer::OnHeader);
-  set(CURLOPT_HEADERDATA, transfer);
-  set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  if (!request.url.starts_with("http://")) tls_.Apply(curl.get());
+  curl.Set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(settings_.connect_timeout.count()));  // NOLINT: curl's type
+  curl.Set(CURLOPT_LOW_SPEED_LIMIT, 1L);
+  curl.Set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(settings_.stall_timeout.count()));  // NOLINT: curl's type
+  if (request.into.size() >= kReceiveBufferBytes) curl.Set(CURLOPT_BUFFERSIZE, kReceiveBufferBytes);
+  curl.Set(CURLOPT_WRITEFUNCTION, &Transfer::OnBody);
+  curl.Set(CURLOPT_WRITEDATA, transfer);
+  curl.Set(CURLOPT_HEADERFUNCTION, &Transfer::OnHeader);
+  curl.Set(CURLOPT_HEADERDATA, transfer);
+  curl.Set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
   if (request.method == "PUT" || request.method == "POST") {
     if (request.sign) Append(&transfer->headers, "Content-Type: application/octet-stream");
-    set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
-    set(CURLOPT_POSTFIELDS, request.body.empty() ? "" : reinterpret_cast<const char*>(request.body.data()));
+    curl.Set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
+    curl.Set(CURLOPT_POSTFIELDS, request.body.empty() ? "" : reinterpret_cast<const char*>(request.body.data()));
   }
-  set(CURLOPT_HTTPHEADER, transfer->headers.get());
+  curl.Set(CURLOPT_HTTPHEADER, transfer->headers.get());
 }
 
-CURLcode HttpClient::Perform(const std::stop_token& stop) {
-  if (curl_multi_add_handle(multi_, easy_) != CURLM_OK) return CURLE_FAILED_INIT;
+CURLcode HttpClient::Perform(CURL* transfer, const std::stop_token& stop) {
+  if (curl_multi_add_handle(multi_, transfer) != CURLM_OK) return CURLE_FAILED_INIT;
   CURLcode result = CURLE_ABORTED_BY_CALLBACK;
   for (int running = 1; running > 0 && !stop.stop_requested();) {
     if (curl_multi_perform(multi_, &running) != CURLM_OK) break;
@@ -194,7 +163,7 @@ CURLcode HttpClient::Perform(const std::stop_token& stop) {
   while (const CURLMsg* message = curl_multi_info_read(multi_, &left)) {
     if (message->msg == CURLMSG_DONE) result = message->data.result;
   }
-  curl_multi_remove_handle(multi_, easy_);
+  curl_multi_remove_handle(multi_, transfer);
   return result;
 }
 

@@ -4,7 +4,7 @@
 // '='; no header is suppressed by an empty one; the path comes as it is to be signed.
 #pragma once
 
-#include <curl/curl.h>
+#include <chronik/sdk/curl_transfer.h>
 
 #include <chrono>
 #include <map>
@@ -66,15 +66,13 @@ class HttpClient {
  private:
   struct Transfer;
   void SetOptions(const HttpRequest& request, const Credentials& credentials, Transfer* transfer);
-  CURLcode Perform(const std::stop_token& stop);
+  CURLcode Perform(CURL* transfer, const std::stop_token& stop);
 
   const Settings settings_;
   chronik::sdk::CurlTls tls_{{.ca_file = settings_.ca_file, .ca_option = "ca_file"}};
-  CURLM* multi_ = nullptr;
-  CURL* easy_ = nullptr;
+  CURLM* multi_ = nullptr;  // keeps the connections
 };
 
-// All but letters, digits and -._~ as %XX.
-std::string PercentEncode(const std::string& text);
+using chronik::sdk::PercentEncode;
 
 }  // namespace chronik_snapshot_s3

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/admin_client.h"
 
-#include <curl/curl.h>
+#include <chronik/sdk/curl_transfer.h>
 #include <fcntl.h>
 #include <json/reader.h>
 #include <json/writer.h>
@@ -19,17 +19,6 @@ namespace chronik::ctl {
 namespace {
 
 constexpr size_t kAnswerBytesMax = 256 << 20;
-
-struct CurlDeleter {
-  void operator()(CURL* curl) const { curl_easy_cleanup(curl); }
-};
-
-size_t Receive(const char* data, size_t size, size_t count, void* out) {
-  auto* const text = static_cast<std::string*>(out);
-  if (text->size() + size * count > kAnswerBytesMax) return 0;
-  text->append(data, size * count);
-  return size * count;
-}
 
 // A short name of a socket in a deep directory: addresses of unix sockets hold 107 bytes.
 std::string ShortPath(const std::string& path, int* directory) {
@@ -59,25 +48,17 @@ Json::Value Parse(const std::string& text, const std::string& where) {
 
 std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& where, const std::string& method,
                                      const std::string& target, const std::string& body) {
-  const std::unique_ptr<CURL, CurlDeleter> curl(curl_easy_init());
+  const bool is_path = where.starts_with('/');
+  sdk::CurlTransfer curl("http://" + (is_path ? "localhost" : where) + target);
   std::string text;
+  curl.CollectBody(&text, kAnswerBytesMax);
   int directory = -1;
-  std::string url = "http://localhost" + target;
-  if (where.starts_with('/')) {
-    curl_easy_setopt(curl.get(), CURLOPT_UNIX_SOCKET_PATH, ShortPath(where, &directory).c_str());
-  } else {
-    url = "http://" + where + target;
-  }
-  curl_easy_setopt(curl.get(), CURLOPT_URL, url.c_str());
-  curl_easy_setopt(curl.get(), CURLOPT_NOPROXY, "*");
-  curl_easy_setopt(curl.get(), CURLOPT_PROTOCOLS_STR, "http");
-  curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, static_cast<long>(globals.timeout_s));
-  curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(curl.get(), CURLOPT_WRITEFUNCTION, &Receive);
-  curl_easy_setopt(curl.get(), CURLOPT_WRITEDATA, &text);
+  if (is_path) curl.Set(CURLOPT_UNIX_SOCKET_PATH, ShortPath(where, &directory).c_str());
+  curl.Set(CURLOPT_NOPROXY, "*");
+  curl.Set(CURLOPT_TIMEOUT_MS, globals.timeout_s * 1000L);
   if (method != "GET") {
-    curl_easy_setopt(curl.get(), CURLOPT_CUSTOMREQUEST, method.c_str());
-    curl_easy_setopt(curl.get(), CURLOPT_POSTFIELDS, body.c_str());
+    curl.Set(CURLOPT_CUSTOMREQUEST, method.c_str());
+    curl.Set(CURLOPT_POSTFIELDS, body.c_str());
   }
   const CURLcode code = curl_easy_perform(curl.get());
   if (directory >= 0) ::close(directory);
@@ -91,9 +72,7 @@ std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& 
     throw Failure(kNotReachable, "no broker answers at " + where + ": " + curl_easy_strerror(code) +
                                      "; is it running, and is --data-dir, --config or --admin right?");
   }
-  long status = 0;
-  curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
-  return {status, std::move(text)};
+  return {curl.status(), std::move(text)};
 }
 
 AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const std::string& target,
@@ -141,19 +120,6 @@ Json::Value PostAdminJson(const Globals& globals, const std::string& target, con
   return std::move(answer.body);
 }
 
-std::string Escape(const std::string& text) {
-  constexpr char kHex[] = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const bool plain =
-        (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
-    if (plain) {
-      out += c;
-    } else {
-      out += {'%', kHex[static_cast<uint8_t>(c) >> 4], kHex[static_cast<uint8_t>(c) & 15]};
-    }
-  }
-  return out;
-}
+std::string Escape(const std::string& text) { return sdk::PercentEncode(text); }
 
 }  // namespace chronik::ctl

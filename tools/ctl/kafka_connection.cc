@@ -13,13 +13,10 @@
 namespace chronik::ctl {
 
 KafkaConnection::KafkaConnection(std::string server, const ClientConfig& client, Deadline deadline)
-    : server_(std::move(server)), deadline_(deadline), curl_(curl_easy_init(), &curl_easy_cleanup) {
-  const std::string url = (client.tls() ? "https://" : "http://") + server_;
-  curl_easy_setopt(curl_.get(), CURLOPT_URL, url.c_str());
-  curl_easy_setopt(curl_.get(), CURLOPT_PROXY, "");
-  curl_easy_setopt(curl_.get(), CURLOPT_CONNECT_ONLY, 1L);
-  curl_easy_setopt(curl_.get(), CURLOPT_ERRORBUFFER, error_.data());
-  curl_easy_setopt(curl_.get(), CURLOPT_CONNECTTIMEOUT_MS, std::max(MillisecondsLeft(), 1L));
+    : server_(std::move(server)), deadline_(deadline), curl_((client.tls() ? "https://" : "http://") + server_) {
+  curl_.Set(CURLOPT_PROXY, "");
+  curl_.Set(CURLOPT_CONNECT_ONLY, 1L);
+  curl_.Set(CURLOPT_CONNECTTIMEOUT_MS, std::max(MillisecondsLeft(), 1L));
   if (client.tls()) ConfigureTls(client);
   CheckConnected(curl_easy_perform(curl_.get()));
   curl_easy_getinfo(curl_.get(), CURLINFO_ACTIVESOCKET, &socket_);
@@ -27,22 +24,22 @@ KafkaConnection::KafkaConnection(std::string server, const ClientConfig& client,
 
 // libcurl verifies the certificate and the host name by default.
 void KafkaConnection::ConfigureTls(const ClientConfig& client) {
-  curl_easy_setopt(curl_.get(), CURLOPT_SSL_ENABLE_ALPN, 0L);
-  if (!client.checks_host_name) curl_easy_setopt(curl_.get(), CURLOPT_SSL_VERIFYHOST, 0L);
+  curl_.Set(CURLOPT_SSL_ENABLE_ALPN, 0L);
+  if (!client.checks_host_name) curl_.Set(CURLOPT_SSL_VERIFYHOST, 0L);
   if (!client.ca_location.empty()) {
     // Setting both options removes the system's authorities.
     std::error_code ignored;
     const bool directory = std::filesystem::is_directory(client.ca_location, ignored);
-    curl_easy_setopt(curl_.get(), CURLOPT_CAINFO, directory ? nullptr : client.ca_location.c_str());
-    curl_easy_setopt(curl_.get(), CURLOPT_CAPATH, directory ? client.ca_location.c_str() : nullptr);
+    curl_.Set(CURLOPT_CAINFO, directory ? nullptr : client.ca_location.c_str());
+    curl_.Set(CURLOPT_CAPATH, directory ? client.ca_location.c_str() : nullptr);
   }
   if (client.certificate_location.empty()) return;
-  curl_easy_setopt(curl_.get(), CURLOPT_SSLCERT, client.certificate_location.c_str());
-  curl_easy_setopt(curl_.get(), CURLOPT_SSLKEY, client.key_location.c_str());
+  curl_.Set(CURLOPT_SSLCERT, client.certificate_location.c_str());
+  curl_.Set(CURLOPT_SSLKEY, client.key_location.c_str());
 }
 
 void KafkaConnection::CheckConnected(CURLcode code) const {
-  const std::string why = error_[0] != '\0' ? error_.data() : curl_easy_strerror(code);
+  const std::string why = curl_.Explain(code);
   switch (code) {
     case CURLE_OK: return;
     case CURLE_PEER_FAILED_VERIFICATION:

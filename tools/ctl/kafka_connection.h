@@ -2,11 +2,9 @@
 // A connection to a Kafka listener. libcurl resolves the name, connects and does TLS; it sends nothing of its own.
 #pragma once
 
-#include <curl/curl.h>
+#include <chronik/sdk/curl_transfer.h>
 
-#include <array>
 #include <chrono>
-#include <memory>
 #include <string>
 
 #include "kernel/base/bytes.h"
@@ -55,8 +53,7 @@ class KafkaConnection {
 
   const std::string server_;
   const Deadline deadline_;
-  std::array<char, CURL_ERROR_SIZE> error_{};  // libcurl writes it until the handle is destroyed
-  const std::unique_ptr<CURL, void (*)(CURL*)> curl_;
+  sdk::CurlTransfer curl_;
   curl_socket_t socket_ = CURL_SOCKET_BAD;
 };
 

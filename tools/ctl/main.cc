@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // chronikctl.
-#include <curl/curl.h>
 
 #include <CLI/CLI.hpp>
 #include <csignal>
@@ -43,7 +42,6 @@ int Run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
-  curl_global_init(CURL_GLOBAL_DEFAULT);
   const int code = Run(argc, argv);
   curl_global_cleanup();
   return code;

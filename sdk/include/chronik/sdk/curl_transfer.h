@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// A libcurl handle with the settings that every transfer needs.
+#pragma once
+
+#include <curl/curl.h>
+
+#include <array>
+#include <memory>
+#include <string>
+
+#include <chronik/sdk/guard.h>
+
+CHRONIK_SDK_BEGIN
+
+// Never undone, because plugins are never unloaded. Throws Error.
+inline void InitializeCurl() {
+  static const CURLcode kCode = curl_global_init(CURL_GLOBAL_DEFAULT);
+  if (kCode != CURLE_OK) throw Error(CHR_E_INTERNAL, "libcurl cannot be initialized");
+}
+
+// All but letters, digits and -._~ as %XX.
+inline std::string PercentEncode(const std::string& text) {
+  const std::unique_ptr<char, decltype(&curl_free)> encoded(
+      curl_easy_escape(nullptr, text.c_str(), static_cast<int>(text.size())), &curl_free);
+  if (!encoded) throw std::bad_alloc();
+  return encoded.get();
+}
+
+// One thread at a time. Throws Error if libcurl cannot start, or refuses an option.
+class CurlTransfer {
+ public:
+  explicit CurlTransfer(const std::string& url, const char* protocols = "http,https") {
+    InitializeCurl();
+    handle_.reset(curl_easy_init());
+    Set(CURLOPT_URL, url.c_str());
+    Set(CURLOPT_PROTOCOLS_STR, protocols);
+    Set(CURLOPT_NOSIGNAL, 1L);
+    Set(CURLOPT_ERRORBUFFER, error_.data());
+    Set(CURLOPT_USERAGENT, "chronik");  // web application firewalls refuse requests without one
+  }
+  CurlTransfer(const CurlTransfer&) = delete;
+  CurlTransfer& operator=(const CurlTransfer&) = delete;
+
+  CURL* get() const { return handle_.get(); }
+  template <class Value>
+  void Set(CURLoption option, Value value) {
+    const CURLcode code = curl_easy_setopt(get(), option, value);
+    if (code != CURLE_OK)
+      throw Error(CHR_E_CONFIG, "libcurl's option " + std::to_string(option) + ": " + curl_easy_strerror(code));
+  }
+  // A longer body ends the transfer with CURLE_WRITE_ERROR.
+  void CollectBody(std::string* body, size_t bytes_max) {
+    body_ = body;
+    body_bytes_max_ = bytes_max;
+    Set(CURLOPT_WRITEFUNCTION, &OnBody);
+    Set(CURLOPT_WRITEDATA, this);
+  }
+
+  // Of HTTP; 0 before the response.
+  long status() const {
+    long status = 0;
+    curl_easy_getinfo(get(), CURLINFO_RESPONSE_CODE, &status);
+    return status;
+  }
+  std::string Explain(CURLcode code) const { return error_[0] != '\0' ? error_.data() : curl_easy_strerror(code); }
+
+ private:
+  static size_t OnBody(const char* data, size_t, size_t size, void* transfer) {
+    const auto& self = *static_cast<CurlTransfer*>(transfer);
+    return self.body_->append(data, size).size() <= self.body_bytes_max_ ? size : 0;
+  }
+
+  std::array<char, CURL_ERROR_SIZE> error_{};  // libcurl writes it until the handle is destroyed
+  std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle_{nullptr, &curl_easy_cleanup};
+  std::string* body_ = nullptr;
+  size_t body_bytes_max_ = 0;
+};
+
+CHRONIK_SDK_END
