@@ -64,13 +64,9 @@ TemporaryCredentials ParseJsonCredentials(const std::string& service, const std:
 }
 
 TemporaryCredentials ParseStsCredentials(const std::string& service, const std::string& xml) {
-  // Reading only inside a closed element rejects a response that is cut off before the token.
-  std::string_view inside;
-  ForEachElement(xml, "Credentials", [&](std::string_view element) { inside = element; });
   return CheckedCredentials(
-      service,
-      {ElementText(inside, "AccessKeyId"), ElementText(inside, "SecretAccessKey"), ElementText(inside, "SessionToken")},
-      ElementText(inside, "Expiration"));
+      service, {ElementText(xml, "AccessKeyId"), ElementText(xml, "SecretAccessKey"), ElementText(xml, "SessionToken")},
+      ElementText(xml, "Expiration"));
 }
 
 ServiceError ParseServiceError(const std::string& body) {

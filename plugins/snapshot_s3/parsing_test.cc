@@ -19,7 +19,7 @@ TEST(Xml, ElementsAreFoundByTheirWholeName) {
       "<Contents><Key>a&amp;b</Key><Size>1</Size></Contents><Contents><Key>c&#x64;&lt;</Key></Contents></"
       "ListBucketResult>";
   std::vector<std::string> keys;
-  ForEachElement(xml, "Contents", [&](std::string_view inside) { keys.push_back(ElementText(inside, "Key")); });
+  ForEachElement(xml, "Contents", [&](pugi::xml_node inside) { keys.push_back(ElementText(inside, "Key")); });
   EXPECT_EQ(keys, (std::vector<std::string>{"a&b", "cd<"}));
   EXPECT_EQ(ElementText(xml, "KeyCount"), "2");
   EXPECT_EQ(ElementText(xml, "Nothing"), "");
@@ -29,7 +29,7 @@ TEST(Xml, BrokenTextsEnd) {
   for (const char* xml : {"", "<", "<Key", "<Key>", "<Key>a", "</Key>", "<Key></Key", "<Key a", "<KeyKey></KeyKey>"}) {
     EXPECT_EQ(ElementText(xml, "Key"), "") << xml;
   }
-  EXPECT_EQ(DecodeXml("a&b&;&#;&#x;&#999;&unknown;&amp;&amp"), "a&b&;&#;&#x;&#999;&unknown;&&amp");
+  EXPECT_EQ(ElementText("<Key>a&b&#1;&unknown;&amp;</Key>", "Key"), "a&b\1&unknown;&");  // S3 lists such keys
 }
 
 TEST(Query, IsEncodedAsTheSignatureWantsIt) {

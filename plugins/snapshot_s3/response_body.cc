@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "plugins/snapshot_s3/xml.h"
+
 namespace chronik_snapshot_s3 {
 namespace {
 
@@ -22,13 +24,6 @@ std::string_view FromRoot(std::string_view xml) {
     if (!rest.starts_with("<?") && !rest.starts_with("<!")) return rest;
   }
   return {};
-}
-
-bool IsRootClosed(std::string_view xml) {
-  const std::string_view root = FromRoot(xml);
-  const size_t tag_end = root.find('>');
-  if (tag_end == std::string_view::npos) return false;
-  return root[tag_end - 1] == '/' || root.rfind("</" + std::string(RootElement(root)) + ">") != std::string_view::npos;
 }
 
 }  // namespace
@@ -66,8 +61,10 @@ std::string DocumentDefect(std::string_view body, bool required) {
   if (RootElement(body) == "Error" || body.find("<Error>") != std::string_view::npos) {
     return "the response body is an error";
   }
+  // A web page is no XML, and another attempt would get it again. The caller reports that the server is not S3.
+  if (RootElement(body) == "html" || RootElement(body) == "HTML") return "";
   const bool is_xml = body[first] == '<' || body.starts_with("\xEF\xBB\xBF<");  // with a byte order mark
-  return is_xml && !IsRootClosed(body) ? kCutOff : "";
+  return is_xml && !IsWellFormed(body) ? kCutOff : "";
 }
 
 }  // namespace chronik_snapshot_s3

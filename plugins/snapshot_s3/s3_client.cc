@@ -304,7 +304,7 @@ HttpResponse S3Client::GetPage(Call& call, const std::string& root, const std::s
                                const std::stop_token& stop) {
   call.returns_document = true;
   HttpResponse page = Do(call, stop);
-  if (page.text.find("<" + root) == page.text.npos) throw NotS3(call, root);
+  if (page.text.find("<" + root) == page.text.npos || !IsWellFormed(page.text)) throw NotS3(call, root);
   if (IsTruncated(page) && ElementText(page.text, marker).empty()) throw NotS3(call, marker);
   return page;
 }
@@ -369,7 +369,7 @@ void S3Client::List(const std::string& prefix, const std::function<void(const Ob
     call.request.query = {{"list-type", "2"}, {"prefix", prefix_ + prefix}};
     if (!token.empty()) call.request.query["continuation-token"] = token;
     const HttpResponse page = GetPage(call, "ListBucketResult", "NextContinuationToken", stop);
-    ForEachElement(page.text, "Contents", [&](std::string_view contents) {
+    ForEachElement(page.text, "Contents", [&](pugi::xml_node contents) {
       std::string key = ElementText(contents, "Key");
       if (!key.starts_with(prefix_ + prefix)) return;
       window.emplace(key, Object{key.substr(prefix_.size()), NumberOf(ElementText(contents, "Size")),
@@ -447,7 +447,7 @@ size_t S3Client::AbortAbandoned(std::chrono::seconds age, const std::stop_token&
     const auto date = page.headers.find("date");
     const auto now = date == page.headers.end() ? -1 : ::curl_getdate(date->second.c_str(), nullptr);
     if (now < 0) throw NotS3(call, "a date");
-    ForEachElement(page.text, "Upload", [&](std::string_view upload) {
+    ForEachElement(page.text, "Upload", [&](pugi::xml_node upload) {
       const std::string key = ElementText(upload, "Key");
       const uint64_t initiated = SecondsOf(ElementText(upload, "Initiated"));
       if (!key.starts_with(prefix_) || !IsArchiveKey(key.substr(prefix_.size())) || initiated == 0) return;

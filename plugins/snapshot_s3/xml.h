@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is needed of the XML that S3 answers with: elements by name, without attributes or namespaces of interest.
+// Elements of S3's XML responses, by name and at any depth. A document that is not well-formed has none.
 #pragma once
 
 #include <functional>
+#include <pugixml.hpp>
 #include <string>
 #include <string_view>
 
 namespace chronik_snapshot_s3 {
 
-// Calls visit with the inside of each <name>...</name>, in order; elements of one name do not nest in S3's answers.
-void ForEachElement(std::string_view xml, std::string_view name, const std::function<void(std::string_view)>& visit);
+bool IsWellFormed(std::string_view xml);
+void ForEachElement(std::string_view xml, std::string_view name, const std::function<void(pugi::xml_node)>& visit);
 
-// The text of the first <name>, decoded; empty if there is none.
+// The text of the first <name>; empty if there is none.
+std::string ElementText(pugi::xml_node parent, std::string_view name);
 std::string ElementText(std::string_view xml, std::string_view name);
-
-// The five entities of XML and characters by number; what is none stays as it is.
-std::string DecodeXml(std::string_view text);
 
 }  // namespace chronik_snapshot_s3
