@@ -3,7 +3,7 @@ find_package(OpenSSL 3 REQUIRED)
 
 # Everything but the C face, so that tests link what the plugin links. Asio is compiled once, in boost_impl.cc.
 chronik_library(transport_tcp_core
-  SOURCES acceptor.cc boost_impl.cc connection.cc dialer.cc inbound.cc peer.cc resolve.cc send_queue.cc settings.cc
+  SOURCES acceptor.cc boost_impl.cc connection.cc dialer.cc inbound.cc peer.cc resolve.cc send_queue.cc
     socket.cc stream.cc transport.cc wire.cc
   PUBLIC chronik_sdk OpenSSL::SSL OpenSSL::Crypto isal Threads::Threads
   PRIVATE Boost::boost)

@@ -127,7 +127,7 @@ uint64_t Attempt::Greet(Link& link, size_t lane, int64_t session) {
   hello.session = session;
   hello.lane = static_cast<int32_t>(lane);
   hello.max_frame_bytes = env_.settings.max_frame_bytes;
-  hello.checksums = env_.settings.checksums;
+  hello.checksums = env_.checksums;
   hello.hello = env_.sink.Hello();
   hello.checksum = SumOf(hello);
   rpc::Welcome welcome;

@@ -79,7 +79,7 @@ void OutboundSession::RunLane(size_t lane) {
     if (frames.empty()) {
       rest = node.rest();
     } else {
-      rest = node.deliver(frames, env_.settings.checksums ? SumOf(frames) : 0);
+      rest = node.deliver(frames, env_.checksums ? SumOf(frames) : 0);
     }
     while (rest > 0) rest = node.rest();
     size_t bytes = 0;
@@ -103,7 +103,7 @@ void OutboundSession::RunPush() {
         link.Wait(streams_->outbox().wake(), env_.settings.idle_timeout_ns / 3) == Link::Event::kWoken) {
       continue;
     }
-    said.checksum = env_.settings.checksums ? SumOf(said.events) : 0;
+    said.checksum = env_.checksums ? SumOf(said.events) : 0;
     node.push(said);
   }
 }
@@ -114,7 +114,7 @@ void OutboundSession::RunPull() {
   std::string broken;
   while (!over_) {
     node.pull(said);
-    if (env_.settings.checksums && SumOf(said.events) != said.checksum) broken = "a checksum that does not fit";
+    if (env_.checksums && SumOf(said.events) != said.checksum) broken = "a checksum that does not fit";
     if (broken.empty()) {
       env_.loop.RunAndWait([&] {
         if (!over_) broken = streams_->OnEvents(said.events);
