@@ -23,6 +23,7 @@ import confluent_kafka
 import confluent_kafka.admin
 
 from chronik_process import BUILD, LONG, Chronikd, deadline_for, free_ports, wait_until
+from differential.wire import frame_request
 from timing import BENCHMARK
 
 TRANSPORT = os.environ.get("CHRONIK_TEST_TRANSPORT", "transport_tcp")
@@ -188,9 +189,8 @@ def await_healthy(nodes):
 
 def request(node, key, version, body):
     """Sends one Kafka request and returns the response. In a flexible version, `body` begins with the header's tagged fields."""
-    frame = struct.pack(">hhih", key, version, 1, -1) + body
     with socket.create_connection((node.host, node.port), deadline_for(30)) as connection, connection.makefile("rb") as reader:
-        connection.sendall(struct.pack(">i", len(frame)) + frame)
+        connection.sendall(frame_request(key, version, body, 1))
         return reader.read(*struct.unpack(">i", reader.read(4)))
 
 

@@ -21,6 +21,7 @@ import confluent_kafka.admin
 from archive_sinks import ACCESS_KEY, SECRET_KEY, DirectorySink, Minio
 from chronik_process import BUILD, Chronikd
 from cluster_nodes import admin
+from differential.wire import frame_request
 
 RECORD_BYTES = 16 << 10
 PARTITIONS = 2
@@ -73,8 +74,8 @@ def fetch_all(node, end):
     offset = total = 0
     with socket.create_connection((node.host, node.port)) as connection:
         while offset < end:
-            request = struct.pack(">hhihiiiibih1siiqi", 1, 4, 1, -1, -1, 500, 1, 4 << 20, 0, 1, 1, b"t", 1, 0, offset, 1 << 20)
-            connection.sendall(struct.pack(">i", len(request)) + request)
+            request = struct.pack(">iiiibih1siiqi", -1, 500, 1, 4 << 20, 0, 1, 1, b"t", 1, 0, offset, 1 << 20)
+            connection.sendall(frame_request(1, 4, request))
             [size] = struct.unpack(">i", connection.recv(4, socket.MSG_WAITALL))
             connection.recv_into(buffer, size, socket.MSG_WAITALL)
             error, length = struct.unpack_from(">h20xi", buffer, 23)

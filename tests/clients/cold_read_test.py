@@ -13,6 +13,7 @@ import unittest
 import broker_metrics
 from chronik_process import Chronikd, wait_until
 from cluster_nodes import confluent_kafka, read_all
+from differential.wire import frame_request
 
 CONFIG = '[plugins.log_store]\nplugin = "log_wal"\n'
 VALUES = [random.Random(seed).randbytes(400_000) for seed in range(40)]
@@ -45,7 +46,7 @@ class ColdRead(unittest.TestCase):
             self.assertGreater(broker_metrics.total([node], "chronik_fetch_sendfile_bytes_total"), sum(map(len, VALUES)) / 2)
 
     def test_consumers_that_leave_in_the_middle_of_a_response_leave_no_descriptor_behind(self):
-        fetch = struct.pack(">hhih" "iiiib" "ih1s" "iiqi", 1, 4, 1, -1, -1, 0, 1, 8 << 20, 0, 1, 1, b"t", 1, 0, 0, 8 << 20)
+        fetch = struct.pack(">iiiib" "ih1s" "iiqi", -1, 0, 1, 8 << 20, 0, 1, 1, b"t", 1, 0, 0, 8 << 20)
         with Chronikd(config=CONFIG) as node:
             write_backlog(node)
             node.start()
@@ -55,7 +56,7 @@ class ColdRead(unittest.TestCase):
                 with socket.socket() as consumer:
                     consumer.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
                     consumer.connect((node.host, node.port))
-                    consumer.sendall(struct.pack(">i", len(fetch)) + fetch)
+                    consumer.sendall(frame_request(1, 4, fetch))
                     self.assertGreater(*struct.unpack(">i", consumer.recv(4, socket.MSG_WAITALL)), len(VALUES[0]))
             node.await_event(lambda: open_segments(node) <= before, 30, "the segments are closed")
             self.assertTrue(read_all(node.address, "t") == VALUES)

@@ -14,6 +14,7 @@ import unittest
 
 import timing
 from chronik_process import STALL_SECONDS, Chronikd
+from differential.wire import frame_request
 
 SAMPLES = 200 if timing.BENCHMARK else 50
 PROMISED_MS = 5
@@ -54,8 +55,7 @@ class Connection:
 
     def ask(self, key, version, body):
         self.asked += 1
-        header = struct.pack(">hhi", key, version, self.asked) + text("long-poll")
-        self.socket.sendall(struct.pack(">i", len(header) + len(body)) + header + body)
+        self.socket.sendall(frame_request(key, version, body, self.asked))
 
     def frame(self):
         """Correlation id and body."""

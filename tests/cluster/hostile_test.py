@@ -13,6 +13,7 @@ import time
 import unittest
 
 from chronik_process import UNDER_TSAN, Chronikd, deadline_for, wait_until
+from differential.wire import frame_request
 
 ALLOWED_GROWTH_KIB = 48 * 1024  # far below what the attacks ask for, each in its own way
 REFUSAL = " closed: "           # what the one line about a closed connection holds
@@ -25,8 +26,7 @@ socket_request_max_bytes = "16MiB"
 
 
 def request(key, version, body, correlation=1):
-    header = struct.pack(">hhih", key, version, correlation, -1)
-    return struct.pack(">i", len(header) + len(body)) + header + body
+    return frame_request(key, version, body, correlation)
 
 
 def fetch(topic, max_bytes, offset=0):

@@ -11,6 +11,7 @@ import unittest
 
 from chronik_process import wait_until
 from cluster_nodes import ClusterTest, SteadyCluster, Writer, read_all
+from differential.wire import frame_request
 
 INVALID_REPLICA_ASSIGNMENT, PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED, NO_REASSIGNMENT_IN_PROGRESS = 39, 80, 84, 85
 TIMEOUT_MS = 20000
@@ -80,9 +81,8 @@ class Answer:
 
 def ask(node, key, version, body):
     """Sends a request with a flexible header; the response behind its header."""
-    frame = struct.pack(">hhih", key, version, next(correlation), 4) + b"test" + b"\0" + body
     with socket.create_connection((node.host, node.port), timeout=60) as connection:
-        connection.sendall(struct.pack(">i", len(frame)) + frame)
+        connection.sendall(frame_request(key, version, b"\0" + body, next(correlation)))
         stream = connection.makefile("rb")
         size, = struct.unpack(">i", stream.read(4))
         answer = Answer(stream.read(size))

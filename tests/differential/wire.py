@@ -120,13 +120,17 @@ class Codec:
         return stream.read(size).decode() if field.type == "string" else stream.read(size)
 
 
+def frame_request(key, version, body, correlation=0):
+    """A whole frame around an encoded body. In a flexible version, `body` begins with the header's tagged fields."""
+    frame = struct.pack(">hhih", key, version, correlation, 4) + b"test" + body
+    return struct.pack(">i", len(frame)) + frame
+
+
 def encode_request(name, version, request):
     """A whole frame, with its size."""
     api = APIS[name]
     codec = Codec(api, version)
-    header = struct.pack(">hhih", api.key, version, 0, 4) + b"test" + (b"\0" if codec.flexible else b"")
-    frame = header + codec.encode(api.request.root, request)
-    return struct.pack(">i", len(frame)) + frame
+    return frame_request(api.key, version, (b"\0" if codec.flexible else b"") + codec.encode(api.request.root, request))
 
 
 class Connection:
