@@ -173,7 +173,7 @@ TEST_F(ClusterTest, EveryGroupHasACoordinator) {
   ASSERT_EQ(response.coordinators.size(), 3u);
   EXPECT_EQ(response.coordinators[1].key, "b");
   EXPECT_EQ(response.coordinators[1].error_code, 0);
-  EXPECT_EQ(response.coordinators[2].error_code, Code(KafkaError::kInvalidGroupId));
+  EXPECT_EQ(response.coordinators[2].error_code, 0);
 }
 
 TEST_F(ClusterTest, ACoordinatorOfAnUnknownKindIsRefused) {

@@ -42,6 +42,8 @@ ConsumerGroupDescribeResponse::Member ToWire(const groups::ConsumerGroupDescribe
 ConsumerGroupDescribeResponse::DescribedGroup ToWire(const groups::ConsumerGroupDescribeReply::Group& group) {
   ConsumerGroupDescribeResponse::DescribedGroup out;
   out.error_code = ToCode(group.error);
+  if (group.error == groups::GroupError::kGroupIdNotFound)
+    out.error_message = "there is no consumer group '" + group.id + "'";
   out.group_id = group.id;
   out.group_state = group.state;
   out.group_epoch = group.epoch;
@@ -64,6 +66,14 @@ bool MayDescribeTopics(const Call& call, const groups::ConsumerGroupDescribeRepl
 void HandleConsumerGroupDescribe(CallPtr call) {
   protocol::ConsumerGroupDescribeRequest request;
   if (!call->Decode(&request)) return;
+  if (!call->broker.cluster.settings().groups.consumer_protocol) {
+    protocol::ConsumerGroupDescribeResponse refusal;
+    for (const std::string& group : request.group_ids) {
+      refusal.groups.emplace_back().group_id = group;
+      refusal.groups.back().error_code = ToCode(groups::GroupError::kUnsupportedVersion);
+    }
+    return call->Reply(refusal);
+  }
   ConsumerGroupDescribeResponse response;
   auto requests = AllowedGroups(*call, kDescribeGroup, Distinct(request.group_ids), response.groups,
                                 [](const std::string& group) { return groups::ConsumerGroupDescribe{{group}}; });

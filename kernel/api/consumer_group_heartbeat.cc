@@ -15,6 +15,8 @@ namespace {
 using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 
+constexpr int16_t kFirstWithOwnMemberId = 1;  // KIP-1082
+
 // The coordinator uses it on its own shard, and after the request has ended.
 std::shared_ptr<const groups::TopicFilter> DescribableTopics(const Call& call, const metadata::ImagePtr& image) {
   auto admits = [authorizer = call.services.security().authorizer, image, principal = call.session.principal(),
@@ -75,6 +77,14 @@ void HandleConsumerGroupHeartbeat(CallPtr call) {
       if (!call->Authorize(ConsumerGroupHeartbeatResponse(), kDescribeTopic, topic)) return;
     }
   }
+  ConsumerGroupHeartbeatResponse refusal;
+  if (!call->broker.cluster.settings().groups.consumer_protocol) {
+    refusal.error_code = ToCode(groups::GroupError::kUnsupportedVersion);  // clients then advise the classic protocol
+  } else if (call->version() >= kFirstWithOwnMemberId && request.member_id.empty()) {
+    refusal.error_code = ToCode(groups::GroupError::kInvalidRequest);
+    refusal.error_message = "the member id is empty";
+  }
+  if (refusal.error_code != 0) return call->Reply(refusal);
   const std::string group = request.group_id;
   groups::ConsumerGroupHeartbeat beat = ToBeat(*call, std::move(request));
   AskGroup<groups::ConsumerGroupHeartbeatReply>(std::move(call), group, std::move(beat), &Respond);

@@ -24,6 +24,7 @@ DescribeGroupsResponse::DescribedGroup ToWire(const groups::DescribeGroupsReply:
   out.protocol_data = group.protocol;
   if (group.error == groups::GroupError::kGroupIdNotFound) {
     out.group_state = "Dead";
+    out.error_message = "there is no classic group '" + group.id + "'";
     if (version < kFirstWithNotFound) out.error_code = 0;
   }
   for (const auto& member : group.members) {

@@ -109,7 +109,7 @@ TEST_F(GroupsTest, TheFirstWhoAsksHasTheInternalTopicCreated) {
   protocol::MetadataRequest request;
   request.topics.emplace().emplace_back().name = "__consumer_offsets";
   EXPECT_TRUE(Reply(request, 12).topics.at(0).is_internal);
-  EXPECT_EQ(Find("").error_code, Code(KafkaError::kInvalidGroupId));
+  EXPECT_EQ(Find("").error_code, 0);
 }
 
 TEST_F(GroupsTest, OnlyTheBrokerWritesTheInternalTopic) {

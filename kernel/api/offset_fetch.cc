@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <algorithm>
 #include "kernel/api/errors.h"
 #include "kernel/api/group_call.h"
 #include "kernel/api/lookup.h"
@@ -110,6 +111,10 @@ OutGroup Fill(const Call& call, Asked asked, const groups::OffsetFetchReply& rep
       out.topics[asked.places[i].first].partitions[asked.places[i].second] = {p.partition, p.offset, p.leader_epoch,
                                                                               p.metadata, ToCode(p.error)};
     }
+    // Kafka lists unknown and denied topics last.
+    std::ranges::stable_partition(out.topics, [](const OutTopic& topic) {
+      return topic.partitions.empty() || topic.partitions.front().error_code == 0;
+    });
   }
   return std::move(out);
 }

@@ -27,6 +27,8 @@ constexpr KafkaName kKafkaNames[] = {
     {"controller.quorum.election.timeout.ms", "raft.election_timeout_ms"},
     {"controller.quorum.voters", "cluster.peers.nodes"},
     {"default.replication.factor", "cluster.replication_factor"},
+    {"group.consumer.migration.policy", "groups.migration_policy"},
+    {"group.coordinator.rebalance.protocols", "groups.consumer_protocol"},
     {"group.initial.rebalance.delay.ms", "groups.initial_rebalance_delay"},
     {"group.max.session.timeout.ms", "groups.max_session_timeout"},
     {"group.min.session.timeout.ms", "groups.min_session_timeout"},

@@ -309,6 +309,11 @@ Specs GroupOptions() {
       {.section = "groups", .key = "offsets_retention", .type = kDuration, .default_text = "168h",
        .range = "1m..876000h",
        .doc = "How long the committed offsets of a group without members are kept."},
+      {.section = "groups", .key = "consumer_protocol", .type = kBool, .default_text = "true", .range = "",
+       .doc = "Serves consumers with `group.protocol=consumer` (KIP-848). Without it they fail with `UNSUPPORTED_VERSION`."},
+      {.section = "groups", .key = "migration_policy", .type = kEnum, .default_text = "bidirectional",
+       .range = "", .choices = {"bidirectional", "upgrade", "downgrade", "disabled"},
+       .doc = "The directions in which a group with members may change between the classic protocol and KIP-848."},
   };
 }
 

@@ -75,6 +75,8 @@ GroupSettings MakeGroupSettings(const Config& config) {
   groups.initial_rebalance_delay = Duration(config.Get<int64_t>("groups.initial_rebalance_delay"));
   groups.min_session_timeout = Duration(config.Get<int64_t>("groups.min_session_timeout"));
   groups.max_session_timeout = Duration(config.Get<int64_t>("groups.max_session_timeout"));
+  groups.consumer_protocol = config.Get<bool>("groups.consumer_protocol");
+  groups.migration_policy = config.Get<std::string>("groups.migration_policy");
   groups.offsets_retention = Duration(config.Get<int64_t>("groups.offsets_retention"));
   return groups;
 }

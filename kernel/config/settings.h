@@ -108,6 +108,8 @@ struct GroupSettings {
   Duration min_session_timeout{};
   Duration max_session_timeout{};
   Duration offsets_retention{};
+  bool consumer_protocol = true;
+  std::string migration_policy;
 };
 
 // [transactions]

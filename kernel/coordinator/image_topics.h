@@ -8,7 +8,6 @@
 
 #include "kernel/groups/coordinator.h"
 #include "kernel/metadata/image.h"
-#include "kernel/metadata/topic_name.h"
 
 namespace chronik::coordinator {
 
@@ -23,9 +22,7 @@ class ImageTopics final : public groups::Topics {
 
   std::vector<std::string> Names() const override {
     std::vector<std::string> names;
-    image_->ForEachTopic([&names](const metadata::TopicPtr& topic) {
-      if (!metadata::IsInternalTopic(topic->name)) names.push_back(topic->name);
-    });
+    image_->ForEachTopic([&names](const metadata::TopicPtr& topic) { names.push_back(topic->name); });
     return names;
   }
 

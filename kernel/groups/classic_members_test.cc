@@ -242,7 +242,7 @@ TEST(DeleteGroups, OnlyWithoutMembers) {
   const auto before = c.Ask<DeleteGroupsReply>(DeleteGroups{{"g", "none", ""}});
   EXPECT_EQ(before.groups[0].error, GroupError::kNonEmptyGroup);
   EXPECT_EQ(before.groups[1].error, GroupError::kGroupIdNotFound);
-  EXPECT_EQ(before.groups[2].error, GroupError::kInvalidGroupId);
+  EXPECT_EQ(before.groups[2].error, GroupError::kGroupIdNotFound);
   Leave(c, members[0].id);
   c.Ask<OffsetCommitReply>(CommitOf("t", 1, 1));
   c.Ask<OffsetCommitReply>(TxnOffsetCommit{CommitOf("t", 2, 1), ProducerId(9), 1, "id", false});

@@ -68,6 +68,7 @@ void ClassicProtocol::Sync(uint64_t token, const SyncGroup& request) {
   Group* const group = core_.Find(request.group);
   const bool known = group != nullptr && group->classic() != nullptr;
   GroupError error = known ? CheckSync(*group->classic(), request) : GroupError::kUnknownMemberId;
+  if (request.group.empty()) error = GroupError::kInvalidGroupId;
   if (error != GroupError::kNone) {
     core_.Answer(token, SyncGroupReply{error, {}, {}, {}});
     return core_.End(group);
@@ -117,6 +118,7 @@ void ClassicProtocol::Beat(uint64_t token, const Heartbeat& request) {
       if (classic.state == ClassicState::kPreparingRebalance) reply.error = GroupError::kRebalanceInProgress;
     }
   }
+  if (request.group.empty()) reply.error = GroupError::kInvalidGroupId;
   core_.Answer(token, reply);
   core_.End(group);
 }
@@ -146,7 +148,10 @@ void ClassicProtocol::Leave(uint64_t token, const LeaveGroup& request) {
   Group* const group = core_.Find(request.group);
   const bool known = group != nullptr && group->classic() != nullptr;
   LeaveGroupReply reply;
-  if (request.group.empty()) reply.error = GroupError::kInvalidGroupId;
+  if (request.group.empty()) {
+    core_.Answer(token, LeaveGroupReply{GroupError::kInvalidGroupId, {}});
+    return core_.End(group);
+  }
   bool removed = false;
   const size_t members_before = known ? group->classic()->members.size() : 0;
   for (const LeaveGroup::Member& who : request.members) {

@@ -48,6 +48,21 @@ ConsumerMemberValue ValueOf(const JoinGroup& request, const ConsumerSubscription
           ClassicMemberMetadata{request.session_timeout, request.protocols}};
 }
 
+// KIP-394; nothing is kept of such a member until it comes again.
+bool AsksForId(const JoinGroup& request) {
+  return request.member.empty() && !request.instance && request.knows_member_id_required;
+}
+
+// The leader of a group that stays stable when `replaced` becomes `value`. It is another member, because a leader's
+// JoinGroup starts a rebalance.
+std::optional<std::string> LeaderIfStable(const ConsumerGroup& group, const std::string& replaced,
+                                          const ConsumerMemberValue& value) {
+  const ConsumerMemberValue& old = group.members.at(replaced);
+  if (group.StateName() != "Stable" || old.topics != value.topics || old.topic_pattern) return std::nullopt;
+  const auto other = std::ranges::find_if(group.members, [&](const auto& member) { return member.first != replaced; });
+  return other != group.members.end() ? std::optional(other->first) : std::nullopt;
+}
+
 }  // namespace
 
 GroupError ConsumerClassicMembers::CheckMember(const ConsumerGroup& group, const std::string& id,
@@ -81,10 +96,11 @@ GroupError ConsumerClassicMembers::CheckJoin(const JoinGroup& request, const Con
   const GroupError error = ClassicProtocol::CheckRequest(request, core_.options);
   if (error != GroupError::kNone) return error;
   const bool understood =
-      request.protocol_type == "consumer" && std::ranges::all_of(request.protocols, [](const Protocol& p) {
-        return ParseSubscription(p.metadata).has_value();
+      request.protocol_type == "consumer" && std::ranges::all_of(request.protocols, [&](const Protocol& p) {
+        return AsksForId(request) || ParseSubscription(p.metadata).has_value();
       });
-  if (!understood || !SharesProtocol(request, group)) return GroupError::kInconsistentGroupProtocol;
+  const bool may_mix = core_.options.upgrades || core_.options.downgrades || group.members.contains(request.member);
+  if (!understood || !may_mix || !SharesProtocol(request, group)) return GroupError::kInconsistentGroupProtocol;
   if (!request.instance || request.member.empty()) return GroupError::kNone;
   const auto owner = group.static_members.find(*request.instance);
   if (owner == group.static_members.end()) return GroupError::kUnknownMemberId;
@@ -95,16 +111,15 @@ void ConsumerClassicMembers::Join(uint64_t token, const JoinGroup& request, Grou
   const ConsumerGroup& consumer = *group.consumer();
   JoinGroupReply reply;
   reply.error = CheckJoin(request, consumer);
-  reply.member = request.member.empty() && reply.error == GroupError::kNone ? classic_.MakeId(request) : request.member;
+  if (reply.error == GroupError::kNone)
+    reply.member = request.member.empty() ? classic_.MakeId(request) : request.member;
   const auto subscription = reply.error == GroupError::kNone
                                 ? ParseSubscription(request.protocols.front().metadata).value_or(ConsumerSubscription{})
                                 : ConsumerSubscription{};
   const ConsumerMemberValue value = ValueOf(request, subscription);
   if (reply.error == GroupError::kNone && !consumer_.HasRoom(consumer, reply.member, value))
     reply.error = GroupError::kGroupMaxSizeReached;
-  if (reply.error == GroupError::kNone && request.member.empty() && !request.instance &&
-      request.knows_member_id_required)
-    reply.error = GroupError::kMemberIdRequired;  // KIP-394; nothing is kept of it until it comes again
+  if (reply.error == GroupError::kNone && AsksForId(request)) reply.error = GroupError::kMemberIdRequired;
   if (reply.error != GroupError::kNone) {
     core_.Answer(token, std::move(reply));
     return core_.End(&group);
@@ -113,9 +128,10 @@ void ConsumerClassicMembers::Join(uint64_t token, const JoinGroup& request, Grou
   const std::string id = reply.member;
   const auto owner = consumer.static_members.find(request.instance.value_or(""));
   if (owner != consumer.static_members.end() && owner->second != id) {
+    const std::optional<std::string> leader = LeaderIfStable(consumer, owner->second, value);
     consumer_.ReplaceStatic(std::string(owner->second), id, group);
     core_.Emit(ConsumerMemberRecord{group.name, id, value});
-    if (consumer_.MaybeDowngrade(group)) {  // it took the place of the last one of the other protocol
+    if (consumer_.MaybeDowngrade(group, leader)) {  // it took the place of the last one of the other protocol
       JoinGroup again = request;
       again.member = id;
       return classic_.Join(token, again);
@@ -178,6 +194,7 @@ void ConsumerClassicMembers::Beat(uint64_t token, const Heartbeat& request, Grou
 
 // ---- LeaveGroup ----
 
+// Administrators remove members of either protocol this way.
 GroupError ConsumerClassicMembers::LeaveOne(const LeaveGroup::Member& who, Group& group) {
   const ConsumerGroup& consumer = *group.consumer();
   std::string id = who.id;
@@ -188,7 +205,7 @@ GroupError ConsumerClassicMembers::LeaveOne(const LeaveGroup::Member& who, Group
     id = owner->second;
   }
   const auto member = consumer.members.find(id);
-  if (member == consumer.members.end() || !member->second.classic) return GroupError::kUnknownMemberId;
+  if (member == consumer.members.end()) return GroupError::kUnknownMemberId;
   consumer_.RemoveMember(group, id);
   return GroupError::kNone;
 }

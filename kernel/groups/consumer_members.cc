@@ -19,12 +19,14 @@ void ConsumerProtocol::RemoveMember(Group& group, const std::string& member) {
   core_.Emit(ConsumerMemberRecord{group.name, id, std::nullopt});
 }
 
-bool ConsumerProtocol::MaybeDowngrade(Group& group) {
+bool ConsumerProtocol::MaybeDowngrade(Group& group, const std::optional<std::string>& leader) {
+  if (!core_.options.downgrades) return false;
   const auto& members = group.consumer()->members;
   const bool all_classic =
       std::ranges::all_of(members, [](const auto& entry) { return entry.second.classic.has_value(); });
   if (members.empty() || !all_classic || members.size() > core_.options.max_group_size) return false;
   ClassicGroup classic = ToClassicGroup(*group.consumer(), topics_, core_.now.wall);
+  classic.leader = leader;
   core_.EmitTombstones(group);
   core_.Emit(ClassicGroupRecord{group.name, classic.ToValue()});
   group.state = std::move(classic);  // with all protocols that the members support; the record has one

@@ -110,8 +110,15 @@ void ConsumerProtocol::Beat(uint64_t token, const ConsumerGroupHeartbeat& reques
   const bool is_classic = group != nullptr && !is_consumer && group->HasMembers();
   auto upgrade = is_classic && Joins(request) ? ToConsumerGroup(group->name, *group->classic(), topics_)
                                               : std::optional(std::vector<Record>());
-  if (refusal.error == GroupError::kNone && (!upgrade || (!is_consumer && !Joins(request))))
+  if (refusal.error == GroupError::kNone && !is_consumer && !Joins(request)) {
     refusal = {GroupError::kGroupIdNotFound, "there is no such consumer group"};
+  } else if (is_classic && !core_.options.upgrades) {
+    refusal = {GroupError::kGroupIdNotFound,
+               "a classic group has this id, and groups.migration_policy forbids converting it"};
+  } else if (!upgrade) {
+    refusal = {GroupError::kGroupIdNotFound,
+               "a classic group has this id, and its members use a protocol or assignor of their own"};
+  }
   ConsumerGroup upgraded;  // as it would be; what is refused changes nothing
   if (upgrade) upgraded.ApplyAll(*upgrade);
   const ConsumerGroup& members = is_consumer ? *group->consumer() : upgraded;

@@ -37,8 +37,8 @@ class ConsumerProtocol {
   void RemoveMember(Group& group, const std::string& member);
   // The others share what it had: as a classic group if nobody speaks the consumer protocol any more.
   void AfterRemoval(Group& group);
-  // True if it has become a classic group.
-  bool MaybeDowngrade(Group& group);
+  // True if it has become a classic group. That rebalances, unless it is given a `leader`.
+  bool MaybeDowngrade(Group& group, const std::optional<std::string>& leader = std::nullopt);
 
  private:
   struct Refusal {

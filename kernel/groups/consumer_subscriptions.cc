@@ -187,9 +187,11 @@ ConsumerGroupDescribeReply::Group ConsumerProtocol::Describe(const std::string& 
   for (const auto& [id, member] : consumer.members) {
     const CurrentAssignmentValue current = consumer.Current(id);
     const auto target = consumer.targets.find(id);
+    PartitionSet owned = ToSet(current.assigned);
+    owned.merge(ToSet(current.pending_revocation));
     described.members.push_back(
         {id, member.instance, member.rack, current.epoch, member.client_id, member.client_host, member.topics,
-         member.topic_pattern, Named(current.assigned),
+         member.topic_pattern, Named(ToTopics(owned)),
          Named(target == consumer.targets.end() ? std::vector<TopicPartitions>() : target->second),
          member.classic.has_value()});
   }

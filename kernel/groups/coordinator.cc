@@ -208,9 +208,7 @@ void Coordinator::Delete(uint64_t token, const DeleteGroups& request) {
   for (const std::string& name : request.groups) {
     Group* const group = core_->Find(name);
     GroupError error = GroupError::kNone;
-    if (name.empty()) {
-      error = GroupError::kInvalidGroupId;
-    } else if (group == nullptr) {
+    if (group == nullptr) {
       error = GroupError::kGroupIdNotFound;
     } else if (group->HasMembers()) {
       error = GroupError::kNonEmptyGroup;

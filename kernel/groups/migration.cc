@@ -17,7 +17,8 @@ std::optional<Converted> Convert(const ClassicGroup& group, const ClassicMember&
   const Protocol* const spoken = chosen != nullptr || member.protocols.empty() ? chosen : &member.protocols.front();
   const auto subscription = spoken != nullptr ? ParseSubscription(spoken->metadata) : std::nullopt;
   const auto assigned = ParseAssignment(member.assignment);
-  if (!subscription || !assigned) return std::nullopt;
+  // The coordinator's assignors could not supply the user data that such members depend on.
+  if (!subscription || !assigned || HasUserData(member.assignment)) return std::nullopt;
   Converted converted;
   const std::set<std::string> sorted(subscription->topics.begin(), subscription->topics.end());
   converted.member = {member.instance,

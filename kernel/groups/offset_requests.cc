@@ -56,7 +56,9 @@ GroupError OffsetRequests::CheckClassic(const OffsetCommit& request, bool transa
 }
 
 GroupError OffsetRequests::Check(const OffsetCommit& request, bool transactional, Group* group) {
-  if (request.group.empty() || request.group.size() > kMaxGroupNameBytes) return GroupError::kInvalidGroupId;
+  // Old consumers without a group id commit under the empty one.
+  if ((transactional && request.group.empty()) || request.group.size() > kMaxGroupNameBytes)
+    return GroupError::kInvalidGroupId;
   const bool knows_group_errors = transactional || request.version >= kKnowsGroupErrors;
   if (group == nullptr) {
     // Without a generation it begins a simple group.

@@ -124,7 +124,8 @@ TEST(OffsetCommit, WithAGenerationNeedsTheGroup) {
   commit.version = 8;
   EXPECT_EQ(CommitError(c, commit), GroupError::kIllegalGeneration);
   commit.group = "";
-  EXPECT_EQ(CommitError(c, commit), GroupError::kInvalidGroupId);
+  commit.generation = -1;
+  EXPECT_EQ(CommitError(c, commit), GroupError::kNone);
 }
 
 TEST(OffsetCommit, ToAGroupWithMembersNeedsMemberAndGeneration) {

@@ -28,13 +28,17 @@ struct Options {
   Duration max_consumer_rebalance_timeout = std::chrono::hours(1);  // ours: so that a revocation ends
   size_t max_consumer_group_size = 10000;                           // group.consumer.max.size
   std::string default_assignor = "uniform";                         // the first of group.consumer.assignors
-  bool filter_patterns = false;  // a pattern matches only topics that its members may describe
+  bool consumer_protocol = true;  // group.coordinator.rebalance.protocols has "consumer"
+  bool upgrades = true;           // group.consumer.migration.policy: a classic group with members may be converted
+  bool downgrades = true;         // likewise, in the other direction
+  bool filter_patterns = false;   // a pattern matches only topics that its members may describe
 
   // Bounds of memory. A group takes at most max_group_bytes of what its members sent (ids, protocols, assignments) plus
   // some 300 bytes a member, and max_group_offsets times (max_offset_metadata_bytes plus some 200 bytes and the name).
   size_t max_groups = SIZE_MAX;  // of this coordinator; requests create no more, but its log may hold more
   size_t max_group_bytes = 16u << 20;
-  // Of the members and offsets of all coordinators that share `total_bytes`. Beyond it no group grows.
+  // The memory limit for the members and offsets of all coordinators that share `total_bytes`. Beyond it no group
+  // grows.
   size_t max_total_bytes = SIZE_MAX;
   std::shared_ptr<std::atomic<size_t>> total_bytes = std::make_shared<std::atomic<size_t>>(0);
   size_t max_group_offsets = 100000;  // committed and pending ones

@@ -51,6 +51,13 @@ std::optional<std::vector<PartitionsOfTopic>> ParseAssignment(std::string_view a
   return partitions;
 }
 
+bool HasUserData(std::string_view assignment) {
+  RecordReader in(AsBytes(assignment));
+  in.Take<int16_t>();
+  TakePartitions(in);
+  return in.Take<int32_t>() > 0 && in.ok();
+}
+
 std::string EncodeAssignment(int16_t version, const std::vector<PartitionsOfTopic>& partitions) {
   RecordWriter out(std::min(version, kNewest));
   out.PutArray(partitions, [&](const PartitionsOfTopic& topic) {

@@ -29,6 +29,8 @@ struct ConsumerSubscription {
 std::optional<ConsumerSubscription> ParseSubscription(std::string_view metadata);
 // No bytes: nothing was assigned yet.
 std::optional<std::vector<PartitionsOfTopic>> ParseAssignment(std::string_view assignment);
+// Whether an assignor has added data of its own, as that of Kafka Streams does.
+bool HasUserData(std::string_view assignment);
 std::string EncodeAssignment(int16_t version, const std::vector<PartitionsOfTopic>& partitions);
 
 }  // namespace chronik::groups

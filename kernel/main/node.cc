@@ -95,6 +95,9 @@ void SetCoordinators(const config::Settings& config, model::Settings& settings) 
   settings.groups.min_session_timeout = groups.min_session_timeout;
   settings.groups.max_session_timeout = groups.max_session_timeout;
   settings.groups.offsets_retention = groups.offsets_retention;
+  settings.groups.consumer_protocol = groups.consumer_protocol;
+  settings.groups.upgrades = groups.migration_policy == "bidirectional" || groups.migration_policy == "upgrade";
+  settings.groups.downgrades = groups.migration_policy == "bidirectional" || groups.migration_policy == "downgrade";
   const config::TransactionSettings& transactions = config.transactions;
   settings.transactions_topic_partitions = transactions.state_topic_partitions;
   settings.transactions.max_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(transactions.max_timeout);
