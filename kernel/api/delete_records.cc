@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// DeleteRecords (key 21, KIP-107): moves a partition's log start offset. The request's timeout is not needed: the
-// partition answers within an election timeout, with an error if it is not known whether it was decided.
+// DeleteRecords (key 21, KIP-107): moves a partition's log start offset.
 #include "kernel/protocol/generated/delete_records.h"
 
 #include <utility>
@@ -12,6 +11,9 @@
 
 namespace chronik::api {
 namespace {
+
+// For open transactions. Later requests on the connection wait meanwhile.
+constexpr std::chrono::milliseconds kMarkerPatienceMax{5000};
 
 // Of a topic that is only compacted the newest record of each key stays.
 Result<metadata::TopicPtr> RemovesOld(Result<metadata::TopicPtr> found) {
@@ -46,7 +48,8 @@ void HandleDeleteRecords(CallPtr call) {
       call->access.NoteChange("topic '" + topic.name + "' partition " + std::to_string(partition.partition_index) +
                               " before offset " + std::to_string(partition.offset));
       places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
-      items.push_back({*ref, Offset(partition.offset)});
+      items.push_back({*ref, Offset(partition.offset),
+                       std::min(std::chrono::milliseconds(request.timeout_ms), kMarkerPatienceMax)});
     }
   }
   broker::Broker& broker = call->broker;

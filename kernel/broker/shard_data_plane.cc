@@ -66,7 +66,7 @@ void ShardDataPlane::OffsetForLeaderEpoch(std::vector<model::EpochQuery> items,
 void ShardDataPlane::DeleteRecords(std::vector<model::DeleteRecordsItem> items,
                                    Callback<std::vector<model::DeleteRecordsOutcome>> done) {
   Scatter(items, std::move(done), [](auto& partition, const auto& item, auto answer) {
-    partition.retention().DeleteRecords(item.before, std::move(answer));
+    partition.retention().DeleteRecords(item.before, item.patience, std::move(answer));
   });
 }
 

@@ -125,7 +125,8 @@ inline constexpr Offset kAllRecords{-1};
 
 struct DeleteRecordsItem {
   PartitionRef partition;
-  Offset before;  // kAllRecords: up to the last stable offset
+  Offset before;                          // kAllRecords: up to the high watermark
+  std::chrono::milliseconds patience{0};  // for transactions that are open before it
 };
 
 struct DeleteRecordsOutcome {

@@ -16,10 +16,11 @@ namespace {
 
 // A truncation may have to wait for another one, or for a follower.
 constexpr std::chrono::seconds kLocalRetentionRetry{1};
+constexpr std::chrono::milliseconds kMarkerCheck{20};
 
 }  // namespace
 
-void Retention::DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done) {
+void Retention::DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done) {
   if (const Status writable = replica_.writable(); !writable.ok())
     return done(
         {writable.error().code == ErrorCode::kNotLeader ? replicas_.WhyNotServing() : writable.error(), Offset(-1)});
@@ -31,12 +32,34 @@ void Retention::DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcom
                                                          std::to_string(end.value)},
                  Offset(-1)});
   }
-  before = std::min(before, context_.last_stable_offset());  // an open transaction stays whole (decision 29)
-  if (before <= context_.log_start_offset()) return done({std::nullopt, context_.log_start_offset()});
-  MoveLogStart(before, [this, done = std::move(done)](const Status& status) mutable {
-    done({status.ok() ? std::nullopt : std::optional<Error>(status.error()),
-          status.ok() ? context_.log_start_offset() : Offset(-1)});
+  std::optional<Error> incomplete;
+  if (const Offset stable = context_.last_stable_offset(); stable < before) {
+    if (patience > Duration(0)) return AwaitMarkers({before, context_.executor.Now() + patience, std::move(done)});
+    incomplete = Error{ErrorCode::kTimedOut, "a transaction is open at offset " + std::to_string(stable.value)};
+    before = stable;  // it stays whole (decision 29)
+  }
+  if (before <= context_.log_start_offset()) return done({incomplete, context_.log_start_offset()});
+  MoveLogStart(before, [this, incomplete, done = std::move(done)](const Status& status) mutable {
+    if (!status.ok()) return done({status.error(), Offset(-1)});
+    done({incomplete, context_.log_start_offset()});
   });
+}
+
+// A coordinator acknowledges a commit before it writes the markers.
+void Retention::AwaitMarkers(Deletion deletion) {
+  deletions_.push_back(std::move(deletion));
+  if (marker_timer_.pending()) return;
+  marker_timer_.Start(kMarkerCheck, [this] {
+    for (Deletion& each : std::exchange(deletions_, {}))
+      DeleteRecords(each.before, each.deadline - context_.executor.Now(), std::move(each.done));
+  });
+}
+
+void Retention::Close() {
+  local_retention_timer_.Cancel();
+  marker_timer_.Cancel();
+  for (Deletion& each : std::exchange(deletions_, {}))
+    each.done({Error{ErrorCode::kNotLeader, "this partition is closing"}, Offset(-1)});
 }
 
 void Retention::MoveLogStart(Offset to, log::DoneCallback done) {

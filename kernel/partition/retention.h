@@ -6,6 +6,7 @@
 
 #include <cstdint>
 
+#include <vector>
 #include "kernel/partition/partition_archive.h"
 #include "kernel/partition/replica_set.h"
 #include "kernel/records/producer_share.h"
@@ -21,10 +22,12 @@ class Retention {
         replicas_(replicas),
         archive_(archive),
         producer_share_(producers),
-        local_retention_timer_(context.executor) {}
+        local_retention_timer_(context.executor),
+        marker_timer_(context.executor) {}
 
-  // Answers once a majority has decided it, or with what is known of it when leadership is lost.
-  void DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done);
+  // Answers once a majority has decided it, or with what is known of it when leadership is lost. If a transaction is
+  // still open before that offset after `patience`, it deletes up to the transaction and fails with kTimedOut.
+  void DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done);
   // Called every so often: drops what is older or more than is to be retained, if this replica leads.
   void Retain();
   // Applies the local retention of a tiered topic. With `all`, nothing that is archived stays on the disk.
@@ -38,9 +41,16 @@ class Retention {
   void LimitProducers() {
     context_.metrics.OnProducersForgotten(producer_share_.Enforce(context_.state.mutable_producers()));
   }
-  void Close() { local_retention_timer_.Cancel(); }
+  void Close();
 
  private:
+  struct Deletion {
+    Offset before;
+    Instant deadline;
+    Callback<model::DeleteRecordsOutcome> done;
+  };
+
+  void AwaitMarkers(Deletion deletion);
   void MoveLogStart(Offset to, log::DoneCallback done);
   void RetainByAge(int64_t oldest);
   void RetainBySize(Offset start);
@@ -61,6 +71,8 @@ class Retention {
   bool cutting_off_ = false;
   bool retaining_ = false;
   Timer local_retention_timer_;
+  std::vector<Deletion> deletions_;  // that wait for markers
+  Timer marker_timer_;
 };
 
 }  // namespace chronik::partition
