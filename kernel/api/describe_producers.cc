@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// DescribeProducers (key 61): what the leaders of partitions remember of producers, for the search for transactions
+// DescribeProducers (key 61): what the replicas of partitions remember of producers, for the search for transactions
 // that hang (KIP-664).
 #include "kernel/protocol/generated/describe_producers.h"
 

@@ -50,6 +50,7 @@ struct AskedTopic {
 // Kept while a Fetch waits, perhaps for minutes and thousands of partitions.
 struct Work {
   CallPtr call;
+  FetchSessionCache* cache = nullptr;
   FetchSessionPtr session;
   bool incremental = false;
   bool read_committed = false;
@@ -164,6 +165,7 @@ void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
     for (model::FetchOutcome& outcome : outcomes) outcome.records = {};
   }
   FetchResponse response;
+  std::unique_lock lock(work.cache->mutex());
   response.session_id = work.session->id;
   bool moved = false;
   size_t i = 0;
@@ -180,6 +182,7 @@ void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {
       moved |= AddOutcome(work, key, outcomes[i], response);
     }
   }
+  lock.unlock();
   for (const auto& [key, code] : work.refused) {
     FetchResponse::PartitionData data;
     data.partition_index = key.partition;
@@ -212,9 +215,11 @@ void HandleFetch(CallPtr call) {
   FetchRequest request;
   if (!call->Decode(&request)) return;
   const bool by_id = call->version() >= kFirstWithTopicIds;
-  FetchSessionCache::Begun begun =
-      call->services.sessions(call->shard).Begin(request, by_id, call->services.Now(call->shard));
+  FetchSessionCache& cache = call->services.sessions(call->shard, request.session_id);
+  std::unique_lock lock(cache.mutex());
+  FetchSessionCache::Begun begun = cache.Begin(request, by_id, call->services.Now(call->shard));
   if (begun.error != protocol::KafkaError::kNone) {
+    lock.unlock();
     FetchResponse response;
     response.error_code = protocol::ToInt16(begun.error);
     return call->Reply(response);
@@ -222,12 +227,16 @@ void HandleFetch(CallPtr call) {
   Work work;
   work.session = std::move(begun.session);
   work.incremental = begun.incremental;
+  work.cache = &cache;
+  const auto partitions = work.session->InTurn();
+  if (work.session->id == 0 && !work.incremental) work.session->partitions.clear();  // nobody asks for it again
+  lock.unlock();
   model::FetchRequest ask;
   ask.max_wait = std::clamp(std::chrono::milliseconds(request.max_wait_ms), std::chrono::milliseconds(0), kLongestWait);
   ask.min_bytes = static_cast<uint32_t>(std::max(request.min_bytes, 0));
   work.read_committed = request.isolation_level == kReadCommitted;
   const metadata::ImagePtr image = call->broker.cluster.image();
-  for (const auto& [key, p] : work.session->InTurn()) {
+  for (const auto& [key, p] : partitions) {
     const auto topic = FindTopic(*image, by_id, key.topic_id, key.topic);
     const auto ref = topic.ok() ? FindPartition(**topic, key.partition) : Result<model::PartitionRef>(topic.error());
     const bool checked = topic.ok() && !work.topics.empty() && work.topics.back().topic == *topic;
@@ -247,7 +256,6 @@ void HandleFetch(CallPtr call) {
                          static_cast<uint32_t>(std::max(p.partition_max_bytes, 0)), work.read_committed,
                          call->version() < kFirstWithRacks});
   }
-  if (work.session->id == 0 && !work.incremental) work.session->partitions.clear();  // nobody asks for it again
   if (!work.refused.empty() || !work.elsewhere.empty()) ask.max_wait = std::chrono::milliseconds(0);
   ask.max_bytes =
       EnoughBytes(request, ask.items.size(), call->origin.round_trip, call->broker.cluster.settings().fetch_max_bytes);

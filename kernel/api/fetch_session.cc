@@ -85,7 +85,8 @@ FetchSessionCache::Begun FetchSessionCache::Begin(const protocol::FetchRequest& 
 
 int32_t FetchSessionCache::NewId() const {
   int32_t id = 0;
-  while (id == 0 || sessions_.contains(id)) id = static_cast<int32_t>(random_() & INT32_MAX);
+  while (id == 0 || sessions_.contains(id))
+    id = static_cast<int32_t>((random_() & INT32_MAX) % (INT32_MAX / caches_) * caches_ + number_);
   return id;
 }
 

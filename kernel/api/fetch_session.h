@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Incremental fetch sessions (KIP-227): the broker remembers what a consumer follows, requests name changes only, and
-// responses leave out partitions without news. One cache per shard, bounded in sessions and partitions; a connection on
-// another shard starts anew.
+// responses leave out partitions without news. One cache per shard, bounded in sessions and partitions; a session's id
+// names its cache, so a client keeps it when it reconnects to another shard.
 #pragma once
 
 #include <algorithm>
@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include <mutex>
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 #include "kernel/protocol/errors.h"
@@ -63,8 +64,16 @@ using RandomNumber = std::function<uint32_t()>;  // called on any shard
 class FetchSessionCache {
  public:
   // By its id alone any client can use a session, or end it.
-  FetchSessionCache(size_t sessions_max, RandomNumber random, size_t bytes_max = SIZE_MAX)
-      : sessions_max_(sessions_max), bytes_max_(bytes_max), random_(std::move(random)) {}
+  FetchSessionCache(size_t sessions_max, RandomNumber random, size_t bytes_max = SIZE_MAX, uint32_t number = 0,
+                    uint32_t caches = 1)
+      : sessions_max_(sessions_max),
+        bytes_max_(bytes_max),
+        random_(std::move(random)),
+        number_(number),
+        caches_(caches) {}
+
+  // Guards the cache and its sessions.
+  std::mutex& mutex() { return mutex_; }
 
   struct Begun {
     protocol::KafkaError error = protocol::KafkaError::kNone;
@@ -97,6 +106,9 @@ class FetchSessionCache {
   const size_t sessions_max_;
   const size_t bytes_max_;
   const RandomNumber random_;
+  const uint32_t number_;  // its ids modulo caches_
+  const uint32_t caches_;
+  std::mutex mutex_;
   Sessions sessions_;
   size_t partitions_ = 0;  // of all of them
 };

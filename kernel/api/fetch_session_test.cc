@@ -98,9 +98,13 @@ TEST_F(FetchSessionTest, AnUnknownSessionIsError70) {
   const int32_t session = Open().session_id;
   EXPECT_EQ(Reply(InSession(session + 1, 1), kByName).error_code, Code(KafkaError::kFetchSessionIdNotFound));
   EXPECT_EQ(Reply(InSession(0, 1), kByName).error_code, Code(KafkaError::kFetchSessionIdNotFound));
+}
+
+TEST_F(FetchSessionTest, ASessionContinuesOnAConnectionOfAnotherShard) {
+  const int32_t session = Open().session_id;
   const auto elsewhere = Reply(InSession(session, 1), kByName, ShardId(1));
-  EXPECT_EQ(elsewhere.error_code, Code(KafkaError::kFetchSessionIdNotFound)) << "sessions belong to a shard";
-  EXPECT_EQ(elsewhere.session_id, 0);
+  EXPECT_EQ(elsewhere.error_code, 0);
+  EXPECT_EQ(elsewhere.session_id, session);
 }
 
 TEST_F(FetchSessionTest, AWrongEpochIsError71AndDoesNotEndTheSession) {

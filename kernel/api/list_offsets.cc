@@ -17,6 +17,7 @@ namespace chronik::api {
 namespace {
 
 constexpr int16_t kFirstWithOffsetNotAvailable = 5;
+constexpr int32_t kDebuggingReplicaId = -2;
 
 // Clients give up at an error that their version does not have.
 int16_t CodeFor(int16_t version, const std::optional<Error>& error) {
@@ -66,7 +67,8 @@ void HandleListOffsets(CallPtr call) {
       out.error_code = CodeOfPartition(denied, ref);
       if (out.error_code != 0) continue;
       places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
-      items.push_back({*ref, partition.timestamp, partition.current_leader_epoch, request.isolation_level == 1});
+      items.push_back({*ref, partition.timestamp, partition.current_leader_epoch, request.isolation_level == 1,
+                       request.replica_id == kDebuggingReplicaId});
     }
   }
   broker::Broker& broker = call->broker;

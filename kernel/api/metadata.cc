@@ -11,6 +11,7 @@
 #include "kernel/api/partition_answer.h"
 #include "kernel/api/table.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/protocol/errors.h"
 
 namespace chronik::api {
 namespace {
@@ -21,6 +22,15 @@ using protocol::MetadataResponse;
 constexpr std::chrono::seconds kAutoCreateTimeout{15};
 constexpr int16_t kFirstThatAsksById = 12;
 
+// Clients of version 0 look every replica up among the brokers.
+void HideOffline(MetadataResponse::MetadataResponsePartition& partition) {
+  for (const int32_t node : partition.offline_replicas) {
+    std::erase(partition.replica_nodes, node);
+    std::erase(partition.isr_nodes, node);
+    if (partition.error_code == 0) partition.error_code = protocol::ToInt16(protocol::KafkaError::kReplicaNotAvailable);
+  }
+}
+
 void AddTopic(const Call& call, const metadata::MetadataImage& image, const metadata::Topic& topic,
               bool with_operations, MetadataResponse& response) {
   auto& out = response.topics.emplace_back();
@@ -30,6 +40,7 @@ void AddTopic(const Call& call, const metadata::MetadataImage& image, const meta
   if (with_operations) out.topic_authorized_operations = call.access.Operations(ResourceType::kTopic, topic.name);
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     FillPartition(call, image, topic.partitions[i], static_cast<int32_t>(i), out.partitions.emplace_back());
+    if (call.version() == 0) HideOffline(out.partitions.back());
   }
 }
 

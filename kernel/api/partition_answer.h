@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include <algorithm>
 #include "kernel/api/call.h"
 #include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
@@ -39,6 +40,7 @@ void FillPartition(const Call& call, const metadata::MetadataImage& image, const
   const std::vector<NodeId> holders = partition.Holders();
   out.replica_nodes = Ids(holders);
   out.isr_nodes = Ids(call.broker.cluster.in_sync(partition.group));
+  std::ranges::sort(out.isr_nodes, {}, [&out](int32_t node) { return std::ranges::find(out.replica_nodes, node); });
   if (out.isr_nodes.empty() && led) out.isr_nodes.push_back(out.leader_id);
   for (const NodeId node : holders) {
     if (!call.broker.cluster.IsAlive(node)) out.offline_replicas.push_back(static_cast<int32_t>(node.value));

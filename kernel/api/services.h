@@ -45,11 +45,15 @@ class Services {
     const size_t bytes = brokers_.front().cluster.settings().fetch_session_bytes_per_shard;
     for (size_t i = 0; i < shards; ++i)
       sessions_.push_back(
-          std::make_unique<FetchSessionCache>(std::max<size_t>(1, kFetchSessions / shards), random, bytes));
+          std::make_unique<FetchSessionCache>(std::max<size_t>(1, kFetchSessions / shards), random, bytes, i, shards));
   }
 
   broker::Broker& broker(ShardId shard) { return brokers_[shard.value]; }
-  FetchSessionCache& sessions(ShardId shard) { return *sessions_[shard.value]; }  // that shard's thread only
+  FetchSessionCache& sessions(ShardId shard) { return *sessions_[shard.value]; }
+  // The cache that has the session with this id, or else the shard's own.
+  FetchSessionCache& sessions(ShardId shard, int32_t id) {
+    return *sessions_[id > 0 ? static_cast<size_t>(id) % sessions_.size() : shard.value];
+  }
   // True once a minute at most, over all shards: for log lines that any client can cause.
   bool MayComplain(ShardId shard) {
     const int64_t now = Now(shard).time_since_epoch().count();

@@ -73,8 +73,9 @@ void ShardDataPlane::DeleteRecords(std::vector<model::DeleteRecordsItem> items,
 void ShardDataPlane::DescribeProducers(std::vector<model::PartitionRef> partitions,
                                        Callback<std::vector<model::ProducersOutcome>> done) {
   Scatter(partitions, std::move(done), [](auto& partition, const auto&, auto answer) {
-    if (partition.replica().is_ready()) return answer({std::nullopt, partition.context().state.producers().Describe()});
-    answer(NotLeader<model::ProducersOutcome>("this broker does not lead the partition"));
+    if (partition.reader().CheckReadable(-1, true).ok())
+      return answer({std::nullopt, partition.context().state.producers().Describe()});
+    answer(NotLeader<model::ProducersOutcome>("this broker neither leads the partition nor follows its leader"));
   });
 }
 

@@ -101,6 +101,7 @@ struct ListOffsetItem {
   int64_t timestamp = kLatestTimestamp;  // >= 0: the first record at or after it; else one of the constants
   int32_t current_leader_epoch = -1;
   bool read_committed = false;
+  bool any_replica = false;  // a tool asks for this replica's own view
 };
 
 struct ListOffsetOutcome {

@@ -57,8 +57,10 @@ Status PartitionReader::CheckReadable(int32_t current_leader_epoch, bool as_foll
     if (only) return CheckEpoch(current_leader_epoch);
     const Status writable = replica_.writable();
     const ErrorCode code = writable.ok() ? ErrorCode::kNotLeader : writable.error().code;
-    if (code == ErrorCode::kNotLeader)
-      return as_follower && FollowsALeader() ? CheckEpoch(current_leader_epoch) : Status(replicas_.WhyNotServing());
+    if (code == ErrorCode::kNotLeader) {
+      if (FollowsALeader()) CHRONIK_RETURN_IF_ERROR(CheckEpoch(current_leader_epoch));
+      return as_follower && FollowsALeader() ? Status() : replicas_.WhyNotServing();
+    }
     if (!replica_.writes_refused()) return writable;
     return Error{ErrorCode::kNotLeader, "this broker's log store takes no writes, another may lead by now"};
   }
@@ -210,7 +212,7 @@ model::ListOffsetOutcome PartitionReader::OffsetWithEpoch(Offset offset) const {
 
 void PartitionReader::ListOffset(const model::ListOffsetItem& item, Callback<model::ListOffsetOutcome> done) {
   model::ListOffsetOutcome out;
-  if (Status readable = CheckReadable(item.current_leader_epoch); !readable.ok()) {
+  if (Status readable = CheckReadable(item.current_leader_epoch, item.any_replica); !readable.ok()) {
     out.error = readable.error();
     return done(std::move(out));
   }
@@ -218,6 +220,7 @@ void PartitionReader::ListOffset(const model::ListOffsetItem& item, Callback<mod
   if (item.timestamp == model::kLatestTimestamp) {
     // A deposed leader would tell an end before records that its successor has acknowledged.
     out.offset = EndFor(item.read_committed);
+    if (item.any_replica) return done(std::move(out));
     return ConfirmRead([out = std::move(out), done = std::move(done)](const Status& current) mutable {
       done(current.ok() ? std::move(out) : model::ListOffsetOutcome{.error = current.error()});
     });

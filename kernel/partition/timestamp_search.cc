@@ -84,7 +84,7 @@ void TimestampSearch::OnIndexed(const Result<std::optional<log::Entry>>& entry) 
 }
 
 void TimestampSearch::ScanLog(LogIndex next, Instant until) {
-  Status goes_on = reader_.CheckReadable(item_.current_leader_epoch);
+  Status goes_on = reader_.CheckReadable(item_.current_leader_epoch, item_.any_replica);
   if (goes_on.ok() && context_.executor.Now() >= until)
     goes_on = Error{ErrorCode::kTimedOut, "few records have a timestamp: the log is too long to look at all of them"};
   if (!goes_on.ok()) return OnLogSearched(goes_on);
