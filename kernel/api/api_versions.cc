@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include <utility>
 #include "kernel/api/features.h"
 #include "kernel/api/table.h"
 #include "kernel/metadata/image.h"
@@ -42,9 +43,17 @@ void HandleApiVersions(CallPtr call) {
   protocol::ApiVersionsResponse response;
   // A client that cannot spell its own name is told so in a way that it understands (KIP-511).
   const bool decoded = request.Decode(call->reader, call->version()).ok();
-  if (!decoded || (call->version() >= kFirstWithNames && (!IsSoftwareName(request.client_software_name) ||
-                                                          !IsSoftwareName(request.client_software_version)))) {
+  if (!decoded || request.cluster_id.has_value() != (request.node_id != -1) ||
+      (call->version() >= kFirstWithNames &&
+       (!IsSoftwareName(request.client_software_name) || !IsSoftwareName(request.client_software_version)))) {
     response.error_code = protocol::ToInt16(protocol::KafkaError::kInvalidRequest);
+    return call->Reply(response);
+  }
+  // The address now belongs to another broker than the client's metadata says (KIP-1242).
+  const broker::ClusterView& cluster = call->broker.cluster;
+  if (request.cluster_id && (request.cluster_id != cluster.image()->cluster_id() ||
+                             std::cmp_not_equal(request.node_id, cluster.settings().node_id.value))) {
+    response.error_code = protocol::ToInt16(protocol::KafkaError::kRebootstrapRequired);
     return call->Reply(response);
   }
   // Where SASL is not advertised, clients that expect it say more clearly what is missing.
@@ -52,7 +61,7 @@ void HandleApiVersions(CallPtr call) {
   for (const ApiEntry& api : Apis()) {
     if (sasl || !api.name.starts_with("Sasl")) response.api_keys.push_back({api.key, api.min_version, api.max_version});
   }
-  AddFeatures(call->broker.cluster, response);
+  AddFeatures(cluster, response);
   call->Reply(response);
 }
 

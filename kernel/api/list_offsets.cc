@@ -25,6 +25,16 @@ int16_t CodeFor(int16_t version, const std::optional<Error>& error) {
   return unknown ? ToCode(ErrorCode::kLeaderNotAvailable) : ToCode(error);
 }
 
+int16_t FirstVersionWith(int64_t timestamp) {
+  switch (timestamp) {
+    case model::kMaxTimestamp: return 7;
+    case model::kEarliestLocalTimestamp: return 8;
+    case model::kLatestTieredTimestamp: return 9;
+    case model::kEarliestPendingUploadTimestamp: return 11;
+    default: return 0;
+  }
+}
+
 using Name = std::pair<std::string_view, int32_t>;
 
 // Each of them could cost as much as the first.
@@ -65,6 +75,8 @@ void HandleListOffsets(CallPtr call) {
       const auto ref =
           found.ok() ? FindPartition(**found, partition.partition_index) : Result<model::PartitionRef>(found.error());
       out.error_code = CodeOfPartition(denied, ref);
+      if (denied == 0 && call->version() < FirstVersionWith(partition.timestamp))
+        out.error_code = ToCode(ErrorCode::kUnsupportedVersion);
       if (out.error_code != 0) continue;
       places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
       items.push_back({*ref, partition.timestamp, partition.current_leader_epoch, request.isolation_level == 1,

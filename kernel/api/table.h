@@ -77,6 +77,7 @@ void HandleDescribeConfigs(CallPtr call);
 void HandleAlterConfigs(CallPtr call);
 void HandleIncrementalAlterConfigs(CallPtr call);
 void HandleCreatePartitions(CallPtr call);
+void HandleUnregisterBroker(CallPtr call);
 void HandleUpdateFeatures(CallPtr call);
 void HandleDescribeCluster(CallPtr call);
 void HandleDescribeProducers(CallPtr call);

@@ -38,6 +38,7 @@ KafkaError ExpectedOf(int16_t key, int16_t version) {
     case protocol::SaslHandshakeRequest::kApiKey:
     case protocol::SaslAuthenticateRequest::kApiKey: return KafkaError::kIllegalSaslState;
     case protocol::DescribeAclsRequest::kApiKey: return KafkaError::kSecurityDisabled;
+    case protocol::UnregisterBrokerRequest::kApiKey: return KafkaError::kBrokerIdNotRegistered;
     default: return KafkaError::kNone;
   }
 }
@@ -187,7 +188,7 @@ TEST_F(TableTest, ApiVersionsOffersTransactionsV2) {
 }
 
 TEST_F(TableTest, ANewerApiVersionsIsToldInVersionZeroWhatIsSpoken) {
-  for (const int16_t v : {int16_t{5}, int16_t{32767}, int16_t{-1}}) {
+  for (const int16_t v : {int16_t{6}, int16_t{32767}, int16_t{-1}}) {
     const protocol::RequestHeader header{ApiVersionsRequest::kApiKey, v, 9, "future"};
     protocol::FrameWriter frame;
     header.Encode(frame.writer());

@@ -106,6 +106,7 @@ CHRONIK_API_PAIR(ListPartitionReassignments);
 CHRONIK_API_PAIR(DescribeCluster);
 CHRONIK_API_PAIR(DescribeLogDirs);
 CHRONIK_API_PAIR(DescribeQuorum);
+CHRONIK_API_PAIR(UnregisterBroker);
 CHRONIK_API_PAIR(UpdateFeatures);
 CHRONIK_API_PAIR(ListConfigResources);
 CHRONIK_API_PAIR(DescribeTopicPartitions);

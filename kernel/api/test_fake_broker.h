@@ -99,6 +99,7 @@ class FakeBroker final : public broker::ClusterView,
   void ChangeTopicConfigs(std::vector<model::TopicConfigChange>, bool, std::chrono::milliseconds,
                           Callback<Outcomes>) override {}
   std::optional<model::PartitionRef> CoordinatorOf(const std::string&) const override { return coordinator; }
+  void Decommission(NodeId, std::chrono::milliseconds, Callback<Status>) override {}
   void FinalizeUpgrade(int64_t, bool, std::chrono::milliseconds, Callback<Status>) override {}
   void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange>, bool, std::chrono::milliseconds,
                            Callback<Outcomes>) override {}

@@ -67,7 +67,7 @@ class Sensible {
   void Fill(protocol::TxnOffsetCommitRequest& r) const {
     r.transactional_id = "transaction";
     r.group_id = "group";
-    r.topics.push_back({topic_.name, {{0, 5, -1, "note"}}});
+    r.topics.push_back({topic_.name, topic_.id, {{0, 5, -1, "note"}}});
   }
   void Fill(protocol::DescribeProducersRequest& r) const { r.topics.push_back({topic_.name, {0}}); }
   void Fill(protocol::WriteTxnMarkersRequest& r) const { r.markers.push_back({7, 0, false, {{topic_.name, {0}}}, 0}); }
@@ -149,6 +149,7 @@ class Sensible {
   void Fill(protocol::DescribeTransactionsRequest& r) const { r.transactional_ids = {"id"}; }
   void Fill(protocol::ListTransactionsRequest&) const {}
   void Fill(protocol::DescribeLogDirsRequest&) const {}
+  void Fill(protocol::UnregisterBrokerRequest& r) const { r.broker_id = 99; }
   void Fill(protocol::UpdateFeaturesRequest& r) const {
     r.feature_updates.push_back({.feature = "cluster.version", .max_version_level = metadata::kNewestClusterVersion});
   }

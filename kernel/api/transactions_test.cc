@@ -454,7 +454,7 @@ class TransactionalOffsetsTest : public TransactionsTest {
     request.group_id = "g";
     request.producer_id = kPid;
     request.producer_epoch = epoch;
-    request.topics.push_back({"t", {{0, offset, -1, "note"}}});
+    request.topics.push_back({"t", {}, {{0, offset, -1, "note"}}});
     const auto asked = Begin(request, version);
     Run();
     return asked.Get().topics.at(0).partitions.at(0).error_code;
@@ -529,7 +529,7 @@ TEST_F(TransactionalOffsetsTest, AreRefusedIfTheCoordinatorRefuses) {
     request.transactional_id = "txn";
     request.group_id = "g";
     request.producer_id = kPid;
-    request.topics.push_back({"t", {{0, 1, -1, "note"}}});
+    request.topics.push_back({"t", {}, {{0, 1, -1, "note"}}});
     const auto asked = Begin(request, version);
     Run();
     coordinator_.Answer(Error{said, "says the test"});
@@ -551,7 +551,7 @@ TEST_F(TransactionalOffsetsTest, TheLogIsCutOffAlthoughOneIsAlwaysOpen) {
     request.group_id = "g";
     request.producer_id = kPid + transaction % 2;
     request.producer_epoch = static_cast<int16_t>(transaction / 2);
-    request.topics.push_back({"t", {{0, transaction, -1, "note"}}});
+    request.topics.push_back({"t", {}, {{0, transaction, -1, "note"}}});
     auto& many = request.topics.emplace_back();
     many.name = "many";
     for (int32_t p = 0; p < 125; ++p) many.partitions.push_back({p, transaction, -1, std::string(4000, 'm')});

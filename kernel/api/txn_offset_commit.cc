@@ -15,7 +15,8 @@ namespace {
 using protocol::TxnOffsetCommitRequest;
 using protocol::TxnOffsetCommitResponse;
 
-constexpr int16_t kFirstThatAdds = 5;  // the group to the transaction (KIP-890)
+constexpr int16_t kFirstThatAdds = 5;          // the group to the transaction (KIP-890)
+constexpr int16_t kFirstLikeOffsetCommit = 6;  // topic ids, and the errors of KIP-848
 
 groups::TxnOffsetCommit ToCommit(const Call& call, const TxnOffsetCommitRequest& request) {
   groups::TxnOffsetCommit txn;
@@ -27,6 +28,7 @@ groups::TxnOffsetCommit ToCommit(const Call& call, const TxnOffsetCommitRequest&
   txn.producer_epoch = request.producer_epoch;
   txn.transactional_id = request.transactional_id;
   txn.add_partition = call.version() >= kFirstThatAdds;
+  txn.knows_group_errors = call.version() >= kFirstLikeOffsetCommit;
   return txn;
 }
 
@@ -51,11 +53,12 @@ void HandleTxnOffsetCommit(CallPtr call) {
   int16_t all_denied = call->access.Check(kWriteTransactionalId, request.transactional_id);
   if (all_denied == 0) all_denied = call->access.Check(kReadGroup, request.group_id);
   for (const auto& topic : request.topics) {
-    const auto found = FindTopic(*image, false, {}, topic.name);
+    const auto found = FindTopic(*image, call->version() >= kFirstLikeOffsetCommit, topic.topic_id, topic.name);
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
-    const int16_t denied = all_denied != 0 ? all_denied : call->access.Check(kReadTopic, topic.name);
-    if (found.ok() && denied == 0) txn.commit.topics.push_back({topic.name, {}, (*found)->id});
+    out.topic_id = topic.topic_id;
+    const int16_t denied = all_denied != 0 ? all_denied : CheckTopic(call->access, kReadTopic, found, topic.name);
+    if (found.ok() && denied == 0) txn.commit.topics.push_back({(*found)->name, {}, (*found)->id});
     for (const auto& p : topic.partitions) {
       const auto known = found.ok() ? FindPartition(**found, p.partition_index) : found.error();
       out.partitions.push_back({p.partition_index, CodeOfPartition(denied, known)});

@@ -56,7 +56,7 @@ void HandleWriteTxnMarkers(CallPtr call) {
         partitions.push_back({index, CodeOfPartition(denied, ref)});
         if (denied != 0 || !ref.ok()) continue;
         markers.push_back({*ref, ProducerId(asked.producer_id), asked.producer_epoch, asked.coordinator_epoch,
-                           asked.transaction_result});
+                           asked.transaction_result, asked.transaction_version >= 2});
         places.push_back({response.markers.size() - 1, out.topics.size() - 1, partitions.size() - 1});
         call->access.NoteChange(std::string(asked.transaction_result ? "commit" : "abort") +
                                 " the transaction of producer " + std::to_string(asked.producer_id) + " in " +

@@ -15,6 +15,9 @@ class ClusterAdmin {
  public:
   virtual ~ClusterAdmin() = default;
 
+  // Calls back once it is decided; the broker then loses its replicas, and is removed.
+  virtual void Decommission(NodeId node, std::chrono::milliseconds timeout, Callback<Status> done) = 0;
+
   // Raises the cluster version. kInvalidArgument: it is unknown or lower; kNotEnoughReplicas: a broker blocks it.
   virtual void FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
                                Callback<Status> done) = 0;

@@ -53,6 +53,12 @@ void ShardControlPlane::ElectLeaders(std::vector<model::PartitionElection> elect
   });
 }
 
+void ShardControlPlane::Decommission(NodeId node, std::chrono::milliseconds timeout, Callback<Status> done) {
+  controller_.CallFrom(here_, std::move(done), [=, this](auto answer) {
+    controller_.decommissioner().SetLeaving(node, true, timeout, std::move(answer));
+  });
+}
+
 void ShardControlPlane::FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
                                         Callback<Status> done) {
   controller_.CallFrom(here_, std::move(done), [=, this](auto answer) {

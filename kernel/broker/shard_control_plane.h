@@ -38,6 +38,7 @@ class ShardControlPlane final : public ClusterView, public TopicAdmin, public Cl
   void ElectLeaders(std::vector<model::PartitionElection> elections, std::chrono::milliseconds timeout,
                     Callback<model::Errors> done) override;
 
+  void Decommission(NodeId node, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void FinalizeUpgrade(int64_t version, bool validate_only, std::chrono::milliseconds timeout,
                        Callback<Status> done) override;
   void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> changes, bool validate_only,

@@ -63,7 +63,7 @@ GroupError OffsetRequests::Check(const OffsetCommit& request, bool transactional
   if (group == nullptr) {
     // Without a generation it begins a simple group.
     if (request.generation < 0) return core_.HasRoomForGroup() ? GroupError::kNone : GroupError::kPolicyViolation;
-    return knows_group_errors && !transactional ? GroupError::kGroupIdNotFound : GroupError::kIllegalGeneration;
+    return knows_group_errors ? GroupError::kGroupIdNotFound : GroupError::kIllegalGeneration;
   }
   if (group->classic() != nullptr) return CheckClassic(request, transactional, *group);
   const bool names_member = request.generation >= 0 || !request.member.empty() || request.instance;
@@ -71,8 +71,7 @@ GroupError OffsetRequests::Check(const OffsetCommit& request, bool transactional
   const auto member = group->consumer()->members.find(request.member);
   const bool speaks_consumer = member != group->consumer()->members.end() && !member->second.classic;
   if (speaks_consumer && !knows_group_errors) return GroupError::kUnsupportedVersion;
-  const GroupError error = CheckEpoch(*group->consumer(), request.member, request.generation);
-  return transactional && error == GroupError::kStaleMemberEpoch ? GroupError::kIllegalGeneration : error;
+  return CheckEpoch(*group->consumer(), request.member, request.generation);
 }
 
 GroupError OffsetRequests::PutOne(const OffsetCommit& request, const OffsetCommit::Topic& topic,
@@ -106,7 +105,10 @@ GroupError OffsetRequests::PutOne(const OffsetCommit& request, const OffsetCommi
 
 void OffsetRequests::Put(uint64_t token, const OffsetCommit& request, const TxnOffsetCommit* transaction) {
   Group* group = core_.Find(request.group);
-  const GroupError refused = Check(request, transaction != nullptr, group);
+  GroupError refused = Check(request, transaction != nullptr, group);
+  if (transaction != nullptr && !transaction->knows_group_errors &&
+      (refused == GroupError::kGroupIdNotFound || refused == GroupError::kStaleMemberEpoch))
+    refused = GroupError::kIllegalGeneration;
   if (refused == GroupError::kNone && group == nullptr) group = &core_.FindOrMake(request.group);
   OffsetCommitReply reply;
   for (const OffsetCommit::Topic& topic : request.topics) {

@@ -133,7 +133,8 @@ struct TxnOffsetCommit {
   ProducerId producer_id;
   int16_t producer_epoch = -1;
   std::string transactional_id;
-  bool add_partition = false;  // version 5: this partition joins the transaction (KIP-890)
+  bool add_partition = false;       // version 5: this partition joins the transaction (KIP-890)
+  bool knows_group_errors = false;  // kGroupIdNotFound and kStaleMemberEpoch
 };
 struct PartitionResult {
   std::string topic;

@@ -95,6 +95,8 @@ inline constexpr int64_t kLatestTimestamp = -1;
 inline constexpr int64_t kEarliestTimestamp = -2;
 inline constexpr int64_t kMaxTimestamp = -3;
 inline constexpr int64_t kEarliestLocalTimestamp = -4;
+inline constexpr int64_t kLatestTieredTimestamp = -5;
+inline constexpr int64_t kEarliestPendingUploadTimestamp = -6;
 
 struct ListOffsetItem {
   PartitionRef partition;

@@ -228,8 +228,11 @@ void PartitionReader::ListOffset(const model::ListOffsetItem& item, Callback<mod
   if (item.timestamp == model::kEarliestTimestamp) return done(OffsetWithEpoch(context_.log_start_offset()));
   if (item.timestamp == model::kEarliestLocalTimestamp)
     return done(OffsetWithEpoch(std::max(context_.log_start_offset(), replica_.first_offset())));
-  constexpr int64_t kLatestTiered = -5;  // KIP-1005
-  if (item.timestamp == kLatestTiered) {
+  if (item.timestamp == model::kEarliestPendingUploadTimestamp) {
+    const Offset next = std::max(archive_.manifest().end.offset, context_.log_start_offset());
+    return done(context_.settings.tiered ? OffsetWithEpoch(next) : model::ListOffsetOutcome{});
+  }
+  if (item.timestamp == model::kLatestTieredTimestamp) {
     const Offset end = archive_.manifest().end.offset;
     return done(context_.settings.tiered && end > context_.log_start_offset() ? OffsetWithEpoch(end - 1)
                                                                               : model::ListOffsetOutcome{});
