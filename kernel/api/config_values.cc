@@ -20,6 +20,7 @@ std::optional<std::string> CoordinatorSettingOf(const model::Settings& settings,
   const groups::Options& groups = settings.groups;
   if (name == "group.consumer.heartbeat.interval.ms") return TextIn(groups.consumer_heartbeat_interval);
   if (name == "group.consumer.session.timeout.ms") return TextIn(groups.consumer_session_timeout);
+  if (name == "group.coordinator.rebalance.protocols") return groups.consumer_protocol ? "classic,consumer" : "classic";
   if (name == "group.initial.rebalance.delay.ms") return TextIn(groups.initial_rebalance_delay);
   if (name == "group.max.session.timeout.ms") return TextIn(groups.max_session_timeout);
   if (name == "group.max.size") return std::to_string(groups.max_group_size);
@@ -47,6 +48,8 @@ std::string AdvertisedListeners(const model::Settings& settings) {
 
 // nullopt: nothing here can be set, so Kafka's default is what it is.
 std::optional<std::string> SettingOf(const model::Settings& settings, std::string_view name) {
+  if (const auto shown = settings.shown.find(name); shown != settings.shown.end()) return shown->second;
+  if (name == "log.cleaner.backoff.ms") return TextIn(settings.cleaner_backoff);
   if (name == "auto.create.topics.enable") return settings.auto_create_topics ? "true" : "false";
   if (name == "advertised.listeners") return AdvertisedListeners(settings);
   // ksqlDB makes its own checks only if this is set.

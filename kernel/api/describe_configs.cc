@@ -84,13 +84,15 @@ struct ConfigDescriber {
       Add(key, BrokerConfigValues(settings, image, node, key),
           std::ranges::count(dynamic, key.name, &metadata::ConfigKey::name) == 0);
     }
-    // Throttles and connection limits are listed only while they are set. Kafka names a default only for a limit, and
-    // only when one broker is described.
+    // As in Kafka, throttles and the defaults of all brokers are listed only with their dynamic values.
     for (const metadata::ConfigKey& key : dynamic) {
       ConfigValues values = BrokerConfigValues(settings, image, node, key);
-      if (values.size() == 1 || metadata::FindBrokerConfig(key.name) != nullptr) continue;
-      if (node == NodeId{} || key.name.ends_with(".throttled.rate")) values.pop_back();
-      Add(key, values);
+      if (node == NodeId{} || key.name.ends_with(".throttled.rate")) {
+        std::erase_if(values, [](const ConfigValue& value) {
+          return value.source == ConfigSource::kDefault || value.source == ConfigSource::kStaticBroker;
+        });
+      }
+      if (!values.empty() && metadata::FindBrokerConfig(key.name) == nullptr) Add(key, values);
     }
     return {};
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::controller {
@@ -22,6 +23,15 @@ void Reconciler::Start(const metadata::MetadataImage& image, const std::vector<G
 std::vector<metadata::TopicPtr> Reconciler::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
   planner::ReplicaPlan plan =
       planner::PlanLocalReplicas(*context_.state().image, *image, effect, identity_.replica(), context_.topic_defaults);
+  const auto backoff_in = [this](const metadata::MetadataImage& some) -> Duration {
+    const auto ms = metadata::DynamicInteger(some, context_.self(), metadata::kCleanerBackoff);
+    return ms ? std::chrono::milliseconds(*ms) : context_.settings.cleaner_backoff;
+  };
+  if (const Duration backoff = backoff_in(*image); backoff != backoff_in(*context_.state().image)) {
+    for (const auto& shard : context_.shards)
+      shard->executor.Post(
+          [backoff, &manager = *managers_[shard->id.value]] { manager.cleaner().SetBackoff(backoff); });
+  }
   context_.Publish([image](ClusterState& state) { state.image = image; });
   Send(plan.removed, std::move(plan.assigned));
   LogChange(*image, effect);

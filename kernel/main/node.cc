@@ -95,6 +95,7 @@ void SetCoordinators(const config::Settings& config, model::Settings& settings) 
   settings.groups.min_session_timeout = groups.min_session_timeout;
   settings.groups.max_session_timeout = groups.max_session_timeout;
   settings.groups.offsets_retention = groups.offsets_retention;
+  settings.shown["group.consumer.migration.policy"] = groups.migration_policy;
   settings.groups.consumer_protocol = groups.consumer_protocol;
   settings.groups.upgrades = groups.migration_policy == "bidirectional" || groups.migration_policy == "upgrade";
   settings.groups.downgrades = groups.migration_policy == "bidirectional" || groups.migration_policy == "downgrade";

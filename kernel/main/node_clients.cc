@@ -68,6 +68,13 @@ void Node::Impl::SetListeners(model::Settings& settings) const {
   for (const config::Listener& listener : BoundListeners())
     settings.listener += (settings.listener.empty() ? "" : ",") + listener.name + "://" + listener.listen.ToString();
   settings.authorization = settings.groups.filter_patterns = setup.settings.security.authorization;
+  settings.shown["max.connections"] = std::to_string(resources.connections);
+  const api::SecurityServices sasl = security->services();
+  settings.shown["connections.max.reauth.ms"] =
+      std::to_string(sasl.max_session_lifetime / std::chrono::milliseconds(1));
+  std::string& mechanisms = settings.shown["sasl.enabled.mechanisms"];
+  for (const auto mechanism : sasl.mechanisms)
+    mechanisms.append(mechanisms.empty() ? "" : ",").append(security::MechanismName(mechanism));
   settings.listeners = listeners.Advertised();
   if (settings.listeners.empty()) return;
   if (setup.settings.broker.default_listener)

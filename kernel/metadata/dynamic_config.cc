@@ -29,6 +29,15 @@ std::vector<ConfigKey> ListDynamicBrokerConfigs() {
             "Bytes per second that this broker's throttled replicas receive while they catch up."),
       Limit(kLeaderThrottledRate, ConfigType::kLong,
             "Bytes per second that this broker's throttled leaders send to replicas that catch up."),
+      {kCleanerBackoff,
+       ConfigType::kLong,
+       "15000",
+       {},
+       ConfigUse::kHonoured,
+       "Pause when no log needs compaction, in ms.",
+       {},
+       100,
+       86400000},
       Limit(kMaxConnections, ConfigType::kInt, "Client connections at a time; broker.max_connections applies too."),
       Limit(kMaxConnectionsPerIp, ConfigType::kInt, "Client connections at a time from one IP address.")};
   for (const ConfigKey& key : TopicConfigKeys()) {

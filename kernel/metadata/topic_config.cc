@@ -72,6 +72,8 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
     return Error{ErrorCode::kInvalidConfig, "unknown topic config '" + std::string(name) + "'"};
   }
   CHRONIK_RETURN_IF_ERROR(CheckConfigValue(*key, value));
+  if (name == "compression.gzip.level" && ParseConfigInteger(value) == 0)
+    return Error{ErrorCode::kInvalidConfig, "invalid value '0' for compression.gzip.level: must be 1 to 9, or -1"};
   if (name == kLeaderThrottledReplicas || name == kFollowerThrottledReplicas)
     return CheckThrottledReplicas(name, value, version);
   if (IsTieringConfig(name) && !SameConfigValue(*key, value, key->default_value)) {
@@ -86,7 +88,15 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
 
 Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version) {
   for (const auto& [name, value] : configs) CHRONIK_RETURN_IF_ERROR(CheckTopicConfig(name, value, version));
-  return {};
+  return CheckCompactionLags(configs);
+}
+
+Status CheckCompactionLags(const ConfigMap& configs) {
+  const TopicSettings settings = SettingsOf(configs);
+  if (settings.min_compaction_lag_ms <= settings.max_compaction_lag_ms) return {};
+  return Error{ErrorCode::kInvalidConfig, "min.compaction.lag.ms, " + std::to_string(settings.min_compaction_lag_ms) +
+                                              ", exceeds max.compaction.lag.ms, " +
+                                              std::to_string(settings.max_compaction_lag_ms)};
 }
 
 Status CheckTiering(const ConfigMap& configs, bool has_sink) {

@@ -57,6 +57,8 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
 Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version = kNewestClusterVersion);
 // Whether the configs of tiered storage fit each other and the broker. kInvalidConfig, with the reason.
 Status CheckTiering(const ConfigMap& configs, bool has_sink);
+// kInvalidConfig if the least lag exceeds the greatest.
+Status CheckCompactionLags(const ConfigMap& configs);
 
 // What a topic's configs are after the change.
 ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change);

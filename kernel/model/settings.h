@@ -46,6 +46,7 @@ struct Settings {
   uint64_t max_partitions_per_node = UINT64_MAX;           // replicas; checked when clients create partitions
   std::string listener;                                    // Kafka's `listeners`; only shown to clients
   std::chrono::milliseconds connections_max_idle{600000};  // likewise
+  std::map<std::string, std::string, std::less<>> shown;   // likewise, by Kafka's names
   std::chrono::milliseconds tick{100};
   uint32_t election_ticks = 10;
   uint32_t heartbeat_ticks = 1;

@@ -10,6 +10,13 @@ void LogCleaner::Stop() {
   if (timer_ != 0) shard_.executor.Cancel(std::exchange(timer_, 0));
 }
 
+void LogCleaner::SetBackoff(Duration backoff) {
+  options_.backoff = backoff;
+  if (timer_ == 0) return;
+  shard_.executor.Cancel(timer_);
+  LookLater(backoff);
+}
+
 void LogCleaner::LookLater(Duration delay) {
   if (stopped_) return;
   timer_ = shard_.executor.Schedule(delay, [this] {

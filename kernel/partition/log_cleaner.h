@@ -22,6 +22,7 @@ class LogCleaner {
   LogCleaner(ShardState& shard, Options options) : shard_(shard), options_(std::move(options)) {}
 
   void Start() { LookLater(options_.backoff); }
+  void SetBackoff(Duration backoff);
   // Before the shard's partitions close.
   void Stop();
 

@@ -54,6 +54,7 @@ class PartitionManager {
   void Start();
   // The disk is full. The replicas that notice may be others than those which hold the space.
   void MakeRoom();
+  LogCleaner& cleaner() { return cleaner_; }
   // Begins archiving, or changes the access. The node must have a sink.
   void EnableArchive(const std::string& cluster_id, const archive::Access& access);
   // Deletes `removed` with their data, then opens or updates `assigned`.

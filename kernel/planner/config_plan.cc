@@ -114,6 +114,8 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
     if (value != after.end())
       CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second, image.cluster_version()));
   }
+  if (names.contains("min.compaction.lag.ms") || names.contains("max.compaction.lag.ms"))
+    CHRONIK_RETURN_IF_ERROR(metadata::CheckCompactionLags(after));
   CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.set));
   // A tiered topic can be changed through any broker, even one whose sink was removed.
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(after, has_sink || metadata::SettingsOf(topic->configs).tiered));
@@ -143,7 +145,10 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
   if (command.set.empty() && command.remove.empty() && !(command.replace && configured))
     return std::optional<metadata::SetBrokerConfigs>();
   if (!exists) return Error{ErrorCode::kInvalidArgument, "there is no broker '" + change.broker + "'"};
-  const Status allowed = metadata::CheckVersion(command, image.cluster_version());
+  const Status allowed = command.set.contains(metadata::kCleanerBackoff)
+                             ? metadata::RequireVersion(image.cluster_version(), metadata::kCleanerBackoffVersion,
+                                                        metadata::kCleanerBackoff)
+                             : metadata::CheckVersion(command, image.cluster_version());
   if (!allowed.ok()) return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   return std::optional(std::move(command));
 }
