@@ -62,7 +62,9 @@ TEST_F(ProduceTest, TheTopicDecidesHowLargeABatchMayBeOnceDecompressed) {
   zstd.codec = records::Codec::kZstd;
   EXPECT_EQ(Produce("t", 0, Batch({std::string(20 << 20, 'x')}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x')}, zstd)).error_code, 0);
-  EXPECT_EQ(Produce("small", 0, Batch({std::string(1001, 'x')}, zstd)).error_code, Code(KafkaError::kMessageTooLarge));
+  EXPECT_EQ(Produce("small", 0, Batch({std::string(1001, 'x')}, zstd)).error_code, Code(KafkaError::kInvalidRecord));
+  EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x'), std::string(900, 'x')}, zstd)).error_code,
+            Code(KafkaError::kMessageTooLarge));
 }
 
 TEST_F(ProduceTest, AFailureWithoutAcksClosesTheConnection) {

@@ -112,6 +112,9 @@ class Refused {
 // Looks at every record; gives the largest timestamp.
 Result<WallTime> WalkRecords(BatchView batch, const ValidationLimits& limits, std::vector<BadRecord>* bad_records) {
   Result<RecordIterator> records = RecordIterator::Open(batch, limits.max_decompressed_bytes);
+  // At kRecordTooLarge producers split the batch, which cannot help a single record.
+  if (!records && records.error().code == ErrorCode::kRecordTooLarge && batch.record_count() == 1)
+    return Error{ErrorCode::kInvalidRecord, "a record of " + records.error().message};
   if (!records) return records.error();
   WallTime max_timestamp = kNoTimestamp;
   Refused refused(bad_records);

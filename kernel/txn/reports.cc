@@ -26,8 +26,7 @@ Response Coordinator::List(const ListTransactions& request) const {
     const Transaction& t = entry.durable;
     if (request.states && !request.states->contains(t.state)) continue;
     if (request.producers && !std::ranges::binary_search(*request.producers, t.producer.value)) continue;
-    const bool runs = t.started && (t.state == State::kOngoing || IsEnding(t.state));
-    if (request.longer_than && (!runs || now_.wall - *t.started <= *request.longer_than)) continue;
+    if (request.longer_than && (!t.started || now_.wall - *t.started <= *request.longer_than)) continue;
     if (request.pattern && !MatchesAll(request.pattern, id)) continue;
     reply.transactions.push_back({id, t.producer, t.state});
   }
