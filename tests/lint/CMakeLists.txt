@@ -4,6 +4,7 @@ set(lint ${PROJECT_SOURCE_DIR}/tools/lint)
 add_test(NAME lint_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py)
 add_test(NAME lint_layers COMMAND Python3::Interpreter ${lint}/layers.py)
 add_test(NAME lint_protocol COMMAND Python3::Interpreter ${lint}/protocol.py)
+add_test(NAME lint_classes COMMAND Python3::Interpreter ${lint}/classes.py)
 add_test(NAME lint_size COMMAND Python3::Interpreter ${lint}/size.py)
 if(TARGET chronikd)
   add_test(NAME lint_docs COMMAND Python3::Interpreter ${lint}/docs.py --chronikd $<TARGET_FILE:chronikd>

@@ -13,6 +13,7 @@ import unittest
 TOOLS = pathlib.Path(__file__).parents[2] / "tools"
 sys.path.insert(0, str(TOOLS / "lint"))
 
+import classes
 import docs
 import layers
 import size
@@ -92,6 +93,24 @@ class LayersTest(Tree):
     def test_nonsense_in_the_table_is_refused(self):
         self.assertIn("LAYERS:1", self.problems("kernel/raft/a.cc", "", "what is this\n" + LAYERS)[0])
         self.assertIn("twice", self.problems("kernel/raft/a.cc", "", LAYERS + "sdk : interfaces\n")[0])
+
+
+class ClassesTest(unittest.TestCase):
+    def test_only_data_members_count(self):
+        self.assertEqual(classes.count_members(""" public:
+  C(int a = {}) : a_{a}, b_(a) {}
+  bool F() const { return a_ < 1; }
+  struct Inner { int x; };
+  static constexpr int kLimit = 1;
+ private:
+  int a_{0};
+  std::function<void(int, int)> b_ = Make(1);
+"""), 2)
+
+    def test_a_class_in_two_files_needs_its_exact_figures_listed(self):
+        sources = {"k/c.h": "class C {\n  int a_;\n};", "k/a.cc": "C::C() {}", "k/b.cc": "std::string C::F() {}"}
+        figures = classes.measure({pathlib.Path(name): text for name, text in sources.items()})
+        self.assertEqual([len(list(classes.check(figures, listed))) for listed in ("k/C 30 2", "", "k/C 30 3")], [0, 1, 2])
 
 
 class SizeTest(Tree):
