@@ -140,6 +140,14 @@ TEST(Constraints, TheMetadataHasAVoterInEveryRackThatCanHaveOne) {
   }
 }
 
+TEST(Constraints, AssignedPartitionsKeepTheReplicationFactor) {
+  TestBalance cluster;
+  cluster.AddNodes({"a", "b", "c"});
+  cluster.AddTopic("t", {{1, 2}});
+  for (const NodeList& nodes : {TestBalance::Nodes({1}), TestBalance::Nodes({2, 3}), TestBalance::Nodes({1, 2, 3})})
+    EXPECT_EQ(PlanPartitions(*cluster.image, cluster.condition, {}, {"t", 2, {nodes}}).ok(), nodes.size() == 2);
+}
+
 TEST(Constraints, AVoterThatLeavesOrDiesIsReplacedInItsRack) {
   TestBalance cluster;
   cluster.AddNodes({"a", "b", "c", "a", "b", "c"});

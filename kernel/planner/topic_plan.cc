@@ -192,6 +192,13 @@ Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& im
                                                              " are assigned"};
     }
     CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, request.assignment, metadata::HomeOf(image, topic->configs)));
+    // Across datacenters the number includes learners, which the rule of the mode has just checked.
+    const size_t factor = topic->partitions.front().replicas.size();
+    if (!image.stretched() && request.assignment.front().size() != factor) {
+      return Error{ErrorCode::kInvalidReplicaAssignment, "the partitions of '" + request.topic + "' have " +
+                                                             std::to_string(factor) + " replicas, not " +
+                                                             std::to_string(request.assignment.front().size())};
+    }
     return metadata::AddPartitions{topic->id, Number(request.assignment, present)};
   }
   auto replicas = AssignMore(image, Room(image, condition, options, added),
