@@ -40,13 +40,13 @@ void Peer::Dial(const sdk::Address& address) {
     if (session_ != nullptr) OnDown(moved);
   }
   address_ = address;
-  dial_failure_ = {CHR_OK, {}};
+  status_.OnDial();
   dialer_ = std::make_shared<Dialer>(env_, *this, address);
   dialer_->Start();
 }
 
 void Peer::Remove(const Loss& loss) {
-  removed_ = true;
+  status_.OnRemoved();
   if (dialer_ != nullptr) dialer_->Stop();
   Withdraw(loss);
 }
@@ -61,9 +61,7 @@ void Peer::OnUp(Session session) {
     session_ = std::make_shared<const Session>(std::move(session));
   }
   env_.counters.connects.Add();
-  up_ = true;
-  dial_failure_ = inbound_failure_ = {CHR_OK, {}};
-  env_.sink.PeerUp(id_);
+  status_.OnUp();
 }
 
 // Senders hear CHR_E_CLOSED from here on, then the streams end.
@@ -76,24 +74,10 @@ void Peer::Withdraw(const Loss& loss) {
   if (session != nullptr) session->streams->CloseAll(loss.status, loss.why);
 }
 
-void Peer::Report(const Loss& loss) {
-  up_ = false;
-  if (!removed_) env_.sink.PeerDown(id_, loss.status, loss.why);
-}
-
 void Peer::OnDown(const Loss& loss) {
   env_.counters.losses.Add();
   Withdraw(loss);
-  // The end of the peer's own session may have said the same already.
-  if (!up_ && inbound_failure_ == loss) return;
-  dial_failure_ = loss;
-  Report(loss);
-}
-
-void Peer::OnDialFailed(const Loss& loss) {
-  if (dial_failure_ == loss) return;
-  dial_failure_ = loss;
-  Report(loss);
+  status_.OnDown(loss);
 }
 
 void Peer::OnRoom(uint32_t lane) { env_.sink.Writable(id_, lane); }
@@ -102,65 +86,17 @@ void Peer::OnInboundUp() {
   if (dialer_ != nullptr) dialer_->Hurry();
 }
 
-void Peer::OnInboundDown(const Loss& loss) {
-  if (!up_ && (dial_failure_ == loss || inbound_failure_ == loss)) return;
-  inbound_failure_ = loss;
-  Report(loss);
-  // If only that connection has ended, the answer to a ping says so.
-  if (session_ != nullptr && dialer_ != nullptr) dialer_->Probe();
-}
+void Peer::OnDialFailed(const Loss& loss) { status_.OnDialFailed(loss); }
 
 void Peer::OnPong() {
-  if (up_ || removed_ || session_ == nullptr) return;
-  up_ = true;
-  inbound_failure_ = {CHR_OK, {}};
-  env_.sink.PeerUp(id_);
+  if (session_ != nullptr) status_.OnPong();
 }
 
-void Peer::OnInboundRefused(const Loss& loss) {
-  if (inbound_failure_ == loss) return;
-  // Whoever it was, it is not the one that we are connected to, which has lost nothing.
-  if (session_ != nullptr) {
-    if (std::exchange(refusal_, loss.why) != loss.why)
-      env_.log.Warn("another that claims to be node " + std::to_string(id_) + " is " + loss.why);
-    return;
-  }
-  inbound_failure_ = loss;
-  Report(loss);
+// If only the peer's session has ended, the answer to a ping says so.
+void Peer::OnInboundDown(const Loss& loss) {
+  if (status_.OnInboundDown(loss) && session_ != nullptr && dialer_ != nullptr) dialer_->Probe();
 }
 
-std::shared_ptr<Peer> PeerTable::Find(uint64_t id) const {
-  const std::shared_lock lock(mutex_);
-  const auto it = peers_.find(id);
-  return it == peers_.end() ? nullptr : it->second;
-}
-
-std::shared_ptr<Peer> PeerTable::FindOrAdd(Env& env, uint64_t id) {
-  const std::unique_lock lock(mutex_);
-  std::shared_ptr<Peer>& peer = peers_[id];
-  if (peer == nullptr) peer = std::make_shared<Peer>(env, id);
-  return peer;
-}
-
-std::shared_ptr<Peer> PeerTable::Take(uint64_t id) {
-  const std::unique_lock lock(mutex_);
-  const auto it = peers_.find(id);
-  if (it == peers_.end()) return nullptr;
-  std::shared_ptr<Peer> peer = std::move(it->second);
-  peers_.erase(it);
-  return peer;
-}
-
-std::vector<std::shared_ptr<Peer>> PeerTable::All() const {
-  const std::shared_lock lock(mutex_);
-  std::vector<std::shared_ptr<Peer>> all;
-  for (const auto& [id, peer] : peers_) all.push_back(peer);
-  return all;
-}
-
-std::map<uint64_t, std::shared_ptr<Peer>> PeerTable::TakeAll() {
-  const std::unique_lock lock(mutex_);
-  return std::exchange(peers_, {});
-}
+void Peer::OnInboundRefused(const Loss& loss) { status_.OnInboundRefused(loss, session_ != nullptr); }
 
 }  // namespace chronik_transport_tcp

@@ -3,14 +3,13 @@
 #pragma once
 
 #include <array>
-#include <map>
 #include <memory>
 #include <mutex>
-#include <shared_mutex>
 #include <span>
 #include <string_view>
-#include <vector>
 
+#include "plugins/transport_common/peer_status.h"
+#include "plugins/transport_common/peer_table.h"
 #include "plugins/transport_tcp/env.h"
 #include "plugins/transport_tcp/send_queue.h"
 #include "plugins/transport_tcp/stream.h"
@@ -55,7 +54,6 @@ class Peer {
 
  private:
   void Withdraw(const Loss& loss);
-  void Report(const Loss& loss);
 
   Env& env_;
   const uint64_t id_;
@@ -65,25 +63,9 @@ class Peer {
   // The loop's.
   std::shared_ptr<Dialer> dialer_;
   sdk::Address address_;
-  bool removed_ = false;
-  bool up_ = false;       // as the host was told
-  Loss dial_failure_;     // last reported, by what we do
-  Loss inbound_failure_;  // and by what the peer does
-  std::string refusal_;   // last logged
+  chronik_transport_common::PeerStatus status_{env_.sink, env_.log, id_};
 };
 
-// By id. Looking up is for any thread, changing for [control].
-class PeerTable {
- public:
-  std::shared_ptr<Peer> Find(uint64_t id) const;
-  std::shared_ptr<Peer> FindOrAdd(Env& env, uint64_t id);
-  std::shared_ptr<Peer> Take(uint64_t id);
-  std::vector<std::shared_ptr<Peer>> All() const;
-  std::map<uint64_t, std::shared_ptr<Peer>> TakeAll();
-
- private:
-  mutable std::shared_mutex mutex_;
-  std::map<uint64_t, std::shared_ptr<Peer>> peers_;
-};
+using PeerTable = chronik_transport_common::PeerTable<Peer>;
 
 }  // namespace chronik_transport_tcp

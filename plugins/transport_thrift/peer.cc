@@ -23,7 +23,7 @@ chr_status Peer::OpenStream(std::string_view header, const sdk::StreamEvents& ev
 }
 
 void Peer::Dial(const sdk::Address& address) {
-  if (removed_) return;
+  if (status_.removed()) return;
   if (dialer_ != nullptr) {
     if (address_ == address) return;
     const Loss moved{CHR_E_IO, "moved to another address"};
@@ -32,13 +32,13 @@ void Peer::Dial(const sdk::Address& address) {
     dialer_->Stop(moved);
   }
   address_ = address;
-  dial_failure_ = {CHR_OK, {}};
+  status_.OnDial();
   dialer_ = std::make_shared<Dialer>(env_, *this, address);
   dialer_->Start();
 }
 
 void Peer::Remove(const Loss& loss) {
-  removed_ = true;
+  status_.OnRemoved();
   {
     const std::scoped_lock lock(mutex_);
     session_.reset();
@@ -52,14 +52,7 @@ void Peer::OnUp(std::shared_ptr<OutboundSession> session) {
     session_ = std::move(session);
   }
   env_.counters.connects.Add();
-  up_ = true;
-  dial_failure_ = inbound_failure_ = {CHR_OK, {}};
-  env_.sink.PeerUp(id_);
-}
-
-void Peer::Report(const Loss& loss) {
-  up_ = false;
-  if (!removed_) env_.sink.PeerDown(id_, loss.status, loss.why);
+  status_.OnUp();
 }
 
 // Senders hear CHR_E_CLOSED from here on.
@@ -69,74 +62,24 @@ void Peer::OnDown(const Loss& loss) {
     const std::scoped_lock lock(mutex_);
     session_.reset();
   }
-  // The end of the peer's own session may have said the same already.
-  if (!up_ && inbound_failure_ == loss) return;
-  dial_failure_ = loss;
-  Report(loss);
-}
-
-void Peer::OnDialFailed(const Loss& loss) {
-  if (dial_failure_ == loss) return;
-  dial_failure_ = loss;
-  Report(loss);
-}
-
-void Peer::OnPong() {
-  if (up_ || removed_ || session() == nullptr) return;
-  up_ = true;
-  inbound_failure_ = {CHR_OK, {}};
-  env_.sink.PeerUp(id_);
+  status_.OnDown(loss);
 }
 
 void Peer::OnInboundUp() {
   if (dialer_ != nullptr) dialer_->Hurry();
 }
 
+void Peer::OnDialFailed(const Loss& loss) { status_.OnDialFailed(loss); }
+
+void Peer::OnPong() {
+  if (session() != nullptr) status_.OnPong();
+}
+
+// If only the peer's session has ended, the answer to a ping says so.
 void Peer::OnInboundDown(const Loss& loss) {
-  if (!up_ && (dial_failure_ == loss || inbound_failure_ == loss)) return;
-  inbound_failure_ = loss;
-  Report(loss);
-  // If only that session has ended, the answer to a ping says so.
-  if (dialer_ != nullptr) dialer_->Probe();
+  if (status_.OnInboundDown(loss) && dialer_ != nullptr) dialer_->Probe();
 }
 
-void Peer::OnInboundRefused(const Loss& loss) {
-  if (inbound_failure_ == loss) return;
-  // Whoever it was, it is not the one that we are connected to, which has lost nothing.
-  if (session() != nullptr) {
-    if (std::exchange(refusal_, loss.why) != loss.why)
-      env_.log.Warn("another that claims to be node " + std::to_string(id_) + " is " + loss.why);
-    return;
-  }
-  inbound_failure_ = loss;
-  Report(loss);
-}
-
-std::shared_ptr<Peer> PeerTable::Find(uint64_t id) const {
-  const std::shared_lock lock(mutex_);
-  const auto it = peers_.find(id);
-  return it == peers_.end() ? nullptr : it->second;
-}
-
-std::shared_ptr<Peer> PeerTable::FindOrAdd(Env& env, uint64_t id) {
-  const std::unique_lock lock(mutex_);
-  std::shared_ptr<Peer>& peer = peers_[id];
-  if (peer == nullptr) peer = std::make_shared<Peer>(env, id);
-  return peer;
-}
-
-std::shared_ptr<Peer> PeerTable::Take(uint64_t id) {
-  const std::unique_lock lock(mutex_);
-  auto node = peers_.extract(id);
-  return node.empty() ? nullptr : std::move(node.mapped());
-}
-
-std::vector<std::shared_ptr<Peer>> PeerTable::All() const {
-  const std::shared_lock lock(mutex_);
-  std::vector<std::shared_ptr<Peer>> all;
-  all.reserve(peers_.size());
-  for (const auto& [id, peer] : peers_) all.push_back(peer);
-  return all;
-}
+void Peer::OnInboundRefused(const Loss& loss) { status_.OnInboundRefused(loss, session() != nullptr); }
 
 }  // namespace chronik_transport_thrift

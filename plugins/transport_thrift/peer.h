@@ -2,14 +2,13 @@
 // A node that the host has set: where its frames go while it is connected, and what the host was told of it.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <mutex>
-#include <shared_mutex>
 #include <span>
 #include <string_view>
-#include <vector>
 
+#include "plugins/transport_common/peer_status.h"
+#include "plugins/transport_common/peer_table.h"
 #include "plugins/transport_thrift/dialer.h"
 
 namespace chronik_transport_thrift {
@@ -39,7 +38,6 @@ class Peer {
 
  private:
   std::shared_ptr<OutboundSession> session() const;
-  void Report(const Loss& loss);
 
   Env& env_;
   const uint64_t id_;
@@ -49,24 +47,9 @@ class Peer {
   // The loop's.
   std::shared_ptr<Dialer> dialer_;
   sdk::Address address_;
-  bool removed_ = false;
-  bool up_ = false;       // as the host was told
-  Loss dial_failure_;     // last reported, by what we do
-  Loss inbound_failure_;  // and by what the peer does
-  std::string refusal_;   // last logged
+  chronik_transport_common::PeerStatus status_{env_.sink, env_.log, id_};
 };
 
-// By id. Looking up is for any thread, changing for [control].
-class PeerTable {
- public:
-  std::shared_ptr<Peer> Find(uint64_t id) const;
-  std::shared_ptr<Peer> FindOrAdd(Env& env, uint64_t id);
-  std::shared_ptr<Peer> Take(uint64_t id);
-  std::vector<std::shared_ptr<Peer>> All() const;
-
- private:
-  mutable std::shared_mutex mutex_;
-  std::map<uint64_t, std::shared_ptr<Peer>> peers_;
-};
+using PeerTable = chronik_transport_common::PeerTable<Peer>;
 
 }  // namespace chronik_transport_thrift
