@@ -1,6 +1,7 @@
 # Programs beside the broker, and the checks of the house (lint/).
-add_subdirectory(bench)
 # The broker's parts that it is made of may be left out of a build.
 if(TARGET chronikd)
+  add_subdirectory(client)
   add_subdirectory(ctl)
 endif()
+add_subdirectory(bench)

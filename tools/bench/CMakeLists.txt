@@ -1,5 +1,5 @@
 # The benchmarks: compare.py and the other scripts, and the two clients that they drive.
-if(TARGET chronik_protocol AND TARGET chronik_records)
+if(TARGET chronik_client)
   add_subdirectory(generator)
 endif()
 

@@ -24,7 +24,7 @@ CLI::App* Command(CLI::App* parent, const std::string& name, const std::string& 
   CLI::App* command = parent->add_subcommand(name, what);
   command->callback([line, run] {
     *line->run = [line, run] {
-      if (!line->client_config.empty()) line->globals.client = ReadClientConfig(line->client_config);
+      if (!line->client_config.empty()) line->globals.client = client::ReadClientConfig(line->client_config);
       return run(*line);
     };
   });
@@ -86,7 +86,7 @@ void AddGlobals(CLI::App* app, Globals* g, std::string* client_config) {
   app->add_option("--client-config", *client_config,
                   "TLS and SASL settings for Kafka listeners, as Java or librdkafka properties")
       ->type_name("FILE");
-  app->add_option("--timeout", g->timeout_s, "Seconds until a question counts as not answered")
+  app->add_option("--timeout", g->timeout_s, "How long to wait for a response")
       ->check(CLI::Range(1, 3600))
       ->default_val(15)
       ->type_name("SECONDS");
@@ -109,16 +109,18 @@ void AddMembership(CLI::App* cluster, const LinePtr& line) {
       ->check(CLI::Range(1, INT32_MAX))
       ->type_name("NODE");
   add->add_option("--addr", line->add.address, "Where clients are to reach it")->required()->type_name("HOST:PORT");
-  add->add_option("--rpc-addr", line->add.rpc_address, "Where other nodes are to; else the same host, port + 10000")
+  add->add_option("--rpc-addr", line->add.rpc_address, "Where other nodes reach it; else the same host, port + 10000")
       ->type_name("HOST:PORT");
   add->add_option("--rack", line->add.rack, "Its rack")->type_name("NAME");
   add->add_option("--datacenter", line->add.datacenter, "Its datacenter, if the cluster has any")->type_name("NAME");
   add->add_option("--out", line->add.out, "Writes this new file in place of standard output")->type_name("FILE");
   AddWaiting(add, &line->add.waiting, "it has joined");
-  CLI::App* leave = AdminCommand(cluster, "decommission", "Has a broker give all it holds to others, and leave", line,
-                                 [](Line& l) { return ClusterDecommission(l.globals, l.leave); });
-  CLI::App* stay = AdminCommand(cluster, "recommission", "Calls a decommission off; what has moved stays where it is",
-                                line, [](Line& l) { return ClusterRecommission(l.globals, l.leave); });
+  CLI::App* leave =
+      AdminCommand(cluster, "decommission", "Moves all replicas off a broker, and removes it from the cluster", line,
+                   [](Line& l) { return ClusterDecommission(l.globals, l.leave); });
+  CLI::App* stay =
+      AdminCommand(cluster, "recommission", "Cancels a decommission; replicas that have moved stay where they are",
+                   line, [](Line& l) { return ClusterRecommission(l.globals, l.leave); });
   for (CLI::App* command : {leave, stay})
     command->add_option("node", line->leave.node, "The broker")
         ->required()
@@ -192,20 +194,19 @@ void AddDatacenters(CLI::App* app, const LinePtr& line) {
       "If a datacenter is lost for good: gives up the nodes that the asked broker cannot reach, and goes on with "
       "what the others have",
       line, [](Line& l) { return DatacenterFailover(l.globals, l.datacenter); })
-      ->add_flag("--accept-loss", options.accept_loss, "Does it; without, it only says what would be lost");
+      ->add_flag("--accept-loss", options.accept_loss,
+                 "Carries it out; without this option, only the possible loss is shown");
 }
 
 void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
-  CLI::App* metadata =
-      AdminCommand(cluster, "recover-metadata",
-                   "If a majority of the metadata's voters is lost for good: the broker that is asked goes "
-                   "on with what it has, and the others join it again",
-                   line, [](Line& l) { return RecoverMetadata(l.globals, l.recover); });
-  CLI::App* partition =
-      AdminCommand(partitions, "recover",
-                   "If a majority of a partition's replicas is lost for good: the one on the broker that "
-                   "is asked goes on with what it has, and the others get that",
-                   line, [](Line& l) { return RecoverPartitions(l.globals, l.recover); });
+  CLI::App* metadata = AdminCommand(cluster, "recover-metadata",
+                                    "After the permanent loss of a majority of the metadata's voters: continues from "
+                                    "the asked broker's copy, which the other nodes then follow",
+                                    line, [](Line& l) { return RecoverMetadata(l.globals, l.recover); });
+  CLI::App* partition = AdminCommand(partitions, "recover",
+                                     "After the permanent loss of a majority of a partition's replicas: makes the "
+                                     "asked broker's replica the leader, and rebuilds the others from it",
+                                     line, [](Line& l) { return RecoverPartitions(l.globals, l.recover); });
   CLI::Option* topic = partition->add_option("--topic", line->recover.topic, "The topic; else all")->type_name("NAME");
   partition
       ->add_option("--partition", line->recover.partition,
@@ -303,8 +304,9 @@ void AddCluster(CLI::App* app, const LinePtr& line) {
   CLI::App* list = AdminCommand(partitions, "list", "Leader, replicas and in-sync replicas of each partition", line,
                                 [](Line& l) { return PartitionsList(l.globals, l.topic); });
   list->add_option("--topic", line->topic, "Of this topic only")->type_name("NAME");
-  CLI::App* transfer = AdminCommand(partitions, "transfer", "Has another replica lead a partition, and waits for it",
-                                    line, [](Line& l) { return PartitionsTransfer(l.globals, l.transfer); });
+  CLI::App* transfer =
+      AdminCommand(partitions, "transfer", "Transfers a partition's leadership to another replica, and waits for it",
+                   line, [](Line& l) { return PartitionsTransfer(l.globals, l.transfer); });
   transfer->add_option("--topic", line->transfer.topic, "The topic")->required()->type_name("NAME");
   transfer->add_option("--partition", line->transfer.partition, "The partition")
       ->required()
@@ -325,7 +327,7 @@ void AddTopicConfigs(CLI::App* topics, const LinePtr& line) {
                           [](Line& l) { return TopicConfigGet(l.globals, l.topic_config); });
   CLI::App* set = Command(configs, "set", "Sets configurations of a topic, all of those named or none", line,
                           [](Line& l) { return TopicConfigSet(l.globals, l.topic_config); });
-  CLI::App* remove = Command(configs, "delete", "Takes configurations back to what the broker has for topics", line,
+  CLI::App* remove = Command(configs, "delete", "Resets configurations of a topic to the broker's defaults", line,
                              [](Line& l) { return TopicConfigDelete(l.globals, l.topic_config); });
   for (CLI::App* command : {get, set, remove})
     command->add_option("name", options.topic, "The topic")->required()->type_name("NAME");

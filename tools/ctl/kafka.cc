@@ -5,7 +5,6 @@
 #include <chrono>
 
 #include "tools/ctl/kafka_cluster.h"
-#include "tools/ctl/kafka_connection.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {

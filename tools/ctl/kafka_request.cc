@@ -5,20 +5,22 @@
 #include <chrono>
 #include <sstream>
 
-#include "tools/ctl/kafka_login.h"
+#include "tools/client/kafka_login.h"
 #include "tools/ctl/where.h"
+
+const char* const chronik::client::kClientId = "chronikctl";
 
 namespace chronik::ctl {
 namespace {
 
-Bytes AskOne(const std::string& server, const ClientConfig& client, std::chrono::milliseconds timeout,
-             const ByteChain& frame) {
+void AskOne(const std::string& server, const client::ClientConfig& client, std::chrono::milliseconds timeout,
+            const std::function<void(client::KafkaConnection&)>& ask) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   try {
-    KafkaConnection connection(server, client, deadline);
+    client::KafkaConnection connection(server, client, deadline);
     if (client.sasl()) LogIn(connection, client);
-    return connection.Exchange(frame);
-  } catch (const ConnectionDropped&) {
+    ask(connection);
+  } catch (const client::ConnectionDropped&) {
     DiagnoseDrop(server, client, deadline);
     throw;
   }
@@ -26,7 +28,7 @@ Bytes AskOne(const std::string& server, const ClientConfig& client, std::chrono:
 
 }  // namespace
 
-Bytes AskBroker(const Globals& globals, const ByteChain& frame) {
+void AskBroker(const Globals& globals, const std::function<void(client::KafkaConnection&)>& ask) {
   const std::string servers = BootstrapServers(globals);
   const auto count = std::count(servers.begin(), servers.end(), ',') + 1;
   const std::chrono::milliseconds timeout = std::chrono::seconds(globals.timeout_s);
@@ -34,7 +36,7 @@ Bytes AskBroker(const Globals& globals, const ByteChain& frame) {
   std::string why = "no server is named";
   for (std::string server; std::getline(list, server, ',');) {
     try {
-      return AskOne(server, globals.client, timeout / count, frame);
+      return AskOne(server, globals.client, timeout / count, ask);
     } catch (const Failure& failure) {
       if (failure.code != kNotReachable) throw;
       why = failure.what();

@@ -16,7 +16,6 @@
 #include "kernel/config/source.h"
 #include "kernel/protocol/generated/metadata.h"
 #include "tools/ctl/admin_client.h"
-#include "tools/ctl/kafka_connection.h"
 #include "tools/ctl/kafka_request.h"
 
 namespace chronik::ctl {
@@ -92,7 +91,7 @@ std::vector<KafkaListener> ConfiguredListeners(const Globals& globals) {
   return listeners;
 }
 
-std::string ChooseListener(const std::vector<KafkaListener>& listeners, const ClientConfig& client) {
+std::string ChooseListener(const std::vector<KafkaListener>& listeners, const client::ClientConfig& client) {
   std::string others;
   for (const KafkaListener& listener : listeners) {
     if (listener.protocol == client.protocol) return listener.address;

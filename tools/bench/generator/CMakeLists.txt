@@ -1,6 +1,6 @@
-# chronik-load: the load generator of tools/bench/compare.py. It speaks the Kafka protocol itself and is not installed.
+# chronik-load: the load generator of tools/bench/compare.py. It is not installed.
 find_package(gflags REQUIRED)
 find_package(jsoncpp REQUIRED)
 chronik_executable(chronik-load
-  SOURCES connection.cc consumer.cc discovery.cc load_main.cc producer.cc request_pool.cc
-  LIBS chronik_protocol chronik_records gflags jsoncpp_lib)
+  SOURCES consumer.cc discovery.cc load_main.cc producer.cc request_pool.cc
+  LIBS chronik_client chronik_records gflags jsoncpp_lib)

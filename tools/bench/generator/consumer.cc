@@ -12,8 +12,8 @@
 #include "kernel/protocol/generated/fetch.h"
 #include "kernel/protocol/reader.h"
 #include "kernel/records/batch.h"
-#include "tools/bench/generator/connection.h"
 #include "tools/bench/generator/fail.h"
+#include "tools/client/kafka_connection.h"
 
 namespace chronik::generator {
 namespace {
@@ -36,13 +36,13 @@ constexpr std::chrono::seconds kEmptyFetchesMax{120};
 using Unread = std::map<int32_t, Partition>;
 
 template <class T>
-T ReadInt(Connection& connection) {
+T ReadInt(client::KafkaConnection& connection) {
   std::array<uint8_t, sizeof(T)> bytes{};
   connection.Read(bytes);
   return LoadBig<T>(bytes.data());
 }
 
-void SendFetch(Connection& connection, const std::string& topic, const Unread& unread) {
+void SendFetch(client::KafkaConnection& connection, const std::string& topic, const Unread& unread) {
   protocol::FetchRequest request;
   request.max_wait_ms = kFetchWaitMs;
   request.min_bytes = 1;
@@ -55,11 +55,11 @@ void SendFetch(Connection& connection, const std::string& topic, const Unread& u
     part.fetch_offset = partition.start_offset;
     part.partition_max_bytes = kPartitionBytesMax;
   }
-  connection.Write(EncodeRequest(request, kFetchVersion, connection.NextCorrelationId()));
+  connection.Write(client::EncodeRequest(request, kFetchVersion, connection.NextCorrelationId()));
 }
 
 // Reads `size` bytes of batches. The last one may be incomplete, and is then fetched again.
-Totals ReadBatches(Connection& connection, size_t size, const std::string& context, Partition& partition) {
+Totals ReadBatches(client::KafkaConnection& connection, size_t size, const std::string& context, Partition& partition) {
   Totals totals;
   std::array<uint8_t, records::kBatchHeaderBytes> header{};
   while (size >= header.size() && partition.start_offset < partition.end_offset) {
@@ -89,13 +89,13 @@ Totals ReadBatches(Connection& connection, size_t size, const std::string& conte
   return totals;
 }
 
-Totals ReadPartition(Connection& connection, const std::string& topic, Unread& unread) {
+Totals ReadPartition(client::KafkaConnection& connection, const std::string& topic, Unread& unread) {
   std::array<uint8_t, kPartitionHeadBytes> head{};
   connection.Read(head);
   const auto index = LoadBig<int32_t>(head.data());
   const auto error = LoadBig<int16_t>(head.data() + sizeof index);
   const int32_t aborted = std::max(0, LoadBig<int32_t>(head.data() + head.size() - sizeof(int32_t)));  // -1 is null
-  const std::string context = "Fetch of " + topic + "-" + std::to_string(index) + " at " + connection.address() + ": ";
+  const std::string context = "Fetch of " + topic + "-" + std::to_string(index) + " at " + connection.server() + ": ";
   if (error != 0) Fail(context + ErrorText(error));
   const auto found = unread.find(index);
   if (found == unread.end()) Fail(context + "the partition was not requested");
@@ -106,8 +106,8 @@ Totals ReadPartition(Connection& connection, const std::string& topic, Unread& u
   return totals;
 }
 
-Totals ReceiveFetch(Connection& connection, const std::string& topic, Unread& unread) {
-  const std::string context = "Fetch at " + connection.address() + ": ";
+Totals ReceiveFetch(client::KafkaConnection& connection, const std::string& topic, Unread& unread) {
+  const std::string context = "Fetch at " + connection.server() + ": ";
   connection.BeginResponse();
   protocol::Reader head(connection.ReadBytes(kFetchHeadBytes));
   head.ReadInt<int32_t>();
@@ -130,7 +130,7 @@ Totals Consume(const std::string& topic, const Leader& leader) {
   for (const Partition& partition : leader.partitions) {
     if (partition.start_offset < partition.end_offset) unread[partition.index] = partition;
   }
-  Connection connection(leader.address);
+  client::KafkaConnection connection(leader.address);
   Totals totals;
   auto last_progress = std::chrono::steady_clock::now();
   while (!unread.empty()) {

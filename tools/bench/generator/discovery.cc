@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -10,8 +11,8 @@
 #include "kernel/protocol/generated/init_producer_id.h"
 #include "kernel/protocol/generated/list_offsets.h"
 #include "kernel/protocol/generated/metadata.h"
-#include "tools/bench/generator/connection.h"
 #include "tools/bench/generator/fail.h"
+#include "tools/client/kafka_connection.h"
 
 namespace chronik::generator {
 namespace {
@@ -20,6 +21,19 @@ namespace {
 constexpr int16_t kMetadataVersion = 8;
 constexpr int16_t kListOffsetsVersion = 5;
 constexpr int16_t kInitProducerIdVersion = 1;
+
+client::KafkaConnection ConnectToAny(const std::string& brokers) {
+  std::istringstream list(brokers);
+  std::string error = "no address";
+  for (std::string server; std::getline(list, server, ',');) {
+    try {
+      return client::KafkaConnection(server);
+    } catch (const client::Failure& failure) {
+      error = failure.what();
+    }
+  }
+  Fail("cannot connect to " + brokers + ": " + error);
+}
 
 constexpr int64_t kLatestTimestamp = -1;
 constexpr int64_t kEarliestTimestamp = -2;
@@ -46,7 +60,8 @@ Status ListOffsets(const std::string& topic, int64_t timestamp, int64_t Partitio
   for (const Partition& partition : leader.partitions) {
     wanted.partitions.push_back({.partition_index = partition.index, .timestamp = timestamp});
   }
-  const auto response = Connection(leader.address).Call<protocol::ListOffsetsResponse>(request, kListOffsetsVersion);
+  const auto response =
+      client::KafkaConnection(leader.address).Call<protocol::ListOffsetsResponse>(request, kListOffsetsVersion);
   std::map<int32_t, int64_t> offsets;
   for (const auto& listed : response.topics) {
     for (const auto& partition : listed.partitions) {
@@ -65,7 +80,7 @@ Status ListOffsets(const std::string& topic, int64_t timestamp, int64_t Partitio
   return {};
 }
 
-Result<Topic> TryDiscoverTopic(Connection& bootstrap, const std::string& name) {
+Result<Topic> TryDiscoverTopic(client::KafkaConnection& bootstrap, const std::string& name) {
   protocol::MetadataRequest request;
   request.topics.emplace().emplace_back().name = name;
   request.allow_auto_topic_creation = false;
@@ -98,12 +113,12 @@ Result<Topic> TryDiscoverTopic(Connection& bootstrap, const std::string& name) {
 }  // namespace
 
 Topic DiscoverTopic(const std::string& brokers, const std::string& name, std::chrono::seconds wait) {
-  Connection bootstrap(brokers);
+  client::KafkaConnection bootstrap = ConnectToAny(brokers);
   return Retry(wait, [&] { return TryDiscoverTopic(bootstrap, name); });
 }
 
 ProducerIdentity InitProducer(const std::string& brokers, std::chrono::seconds wait) {
-  Connection bootstrap(brokers);
+  client::KafkaConnection bootstrap = ConnectToAny(brokers);
   return Retry(wait, [&]() -> Result<ProducerIdentity> {
     const auto response =
         bootstrap.Call<protocol::InitProducerIdResponse>(protocol::InitProducerIdRequest(), kInitProducerIdVersion);

@@ -51,7 +51,14 @@ Json::Value Measure(const Topic& topic, const std::function<Totals(const Leader&
   const double cpu_before = OwnCpuSeconds();
   const auto start = SteadyClock::now();
   std::vector<std::future<Totals>> running;
-  for (const Leader& leader : topic.leaders) running.push_back(std::async(std::launch::async, load, std::cref(leader)));
+  const auto run = [&load](const Leader& leader) {
+    try {
+      return load(leader);
+    } catch (const client::Failure& failure) {
+      Fail(leader.address + ": " + failure.what());
+    }
+  };
+  for (const Leader& leader : topic.leaders) running.push_back(std::async(std::launch::async, run, std::cref(leader)));
   Totals totals;
   for (auto& result : running) totals += result.get();
   const double seconds = std::chrono::duration<double>(SteadyClock::now() - start).count();
@@ -97,7 +104,9 @@ Json::Value RunConsume(std::chrono::seconds wait) {
 }  // namespace
 }  // namespace chronik::generator
 
-int main(int argc, char** argv) {
+const char* const chronik::client::kClientId = "chronik-load";
+
+int main(int argc, char** argv) try {
   namespace generator = chronik::generator;
   gflags::SetUsageMessage(
       "chronik-load produce|consume --topic NAME [flags]\n"
@@ -113,4 +122,6 @@ int main(int argc, char** argv) {
   const Json::Value out = workload == "produce" ? generator::RunProduce(wait) : generator::RunConsume(wait);
   std::cout << Json::writeString(Json::StreamWriterBuilder(), out) << std::endl;
   return 0;
+} catch (const std::exception& error) {
+  chronik::generator::Fail(error.what());
 }

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "kernel/protocol/generated/produce.h"
-#include "tools/bench/generator/connection.h"
 #include "tools/bench/generator/fail.h"
+#include "tools/client/kafka_connection.h"
 
 namespace chronik::generator {
 namespace {
@@ -18,10 +18,10 @@ struct ExpectedAck {
   int64_t base_offset = 0;
 };
 
-void ReceiveAck(Connection& connection, const std::string& topic, const ExpectedAck& expected) {
+void ReceiveAck(client::KafkaConnection& connection, const std::string& topic, const ExpectedAck& expected) {
   const auto response = connection.Receive<protocol::ProduceResponse>(kProduceVersion);
   const auto fail = [&](const std::string& why) {
-    Fail("Produce to " + topic + "-" + std::to_string(expected.partition) + " at " + connection.address() + ": " + why);
+    Fail("Produce to " + topic + "-" + std::to_string(expected.partition) + " at " + connection.server() + ": " + why);
   };
   if (response.responses.size() != 1 || response.responses[0].name != topic ||
       response.responses[0].partition_responses.size() != 1 ||
@@ -39,7 +39,7 @@ void ReceiveAck(Connection& connection, const std::string& topic, const Expected
 }  // namespace
 
 Totals Produce(const Topic& topic, const Leader& leader, const RequestPool& pool, const ProduceLimits& limits) {
-  Connection connection(leader.address);
+  client::KafkaConnection connection(leader.address);
   std::deque<ExpectedAck> pending;
   Totals totals;
   const auto receive = [&] {

@@ -88,7 +88,7 @@ void RequestPool::Add(const std::string& topic, const Bytes& batch) {
   auto& data = request.topic_data.emplace_back();
   data.name = topic;
   data.partition_data.emplace_back().records = batch;
-  const Bytes frame = EncodeRequest(request, kProduceVersion, 0);
+  const Bytes frame = client::EncodeRequest(request, kProduceVersion, 0);
 
   ByteView payload = batch.view().subspan(records::kBatchHeaderBytes);
   heads_.emplace_back(frame.data(), frame.data() + frame.size() - payload.size());
@@ -99,7 +99,7 @@ void RequestPool::Add(const std::string& topic, const Bytes& batch) {
   }
 }
 
-void RequestPool::Send(Connection& connection, int64_t number, int32_t partition, int32_t sequence) const {
+void RequestPool::Send(client::KafkaConnection& connection, int64_t number, int32_t partition, int32_t sequence) const {
   const size_t slot = static_cast<size_t>(number) % heads_.size();
   std::vector<uint8_t> head = heads_[slot];
   uint8_t* batch = head.data() + head.size() - records::kBatchHeaderBytes;

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/bench/generator/connection.h"
 #include "tools/bench/generator/discovery.h"
+#include "tools/client/kafka_connection.h"
 
 namespace chronik::generator {
 
@@ -36,7 +36,7 @@ class RequestPool {
   size_t batch_bytes() const { return batch_bytes_; }
 
   // Sends the request `number`, modulo the size of the pool.
-  void Send(Connection& connection, int64_t number, int32_t partition, int32_t sequence) const;
+  void Send(client::KafkaConnection& connection, int64_t number, int32_t partition, int32_t sequence) const;
 
  private:
   void Add(const std::string& topic, const Bytes& batch);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/client_config.h"
+#include "tools/client/client_config.h"
 
 #include <chronik/sdk/tls_credentials.h>
 #include <sys/mman.h>
@@ -14,10 +14,10 @@
 
 #include "kernel/config/nearest.h"
 #include "kernel/config/text.h"
-#include "tools/ctl/command.h"
-#include "tools/ctl/properties.h"
+#include "tools/client/failure.h"
+#include "tools/client/properties.h"
 
-namespace chronik::ctl {
+namespace chronik::client {
 namespace {
 
 constexpr auto kClientProperties = std::to_array<std::pair<std::string_view, std::string ClientConfig::*>>({
@@ -177,4 +177,4 @@ ClientConfig ReadClientConfig(const std::string& path) {
   return client;
 }
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client

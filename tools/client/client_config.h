@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-namespace chronik::ctl {
+namespace chronik::client {
 
 struct ClientConfig {
   bool tls() const { return protocol.ends_with("ssl"); }
@@ -31,4 +31,4 @@ struct ClientConfig {
 // and consumers are the application's, and are skipped.
 ClientConfig ReadClientConfig(const std::string& path);
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client

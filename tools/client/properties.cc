@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/properties.h"
+#include "tools/client/properties.h"
 
 #include <iomanip>
 #include <sstream>
 
 #include "kernel/config/text.h"
 
-namespace chronik::ctl {
+namespace chronik::client {
 namespace {
 
 bool NextPropertyLine(std::istream& in, std::string& line, int& number) {
@@ -68,4 +68,4 @@ std::string JaasOption(const std::string& config, std::string_view name) {
   return "";
 }
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client

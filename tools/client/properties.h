@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace chronik::ctl {
+namespace chronik::client {
 
 struct Property {
   int line = 0;
@@ -21,4 +21,4 @@ std::vector<Property> ParseProperties(const std::string& text);
 // The value of an option in sasl.jaas.config, or an empty string.
 std::string JaasOption(const std::string& config, std::string_view name);
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client

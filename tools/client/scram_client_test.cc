@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: the SCRAM client follows RFC 7677, and does not trust a server that deviates from it.
-#include "tools/ctl/scram_client.h"
+#include "tools/client/scram_client.h"
 
 #include <gtest/gtest.h>
 
-namespace chronik::ctl {
+namespace chronik::client {
 namespace {
 
 TEST(ScramClientTest, FollowsTheExampleOfRfc7677) {
@@ -29,4 +29,4 @@ TEST(ScramClientTest, RejectsInvalidChallenges) {
 }
 
 }  // namespace
-}  // namespace chronik::ctl
+}  // namespace chronik::client

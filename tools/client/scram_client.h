@@ -8,7 +8,7 @@
 #include "kernel/base/result.h"
 #include "kernel/security/crypto.h"
 
-namespace chronik::ctl {
+namespace chronik::client {
 
 class ScramClient {
  public:
@@ -29,4 +29,4 @@ class ScramClient {
   std::string expected_last_;
 };
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client

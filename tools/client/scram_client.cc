@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/scram_client.h"
+#include "tools/client/scram_client.h"
 
 #include <algorithm>
 #include <charconv>
@@ -9,7 +9,7 @@
 #include "kernel/security/sasl.h"
 #include "kernel/security/scram.h"
 
-namespace chronik::ctl {
+namespace chronik::client {
 namespace {
 
 // Takes "x=value,". Empty if the next attribute is another.
@@ -57,4 +57,4 @@ bool ScramClient::Verifies(std::string_view last) const {
   return !expected_last_.empty() && security::SameSecret(last.substr(0, last.find(',')), expected_last_);
 }
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "tools/ctl/kafka_connection.h"
+#include "tools/client/kafka_connection.h"
 
-namespace chronik::ctl {
+namespace chronik::client {
 
 // Authenticates with PLAIN or SCRAM. Throws SecurityFailure if either side rejects the other.
 void LogIn(KafkaConnection& connection, const ClientConfig& client);
@@ -15,4 +15,4 @@ void LogIn(KafkaConnection& connection, const ClientConfig& client);
 // SecurityFailure if so. A broker closes such connections without giving a reason. Sends no password.
 void DiagnoseDrop(const std::string& server, const ClientConfig& client, KafkaConnection::Deadline deadline);
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client

@@ -1,25 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/kafka_login.h"
+#include "tools/client/kafka_login.h"
 
 #include <sys/random.h>
 
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/sasl_authenticate.h"
 #include "kernel/protocol/generated/sasl_handshake.h"
-#include "tools/ctl/kafka_request.h"
-#include "tools/ctl/scram_client.h"
+#include "tools/client/scram_client.h"
 
-namespace chronik::ctl {
+namespace chronik::client {
 namespace {
 
-template <class Response, class Request>
-Response AskOn(KafkaConnection& connection, const Request& request) {
-  constexpr int16_t kVersion = Request::kHighestVersion;
-  return DecodeResponse<Response>(connection.Exchange(EncodeRequest(request, kVersion)), kVersion);
-}
-
 protocol::SaslHandshakeResponse Handshake(KafkaConnection& connection, const std::string& mechanism) {
-  return AskOn<protocol::SaslHandshakeResponse>(connection, protocol::SaslHandshakeRequest{mechanism});
+  return connection.Call<protocol::SaslHandshakeResponse>(protocol::SaslHandshakeRequest{mechanism});
 }
 
 bool ListenerHasSasl(const protocol::SaslHandshakeResponse& response) {
@@ -35,7 +28,7 @@ bool ListenerHasSasl(const protocol::SaslHandshakeResponse& response) {
 
 std::string SendSaslMessage(KafkaConnection& connection, const ClientConfig& client, const std::string& message) {
   const protocol::SaslAuthenticateRequest request{Bytes::Copy(std::string_view(message))};
-  const auto response = AskOn<protocol::SaslAuthenticateResponse>(connection, request);
+  const auto response = connection.Call<protocol::SaslAuthenticateResponse>(request);
   if (response.error_code == 0) return std::string(response.auth_bytes.text());
   const std::string name(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(response.error_code)));
   ThrowLoginFailed(connection, client, response.error_message.value_or(name));
@@ -106,4 +99,4 @@ void DiagnoseDrop(const std::string& server, const ClientConfig& client, KafkaCo
   if (!needs.empty()) throw SecurityFailure("the listener at " + server + " " + needs + " in --client-config FILE");
 }
 
-}  // namespace chronik::ctl
+}  // namespace chronik::client
