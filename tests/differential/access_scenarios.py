@@ -202,7 +202,11 @@ class TransactionRequests(Requests):
 
     def commit_offsets(self):
         topics = [
-            {"name": name, "partitions": [{"partition_index": p, "committed_offset": 3} for p in self.partitions()]}
+            {
+                "name": name,
+                "topic_id": self.f.ids[name],
+                "partitions": [{"partition_index": p, "committed_offset": 3} for p in self.partitions()],
+            }
             for name in self.names()
         ]
         self.s.ask("TxnOffsetCommit", group_id=self.f.existing[0], topics=topics, **self.who())
@@ -322,6 +326,7 @@ class ClusterRequests(Requests):
         s = self.s
         s.ask("DescribeCluster", include_cluster_authorized_operations=s.usually(True, False))
         s.ask("UpdateFeatures", feature_updates=[{"feature": "transaction.version", "max_version_level": 2, "upgrade_type": 1}])
+        s.ask("UnregisterBroker", broker_id=99)
         s.ask("ListConfigResources", keep=self.own("config_resources", "resource_name"), resource_types=[TOPIC])
         admin_scenarios.describe_quorum(s)
         admin_scenarios.api_versions(s)

@@ -257,6 +257,10 @@ def update_features(s):
     s.ask("UpdateFeatures", timeout_ms=30000, feature_updates=s.usually(updates, []))
 
 
+def unregister_broker(s):
+    s.ask("UnregisterBroker", broker_id=s.pick(99, 0, -1))
+
+
 def throttle_broker(s):
     name = s.pick("leader.replication.throttled.rate", "follower.replication.throttled.rate")
     config = {"name": name, "value": s.usually("1000000", "1", "0", "-1", "x"), "config_operation": s.usually(0, 1, 2)}
@@ -277,6 +281,7 @@ def cluster(s):
             api_versions,
             describe_broker,
             update_features,
+            unregister_broker,
             throttle_broker,
             lambda s: metadata(s, "fixed", s.target.fixed["topic_id"]),
             lambda s: describe_configs(s, "fixed"),

@@ -15,7 +15,7 @@ import sys
 import recording
 from comparison import compare
 from kafka_process import JARS
-from suites import PLAIN, SECURED
+from suites import PLAIN, REPLICATED, SECURED
 
 
 def ask_kafka(suite, seeds, served):
@@ -29,6 +29,7 @@ def ask_kafka(suite, seeds, served):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--secured", action="store_true", help="run the brokers with SASL and authorization")
+    parser.add_argument("--replicated", action="store_true", help="run three nodes, and ask leaders and followers")
     parser.add_argument("--seeds", default="1..2000")
     parser.add_argument("--record", help="save Kafka's answers in this file")
     parser.add_argument("--replay", help="take Kafka's answers from this file")
@@ -39,7 +40,7 @@ def main():
         return 77
     first, last = map(int, options.seeds.split(".."))
     found, met = collections.defaultdict(list), collections.Counter()
-    suite = SECURED if options.secured else PLAIN
+    suite = SECURED if options.secured else REPLICATED if options.replicated else PLAIN
     if options.replay:
         versions, expected = recording.read(options.replay)
     else:

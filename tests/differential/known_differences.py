@@ -171,7 +171,6 @@ KNOWN = [
     Known("Several faults in one request", r"Produce .*error_code", lambda d: d.kafka != 0 and d.chronik == 21),
     Known("Several faults in one request", r"ConsumerGroupHeartbeat error_code", both_in(42, 112, 128)),
     Known("Several faults in one request", r"TxnOffsetCommit .*error_code", codes((42, 48))),
-    Known("Lenient requests", r"ListOffsets .*error_code", lambda d: d.kafka == 35),
     Known(
         "Lenient requests",
         r"SyncGroup error_code",
@@ -193,11 +192,16 @@ KNOWN = [
         lambda d: d.chronik == 42 and d.request.get("rebalance_timeout_ms") == 0,
         True,
     ),
-    Known("Strict requests", r"FindCoordinator .*error_code", lambda d: d.chronik in (24, 42) and group_is_empty(d)),
+    Known("Strict requests", r"FindCoordinator .*error_code", lambda d: d.chronik == 42 and group_is_empty(d)),
     Known(
         "Strict requests",
         r"IncrementalAlterConfigs .*error_code",
         lambda d: (d.kafka, d.chronik) == (0, 42) and config_of(d)[1].endswith("throttled.rate") and config_of(d)[2] == "0",
+    ),
+    Known(
+        "Addresses of new leaders",
+        r"(Produce|Fetch) node_endpoints",
+        lambda d: d.kafka and d.chronik and all(node in d.chronik for node in d.kafka),
     ),
     Known("Truncated batch", r"Produce .*error_code", codes((87, 2))),
     Known("Unknown producer", r"Produce .*error_code", codes((0, 6), (45, 6)), True),

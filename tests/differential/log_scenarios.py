@@ -93,7 +93,7 @@ class Log:
 
     def list_offsets(self):
         s, (name, _, partition) = self.s, self.where()
-        time = s.pick(-1, -1, -2, -2, -3, -4, -5, 0, BASE_TIME + s.random.randrange(50), 2**63 - 1)
+        time = s.pick(-1, -1, -2, -2, -3, -4, -5, -6, 0, BASE_TIME + s.random.randrange(50), 2**63 - 1)
         s.ask(
             "ListOffsets",
             replica_id=-1,
@@ -244,13 +244,14 @@ class Transactions:
         s = self.s
         if not self.v2 and s.usually(True, False):
             s.ask("AddOffsetsToTxn", group_id=self.group, **self.who())
+        name, topic_id = s.usually(("fixed", s.target.fixed["topic_id"]), ("missing", UNKNOWN_ID))
         s.ask(
             "TxnOffsetCommit",
-            5 if self.v2 else s.version("TxnOffsetCommit", highest=4),
+            s.pick(5, 6) if self.v2 else s.version("TxnOffsetCommit", highest=4),
             group_id=self.group,
             **self.who(),
             topics=[
-                {"name": s.usually("fixed", "missing"), "partitions": [{"partition_index": 0, "committed_offset": s.pick(0, 7)}]}
+                {"name": name, "topic_id": topic_id, "partitions": [{"partition_index": 0, "committed_offset": s.pick(0, 7)}]}
             ],
         )
 

@@ -16,8 +16,9 @@ import sasl_scenarios
 import secured_target
 import security_scenarios
 from chronik_process import Chronikd, free_ports
-from cluster_nodes import default_directory
+from cluster_nodes import Cluster, default_directory
 from kafka_process import Kafka
+from replicated_target import ReplicatedTarget, leader_and_followers
 from secured_target import SecuredTarget
 from sequence import Sequence
 from target import CHRONIK_CONFIG, KAFKA_CONFIG, Target
@@ -30,7 +31,7 @@ class Suite:
     scenarios: list
     chronik: Callable  # both are context managers that start a broker and give its Target
     kafka: Callable
-    recording: pathlib.Path
+    recording: pathlib.Path | None = None
 
     def transcript(self, target, seed, versions):
         sequence = Sequence(target, seed, versions)
@@ -75,6 +76,25 @@ def secured_kafka():
         yield target
 
 
+@contextlib.contextmanager
+def replicated_chronik():
+    with (
+        Cluster(more="[broker]\nfetch_from_followers = true\n") as cluster,
+        contextlib.closing(ReplicatedTarget(cluster.addresses)) as target,
+    ):
+        yield target
+
+
+@contextlib.contextmanager
+def replicated_kafka():
+    with (
+        Kafka(3, (*KAFKA_CONFIG, "replica.fetch.wait.max.ms=20"), default_directory()) as kafka,
+        contextlib.closing(ReplicatedTarget(kafka.addresses)) as target,
+    ):
+        yield target
+
+
+REPLICATED = Suite([leader_and_followers], replicated_chronik, replicated_kafka)
 # Changes of metadata are slow in Kafka, so they get the smallest share.
 PLAIN = Suite(
     [
