@@ -25,7 +25,7 @@ from kafka.record.default_records import DefaultRecordBatchBuilder
 from large_requests import EXISTING, all_lists, exchange
 from secure_nodes import SecureNode, connect, login, set_password
 
-BUDGET_MIB, RATIO_MAX = 256, 1.25
+BUDGET_MIB, CHURN_BUDGET_MIB, RATIO_MAX = 256, 64, 1.25
 OPTIONS = {"args": ["--check-plugins", "off"], "env": {"CHRONIK_BROKER_MEMORY_BUDGET": f"{BUDGET_MIB}MiB"}}
 
 
@@ -170,7 +170,8 @@ def come_and_go(connection, name):
 
 
 def churn():
-    with SecureNode(**OPTIONS) as node:
+    """With a small budget the caches are full early, and any growth after that is a leak."""
+    with SecureNode(**OPTIONS | {"env": {"CHRONIK_BROKER_MEMORY_BUDGET": f"{CHURN_BUDGET_MIB}MiB"}}) as node:
         set_password(connect(node.address), "guest", "guest")
         topics = 0
         for _ in range(int(os.environ.get("CHURN_MINUTES", "60"))):
@@ -190,8 +191,9 @@ def main():
     worst = 0
     for name in sys.argv[1:] or list(loads)[:-1]:
         for what, mib in loads[name]():
-            print(f"{mib / BUDGET_MIB:.2f} of the budget, {mib:.0f} MiB: {what}", flush=True)
-            worst = max(worst, mib / BUDGET_MIB)
+            ratio = mib / (CHURN_BUDGET_MIB if name == "churn" else BUDGET_MIB)
+            print(f"{ratio:.2f} of the budget, {mib:.0f} MiB: {what}", flush=True)
+            worst = max(worst, ratio)
     return worst > RATIO_MAX
 
 
