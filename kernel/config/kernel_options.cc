@@ -29,12 +29,12 @@ Specs BrokerOptions() {
               "tls_ca_file, tls_client_auth }`. They replace `listen`, unless that or `advertised_listener` is set. As a "
               "variable: `INSIDE@0.0.0.0:9092;protocol=plaintext;advertised=host:9092,OUTSIDE@...`."},
       {.section = "broker", .key = "rpc_listen", .type = kHostPort, .default_text = "", .range = "",
-       .doc = "Where other nodes of the cluster connect; empty: the `rpc_addr` of this node's peer entry. What the "
-              "transport's own key `listen` is, unless that is set.",
+       .doc = "Where other nodes connect; empty: the `rpc_addr` of this node's peer entry. It is the default of the "
+              "transport's `listen`.",
        .flag = "rpc-listen", .may_be_empty = true},
       {.section = "broker", .key = "http_listen", .type = kHostPort, .default_text = "127.0.0.1:9644", .range = "",
-       .doc = "Where health, readiness and metrics are served over HTTP: what the metrics exporter's own key "
-              "`listen` is, unless that is set. The exporter has the keys for TLS and a password.",
+       .doc = "Where health, readiness and metrics are served over HTTP. It is the default of the metrics "
+              "exporter's `listen`. The exporter has the keys for TLS and a password.",
        .flag = "http-listen"},
       {.section = "broker", .key = "data_dir", .type = kPath, .default_text = "./chronik-data", .range = "",
        .doc = "Everything this node stores. One process at a time may use it.", .flag = "data-dir"},
@@ -79,35 +79,33 @@ Specs BrokerLimits() {
        .range = "1KiB..1GiB", .doc = "The largest request; a client that announces a larger one is disconnected."},
       {.section = "broker", .key = "max_request_memory_per_connection", .type = kBytes, .default_text = "128MiB",
        .range = "1KiB..16GiB",
-       .doc = "Requests of one connection that are not answered yet, half ones too, and answers that are not sent yet; "
-              "beyond it the connection is not read from, and it waits for one Fetch (up to 55 MiB) at a time. At least "
+       .doc = "Memory for the unanswered requests and unsent responses of one connection. Beyond it the connection "
+              "is not read. One Fetch response, of up to 55 MiB, is pending at a time. At least "
               "`socket_request_max_bytes`."},
       {.section = "broker", .key = "max_request_memory", .type = kBytes, .default_text = "512MiB",
        .range = "1KiB..1TiB",
-       .doc = "The same of all connections together; beyond it only one of them at a time is read from, besides small "
-              "requests, and requests that come slowly or answers that nobody reads end their connections; unread Fetch "
-              "responses are freed instead. At least `max_request_memory_per_connection`; capped at an eighth of "
-              "`memory_budget`."},
+       .doc = "Memory for the requests and responses of all connections. Beyond it large requests are read one at a "
+              "time, unread Fetch responses are freed, and connections that send slowly or do not read are closed. "
+              "At least `max_request_memory_per_connection`. Capped at an eighth of `memory_budget`."},
       {.section = "broker", .key = "message_max_bytes", .type = kBytes, .default_text = "1048588",
        .range = "1KiB..1GiB",
        .doc = "The largest record batch, compressed as it comes. At most `socket_request_max_bytes`, and what the log store takes."},
       {.section = "broker", .key = "log_cleaner_backoff", .type = kDuration, .default_text = "15s",
        .range = "100ms..24h",
-       .doc = "How long a shard waits before it looks again which topics with `cleanup.policy=compact` are to be "
-              "compacted, when there was none."},
+       .doc = "The pause of log compaction when no partition needs it."},
       {.section = "broker", .key = "log_cleaner_dedupe_buffer_size", .type = kBytes, .default_text = "128MiB",
        .range = "1MiB..1TiB",
-       .doc = "Memory for keys while logs are compacted, all shards together, 24 to 48 bytes a key. What has more new "
-              "keys takes several passes. Capped at an eighth of `memory_budget`."},
+       .doc = "Memory for keys during compaction, for all shards together; a key takes 24 to 48 bytes. A partition "
+              "with more new keys than fit is compacted in several passes. Capped at an eighth of `memory_budget`."},
       {.section = "broker", .key = "log_retention_bytes", .type = kInt, .default_text = "-1",
        .range = "-1..9223372036854775807",
-       .doc = "Size of a partition from which on its oldest records are deleted; -1: any. A topic's `retention.bytes` "
-              "comes first."},
+       .doc = "The size beyond which a partition's oldest records are deleted; -1: no limit. A topic's "
+              "`retention.bytes` overrides it."},
       {.section = "broker", .key = "producer_id_expiration", .type = kDuration, .default_text = "24h", .range = "1ms..596h",
        .doc = "How long a partition remembers an idle producer; checked with retention. Keep it above the producers' "
               "`delivery.timeout.ms`, or a late retry is stored twice."},
       {.section = "broker", .key = "log_retention_check_interval", .type = kDuration, .default_text = "5m",
-       .range = "100ms..24h", .doc = "How often leaders look for records that are older or more than is to be kept."},
+       .range = "100ms..24h", .doc = "How often retention by age and by size is applied."},
       {.section = "broker", .key = "log_retention_ms", .type = kInt, .default_text = "604800000",
        .range = "-1..9223372036854775807",
        .doc = "Age at which records are deleted, by their timestamps; -1: never. A topic's `retention.ms` comes first."},
@@ -115,7 +113,7 @@ Specs BrokerLimits() {
        .range = "0..1TiB",
        .doc = "How fast the node reads its logs in the background, to find and repair corrupt entries; 0: never."},
       {.section = "broker", .key = "log_scrub_interval", .type = kDuration, .default_text = "24h", .range = "1s..8760h",
-       .doc = "The least time from the beginning of one such pass over all logs to the next."},
+       .doc = "The least time between the beginnings of two scrubs of all logs."},
       {.section = "broker", .key = "shutdown_timeout", .type = kDuration, .default_text = "30s", .range = "1s..1h",
        .doc = "How long a stop waits for requests that are being served."},
   };
@@ -158,9 +156,9 @@ Specs PluginOptions() {
        .doc = "Loads plugins that offer a draft interface, which the next version may change or drop."},
       {.section = "plugins", .key = "checks", .type = kEnum, .default_text = "auto", .range = "",
        .choices = {"auto", "off", "report", "full"},
-       .doc = "Holds every plugin to the rules of its interface (interfaces/ABI.md) in each call. `report` logs and counts "
-              "what it breaks, `full` ends the process too, `off` costs nothing; `auto`: `full` in a debug build of the "
-              "broker, otherwise `off`.",
+       .doc = "Checks each call of a plugin against the rules of its interface (interfaces/ABI.md). `report` logs "
+              "and counts violations, `full` also ends the process, `off` costs nothing; `auto`: `full` in a debug "
+              "build of the broker, otherwise `off`.",
        .flag = "check-plugins"},
       {.section = "plugins.log_store", .key = "plugin", .type = kString, .default_text = "log_wal", .range = "",
        .doc = "What stores the logs of the partitions."},
@@ -235,8 +233,9 @@ Specs ClusterOptions() {
               "a later state of it. `strict`: besides, after every start each replica waits until it has heard from all "
               "other replicas of its group."},
       {.section = "cluster", .key = "min_insync_replicas", .type = kInt, .default_text = "2", .range = "1..15",
-       .doc = "Replicas that must hold a record before a producer with acks=all is answered, unless the topic says "
-              "otherwise; fewer in sync refuse it. At most `replication_factor`; no more than a topic has replicas."},
+       .doc = "The default of a topic's `min.insync.replicas`: how many replicas must hold a record before a "
+              "producer with acks=all gets its response. With fewer in sync, the record is refused. At most "
+              "`replication_factor`; capped at a topic's number of replicas."},
       {.section = "cluster.peers", .key = "nodes", .type = kPeers, .default_text = "", .range = "",
        .doc = "All nodes, this one too: `{ id, addr = \"host:kafka_port\", rpc_addr = \"host:port\", rack, "
               "datacenter }`; `rpc_addr` is the Kafka port + 10000 unless it is given. As a variable: "
@@ -249,13 +248,13 @@ Specs ClusterOptions() {
               "be left out.",
        .environment = "CHRONIK_CLUSTER_DISCOVERY_MODE"},
       {.section = "cluster.discovery", .key = "dns_service", .type = kString, .default_text = "", .range = "",
-       .doc = "The name whose SRV records list the nodes, like `_chronik._tcp.brokers.default.svc.cluster.local`: what "
-              "the discovery's own key `service` is, unless that is set.",
+       .doc = "The name whose SRV records list the nodes, like `_chronik._tcp.brokers.default.svc.cluster.local`. "
+              "It is the default of the discovery's `service`.",
        .environment = "CHRONIK_CLUSTER_DNS_SERVICE", .may_be_empty = true},
       {.section = "cluster.discovery", .key = "founders", .type = kInt, .default_text = "0", .range = "0..64",
-       .doc = "Without [cluster.peers]: how many nodes discovery names when the cluster is founded, the same on each of "
-              "them. The first answer with exactly so many nodes, this one among them, is who founds it; with more or "
-              "fewer a new node waits. 0: it joins a cluster that exists, and founds none."},
+       .doc = "Without [cluster.peers]: the number of nodes that bootstrap the cluster, the same on each of them. A "
+              "new node waits until discovery names exactly that many, itself included; they become the initial "
+              "voters. 0: the node only joins an existing cluster."},
   };
 }
 
@@ -297,8 +296,8 @@ Specs BalancerOptions() {
 Specs GroupOptions() {
   return {
       {.section = "groups", .key = "offsets_topic_partitions", .type = kInt, .default_text = "50", .range = "1..1000",
-       .doc = "Partitions of `__consumer_offsets`, when the first consumer group has it created: over so many leaders "
-              "the groups are spread. Cannot be changed later."},
+       .doc = "The number of partitions with which `__consumer_offsets` is created. Their leaders coordinate the "
+              "groups. Cannot be changed later."},
       {.section = "groups", .key = "initial_rebalance_delay", .type = kDuration, .default_text = "3s",
        .range = "0s..10m",
        .doc = "How long an empty group waits for more members before its first assignment."},
@@ -320,8 +319,8 @@ Specs GroupOptions() {
 Specs TransactionOptions() {
   return {
       {.section = "transactions", .key = "state_topic_partitions", .type = kInt, .default_text = "50", .range = "1..1000",
-       .doc = "Partitions of `__transaction_state`, when the first transactional producer has it created: over so many "
-              "leaders the transactional ids are spread. Cannot be changed later."},
+       .doc = "The number of partitions with which `__transaction_state` is created. Their leaders coordinate the "
+              "transactions. Cannot be changed later."},
       {.section = "transactions", .key = "max_timeout", .type = kDuration, .default_text = "15m", .range = "1s..24h",
        .doc = "The longest transaction timeout that a producer may ask for."},
       {.section = "transactions", .key = "id_expiration", .type = kDuration, .default_text = "168h",
@@ -342,8 +341,8 @@ Specs RaftOptions() {
       {.section = "raft", .key = "heartbeat_interval_ms", .type = kInt, .default_text = "100", .range = "10..20000",
        .doc = "How often a leader shows that it lives."},
       {.section = "raft", .key = "snapshot_max_log_size_mb", .type = kInt, .default_text = "64", .range = "1..1048576",
-       .doc = "Log written since the last snapshot, in MiB, that asks for the next one: the metadata's log is cut off, and "
-              "a partition uploads a chunk to the archive.",
+       .doc = "The growth of a log, in MiB, after which the metadata's log is truncated, or a partition uploads a "
+              "chunk to the archive.",
        .environment = "CHRONIK_RAFT_SNAPSHOT_SIZE_MB"},
       {.section = "raft", .key = "snapshot_min_interval_entries", .type = kInt, .default_text = "10000",
        .range = "1..1000000000", .doc = "The least number of entries between two snapshots. A chunk waits for them only until it has four "
@@ -372,8 +371,8 @@ Specs RaftOptions() {
               "frame."},
       {.section = "raft.advanced", .key = "recovery_max_bytes_per_second", .type = kBytes, .default_text = "256MiB",
        .range = "0..1TiB",
-       .doc = "What this node sends to replicas that are catching up, and likewise what its own receive, of all partitions "
-              "together; 0: no limit. New messages are not held up by it."},
+       .doc = "The rate at which this node sends to replicas that catch up, and at which its own replicas catch up, "
+              "for all partitions together; 0: no limit. It does not slow new records."},
   };
 }
 

@@ -16,6 +16,7 @@ sys.path.insert(0, str(TOOLS / "lint"))
 import classes
 import docs
 import layers
+import names
 import size
 
 LAYERS = """\
@@ -111,6 +112,14 @@ class ClassesTest(unittest.TestCase):
         sources = {"k/c.h": "class C {\n  int a_;\n};", "k/a.cc": "C::C() {}", "k/b.cc": "std::string C::F() {}"}
         figures = classes.measure({pathlib.Path(name): text for name, text in sources.items()})
         self.assertEqual([len(list(classes.check(figures, listed))) for listed in ("k/C 30 2", "", "k/C 30 3")], [0, 1, 2])
+
+
+class NamesTest(unittest.TestCase):
+    def test_only_names_that_do_not_exist_are_reported(self):
+        keys = names.config_keys("## [broker]\n| `data_dir` | a path |\n")
+        line = "`broker.data_dir` `broker.no_key` `chronik_up` `chronik_no` `chronikctl topic list x` `chronikctl topic no`"
+        self.assertEqual(list(names.unknown_names(line, keys, {"topic list"}, {"chronik_up"})),
+                         ["broker.no_key", "chronik_no", "chronikctl topic no"])
 
 
 class SizeTest(Tree):
