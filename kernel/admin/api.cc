@@ -142,6 +142,7 @@ void Api::Health(Call call) {
 }
 
 void Api::SafeToStop(Call call) {
+  if (facts_.retired && facts_.retired()) return call.respond({200, RenderReasons("safe", {})});
   broker_.DescribeConfirmedCluster(
       JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
         const std::vector<Reason> reasons = WhyNotStop(cluster, partitions);

@@ -8,8 +8,9 @@
 namespace chronik::admin {
 
 Respond Audited(security::AuditSink& audit, const Request& request, std::string arguments, Respond respond) {
-  security::AuditEvent event{security::AuditEvent::Kind::kChange, request.principal,   "admin", request.address,
-                             request.method + " " + request.path, std::move(arguments)};
+  security::AuditEvent event{
+      security::AuditEvent::Kind::kChange, request.principal,   request.listener, request.address,
+      request.method + " " + request.path, std::move(arguments)};
   return [&audit, event = std::move(event), respond = std::move(respond)](Response response) mutable {
     // An invalid body may be a password that was sent to the wrong route.
     if (response.status == 400 || !response.change.empty()) event.detail = response.change;

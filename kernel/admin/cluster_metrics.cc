@@ -32,6 +32,22 @@ host::GaugeFamily LagOfGroups(const model::GroupsReport& report) {
   return family;
 }
 
+// The smaller topics beyond the limit share one series.
+host::GaugeFamily SizeOfTopics(const char* name, const char* help, const ClusterStatus& status,
+                               uint64_t TopicUsage::* size) {
+  constexpr size_t kTopicsMax = 1000;
+  host::GaugeFamily family{name, help, {}};
+  auto& series = family.series;
+  for (const auto& [topic, usage] : status.usage)
+    series.push_back({{{"topic", topic}}, static_cast<double>(usage.*size)});
+  if (series.size() <= kTopicsMax) return family;
+  std::ranges::stable_sort(series, std::greater{}, [](const auto& one) { return one.second; });
+  double rest = 0;
+  for (; series.size() > kTopicsMax; series.pop_back()) rest += series.back().second;
+  series.push_back({{{"topic", "(other)"}}, rest});
+  return family;
+}
+
 host::GaugeFamily Conditions(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings) {
   std::map<std::string_view, double> counts;
   for (const auto* list : {&reasons, &warnings}) {
@@ -107,6 +123,10 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
       Conditions(status.reasons, warnings),
       Single("chronik_consumer_groups", "Groups that this node coordinates", status.groups.groups.size()),
       LagOfGroups(status.groups),
+      SizeOfTopics("chronik_topic_local_bytes", "Size of the topic's replicas on this node", status,
+                   &TopicUsage::local_bytes),
+      SizeOfTopics("chronik_topic_archived_bytes", "Archived size of the partitions that this node leads", status,
+                   &TopicUsage::led_archived_bytes),
   };
   AddDatacenters(status.cluster.datacenters, families);
   return families;

@@ -16,6 +16,7 @@ struct Request {
   std::string body;
   std::string principal = {};  // "uid:1000" on the Unix socket; unknown over TCP
   std::string address = {};    // the client's IP address, or "unix"
+  std::string listener = "admin";
 };
 
 struct Response {

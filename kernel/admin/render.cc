@@ -54,6 +54,10 @@ Json::Value Replica(const model::ReplicaReport& replica) {
   out["log_start_offset"] = Json::Int64(replica.log_start_offset.value);
   out["high_watermark"] = Json::Int64(replica.high_watermark.value);
   out["log_end_offset"] = Json::Int64(replica.log_end_offset.value);
+  out["local_bytes"] = Json::UInt64(replica.local_bytes);
+  out["archived_bytes"] = Json::UInt64(replica.archived_bytes);
+  out["produced_bytes"] = Json::UInt64(replica.produced_bytes);
+  out["fetched_bytes"] = Json::UInt64(replica.fetched_bytes);
   out["failed"] = replica.failed;
   out["disk_full"] = replica.disk_full;
   if (replica.role != raft::Role::kLeader) return out;

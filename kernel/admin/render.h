@@ -52,6 +52,8 @@ struct ProgramFacts {
   std::string http_address = {};  // as it was bound; empty if there is no HTTP listener
   std::vector<Listener> listeners = {};
   std::string commit = {};
+  std::function<bool()> retired = {};  // whether this node has been decommissioned
+  std::function<model::DiskSpace()> disk_space = {};
 };
 
 std::string RenderCluster(const model::ClusterReport& report);

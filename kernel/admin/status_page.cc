@@ -7,6 +7,7 @@
 #include <set>
 
 #include "kernel/admin/html.h"
+#include "kernel/base/size_text.h"
 
 namespace chronik::admin {
 namespace {
@@ -134,7 +135,23 @@ Html Reasons(const char* title, const std::vector<Reason>& reasons) {
   });
 }
 
-Html Nodes(const ClusterStatus& status) {
+// Only the nodes of a cluster measure their disks by themselves.
+Html Disk(model::MemberReport member, NodeId self, const ProgramFacts& facts) {
+  if (const auto own = member.id == self && facts.disk_space ? facts.disk_space() : model::DiskSpace();
+      own.total_bytes > 0) {
+    member.disk_bytes = static_cast<uint64_t>(own.total_bytes);
+    member.disk_used_bytes = static_cast<uint64_t>(own.total_bytes - own.usable_bytes);
+  }
+  if (!member.alive || member.disk_bytes == 0) return "unknown";
+  return Html(member.disk_used_bytes * 100 / member.disk_bytes) + " % of " + SizeText(member.disk_bytes);
+}
+
+Html Release(const std::string& software) {
+  const size_t begin = software.find(' ') + 1;  // "chronik 1.2.3 (commit ...)"
+  return software.substr(begin, software.find(' ', begin) - begin);
+}
+
+Html Nodes(const ClusterStatus& status, const ProgramFacts& facts) {
   std::map<NodeId, size_t> leaders;
   std::map<NodeId, size_t> replicas;
   for (const PartitionReport& partition : status.partitions) {
@@ -142,8 +159,8 @@ Html Nodes(const ClusterStatus& status) {
     for (const NodeId node : partition.replicas) ++replicas[node];
   }
   const model::ClusterReport& cluster = status.cluster;
-  return Section("Nodes", {"Node", "State", "Address", "Rack", "Metadata", "Leaders", "Replicas"}, cluster.members,
-                 kRowsMax, [&](const model::MemberReport& m) {
+  return Section("Nodes", {"Node", "State", "Address", "Rack", "Metadata", "Leaders", "Replicas", "Disk", "Version"},
+                 cluster.members, kRowsMax, [&](const model::MemberReport& m) {
                    const char* state = !m.alive         ? "down"
                                        : m.stuck        ? "stuck"
                                        : !m.store_works ? "disk hangs"
@@ -155,7 +172,8 @@ Html Nodes(const ClusterStatus& status) {
                    const char* role = cluster.metadata_leader == m.id ? "leader" : votes ? "voter" : "observer";
                    return Html::Row("td", {m.id.value, Judged(m.alive && m.ready && !m.stuck && m.store_works, state),
                                            m.host.empty() ? Html() : Html(m.host) + ":" + m.port, m.rack, role,
-                                           leaders[m.id], replicas[m.id]});
+                                           leaders[m.id], replicas[m.id], Disk(m, cluster.self, facts),
+                                           m.id == cluster.self ? facts.version : Release(m.software)});
                  });
 }
 
@@ -166,6 +184,31 @@ Html Datacenters(const model::DatacentersReport& report) {
                                           : Judged(false, "unknown");
                    return Html::Row("td", {d.name, d.name == report.primary ? "primary" : "", ListOf(d.nodes),
                                            Judged(d.connected == d.nodes, d.connected.size()), d.leaders, lag});
+                 });
+}
+
+Html Moves(const ClusterStatus& status) {
+  std::vector<const PartitionReport*> moving;
+  for (const PartitionReport& partition : status.partitions) {
+    if (!partition.previous.empty()) moving.push_back(&partition);
+  }
+  if (moving.empty()) return {};
+  return Section("Moves", {"Partition", "From", "To", "In sync", "State"}, moving, kReasonRowsMax,
+                 [](const PartitionReport* p) {
+                   return Html::Row(
+                       "td", {TopicLink(p->topic) + "-" + p->partition.value, ListOf(p->previous), ListOf(p->replicas),
+                              ListOf(p->in_sync), Judged(!p->move_stalled, p->move_stalled ? "stalled" : "moving")});
+                 });
+}
+
+Html Archive(const model::ClusterReport& cluster) {
+  if (!cluster.has_sink) return {};
+  return Section("Archive", {"Node", "State", "Not yet uploaded", "Lag"}, cluster.members, kRowsMax,
+                 [](const model::MemberReport& m) {
+                   if (!m.archive) return Html::Row("td", {m.id.value, Judged(false, "unknown"), "", ""});
+                   const bool works = m.archive->error.empty();
+                   return Html::Row("td", {m.id.value, Judged(works, works ? "working" : m.archive->error),
+                                           SizeText(m.archive->pending_bytes), Html(m.archive->lag_seconds) + " s"});
                  });
 }
 
@@ -198,9 +241,13 @@ Html Groups(const model::GroupsReport& report) {
 Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
   const Troubles troubles(status.reasons);
   const std::vector<TopicSummary> topics = SummarizeTopics(status.partitions, troubles);
-  const auto topic_row = [](const TopicSummary& t) {
-    return Html::Row("td",
-                     {TopicLink(t.name), t.partitions, t.replicas, Problems(t.offline), Problems(t.under_replicated)});
+  const auto topic_row = [&status](const TopicSummary& t) {
+    static constexpr TopicUsage kNoReplica;
+    const TopicUsage& usage = status.usage.contains(t.name) ? status.usage.at(t.name) : kNoReplica;
+    const auto rate = [](const std::optional<uint64_t>& bytes) { return bytes ? SizeText(*bytes) + "/s" : ""; };
+    return Html::Row("td", {TopicLink(t.name), t.partitions, t.replicas, Problems(t.offline),
+                            Problems(t.under_replicated), SizeText(usage.local_bytes), SizeText(usage.archived_bytes),
+                            rate(usage.produced_per_second), rate(usage.fetched_per_second)});
   };
   const auto plugin_row = [](const PluginFacts& plugin) {
     const std::string failure = plugin.failure ? plugin.failure() : "";
@@ -210,9 +257,10 @@ Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
   return Tiles(status, topics.size(), troubles) + Reasons("Why the cluster is unhealthy", status.reasons) +
          Reasons("Warnings", Warnings(status.cluster, status.partitions)) +
          (status.cluster.datacenters.datacenters.empty() ? Html() : Datacenters(status.cluster.datacenters)) +
-         Nodes(status) +
-         Section("Topics", {"Topic", "Partitions", "Replicas", "Offline", "Under-replicated"}, topics, kRowsMax,
-                 topic_row) +
+         Nodes(status, facts) + Moves(status) + Archive(status.cluster) +
+         Section("Topics, with the sizes and rates of this node's replicas",
+                 {"Topic", "Partitions", "Replicas", "Offline", "Under-replicated", "Local", "Archived", "In", "Out"},
+                 topics, kRowsMax, topic_row) +
          Groups(status.groups) +
          Section("Plugins of this node", {"Kind", "Plugin", "Version", "Vendor", "State"}, facts.plugins, kRowsMax,
                  plugin_row);
@@ -247,7 +295,7 @@ Html Subtitle(const ClusterStatus& status, const ProgramFacts& facts) {
       age < kStaleSeconds ? Html() : Judged(false, Html(" The broker is slow; this is ") + age + " s old.");
   return Html::Element("p", Html("Cluster ") + (id.empty() ? "(not formed yet)" : id) + " as node " +
                                 status.cluster.self.value + " sees it. Version " + facts.version + " (commit " +
-                                facts.commit + ")." + stale);
+                                facts.commit + "). Cluster version " + status.cluster.cluster_version + "." + stale);
 }
 
 }  // namespace

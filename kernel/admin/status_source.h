@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "kernel/admin/health.h"
+#include "kernel/admin/topic_usage.h"
 #include "kernel/broker/admin.h"
 
 namespace chronik::admin {
@@ -21,6 +22,7 @@ struct ClusterStatus {
   std::vector<Reason> reasons;
   model::GroupsReport groups;
   std::chrono::steady_clock::time_point taken;
+  std::map<std::string, TopicUsage> usage = {};
 };
 
 class StatusSource {

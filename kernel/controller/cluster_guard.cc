@@ -32,6 +32,7 @@ void ClusterGuard::OnHello(NodeId id, const cluster::Hello& hello) {
   const bool outdated = hello.cluster_id.empty() && hello.incarnation == peer.identity.incarnation;
   peer.identity = {id, hello.incarnation, outdated ? peer.identity.cluster_id : hello.cluster_id};
   peer.revision = hello.revision;
+  peer.software = hello.software;
   peer.highest_version = hello.highest_cluster_version;
   peer.present_until = {};
   Judge(peer);

@@ -39,6 +39,7 @@ class ClusterGuard final : public replica::Peers {
   void Send(GroupId group, replica::PeerMessage message) override;
 
   membership::PeerIdentity IdentityOf(NodeId id) const;
+  std::string SoftwareOf(NodeId id) const { return peers_.contains(id) ? peers_.at(id).software : ""; }
   // See cluster::Hello::revision.
   uint16_t RevisionOf(NodeId id) const;
   // The highest cluster version that each node supports, by its latest handshake. It includes this node.
@@ -51,9 +52,10 @@ class ClusterGuard final : public replica::Peers {
     membership::PeerIdentity identity;
     uint16_t revision = 0;
     metadata::ClusterVersion highest_version = 0;  // 0: it has not been admitted
-    bool up = false;                               // as the transport says, whatever its cluster
-    Instant present_until;                         // for a node of another cluster that is heard from and not connected
-    std::string reported;                          // the other cluster's id, once it is in the log
+    std::string software;
+    bool up = false;        // as the transport says, whatever its cluster
+    Instant present_until;  // for a node of another cluster that is heard from and not connected
+    std::string reported;   // the other cluster's id, once it is in the log
   };
 
   void Judge(Peer& peer);

@@ -65,7 +65,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
       reconciler_(context_, identity_, managers),
       throttles_(context_, metadata_, usages_, recovery_limits),
       reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_,
-                           datacenters_, self_tests_, managers}) {
+                           datacenters_, self_tests_, usages_, managers}) {
   CHRONIK_CHECK(settings.founders.empty() || std::ranges::count(settings.founders, settings.node_id) == 1)
       << "a founder's list has to name it";
   if (environment.sink != nullptr) {

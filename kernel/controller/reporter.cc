@@ -29,6 +29,9 @@ model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
   out.archived_offset = manifest.end.offset;
   out.archived_chunks = manifest.chunks.size();
   for (const archive::Chunk& chunk : manifest.chunks) out.archived_bytes += chunk.object_bytes;
+  out.local_bytes = replica.log_bytes();
+  out.produced_bytes = partition.context().produced_bytes;
+  out.fetched_bytes = partition.context().fetched_bytes;
   out.failed = replica.failed() || replica.damaged();
   out.writes_refused = replica.writes_refused();
   out.tier_unreadable = partition.archive().tier_unreadable();
@@ -136,6 +139,11 @@ void Reporter::AddStatus(model::MemberReport& member) const {
   const metadata::MetadataImage& image = *from_.metadata.image();
   member.other_directory = from_.peers.HasOtherDirectory(member.id, image);
   member.ready = from_.statuses.IsReady(member.id);
+  member.software = from_.guard.SoftwareOf(member.id);
+  if (const model::NodeUsage* const usage = from_.usages.UsageOf(member.id)) {
+    member.disk_bytes = usage->disk_bytes;
+    member.disk_used_bytes = usage->used_bytes;
+  }
   const model::NodeStatus* const status = from_.statuses.StatusOf(member.id);
   if (status == nullptr) return;
   if (status->evidence) member.findings = status->evidence->findings;

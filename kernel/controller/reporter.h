@@ -13,6 +13,7 @@
 #include "kernel/controller/self_tests.h"
 #include "kernel/controller/status_exchange.h"
 #include "kernel/controller/upgrades.h"
+#include "kernel/controller/usage_exchange.h"
 #include "kernel/model/reports.h"
 #include "kernel/partition/partition_manager.h"
 
@@ -33,6 +34,7 @@ class Reporter {
     const Upgrades& upgrades;
     Datacenters& datacenters;
     SelfTests& self_tests;
+    const UsageExchange& usages;
     const partition::PartitionManagers& managers;
   };
 

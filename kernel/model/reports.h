@@ -67,7 +67,10 @@ struct MemberReport {
   bool store_works = true;
   std::vector<Finding> findings = {};
   std::vector<std::string> other_settings =
-      {};  // the keys of the cluster's settings in which it differs from this node
+      {};                     // the keys of the cluster's settings in which it differs from this node
+  std::string software = {};  // empty: not known
+  uint64_t disk_bytes = 0;    // 0: not known
+  uint64_t disk_used_bytes = 0;
 };
 
 struct ClusterReport {
@@ -122,6 +125,9 @@ struct ReplicaReport {
   uint64_t archived_chunks = 0;
   uint64_t archived_bytes = 0;
   bool tier_unreadable = false;
+  uint64_t local_bytes = 0;
+  uint64_t produced_bytes = 0;  // by clients of this node, since it opened the replica
+  uint64_t fetched_bytes = 0;
 };
 
 struct PartitionReport {

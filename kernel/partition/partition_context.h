@@ -33,6 +33,8 @@ struct PartitionContext {
   std::shared_ptr<TopicTraffic> topic_traffic =
       nullptr;                // from the first client on, so that idle topics have no series
   uint64_t client_bytes = 0;  // written and read at this leader since the balancer's last sample
+  uint64_t produced_bytes = 0;
+  uint64_t fetched_bytes = 0;
 };
 
 }  // namespace chronik::partition

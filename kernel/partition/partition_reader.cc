@@ -143,6 +143,7 @@ void PartitionReader::FillIn(const model::FetchItem& item, Offset end, replica::
                              model::FetchOutcome& out) const {
   out.records = std::move(read.batches);
   if (replica_.is_ready()) context_.client_bytes += out.records.size();
+  context_.fetched_bytes += out.records.size();
   context_.traffic().fetched_bytes += out.records.size();
   out.more = read.next < end;
   if (item.read_committed) out.aborted = context_.state.producers().transactions().Aborted(item.offset, read.next);

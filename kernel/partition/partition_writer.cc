@@ -329,6 +329,7 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
   context_.state.OnAppended(info, base_offset, now);
   writes_.OnAppended(bytes);
   context_.client_bytes += bytes;
+  context_.produced_bytes += bytes;
   context_.traffic().produced_bytes += bytes;
   context_.traffic().produced_records += static_cast<uint64_t>(info.record_count);
 }

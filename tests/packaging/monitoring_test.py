@@ -27,6 +27,7 @@ QUERIES = [
     'chronik_raft_rpc_latency_ms{rpc="AppendEntries",quantile="0.99"}',
     'chronik_raft_rpc_errors_total{rpc="AppendEntries",error="timeout"}', 'chronik_raft_follower_lag{follower_id="2"}',
     'chronik_raft_election_count{partition="0"}', 'chronik_raft_election_latency_ms{partition="0"}',
+    'chronik_raft_election_latency_ms{partition="0",quantile="0.99"}',
     'chronik_raft_election_latency_ms{quantile="0.99"}', 'chronik_raft_snapshot_count{partition="0"}',
     'chronik_raft_snapshot_size_bytes{partition="0"}', 'chronik_raft_snapshot_apply_latency_ms{partition="0"}',
     'chronik_raft_snapshot_apply_latency_ms{quantile="0.99"}']
