@@ -6,6 +6,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -20,13 +21,16 @@
 
 namespace chronik::api {
 
+class Call;
+
 // The objects outlive all requests.
 struct SecurityServices {
-  const security::Authorizer* authorizer = nullptr;  // null: everything is allowed
-  security::AuditSink* audit = nullptr;              // may be null
-  security::CredentialChecker* checker = nullptr;    // needed for PLAIN and OAUTHBEARER
-  std::vector<security::Mechanism> mechanisms = {};  // of SASL listeners
-  Duration max_session_lifetime{};                   // 0: none
+  const security::Authorizer* authorizer = nullptr;       // null: everything is allowed
+  security::AuditSink* audit = nullptr;                   // may be null
+  security::CredentialChecker* checker = nullptr;         // needed for PLAIN and OAUTHBEARER
+  std::vector<security::Mechanism> mechanisms = {};       // of SASL listeners
+  Duration max_session_lifetime{};                        // 0: none
+  std::function<void(std::unique_ptr<Call>)> admin = {};  // serves ChronikAdmin; may be empty
 };
 
 class Services {

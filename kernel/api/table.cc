@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/base/endian.h"
+#include "kernel/protocol/chronik_admin.h"
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/api_versions.h"
 
@@ -87,6 +88,16 @@ constexpr std::array kApis = {
 };
 static_assert(std::ranges::is_sorted(kApis, {}, &ApiEntry::key));
 
+constexpr ApiEntry kChronikAdmin{protocol::ChronikAdminRequest::kApiKey,
+                                 "ChronikAdmin",
+                                 0,
+                                 0,
+                                 [](CallPtr call) {
+                                   const auto& serve = call->services.security().admin;
+                                   serve(std::move(call));
+                                 },
+                                 Rule(kDescribeCluster, kDescribeConfigsCluster, kAlterCluster)};
+
 constexpr int16_t kProduceKey = 0;
 constexpr int16_t kFetchKey = 1;
 constexpr int16_t kOffsetCommitKey = 8;
@@ -137,6 +148,8 @@ void Dispatch(Services& services, ShardId shard, Bytes frame, Call::AnswerSink s
     return call->Close("a malformed request header: " + header.error().message);
   }
   const int16_t key = call->header.api_key;
+  if (key == kChronikAdmin.key && call->version() == 0 && services.security().admin)
+    return Serve(kChronikAdmin, std::move(call));
   const auto api = std::ranges::lower_bound(kApis, key, {}, &ApiEntry::key);
   if (api == kApis.end() || api->key != key) return call->Close("unknown API key " + std::to_string(key));
   const int16_t version = call->version();

@@ -22,6 +22,7 @@ DEFINE_string(http_listen, "", "Where health and metrics are served (broker.http
 DEFINE_string(data_dir, "", "Where this node stores everything (broker.data_dir).");
 DEFINE_string(check_plugins, "", "How plugins are held to their contract (plugins.checks): off, report or full.");
 DEFINE_string(plugin_dir, "", "Where plugins are looked for (broker.plugin_dir).");
+DEFINE_bool(dev, false, "Run a throw-away broker for tests, and print its address. Its data is deleted when it ends.");
 DEFINE_bool(restore, false, "Found a new cluster in an empty data directory from the archive in the snapshot sink.");
 DEFINE_string(restore_from, "", "The same, if the sink holds several clusters.");
 DEFINE_bool(restore_skip_damaged, false, "With --restore: start each partition behind its last damaged chunk.");
@@ -47,7 +48,7 @@ struct FlagRow {
   bool overrides = false;  // a key of the registry
 };
 
-constexpr std::array<FlagRow, 21> kFlags = {{{"config", "FILE"},
+constexpr std::array<FlagRow, 22> kFlags = {{{"config", "FILE"},
                                              {"cluster-config", "FILE"},
                                              {"node-id", "N", Action::kServe, true},
                                              {"listen", "HOST:PORT", Action::kServe, true},
@@ -57,6 +58,7 @@ constexpr std::array<FlagRow, 21> kFlags = {{{"config", "FILE"},
                                              {"data-dir", "DIR", Action::kServe, true},
                                              {"plugin-dir", "DIR", Action::kServe, true},
                                              {"check-plugins", "LEVEL", Action::kServe, true},
+                                             {"dev", ""},
                                              {"restore", ""},
                                              {"restore-from", "CLUSTER_ID"},
                                              {"restore-skip-damaged", ""},
@@ -111,6 +113,8 @@ class Scanner {
     for (const std::string_view name : {"config", "cluster-config"}) {
       if (values_.contains(name)) out_.config_files.push_back(values_[name]);
     }
+    if (out_.dev && values_.contains("data-dir"))
+      Refuse("--dev does not go with --data-dir: it makes a directory of its own in $TMPDIR");
     if (problems_.empty()) return std::move(out_);
     return Error{ErrorCode::kConfig, problems_};
   }
@@ -151,6 +155,7 @@ class Scanner {
     }
     if (row.value.empty() && text != "true") return;  // --check-config=false
     if (row.overrides) out_.overrides.emplace(row.name, text);
+    if (row.name == "dev") out_.dev = true;
     if (row.name == "restore-from") out_.restore = text;
     if (row.name == "restore" && !out_.restore) out_.restore = "";
     if (row.name == "restore-skip-damaged") out_.restore_skips_damage = true;

@@ -29,6 +29,7 @@ struct CommandLine {
   std::optional<uint16_t> highest_cluster_version;  // --version-compat=v1.x
   std::optional<std::string> restore;               // --restore: empty, or the cluster id of --restore-from
   bool restore_skips_damage = false;
+  bool dev = false;
   std::vector<std::string> config_files;         // --config, then --cluster-config
   std::map<std::string, std::string> overrides;  // flags that override a key: "data-dir" -> value (Inputs::flags)
 };

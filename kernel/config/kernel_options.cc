@@ -126,6 +126,11 @@ Specs AdminOptions() {
               "`admin.sock` in the data directory, which only the broker's own user can open; `off`; or the host:port "
               "of a loopback address, which every user of this machine can reach. There is no authentication, so that "
               "other addresses are refused."},
+      {.section = "admin", .key = "remote", .type = kEnum, .default_text = "authorized", .range = "",
+       .choices = {"authorized", "open", "off"},
+       .doc = "Who may use the admin API through the Kafka listeners, as `chronikctl --bootstrap` does. `authorized`: "
+              "clients that the ACLs allow, and nobody without `security.authorization`. `open`: the same, but "
+              "everybody without `security.authorization`."},
   };
 }
 

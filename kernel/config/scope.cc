@@ -50,6 +50,7 @@ constexpr auto kScopesByPrefix = std::to_array<std::pair<std::string_view, Scope
     {"broker.plugin_dir", Scope::kCopied},
     {"cluster.restart_check", Scope::kCopied},
     {"cluster.discovery.", Scope::kCopied},
+    {"admin.remote", Scope::kCopied},
     {"raft.", Scope::kCopied},
     {"plugins.", Scope::kCopied},
 });

@@ -145,7 +145,8 @@ Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint6
     auto identity = ReadIdentity(data_dir);
     if (identity.ok() && identity->retired) {
       return Error{ErrorCode::kConfig, "this node was decommissioned; move the data directory " +
-                                           fs::absolute(data_dir).string() + " aside to join as a new broker"};
+                                           fs::absolute(data_dir).string() +
+                                           " aside to join as a new broker, as `chronikctl cluster rejoin` does"};
     }
     if (!identity.ok() || identity->node == node) return identity;
     return Error{ErrorCode::kConfig, "the data directory " + fs::absolute(data_dir).string() + " belongs to node " +

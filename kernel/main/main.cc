@@ -18,6 +18,7 @@
 #include "kernel/main/glog_sink.h"
 #include "kernel/main/machine.h"
 #include "kernel/main/node.h"
+#include "kernel/main/scratch_directory.h"
 #include "kernel/main/setup.h"
 #include "kernel/metadata/cluster_version.h"
 #include "kernel/records/producer_state.h"
@@ -79,7 +80,7 @@ void PrintFormats() {
             << "cluster versions    1 to " << chronik::metadata::kNewestClusterVersion << "\n";
 }
 
-int Serve(chronik::main::Setup setup) {
+int Serve(chronik::main::Setup setup, bool prints_address) {
   chronik::main::RaiseOpenFileLimit();
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
     return Refuse(logging.error(), ExitCodeFor(logging.error()));
@@ -97,6 +98,7 @@ int Serve(chronik::main::Setup setup) {
   // Threads of a plugin that did not stop may use the node and their own statics until the process is gone.
   const auto end = [](bool all_stopped, int code) {
     if (!all_stopped) ::_exit(code);
+    g_node = nullptr;
     return code;
   };
   if (const chronik::Status started = node.Start(); !started.ok()) {
@@ -104,6 +106,7 @@ int Serve(chronik::main::Setup setup) {
     const bool all_stopped = node.Stop();
     return end(all_stopped, node.exit_code() != 0 ? node.exit_code() : ExitCodeFor(started.error()));
   }
+  if (prints_address && !node.address().empty()) std::cout << node.address() << std::endl;
   const int code = node.WaitForStop();
   CHRONIK_LOG(kInfo) << "stopping";
   const bool all_stopped = node.Stop();
@@ -119,7 +122,7 @@ void OpenStandardStreams() {
 }
 
 int Run(int argc, char** argv) {
-  const auto command_line = chronik::config::ParseCommandLine(argc, argv);
+  auto command_line = chronik::config::ParseCommandLine(argc, argv);
   if (!command_line.ok()) return Refuse(command_line.error(), kExitUsage);
   switch (command_line->action) {
     case CommandLine::Action::kHelp: return Print(chronik::config::HelpText());
@@ -131,6 +134,12 @@ int Run(int argc, char** argv) {
     case CommandLine::Action::kCheckConfig:
     case CommandLine::Action::kExplain:
     case CommandLine::Action::kPrintConfig: break;
+  }
+  chronik::main::ScratchDirectory scratch;
+  if (command_line->dev) {
+    const auto directory = scratch.Create();
+    if (!directory.ok()) return Refuse(directory.error(), kExitIoError);
+    command_line->overrides["data-dir"] = *directory;
   }
   auto setup = chronik::main::SetUp(*command_line);
   if (!setup.ok()) return Refuse(setup.error(), kExitConfig);
@@ -147,7 +156,7 @@ int Run(int argc, char** argv) {
       return 0;
     case CommandLine::Action::kExplain: return Print(chronik::config::Explain(setup->config, command_line->argument));
     case CommandLine::Action::kPrintConfig: return Print(chronik::config::PrintConfig(setup->config));
-    default: return Serve(*std::move(setup));
+    default: return Serve(*std::move(setup), command_line->dev);
   }
 }
 

@@ -430,8 +430,8 @@ Status Node::Start() {
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
-  n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), clocks, &RandomValue<uint32_t>,
-                                          n.security->services());
+  n.api =
+      std::make_unique<api::Services>(n.broker->on_each_shard(), clocks, &RandomValue<uint32_t>, n.ClientServices());
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);
   n.server->Accept(*n.dispatcher);
   n.phase.store(Impl::Phase::kServing);
@@ -448,6 +448,11 @@ int Node::WaitForStop() {
 }
 
 int Node::exit_code() const { return impl_->exit_code.load(); }
+
+std::string Node::address() const {
+  if (impl_->phase != Impl::Phase::kServing) return "";
+  return config::HostPort{impl_->broker->settings().host, impl_->broker->settings().port}.ToString();
+}
 
 void Node::RequestStop() { Impl::Raise(impl_->stop_event); }
 

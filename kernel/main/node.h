@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
 #include "kernel/base/result.h"
 #include "kernel/main/setup.h"
@@ -22,6 +23,8 @@ class Node {
   int WaitForStop();
   // Of the part that failed for good; 0: none did.
   int exit_code() const;
+  // Where the clients of the first listener connect; empty unless the node serves.
+  std::string address() const;
   void RequestStop();  // async-signal-safe
   // Drains clients, writes checkpoints, ends everything. False: a plugin did not stop and may still call into this
   // node, so the process has to end without destroying it.

@@ -4,6 +4,7 @@
 
 #include "kernel/config/listeners.h"
 #include "kernel/main/node_impl.h"
+#include "kernel/main/remote_admin.h"
 
 namespace chronik::main {
 namespace {
@@ -34,6 +35,16 @@ Status Node::Impl::StartSecurity() {
   std::vector<Executor*> executors;
   for (const auto& shard : shards) executors.push_back(shard.get());
   return security->Start(std::move(executors));
+}
+
+api::SecurityServices Node::Impl::ClientServices() const {
+  std::vector<Executor*> executors;
+  for (const auto& shard : shards) executors.push_back(shard.get());
+  api::SecurityServices out = security->services();
+  out.admin = std::bind_front(
+      &RemoteAdmin::Serve, std::make_shared<RemoteAdmin>(setup.config.Get<std::string>("admin.remote"), admin_api.get(),
+                                                         admin_thread.get(), std::move(executors)));
+  return out;
 }
 
 // An advertised address may belong to a proxy or a NAT. A node that only inferred its listener from one still starts.

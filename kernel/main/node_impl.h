@@ -146,6 +146,7 @@ struct Node::Impl {
   Status Restore(const std::string& cluster_id, metadata::ClusterVersion highest_version);
   Status PrepareRestore();
   Status StartSecurity();
+  api::SecurityServices ClientServices() const;
   Status Listen();
   std::vector<config::Listener> BoundListeners() const;
   void SetListeners(model::Settings& settings) const;

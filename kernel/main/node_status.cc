@@ -6,6 +6,7 @@
 #include "kernel/config/scope.h"
 #include "kernel/config/warnings.h"
 #include "kernel/main/node_impl.h"
+#include "kernel/main/process_metrics.h"
 
 namespace chronik::main {
 namespace {
@@ -25,6 +26,8 @@ std::string WithoutUserInfo(std::string text) {
 
 admin::ProgramFacts Node::Impl::Facts() const {
   admin::ProgramFacts out{CHRONIK_VERSION, {}};
+  out.disk_space = broker->settings().disk_space;
+  out.retired = [this] { return retired.load(); };
   out.commit = SourceCommit();
   for (const auto& [kind, plugin] : setup.plugins) {
     admin::PluginFacts facts{kind, plugin->path.string(), plugin->id, plugin->version, plugin->vendor, {}};
@@ -51,27 +54,28 @@ std::string Node::Impl::HttpAddress() const {
 // Before the broker starts, so that a node that waits for its cluster shows why.
 void Node::Impl::PublishStatus() {
   const auto for_metrics = std::make_shared<admin::StatusSource>(broker->admin(), admin::StatusSource::Options{});
-  metrics.SetCollector([for_metrics, disk_space = broker->settings().disk_space] {
-    std::vector<host::GaugeFamily> families;
-    if (const auto status = for_metrics->Get()) {
-      families = admin::ClusterMetrics(*status);
-      const std::chrono::duration<double> age = std::chrono::steady_clock::now() - status->taken;
-      families.push_back(
-          {"chronik_cluster_status_age_seconds", "Age of the cluster and group gauges", {{{}, age.count()}}});
-    }
-    if (const model::DiskSpace space = disk_space(); space.total_bytes >= 0) {
-      families.push_back({"chronik_disk_total_bytes",
-                          "Size of the data directory's file system",
-                          {{{}, static_cast<double>(space.total_bytes)}}});
-      families.push_back({"chronik_disk_available_bytes",
-                          "Free space of the data directory's file system",
-                          {{{}, static_cast<double>(space.usable_bytes)}}});
-    }
-    families.push_back({"chronik_build_info",
-                        "Always 1; the labels name this node's software",
-                        {{{{"version", CHRONIK_VERSION}, {"commit", SourceCommit()}}, 1}}});
-    return families;
-  });
+  metrics.SetCollector(
+      [for_metrics, process = ExportProcessMetrics(metrics), disk_space = broker->settings().disk_space] {
+        std::vector<host::GaugeFamily> families;
+        if (const auto status = for_metrics->Get()) {
+          families = admin::ClusterMetrics(*status);
+          const std::chrono::duration<double> age = std::chrono::steady_clock::now() - status->taken;
+          families.push_back(
+              {"chronik_cluster_status_age_seconds", "Age of the cluster and group gauges", {{{}, age.count()}}});
+        }
+        if (const model::DiskSpace space = disk_space(); space.total_bytes >= 0) {
+          families.push_back({"chronik_disk_total_bytes",
+                              "Size of the data directory's file system",
+                              {{{}, static_cast<double>(space.total_bytes)}}});
+          families.push_back({"chronik_disk_available_bytes",
+                              "Free space of the data directory's file system",
+                              {{{}, static_cast<double>(space.usable_bytes)}}});
+        }
+        families.push_back({"chronik_build_info",
+                            "Always 1; the labels name this node's software",
+                            {{{{"version", CHRONIK_VERSION}, {"commit", SourceCommit()}}, 1}}});
+        return families;
+      });
   const auto for_pages = std::make_shared<admin::StatusSource>(
       broker->admin(), admin::StatusSource::Options{.groups_of_all_brokers = true});
   metrics.SetPages([for_pages, facts = Facts()](std::string_view path) {

@@ -27,7 +27,8 @@ Result<Identity> ReadExposed(const std::filesystem::path& data_dir) {
 // The directory itself stays, because it may be a mount point. identity.json goes last: it keeps the broker away.
 Result<std::filesystem::path> SetOldCopyAside(const std::filesystem::path& data_dir) {
   namespace fs = std::filesystem;
-  CHRONIK_RETURN_IF_ERROR(ReadExposed(data_dir));
+  if (const auto identity = ReadIdentity(data_dir); !identity.ok() || !identity->retired)
+    CHRONIK_RETURN_IF_ERROR(ReadExposed(data_dir));
   try {
     std::vector<fs::path> names;
     for (const fs::directory_entry& entry : fs::directory_iterator(data_dir)) {

@@ -41,6 +41,20 @@ std::string DefaultPluginDirectory() {
 config::Inputs ReadAll(const config::CommandLine& command_line) {
   config::Inputs inputs = config::ReadInputs(command_line);
   inputs.defaults["broker.plugin_dir"] = DefaultPluginDirectory();
+  if (command_line.dev) {
+    inputs.defaults.insert({
+        {"admin.remote", "open"},
+        {"broker.http_listen", "127.0.0.1:0"},
+        {"broker.shards", "1"},
+        {"groups.initial_rebalance_delay", "0s"},
+        {"groups.offsets_topic_partitions", "1"},
+        {"log.level", "warn"},
+        {"plugins.log_store.journal_file_size", "4MiB"},
+        {"plugins.log_store.sync", "interval"},
+        {"plugins.metrics_exporter.listen", "127.0.0.1:0"},
+        {"transactions.state_topic_partitions", "1"},
+    });
+  }
   return inputs;
 }
 
@@ -92,6 +106,9 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
   auto config = loader.Finish();
   if (!config.ok()) return config.error();
   config::Settings settings = config::MakeSettings(*config);
+  if (command_line.dev && settings.cluster.enabled)
+    return Error{ErrorCode::kConfig,
+                 "cluster.enabled: with --dev this node would replace a member, and then delete its data"};
   if (!plugins.contains("log_store"))
     return Error{ErrorCode::kConfig, "plugins.log_store.plugin: a broker needs a log store"};
   if (settings.cluster.enabled && !plugins.contains("transport"))

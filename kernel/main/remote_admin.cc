@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/main/remote_admin.h"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string_view>
+
+#include "kernel/admin/endpoint.h"
+#include "kernel/admin/errors.h"
+#include "kernel/admin/uri.h"
+#include "kernel/protocol/chronik_admin.h"
+#include "kernel/security/acl_names.h"
+
+namespace chronik::main {
+namespace {
+
+// A response can describe every partition, and is outside the memory budget until it is complete.
+constexpr size_t kRemoteRequestsMax = 4;
+
+void ReplyToAdmin(api::Call& call, const admin::Response& response) {
+  call.Reply(protocol::ChronikAdminResponse{static_cast<int16_t>(response.status),
+                                            Bytes::Copy(std::string_view(response.body))});
+}
+
+api::Permission PermissionFor(const admin::Request& request) {
+  if (request.method != "GET") return api::kAlterCluster;
+  const std::vector<std::string> path = admin::Segments(request.path);
+  return path.size() > 1 && (path[1] == "config" || path[1] == "plugins") ? api::kDescribeConfigsCluster
+                                                                          : api::kDescribeCluster;
+}
+
+}  // namespace
+
+// Its timer owns it, so that the call ends on its shard even if no answer comes.
+struct RemoteAdmin::Pending {
+  api::CallPtr call;
+  Executor::TimerId timer{};
+};
+
+void RemoteAdmin::Serve(api::CallPtr call) {
+  protocol::ChronikAdminRequest asked;
+  if (!call->Decode(&asked)) return;
+  const admin::Limits limits;
+  if (asked.method.size() + asked.target.size() > limits.header_bytes || asked.body.size() > limits.body_bytes)
+    return ReplyToAdmin(*call, admin::ErrorResponse(413, "too_large", "a target may have 8 KiB, and a body 64 KiB"));
+  std::optional<admin::Request> request = admin::SplitTarget(asked.target);
+  if (!request) return ReplyToAdmin(*call, admin::BadRequest("the target is no percent-encoded path"));
+  request->method = asked.method;
+  request->body = asked.body.text();
+  request->principal = call->session.principal();
+  request->address = call->session.address();
+  request->listener = call->session.listener();
+  if (const std::string why = Refusal(*call, *request); !why.empty())
+    return ReplyToAdmin(*call, admin::ErrorResponse(403, "forbidden", why));
+  if (++in_flight_ <= kRemoteRequestsMax) return Forward(std::move(call), *std::move(request));
+  --in_flight_;
+  ReplyToAdmin(*call, admin::ErrorResponse(429, "busy", "other remote requests are under way; nothing was done"));
+}
+
+std::string RemoteAdmin::Refusal(const api::Call& call, const admin::Request& request) const {
+  const api::Permission needed = PermissionFor(request);
+  if (call.access.Check(needed) != 0)
+    return "authorization failed: " + request.principal + " needs the operation '" +
+           std::string(security::NameOf(needed.operation)) + "' on the cluster";
+  if (api_ == nullptr || mode_ == "off") return "admin.remote or admin.listen is off on this broker";
+  if (call.access.enforced() || mode_ == "open") return "";
+  return "without security.authorization this command works only on the broker's machine, with --data-dir, --config or "
+         "--admin; admin.remote = \"open\" allows it to every client";
+}
+
+void RemoteAdmin::Forward(api::CallPtr call, admin::Request request) {
+  Executor& shard = *shards_[call->shard.value];
+  const auto pending = std::make_shared<Pending>(Pending{std::move(call)});
+  pending->timer = shard.Schedule(admin::Limits().answer_timeout, [this, pending] {
+    Finish(*pending, admin::ErrorResponse(504, "timed_out", "the broker did not answer in time"));
+  });
+  const auto respond = [this, &shard, weak = std::weak_ptr(pending)](admin::Response response) {
+    shard.Post([this, &shard, weak, response = std::move(response)] {
+      const auto waiting = weak.lock();
+      if (!waiting) return;
+      shard.Cancel(waiting->timer);
+      Finish(*waiting, response);
+    });
+  };
+  thread_->Post([this, request = std::move(request), respond]() mutable {
+    try {
+      api_->Handle(std::move(request), respond);
+    } catch (const std::exception& error) {
+      respond(admin::ErrorResponse(500, "internal", error.what()));
+    }
+  });
+}
+
+void RemoteAdmin::Finish(Pending& pending, const admin::Response& response) {
+  if (!pending.call) return;
+  --in_flight_;
+  ReplyToAdmin(*std::exchange(pending.call, nullptr), response);
+}
+
+}  // namespace chronik::main

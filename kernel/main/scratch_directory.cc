@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/main/scratch_directory.h"
+
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+
+namespace chronik::main {
+namespace {
+
+[[noreturn]] void DeleteWhenClosed(int pipe, const std::string& path) {
+  // Test runners signal the whole process group, and wait for its output to close.
+  ::setsid();
+  ::prctl(PR_SET_NAME, "chronik-cleanup");
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) std::signal(signal, SIG_IGN);
+  ::dup2(pipe, STDIN_FILENO);
+  ::closefrom(STDOUT_FILENO);
+  for (char byte = 0; ::read(STDIN_FILENO, &byte, 1) < 0 && errno == EINTR;) {
+  }
+  std::error_code ignored;
+  std::filesystem::remove_all(path, ignored);
+  ::_exit(0);
+}
+
+}  // namespace
+
+Result<std::string> ScratchDirectory::Create() {
+  const char* const parent = std::getenv("TMPDIR");
+  std::string path = std::string(parent != nullptr && *parent != '\0' ? parent : "/tmp") + "/chronik-dev-XXXXXX";
+  const auto failed = [&path] {
+    return Error{ErrorCode::kStorage, "--dev cannot set up " + path + ": " + std::strerror(errno)};
+  };
+  if (::mkdtemp(path.data()) == nullptr) return failed();
+  path_ = path;
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failed();
+  lifeline_ = ends[1];
+  child_ = ::fork();
+  if (child_ == 0) DeleteWhenClosed(ends[0], path);
+  ::close(ends[0]);
+  if (child_ < 0) return failed();
+  return path;
+}
+
+ScratchDirectory::~ScratchDirectory() {
+  std::error_code ignored;
+  if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+  if (lifeline_ >= 0) ::close(lifeline_);
+  if (child_ > 0) ::waitpid(child_, nullptr, 0);
+}
+
+}  // namespace chronik::main
