@@ -85,7 +85,7 @@ class OneNode(CtlTest):
             self.assertEqual((answer.code, "another cluster" in answer.err), (2, True), answer.err)
             self.ok(*self.there, "--bootstrap", self.node.address, "cluster", "health")
             (self.node.root / "chronik-data").symlink_to("data")
-            for address, code in ((other.address, 2), (self.node.address, 0)):
+            for address, code in ((other.address, 1), (self.node.address, 0)):
                 result = subprocess.run([CTL, "--bootstrap", address, "cluster", "health"], cwd=self.node.root, env=ENVIRONMENT,
                                         capture_output=True, check=False)
                 self.assertEqual(result.returncode, code, result.stderr)

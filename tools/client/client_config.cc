@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <utility>
@@ -168,6 +169,9 @@ ClientConfig ReadClientConfig(const std::string& path) {
          ParseProperties(sdk::PlainText(sdk::ReadCredentialFile("--client-config", path, 1 << 20))))
       SetClientProperty(property, path + ":" + std::to_string(property.line), client);
     client.protocol = config::ToLower(client.protocol);
+    if (const char* const password = std::getenv("CHRONIKCTL_PASSWORD");
+        password != nullptr && client.sasl() && client.password.empty())
+      client.password.assign(password, std::strcspn(password, "\r\n"));
     CheckClientConfig(client, path);
     failure = "a TLS file of --client-config cannot be used: ";
     ConvertTlsFiles(client);

@@ -11,8 +11,14 @@
 
 #include <cerrno>
 #include <filesystem>
+#include <iostream>
 #include <memory>
+#include <thread>
 
+#include "kernel/protocol/chronik_admin.h"
+#include "kernel/protocol/generated/metadata.h"
+#include "tools/client/kafka_login.h"
+#include "tools/ctl/kafka_request.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
@@ -42,6 +48,31 @@ Json::Value Parse(const std::string& text, const std::string& where) {
   if (!reader->parse(text.data(), text.data() + text.size(), &out, nullptr) || !out.isObject())
     throw Failure(kFailed, where + " does not speak the admin API");
   return out;
+}
+
+// A change must not be repeated at another broker, so a harmless request finds one that answers and accepts the login.
+AdminAnswer AskRemotely(const Globals& globals, const protocol::ChronikAdminRequest& request) {
+  std::string server;
+  AskBroker(globals, [&server](client::KafkaConnection& connection) {
+    protocol::MetadataRequest probe;
+    probe.topics.emplace();
+    connection.Call<protocol::MetadataResponse>(probe);
+    server = connection.server();
+  });
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_s);
+  client::KafkaConnection connection(server, globals.client, deadline);
+  if (globals.client.sasl()) LogIn(connection, globals.client);
+  try {
+    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+      const auto response = connection.Call<protocol::ChronikAdminResponse>(request);
+      const AdminAnswer answer{response.status, Parse(std::string(response.body.text()), server)};
+      if (answer.status == 403) ThrowRefused(answer);
+      if (answer.status != 429 || std::chrono::steady_clock::now() + std::chrono::seconds(1) > deadline) return answer;
+    }
+  } catch (const client::ConnectionDropped& dropped) {
+    throw Failure(dropped.code, server + ": " + dropped.what() +
+                                    ". Releases before 0.3.0 take this command only on their own machine");
+  }
 }
 
 }  // namespace
@@ -77,6 +108,7 @@ std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& 
 
 AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const std::string& target,
                      const std::string& body) {
+  if (globals.remote) return AskRemotely(globals, {method, target, Bytes::Copy(std::string_view(body))});
   const std::string where = AdminAddress(globals);
   const auto [status, text] = AskHttp(globals, where, method, target, body);
   return {status, Parse(text, where)};
@@ -112,6 +144,8 @@ Json::Value PostAdmin(const Globals& globals, const std::string& target, const s
 }
 
 Json::Value PostAdminJson(const Globals& globals, const std::string& target, const Json::Value& body) {
+  if (globals.remote && !globals.client.tls() && body.isObject() && body.isMember("password"))
+    std::cerr << "chronikctl: warning: the password is sent without TLS\n";
   Json::StreamWriterBuilder builder;
   builder["indentation"] = "";
   builder["emitUTF8"] = true;  // keeps the bytes of a password that is not valid UTF-8

@@ -23,6 +23,8 @@ struct Globals {
   std::string plugin_dir;
   std::string bootstrap;  // empty: of the broker that data_dir or admin names, else broker.listen of the configuration
   client::ClientConfig client;
+  int32_t broker = 0;   // --broker
+  bool remote = false;  // the admin API is asked through `bootstrap`
   int timeout_s = 15;
   bool json() const { return format == "json"; }
 };

@@ -2,13 +2,12 @@
 #include "tools/ctl/commands.h"
 
 #include <CLI/CLI.hpp>
-#include <filesystem>
 #include <iostream>
 #include <utility>
 
 #include "kernel/base/version.h"
 #include "kernel/config/nearest.h"
-#include "tools/ctl/line.h"
+#include "tools/ctl/command_kinds.h"
 #include "tools/ctl/plugin.h"
 #include "tools/ctl/support.h"
 #include "tools/ctl/upgrade.h"
@@ -18,55 +17,7 @@
 namespace chronik::ctl {
 namespace {
 
-// A command: what it does with the options that were parsed.
-template <class F>
-CLI::App* Command(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line, F run) {
-  CLI::App* command = parent->add_subcommand(name, what);
-  command->callback([line, run] {
-    *line->run = [line, run] {
-      if (!line->client_config.empty()) line->globals.client = client::ReadClientConfig(line->client_config);
-      return run(*line);
-    };
-  });
-  return command;
-}
-
-// A command that asks one broker's admin endpoint.
-template <class F>
-CLI::App* AdminCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line, F run) {
-  return Command(parent, name, what, line, [run](Line& l) {
-    CheckBootstrapAgainstAdmin(l.globals);
-    return run(l);
-  });
-}
-
-// A command that reads files and asks no broker.
-template <class F>
-CLI::App* LocalCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line, F run) {
-  return Command(parent, name, what, line, [run](Line& l) {
-    if (!l.globals.bootstrap.empty()) std::cerr << "chronikctl: this command reads local files, not --bootstrap\n";
-    return run(l);
-  });
-}
-
-// Kafka's tools take a topic's configs as --config KEY=VALUE. Here that option also names the broker's files.
-int CreateWithConfigs(Line& line) {
-  std::erase_if(line.globals.configs, [&line](const std::string& value) {
-    std::error_code ignored;
-    const bool of_topic = value.find('=') != std::string::npos && !std::filesystem::exists(value, ignored);
-    if (of_topic) line.new_topic.configs.push_back(value);
-    return of_topic;
-  });
-  return TopicCreate(line.globals, line.new_topic);
-}
-
-CLI::App* Group(CLI::App* app, const std::string& name, const std::string& what) {
-  CLI::App* group = app->add_subcommand(name, what);
-  group->require_subcommand(1);
-  return group;
-}
-
-void AddGlobals(CLI::App* app, Globals* g, std::string* client_config) {
+void AddGlobals(CLI::App* app, Globals* g, std::string* client_config, std::string* profile) {
   app->add_option("--format", g->format, "How answers are printed")
       ->check(CLI::IsMember({"text", "json"}))
       ->default_val("text");
@@ -86,17 +37,16 @@ void AddGlobals(CLI::App* app, Globals* g, std::string* client_config) {
   app->add_option("--client-config", *client_config,
                   "TLS and SASL settings for Kafka listeners, as Java or librdkafka properties")
       ->type_name("FILE");
+  app->add_option("--profile", *profile,
+                  "The client config ~/.config/chronik/NAME.properties; else $CHRONIKCTL_PROFILE")
+      ->excludes("--client-config")
+      ->type_name("NAME");
+  app->add_option("--broker", g->broker, "From another machine: the broker to ask")
+      ->check(CLI::PositiveNumber)
+      ->type_name("NODE");
   app->add_option("--timeout", g->timeout_s, "How long to wait for a response")
       ->check(CLI::Range(1, 3600))
       ->default_val(15)
-      ->type_name("SECONDS");
-}
-
-void AddWaiting(CLI::App* command, Waiting* waiting, const std::string& until) {
-  command->add_flag("--wait", waiting->wait, "Waits until " + until + "; progress goes to standard error");
-  command->add_option("--within", waiting->within_s, "How long --wait waits; exit code 5 after that")
-      ->check(CLI::Range(1, 7 * 24 * 3600))
-      ->default_val(600)
       ->type_name("SECONDS");
 }
 
@@ -193,20 +143,22 @@ void AddDatacenters(CLI::App* app, const LinePtr& line) {
       group, "failover",
       "If a datacenter is lost for good: gives up the nodes that the asked broker cannot reach, and goes on with "
       "what the others have",
-      line, [](Line& l) { return DatacenterFailover(l.globals, l.datacenter); })
+      line, [](Line& l) { return DatacenterFailover(l.globals, l.datacenter); }, kOneBroker)
       ->add_flag("--accept-loss", options.accept_loss,
                  "Carries it out; without this option, only the possible loss is shown");
 }
 
 void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
-  CLI::App* metadata = AdminCommand(cluster, "recover-metadata",
-                                    "After the permanent loss of a majority of the metadata's voters: continues from "
-                                    "the asked broker's copy, which the other nodes then follow",
-                                    line, [](Line& l) { return RecoverMetadata(l.globals, l.recover); });
-  CLI::App* partition = AdminCommand(partitions, "recover",
-                                     "After the permanent loss of a majority of a partition's replicas: makes the "
-                                     "asked broker's replica the leader, and rebuilds the others from it",
-                                     line, [](Line& l) { return RecoverPartitions(l.globals, l.recover); });
+  CLI::App* metadata = AdminCommand(
+      cluster, "recover-metadata",
+      "After the permanent loss of a majority of the metadata's voters: continues from "
+      "the asked broker's copy, which the other nodes then follow",
+      line, [](Line& l) { return RecoverMetadata(l.globals, l.recover); }, kOneBroker);
+  CLI::App* partition = AdminCommand(
+      partitions, "recover",
+      "After the permanent loss of a majority of a partition's replicas: makes the "
+      "asked broker's replica the leader, and rebuilds the others from it",
+      line, [](Line& l) { return RecoverPartitions(l.globals, l.recover); }, kOneBroker);
   CLI::Option* topic = partition->add_option("--topic", line->recover.topic, "The topic; else all")->type_name("NAME");
   partition
       ->add_option("--partition", line->recover.partition,
@@ -216,21 +168,13 @@ void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
       ->type_name("N");
   for (CLI::App* command : {metadata, partition})
     command->add_flag("--accept-loss", line->recover.accept_loss, "Does it; without, it only says what would be lost");
-  LocalCommand(
-      cluster, "rejoin",
-      "For a stopped node that was found to be an old copy, or was given up by a failover: sets its data aside, so "
-      "that it joins as a new generation",
-      line, [](Line& l) { return Rejoin(l.globals, l.recover); })
+  LocalCommand(cluster, "rejoin",
+               "For a stopped node that was found to be an old copy, decommissioned, or given up by a failover: sets "
+               "its data aside, so "
+               "that it joins as a new generation",
+               line, [](Line& l) { return Rejoin(l.globals, l.recover); })
       ->add_flag("--accept-loss", line->recover.accept_loss,
                  "Keeps the copy in use instead; acknowledged records can be lost");
-}
-
-void AddPartitionFilter(CLI::App* command, CLI::Option* topic, std::vector<int32_t>* partitions) {
-  command->add_option("--partition", *partitions, "Only this partition of the topic; may be repeated")
-      ->check(CLI::NonNegativeNumber)
-      ->needs(topic)
-      ->allow_extra_args(false)
-      ->type_name("N");
 }
 
 void AddPlacement(CLI::App* partitions, const LinePtr& line) {
@@ -249,28 +193,6 @@ void AddPlacement(CLI::App* partitions, const LinePtr& line) {
                             [](Line& l) { return PartitionsElect(l.globals, l.placement); });
   AddPartitionFilter(elect, elect->add_option("--topic", p.topic, "The topic; else all")->type_name("NAME"),
                      &p.partitions);
-}
-
-void AddGroups(CLI::App* app, const LinePtr& line) {
-  GroupOptions& g = line->group;
-  CLI::App* groups = Group(app, "group", "Consumer groups");
-  Command(groups, "list", "All groups, with their state and lag", line, [](Line& l) { return GroupList(l.globals); });
-  CLI::App* describe = Command(groups, "describe", "Committed offset, lag and consumer of each partition", line,
-                               [](Line& l) { return GroupDescribe(l.globals, l.group); });
-  CLI::App* reset = Command(groups, "reset-offsets", "Moves the offsets of a group without members, within the logs",
-                            line, [](Line& l) { return GroupResetOffsets(l.globals, l.group); });
-  CLI::App* remove = Command(groups, "delete", "Deletes a group without members, and its offsets", line,
-                             [](Line& l) { return GroupDelete(l.globals, l.group); });
-  for (CLI::App* command : {describe, reset, remove})
-    command->add_option("name", g.id, "The group")->required()->type_name("NAME");
-  CLI::Option* topic = reset->add_option("--topic", g.topic, "The topic; else all that the group has offsets for");
-  AddPartitionFilter(reset, topic->type_name("NAME"), &g.partitions);
-  CLI::Option* to =
-      reset->add_option("--to", g.to, "earliest, latest, an offset, or a time such as 2030-01-31T12:00:00Z");
-  reset->add_option("--shift-by", g.shift_by, "Moves by so many records; back if negative")
-      ->excludes(to->type_name("WHERE"))
-      ->type_name("N");
-  reset->add_flag("--execute", g.execute, "Commits the offsets; without it they are only shown");
 }
 
 void AddSupport(CLI::App* app, const LinePtr& line) {
@@ -293,8 +215,9 @@ void AddCluster(CLI::App* app, const LinePtr& line) {
   AdminCommand(cluster, "health", "Healthy, or why not; exit code 10 if not", line,
                [](Line& l) { return ClusterHealth(l.globals); });
   AdminCommand(cluster, "members", "The brokers", line, [](Line& l) { return ClusterMembers(l.globals); });
-  AdminCommand(cluster, "safe-to-stop", "Whether the broker that is asked may stop now; exit code 10 if not", line,
-               [](Line& l) { return SafeToStop(l.globals); });
+  AdminCommand(
+      cluster, "safe-to-stop", "Whether the broker that is asked may stop now; exit code 10 if not", line,
+      [](Line& l) { return SafeToStop(l.globals); }, kOneBroker);
 
   AddMembership(cluster, line);
   AddMaintenance(cluster, line);
@@ -318,98 +241,6 @@ void AddCluster(CLI::App* app, const LinePtr& line) {
       ->type_name("NODE");
   AddPlacement(partitions, line);
   AddRecover(cluster, partitions, line);
-}
-
-void AddTopicConfigs(CLI::App* topics, const LinePtr& line) {
-  TopicConfigOptions& options = line->topic_config;
-  CLI::App* configs = Group(topics, "config", "Configurations of a topic");
-  CLI::App* get = Command(configs, "get", "The configurations that are set for a topic", line,
-                          [](Line& l) { return TopicConfigGet(l.globals, l.topic_config); });
-  CLI::App* set = Command(configs, "set", "Sets configurations of a topic, all of those named or none", line,
-                          [](Line& l) { return TopicConfigSet(l.globals, l.topic_config); });
-  CLI::App* remove = Command(configs, "delete", "Resets configurations of a topic to the broker's defaults", line,
-                             [](Line& l) { return TopicConfigDelete(l.globals, l.topic_config); });
-  for (CLI::App* command : {get, set, remove})
-    command->add_option("name", options.topic, "The topic")->required()->type_name("NAME");
-  get->add_flag("--all", options.all, "Those too that come from the broker or are defaults");
-  set->add_option("configs", options.configs, "What to set; one or more")->required()->type_name("KEY=VALUE");
-  remove->add_option("configs", options.configs, "Which; one or more")->required()->type_name("KEY");
-  for (CLI::App* command : {set, remove})
-    command->add_flag("--validate-only", options.validate_only, "Only asks whether it would be done");
-}
-
-void AddTopics(CLI::App* app, const LinePtr& line) {
-  CLI::App* topics = Group(app, "topic", "Topics");
-  CLI::App* create = Command(topics, "create", "Creates a topic", line, &CreateWithConfigs);
-  create->add_option("name", line->new_topic.name, "The topic")->required()->type_name("NAME");
-  create->add_option("--partitions", line->new_topic.partitions, "How many; else the broker's default")
-      ->check(CLI::PositiveNumber)
-      ->type_name("N");
-  create
-      ->add_option("--replication-factor", line->new_topic.replication_factor,
-                   "Replicas of each partition; else the broker's default")
-      ->check(CLI::PositiveNumber)
-      ->type_name("N");
-  create
-      ->add_option("--topic-config", line->new_topic.configs,
-                   "A configuration of the topic; may be repeated. --config KEY=VALUE does the same")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false);
-  CLI::App* grow = Command(topics, "add-partitions", "Adds partitions; keys may then map to other partitions", line,
-                           [](Line& l) { return TopicAddPartitions(l.globals, l.new_topic); });
-  grow->add_option("name", line->new_topic.name, "The topic")->required()->type_name("NAME");
-  grow->add_option("--partitions", line->new_topic.partitions, "How many the topic is to have in all")
-      ->required()
-      ->check(CLI::PositiveNumber)
-      ->type_name("N");
-  CLI::App* replicate = AdminCommand(topics, "add-replicas", "Raises the replication factor while the topic serves",
-                                     line, [](Line& l) { return TopicAddReplicas(l.globals, l.balance); });
-  replicate->add_option("name", line->balance.topic, "The topic")->required()->type_name("NAME");
-  replicate
-      ->add_option("--replication-factor", line->balance.replication_factor,
-                   "Replicas that each partition is to have; else the cluster's default")
-      ->check(CLI::PositiveNumber)
-      ->type_name("N");
-  AddWaiting(replicate, &line->balance.waiting, "the new replicas are in sync");
-  Command(topics, "list", "All topics", line, [](Line& l) { return TopicList(l.globals); });
-  CLI::App* describe = Command(topics, "describe", "Partitions, leaders, replicas, watermarks and set configurations",
-                               line, [](Line& l) { return TopicDescribe(l.globals, l.topic); });
-  describe->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
-  CLI::App* remove = Command(topics, "delete", "Deletes a topic with all its messages", line,
-                             [](Line& l) { return TopicDelete(l.globals, l.topic); });
-  remove->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
-  AddTopicConfigs(topics, line);
-}
-
-void AddMessages(CLI::App* app, const LinePtr& line) {
-  ProduceOptions& p = line->produce;
-  CLI::App* produce = Command(app, "produce", "Sends each line of standard input as a message", line,
-                              [](Line& l) { return Produce(l.globals, l.produce); });
-  produce->add_option("topic", p.topic, "The topic, which must exist")->required()->type_name("NAME");
-  produce->add_option("--partition", p.partition, "Only there; else by the key, or any")
-      ->check(CLI::NonNegativeNumber)
-      ->type_name("N");
-  produce->add_option("--acks", p.acks, "Whom to wait for; all also makes it idempotent")
-      ->check(CLI::IsMember({"all", "1", "0"}))
-      ->default_val("all");
-  produce->add_option("--key-separator", p.key_separator, "What stands before it in a line is the key")
-      ->type_name("TEXT");
-
-  ConsumeOptions& c = line->consume;
-  CLI::App* consume = Command(app, "consume", "Prints messages, in JSON one object a line; joins no group", line,
-                              [](Line& l) { return Consume(l.globals, l.consume); });
-  consume->add_option("topic", c.topic, "The topic")->required()->type_name("NAME");
-  consume->add_option("--partition", c.partitions, "Only this one; may be repeated")
-      ->check(CLI::NonNegativeNumber)
-      ->type_name("N")
-      ->allow_extra_args(false);
-  consume->add_option("--from", c.from, "beginning, end, or an offset")->default_val("beginning")->type_name("WHERE");
-  consume->add_option("--count", c.count, "Ends after so many; 0: at the end of the partitions")
-      ->check(CLI::NonNegativeNumber)
-      ->default_val(0)
-      ->type_name("N");
-  consume->add_flag("--follow", c.follow, "Waits for more at the end");
-  consume->add_flag("--keys", c.keys, "In text, key and value with a tab between them");
 }
 
 void AddUsers(CLI::App* app, const LinePtr& line) {
@@ -468,10 +299,14 @@ void AddAcls(CLI::App* app, const LinePtr& line) {
 
 void AddPlugins(CLI::App* app, const LinePtr& line) {
   CLI::App* plugins = Group(app, "plugin", "Plugins");
-  CLI::App* list = Command(plugins, "list", "The plugins that a broker runs, or those of --dir", line, [](Line& l) {
-    if (l.plugin.empty()) CheckBootstrapAgainstAdmin(l.globals);
-    return PluginList(l.globals, l.plugin);
-  });
+  CLI::App* list =
+      PlainCommand(plugins, "list", "The plugins that a broker runs, or those of --dir", line, [](Line& l) {
+        if (l.plugin.empty()) {
+          l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+          ChooseAdminRoute(l.globals);
+        }
+        return PluginList(l.globals, l.plugin);
+      });
   list->add_option("--dir", line->plugin, "Look into this directory instead of asking a broker")->type_name("DIR");
   CLI::App* inspect = LocalCommand(plugins, "inspect",
                                    "Identity, interfaces and options of one plugin. Loads the file into this process",
@@ -555,20 +390,20 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   app->require_subcommand(1);
   app->set_help_all_flag("--help-all", "Help of all commands");
   app->set_version_flag("--version", "chronikctl " + VersionWithCommit());
-  AddGlobals(app.get(), &line->globals, &line->client_config);
+  AddGlobals(app.get(), &line->globals, &line->client_config, &line->profile);
   AddCluster(app.get(), line);
   AddBalance(app.get(), line);
   AddDatacenters(app.get(), line);
   AddArchive(app.get(), line);
-  AddTopics(app.get(), line);
-  AddGroups(app.get(), line);
-  AddMessages(app.get(), line);
+  AddDataCommands(app.get(), line);
   AddUsers(app.get(), line);
   AddAcls(app.get(), line);
   AddSupport(app.get(), line);
   AddPlugins(app.get(), line);
   AddLog(app.get(), line);
-  Command(app.get(), "generate-docs", "Prints docs/chronikctl.md", line, [app = app.get()](Line&) {
+  PlainCommand(Group(app.get(), "profile", "Addresses and credentials by name"), "list", "The profiles and their files",
+               line, [](Line& l) { return ProfileList(l.globals); });
+  PlainCommand(app.get(), "generate-docs", "Prints docs/chronikctl.md", line, [app = app.get()](Line&) {
     std::cout << Manual(*app);
     return kOk;
   })->group("");

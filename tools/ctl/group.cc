@@ -10,6 +10,7 @@
 #include "kernel/protocol/generated/delete_groups.h"
 #include "tools/ctl/group_client.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/position.h"
 
 namespace chronik::ctl {
 namespace {
@@ -52,14 +53,8 @@ Json::Value RowFor(const TopicPartition& partition) {
   return row;
 }
 
-// RFC 3339 without fractions. A time without a zone is UTC.
 int64_t ParseTime(const std::string& text) {
-  for (const char* format : {"%Y-%m-%dT%H:%M:%S%z", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d"}) {
-    std::tm time{};
-    const char* const end = ::strptime(text.c_str(), format, &time);
-    const int64_t zone = time.tm_gmtoff;
-    if (end != nullptr && *end == '\0') return std::max<int64_t>(0, ::timegm(&time) - zone) * 1000;
-  }
+  if (const auto time = ParseTimestamp(text)) return *time;
   throw Failure(kUsage,
                 "--to '" + text + "' is not earliest, latest, an offset or a time such as 2030-01-31T12:00:00Z");
 }

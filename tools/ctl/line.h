@@ -16,9 +16,11 @@
 #include "tools/ctl/membership.h"
 #include "tools/ctl/messages.h"
 #include "tools/ctl/placement.h"
+#include "tools/ctl/quota.h"
 #include "tools/ctl/recover.h"
 #include "tools/ctl/topic.h"
 #include "tools/ctl/topic_config.h"
+#include "tools/ctl/topic_data.h"
 
 namespace chronik::ctl {
 
@@ -43,7 +45,11 @@ struct Line {
   ArchiveOptions archive;
   std::string user;
   AclOptions acl;
+  QuotaOptions quota;
+  DeleteRecordsOptions delete_records;
   std::string client_config;
+  std::string profile;
+  bool if_exists = false;
   bool all = false;
   std::string out;
 };

@@ -10,6 +10,7 @@
 #include "tools/ctl/command.h"
 #include "tools/ctl/commands.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/terminal_guard.h"
 
 namespace {
 
@@ -42,6 +43,8 @@ int Run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
+  chronik::ctl::TerminalGuard output(std::cout, STDOUT_FILENO);
+  chronik::ctl::TerminalGuard errors(std::cerr, STDERR_FILENO);
   const int code = Run(argc, argv);
   curl_global_cleanup();
   return code;

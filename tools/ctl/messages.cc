@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/messages.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <charconv>
+#include <deque>
 #include <iostream>
 #include <map>
 #include <optional>
@@ -14,6 +12,7 @@
 #include "tools/ctl/bytes_text.h"
 #include "tools/ctl/kafka.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/position.h"
 
 namespace chronik::ctl {
 namespace {
@@ -69,16 +68,6 @@ void AwaitDeliveries(const Client& client, int timeout_ms) {
 
 // --- consume
 
-int64_t StartOf(const std::string& from) {
-  if (from == "beginning") return RD_KAFKA_OFFSET_BEGINNING;
-  if (from == "end") return RD_KAFKA_OFFSET_END;
-  int64_t offset = 0;
-  const auto [end, error] = std::from_chars(from.data(), from.data() + from.size(), offset);
-  if (error != std::errc() || end != from.data() + from.size() || offset < 0)
-    throw Failure(kUsage, "--from is beginning, end or an offset");
-  return offset;
-}
-
 using TopicHandle = std::unique_ptr<rd_kafka_topic_t, Destroyer<rd_kafka_topic_t, rd_kafka_topic_destroy>>;
 using Message = std::unique_ptr<rd_kafka_message_t, Destroyer<rd_kafka_message_t, rd_kafka_message_destroy>>;
 
@@ -119,6 +108,53 @@ class PartitionReader {
   std::vector<int32_t> started_;
 };
 
+Client MakeConsumer(const Globals& globals) {
+  return MakeClient(globals, RD_KAFKA_CONSUMER,
+                    {{"topic.enable.auto.commit", "false"},
+                     {"auto.offset.reset", "error"},
+                     {"enable.partition.eof", "true"},
+                     {"fetch.wait.max.ms", "100"}});
+}
+
+// Markers, aborted transactions and compaction leave offsets without a message, so the window grows until it has
+// enough.
+int64_t StartOfLast(const Globals& globals, const ConsumeOptions& options, int32_t partition, int64_t first,
+                    int64_t end) {
+  for (int64_t window = options.last; window < end - first; window *= 8) {
+    const Client client = MakeConsumer(globals);
+    PartitionReader reader(client, options.topic);
+    // The last round reads from the beginning.
+    reader.Start(partition, window * 8 >= end - first ? first : end - window);
+    std::deque<int64_t> offsets;
+    while (offsets.empty() || offsets.back() + 1 < end) {
+      const Message message = reader.Next(globals.timeout_s * 1000);
+      if (!message) throw Failure(kNotReachable, "nothing came for " + std::to_string(globals.timeout_s) + " s");
+      if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) break;
+      if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) ThrowKafka(message->err, rd_kafka_message_errstr(message.get()));
+      offsets.push_back(message->offset);
+      if (std::ssize(offsets) > options.last) offsets.pop_front();
+    }
+    if (std::ssize(offsets) == options.last) return offsets.front();
+  }
+  return first;
+}
+
+std::map<int32_t, int64_t> StartsOf(const Globals& globals, const ConsumeOptions& options,
+                                    const std::set<int32_t>& numbers) {
+  std::map<int32_t, int64_t> starts;
+  for (const int32_t number : numbers)
+    starts[number] = options.from == "end" ? RD_KAFKA_OFFSET_END : RD_KAFKA_OFFSET_BEGINNING;
+  if (options.last == 0 && (options.from == "beginning" || options.from == "end")) return starts;
+  const KafkaCluster cluster(globals);
+  const auto partitions = cluster.Partitions(options.topic, {numbers.begin(), numbers.end()});
+  for (const auto& [partition, offset] : ResolvePosition(cluster, partitions, "--from", options.from))
+    starts[partition.second] = offset;
+  if (options.last == 0) return starts;
+  for (const auto& [partition, end] : ResolvePosition(cluster, partitions, "--last", "end"))
+    starts[partition.second] = StartOfLast(globals, options, partition.second, starts[partition.second], end);
+  return starts;
+}
+
 // librdkafka reports a partition's end only after an empty fetch, which a busy partition never has. So reading also
 // ends at the high watermark that was known at the partition's first message, which `ends` keeps.
 bool IsBeyondFirstEnd(const Client& client, const rd_kafka_message_t& message, std::map<int32_t, int64_t>& ends) {
@@ -138,14 +174,9 @@ void Print(const Globals& globals, const ConsumeOptions& options, const rd_kafka
   };
   const auto key = text(message.key, message.key_len);
   const auto value = text(message.payload, message.len);
-  if (!globals.json()) {
-    // A pipe or a file gets the bytes as they are.
-    static const bool on_terminal = ::isatty(STDOUT_FILENO) != 0;
-    const auto shown = [](std::string_view bytes) {
-      return on_terminal ? Printable(bytes, "\t\n") : std::string(bytes);
-    };
-    if (options.keys) std::cout << shown(key.value_or("")) << "\t";
-    std::cout << shown(value.value_or("")) << "\n";
+  if (!globals.json() && !options.full) {
+    if (options.keys) std::cout << key.value_or("") << "\t";
+    std::cout << value.value_or("") << "\n";
     return;
   }
   Json::Value out;
@@ -154,7 +185,23 @@ void Print(const Globals& globals, const ConsumeOptions& options, const rd_kafka
   out["timestamp_ms"] = Json::Int64(rd_kafka_message_timestamp(&message, nullptr));
   PutBytes(&out, "key", key);
   PutBytes(&out, "value", value);
-  PrintJsonLine(out);
+  const auto shown = [](std::optional<std::string_view> bytes) { return bytes ? Printable(*bytes) : "(null)"; };
+  std::string header_lines;
+  rd_kafka_headers_t* headers = nullptr;
+  rd_kafka_message_headers(&message, &headers);
+  const char* name = nullptr;
+  const void* data = nullptr;
+  for (size_t i = 0, size = 0; headers != nullptr && rd_kafka_header_get_all(headers, i, &name, &data, &size) == 0;
+       ++i) {
+    Json::Value& header = out["headers"].append(Json::Value());
+    PutBytes(&header, "key", name);
+    PutBytes(&header, "value", text(data, size));
+    header_lines += "  header  " + shown(name) + "=" + shown(text(data, size)) + "\n";
+  }
+  if (globals.json()) return PrintJsonLine(out);
+  std::cout << "partition " << message.partition << ", offset " << message.offset << ", "
+            << TimestampText(out["timestamp_ms"].asInt64()) << "\n"
+            << header_lines << "  key     " << shown(key) << "\n  value   " << shown(value) << "\n";
 }
 
 }  // namespace
@@ -197,13 +244,10 @@ int Produce(const Globals& globals, const ProduceOptions& options) {
 }
 
 int Consume(const Globals& globals, const ConsumeOptions& options) {
-  const int64_t start = StartOf(options.from);
-  const Client client = MakeClient(
-      globals, RD_KAFKA_CONSUMER,
-      {{"topic.enable.auto.commit", "false"}, {"auto.offset.reset", "error"}, {"enable.partition.eof", "true"}});
+  const Client client = MakeConsumer(globals);
   std::set<int32_t> unfinished = PartitionsToRead(globals, client, options);
   PartitionReader reader(client, options.topic);
-  for (const int32_t partition : unfinished) reader.Start(partition, start);
+  for (const auto& [partition, start] : StartsOf(globals, options, unfinished)) reader.Start(partition, start);
   std::map<int32_t, int64_t> ends;
   int64_t count = 0;
   while ((options.follow || !unfinished.empty()) && (options.count == 0 || count < options.count)) {

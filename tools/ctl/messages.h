@@ -22,7 +22,9 @@ int Produce(const Globals& globals, const ProduceOptions& options);
 struct ConsumeOptions {
   std::string topic;
   std::vector<int32_t> partitions;  // empty: all
-  std::string from = "beginning";   // or "end", or an offset
+  std::string from = "beginning";   // see ResolvePosition
+  int64_t last = 0;                 // instead of `from`: so many messages of each partition
+  bool full = false;                // text: every field of a record
   int64_t count = 0;                // 0: until the end
   bool follow = false;              // the end is not the end
   bool keys = false;                // text: key and value, separated by a tab

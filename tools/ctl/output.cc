@@ -78,4 +78,9 @@ int PrintOutcome(const Globals& globals, const Json::Value& json, const std::str
   return kOk;
 }
 
+int PrintOutcome(const Globals& globals, const Json::Value& json, const Table& table) {
+  globals.json() ? PrintJson(json) : table.Print();
+  return kOk;
+}
+
 }  // namespace chronik::ctl

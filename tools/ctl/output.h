@@ -31,5 +31,6 @@ std::string Text(const Json::Value& value);
 
 // Prints one of the two, by --format, and returns kOk.
 int PrintOutcome(const Globals& globals, const Json::Value& json, const std::string& text);
+int PrintOutcome(const Globals& globals, const Json::Value& json, const Table& table);
 
 }  // namespace chronik::ctl

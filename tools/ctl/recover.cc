@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/main/identity.h"
 #include "kernel/main/old_copy.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
@@ -96,6 +97,14 @@ int Recover(const Globals& globals, const std::vector<Group>& groups, bool accep
   return all ? kOk : kFailed;
 }
 
+bool BrokerAnswers(const Globals& globals) {
+  try {
+    return AskAdmin(globals, "GET", "/v1/version").status == 200;
+  } catch (const Failure&) {
+    return false;
+  }
+}
+
 }  // namespace
 
 int RecoverPartitions(const Globals& globals, const RecoverOptions& options) {
@@ -115,6 +124,9 @@ int Rejoin(const Globals& globals, const RecoverOptions& options) {
     out["accepted"] = true;
     return PrintOutcome(globals, out, "the old copy is accepted; start the node");
   }
+  // A decommissioned node keeps running.
+  if (const auto identity = main::ReadIdentity(data_dir); identity.ok() && identity->retired && BrokerAnswers(globals))
+    throw Failure(kFailed, "a broker runs on " + data_dir + "; stop it first; nothing was changed");
   const auto aside = main::SetOldCopyAside(data_dir);
   if (!aside.ok()) throw Failure(kFailed, aside.error().message);
   out["set_aside"] = aside->string();

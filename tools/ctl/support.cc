@@ -38,6 +38,7 @@ Json::Value PartOrError(Read read) {
 }
 
 Json::Value ScrapeMetrics(const Globals& globals, const std::string& http_address) {
+  if (globals.remote) throw Failure(kFailed, "the broker is on another machine; fetch /metrics separately");
   Result<config::HostPort> address = config::ParseHostPort(http_address);
   if (!address.ok()) throw Failure(kFailed, "the broker has no HTTP listener");
   if (address->IsWildcard()) address->host = address->host == "::" ? "::1" : "127.0.0.1";
@@ -100,7 +101,7 @@ int SupportBundle(const Globals& globals, const std::string& path) {
     bundle[route.substr(route.rfind('/') + 1)] = PartOrError([&] { return GetAdmin(globals, "/v1/" + route); });
   const std::string http_address = bundle["config"].get("http_address", "").asString();
   bundle["metrics"] = PartOrError([&] { return ScrapeMetrics(globals, http_address); });
-  bundle["machine"] = DescribeMachine();
+  if (!globals.remote) bundle["machine"] = DescribeMachine();
   if (path.empty()) {
     PrintJson(bundle);
     return kOk;

@@ -109,6 +109,13 @@ void Done(const Globals& globals, const std::string& name, const char* what) {
   PrintJson(out);
 }
 
+int Unchanged(const Globals& globals, const std::string& name, const char* what, const char* why) {
+  Json::Value out;
+  out["topic"] = name;
+  out[what] = false;
+  return PrintOutcome(globals, out, "topic " + name + why);
+}
+
 }  // namespace
 
 int TopicCreate(const Globals& globals, const NewTopicOptions& options) {
@@ -130,6 +137,9 @@ int TopicCreate(const Globals& globals, const NewTopicOptions& options) {
   const Event event = Await(globals, queue);
   size_t count = 0;
   const auto** results = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(event.get()), &count);
+  if (options.if_not_exists && count == 1 &&
+      rd_kafka_topic_result_error(results[0]) == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
+    return Unchanged(globals, options.name, "created", " exists, and is left as it is");
   CheckOne(results, count);
   Done(globals, options.name, "created");
   return kOk;
@@ -147,7 +157,7 @@ int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options) {
   return PrintOutcome(globals, out, "topic " + options.name + " has " + Text(out["partitions"]) + " partitions");
 }
 
-int TopicDelete(const Globals& globals, const std::string& name) {
+int TopicDelete(const Globals& globals, const std::string& name, bool if_exists) try {
   const Client client = MakeClient(globals, RD_KAFKA_PRODUCER);
   FindTopic(globals, ReadMetadata(globals, client), name);
   const OldTopic topic(rd_kafka_DeleteTopic_new(name.c_str()));
@@ -161,6 +171,9 @@ int TopicDelete(const Globals& globals, const std::string& name) {
   CheckOne(results, count);
   Done(globals, name, "deleted");
   return kOk;
+} catch (const Failure& failure) {
+  if (!if_exists || failure.code != kNotFound) throw;
+  return Unchanged(globals, name, "deleted", " does not exist");
 }
 
 int TopicList(const Globals& globals) {

@@ -14,6 +14,7 @@ struct NewTopicOptions {
   int partitions = -1;  // -1: the broker's default
   int replication_factor = -1;
   std::vector<std::string> configs;  // key=value
+  bool if_not_exists = false;
 };
 
 int TopicCreate(const Globals& globals, const NewTopicOptions& options);
@@ -21,6 +22,6 @@ int TopicCreate(const Globals& globals, const NewTopicOptions& options);
 int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options);
 int TopicList(const Globals& globals);
 int TopicDescribe(const Globals& globals, const std::string& name);
-int TopicDelete(const Globals& globals, const std::string& name);
+int TopicDelete(const Globals& globals, const std::string& name, bool if_exists);
 
 }  // namespace chronik::ctl

@@ -16,7 +16,7 @@
 #include "kernel/config/source.h"
 #include "kernel/protocol/generated/metadata.h"
 #include "tools/ctl/admin_client.h"
-#include "tools/ctl/kafka_request.h"
+#include "tools/ctl/kafka_cluster.h"
 
 namespace chronik::ctl {
 namespace {
@@ -108,6 +108,34 @@ bool IsInBootstrap(const std::string& bootstrap, const std::string& address) {
   return as_localhost || list.find("," + address + ",") != list.npos;
 }
 
+// Empty if no broker answers on this machine.
+std::vector<KafkaListener> LocalListeners(const Globals& globals) {
+  try {
+    return RunningListeners(globals);
+  } catch (const Failure&) {
+    return {};
+  }
+}
+
+void CheckBootstrapAgainstAdmin(const Globals& globals) {
+  const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
+  protocol::MetadataRequest request;
+  request.topics.emplace();
+  try {
+    const auto id = Ask<protocol::MetadataResponse>(globals, request).cluster_id;
+    if (!cluster["cluster_id"].asString().empty() && id != cluster["cluster_id"].asString())
+      throw Failure(kUsage,
+                    globals.bootstrap + " belongs to another cluster than the broker at " + AdminAddress(globals));
+  } catch (const SecurityFailure& failure) {
+    // The admin endpoint needs no credentials, and it is where a lost password is replaced.
+    std::cerr << "chronikctl: --bootstrap is not checked: " << Printable(failure.what()) << "; asking the broker at "
+              << AdminAddress(globals) << "\n";
+  } catch (const Failure& failure) {
+    if (failure.code != kNotReachable) throw;
+    std::cerr << "chronikctl: --bootstrap does not answer; asking the broker at " << AdminAddress(globals) << "\n";
+  }
+}
+
 }  // namespace
 
 config::CommandLine BrokersCommandLine(const Globals& globals) {
@@ -138,45 +166,32 @@ std::string AdminAddress(const Globals& globals) {
   return admin->address.empty() ? DataDirectory(globals) + "/admin.sock" : admin->address.ToString();
 }
 
-void CheckBootstrapAgainstAdmin(const Globals& globals) {
-  if (globals.bootstrap.empty()) return;
-  const std::string advice =
-      "this command asks the admin endpoint of one broker, which --bootstrap cannot name; run it on "
-      "that broker's machine with --data-dir, --config or --admin";
-  Json::Value cluster;
-  try {
-    cluster = GetAdmin(globals, "/v1/cluster");
-  } catch (const Failure& failure) {
-    throw Failure(failure.code, failure.what() + ("\n" + advice));
-  }
-  if (!NamesABroker(globals)) {
-    const std::vector<KafkaListener> own = RunningListeners(globals);
-    if (std::ranges::none_of(own, [&](const auto& one) { return IsInBootstrap(globals.bootstrap, one.address); })) {
-      throw Failure(kUsage,
-                    "the broker found here is " + own.front().address + ", not " + globals.bootstrap + ": " + advice);
-    }
+void ChooseAdminRoute(Globals& globals, bool one_broker) {
+  if (NamesABroker(globals) || (globals.bootstrap.empty() && globals.client.bootstrap_servers.empty())) {
+    if (globals.broker != 0)
+      throw Failure(kUsage, "--broker needs --bootstrap or a profile, and no --data-dir, --config or --admin");
+    if (!globals.bootstrap.empty()) CheckBootstrapAgainstAdmin(globals);
     return;
   }
-  protocol::MetadataRequest request;
-  request.topics.emplace();
-  try {
-    const auto id = Ask<protocol::MetadataResponse>(globals, request).cluster_id;
-    if (!cluster["cluster_id"].asString().empty() && id != cluster["cluster_id"].asString())
-      throw Failure(kUsage,
-                    globals.bootstrap + " belongs to another cluster than the broker at " + AdminAddress(globals));
-  } catch (const SecurityFailure& failure) {
-    // The admin endpoint needs no credentials, and it is where a lost password is replaced.
-    std::cerr << "chronikctl: --bootstrap is not checked: " << Printable(failure.what()) << "; asking the broker at "
-              << AdminAddress(globals) << "\n";
-  } catch (const Failure& failure) {
-    if (failure.code != kNotReachable) throw;
-    std::cerr << "chronikctl: --bootstrap does not answer; asking the broker at " << AdminAddress(globals) << "\n";
-  }
+  // The socket of a broker on this machine needs no credentials.
+  const auto is_named = [&](const KafkaListener& own) { return IsInBootstrap(globals.bootstrap, own.address); };
+  if (globals.broker == 0 && !globals.bootstrap.empty() && std::ranges::any_of(LocalListeners(globals), is_named))
+    return;
+  // A bootstrap address may lead to any broker.
+  if (one_broker && globals.broker == 0)
+    throw Failure(kUsage, "this command concerns one broker; choose it with --broker NODE");
+  if (globals.broker != 0) globals = KafkaCluster(globals).At(globals.broker);
+  globals.remote = true;
 }
 
 std::string BootstrapServers(const Globals& globals) {
   if (!globals.bootstrap.empty()) return globals.bootstrap;
   if (!NamesABroker(globals) && !globals.client.bootstrap_servers.empty()) return globals.client.bootstrap_servers;
+  // A packaged broker may have its listeners from variables or flags, as in a container.
+  if (!NamesABroker(globals) && !BrokersCommandLine(globals).config_files.empty()) {
+    if (const auto listeners = LocalListeners(globals); !listeners.empty())
+      return ChooseListener(listeners, globals.client);
+  }
   // The broker that was named, and not whichever listens at the usual address.
   const bool running = !globals.data_dir.empty() || !globals.admin.empty();
   return ChooseListener(running ? RunningListeners(globals) : ConfiguredListeners(globals), globals.client);

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// The kinds of commands, and the options that several have.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <cstdint>
+#include <functional>
+#include <iostream>
+#include <string>
+#include <vector>
+
+#include "tools/ctl/line.h"
+#include "tools/ctl/profile.h"
+#include "tools/ctl/where.h"
+
+namespace chronik::ctl {
+
+using Action = std::function<int(Line&)>;
+
+// A command that needs no client settings.
+inline CLI::App* PlainCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
+                              const Action& run) {
+  return parent->add_subcommand(name, what)->callback([line, run] { *line->run = [line, run] { return run(*line); }; });
+}
+
+// A command that speaks the Kafka protocol.
+inline CLI::App* Command(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
+                         const Action& run) {
+  return PlainCommand(parent, name, what, line, [run](Line& l) {
+    if (l.globals.broker != 0) throw Failure(kUsage, "this command finds its brokers itself, and takes no --broker");
+    l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+    return run(l);
+  });
+}
+
+inline constexpr bool kOneBroker = true;
+
+// A command of the admin API.
+inline CLI::App* AdminCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
+                              const Action& run, bool one_broker = false) {
+  return PlainCommand(parent, name, what, line, [run, one_broker](Line& l) {
+    l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+    ChooseAdminRoute(l.globals, one_broker);
+    return run(l);
+  });
+}
+
+// A command that reads files and asks no broker.
+inline CLI::App* LocalCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
+                              const Action& run) {
+  return PlainCommand(parent, name, what, line, [run](Line& l) {
+    if (l.globals.broker != 0 || !l.profile.empty())
+      throw Failure(kUsage, "this command reads local files, and takes no --broker or --profile");
+    if (!l.globals.bootstrap.empty()) std::cerr << "chronikctl: this command reads local files, not --bootstrap\n";
+    return run(l);
+  });
+}
+
+inline CLI::App* Group(CLI::App* app, const std::string& name, const std::string& what) {
+  CLI::App* group = app->add_subcommand(name, what);
+  group->require_subcommand(1);
+  return group;
+}
+
+inline void AddWaiting(CLI::App* command, Waiting* waiting, const std::string& until) {
+  command->add_flag("--wait", waiting->wait, "Waits until " + until + "; progress goes to standard error");
+  command->add_option("--within", waiting->within_s, "How long --wait waits; exit code 5 after that")
+      ->check(CLI::Range(1, 7 * 24 * 3600))
+      ->default_val(600)
+      ->type_name("SECONDS");
+}
+
+inline void AddPartitionFilter(CLI::App* command, CLI::Option* topic, std::vector<int32_t>* partitions) {
+  command->add_option("--partition", *partitions, "Only this partition of the topic; may be repeated")
+      ->check(CLI::NonNegativeNumber)
+      ->needs(topic)
+      ->allow_extra_args(false)
+      ->type_name("N");
+}
+
+// Topics, groups, messages and quotas.
+void AddDataCommands(CLI::App* app, const LinePtr& line);
+
+}  // namespace chronik::ctl

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+// The command lines of topics, groups, messages and quotas.
+
+#include <filesystem>
+#include <string>
+
+#include "tools/ctl/command_kinds.h"
+
+namespace chronik::ctl {
+namespace {
+
+// Kafka's tools take a topic's configs as --config KEY=VALUE. Here that option also names the broker's files.
+int CreateWithConfigs(Line& line) {
+  std::erase_if(line.globals.configs, [&line](const std::string& value) {
+    std::error_code ignored;
+    const bool of_topic = value.find('=') != std::string::npos && !std::filesystem::exists(value, ignored);
+    if (of_topic) line.new_topic.configs.push_back(value);
+    return of_topic;
+  });
+  return TopicCreate(line.globals, line.new_topic);
+}
+
+void AddGroups(CLI::App* app, const LinePtr& line) {
+  GroupOptions& g = line->group;
+  CLI::App* groups = Group(app, "group", "Consumer groups");
+  Command(groups, "list", "All groups, with their state and lag", line, [](Line& l) { return GroupList(l.globals); });
+  CLI::App* describe = Command(groups, "describe", "Committed offset, lag and consumer of each partition", line,
+                               [](Line& l) { return GroupDescribe(l.globals, l.group); });
+  CLI::App* reset = Command(groups, "reset-offsets", "Moves the offsets of a group without members, within the logs",
+                            line, [](Line& l) { return GroupResetOffsets(l.globals, l.group); });
+  CLI::App* remove = Command(groups, "delete", "Deletes a group without members, and its offsets", line,
+                             [](Line& l) { return GroupDelete(l.globals, l.group); });
+  for (CLI::App* command : {describe, reset, remove})
+    command->add_option("name", g.id, "The group")->required()->type_name("NAME");
+  CLI::Option* topic = reset->add_option("--topic", g.topic, "The topic; else all that the group has offsets for");
+  AddPartitionFilter(reset, topic->type_name("NAME"), &g.partitions);
+  CLI::Option* to =
+      reset->add_option("--to", g.to, "earliest, latest, an offset, or a time such as 2030-01-31T12:00:00Z");
+  reset->add_option("--shift-by", g.shift_by, "Moves by so many records; back if negative")
+      ->excludes(to->type_name("WHERE"))
+      ->type_name("N");
+  reset->add_flag("--execute", g.execute, "Commits the offsets; without it they are only shown");
+}
+
+void AddTopicConfigs(CLI::App* topics, const LinePtr& line) {
+  TopicConfigOptions& options = line->topic_config;
+  CLI::App* configs = Group(topics, "config", "Configurations of a topic");
+  CLI::App* get = Command(configs, "get", "The configurations that are set for a topic", line,
+                          [](Line& l) { return TopicConfigGet(l.globals, l.topic_config); });
+  CLI::App* set = Command(configs, "set", "Sets configurations of a topic, all of those named or none", line,
+                          [](Line& l) { return TopicConfigSet(l.globals, l.topic_config); });
+  CLI::App* remove = Command(configs, "delete", "Resets configurations of a topic to the broker's defaults", line,
+                             [](Line& l) { return TopicConfigDelete(l.globals, l.topic_config); });
+  for (CLI::App* command : {get, set, remove})
+    command->add_option("name", options.topic, "The topic")->required()->type_name("NAME");
+  get->add_flag("--all", options.all, "Those too that come from the broker or are defaults");
+  set->add_option("configs", options.configs, "What to set; one or more")->required()->type_name("KEY=VALUE");
+  remove->add_option("configs", options.configs, "Which; one or more")->required()->type_name("KEY");
+  for (CLI::App* command : {set, remove})
+    command->add_flag("--validate-only", options.validate_only, "Only asks whether it would be done");
+}
+
+void AddTopicData(CLI::App* topics, const LinePtr& line) {
+  AdminCommand(topics, "stats",
+               "Bytes on disk and in the archive, and the traffic of one second; from another machine, of all brokers",
+               line, [](Line& l) { return TopicStats(l.globals, l.topic); })
+      ->add_option("name", line->topic, "The topic; else all")
+      ->type_name("NAME");
+  DeleteRecordsOptions& options = line->delete_records;
+  CLI::App* trim = Command(topics, "delete-records", "Deletes the oldest records of a topic", line,
+                           [](Line& l) { return TopicDeleteRecords(l.globals, l.delete_records); });
+  AddPartitionFilter(trim, trim->add_option("name", options.topic, "The topic")->required()->type_name("NAME"),
+                     &options.partitions);
+  trim->add_option("--before", options.before,
+                   "end, an offset, a time such as 2030-01-31T12:00:00Z, or an age such as 7d")
+      ->required()
+      ->type_name("WHERE");
+  trim->add_flag("--execute", options.execute, "Deletes them; without it the offsets are only shown");
+}
+
+void AddTopics(CLI::App* app, const LinePtr& line) {
+  CLI::App* topics = Group(app, "topic", "Topics");
+  CLI::App* create = Command(topics, "create", "Creates a topic", line, &CreateWithConfigs);
+  create->add_option("name", line->new_topic.name, "The topic")->required()->type_name("NAME");
+  create->add_option("--partitions", line->new_topic.partitions, "How many; else the broker's default")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  create
+      ->add_option("--replication-factor", line->new_topic.replication_factor,
+                   "Replicas of each partition; else the broker's default")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  create
+      ->add_option("--topic-config", line->new_topic.configs,
+                   "A configuration of the topic; may be repeated. --config KEY=VALUE does the same")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+  CLI::App* grow = Command(topics, "add-partitions", "Adds partitions; keys may then map to other partitions", line,
+                           [](Line& l) { return TopicAddPartitions(l.globals, l.new_topic); });
+  grow->add_option("name", line->new_topic.name, "The topic")->required()->type_name("NAME");
+  grow->add_option("--partitions", line->new_topic.partitions, "How many the topic is to have in all")
+      ->required()
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  CLI::App* replicate = AdminCommand(topics, "add-replicas", "Raises the replication factor while the topic serves",
+                                     line, [](Line& l) { return TopicAddReplicas(l.globals, l.balance); });
+  replicate->add_option("name", line->balance.topic, "The topic")->required()->type_name("NAME");
+  replicate
+      ->add_option("--replication-factor", line->balance.replication_factor,
+                   "Replicas that each partition is to have; else the cluster's default")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  AddWaiting(replicate, &line->balance.waiting, "the new replicas are in sync");
+  Command(topics, "list", "All topics", line, [](Line& l) { return TopicList(l.globals); });
+  CLI::App* describe = Command(topics, "describe", "Partitions, leaders, replicas, watermarks and set configurations",
+                               line, [](Line& l) { return TopicDescribe(l.globals, l.topic); });
+  describe->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
+  CLI::App* remove = Command(topics, "delete", "Deletes a topic with all its messages", line,
+                             [](Line& l) { return TopicDelete(l.globals, l.topic, l.if_exists); });
+  remove->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
+  create->add_flag("--if-not-exists", line->new_topic.if_not_exists,
+                   "Succeeds if the topic exists, whatever its settings");
+  remove->add_flag("--if-exists", line->if_exists, "Succeeds if there is no such topic");
+  AddTopicData(topics, line);
+  AddTopicConfigs(topics, line);
+}
+
+void AddMessages(CLI::App* app, const LinePtr& line) {
+  ProduceOptions& p = line->produce;
+  CLI::App* produce = Command(app, "produce", "Sends each line of standard input as a message", line,
+                              [](Line& l) { return Produce(l.globals, l.produce); });
+  produce->add_option("topic", p.topic, "The topic, which must exist")->required()->type_name("NAME");
+  produce->add_option("--partition", p.partition, "Only there; else by the key, or any")
+      ->check(CLI::NonNegativeNumber)
+      ->type_name("N");
+  produce->add_option("--acks", p.acks, "Whom to wait for; all also makes it idempotent")
+      ->check(CLI::IsMember({"all", "1", "0"}))
+      ->default_val("all");
+  produce->add_option("--key-separator", p.key_separator, "What stands before it in a line is the key")
+      ->type_name("TEXT");
+
+  ConsumeOptions& c = line->consume;
+  CLI::App* consume = Command(app, "consume", "Prints messages, in JSON one object a line; joins no group", line,
+                              [](Line& l) { return Consume(l.globals, l.consume); });
+  consume->add_option("topic", c.topic, "The topic")->required()->type_name("NAME");
+  consume->add_option("--partition", c.partitions, "Only this one; may be repeated")
+      ->check(CLI::NonNegativeNumber)
+      ->type_name("N")
+      ->allow_extra_args(false);
+  CLI::Option* from =
+      consume
+          ->add_option("--from", c.from,
+                       "beginning, end, an offset, a time such as 2030-01-31T12:00:00Z, or an age such as 10m")
+          ->default_val("beginning")
+          ->type_name("WHERE");
+  consume->add_option("--last", c.last, "Begins with the last N messages of each partition")
+      ->check(CLI::PositiveNumber)
+      ->excludes(from)
+      ->type_name("N");
+  consume->add_flag("--full", c.full, "In text, also offset, time, headers and key, with binary data escaped");
+  consume->add_option("--count", c.count, "Ends after so many; 0: at the end of the partitions")
+      ->check(CLI::NonNegativeNumber)
+      ->default_val(0)
+      ->type_name("N");
+  consume->add_flag("--follow", c.follow, "Waits for more at the end");
+  consume->add_flag("--keys", c.keys, "In text, key and value with a tab between them");
+}
+
+void AddQuotas(CLI::App* app, const LinePtr& line) {
+  CLI::App* quotas = Group(app, "quota", "Limits for users, client ids and IP addresses");
+  Command(quotas, "list", "All quotas", line, [](Line& l) { return QuotaList(l.globals); });
+  CLI::App* set = Command(quotas, "set", "Sets quotas, which apply to each node separately", line,
+                          [](Line& l) { return QuotaAlter(l.globals, l.quota, false); });
+  CLI::App* remove =
+      Command(quotas, "delete", "Deletes quotas", line, [](Line& l) { return QuotaAlter(l.globals, l.quota, true); });
+  set->add_option("quotas", line->quota.quotas, "One or more, such as producer_byte_rate=10MiB")
+      ->required()
+      ->type_name("KEY=VALUE");
+  remove->add_option("quotas", line->quota.quotas, "One or more")->required()->type_name("KEY");
+  for (CLI::App* command : {set, remove}) {
+    for (const std::string type : {"user", "client-id", "ip"}) {
+      CLI::Option* named =
+          command
+              ->add_option_function<std::string>(
+                  "--" + type, [line, type](const std::string& name) { line->quota.entity[type] = name; },
+                  "Of this " + type)
+              ->type_name("NAME");
+      command
+          ->add_flag_callback(
+              "--default-" + type, [line, type] { line->quota.entity[type] = std::nullopt; },
+              "Of each " + type + " that has none of its own")
+          ->excludes(named);
+    }
+  }
+}
+
+}  // namespace
+
+void AddDataCommands(CLI::App* app, const LinePtr& line) {
+  AddTopics(app, line);
+  AddGroups(app, line);
+  AddMessages(app, line);
+  AddQuotas(app, line);
+}
+
+}  // namespace chronik::ctl

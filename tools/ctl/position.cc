@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/position.h"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <cstring>
+#include <ctime>
+#include <iomanip>
+#include <sstream>
+
+#include "kernel/config/option.h"
+
+namespace chronik::ctl {
+namespace {
+
+int64_t TimestampOf(const std::string& option, const std::string& where) {
+  if (where == "beginning" || where == "earliest") return kEarliest;
+  if (where == "end" || where == "latest") return kLatest;
+  if (const std::optional<int64_t> time = ParseTimestamp(where)) return *time;
+  const Result<int64_t> age = config::ParseDuration(where);
+  if (!age.ok())
+    throw Failure(kUsage,
+                  option + " '" + where +
+                      "' is not beginning, end, an offset, a time such as 2030-01-31T12:00:00Z, or an age such as 10m");
+  const auto then = std::chrono::system_clock::now().time_since_epoch() - std::chrono::nanoseconds(*age);
+  return std::max<int64_t>(0, then / std::chrono::milliseconds(1));
+}
+
+}  // namespace
+
+std::optional<int64_t> ParseTimestamp(std::string text) {
+  int64_t milliseconds = 0;
+  if (const size_t dot = text.find('.'); dot != std::string::npos && text.find(':') < dot) {
+    const size_t digits = std::strspn(text.c_str() + dot + 1, "0123456789");
+    milliseconds = std::stoi((text.substr(dot + 1, digits) + "000").substr(0, 3));
+    text.erase(dot, digits + 1);
+  }
+  for (const char* format : {"%Y-%m-%dT%H:%M:%S%z", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d"}) {
+    std::tm time{};
+    const char* const end = ::strptime(text.c_str(), format, &time);
+    const int64_t zone = time.tm_gmtoff;
+    if (end != nullptr && *end == '\0') return (std::max<int64_t>(0, ::timegm(&time) - zone) * 1000) + milliseconds;
+  }
+  return std::nullopt;
+}
+
+std::string TimestampText(int64_t milliseconds) {
+  const std::time_t seconds = milliseconds / 1000;
+  std::tm time{};
+  if (milliseconds < 0 || ::gmtime_r(&seconds, &time) == nullptr) return "-";
+  std::ostringstream text;
+  text << std::put_time(&time, "%FT%T.") << std::setfill('0') << std::setw(3) << milliseconds % 1000 << 'Z';
+  return text.str();
+}
+
+std::map<TopicPartition, int64_t> ResolvePosition(const KafkaCluster& cluster,
+                                                  const std::set<TopicPartition>& partitions, const std::string& option,
+                                                  const std::string& where) {
+  std::map<TopicPartition, int64_t> offsets;
+  int64_t number = 0;
+  const auto [end, error] = std::from_chars(where.data(), where.data() + where.size(), number);
+  if (error == std::errc() && end == where.data() + where.size() && number >= 0) {
+    for (const TopicPartition& partition : partitions) offsets[partition] = number;
+    return offsets;
+  }
+  const int64_t timestamp = TimestampOf(option, where);
+  // The ends come first, so that a record which arrives in between is not taken for an old one.
+  const auto ends = cluster.Offsets(partitions, kLatest);
+  offsets = timestamp == kLatest ? ends : cluster.Offsets(partitions, timestamp);
+  for (const TopicPartition& partition : partitions) {
+    if (!offsets.contains(partition) || !ends.contains(partition))
+      throw Failure(kNotReachable,
+                    "the leader of " + partition.first + "-" + std::to_string(partition.second) + " does not answer");
+    if (offsets[partition] < 0) offsets[partition] = ends.at(partition);
+  }
+  return offsets;
+}
+
+}  // namespace chronik::ctl

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// `chronikctl quota`, over the Kafka protocol.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/ctl/command.h"
+
+namespace chronik::ctl {
+
+struct QuotaOptions {
+  std::map<std::string, std::optional<std::string>> entity;  // names by type; none for the default of a type
+  std::vector<std::string> quotas;                           // KEY=VALUE, or KEY to delete it
+};
+
+int QuotaList(const Globals& globals);
+int QuotaAlter(const Globals& globals, const QuotaOptions& options, bool remove);
+
+}  // namespace chronik::ctl
