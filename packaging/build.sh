@@ -31,6 +31,8 @@ install_everything() {
   install -D -m 644 -t "$root/lib/systemd/system" "$source/packaging/systemd/chronik.service"
   mkdir -p "$root/usr/share/chronik" "$root/usr/share/chronik-sdk/examples"
   cp -r "$source"/packaging/{grafana,prometheus} "$source/configs" "$root/usr/share/chronik"
+  mkdir -p "$root/usr/share/doc/chronik"
+  (cd "$source" && cp -r --parents README.md docs interfaces/*.md plugins/*/*.md "$root/usr/share/doc/chronik")
   cp -r "$source"/sdk/examples/store_{c,rust} "$root/usr/share/chronik-sdk/examples"
   rm "$root"/usr/share/chronik-sdk/examples/*/CMakeLists.txt  # they need the checkout; each README has the command
 }
@@ -47,6 +49,20 @@ make_debs() {
   mv "$work"/*.deb "$out"
 }
 
+# Copies the shared libraries that the tree $1 needs, with their licenses. Only glibc comes from the machine it runs on.
+bundle_libraries() {
+  local library package program
+  mkdir -p "$1/lib/chronik/runtime" "$1/share/doc/runtime"
+  while read -r library; do
+    package=$(dpkg-query --search "*/$(basename "$(realpath "$library")")" | sed -n '1s/:.*//p')
+    [[ $package == libc6* ]] && continue
+    cp -L "$library" "$1/lib/chronik/runtime"
+    cp -L "/usr/share/doc/$package/copyright" "$1/share/doc/runtime/$package-$(dpkg-query -W -f '${Version}' "$package")"
+  done < <(ldd "$1"/bin/* "$1"/lib/chronik/plugins/*.so 2>/dev/null | awk '$2 == "=>" { print $3 }' | sort -u)
+  # Unlike RUNPATH, a program's RPATH also applies to its plugins and libraries.
+  for program in "$1"/bin/*; do patchelf --force-rpath --set-rpath "\$ORIGIN/../lib/chronik/runtime" "$program"; done
+}
+
 # The same files under one directory, which may be unpacked anywhere.
 make_tarball() {
   local name
@@ -54,6 +70,7 @@ make_tarball() {
   mv "$root/usr" "$work/$name"
   cp -r "$source/LICENSE" "$source/packaging/systemd" "$work/$name"
   strip --strip-debug "$work/$name"/bin/* "$work/$name"/lib/chronik/plugins/*.so
+  bundle_libraries "$work/$name"
   tar -C "$work" --owner=0 --group=0 --mode=go-w --sort=name -czf "$out/$name.tar.gz" "$name"
 }
 

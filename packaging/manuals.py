@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Writes the man pages and the bash completions of an installation, from its programs' own help.
+"""Writes the man pages and the shell completions of an installation, from its programs' own help.
 
 usage: manuals.py PREFIX
 """
@@ -12,7 +12,7 @@ import sys
 from collections.abc import Iterator
 
 HERE = pathlib.Path(__file__).parent
-COMPLETION = """# bash completion for NAME
+BASH = """# bash completion for NAME
 _NAME() {
   local -A choices=(
 CHOICES
@@ -29,6 +29,50 @@ CHOICES
 }
 complete -o default -F _NAME NAME
 """
+ZSH = """#compdef NAME
+local -A choices=(
+CHOICES
+)
+local at=NAME word longer
+for word in ${words[2,CURRENT-1]}; do
+  longer="$at $word"
+  (( ${+choices[$longer]} )) && at=$longer
+done
+local -a offered=(${=choices[$at]})
+if [[ $PREFIX == -* ]]; then
+  compadd -- $offered ${=choices[NAME]}
+elif [[ " VALUED " == *" ${words[CURRENT-1]} "* ]]; then
+  _files
+else
+  compadd -- ${offered:#-*} || _files
+fi
+"""
+FISH = """function __NAME_choices
+  switch $argv[1]
+CHOICES
+    case '*'; return 1
+  end
+end
+function __NAME_complete
+  set -l typed (commandline -opc)
+  set -l at NAME
+  for word in $typed[2..]
+    __NAME_choices "$at $word" >/dev/null; and set at "$at $word"
+  end
+  if contains -- $typed[-1] VALUED
+    __fish_complete_path (commandline -ct)
+  else if string match -q -- '-*' (commandline -ct)
+    __NAME_choices $at; __NAME_choices NAME
+  else
+    __NAME_choices $at | string match -v -- '-*'
+  end
+end
+complete -c NAME -f -a '(__NAME_complete)'
+"""
+# The file, the script, and the line for one command's choices.
+SHELLS = (("bash-completion/completions/{}", BASH, '    ["{}"]="{}"'),
+          ("zsh/vendor-completions/_{}", ZSH, '  "{}" "{}"'),
+          ("fish/vendor_completions.d/{}.fish", FISH, "    case '{}'; printf '%s\\n' {}"))
 
 
 def output(program: pathlib.Path, *arguments: str) -> str:
@@ -95,11 +139,12 @@ def write_completion(prefix: pathlib.Path, name: str) -> None:
     for path, children, text in help_texts(prefix / "bin" / name):
         options = re.findall(r"(?m)^  (?:-\w,)?(--[\w-]+)( [A-Z])?", text)
         valued.update(option for option, value in options if value)
-        rows.append(f'    ["{path}"]="{" ".join(children + [option for option, _ in options])}"')
-    folder = prefix / "share/bash-completion/completions"
-    folder.mkdir(parents=True, exist_ok=True)
-    script = COMPLETION.replace("NAME", name).replace("CHOICES", "\n".join(rows)).replace("VALUED", " ".join(sorted(valued)))
-    (folder / name).write_text(script)
+        rows.append((path, " ".join(children + [option for option, _ in options])))
+    for pattern, script, line in SHELLS:
+        file = prefix / "share" / pattern.format(name)
+        file.parent.mkdir(parents=True, exist_ok=True)
+        choices = "\n".join(line.format(*row) for row in rows)
+        file.write_text(script.replace("NAME", name).replace("CHOICES", choices).replace("VALUED", " ".join(sorted(valued))))
 
 
 def main() -> None:

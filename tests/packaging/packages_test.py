@@ -94,6 +94,9 @@ class Packages(unittest.TestCase):
         self.assertFalse((root / "usr/bin/chronikd").exists())
         isolated(inside + install, network=False)
         isolated(serve % 3)
+        isolated(inside + f"serve 1 chroot --userspec=nobody {root} chronikd --dev")
+        self.assertFalse(list(root.glob("tmp/chronik-*")))
+        self.assertIn("usr/share/doc/chronik/docs/operations.md\n", run("chroot", root, "dpkg", "-L", "chronik"))
 
         completed = isolated(inside + """inside bash -c '. /usr/share/bash-completion/completions/chronikctl
             COMP_WORDS=(chronikctl --format json group re) COMP_CWORD=4; _chronikctl; echo "${COMPREPLY[@]}"'""")
@@ -124,6 +127,28 @@ class Packages(unittest.TestCase):
             *example.glob("*.c"))
         self.assertIn("chronik.log_store/1", run(prefix / "bin/chronikctl", "plugin", "inspect", prefix / "store_c.so"))
 
+    def unpack(self, directory):
+        directory.mkdir(parents=True)
+        run("tar", "-C", directory, "--strip-components=1", "-xf", *self.packages.glob("*.tar.gz"))
+
+    def test_the_tarball_needs_only_glibc(self):
+        root = self.work / "glibc"
+        self.unpack(root / "opt")
+        run("cp", "-L", "--parents", *re.findall(r"(?m)^.*\.so\.\d+$", run("dpkg", "-L", "libc6")), root)
+        isolated(f"""mkdir {root}/proc {root}/tmp; mount -t proc proc {root}/proc
+            chroot {root} /opt/bin/chronikd --list-plugins
+            CHECK='chroot {root} /opt/bin/chronikctl consume kept' serve 1 chroot {root} /opt/bin/chronikd --dev""")
+
+    def test_zsh_and_fish_complete(self):
+        self.unpack(self.work / "shells")
+        share, typed = self.work / "shells/share", "chronikctl --format json quota"
+        zsh = (f"compadd() {{ shift; print -l $@ }}; words=({typed} '') CURRENT=5; "
+               f"fpath=({share}/zsh/vendor-completions); autoload _chronikctl; _chronikctl")
+        fish = f"source {share}/fish/vendor_completions.d/chronikctl.fish; complete -C '{typed} '"
+        for shell, script in (("zsh", zsh), ("fish", fish)):
+            offered = run(program(shell), "-c", script, env={"HOME": self.work, "PATH": f"{self.work}/shells/bin:/usr/bin"})
+            self.assertEqual(sorted(offered.split()), ["delete", "list", "set"], shell)
+
     def test_the_image_serves_as_any_user_on_a_read_only_root(self):
         buildah = [program("buildah"), "--root", self.work / "images", "--runroot", self.work / "run", "--storage-driver", "vfs"]
         base = run(*buildah, "from", "scratch").strip()
@@ -141,7 +166,8 @@ class Packages(unittest.TestCase):
         run("cp", "-a", f"{root}/var/lib/chronik", volume)  # as a runtime fills a new volume
         isolated(f"""mount -o bind,ro {root} {root}; mount -t proc proc {root}/proc; mount --bind {volume} {root}/var/lib/chronik
             as_anybody="chroot --userspec=54321:0 {root}"
-            CHECK="$as_anybody chronikctl cluster health" serve 1 $as_anybody {shlex.join(image["Entrypoint"])}""")
+            CHECK="$as_anybody chronikctl cluster health" serve 1 $as_anybody {shlex.join(image["Entrypoint"])}
+            mount -t tmpfs tmpfs {root}/tmp; serve 1 $as_anybody {shlex.join(image["Entrypoint"])} --dev""")
 
 
 class Compose(unittest.TestCase):
