@@ -10,30 +10,21 @@ import contextlib
 import json
 import os
 import pathlib
-import re
 import socket
-import ssl
-import subprocess
 import tempfile
 import unittest
-import urllib.request
 
 import yaml
+from kubernetes_parts import GATEWAY, GATEWAY6, ApiServer, ClusterDns, LoadBalancer, Pod, run
 
 import dns_server
-from chronik_process import BUILD, free_ports, wait_until
-from peer_programs import SOURCE, Server, program
+from chronik_process import BUILD, wait_until
+from peer_programs import SOURCE, program
 from registries import Etcd
+from secure_nodes import Authority, openssl
 
 CHART = SOURCE / "packaging/helm/chronik"
-GATEWAY = "10.244.0.1"
 OPEN = ("--set", "security.plaintext=true,security.authorization=false")
-
-
-def run(*command, **options):
-    result = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False, timeout=600, **options)
-    assert result.returncode == 0, f"{command}: {result.stdout}{result.stderr}"
-    return result.stdout + result.stderr
 
 
 def helm(*arguments, **options):
@@ -42,116 +33,30 @@ def helm(*arguments, **options):
                    **options)
 
 
-class ApiServer(Server):
-    def __init__(self, etcd):
-        self.program, self.etcd = program("kube-apiserver"), etcd
-        super().__init__()
-        [self.port] = free_ports(1)
-        run("openssl", "genrsa", "-out", self.root / "accounts.key", 2048)
-        (self.root / "tokens.csv").write_text('test-token,admin,1,"system:masters"\n')
-        self.kubeconfig = self.root / "kubeconfig"
-        self.kubeconfig.touch(0o600)
-        self.kubeconfig.write_text(json.dumps({
-            "apiVersion": "v1", "kind": "Config", "current-context": "test",
-            "clusters": [{"name": "test", "cluster": {"server": f"https://127.0.0.1:{self.port}",
-                                                      "certificate-authority": str(self.root / "apiserver.crt")}}],
-            "users": [{"name": "test", "user": {"token": "test-token"}}],
-            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}))
-
-    def command(self):
-        return [self.program, f"--etcd-servers=http://127.0.0.1:{self.etcd.port}", "--bind-address=127.0.0.1",
-                f"--advertise-address={GATEWAY}", f"--secure-port={self.port}", "--cert-dir=.", "--token-auth-file=tokens.csv",
-                "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key",
-                "--service-account-issuer=test", "--service-cluster-ip-range=10.96.0.0/24"]
-
-    def ask(self, path, body=None):
-        request = urllib.request.Request(f"https://127.0.0.1:{self.port}{path}", body and json.dumps(body).encode(),
-                                         {"Authorization": "Bearer test-token", "Content-Type": "application/json"})
-        trust = ssl.create_default_context(cafile=self.root / "apiserver.crt")
-        with urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=trust)).open(
-                request, timeout=100) as response:
-            return response.read()
-
-    def secrets(self):
-        return [json.loads(self.ask(f"/api/v1/namespaces/queues/secrets/plain-chronik-{name}"))["data"]
-                for name in ("cluster", "tls")]
-
-    def ready(self):
-        with contextlib.suppress(OSError):
-            return self.ask("/readyz")
-        return False
+def render(*values):
+    objects = {}
+    for found in filter(None, yaml.safe_load_all(helm("template", "r", CHART, *values))):
+        objects.setdefault(found["kind"], []).append(found)
+    return objects
 
 
-class ClusterDns(Server):
-    """The records of a headless service, as CoreDNS has them. No pod is ready when they are made."""
-
-    def __init__(self, service, pods):
-        super().__init__()
-        self.records = []
-        domain = f"{service['metadata']['name']}.queues.svc.cluster.local"
-        for pod in pods if service["spec"].get("publishNotReadyAddresses") else []:
-            self.records.append(f"--host-record={pod.name}.{domain},{pod.address}")
-            self.records += [f"--srv-host={name},{pod.name}.{domain},{port['port']}" for port in service["spec"]["ports"]
-                             for name in (f"_{port['name']}._tcp.{domain}", domain)]
-
-    def command(self):
-        return [dns_server.PROGRAM, "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--bind-interfaces",
-                f"--listen-address={GATEWAY}", "--local=/local/", "--local-ttl=5", *self.records]
-
-    def ready(self):
-        with socket.socket() as probe:
-            return probe.connect_ex((GATEWAY, 53)) == 0
+def setting(**values):
+    return [word for key, value in values.items() for word in ("--set-json", f"{key}={json.dumps(value)}")]
 
 
-class Pod:
-    """The rendered container, with its mounts as directories under `volumes`."""
+def secret(name, data):
+    return {"metadata": {"name": name}, "data": {key: base64.b64encode(value) for key, value in data.items()}}
 
-    def __init__(self, objects, ordinal, address, volumes):
-        stateful_set = objects["StatefulSet"][0]
-        [self.container] = stateful_set["spec"]["template"]["spec"]["containers"]
-        self.name, self.address = f"{stateful_set['metadata']['name']}-{ordinal}", address
-        self.root = volumes / self.name
-        (self.root / "etc/chronik").mkdir(parents=True, exist_ok=True)
-        for name, text in objects["ConfigMap"][0]["data"].items():
-            (self.root / "etc/chronik" / name).write_text(self.relocated(text))
-        secrets = {secret["metadata"]["name"]: secret["data"] for secret in objects["Secret"]}
-        paths = {mount["name"]: pathlib.Path(self.relocated(mount["mountPath"])) for mount in self.container["volumeMounts"]}
-        for volume in stateful_set["spec"]["template"]["spec"]["volumes"]:
-            paths[volume["name"]].mkdir(exist_ok=True)
-            for name, data in secrets.get(volume.get("secret", {}).get("secretName"), {}).items():
-                (paths[volume["name"]] / name).write_bytes(base64.b64decode(data))
-        self.env = {"PATH": f"{BUILD}/bin:/usr/bin:/bin:/usr/sbin", "POD_NAME": self.name}
-        self.env |= {item["name"]: item["value"] for item in self.container["env"] if "value" in item}
 
-    def relocated(self, text):
-        return re.sub("(/etc|/var/lib)/chronik", rf"{self.root}\g<0>", text)
-
-    def __enter__(self):
-        run("sh", "-ec", f"""ip netns add {self.name}; ip link add v{self.address} type veth peer eth0 netns {self.name}
-            ip link set v{self.address} master pods up
-            ip -n {self.name} address add {self.address}/24 dev eth0; ip -n {self.name} link set eth0 up
-            ip -n {self.name} link set lo up""")
-        with open(self.root / "log", "ab") as log:
-            self.process = subprocess.Popen(["nsenter", f"--net=/run/netns/{self.name}",
-                                             *map(self.relocated, self.container["command"])], env=self.env, stderr=log)
-        return self
-
-    def __exit__(self, failure, *_):
-        self.process.terminate()
-        self.process.wait()
-        run("ip", "netns", "delete", self.name)
-        if failure:
-            print((self.root / "log").read_text()[-3000:])
-
-    def passes(self, probe):
-        assert self.process.poll() is None, "the broker has exited"
-        asked = self.container[probe]["httpGet"]
-        port = next(port["containerPort"] for port in self.container["ports"] if port["name"] == asked["port"])
-        return subprocess.run(["curl", "-sf", "--noproxy", "*", f"http://{self.address}:{port}{asked['path']}"],
-                              stdout=subprocess.DEVNULL, check=False).returncode == 0
-
-    def execute(self, *command, **options):
-        return run(*command, env=self.env | {"CHRONIK_BROKER_DATA_DIR": f"{self.root}/var/lib/chronik"}, **options)
+def issue(certificate, authority):
+    """The Secret that cert-manager makes for a Certificate."""
+    spec, key = certificate["spec"], authority.directory / "issued.key"
+    names = [f"DNS:{name}" for name in spec["dnsNames"]] + [f"IP:{address}" for address in spec["ipAddresses"]]
+    issued = openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90", "-subj", f"/CN={spec['commonName']}",
+                     "-keyout", key, "-CA", authority.cert, "-CAkey", authority.key, "-addext", "basicConstraints=CA:FALSE",
+                     "-addext", "subjectAltName=" + ",".join(names))
+    return secret(spec["secretName"], {"tls.crt": issued, "tls.key": openssl("rsa", "-in", key, "-traditional"),
+                                       "ca.crt": authority.cert.read_bytes()})
 
 
 class Chart(unittest.TestCase):
@@ -160,9 +65,28 @@ class Chart(unittest.TestCase):
         if dns_server.why_not:
             raise unittest.SkipTest(f"no namespaces of its own: {dns_server.why_not}")
         resolver = cls.enterClassContext(tempfile.NamedTemporaryFile("w", buffering=1))
-        resolver.write(f"nameserver {GATEWAY}\n")
+        resolver.write(f"nameserver {GATEWAY}\nnameserver {GATEWAY6}\n")
         run("sh", "-ec", f"""mount -t tmpfs tmpfs /run; ip link add pods type bridge; ip address add {GATEWAY}/24 dev pods
+            ip address add {GATEWAY6}/64 nodad dev pods
             ip link set pods up; umount /etc/resolv.conf; mount --bind {resolver.name} /etc/resolv.conf""")
+
+    def setUp(self):
+        self.volumes = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def test_unknown_values_draw_a_warning_and_wrong_ones_fail(self):
+        self.assertNotIn("annotations", render()["ConfigMap"][0]["metadata"])
+        warned = render("--set", "replicaCount=5,security.tls=true,podLabels.any=x")["ConfigMap"][0]["metadata"]
+        self.assertEqual(warned["annotations"], {"chronik/warning": "unknown values: replicaCount, security.tls"})
+        for value, message in (("ipFamily=6", "IPv4 or IPv6, not 6"), ("external.addresses={a:1}", "1 addresses for 3"),
+                               ("external.addresses={a:1,a:1,b:1}", "another address"),
+                               ("external.addresses={a:1,b:1,c:1}", "needs a certificate"),
+                               ("external.addresses={a,b,c},external.tlsSecret=s", "a is not HOST:PORT")):
+            self.assertRaisesRegex(AssertionError, message, render, "--set", value)
+
+    def test_the_values_of_a_release_suffice(self):
+        released = yaml.safe_load(run("git", "-C", SOURCE, "show", "6786eae:packaging/helm/chronik/values.yaml"))
+        new = set(yaml.safe_load((CHART / "values.yaml").read_text())) - set(released)
+        self.assertEqual(render("--set", ",".join(f"{key}=null" for key in new))["StatefulSet"], render()["StatefulSet"])
 
     def test_lint(self):
         helm("lint", "--strict", CHART)
@@ -172,7 +96,7 @@ class Chart(unittest.TestCase):
             policy = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn")}
             server.ask("/api/v1/namespaces", {"metadata": {"name": "queues", "labels": policy}})
             for release, values in (("plain", []), ("other", ["--set", "podSecurityContext=null,antiAffinity=required"])):
-                said = helm("install", release, CHART, "--kubeconfig", server.kubeconfig, *values)
+                said = helm("install", release, CHART, "--kubeconfig", server.kubeconfig, *values, with_errors=True)
                 self.assertNotRegex(said, "(?i)warning|unknown field")
             before = server.secrets()
             helm("upgrade", "plain", CHART, "--kubeconfig", server.kubeconfig, "--set", "replicas=4,serviceAccountName=s3")
@@ -182,14 +106,14 @@ class Chart(unittest.TestCase):
             self.assertEqual(installed["spec"]["template"]["spec"]["serviceAccountName"], "s3")
 
     @contextlib.contextmanager
-    def pods(self, volumes, first_address, *values):
-        objects = {}
-        for found in yaml.safe_load_all(helm("template", "r", CHART, *values)):
-            objects.setdefault(found["kind"], []).append(found)
+    def pods(self, volumes, first_address, *values, secrets=(), api_server=None):
+        objects = render(*values)
+        objects["Secret"] += secrets
         spec = objects["StatefulSet"][0]["spec"]
         self.assertEqual(spec["podManagementPolicy"], "Parallel")
         [service] = [service for service in objects["Service"] if service["metadata"]["name"] == spec["serviceName"]]
-        pods = [Pod(objects, ordinal, f"10.244.0.{first_address + ordinal}", volumes) for ordinal in range(spec["replicas"])]
+        network = "fd00::" if service["spec"].get("ipFamilies") == ["IPv6"] else "10.244.0."
+        pods = [Pod(objects, n, f"{network}{first_address + n}", volumes, api_server) for n in range(spec["replicas"])]
         with contextlib.ExitStack() as stack:
             for part in (ClusterDns(service, pods), *pods):
                 stack.enter_context(part)
@@ -198,25 +122,24 @@ class Chart(unittest.TestCase):
             yield pods
 
     def found_and_restart(self, *values):
-        volumes = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        with self.pods(volumes, 10, *OPEN, *values) as pods:
+        with self.pods(self.volumes, 10, *OPEN, *values) as pods:
             run("kcat", "-b", pods[0].address, "-P", "-t", "t", input="kept\n")
             members = json.loads(pods[2].execute("chronikctl", "--format", "json", "cluster", "members"))["members"]
             self.assertEqual([(member["id"], member["host"].split(".")[0]) for member in members],
                              [(ordinal + 1, pod.name) for ordinal, pod in enumerate(pods)])
-            pods[1].execute(*pods[1].container["lifecycle"]["preStop"]["exec"]["command"])
-        with self.pods(volumes, 20, *OPEN, *values, "--set", "replicas=4") as pods:  # new addresses, one more node
+            pods[1].before_stop()
+        with self.pods(self.volumes, 20, *OPEN, *values, "--set", "replicas=4") as pods:  # new addresses, one more node
             self.assertEqual(run("kcat", "-b", pods[3].address, "-C", "-t", "t", "-e", "-q"), "kept\n")
 
     def test_the_pods_found_a_cluster_and_restart(self):
         self.found_and_restart("--set-string", "config=[log]\nlevel = 'info'")
 
     def test_by_default_only_users_with_a_password_get_in(self):
-        with self.pods(pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())), 50) as pods:
+        with self.pods(self.volumes, 50) as pods:
             with socket.socket() as probe:
                 self.assertNotEqual(probe.connect_ex((pods[0].address, 9092)), 0)
             pods[0].execute("chronikctl", "user", "create", "admin", "--password-stdin", input="pass\n")
-            settings = {"security.protocol": "SASL_SSL", "ssl.ca.location": pods[0].root / "etc/chronik-tls/ca.crt",
+            settings = {"security.protocol": "SASL_SSL", "ssl.ca.location": pods[0].volumes["tls"] / "ca.crt",
                         "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "admin", "sasl.password": "pass"}
             kcat = ["kcat", "-b", f"{pods[0].name}.r-chronik-nodes.queues.svc.cluster.local:9093", "-t", "t",
                     *(f"-X{key}={value}" for key, value in settings.items())]
@@ -225,15 +148,109 @@ class Chart(unittest.TestCase):
             self.assertNotIn("can join the cluster", (pods[0].root / "log").read_text())
 
     def test_one_pod_grows_into_three(self):
-        volumes = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        with self.pods(volumes, 30, *OPEN, "--set", "replicas=1") as pods:
+        with self.pods(self.volumes, 30, *OPEN, "--set", "replicas=1") as pods:
             run("kcat", "-b", pods[0].address, "-P", "-t", "t", input="kept\n")
-        with self.pods(volumes, 40, *OPEN, "--set", "allowFounding=false") as pods:
+        with self.pods(self.volumes, 40, *OPEN, "--set", "allowFounding=false") as pods:
             self.assertEqual(run("kcat", "-b", pods[2].address, "-C", "-t", "t", "-e", "-q"), "kept\n")
 
     def test_so_they_do_by_the_bare_name_of_the_service(self):
         self.found_and_restart("--set", "env[0].name=CHRONIK_CLUSTER_DNS_SERVICE",
                                "--set", "env[0].value=r-chronik-nodes.queues.svc.cluster.local")
+
+    def test_ipv6_only_with_the_store_of_a_vendor(self):
+        values = setting(ipFamily="IPv6", plugins=[{"image": "vendor", "path": "/vendor/store_of_a_vendor.so"}],
+                         config='[plugins.log_store]\nplugin = "store_of_a_vendor"')
+        with self.pods(self.volumes, 60, *OPEN, *values) as pods:
+            run("kcat", "-b", f"{pods[0].host}:9092", "-P", "-t", "t", input="kept\n")
+            self.assertEqual(pods[2].execute("chronikctl", "consume", "t"), "kept\n")
+            self.assertIn("store_of_a_vendor.so", json.dumps(pods[1].ask("plugin", "list")))
+
+    def test_zones_become_racks(self):
+        label = "topology.kubernetes.io/zone"
+        with Etcd() as etcd, ApiServer(etcd) as server:
+            server.ask("/api/v1/namespaces", {"metadata": {"name": "queues", "labels": {
+                "pod-security.kubernetes.io/warn": "restricted"}}})
+            for number, zone in enumerate("abc"):
+                server.ask("/api/v1/nodes", {"metadata": {"name": f"machine-{number}", "labels": {"zone": "x", label: zone}}})
+            more = setting(external={"type": "NodePort", "tlsSecret": "s", "addresses": ["a:30001", "a:30002", "a:30003"]},
+                           plugins=[{"image": "vendor", "path": "/a.so"}], http={"tls": True, "authSecret": "s"})
+            said = helm("install", "r", CHART, "--kubeconfig", server.kubeconfig, *setting(rackLabel=label), *more,
+                        with_errors=True)
+            self.assertNotRegex(said, "(?i)warning|unknown field")
+            with self.pods(self.volumes, 70, *setting(rackLabel=label), api_server=server) as pods:
+                wait_until(lambda: [member["rack"] for member in pods[0].ask("cluster", "members")["members"]] == list("abc"),
+                           60, "the racks")
+
+    def test_from_outside_with_cert_manager_and_a_protected_scrape(self):
+        addresses = [f"{GATEWAY}:{port}" for port in (30001, 30002, 30003)]
+        values = setting(external={"addresses": addresses}, certManager={"issuerRef": {"name": "ca"}},
+                         http={"tls": True, "authSecret": "login"}, chronikctl={"passwordSecret": "login"},
+                         monitoring={"podMonitor": True, "alerts": True})
+        objects, authority = render(*values), Authority(self.volumes)
+        secrets = [issue(objects["Certificate"][0], authority), secret("login", {"username": b"scraper", "password": b"pass\n"})]
+        with self.pods(self.volumes, 80, *values, secrets=secrets) as pods:
+            for pod in pods:
+                [[port]] = [service["spec"]["ports"] for service in objects["Service"]
+                            if service["spec"]["selector"] == {"statefulset.kubernetes.io/pod-name": pod.name}]
+                self.enterContext(LoadBalancer(port["port"], f"{pod.host}:{port['targetPort']}"))
+            pods[0].execute("chronikctl", "user", "create", "admin", "--password-stdin", input="pass\n")
+            pods[0].execute("chronikctl", "topic", "create", "t", "--partitions", 3)
+            pods[0].execute("chronikctl", "produce", "t", input="kept\n")
+            client = self.volumes / "client.properties"
+            client.write_text(f"bootstrap.servers={addresses[0]}\nsecurity.protocol=sasl_ssl\nssl.ca.location={authority.cert}\n"
+                              "sasl.mechanism=SCRAM-SHA-512\nsasl.username=admin\nsasl.password=pass\n")
+            brokers = json.loads(run("kcat", "-F", client, "-L", "-J"))["brokers"]
+            self.assertEqual(sorted(broker["name"] for broker in brokers), addresses)
+            self.assertEqual(run("kcat", "-F", client, "-C", "-t", "t", "-e", "-q"), "kept\n")
+            self.assertIn("--node-id", run(BUILD / "bin/chronikctl", "--client-config", client, "--broker", 3, "config", "show"))
+            self.check_scrape(pods[1], objects["PodMonitor"][0]["spec"]["podMetricsEndpoints"][0])
+        rules = self.volumes / "rules.yml"
+        rules.write_text(yaml.safe_dump(objects["PrometheusRule"][0]["spec"]))
+        self.assertRegex(run(program("promtool"), "check", "rules", rules), r"SUCCESS: \d\d+ rules")
+
+    def check_scrape(self, pod, endpoint):
+        user, password, authority = (pod.secret(key["name"])[key["key"]].strip() for key in (
+            endpoint["basicAuth"]["username"], endpoint["basicAuth"]["password"], endpoint["tlsConfig"]["ca"]["secret"]))
+        (self.volumes / "trusted.pem").write_text(authority)
+        target = f"{endpoint['tlsConfig']['serverName']}:{pod.port(endpoint['port'])}"
+        scrape = ["curl", "-s", "--noproxy", "*", "--cacert", self.volumes / "trusted.pem", "--resolve", f"{target}:{pod.host}",
+                  f"{endpoint['scheme']}://{target}{endpoint['path']}"]
+        self.assertIn("chronik_build_info", run(*scrape, "--user", f"{user}:{password}"))
+        self.assertNotIn("chronik_build_info", run(*scrape))
+
+    def test_scaling_down_and_up_again(self):
+        def members(pod):
+            return [member["id"] for member in pod.ask("cluster", "members")["members"]]
+
+        with self.pods(self.volumes, 90, *OPEN, "--set", "replicas=4") as pods:
+            run("kcat", "-b", pods[0].address, "-P", "-t", "t", input="kept\n")
+            pods[0].execute("chronikctl", "cluster", "decommission", 4, "--wait")
+            wait_until(lambda: not pods[3].passes("readinessProbe"), 60, "the pod has left")
+            pods[3].before_stop()
+        with self.pods(self.volumes, 100, *OPEN) as pods:
+            self.assertEqual(members(pods[0]), [1, 2, 3])
+        with self.pods(self.volumes, 110, *OPEN, "--set", "replicas=4") as pods:
+            self.assertEqual(members(pods[3]), [1, 2, 3, 4])
+            self.assertEqual(run("kcat", "-b", pods[3].address, "-C", "-t", "t", "-e", "-q"), "kept\n")
+
+    def test_a_restore_happens_once(self):
+        values = [*OPEN, *setting(
+            config='[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "/archive"\n[archive]\nmax_delay = "1s"',
+            extraVolumes=[{"name": "archive", "hostPath": {"path": str(self.volumes / "archive")}}],
+            extraVolumeMounts=[{"name": "archive", "mountPath": "/archive"}])]
+        with self.pods(self.volumes / "lost", 120, *values) as pods:
+            run("kcat", "-b", pods[0].address, "-P", "-t", "t", input="kept\n")
+            wait_until(lambda: self.is_archived(pods[0]), 60, "the record is archived")
+        for address, expected in ((130, "kept\nnew\n"), (140, "kept\nnew\nnew\n")):
+            with self.pods(self.volumes / "new", address, *values, "--set", "restore.enabled=true") as pods:
+                run("kcat", "-b", pods[1].address, "-P", "-t", "t", "-X", "enable.idempotence=true", input="new\n")
+                self.assertEqual(run("kcat", "-b", pods[2].address, "-C", "-t", "t", "-e", "-q"), expected)
+
+    def is_archived(self, pod):
+        with contextlib.suppress(AssertionError):
+            listed = pod.ask("--config", "/etc/chronik/extra.toml", "archive", "list", "--topic", "t")
+            return '"end_offset": 1' in json.dumps(listed)
+        return False
 
 
 if __name__ == "__main__":

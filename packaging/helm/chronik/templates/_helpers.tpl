@@ -1,3 +1,5 @@
+{{/* Sections are read as (.Values.section).key, because `helm upgrade --reuse-values` does not add new defaults. */}}
+
 {{/* At most 52 characters, because Kubernetes appends a hash to a StatefulSet's name for a label. */}}
 {{- define "chronik.name" -}}
 {{- ternary .Release.Name (printf "%s-chronik" .Release.Name) (contains "chronik" .Release.Name) | trunc 52 | trimSuffix "-" -}}
@@ -17,4 +19,57 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ include "chronik.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end -}}
+
+{{- define "chronik.image" -}}
+image: "{{ required "set image.repository" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end -}}
+
+{{- define "chronik.confined" -}}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+securityContext:
+  runAsNonRoot: true
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+  seccompProfile: {type: RuntimeDefault}
+{{- end -}}
+
+{{- define "chronik.anyAddress" -}}
+{{- get (dict "IPv4" "0.0.0.0" "IPv6" "[::]") (.Values.ipFamily | default "IPv4" | toString) | required (printf "ipFamily is IPv4 or IPv6, not %v" .Values.ipFamily) -}}
+{{- end -}}
+
+{{- define "chronik.ipFamilies" -}}
+{{- if eq (toString .Values.ipFamily) "IPv6" }}ipFamilies: [IPv6]{{ end -}}
+{{- end -}}
+
+{{- define "chronik.tlsSecret" -}}
+{{- .Values.security.tlsSecret | default (printf "%s-%s" (include "chronik.name" .) (empty (.Values.certManager).issuerRef | ternary "tls" "issued")) -}}
+{{- end -}}
+
+{{/* The names that the certificate covers inside Kubernetes, as JSON. */}}
+{{- define "chronik.hosts" -}}
+{{- $name := include "chronik.name" . }}
+{{- $service := printf "%s.%s" $name .Release.Namespace }}
+{{- list $name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service .Values.clusterDomain) (printf "*.%s" (include "chronik.domain" .)) | toJson }}
+{{- end -}}
+
+{{- define "chronik.serviceAccount" -}}
+{{- .Values.serviceAccountName | default (empty .Values.rackLabel | ternary "" (include "chronik.name" .)) -}}
+{{- end -}}
+
+{{- define "chronik.unknownValues" -}}
+{{- $known := .Files.Get "files/known-values.yaml" | fromYaml }}
+{{- $unknown := list }}
+{{- range $key, $value := .Values }}
+  {{- if not (hasKey $known $key) }}
+    {{- $unknown = append $unknown $key }}
+  {{- else if and (get $known $key) (kindIs "map" $value) }}
+    {{- range keys $value }}
+      {{- if not (has . (get $known $key)) }}{{ $unknown = append $unknown (printf "%s.%s" $key .) }}{{ end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- sortAlpha $unknown | join ", " }}
 {{- end -}}

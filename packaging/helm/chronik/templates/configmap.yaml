@@ -4,12 +4,16 @@ metadata:
   name: {{ include "chronik.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "chronik.labels" . | nindent 4 }}
+  {{- with include "chronik.unknownValues" . }}
+  annotations:
+    chronik/warning: {{ printf "unknown values: %s" . | quote }}
+  {{- end }}
 data:
   chronik.toml: |
     [broker]
     data_dir = "/var/lib/chronik"
-    rpc_listen = "0.0.0.0:19092"
-    http_listen = "0.0.0.0:9644"
+    rpc_listen = "{{ include "chronik.anyAddress" . }}:19092"
+    http_listen = "{{ include "chronik.anyAddress" . }}:9644"
 
     [security]
     authorization = {{ .Values.security.authorization }}
@@ -31,5 +35,13 @@ data:
     [cluster.discovery]
     mode = "dns"
     dns_service = "_rpc._tcp.{{ include "chronik.domain" . }}"
-    founders = {{ ternary .Values.replicas 0 .Values.allowFounding }}
+    founders = {{ ternary .Values.replicas 0 (and .Values.allowFounding (not (.Values.restore).enabled)) }}
   extra.toml: {{ .Values.config | quote }}
+  {{- (.Files.Glob "files/*.sh").AsConfig | nindent 2 }}
+  {{- if (.Values.chronikctl).passwordSecret }}
+  pod.properties: |
+    security.protocol=sasl_ssl
+    ssl.ca.location=/etc/chronik-tls/ca.crt
+    sasl.mechanism=SCRAM-SHA-512
+    sasl.username={{ .Values.chronikctl.user | default "admin" }}
+  {{- end }}

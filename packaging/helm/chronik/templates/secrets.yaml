@@ -14,7 +14,7 @@ data:
   secret: {{ randAlphaNum 44 | b64enc }}
   {{- end }}
 {{- end }}
-{{- if not .Values.security.tlsSecret }}
+{{- if not (or .Values.security.tlsSecret (.Values.certManager).issuerRef) }}
 ---
 apiVersion: v1
 kind: Secret
@@ -27,11 +27,8 @@ data:
   {{- with lookup "v1" "Secret" .Release.Namespace (printf "%s-tls" $name) }}
   {{- toYaml .data | nindent 2 }}
   {{- else }}
-  {{- $service := printf "%s.%s" $name .Release.Namespace }}
-  {{- $hosts := list $name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service .Values.clusterDomain) }}
-  {{- $hosts = append $hosts (printf "*.%s" (include "chronik.domain" .)) }}
   {{- $authority := genCA (printf "%s-ca" $name) 3650 }}
-  {{- $certificate := genSignedCert $name (list "127.0.0.1") $hosts 3650 $authority }}
+  {{- $certificate := genSignedCert $name (list "127.0.0.1") (include "chronik.hosts" . | fromJsonArray) 3650 $authority }}
   ca.crt: {{ b64enc $authority.Cert }}
   tls.crt: {{ b64enc $certificate.Cert }}
   tls.key: {{ b64enc $certificate.Key }}

@@ -7,6 +7,7 @@ metadata:
   labels: {{- include "chronik.labels" . | nindent 4 }}
 spec:
   clusterIP: None
+  {{- include "chronik.ipFamilies" . | nindent 2 }}
   publishNotReadyAddresses: true
   selector: {{- include "chronik.selector" . | nindent 4 }}
   ports:
@@ -24,7 +25,9 @@ metadata:
   name: {{ include "chronik.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "chronik.labels" . | nindent 4 }}
+  annotations: {{ (.Values.service).annotations | default dict | toJson }}
 spec:
+  {{- include "chronik.ipFamilies" . | nindent 2 }}
   selector: {{- include "chronik.selector" . | nindent 4 }}
   ports:
     - {name: kafka-tls, port: 9093}

@@ -14,12 +14,13 @@ spec:
   template:
     metadata:
       labels: {{- include "chronik.labels" . | nindent 8 }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         # Restarts the pods when `config` or `security` changes, but not when nodes are added.
         checksum/config: {{ list .Values.config .Values.security | toJson | sha256sum }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
-      {{- with .Values.serviceAccountName }}
+      {{- with include "chronik.serviceAccount" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
       automountServiceAccountToken: false
@@ -39,41 +40,44 @@ spec:
           {{- else }}
           {{- fail "antiAffinity is required or preferred" }}
           {{- end }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
+      {{- if .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{- toYaml .Values.topologySpreadConstraints | nindent 8 }}
+      {{- else if .Values.rackLabel }}
+      topologySpreadConstraints:
+        - topologyKey: {{ .Values.rackLabel }}
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {{ toJson $term.labelSelector }}
+      {{- end }}
+      {{- with include "chronik.initContainers" . | trim }}
+      initContainers: {{- nindent 8 . }}
+      {{- end }}
       containers:
         - name: chronik
-          image: "{{ required "set image.repository" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command:
-            - /bin/sh
-            - -c
-            - >-
-              host="$POD_NAME.{{ include "chronik.domain" . }}";
-              files="tls_cert_file=/etc/chronik-tls/tls.crt;tls_key_file=/etc/chronik-tls/tls.key";
-              own="SASL_SSL@0.0.0.0:9093;advertised=$host:9093;$files";
-              export CHRONIK_BROKER_LISTENERS="${CHRONIK_BROKER_LISTENERS:-$own}";
-              exec chronikd --config /etc/chronik/chronik.toml --cluster-config /etc/chronik/extra.toml
-              --node-id "$(( ${POD_NAME##*-} + 1 ))"
-              {{- if .Values.security.plaintext }}
-              --listen 0.0.0.0:9092 --advertised-listener "$host:9092"
-              {{- end }}
-          env:
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- include "chronik.image" . | nindent 10 }}
+          command: {{ concat (list "/bin/sh" "/etc/chronik/start.sh") (.Values.extraArgs | default list | toStrings) | toJson }}
+          env: {{- include "chronik.env" . | nindent 12 }}
+          envFrom: {{ .Values.envFrom | default list | toJson }}
           ports:
             - {name: kafka-tls, containerPort: 9093}
             {{- if .Values.security.plaintext }}
             - {name: kafka, containerPort: 9092}
             {{- end }}
+            {{- if (.Values.external).addresses }}
+            - {name: external, containerPort: 9094}
+            {{- end }}
             - {name: rpc, containerPort: 19092}
             - {name: http, containerPort: 9644}
           # /livez succeeds during a recovery of any length, so no startup probe is needed.
           livenessProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: http, scheme: {{ empty (.Values.http).tls | ternary "HTTP" "HTTPS" }}}
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: http, scheme: {{ empty (.Values.http).tls | ternary "HTTP" "HTTPS" }}}
             periodSeconds: 5
             timeoutSeconds: 5
           {{- if ge (int .Values.replicas) 3 }}
@@ -81,29 +85,11 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [timeout, "90", /bin/sh, -c, "until chronikctl cluster safe-to-stop; do sleep 1; done"]
+                command: [timeout, "90", /bin/sh, -c, "until CHRONIKCTL_PROFILE= chronikctl cluster safe-to-stop; do sleep 1; done"]
           {{- end }}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            runAsNonRoot: true
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
-            seccompProfile: {type: RuntimeDefault}
-          volumeMounts:
-            - {name: config, mountPath: /etc/chronik, readOnly: true}
-            - {name: tls, mountPath: /etc/chronik-tls, readOnly: true}
-            - {name: cluster, mountPath: /etc/chronik-cluster, readOnly: true}
-            - {name: data, mountPath: /var/lib/chronik}
-            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
-      volumes:
-        - name: config
-          configMap: {name: {{ include "chronik.name" . }}}
-        - name: tls
-          secret: {secretName: {{ .Values.security.tlsSecret | default (printf "%s-tls" (include "chronik.name" .)) }}}
-        - name: cluster
-          secret: {secretName: {{ .Values.security.clusterSecret | default (printf "%s-cluster" (include "chronik.name" .)) }}}
-        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+          {{- include "chronik.confined" . | nindent 10 }}
+          volumeMounts: {{- include "chronik.mounts" . | nindent 12 }}
+      volumes: {{- include "chronik.volumes" . | nindent 8 }}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

@@ -1,0 +1,36 @@
+{{- /* A Kafka client connects to each broker, so each pod needs an address of its own. */ -}}
+{{- with (.Values.external).addresses }}
+{{- if lt (len .) (int $.Values.replicas) }}
+{{- fail (printf "external.addresses has %d addresses for %v replicas" (len .) $.Values.replicas) }}
+{{- end }}
+{{- if ne (len .) (len (uniq .)) }}
+{{- fail (printf "external.addresses needs another address for each pod: %v" .) }}
+{{- end }}
+{{- if not (or $.Values.external.tlsSecret $.Values.security.tlsSecret ($.Values.certManager).issuerRef) }}
+{{- fail "external.addresses needs a certificate for its hosts: set external.tlsSecret or certManager.issuerRef" }}
+{{- end }}
+{{- range $ordinal, $address := slice . 0 (int $.Values.replicas) }}
+{{- $port := regexFind ":[0-9]+$" $address | required (printf "external.addresses: %s is not HOST:PORT" $address) | trimPrefix ":" }}
+{{- $type := $.Values.external.type | default "LoadBalancer" }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "chronik.name" $ }}-ext-{{ $ordinal }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "chronik.labels" $ | nindent 4 }}
+  annotations: {{ $.Values.external.annotations | default dict | toJson }}
+spec:
+  type: {{ $type }}
+  {{- include "chronik.ipFamilies" $ | nindent 2 }}
+  selector:
+    statefulset.kubernetes.io/pod-name: {{ include "chronik.name" $ }}-{{ $ordinal }}
+  ports:
+    - name: external
+      port: {{ $port }}
+      targetPort: 9094
+      {{- if eq $type "NodePort" }}
+      nodePort: {{ $port }}
+      {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,37 @@
+{{- if (.Values.monitoring).podMonitor }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ include "chronik.name" $ }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "chronik.labels" $ | nindent 4 }}
+    {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  selector:
+    matchLabels: {{- include "chronik.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    - port: http
+      path: /metrics
+      {{- if (.Values.http).tls }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ include "chronik.name" . }}.{{ .Release.Namespace }}.svc
+        ca: {secret: {name: {{ include "chronik.tlsSecret" . }}, key: ca.crt}}
+      {{- end }}
+      {{- with (.Values.http).authSecret }}
+      basicAuth:
+        username: {name: {{ . }}, key: username}
+        password: {name: {{ . }}, key: password}
+      {{- end }}
+{{- end }}
+{{- if (.Values.monitoring).alerts }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ include "chronik.name" $ }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "chronik.labels" $ | nindent 4 }}
+    {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec: {{- .Files.Get "files/alerts.yml" | nindent 2 }}
+{{- end }}

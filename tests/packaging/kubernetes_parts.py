@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The parts of Kubernetes that the chart's tests need: a real API server, the DNS, and a stand-in for the kubelet."""
+
+import base64
+import contextlib
+import json
+import pathlib
+import shlex
+import socket
+import ssl
+import subprocess
+import urllib.request
+
+import dns_server
+from chronik_process import BUILD, free_ports
+from peer_programs import Server, program
+
+GATEWAY, GATEWAY6 = "10.244.0.1", "fd00::1"
+# What every image has, by its path there.
+IMAGE = {str(path): path for path in [*pathlib.Path("/usr/lib").glob("*-linux-gnu"), *map(pathlib.Path, (
+    "/bin", "/lib", "/lib64", "/usr/bin", "/proc", "/dev", "/etc/resolv.conf", "/etc/nsswitch.conf"))] if path.exists()}
+IMAGE |= {"/usr/sbin": BUILD / "bin", "/vendor/store_of_a_vendor.so": BUILD / "lib/chronik/plugins/log_wal.so"}
+IMAGE |= {f"/usr/lib/chronik/plugins/{path.name}": path for path in BUILD.glob("lib/chronik/plugins/*.so")}
+
+
+def run(*command, with_errors=False, **options):
+    result = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False, timeout=600, **options)
+    assert result.returncode == 0, f"{command}: {result.stdout}{result.stderr}"
+    return result.stdout + (result.stderr if with_errors else "")
+
+
+class ApiServer(Server):
+    def __init__(self, etcd):
+        self.program, self.etcd = program("kube-apiserver"), etcd
+        super().__init__()
+        [self.port] = free_ports(1)
+        run("openssl", "genrsa", "-out", self.root / "accounts.key", 2048)
+        (self.root / "tokens.csv").write_text('test-token,admin,1,"system:masters"\n')
+        self.kubeconfig = self.root / "kubeconfig"
+        self.kubeconfig.touch(0o600)
+        self.kubeconfig.write_text(json.dumps({
+            "apiVersion": "v1", "kind": "Config", "current-context": "test",
+            "clusters": [{"name": "test", "cluster": {"server": f"https://{GATEWAY}:{self.port}",
+                                                      "certificate-authority": str(self.root / "apiserver.crt")}}],
+            "users": [{"name": "test", "user": {"token": "test-token"}}],
+            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}))
+
+    def command(self):
+        return [self.program, f"--etcd-servers=http://127.0.0.1:{self.etcd.port}", f"--bind-address={GATEWAY}",
+                f"--advertise-address={GATEWAY}", f"--secure-port={self.port}", "--cert-dir=.", "--token-auth-file=tokens.csv",
+                "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key",
+                "--authorization-mode=RBAC", "--service-account-issuer=test", "--service-cluster-ip-range=10.96.0.0/24"]
+
+    def ask(self, path, body=None):
+        request = urllib.request.Request(f"https://{GATEWAY}:{self.port}{path}", body and json.dumps(body).encode(),
+                                         {"Authorization": "Bearer test-token", "Content-Type": "application/json"})
+        trust = ssl.create_default_context(cafile=self.root / "apiserver.crt")
+        with urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=trust)).open(
+                request, timeout=100) as response:
+            return response.read()
+
+    def secrets(self):
+        return [json.loads(self.ask(f"/api/v1/namespaces/queues/secrets/plain-chronik-{name}"))["data"]
+                for name in ("cluster", "tls")]
+
+    def ready(self):
+        with contextlib.suppress(OSError):
+            return self.ask("/readyz")
+        return False
+
+
+class ClusterDns(Server):
+    """The records of a headless service, as CoreDNS has them. No pod is ready when they are made."""
+
+    def __init__(self, service, pods):
+        super().__init__()
+        self.records = []
+        domain = f"{service['metadata']['name']}.queues.svc.cluster.local"
+        for pod in pods if service["spec"].get("publishNotReadyAddresses") else []:
+            self.records.append(f"--host-record={pod.name}.{domain},{pod.address}")
+            self.records += [f"--srv-host={name},{pod.name}.{domain},{port['port']}" for port in service["spec"]["ports"]
+                             for name in (f"_{port['name']}._tcp.{domain}", domain)]
+
+    def command(self):
+        return [dns_server.PROGRAM, "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--bind-interfaces",
+                f"--listen-address={GATEWAY},{GATEWAY6}", "--local=/local/", "--local-ttl=5", *self.records]
+
+    def ready(self):
+        with socket.socket() as probe:
+            return probe.connect_ex((GATEWAY, 53)) == 0
+
+
+class LoadBalancer(Server):
+    def __init__(self, port, target):
+        self.program, self.port, self.target = program("socat"), port, target
+        super().__init__()
+
+    def command(self):
+        return [self.program, f"TCP-LISTEN:{self.port},bind={GATEWAY},fork,reuseaddr", f"TCP:{self.target}"]
+
+    def ready(self):
+        with socket.socket() as probe:
+            return probe.connect_ex((GATEWAY, self.port)) == 0
+
+
+class Pod:
+    """Runs the rendered containers in a network namespace, each on a root of its own with the rendered mounts."""
+
+    def __init__(self, objects, ordinal, address, volumes, api_server=None):
+        [stateful_set] = objects["StatefulSet"]
+        self.objects, self.address, self.api_server = objects, address, api_server
+        self.spec = stateful_set["spec"]["template"]["spec"]
+        [self.container] = self.spec["containers"]
+        self.name = f"{stateful_set['metadata']['name']}-{ordinal}"
+        self.fields = {"metadata.name": self.name, "spec.nodeName": f"machine-{ordinal}"}
+        self.host = f"[{address}]" if ":" in address else address
+        self.root = volumes / self.name
+        self.volumes = {}
+        for volume in [*self.spec["volumes"], {"name": "data"}]:
+            path = self.volumes[volume["name"]] = pathlib.Path(volume.get("hostPath", {}).get("path", self.root / volume["name"]))
+            path.mkdir(parents=True, exist_ok=True)
+            if "emptyDir" in volume:
+                path.chmod(0o777)
+            for name, text in self.files_of(volume).items():
+                (path / name).write_text(text)
+
+    def secret(self, name):
+        [data] = [secret["data"] for secret in self.objects["Secret"] if secret["metadata"]["name"] == name]
+        return {key: base64.b64decode(value).decode() for key, value in data.items()}
+
+    def files_of(self, volume):
+        if "projected" in volume:
+            path = f"/api/v1/namespaces/queues/serviceaccounts/{self.spec['serviceAccountName']}/token"
+            return {"token": json.loads(self.api_server.ask(path, {"spec": {}}))["status"]["token"],
+                    "ca.crt": (self.api_server.root / "apiserver.crt").read_text()}
+        if "secret" in volume:
+            return self.secret(volume["secret"]["secretName"])
+        return self.objects["ConfigMap"][0]["data"] if "configMap" in volume else {}
+
+    def environment(self, container):
+        env = {"PATH": "/usr/sbin:/usr/bin"}
+        if self.api_server:
+            env |= {"KUBERNETES_SERVICE_HOST": GATEWAY, "KUBERNETES_SERVICE_PORT": str(self.api_server.port)}
+        for item in container.get("env", []):
+            match item:
+                case {"valueFrom": {"fieldRef": {"fieldPath": field}}}:
+                    env[item["name"]] = self.fields[field]
+                case {"valueFrom": {"secretKeyRef": {"name": name, "key": key}}}:
+                    env[item["name"]] = self.secret(name)[key]
+                case _:
+                    env[item["name"]] = item["value"]
+        return env
+
+    def inside(self, container, command):
+        root = self.root / f"root-{container['name']}"
+        mounts = IMAGE | {mount["mountPath"]: self.volumes[mount["name"]] / mount.get("subPath", "")
+                          for mount in container["volumeMounts"]}
+        script = []
+        for path, source in mounts.items():
+            target = root / path[1:]
+            (target if source.is_dir() else target.parent).mkdir(parents=True, exist_ok=True)
+            target.touch()
+            script.append(shlex.join(["mount", "--rbind", str(source), str(target)]))
+        return ["nsenter", f"--net=/run/netns/{self.name}", "unshare", "--mount", "sh", "-ec", ";".join([*script, 'exec "$@"']),
+                "sh", "chroot", root, *command]
+
+    def __enter__(self):
+        link, network = f"v{self.address.replace(':', '')}", "64 nodad" if ":" in self.address else "24"
+        run("sh", "-ec", f"""ip netns add {self.name}; ip link add {link} type veth peer eth0 netns {self.name}
+            ip link set {link} master pods up
+            ip -n {self.name} address add {self.address}/{network} dev eth0; ip -n {self.name} link set eth0 up
+            ip -n {self.name} link set lo up""")
+        for init in self.spec.get("initContainers", []):
+            run(*self.inside(init, init["command"]), env=self.environment(init))
+        with open(self.root / "log", "ab") as log:
+            self.process = subprocess.Popen(self.inside(self.container, self.container["command"]),
+                                            env=self.environment(self.container), stdout=log, stderr=log)
+        return self
+
+    def __exit__(self, failure, *_):
+        self.process.terminate()
+        self.process.wait()
+        run("ip", "netns", "delete", self.name)
+        if failure:
+            print((self.root / "log").read_text()[-2000:])
+
+    def port(self, name):
+        return next(port["containerPort"] for port in self.container["ports"] if port["name"] == name)
+
+    def passes(self, probe):
+        """Like the kubelet, this does not verify the certificate."""
+        assert self.process.poll() is None, "the broker has exited"
+        asked = self.container[probe]["httpGet"]
+        url = f"{asked['scheme']}://{self.host}:{self.port(asked['port'])}{asked['path']}"
+        return subprocess.run(["curl", "-skf", "--noproxy", "*", url], stdout=subprocess.DEVNULL, check=False).returncode == 0
+
+    def execute(self, *command, **options):
+        return run(*self.inside(self.container, command), env=self.environment(self.container), **options)
+
+    def ask(self, *command):
+        return json.loads(self.execute("chronikctl", "--format", "json", *command))
+
+    def before_stop(self):
+        self.execute(*self.container["lifecycle"]["preStop"]["exec"]["command"])
