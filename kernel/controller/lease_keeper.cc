@@ -98,9 +98,10 @@ void LeaseKeeper::Check() {
       return client_->Remove(std::move(listing->markers), Guard([this](const Status& removed) { EndCheck(removed); }));
     }
     listing->floor = {};
-    Renew(*std::move(listing), [this](const Status& renewed) {
-      EndCheck(renewed.ok() || !metadata_.leads() || renewed.error().code == ErrorCode::kOverloaded ? Status()
-                                                                                                    : renewed);
+    // A renewal that an election has interrupted says nothing about the archive.
+    Renew(*std::move(listing), [this, term](const Status& renewed) {
+      const bool led_throughout = metadata_.leads() && Own().term == term;
+      EndCheck(renewed.ok() || !led_throughout || renewed.error().code == ErrorCode::kOverloaded ? Status() : renewed);
     });
   };
   List(archive::LeasePrefix(metadata_.image()->cluster_id()), on_listed);
