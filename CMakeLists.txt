@@ -23,7 +23,7 @@ chronik_folders(
   kernel/partition kernel/controller kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
   kernel/admin kernel/main
   plugins/log_memory plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp
-  plugins/transport_thrift
+  plugins/transport_thrift plugins/transport_common
   plugins/discovery_dns plugins/discovery_static plugins/registry plugins/discovery_etcd plugins/discovery_consul
   plugins/snapshot_local plugins/snapshot_s3
   sdk/conformance sdk/examples
