@@ -30,7 +30,8 @@ class Data(CtlTest):
 
     def test_whole_records(self):
         self.produce({"value": b"\xff\n", "headers": [("h", b"1"), ("h", None)]})
-        self.assertEqual(self.ask(self.node, "consume", "t")["headers"], [{"key": "h", "value": "1"}, {"key": "h", "value": None}])
+        self.assertEqual(self.ask(self.node, "consume", "t")["headers"],
+                         [{"key": "h", "value": "1"}, {"key": "h", "value": None}])
         self.assertEqual(self.consume("--full"), "partition 0, offset 0, 2001-09-09T01:46:40.000Z  header  h=1  header  h=(null)"
                          r"  key     (null)  value   \xff\x0a")
 
@@ -68,7 +69,8 @@ class Data(CtlTest):
         entity = ("--user", "shop", "--default-client-id")
         self.ask(self.node, "quota", "set", *entity, "producer_byte_rate=1MiB", "request_percentage=12.5")
         self.assertEqual(self.ask(self.node, "quota", "list")["quotas"], [{
-            "entity": {"user": "shop", "client-id": None}, "values": {"producer_byte_rate": 1 << 20, "request_percentage": 12.5}}])
+            "entity": {"user": "shop", "client-id": None},
+            "values": {"producer_byte_rate": 1 << 20, "request_percentage": 12.5}}])
         for wrong in ("speed=1", "request_percentage=much", "request_percentage"):
             self.assertIn(wrong.split("=")[0], ctl(*self.there, "quota", "set", *entity, wrong).err)
         self.ask(self.node, "quota", "delete", *entity, "producer_byte_rate", "request_percentage")

@@ -31,7 +31,8 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
           "user delete v", "acl create --allow-principal User:v --producer --topic t", "acl delete --principal User:v",
           "quota set --user v producer_byte_rate=1MiB", "quota list", "quota delete --user v producer_byte_rate"]
 # A single node declines most of these, and must give the reason that its socket gives.
-AS_ON_THE_SOCKET = ["cluster safe-to-stop", "cluster add 2 --addr 127.0.0.1:1", "cluster decommission 1", "cluster recommission 1",
+AS_ON_THE_SOCKET = ["cluster safe-to-stop",
+                    "cluster add 2 --addr 127.0.0.1:1", "cluster decommission 1", "cluster recommission 1",
                     "cluster maintenance begin 2", "cluster recover-metadata", "partitions recover", "datacenter status",
                     "datacenter switch b", "datacenter failover", "archive take-over", "topic add-replicas t"]
 # As in Kafka, these list only what the client may see.
@@ -43,7 +44,8 @@ class Locked(CtlTest):
         self.node = self.enterContext(SecureNode(security='authorization = true\nsuper_users = ["User:root"]',
                                                  more="[groups]\noffsets_topic_partitions = 1"))
         self.local = ("--data-dir", self.node.data_dir)
-        self.enterContext(unittest.mock.patch.dict(ENVIRONMENT, XDG_CONFIG_HOME=str(self.node.root), CHRONIKCTL_PASSWORD="s3cret"))
+        self.enterContext(unittest.mock.patch.dict(ENVIRONMENT, XDG_CONFIG_HOME=str(self.node.root),
+                                                   CHRONIKCTL_PASSWORD="s3cret"))
         (self.node.root / "chronik").mkdir()
         for user in ("root", "reader", "nobody"):
             self.ok(*self.local, "user", "create", user, "--password-stdin", stdin="s3cret")
@@ -104,7 +106,8 @@ class Locked(CtlTest):
         return struct.unpack(">h", head[8:])[0] if head else "closed"
 
     def test_other_spellings_need_the_same_rights(self):
-        for request, status in (((b"GET", b"/v1/cluster"), 200), ((b"GET", b"/v1/%63onfig"), 403), ((b"GET", b"/v1/config/"), 403),
+        for request, status in (((b"GET", b"/v1/cluster"), 200),
+                                ((b"GET", b"/v1/%63onfig"), 403), ((b"GET", b"/v1/config/"), 403),
                                 ((b"get", b"/v1/cluster"), 403), ((b"GET", b"/v1/balance/pause"), 405), ((b"GET", b"%"), 400),
                                 ((b"GET", b"/v1/cluster", bytes(70000)), 413)):
             self.assertEqual(self.status_of(self.node.port, *request), status, request[:2])
