@@ -55,12 +55,18 @@ typedef struct chr_log_entry {
 #define CHR_LOG_BARRIER 4u    /* completes when everything submitted before it in this lane is durable */
 #define CHR_LOG_CHECKPOINT 5u /* replaces the group's checkpoint by `blob` (<= caps.max_checkpoint_bytes) */
 
+#if CHR_TARGET_MINOR >= 2
+/* Flags of chr_log_op are hints, which change no result. Only a store with CHR_LOG_CAP_HINTS gets any, and it ignores
+ * those that it does not know. */
+#define CHR_LOG_HINT_FOLLOWER 1u /* an append of a follower: consumers will probably read another replica */
+#endif
+
 /* frozen: passed in arrays. The arrays (ops, entries, bufs, hard_state) are valid during submit only; the bytes that
  * bufs and blob point to stay valid and unchanged until the completion, and longer where the plugin retains their
  * owner. */
 typedef struct chr_log_op {
   uint32_t opcode;
-  uint32_t flags;       /* 0 */
+  uint32_t flags;       /* 0, or CHR_LOG_HINT_* */
   chr_log_group* group; /* NULL for a barrier */
   uint64_t tag;         /* returned in the completion */
   const chr_log_entry* entries;
@@ -142,6 +148,9 @@ typedef struct chr_log_term {
 
 #define CHR_LOG_CAP_DURABLE 1u /* absent: the host demands that the operator allows a volatile store */
 #define CHR_LOG_CAP_REWRITE 2u /* rewritable and rewrite are there */
+#if CHR_TARGET_MINOR >= 2
+#define CHR_LOG_CAP_HINTS 4u /* chr_log_op.flags may have any value */
+#endif
 typedef struct chr_log_caps {
   uint32_t struct_size;
   uint32_t flags; /* CHR_LOG_CAP_* */

@@ -405,6 +405,7 @@ bool LogStore::SubmitHead(Lane& l) {
     PendingOp& op = *l.queue[i];
     chr_log_op abi{};
     abi.opcode = op.opcode;
+    if (op.append.follower && (caps_.flags & CHR_LOG_CAP_HINTS) != 0) abi.flags = CHR_LOG_HINT_FOLLOWER;
     abi.group = op.group;
     abi.tag = reinterpret_cast<uintptr_t>(&op);
     abi.index = op.index.value;

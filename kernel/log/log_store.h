@@ -51,6 +51,7 @@ struct OpenedGroup {
 struct Append {
   std::optional<raft::HardState> hard_state;
   std::vector<Entry> entries;
+  bool follower = false;  // CHR_LOG_HINT_FOLLOWER
 };
 
 enum class ReadBy : uint32_t {

@@ -33,6 +33,7 @@ void Replica::Persist(const raft::Persist& persist) {
   if (persist.reset) return PersistReset(persist);
   log::Append append;
   append.hard_state = persist.hard_state;
+  append.follower = raft_->soft_state().role != raft::Role::kLeader;
   append.entries.reserve(persist.entries.size());
   const raft::Configuration* configuration = persist.configurations.data();
   for (const raft::EntryMeta& meta : persist.entries) {

@@ -367,15 +367,18 @@ TEST_F(BulkTest, MissingPayloadsRefuseTheStart) {
   EXPECT_NE(message_.find("entries 3 to 3 are missing"), std::string::npos) << message_;
 }
 
-TEST_F(BulkTest, AReaderThatLagsMakesTheNextTwoSegmentsCached) {
-  for (const auto& [io, before, after] :
-       {std::tuple(BulkIo::kAuto, 2U, 3U), std::tuple(BulkIo::kDirect, 2U, 7U), std::tuple(BulkIo::kCached, 0U, 0U)}) {
+TEST_F(BulkTest, LeadersAreCachedAndFollowersForTwoSegmentsAfterAConsumerLagged) {
+  for (const auto& [io, hints, before, after] :
+       {std::tuple(BulkIo::kAuto, 0U, 0U, 0U), std::tuple(BulkIo::kAuto, CHR_LOG_HINT_FOLLOWER, 2U, 3U),
+        std::tuple(BulkIo::kDirect, 0U, 2U, 7U), std::tuple(BulkIo::kCached, CHR_LOG_HINT_FOLLOWER, 0U, 0U)}) {
     Options options = QuietOptions();
     options.bulk_io = io;
     Begin(1, options);
+    rig_->SetHints(hints);
     for (int i = 0; i < 2; ++i) Append(1, 1, options.segment_bytes / 2);
     EXPECT_EQ(disk_->uncached_segment_opens, before);
-    ExpectImage(1);
+    std::vector<LogEntry> read;
+    ASSERT_EQ(rig_->Read(1, CHR_LOG_BY_OFFSET, 0, 4, 1, 1, &read), CHR_OK);
     for (int i = 0; i < 5; ++i) Append(1, 1, options.segment_bytes / 2);
     EXPECT_EQ(disk_->uncached_segment_opens, after);
   }
@@ -396,6 +399,7 @@ TEST(BulkOnRealFilesTest, MixedAppendsAreReadBack) {
       ASSERT_TRUE(rig.Open(1).ok());
       for (const size_t bytes : {10, 4086, 1500, 1500, 7, 9000, 20000, 1024}) {
         const auto entries = Continue(model, 1, bytes);
+        rig.SetHints(model.entries.size() % 2 == 0 ? 0 : CHR_LOG_HINT_FOLLOWER);
         ASSERT_EQ(rig.Wait(rig.Append(1, entries)), CHR_OK);
         model.Append(entries);
         LogImage found;

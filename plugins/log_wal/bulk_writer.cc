@@ -76,6 +76,7 @@ bool BulkWriter::Lock(Run& run) {
 
 bool BulkWriter::BypassesCache(const Run& run) const {
   if (store_.options().bulk_io != BulkIo::kAuto) return store_.options().bulk_io == BulkIo::kDirect;
+  if (!run.operations.back()->follower) return false;
   // Readers only raise it, so it cannot fall below what was loaded.
   const uint64_t left = run.group->bytes_to_cache.load();
   run.group->bytes_to_cache.fetch_sub(std::min(left, run.bytes));

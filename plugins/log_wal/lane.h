@@ -35,6 +35,7 @@ class Lane {
   struct Operation {
     GroupPtr group;  // null: a barrier
     bool has_record = true;
+    bool follower = false;  // CHR_LOG_HINT_FOLLOWER
     Record record;
     uint64_t tag = 0;
     uint64_t bytes = 0;

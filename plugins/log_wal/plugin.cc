@@ -74,8 +74,8 @@ const chr_option kOptions[] = {
      0},
     {"bulk_io", "enum:auto,direct,cached", "auto", nullptr,
      "direct: bulk appends bypass the page cache, which takes less CPU. cached: consumers that lag can read them from "
-     "the page cache instead of the disk. auto: cached for the next two segments whenever a partition is read from its "
-     "files.",
+     "the page cache instead of the disk. auto: cached on leaders; on followers only for the next two segments "
+     "whenever a consumer reads the partition from its files.",
      0},
 };
 
@@ -134,7 +134,7 @@ void Destroy(void* self) noexcept {
 }
 
 chr_status Caps(void*, chr_log_caps* out) noexcept {
-  const chr_log_caps full{out->struct_size,    CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE,
+  const chr_log_caps full{out->struct_size,    CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS,
                           kEntryBytesMax,      64ull << 20,
                           kCheckpointBytesMax, 1u << 20,
                           kLanesMax,           0};

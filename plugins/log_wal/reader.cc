@@ -308,7 +308,7 @@ chr_status Store::Read(chr_log_group* handle, const chr_log_read& what, chr_log_
     }
     TakeSegments(*group, &view);
   }
-  group->bytes_to_cache.store(2 * options_.segment_bytes);
+  if (what.by == CHR_LOG_BY_OFFSET) group->bytes_to_cache.store(2 * options_.segment_bytes);
   auto read = std::make_shared<ColdRead>(*this, group, handle->lane, what, std::move(view));
   return PostBlocking([read] { read->Run(); }) ? CHR_PENDING : CHR_E_NO_MEMORY;
 }

@@ -30,7 +30,7 @@ namespace chronik_log_wal {
 
 inline constexpr uint64_t kTailLimitFactor = 4;
 
-// Whether large appends go through the page cache. kAuto: only while their group has readers that lag.
+// Whether large appends go through the page cache. kAuto: on leaders, and on followers that have consumers that lag.
 enum class BulkIo : uint8_t { kAuto, kDirect, kCached };
 
 struct Options {

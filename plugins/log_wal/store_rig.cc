@@ -280,6 +280,7 @@ std::vector<uint64_t> StoreRig::Groups() {
 }
 
 uint64_t StoreRig::Submit(uint32_t lane, chr_log_op op) {
+  op.flags = hints_;
   op.tag = next_tag_++;
   size_t accepted = 0;
   refused_ = store_->Submit(lane, &op, 1, &accepted);

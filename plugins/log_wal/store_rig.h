@@ -116,6 +116,7 @@ class StoreRig {
   uint64_t Reset(uint64_t id, uint64_t index, uint64_t term, int64_t offset);
   uint64_t Checkpoint(uint64_t id, const std::string& blob);
   uint64_t Barrier(uint32_t lane);
+  void SetHints(uint32_t flags) { hints_ = flags; }  // of all later operations
   chr_status refused() const { return refused_; }
 
   chr_status Wait(uint64_t tag);
@@ -140,6 +141,7 @@ class StoreRig {
   std::map<uint64_t, chr_log_group*> handles_;
   std::atomic<uint64_t> next_tag_ = 1;  // a test may rewrite beside its reads
   chr_status refused_ = CHR_OK;
+  uint32_t hints_ = 0;
   std::string trouble_;
 
   std::mutex mutex_;

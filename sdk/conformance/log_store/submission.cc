@@ -54,6 +54,10 @@ class SubmitArrays {
       out.hard_state = &hard_states_[at];
     }
   }
+  // LS-35: every test runs with changing hints, known and unknown.
+  void AddHints() {
+    for (chr_log_op& op : ops_) op.flags = static_cast<uint32_t>(op.tag / 3 * 0x9E3779B1U);
+  }
   std::span<const chr_log_op> ops() const { return ops_; }
 
  private:
@@ -98,6 +102,7 @@ chr_status Instance::TrySubmit(uint32_t lane, std::span<const GroupOp> ops, std:
                   [&](std::string_view bytes) { return op->Lend(bytes, &lent_blocks_); });
     }
   }
+  if ((caps_.flags & CHR_LOG_CAP_HINTS) != 0) arrays.AddHints();
   size_t accepted = SIZE_MAX;
   const chr_status status =
       Calling([&] { return table_.submit(self_, lane, arrays.ops().data(), ops.size(), &accepted); });
