@@ -21,19 +21,24 @@ final class Cluster {
   private static final int FIRST_PORT = nextPort;
 
   /** Kafka's name, chronik's name, and the unit. */
-  private static final String SETTINGS =
-      "" "
-      auto.create.topics.enable broker.auto_create_topics num.partitions broker.default_partitions message.max
-          .bytes broker.message_max_bytes log.retention.check.interval.ms broker.log_retention_check_interval ms
-              log.cleaner.backoff.ms broker.log_cleaner_backoff ms
-                  min.insync.replicas cluster.min_insync_replicas offsets.topic.num.partitions groups
-          .offsets_topic_partitions group.initial.rebalance.delay.ms groups.initial_rebalance_delay ms group.consumer
-          .migration.policy groups.migration_policy group.min.session.timeout.ms groups.min_session_timeout ms group.max
-          .session.timeout.ms groups.max_session_timeout ms transaction.state.log.num.partitions transactions
-          .state_topic_partitions transaction.max.timeout.ms transactions.max_timeout ms
-              transaction.abort.timed.out.transaction.cleanup.interval.ms transactions.timeout_check_interval ms "" ";
+  private static final String SETTINGS = """
+      auto.create.topics.enable broker.auto_create_topics
+      num.partitions broker.default_partitions
+      message.max.bytes broker.message_max_bytes
+      log.retention.check.interval.ms broker.log_retention_check_interval ms
+      log.cleaner.backoff.ms broker.log_cleaner_backoff ms
+      min.insync.replicas cluster.min_insync_replicas
+      offsets.topic.num.partitions groups.offsets_topic_partitions
+      group.initial.rebalance.delay.ms groups.initial_rebalance_delay ms
+      group.consumer.migration.policy groups.migration_policy
+      group.min.session.timeout.ms groups.min_session_timeout ms
+      group.max.session.timeout.ms groups.max_session_timeout ms
+      transaction.state.log.num.partitions transactions.state_topic_partitions
+      transaction.max.timeout.ms transactions.max_timeout ms
+      transaction.abort.timed.out.transaction.cleanup.interval.ms transactions.timeout_check_interval ms
+      """;
 
-      final SortedMap<Integer, Node> nodes = new TreeMap<>();
+  final SortedMap<Integer, Node> nodes = new TreeMap<>();
   private final Path dir = Files.createTempDirectory("chronik-");
   private Admin admin;
   boolean started;
