@@ -32,6 +32,8 @@ class File {
     std::vector<iovec> parts{{const_cast<void*>(data), size}};
     return WriteAt(position, parts);
   }
+  // WriteAt for bytes that are synced next: the disk starts on each piece while the following one is copied.
+  virtual int WriteEagerly(uint64_t position, std::vector<iovec>& parts) { return WriteAt(position, parts); }
   // Reads exactly `size` bytes; ENODATA at the end of the file.
   virtual int ReadAt(uint64_t position, void* out, size_t size) = 0;
   // The same bytes without a copy, or none; see locked_mapping.h.

@@ -46,6 +46,21 @@ class PosixFile : public File {
     }
     return 0;
   }
+  int WriteEagerly(uint64_t position, std::vector<iovec>& parts) override {
+    std::vector<iovec> piece;
+    uint64_t end = position;
+    for (iovec& part : parts) {
+      while (part.iov_len > 0) {
+        const size_t step = std::min(part.iov_len, kPieceBytes - end % kPieceBytes);
+        piece.push_back({part.iov_base, step});
+        part = {static_cast<char*>(part.iov_base) + step, part.iov_len - step};
+        end += step;
+        if (end % kPieceBytes != 0) continue;
+        if (const int error = WritePiece(std::exchange(position, end), end, std::exchange(piece, {}))) return error;
+      }
+    }
+    return piece.empty() ? 0 : WritePiece(position, end, std::move(piece));
+  }
   int ReadAt(uint64_t position, void* out, size_t size) override {
     auto* to = static_cast<char*>(out);
     while (size > 0) {
@@ -85,6 +100,16 @@ class PosixFile : public File {
 
  protected:
   const int fd_;
+
+ private:
+  static constexpr size_t kPieceBytes = 1 << 20;  // pieces end at multiples of it, so that each can be one folio
+
+  int WritePiece(uint64_t begin, uint64_t end, std::vector<iovec> parts) {
+    if (const int error = WriteAt(begin, parts)) return error;
+    const int done =
+        ::sync_file_range(fd_, static_cast<off_t>(begin), static_cast<off_t>(end - begin), SYNC_FILE_RANGE_WRITE);
+    return done == 0 || errno == EINVAL || errno == ENOSYS ? 0 : SyncError(errno);
+  }
 };
 
 // O_DIRECT: the kernel takes the bytes from memory that is aligned like the disk's blocks, so they are gathered there.
@@ -100,6 +125,7 @@ class UncachedFile final : public PosixFile {
     alignas(kFrameAlign) uint8_t small[kSmallBytes];
     return WriteThrough(small, position, parts);
   }
+  int WriteEagerly(uint64_t position, std::vector<iovec>& parts) override { return WriteAt(position, parts); }
 
  private:
   static constexpr size_t kSmallBytes = 2 * kFrameAlign;

@@ -78,7 +78,7 @@ int SegmentAppender::Write() {
   latest_->only_rows_unsynced = true;
   const uint64_t padded_end = AlignUp(grown_.log_bytes);
   if (padded_end > grown_.log_bytes) parts_.push_back(PartOf(kZeros.data(), padded_end - grown_.log_bytes));
-  int error = log_->WriteAt(old_log_bytes_ - head_.size(), parts_);
+  int error = log_->WriteEagerly(old_log_bytes_ - head_.size(), parts_);
   if (error == 0) error = rix_->WriteAt(old_rows_ * kRowBytes, rows_.out().data(), rows_.out().size());
   // The entries go to the journal instead, which may need the space.
   if (IsFull(error)) (void)log_->Truncate(old_log_bytes_);
