@@ -88,15 +88,33 @@ void Store::AddTailBytes(int64_t bytes) {
   }
 }
 
+void Store::ExpireReads() {
+  if (!read_cache_.empty()) read_cache_.Expire(host_.NowNs());
+}
+
+void Store::ExpireReadsLater() {
+  const std::scoped_lock lock(flush_mutex_);
+  if (sleeps_) flush_wake_.notify_one();
+}
+
 void Store::RunFlusher() {
   NameThisThread("wal-flusher");
   std::unique_lock lock(flush_mutex_);
   while (!stopping_) {
-    if (fatal() || !FlushDue()) {
+    const bool idle = fatal() || !FlushDue();
+    if (idle && read_cache_.empty()) {
+      sleeps_ = true;
       flush_wake_.wait(lock);
+      sleeps_ = false;
       continue;
     }
+    if (idle) flush_wake_.wait_for(lock, std::chrono::nanoseconds(ReadCache::kLifetimeNs));
     lock.unlock();
+    ExpireReads();
+    if (idle) {
+      lock.lock();
+      continue;
+    }
     const int error = FlushOnce();
     lock.lock();
     if (IsFull(error) && ReleaseRetiredReserves()) continue;

@@ -42,6 +42,7 @@ class Group {
   bool has_checkpoint_file = false;
   uint64_t changed_at = 0;  // the last frame of its lane in this run that did more than add entries behind the last one
   uint64_t changes = 0;     // counts drops of suffixes and resets: a flush that raced one is void
+  uint64_t rewrites = 0;    // counts segments that a rewrite replaced
   std::set<std::string> dead_files;  // segments that are no part of the log any more
   std::string damage;                // found while replaying; the group cannot be opened
   bool open = false;

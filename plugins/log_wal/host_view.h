@@ -16,6 +16,7 @@ struct Counters {
   const chr_host* host = nullptr;
   const chr_host_metrics* metrics = nullptr;
   uint64_t syncs = 0, sync_seconds = 0, written_bytes = 0, bulk_bytes = 0, appends = 0, memory_waits = 0;  // handles
+  uint64_t read_ahead_hits = 0;
 
   void Add(uint64_t handle, double value) const {
     if (metrics != nullptr && handle != 0) metrics->add(host, handle, value);

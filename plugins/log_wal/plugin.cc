@@ -77,6 +77,11 @@ const chr_option kOptions[] = {
      "the page cache instead of the disk. auto: cached on leaders; on followers only for the next two segments "
      "whenever a consumer reads the partition from its files.",
      0},
+    {"read_ahead", "bytes", "16MiB", "0..256MiB",
+     "Memory for reading one fetch ahead of the consumers that lag, about 1 MiB for each of their partitions. Capped "
+     "at "
+     "a sixteenth of the store's share of the memory budget.",
+     0},
 };
 
 chr_status Create(const chr_host* host, const char* iface, void** self, chr_error* err) noexcept {
@@ -97,10 +102,11 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     const std::string bulk_io = view.Text("bulk_io", "auto");
     if (bulk_io != "auto") options.bulk_io = bulk_io == "direct" ? BulkIo::kDirect : BulkIo::kCached;
     options.inflight_bytes_max = bytes("max_inflight", options.inflight_bytes_max);
-    // The other half of the budget is for journal buffers and the groups' own state.
+    // The other half of the budget is for journal buffers, reading ahead and the groups' own state.
     const uint64_t affordable = std::max<uint64_t>(view.BudgetBytes() / 2 / kTailLimitFactor, 1 << 20);
     options.tail_bytes_max = std::min(bytes("tail_memory", options.tail_bytes_max), affordable);
     options.tail_bytes_limit = kTailLimitFactor * options.tail_bytes_max;
+    options.read_ahead_bytes = std::min(bytes("read_ahead", options.read_ahead_bytes), view.BudgetBytes() / 16);
     options.recovery_bytes_max = view.BudgetBytes() / 2;
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0)  // leaves enough to open them again for the sync
       options.unsynced_segments_open_max = std::min<size_t>(options.unsynced_segments_open_max, files.rlim_cur / 32);

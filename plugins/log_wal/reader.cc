@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reading: from the memory tail inside the call, from segments on a blocking thread of the host; and checkpoints.
+// Reading: from memory inside the call, from segments on a blocking thread of the host; and checkpoints.
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
@@ -62,6 +62,8 @@ struct View {
   uint64_t tail_start = 0;
   uint64_t committed = 0;
   uint64_t changes = 0;  // of the group when this was taken
+  uint64_t rewrites = 0;
+  uint64_t birth = 0;
 };
 
 // With the group's mutex held.
@@ -71,6 +73,8 @@ void TakeSegments(const Group& group, View* view) {
   view->tail_start = group.segmented_end();
   view->committed = group.state.hard_state.commit;
   view->changes = group.changes;
+  view->rewrites = group.rewrites;
+  view->birth = group.state.birth;
 }
 
 // With the group's mutex held. The tail's entries from the first match on, as far as the limits go.
@@ -191,18 +195,38 @@ class ColdRead {
   ColdRead(Store& store, GroupPtr group, uint32_t lane, const chr_log_read& what, View view)
       : store_(store), group_(std::move(group)), lane_(lane), what_(what), view_(std::move(view)) {}
 
+  bool IsOfConsumer() const { return what_.by == CHR_LOG_BY_OFFSET && what_.max_entries == 0; }
+  ReadCache::Key key() const {
+    return {group_->id, view_.birth, view_.changes + view_.rewrites, what_.key, what_.max_bytes};
+  }
+
+  // Empty unless this read was made ahead. Does not block.
+  std::vector<Entry> FromCache() {
+    if (!IsOfConsumer()) return {};
+    std::vector<Entry> entries = store_.read_cache().Find(key(), view_.end_index);
+    if (!entries.empty()) store_.counters().Add(store_.counters().read_ahead_hits, 1);
+    return entries;
+  }
+
+  // Starts the read that a consumer will ask for after `entries`. Small reads are not worth the guess.
+  void ReadAheadOf(const std::vector<Entry>& entries) {
+    if (!IsOfConsumer() || entries.empty()) return;
+    const EntryMeta& last = entries.back().meta;
+    const uint64_t bytes = PayloadBytes(entries);
+    if (bytes < std::min(kReadAheadBytesMin, store_.options().bulk_bytes) ||
+        last.index + 2 >= std::min(view_.end_index, view_.tail_start))
+      return;
+    chr_log_read what = what_;
+    what.key = last.next_offset();
+    const auto next = std::make_shared<ColdRead>(store_, group_, lane_, what, view_);
+    if (!store_.read_cache().Reserve(next->key(), std::max(bytes, what.max_bytes))) return;
+    if (!store_.PostBlocking([next] { next->RunAhead(); })) store_.read_cache().Complete(next->key(), {}, 0);
+  }
+
   void Run() {
-    std::vector<Entry> entries;
-    int error = 0;
-    // A flush, a truncation or a rewrite of a suffix may replace the segments while this reads; then it looks again, as
-    // rows of two histories must not be mixed.
-    for (int attempt = 0; attempt < kAttempts; ++attempt) {
-      entries.clear();
-      error = what_.by == CHR_LOG_BY_MAX_TIMESTAMP ? ReadNewest(&entries) : ReadFirst(&entries);
-      if (!Refresh(error)) break;
-      error = EAGAIN;
-    }
-    if (error == 0 && BeginsBehindKey(entries)) error = ERANGE;
+    std::vector<Entry> entries = FromCache();
+    const int error = entries.empty() ? Load(&entries) : 0;
+    if (error == 0) ReadAheadOf(entries);
     const chr_log_sink& sink = store_.sink();
     if (error == 0) return sink.on_read(sink.ctx, lane_, what_.tag, CHR_OK, MakeSlice(std::move(entries)), {"", 0});
     const std::string message = "group " + std::to_string(group_->id) + ": reading " + reader_.path() + ": " +
@@ -213,6 +237,31 @@ class ColdRead {
 
  private:
   static constexpr int kAttempts = 100;
+  static constexpr uint64_t kReadAheadBytesMin = 256 << 10;
+
+  // An error is left for the consumer's own read to report. A result that reaches the end is dropped, because a later
+  // read may give more.
+  void RunAhead() {
+    const ReadCache::Key reserved = key();
+    std::vector<Entry> entries;
+    if (Load(&entries) != 0 || key() != reserved ||
+        (!entries.empty() && entries.back().meta.index + 1 >= view_.end_index))
+      entries.clear();
+    store_.read_cache().Complete(reserved, std::move(entries), store_.host().NowNs());
+    store_.ExpireReadsLater();
+  }
+  int Load(std::vector<Entry>* entries) {
+    int error = 0;
+    // A flush, a truncation or a rewrite of a suffix may replace the segments while this reads; then it looks again, as
+    // rows of two histories must not be mixed.
+    for (int attempt = 0; attempt < kAttempts; ++attempt) {
+      entries->clear();
+      error = what_.by == CHR_LOG_BY_MAX_TIMESTAMP ? ReadNewest(entries) : ReadFirst(entries);
+      if (!Refresh(error)) break;
+      error = EAGAIN;
+    }
+    return error == 0 && BeginsBehindKey(*entries) ? ERANGE : error;
+  }
 
   // With the group's mutex held: entries that this read covers went from the tail to segments.
   bool TailMoved() const { return view_.end_index > view_.tail_start && group_->segmented_end() != view_.tail_start; }
@@ -310,7 +359,13 @@ chr_status Store::Read(chr_log_group* handle, const chr_log_read& what, chr_log_
   }
   if (what.by == CHR_LOG_BY_OFFSET) group->bytes_to_cache.store(2 * options_.segment_bytes);
   auto read = std::make_shared<ColdRead>(*this, group, handle->lane, what, std::move(view));
-  return PostBlocking([read] { read->Run(); }) ? CHR_PENDING : CHR_E_NO_MEMORY;
+  const auto run = [read] { read->Run(); };
+  if (read->IsOfConsumer() && read_cache_.Await(read->key(), run)) return CHR_PENDING;
+  std::vector<Entry> entries = read->FromCache();
+  if (entries.empty()) return PostBlocking(run) ? CHR_PENDING : CHR_E_NO_MEMORY;
+  read->ReadAheadOf(entries);
+  *out = MakeSlice(std::move(entries));
+  return CHR_OK;
 }
 
 Failure Store::Checkpoint(chr_log_group* handle, chr_buf* out) {

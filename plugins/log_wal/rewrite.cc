@@ -281,6 +281,7 @@ bool Store::PutInPlace(const GroupPtr& group, const SegmentPtr& old, const Segme
       const uint64_t first = group->state.first_index;
       if (first <= rewritten->first_index || first == cut) {
         *found = rewritten;
+        ++group->rewrites;
         if (first == cut) group->gone_bytes = gone_bytes;
         return true;
       }

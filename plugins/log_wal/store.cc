@@ -32,6 +32,8 @@ Counters HostView::DefineCounters() const {
   define(CHR_METRIC_COUNTER, "chronik_log_wal_operations_total", "", "Operations completed", &c.appends);
   define(CHR_METRIC_COUNTER, "chronik_log_wal_memory_waits_total", "",
          "Commits that waited until entries had left memory for segments", &c.memory_waits);
+  define(CHR_METRIC_COUNTER, "chronik_log_wal_read_ahead_hits_total", "",
+         "Reads of consumers that had been made ahead of them", &c.read_ahead_hits);
   return c;
 }
 
@@ -113,9 +115,9 @@ void Store::Stop() {
   if (flusher_.joinable()) flusher_.join();
   // After this stop a damaged last frame is no torn one. On a full disk it may still be taken for that.
   if (!fatal()) (void)mark_.CoverAll();
-  std::unique_lock lock(background_mutex_);
-  background_done_.wait(lock, [&] { return background_ == 0; });
+  blocking_tasks_.AwaitAll();
   // The host's buffers go back with the end of stop, even those of groups that it left open.
+  read_cache_.Expire(UINT64_MAX);
   const std::scoped_lock groups_lock(groups_mutex_);
   for (const auto& [id, group] : groups_) {
     const std::scoped_lock group_lock(group->mutex);
@@ -124,24 +126,7 @@ void Store::Stop() {
   }
 }
 
-bool Store::PostBlocking(std::function<void()> work) {
-  {
-    const std::scoped_lock lock(background_mutex_);
-    ++background_;
-  }
-  const auto ended = [this] {
-    const std::scoped_lock lock(background_mutex_);
-    --background_;
-    background_done_.notify_all();
-  };
-  const bool taken = host_.PostBlocking([run = std::move(work), ended]() mutable {
-    run();
-    run = nullptr;  // what it holds goes before the store may
-    ended();
-  });
-  if (!taken) ended();
-  return taken;
-}
+bool Store::PostBlocking(std::function<void()> work) { return blocking_tasks_.Post(host_, std::move(work)); }
 
 Lane* Store::LaneOf(uint32_t id, Failure* why) {
   if (id >= kLanesMax) return nullptr;

@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "plugins/log_wal/blocking_tasks.h"
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/flush_mark.h"
 #include "plugins/log_wal/group.h"
@@ -24,6 +25,7 @@
 #include "plugins/log_wal/journal_file.h"
 #include "plugins/log_wal/journal_pool.h"
 #include "plugins/log_wal/lane.h"
+#include "plugins/log_wal/read_cache.h"
 #include "plugins/log_wal/threads.h"
 
 namespace chronik_log_wal {
@@ -47,6 +49,7 @@ struct Options {
   uint64_t tail_bytes_max = 32ull << 20;                          // entries kept in memory until the flusher takes them
   uint64_t tail_bytes_limit = kTailLimitFactor * tail_bytes_max;  // beyond it records of clients wait for the flusher
   uint64_t recovery_bytes_max = UINT64_MAX;                       // of entries in memory at a start
+  uint64_t read_ahead_bytes = 16ull << 20;                        // of all groups
   size_t unsynced_segments_open_max = 64;                         // two descriptors each
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
@@ -109,6 +112,8 @@ class Store {
   // Of every group that exists and lives there, by id.
   std::map<uint64_t, GroupState> StatesOfLane(uint32_t lane);
   JournalPool& pool() { return pool_; }
+  ReadCache& read_cache() { return read_cache_; }
+  void ExpireReadsLater();
   FlushMark& mark() { return mark_; }
   // Work that may block, on a thread of the host; Stop waits for it. False: it was not taken.
   bool PostBlocking(std::function<void()> work);
@@ -140,6 +145,7 @@ class Store {
   Failure RecordLeave(const GroupPtr& group);
   static chr_status CommitAndWait(Lane& lane, const GroupPtr& group, Record record);
   void RunFlusher();
+  void ExpireReads();
   int64_t TailBytesMax() const { return static_cast<int64_t>(options_.tail_bytes_max); }
   int64_t HurriedTailBytes() const { return TailBytesMax() + TailBytesMax() / 2; }
   int64_t TailBytesLimit() const { return static_cast<int64_t>(options_.tail_bytes_limit); }
@@ -204,6 +210,7 @@ class Store {
 
   UnsyncedFiles unsynced_files_{options_.unsynced_segments_open_max};
   JournalPool pool_{*this};
+  ReadCache read_cache_{options_.read_ahead_bytes};
   FlushMark mark_{*fs_, journal_directory()};
 
   Mutex flush_mutex_;
@@ -215,6 +222,7 @@ class Store {
   int flush_error_ = 0;               // why the flusher could not write the last time it tried
   bool retries_ = false;              // at once, as a lane waits
   bool stopping_ = false;
+  bool sleeps_ = false;                // the flusher waits without a timeout
   std::atomic<bool> shortage_{false};  // known, and logged
   std::atomic<int64_t> tail_bytes_{0};
   // Bytes replayed from the journal at startup. New records do not wait for them; 0 once the flusher has caught up.
@@ -223,9 +231,7 @@ class Store {
   std::atomic<uint64_t> retirements_{0};  // of journal files, so far
   Thread flusher_;
 
-  Mutex background_mutex_;
-  Condition background_done_;
-  size_t background_ = 0;  // tasks on the host's threads that use this object
+  BlockingTasks blocking_tasks_;
 };
 
 }  // namespace chronik_log_wal

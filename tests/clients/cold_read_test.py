@@ -45,6 +45,14 @@ class ColdRead(unittest.TestCase):
             self.assertTrue(read_all(node.address, "t", more=UNCHECKED) == VALUES)
             self.assertGreater(broker_metrics.total([node], "chronik_fetch_sendfile_bytes_total"), sum(map(len, VALUES)) / 2)
 
+    def test_a_backlog_is_read_ahead_unless_that_is_off(self):
+        for setting, reads_ahead in (("", True), ("read_ahead = 0\n", False)):
+            with self.subTest(setting), Chronikd(config=CONFIG + setting) as node:
+                write_backlog(node)
+                node.start()
+                self.assertTrue(read_all(node.address, "t") == VALUES)
+                self.assertEqual(broker_metrics.total([node], "chronik_log_wal_read_ahead_hits_total") > 0, reads_ahead)
+
     def test_consumers_that_leave_in_the_middle_of_a_response_leave_no_descriptor_behind(self):
         fetch = struct.pack(">iiiib" "ih1s" "iiqi", -1, 0, 1, 8 << 20, 0, 1, 1, b"t", 1, 0, 0, 8 << 20)
         with Chronikd(config=CONFIG) as node:
