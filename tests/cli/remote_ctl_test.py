@@ -66,7 +66,8 @@ class Locked(CtlTest):
 
     def refused(self, user, command):
         answer = self.run_as(user, command)
-        hidden = command.startswith("group de")  # a group is found by a listing, which leaves it out
+        # A group is found by a listing, which leaves it out unless the user may describe the cluster.
+        hidden = user == "nobody" and command.startswith("group de")
         self.assertEqual(answer.code, 4 if hidden else 1, f"{command}: {answer.err}")
         self.assertRegex(answer.err, "that this client may describe" if hidden else "(?i)authorization.failed", command)
 
@@ -89,6 +90,7 @@ class Locked(CtlTest):
         for command in FILTERED:
             self.assertRegex(self.works("root", command).out, r"(?m)^[tg] ")
             self.assertNotRegex(self.works("nobody", command).out, r"(?m)^[tg] ")
+        self.assertRegex(self.works("reader", "group list").out, r"(?m)^g .* -$", "the lag is hidden")
 
     def test_changes_and_denials_are_audited_without_passwords(self):
         self.works("root", "user create v --password-stdin")

@@ -1,18 +1,34 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: the metrics and the status page that an outage is diagnosed with are true on every node."""
 
+import concurrent.futures
+import json
 import struct
 import unittest
 
 from broker_metrics import scrape, total
 from chronik_process import wait_until
+from cli.ctl_test import ctl as run_ctl
 from cluster.observed_cluster import ObservedCluster
-from cluster_nodes import ctl, read_all, request
+from cluster_nodes import await_healthy, ctl, read_all, request
 
 
 class Outage(unittest.TestCase):
     def await_total(self, nodes, name, value, **labels):
         wait_until(lambda: total(nodes, name, **labels) == value, 30, f"{name} {labels} is {value}")
+
+    def test_commands_follow_a_failover(self):
+        with ObservedCluster() as cluster, concurrent.futures.ThreadPoolExecutor(4) as pool:
+            cluster.create("t", 3)
+            cluster.commit("g", "t", [0, 0, 0])
+            await_healthy(cluster.nodes.values())
+            coordinator = json.loads(ctl(cluster.nodes[1], "--format", "json", "group", "describe", "g").stdout)["coordinator"]
+            survivor = cluster.nodes[coordinator % 3 + 1]
+            cluster.nodes[coordinator].kill()
+            commands = ["group describe g", "group list", "group reset-offsets g --to latest --execute",
+                        "topic delete-records t --before end"]
+            for done in pool.map(lambda command: ctl(survivor, *command.split()), commands):
+                self.assertEqual(done.returncode, 0, done)
 
     def test_traffic_lag_and_errors(self):
         with ObservedCluster() as cluster:
@@ -65,7 +81,8 @@ class Outage(unittest.TestCase):
             cluster.nodes[3].kill()
             wait_until(lambda: "the list is partial" in ctl(node, "group", "list").stderr, 30, "the command says so")
             wait_until(lambda: "some are missing" in node.http("/")[1], 30, "the page says so")
-            self.assertIn("a coordinator is down", ctl(node, "group", "describe", "other").stderr)
+            outcome = run_ctl("--data-dir", node.data_dir, "--timeout", 5, "group", "describe", "other")
+            self.assertIn("a coordinator is down", outcome.err)
 
 
 if __name__ == "__main__":

@@ -87,22 +87,27 @@ OffsetMap Wanted(const KafkaCluster& cluster, const GroupOptions& options, const
   return at_time;
 }
 
-}  // namespace
-
-int GroupList(const Globals& globals) {
-  const KafkaCluster cluster(globals);
+int TryGroupList(const Globals& globals, const KafkaCluster& cluster) {
   const std::vector<ListedGroup> groups = ListGroups(cluster);
-  std::vector<OffsetMap> committed;
+  std::map<std::string, OffsetMap> committed;
+  std::set<std::string> denied;
   std::set<TopicPartition> partitions;
-  for (const ListedGroup& group : groups)
-    AddPartitionsOf(committed.emplace_back(CommittedOffsets(cluster, group)), partitions);
+  for (const ListedGroup& group : groups) {
+    try {
+      committed[group.id] = CommittedOffsets(cluster, group);
+    } catch (const GroupDenied&) {
+      denied.insert(group.id);
+    }
+    AddPartitionsOf(committed[group.id], partitions);
+  }
   const OffsetMap ends = cluster.Offsets(partitions, kLatest);
   Json::Value out;
   out["groups"] = Json::Value(Json::arrayValue);
   Table table({"GROUP", "TYPE", "STATE", "COORDINATOR", "LAG"});
-  for (size_t i = 0; i < groups.size(); ++i) {
-    const Json::Value& one = out["groups"].append(Summary(groups[i], committed[i], ends));
-    table.Add({groups[i].id, groups[i].type, groups[i].state, Text(one["coordinator"]), Text(one["lag"])});
+  for (const ListedGroup& group : groups) {
+    Json::Value& one = out["groups"].append(Summary(group, committed[group.id], ends));
+    if (denied.contains(group.id)) one["lag"] = Json::Value();
+    table.Add({group.id, group.type, group.state, Text(one["coordinator"]), Text(one["lag"])});
   }
   out["complete"] = cluster.HasAllCoordinators();
   globals.json() ? PrintJson(out) : table.Print();
@@ -110,8 +115,7 @@ int GroupList(const Globals& globals) {
   return kOk;
 }
 
-int GroupDescribe(const Globals& globals, const GroupOptions& options) {
-  const KafkaCluster cluster(globals);
+int TryGroupDescribe(const Globals& globals, const GroupOptions& options, const KafkaCluster& cluster) {
   const ListedGroup group = FindGroup(cluster, options.id);
   const OffsetMap committed = CommittedOffsets(cluster, group);
   const std::vector<GroupMember> members = MembersOf(cluster, group);
@@ -148,14 +152,12 @@ int GroupDescribe(const Globals& globals, const GroupOptions& options) {
   return kOk;
 }
 
-int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
-  if (options.to.empty() && !options.shift_by) throw Failure(kUsage, "give --to or --shift-by");
-  const KafkaCluster cluster(globals);
+int TryGroupResetOffsets(const Globals& globals, const GroupOptions& options, const KafkaCluster& cluster) {
   // With --topic the group may be new: its consumers then begin at these offsets.
   const std::vector<ListedGroup> groups =
       options.topic.empty() ? std::vector{FindGroup(cluster, options.id)} : ListGroups(cluster);
   const auto group = std::ranges::find(groups, options.id, &ListedGroup::id);
-  if (group == groups.end()) RequireAllCoordinators(cluster, options.id);
+  if (group == groups.end()) ConfirmAbsence(cluster, options.id);
   const OffsetMap committed = group != groups.end() ? CommittedOffsets(cluster, *group) : OffsetMap();
   std::set<TopicPartition> partitions;
   if (options.topic.empty()) {
@@ -174,7 +176,7 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
   Table table({"TOPIC", "PARTITION", "COMMITTED", "NEW"});
   for (const TopicPartition& p : partitions) {
     if (!targets.contains(p) || !starts.contains(p) || !ends.contains(p))
-      throw Failure(kFailed, p.first + "-" + std::to_string(p.second) + " has no leader; nothing was changed");
+      throw StaleMetadata(kFailed, p.first + "-" + std::to_string(p.second) + " has no leader; nothing was changed");
     targets[p] = std::min(std::max(targets[p], starts.at(p)), ends.at(p));
     Json::Value& row = out["partitions"].append(RowFor(p));
     row["committed_offset"] = OffsetIn(committed, p);
@@ -187,8 +189,7 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
                       options.execute ? "the offsets are committed" : "nothing was changed; --execute does it");
 }
 
-int GroupDelete(const Globals& globals, const GroupOptions& options) {
-  const KafkaCluster cluster(globals);
+int TryGroupDelete(const Globals& globals, const GroupOptions& options, const KafkaCluster& cluster) {
   const Globals coordinator = cluster.At(FindGroup(cluster, options.id).coordinator);
   const std::string subject = "group '" + options.id + "'";
   for (const auto& result :
@@ -201,6 +202,23 @@ int GroupDelete(const Globals& globals, const GroupOptions& options) {
   out["group"] = options.id;
   out["deleted"] = true;
   return PrintOutcome(globals, out, "group " + Text(out["group"]) + " deleted");
+}
+
+}  // namespace
+
+int GroupList(const Globals& globals) { return WithCurrentLeaders(globals, std::bind_front(TryGroupList, globals)); }
+
+int GroupDescribe(const Globals& globals, const GroupOptions& options) {
+  return WithCurrentLeaders(globals, std::bind_front(TryGroupDescribe, globals, options));
+}
+
+int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
+  if (options.to.empty() && !options.shift_by) throw Failure(kUsage, "give --to or --shift-by");
+  return WithCurrentLeaders(globals, std::bind_front(TryGroupResetOffsets, globals, options));
+}
+
+int GroupDelete(const Globals& globals, const GroupOptions& options) {
+  return WithCurrentLeaders(globals, std::bind_front(TryGroupDelete, globals, options));
 }
 
 }  // namespace chronik::ctl

@@ -21,12 +21,6 @@ constexpr int16_t kOffsetFetchVersion = 7;
 constexpr int16_t kOffsetCommitVersion = 8;
 constexpr int16_t kFindCoordinatorVersion = 3;
 
-bool CoordinatorIsMoving(int16_t code) {
-  using enum protocol::KafkaError;
-  const auto error = static_cast<protocol::KafkaError>(code);
-  return error == kCoordinatorLoadInProgress || error == kCoordinatorNotAvailable || error == kNotCoordinator;
-}
-
 std::string Subject(const std::string& group) { return "group '" + group + "'"; }
 
 std::vector<GroupMember> ClassicMembers(const Globals& coordinator, const std::string& id) {
@@ -64,11 +58,17 @@ std::vector<GroupMember> ConsumerMembers(const Globals& coordinator, const std::
   return members;
 }
 
+protocol::FindCoordinatorResponse AskForCoordinator(const Globals& globals, const std::string& id) {
+  protocol::FindCoordinatorRequest request;
+  request.key = id;
+  return Ask<protocol::FindCoordinatorResponse>(globals, request, kFindCoordinatorVersion);
+}
+
+bool IsDenied(int16_t code) { return code == protocol::ToInt16(protocol::KafkaError::kGroupAuthorizationFailed); }
+
 // Returns the first error code.
 int16_t TryToCommit(const Globals& globals, const protocol::OffsetCommitRequest& request) {
-  protocol::FindCoordinatorRequest find;
-  find.key = request.group_id;
-  const auto found = Ask<protocol::FindCoordinatorResponse>(globals, find, kFindCoordinatorVersion);
+  const auto found = AskForCoordinator(globals, request.group_id);
   if (found.error_code != 0) return found.error_code;
   int16_t first = 0;
   auto note = [&first](int16_t code) { first = first != 0 ? first : code; };
@@ -82,29 +82,33 @@ int16_t TryToCommit(const Globals& globals, const protocol::OffsetCommitRequest&
 std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster) {
   std::vector<ListedGroup> groups;
   for (const int32_t broker : cluster.Brokers()) {
-    const Globals there = cluster.At(broker);
-    protocol::ListGroupsResponse response;
-    WaitUntil({true, there.timeout_s}, [&] {
-      response = Ask<protocol::ListGroupsResponse>(there, protocol::ListGroupsRequest{});
-      return !CoordinatorIsMoving(response.error_code);
-    });
+    const auto response = Ask<protocol::ListGroupsResponse>(cluster.At(broker), protocol::ListGroupsRequest{});
     CheckKafka(response.error_code, "the groups of node " + std::to_string(broker));
     for (const auto& group : response.groups)
       groups.push_back({group.group_id, group.group_type, group.group_state, broker});
   }
   std::ranges::sort(groups, {}, &ListedGroup::id);
+  // A group whose coordinator changed during the listing may be listed by both brokers.
+  groups.erase(std::ranges::unique(groups, {}, &ListedGroup::id).begin(), groups.end());
   return groups;
 }
 
-void RequireAllCoordinators(const KafkaCluster& cluster, const std::string& id) {
+void ConfirmAbsence(const KafkaCluster& cluster, const std::string& id) {
   if (!cluster.HasAllCoordinators())
-    throw Failure(kFailed, Subject(id) + " is not known now, because a coordinator is down");
+    throw StaleMetadata(kFailed, Subject(id) + " is not known now, because a coordinator is down");
+  if (!cluster.HasTopic("__consumer_offsets")) return;
+  // A group whose coordinator changes during the listing is listed by neither broker.
+  const auto found = AskForCoordinator(cluster.At(cluster.Brokers().front()), id);
+  if (IsDenied(found.error_code)) return;
+  CheckKafka(found.error_code, Subject(id));
+  if (!CommittedOffsets(cluster, {id, "", "", found.node_id}).empty())
+    throw StaleMetadata(kFailed, "the coordinator of " + Subject(id) + " is changing");
 }
 
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id) {
   const std::vector<ListedGroup> groups = ListGroups(cluster);
   const auto found = std::ranges::find(groups, id, &ListedGroup::id);
-  if (found == groups.end()) RequireAllCoordinators(cluster, id);
+  if (found == groups.end()) ConfirmAbsence(cluster, id);
   if (found == groups.end())
     throw Failure(kNotFound, "no live broker coordinates a " + Subject(id) + " that this client may describe");
   return *found;
@@ -118,6 +122,7 @@ std::map<TopicPartition, int64_t> CommittedOffsets(const KafkaCluster& cluster, 
   protocol::OffsetFetchRequest request;
   request.group_id = group.id;
   const auto response = Ask<protocol::OffsetFetchResponse>(cluster.At(group.coordinator), request, kOffsetFetchVersion);
+  if (IsDenied(response.error_code)) throw GroupDenied(kFailed, Subject(group.id) + ": GROUP_AUTHORIZATION_FAILED");
   CheckKafka(response.error_code, Subject(group.id));
   std::map<TopicPartition, int64_t> offsets;
   for (const auto& topic : response.topics) {

@@ -24,10 +24,16 @@ struct GroupMember {
   std::set<TopicPartition> assigned;
 };
 
+// The client may not describe a group. With Describe on the cluster it may still list it.
+class GroupDenied : public Failure {
+ public:
+  using Failure::Failure;
+};
+
 // Asks every live broker; ascending by id. Unlike FindCoordinator, this never creates __consumer_offsets.
 std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster);
-// For a group that is not listed: Failure(kFailed) unless that proves its absence.
-void RequireAllCoordinators(const KafkaCluster& cluster, const std::string& id);
+// For a group that is not listed: throws StaleMetadata unless it is absent.
+void ConfirmAbsence(const KafkaCluster& cluster, const std::string& id);
 // Failure(kNotFound) if there is no such group.
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id);
 std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group);

@@ -2,6 +2,8 @@
 #include "tools/ctl/kafka_cluster.h"
 
 #include <algorithm>
+#include <chrono>
+#include <thread>
 
 #include "kernel/config/host_port.h"
 #include "kernel/protocol/errors.h"
@@ -12,13 +14,20 @@ namespace chronik::ctl {
 using protocol::KafkaError;
 using protocol::MetadataResponse;
 
+bool CoordinatorIsMoving(int16_t code) {
+  using enum KafkaError;
+  const auto error = static_cast<KafkaError>(code);
+  return error == kCoordinatorLoadInProgress || error == kCoordinatorNotAvailable || error == kNotCoordinator;
+}
+
 void CheckKafka(int16_t code, const std::string& subject, const std::optional<std::string>& message) {
   const auto error = static_cast<KafkaError>(code);
   if (error == KafkaError::kNone) return;
   const bool missing = error == KafkaError::kUnknownTopicOrPartition || error == KafkaError::kGroupIdNotFound;
   const std::string name(protocol::KafkaErrorName(error));
-  throw Failure(missing ? kNotFound : kFailed,
-                subject + ": " + (message && !message->empty() ? *message + " (" + name + ")" : name));
+  const std::string text = subject + ": " + (message && !message->empty() ? *message + " (" + name + ")" : name);
+  if (CoordinatorIsMoving(code) || error == KafkaError::kNotLeaderOrFollower) throw StaleMetadata(kFailed, text);
+  throw Failure(missing ? kNotFound : kFailed, text);
 }
 
 void ThrowMissingTopic(const Globals& globals, const std::string& name) {
@@ -52,6 +61,10 @@ bool KafkaCluster::HasAllCoordinators() const {
   return std::ranges::all_of(metadata_.topics, [&](const auto& topic) {
     return topic.name != "__consumer_offsets" || std::ranges::all_of(topic.partitions, is_led);
   });
+}
+
+bool KafkaCluster::HasTopic(const std::string& name) const {
+  return std::ranges::any_of(metadata_.topics, [&name](const auto& topic) { return topic.name == name; });
 }
 
 Globals KafkaCluster::At(int32_t broker) const {
@@ -107,6 +120,21 @@ std::map<TopicPartition, int64_t> KafkaCluster::Offsets(const std::set<TopicPart
     }
   }
   return offsets;
+}
+
+int WithCurrentLeaders(const Globals& globals, const std::function<int(const KafkaCluster&)>& attempt) {
+  constexpr std::chrono::milliseconds kBackoff{200};
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_s);
+  for (;; std::this_thread::sleep_for(kBackoff)) {
+    const KafkaCluster cluster(globals);
+    try {
+      return attempt(cluster);
+    } catch (const StaleMetadata&) {
+      if (std::chrono::steady_clock::now() >= deadline) throw;
+    } catch (const Failure& failure) {
+      if (failure.code != kNotReachable || std::chrono::steady_clock::now() >= deadline) throw;
+    }
+  }
 }
 
 }  // namespace chronik::ctl

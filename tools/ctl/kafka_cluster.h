@@ -2,6 +2,7 @@
 // The cluster as Kafka's Metadata describes it, for commands that must ask a certain broker.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -19,6 +20,14 @@ using TopicPartition = std::pair<std::string, int32_t>;
 inline constexpr int64_t kEarliest = -2;
 inline constexpr int64_t kLatest = -1;
 
+// A leader or a coordinator is not where the metadata says. See WithCurrentLeaders.
+class StaleMetadata : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+bool CoordinatorIsMoving(int16_t code);
+
 // Throws the Failure that fits a Kafka error code, unless that is 0. `subject` is what the request was about.
 void CheckKafka(int16_t code, const std::string& subject, const std::optional<std::string>& message = std::nullopt);
 
@@ -34,6 +43,7 @@ class KafkaCluster {
   std::vector<int32_t> Brokers() const;
   // False if a partition of __consumer_offsets has no leader, so that no broker lists its groups.
   bool HasAllCoordinators() const;
+  bool HasTopic(const std::string& name) const;
   // The options with which Ask reaches that broker.
   Globals At(int32_t broker) const;
   // Failure(kNotFound) if there is no such topic.
@@ -48,5 +58,9 @@ class KafkaCluster {
   const Globals globals_;
   protocol::MetadataResponse metadata_;
 };
+
+// Runs `attempt`, and again with fresh metadata while it throws StaleMetadata or cannot reach a broker, for up to
+// --timeout. `attempt` must print nothing before it throws.
+int WithCurrentLeaders(const Globals& globals, const std::function<int(const KafkaCluster&)>& attempt);
 
 }  // namespace chronik::ctl

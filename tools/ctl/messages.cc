@@ -145,13 +145,15 @@ std::map<int32_t, int64_t> StartsOf(const Globals& globals, const ConsumeOptions
   for (const int32_t number : numbers)
     starts[number] = options.from == "end" ? RD_KAFKA_OFFSET_END : RD_KAFKA_OFFSET_BEGINNING;
   if (options.last == 0 && (options.from == "beginning" || options.from == "end")) return starts;
-  const KafkaCluster cluster(globals);
-  const auto partitions = cluster.Partitions(options.topic, {numbers.begin(), numbers.end()});
-  for (const auto& [partition, offset] : ResolvePosition(cluster, partitions, "--from", options.from))
-    starts[partition.second] = offset;
-  if (options.last == 0) return starts;
-  for (const auto& [partition, end] : ResolvePosition(cluster, partitions, "--last", "end"))
-    starts[partition.second] = StartOfLast(globals, options, partition.second, starts[partition.second], end);
+  WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
+    const auto partitions = cluster.Partitions(options.topic, {numbers.begin(), numbers.end()});
+    for (const auto& [partition, offset] : ResolvePosition(cluster, partitions, "--from", options.from))
+      starts[partition.second] = offset;
+    if (options.last == 0) return kOk;
+    for (const auto& [partition, end] : ResolvePosition(cluster, partitions, "--last", "end"))
+      starts[partition.second] = StartOfLast(globals, options, partition.second, starts[partition.second], end);
+    return kOk;
+  });
   return starts;
 }
 

@@ -75,37 +75,7 @@ int64_t DeleteBefore(const Globals& leader, const TopicPartition& partition, int
   return result.low_watermark;
 }
 
-}  // namespace
-
-int TopicStats(const Globals& globals, const std::string& topic) {
-  std::vector<Globals> brokers;
-  if (globals.remote && globals.broker == 0) {
-    const KafkaCluster cluster(globals);
-    for (const int32_t broker : cluster.Brokers()) brokers.push_back(cluster.At(broker));
-  }
-  if (brokers.empty()) brokers.push_back(globals);
-  auto before = SamplePartitions(brokers, topic);
-  std::this_thread::sleep_for(std::chrono::seconds(1));
-  std::map<std::string, Json::Value> topics;
-  for (const auto& [partition, now] : SamplePartitions(brokers, topic))
-    AddPartitionStats(now, before[partition], topics[partition.first]);
-  Json::Value out;
-  out["topics"] = Json::Value(Json::arrayValue);
-  Table table({"TOPIC", "LOCAL", "ARCHIVED", "IN/S", "OUT/S", "REPLICAS-COUNTED"});
-  for (auto& [name, stats] : topics) {
-    stats["name"] = name;
-    std::vector<std::string> row = {name};
-    for (const char* field : {"local_bytes", "archived_bytes", "produced_bytes_per_second", "fetched_bytes_per_second"})
-      row.push_back(stats[field].isNull() ? "-" : SizeText(stats[field].asUInt64()));
-    row.emplace_back(stats["complete"].asBool() ? "all" : "only some");
-    table.Add(std::move(row));
-    out["topics"].append(stats);
-  }
-  return PrintOutcome(globals, out, table);
-}
-
-int TopicDeleteRecords(const Globals& globals, const DeleteRecordsOptions& options) {
-  const KafkaCluster cluster(globals);
+int TryDeleteRecords(const Globals& globals, const DeleteRecordsOptions& options, const KafkaCluster& cluster) {
   const auto partitions = cluster.Partitions(options.topic, options.partitions);
   const auto wanted = ResolvePosition(cluster, partitions, "--before", options.before);
   const auto starts = ResolvePosition(cluster, partitions, "--before", "beginning");
@@ -137,6 +107,39 @@ int TopicDeleteRecords(const Globals& globals, const DeleteRecordsOptions& optio
   PrintOutcome(globals, out, table);
   if (!options.execute) std::cerr << "chronikctl: nothing was deleted; add --execute\n";
   return code;
+}
+
+}  // namespace
+
+int TopicStats(const Globals& globals, const std::string& topic) {
+  std::vector<Globals> brokers;
+  if (globals.remote && globals.broker == 0) {
+    const KafkaCluster cluster(globals);
+    for (const int32_t broker : cluster.Brokers()) brokers.push_back(cluster.At(broker));
+  }
+  if (brokers.empty()) brokers.push_back(globals);
+  auto before = SamplePartitions(brokers, topic);
+  std::this_thread::sleep_for(std::chrono::seconds(1));
+  std::map<std::string, Json::Value> topics;
+  for (const auto& [partition, now] : SamplePartitions(brokers, topic))
+    AddPartitionStats(now, before[partition], topics[partition.first]);
+  Json::Value out;
+  out["topics"] = Json::Value(Json::arrayValue);
+  Table table({"TOPIC", "LOCAL", "ARCHIVED", "IN/S", "OUT/S", "REPLICAS-COUNTED"});
+  for (auto& [name, stats] : topics) {
+    stats["name"] = name;
+    std::vector<std::string> row = {name};
+    for (const char* field : {"local_bytes", "archived_bytes", "produced_bytes_per_second", "fetched_bytes_per_second"})
+      row.push_back(stats[field].isNull() ? "-" : SizeText(stats[field].asUInt64()));
+    row.emplace_back(stats["complete"].asBool() ? "all" : "only some");
+    table.Add(std::move(row));
+    out["topics"].append(stats);
+  }
+  return PrintOutcome(globals, out, table);
+}
+
+int TopicDeleteRecords(const Globals& globals, const DeleteRecordsOptions& options) {
+  return WithCurrentLeaders(globals, std::bind_front(TryDeleteRecords, globals, options));
 }
 
 }  // namespace chronik::ctl
