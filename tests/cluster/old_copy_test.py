@@ -52,6 +52,7 @@ class OldCopies(ClusterTest):
             cluster.create("t")
             self.assertIn("no node has found", ctl(two, "cluster", "rejoin").stderr)
             acked = self.write(cluster)
+            generation = identity(two)["generation"]  # 1 if it missed the founding
             stamp = self.copy(two)
             two.restart()
             wait_until(lambda: witnessed_count(three, 2) > stamp, 30, "node 3 has stored a later stamp")
@@ -73,12 +74,13 @@ class OldCopies(ClusterTest):
             self.assertEqual(logs_of(two.data_dir / "old-copy-1"), logs)
             cluster.start()
             await_healthy(cluster.nodes.values())
-            self.assertEqual(identity(two)["generation"], 1)
+            self.assertEqual(identity(two)["generation"], generation + 1)
             self.assertEqual(read_all(cluster.addresses, "t"), acked)
 
     def test_an_operator_can_accept_the_copy(self):
         with SteadyCluster() as cluster:
             one, two, three = cluster.nodes.values()
+            generation = identity(two)["generation"]
             stamp = self.copy(two)
             two.restart()
             wait_until(lambda: min(witnessed_count(node, 2) for node in (one, three)) > stamp, 30, "both know a later stamp")
@@ -90,7 +92,7 @@ class OldCopies(ClusterTest):
             self.run_ctl(two, "cluster", "rejoin", "--accept-loss")
             cluster.start()
             await_healthy(cluster.nodes.values())
-            self.assertEqual(identity(two)["generation"], 0)
+            self.assertEqual(identity(two)["generation"], generation)
 
     def test_the_strict_setting_covers_a_copy_that_no_running_node_can_expose(self):
         with SteadyCluster(more='restart_check = "strict"\n') as cluster:
