@@ -155,7 +155,10 @@ void Loader::Refuse(std::string_view where, std::string_view name, std::string_v
 }
 
 void Loader::ReadFile(const FileText& file) {
-  const Result<Node> root = file.path.ends_with(".json") ? ParseJson(file.text) : ParseToml(file.text);
+  // No TOML document begins with a brace.
+  const size_t first = file.text.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
+  const bool json = file.path.ends_with(".json") || (first != std::string::npos && file.text[first] == '{');
+  const Result<Node> root = json ? ParseJson(file.text) : ParseToml(file.text);
   if (root.ok()) return ReadTable(file, *root, "");
   documents_read_ = false;
   problems_.push_back(file.path + ':' + root.error().message);

@@ -131,6 +131,18 @@ TEST(Loader, AllProblemsAreReportedAtOnce) {
   EXPECT_EQ(Lines(Load(inputs)).size(), 6u);
 }
 
+TEST(Loader, JsonUnderAnotherNameIsRecognizedByItsText) {
+  for (const char* name : {"C.JSON", "chronik.conf"}) {
+    for (const char* text : {R"( {"broker": {"shards": 2}})", "[broker]\nshards = 2"}) {
+      Inputs inputs;
+      inputs.files.push_back({name, text});
+      const Result<Config> config = Load(inputs);
+      ASSERT_TRUE(config.ok()) << config.error();
+      EXPECT_EQ(config->Get<int64_t>("broker.shards"), 2);
+    }
+  }
+}
+
 TEST(Loader, JsonHasTheSameKeysAndLines) {
   Inputs inputs;
   inputs.files.push_back(
