@@ -84,8 +84,11 @@ void Node::Impl::SetListeners(model::Settings& settings) const {
   settings.shown["connections.max.reauth.ms"] =
       std::to_string(sasl.max_session_lifetime / std::chrono::milliseconds(1));
   std::string& mechanisms = settings.shown["sasl.enabled.mechanisms"];
-  for (const auto mechanism : sasl.mechanisms)
-    mechanisms.append(mechanisms.empty() ? "" : ",").append(security::MechanismName(mechanism));
+  std::vector<std::string> names = setup.settings.security.sasl_mechanisms;
+  if (names.empty()) {
+    for (const auto mechanism : sasl.mechanisms) names.emplace_back(security::MechanismName(mechanism));
+  }
+  for (const std::string& name : names) mechanisms.append(mechanisms.empty() ? "" : ",").append(name);
   settings.listeners = listeners.Advertised();
   if (settings.listeners.empty()) return;
   if (setup.settings.broker.default_listener)

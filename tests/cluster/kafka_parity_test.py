@@ -18,6 +18,8 @@ CONFIG = """
 shards = 2
 max_connections = 500
 log_cleaner_backoff = "24h"
+[security]
+sasl_mechanisms = ["SCRAM-SHA-512"]
 [transactions]
 state_topic_partitions = 1
 [groups]
@@ -100,6 +102,7 @@ class OneNode(ParityTest):
         connection, broker = self.start(), {"resource_type": 4, "resource_name": "1"}
         shown = {c["name"]: c["value"] for c in connection.ask("DescribeConfigs", 4, resources=[broker])["results"][0]["configs"]}
         self.assertEqual((shown["max.connections"], shown["log.cleaner.backoff.ms"]), ("500", "86400000"))
+        self.assertEqual(shown["sasl.enabled.mechanisms"], "SCRAM-SHA-512")
         create(connection, "t", {"cleanup.policy": "compact", "max.compaction.lag.ms": "1"})
         producer = confluent_kafka.Producer({"bootstrap.servers": self.node.address, "log_level": 0})
         for value in (b"superseded", b"newest"):
