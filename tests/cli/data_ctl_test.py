@@ -76,6 +76,12 @@ class Data(CtlTest):
         self.ask(self.node, "quota", "delete", *entity, "producer_byte_rate", "request_percentage")
         self.assertEqual(self.ask(self.node, "quota", "list")["quotas"], [])
 
+    def test_a_record_is_one_line_of_a_dump(self):
+        self.produce({"key": b"k\nFORGED", "value": b"v\nFORGED"})
+        self.node.terminate()
+        self.assertIn(r"k\x0aFORGED  v\x0aFORGED",
+                      self.ok(*self.there, "log", "dump", "--topic", "t", "--partition", 0, "--records").out)
+
     def metric(self, series):
         return float(re.search(f"(?m)^{re.escape(series)} (.*)", self.node.http("/metrics")[1])[1])
 

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "kernel/archive/manifest.h"
+#include "kernel/base/printable.h"
 #include "kernel/metadata/command.h"
 #include "kernel/raft/configuration.h"
 #include "kernel/records/record.h"
@@ -166,14 +167,14 @@ Json::Value DescribeEntry(const log::Entry& entry, bool with_records) {
 std::string EntryLine(const Json::Value& entry) {
   std::ostringstream out;
   out << entry["index"].asUInt64() << "  term " << entry["term"].asUInt64() << "  " << entry["kind"].asString();
-  if (entry.isMember("command")) out << " " << entry["command"].asString();
+  if (entry.isMember("command")) out << " " << Printable(entry["command"].asString());
   for (const char* list : {"voters", "learners", "next_voters", "next_learners"}) {
     if (!entry.isMember(list)) continue;
     out << "  " << list << " [";
     for (const Json::Value& member : entry[list]) out << (&member == &entry[list][0] ? "" : " ") << member.asString();
     out << "]";
   }
-  if (entry.isMember("unreadable")) out << "  UNREADABLE: " << entry["unreadable"].asString();
+  if (entry.isMember("unreadable")) out << "  UNREADABLE: " << Printable(entry["unreadable"].asString());
   const Json::Value& batch = entry["batch"];
   if (!batch.isNull()) {
     const Json::Int64 base = batch["base_offset"].asInt64();
@@ -188,7 +189,7 @@ std::string EntryLine(const Json::Value& entry) {
   }
   const auto text = [](const Json::Value& record, const std::string& name) {
     if (record.isMember(name + "_base64")) return "base64:" + record[name + "_base64"].asString();
-    return record[name].isNull() ? std::string("(null)") : record[name].asString();
+    return record[name].isNull() ? std::string("(null)") : Printable(record[name].asString());
   };
   for (const Json::Value& record : entry["records"])
     out << "\n    " << record["offset"].asInt64() << "  " << text(record, "key") << "  " << text(record, "value");
