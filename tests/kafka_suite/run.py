@@ -39,7 +39,7 @@ def run_job(number, selections, options):
             "shim.tolerated": os.devnull if options.strict else HERE / "tolerated.tsv",
         }
         path = ([] if options.on_kafka else ["patched"]) + ["classes", "lib/*"]
-        command = [*OWN_NETWORK, "java", "-Xmx700m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+        command = [*OWN_NETWORK, "java", "-Xmx700m", "-XX:+UseSerialGC",
                    *(f"-D{key}={value}" for key, value in properties.items()),
                    "-cp", ":".join(str(INSTALLED / part) for part in path), "shim.Main", *selections]
         environment = {key: value for key, value in os.environ.items() if not key.startswith("CHRONIK_")}
