@@ -94,6 +94,7 @@ class Queries(unittest.TestCase):
             cluster.commit("g", "t", [1, 2, 3])
             self.cause_elections_and_a_snapshot(cluster)
             read_all(cluster.addresses, "t")
+            self.assertEqual(cluster.partitions("no valid name", 1), {})  # counts as a request error
             writer = Writer(cluster.addresses, "t")
             self.addCleanup(writer.stop)
             panels = json.loads((SOURCE / "packaging/grafana/chronik_raft_dashboard.json").read_text())["panels"]
