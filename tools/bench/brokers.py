@@ -28,6 +28,7 @@ KINDS = ["chronik", "kafka-fsync", "kafka-default"]
 NO_DISK = "chronik-no-disk"
 BENCH = chronik_process.BUILD / "bin/chronik-bench"
 LOAD = chronik_process.BUILD / "bin/chronik-load"
+RETENTION_CHECK_MS = 1000  # of a single node, so that retention works within a run
 REPORTING_SECONDS = 2  # PAGE_REPORTING_DELAY of Linux
 
 
@@ -76,9 +77,9 @@ class Broker:
     def admin(self):
         return cluster_nodes.confluent_kafka.admin.AdminClient({"bootstrap.servers": self.addresses, "log_level": 0})
 
-    def create(self, topic, partitions):
+    def create(self, topic, partitions, config=None):
         admin = self.admin()  # lives until the answer is there
-        new = cluster_nodes.confluent_kafka.admin.NewTopic(topic, partitions, len(self.processes()))
+        new = cluster_nodes.confluent_kafka.admin.NewTopic(topic, partitions, len(self.processes()), config=config or {})
         admin.create_topics([new])[topic].result(60)
 
     def delete(self, topic):
@@ -108,7 +109,9 @@ class Chronik(Broker):
         if size == 1:
             node = chronik_process.Chronikd(data_dir=tempfile.mkdtemp(prefix="chronik-", dir=directory))
             node.args = []  # a plugin's calls are checked in tests, not here
+            node.env["CHRONIK_BROKER_LOG_RETENTION_CHECK_INTERVAL"] = f"{RETENTION_CHECK_MS}ms"
             self.nodes = {1: node}
+            self.root = node.root
         else:
             self.cluster = cluster_nodes.Cluster(size, directory=directory or tempfile.gettempdir())
             self.nodes = self.cluster.nodes
@@ -162,6 +165,7 @@ class Kafka(Broker, kafka_process.Kafka):
         self.name = "kafka, fsync" if fsync else "kafka, default"
         # Files of deleted topics go at once, not a minute later while something else is measured.
         more = ["log.segment.delete.delay.ms=100"] + ["log.flush.interval.messages=1"] * fsync
+        more += [f"log.retention.check.interval.ms={RETENTION_CHECK_MS}", "log.initial.task.delay.ms=0"] * (size == 1)
         super().__init__(size, more, directory)
 
     def await_deleted(self):

@@ -11,7 +11,7 @@ import svg
 
 FSYNC = "kafka, fsync"
 DEFAULT = "kafka, default"
-MORE_IS_BETTER = ("messages/s", "MB/s", "share of a bare loop")
+MORE_IS_BETTER = ("messages/s", "operations/s", "MB/s", "share of a bare loop")
 WITHOUT_RATIOS = "CPU of the generator"  # the beginning of figures that say nothing about a broker
 
 
