@@ -89,6 +89,9 @@ OffsetMap Wanted(const KafkaCluster& cluster, const GroupOptions& options, const
 
 int TryGroupList(const Globals& globals, const KafkaCluster& cluster) {
   const std::vector<ListedGroup> groups = ListGroups(cluster);
+  // A group whose coordinator changes during the listing may be listed by neither broker.
+  if (KafkaCluster(globals).Coordinators() != cluster.Coordinators())
+    throw StaleMetadata(kFailed, "the coordinators keep changing");
   std::map<std::string, OffsetMap> committed;
   std::set<std::string> denied;
   std::set<TopicPartition> partitions;
@@ -152,7 +155,12 @@ int TryGroupDescribe(const Globals& globals, const GroupOptions& options, const 
   return kOk;
 }
 
-int TryGroupResetOffsets(const Globals& globals, const GroupOptions& options, const KafkaCluster& cluster) {
+struct OffsetReset {
+  OffsetMap committed;
+  OffsetMap targets;
+};
+
+OffsetReset PlanReset(const GroupOptions& options, const KafkaCluster& cluster) {
   // With --topic the group may be new: its consumers then begin at these offsets.
   const std::vector<ListedGroup> groups =
       options.topic.empty() ? std::vector{FindGroup(cluster, options.id)} : ListGroups(cluster);
@@ -169,39 +177,22 @@ int TryGroupResetOffsets(const Globals& globals, const GroupOptions& options, co
   OffsetMap targets = Wanted(cluster, options, partitions, committed);
   const OffsetMap starts = cluster.Offsets(partitions, kEarliest);
   const OffsetMap ends = cluster.Offsets(partitions, kLatest);
-
-  Json::Value out;
-  out["group"] = options.id;
-  out["executed"] = options.execute;
-  Table table({"TOPIC", "PARTITION", "COMMITTED", "NEW"});
   for (const TopicPartition& p : partitions) {
     if (!targets.contains(p) || !starts.contains(p) || !ends.contains(p))
       throw StaleMetadata(kFailed, p.first + "-" + std::to_string(p.second) + " has no leader; nothing was changed");
     targets[p] = std::min(std::max(targets[p], starts.at(p)), ends.at(p));
-    Json::Value& row = out["partitions"].append(RowFor(p));
-    row["committed_offset"] = OffsetIn(committed, p);
-    row["new_offset"] = OffsetIn(targets, p);
-    table.Add({p.first, Text(row["partition"]), Text(row["committed_offset"]), Text(row["new_offset"])});
   }
-  if (options.execute) CommitOffsets(globals, options.id, targets);
-  if (!globals.json()) table.Print();
-  return PrintOutcome(globals, out,
-                      options.execute ? "the offsets are committed" : "nothing was changed; --execute does it");
+  return {committed, targets};
 }
 
-int TryGroupDelete(const Globals& globals, const GroupOptions& options, const KafkaCluster& cluster) {
-  const Globals coordinator = cluster.At(FindGroup(cluster, options.id).coordinator);
-  const std::string subject = "group '" + options.id + "'";
+void DeleteAtCoordinator(const Globals& coordinator, const std::string& id) {
+  const std::string subject = "group '" + id + "'";
   for (const auto& result :
-       Ask<protocol::DeleteGroupsResponse>(coordinator, protocol::DeleteGroupsRequest{{options.id}}).results) {
+       Ask<protocol::DeleteGroupsResponse>(coordinator, protocol::DeleteGroupsRequest{{id}}).results) {
     if (result.error_code == protocol::ToInt16(protocol::KafkaError::kNonEmptyGroup))
       throw Failure(kFailed, subject + " has members; stop its consumers first");
     CheckKafka(result.error_code, subject, result.error_message);
   }
-  Json::Value out;
-  out["group"] = options.id;
-  out["deleted"] = true;
-  return PrintOutcome(globals, out, "group " + Text(out["group"]) + " deleted");
 }
 
 }  // namespace
@@ -214,11 +205,46 @@ int GroupDescribe(const Globals& globals, const GroupOptions& options) {
 
 int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
   if (options.to.empty() && !options.shift_by) throw Failure(kUsage, "give --to or --shift-by");
-  return WithCurrentLeaders(globals, std::bind_front(TryGroupResetOffsets, globals, options));
+  OffsetReset reset;
+  WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
+    reset = PlanReset(options, cluster);
+    return kOk;
+  });
+  // A commit without a response may have succeeded, so a second plan could shift twice.
+  if (options.execute) CommitOffsets(globals, options.id, reset.targets);
+
+  Json::Value out;
+  out["group"] = options.id;
+  out["executed"] = options.execute;
+  Table table({"TOPIC", "PARTITION", "COMMITTED", "NEW"});
+  for (const auto& [partition, target] : reset.targets) {
+    Json::Value& row = out["partitions"].append(RowFor(partition));
+    row["committed_offset"] = OffsetIn(reset.committed, partition);
+    row["new_offset"] = Json::Int64(target);
+    table.Add({partition.first, Text(row["partition"]), Text(row["committed_offset"]), Text(row["new_offset"])});
+  }
+  if (!globals.json()) table.Print();
+  return PrintOutcome(globals, out,
+                      options.execute ? "the offsets are committed" : "nothing was changed; --execute does it");
 }
 
 int GroupDelete(const Globals& globals, const GroupOptions& options) {
-  return WithCurrentLeaders(globals, std::bind_front(TryGroupDelete, globals, options));
+  bool sent = false;
+  try {
+    WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
+      const Globals coordinator = cluster.At(FindGroup(cluster, options.id).coordinator);
+      sent = true;
+      DeleteAtCoordinator(coordinator, options.id);
+      return kOk;
+    });
+  } catch (const Failure& failure) {
+    // A request whose response was lost may have deleted the group.
+    if (!sent || failure.code != kNotFound) throw;
+  }
+  Json::Value out;
+  out["group"] = options.id;
+  out["deleted"] = true;
+  return PrintOutcome(globals, out, "group " + Text(out["group"]) + " deleted");
 }
 
 }  // namespace chronik::ctl

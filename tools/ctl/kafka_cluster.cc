@@ -2,12 +2,13 @@
 #include "tools/ctl/kafka_cluster.h"
 
 #include <algorithm>
-#include <chrono>
-#include <thread>
+#include <exception>
+#include <utility>
 
 #include "kernel/config/host_port.h"
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/list_offsets.h"
+#include "tools/ctl/waiting.h"
 
 namespace chronik::ctl {
 
@@ -61,6 +62,21 @@ bool KafkaCluster::HasAllCoordinators() const {
   return std::ranges::all_of(metadata_.topics, [&](const auto& topic) {
     return topic.name != "__consumer_offsets" || std::ranges::all_of(topic.partitions, is_led);
   });
+}
+
+std::vector<std::pair<int32_t, int32_t>> KafkaCluster::Coordinators() const {
+  std::vector<std::pair<int32_t, int32_t>> leaders;
+  if (!HasTopic("__consumer_offsets")) return leaders;
+  for (const auto& partition : Topic("__consumer_offsets").partitions)
+    leaders.emplace_back(partition.leader_id, partition.leader_epoch);
+  return leaders;
+}
+
+Globals KafkaCluster::AtLeader(const TopicPartition& partition) const {
+  for (const auto& known : Topic(partition.first).partitions) {
+    if (known.partition_index == partition.second && known.leader_id >= 0) return At(known.leader_id);
+  }
+  throw StaleMetadata(kFailed, partition.first + "-" + std::to_string(partition.second) + " has no leader");
 }
 
 bool KafkaCluster::HasTopic(const std::string& name) const {
@@ -123,18 +139,24 @@ std::map<TopicPartition, int64_t> KafkaCluster::Offsets(const std::set<TopicPart
 }
 
 int WithCurrentLeaders(const Globals& globals, const std::function<int(const KafkaCluster&)>& attempt) {
-  constexpr std::chrono::milliseconds kBackoff{200};
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_s);
-  for (;; std::this_thread::sleep_for(kBackoff)) {
-    const KafkaCluster cluster(globals);
+  return WithCurrentLeaders(globals, KafkaCluster(globals), attempt);
+}
+
+int WithCurrentLeaders(const Globals& globals, const KafkaCluster& known,
+                       const std::function<int(const KafkaCluster&)>& attempt) {
+  std::exception_ptr stale;
+  int code = kOk;
+  const bool done = WaitUntil({true, globals.timeout_s}, [&, first = true]() mutable {
     try {
-      return attempt(cluster);
+      code = std::exchange(first, false) ? attempt(known) : attempt(KafkaCluster(globals));
+      return true;
     } catch (const StaleMetadata&) {
-      if (std::chrono::steady_clock::now() >= deadline) throw;
-    } catch (const Failure& failure) {
-      if (failure.code != kNotReachable || std::chrono::steady_clock::now() >= deadline) throw;
+      stale = std::current_exception();
+      return false;
     }
-  }
+  });
+  if (!done) std::rethrow_exception(stale);
+  return code;
 }
 
 }  // namespace chronik::ctl

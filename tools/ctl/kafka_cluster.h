@@ -43,9 +43,12 @@ class KafkaCluster {
   std::vector<int32_t> Brokers() const;
   // False if a partition of __consumer_offsets has no leader, so that no broker lists its groups.
   bool HasAllCoordinators() const;
+  // The leader and its epoch for each partition of __consumer_offsets.
+  std::vector<std::pair<int32_t, int32_t>> Coordinators() const;
   bool HasTopic(const std::string& name) const;
   // The options with which Ask reaches that broker.
   Globals At(int32_t broker) const;
+  Globals AtLeader(const TopicPartition& partition) const;
   // Failure(kNotFound) if there is no such topic.
   const protocol::MetadataResponse::MetadataResponseTopic& Topic(const std::string& name) const;
   // All partitions of the topic if `numbers` is empty. Failure(kNotFound) if one does not exist.
@@ -62,5 +65,8 @@ class KafkaCluster {
 // Runs `attempt`, and again with fresh metadata while it throws StaleMetadata or cannot reach a broker, for up to
 // --timeout. `attempt` must print nothing before it throws.
 int WithCurrentLeaders(const Globals& globals, const std::function<int(const KafkaCluster&)>& attempt);
+// The first attempt uses `known`.
+int WithCurrentLeaders(const Globals& globals, const KafkaCluster& known,
+                       const std::function<int(const KafkaCluster&)>& attempt);
 
 }  // namespace chronik::ctl

@@ -75,6 +75,17 @@ int64_t DeleteBefore(const Globals& leader, const TopicPartition& partition, int
   return result.low_watermark;
 }
 
+// Repeats the request with the same offset, because a position such as "end" may have moved meanwhile.
+int64_t DeleteAtLeader(const Globals& globals, const KafkaCluster& cluster, const TopicPartition& partition,
+                       int64_t offset) {
+  int64_t start = 0;
+  WithCurrentLeaders(globals, cluster, [&](const KafkaCluster& current) {
+    start = DeleteBefore(current.AtLeader(partition), partition, offset);
+    return kOk;
+  });
+  return start;
+}
+
 int TryDeleteRecords(const Globals& globals, const DeleteRecordsOptions& options, const KafkaCluster& cluster) {
   const auto partitions = cluster.Partitions(options.topic, options.partitions);
   const auto wanted = ResolvePosition(cluster, partitions, "--before", options.before);
@@ -88,16 +99,14 @@ int TryDeleteRecords(const Globals& globals, const DeleteRecordsOptions& options
   out["executed"] = options.execute;
   Table table({"PARTITION", "LOG-START", "NEW-LOG-START"});
   int code = kOk;
-  for (const auto& known : cluster.Topic(options.topic).partitions) {
-    const TopicPartition partition(options.topic, known.partition_index);
-    if (!partitions.contains(partition)) continue;
+  for (const TopicPartition& partition : partitions) {
     Json::Value& one = out["partitions"].append(Json::Value());
     one["partition"] = partition.second;
     one["log_start_offset"] = Json::Int64(starts.at(partition));
     try {
       const int64_t offset = std::max(starts.at(partition), wanted.at(partition));
       one["new_log_start_offset"] =
-          Json::Int64(options.execute ? DeleteBefore(cluster.At(known.leader_id), partition, offset) : offset);
+          Json::Int64(options.execute ? DeleteAtLeader(globals, cluster, partition, offset) : offset);
     } catch (const Failure& failure) {
       std::cerr << "chronikctl: " << failure.what() << "\n";
       code = failure.code;
