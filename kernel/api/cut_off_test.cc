@@ -103,6 +103,16 @@ TEST_F(CutOffTest, ALeaderThatIsGoneIsNotNamed) {
   EXPECT_EQ(partitions.at(1).error_code, Code(KafkaError::kLeaderNotAvailable));
 }
 
+TEST_F(CutOffTest, MetadataWaitsOnlyForAnElectionThatCanBeWon) {
+  fake_.AddTopic("alone", {Nodes({3})});
+  fake_.alive = {NodeId(1), NodeId(2)};
+  fake_.elected = {NodeId(1), 2};
+  const auto topics = Metadata({{"t", "alone"}}).Get().topics;
+  EXPECT_EQ(topics.at(0).partitions.at(0).leader_id, 2);
+  EXPECT_EQ(topics.at(0).partitions.at(1).leader_id, 1);
+  EXPECT_EQ(topics.at(1).partitions.at(0).leader_id, -1);
+}
+
 TEST_F(CutOffTest, BrokersOutOfReachAreListedForWhoAsksForThemToo) {
   fake_.alive = {NodeId(1), NodeId(2)};
   protocol::DescribeClusterRequest request;

@@ -129,6 +129,36 @@ void Respond(CallPtr call, const MetadataRequest& request, const CreationErrors&
   call->Reply(response);
 }
 
+// The requested partitions that have lost a node and their leader, and still have a majority.
+std::vector<GroupId> GroupsInFailover(const Call& call, const MetadataRequest& request) {
+  const broker::ClusterView& cluster = call.broker.cluster;
+  const metadata::ImagePtr image = cluster.image();
+  const auto alive = [&cluster](NodeId node) { return cluster.IsAlive(node); };
+  std::vector<GroupId> groups;
+  if (!request.topics) return groups;
+  for (const auto& asked : *request.topics) {
+    const metadata::TopicPtr topic = asked.name ? image->FindTopic(*asked.name) : image->FindTopic(asked.topic_id);
+    if (!topic || !call.access.Allows(kDescribeTopic, topic->name)) continue;
+    for (const metadata::Partition& partition : topic->partitions) {
+      const auto up = std::ranges::count_if(partition.replicas, alive);
+      const auto down = std::ssize(partition.replicas) - up;
+      if (down > 0 && up > down && !alive(cluster.leader(partition.group).leader)) groups.push_back(partition.group);
+    }
+  }
+  return groups;
+}
+
+// Decision 55.
+void RespondAfterElections(CallPtr call, MetadataRequest request, CreationErrors failed) {
+  std::vector<GroupId> groups = GroupsInFailover(*call, request);
+  if (groups.empty()) return Respond(std::move(call), request, failed);
+  broker::ClusterView& cluster = call->broker.cluster;
+  cluster.AwaitLeaders(std::move(groups),
+                       [call = std::move(call), request = std::move(request), failed = std::move(failed)]() mutable {
+                         Respond(std::move(call), request, failed);
+                       });
+}
+
 // A topic id wins over a name: the Java client sends an empty name, not null, when it asks by id.
 void PreferIds(std::vector<MetadataRequest::MetadataRequestTopic>& topics) {
   for (auto& topic : topics) {
@@ -168,7 +198,7 @@ void HandleMetadata(CallPtr call) {
   if (request.topics) DropRepeated(*request.topics, [](const auto& t) { return std::pair(t.name, t.topic_id); });
   CreationErrors failed;
   std::vector<model::NewTopic> create = TopicsToCreate(*call, request, failed);
-  if (create.empty()) return Respond(std::move(call), request, failed);
+  if (create.empty()) return RespondAfterElections(std::move(call), std::move(request), std::move(failed));
   std::vector<std::string> names;
   names.reserve(create.size());
   for (const model::NewTopic& topic : create) names.push_back(topic.name);

@@ -48,6 +48,13 @@ class FakeBroker final : public broker::ClusterView,
   }
   std::vector<NodeId> in_sync(GroupId) const override { return {}; }
   bool IsAlive(NodeId node) const override { return alive.contains(node); }
+  void AwaitLeaders(std::vector<GroupId> groups, Task done) override {
+    for (const GroupId group : groups) {
+      if (elected) leaders[group] = *elected;
+    }
+    done();
+  }
+  std::optional<model::LeaderInfo> elected;  // the winner of each election that a request waits for
 
   using Outcomes = std::vector<std::optional<Error>>;
   void ReassignPartitions(std::vector<model::PartitionMove> asked, std::chrono::milliseconds,

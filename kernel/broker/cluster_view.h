@@ -24,6 +24,8 @@ class ClusterView {
   // True for this node and for those connected to it.
   virtual bool IsAlive(NodeId node) const = 0;
 
+  // Calls back once these groups have live leaders, or after the time that an election should take.
+  virtual void AwaitLeaders(std::vector<GroupId> groups, Task done) = 0;
   // Calls back once image() has everything that was committed before the call, through any node.
   virtual void CatchUpWithMetadata(Callback<Status> done) = 0;
   // As the metadata's leader reports it. kNotController and kTimedOut can be retried.

@@ -7,6 +7,7 @@
 
 #include "kernel/broker/cluster_admin.h"
 #include "kernel/broker/cluster_view.h"
+#include "kernel/broker/election_waiters.h"
 #include "kernel/broker/topic_admin.h"
 #include "kernel/controller/controller.h"
 
@@ -15,13 +16,20 @@ namespace chronik::broker {
 class ShardControlPlane final : public ClusterView, public TopicAdmin, public ClusterAdmin {
  public:
   ShardControlPlane(controller::Controller& controller, ShardId here)
-      : controller_(controller), here_(here), state_(controller.state(here)) {}
+      : controller_(controller),
+        here_(here),
+        state_(controller.state(here)),
+        elections_(controller.context().shards.at(here).executor,
+                   [this](GroupId group) { return state_.HasLiveLeader(group); }) {}
 
   const model::Settings& settings() const override { return controller_.context().settings; }
   metadata::ImagePtr image() const override { return state_.image; }
   model::LeaderInfo leader(GroupId group) const override { return state_.leader(group); }
   std::vector<NodeId> in_sync(GroupId group) const override { return state_.in_sync(group); }
   bool IsAlive(NodeId node) const override { return state_.IsAlive(node); }
+  void AwaitLeaders(std::vector<GroupId> groups, Task done) override {
+    elections_.Await(std::move(groups), std::move(done));
+  }
   void CatchUpWithMetadata(Callback<Status> done) override { controller_.CatchUpWithMetadata(here_, std::move(done)); }
   void DescribeMetadataQuorum(Callback<Result<model::QuorumReport>> done) override;
 
@@ -49,6 +57,7 @@ class ShardControlPlane final : public ClusterView, public TopicAdmin, public Cl
   controller::Controller& controller_;
   const ShardId here_;
   const controller::ClusterState& state_;
+  ElectionWaiters elections_;
 };
 
 }  // namespace chronik::broker
