@@ -201,6 +201,27 @@ TEST_F(RetentionTest, TheOldestGoWhenThereIsTooMuchAndAtLeastSoMuchStays) {
   EXPECT_EQ(Find(-1), 20);
 }
 
+TEST_F(RetentionTest, DeletedBatchesAreNotRead) {
+  const Bytes one = Batch({std::string(300'000, 'x')}, {}, kStart);
+  Start(-1, static_cast<int64_t>(10 * one.size()));
+  int64_t end = 0;
+  for (const int batches : {101, 1, 2, 3, 50}) {
+    for (int i = 0; i < batches; ++i, ++end) Produce("t", 0, Bytes::Copy(one.view()));
+    const size_t before = broker_->disk.reads();
+    broker_->threads.Advance(std::chrono::minutes(1));
+    EXPECT_LE(broker_->disk.reads() - before, 5U);
+    EXPECT_EQ(Find(-2), end - 10);
+  }
+}
+
+TEST_F(RetentionTest, AYoungLogIsReadOnce) {
+  Start(3'600'000, -1);
+  Produce("t", 0, Batch({"x"}, {}, Now()));
+  const size_t before = broker_->disk.reads();
+  broker_->threads.Advance(std::chrono::minutes(8));
+  EXPECT_EQ(broker_->disk.reads() - before, 1U);
+}
+
 TEST_F(RetentionTest, SmallBatchesAreNotLookedAtOneByOne) {
   const Bytes one = Batch({"x"}, {}, kStart);
   Start(-1, static_cast<int64_t>(5 * one.size()));

@@ -46,6 +46,7 @@ void Partition::Receive(replica::PeerMessage message) {
 }
 
 void Partition::SetSettings(const metadata::TopicSettings& settings) {
+  if (context_.settings != settings) retention_.ForgetHints();
   context_.settings = settings;
   if (replica_.is_ready()) writer_.AnswerInSync();
   archive_.Wake();
@@ -83,6 +84,7 @@ Status Partition::RestoreCheckpoint(ByteView checkpoint) {
   if (!state.ok()) return state.error();
   context_.state = *std::move(state);
   archive_.OnRestored();
+  retention_.ForgetHints();
   retention_.LimitProducers();
   return {};
 }
@@ -90,6 +92,7 @@ Status Partition::RestoreCheckpoint(ByteView checkpoint) {
 void Partition::Apply(const log::Entry& entry) {
   const raft::EntryKind kind = entry.meta.kind;
   compaction_.Applied(entry);
+  retention_.OnApplied(entry);
   const auto changes = context_.state.Apply(entry, context_.executor.WallNow());
   // Only an archive entry can be of a newer format.
   if (!changes.ok() && kind == raft::EntryKind::kArchive) return replica_.FailForGood(changes.error());

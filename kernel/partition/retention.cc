@@ -72,6 +72,12 @@ void Retention::MoveLogStart(Offset to, log::DoneCallback done) {
   if (!proposed.ok()) (*shared)(proposed.error());
 }
 
+void Retention::OnApplied(const log::Entry& entry) {
+  if (context_.settings.compact || context_.settings.retention_bytes < 0) return;
+  hints_.OnApplied(entry.meta.index, entry.meta.base_offset, entry.body.size(),
+                   static_cast<uint64_t>(context_.settings.retention_bytes));
+}
+
 void Retention::Retain() {
   context_.state.mutable_producers().Expire(context_.executor.WallNow(), producer_share_.pool().expiration);
   LimitProducers();
@@ -88,10 +94,15 @@ void Retention::Retain() {
 
 // The archive is looked at last, because local retention may move records there during the search.
 void Retention::RetainByAge(int64_t oldest) {
+  if (hints_.IsYoung(context_.log_start_offset(), oldest)) return RetainBySize(context_.log_start_offset());
   // It finds nothing among what there is now: what comes meanwhile is not old.
   const Offset end = replica_.high_watermark();
   replica_.FindEntry(log::ReadBy::kTimestamp, std::max<int64_t>(oldest, 0), [this, end, oldest](const auto& entry) {
     if (!entry.ok()) return RetainBySize(context_.log_start_offset());  // damaged, and in the way until it is dropped
+    if (entry->has_value() && !context_.settings.compact) {
+      const auto& found = (*entry)->meta;
+      hints_.NoteBatch(found.base_offset, found.next_offset(), (*entry)->max_timestamp);
+    }
     for (const archive::Chunk& chunk : archive_.RemoteChunks(context_.log_start_offset())) {
       if (chunk.max_timestamp >= oldest) return RetainBySize(chunk.base_offset);
     }
@@ -103,11 +114,14 @@ void Retention::RetainByAge(int64_t oldest) {
 void Retention::RetainBySize(Offset start) {
   start = std::max(start, context_.log_start_offset());
   if (context_.settings.retention_bytes < 0 || replica_.closing()) return RetainFrom(start);
-  if (const auto remote = archive_.RemoteChunks(start); !remote.empty()) {
-    const auto bytes = static_cast<uint64_t>(context_.settings.retention_bytes);
+  const auto bytes = static_cast<uint64_t>(context_.settings.retention_bytes);
+  if (const auto remote = archive_.RemoteChunks(start); !remote.empty())
     start = std::max(start, archive::RetainedStart(remote, local_log(), bytes));
-  }
-  DropOldest(replica_.first_index(), 0, start);
+  const auto kept = hints_.SuffixOf(bytes);
+  const uint64_t all = replica_.log_bytes();
+  if (!kept || kept->index <= replica_.first_index() || kept->bytes > all)
+    return DropOldest(replica_.first_index(), 0, start);
+  DropOldest(kept->index, all - kept->bytes, std::max(start, kept->offset));
 }
 
 // `dropped`: bytes before `next`. The log may shrink meanwhile, as it is compacted: its size is asked for each time.

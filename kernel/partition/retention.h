@@ -9,6 +9,7 @@
 #include <vector>
 #include "kernel/partition/partition_archive.h"
 #include "kernel/partition/replica_set.h"
+#include "kernel/partition/retention_hints.h"
 #include "kernel/records/producer_share.h"
 
 namespace chronik::partition {
@@ -41,6 +42,9 @@ class Retention {
   void LimitProducers() {
     context_.metrics.OnProducersForgotten(producer_share_.Enforce(context_.state.mutable_producers()));
   }
+  void OnApplied(const log::Entry& entry);
+  // Call it when the settings change or the log is replaced.
+  void ForgetHints() { hints_ = {}; }
   void Close();
 
  private:
@@ -67,6 +71,7 @@ class Retention {
   const ReplicaSet& replicas_;
   PartitionArchive& archive_;
   records::ProducerShare producer_share_;
+  RetentionHints hints_;
   Offset cut_off_{0};  // the log begins as late as this allows
   bool cutting_off_ = false;
   bool retaining_ = false;

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// What retention remembers of a log, so that it reads neither all that it deletes nor the start of each log at each
+// check. Pure. Compaction changes sizes and timestamps, so a compacted log has no hints.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "kernel/base/ids.h"
+
+namespace chronik::partition {
+
+class RetentionHints {
+ public:
+  struct Suffix {
+    LogIndex index;
+    Offset offset;
+    uint64_t bytes = 0;
+  };
+
+  // `retained` is retention.bytes. A gap between two indexes discards what was known before it.
+  void OnApplied(LogIndex index, Offset offset, uint64_t bytes, uint64_t retained) {
+    if (index != next_index_) marks_.clear();
+    if (marks_.empty() || position_ - marks_.back().position >= std::max(kSpacingMin, retained / kMarksMax))
+      marks_.push_back({index, offset, position_});
+    next_index_ = index + 1;
+    position_ += bytes;
+    while (marks_.size() > 1 && position_ - marks_[1].position >= retained) marks_.erase(marks_.begin());
+  }
+  // A suffix of the applied entries that has at least `retained` bytes, and not many more.
+  std::optional<Suffix> SuffixOf(uint64_t retained) const {
+    if (marks_.empty() || position_ - marks_.front().position < retained) return std::nullopt;
+    return Suffix{marks_.front().index, marks_.front().offset, position_ - marks_.front().position};
+  }
+
+  void NoteBatch(Offset begin, Offset end, int64_t max_timestamp) { batch_ = {begin, end, max_timestamp}; }
+  // Whether the batch that has `offset` is known to have a timestamp of `oldest` or later.
+  bool IsYoung(Offset offset, int64_t oldest) const {
+    return batch_.begin <= offset && offset < batch_.end && batch_.max_timestamp >= oldest;
+  }
+
+ private:
+  static constexpr uint64_t kSpacingMin = 1 << 20;
+  static constexpr uint64_t kMarksMax = 256;
+
+  struct Mark {
+    LogIndex index;
+    Offset offset;
+    uint64_t position = 0;
+  };
+  struct Batch {
+    Offset begin{0};
+    Offset end{0};
+    int64_t max_timestamp = -1;
+  };
+
+  std::vector<Mark> marks_;
+  LogIndex next_index_{0};
+  uint64_t position_ = 0;  // bytes applied so far
+  Batch batch_;
+};
+
+}  // namespace chronik::partition
