@@ -50,6 +50,23 @@ bool Continues(const Segment& segment, const Row& row, uint64_t log_file_bytes) 
          row.position == segment.log_bytes && row.position + row.meta.size <= log_file_bytes;
 }
 
+// Mapped pages are in no cache of the CPU, whose own prefetching stops at the end of each page.
+uint32_t Crc32cOfMapped(const uint8_t* data, size_t size) {
+  constexpr size_t kStepBytes = 1536;
+  constexpr size_t kAheadBytes = 4096;
+  constexpr size_t kLineBytes = 64;
+  uint32_t crc = 0;
+  for (; size >= kAheadBytes + kStepBytes; data += kStepBytes, size -= kStepBytes) {
+    for (size_t at = 0; at < kStepBytes; at += kLineBytes) __builtin_prefetch(data + kAheadBytes + at, 0, 2);
+    crc = Crc32c(data, kStepBytes, crc);
+  }
+  return Crc32c(data, size, crc);
+}
+
+bool Matches(const Buffer& payload, bool mapped, uint32_t crc) {
+  return crc == (mapped ? Crc32cOfMapped(payload.data(), payload.size()) : Crc32c(payload.data(), payload.size()));
+}
+
 }  // namespace
 
 void EncodeRow(const Row& row, ByteWriter& out) {
@@ -308,7 +325,7 @@ int SegmentReader::ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, 
     size_t& from_at = beside ? beside_at : at;
     const Buffer payload = all.Slice(from_at, row.meta.size);
     from_at += row.meta.size;
-    const bool sound = !verifies_ || Crc32c(payload.data(), payload.size()) == row.meta.crc;
+    const bool sound = !verifies_ || Matches(payload, mapped, row.meta.crc);
     if (!sound && !CHRONIK_MUTANT(payload_checksum_ignored)) return EBADMSG;
     out->push_back({row.meta, payload});
   }
