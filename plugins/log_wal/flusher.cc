@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "plugins/log_wal/mutation.h"
+#include "plugins/log_wal/parallel_loop.h"
 #include "plugins/log_wal/store.h"
 
 namespace chronik_log_wal {
@@ -17,6 +18,7 @@ namespace {
 
 constexpr uint64_t kWriteBytes = 1ull << 20;  // of one group at a time, about
 constexpr uint64_t kRestPerWork = 3;
+constexpr size_t kGroupsBetweenTails = 64;  // that are synced for a journal file
 
 // What makes room on a full disk goes without the mark, which needs some.
 int UnlessFull(int error) { return IsFull(error) ? 0 : error; }
@@ -157,10 +159,22 @@ bool Store::IsStopping() {
   return stopping_;
 }
 
-// Lanes or memory would soon have to wait for the flusher, or somebody else does.
+// Lanes or memory would soon have to wait for the flusher.
+bool Store::FlushLags() const {
+  return retired_.size() > kJournalFilesPendingMax / 2 || tail_bytes_.load() > HurriedTailBytes();
+}
+
 bool Store::FlushHurried() const {
-  return stopping_ || fatal() || shortage_.load() || !doomed_.empty() || !dropped_.empty() ||
-         retired_.size() > kJournalFilesPendingMax / 2 || tail_bytes_.load() > HurriedTailBytes();
+  return stopping_ || fatal() || shortage_.load() || !doomed_.empty() || !dropped_.empty() || FlushLags();
+}
+
+// Each step is of another group. In a shortage they take turns, so that one of them gets all it needs.
+int Store::FlushEach(size_t count, const std::function<int(size_t)>& step) {
+  const auto behind = [this] {
+    const std::scoped_lock lock(flush_mutex_);
+    return FlushLags() && !shortage_.load();
+  };
+  return ParallelLoop(count, options_.flush_threads, behind, [&](size_t i) { return fatal() ? 0 : step(i); });
 }
 
 // What is written behind shares the disk with frames that clients wait for: as long as nothing presses, those have it
@@ -247,31 +261,39 @@ int Store::FlushTails() {
     }
   }
   std::sort(by_size.begin(), by_size.end(), [](const auto& a, const auto& b) { return a.first > b.first; });
-  for (const auto& [bytes, group] : by_size) {
-    if (tail_bytes_.load() <= TailBytesMax() / 2) break;
-    if (const int error = WriteTailSlowly(group)) return FlushFailed(error, group->directory);
-  }
+  return FlushEach(by_size.size(), [&](size_t i) {
+    const GroupPtr& group = by_size[i].second;
+    const int error = tail_bytes_.load() > TailBytesMax() / 2 ? WriteTailSlowly(group) : 0;
+    return error == 0 ? 0 : FlushFailed(error, group->directory);
+  });
+}
+
+int Store::FlushForFile(const JournalFile& file, uint64_t id) {
+  if (IsStopping()) return ECANCELED;  // the next start finds it in the journal; thousands of syncs would take long
+  const GroupPtr group = Find(id);
+  if (!group) return 0;  // destroyed
+  // A flush takes all that the group has: the more files wait, the fewer syncs each of them costs.
+  if (file.retirement <= group->flushed_after) return 0;
+  if (const int error = WriteTailSlowly(group)) return FlushFailed(error, group->directory);
+  const uint64_t begun = host_.NowNs();
+  const uint64_t retirements = retirements_.load();
+  if (const int error = FlushGroup(group)) return FlushFailed(error, group->directory);
+  group->flushed_after = retirements;
+  RestAfterWork(begun);
   return 0;
 }
 
 // 0 without a fatal error: everything that the file holds is elsewhere, durably, and the file is free.
 int Store::FlushFile(const JournalFile& file) {
-  for (const uint64_t id : file.groups) {
-    if (IsStopping()) return ECANCELED;  // the next start finds it in the journal; thousands of syncs would take long
-    const GroupPtr group = Find(id);
-    if (!group) continue;  // destroyed
-    // A flush takes all that the group has: the more files wait, the fewer syncs each of them costs.
-    if (file.retirement <= group->flushed_after) continue;
+  const std::vector<uint64_t> ids(file.groups.begin(), file.groups.end());
+  for (size_t first = 0; first < ids.size(); first += kGroupsBetweenTails) {
+    if (IsStopping()) return ECANCELED;
     // Syncs of many groups take seconds, and free little memory meanwhile. On a full disk the file comes first: to
     // free it makes room.
     if (!shortage_.load() && tail_bytes_.load() > HurriedTailBytes()) (void)FlushTails();
-    if (fatal()) return 0;
-    if (const int error = WriteTailSlowly(group)) return FlushFailed(error, group->directory);
-    const uint64_t begun = host_.NowNs();
-    const uint64_t retirements = retirements_.load();
-    if (const int error = FlushGroup(group)) return FlushFailed(error, group->directory);
-    group->flushed_after = retirements;
-    RestAfterWork(begun);
+    const int error = FlushEach(std::min(kGroupsBetweenTails, ids.size() - first),
+                                [&](size_t i) { return FlushForFile(file, ids[first + i]); });
+    if (error != 0 || fatal()) return error;
   }
   // What replaces it, the states that a later file begins with, is not to be taken for torn.
   if (const int error = UnlessFull(mark_.CoverAll())) return FlushFailed(error, mark_.path());

@@ -79,9 +79,10 @@ const chr_option kOptions[] = {
      0},
     {"read_ahead", "bytes", "16MiB", "0..256MiB",
      "Memory for reading one fetch ahead of the consumers that lag, about 1 MiB for each of their partitions. Capped "
-     "at "
-     "a sixteenth of the store's share of the memory budget.",
+     "at a sixteenth of the store's share of the memory budget.",
      0},
+    {"flush_threads", "int", "4", "1..64",
+     "Threads that write and sync segments while producers are about to wait for them. Otherwise one does.", 0},
 };
 
 chr_status Create(const chr_host* host, const char* iface, void** self, chr_error* err) noexcept {
@@ -110,6 +111,7 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     options.recovery_bytes_max = view.BudgetBytes() / 2;
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0)  // leaves enough to open them again for the sync
       options.unsynced_segments_open_max = std::min<size_t>(options.unsynced_segments_open_max, files.rlim_cur / 32);
+    options.flush_threads = bytes("flush_threads", options.flush_threads);
     options.sync_always = view.Text("sync", "always") == "always";
     options.sync_interval_ns = bytes("sync_interval", 100'000'000);
     instance->store = std::make_unique<Store>(view, MakePosixFileSystem(), options);

@@ -51,6 +51,7 @@ struct Options {
   uint64_t recovery_bytes_max = UINT64_MAX;                       // of entries in memory at a start
   uint64_t read_ahead_bytes = 16ull << 20;                        // of all groups
   size_t unsynced_segments_open_max = 64;                         // two descriptors each
+  size_t flush_threads = 4;                                       // while the flusher is behind
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
   uint64_t flush_retry_ns = 1'000'000'000;  // after a full disk
@@ -152,6 +153,8 @@ class Store {
   bool ReleaseRetiredReserves();
   bool FlushDue() const;
   bool FlushHurried() const;
+  bool FlushLags() const;
+  int FlushEach(size_t count, const std::function<int(size_t)>& step);
   bool IsStopping();
   void RestAfterWork(uint64_t begun_ns);
   int FlushOnce();
@@ -159,6 +162,7 @@ class Store {
   int RemoveDropped();
   int FlushTails();
   int FlushFile(const JournalFile& file);
+  int FlushForFile(const JournalFile& file, uint64_t id);
   int WriteTailSlowly(const GroupPtr& group);
   int FlushGroup(const GroupPtr& group);
   struct TailPiece;
