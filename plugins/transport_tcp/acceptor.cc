@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "plugins/transport_tcp/offloaded_socket.h"
+
 namespace chronik_transport_tcp {
 
 namespace asio = boost::asio;
@@ -91,8 +93,10 @@ void Acceptor::OnAccepted(tcp::socket socket) {
     pending_.front().connection->Close();
     pending_.pop_front();
   }
-  const auto connection = Connection::Make(
-      env_, MakeAcceptedSocket(std::move(socket), env_.settings.tls, env_.CurrentTls()), *this, UINT64_MAX);
+  const auto make = [this](tcp::socket s) {
+    return MakeAcceptedSocket(std::move(s), env_.settings.tls, env_.CurrentTls());
+  };
+  const auto connection = Connection::Make(env_, Offload(env_, std::move(socket), make), *this, UINT64_MAX);
   pending_.push_back({connection, env_.host.MonoNs() + env_.settings.connect_timeout_ns});
   connection->socket().Handshake(false, [this, connection](error_code ec, size_t) {
     if (connection->closed()) return;

@@ -15,8 +15,6 @@ namespace {
 
 constexpr size_t kGreetingReadBytes = kHeaderBytes + kGreetingBytesMax;
 constexpr size_t kReadBytes = 32 << 10;
-// One turn of the loop reads and writes no more at once, so that no lane waits long for another.
-constexpr size_t kTurnBytes = 256 << 10;
 constexpr size_t kTurnFrames = 64;
 // A peer that makes us answer faster than it reads.
 constexpr size_t kUrgentFramesMax = 4096;
@@ -124,8 +122,8 @@ void Connection::Read() {
   std::array<asio::mutable_buffer, 2> into;
   if (partial_) {
     const size_t missing = partial_->header.body_bytes - partial_->filled;
-    into[0] = asio::buffer(partial_->body.data() + partial_->filled, std::min(missing, kTurnBytes));
-    if (missing <= kTurnBytes) into[1] = asio::buffer(received_.data(), received_.size());
+    into[0] = asio::buffer(partial_->body.data() + partial_->filled, std::min(missing, socket_->turn_bytes()));
+    if (missing <= socket_->turn_bytes()) into[1] = asio::buffer(received_.data(), received_.size());
   } else {
     into[0] = asio::buffer(received_.data() + end_, received_.size() - end_);
   }
@@ -228,7 +226,7 @@ void Connection::Resume() {
 void Connection::Pump() {
   if (closed_ || writing_) return;
   batch_.clear();
-  queue_->Take(kTurnBytes, kTurnFrames, batch_);
+  queue_->Take(socket_->turn_bytes(), kTurnFrames, batch_);
   if (batch_.empty()) {
     if (closing_) Close();
     return;
@@ -246,8 +244,9 @@ void Connection::Pump() {
 void Connection::Write() {
   // A frame larger than a turn is written in several.
   turn_.clear();
-  for (size_t i = next_piece_, bytes = 0; i < pieces_.size() && bytes < kTurnBytes; bytes += turn_.back().size(), ++i) {
-    turn_.push_back(asio::buffer(pieces_[i], kTurnBytes - bytes));
+  for (size_t i = next_piece_, bytes = 0; i < pieces_.size() && bytes < socket_->turn_bytes();
+       bytes += turn_.back().size(), ++i) {
+    turn_.push_back(asio::buffer(pieces_[i], socket_->turn_bytes() - bytes));
   }
   socket_->WriteSome(turn_, [self = shared_from_this()](error_code ec, size_t done) { self->OnWritten(ec, done); });
 }

@@ -7,6 +7,8 @@
 #include <boost/asio/connect.hpp>
 #include <utility>
 
+#include "plugins/transport_tcp/offloaded_socket.h"
+
 namespace chronik_transport_tcp {
 
 namespace asio = boost::asio;
@@ -91,7 +93,8 @@ void Dialer::OnConnected(size_t lane, error_code ec, tcp::socket socket) {
   if (!ec) ec = ec_remote;
   if (ec) return Fail({CHR_E_IO, Named(ec.message())});
   const auto tls = env_.settings.tls.dials_tls() ? env_.CurrentTls() : nullptr;
-  lanes_[lane] = Connection::Make(env_, MakeDialledSocket(std::move(socket), tls), *this,
+  const auto make = [&tls](tcp::socket s) { return MakeDialledSocket(std::move(s), tls); };
+  lanes_[lane] = Connection::Make(env_, Offload(env_, std::move(socket), make), *this,
                                   lane == kStreamLane ? UINT64_MAX : env_.settings.max_queued_bytes);
   lanes_[lane]->socket().Handshake(
       true, [self = shared_from_this(), attempt = attempt_, lane, kept = lanes_[lane]](error_code failed, size_t) {

@@ -16,6 +16,7 @@
 #include <chronik/sdk/transport.h>
 
 #include "plugins/transport_common/reports.h"
+#include "plugins/transport_tcp/io_threads.h"
 #include "plugins/transport_tcp/settings.h"
 
 namespace chronik_transport_tcp {
@@ -51,7 +52,8 @@ struct Env {
   std::shared_ptr<Resolver> resolver;
   std::optional<sdk::Reloadable<Tls>> tls;         // none with tls = off
   std::mt19937_64 random{std::random_device{}()};  // the loop's: jitter; tokens come from OpenSSL
-  boost::asio::io_context loop{1};                 // last: what its queue holds refers to the rest
+  IoThreads io_threads;
+  boost::asio::io_context loop{1};  // last: what its queue holds refers to the rest
 };
 
 }  // namespace chronik_transport_tcp

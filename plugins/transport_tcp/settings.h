@@ -23,6 +23,10 @@ inline constexpr chr_option kOptions[] = {
      "CRC-32C of each frame's bytes, besides the one of its header. Never computed with tls = required, which "
      "authenticates them.",
      0},
+    {"io_threads", "int", "0", "0..256",
+     "Threads that share the reading, writing and encryption of the connections. 0: the transport's one thread does it "
+     "all, with less latency and CPU. Raise it when the thread tcp-loop fills a core.",
+     0},
     chronik::sdk::kTlsOption,
     chronik::sdk::kSecretFileOption,
     chronik::sdk::kTlsCertFileOption,

@@ -34,9 +34,11 @@ class Socket {
   // After a handshake that failed with `ec`: why, in words. Empty if the peer left without sending a byte.
   virtual std::string HandshakeFailure(error_code ec) const = 0;
   virtual tcp::socket& tcp_socket() = 0;
+  // No more is read or written at once, so that no lane waits long for another.
+  virtual size_t turn_bytes() const { return 256 << 10; }
 
   // Pending operations end with an error, later.
-  void Close();
+  virtual void Close();
   std::string remote() const { return remote_; }  // for messages
 
  protected:

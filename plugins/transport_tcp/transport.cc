@@ -43,7 +43,9 @@ struct TcpTransport::Running {
 
   void Start() {
     acceptor.Listen();
-    thread = sdk::StartThread([this] { Run(); });
+    env.io_threads.Start(static_cast<size_t>(env.host.GetInt("io_threads")),
+                         [this](auto& loop) { Run(loop, "tcp-io"); });
+    thread = sdk::StartThread([this] { Run(env.loop, "tcp-loop"); });
     timer = env.host.StartTimer(
         TickNs(env.settings), TickNs(env.settings),
         [](void* arg) noexcept {
@@ -64,12 +66,14 @@ struct TcpTransport::Running {
       guard.reset();
     });
     thread.join();  // with nothing left to do the thread ends
+    env.io_threads.Stop();
   }
 
-  void Run() noexcept {
+  void Run(boost::asio::io_context& loop, const char* name) noexcept {
+    ::pthread_setname_np(::pthread_self(), name);
     for (;;) {
       try {
-        env.loop.run();
+        loop.run();
         return;
       } catch (const std::exception& e) {  // out of memory: what was being done is lost, timeouts find what hangs
         env.log.Warn(std::string("the transport gave up an operation: ") + e.what());

@@ -143,6 +143,12 @@ foreach(_plugin transport_tcp transport_thrift)
     set_tests_properties(${_plugin}_secret PROPERTIES FIXTURES_REQUIRED transport_certificates)
   endif()
 endforeach()
+if(TARGET transport_tcp)
+  set(_threaded transport_tcp ${_transport_options} --option io_threads=3)
+  chronik_transport_conformance(transport_tcp_threads_faults ${_threaded} ${_faults})
+  chronik_transport_conformance(transport_tcp_threads_tls ${_threaded} ${_conformance} ${_tls} ${_refused})
+  set_tests_properties(transport_tcp_threads_tls PROPERTIES FIXTURES_REQUIRED transport_certificates)
+endif()
 
 # --- snapshot sinks: chronik-snapshot-sink-conformance --plugin my_sink.so ---
 chronik_executable(chronik-snapshot-sink-conformance
