@@ -9,7 +9,7 @@ namespace {
 constexpr uint64_t kMiB = 1 << 20;
 constexpr uint64_t kBudgetMin = 64 * kMiB;
 constexpr uint64_t kBudgetPerShard = 32 * kMiB;  // a shard has a thread, a journal buffer and a malloc arena
-constexpr uint64_t kCachePerShard = 32 * kMiB;
+constexpr uint64_t kCachePerShard = 16 * kMiB;
 constexpr uint32_t kDefaultShardsMax = 64;
 constexpr uint64_t kBudgetPerPartition = 24 << 10;  // an idle replica takes half of it
 constexpr uint64_t kBudgetPerGroup = 4 << 10;

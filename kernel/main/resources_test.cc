@@ -50,7 +50,7 @@ TEST(Resources, TheSharesFitTheBudgetWhateverTheNumberOfCpus) {
       EXPECT_LE(r.cache_bytes + r.request_bytes + r.read_bytes + r.peer_bytes + r.cleaner_bytes + r.log_store_bytes +
                     r.free_heap_bytes * r.shards,
                 r.budget_bytes);
-      EXPECT_LE(r.cache_bytes, std::min(4U, r.shards) * (32 * kOneMiB));
+      EXPECT_LE(r.cache_bytes, std::min(8U, r.shards) * (16 * kOneMiB));
       EXPECT_LE(r.fetch_bytes, r.evictable_bytes);
       EXPECT_TRUE(r.shards >= 1 && r.shards <= cpus) << r.shards;
     }
