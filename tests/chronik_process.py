@@ -105,6 +105,7 @@ class Chronikd:
         self.env = {k: v for k, v in os.environ.items() if not k.startswith("CHRONIK_")} | (env or {})
         self.prefix = list(prefix)
         self.process = None
+        self.program = None  # in place of this build's chronikd
         if LOG_STORE and "[plugins.log_store]" not in (config or ""):
             config = f'{config or ""}\n[plugins.log_store]\nplugin = "{pathlib.Path(LOG_STORE).stem}"\n'
             self.args += ["--plugin-dir", str(plugins_with(LOG_STORE))]
@@ -126,7 +127,7 @@ class Chronikd:
         return path.read_text(errors="replace") if path.exists() else ""
 
     def command(self):
-        return self.prefix + [str(CHRONIKD), "--data-dir", str(self.data_dir), "--listen", self.address,
+        return self.prefix + [str(self.program or CHRONIKD), "--data-dir", str(self.data_dir), "--listen", self.address,
                               "--http-listen", f"{self.host}:{self.http_port}", *self.args]
 
     def launch(self):

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/host/tasks.h"
 
+#include <pthread.h>
+
 #include <algorithm>
 #include <system_error>
 #include <utility>
@@ -85,6 +87,7 @@ bool TaskPool::Add(const QueuePtr& queue, Task task, size_t threads_max) {
 }
 
 void TaskPool::Work(Queue& queue) {
+  ::pthread_setname_np(::pthread_self(), "plugin-task");
   std::unique_lock lock(queue.mutex);
   for (;;) {
     ++queue.idle;

@@ -3,7 +3,7 @@
 """Measures, in one run, what archiving costs a producer and how fast a tiered topic is read, and prints the tables of
 docs/benchmarks.md. Use a quiet machine. Usage: PYTHONPATH=tests tests/bench/archive_bench.py
 
-One node, incompressible records, default settings. Each producer run with a sink follows one without, and the table has the
+One node, incompressible records, default settings. A round has a producer run with each sink and one without, and the table has
 medians. The cold reader sends bare Fetch requests, so that it costs no more than curl, which reads the same chunks.
 """
 
@@ -25,6 +25,7 @@ from differential.wire import frame_request
 
 RECORD_BYTES = 16 << 10
 PARTITIONS = 2
+CHUNK_BYTES = 256 << 20
 TIERED = {"remote.storage.enable": "true", "local.retention.bytes": "0"}
 
 
@@ -49,23 +50,33 @@ def produce(node, mib, partitions, config=None):
     return json.loads(run.stdout)["mb_per_second"]
 
 
+def has_kept_up(node):
+    """No partition has a whole chunk left to upload."""
+    rows = admin(node, "GET", "/v1/archive")[1]["partitions"]
+    return all((row["high_watermark"] - row["archived_offset"]) * RECORD_BYTES < CHUNK_BYTES for row in rows)
+
+
 def producer_run(make_sink, mib):
-    """Returns MB/s, and the share of the records that was archived when the producer finished."""
+    """Returns MB/s, and the seconds that the archive then needed to catch up. The rate includes them."""
     os.sync()
     with make_sink() as sink, Broker(sink.config if sink else "") as node:
-        rate = produce(node, mib, PARTITIONS)
-        rows = admin(node, "GET", "/v1/archive")[1]["partitions"]
-        return rate, sum(row["archived_offset"] for row in rows) / sum(row["high_watermark"] for row in rows)
+        megabytes = (mib << 20) / 1e6
+        seconds = megabytes / produce(node, mib, PARTITIONS)
+        ended = time.monotonic()
+        node.await_event(lambda: not sink or has_kept_up(node), 600, "the archive catches up")
+        behind = time.monotonic() - ended
+        return megabytes / (seconds + behind), behind
 
 
 def print_producer_cost(mib, rounds):
-    print("| sink | without | with | cost | archived at the end |\n|---|---|---|---|---|")
-    for name, make_sink in (("directory in memory", lambda: DirectorySink("/dev/shm")),
-                            ("directory on the broker's disk", DirectorySink), ("MinIO on the broker's disk", Minio)):
-        runs = [(producer_run(contextlib.nullcontext, mib)[0], *producer_run(make_sink, mib)) for _ in range(rounds)]
-        without, archiving, archived = map(statistics.median, zip(*runs, strict=True))
-        print(f"| {name} | {without:.0f} MB/s | {archiving:.0f} MB/s | {1 - archiving / without:.0%} | {archived:.0%} |",
-              flush=True)
+    sinks = {"none": contextlib.nullcontext, "directory in memory": lambda: DirectorySink("/dev/shm"),
+             "directory on the broker's disk": DirectorySink, "MinIO on the broker's disk": Minio}
+    runs = [{name: producer_run(make_sink, mib) for name, make_sink in sinks.items()} for _ in range(rounds)]
+    print("| sink | MB/s | cost in each round | seconds to catch up |\n|---|---|---|---|")
+    for name in sinks:
+        rate, behind = map(statistics.median, zip(*(run[name] for run in runs), strict=True))
+        costs = ", ".join(f"{1 - run[name][0] / run['none'][0]:.0%}" for run in runs)
+        print(f"| {name} | {rate:.0f} | {costs} | {behind:.1f} |", flush=True)
 
 
 def fetch_all(node, end):
@@ -118,7 +129,7 @@ def print_cold_read(mib, rounds):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--mib", type=int, default=2048, help="written in each run")
+    parser.add_argument("--mib", type=int, default=2000, help="written in each run; best a little less than whole chunks")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--only", choices=["produce", "read"])
     arguments = parser.parse_args()

@@ -172,7 +172,20 @@ class Kafka(Broker, kafka_process.Kafka):
         chronik_process.wait_until(lambda: not list(self.root.glob("*/data/*-delete")), 120, f"{self.name} deletes files")
 
 
+def other_build(text):
+    name, _, program = text.partition("=")
+    if not os.access(program, os.X_OK):
+        raise ValueError(text)
+    return name, program
+
+
 def make(kind, size, directory):
+    if isinstance(kind, tuple):
+        broker = Chronik(size, directory, kind[0])
+        for node in broker.nodes.values():
+            node.program = kind[1]
+            node.env = {key: value for key, value in node.env.items() if "_BALANCER_" not in key}  # the first release has none
+        return broker
     if kind == NO_DISK:
         return Chronik(size, "/dev/shm", "chronik, no disk")
     return Chronik(size, directory) if kind == "chronik" else Kafka(size, directory, fsync=kind == "kafka-fsync")

@@ -3,7 +3,7 @@
 """Measures chronik beside Apache Kafka on this machine, in turn (A B A B ...), with the same client, and prints ratios.
 
     tools/bench/compare.py [--quick | --full] [--pairs 5] [--minutes N] [--only KIND,KIND] [--brokers NAME,NAME] [--short]
-                           [--bulk-mib N] [--rates N,N] [--on DIRECTORY] [--write docs] [--read LOG]
+                           [--bulk-mib N] [--rates N,N] [--on DIRECTORY] [--write docs] [--read LOG] [--also NAME=CHRONIKD]
 
 --quick and --full measure every target of bulk load, idle partitions and latency, in about 5 and 20 minutes. They only set the
 defaults of other flags.
@@ -11,7 +11,8 @@ defaults of other flags.
 Kinds: bulk and bulk-cluster (the load generator, on one node and on three), produce (and consume), java (producing with Apache
 Kafka's own client), latency, journal, memory, start, partitions, idle (10,000 partitions on three nodes of chronik), cluster
 (produce, consume and latency on three nodes), cluster-latency (only the last), catchup, failover, everyday (Java
-applications), crowded (the same with 1,000 producers or 10,000 partitions), backlog.
+applications), crowded (the same with 1,000 producers or 10,000 partitions), backlog, late and late-cluster (librdkafka
+produces 300 MB, and then reads them).
 
 Apache Kafka comes from Maven Central (tests/peers/install_kafka_broker.sh). It is measured
 twice: with an fsync before each ack (log.flush.interval.messages=1), which is what chronik promises, and with its default,
@@ -48,7 +49,7 @@ import targets
 from report import Report
 
 SELECTABLE = ["bulk", "bulk-cluster", "produce", "java", "latency", "journal", "memory", "start", "partitions", "idle", "cluster",
-              "cluster-latency", "catchup", "failover", "everyday", "crowded", "backlog"]
+              "cluster-latency", "catchup", "failover", "everyday", "crowded", "backlog", "late", "late-cluster"]
 QUICK_KINDS = ["bulk", "bulk-cluster", "latency", "cluster-latency", "idle"]
 FORMS = {
     "quick": {"only": QUICK_KINDS, "pairs": 1, "bulk_mib": 2048, "rates": [1000], "short": True},
@@ -84,6 +85,8 @@ def parse():
     parser.add_argument("--brokers", default=brokers.KINDS, type=functools.partial(some_of, [*brokers.KINDS, brokers.NO_DISK]),
                         help=f"default: {','.join(brokers.KINDS)}; {brokers.NO_DISK} has its data in /dev/shm, and shows what "
                         "the client and the processors allow")
+    parser.add_argument("--also", action="append", default=[], metavar="NAME=CHRONIKD", type=brokers.other_build,
+                        help="one more broker: another build of chronikd, such as a release")
     parser.add_argument("--short", action="store_true")
     parser.add_argument("--bulk-mib", type=positive, default=3072, help="what all replicas write in a run of the generator")
     parser.add_argument("--rates", type=lambda text: [positive(rate) for rate in text.split(",")],
@@ -92,7 +95,9 @@ def parse():
     parser.add_argument("--write", type=pathlib.Path)
     parser.add_argument("--read", type=pathlib.Path, help="measure nothing: report what that log of a run says")
     parser.set_defaults(**FORMS.get(parser.parse_args().form, {}))
-    return parser.parse_args()
+    options = parser.parse_args()
+    options.brokers = options.brokers + options.also
+    return options
 
 
 def note(text):
@@ -121,17 +126,19 @@ def workloads(options, stack, in_turn):
         in_turn.append(found)
         return found
     chosen = set(options.only)
-    single = {"bulk", "produce", "java", "latency", "journal", "memory", "everyday", "crowded", "backlog"}
+    single = {"bulk", "produce", "java", "latency", "journal", "memory", "everyday", "crowded", "backlog", "late"}
     one = running(1) if chosen & single else []
-    three = running(3) if chosen & {"bulk-cluster", "cluster", "cluster-latency"} else []
+    three = running(3) if chosen & {"bulk-cluster", "cluster", "cluster-latency", "late-cluster"} else []
     on_one = bulk.workloads(options) if "bulk" in chosen else []
     on_one += loads.throughputs(options) if "produce" in chosen else []
+    on_one += loads.late_consumers(options) if "late" in chosen else []
     on_one += loads.latencies(options) if "latency" in chosen else []
     on_one += java.workloads(options) if "java" in chosen else []
     on_one += everyday.workloads(options, stack) + [functools.partial(backlog.pair, options)] * ("backlog" in chosen)
     on_one += [functools.partial(loads.journal, options)] * ("journal" in chosen) + [loads.memory] * ("memory" in chosen)
     on_three = bulk.workloads(options, 3) if "bulk-cluster" in chosen else []
     on_three += loads.throughputs(options, 3) if "cluster" in chosen else []
+    on_three += loads.late_consumers(options, 3) if "late-cluster" in chosen else []
     on_three += loads.latencies(options, 3) if chosen & {"cluster", "cluster-latency"} else []
     anew = [fresh.one_node] * bool(chosen & {"start", "partitions"}) + [fresh.three_nodes] * bool(chosen & {"catchup", "failover"})
     anew += [idle.partitions] * ("idle" in chosen and "chronik" in options.brokers)

@@ -64,7 +64,8 @@ def pair(jvm: subprocess.Popen[str], application: Application, seconds: float, r
     for broker in found:
         with brokers.awake(broker):
             broker.create(TOPIC, application.partitions)
+            # The JVMs compile this workload's code; the client's does so beside the first broker.
             if not report.values(FIGURE, application.label, broker.name):
-                run(jvm, broker, application, 2 * seconds)  # the JVMs compile this workload's code
+                run(jvm, broker, application, (4 if broker is found[0] else 2) * seconds)
             report.add(FIGURE, application.label, broker.name, run(jvm, broker, application, seconds))
             broker.delete(TOPIC)

@@ -14,6 +14,7 @@ from brokers import Chronik, await_still, awake, bench, settle
 MESSAGES = {100: 1_000_000, 1024: 200_000, 16384: 20_000}
 # Apache Kafka with fsync writes each partition's batch by itself: with more messages a pair would take minutes.
 MESSAGES_IN_1000_PARTITIONS = {100: 200_000, 1024: 50_000, 16384: 10_000}
+LATE_MEGABYTES = 300
 BESIDE_BARE_LOOPS = (1024, 6, "none")  # its batches are as large as their blocks
 GROUPED = ("linger.ms=5,enable.idempotence=true,queue.buffering.max.messages=1000000,"
            "queue.buffering.max.kbytes=1048576")  # as `chronik-bench produce` has it
@@ -34,12 +35,19 @@ def throughputs(options, replicas=1):
     return [functools.partial(throughput, cell, replicas, options) for cell in cells]
 
 
-def throughput(cell, replicas, options, report, found):
+def late_consumers(options, replicas=1):
+    """Far more than a broker's own caches hold, also with --short."""
+    cells = [(1024, 1, "none"), (16384, 6, "none")] if replicas == 1 else [(1024, 6, "none")]
+    return [functools.partial(throughput, cell, replicas, options, megabytes=LATE_MEGABYTES) for cell in cells]
+
+
+def throughput(cell, replicas, options, report, found, megabytes=0):
     size, partitions, codec = cell
     messages = (MESSAGES_IN_1000_PARTITIONS if partitions == 1000 else MESSAGES)[size]
     messages //= (4 if options.short else 1) * (2 if replicas > 1 else 1)
+    messages = megabytes * 1_000_000 // size or messages
     label = f"{size:,} B, {partitions:,} partition{'s' * (partitions > 1)}" + (f", {codec}" if codec != "none" else "")
-    label += ", RF 3" if replicas > 1 else ""
+    label += (", RF 3" if replicas > 1 else "") + (f", {megabytes} MB" if megabytes else "")
     flags = ["--partitions", partitions, "--size", size, "--topic", "load", "--replication_factor", replicas, "--config",
              f"compression.codec={codec}"]
     if codec == "none":  # librdkafka sends a batch uncompressed if the codec does not shrink it

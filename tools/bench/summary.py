@@ -11,7 +11,8 @@ import everyday
 from report import DEFAULT, FSYNC, in_digits
 
 FIGURES = [bulk.PRODUCE, bulk.CONSUME, bulk.PRODUCE_CPU, bulk.CONSUME_CPU, bulk.MEMORY, backlog.FIGURE, everyday.FIGURE,
-           "Produce, messages/s", "Consume, messages/s", "Ack p50, ms", "Ack p99, ms", "Memory, MiB", "Start to first ack, ms",
+           "Produce, messages/s", "Consume, messages/s", "CPU of the broker to produce, s/GiB",
+           "CPU of the broker to consume, s/GiB", "Ack p50, ms", "Ack p99, ms", "Memory, MiB", "Start to first ack, ms",
            "Gap between acks after kill -9, s"]
 
 
