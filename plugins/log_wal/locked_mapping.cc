@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <memory>
 #include <utility>
@@ -15,8 +16,13 @@ namespace chronik_log_wal {
 namespace {
 
 constexpr size_t kMappedBytesMin = 256 << 10;  // less is cheaper to copy
-// A direct write to the file's last block drops the folio that holds it, locked or not, and a folio may be this large.
-constexpr uint64_t kFolioBytesMax = 2 << 20;
+
+// A direct write to the file's last block drops the folio that holds it, locked or not. A folio has at most the pages
+// of one page table, and at most 2,048: 2 MiB with pages of 4 KiB, and 128 MiB with pages of 64 KiB.
+uint64_t FolioBytesMax() {
+  const auto page = static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
+  return page * std::min<uint64_t>(page / sizeof(uint64_t), 2048);
+}
 
 // Mappings keep at most this share of RLIMIT_NOFILE open, so that slow consumers cannot starve the store of
 // descriptors. The broker keeps the same share from its connections (kernel/main/resources.cc).
@@ -69,7 +75,7 @@ struct Mapping : chr_owner {
 Buffer MapLocked(int fd, uint64_t position, size_t size) {
   struct stat file{};
   if (size < kMappedBytesMin || ::fstat(fd, &file) != 0 ||
-      std::cmp_greater(position + size + kFolioBytesMax, file.st_size))
+      std::cmp_greater(position + size + FolioBytesMax(), file.st_size))
     return {};
   const size_t skipped = position % static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
   auto mapping = std::make_unique<Mapping>();

@@ -154,6 +154,16 @@ class UncachedFile final : public PosixFile {
   StagingPool& staging_;
 };
 
+// False on a disk whose sectors are larger than kFrameAlign. Linux before 6.1 does not say.
+bool TakesDirectFrames([[maybe_unused]] int fd) {
+#ifdef STATX_DIOALIGN
+  struct statx file{};
+  if (::statx(fd, "", AT_EMPTY_PATH, STATX_DIOALIGN, &file) == 0 && (file.stx_mask & STATX_DIOALIGN) != 0)
+    return std::max(file.stx_dio_offset_align, file.stx_dio_mem_align) <= kFrameAlign;
+#endif
+  return true;
+}
+
 class PosixFileSystem final : public FileSystem {
  public:
   ~PosixFileSystem() override {
@@ -170,7 +180,7 @@ class PosixFileSystem final : public FileSystem {
     const int fd = ::open(path.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_DIRECT, 0600);
     if (fd < 0) return errno == EINVAL ? Open(path, true, out) : errno;  // not every filesystem can
     *out = std::make_shared<UncachedFile>(fd, staging_);
-    return 0;
+    return TakesDirectFrames(fd) ? 0 : Open(path, true, out);
   }
   int HoldDirectory(const std::string& path) override {
     const int fd = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
