@@ -37,6 +37,7 @@ class MyStore {
 
   chr_log_caps Caps() const {
     chr_log_caps caps{};  // without CHR_LOG_CAP_DURABLE: nothing here survives the process
+    caps.flags = CHR_LOG_CAP_REWRITE;
     caps.max_entry_bytes = caps.max_checkpoint_bytes = kMaxPayload;
     caps.max_inflight_bytes = max_inflight_;
     caps.max_groups = UINT32_MAX;
@@ -117,6 +118,22 @@ class MyStore {
     const std::scoped_lock lock(mutex_);
     if (!group.checkpoint) throw sdk::Error(CHR_E_NOT_FOUND, "there is no checkpoint");
     return *group.checkpoint;
+  }
+  // Log compaction and the repair of damaged entries need these two.
+  uint64_t Rewritable(Group& group) {
+    const std::scoped_lock lock(mutex_);
+    return group.completed.end_index();
+  }
+  chr_status Rewrite(Group& group, std::span<const chr_log_entry> entries, sdk::Done&) {
+    const std::scoped_lock lock(mutex_);
+    sdk::LogOutline& log = group.completed;
+    for (const chr_log_entry& entry : entries) {
+      if (entry.index < log.first_index()) continue;  // truncated meanwhile
+      if (!log.MayBecome(entry)) return CHR_E_INVALID;
+      group.payloads[entry.index - log.first_index()] = host_.Copy({entry.bufs, entry.buf_count});
+      log.SetMaxTimestamp(entry.index, entry.max_timestamp);
+    }
+    return CHR_OK;  // a store that writes keeps the Done, and returns CHR_PENDING
   }
   chr_log_stats Stats() {
     const std::scoped_lock lock(mutex_);

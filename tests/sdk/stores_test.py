@@ -5,7 +5,9 @@ not what one program happens to do.
 Method: one data directory, a broker on it with one store, then with the other, and back.
 """
 
+import itertools
 import pathlib
+import platform
 import subprocess
 import tempfile
 import unittest
@@ -16,6 +18,8 @@ import chronik_process
 
 EXAMPLES = chronik_process.BUILD / "lib/chronik/examples"
 RUST = EXAMPLES / "store_rust.so"
+FROZEN = pathlib.Path(__file__).parents[1] / "fixtures/frozen/1_1/store_c.so"  # without rewrite
+FROZEN_LOADS = platform.machine() == "x86_64" and not chronik_process.UNDER_TSAN
 
 
 class Stores(unittest.TestCase):
@@ -34,8 +38,26 @@ class Stores(unittest.TestCase):
                     written += new
                     self.assertEqual(broker.terminate(), 0)
 
+    @unittest.skipUnless(RUST.exists() and FROZEN_LOADS, "needs store_rust and the example of a release")
+    def test_each_compacts_and_the_example_of_a_release_still_reads_the_file(self):
+        def run(plugin, root, backoff):
+            config = f'[broker]\nlog_cleaner_backoff = "{backoff}"\n[plugins.log_store]\nplugin = "{plugin.stem}"\n'
+            return chronik_process.Chronikd(["--plugin-dir", str(chronik_process.plugins_with(plugin))], config, root)
+        for writer, reader in itertools.permutations([EXAMPLES / "store_c.so", RUST]):
+            with tempfile.TemporaryDirectory(prefix="chronik-stores-") as root:
+                with run(writer, root, "100ms") as broker:
+                    admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address})
+                    config = {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0"}
+                    admin.create_topics([confluent_kafka.admin.NewTopic("both", 1, 1, config=config)])["both"].result()
+                    self.kcat(broker, "-P", "-K:", input="k:old\nk:new")
+                    broker.await_event(lambda: self.read(broker) == ["new"], 60, f"{writer.stem} compacts")
+                for plugin, values in ((reader, ["new"]), (FROZEN, ["old", "new"])):
+                    with run(plugin, root, "1h") as broker:
+                        self.assertEqual(self.read(broker), values, plugin)
+
+    @unittest.skipUnless(FROZEN_LOADS, "the example of a release does not load here")
     def test_a_compacted_topic_on_a_store_that_cannot_rewrite_is_reported(self):
-        plugins = chronik_process.plugins_with(EXAMPLES / "store_c.so")
+        plugins = chronik_process.plugins_with(FROZEN)
         with chronik_process.Chronikd(["--plugin-dir", str(plugins)], '[plugins.log_store]\nplugin = "store_c"\n') as broker:
             admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address})
             topics = [confluent_kafka.admin.NewTopic(policy, 2, 1, config={"cleanup.policy": policy})

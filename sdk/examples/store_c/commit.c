@@ -42,7 +42,7 @@ static void WriteBatch(store* s, pending* batch, bool cancel) {
       p->status = CHR_E_CANCELLED;
     } else {
       p->status = p->g == NULL ? CHR_OK : WriteOne(s, p);
-      if (p->status < 0) {
+      if (p->status < 0 && p->f.opcode != FRAME_MARK) { /* nothing builds on a rewrite */
         Lock(s);
         p->g->failed = true;
         Unlock(s);

@@ -64,6 +64,7 @@ chr_status ApplyToGroup(group* g, const frame* f) {
       return CHR_OK;
     case CHR_LOG_TRUNCATE_PREFIX: LogTruncatePrefix(&g->completed, f->index); return CHR_OK;
     case CHR_LOG_RESET: LogReset(&g->completed, f->index, f->term, f->offset); return CHR_OK;
+    case FRAME_MARK: LogRewrite(&g->completed, f->slots, f->slot_count); return CHR_OK;
     case CHR_LOG_CHECKPOINT:
       g->has_checkpoint = true;
       g->checkpoint = f->slots[0];

@@ -6,7 +6,7 @@
 #include "log.h"
 
 #define FRAME_DESTROY 100u /* opcodes beside CHR_LOG_* */
-#define FRAME_MARK 101u    /* says only how far the file is on disk */
+#define FRAME_MARK 101u    /* says how far the file is on disk; with slots, it rewrites entries */
 
 /* What one frame says. Writing fills in `at` and `crc` of the slots; a checkpoint has one slot for its bytes. */
 typedef struct frame {

@@ -102,6 +102,18 @@ void LogReset(log* l, uint64_t index, uint64_t prev_term, int64_t next_offset) {
   l->first_offset = next_offset;
 }
 
+void LogRewrite(log* l, const slot* slots, size_t count) {
+  for (size_t i = 0; i < count; ++i) {
+    const uint64_t index = slots[i].term;
+    if (index < l->first || index >= LogEnd(l)) continue;
+    slot* entry = LogAt(l, index);
+    const uint64_t term = entry->term;
+    l->bytes = l->bytes - entry->size + slots[i].size;
+    *entry = slots[i];
+    entry->term = term;
+  }
+}
+
 /* Does a read that is not by index begin here? */
 static bool Matches(const slot* entry, const chr_log_read* what) {
   if (entry->offset_count == 0) return false;

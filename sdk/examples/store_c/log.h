@@ -44,6 +44,8 @@ bool LogCopy(log* to, const log* from);
 void LogAppend(log* l, uint64_t index, const slot* slots, size_t count); /* drops the old suffix */
 void LogTruncatePrefix(log* l, uint64_t index);
 void LogReset(log* l, uint64_t index, uint64_t prev_term, int64_t next_offset);
+/* Gives entries other payloads and timestamps. `term` of each slot holds the index of its entry. */
+void LogRewrite(log* l, const slot* slots, size_t count);
 
 /* Where a read begins; CHR_E_RANGE, CHR_E_INVALID. *start >= what->end_index: nothing matches. */
 chr_status LogFind(const log* l, const chr_log_read* what, uint64_t* start);

@@ -30,7 +30,7 @@ chr_status Fail(chr_error* err, chr_status status, const char* text) {
 /* --- what is said of the store ------------------------------------------------------------------------------------ */
 
 static chr_status Caps(void* self, chr_log_caps* out) {
-  chr_log_caps caps = {.flags = CHR_LOG_CAP_DURABLE, .max_entry_bytes = kMaxEntryBytes, .max_lanes = kMaxLanes};
+  chr_log_caps caps = {.flags = CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE, .max_entry_bytes = kMaxEntryBytes, .max_lanes = kMaxLanes};
   caps.max_inflight_bytes = ((const store*)self)->max_inflight_bytes;
   caps.max_checkpoint_bytes = kMaxCheckpointBytes;
   caps.max_groups = UINT32_MAX;
@@ -101,7 +101,7 @@ static chr_status Create(const chr_host* host, const char* iface_id, void** self
 
 static chr_status Replayed(void* ctx, const frame* f) {
   store* s = ctx;
-  if (f->opcode == FRAME_MARK) return CHR_OK;
+  if (f->opcode == FRAME_MARK && f->slot_count == 0) return CHR_OK;
   group* g = FindGroup(s, f->group);
   if (f->opcode == FRAME_DESTROY) {
     if (g != NULL) RemoveGroup(s, g);
@@ -187,7 +187,9 @@ static const chr_log_store kTable = {.struct_size = sizeof(chr_log_store),
                                      .terms = Terms,
                                      .read = Read,
                                      .checkpoint = Checkpoint,
-                                     .stats = Stats};
+                                     .stats = Stats,
+                                     .rewritable = Rewritable,
+                                     .rewrite = Rewrite};
 static const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 static const chr_plugin kPlugin = {.struct_size = sizeof(chr_plugin),
                                    .abi_epoch = CHR_ABI_EPOCH,

@@ -36,7 +36,7 @@ typedef struct pending {
   uint32_t lane;
   uint64_t tag;
   uint64_t bytes; /* of the lane's in-flight bytes */
-  chr_done done;  /* of a destroy */
+  chr_done done;  /* of a destroy or a rewrite */
   chr_status status;
   bool written; /* its slots are among the promised */
   frame f;
@@ -108,6 +108,8 @@ chr_status Terms(void* self, chr_log_group* raw, chr_log_term* out, size_t cap, 
 
 /* submit.c */
 chr_status Submit(void* self, uint32_t lane_id, const chr_log_op* ops, size_t count, size_t* accepted);
+chr_status Rewritable(void* self, chr_log_group* raw, uint64_t* end_index);
+chr_status Rewrite(void* self, chr_log_group* raw, const chr_log_entry* entries, size_t count, chr_done done);
 void Enqueue(store* s, pending* p); /* under the mutex */
 
 /* commit.c */

@@ -131,3 +131,43 @@ chr_status Submit(void* self, uint32_t lane_id, const chr_log_op* ops, size_t co
   }
   return status;
 }
+
+chr_status Rewritable(void* self, chr_log_group* raw, uint64_t* end_index) {
+  store* s = self;
+  if (atomic_load(&s->poisoned)) return CHR_E_FATAL;
+  Lock(s);
+  *end_index = LogEnd(&((const group*)raw)->completed);
+  Unlock(s);
+  return CHR_OK;
+}
+
+static bool MayBecome(const log* l, const chr_log_entry* entry) {
+  if (entry->index >= LogEnd(l) || PayloadBytes(entry) > kMaxEntryBytes) return false;
+  if (entry->index < l->first) return true; /* truncated meanwhile */
+  const slot* old = LogAt(l, entry->index);
+  return old->term == entry->term && old->base_offset == entry->base_offset &&
+         old->offset_count == entry->offset_count && old->kind == entry->kind;
+}
+
+/* The new payloads are appended to the journal; compact.c frees the old ones. */
+chr_status Rewrite(void* self, chr_log_group* raw, const chr_log_entry* entries, size_t count, chr_done done) {
+  store* s = self;
+  if (atomic_load(&s->poisoned)) return CHR_E_FATAL;
+  const chr_log_op op = {.opcode = FRAME_MARK, .group = raw, .entries = entries, .entry_count = count};
+  pending* p = Copy(0, &op, 0);
+  if (p == NULL) return CHR_E_NO_MEMORY;
+  p->done = done;
+  bool allowed = true;
+  Lock(s);
+  for (size_t i = 0; i < count; ++i) {
+    allowed = allowed && MayBecome(&p->g->submitted, &entries[i]);
+    p->f.slots[i].term = entries[i].index;
+  }
+  if (allowed) {
+    ++p->g->in_flight;
+    Enqueue(s, p);
+  }
+  Unlock(s);
+  if (!allowed) free(p);
+  return allowed ? CHR_PENDING : CHR_E_INVALID;
+}

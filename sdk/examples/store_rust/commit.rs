@@ -66,7 +66,8 @@ impl Store {
             } else {
                 self.write(journal, pending)
             };
-            if pending.status < 0 {
+            // Nothing builds on a rewrite.
+            if pending.status < 0 && pending.frame.opcode != FRAME_MARK {
                 if let Some(group) = self.lock().groups.get_mut(&pending.group) {
                     group.failed = true;
                 }

@@ -171,6 +171,7 @@ pub const BY_INDEX: u32 = 0;
 pub const BY_OFFSET: u32 = 1;
 pub const BY_MAX_TIMESTAMP: u32 = 3;
 pub const CAP_DURABLE: u32 = 1;
+pub const CAP_REWRITE: u32 = 2;
 
 #[repr(C)]
 #[derive(Clone, Copy, Default)]

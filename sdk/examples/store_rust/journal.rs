@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// Opcodes beside LOG_*.
 pub const FRAME_DESTROY: u32 = 100;
-pub const FRAME_MARK: u32 = 101; // says only how far the file is on disk
+pub const FRAME_MARK: u32 = 101; // says how far the file is on disk; with slots, it rewrites entries
 
 const MAGIC: u32 = 0x314A_5343; // "CSJ1"
 const ALIGN: u64 = 8;

@@ -112,7 +112,7 @@ extern "C" fn destroy(this: *mut c_void) {
 extern "C" fn caps(this: *mut c_void, out: *mut LogCaps) -> Status {
     guard(std::ptr::null_mut(), || {
         let caps = LogCaps {
-            flags: CAP_DURABLE,
+            flags: CAP_DURABLE | CAP_REWRITE,
             max_entry_bytes: store::MAX_ENTRY_BYTES,
             max_inflight_bytes: store_of(this).max_inflight_bytes,
             max_checkpoint_bytes: store::MAX_CHECKPOINT_BYTES,
@@ -200,6 +200,18 @@ extern "C" fn checkpoint(this: *mut c_void, group: *mut c_void, out: *mut Buf, e
     })
 }
 
+extern "C" fn rewritable(this: *mut c_void, group: *mut c_void, end_index: *mut u64) -> Status {
+    guard(std::ptr::null_mut(), || {
+        let end = store_of(this).with_group(group as u64, |group| group.completed.end())?;
+        unsafe { *end_index = end };
+        Ok(OK)
+    })
+}
+
+extern "C" fn rewrite(this: *mut c_void, group: *mut c_void, entries: *const LogEntry, count: usize, done: Done) -> Status {
+    guard(std::ptr::null_mut(), || store_of(this).rewrite(group as u64, unsafe { slice(entries, count) }, done))
+}
+
 extern "C" fn stats(this: *mut c_void, out: *mut LogStats) -> Status {
     guard(std::ptr::null_mut(), || {
         let bytes_free = store_of(this).bytes_free();
@@ -260,8 +272,8 @@ static TABLE: LogStore = LogStore {
     read,
     checkpoint,
     stats,
-    rewritable: None,
-    rewrite: None,
+    rewritable: Some(rewritable),
+    rewrite: Some(rewrite),
 };
 
 static INTERFACES: Constant<[Iface; 1]> =

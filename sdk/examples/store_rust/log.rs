@@ -65,6 +65,22 @@ impl Log {
         }
     }
 
+    /// Whether a rewrite changes only the payload and the timestamp. Entries of a truncated prefix are passed over.
+    pub fn may_become(&self, entry: &LogEntry) -> bool {
+        let header = (entry.term, entry.base_offset, entry.offset_count, entry.kind);
+        let same = |old: &Slot| (old.term, old.base_offset, old.offset_count, old.kind) == header;
+        entry.index < self.first || (entry.index < self.end() && same(self.at(entry.index)))
+    }
+
+    /// `term` of each slot holds the index of its entry.
+    pub fn rewrite(&mut self, slots: &[Slot]) {
+        for slot in slots {
+            let Some(old) = slot.term.checked_sub(self.first).and_then(|at| self.slots.get_mut(at as usize)) else { continue };
+            self.bytes = self.bytes - u64::from(old.size) + u64::from(slot.size);
+            *old = Slot { term: old.term, ..*slot };
+        }
+    }
+
     fn allows_append(&self, entries: &[LogEntry], has_state: bool) -> bool {
         let Some(first) = entries.first() else { return has_state };
         if first.index < self.first || first.index > self.end() {

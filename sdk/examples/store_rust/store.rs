@@ -77,6 +77,7 @@ impl Group {
             LOG_APPEND => self.completed.append(frame.index, &frame.slots),
             LOG_TRUNCATE_PREFIX => self.completed.truncate_prefix(frame.index),
             LOG_RESET => self.completed.reset(frame.index, frame.term, frame.offset),
+            FRAME_MARK => self.completed.rewrite(&frame.slots),
             LOG_CHECKPOINT => self.checkpoint = frame.slots.first().copied(),
             _ => return Err(E_CORRUPT), // written by a later version of this store
         }
@@ -90,7 +91,7 @@ pub struct Pending {
     pub lane: u32,
     pub tag: u64,
     pub bytes: u64,
-    pub done: Option<Done>, // of a destroy
+    pub done: Option<Done>, // of a destroy or a rewrite
     pub payloads: Vec<Vec<Buf>>,
     pub frame: Frame,
     pub status: Status,
@@ -341,6 +342,23 @@ impl Store {
         PENDING
     }
 
+    /// The new payloads are appended to the journal; its compaction frees the old ones.
+    pub fn rewrite(&self, id: u64, entries: &[LogEntry], done: Done) -> Answer<Status> {
+        self.check_alive()?;
+        let op = LogOp { opcode: FRAME_MARK, group: id as *mut c_void, ..unsafe { std::mem::zeroed() } };
+        let Some(mut pending) = copy(0, &op, entries) else { return fail(E_INVALID, "an entry is too large") };
+        pending.frame.slots.iter_mut().zip(entries).for_each(|(slot, entry)| slot.term = entry.index);
+        let mut state = self.lock();
+        let Some(group) = state.groups.get_mut(&id) else { return fail(E_INVALID, "the group is not open") };
+        if !entries.iter().all(|entry| group.submitted.may_become(entry)) {
+            return fail(E_INVALID, "an entry has another header");
+        }
+        group.in_flight += 1;
+        state.queue.push(Pending { bytes: 0, done: Some(done), ..pending });
+        self.work.notify_one();
+        Ok(PENDING)
+    }
+
     // --- reads ---------------------------------------------------------------------------------------------------------
 
     /// Looks the entries up; a task of the host's fetches their bytes. OK: nothing matches.
@@ -394,7 +412,7 @@ impl Store {
 
 fn replayed(groups: &mut BTreeMap<u64, Group>, frame: Frame) -> Result<(), Status> {
     match frame.opcode {
-        FRAME_MARK => Ok(()),
+        FRAME_MARK if frame.slots.is_empty() => Ok(()),
         FRAME_DESTROY => {
             groups.remove(&frame.group);
             Ok(())
