@@ -42,6 +42,9 @@ chronik_executable(chronik-log-store-conformance
 
 chronik_alone(log_store/sync_test.cc)  # defines functions of the C library
 
+configure_file(cluster_check.py ${CMAKE_BINARY_DIR}/bin/chronik-cluster-conformance COPYONLY)
+install(PROGRAMS cluster_check.py DESTINATION bin RENAME chronik-cluster-conformance COMPONENT sdk)
+
 # chronik_log_store_conformance(target [options ...]): the suite on one plugin of this build, one ctest case.
 function(chronik_log_store_conformance plugin)
   add_test(NAME ${plugin}_conformance

@@ -48,6 +48,8 @@ class Guide(unittest.TestCase):
         self.assertEqual(result.returncode, 0, output[-6000:])
         self.assertIn("100% tests passed", output)
         self.assertIn("id org.example.my_store", output)
+        self.assertIn("gets  log compaction", output)
+        self.assertIn("lacks records that survive a restart", output)
         self.assertIn("the configuration is valid", output)
         self.assertIn("\nthrough my own store\n", output)
         self.assertNotIn("CMake Warning", output)

@@ -97,6 +97,7 @@ const std::vector<Kit>& Kits() {
         {"Pressure", "LS-20 GEN-13"},
         {"Read", "LS-24 LS-26"},
         {"Refused", "LS-7"},
+        {"RewriteOf", "LS-30 LS-31"},
         {"Stop", "PLG-8"},
         {"Sync", "LS-16"},
         {"SyncFailure", "LS-21 GEN-14"},
@@ -230,6 +231,8 @@ Findings OfReport(const Kit& kit, const Json::Value& report, const std::string& 
         failures += (failures.empty() ? "" : "\n") + failure["failure"].asString();
       }
       out.push_back(OfTest(kit, test["classname"].asString() + "." + test["name"].asString(), failures, output));
+      if (test.isMember("features"))
+        out.push_back({std::string(kit.title) + ": a broker on it", "", Outcome::kRemark, test["features"].asString()});
     }
   }
   return out;

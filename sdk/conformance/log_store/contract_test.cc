@@ -101,7 +101,28 @@ TEST_F(Refused, WhatTheHeaderDoesNotKnow) {
 
 TEST_F(Refused, AnOversizeEntry) {
   const uint64_t max = store_.caps().max_entry_bytes;
-  if (max > (16 << 20)) GTEST_SKIP() << "max_entry_bytes is " << max << ": too large to exceed here";
+  if (max > (64ull << 30)) GTEST_SKIP() << "max_entry_bytes is " << max << ": too large to exceed here";
+  if (max > (16 << 20)) {
+    // All buffers are the same bytes, so the entry takes no memory.
+    static const std::string bytes(1 << 20, 'x');
+    static chr_owner forever{[](chr_owner*) noexcept {}, [](chr_owner*) noexcept {}};
+    std::vector<chr_buf> bufs(max / bytes.size() + 1, {bytes.data(), bytes.size(), &forever});
+    bufs.back().size = max % bytes.size() + 1;
+    const chr_log_entry entry{log_.last_index() + 1,
+                              log_.last_term(),
+                              log_.next_offset(),
+                              -1,
+                              1,
+                              0,
+                              static_cast<uint32_t>(bufs.size()),
+                              0,
+                              bufs.data()};
+    const chr_log_op op{CHR_LOG_APPEND, 0, group_.raw, 0, &entry, 1, nullptr, 0, 0, 0, {}};
+    size_t accepted = 0;
+    EXPECT_EQ(store_.table().submit(store_.self(), group_.lane, &op, 1, &accepted), CHR_E_INVALID);
+    EXPECT_EQ(accepted, 0u);
+    return ExpectEqual(store_.ReadContents(group_), log_, "an entry above max_entry_bytes");
+  }
   Op op = Next();
   op.entries.resize(1);
   op.entries[0].payload.resize(max + 1);
@@ -131,8 +152,25 @@ TEST(Contract, RequiredSlotsAreThere) {
               table.submit && table.bounds && table.terms && table.read && table.checkpoint && table.stats);
 }
 
+std::string BrokerFeatures(const Instance& store) {
+  const bool rewrites = (store.caps().flags & CHR_LOG_CAP_REWRITE) != 0;
+  const std::pair<bool, const char*> features[] = {
+      {store.durable(), "records that survive a restart (CHR_LOG_CAP_DURABLE)"},
+      {rewrites, "log compaction (rewrite)"},
+      {rewrites, "the repair of damaged entries from other replicas (rewrite)"},
+      {store.table().locate != nullptr, "sending to consumers with sendfile (locate)"},
+      {(store.caps().flags & CHR_LOG_CAP_HINTS) != 0, "hints on what to cache (CHR_LOG_CAP_HINTS)"},
+      {store.table().set_cluster_version != nullptr, "new formats that wait for an upgrade (set_cluster_version)"}};
+  std::string text = "gets  replication, transactions, retention, the archive and tiering\n";
+  for (const auto& [present, feature] : features) text += std::string(present ? "gets  " : "lacks ") + feature + "\n";
+  return text + "takes batches of up to " + std::to_string(store.caps().max_entry_bytes) + " bytes, and " +
+         std::to_string(store.caps().max_lanes) + " shards";
+}
+
 TEST(Contract, CapsMakeSense) {
   Instance store;
+  RecordProperty("features", BrokerFeatures(store));  // for chronik-plugin-check
+  std::puts(BrokerFeatures(store).c_str());
   const chr_log_caps& caps = store.caps();
   EXPECT_GE(caps.max_entry_bytes, 1u);
   EXPECT_GE(caps.max_inflight_bytes, 1u);

@@ -120,6 +120,35 @@ int CheckGroup(Instance& store, uint64_t id, const ModelLog& want) {
   return complaints;
 }
 
+// Changes every stored copy of `payload`, as far as the store keeps it as it is.
+void DamageCopies(const fs::path& dir, const std::string& payload) {
+  const std::string_view part = std::string_view(payload).substr(payload.size() / 2, 64);
+  for (const auto& entry : fs::recursive_directory_iterator(dir)) {
+    std::fstream file(entry.path(), std::ios::binary | std::ios::in | std::ios::out);
+    const std::string bytes(std::istreambuf_iterator<char>(file), {});
+    for (size_t at = bytes.find(part); at != std::string::npos; at = bytes.find(part, at + 1))
+      file.seekp(static_cast<std::streamoff>(at)).put(static_cast<char>(~part.front()));
+  }
+}
+
+TEST(Damage, ARewriteRepairsOneEntryAndHidesNoOther) {
+  constexpr uint32_t kNeeded = CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE;
+  if ((Instance().caps().flags & kNeeded) != kNeeded) GTEST_SKIP() << "the store is volatile, or cannot rewrite";
+  const sdk::testing::TempDir dir;
+  const ModelLog log = Fill(dir.path())[1];
+  Instance store(dir.path());
+  const Group group = store.Open(1);
+  uint64_t end = 0;
+  ASSERT_EQ(store.table().rewritable(store.self(), group.raw, &end), CHR_OK);
+  if (end <= 3) GTEST_SKIP() << "the store has closed nothing yet";
+  for (const size_t i : {1, 2}) DamageCopies(dir.path(), log.entries()[i].payload);
+  if (store.Read(group, ByIndex(2, 3)).status == CHR_OK || store.Read(group, ByIndex(3, 4)).status == CHR_OK)
+    GTEST_SKIP() << "the store has the entries in memory, or in another form";
+  ASSERT_EQ(store.Rewrite(group, {log.entries()[1]}), CHR_OK) << "LS-31";
+  EXPECT_TRUE(store.Read(group, ByIndex(2, 3)).entries == std::vector{log.entries()[1]}) << "LS-31";
+  EXPECT_EQ(store.Read(group, ByIndex(3, 4)).status, CHR_E_CORRUPT) << "LS-31";
+}
+
 TEST(Damage, AFlippedBitIsNeverSilent) {
   const uint64_t seed = Options().seed;
   SCOPED_TRACE("--seed " + std::to_string(seed));
