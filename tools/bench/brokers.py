@@ -107,9 +107,9 @@ class Chronik(Broker):
         self.name = name
         self.cluster = None
         if size == 1:
-            node = chronik_process.Chronikd(data_dir=tempfile.mkdtemp(prefix="chronik-", dir=directory))
-            node.args = []  # a plugin's calls are checked in tests, not here
-            node.env["CHRONIK_BROKER_LOG_RETENTION_CHECK_INTERVAL"] = f"{RETENTION_CHECK_MS}ms"
+            node = chronik_process.Chronikd(data_dir=tempfile.mkdtemp(prefix="chronik-", dir=directory),
+                                            config=f'[broker]\nlog_retention_check_interval = "{RETENTION_CHECK_MS}ms"\n')
+            del node.args[:2]  # a plugin's calls are checked in tests, not here
             self.nodes = {1: node}
             self.root = node.root
         else:
@@ -131,7 +131,7 @@ class Chronik(Broker):
     def await_quiet(self):
         def done():
             written = [pathlib.Path(f"/proc/{pid}/io").read_text().split("write_bytes:")[1] for pid in self.pids()]
-            return written, [len(os.listdir(f"{node.data_dir}/log_store/groups")) for node in self.nodes.values()]
+            return written, [len(list(node.data_dir.glob("log_store/groups/*"))) for node in self.nodes.values()]
         before = None
         while before != (before := done()):
             time.sleep(0.2)  # longer than the flusher rests
