@@ -28,3 +28,10 @@ chronik_folders(
   plugins/snapshot_local plugins/snapshot_s3
   sdk/conformance sdk/examples
   tools tests)
+
+# plugins/log_rocksdb is a project of its own. This target is never built; it tells clang-tidy and editors the flags.
+if(TARGET chronik_sdk)
+  file(GLOB rocksdb_sources plugins/log_rocksdb/*.cc)
+  add_library(log_rocksdb_sources OBJECT EXCLUDE_FROM_ALL ${rocksdb_sources})
+  target_link_libraries(log_rocksdb_sources PRIVATE chronik_sdk)
+endif()

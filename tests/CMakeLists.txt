@@ -118,6 +118,7 @@ foreach(transport IN ITEMS tcp thrift)
     endforeach()
   endif()
 endforeach()
+chronik_python_test(large_sectors_test FILE cluster/large_sectors_test.py TIMEOUT 300 LABEL faults CONFIGURATION faults)
 chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults)
 # chronikctl uses librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
 if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
@@ -161,6 +162,7 @@ chronik_python_test(hostile_test FILE cluster/hostile_test.py TIMEOUT 600 LABEL 
 if(NOT CHRONIK_SANITIZE)
   chronik_python_test(guide_test FILE sdk/guide_test.py TIMEOUT 600 LABEL sdk)
   chronik_python_test(plugin_check_test FILE sdk/plugin_check_test.py TIMEOUT 600 LABEL sdk)
+  chronik_python_test(cluster_check_test FILE sdk/cluster_check_test.py TIMEOUT 600 LABEL sdk)
 endif()
 
 # The stores of sdk/examples in the place of log_wal: the broker's own tests, unchanged.
@@ -177,6 +179,7 @@ endforeach()
 add_test(NAME abi_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/abi/abi_test.py -v)
 set_tests_properties(abi_test PROPERTIES TIMEOUT 600 LABELS abi
   ENVIRONMENT "CHRONIK_SOURCE=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
+chronik_python_test(rocksdb_test FILE sdk/rocksdb_test.py TIMEOUT 900 LABEL rocksdb CONFIGURATION rocksdb)
 chronik_python_test(stores_test FILE sdk/stores_test.py TIMEOUT 600 LABEL sdk)
 if(TARGET transport_tcp)
   chronik_python_test(interop_test FILE clients/interop_test.py TIMEOUT 4500 LABEL interop CONFIGURATION interop)

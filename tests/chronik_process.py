@@ -107,8 +107,8 @@ class Chronikd:
         self.process = None
         self.program = None  # in place of this build's chronikd
         if LOG_STORE and "[plugins.log_store]" not in (config or ""):
-            config = f'{config or ""}\n[plugins.log_store]\nplugin = "{pathlib.Path(LOG_STORE).stem}"\n'
-            self.args += ["--plugin-dir", str(plugins_with(LOG_STORE))]
+            self.env = {"CHRONIK_PLUGINS_LOG_STORE_PLUGIN": pathlib.Path(LOG_STORE).stem,
+                        "CHRONIK_BROKER_PLUGIN_DIR": str(plugins_with(LOG_STORE))} | self.env
         if config is not None:
             (self.root / "chronik.toml").write_text(config)
             self.args += ["--config", str(self.root / "chronik.toml")]

@@ -18,7 +18,7 @@ import unittest
 
 import faulty_network
 import timing
-from chronik_process import BUILD, LONG, SLOWDOWN, UNDER_ASAN, seeded_random, wait_until
+from chronik_process import BUILD, LOG_STORE, LONG, SLOWDOWN, UNDER_ASAN, seeded_random, wait_until
 from cluster_nodes import Cluster, ClusterTest, Writer, admin, read_all, read_records
 from faulty_network import NetworkCluster, SteadyNetworkCluster
 
@@ -251,7 +251,7 @@ class Deaths(FaultTest):
             timing.report("longest gap between acks in a rolling restart", max(gaps), target=1)
 
     def test_two_of_three_restarted_at_once_again_and_again_serve_again_in_bounded_memory(self):
-        with Cluster(more=QUICK + '[plugins.log_store]\ntail_memory = "4MiB"\n') as cluster:
+        with Cluster(more=QUICK + '[plugins.log_store]\ntail_memory = "4MiB"\n' * (not LOG_STORE)) as cluster:
             cluster.create("t", 3)
             writers = [Writer(cluster.addresses, "t", p, size=1000) for p in range(3)]
             self.await_more(writers)

@@ -26,7 +26,7 @@ build() { # scratch folder
     cmake -S "$1/source" -B "$1/build" -G Ninja -DCMAKE_BUILD_TYPE=Peer -DCMAKE_C_FLAGS_PEER="$flags" \
       -DCMAKE_CXX_FLAGS_PEER="$flags" -DCHRONIK_TESTS=OFF -DCHRONIK_CCACHE=OFF \
       -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=10 &&
-    mapfile -t plugins < <(cd "$1/source" && dirname plugins/*/CMakeLists.txt) &&
+    mapfile -t plugins < <(cd "$1/source" && grep -L '^project(' plugins/*/CMakeLists.txt | xargs dirname) &&
     cmake --build "$1/build" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" \
       --target chronikd tools/all "${plugins[@]/%//all}" &&
     cmake --install "$1/build" --prefix "$1/prefix" --strip &&
