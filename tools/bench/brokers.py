@@ -29,6 +29,7 @@ NO_DISK = "chronik-no-disk"
 BENCH = chronik_process.BUILD / "bin/chronik-bench"
 LOAD = chronik_process.BUILD / "bin/chronik-load"
 RETENTION_CHECK_MS = 1000  # of a single node, so that retention works within a run
+PARTITIONS_AT_ONCE = 9000  # Kafka refuses a change of more than 10,000 metadata records
 REPORTING_SECONDS = 2  # PAGE_REPORTING_DELAY of Linux
 
 
@@ -79,12 +80,15 @@ class Broker:
 
     def create(self, topic, partitions, config=None):
         admin = self.admin()  # lives until the answer is there
-        new = cluster_nodes.confluent_kafka.admin.NewTopic(topic, partitions, len(self.processes()), config=config or {})
-        admin.create_topics([new])[topic].result(60)
+        kafka = cluster_nodes.confluent_kafka.admin
+        first, *later = [*range(PARTITIONS_AT_ONCE, partitions, PARTITIONS_AT_ONCE), partitions]
+        admin.create_topics([kafka.NewTopic(topic, first, len(self.processes()), config=config or {})])[topic].result(600)
+        for count in later:
+            admin.create_partitions([kafka.NewPartitions(topic, count)])[topic].result(600)
 
     def delete(self, topic):
         admin = self.admin()  # lives until the answer is there
-        admin.delete_topics([topic], operation_timeout=30)[topic].result(60)
+        admin.delete_topics([topic], operation_timeout=30)[topic].result(600)
         self.await_deleted()
 
     def await_deleted(self):
