@@ -15,7 +15,7 @@ from archive_test import create, new_producer, replicas
 
 from archive_sinks import DirectorySink
 from broker_metrics import total
-from chronik_process import deadline_for, free_ports, wait_until
+from chronik_process import LOG_STORE, deadline_for, free_ports, wait_until
 from cluster_nodes import Cluster, ClusterTest, Writer, admin, await_healthy, default_directory, read_all
 from secure_nodes import ALL, GROUP, TOPIC, Authority, allow, authenticate, connect, set_password
 
@@ -88,7 +88,8 @@ class AllFeatures(ClusterTest):
             for topic in ("large", "tiered"):
                 producer.produce(topic, value, partition=0)
         self.assertEqual(producer.flush(deadline_for(60)), 0)
-        self.assertGreater(total(cluster.nodes.values(), "chronik_log_wal_bulk_bytes_total"), 0)
+        if not LOG_STORE:
+            self.assertGreater(total(cluster.nodes.values(), "chronik_log_wal_bulk_bytes_total"), 0)
         for node in cluster.nodes.values():
             node.await_event(lambda node=node: all(row["local_start_offset"] == len(LARGE) for row in replicas(node, "tiered")),
                              60, "the tiered records have left the disk")
@@ -103,7 +104,7 @@ class AllFeatures(ClusterTest):
         cluster.await_formed()
         self.check_large_batches(cluster.addresses)
         self.check_large_batches(self.addresses, self.login)
-        if not 0 <= resource.getrlimit(resource.RLIMIT_MEMLOCK)[0] < 4 << 20:
+        if not LOG_STORE and not 0 <= resource.getrlimit(resource.RLIMIT_MEMLOCK)[0] < 4 << 20:
             self.assertGreater(total(cluster.nodes.values(), "chronik_fetch_sendfile_bytes_total"), 0)
 
     def lose_the_leader_of_quiet_groups(self, cluster):
