@@ -232,7 +232,7 @@ Findings OfReport(const Kit& kit, const Json::Value& report, const std::string& 
       }
       out.push_back(OfTest(kit, test["classname"].asString() + "." + test["name"].asString(), failures, output));
       if (test.isMember("features"))
-        out.push_back({std::string(kit.title) + ": a broker on it", "", Outcome::kRemark, test["features"].asString()});
+        out.push_back({"features of the " + std::string(kit.title), "", Outcome::kRemark, test["features"].asString()});
     }
   }
   return out;
