@@ -152,7 +152,8 @@ TEST_F(ShortageTest, AStartOnAFullDiskServesReadsAndTakesWhatMakesRoom) {
     ASSERT_TRUE(rig_->Open(id, static_cast<uint32_t>(id) - 1, false).ok());
     ExpectImage(id);
   }
-  ASSERT_EQ(AppendUntilItFails(1, 10), CHR_E_NO_SPACE);
+  // The flusher may free the old journal, which makes room for many small entries. These are more than the disk holds.
+  ASSERT_EQ(AppendUntilItFails(1, 3000), CHR_E_NO_SPACE);
   TruncatePrefix(1, model_[1].last_index() - 3);
   AppendOnceThereIsRoom(1);
   disk_->LimitBytes(0);
