@@ -320,6 +320,8 @@ TEST_F(BulkTest, ARewrittenSegmentReplacesTheOneThatReferencesName) {
 
 TEST_F(BulkTest, ARewriteWaitsForAnAppendWhoseFrameIsNotWrittenYet) {
   Append(1, 2, 700);
+  ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries[1]}), CHR_OK);  // so that the next one needs no seal
+
   disk_->HoldNextWrite("/journal/");
   const auto entries = Continue(model_[1], 2, 700);
   const uint64_t tag = rig_->Append(1, entries);

@@ -93,7 +93,7 @@ struct Entry {
 struct GroupState {
   uint64_t birth = 0;        // changes when the group is destroyed and created again; names its directory
   uint64_t incarnation = 0;  // changes with every reset too; names its segments
-  uint64_t residence = 0;    // changes with every move to another lane, before which all of the log went to segments
+  uint64_t residence = 0;    // changes at a move to another lane and at a seal; all of the log is in segments then
   uint64_t first_index = 1;
   uint64_t prev_term = 0;
   int64_t first_offset = 0;

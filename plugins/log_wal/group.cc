@@ -9,6 +9,7 @@
 namespace chronik_log_wal {
 
 void Group::Clear(const GroupState& to) {
+  sealed_index = 0;
   ++changes;
   for (const SegmentPtr& segment : segments) dead_files.insert(segment->path);
   segments.clear();
@@ -46,7 +47,8 @@ void Group::Apply(const Record& record, uint64_t position) {
       return Clear(to);
     }
     case RecordType::kCheckpoint: checkpoint = record.blob; return;
-    case RecordType::kState:  // it moved here
+    case RecordType::kState:  // it moved here, or was sealed
+      sealed_index = state.last_index;
       state.lane = record.state.lane;
       state.residence = record.state.residence;
       return;
@@ -145,6 +147,7 @@ void Group::DropRowsFrom(uint64_t from, uint64_t position) {
 }
 
 void Group::DropSuffix(uint64_t from, uint64_t position) {
+  sealed_index = std::min(sealed_index, from - 1);
   while (!tail.empty() && tail.back().meta.index >= from) {
     tail_bytes -= tail.back().meta.size;
     tail.pop_back();

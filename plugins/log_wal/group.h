@@ -62,6 +62,7 @@ class Group {
   Mutex append_mutex;
   std::atomic<bool> rewrite_waits{false};   // for `append_mutex`; the lane then leaves it alone
   std::atomic<uint64_t> bytes_to_cache{0};  // see BulkIo::kAuto; set by reads of segments, used up by the lane
+  uint64_t sealed_index = 0;                // a replay takes no payload up to here from the journal; guarded by `mutex`
   bool directory_synced = false;            // for an append by reference, in this run; guarded by `flush_mutex`
   // The flusher's own. So many journal files had been retired when its last complete flush began: it needs none of
   // them.

@@ -86,7 +86,7 @@ Failure Store::OpenGroup(uint64_t id, uint32_t lane_id, bool create, chr_log_gro
   return {};
 }
 
-chr_status Store::CommitAndWait(Lane& lane, const GroupPtr& group, Record record) {
+chr_status Store::CommitAndWait(Lane& lane, const GroupPtr& group, Record record, bool seals) {
   struct Wait {
     Mutex mutex;
     Condition arrived;
@@ -102,7 +102,8 @@ chr_status Store::CommitAndWait(Lane& lane, const GroupPtr& group, Record record
                       w->arrived.notify_one();
                     },
                     &wait, 0};
-  group->in_flight.fetch_add(1);
+  operation.seals = seals;
+  if (!seals) group->in_flight.fetch_add(1);
   lane.EnqueueOwn(std::move(operation));
   std::unique_lock lock(wait.mutex);
   wait.arrived.wait(lock, [&] { return wait.status.has_value(); });

@@ -69,7 +69,11 @@ chr_status Lane::Enqueue(Operation operation) {
 
 void Lane::EnqueueOwn(Operation operation) {
   {
-    const std::scoped_lock lock(mutex_);
+    std::unique_lock lock(mutex_);
+    if (stopping_) {
+      lock.unlock();
+      return operation.done.fn(operation.done.ctx, operation.done.tag, CHR_E_CLOSED, {});
+    }
     inflight_bytes_.fetch_add(operation.bytes, std::memory_order_relaxed);
     queue_.push_back(std::move(operation));
   }
@@ -138,7 +142,7 @@ std::vector<Lane::Operation> Lane::TakeRound() {
       // What a truncation records depends on where the group stands then, so what precedes it has to be applied first.
       // (Another lane's round of the same number ends this one for nothing, which does no harm.)
       const bool follows = !round.empty() && next.group->last_round == round_;
-      if (follows && next.has_record && next.record.type == RecordType::kTruncatePrefix) break;
+      if (follows && (next.seals || (next.has_record && next.record.type == RecordType::kTruncatePrefix))) break;
       next.group->last_round = round_;
     }
     bytes += next.bytes;
@@ -181,9 +185,20 @@ int Lane::FindOffset(Operation& operation, std::string* path) {
   }
 }
 
+chr_status Lane::PrepareSeal(Operation& operation) {
+  Group& group = *operation.group;
+  if (const int error = store_.FlushGroup(operation.group))
+    return store_.FlushFailed(error, group.directory) != 0 ? CHR_E_NO_SPACE : CHR_E_FATAL;
+  const std::scoped_lock lock(group.mutex);
+  operation.record.state = group.state;
+  operation.record.state.residence = store_.NextNumber();
+  return CHR_OK;
+}
+
 // Trouble of one group stays with that group.
 chr_status Lane::Prepare(Operation& operation, std::string* message) {
   Group& group = *operation.group;
+  if (operation.seals) return PrepareSeal(operation);
   if (group.failed.load()) return CHR_E_CANCELLED;
   if (operation.record.type != RecordType::kTruncatePrefix) return CHR_OK;
   std::string path;
@@ -271,6 +286,7 @@ uint64_t Lane::ReserveBytes() const {
 // payload, leave a part of it.
 uint64_t Lane::LeavesFree(const Operation& operation) const {
   const Record& record = operation.record;
+  if (operation.seals) return ReserveBytes();
   if (!operation.has_record || record.type != RecordType::kAppend) return 0;
   const uint64_t for_what_makes_room = ReserveBytes() / 8 / kFrameAlign * kFrameAlign;
   if (record.entries.empty()) {
@@ -450,7 +466,7 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
     }
     Group& group = *operation.group;
     if (outcome < 0 && operation.status >= 0) {
-      const bool first = !group.failed.exchange(true);
+      const bool first = operation.seals || !group.failed.exchange(true);
       operation.status = first || outcome == CHR_E_FATAL ? outcome : CHR_E_CANCELLED;
     }
     if (operation.status < 0 && operation.record.type == RecordType::kDestroy) {
@@ -497,7 +513,7 @@ void Lane::CompleteRound(std::vector<Operation>& round, const std::string& messa
   }
   // Before the completions: whoever hears of the last one may submit again and must see that nothing is in flight.
   for (Operation& operation : round) {
-    if (operation.group) operation.group->in_flight.fetch_sub(1);
+    if (operation.group && !operation.seals) operation.group->in_flight.fetch_sub(1);
   }
   const chr_log_sink& sink = store_.sink();
   const chr_str why{message.data(), message.size()};

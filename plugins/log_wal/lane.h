@@ -35,6 +35,9 @@ class Lane {
   struct Operation {
     GroupPtr group;  // null: a barrier
     bool has_record = true;
+    // A kState whose state the lane fills in: see Store::Seal. The host does not know of it, so it neither counts as in
+    // flight nor cancels anything.
+    bool seals = false;
     bool follower = false;  // CHR_LOG_HINT_FOLLOWER
     Record record;
     uint64_t tag = 0;
@@ -48,7 +51,7 @@ class Lane {
   };
   // CHR_PENDING, or CHR_E_BUSY without having taken it.
   chr_status Enqueue(Operation operation);
-  // The store's own operations are never refused.
+  // The store's own operations are refused only after Stop, through their `done`.
   void EnqueueOwn(Operation operation);
   uint64_t inflight_bytes() const { return inflight_bytes_.load(std::memory_order_relaxed); }
 
@@ -65,6 +68,7 @@ class Lane {
   bool PrepareForReferences();
   Outcome Write(std::vector<Operation>& round);
   chr_status Prepare(Operation& operation, std::string* message);
+  chr_status PrepareSeal(Operation& operation);
   void RetireIntoReserve();
   uint64_t ReserveBytes() const;
   uint64_t LeavesFree(const Operation& operation) const;

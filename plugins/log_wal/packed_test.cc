@@ -178,7 +178,7 @@ TEST_F(PackedTest, ADamagedBlockHidesNoOther) {
 }
 
 // The journal's oldest state tells of 600 entries; what came later is in the journal still.
-TEST_F(PackedTest, AStartThatCutsASegmentInADamagedBlockKeepsTheRest) {
+TEST_F(PackedTest, AStartKeepsTheRestOfASealedSegmentWithADamagedBlock) {
   Options options = SmallOptions();
   options.journal_file_bytes = 4 << 20;
   options.segment_bytes = 300 << 10;
@@ -195,7 +195,7 @@ TEST_F(PackedTest, AStartThatCutsASegmentInADamagedBlockKeepsTheRest) {
   ASSERT_NO_FATAL_FAILURE(DamageBlock(1));
   Restart(options);
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());
-  ExpectDamage(1300, [](uint64_t index) { return index > 512 && index <= 600; });
+  ExpectDamage(1300, [](uint64_t index) { return index > 512 && index <= 1024; });
 }
 
 TEST_F(PackedTest, ASegmentWhoseEndWasDroppedMayEndInADamagedBlock) {

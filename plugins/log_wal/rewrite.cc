@@ -91,6 +91,24 @@ chr_status Store::Rewrite(chr_log_group* handle, const chr_log_entry* entries, s
   return taken ? CHR_PENDING : CHR_E_NO_MEMORY;
 }
 
+// Keeps a replay from taking the entries up to `through` from the journal. It would bring back values whose tombstones
+// the other replicas have dropped since.
+int Store::Seal(const GroupPtr& group, uint64_t through) {
+  uint32_t lane = 0;
+  {
+    const std::scoped_lock lock(group->mutex);
+    if (through <= group->sealed_index) return 0;
+    lane = group->state.lane;
+  }
+  // The lane flushes the group again, but then only what has come since.
+  if (const int error = FlushGroup(group)) return FlushFailed(error, group->directory) != 0 ? error : EIO;
+  Record record;
+  record.type = RecordType::kState;
+  record.group = group->id;
+  const chr_status status = CommitAndWait(*lane_table_[lane].load(), group, std::move(record), true);
+  return status >= 0 ? 0 : status == CHR_E_NO_SPACE ? ENOSPC : EIO;
+}
+
 // Everything up to entry `through` lies in segments that do not grow, now or when what follows them is dropped: a copy
 // would miss that.
 int Store::CloseSegments(const GroupPtr& group, uint64_t through, std::vector<SegmentPtr>* closed) {
@@ -120,6 +138,7 @@ int Store::CloseSegments(const GroupPtr& group, uint64_t through, std::vector<Se
 int Store::RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries) {
   if (entries.empty()) return 0;
   for (Entry& entry : entries) entry.meta.crc = Crc32c(entry.payload.data(), entry.payload.size());
+  if (const int error = Seal(group, entries.back().meta.index)) return error;
   std::vector<SegmentPtr> closed;
   int error = CloseSegments(group, entries.back().meta.index, &closed);
   if (error == 0) {

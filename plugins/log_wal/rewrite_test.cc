@@ -26,6 +26,8 @@ class RewriteTest : public StoreTest {
     while (Journal().size() > 1) std::this_thread::yield();
     ASSERT_EQ(rig_->Rewritable(1), model_[1].last_index() + 1);
   }
+  // Later rewrites then need nothing of the lane.
+  void Seal() { ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries.back()}), CHR_OK); }
   // What every second entry of [first, end) is to become.
   std::vector<LogEntry> Smaller(uint64_t first, uint64_t end) {
     std::vector<LogEntry> out;
@@ -85,6 +87,20 @@ TEST_F(RewriteTest, WhatIsStillInMemoryAndTheSegmentThatGrowsAreNoException) {
   PowerCut();
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());
   ExpectImage(1);
+}
+
+TEST_F(RewriteTest, TheJournalDoesNotBringOldPayloadsBack) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int round = 0; round < 3; ++round) {
+    Append(1, 5, 1000);
+    const auto smaller = Smaller(1, rig_->Rewritable(1));
+    ASSERT_EQ(rig_->Rewrite(1, smaller), CHR_OK);
+    Note(smaller);
+    Append(1, 2, 1000);
+    PowerCut();
+    ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+    ExpectImage(1);
+  }
 }
 
 // As version 1 named what it had rewritten.
@@ -271,6 +287,7 @@ TEST_F(RewriteTest, MendsARowToo) {
 
 TEST_F(RewriteTest, DamageInTheOldIndexStopsItAndNothingChanges) {
   Fill();
+  Seal();
   disk_->FlipBit(disk_->Files(".rix").front(), 10);
   ASSERT_EQ(rig_->Rewrite(1, {}), CHR_OK);  // waits in the rig's one thread until no journal file is being prepared
   const auto before = disk_->Snapshot();
@@ -316,6 +333,7 @@ TEST_F(RewriteTest, WithoutDescriptorsItFailsAtAnyPointAndCanBeTriedAgain) {
 
 TEST_F(RewriteTest, ATruncationFindsWhatWasPutInThePlaceOfItsSegment) {
   Fill();
+  Seal();
   const auto smaller = Smaller(1, rig_->Rewritable(1));
   disk_->HoldNextOpen(".log");
   const uint64_t truncation = rig_->TruncatePrefix(1, 4);
@@ -336,6 +354,7 @@ TEST_F(RewriteTest, ASuffixThatGoesMeanwhileLeavesTheRightSize) {
   FreeJournal();
   Restart();  // with a flusher that leaves what comes in memory: writing it would put the size right
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  Seal();
   const auto smaller = Smaller(1, rig_->Rewritable(1));
   const uint64_t from = 6;
   LogImage shorter = model_[1];

@@ -138,13 +138,14 @@ class Store {
 
  private:
   friend class BulkWriter;
+  friend class Lane;
   friend class Recovery;
 
   GroupPtr Find(uint64_t id);
   GroupPtr FindOrAdd(uint64_t id);
   Failure MoveGroup(const GroupPtr& group, Lane& to, uint32_t lane_id);
   Failure RecordLeave(const GroupPtr& group);
-  static chr_status CommitAndWait(Lane& lane, const GroupPtr& group, Record record);
+  static chr_status CommitAndWait(Lane& lane, const GroupPtr& group, Record record, bool seals = false);
   void RunFlusher();
   void ExpireReads();
   int64_t TailBytesMax() const { return static_cast<int64_t>(options_.tail_bytes_max); }
@@ -174,6 +175,7 @@ class Store {
   int RemoveDeadFiles(const GroupPtr& group);
   int RemoveSegment(const std::string& path);
   int RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries);
+  int Seal(const GroupPtr& group, uint64_t through);
   int CloseSegments(const GroupPtr& group, uint64_t through, std::vector<SegmentPtr>* closed);
   int RewriteSegment(const GroupPtr& group, const SegmentPtr& old, const Entry* begin, const Entry* end);
   bool IsDamaged(const Segment& segment, uint64_t index);
