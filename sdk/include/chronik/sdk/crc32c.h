@@ -27,7 +27,22 @@ constexpr std::array<uint32_t, 256> kTable = [] {
   return table;
 }();
 
+// Slice k holds the remainders of a byte that k zero bytes follow (slicing-by-8).
+constexpr std::array<std::array<uint32_t, 256>, 8> kSlices = [] {
+  std::array<std::array<uint32_t, 256>, 8> slices{kTable};
+  for (size_t k = 1; k < slices.size(); ++k) {
+    for (size_t byte = 0; byte < kTable.size(); ++byte)
+      slices[k][byte] = (slices[k - 1][byte] >> 8) ^ kTable[slices[k - 1][byte] & 0xFF];
+  }
+  return slices;
+}();
+
 inline uint32_t Portable(uint32_t state, const unsigned char* data, size_t size) noexcept {
+  for (; size >= 8; size -= 8, data += 8) {
+    state = kSlices[7][(data[0] ^ state) & 0xFF] ^ kSlices[6][(data[1] ^ (state >> 8)) & 0xFF] ^
+            kSlices[5][(data[2] ^ (state >> 16)) & 0xFF] ^ kSlices[4][data[3] ^ (state >> 24)] ^ kSlices[3][data[4]] ^
+            kSlices[2][data[5]] ^ kSlices[1][data[6]] ^ kSlices[0][data[7]];
+  }
   for (size_t i = 0; i < size; ++i) {
     state = (state >> 8) ^ kTable[(state ^ data[i]) & 0xFF];
   }
