@@ -158,7 +158,11 @@ bool Connection::ParseOne() {
     if (end_ - begin_ < kHeaderBytes) return false;
     const auto header = DecodeHeader(std::span(received_).subspan(begin_).first<kHeaderBytes>());
     if (!header) {
-      Reject("a frame header is damaged, or not of this protocol");
+      // Thrift's binary protocol has its version behind the length of the frame.
+      const bool thrift = received_[begin_] == std::byte{0} && received_[begin_ + 4] == std::byte{0x80} &&
+                          received_[begin_ + 5] == std::byte{1};
+      Reject(thrift ? "the peer speaks transport_thrift; all nodes need the same plugins.transport.plugin"
+                    : "a frame header is damaged, or not of this protocol");
       return false;
     }
     if (header->body_bytes > body_bytes_max_) {

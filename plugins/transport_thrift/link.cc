@@ -125,6 +125,9 @@ Loss Link::LossOf(const std::exception& e) const {
     if (const std::string why = tls->Failure(e); !why.empty()) return {CHR_E_IO, "TLS: " + why};
   }
   if (ended_by_peer()) return {CHR_E_CLOSED, "the peer closed the connection"};
+  // The first bytes of another transport read as the length of a frame.
+  if (!established_ && transport != nullptr && transport->getType() == TTransportException::CORRUPTED_DATA)
+    return {CHR_E_IO, "the peer does not speak transport_thrift; all nodes need the same plugins.transport.plugin"};
   return {CHR_E_IO, e.what()};
 }
 
