@@ -120,6 +120,9 @@ foreach(transport IN ITEMS tcp thrift)
 endforeach()
 chronik_python_test(large_sectors_test FILE cluster/large_sectors_test.py TIMEOUT 300 LABEL faults CONFIGURATION faults)
 chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults)
+if(TARGET transport_tcp)
+  chronik_python_test(store_moves_test FILE cluster/storage_test.py TIMEOUT 600 LABEL cluster TESTS Moves)
+endif()
 # chronikctl uses librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
 if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(ctl_test FILE cli/ctl_test.py TIMEOUT 600 LABEL cluster)
@@ -137,6 +140,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(datacenters_test FILE cluster/datacenters_test.py TIMEOUT 900 LABEL cluster)
   chronik_python_test(datacenters_test_thrift FILE cluster/datacenters_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults
     TRANSPORT transport_thrift)
+  chronik_python_test(storage_test FILE cluster/storage_test.py TIMEOUT 900 LABEL cluster TESTS OneNode Faults Transports)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(archive_test FILE cluster/archive_test.py TIMEOUT 900 LABEL cluster
     TESTS Bootstrap TieringAndRestore OneNode)
@@ -204,7 +208,7 @@ endif()
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cold_read_test
-                      groups_test large_requests_test transactions_test)
+                      groups_test large_requests_test storage_test store_moves_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
   endif()

@@ -12,6 +12,7 @@
 #include "kernel/admin/errors.h"
 #include "kernel/admin/health.h"
 #include "kernel/admin/render.h"
+#include "kernel/admin/store_routes.h"
 #include "kernel/admin/uri.h"
 #include "kernel/admin/user_routes.h"
 
@@ -80,6 +81,9 @@ const std::vector<Api::Route>& Api::Routes() {
       {"GET", "/v1/datacenters", &Api::Forward<&DescribeDatacenters>},
       {"POST", "/v1/datacenters/switch", &Api::Forward<&SwitchDatacenter>},
       {"POST", "/v1/datacenters/failover", &Api::Forward<&FailOver>},
+      {"GET", "/v1/stores", &Api::Forward<&ListStores>},
+      {"POST", "/v1/stores/drain", &Api::Forward<&DrainStore>},
+      {"POST", "/v1/stores/replace", &Api::Forward<&ReplaceStore>},
       {"GET", "/v1/users", &Api::Forward<&ListUsers>},
       {"POST", "/v1/users/create", &Api::Forward<&CreateUser>, kSecretBody},
       {"POST", "/v1/users/set-password", &Api::Forward<&SetPassword>, kSecretBody},

@@ -43,6 +43,9 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = std::to_string(node.value) + (leaving ? " leaves" : " stays");
     done(left);
   }
+  void DescribeStores(Callback<model::StoreReports> done) override { done({}); }
+  void SetStoreDraining(const std::string&, bool, Callback<Status> done) override { done(left); }
+  void ReplaceStore(const std::string&, bool, Callback<Status> done) override { done(left); }
   void FinalizeUpgrade(std::chrono::milliseconds, Callback<Status> done) override {
     asked = "finalize";
     done(left);

@@ -57,7 +57,7 @@ std::optional<std::string> SettingOf(const model::Settings& settings, std::strin
   if (name == "connections.max.idle.ms") return TextIn(settings.connections_max_idle);
   if (name == "fetch.max.bytes") return std::to_string(settings.fetch_max_bytes);
   if (name == "listeners") return settings.listener;
-  if (name == "log.dirs") return settings.log_dir;
+  if (name == "log.dirs" && !settings.shown.contains(name)) return settings.log_dir;
   if (name == "log.retention.check.interval.ms") return TextIn(settings.retention_check_interval);
   if (name == "log.retention.hours") {
     constexpr int64_t kMsPerHour = 3'600'000;

@@ -59,6 +59,7 @@ constexpr std::array kApis = {
              Rule(kDescribeConfigsTopic, kDescribeConfigsGroup, kDescribeConfigsCluster), kListsConfigs},
     ApiEntry{33, "AlterConfigs", 0, 2, &HandleAlterConfigs,
              Rule(kAlterConfigsTopic, kAlterConfigsGroup, kAlterConfigsCluster)},
+    ApiEntry{34, "AlterReplicaLogDirs", 1, 2, &HandleAlterReplicaLogDirs, Rule(kAlterCluster)},
     ApiEntry{35, "DescribeLogDirs", 1, 5, &HandleDescribeLogDirs, Rule(kDescribeCluster)},
     ApiEntry{36, "SaslAuthenticate", 0, 2, &HandleSaslAuthenticate, Rule::Open()},
     ApiEntry{37, "CreatePartitions", 0, 3, &HandleCreatePartitions, Rule(kAlterTopic)},

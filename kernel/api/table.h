@@ -84,6 +84,7 @@ void HandleDescribeProducers(CallPtr call);
 void HandleElectLeaders(CallPtr call);
 void HandleAlterPartitionReassignments(CallPtr call);
 void HandleListPartitionReassignments(CallPtr call);
+void HandleAlterReplicaLogDirs(CallPtr call);
 void HandleDescribeLogDirs(CallPtr call);
 void HandleAddPartitionsToTxn(CallPtr call);
 void HandleAddOffsetsToTxn(CallPtr call);

@@ -105,6 +105,7 @@ CHRONIK_API_PAIR(AlterPartitionReassignments);
 CHRONIK_API_PAIR(ListPartitionReassignments);
 CHRONIK_API_PAIR(DescribeCluster);
 CHRONIK_API_PAIR(DescribeLogDirs);
+CHRONIK_API_PAIR(AlterReplicaLogDirs);
 CHRONIK_API_PAIR(DescribeQuorum);
 CHRONIK_API_PAIR(UnregisterBroker);
 CHRONIK_API_PAIR(UpdateFeatures);

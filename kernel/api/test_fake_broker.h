@@ -112,7 +112,8 @@ class FakeBroker final : public broker::ClusterView,
                            Callback<Outcomes>) override {}
   void ChangeClients(std::vector<metadata::ClientCommand>, Callback<Status>) override {}
   void PrepareGroups(Callback<Status>) override {}
-  void SizesOfReplicas(Callback<std::vector<model::ReplicaSize>>) override {}
+  void DescribeStores(Callback<model::StoreReports>) override {}
+  void ChooseDirectories(std::vector<model::DirectoryChoice>, Callback<Outcomes>) override {}
   void DescribeMetadataQuorum(Callback<Result<model::QuorumReport>>) override {}
   void ListGroups(groups::ListGroups, Callback<groups::ListGroupsReply>) override {}
   void AskGroup(const std::string&, groups::Request request, Callback<groups::Response> done) override {

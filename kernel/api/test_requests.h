@@ -149,6 +149,7 @@ class Sensible {
   void Fill(protocol::DescribeTransactionsRequest& r) const { r.transactional_ids = {"id"}; }
   void Fill(protocol::ListTransactionsRequest&) const {}
   void Fill(protocol::DescribeLogDirsRequest&) const {}
+  void Fill(protocol::AlterReplicaLogDirsRequest& r) const { r.dirs.push_back({"", {{topic_.name, {0}}}}); }
   void Fill(protocol::UnregisterBrokerRequest& r) const { r.broker_id = 99; }
   void Fill(protocol::UpdateFeaturesRequest& r) const {
     r.feature_updates.push_back({.feature = "cluster.version", .max_version_level = metadata::kNewestClusterVersion});

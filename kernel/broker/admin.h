@@ -19,6 +19,7 @@
 #include "kernel/metadata/image.h"
 #include "kernel/model/balance.h"
 #include "kernel/model/reports.h"
+#include "kernel/model/stores.h"
 
 namespace chronik::broker {
 
@@ -80,6 +81,13 @@ class Admin {
   virtual void FailOver(bool accept_loss, std::chrono::milliseconds timeout,
                         Callback<Result<model::FailoverReport>> done) = 0;
 
+  // The log stores of this broker; the first is the default one.
+  virtual void DescribeStores(Callback<model::StoreReports> done) = 0;
+  // Begins to move a store's replicas to the others of its class, or ends that.
+  virtual void SetStoreDraining(const std::string& name, bool draining, Callback<Status> done) = 0;
+  // Gives up the replicas of an offline store, which are then copied from their leaders, and takes its present disk
+  // into use. kPolicyViolation without `accept_loss` if that may lose records.
+  virtual void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) = 0;
   // The metadata with everything that was committed before the call.
   virtual void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) = 0;
   // Changes users or ACLs. kUnsupportedVersion below cluster version 2.

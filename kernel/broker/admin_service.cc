@@ -128,4 +128,20 @@ void AdminService::ChangeClients(metadata::ClientCommand command, Callback<Statu
   });
 }
 
+void AdminService::DescribeStores(Callback<model::StoreReports> done) {
+  executor_.Post([this, done = std::move(done)]() mutable { controller_.stores().Describe(std::move(done)); });
+}
+
+void AdminService::SetStoreDraining(const std::string& name, bool draining, Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.stores().SetDraining(name, draining, std::move(done));
+  });
+}
+
+void AdminService::ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) {
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.stores().Replace(name, accept_loss, std::move(done));
+  });
+}
+
 }  // namespace chronik::broker

@@ -42,6 +42,9 @@ class AdminService final : public Admin {
   void SwitchDatacenter(const std::string& primary, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void FailOver(bool accept_loss, std::chrono::milliseconds timeout,
                 Callback<Result<model::FailoverReport>> done) override;
+  void DescribeStores(Callback<model::StoreReports> done) override;
+  void SetStoreDraining(const std::string& name, bool draining, Callback<Status> done) override;
+  void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
   void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override;
   void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override;
 

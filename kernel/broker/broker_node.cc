@@ -69,8 +69,7 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
         *shard,
         partition::PartitionManager::Dependencies{
             .settings = p.settings,
-            .store = *p.environment.store,
-            .control = *p.environment.control,
+            .stores = p.controller.context().stores,
             .metrics = p.metrics,
             .events = p.listeners,
             .transactions = overrides.coordinators != nullptr ? *overrides.coordinators : verifier(),

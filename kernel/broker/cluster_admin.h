@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Changes the settings of the cluster as a whole. See broker.h for the threading rules.
+// Changes the settings of the cluster as a whole, and of this broker's stores. See broker.h for the threading rules.
 #pragma once
 
 #include <chrono>
@@ -7,6 +7,7 @@
 
 #include "kernel/base/async.h"
 #include "kernel/metadata/client_commands.h"
+#include "kernel/model/stores.h"
 #include "kernel/model/topic_requests.h"
 
 namespace chronik::broker {
@@ -27,6 +28,9 @@ class ClusterAdmin {
                                    std::chrono::milliseconds timeout, Callback<model::Errors> done) = 0;
   // Applies all of the commands or none, and calls back once this broker's image shows them.
   virtual void ChangeClients(std::vector<metadata::ClientCommand> commands, Callback<Status> done) = 0;
+  virtual void DescribeStores(Callback<model::StoreReports> done) = 0;
+  // Begins to move replicas of this broker. kNotFound: no such directory; kUnknownPartition: no such replica.
+  virtual void ChooseDirectories(std::vector<model::DirectoryChoice> choices, Callback<model::Errors> done) = 0;
 };
 
 }  // namespace chronik::broker

@@ -30,8 +30,6 @@ class DataPlane {
                              Callback<std::vector<model::DeleteRecordsOutcome>> done) = 0;
   virtual void DescribeProducers(std::vector<model::PartitionRef> partitions,
                                  Callback<std::vector<model::ProducersOutcome>> done) = 0;
-  // Returns the size of every open replica on this broker, in no particular order.
-  virtual void SizesOfReplicas(Callback<std::vector<model::ReplicaSize>> done) = 0;
 };
 
 }  // namespace chronik::broker

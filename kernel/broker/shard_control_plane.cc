@@ -79,4 +79,15 @@ void ShardControlPlane::ChangeClients(std::vector<metadata::ClientCommand> comma
   });
 }
 
+void ShardControlPlane::DescribeStores(Callback<model::StoreReports> done) {
+  controller_.CallFrom(here_, std::move(done),
+                       [this](auto answer) { controller_.stores().Describe(std::move(answer)); });
+}
+
+void ShardControlPlane::ChooseDirectories(std::vector<model::DirectoryChoice> choices, Callback<model::Errors> done) {
+  controller_.CallFrom(here_, std::move(done), [this, choices = std::move(choices)](auto answer) {
+    controller_.stores().ChooseDirectories(choices, std::move(answer));
+  });
+}
+
 }  // namespace chronik::broker

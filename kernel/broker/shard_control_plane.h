@@ -52,6 +52,8 @@ class ShardControlPlane final : public ClusterView, public TopicAdmin, public Cl
   void ChangeBrokerConfigs(std::vector<model::BrokerConfigChange> changes, bool validate_only,
                            std::chrono::milliseconds timeout, Callback<model::Errors> done) override;
   void ChangeClients(std::vector<metadata::ClientCommand> commands, Callback<Status> done) override;
+  void DescribeStores(Callback<model::StoreReports> done) override;
+  void ChooseDirectories(std::vector<model::DirectoryChoice> choices, Callback<model::Errors> done) override;
 
  private:
   controller::Controller& controller_;

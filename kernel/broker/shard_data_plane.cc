@@ -79,23 +79,4 @@ void ShardDataPlane::DescribeProducers(std::vector<model::PartitionRef> partitio
   });
 }
 
-void ShardDataPlane::SizesOfReplicas(Callback<std::vector<model::ReplicaSize>> done) {
-  using Sizes = std::vector<model::ReplicaSize>;
-  auto concatenate = [done = std::move(done)](std::vector<Sizes> by_shard) mutable {
-    Sizes all;
-    for (Sizes& sizes : by_shard) std::move(sizes.begin(), sizes.end(), std::back_inserter(all));
-    done(std::move(all));
-  };
-  GatherAll<Sizes>(shards_.size(), std::move(concatenate), [this](size_t i, Callback<Sizes> slot) {
-    const partition::ShardState& shard = shards_.at(ShardId(i));
-    CallOn(shard.executor, here_.executor, std::move(slot), [&shard](auto answer) {
-      Sizes sizes;
-      for (const auto& [group, partition] : shard.partitions)
-        sizes.push_back(
-            {partition->context().topic, partition->context().ref.partition, partition->replica().log_bytes()});
-      answer(std::move(sizes));
-    });
-  });
-}
-
 }  // namespace chronik::broker

@@ -23,7 +23,6 @@ class ShardDataPlane final : public DataPlane {
                      Callback<std::vector<model::DeleteRecordsOutcome>> done) override;
   void DescribeProducers(std::vector<model::PartitionRef> partitions,
                          Callback<std::vector<model::ProducersOutcome>> done) override;
-  void SizesOfReplicas(Callback<std::vector<model::ReplicaSize>> done) override;
 
  private:
   template <class Item, class Outcome, class Ask>

@@ -5,7 +5,7 @@ chronik_library(chronik_config
   SOURCES config.cc cross_check.cc datacenter_options.cc document.cc environment.cc explain.cc flags.cc host_port.cc
           json_document.cc kafka_names.cc kernel_options.cc
           listeners.cc loader.cc manual.cc security_options.cc nearest.cc node_value.cc option.cc peers.cc schema.cc settings.cc source.cc text.cc toml_document.cc value_text.cc
-          scope.cc warnings.cc
+          scope.cc store_options.cc warnings.cc
   PUBLIC chronik_base
   PRIVATE jsoncpp_lib gflags)
 chronik_test(config_test

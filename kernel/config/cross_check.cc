@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "kernel/config/settings.h"
+#include "kernel/config/store_options.h"
 
 namespace chronik::config {
 namespace {
@@ -130,6 +131,7 @@ std::vector<std::string> CrossCheck(const Config& config) {
   check.RequireAtMost("groups.min_session_timeout", "groups.max_session_timeout");
   CheckRaftTiming(&check);
   CheckCluster(&check);
+  for (std::string& problem : StoreProblems(config)) check.problems_.push_back(std::move(problem));
   for (std::string& problem : SecurityProblems(config)) check.problems_.push_back(std::move(problem));
   for (std::string& problem : DatacenterProblems(config)) check.problems_.push_back(std::move(problem));
   return std::move(check.problems_);

@@ -8,6 +8,7 @@
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/settings.h"
+#include "kernel/config/store_options.h"
 #include "kernel/config/text.h"
 
 namespace chronik::config {
@@ -180,7 +181,9 @@ void Loader::ReadTable(const FileText& file, const Node& table, const std::strin
     if (section == kSnapshotsSection && FindKernelOption(std::string(kSnapshotsPrefix) + member.name) != nullptr)
       name = std::string(kSnapshotsPrefix) + member.name;
     const std::string where = file.path + ':' + std::to_string(member.line);
-    if (IsSection(name) || name == kSnapshotsSection) {
+    if (name == kStoresSection) {
+      ReadStores(file, member);
+    } else if (IsSection(name) || name == kSnapshotsSection) {
       if (member.IsTable()) {
         ReadTable(file, member, name);
       } else {
@@ -199,6 +202,45 @@ void Loader::ReadTable(const FileText& file, const Node& table, const std::strin
       Refuse(where, name, "stands at " + first->second.Where(first->second.node.line) + " too");
     }
   }
+}
+
+// Takes both [[stores]] with `name` and [stores.NAME].
+void Loader::ReadStores(const FileText& file, const Node& stores) {
+  const auto where = [&file](const Node& node) { return file.path + ':' + std::to_string(node.line); };
+  if ((!stores.IsTable() && !stores.IsArray()) || !std::ranges::all_of(stores.children, &Node::IsTable))
+    return Refuse(where(stores), kStoresSection, "write [[stores]] above the keys of each store");
+  for (Node store : stores.children) {
+    const auto named = std::ranges::find(store.children, "name", &Node::name);
+    if (stores.IsArray() && named != store.children.end() && std::holds_alternative<std::string>(named->value)) {
+      store.name = std::get<std::string>(named->value);
+      store.children.erase(named);
+    }
+    std::string problem = store.name.empty() ? "each store needs one, as a string" : StoreNameProblem(store.name);
+    if (store.name == "default") problem = "'default' is the store of [plugins.log_store]";
+    if (std::ranges::count(store_names_, store.name) != 0) problem = "'" + store.name + "' names two stores";
+    if (store_names_.size() == kStoresMax) problem = "a node has at most " + std::to_string(kStoresMax) + " stores";
+    if (!problem.empty()) {
+      Refuse(where(store), "stores.name", problem);
+      continue;
+    }
+    store_names_.push_back(store.name);
+    ReadTable(file, store, SectionOfStore(store.name));
+    for (const OptionSpec& spec : StoreOptions(store.name)) ReadVariables(spec);
+  }
+}
+
+std::string Loader::PeekStore(const std::string& store, std::string_view key) {
+  const std::vector<OptionSpec> options = StoreOptions(store);
+  return std::get<std::string>(Peek(*std::ranges::find(options, key, &OptionSpec::key)).value_or(std::string()));
+}
+
+void Loader::RefuseStore(const std::string& store, std::string_view why, const std::vector<std::string>& known) {
+  const std::string name = SectionOfStore(store) + ".plugin";
+  const std::string plugin = PeekStore(store, "plugin");
+  const auto found = file_values_.find(name);
+  Refuse(found == file_values_.end() ? "" : found->second.Where(found->second.node.line), name,
+         "'" + plugin + "': " + std::string(why) + Suggestion(plugin, known));
+  refused_stores_.insert(SectionOfStore(store));
 }
 
 void Loader::ReadVariables(const OptionSpec& spec) {
@@ -248,8 +290,12 @@ void Loader::ReadFlags() {
 std::optional<Value> Loader::Peek(std::string_view name) {
   const OptionSpec* spec = FindKernelOption(name);
   CHRONIK_CHECK(spec != nullptr) << name << " is no key";
+  return Peek(*spec);
+}
+
+std::optional<Value> Loader::Peek(const OptionSpec& spec) {
   const std::vector<std::string> problems = problems_;
-  std::optional<Entry> entry = Resolve(*spec, {});
+  std::optional<Entry> entry = Resolve(spec, {});
   problems_ = problems;
   return entry ? std::optional<Value>(std::move(entry->value)) : std::nullopt;
 }
@@ -290,6 +336,9 @@ std::vector<OptionSpec> Loader::ActiveOptions() {
     if (refused_plugins_.contains(kind)) continue;
     for (const OptionSpec& own : schema_.PluginOptions(kind, PluginName(kind))) options.push_back(own);
   }
+  for (const std::string& store : store_names_)
+    std::ranges::move(StoreOptions(store, schema_.PluginOptions("log_store", PeekStore(store, "plugin"))),
+                      std::back_inserter(options));
   return options;
 }
 
@@ -297,7 +346,7 @@ void Loader::RefuseUnknownKeys(const std::vector<OptionSpec>& options) {
   std::set<std::string> known;
   for (const OptionSpec& spec : options) known.insert(spec.name());
   for (const auto& [name, value] : file_values_) {
-    if (known.contains(name)) continue;
+    if (known.contains(name) || refused_stores_.contains(SectionOf(name))) continue;
     const std::string section = SectionOf(name);
     if (section.starts_with(kPluginSectionPrefix) &&
         refused_plugins_.contains(section.substr(kPluginSectionPrefix.size()))) {
@@ -370,7 +419,7 @@ std::optional<Entry> Loader::Resolve(const OptionSpec& spec, const std::vector<E
 Result<Config> Loader::Finish() {
   const std::vector<OptionSpec> options = ActiveOptions();
   for (const OptionSpec& spec : options) {
-    if (FindKernelOption(spec.name()) == nullptr) ReadVariables(spec);
+    if (FindKernelOption(spec.name()) == nullptr && !overrides_.contains(spec.name())) ReadVariables(spec);
   }
   RefuseUnknownVariables(options);
   RefuseUnknownKeys(options);

@@ -56,6 +56,11 @@ class Loader {
   // of `known`, what could have been meant. The section's other keys are not checked then.
   void RefusePlugin(std::string_view kind, std::string_view why, const std::vector<std::string>& known = {});
 
+  // Likewise for [[stores]]. PeekStore takes one of a store's own keys, and is empty if its value is refused.
+  const std::vector<std::string>& store_names() const { return store_names_; }
+  std::string PeekStore(const std::string& store, std::string_view key);
+  void RefuseStore(const std::string& store, std::string_view why, const std::vector<std::string>& known);
+
   // The configuration; or ErrorCode::kConfig with every problem there is, one a line: "file:line: key: what, and what
   // to do". Call it once.
   Result<Config> Finish();
@@ -73,6 +78,8 @@ class Loader {
 
   void ReadFile(const FileText& file);
   void ReadTable(const FileText& file, const Node& table, const std::string& section);
+  void ReadStores(const FileText& file, const Node& stores);
+  std::optional<Value> Peek(const OptionSpec& spec);
   void ReadVariables(const OptionSpec& spec);
   void ReadFlags();
   std::vector<OptionSpec> ActiveOptions();
@@ -88,6 +95,8 @@ class Loader {
   std::map<std::string, FileValue, std::less<>> file_values_;            // by name, "broker.listen"
   std::map<std::string, std::vector<Override>, std::less<>> overrides_;  // by name; a later one wins
   std::set<std::string, std::less<>> refused_plugins_;                   // kinds
+  std::vector<std::string> store_names_;
+  std::set<std::string> refused_stores_;  // sections
   std::vector<std::string> problems_;
   bool documents_read_ = true;  // false: a file is missing or is no TOML or JSON, so that keys may seem absent
 };

@@ -2,6 +2,7 @@
 // docs/configuration.md from the registry.
 #include "kernel/config/explain.h"
 #include "kernel/config/scope.h"
+#include "kernel/config/store_options.h"
 
 namespace chronik::config {
 namespace {
@@ -93,6 +94,12 @@ std::string GenerateManual(const Schema& schema) {
       for (const OptionSpec& spec : options) AppendRow(spec, &out);
     }
   }
+  out +=
+      "\n## [[stores]]\n\nFurther [log stores](storage.md), each with a `name`. `[stores.NAME]` is the same, and gives "
+      "the names of the\n"
+      "variables. A plugin's own key `name`, `class` or `directory` is written with the prefix `plugin_`.\n";
+  AppendTableHead(&out);
+  for (const OptionSpec& spec : StoreOptions("NAME")) AppendRow(spec, &out);
   return out;
 }
 

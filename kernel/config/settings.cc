@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "kernel/config/listeners.h"
+#include "kernel/config/store_options.h"
 
 namespace chronik::config {
 namespace {
@@ -104,6 +105,17 @@ PluginSettings MakePluginSettings(const Config& config, const std::string& kind)
   return settings;
 }
 
+StoreSettings MakeStoreSettings(const Config& config, const std::string& name) {
+  const std::string section = SectionOfStore(name);
+  const auto text = [&](const char* key) { return config.Get<std::string>(section + '.' + key); };
+  StoreSettings store{name, text("class"), text("directory"), {section, text("plugin"), {}}};
+  for (const Entry& entry : config.entries()) {
+    const std::string key = entry.spec.section == section ? PluginKeyOf(entry.spec.key) : "";
+    if (!key.empty()) store.plugin.options.push_back({key, entry.spec.type, entry.value});
+  }
+  return store;
+}
+
 void FitToRoundTrip(Duration round_trip, RaftSettings& raft) {
   raft.heartbeat_interval = std::max(raft.heartbeat_interval, round_trip);
   raft.election_timeout = std::max(raft.election_timeout, 10 * round_trip);
@@ -168,6 +180,7 @@ Settings MakeSettings(const Config& config) {
   FitToRoundTrip(settings.cluster.datacenters.round_trip, settings.raft);
   settings.admin = ParseAdminListen(config.Get<std::string>("admin.listen")).value();  // CrossCheck refused others
   settings.log_store = MakePluginSettings(config, "log_store");
+  for (const std::string& name : StoreNames(config)) settings.stores.push_back(MakeStoreSettings(config, name));
   settings.cluster.discovered = config.Get<std::string>("cluster.discovery.mode") != "static";
   settings.cluster.founders = Whole<uint32_t>(config, "cluster.discovery.founders");
   settings.discovery = MakePluginSettings(config, "discovery");

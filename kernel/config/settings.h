@@ -141,6 +141,14 @@ struct PluginSettings {
   std::vector<OptionValue> options;
 };
 
+// One of [[stores]].
+struct StoreSettings {
+  std::string name;
+  std::string storage_class;
+  std::string directory;
+  PluginSettings plugin;  // its kind is its section
+};
+
 struct LogSettings {
   LogLevel level = LogLevel::kInfo;
   std::string directory;  // empty: stderr only
@@ -159,6 +167,7 @@ struct Settings {
   SecuritySettings security;
   AdminSettings admin;
   PluginSettings log_store;
+  std::vector<StoreSettings> stores;
   PluginSettings transport;  // if the cluster is enabled
   PluginSettings discovery;  // likewise
   PluginSettings metrics_exporter;

@@ -14,6 +14,7 @@
 #include "kernel/partition/shard_map.h"
 #include "kernel/planner/local_replicas.h"
 #include "kernel/sink/archive_monitor.h"
+#include "kernel/stores/store_set.h"
 
 namespace chronik::controller {
 
@@ -54,6 +55,7 @@ struct Context {
   sink::ArchiveMonitor& archive_monitor;
   const planner::TopicDefaults topic_defaults;
   std::vector<ClusterState> states;  // by shard
+  stores::StoreSet stores;
   Phase phase = Phase::kStarting;
 };
 

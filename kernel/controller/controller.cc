@@ -6,6 +6,7 @@
 
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
+#include "kernel/metadata/storage_class.h"
 
 namespace chronik::controller {
 namespace {
@@ -38,6 +39,13 @@ bool ChangesBrokers(const metadata::Effect* effect) {
          std::holds_alternative<metadata::DatacentersChanged>(*effect);
 }
 
+std::vector<stores::StoreOptions> StoresOf(const model::Settings& settings, const Environment& environment) {
+  std::vector<stores::StoreOptions> all = environment.other_stores;
+  all.insert(all.begin(), {metadata::kDefaultStorageClass, metadata::kDefaultStorageClass, environment.store_plugin,
+                           settings.log_dir, environment.store, environment.control, settings.disk_space});
+  return all;
+}
+
 size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store) {
   const size_t stored = store.caps().max_entry_bytes;
   return settings.clustered() ? std::min(stored, cluster::Links::entry_bytes_max()) : stored;
@@ -59,9 +67,10 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .calls = calls_,
                .archive_monitor = archive_monitor,
                .topic_defaults = {settings, EntryBytesMax(settings, *environment.store)},
-               .states = std::vector(shards.size(), ClusterState{settings.node_id})},
+               .states = std::vector(shards.size(), ClusterState{settings.node_id}),
+               .stores = {StoresOf(settings, environment), environment.shards, settings.balancer.disk_high_percent}},
       leaders_(context_, guard_, log_, metrics),
-      statuses_(context_, guard_, managers, store_),
+      statuses_(context_, guard_, managers, stores_),
       reconciler_(context_, identity_, managers),
       throttles_(context_, metadata_, usages_, recovery_limits),
       reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_,
@@ -102,6 +111,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   context_.phase = Phase::kServing;
   const metadata::ImagePtr image = metadata_.image();
   floors_.HoldPartitions(*image);
+  stores_.Start(stored_groups);
   reconciler_.Start(*image, stored_groups);
   OnImage(image, nullptr);
   statuses_.OnServing();
@@ -115,7 +125,9 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   std::set<GroupId> groups;
   image->ForEachTopic([&](const metadata::TopicPtr& topic) {
     for (const metadata::Partition& partition : topic->partitions) {
-      if (planner::IsHeldBy(partition, context_.self())) groups.insert(partition.group);
+      // A replica that has lost its store may need an operator.
+      if (planner::IsHeldBy(partition, context_.self()) && partition.DeparturesOf(context_.self()) == 0)
+        groups.insert(partition.group);
     }
   });
   leaders_.AwaitStartup(std::move(groups), [this](Status status) { FinishStart(std::move(status)); });
@@ -135,6 +147,7 @@ void Controller::Stop(Task done) {
   stamps_.Stop();
   floors_.Stop();
   usages_.Stop();
+  stores_.Stop();
   pulses_.Stop();
   returner_.Stop();
   balancer_.Stop();
@@ -202,6 +215,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   if (archiver_) archiver_->Wake();
   peers_.OnImage(*before, *image);
   decommissioner_.OnImage(*before, *image);
+  stores_.OnImage();
   throttles_.OnImage(effect);
   balancer_.OnImage(effect);
   lags_.OnImage();

@@ -74,6 +74,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Throttles& throttles() { return throttles_; }
   ClientSettings& clients() { return clients_; }
   Upgrades& upgrades() { return upgrades_; }
+  StoreService& stores() { return stores_; }
   Reporter& reporter() { return reporter_; }
 
  private:
@@ -109,8 +110,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   FloorExchange floors_{context_, identity_, metadata_, guard_};
   ClusterLog log_{context_, metadata_};
   LeaderTracker leaders_;
-  StoreMonitor store_{context_, metadata_};
-  SelfTests self_tests_{context_, guard_, store_};
+  StoreService stores_{context_, metadata_, managers_};
+  SelfTests self_tests_{context_, guard_, stores_.monitor()};
   StatusExchange statuses_;
   Reconciler reconciler_;
   ProducerIdAllocator producer_ids_{context_, metadata_};

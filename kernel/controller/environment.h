@@ -12,6 +12,7 @@
 #include "kernel/model/life.h"
 #include "kernel/model/node_status.h"
 #include "kernel/sink/sink.h"
+#include "kernel/stores/store.h"
 
 namespace chronik::controller {
 
@@ -20,9 +21,11 @@ struct Environment {
     return archive_workers.empty() ? *control : *archive_workers[shard.value % archive_workers.size()];
   }
 
-  std::vector<Executor*> shards;                 // one thread each
-  Executor* control = nullptr;                   // a thread that may block
-  log::LogStore* store = nullptr;                // attached and started
+  std::vector<Executor*> shards;   // one thread each
+  Executor* control = nullptr;     // a thread that may block
+  log::LogStore* store = nullptr;  // attached and started
+  std::string store_plugin;
+  std::vector<stores::StoreOptions> other_stores;
   sink::Sink* sink = nullptr;                    // started; null: nothing is archived
   std::vector<Executor*> archive_workers;        // threads that compress chunks; none: `control` does
   UniqueFunction<TopicId()> random_id;           // called on shard 0

@@ -6,6 +6,7 @@
 #include "kernel/base/gather.h"
 #include "kernel/metadata/datacenters.h"
 #include "kernel/planner/datacenter_rule.h"
+#include "kernel/planner/storage_rule.h"
 
 namespace chronik::controller {
 namespace {
@@ -41,6 +42,10 @@ Status Reassignments::Check(const model::PartitionMove& move) const {
     if (broker == nullptr || !broker->leaving) continue;
     return Error{ErrorCode::kInvalidReplicaAssignment,
                  "broker " + std::to_string(node.value) + " is being decommissioned"};
+  }
+  if (const metadata::TopicPtr moved = metadata_.image()->FindTopic(move.topic)) {
+    const Status suits = planner::StorageRule(*metadata_.image(), moved->configs).Check(*move.replicas);
+    if (!suits.ok()) return Error{ErrorCode::kInvalidReplicaAssignment, suits.error().message};
   }
   // The recovery of a partition without a leader may need an assignment that breaks the rule.
   const metadata::MetadataImage& image = *metadata_.image();

@@ -14,6 +14,7 @@ void Reconciler::Start(const metadata::MetadataImage& image, const std::vector<G
     shard->executor.Post([&manager = *managers_[shard->id.value]] { manager.Start(); });
   const planner::StrayGroups strays = planner::FindStrayGroups(image, stored_groups, context_.self());
   for (const GroupId group : strays.unknown) {
+    if (group == stores::kRecordGroup) continue;
     CHRONIK_LOG(kWarn) << "the log store holds group " << group
                        << ", which the metadata does not know; it is left alone";
   }
@@ -34,7 +35,10 @@ std::vector<metadata::TopicPtr> Reconciler::OnImage(const metadata::ImagePtr& im
   }
   context_.Publish([image](ClusterState& state) { state.image = image; });
   Send(plan.removed, std::move(plan.assigned));
-  LogChange(*image, effect);
+  if (const auto* created = std::get_if<metadata::TopicCreated>(effect)) {
+    CHRONIK_LOG(kInfo) << "topic '" << created->topic->name << "' created with " << created->topic->partitions.size()
+                       << " partitions, id " << created->topic->id.ToString();
+  }
   for (const metadata::TopicPtr& topic : plan.deleted_topics)
     CHRONIK_LOG(kInfo) << "topic '" << topic->name << "' deleted";
   return std::move(plan.deleted_topics);
@@ -57,26 +61,6 @@ void Reconciler::Send(const std::vector<GroupId>& removed, std::vector<model::Lo
       manager.Apply(part.removed, std::move(part.assigned));
     });
   }
-}
-
-void Reconciler::LogChange(const metadata::MetadataImage& image, const metadata::Effect* effect) const {
-  if (effect == nullptr) {
-    image.ForEachTopic([this](const metadata::TopicPtr& topic) { WarnIfNeverCompacted(*topic); });
-  } else if (const auto* created = std::get_if<metadata::TopicCreated>(effect)) {
-    CHRONIK_LOG(kInfo) << "topic '" << created->topic->name << "' created with " << created->topic->partitions.size()
-                       << " partitions, id " << created->topic->id.ToString();
-    WarnIfNeverCompacted(*created->topic);
-  } else if (const auto* changed = std::get_if<metadata::TopicConfigsChanged>(effect)) {
-    WarnIfNeverCompacted(*changed->topic);
-  }
-}
-
-// Internal topics are exempt: their coordinators shorten their logs themselves.
-void Reconciler::WarnIfNeverCompacted(const metadata::Topic& topic) const {
-  if (context_.environment.store->can_rewrite() || metadata::IsInternalTopic(topic.name)) return;
-  if (!context_.topic_defaults.For(topic, *context_.state().image).compact) return;
-  CHRONIK_LOG(kWarn) << "topic '" << topic.name << "' has cleanup.policy=compact, but the log store cannot rewrite "
-                     << "entries: this node never compacts it. Use a store that can, such as log_wal";
 }
 
 }  // namespace chronik::controller

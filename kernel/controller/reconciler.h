@@ -24,8 +24,6 @@ class Reconciler {
 
  private:
   void Send(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned);
-  void LogChange(const metadata::MetadataImage& image, const metadata::Effect* effect) const;
-  void WarnIfNeverCompacted(const metadata::Topic& topic) const;
 
   Context& context_;
   const NodeIdentity& identity_;

@@ -92,7 +92,7 @@ void StampExchange::OnPeer(NodeId peer, bool up) {
 
 void StampExchange::Tick() {
   for (const NodeId peer : context_.state().connected) TellIfGivenUp(peer);
-  const uint64_t appends = context_.environment.store->appends();
+  const uint64_t appends = context_.stores.appends();
   Keeper::Output output;
   keeper_.Tick(std::exchange(appends_, appends) != appends, Situation(), output);
   timer_.Start(keeper_.admitted() ? Duration(Keeper::kStampInterval) : kAdmissionRetryInterval, [this] { Tick(); });

@@ -33,7 +33,7 @@ bool HasFault(const model::NodeStatus& status, model::ReplicaFault kind) {
 }  // namespace
 
 StatusExchange::StatusExchange(Context& context, const ClusterGuard& guard,
-                               const partition::PartitionManagers& managers, StoreMonitor& store)
+                               const partition::PartitionManagers& managers, StoreService& store)
     : context_(context),
       guard_(guard),
       managers_(managers),
@@ -97,7 +97,7 @@ void StatusExchange::CollectFindings() {
 void StatusExchange::Heartbeat() {
   own_.connected = HeardPeers();
   CollectFindings();
-  store_.Tick([this] { CollectFindings(); });
+  store_.monitor().Tick([this] { CollectFindings(); });
   Broadcast();
   heartbeat_timer_.Start(kStatusInterval, [this] { Heartbeat(); });
 }

@@ -9,7 +9,7 @@
 #include <string>
 #include "kernel/base/timer.h"
 #include "kernel/controller/cluster_guard.h"
-#include "kernel/controller/store_monitor.h"
+#include "kernel/controller/store_service.h"
 #include "kernel/model/node_status.h"
 #include "kernel/partition/partition_manager.h"
 
@@ -18,7 +18,7 @@ namespace chronik::controller {
 class StatusExchange {
  public:
   StatusExchange(Context& context, const ClusterGuard& guard, const partition::PartitionManagers& managers,
-                 StoreMonitor& store);
+                 StoreService& store);
 
   void Start();
   void Stop();
@@ -59,7 +59,7 @@ class StatusExchange {
   Context& context_;
   const ClusterGuard& guard_;
   const partition::PartitionManagers& managers_;
-  StoreMonitor& store_;
+  StoreService& store_;
   model::NodeStatus own_;
   bool handing_over_ = false;
   std::map<NodeId, Received> received_;

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// Watches each lane of the log store, and probes those that are idle. Drives health::LaneWatch.
+// Watches each lane of each log store, and probes those that are idle. Drives health::LaneWatch.
 #pragma once
-
-#include <vector>
 
 #include <functional>
 #include <memory>
+#include <vector>
+
+#include "kernel/controller/context.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/health/lane_watch.h"
+#include "kernel/partition/partition_manager.h"
 
 namespace chronik::controller {
 
 class StoreMonitor {
  public:
-  StoreMonitor(Context& context, MetadataClient& metadata)
-      : context_(context), metadata_(metadata), lanes_(context.shards.size()) {}
+  StoreMonitor(Context& context, MetadataClient& metadata, const partition::PartitionManagers& managers);
 
   // Every second. `on_change` runs for each lane whose finding changes.
   void Tick(const std::function<void()>& on_change);
@@ -23,13 +24,21 @@ class StoreMonitor {
   void Test(Duration timeout, Callback<bool> done);
 
  private:
+  struct Lane {
+    const stores::StoreSet::Member& member;
+    ShardId shard;
+    health::LaneWatch watch = {};
+  };
+
+  void Judge(const stores::StoreSet::Member& member);
   // These two run on the lane's shard.
-  bool Probe(ShardId lane);
-  void AwaitWrite(ShardId lane, const log::LaneProgress& before, Instant deadline, Callback<bool> done);
+  bool Probe(const Lane& lane);
+  void AwaitWrite(const Lane& lane, const log::LaneProgress& before, Instant deadline, Callback<bool> done);
 
   Context& context_;
   MetadataClient& metadata_;
-  std::vector<health::LaneWatch> lanes_;
+  const partition::PartitionManagers& managers_;
+  std::vector<Lane> lanes_;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();  // for the timers on the shards
 };
 

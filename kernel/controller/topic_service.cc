@@ -17,7 +17,9 @@ constexpr std::chrono::seconds kInternalTopicTimeout{15};
 constexpr int32_t kInternalSegmentBytes = 100 << 20;  // as in Kafka
 
 // These refusals may only mean that this node has not yet applied what was done through another.
-bool MayBeOutdated(ErrorCode refusal) {
+bool MayBeOutdated(const Error& error) {
+  const ErrorCode refusal = error.code;
+  if (refusal == ErrorCode::kInvalidConfig) return error.message.starts_with("storage.class");
   return refusal == ErrorCode::kTopicExists || refusal == ErrorCode::kInvalidReplicationFactor ||
          refusal == ErrorCode::kInvalidReplicaAssignment;
 }
@@ -74,7 +76,7 @@ void TopicService::CreateTopic(const model::NewTopic& topic, bool validate_only,
     CreateTopic(topic, validate_only, timeout, std::move(answer));
   };
   const auto command = Plan(topic);
-  if (command.ok() || !MayBeOutdated(command.error().code))
+  if (command.ok() || !MayBeOutdated(command.error()))
     return CreatePlanned(command, validate_only, timeout, std::move(done));
   metadata_.CatchUp([this, topic, validate_only, timeout, done = std::move(done)](const Status& caught_up) mutable {
     auto planned = Plan(topic);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
@@ -86,7 +87,11 @@ void UsageExchange::OnMeasured(const std::vector<Measured>& shards) {
   own.traffic = meter_.Add(client_bytes, context_.executor.Now());
   own.largest.clear();
   for (const auto& [bytes, group] : sizes) own.largest[group] = bytes;
-  const model::DiskSpace space = context_.settings.disk_space ? context_.settings.disk_space() : model::DiskSpace{};
+  model::DiskSpace space = context_.settings.disk_space ? context_.settings.disk_space() : model::DiskSpace{};
+  for (const stores::StoreSet::Member& other : context_.stores.members() | std::views::drop(1)) {
+    if (!model::IsReadable(other.state) || other.space.total_bytes < 0) continue;
+    space = {space.total_bytes + other.space.total_bytes, space.usable_bytes + other.space.usable_bytes};
+  }
   own.disk_bytes = static_cast<uint64_t>(std::max<int64_t>(space.total_bytes, 0));
   own.used_bytes = static_cast<uint64_t>(std::max<int64_t>(space.total_bytes - space.usable_bytes, 0));
   for (const NodeId peer : context_.state().connected) Send(peer);

@@ -77,11 +77,13 @@ Status CheckTypes(const LoadedPlugin& plugin, const OptionValues& values) {
   return {};
 }
 
+}  // namespace
+
 Status MakePrivateDirectory(const fs::path& directory) {
   if (directory.empty()) return {};
   const auto failed = [&](const std::error_code& ec) {
-    return Error{ErrorCode::kConfig,
-                 "data directory " + directory.string() + ": " + ec.message() + "; choose another broker.data_dir"};
+    return Error{ErrorCode::kConfig, "data directory " + directory.string() + ": " + ec.message() +
+                                         "; choose another broker.data_dir, or another directory for the store"};
   };
   std::error_code ec;
   if (directory.has_parent_path()) fs::create_directories(directory.parent_path(), ec);
@@ -99,8 +101,6 @@ Status MakePrivateDirectory(const fs::path& directory) {
                                        std::to_string(found.st_uid) + "; run: chown -R " + std::to_string(::geteuid()) +
                                        " " + directory.parent_path().string()};
 }
-
-}  // namespace
 
 PluginInstance::PluginInstance(std::unique_ptr<HostSide> host) : host_(std::move(host)) {}
 

@@ -31,7 +31,8 @@ struct InstanceSettings {
   OptionValues options;
   std::filesystem::path data_dir;  // created with mode 0700; empty: the plugin gets none
   uint64_t memory_budget_bytes = 1ull << 30;
-  bool make_data_dir = true;  // false: the instance will not be started
+  bool make_data_dir = true;  // false: whoever starts the instance makes it
+  Labels metric_labels = {};  // added to those of each of its metrics
 };
 
 // Shared by all instances; outlives them.
@@ -44,6 +45,9 @@ struct HostServices {
   std::function<void(const std::string& kind, const std::string& plugin, const Error&)> on_fatal;
   const std::atomic<uint32_t>* cluster_version = nullptr;  // HOST-14; null: 0
 };
+
+// Makes an instance's data directory.
+Status MakePrivateDirectory(const std::filesystem::path& directory);
 
 class HostSide;
 

@@ -188,8 +188,10 @@ struct HostTables {
     if (name == nullptr || handle == nullptr || kind < CHR_METRIC_COUNTER || kind > CHR_METRIC_HISTOGRAM)
       return CHR_E_INVALID;
     HostSide& self = Of(host);
+    Labels all = ParseLabels(labels);
+    all.insert(all.end(), self.metric_labels_.begin(), self.metric_labels_.end());
     const auto metric = self.services_.metrics->Define(static_cast<MetricKind>(kind), name, unit != nullptr ? unit : "",
-                                                       help != nullptr ? help : "", ParseLabels(labels));
+                                                       help != nullptr ? help : "", std::move(all));
     if (!metric.ok()) {
       self.WriteLog(CHR_LOG_WARN, metric.error().message, nullptr, 0);
       return metric.error().code == ErrorCode::kOverloaded ? CHR_E_NO_MEMORY : CHR_E_INVALID;
@@ -355,7 +357,8 @@ HostSide::HostSide(LoadedPluginPtr plugin, HostServices& services, InstanceSetti
       services_(services),
       kind_(std::move(settings.kind)),
       data_dir_(settings.data_dir.string()),
-      memory_budget_bytes_(settings.memory_budget_bytes) {
+      memory_budget_bytes_(settings.memory_budget_bytes),
+      metric_labels_(std::move(settings.metric_labels)) {
   host_ = chr_host{sizeof(chr_host), CHR_ABI_EPOCH, this, "chronik", CHRONIK_VERSION, &HostTables::GetService};
   SetOptions(settings.options);
 }

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include <ranges>
-#include "kernel/base/file_bytes.h"
 #include "kernel/base/log.h"
+#include "kernel/log/slice.h"
 
 namespace chronik::log {
 namespace {
@@ -34,46 +34,11 @@ Bounds FromAbi(const chr_log_bounds& b) {
                 .bytes = b.bytes};
 }
 
-// The payload as one block: shared where the store keeps it in one piece, else copied together.
-Bytes Payload(const chr_log_store& table, void* store, const chr_log_entry& entry) {
-  if (entry.buf_count == 1 && entry.bufs[0].owner != nullptr) {
-    Bytes shared = Bytes::Share(entry.bufs[0]);
-    chr_log_location at{};
-    const bool in_file = CHR_HAS(chr_log_store, &table, locate) && table.locate(store, entry.bufs, &at) == CHR_OK;
-    return in_file ? WithLocation(std::move(shared), {at.fd, at.position}) : std::move(shared);
-  }
-  size_t size = 0;
-  for (uint32_t i = 0; i < entry.buf_count; ++i) size += entry.bufs[i].size;
-  uint8_t* out = nullptr;
-  Bytes body = Bytes::Allocate(size, &out);
-  for (uint32_t i = 0; i < entry.buf_count; ++i) {
-    if (entry.bufs[i].size == 0) continue;
-    std::memcpy(out, entry.bufs[i].data, entry.bufs[i].size);
-    out += entry.bufs[i].size;
-  }
-  return body;
-}
-
 // A slice's reference, which goes back also if the task that has it is dropped.
 struct ReleaseOwner {
   void operator()(chr_owner* owner) const { owner->release(owner); }
 };
 using SliceOwner = std::unique_ptr<chr_owner, ReleaseOwner>;
-
-std::vector<Entry> CopyEntries(const chr_log_store& table, void* store, const chr_log_slice& slice) {
-  std::vector<Entry> entries;
-  entries.reserve(slice.count);
-  for (size_t i = 0; i < slice.count; ++i) {
-    const chr_log_entry& e = slice.entries[i];
-    Bytes body = Payload(table, store, e);
-    const auto bytes = static_cast<uint32_t>(body.size());
-    entries.push_back(Entry{{LogIndex(e.index), Term(e.term), Offset(e.base_offset), e.offset_count, bytes,
-                             static_cast<raft::EntryKind>(e.kind)},
-                            e.max_timestamp,
-                            std::move(body)});
-  }
-  return entries;
-}
 
 }  // namespace
 
@@ -151,6 +116,8 @@ struct LogStore::Lane {
   LaneProgress progress;
   std::unordered_map<uint64_t, ReadCallback> reads;
   uint64_t next_read_tag = 1;
+  std::vector<DoneCallback*> rewrites;
+  std::optional<Error> abandoned;
   std::vector<chr_log_op> ops;  // reused by Flush
   std::vector<chr_log_entry> entries;
   std::vector<chr_buf> bufs;
@@ -369,6 +336,7 @@ void LogStore::Probe(ShardId lane_id, GroupHandle group, DoneCallback done) {
 // Operations of one turn of the event loop go to the store together: one lock and one wake-up for all groups.
 void LogStore::Enqueue(ShardId lane_id, std::unique_ptr<PendingOp> op) {
   Lane& l = lane(lane_id);
+  if (l.abandoned) return l.executor->Post([&l, op = std::move(op)] { op->done(*l.abandoned); });
   op->number = ++l.progress.submitted;
   if (const auto probed = l.behind_probes.find(op->group); probed != l.behind_probes.end())
     return probed->second.push_back(std::move(op));
@@ -454,6 +422,7 @@ bool LogStore::SubmitHead(Lane& l) {
 }
 
 void LogStore::Complete(Lane& l, const std::vector<chr_log_cqe>& cqes, const std::string& message) {
+  if (l.abandoned) return;
   for (const chr_log_cqe& cqe : cqes) {
     std::unique_ptr<PendingOp> op = l.Take(reinterpret_cast<PendingOp*>(static_cast<uintptr_t>(cqe.tag)));
     op->append = {};
@@ -471,6 +440,7 @@ void LogStore::Complete(Lane& l, const std::vector<chr_log_cqe>& cqes, const std
 
 void LogStore::Read(ShardId lane_id, GroupHandle group, const ReadRequest& request, ReadCallback done) {
   Lane& l = lane(lane_id);
+  if (l.abandoned) return l.executor->Post([&l, done = std::move(done)]() mutable { done(*l.abandoned); });
   chr_log_read what{};
   what.struct_size = sizeof what;
   what.by = static_cast<uint32_t>(request.by);
@@ -503,19 +473,23 @@ Result<LogIndex> LogStore::RewritableEnd(GroupHandle group) const {
 
 void LogStore::Rewrite(ShardId lane_id, GroupHandle group, std::vector<Entry> entries, DoneCallback done) {
   struct Rewriting {
-    Executor* executor;
+    Lane* lane;
     std::vector<Entry> entries;
     DoneCallback done;
     // On the shard, never inside the call.
     static void Answer(std::unique_ptr<Rewriting> self, chr_status status, std::string message) {
-      Executor* const executor = self->executor;
+      Executor* const executor = self->lane->executor;
       executor->Post([self = std::move(self), status, message = std::move(message)]() mutable {
+        if (std::erase(self->lane->rewrites, &self->done) == 0) return;
         self->done(status < 0 ? Status(FromAbi(status, std::move(message))) : Status());
       });
     }
   };
   auto rewriting = std::make_unique<Rewriting>();
-  *rewriting = {lane(lane_id).executor, std::move(entries), std::move(done)};
+  *rewriting = {&lane(lane_id), std::move(entries), std::move(done)};
+  lane(lane_id).rewrites.push_back(&rewriting->done);
+  if (const auto& why = lane(lane_id).abandoned)
+    return Rewriting::Answer(std::move(rewriting), CHR_E_FATAL, why->message);
   std::vector<chr_buf> bufs;
   std::vector<chr_log_entry> abi;
   bufs.reserve(rewriting->entries.size());
@@ -532,6 +506,23 @@ void LogStore::Rewrite(ShardId lane_id, GroupHandle group, std::vector<Entry> en
                       lent, 0};
   const chr_status status = table_.rewrite(self_, group, abi.data(), abi.size(), told);
   if (status != CHR_PENDING) Rewriting::Answer(std::unique_ptr<Rewriting>(lent), status, {});
+}
+
+// The operations in flight stay in their list, because the plugin may still read their bytes.
+void LogStore::Abandon(ShardId lane_id, const Error& why) {
+  Lane& l = lane(lane_id);
+  if (std::exchange(l.abandoned, why)) return;
+  std::vector<PendingOp*> lent;
+  for (PendingOp* op = l.in_flight; op != nullptr; op = op->after) lent.push_back(op);
+  for (PendingOp* const op : std::views::reverse(lent)) {
+    std::exchange(op->done, nullptr)(why);
+    for (const auto& refused : std::exchange(op->refused, {})) refused->done(why);
+  }
+  while (!l.queue.empty()) {  // a probe adds those that have waited for it
+    for (const auto& op : std::exchange(l.queue, {})) op->done(why);
+  }
+  for (auto& [tag, done] : std::exchange(l.reads, {})) done(why);
+  for (DoneCallback* const done : std::exchange(l.rewrites, {})) std::exchange(*done, nullptr)(why);
 }
 
 void LogStore::OnComplete(void* ctx, uint32_t lane_id, const chr_log_cqe* cqes, size_t count,
@@ -556,6 +547,7 @@ void LogStore::OnRead(void* ctx, uint32_t lane_id, uint64_t tag, chr_status stat
                       chr_str message) noexcept {
   Lane& l = static_cast<LogStore*>(ctx)->lane(ShardId(lane_id));
   l.executor->Post([&l, tag, status, slice, owner = SliceOwner(slice.owner), text = Text(message)] {
+    if (l.abandoned) return;
     const auto found = l.reads.find(tag);
     if (found == l.reads.end()) {
       CHRONIK_LOG(kError) << "the log store answered read " << tag << ", which nobody waits for";

@@ -129,6 +129,11 @@ class LogStore {
   // group. The callback never runs inside the call.
   void Rewrite(ShardId lane, GroupHandle group, std::vector<Entry> entries, DoneCallback done);
 
+  // Fails all that the lane waits for, and every later operation, so that the replicas of a hung store can close. The
+  // plugin
+  // may still be at work on their groups, which therefore must not be closed.
+  void Abandon(ShardId lane, const Error& why);
+
  private:
   struct PendingOp;
   struct Lane;

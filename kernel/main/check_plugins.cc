@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kernel/cluster/links.h"
+#include "kernel/main/other_store.h"
 #include "kernel/main/plugin_kinds.h"
 #include "kernel/server/shard.h"
 
@@ -39,13 +40,21 @@ Status CheckPlugins(const Setup& setup) {
     const Status status = CheckPlugin(setup, kind, services, lane);
     if (!status.ok()) problems += (problems.empty() ? "" : "\n") + status.error().message;
   }
+  for (size_t i = 0; i < setup.settings.stores.size(); ++i) {
+    const Status status = OtherStore(setup, i, services, {&lane}).Create(std::nullopt);
+    if (!status.ok()) problems += (problems.empty() ? "" : "\n") + status.error().message;
+  }
   lane.Stop();
   if (problems.empty()) return {};
   return Error{ErrorCode::kConfig, problems};
 }
 
-Status CheckStore(const config::Settings& settings, const log::LogStore& store) {
-  const std::string plugin = "plugins.log_store: '" + settings.log_store.plugin + "' ";
+Status CheckStore(const config::Settings& settings, const log::LogStore& store, const config::StoreSettings* other) {
+  const std::string plugin = other != nullptr ? other->plugin.kind + ": '" + other->plugin.plugin + "' "
+                                              : "plugins.log_store: '" + settings.log_store.plugin + "' ";
+  if (!store.durable() && !settings.stores.empty())
+    return Error{ErrorCode::kConfig,
+                 plugin + "forgets everything at a restart, and with [[stores]] all must be durable"};
   if (!store.durable() && !settings.allow_volatile_log_store) {
     return Error{ErrorCode::kConfig, plugin +
                                          "forgets everything at a restart; if that is wanted, set "

@@ -14,6 +14,7 @@ Status CheckPlugins(const Setup& setup);
 
 // A store that forgets everything at a restart has to be allowed, one entry has to hold the largest message, and a
 // checkpoint what LS-15 says.
-Status CheckStore(const config::Settings& settings, const log::LogStore& store);
+Status CheckStore(const config::Settings& settings, const log::LogStore& store,
+                  const config::StoreSettings* other = nullptr);
 
 }  // namespace chronik::main

@@ -45,13 +45,6 @@ constexpr bool kDebugBuild = true;
 constexpr bool kDebugBuild = false;
 #endif
 
-model::DiskSpace SpaceOf(const std::filesystem::path& directory) {
-  std::error_code error;
-  const std::filesystem::space_info space = std::filesystem::space(directory, error);
-  if (error) return {};
-  return {static_cast<int64_t>(space.capacity), static_cast<int64_t>(space.available)};
-}
-
 template <class T>
 T RandomValue() {
   T value;
@@ -187,6 +180,9 @@ Status Node::Impl::StartStore() {
   std::vector<Executor*> lanes;
   lanes.reserve(shards.size());
   for (const auto& shard : shards) lanes.push_back(shard.get());
+  for (size_t i = 0; i < setup.settings.stores.size(); ++i)
+    CHRONIK_RETURN_IF_ERROR(
+        other_stores.emplace_back(std::make_unique<OtherStore>(setup, i, services, lanes))->Create(CheckLevel()));
   store = std::make_unique<log::LogStore>(std::move(lanes));
   CHRONIK_RETURN_IF_ERROR(Create("log_store", &host::LoadedPlugin::log_store, store_plugin));
   CHRONIK_RETURN_IF_ERROR(store->Attach(store_plugin.table(), store_plugin.self()));
@@ -249,6 +245,10 @@ Status Node::Impl::MakeBroker() {
   for (const auto& shard : shards) environment.shards.push_back(shard.get());
   environment.control = control.get();
   environment.store = store.get();
+  environment.store_plugin = setup.settings.log_store.plugin;
+  settings.shown["log.dirs"] = settings.log_dir;
+  for (const auto& other : other_stores)
+    settings.shown["log.dirs"] += "," + environment.other_stores.emplace_back(other->options()).directory;
   environment.sink = sink.get();
   for (const auto& worker : archive_workers) environment.archive_workers.push_back(worker.get());
   environment.random_id = &RandomTopicId;
@@ -483,7 +483,11 @@ bool Node::Stop() {
   n.transport.Stop();
   n.sink_plugin.Stop(kSinkStop);
   for (const auto& worker : n.archive_workers) worker->Stop();
+  for (const auto& other : n.other_stores) other->BeginStop();
+  const auto stores_deadline = std::chrono::steady_clock::now() + n.store_plugin.kStopTimeout;
   n.store_plugin.Stop();
+  bool stores_stopped = true;
+  for (const auto& other : n.other_stores) stores_stopped = other->AwaitStop(stores_deadline) && stores_stopped;
   if (n.exporter_started) n.FlushExporter();
   n.exporter.Stop();
   for (const auto& shard : n.shards) shard->Stop();
@@ -495,12 +499,14 @@ bool Node::Stop() {
   for (const host::PluginInstance* plugin : n.instances) {
     if (plugin != nullptr && plugin->abandoned()) return false;
   }
+  if (!stores_stopped) return false;
   n.server.reset();
   n.discovery.Destroy();
   n.transport.Destroy();
   n.broker.reset();
   n.sink_plugin.Destroy();
   n.store_plugin.Destroy();
+  for (const auto& other : n.other_stores) other->Destroy();
   n.authenticator.Destroy();
   n.authorizer.Destroy();
   n.exporter.Destroy();

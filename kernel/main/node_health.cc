@@ -41,13 +41,12 @@ void Node::Impl::CheckDependencies(CredentialFiles& files) {
   if (discovery) add("discovery_failing", "discovery: ", discovered.failure());
   for (const auto& [kind, plugin] : setup.plugins) add("plugin_failed", "plugins." + kind + ": ", FailureOf(kind));
   const std::scoped_lock lock(findings_mutex);
-  findings = std::move(found);
-  findings_time = control->Now();
+  findings = {control->Now(), std::move(found)};
 }
 
 std::vector<model::Finding> Node::Impl::Findings() {
   const std::scoped_lock lock(findings_mutex);
-  if (control->Now() - findings_time <= kDependencyCheckAgeMax) return findings;
+  if (const auto& [time, found] = findings; control->Now() - time <= kDependencyCheckAgeMax) return found;
   return {health::Found("unknown", "the check of its certificates and plugins does not return")};
 }
 

@@ -38,6 +38,7 @@
 #include "kernel/main/identity.h"
 #include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
+#include "kernel/main/other_store.h"
 #include "kernel/main/plugin_kinds.h"
 #include "kernel/main/resources.h"
 #include "kernel/main/service_notifier.h"
@@ -69,7 +70,7 @@ struct Node::Impl {
   }
 
   Setup setup;
-  const Resources resources = PlanResources(setup.settings.broker, ThisMachine());
+  const Resources resources = PlanResources(setup.settings.broker, ThisMachine(), 1 + setup.settings.stores.size());
   int stop_event = -1;
   int started_event = -1;  // the broker has called back
   std::atomic<int> exit_code{0};
@@ -101,6 +102,7 @@ struct Node::Impl {
   cluster::Discovery discovered;
   std::vector<uint64_t> discovery_timers;
   std::unique_ptr<log::LogStore> store;
+  std::vector<std::unique_ptr<OtherStore>> other_stores;
   std::unique_ptr<sink::PluginSink> sink;
   std::vector<std::unique_ptr<server::Shard>> archive_workers;
   std::unique_ptr<ClientSecurity> security;
@@ -108,8 +110,7 @@ struct Node::Impl {
   uint64_t certificate_timer = 0;
   uint64_t dependency_timer = 0;
   std::mutex findings_mutex;
-  std::vector<model::Finding> findings;  // of the latest CheckDependencies
-  Instant findings_time;
+  std::pair<Instant, std::vector<model::Finding>> findings;  // of the latest CheckDependencies
   std::unique_ptr<broker::BrokerNode> broker;
   std::unique_ptr<api::Services> api;
   std::unique_ptr<server::ApiDispatcher> dispatcher;

@@ -29,10 +29,16 @@ admin::ProgramFacts Node::Impl::Facts() const {
   out.disk_space = broker->settings().disk_space;
   out.retired = [this] { return retired.load(); };
   out.commit = SourceCommit();
-  for (const auto& [kind, plugin] : setup.plugins) {
+  std::map<std::string, host::LoadedPluginPtr> plugins = setup.plugins;
+  for (size_t i = 0; i < other_stores.size(); ++i)
+    plugins[setup.settings.stores[i].plugin.kind] = setup.store_plugins[i];
+  for (const auto& [kind, plugin] : plugins) {
     admin::PluginFacts facts{kind, plugin->path.string(), plugin->id, plugin->version, plugin->vendor, {}};
     for (const host::PluginInterface& i : plugin->interfaces) facts.interfaces.push_back({i.id, i.size});
     facts.failure = [this, of = kind] { return FailureOf(of); };
+    for (size_t i = 0; i < other_stores.size(); ++i) {
+      if (setup.settings.stores[i].plugin.kind == kind) facts.failure = other_stores[i]->options().failure;
+    }
     out.plugins.push_back(std::move(facts));
   }
   for (const config::Entry& entry : setup.config.entries()) {

@@ -21,17 +21,18 @@ uint64_t DefaultBudget(const Machine& machine) {
 }
 
 // The descriptors that client connections must leave to the rest of the node.
-uint64_t ReservedDescriptors(uint64_t open_files, uint64_t shards) {
+uint64_t ReservedDescriptors(uint64_t open_files, uint64_t shards, uint64_t stores) {
   constexpr uint64_t kPerNode = 1024;  // open segments, other nodes, the sink, HTTP and the admin socket
   constexpr uint64_t kPerShard = 32;   // the event loop, journal files and reads in progress
   constexpr uint64_t kSendfileShare =
       32;  // log_wal keeps up to this share open for responses that wait for their client
-  return std::min(open_files / 2, kPerNode + kPerShard * shards) + open_files / kSendfileShare;
+  return std::min(open_files / 2, (kPerNode + kPerShard * shards) * stores) +
+         std::min(open_files / 4, open_files / kSendfileShare * stores);
 }
 
 }  // namespace
 
-Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine) {
+Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine, size_t stores) {
   const uint64_t budget =
       std::max(kBudgetMin, settings.memory_budget_bytes != 0 ? settings.memory_budget_bytes : DefaultBudget(machine));
   Resources resources;
@@ -55,12 +56,12 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   resources.fetch_session_bytes = budget / 16;
   resources.group_bytes = budget / 2;
   resources.cleaner_bytes = std::min(settings.log_cleaner_dedupe_buffer_bytes, budget / 8);
-  resources.log_store_bytes = budget / 4;
+  resources.log_store_bytes = budget / 4 / stores;
   resources.free_heap_bytes = std::min(64 * kMiB, budget / 16 / resources.shards);
   resources.partitions = settings.max_partitions != 0 ? settings.max_partitions : budget / kBudgetPerPartition;
   resources.groups = settings.max_groups != 0 ? settings.max_groups : budget / kBudgetPerGroup;
   resources.connections = std::min<uint64_t>(
-      settings.max_connections, machine.open_files - ReservedDescriptors(machine.open_files, resources.shards));
+      settings.max_connections, machine.open_files - ReservedDescriptors(machine.open_files, resources.shards, stores));
   return resources;
 }
 

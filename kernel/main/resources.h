@@ -27,13 +27,13 @@ struct Resources {
   uint64_t fetch_session_bytes = 0;
   uint64_t group_bytes = 0;  // members and offsets
   uint64_t cleaner_bytes = 0;
-  uint64_t log_store_bytes = 0;
+  uint64_t log_store_bytes = 0;  // of each
   uint64_t free_heap_bytes = 0;  // that each arena of malloc may keep
   uint64_t partitions = 0;       // replicas on one node
   uint64_t groups = 0;           // consumer groups, and likewise transactional ids
   uint64_t connections = 0;      // of clients
 };
 
-Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine);
+Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine, size_t stores = 1);
 
 }  // namespace chronik::main

@@ -82,6 +82,29 @@ Status AddOptions(config::Loader& loader, const std::string& kind, const std::st
   return loader.schema().AddPluginOptions(kind, name, std::move(specs));
 }
 
+std::vector<host::LoadedPluginPtr> LoadStores(config::Loader& loader, const host::LoadRules& rules) {
+  std::vector<host::LoadedPluginPtr> plugins;
+  for (const std::string& store : loader.store_names()) {
+    const std::string name = loader.PeekStore(store, "plugin");
+    const auto loaded = host::LoadPlugin(rules, name, loader.PeekStore(store, "sha256"));
+    Status usable = loaded.ok() ? StatusOf((*loaded)->log_store()) : Status(loaded.error());
+    if (usable.ok()) usable = AddOptions(loader, "log_store", name, **loaded);
+    usable.ok() ? plugins.push_back(*loaded)
+                : loader.RefuseStore(store, usable.error().message, host::PluginNames(rules.directory));
+  }
+  return plugins;
+}
+
+Status CheckDirectories(const config::Settings& settings) {
+  std::map<std::string, std::string> keys = {{NormalDirectory(settings.broker.data_dir), "broker.data_dir"}};
+  for (const config::StoreSettings& store : settings.stores) {
+    const auto [first, added] = keys.emplace(NormalDirectory(store.directory), store.plugin.kind + ".directory");
+    if (!added)
+      return Error{ErrorCode::kConfig, store.plugin.kind + ".directory: " + first->first + " is also " + first->second};
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<Setup> SetUp(const config::CommandLine& command_line) {
@@ -103,9 +126,13 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
     }
     plugins[kind] = *loaded;
   }
+  std::vector<host::LoadedPluginPtr> store_plugins = LoadStores(loader, rules);
   auto config = loader.Finish();
   if (!config.ok()) return config.error();
   config::Settings settings = config::MakeSettings(*config);
+  CHRONIK_RETURN_IF_ERROR(CheckDirectories(settings));
+  if (command_line.dev && !settings.stores.empty())
+    return Error{ErrorCode::kConfig, "stores: --dev keeps no data, so it cannot use their directories"};
   if (command_line.dev && settings.cluster.enabled)
     return Error{ErrorCode::kConfig,
                  "cluster.enabled: with --dev this node would replace a member, and then delete its data"};
@@ -122,9 +149,10 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
     return Error{ErrorCode::kConfig, "--restore-skip-damaged needs --restore or --restore-from"};
   if (command_line.restore && !plugins.contains("snapshot_sink"))
     return Error{ErrorCode::kConfig, "plugins.snapshot_sink.plugin: --restore needs the sink that holds the archive"};
-  return Setup{*std::move(config),   std::move(settings),
-               std::move(plugins),   command_line.highest_cluster_version,
-               command_line.restore, command_line.restore_skips_damage};
+  return Setup{*std::move(config),      std::move(settings),
+               std::move(plugins),      command_line.highest_cluster_version,
+               command_line.restore,    command_line.restore_skips_damage,
+               std::move(store_plugins)};
 }
 
 host::OptionValues ToOptionValues(const config::PluginSettings& settings) {
@@ -148,9 +176,22 @@ host::InstanceSettings InstanceOf(const config::Settings& all, const config::Plu
   out.kind = settings.kind;
   out.options = ToOptionValues(settings);
   out.data_dir = fs::path(all.broker.data_dir) / settings.kind;
-  const Resources resources = PlanResources(all.broker, ThisMachine());
+  const Resources resources = PlanResources(all.broker, ThisMachine(), 1 + all.stores.size());
   out.memory_budget_bytes = settings.kind == "log_store" ? resources.log_store_bytes : resources.budget_bytes;
   return out;
+}
+
+host::InstanceSettings InstanceOf(const config::Settings& all, const config::StoreSettings& store) {
+  return {.kind = store.plugin.kind,
+          .options = ToOptionValues(store.plugin),
+          .data_dir = fs::path(store.directory) / "log_store",
+          .memory_budget_bytes = InstanceOf(all, all.log_store).memory_budget_bytes,
+          .make_data_dir = false,
+          .metric_labels = {{"store", store.name}}};
+}
+
+std::string NormalDirectory(const std::string& directory) {
+  return (fs::absolute(directory) / "").lexically_normal().parent_path().string();
 }
 
 Result<std::string> ListPlugins(const config::CommandLine& command_line) {

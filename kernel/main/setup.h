@@ -22,6 +22,7 @@ struct Setup {
   std::optional<uint16_t> highest_cluster_version = {};  // --version-compat
   std::optional<std::string> restore = {};               // see CommandLine
   bool restore_skips_damage = false;
+  std::vector<host::LoadedPluginPtr> store_plugins = {};  // by settings.stores
 };
 
 // Reads files and environment, loads the plugins they name, checks all of it. The error holds every problem, one a
@@ -32,6 +33,10 @@ Result<Setup> SetUp(const config::CommandLine& command_line);
 host::OptionValues ToOptionValues(const config::PluginSettings& settings);
 // An instance as a broker makes it, with a data directory of its own below broker.data_dir.
 host::InstanceSettings InstanceOf(const config::Settings& all, const config::PluginSettings& settings);
+
+host::InstanceSettings InstanceOf(const config::Settings& all, const config::StoreSettings& store);
+// Absolute, and without a final slash.
+std::string NormalDirectory(const std::string& directory);
 
 // The output of --list-plugins for the directory that the configuration names.
 Result<std::string> ListPlugins(const config::CommandLine& command_line);

@@ -503,6 +503,28 @@ struct Applier {
     return Done(&editor, ClientSettingsChanged{});
   }
 
+  Result<Applied> operator()(const SetBrokerStorage& c) const {
+    const Broker* known = image.FindBroker(c.node);
+    if (known == nullptr) return UnknownBroker(c.node);
+    Broker broker = *known;
+    broker.storage_classes = c.classes;
+    ImageEditor editor(image);
+    editor.PutBroker(std::move(broker));
+    return Done(&editor, ClusterSettingsChanged{});
+  }
+
+  Result<Applied> operator()(const RenewReplicas& c) const {
+    const TopicPtr before = image.FindTopic(c.id);
+    if (before == nullptr) return UnknownTopic(c.id);
+    Topic topic = *before;
+    for (const auto& [id, member] : c.members) {
+      const Result<Partition*> partition = FindPartition(&topic, id);
+      if (!partition.ok()) return partition.error();
+      if (image.MemberOf(**partition, member.node()) == member) (*partition)->NoteDeparture(member.node());
+    }
+    return Replace(before, std::move(topic));
+  }
+
   Result<Applied> operator()(const ChangeClients& c) const {
     ClientState state = image.clients();
     for (const ClientCommand& command : c.commands) CHRONIK_RETURN_IF_ERROR(state.Apply(command));

@@ -41,6 +41,8 @@ enum class CommandType : uint16_t {
   kSetPrimaryDatacenter = 23,
   kSetMetadataVoters = 24,
   kRenewArchiveLease = 25,
+  kSetBrokerStorage = 26,
+  kRenewReplicas = 27,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -235,6 +237,19 @@ struct FieldWriter {
     out->Put(c.floor.term);
     out->Put(c.floor.next_group);
   }
+  void operator()(const SetBrokerStorage& c) const {
+    Head(CommandType::kSetBrokerStorage);
+    out->Put(c.node);
+    PutStorageClasses(out, c.classes);
+  }
+  void operator()(const RenewReplicas& c) const {
+    Head(CommandType::kRenewReplicas);
+    out->Put(c.id);
+    for (const auto& [partition, member] : c.members) {
+      out->Put(partition);
+      out->Put(member.value);
+    }
+  }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
     PutReplicas(out, reassignment.replicas);
@@ -368,6 +383,16 @@ SetClusterVersion TakeSetClusterVersion(WireReader* in) {
   return c;
 }
 
+RenewReplicas TakeRenewReplicas(WireReader* in) {
+  RenewReplicas c{in->TakeTopicId(), {}};
+  while (in->ok() && in->left() > 0) {
+    const auto partition = in->TakeId<PartitionId>();
+    if (!c.members.empty() && partition <= c.members.rbegin()->first) in->Fail();
+    c.members[partition] = ReplicaId(in->Take<uint64_t>());
+  }
+  return c;
+}
+
 ChangeClients TakeChangeClients(WireReader* in) {
   ChangeClients c;
   while (in->ok() && in->left() > 0) c.commands.push_back(TakeClientCommand(in));
@@ -438,6 +463,23 @@ std::vector<Endpoint> TakeEndpoints(WireReader* in) {
   return endpoints;
 }
 
+void PutStorageClasses(WireWriter* out, const std::vector<StorageClass>& classes) {
+  out->PutCount(classes.size());
+  for (const StorageClass& one : classes) {
+    out->Put(one.name);
+    out->Put(one.entry_bytes_max);
+    out->Put(static_cast<uint8_t>(one.compacts));
+    out->Put(static_cast<uint8_t>(one.available));
+  }
+}
+
+std::vector<StorageClass> TakeStorageClasses(WireReader* in) {
+  std::vector<StorageClass> classes(in->TakeCount(kMaxStorageClasses, kMinStringBytes));
+  for (StorageClass& one : classes)
+    one = {in->TakeString(kMaxHostBytes), in->Take<uint64_t>(), TakeBool(in), TakeBool(in)};
+  return classes;
+}
+
 Status CheckVersion(const Command& command, ClusterVersion current) {
   const auto require = [current](const char* feature) {
     return RequireVersion(current, kSelfManagingVersion, feature);
@@ -457,6 +499,8 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
   if (std::holds_alternative<SetBrokerDatacenter>(command) || std::holds_alternative<StretchCluster>(command) ||
       std::holds_alternative<SetPrimaryDatacenter>(command) || std::holds_alternative<SetMetadataVoters>(command))
     return RequireVersion(current, kDatacenterVersion, "cluster.datacenters");
+  if (std::holds_alternative<SetBrokerStorage>(command) || std::holds_alternative<RenewReplicas>(command))
+    return RequireVersion(current, kStoresVersion, "[[stores]]");
   if (std::holds_alternative<RenewArchiveLease>(command))
     return RequireVersion(current, kArchiveLeaseVersion, "taking over the archive");
   return {};
@@ -510,6 +554,10 @@ Result<Command> DecodeCommand(ByteView bytes) {
     case CommandType::kRenewArchiveLease:
       command = RenewArchiveLease{in.Take<uint64_t>(), {in.TakeId<Term>(), in.TakeId<GroupId>()}};
       break;
+    case CommandType::kSetBrokerStorage:
+      command = SetBrokerStorage{in.TakeId<NodeId>(), TakeStorageClasses(&in)};
+      break;
+    case CommandType::kRenewReplicas: command = TakeRenewReplicas(&in); break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

@@ -30,8 +30,9 @@ inline constexpr uint64_t kMaxGroupId = uint64_t{1} << 62;
 inline constexpr size_t kMaxReplicas = 64;  // of one partition
 inline constexpr size_t kMaxConfigsPerTopic = 256;
 inline constexpr size_t kMaxConfigValueBytes = 32768;
-inline constexpr size_t kMaxHostBytes = 255;  // also rack, datacenter, cluster id and created_by
-inline constexpr size_t kMaxListeners = 16;   // of one broker
+inline constexpr size_t kMaxHostBytes = 255;      // also rack, datacenter, cluster id and created_by
+inline constexpr size_t kMaxListeners = 16;       // of one broker
+inline constexpr size_t kMaxStorageClasses = 64;  // of one broker
 inline constexpr int32_t kMaxProducerIdsPerBlock = 1000000;
 
 // The replicas of one new partition; the first is the preferred leader.
@@ -258,12 +259,34 @@ struct RenewArchiveLease {
   friend bool operator==(const RenewArchiveLease&, const RenewArchiveLease&) = default;
 };
 
+// What all stores of one class on a broker can do.
+struct StorageClass {
+  std::string name;
+  uint64_t entry_bytes_max = 0;
+  bool compacts = false;
+  bool available = false;  // one of them takes new replicas
+  friend bool operator==(const StorageClass&, const StorageClass&) = default;
+};
+
+struct SetBrokerStorage {
+  NodeId node;
+  std::vector<StorageClass> classes;  // without the default class
+  friend bool operator==(const SetBrokerStorage&, const SetBrokerStorage&) = default;
+};
+
+// Gives up replicas whose store is lost. The node stays assigned, and joins each group as a new member.
+struct RenewReplicas {
+  TopicId id;
+  std::map<PartitionId, ReplicaId> members;  // one that has ended already is skipped
+  friend bool operator==(const RenewReplicas&, const RenewReplicas&) = default;
+};
+
 using Command =
     std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs, AllocateProducerIds,
                  SetClusterId, ReassignPartitions, FinishReassignment, SetBrokerLeaving, RetireBroker, SkipIds,
                  SetClusterVersion, SetBrokerConfigs, MovePartitions, UnpinTopic, SetBrokerMaintenance,
                  SetBalancerPaused, SetBrokerListeners, ChangeClients, SetBrokerDatacenter, StretchCluster,
-                 SetPrimaryDatacenter, SetMetadataVoters, RenewArchiveLease>;
+                 SetPrimaryDatacenter, SetMetadataVoters, RenewArchiveLease, SetBrokerStorage, RenewReplicas>;
 
 // Whether the command may be proposed at this cluster version. See RequireVersion.
 Status CheckVersion(const Command& command, ClusterVersion current);

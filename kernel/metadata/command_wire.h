@@ -17,6 +17,8 @@ std::vector<NodeId> TakeReplicas(WireReader* in);
 void PutEndpoints(WireWriter* out, const std::vector<Endpoint>& endpoints);
 std::vector<Endpoint> TakeEndpoints(WireReader* in);
 
+void PutStorageClasses(WireWriter* out, const std::vector<StorageClass>& classes);
+std::vector<StorageClass> TakeStorageClasses(WireReader* in);
 bool TakeBool(WireReader* in);
 MoveCause TakeMoveCause(WireReader* in);
 ReplicationMode TakeReplicationMode(WireReader* in);

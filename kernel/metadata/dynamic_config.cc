@@ -29,6 +29,7 @@ std::vector<ConfigKey> ListDynamicBrokerConfigs() {
             "Bytes per second that this broker's throttled replicas receive while they catch up."),
       Limit(kLeaderThrottledRate, ConfigType::kLong,
             "Bytes per second that this broker's throttled leaders send to replicas that catch up."),
+      Limit(kStoreMoveRate, ConfigType::kLong, "Bytes per second that this broker copies between its log stores."),
       {kCleanerBackoff,
        ConfigType::kLong,
        "15000",

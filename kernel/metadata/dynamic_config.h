@@ -15,6 +15,7 @@ namespace chronik::metadata {
 inline constexpr const char* kMaxConnections = "max.connections";
 inline constexpr const char* kMaxConnectionsPerIp = "max.connections.per.ip";
 inline constexpr const char* kCleanerBackoff = "log.cleaner.backoff.ms";
+inline constexpr const char* kStoreMoveRate = "replica.alter.log.dirs.io.max.bytes.per.second";
 inline constexpr const char* kGroupHeartbeatInterval = "consumer.heartbeat.interval.ms";
 inline constexpr const char* kGroupSessionTimeout = "consumer.session.timeout.ms";
 

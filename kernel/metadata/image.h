@@ -33,6 +33,7 @@ struct Broker {
   std::string datacenter = {};           // empty: none
   ReplicationMode wanted_mode = ReplicationMode::kAsync;  // by its configuration
   bool given_up = false;                                  // by a failover: this data directory takes no part any more
+  std::vector<StorageClass> storage_classes = {};         // besides the default one
   ReplicaId replica() const { return {id, generation}; }
   friend bool operator==(const Broker&, const Broker&) = default;
 };

@@ -21,7 +21,7 @@ constexpr uint32_t kMagic = 0x4d524843;     // "CHRM"
 constexpr uint32_t kFirstWithOrigin = 2;    // Partition::origin, and how often who left has left
 constexpr uint32_t kFirstWithMoves = 3;     // Partition::moves
 constexpr uint32_t kFirstWithSettings = 4;  // the cluster version, and what version 2 added
-constexpr uint32_t kFirstWithLease = 5;     // also Partition::restored_replicas
+constexpr uint32_t kFirstWithLease = 5;     // also Partition::restored_replicas and storage classes
 constexpr size_t kCrcBytes = sizeof(uint32_t);
 constexpr size_t kMaxElements = 100000000;  // of any list; the bytes at hand bound it further
 constexpr size_t kMinBrokerBytes = 8 + 8 + 4 + 4 + 2 + 4 + 4 + 1;
@@ -118,6 +118,7 @@ void TakeBrokers(WireReader* in, uint32_t version, ImageEditor* editor) {
       broker.wanted_mode = TakeReplicationMode(in);
       broker.given_up = TakeBool(in);
     }
+    if (version >= kFirstWithLease) broker.storage_classes = TakeStorageClasses(in);
     if (broker.id <= previous || broker.id > kMaxNodeId) in->Fail();
     previous = broker.id;
     editor->PutBroker(std::move(broker));
@@ -263,6 +264,7 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(broker.datacenter);
     out.Put(static_cast<uint8_t>(broker.wanted_mode));
     out.Put(static_cast<uint8_t>(broker.given_up));
+    if (format >= kFirstWithLease) PutStorageClasses(&out, broker.storage_classes);
   }
   size_t retired = 0;
   image.ForEachRetired([&retired](NodeId, uint32_t) { ++retired; });

@@ -80,6 +80,10 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
     if (const Status allowed = RequireVersion(version, kArchiveVersion, name); !allowed.ok())
       return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   }
+  if (name == "storage.class" && !SameConfigValue(*key, value, key->default_value)) {
+    if (const Status allowed = RequireVersion(version, kStoresVersion, name); !allowed.ok())
+      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  }
   if (key->use != ConfigUse::kRefused || SameConfigValue(*key, value, key->default_value)) return {};
   return Error{ErrorCode::kInvalidConfig,
                std::string(name) + " has no effect in this release yet, so it can only be '" +

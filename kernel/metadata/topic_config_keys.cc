@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of topic configs: names, types and defaults are those of Kafka 4.4, but for home.datacenter; the texts are
-// ours.
+// The table of topic configs: names, types and defaults are those of Kafka 4.4, but for home.datacenter and
+// storage.class; the texts are ours.
 #include <array>
 
 #include "kernel/metadata/topic_config.h"
@@ -252,6 +252,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "How old the end of a compacted topic's partition may be before it is compacted, in ms.",
      {},
      1},
+    {"storage.class", ConfigType::kString, "default", kNoSynonym, kHonoured,
+     "The class of log stores that holds the topic. A change moves its replicas while they serve."},
     {"unclean.leader.election.enable", ConfigType::kBoolean, "false", "unclean.leader.election.enable", kNotYet,
      "Whether a replica that may lack records can become leader. Raft never allows it."},
 });

@@ -33,6 +33,7 @@ struct LocalReplica {
   uint32_t priority = 0;            // position in the assignment; 0 is the preferred leader
   std::optional<DatacenterRoles> roles = {};
   bool rejoined = false;  // the node has left the partition before
+  std::string storage_class = {};
 };
 
 }  // namespace chronik::model

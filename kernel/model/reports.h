@@ -17,13 +17,6 @@
 
 namespace chronik::model {
 
-// A replica on this broker and what its log takes on disk, about.
-struct ReplicaSize {
-  std::string topic;
-  PartitionId partition;
-  uint64_t bytes = 0;
-};
-
 struct DiskSpace {
   int64_t total_bytes = -1;  // -1: not known
   int64_t usable_bytes = -1;

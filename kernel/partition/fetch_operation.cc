@@ -101,7 +101,17 @@ void FetchOperation::OnShardRead() {
   sink_wait_ = {home_.executor.Now() + kFetchPatience,
                 std::ranges::any_of(outcomes_, [](const model::FetchOutcome& o) { return !o.records.empty(); })};
   if (quota_ == 0) return Allot();
-  home_.reads.Acquire(quota_, [self = shared_from_this()] { self->Allot(); });
+  home_.reads.Acquire(quota_, [self = shared_from_this()] {
+    // A disk that hangs must not keep the quota from the other disks.
+    constexpr std::chrono::seconds kQuotaHeldMax{5};
+    self->quota_timer_ = self->home_.executor.Schedule(kQuotaHeldMax, [self] { self->ReleaseQuota(); });
+    self->Allot();
+  });
+}
+
+void FetchOperation::ReleaseQuota() {
+  home_.executor.Cancel(std::exchange(quota_timer_, 0));
+  home_.reads.Release(std::exchange(quota_, 0));
 }
 
 uint64_t FetchOperation::StoreBytesWanted() const {
@@ -196,7 +206,7 @@ void FetchOperation::RoundDone() {
   reading_ = false;
   ShouldAnswer() ? Finish() : WatchAll();
   // By now the connection has sent the records or accounts for them.
-  if (quota_ > 0) home_.reads.Release(std::exchange(quota_, 0));
+  if (quota_ > 0) ReleaseQuota();
 }
 
 // Each partition is asked to tell when it has more than this round saw; one that has already wakes at once. Hence what

@@ -38,6 +38,7 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   void OnShardRead();
   uint64_t StoreBytesWanted() const;
   void Allot();
+  void ReleaseQuota();
   uint64_t Left() const;
   void ReadAgain(size_t item, uint64_t left);
   void OnReadAgain(size_t item, uint64_t left, uint64_t reserved, model::FetchOutcome outcome);
@@ -58,10 +59,11 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   size_t item_ = 0;            // the next to get its part of the limit
   size_t pending_ = 0;         // shards or reads that have not reported back
   uint64_t bytes_ = 0;         // gathered in this round, or reserved for what is being read
-  uint64_t quota_ = 0;         // held of the home shard's ReadQuota
-  bool enough_ = false;        // what comes next in this round waits for another request
-  bool full_ = false;          // max_bytes kept batches out of this round
-  SinkWait sink_wait_;         // of this round
+  Executor::TimerId quota_timer_ = 0;
+  uint64_t quota_ = 0;   // held of the home shard's ReadQuota
+  bool enough_ = false;  // what comes next in this round waits for another request
+  bool full_ = false;    // max_bytes kept batches out of this round
+  SinkWait sink_wait_;   // of this round
   bool reading_ = false;
   bool timed_out_ = false;
   bool watching_ = false;

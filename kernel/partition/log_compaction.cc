@@ -114,7 +114,7 @@ double LogCompaction::Urgency() {
   if (!settings_.compact || pass_ || unreadable_ || !replica_.can_rewrite() || replica_.failed() || replica_.closing())
     return 0;
   if (replica_.damaged() || replica_.raft() == nullptr) return 0;  // until it is repaired, or has started
-  if (executor_.Now() < again_ || archive_.holds_compaction()) return 0;
+  if (paused_ || executor_.Now() < again_ || archive_.holds_compaction()) return 0;
   const WallTime now = executor_.WallNow();
   NoteArchivedTransactions();
   if (TombstonesCanGo(now) || first_.value_or(LogIndex{}) < std::min(wanted_, replica_.applied().index + 1)) return 1;

@@ -51,6 +51,8 @@ class LogCompaction {
   // One at a time. `done` runs once, possibly inside the call.
   void Run(Memory memory, Task done);
   bool running() const { return pass_ != nullptr; }
+  // No pass begins meanwhile.
+  void SetPaused(bool paused) { paused_ = paused; }
   // Before the replica closes. A pass that is under way ends.
   void Stop();
 
@@ -118,7 +120,8 @@ class LogCompaction {
   uint64_t hollow_bytes_ = 0;  // among what was compacted, about
   int failures_ = 0;           // in a row
   Instant again_{};            // not before
-  bool unreadable_ = false;    // a batch is none, here and on every replica
+  bool paused_ = false;
+  bool unreadable_ = false;  // a batch is none, here and on every replica
 
   std::unique_ptr<Pass> pass_;  // under way
   bool ended_ = false;          // what the pass under way finds does not count any more

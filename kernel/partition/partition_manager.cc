@@ -5,6 +5,7 @@
 
 #include "kernel/base/async.h"
 #include "kernel/base/log.h"
+#include "kernel/metadata/topic_name.h"
 #include "kernel/partition/replica_options.h"
 #include "kernel/partition/stale_log_check.h"
 
@@ -12,6 +13,11 @@ namespace chronik::partition {
 namespace {
 
 constexpr std::chrono::seconds kReopenInterval{10};
+
+stores::Need NeedOf(const model::LocalReplica& replica) {
+  return {replica.storage_class, metadata::IsInternalTopic(replica.topic), replica.settings.compact,
+          static_cast<uint64_t>(replica.settings.max_message_bytes)};
+}
 
 }  // namespace
 
@@ -95,9 +101,70 @@ void PartitionManager::Stop(Task done) {
   tier_prober_.Stop();
   retention_timer_.Cancel();
   if (archive_) archive_->Stop();
-  if (slots_.empty()) return done();
   stopped_ = std::move(done);
+  FinishStop();
   for (auto next = slots_.begin(); next != slots_.end();) Step((next++)->first, Input::kShutdown);
+}
+
+void PartitionManager::FinishStop() {
+  if (slots_.empty() && !move_ && stopped_) std::exchange(stopped_, nullptr)();
+}
+
+void PartitionManager::Move(std::shared_ptr<MoveOrder> order, Callback<Status> done) {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  const GroupId group = order->group;
+  const auto slot = slots_.find(group);
+  if (slot == slots_.end() || slot->second.lifecycle.state() != ReplicaLifecycle::State::kOpen ||
+      slot->second.store == &order->to)
+    return done(Error{ErrorCode::kShuttingDown, "the replica is not open"});
+  const auto reopen = [this, group] {
+    if (shard_.Find(group)->replica().raft()->is_relied_on()) shard_.live_nodes.ReportLapse();
+    Step(group, Input::kReopen);
+  };
+  move_ = std::make_unique<LogMove>(shard_, with_.stores, *slot->second.store, std::move(order), reopen,
+                                    [this, done = std::move(done)](const Status& moved) mutable {
+                                      move_.reset();
+                                      done(moved);
+                                      FinishStop();
+                                    });
+}
+
+void PartitionManager::OnStoreState(const stores::Store& store, model::StoreState state) {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  using enum model::StoreState;
+  state == kHung ? void(hung_.insert(&store)) : void(hung_.erase(&store));
+  for (auto next = slots_.begin(); next != slots_.end();) {
+    const auto& [group, slot] = *next++;
+    Partition* const partition = slot.store == &store ? shard_.Find(group) : nullptr;
+    if (partition != nullptr && state == kHung) partition->replicas().HandOver();
+    if (partition != nullptr && state == kFailed)
+      partition->replica().FailForGood({ErrorCode::kStorage, "store '" + store.options().name + "' has failed"});
+    if (state == kOnline && slot.lifecycle.failed()) Step(group, Input::kRetry);
+  }
+}
+
+bool PartitionManager::ProbeLane(const stores::Store& store) {
+  return std::ranges::any_of(shard_.partitions, [&](const auto& each) {
+    return slots_.at(each.first).store == &store && each.second->replica().ProbeLane();
+  });
+}
+
+std::vector<PartitionManager::OpenReplica> PartitionManager::Survey() const {
+  CHRONIK_CHECK_THREAD(shard_.executor);
+  std::vector<OpenReplica> all;
+  for (const auto& [group, slot] : slots_) {
+    const Partition* const partition = shard_.Find(group);
+    if (partition == nullptr) continue;
+    const replica::Replica& replica = partition->replica();
+    const bool running = replica.raft() != nullptr && !replica.failed() && replica.durable_index() > LogIndex{};
+    all.push_back(
+        {{group, slot.store->index(), slot.assignment ? NeedOf(*slot.assignment) : stores::Need{}, replica.log_bytes()},
+         partition->context().topic,
+         partition->context().ref.partition,
+         replica.log_end_offset(),
+         running});
+  }
+  return all;
 }
 
 PartitionManager::Condition PartitionManager::Inspect() const {
@@ -107,7 +174,7 @@ PartitionManager::Condition PartitionManager::Inspect() const {
     const replica::Replica& replica = partition->replica();
     if (replica.failed() || replica.damaged()) {
       condition.faults[group] = model::ReplicaFault::kFailed;
-    } else if (replica.writes_refused()) {
+    } else if (replica.writes_refused() || (!hung_.empty() && hung_.contains(slots_.at(group).store))) {
       condition.faults[group] =
           replica.disk_full() ? model::ReplicaFault::kDiskFull : model::ReplicaFault::kWritesRefused;
     } else if (replica.raft() == nullptr) {
@@ -136,32 +203,41 @@ bool PartitionManager::FailedToOpen(GroupId group) const {
 void PartitionManager::Step(GroupId group, Input input) {
   using Action = ReplicaLifecycle::Action;
   Slot& slot = slots_[group];
+  if (move_ && move_->group() == group && (input == Input::kRemove || input == Input::kShutdown)) move_->Cancel();
   switch (slot.lifecycle.Step(input)) {
     case Action::kOpenLog: return OpenLog(group);
     case Action::kStart: return StartReplica(group, slot);
     case Action::kClose: return Close(group, slot);
     case Action::kDeleteLog: return DeleteLog(group);
     case Action::kUpdate: {
-      const auto assignment = std::move(slot.assignment);
+      const auto& assignment = slot.assignment;
       if (in_doubt_.contains(group)) in_doubt_[group] = *assignment;
       shard_.Find(group)->replicas().SetMembers(*assignment);
       shard_.Find(group)->SetSettings(assignment->settings);
+      if (with_.stores.plain()) slot.assignment.reset();
       return;
     }
     case Action::kNone: break;
   }
   if (slot.lifecycle.finished()) slots_.erase(group);
-  if (slots_.empty() && stopped_) std::exchange(stopped_, nullptr)();
+  FinishStop();
 }
 
 void PartitionManager::OpenLog(GroupId group) {
-  with_.control.Post([this, group] {
-    shard_.executor.Post([this, group, opened = with_.store.OpenGroup(group, shard_.id, true)]() mutable {
+  const model::LocalReplica& assignment = *slots_.at(group).assignment;
+  const uint32_t generation = assignment.self.generation();
+  const auto open = [this, group](const Result<stores::Store*>& store) {
+    if (!store.ok()) return OnFailed(group, store.error());
+    slots_.at(group).store = *store;
+    (*store)->Open(shard_.id, group, true, [this, group](Result<log::OpenedGroup> opened) {
       if (!opened.ok()) return OnFailed(group, opened.error());
       slots_.at(group).log = std::make_unique<log::OpenedGroup>(*std::move(opened));
       Step(group, Input::kOpened);
     });
-  });
+  };
+  auto locate = [=, this, need = NeedOf(assignment)] { with_.stores.Locate(shard_.id, group, generation, need, open); };
+  if (move_ && move_->group() == group && move_->awaits_close()) return move_->Finish(generation, std::move(locate));
+  locate();
 }
 
 void PartitionManager::StartReplica(GroupId group, Slot& slot) {
@@ -169,6 +245,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   const model::LocalReplica& assignment = *slot.assignment;
   replica::Options options =
       ReplicaOptions(settings, shard_, group, with_.peers, with_.entry_bytes_max, with_.random_seed(group));
+  options.entry_bytes_max = std::min<size_t>(options.entry_bytes_max, slot.store->log().caps().max_entry_bytes);
   options.voters = assignment.founders;
   options.raft.self = assignment.self;
   options.raft.priority = assignment.priority;
@@ -180,7 +257,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   if (assignment.rejoined && log->bounds.last_index > LogIndex{}) in_doubt_[group] = assignment;
   auto& partition = shard_.partitions[group];
   partition = std::make_unique<Partition>(
-      shard_.executor, with_.store, shard_.cache, with_.events, with_.metrics, shard_.refused, shard_.producers,
+      shard_.executor, slot.store->log(), shard_.cache, with_.events, with_.metrics, shard_.refused, shard_.producers,
       assignment.ref, assignment.topic, assignment.settings, std::move(options),
       replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log),
       archive_.get());
@@ -203,7 +280,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   }
   if (assignment.priority == 0 && assignment.founders.size() > 1)
     partition->replicas().CampaignSoon(settings.tick, settings.election_ticks);
-  slot.assignment.reset();
+  if (with_.stores.plain()) slot.assignment.reset();
 }
 
 // Anything but corruption may pass, such as a full disk or too many open files.
@@ -211,6 +288,10 @@ void PartitionManager::OnFailed(GroupId group, const Error& error) {
   const model::LocalReplica& assignment = *slots_.at(group).assignment;
   const std::string name = "partition " + assignment.topic + "-" + std::to_string(assignment.ref.partition.value);
   CHRONIK_LOG(kError) << name << " cannot be opened: " << error;
+  if (error.code == ErrorCode::kNotFound) {  // its store is offline; OnStoreState tries again
+    with_.events.OnFailed(group);
+    return Step(group, Input::kFailed);
+  }
   with_.events.OnOpenFailed(group, {error.code, name + ": " + error.message});
   if (error.code != ErrorCode::kCorrupt) to_retry_.insert(group);
   if (!retry_timer_.pending()) {
@@ -229,6 +310,7 @@ void PartitionManager::Close(GroupId group, Slot& slot) {
     // This runs inside the partition, which therefore is destroyed by a task of its own.
     shard_.executor.Post([this, group] {
       const log::GroupHandle handle = shard_.Find(group)->replica().handle();
+      if (!with_.stores.plain()) with_.events.OnLeadershipLost(group);
       shard_.partitions.erase(group);
       --with_.metrics.held();
       CloseLog(group, handle);
@@ -237,18 +319,13 @@ void PartitionManager::Close(GroupId group, Slot& slot) {
 }
 
 void PartitionManager::CloseLog(GroupId group, log::GroupHandle handle) {
-  with_.control.Post([this, group, handle] {
-    with_.store.CloseGroup(handle);
-    shard_.executor.Post([this, group] { Step(group, Input::kClosed); });
-  });
+  slots_.at(group).store->Close(shard_.id, handle, [this, group](const Status&) { Step(group, Input::kClosed); });
 }
 
 void PartitionManager::DeleteLog(GroupId group) {
-  with_.control.Post([this, group] {
-    with_.store.DestroyGroup(group, [this, group](const Status& destroyed) {
-      if (!destroyed.ok()) CHRONIK_LOG(kWarn) << "deleting group " << group << ": " << destroyed.error();
-      shard_.executor.Post([this, group] { Step(group, Input::kDeleted); });
-    });
+  with_.stores.Delete(shard_.id, group, [this, group](const Status& destroyed) {
+    if (!destroyed.ok()) CHRONIK_LOG(kWarn) << "deleting group " << group << ": " << destroyed.error();
+    Step(group, Input::kDeleted);
   });
 }
 

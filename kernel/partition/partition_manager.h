@@ -17,6 +17,7 @@
 #include "kernel/model/node_status.h"
 #include "kernel/model/settings.h"
 #include "kernel/partition/log_cleaner.h"
+#include "kernel/partition/log_move.h"
 #include "kernel/partition/log_scrubber.h"
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/raft_metrics.h"
@@ -33,8 +34,7 @@ class PartitionManager {
   // Everything here outlives the manager.
   struct Dependencies {
     const model::Settings& settings;
-    log::LogStore& store;
-    Executor& control;  // may block
+    stores::StoreSet& stores;
     RaftMetrics& metrics;
     PartitionEvents& events;
     TransactionCoordinators& transactions;
@@ -64,6 +64,21 @@ class PartitionManager {
   // Closes every replica with a checkpoint, and finishes the deletions in progress. No Apply may follow.
   void Stop(Task done);
 
+  // One at a time.
+  void Move(std::shared_ptr<MoveOrder> order, Callback<Status> done);
+  void OnStoreState(const stores::Store& store, model::StoreState state);
+  // Has some replica of that store test this shard's lane. False if none can.
+  bool ProbeLane(const stores::Store& store);
+
+  struct OpenReplica {
+    stores::Resident resident;
+    std::string topic;
+    PartitionId partition;
+    Offset end;
+    bool running = false;  // from a log that has entries
+  };
+  std::vector<OpenReplica> Survey() const;
+
   struct Condition {
     bool opening = false;  // some replica does not take part in its group yet
     std::map<GroupId, model::ReplicaFault> faults;
@@ -76,9 +91,11 @@ class PartitionManager {
 
   struct Slot {
     ReplicaLifecycle lifecycle;
-    // What the replica starts with. Dropped once it runs, so that an idle partition takes less memory.
+    // What the replica starts with. A node with one store drops it once it runs, so that an idle partition takes less
+    // memory.
     std::unique_ptr<model::LocalReplica> assignment;
     std::unique_ptr<log::OpenedGroup> log;  // between opening the log and starting the replica
+    stores::Store* store = nullptr;         // while the log is open
   };
 
   void Step(GroupId group, Input input);
@@ -90,6 +107,7 @@ class PartitionManager {
   void CloseLog(GroupId group, log::GroupHandle handle);
   void DeleteLog(GroupId group);
   void RetainLater();
+  void FinishStop();
 
   ShardState& shard_;
   const Dependencies with_;
@@ -100,6 +118,8 @@ class PartitionManager {
   std::map<GroupId, Slot> slots_;
   std::map<GroupId, model::LocalReplica> in_doubt_;  // see JudgeFoundLog
   std::set<GroupId> to_retry_;
+  std::set<const stores::Store*> hung_;
+  std::unique_ptr<LogMove> move_;
   Timer retry_timer_;
   Timer retention_timer_;
   Task stopped_;

@@ -16,6 +16,10 @@ ReplicaLifecycle::Action ReplicaLifecycle::Step(Input input) {
     case Input::kRetry:
       if (state_ == State::kFailed) state_ = State::kAbsent;
       break;
+    case Input::kReopen:
+      if (state_ != State::kOpen) break;
+      state_ = State::kClosing;
+      return Action::kClose;
     case Input::kShutdown: shutdown_ = true; break;
     case Input::kOpened:
       state_ = State::kOpen;

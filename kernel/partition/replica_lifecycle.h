@@ -19,6 +19,7 @@ class ReplicaLifecycle {
     kAssign,    // the metadata assigns the replica to this node, or changes it
     kRemove,    // the metadata has ended this member of the group
     kRetry,     // try a failed replica again
+    kReopen,    // close an open replica and open it again, for a move to another store
     kShutdown,  // close it and keep its data
     kOpened,    // kOpenLog succeeded
     kFailed,    // kOpenLog or kStart failed

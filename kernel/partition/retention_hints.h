@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What retention remembers of a log, so that it reads neither all that it deletes nor the start of each log at each
-// check. Pure. Compaction changes sizes and timestamps, so a compacted log has no hints.
+// Positions and timestamps in a log, which save retention from reading all that it deletes, and the start of each log
+// at each check. Pure. Compaction changes sizes and timestamps, so a compacted log has no hints.
 #pragma once
 
 #include <algorithm>

@@ -4,7 +4,7 @@ chronik_library(chronik_planner
   SOURCES assignment.cc balance.cc config_plan.cc constraints.cc datacenter_plan.cc datacenter_rule.cc drain.cc even_counts.cc
           even_traffic.cc metadata_voters.cc traffic_meter.cc
           explain_placement.cc failover.cc lag_watch.cc layout.cc leader_returns.cc local_replicas.cc node_watch.cc
-          partition_limits.cc recovery.cc topic_plan.cc upgrade.cc
+          partition_limits.cc recovery.cc storage_rule.cc topic_plan.cc upgrade.cc
   PUBLIC chronik_model chronik_metadata chronik_raft)
 chronik_alone(datacenter_plan.cc topic_plan.cc)
 chronik_test(planner_test SOURCES assignment_test.cc drain_test.cc local_replicas_test.cc LIBS chronik_planner)

@@ -13,6 +13,7 @@
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/datacenter_rule.h"
+#include "kernel/planner/storage_rule.h"
 
 namespace chronik::planner {
 namespace {
@@ -117,6 +118,11 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
   if (names.contains("min.compaction.lag.ms") || names.contains("max.compaction.lag.ms"))
     CHRONIK_RETURN_IF_ERROR(metadata::CheckCompactionLags(after));
   CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.set));
+  if (names.contains("storage.class") || names.contains("cleanup.policy") || names.contains("max.message.bytes")) {
+    const StorageRule storage(image, after);
+    for (const metadata::Partition& partition : topic->partitions)
+      CHRONIK_RETURN_IF_ERROR(storage.Check(partition.replicas));
+  }
   // A tiered topic can be changed through any broker, even one whose sink was removed.
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(after, has_sink || metadata::SettingsOf(topic->configs).tiered));
   return command;

@@ -28,6 +28,7 @@ const char* NameOf(Rule rule) {
     case Rule::kAbsent: return "absent";
     case Rule::kPartitionLimit: return "partition_limit";
     case Rule::kDisk: return "disk";
+    case Rule::kStorageClass: return "storage_class";
     case Rule::kRack: return "rack";
     case Rule::kDatacenter: return "datacenter";
   }

@@ -26,7 +26,8 @@ enum class Rule : uint8_t {
   kPartitionLimit,
   kDisk,
   kRack,
-  kDatacenter
+  kDatacenter,
+  kStorageClass
 };
 
 const char* NameOf(Rule rule);

@@ -28,6 +28,7 @@ std::string TextOf(Rule rule, const Layout::Node& node) {
     case Rule::kAbsent: return "it is down, starting or stopping";
     case Rule::kPartitionLimit: return "it has " + std::to_string(node.replicas) + " replicas (broker.max_partitions)";
     case Rule::kDisk: return "its disk would be too close to balancer.disk_high_percent";
+    case Rule::kStorageClass: return "it has no working store of the topic's storage.class";
     case Rule::kRack: return "the partition would be in fewer racks";
     case Rule::kDatacenter: return "it is in another datacenter, or in none";
     case Rule::kNone: break;

@@ -24,6 +24,7 @@ Layout::Layout(const metadata::MetadataImage& image, const ClusterCondition& con
   rows_.reserve(image.partition_count());  // the nodes point into it
   image.ForEachTopic([&](const metadata::TopicPtr& topic) {
     topics_.push_back(topic.get());
+    storage_.emplace_back(image, topic->configs);
     for (const metadata::Partition& partition : topic->partitions) AddRow(partition, sizes);
   });
   DiscountMovedAway(image);
@@ -133,6 +134,7 @@ Rule Layout::WhyNot(const Row& row, Position from, Position to) const {
   const Constraints stricter{constraints_.replicas_per_node_max, constraints_.disk_high_percent - kDiskMarginPercent};
   const Breaches breaches = stricter.Judge(nodes_[to], RackMates(holders, to, from), row.bytes);
   if (breaches.excluded) return nodes_[to].excluded;
+  if (!storage_[row.topic].IsAvailable(nodes_[to].id)) return Rule::kStorageClass;
   if (breaches.partition_limit) return Rule::kPartitionLimit;
   if (breaches.disk_high) return Rule::kDisk;
   if (nodes_[to].datacenter != nodes_[from].datacenter) return Rule::kDatacenter;
@@ -150,6 +152,7 @@ std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::spa
   for (size_t i = 0; i < nodes_.size(); ++i) {
     const auto node = static_cast<Position>(i);
     if (DatacenterAt(node) != datacenter || std::ranges::count(kept, node) != 0) continue;
+    if (!storage_[row.topic].IsAvailable(nodes_[node].id)) continue;
     const std::pair cost(constraints_.Judge(nodes_[node], RackMates(staying, node, node), row.bytes),
                          nodes_[node].replicas);
     if (cost.first.forbid_a_move() || (best && cost >= best_cost)) continue;

@@ -13,6 +13,7 @@
 
 #include "kernel/model/balance.h"
 #include "kernel/planner/constraints.h"
+#include "kernel/planner/storage_rule.h"
 
 namespace chronik::planner {
 
@@ -92,6 +93,7 @@ class Layout {
   Position PositionOf(NodeId node) const;
 
   const ClusterCondition& condition_;
+  std::vector<StorageRule> storage_;  // by topic
   const Constraints constraints_;
   std::vector<const metadata::Topic*> topics_;
   std::vector<std::string> datacenters_;

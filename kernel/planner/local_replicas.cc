@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "kernel/metadata/dynamic_config.h"
+#include "kernel/metadata/storage_class.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/leader_returns.h"
 
@@ -109,7 +110,8 @@ class ReplicaPlanner {
         .move = partition.moving() ? std::optional(partition.moves) : std::nullopt,
         .priority = static_cast<uint32_t>(std::find(holders.begin(), holders.end(), self_.node()) - holders.begin()),
         .roles = RolesOf(partition, after_),
-        .rejoined = partition.DeparturesOf(self_.node()) > 0};
+        .rejoined = partition.DeparturesOf(self_.node()) > 0,
+        .storage_class = metadata::StorageClassOf(topic.configs)};
   }
 
   const metadata::MetadataImage& before_;

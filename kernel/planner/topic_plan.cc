@@ -9,6 +9,7 @@
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/assignment.h"
 #include "kernel/planner/datacenter_rule.h"
+#include "kernel/planner/storage_rule.h"
 
 namespace chronik::planner {
 namespace {
@@ -26,7 +27,7 @@ struct Range {
 struct Room {
   // Counting reads all partitions, so it is left out unless a node could reach its limit.
   Room(const metadata::MetadataImage& image, const ClusterCondition& condition, const model::BalancerOptions& options,
-       int32_t added)
+       int32_t added, const StorageRule& storage)
       : nodes(TargetsOf(image, condition).nodes),
         constraints{condition.replicas_per_node_max, options.disk_high_percent} {
     if (image.partition_count() + static_cast<size_t>(added) > constraints.replicas_per_node_max) {
@@ -39,6 +40,11 @@ struct Room {
     }
     std::erase_if(nodes,
                   [&image](const Target& node) { return node.excluded == Rule::kLeaving || image.IsGivenUp(node.id); });
+    for (Target& node : nodes) {
+      if (Status suits = storage.Check(node.id); !suits.ok()) unsuited = std::move(suits);
+      if (!storage.IsAvailable(node.id)) node.excluded = Rule::kStorageClass;
+    }
+    std::erase_if(nodes, [&storage](const Target& node) { return !storage.Check(node.id).ok(); });
   }
   bool IsAvailable(NodeId node) const {
     return std::ranges::lower_bound(nodes, node, {}, &Target::id)->excluded == Rule::kNone;
@@ -46,6 +52,7 @@ struct Room {
 
   std::vector<Target> nodes;
   Constraints constraints;
+  Status unsuited;  // why a broker was left out for the topic's storage class
 };
 
 Result<Replicas> Assign(const metadata::MetadataImage& image, const Room& room, const Range& range,
@@ -53,6 +60,7 @@ Result<Replicas> Assign(const metadata::MetadataImage& image, const Room& room, 
   std::vector<Target> nodes = room.nodes;
   std::erase_if(nodes,
                 [&](const Target& node) { return !datacenter.empty() && image.DatacenterOf(node.id) != datacenter; });
+  if (std::ssize(nodes) < replication_factor) CHRONIK_RETURN_IF_ERROR(room.unsuited);
   return AssignReplicas(std::move(nodes), range.count, replication_factor, range.start, range.first, room.constraints);
 }
 
@@ -106,7 +114,9 @@ Result<Replicas> AssignMore(const metadata::MetadataImage& image, const Room& ro
   return AssignInDatacenters(image, room, range, rule.Conform(std::move(counts), home), home);
 }
 
-Status CheckAssignment(const metadata::MetadataImage& image, const Replicas& assignment, const std::string& home) {
+Status CheckAssignment(const metadata::MetadataImage& image, const Replicas& assignment,
+                       const metadata::ConfigMap& configs) {
+  const std::string home = metadata::HomeOf(image, configs);
   const DatacenterRule rule(image);
   for (const std::vector<NodeId>& replicas : assignment) {
     if (replicas.empty()) return Error{ErrorCode::kInvalidReplicaAssignment, "a partition has no replica"};
@@ -124,6 +134,7 @@ Status CheckAssignment(const metadata::MetadataImage& image, const Replicas& ass
       }
     }
     if (image.stretched()) CHRONIK_RETURN_IF_ERROR(rule.Check(replicas, home));
+    CHRONIK_RETURN_IF_ERROR(StorageRule(image, configs).Check(replicas));
   }
   return {};
 }
@@ -156,7 +167,7 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
   CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.configs));
   const std::string home = metadata::HomeOf(image, command.configs);
   if (!topic.assignment.empty()) {
-    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, topic.assignment, home));
+    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, topic.assignment, command.configs));
     command.partitions = Number(topic.assignment, 0);
     return command;
   }
@@ -167,7 +178,8 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
     return Error{ErrorCode::kInvalidPartitionCount, "a topic has 1 to " + std::to_string(kPartitionsPerTopicMax) +
                                                         " partitions, not " + std::to_string(count)};
   }
-  auto replicas = AssignTopic(image, Room(image, condition, settings.balancer, count), {count, start, 0}, factor, home);
+  auto replicas = AssignTopic(image, Room(image, condition, settings.balancer, count, {image, command.configs}),
+                              {count, start, 0}, factor, home);
   if (!replicas.ok()) return replicas.error();
   command.partitions = Number(*std::move(replicas), 0);
   return command;
@@ -191,7 +203,7 @@ Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& im
                                                              std::to_string(request.assignment.size()) +
                                                              " are assigned"};
     }
-    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, request.assignment, metadata::HomeOf(image, topic->configs)));
+    CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, request.assignment, topic->configs));
     // Across datacenters the number includes learners, which the rule of the mode has just checked.
     const size_t factor = topic->partitions.front().replicas.size();
     if (!image.stretched() && request.assignment.front().size() != factor) {
@@ -201,7 +213,7 @@ Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& im
     }
     return metadata::AddPartitions{topic->id, Number(request.assignment, present)};
   }
-  auto replicas = AssignMore(image, Room(image, condition, options, added),
+  auto replicas = AssignMore(image, Room(image, condition, options, added, {image, topic->configs}),
                              {added, topic->partitions.front().group.value, present}, *topic);
   if (!replicas.ok()) return replicas.error();
   return metadata::AddPartitions{topic->id, Number(*std::move(replicas), present)};

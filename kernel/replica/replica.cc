@@ -181,7 +181,8 @@ void Replica::StartGroup() {
   if (b.hard_state.vote == kDisowned) return FailForGood(Disowned());
   state_is_ahead_ = known < applied_.index;
   if (state_is_ahead_ && StateIsOfAnotherHistory()) return Disown();
-  if (options_.peers == nullptr && !Alone())
+  // A replica that has lost its store knows no members, and waits to be recovered.
+  if (options_.peers == nullptr && !Alone() && !raft::Members(raft_->configuration()).empty())
     return FailForGood({ErrorCode::kConfig, "other nodes are in it, and this one is started without cluster.enabled"});
   if (floor_) Step(*floor_);
   if (raft_->configuration() == raft::Configuration{{options_.raft.self}, {}} && (floor_ || !options.awaits_floor))

@@ -45,7 +45,7 @@ groups:
           summary: 'The metadata of {{ $labels.job }} has no leader'
           runbook: docs/troubleshooting.md#chroniknometadataleader
       - alert: ChronikReplicaFault
-        expr: max by (job, kind) (chronik_cluster_health_reasons{kind=~"failed_disk|full_disk|hung_disk|refused_writes|stuck|unreadable_tier"}) > 0
+        expr: max by (job, kind) (chronik_cluster_health_reasons{kind=~"failed_disk|full_disk|hung_disk|refused_writes|store_offline|stuck|unreadable_tier"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -362,7 +362,7 @@ bool Store::TakeTail(Group& group, TailPiece* out) const {
     bytes += entry.meta.size;
     out->entries.push_back(entry);
   }
-  if (out->entries.empty() || group.destroyed) return false;
+  if (out->entries.empty() || group.end == Group::End::kDestroyed) return false;
   out->changes = group.changes;
   out->changed_at = {{run_, group.state.lane}, group.changed_at};
   out->segment = group.SegmentToGrow(out->entries.front().meta.index, options_.segment_bytes);
@@ -474,7 +474,7 @@ int Store::WriteCheckpoint(const GroupPtr& group) {
   FlushMark::Frame changed_at;
   {
     const std::scoped_lock lock(group->mutex);
-    if (!group->checkpoint || group->destroyed) return 0;
+    if (!group->checkpoint || group->end == Group::End::kDestroyed) return 0;
     blob = *group->checkpoint;
     changed_at = {{run_, group->state.lane}, group->changed_at};
   }

@@ -47,8 +47,8 @@ class Group {
   std::string damage;                // found while replaying; the group cannot be opened
   bool open = false;
   bool exists = false;  // something of it was made durable
-  bool destroying = false;
-  bool destroyed = false;  // its files are the flusher's to delete
+  enum class End : uint8_t { kNone, kDestroying, kDestroyed };
+  End end = End::kNone;  // kDestroyed: its files are the flusher's to delete
   // The group moved, but the lane it left has not recorded that yet.
   struct Leave {
     uint32_t lane;

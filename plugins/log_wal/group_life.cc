@@ -61,7 +61,7 @@ Failure Store::OpenGroup(uint64_t id, uint32_t lane_id, bool create, chr_log_gro
   bool moves = false;
   {
     const std::scoped_lock lock(group->mutex);
-    if (group->destroying) return {CHR_E_BUSY, "group " + std::to_string(id) + " is being destroyed", 0};
+    if (group->end != Group::End::kNone) return {CHR_E_BUSY, "group " + std::to_string(id) + " is being destroyed", 0};
     if (group->open) return {CHR_E_EXISTS, "group " + std::to_string(id) + " is open", 0};
     group->open = true;
     moves = group->exists && group->state.lane != lane_id;
@@ -180,8 +180,8 @@ Failure Store::DestroyGroup(uint64_t id, chr_done done) {
   {
     const std::scoped_lock lock(group->mutex);
     if (group->open) return {CHR_E_INVALID, "group " + std::to_string(id) + " is open", 0};
-    if (group->destroying) return {CHR_E_BUSY, "group " + std::to_string(id) + " is being destroyed", 0};
-    group->destroying = true;
+    if (group->end != Group::End::kNone) return {CHR_E_BUSY, "group " + std::to_string(id) + " is being destroyed", 0};
+    group->end = Group::End::kDestroying;
     lane_id = group->state.lane;
   }
   group->failed.store(false);
@@ -191,7 +191,7 @@ Failure Store::DestroyGroup(uint64_t id, chr_done done) {
   if (ready.ok()) ready = RecordLeave(group);
   if (!ready.ok()) {
     const std::scoped_lock lock(group->mutex);
-    group->destroying = false;
+    group->end = Group::End::kNone;
     return ready;
   }
   Lane::Operation operation;
@@ -230,7 +230,7 @@ void Store::Destroyed(const GroupPtr& group) {
   int64_t tail_bytes = 0;
   {
     const std::scoped_lock lock(group->mutex);
-    group->destroyed = true;
+    group->end = Group::End::kDestroyed;
     tail_bytes = group->DropTail();
   }
   AddTailBytes(-tail_bytes);

@@ -471,7 +471,7 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
     }
     if (operation.status < 0 && operation.record.type == RecordType::kDestroy) {
       const std::scoped_lock lock(group.mutex);
-      group.destroying = false;
+      group.end = Group::End::kNone;
     }
     if (operation.status < 0 || !operation.has_record) continue;
     bool dropped = false;

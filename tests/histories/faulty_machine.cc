@@ -53,6 +53,7 @@ struct Control {
   Fault full_disk;
   Fault sink;
   Fault hanging_syncs;
+  Fault failing_syncs;
 };
 
 // The overwritten bytes follow it.
@@ -195,6 +196,7 @@ int Sync(int fd) {
   do {
     ::usleep(kSyncMicroseconds);
   } while (machine.control->hanging_syncs.Hit() != 0);
+  if (machine.control->failing_syncs.Hit() != 0) return Fail(EIO);
   const std::lock_guard lock(machine.disk);
   const struct stat status = StatusOf(fd);
   if (!S_ISDIR(status.st_mode)) {

@@ -20,7 +20,7 @@ class Fault(ctypes.Structure):
 
 
 class Control(ctypes.Structure):
-    _fields_ = (("clock", Fault), ("full_disk", Fault), ("sink", Fault), ("hanging_syncs", Fault))
+    _fields_ = (("clock", Fault), ("full_disk", Fault), ("sink", Fault), ("hanging_syncs", Fault), ("failing_syncs", Fault))
 
 
 class Machine:

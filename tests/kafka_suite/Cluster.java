@@ -208,13 +208,15 @@ final class Cluster {
     private String toml() throws Exception {
       String tls = withTls.isEmpty() ? "" : tls();
       var lines = new ArrayList<>(List.of("cluster.node_id = " + id,
-          "broker.data_dir = \"" + dir.resolve("data" + id) + "\"",
+          "broker.data_dir = \"" + config.logDirs().get(0) + "\"",
           "broker.http_listen = \"127.0.0.1:" + httpPort + "\"", "broker.shards = 2", "balancer.mode = \"off\"",
           "plugins.log_store.journal_file_size = \"1MiB\"",
           "groups.consumer_protocol = " + config.getList("group.coordinator.rebalance.protocols").contains("consumer"),
           // Kafka's followers always serve reads. Only its selector sends consumers to their racks.
           "broker.fetch_from_followers = "
               + (config.getString("broker.rack") == null || config.getString("replica.selector.class") != null)));
+      for (int i = 1; i < config.logDirs().size(); i++)
+        lines.add("stores.disk%d = { directory = '%s', journal_file_size = '1MiB' }".formatted(i, config.logDirs().get(i)));
       SETTINGS.lines()
           .map(line -> (line + " ").split(" ", -1))
           .forEach(row -> lines.add(row[1] + " = \"" + config.values().get(row[0]) + row[2] + "\""));

@@ -136,6 +136,10 @@ public final class Hooks {
         "CONTROLLER", "controller.quorum.voters", "3000@localhost:1", "listeners", listener + "://localhost:0",
         "inter.broker.listener.name", listener, "listener.security.protocol.map",
         "CONTROLLER:PLAINTEXT," + listener + ":" + config.brokerSecurityProtocol()));
+    var directories = new ArrayList<String>();
+    for (int i = 0; i < config.numDisksPerBroker(); i++)
+      directories.add(org.apache.kafka.test.TestUtils.tempDirectory().getAbsolutePath());
+    settings.put("log.dirs", String.join(",", directories));
     settings.putAll(config.serverProperties());
     settings.putAll(config.perServerOverrideProperties().getOrDefault(id, Map.of()));
     settings.put("group.consumer.assignment.interval.ms", "0");

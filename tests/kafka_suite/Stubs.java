@@ -18,6 +18,7 @@ import org.apache.kafka.controller.*;
 import org.apache.kafka.metadata.*;
 import org.apache.kafka.server.IntegrationTestUtils;
 import org.apache.kafka.server.authorizer.*;
+import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.mockito.*;
 import org.mockito.stubbing.Answer;
 import scala.Option;
@@ -51,6 +52,28 @@ final class Stubs {
         .flatMap(found -> found.partitions().stream().filter(p -> p.partitionIndex() == index).findAny());
   }
 
+  /** A manager whose logs tell only their directories. */
+  private static Object logs(Cluster.Node node, Class<?> manager) {
+    return stub(manager, call -> {
+      String method = call.getMethod().getName();
+      if (method.startsWith("getLog$default")) return false;
+      if (!method.equals("getLog")) return UNKNOWN;
+      TopicPartition partition = call.getArgument(0);
+      var replica = new TopicPartitionReplica(partition.topic(), partition.partition(), node.config.nodeId());
+      var found = Cluster.current.admin().describeReplicaLogDirs(List.of(replica)).all().get().get(replica);
+      var log = Optional.ofNullable(found.getCurrentReplicaLogDir()).map(parent -> log(parent, partition));
+      return call.getMethod().getReturnType() == Optional.class ? log : Option.apply(log.orElse(null));
+    });
+  }
+
+  private static UnifiedLog log(String parent, TopicPartition partition) {
+    return stub(UnifiedLog.class, call -> switch (call.getMethod().getName()) {
+      case "dir" -> new java.io.File(parent, partition.toString());
+      case "parentDir" -> parent;
+      default -> UNKNOWN;
+    });
+  }
+
   static BrokerServer broker(Cluster.Node node) {
     Answer<Object> port = call -> node.ports.get(call.<ListenerName>getArgument(0).value());
     var sockets =
@@ -65,6 +88,7 @@ final class Stubs {
     });
     return stub(BrokerServer.class, call -> switch (call.getMethod().getName()) {
       case "config" -> node.config;
+      case "logManager", "replicaManager" -> logs(node, call.getMethod().getReturnType());
       case "boundPort" -> port.answer(call);
       case "socketServer" -> sockets;
       case "metadataCache" -> cache;

@@ -17,6 +17,7 @@ cmake --build "$work/build" --parallel "$(nproc)" --target package
 "$work/prefix/bin/chronik-plugin-check" "$plugin"
 "$work/prefix/bin/chronik-cluster-conformance" "$plugin" --option memtable_size=1MiB
 
+CHRONIK_TEST_OTHER_STORE=$plugin ctest --test-dir build/release -R '^store_moves_test$' --output-on-failure --no-tests=error
 export CHRONIK_TEST_LOG_STORE=$plugin
 unshare --map-root-user --mount ctest --test-dir build/release -C rocksdb -L '^rocksdb$' --output-on-failure --no-tests=error
 suites='clients|groups|transactions|cluster|reassign|membership|lost_majority|cluster_compaction|log_start|faults|all_features'

@@ -42,7 +42,10 @@ class SimFile final : public File {
     return Finish("disk.read", SimDisk::Kind::kRead, position, size, error);
   }
   int SyncData() override {
-    if (!disk_.Delay(mount_, SimDisk::Kind::kSync)) return EIO;
+    const Duration stall = path_.starts_with(disk_.stalled_directory_)
+                               ? disk_.directory_stalled_until_ - disk_.scheduler_.Now()
+                               : Duration(0);
+    if (!disk_.Delay(mount_, SimDisk::Kind::kSync, stall)) return EIO;
     ++disk_.counts_.syncs;
     if (disk_.scheduler_.random().OneIn(disk_.settings_.sync_error_one_in)) disk_.FailNextSync();
     if (disk_.scheduler_.random().OneIn(disk_.settings_.misdirect_one_in)) disk_.MisdirectNextSync();
@@ -149,7 +152,7 @@ std::unique_ptr<FileSystem> SimDisk::View() { return std::make_unique<SimMount>(
 // Whatever is under way in the present mount fails now.
 void SimDisk::EndMount() {
   ++mount_;
-  stalled_until_ = Instant{};
+  stalled_until_ = directory_stalled_until_ = Instant{};
   for (const Scheduler::Ticket& ticket : std::exchange(delayed_, {})) scheduler_.Wake(ticket);
 }
 
@@ -188,6 +191,12 @@ void SimDisk::Stall(Duration duration) {
   stalled_until_ = std::max(stalled_until_, scheduler_.Now() + duration);
 }
 
+void SimDisk::StallSyncs(std::string directory, Duration duration) {
+  ++counts_.stalls;
+  stalled_directory_ = std::move(directory);
+  directory_stalled_until_ = scheduler_.Now() + duration;
+}
+
 void SimDisk::FailNextSync() {
   ++counts_.sync_errors;
   disk_->FailNextSync();
@@ -222,10 +231,10 @@ Duration SimDisk::Latency(Kind kind) {
   return latency;
 }
 
-bool SimDisk::Delay(uint64_t mount, Kind kind) {
+bool SimDisk::Delay(uint64_t mount, Kind kind, Duration at_least) {
   if (mount != mount_) return false;
   disk_->LimitBytes(settings_.limit_bytes);
-  const Duration latency = Latency(kind);
+  const Duration latency = std::max(Latency(kind), at_least);
   if (latency == Duration(0)) return true;
   const Scheduler::Ticket ticket = Scheduler::NextWait();
   delayed_.push_back(ticket);

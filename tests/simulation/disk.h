@@ -77,6 +77,8 @@ class SimDisk {
   void Replace(std::shared_ptr<chronik_log_wal::FaultyDisk> disk);
   // Every operation waits until then.
   void Stall(Duration duration);
+  // Likewise, but only the syncs of files under that directory.
+  void StallSyncs(std::string directory, Duration duration);
   void FailNextSync();
   void MisdirectNextSync();
   // In a random file, page cache and platter alike; its path, or nothing.
@@ -92,7 +94,7 @@ class SimDisk {
   enum class Kind : uint8_t { kRead, kWrite, kSync, kName };
 
   // Half of the time an operation of a mount takes; called before and after its effect. False: the mount is gone.
-  bool Delay(uint64_t mount, Kind kind);
+  bool Delay(uint64_t mount, Kind kind, Duration at_least = {});
   Duration Latency(Kind kind);
   int Note(const char* kind, const std::string& path, uint64_t a, uint64_t b, int error);
   void EndMount();
@@ -105,6 +107,8 @@ class SimDisk {
   uint64_t mount_ = 0;
   bool crashed_ = false;
   Instant stalled_until_{};
+  std::string stalled_directory_;
+  Instant directory_stalled_until_{};
   std::vector<Scheduler::Ticket> delayed_;
 };
 

@@ -112,6 +112,9 @@ constexpr Mutant kMutants[] = {
     {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 6},
     {"hung_disk_is_healthy", "clients wait while health is good", "swarm:one-node,lasting-fault", 20, 1},
     {"safe_to_stop_ignores_links", "the others cannot reach each other", "swarm:safe-stop", 60, 1},
+    {"empty_store_is_trusted", "logs are created anew on an unmounted disk", "swarm:store-faults", 60, 1},
+    {"old_store_is_trusted", "one disk comes back from a snapshot", "swarm:store-faults", 60, 1},
+    {"move_forgets_the_tail", "a move drops the entries that came after its copy", "swarm:stores", 60, 1},
 };
 
 }  // namespace

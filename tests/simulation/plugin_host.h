@@ -20,6 +20,7 @@ namespace chronik::sim {
 struct PluginOptions {
   std::map<std::string, int64_t> numbers;
   std::map<std::string, std::string> texts;
+  std::string data_dir = "/data";
 };
 
 class SimHost {
@@ -47,7 +48,7 @@ class SimHost {
 
   Process& process_;
   const PluginOptions options_;
-  const std::string data_dir_ = "/data";
+  const std::string data_dir_ = options_.data_dir;
   FatalHook on_fatal_;
   uint64_t fatal_reports_ = 0;
   std::string fatal_reason_;

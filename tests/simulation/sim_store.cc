@@ -14,7 +14,7 @@ namespace chronik::sim {
 namespace {
 
 // The disk that the plugin instance which is being created shall have.
-thread_local SimDisk* g_disk = nullptr;
+thread_local std::function<std::unique_ptr<chronik_log_wal::FileSystem>()> g_disk;
 
 // A completion of the ABI that a simulated thread waits for.
 class Completion {
@@ -62,12 +62,12 @@ chr_error NewError() {
 
 }  // namespace
 
-SimStore::SimStore(Process& process, SimDisk& disk, PluginOptions options) : host_(process, std::move(options)) {
+SimStore::SimStore(Process& process, SimDisk& disk, PluginOptions options) : host_(process, options) {
   table_ = PluginTable();
   table_.destroy_group = &DestroyGroup;
   const auto create = [&] {
     chr_error error = NewError();
-    g_disk = &disk;
+    g_disk = [&] { return options.data_dir == "/data" ? disk.Mount() : disk.View(); };
     const chr_status status = Plugin().create(host_.get(), CHR_LOG_STORE_1, &self_, &error);
     g_disk = nullptr;
     CHRONIK_CHECK(status == CHR_OK) << error.message;
@@ -110,7 +110,7 @@ namespace chronik_log_wal {
 // In place of posix_file_system.cc.
 std::unique_ptr<FileSystem> MakePosixFileSystem() {
   CHRONIK_CHECK(chronik::sim::g_disk != nullptr) << "only SimStore creates the plugin here";
-  return chronik::sim::g_disk->Mount();
+  return chronik::sim::g_disk();
 }
 
 }  // namespace chronik_log_wal

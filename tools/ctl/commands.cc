@@ -9,6 +9,7 @@
 #include "kernel/config/nearest.h"
 #include "tools/ctl/command_kinds.h"
 #include "tools/ctl/plugin.h"
+#include "tools/ctl/store.h"
 #include "tools/ctl/support.h"
 #include "tools/ctl/upgrade.h"
 #include "tools/ctl/user.h"
@@ -394,6 +395,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddCluster(app.get(), line);
   AddBalance(app.get(), line);
   AddDatacenters(app.get(), line);
+  AddStores(app.get(), line);
   AddArchive(app.get(), line);
   AddDataCommands(app.get(), line);
   AddUsers(app.get(), line);

@@ -21,6 +21,7 @@
 #include "kernel/metadata/snapshot.h"
 #include "kernel/replica/checkpoint.h"
 #include "kernel/server/shard.h"
+#include "kernel/stores/catalog.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
@@ -58,14 +59,15 @@ struct OfflineStore::Impl {
   std::unique_ptr<host::PluginInstance> plugin;
   std::optional<log::OpenedGroup> opened;
 
-  void Start(const main::Setup& setup, const std::filesystem::path& directory) {
+  void Start(const host::LoadedPluginPtr& loaded, const config::PluginSettings& options,
+             const std::filesystem::path& directory) {
     services = {&lane, &metrics, &tasks, {}};
-    const host::LoadedPluginPtr& loaded = setup.plugins.at("log_store");
+
     const auto table = loaded->log_store();
     if (!table.ok()) Throw(table.error());
     host::InstanceSettings settings;
     settings.kind = "log_store";
-    settings.options = main::ToOptionValues(setup.settings.log_store);
+    settings.options = main::ToOptionValues(options);
     settings.data_dir = directory;
     store = std::make_unique<log::LogStore>(std::vector<Executor*>{&lane});
     auto created = host::PluginInstance::Create(loaded, CHR_LOG_STORE_1, services, std::move(settings));
@@ -99,13 +101,19 @@ struct OfflineStore::Impl {
     });
     return read.get_future().get();
   }
+  ~Impl() {
+    Close();
+    if (plugin) (void)plugin->Stop(kStopPatience).ok();
+    lane.Stop();
+  }
+
   void Close() {
     if (opened) store->CloseGroup(opened->handle);
     opened.reset();
   }
 };
 
-OfflineStore::OfflineStore(const Globals& globals) : impl_(std::make_unique<Impl>()) {
+OfflineStore::OfflineStore(const Globals& globals) : impl_(stores_.emplace_back(std::make_unique<Impl>()).get()) {
   SetLogLevel(LogLevel::kWarn);
   const std::filesystem::path directory = std::filesystem::path(DataDirectory(globals)) / "log_store";
   if (!std::filesystem::is_directory(directory))
@@ -113,24 +121,47 @@ OfflineStore::OfflineStore(const Globals& globals) : impl_(std::make_unique<Impl
   ActAsOwnerOf(directory);
   const auto setup = main::SetUp(BrokersCommandLine(globals));
   if (!setup.ok()) throw Failure(kUsage, setup.error().message);
-  impl_->Start(*setup, directory);
+  impl_->Start(setup->plugins.at("log_store"), setup->settings.log_store, directory);
+  StartOthers(*setup);
 }
 
-OfflineStore::~OfflineStore() {
-  impl_->Close();
-  if (impl_->plugin) (void)impl_->plugin->Stop(kStopPatience).ok();
-  impl_->lane.Stop();
+void OfflineStore::StartOthers(const main::Setup& setup) {
+  const auto record = Open(stores::kRecordGroup);
+  if (!record.ok()) return record.error().code == ErrorCode::kNotFound ? void() : Throw(record.error());
+  const auto catalog =
+      record->checkpoint_damage ? *record->checkpoint_damage : stores::DecodeCatalog(record->checkpoint);
+  if (!catalog.ok()) Throw(catalog.error());
+  const std::vector<config::StoreSettings>& configured = setup.settings.stores;
+  for (const auto& [name, entry] : *catalog) {
+    const auto found = std::ranges::find(configured, name, &config::StoreSettings::name);
+    Impl* store = nullptr;
+    if (found != configured.end() && !entry.logs.empty()) {
+      store = stores_.emplace_back(std::make_unique<Impl>()).get();
+      store->Start(setup.store_plugins[found - configured.begin()], found->plugin,
+                   main::InstanceOf(setup.settings, *found).data_dir);
+    }
+    for (const auto& [group, generation] : entry.logs) elsewhere_[group] = store;
+  }
 }
+
+OfflineStore::~OfflineStore() = default;
 
 std::vector<GroupId> OfflineStore::Groups() {
-  auto groups = impl_->store->ListGroups();
+  auto groups = stores_.front()->store->ListGroups();
   if (!groups.ok()) Throw(groups.error());
+  std::erase_if(*groups, [this](GroupId group) { return group == stores::kRecordGroup || elsewhere_.contains(group); });
+  for (const auto& [group, store] : elsewhere_) groups->push_back(group);
   std::sort(groups->begin(), groups->end());
   return *std::move(groups);
 }
 
 Result<log::OpenedGroup> OfflineStore::Open(GroupId group) {
   impl_->Close();
+  Impl* const store = elsewhere_.contains(group) ? elsewhere_.at(group) : stores_.front().get();
+  if (store == nullptr)
+    throw Failure(kUsage,
+                  "group " + std::to_string(group.value) + " is in one of [[stores]]; give the broker's --config");
+  impl_ = store;
   auto opened = impl_->store->OpenGroup(group, ShardId(0), false);
   if (opened.ok()) impl_->opened = *opened;
   return opened;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,6 +12,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
 #include "kernel/log/log_store.h"
+#include "kernel/main/setup.h"
 #include "kernel/metadata/image.h"
 #include "tools/ctl/command.h"
 
@@ -37,7 +39,11 @@ class OfflineStore {
 
  private:
   struct Impl;
-  std::unique_ptr<Impl> impl_;
+  void StartOthers(const main::Setup& setup);
+
+  std::vector<std::unique_ptr<Impl>> stores_;  // the first is the default one
+  std::map<GroupId, Impl*> elsewhere_;         // null if that store is not configured
+  Impl* impl_;                                 // of the open group
 };
 
 }  // namespace chronik::ctl

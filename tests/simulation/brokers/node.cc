@@ -49,7 +49,13 @@ Node::~Node() { CHRONIK_CHECK(end_ == End::kStopped) << "a broker's process ends
 void Node::Start() {
   PluginOptions options = StoreOptions();
   for (const auto& [name, value] : context_.store_options) options.numbers[name] = value;
-  store_ = std::make_unique<SimStore>(process_, disk_, std::move(options));
+  store_ = std::make_unique<SimStore>(process_, disk_, options);
+  std::vector<Executor*> shards;
+  for (const auto& shard : shards_) shards.push_back(shard.get());
+  for (const auto& [name, storage_class] : context_.other_stores) {
+    options.data_dir = DirectoryOfStore(name);
+    other_stores_.try_emplace(name, process_, disk_, options, shards);
+  }
   files_ = disk_.View();
   store_->host().OnFatal(
       [this](chr_status, std::string_view why) { Fatal(Error{ErrorCode::kStorage, std::string(why)}); });
@@ -126,6 +132,8 @@ broker::BrokerNode::Environment Node::MakeEnvironment() {
   for (const auto& shard : shards_) environment.shards.push_back(shard.get());
   environment.control = &control_;
   environment.store = log_.get();
+  for (auto& [name, store] : other_stores_)
+    environment.other_stores.push_back(store.options(name, context_.other_stores.at(name)));
   environment.sink = sink_.get();
   environment.random_id = [this] {
     TopicId id;
@@ -180,6 +188,7 @@ void Node::Kill(uint64_t seen_percent) {
 // No partition is being opened, and none will be: its network is silent.
 bool Node::Quiet() const {
   if (control_.busy() || control_.queued() != 0) return false;
+  if (!std::ranges::all_of(other_stores_, [](const auto& store) { return store.second.quiet(); })) return false;
   return std::all_of(shards_.begin(), shards_.end(),
                      [](const auto& shard) { return !shard->busy() && shard->queued() == 0; });
 }
@@ -197,6 +206,7 @@ void Node::TakeDown() {
 }
 
 void Node::StopStore() {
+  for (auto& [name, store] : other_stores_) store.Stop();
   control_.Post([this] {
     store_->Stop();
     end_ = End::kStopped;

@@ -14,6 +14,7 @@
 
 #include "kernel/broker/broker_node.h"
 #include "kernel/sink/test_sink.h"
+#include "tests/simulation/brokers/other_store.h"
 #include "tests/simulation/brokers/transport.h"
 #include "tests/simulation/executor.h"
 #include "tests/simulation/sim_store.h"
@@ -38,6 +39,7 @@ struct NodeContext {
   std::map<std::string, int64_t> store_options = {};                                 // instead of the usual ones
   // Optional: runs on the control thread, between the starts of the log store and of the broker.
   std::function<void(log::LogStore&, Executor& lane, model::Life&)> before_start = {};
+  std::map<std::string, std::string> other_stores = {};  // their classes, by name
 };
 
 class Node {
@@ -91,6 +93,7 @@ class Node {
   Endpoint endpoint_;
   std::unique_ptr<SimStore> store_;
   std::unique_ptr<log::LogStore> log_;
+  std::map<std::string, OtherStore> other_stores_;
   std::unique_ptr<sink::TestSink> sink_;
   std::unique_ptr<broker::BrokerNode> broker_;
   bool retired_ = false;

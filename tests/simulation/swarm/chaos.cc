@@ -48,6 +48,7 @@ void Chaos::Run(Duration duration) {
   Watch();
   traffic_.Start();
   traffic_.Repeat(400ms, [this] { Operate(world_); });
+  if (world_.Has(Feature::kStores)) traffic_.Repeat(500ms, [this] { MoveBetweenStores(world_); });
   faults_.Start(world_.random().Between(100ms, 400ms));
   if (world_.datacenters && world_.Has(Feature::kNetwork)) world_.datacenters->StartFaults();
   StartDiskFaults();

@@ -26,6 +26,7 @@ enum class Feature : uint8_t {
   kDatacenters,
   kVersions,   // begins at an older cluster version, and is upgraded among the faults
   kMinInsync,  // a topic needs all its replicas
+  kStores,     // three on each node, between which replicas move
   kOneNode,
   // Faults
   kCrashes,
@@ -37,7 +38,9 @@ enum class Feature : uint8_t {
   kSinkFaults,
   kSinkOutage,   // lasts until the disks are full
   kLongAbsence,  // of a node, beyond delete.retention.ms
-  // Operators' actions
+  kStoreFaults,  // one store fills, hangs, fails, or comes back empty or old
+  kMoveCrashes,  // the power fails at each write of a move between stores
+                 // Operators' actions
   kConfigs,
   kDeleteRecords,
   kTopics,  // are created, extended and deleted

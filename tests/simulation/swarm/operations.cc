@@ -78,6 +78,24 @@ bool ChangeConfigs(World& world, const Ledger::Partition& partition) {
   return Configure(world, partition.topic, {{"cleanup.policy", "delete"}, {"remote.storage.enable", "false"}});
 }
 
+bool ChangeStores(World& world, const Ledger::Partition& partition) {
+  Random& random = world.random();
+  if (!random.OneIn(3)) return SetStorageClass(world, partition.topic, random.OneIn(3) ? "default" : "fast");
+  if (random.OneIn(2)) {
+    const bool draining = random.OneIn(2);
+    return world.client
+        .Administer<void>(
+            world.client.AnySlot(),
+            [draining](broker::Admin& admin, auto answer) { admin.SetStoreDraining("a", draining, answer); })
+        .ok();
+  }
+  const model::DirectoryChoice choice{
+      partition.ref.group, std::make_shared<std::string>(brokers::DirectoryOfStore(random.OneIn(2) ? "a" : "b"))};
+  return Succeeded(world.client.Call<model::Errors>(
+      world.client.AnySlot(),
+      [choice](broker::Broker& broker, auto answer) { broker.admin.ChooseDirectories({choice}, answer); }));
+}
+
 bool DeleteSomeRecords(World& world, const Ledger::Partition& partition) {
   const auto end = static_cast<uint64_t>(world.ledger.AckedEnd(partition.ref.group).value);
   return DeleteRecords(world, partition.ref, Offset(static_cast<int64_t>(world.random().Below(end + 1))));
@@ -149,6 +167,10 @@ void CreateTopics(World& world) {
   EnableTiering(world, kTieredTopic);
 }
 
+bool SetStorageClass(World& world, const std::string& topic, const std::string& name) {
+  return Configure(world, topic, {{"storage.class", name}});
+}
+
 bool EnableTiering(World& world, const std::string& topic) {
   return Configure(world, topic,
                    {{"cleanup.policy", "delete"},
@@ -174,6 +196,11 @@ bool DeleteTopic(Client& client, TopicId topic) {
 void ForgetTopic(World& world, TopicId topic) {
   std::erase_if(world.ledger.partitions, [topic](const auto& known) { return known.second.ref.topic == topic; });
   world.doomed_topics.push_back(topic);
+}
+
+void MoveBetweenStores(World& world) {
+  const model::PartitionRef ref = world.AnyPartition();
+  if (ChangeStores(world, {ref, world.ledger.partitions.at(ref.group).topic})) world.Exercised(Feature::kStores);
 }
 
 void Operate(World& world) {

@@ -20,6 +20,8 @@ void ForgetTopic(World& world, TopicId topic);
 
 // Runs one random command of those that the run has drawn.
 void Operate(World& world);
+void MoveBetweenStores(World& world);
+bool SetStorageClass(World& world, const std::string& topic, const std::string& name);
 // Upgrades all nodes and finalizes, unless that is done.
 void FinishUpgrade(World& world);
 // Restarts the node, so that it reads its settings again.

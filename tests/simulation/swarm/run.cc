@@ -25,7 +25,8 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kEmptiedSink, &EmptiedSink}, {Feature::kSecondCopy, &SecondCopy},
                                {Feature::kBackup, &BackToBackup},     {Feature::kForcedRecovery, &ForcedRecovery},
                                {Feature::kFailover, &Failover},       {Feature::kLastingFault, &LastingFault},
-                               {Feature::kSafeStop, &SafeStop},       {Feature::kCalm, &Calm}};
+                               {Feature::kSafeStop, &SafeStop},       {Feature::kStoreFaults, &StoreFaults},
+                               {Feature::kMoveCrashes, &MoveCrashes}, {Feature::kCalm, &Calm}};
   for (size_t i = 1; i < scenes.size(); ++i) std::swap(scenes[i], scenes[world.random().Below(i + 1)]);
   // Corruption may stay unnoticed, so no scene follows that leaves a single copy.
   scenes.push_back({Feature::kCorruptDisk, &CorruptDisk});
@@ -89,6 +90,7 @@ class Swarm {
     for (const TopicId topic : std::exchange(world_.doomed_topics, {}))
       client.Await("a topic is not deleted",
                    [&] { return !world_.cluster.NewestImage()->FindTopic(topic) || DeleteTopic(client, topic); });
+    if (world_.Has(Feature::kStores)) AwaitStores(world_);
     Audit(world_);
     AwaitArchived(world_);
     client.Sleep(1ms);  // throws if the audit's last step has failed

@@ -14,6 +14,12 @@ void LongAbsence(World& world, Traffic& traffic);
 void CorruptDisk(World& world, Traffic& traffic);
 void SinkOutage(World& world, Traffic& traffic);
 
+// store_scenes.cc
+void StoreFaults(World& world, Traffic& traffic);
+void MoveCrashes(World& world, Traffic& traffic);
+// Until every store is online, no replica moves, and each has one log.
+void AwaitStores(World& world);
+
 // health_scenes.cc
 void LastingFault(World& world, Traffic& traffic);
 void SafeStop(World& world, Traffic& traffic);

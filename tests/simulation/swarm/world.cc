@@ -25,19 +25,22 @@ World::World(uint64_t seed, std::optional<Features> given)
   }
   Configure(cluster, [this](size_t slot) { return sinks[slot]; });
   Housekeep();
+  if (Has(Feature::kStores)) RepairStores();
 }
 
 // A partition survives the loss of a disk only with three voters.
 std::string World::DrawShape() {
   if (Has(Feature::kOneNode)) return "a";
   if (!Has(Feature::kDatacenters)) return Has(Feature::kDecommission) || random().OneIn(3) ? "aaaa" : "aaa";
-  const bool loses_disks = Has(Feature::kReplaceDisk) || Has(Feature::kCorruptDisk) || Has(Feature::kOldCopy);
+  const bool loses_disks =
+      Has(Feature::kReplaceDisk) || Has(Feature::kCorruptDisk) || Has(Feature::kOldCopy) || Has(Feature::kStoreFaults);
   return loses_disks || Has(Feature::kDecommission) ? "aabbcc" : "aabb";
 }
 
 void World::Configure(brokers::Cluster& machines, const std::function<Bucket*(size_t slot)>& sink_of) {
   machines.SetStandalone(machines.size() == 1);
   machines.ExpectDisturbances();
+  if (Has(Feature::kStores)) machines.SetOtherStores({{"a", "fast"}, {"b", "fast"}});
   // The reserve for full disks is a share of a journal file, and has to hold more than a few frames.
   if (Has(Feature::kSinkOutage)) machines.SetStoreOptions({{"journal_file_size", 2 << 20}, {"segment_size", 16 << 10}});
   machines.AdjustSettings([this, sink_of](model::Settings& settings) {
@@ -71,6 +74,25 @@ void World::Adjust(model::Settings& settings) const {
                        .traffic_floor = 2000};
   if (Has(Feature::kBalancer)) settings.rack = std::to_string(settings.node_id.value / 2);
   if (datacenters && settings.clustered()) datacenters->Adjust(settings);
+}
+
+// Nothing but a scene takes a store's data, so any other verdict on its label is a false alarm.
+void World::RepairStores() {
+  scheduler.After(500ms, [this] { RepairStores(); });
+  for (size_t slot = 0; slot < cluster.size() && repairs_stores; ++slot) {
+    brokers::Node* const node = cluster.serving(slot);
+    if (node == nullptr) continue;
+    node->broker().admin().DescribeStores([this, slot, boot = node->boot()](const model::StoreReports& stores) {
+      scheduler.After(1ms, [=, this] {
+        for (const model::StoreReport& store : stores) {
+          if (!repairs_stores || cluster.node(slot) == nullptr || cluster.node(slot)->boot() != boot) return;
+          if (store.state == model::StoreState::kFailed) cluster.Kill(slot, brokers::Cluster::Loss::kProcess, 50ms);
+          if (store.state > model::StoreState::kFailed)
+            cluster.Violate("a sound store is " + std::string(NameOf(store.state)));
+        }
+      });
+    });
+  }
 }
 
 void World::Housekeep() {

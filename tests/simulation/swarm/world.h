@@ -58,6 +58,7 @@ class World {
 
   Ledger ledger;
   HealthOracle health{cluster};
+  bool repairs_stores = true;          // an operator restarts a node whose store has failed
   std::vector<TopicId> doomed_topics;  // their deletion has begun
   uint64_t last_number = 0;            // of records and transactions
   uint64_t acked = 0;
@@ -68,6 +69,7 @@ class World {
   void Configure(brokers::Cluster& machines, const std::function<Bucket*(size_t slot)>& sink_of);
   void Adjust(model::Settings& settings) const;
   void Housekeep();
+  void RepairStores();
 
   std::deque<brokers::Cluster> other_clusters_;
   std::deque<Client> other_clients_;

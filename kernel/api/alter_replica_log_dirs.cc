@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// AlterReplicaLogDirs (key 34): `kafka-reassign-partitions.sh` with `log_dirs`. It answers once the moves are decided.
+#include "kernel/protocol/generated/alter_replica_log_dirs.h"
+
+#include "kernel/api/errors.h"
+#include "kernel/api/lookup.h"
+#include "kernel/api/table.h"
+
+namespace chronik::api {
+namespace {
+
+int16_t CodeOfDirectoryChoice(const std::optional<Error>& error) {
+  if (!error) return 0;
+  if (error->code == ErrorCode::kNotFound) return protocol::ToInt16(protocol::KafkaError::kLogDirNotFound);
+  if (error->code == ErrorCode::kUnknownPartition) return protocol::ToInt16(protocol::KafkaError::kReplicaNotAvailable);
+  return ToCode(error->code);
+}
+
+}  // namespace
+
+void HandleAlterReplicaLogDirs(CallPtr call) {
+  protocol::AlterReplicaLogDirsRequest request;
+  if (!call->Decode(&request)) return;
+  broker::Broker& broker = call->broker;
+  const int16_t denied = call->access.Check(kAlterCluster);
+  protocol::AlterReplicaLogDirsResponse response;
+  std::vector<model::DirectoryChoice> choices;
+  for (auto& directory : request.dirs) {
+    const auto path = std::make_shared<const std::string>(std::move(directory.path));
+    for (const auto& topic : directory.topics) {
+      const metadata::TopicPtr known = broker.cluster.image()->FindTopic(topic.name);
+      auto& result = response.results.emplace_back();
+      result.topic_name = topic.name;
+      for (const int32_t partition : topic.partitions) {
+        result.partitions.push_back({partition, denied});
+        const bool exists = known && FindPartition(*known, partition).ok();
+        choices.push_back({exists ? known->partitions[partition].group : GroupId{}, path});
+      }
+    }
+  }
+  if (denied != 0) return call->Reply(response);
+  call->access.NoteChange("choose the log directories of " + std::to_string(choices.size()) + " replicas");
+  broker.admin.ChooseDirectories(std::move(choices), [call = std::move(call), response = std::move(response)](
+                                                         const model::Errors& errors) mutable {
+    auto error = errors.begin();
+    for (auto& topic : response.results) {
+      for (auto& partition : topic.partitions) partition.error_code = CodeOfDirectoryChoice(*error++);
+    }
+    call->Reply(response);
+  });
+}
+
+}  // namespace chronik::api

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/store_mover.h"
+
+#include <numeric>
+#include <ranges>
+
+#include "kernel/base/gather.h"
+#include "kernel/base/log.h"
+#include "kernel/metadata/dynamic_config.h"
+#include "kernel/metadata/topic_name.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::milliseconds kReplanDelay{200};
+constexpr std::chrono::seconds kReplanInterval{5};
+constexpr std::chrono::seconds kMoveRetryPause{10};
+
+}  // namespace
+
+bool MayRebalance(const Context& context) {
+  return context.settings.balancer.mode == model::BalancerOptions::Mode::kFull &&
+         !context.state().image->balancer_paused();
+}
+
+void StoreMover::Wake() {
+  if (!context_.serving() || !context_.stores.loaded() || std::exchange(woken_, true)) return;
+  timer_.Start(kReplanDelay, [this] { Survey([this](const Replicas& replicas) { Replan(replicas); }); });
+}
+
+void StoreMover::Survey(Callback<Replicas> done) {
+  using Part = std::vector<partition::PartitionManager::OpenReplica>;
+  auto join = [this, done = std::move(done)](std::vector<Part> parts) mutable {
+    Replicas all;
+    for (auto& replica : parts | std::views::join) {
+      const GroupId group = replica.resident.group;
+      if (replica.resident.store == context_.stores.HomeOf(group))
+        all.emplace(group, std::move(replica));  // else it has just moved
+    }
+    done(std::move(all));
+  };
+  GatherAll<Part>(managers_.size(), std::move(join), [this](size_t i, Callback<Part> slot) {
+    CallOn(context_.shards.at(ShardId(i)).executor, context_.executor, std::move(slot),
+           [&manager = *managers_[i]](auto answer) { answer(manager.Survey()); });
+  });
+}
+
+stores::MovePlan StoreMover::Plan(const Replicas& replicas) const {
+  std::vector<stores::Resident> residents;
+  for (const auto& [group, replica] : replicas) {
+    if (!context_.stores.loaded()) break;
+    stores::Resident& resident = residents.emplace_back(replica.resident);
+    resident.need.pin = context_.stores.PinOf(group);
+    if (current_ && current_->group == group) resident.moving_to = current_->to.index();
+  }
+  // A store may refuse records although its figures show room.
+  std::vector<stores::Candidate> candidates = context_.stores.Candidates();
+  for (stores::Candidate& store : candidates) {
+    if (store.state == model::StoreState::kFull) store.space = {std::max<int64_t>(store.space.total_bytes, 1), 0};
+  }
+  return stores::Placement(std::move(candidates), context_.settings.balancer.disk_high_percent)
+      .Plan(std::move(residents), MayRebalance(context_));
+}
+
+void StoreMover::Replan(const Replicas& replicas) {
+  using enum stores::StoreSet::Fate;
+  if (!context_.serving()) return;
+  woken_ = false;
+  timer_.Start(kReplanInterval, [this] { Wake(); });
+  context_.stores.Sweep([&](GroupId group) {
+    if (replicas.contains(group)) return replicas.at(group).running ? kRunning : kUnknown;
+    return planner::FindStrayGroups(*context_.state().image, {group}, context_.self()).obsolete.empty() ? kUnknown
+                                                                                                        : kObsolete;
+  });
+  const stores::MovePlan plan = Plan(replicas);
+  blocked_ = std::reduce(plan.blocked.begin(), plan.blocked.end());
+  queue_ = {plan.moves.begin(), plan.moves.end()};
+  std::erase_if(failures_, [this](const auto& failed) {
+    return std::ranges::count(queue_, failed.first, &stores::MovePlan::Move::group) == 0;
+  });
+  if (!current_) return MoveNext();
+  current_->bytes_per_second = Rate();
+  const bool wanted =
+      !queue_.empty() && queue_.front().group == current_->group && queue_.front().to == current_->to.index();
+  if (!wanted && replicas.contains(current_->group)) current_->cancelled = true;
+}
+
+uint64_t StoreMover::Rate() const {
+  const auto dynamic = metadata::DynamicInteger(*context_.state().image, context_.self(), metadata::kStoreMoveRate);
+  return dynamic ? static_cast<uint64_t>(*dynamic) : context_.settings.recovery_bytes_per_second;
+}
+
+void StoreMover::MoveNext() {
+  for (; !queue_.empty() && !current_; queue_.pop_front()) {
+    const auto [group, to] = queue_.front();
+    const stores::StoreSet::Member& target = context_.stores.members()[to];
+    const bool rests =
+        failures_.contains(group) && context_.executor.Now() - failures_.at(group).time < kMoveRetryPause;
+    if (rests || target.state != model::StoreState::kOnline || !context_.stores.BeginCopy(to, group)) continue;
+    current_ = std::make_shared<partition::MoveOrder>(group, *target.store);
+    current_->bytes_per_second = Rate();
+    const partition::ShardState& shard = context_.shards.of(group);
+    CallOn<Status>(
+        shard.executor, context_.executor, [this](const Status& status) { OnMoved(status); },
+        [&manager = *managers_[shard.id.value], order = current_](auto answer) {
+          manager.Move(order, std::move(answer));
+        });
+  }
+}
+
+void StoreMover::OnMoved(const Status& status) {
+  const auto order = std::exchange(current_, nullptr);
+  context_.stores.Release(order->to.index(), order->group);
+  if (!context_.serving()) return;
+  const metadata::MetadataImage& image = *context_.state().image;
+  if (const auto place = image.FindGroup(order->group)) {
+    const std::string what = "the move of " + image.FindTopic(place->topic)->name + "-" +
+                             std::to_string(place->partition.value) + " to store '" + order->to.options().name + "'";
+    if (status.ok()) {
+      CHRONIK_LOG(kInfo) << what << " is done: " << order->copied_bytes.load() << " bytes";
+    } else if (status.error().code != ErrorCode::kShuttingDown) {
+      failures_[order->group] = {context_.executor.Now(), what + " fails: " + status.error().message};
+    }
+  }
+  Wake();
+  MoveNext();
+}
+
+std::string StoreMover::obstacle() const {
+  if (!failures_.empty()) return failures_.begin()->second.message;
+  return blocked_ == 0 ? ""
+                       : std::to_string(blocked_) + " replicas should move, but no store of their class can take them";
+}
+
+void StoreMover::Describe(Callback<model::StoreReports> done) {
+  Survey([this, done = std::move(done)](const Replicas& replicas) mutable {
+    const stores::StoreSet& set = context_.stores;
+    const stores::MovePlan plan = Plan(replicas);
+    model::StoreReports reports;
+    for (const stores::StoreSet::Member& member : set.members()) {
+      const stores::StoreOptions options = member.store ? member.store->options() : stores::StoreOptions{};
+      reports.push_back({member.name, options.storage_class, options.plugin, options.directory, member.state,
+                         member.detail, set.loaded() && set.catalog().at(member.name).draining,
+                         set.plain() && options.space ? options.space() : member.space, member.replicas.size(),
+                         plan.blocked[reports.size()]});
+    }
+    for (const auto& [group, replica] : replicas) {
+      reports[replica.resident.store].replicas.push_back({replica.topic, replica.partition, replica.resident.bytes});
+      if (set.plain() && !metadata::IsInternalTopic(replica.topic)) ++reports.front().assigned;
+    }
+    for (const auto& [group, to] : plan.moves) {
+      const auto& replica = replicas.at(group);
+      const bool begun = current_ && current_->group == group;
+      reports[to].replicas.push_back(
+          {replica.topic, replica.partition, begun ? current_->copied_bytes.load() : 0, true,
+           std::max<int64_t>(0, replica.end.value - (begun ? current_->copied_offset.load() : 0))});
+    }
+    // A replica is closed for the last step of its move, and until it has opened again.
+    const metadata::MetadataImage& image = *context_.state().image;
+    for (size_t i = 0; i < reports.size(); ++i) {
+      for (const GroupId group : set.members()[i].replicas) {
+        const auto place = replicas.contains(group) ? std::nullopt : image.FindGroup(group);
+        if (!place) continue;
+        const std::string& topic = image.FindTopic(place->topic)->name;
+        reports[i].replicas.push_back({topic, place->partition});
+        if (current_ && current_->group == group && current_->to.index() != i)
+          reports[current_->to.index()].replicas.push_back({topic, place->partition, current_->copied_bytes, true});
+      }
+    }
+    std::erase_if(reports, [](const model::StoreReport& store) {
+      return store.state == model::StoreState::kMissing && store.assigned == 0;
+    });
+    done(std::move(reports));
+  });
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/controller/store_service.h"
+
+#include "kernel/base/gather.h"
+#include "kernel/health/conditions.h"
+#include "kernel/metadata/storage_class.h"
+#include "kernel/metadata/topic_name.h"
+
+namespace chronik::controller {
+namespace {
+
+constexpr std::chrono::seconds kStoreTickInterval{1};
+constexpr std::chrono::seconds kStorageRegistrationTimeout{10};
+
+std::vector<metadata::StorageClass> ClassesOf(const std::vector<stores::Candidate>& stores) {
+  using enum model::StoreState;
+  std::vector<metadata::StorageClass> classes;
+  for (const stores::Candidate& store : stores) {
+    if (store.state == kMissing || store.storage_class == metadata::kDefaultStorageClass) continue;
+    auto known = std::ranges::find(classes, store.storage_class, &metadata::StorageClass::name);
+    if (known == classes.end()) known = classes.insert(known, {store.storage_class, UINT64_MAX, true, false});
+    known->entry_bytes_max = std::min(known->entry_bytes_max, store.entry_bytes_max);
+    known->compacts = known->compacts && store.compacts;
+    known->available = known->available || ((store.state == kOnline || store.state == kStarting) && !store.draining);
+  }
+  return classes;
+}
+
+}  // namespace
+
+void StoreService::Start(const std::vector<GroupId>& stored_groups) {
+  Environment& environment = context_.environment;
+  context_.stores.Start(stored_groups, {[&environment] { return environment.random_seed(kMetaGroup); },
+                                        [this](const auto& member) { OnState(member); },
+                                        [&environment](const Error& error) { environment.on_fatal(error); }});
+  if (!context_.stores.plain()) Tick();
+}
+
+void StoreService::Stop() {
+  timer_.Cancel();
+  register_timer_.Cancel();
+  mover_.Stop();
+  context_.stores.Stop();
+}
+
+void StoreService::OnImage() {
+  const metadata::ClusterVersion version = metadata_.image()->cluster_version();
+  if (version < metadata::kStoresVersion) return;
+  context_.stores.Enable(version);
+  Register();
+  mover_.Wake();
+}
+
+void StoreService::Tick() {
+  timer_.Start(kStoreTickInterval, [this] { Tick(); });
+  context_.stores.Tick();
+  rebuilder_.Tick();
+  for (const stores::StoreSet::Member& member : context_.stores.members()) {
+    Export(member);
+    if (member.state == model::StoreState::kHung || member.state == model::StoreState::kMissing)
+      OnState(member);  // a hand-over may have failed
+  }
+}
+
+void StoreService::OnState(const stores::StoreSet::Member& member) {
+  for (const auto& shard : context_.shards) {
+    if (!member.store) break;
+    shard->executor.Post([&manager = *managers_[shard->id.value], &store = *member.store, state = member.state] {
+      manager.OnStoreState(store, state);
+    });
+  }
+  Register();
+  mover_.Wake();
+}
+
+void StoreService::Register() {
+  const metadata::Broker* const self = metadata_.image()->FindBroker(context_.self());
+  if (registering_ || self == nullptr || metadata_.image()->cluster_version() < metadata::kStoresVersion ||
+      self->storage_classes == ClassesOf(context_.stores.Candidates()))
+    return;
+  registering_ = true;
+  register_timer_.Start(Duration(0), [this] {
+    const metadata::SetBrokerStorage command{context_.self(), ClassesOf(context_.stores.Candidates())};
+    metadata_.Propose(command, kStorageRegistrationTimeout, [this](const Result<metadata::Effect>&) {
+      if (context_.stopping()) return;
+      register_timer_.Start(kStoreTickInterval, [this] {
+        registering_ = false;
+        Register();
+      });
+    });
+  });
+}
+
+void StoreService::Export(const stores::StoreSet::Member& member) {
+  host::MetricsRegistry* const metrics = context_.environment.metrics;
+  if (metrics == nullptr) return;
+  const auto set = [&](const char* name, const char* help, auto value) {
+    metrics->Gauge(name, help, {{"store", member.name}}).Set(static_cast<double>(value));
+  };
+  set("chronik_store_online", "Whether the log store takes records", member.state == model::StoreState::kOnline);
+  set("chronik_store_replicas", "Replicas in the log store, without those of internal topics", member.replicas.size());
+  if (member.space.total_bytes < 0) return;
+  set("chronik_store_total_bytes", "Size of the log store's disk", member.space.total_bytes);
+  set("chronik_store_available_bytes", "Free space of the log store's disk", member.space.usable_bytes);
+}
+
+// --- health
+
+// Internal topics need no compaction: their coordinators shorten their logs themselves.
+void StoreService::CheckTopics() {
+  const metadata::MetadataImage& image = *context_.state().image;
+  if (std::exchange(checked_changes_, image.changes()) == image.changes()) return;
+  const std::vector<stores::Candidate> stores = context_.stores.Candidates();
+  std::map<std::string, model::Finding> first_by_kind;
+  image.ForEachTopic([&](const metadata::TopicPtr& topic) {
+    const std::string wanted = metadata::StorageClassOf(topic->configs);
+    const auto compacts = [&](const stores::Candidate& store) {
+      return store.storage_class == wanted && store.compacts;
+    };
+    const auto is_here = [this](const metadata::Partition& p) { return planner::IsHeldBy(p, context_.self()); };
+    if (std::ranges::any_of(stores, compacts) || metadata::IsInternalTopic(topic->name) ||
+        std::ranges::none_of(topic->partitions, is_here))
+      return;
+    const auto add = [&](health::Kind kind, const std::string& text) {
+      first_by_kind.emplace(kind.name, health::Found(kind, "topic '" + topic->name + "' " + text));
+    };
+    if (std::ranges::count(stores, wanted, &stores::Candidate::storage_class) == 0) {
+      add("store_placement", "has storage.class '" + wanted + "', which this node lacks; it uses the default class");
+    } else if (metadata::SettingsOf(topic->configs).compact) {
+      add("not_compacted",
+          "has cleanup.policy=compact, but the log store cannot rewrite entries: this node never compacts it");
+    }
+  });
+  topic_findings_.clear();
+  for (const auto& [kind, finding] : first_by_kind) topic_findings_.push_back(finding);
+}
+
+std::vector<model::Finding> StoreService::findings() {
+  CheckTopics();
+  std::vector<model::Finding> all = monitor_.findings();
+  all.insert(all.end(), topic_findings_.begin(), topic_findings_.end());
+  if (std::string obstacle = mover_.obstacle(); !obstacle.empty())
+    all.push_back(health::Found("store_placement", std::move(obstacle)));
+  return all;
+}
+
+// --- operators
+
+Result<size_t> StoreService::Find(const std::string& name) const {
+  if (!context_.serving()) return ShuttingDown();
+  const auto& members = context_.stores.members();
+  const auto found = std::ranges::find(members, name, &stores::StoreSet::Member::name);
+  if (found == members.end()) return Error{ErrorCode::kNotFound, "this broker has no store '" + name + "'"};
+  if (context_.stores.plain()) return Error{ErrorCode::kPolicyViolation, "this broker has no other store"};
+  CHRONIK_RETURN_IF_ERROR(
+      metadata::RequireVersion(metadata_.image()->cluster_version(), metadata::kStoresVersion, "[[stores]]"));
+  if (!context_.stores.loaded()) return ShuttingDown();
+  return static_cast<size_t>(found - members.begin());
+}
+
+void StoreService::SetDraining(const std::string& name, bool draining, Callback<Status> done) {
+  const Result<size_t> store = Find(name);
+  if (!store.ok()) return done(store.error());
+  const model::StoreState state = context_.stores.members()[*store].state;
+  if (draining && !model::IsReadable(state))
+    return done(Error{ErrorCode::kPolicyViolation,
+                      "store '" + name + "' is " + NameOf(state) + ", and cannot be read; replace it instead"});
+  context_.stores.SetDraining(*store, draining, std::move(done));
+  OnImage();
+}
+
+void StoreService::Replace(const std::string& name, bool accept_loss, Callback<Status> done) {
+  const Result<size_t> store = Find(name);
+  store.ok() ? rebuilder_.Replace(*store, accept_loss, std::move(done)) : done(store.error());
+}
+
+void StoreService::ChooseDirectories(const std::vector<model::DirectoryChoice>& choices, Callback<model::Errors> done) {
+  GatherAll(choices.size(), std::move(done),
+            [&](size_t i, auto slot) { ChooseDirectory(choices[i], ToError<void>(std::move(slot))); });
+  mover_.Wake();
+}
+
+// As in Kafka, the choice also holds for a replica that a reassignment has yet to bring.
+void StoreService::ChooseDirectory(const model::DirectoryChoice& choice, Callback<Status> done) {
+  const auto& members = context_.stores.members();
+  const auto member = std::ranges::find_if(
+      members, [&](const auto& m) { return m.store && m.store->options().directory == *choice.directory; });
+  if (member == members.end()) return done(Error{ErrorCode::kNotFound, "no store has that directory"});
+  if (member->state != model::StoreState::kOnline) return done(Error{ErrorCode::kStorage, "that store is offline"});
+  const metadata::MetadataImage& image = *context_.state().image;
+  const Error absent{ErrorCode::kUnknownPartition, "this broker has no replica of the partition"};
+  const auto place = image.FindGroup(choice.group);
+  if (!place) return done(absent);
+  const metadata::TopicPtr topic = image.FindTopic(place->topic);
+  const Status outcome =
+      planner::IsHeldBy(topic->partitions[place->partition.value], context_.self()) ? Status() : absent;
+  if (!context_.stores.loaded()) return done(outcome);  // there is only this store
+  const metadata::TopicSettings settings = context_.topic_defaults.For(*topic, image);
+  const stores::Need need{metadata::StorageClassOf(topic->configs), metadata::IsInternalTopic(topic->name),
+                          settings.compact, static_cast<uint64_t>(settings.max_message_bytes)};
+  if (!stores::Placement(context_.stores.Candidates(), 100).Suits(member->store->index(), need))
+    return done(Error{ErrorCode::kInvalidReplicaAssignment, "that store is draining, or not of the topic's class"});
+  context_.stores.Pin(
+      choice.group, member->store->index(),
+      [outcome, done = std::move(done)](const Status& pinned) mutable { done(pinned.ok() ? outcome : pinned); });
+}
+
+}  // namespace chronik::controller

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/main/other_store.h"
+
+#include "kernel/main/check_plugins.h"
+
+namespace chronik::main {
+
+model::DiskSpace SpaceOf(const std::filesystem::path& directory) {
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(directory, error);
+  if (error) return {};
+  return {static_cast<int64_t>(space.capacity), static_cast<int64_t>(space.available)};
+}
+
+OtherStore::OtherStore(const Setup& setup, size_t index, host::HostServices services, std::vector<Executor*> shards)
+    : setup_(setup),
+      settings_(setup.settings.stores[index]),
+      loaded_(setup.store_plugins[index]),
+      services_(std::move(services)),
+      log_(std::move(shards)),
+      control_("store-" + std::to_string(index + 1)) {
+  services_.tasks = &tasks_;
+  services_.on_fatal = [](const auto&...) {};  // the broker asks for the failure
+}
+
+Status OtherStore::Create(std::optional<host::CheckLevel> level) {
+  auto created =
+      host::PluginInstance::Create(loaded_, CHR_LOG_STORE_1, services_, InstanceOf(setup_.settings, settings_));
+  if (!created.ok()) return Error{created.error().code, settings_.plugin.kind + ": " + created.error().message};
+  plugin_.Fill(*std::move(created), *loaded_->log_store(), level, services_);
+  CHRONIK_RETURN_IF_ERROR(log_.Attach(plugin_.table(), plugin_.self()));
+  return CheckStore(setup_.settings, log_, &settings_);
+}
+
+stores::StoreOptions OtherStore::options() {
+  const std::string directory = NormalDirectory(settings_.directory);
+  const auto start = [this] {
+    const Status made = host::MakePrivateDirectory(InstanceOf(setup_.settings, settings_).data_dir);
+    return made.ok() ? plugin_.Start(log_.sink()) : made;
+  };
+  return {settings_.name,
+          settings_.storage_class,
+          settings_.plugin.plugin,
+          directory,
+          &log_,
+          &control_,
+          [directory] { return SpaceOf(directory); },
+          start,
+          [this] { return plugin_->failure(); }};
+}
+
+void OtherStore::BeginStop() {
+  control_.Post([this] {
+    plugin_.Stop();
+    stopped_.set_value();
+  });
+}
+
+bool OtherStore::AwaitStop(std::chrono::steady_clock::time_point deadline) {
+  if (stopped_.get_future().wait_until(deadline) != std::future_status::ready) {
+    CHRONIK_LOG(kWarn) << "store '" << settings_.name << "' does not stop";
+    return false;
+  }
+  control_.Stop();
+  return !plugin_ || !plugin_->abandoned();
+}
+
+}  // namespace chronik::main

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reports on the log stores of a node, for operators and DescribeLogDirs.
+#pragma once
+
+#include <array>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "kernel/model/reports.h"
+
+namespace chronik::model {
+
+enum class StoreState : uint8_t {
+  kStarting,
+  kUnused,  // the cluster version is too low
+  kOnline,
+  kFull,  // this state and the next end by themselves
+  kHung,
+  kFailed,   // until the node restarts
+  kMissing,  // it has replicas, but is not configured any more
+  kEmpty,    // this state and the next two end when an operator replaces the store
+  kOld,
+  kForeign,
+};
+
+inline const char* NameOf(StoreState state) {
+  constexpr std::array kNames = {"starting", "unused",  "online", "full", "hung",
+                                 "failed",   "missing", "empty",  "old",  "foreign"};
+  return kNames.at(static_cast<size_t>(state));
+}
+
+inline bool IsReadable(StoreState state) { return state == StoreState::kOnline || state == StoreState::kFull; }
+
+struct StoredReplica {
+  std::string topic;
+  PartitionId partition;
+  uint64_t bytes = 0;
+  bool incoming = false;  // it is moving here from another store
+  int64_t lag = 0;        // the offsets that an incoming copy lacks
+};
+
+struct StoreReport {
+  std::string name;
+  std::string storage_class = {};
+  std::string plugin = {};
+  std::string directory = {};
+  StoreState state = StoreState::kOnline;
+  std::string detail = {};  // why it is not online
+  bool draining = false;
+  DiskSpace space = {};
+  size_t assigned = 0;                       // replicas, open or not, without those of internal topics
+  size_t blocked = 0;                        // of them: those that should leave and cannot
+  std::vector<StoredReplica> replicas = {};  // a closed one has no size
+};
+using StoreReports = std::vector<StoreReport>;
+
+// AlterReplicaLogDirs
+struct DirectoryChoice {
+  GroupId group;
+  std::shared_ptr<const std::string> directory;
+};
+
+}  // namespace chronik::model

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/stores/placement.h"
+
+#include <random>
+
+#include <gtest/gtest.h>
+
+namespace chronik::stores {
+namespace {
+
+Candidate Disk(const char* storage_class, int64_t free) {
+  return {.storage_class = storage_class, .space = {1000, free}};
+}
+
+TEST(StorePlacementTest, SpreadsAClassByFreeSpace) {
+  std::vector stores = {Disk("default", 1000), Disk("fast", 900), Disk("fast", 300)};
+  for (int i = 0; i < 40; ++i) ++stores[Placement(stores, 80).Choose({"fast"}).value_or(0)].replicas;
+  EXPECT_EQ(stores[1].replicas, 30U);
+  EXPECT_EQ(stores[2].replicas, 10U);
+}
+
+TEST(StorePlacementTest, OnlyAClassThatTheNodeLacksFallsBack) {
+  std::vector stores = {Disk("default", 500), Disk("fast", 900), Disk("default", 900)};
+  stores[1].state = model::StoreState::kEmpty;
+  const Placement placement(stores, 80);
+  EXPECT_EQ(placement.Choose({"fast"}), std::nullopt);
+  EXPECT_EQ(placement.Choose({"other"}), 2U);
+  EXPECT_EQ(placement.Choose({.storage_class = "default", .internal = true}), kDefaultStore);
+}
+
+TEST(StorePlacementTest, ADrainWaitsForAStoreThatSuits) {
+  std::vector stores = {Disk("default", 500), Disk("default", 900)};
+  stores[0].draining = true;
+  stores[1].compacts = false;
+  const MovePlan plan = Placement(stores, 80)
+                            .Plan({{GroupId(2), 0, {"default"}, 10},
+                                   {GroupId(3), 0, {"default", false, true}, 10},
+                                   {GroupId(4), 0, {"default"}, 899}},
+                                  false);
+  ASSERT_EQ(plan.moves.size(), 1U);
+  EXPECT_EQ(plan.moves[0].group, GroupId(2));
+  EXPECT_EQ(plan.blocked[0], 2U);
+}
+
+TEST(StorePlacementTest, PlansEndAndFillNoDisk) {
+  size_t moves = 0;
+  for (uint32_t seed = 0; seed < 500; ++seed) {
+    std::mt19937 random(seed);
+    std::vector stores = {Disk("default", 1000), Disk("default", 1000), Disk("fast", 1000), Disk("fast", 1000)};
+    stores[random() % 4].draining = random() % 2 == 0;
+    std::vector<Resident> residents;
+    for (uint64_t i = 0; i < 20; ++i) {
+      Resident& added =
+          residents.emplace_back(Resident{GroupId(i), random() % 4, {random() % 2 == 0 ? "fast" : "default"}});
+      added.bytes = random() % (stores[added.store].space.usable_bytes / 2 + 1);
+      if (random() % 5 == 0) added.need.pin = random() % 4;
+      stores[added.store].space.usable_bytes -= static_cast<int64_t>(added.bytes);
+    }
+    for (int round = 0;; ++round) {
+      ASSERT_LT(round, 10) << seed;
+      const MovePlan plan = Placement(stores, 80).Plan(residents, true);
+      if (plan.moves.empty()) break;
+      for (const auto& [group, to] : plan.moves) {
+        Resident& moved = residents[group.value];
+        stores[std::exchange(moved.store, to)].space.usable_bytes += static_cast<int64_t>(moved.bytes);
+        ASSERT_GE(stores[to].space.usable_bytes -= static_cast<int64_t>(moved.bytes), 30) << seed;
+        ASSERT_EQ(stores[to].storage_class, moved.need.storage_class) << seed;
+        ++moves;
+      }
+    }
+  }
+  EXPECT_GT(moves, 1000U);
+}
+
+}  // namespace
+}  // namespace chronik::stores

@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/stores/store_set.h"
+
+#include <algorithm>
+
+#include "kernel/base/gather.h"
+#include "kernel/base/log.h"
+
+namespace chronik::stores {
+namespace {
+
+using enum model::StoreState;
+
+bool IsRunning(model::StoreState state) { return model::IsReadable(state) || state == kHung; }
+
+Error Stopping() { return {ErrorCode::kShuttingDown, "the broker is stopping"}; }
+
+void Ignore(const Status& /*status*/) {}
+
+}  // namespace
+
+StoreSet::StoreSet(std::vector<StoreOptions> stores, std::vector<Executor*> shards, uint32_t high_percent)
+    : shards_(std::move(shards)), executor_(*shards_.front()), high_percent_(high_percent) {
+  for (size_t i = 0; i < stores.size(); ++i) {
+    Member& member = members_.emplace_back(Member{stores[i].name});
+    member.store = std::make_unique<Store>(i, std::move(stores[i]), shards_);
+    member.record = std::make_unique<Record>(*member.store, [this, i] {
+      return i == kDefaultStore ? EncodeCatalog(catalog_) : EncodeLabel(members_[i].label);
+    });
+    if (i != kDefaultStore) member.detail = "it is used from cluster version 3 on";
+  }
+  members_.front().state = kOnline;
+  default_store_ = members_.front().store.get();
+}
+
+// --- starting and stopping
+
+void StoreSet::Start(const std::vector<GroupId>& stored, Hooks hooks) {
+  hooks_ = std::move(hooks);
+  const bool has_catalog = std::ranges::count(stored, kRecordGroup) != 0;
+  plain_ = members_.size() == 1 && !has_catalog;
+  if (plain_) return;
+  members_.front().logs = {stored.begin(), stored.end()};
+  Measure(kDefaultStore);
+  if (has_catalog) Enable(metadata::kStoresVersion);  // a forced recovery may have taken the metadata back
+}
+
+void StoreSet::Enable(uint32_t cluster_version) {
+  if (plain_ || std::exchange(cluster_version_, cluster_version) != 0) return;
+  for (size_t i = 1; i < members_.size(); ++i)
+    SetState(i, kStarting, "it is recovering its logs, or its disk does not answer");
+  members_.front().record->Open([this](const Result<Bytes>& stored) { OnCatalog(stored); });
+}
+
+void StoreSet::OnCatalog(const Result<Bytes>& stored) {
+  if (stopped_) return;
+  Result<Catalog> catalog = stored.ok() ? DecodeCatalog(*stored) : stored.error();
+  if (!catalog.ok())
+    return hooks_.on_fatal({catalog.error().code, "the catalog of the stores: " + catalog.error().message});
+  catalog_ = *std::move(catalog);
+  for (size_t i = 1; i < members_.size(); ++i)
+    members_[i].store->Start(cluster_version_, [this, i](const auto& groups) { OnStarted(i, groups); });
+  std::erase_if(catalog_, [this](const auto& known) {
+    return known.second.logs.empty() && std::ranges::count(members_, known.first, &Member::name) == 0;
+  });
+  for (const auto& [name, entry] : catalog_) {
+    if (std::ranges::count(members_, name, &Member::name) == 0)
+      members_.push_back({.name = name,
+                          .state = kMissing,
+                          .detail = "it has replicas, but is not configured",
+                          .since = executor_.Now()});
+  }
+  for (size_t i = 0; i < members_.size(); ++i) EntryOf(i);
+  loaded_ = true;
+  Resume();
+}
+
+void StoreSet::OnStarted(size_t store, const Result<std::vector<GroupId>>& groups) {
+  if (stopped_) return;
+  if (!groups.ok()) return Fail(store, groups.error().message);
+  Member& member = members_[store];
+  member.logs = {groups->begin(), groups->end()};
+  member.logs.erase(kRecordGroup);
+  Measure(store);
+  member.record->Open([this, store](const Result<Bytes>& stored) { OnLabel(store, stored); });
+}
+
+// A known store also serves if it is too full for its stamp, so that something can be deleted.
+void StoreSet::OnLabel(size_t store, const Result<Bytes>& stored) {
+  const Result<Label> label = stored.ok() ? DecodeLabel(*stored) : stored.error();
+  if (!label.ok()) return Fail(store, label.error().message);
+  Member& member = members_[store];
+  member.label = *label;
+  const Verdict verdict = JudgeStore(catalog_, member.name, *label, !member.logs.empty());
+  if (verdict.state != kOnline) return SetState(store, verdict.state, verdict.detail);
+  Stamp(store, [this, store](const Status& stamped) {
+    const bool usable = stamped.ok() || (stamped.error().code == ErrorCode::kNoSpace && EntryOf(store).label.id != 0);
+    usable ? SetState(store, kOnline) : Fail(store, stamped.error().message);
+  });
+}
+
+void StoreSet::Stop() {
+  stopped_ = true;
+  for (size_t i = 0; i < members_.size(); ++i) {
+    if (members_[i].record) members_[i].record->Stop();
+    if (i != kDefaultStore && members_[i].state == kHung) Fail(i, members_[i].detail);
+  }
+  Resume();
+}
+
+// --- states
+
+void StoreSet::Tick() {
+  for (size_t i = 0; i < members_.size(); ++i) {
+    Member& member = members_[i];
+    if (!IsRunning(member.state)) continue;
+    Measure(i);
+    if (i == kDefaultStore) continue;
+    if (const std::string why = member.store->options().failure(); !why.empty()) Fail(i, why);
+    // On a full disk, stamps would use up the reserve that deletions need.
+    const bool has_room = member.state == kOnline && members_.front().state == kOnline;
+    if (has_room && !member.stamping && member.stamped_appends != member.store->log().appends()) Stamp(i, Ignore);
+  }
+  Resume();
+}
+
+void StoreSet::SetState(size_t store, model::StoreState state, std::string detail) {
+  Member& member = members_[store];
+  if (member.state == state || member.state == kFailed) return;
+  if (member.state != kHung || state != kFailed) member.since = executor_.Now();
+  member.state = state;
+  member.detail = std::move(detail);
+  if (stopped_) return;
+  if (state == kOnline) CHRONIK_LOG(kInfo) << "store '" << member.name << "' is online";
+  hooks_.on_state(member);
+  Resume();
+}
+
+void StoreSet::SetCondition(size_t store, model::StoreState state, std::string detail) {
+  if (!plain_ && IsRunning(members_[store].state)) SetState(store, state, std::move(detail));
+}
+
+void StoreSet::Fail(size_t store, const std::string& why) {
+  members_[store].store->Abandon({ErrorCode::kStorage, "store '" + members_[store].name + "' has failed: " + why});
+  SetState(store, kFailed, why);
+}
+
+void StoreSet::Measure(size_t store) {
+  Member& member = members_[store];
+  if (std::exchange(member.measuring, true)) return;
+  member.store->Measure([&member](const Result<model::DiskSpace>& space) {
+    member.measuring = false;
+    if (space.ok()) member.space = *space;
+  });
+}
+
+// A store gets a new id unless it has its own, so that the disk which it replaces is foreign if that comes back.
+void StoreSet::Stamp(size_t store, Callback<Status> done) {
+  Member& member = members_[store];
+  const Label known = EntryOf(store).label;
+  member.stamping = true;
+  member.stamped_appends = member.store->log().appends();
+  member.label = {known.id != 0 && known.id == member.label.id ? known.id : hooks_.random(), known.stamp + 1};
+  Callback<Status> finish = [&member, done = std::move(done)](const Status& status) mutable {
+    member.stamping = false;
+    done(status);
+  };
+  member.record->Write([this, store, finish = std::move(finish)](const Status& written) mutable {
+    if (!written.ok()) return finish(written);
+    EntryOf(store).label = members_[store].label;
+    Commit(std::move(finish));
+  });
+}
+
+// A write that has failed may have taken effect, so only a success lets the caller go on.
+void StoreSet::Commit(Callback<Status> done) {
+  members_.front().record->Write([this, done = std::move(done)](const Status& written) mutable {
+    if (written.ok() || stopped_) return done(written);
+    waiting_.emplace_back([this, done = std::move(done)]() mutable { Commit(std::move(done)); });
+  });
+}
+
+void StoreSet::Resume() {
+  for (Task& task : std::exchange(waiting_, {})) task();
+}
+
+void StoreSet::Adopt(size_t store, Callback<Status> done) {
+  Member& member = members_[store];
+  if (std::exchange(member.stamping, true)) return done(Error{ErrorCode::kOverloaded, "the store is being replaced"});
+  std::vector<GroupId> doomed;
+  if (member.state == kForeign) doomed.assign(member.logs.begin(), member.logs.end());
+  auto label = [this, store, done = std::move(done)](const std::vector<Status>& destroyed) mutable {
+    members_[store].stamping = false;
+    if (const auto failed = std::ranges::find(destroyed, false, &Status::ok); failed != destroyed.end())
+      return done(*failed);
+    Stamp(store, [this, store, done = std::move(done)](const Status& stamped) mutable {
+      if (stamped.ok()) SetState(store, kOnline);
+      done(stamped);
+    });
+  };
+  GatherAll<Status>(doomed.size(), std::move(label),
+                    [&](size_t i, auto slot) { Destroy(store, doomed[i], std::move(slot)); });
+}
+
+void StoreSet::SetDraining(size_t store, bool draining, Callback<Status> done) {
+  EntryOf(store).draining = draining;
+  if (draining) EntryOf(store).pins.clear();
+  Commit(std::move(done));
+}
+
+void StoreSet::Pin(GroupId group, size_t store, Callback<Status> done) {
+  for (auto& [name, entry] : catalog_) entry.pins.erase(group);
+  EntryOf(store).pins.insert(group);
+  Commit(std::move(done));
+}
+
+// --- the places of logs
+
+size_t StoreSet::HomeOf(GroupId group) const {
+  for (size_t i = 1; loaded_ && i < members_.size(); ++i) {
+    if (catalog_.at(members_[i].name).logs.contains(group)) return i;
+  }
+  return kDefaultStore;
+}
+
+std::optional<size_t> StoreSet::PinOf(GroupId group) const {
+  for (size_t i = 0; loaded_ && i < members_.size(); ++i) {
+    if (catalog_.at(members_[i].name).pins.contains(group)) return i;
+  }
+  return std::nullopt;
+}
+
+std::vector<Candidate> StoreSet::Candidates() const {
+  std::vector<Candidate> all;
+  for (const Member& member : members_) {
+    Candidate& one = all.emplace_back(Candidate{
+        .storage_class = {}, .state = member.state, .space = member.space, .replicas = member.replicas.size()});
+    if (!member.store) continue;
+    one.storage_class = member.store->options().storage_class;
+    one.draining = loaded_ && catalog_.at(member.name).draining;
+    one.compacts = member.store->log().can_rewrite();
+    one.entry_bytes_max = member.store->log().caps().max_entry_bytes;
+  }
+  return all;
+}
+
+uint64_t StoreSet::appends() const {
+  uint64_t sum = 0;
+  for (const Member& member : members_) sum += member.store ? member.store->log().appends() : 0;
+  return sum;
+}
+
+void StoreSet::Locate(ShardId shard, GroupId group, uint32_t generation, Need need, Callback<Result<Store*>> done) {
+  if (plain_ || need.internal) return done(default_store_);
+  CallOn(executor_, *shards_[shard.value], std::move(done),
+         [=, this, need = std::move(need)](auto answer) { Find(group, generation, need, std::move(answer)); });
+}
+
+// A new replica waits for all stores of its class, or the first one to start would get all replicas.
+bool StoreSet::MustWait(GroupId group, const Need& need) const {
+  if (!loaded_) return cluster_version_ != 0;
+  const size_t home = HomeOf(group);
+  const bool is_new = home == kDefaultStore && !members_.front().logs.contains(group);
+  return std::ranges::any_of(members_, [&](const Member& member) {
+    if (member.busy.contains(group))
+      return &member == &members_[home] || &member == &members_.front() || (is_new && model::IsReadable(member.state));
+    if (member.state != kStarting || executor_.Now() - member.since >= kStartPatience) return false;
+    return is_new ? member.store->options().storage_class == need.storage_class : &member == &members_[home];
+  });
+}
+
+void StoreSet::Find(GroupId group, uint32_t generation, Need need, Callback<Result<Store*>> done) {
+  if (stopped_) return done(Stopping());
+  const auto again = [&] {
+    return [=, this, done = std::move(done)](const Status& status = {}) mutable {
+      status.ok() ? Find(group, generation, need, std::move(done)) : done(status.error());
+    };
+  };
+  if (MustWait(group, need)) return void(waiting_.emplace_back(again()));
+  size_t home = HomeOf(group);
+  bool named = home == kDefaultStore || EntryOf(home).logs.at(group) == generation;
+  if (loaded_ && home == kDefaultStore && !members_.front().logs.contains(group)) {
+    need.pin = PinOf(group);
+    const std::optional<size_t> chosen = Placement(Candidates(), high_percent_).Choose(need);
+    if (!chosen) return done(Error{ErrorCode::kNotFound, "no store of class '" + need.storage_class + "' is online"});
+    if (members_[*chosen].logs.contains(group)) return Destroy(*chosen, group, again());
+    home = *chosen;
+    named = false;
+  }
+  Member& member = members_[home];
+  member.replicas.insert(group);
+  if (!IsRunning(member.state)) {
+    if (EntryOf(home).logs.at(group) < generation) return Discard(group, again());  // that member has ended
+    return done(Error{ErrorCode::kNotFound, "store '" + member.name + "' is " + NameOf(member.state)});
+  }
+  member.logs.insert(group);
+  if (named) return done(member.store.get());
+  Name(group, generation, home, [&member, done = std::move(done)](const Status& status) mutable {
+    status.ok() ? done(member.store.get()) : done(status.error());
+  });
+}
+
+void StoreSet::Name(GroupId group, uint32_t generation, size_t store, Callback<Status> done) {
+  const size_t former = HomeOf(group);
+  EntryOf(former).logs.erase(group);
+  members_[former].replicas.erase(group);
+  members_[store].replicas.insert(group);
+  if (store != kDefaultStore) EntryOf(store).logs[group] = generation;
+  Commit(std::move(done));
+}
+
+// The former log is reserved until the catalog is durable, so that no sweep takes it.
+void StoreSet::Switch(ShardId shard, GroupId group, uint32_t generation, size_t to, Callback<Status> done) {
+  CallOn(executor_, *shards_[shard.value], std::move(done), [=, this](auto answer) {
+    const size_t from = HomeOf(group);
+    members_[from].busy.insert(group);
+    Name(group, generation, to, [=, this, answer = std::move(answer)](const Status& named) mutable {
+      if (named.ok()) Release(from, group);
+      answer(named);
+    });
+  });
+}
+
+bool StoreSet::BeginCopy(size_t store, GroupId group) {
+  const size_t home = HomeOf(group);
+  if (home == store || !members_[home].replicas.contains(group) || !members_[store].busy.insert(group).second)
+    return false;
+  members_[store].logs.insert(group);
+  return true;
+}
+
+void StoreSet::Release(size_t store, GroupId group) {
+  members_[store].busy.erase(group);
+  Resume();
+}
+
+// --- deletion
+
+void StoreSet::Delete(ShardId shard, GroupId group, Callback<Status> done) {
+  if (plain_) return default_store_->Destroy(shard, group, std::move(done));
+  CallOn(executor_, *shards_[shard.value], std::move(done),
+         [this, group](auto answer) { Discard(group, std::move(answer)); });
+}
+
+// A copy in the default store goes before the catalog's entry, without which it would count as the log. Other stores
+// are not waited for: they may hang.
+void StoreSet::Discard(GroupId group, Callback<Status> done) {
+  if ((cluster_version_ != 0 && !loaded_) || members_.front().busy.contains(group)) {
+    if (stopped_) return done(Stopping());
+    return void(
+        waiting_.emplace_back([this, group, done = std::move(done)]() mutable { Discard(group, std::move(done)); }));
+  }
+  for (Member& member : members_) member.replicas.erase(group);
+  for (auto& [name, entry] : catalog_) entry.pins.erase(group);
+  Destroy(kDefaultStore, group, [this, group, done = std::move(done)](const Status& destroyed) mutable {
+    if (const size_t home = HomeOf(group); destroyed.ok() && home != kDefaultStore) {
+      EntryOf(home).logs.erase(group);
+
+      if (model::IsReadable(members_[home].state) && !members_[home].busy.contains(group)) Destroy(home, group, Ignore);
+      if (members_.front().state == kOnline) Commit(Ignore);
+    }
+    done(destroyed);
+  });
+}
+
+void StoreSet::Destroy(size_t store, GroupId group, Callback<Status> done) {
+  members_[store].busy.insert(group);
+  members_[store].store->Destroy(ShardId(0), group, [=, this, done = std::move(done)](const Status& destroyed) mutable {
+    if (destroyed.ok()) members_[store].logs.erase(group);
+    members_[store].busy.erase(group);
+    done(destroyed);
+    Resume();
+  });
+}
+
+void StoreSet::Sweep(const std::function<Fate(GroupId)>& fate_of) {
+  for (size_t i = 0; i < members_.size(); ++i) {
+    const Member& member = members_[i];
+    const auto is_idle = [&](GroupId group) {
+      return !member.replicas.contains(group) && !member.busy.contains(group);
+    };
+    for (const auto& [group, generation] : EntryOf(i).logs) {
+      if (is_idle(group) && !members_.front().busy.contains(group) && fate_of(group) == Fate::kObsolete)
+        Discard(group, Ignore);
+    }
+    if (!model::IsReadable(member.state)) continue;
+    for (const GroupId group : member.logs) {
+      if (is_idle(group) && HomeOf(group) != i && fate_of(group) != Fate::kUnknown) Destroy(i, group, Ignore);
+    }
+  }
+}
+
+}  // namespace chronik::stores

@@ -1,0 +1,288 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: topics choose among a node's stores, move between them while they serve, and one store fails alone. (B21)
+
+Method: real brokers with three stores each, under load. CHRONIK_TEST_OTHER_STORE names the plugin of the store "vendor".
+"""
+
+import json
+import os
+import pathlib
+import platform
+import shutil
+import subprocess
+import threading
+import unittest
+
+import confluent_kafka
+from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
+
+from chronik_process import BUILD, UNDER_TSAN, Chronikd, deadline_for, plugins_with, wait_until
+from cluster_nodes import Cluster, ClusterTest, SteadyCluster, Writer, admin, await_healthy, ctl, read_all
+from histories.machine import LIBRARY, TMPFS, Machine
+
+VENDOR = pathlib.Path(os.environ.get("CHRONIK_TEST_OTHER_STORE", BUILD / "lib/chronik/plugins/log_wal.so"))
+FROZEN = pathlib.Path(__file__).parents[1] / "fixtures/frozen"
+COMPACTED = {"cleanup.policy": "compact", "max.compaction.lag.ms": "200"}
+
+
+def give_stores(node, plugin=VENDOR, **classes):
+    """The store "vendor" runs `plugin`."""
+    config = node.root / "stores.toml"
+    config.write_text("".join(
+        f'[[stores]]\nname = "{name}"\nclass = "{of}"\ndirectory = "{node.root / name}/data"\n' +
+        (f'plugin = "{plugin.stem}"\n' if name == "vendor" else 'journal_file_size = "2MiB"\n') for name, of in classes.items()))
+    node.env |= {"CHRONIK_BROKER_PLUGIN_DIR": str(plugins_with(plugin)), "CHRONIK_BROKER_LOG_CLEANER_BACKOFF": "200ms"}
+    if "--config" not in node.args:
+        node.args += ["--config", str(config)]
+    return node
+
+
+def stores(node):
+    return {store["name"]: store for store in admin(node, "GET", "/v1/stores")[1]["stores"]}
+
+
+def await_replicas(node, **counts):
+    node.await_event(lambda: {name: s["replicas"] for name, s in stores(node).items() if s["replicas"]} == counts, 60, counts)
+
+
+def await_named(node, text):
+    node.await_event(lambda: text in json.dumps(admin(node, "GET", "/v1/cluster/health")[1]), 60, f"health says: {text}")
+
+
+def create(address, topic, storage_class, partitions=1, more=()):
+    client = AdminClient({"bootstrap.servers": address, "log_level": 0})
+    new = NewTopic(topic, partitions, -1, config={"storage.class": storage_class, **dict(more)})
+    client.create_topics([new], operation_timeout=deadline_for(20))[topic].result()
+
+
+def set_class(address, topic, storage_class, more=()):
+    client = AdminClient({"bootstrap.servers": address, "log_level": 0})
+    resource = ConfigResource("topic", topic, {"storage.class": storage_class, **dict(more)})
+    client.alter_configs([resource])[resource].result()
+
+
+def await_acks(*writers):
+    goals = [len(writer.acked) + 20 for writer in writers]
+    wait_until(lambda: all(len(w.acked) >= goal for w, goal in zip(writers, goals, strict=True)), 60, "records are acknowledged")
+
+
+def write(node, topic):
+    writer = Writer(node.address, topic)
+    await_acks(writer)
+    writer.stop()
+    return writer.acked
+
+
+class Transactions(threading.Thread):
+    """Overwrites ten keys, and aborts every third transaction."""
+
+    def __init__(self, addresses):
+        super().__init__(daemon=True)
+        self.producer = confluent_kafka.Producer({"bootstrap.servers": addresses, "transactional.id": "t", "log_level": 0,
+                                                  "retry.backoff.ms": 20, "topic.metadata.refresh.fast.interval.ms": 20})
+        self.acked, self.stopping = [], False
+        self.start()
+
+    def run(self):
+        self.producer.init_transactions()
+        number = 0
+        while not self.stopping:
+            number += 1
+            self.producer.begin_transaction()
+            self.producer.produce("state", b"%d" % number, b"%d" % (number % 10), 0)
+            self.producer.flush()
+            if number % 3 == 0:
+                self.producer.abort_transaction()
+            else:
+                self.producer.commit_transaction()
+                self.acked.append(b"%d" % number)
+
+
+class Moves(ClusterTest):
+    def test_a_compacted_transactional_topic_visits_another_store(self):
+        cluster = SteadyCluster(more="[transactions]\nstate_topic_partitions = 1\n")
+        nodes = [give_stores(node, a="fast", vendor="trial") for node in cluster.nodes.values()]
+        with cluster:
+            await_healthy(nodes)
+            create(cluster.addresses, "state", "fast", more=COMPACTED)
+            create(cluster.addresses, "plain", "fast")
+            writer, transactions = Writer(cluster.addresses, "plain"), Transactions(cluster.addresses)
+            for storage_class, store in (("trial", "vendor"), ("default", "default"), ("fast", "a")):
+                await_acks(writer, transactions)
+                set_class(cluster.addresses, "state", storage_class, COMPACTED)
+                set_class(cluster.addresses, "plain", storage_class)
+                for node in nodes:
+                    await_replicas(node, **{store: 2})
+            await_acks(writer, transactions)
+            transactions.stopping = True
+            transactions.join()
+            self.check_written(cluster.addresses, [writer])
+            newest = sorted({value[-1]: value for value in transactions.acked}.values(), key=int)
+            wait_until(lambda: read_all(cluster.addresses, "state") == newest, 60, "each key has its last committed value only")
+            await_healthy(nodes)
+            self.assertEqual([node.terminate() for node in nodes], [0, 0, 0])
+
+
+class OneNode(ClusterTest):
+    def test_disks_share_a_class_and_one_is_drained_and_removed(self):
+        with give_stores(Chronikd(), a="fast", b="fast") as node:
+            with self.assertRaisesRegex(confluent_kafka.KafkaException, "no store of that class; it has: default, fast"):
+                create(node.address, "t", "fats")
+            create(node.address, "t", "fast", 4)
+            await_replicas(node, a=2, b=2)
+            writers = [Writer(node.address, "t", partition) for partition in range(4)]
+            await_acks(*writers)
+            self.assertIn("drain it instead", ctl(node, "store", "replace", "a").stderr)
+            self.assertRegex(self.run_ctl(node, "store", "drain", "a", "--wait"), r"a +fast +log_wal +online,draining +0 ")
+            await_acks(*writers)
+            give_stores(node, b="fast").restart()
+            await_acks(*writers)
+            self.check_written(node.address, writers)
+            await_healthy([node])
+            node.await_event(lambda: 'chronik_store_replicas{store="b"} 4' in node.http("/metrics")[1], 10, "the gauge")
+            self.assertEqual(node.terminate(), 0)
+            self.assertIn("t-3", self.run_ctl(node, "--config", node.root / "stores.toml", "log", "verify"))
+
+    def test_the_only_copy_is_never_created_anew(self):
+        with give_stores(Chronikd(), a="fast") as node:
+            create(node.address, "t", "fast")
+            create(node.address, "other", "default")
+            acked = write(node, "t")
+            node.terminate()
+            (node.root / "a").rename(node.root / "away")
+            for state, classes in (("missing", {}), ("empty", {"a": "fast"})):
+                give_stores(node, **classes).start()
+                await_named(node, f"store 'a' is {state}")
+                self.assertIn("--accept-loss", ctl(node, "store", "replace", "a").stderr)
+                write(node, "other")
+                self.assertEqual(node.terminate(), 0)
+            for state in ("online", "old"):
+                shutil.rmtree(node.root / "a")
+                shutil.copytree(node.root / "away", node.root / "a")
+                node.start()
+                self.assertEqual(stores(node)["a"]["state"], state)
+                if state == "old":
+                    self.run_ctl(node, "store", "replace", "a", "--accept-loss")
+                self.assertEqual(read_all(node.address, "t"), acked)
+                node.terminate()
+            shutil.rmtree(node.root / "a")
+            node.start()
+            self.run_ctl(node, "store", "replace", "a", "--accept-loss")
+            node.restart()
+            node.await_event(lambda: ctl(node, "partitions", "recover", "t", 0, "--accept-loss").returncode == 0, 10, "recovery")
+            self.assertEqual(write(node, "t"), read_all(node.address, "t"))
+
+    def test_stores_wait_for_the_upgrade(self):
+        with give_stores(Chronikd(["--version-compat=2"]), a="fast") as node:
+            await_named(node, "store 'a' is unused")
+            create(node.address, "t", "default")
+            acked = write(node, "t")
+            with self.assertRaisesRegex(confluent_kafka.KafkaException, "needs cluster version 3"):
+                set_class(node.address, "t", "fast")
+            node.args.remove("--version-compat=2")
+            node.restart()
+            self.run_ctl(node, "cluster", "upgrade", "finalize")
+            node.await_log("store 'a' is online")
+            set_class(node.address, "t", "fast")
+            await_replicas(node, a=1)
+            self.assertEqual(read_all(node.address, "t"), acked)
+
+    @unittest.skipUnless(platform.machine() == "x86_64" and not UNDER_TSAN, "the plugins of the releases do not load here")
+    def test_plugins_of_earlier_abis_serve_as_any_store(self):
+        for abi in ("1_0", "1_1"):
+            node = Chronikd(env={"CHRONIK_PLUGINS_LOG_STORE_PLUGIN": "store_c"})
+            with self.subTest(abi), give_stores(node, FROZEN / abi / "store_c.so", a="fast", vendor="trial"):
+                with self.assertRaisesRegex(confluent_kafka.KafkaException, "cannot compact"):
+                    create(node.address, "t", "trial", more=COMPACTED)
+                create(node.address, "t", "default")
+                acked = []
+                for storage_class, store in (("trial", "vendor"), ("fast", "a"), ("default", "default")):
+                    acked += write(node, "t")
+                    set_class(node.address, "t", storage_class)
+                    await_replicas(node, **{store: 1})
+                    node.restart()
+                    self.assertEqual(read_all(node.address, "t"), acked)
+
+    def test_mistakes_in_the_configuration_are_named(self):
+        store = '[[stores]]\nname = "a"\ndirectory = "/a"\n'
+        for config, message in {
+            '[stores]\nname = "a"': "write [[stores]]",
+            '[[stores]]\ndirectory = "/a"': "stores.name: each store needs one",
+            '[[stores]]\nname = "a"': "stores.a.directory: is required",
+            '[[stores]]\nname = "default"': "the store of [plugins.log_store]",
+            store + store: "names two stores",
+            store + '[stores.b]\ndirectory = "/b"': "stores.a.b: unknown section",
+            store + '[[stores]]\nname = "b"\ndirectory = "/a/"': "/a is also stores.a.directory",
+            store + 'class = "Fast SSD"': "'Fast SSD' must be",
+            store + 'segment_sise = 1': "did you mean 'segment_size'",
+            store + 'plugin = "log_wall"': "did you mean 'log_wal'",
+            store + 'plugin = "log_memory"': "all must be durable",
+        }.items():
+            node = Chronikd(["--check-config"], config)
+            self.addCleanup(shutil.rmtree, node.root)
+            checked = subprocess.run(node.command(), env=node.env, capture_output=True, text=True, check=False)
+            self.assertEqual(checked.returncode, 78, config)
+            self.assertIn(message, checked.stderr)
+
+
+@unittest.skipUnless(LIBRARY.exists() and os.access(TMPFS, os.W_OK), "needs the library that injects faults, and a tmpfs")
+class Faults(ClusterTest):
+    def test_one_store_fails_in_every_way_and_the_others_serve(self):
+        cluster = SteadyCluster(directory=TMPFS)
+        nodes = [give_stores(node, a="fast", b="slow") for node in cluster.nodes.values()]
+        victim, witness = nodes[:2]
+        (victim.root / "a").mkdir()
+        machine = Machine(victim.root / "a", victim.root / "sink")
+        victim.env |= machine.environment | {"CHRONIK_PLUGINS_ALLOW_LD_ENV": "true"}
+        with cluster:
+            await_healthy(nodes)
+            for name in ("default", "fast", "slow"):
+                create(cluster.addresses, name, name, 3)
+            led = {name: {leader: p for p, leader in cluster.leaders(name, 1).items()} for name in ("default", "fast", "slow")}
+            writers = [Writer(cluster.addresses, name, partitions.get(1, 0), 500) for name, partitions in led.items()]
+            control = machine.control
+            for state, fault in (("full", control.full_disk), ("hung", control.hanging_syncs), ("failed", control.failing_syncs)):
+                await_healthy(nodes)
+                fault.setting = 1
+                await_named(witness, f"node 1: store 'a' is {state}")
+                await_acks(*writers)
+                fault.setting = 0
+            victim.kill()
+            del victim.env["LD_PRELOAD"]
+            shutil.copytree(machine.data, victim.root / "copy")
+            victim.start()
+            for state in ("old", "empty"):
+                await_healthy(nodes)
+                victim.kill()
+                shutil.rmtree(machine.data)
+                if state == "old":
+                    shutil.copytree(victim.root / "copy", machine.data)
+                victim.start()
+                await_named(witness, f"node 1: store 'a' is {state}")
+                await_acks(*writers)
+                victim.await_event(lambda: ctl(victim, "store", "replace", "a").returncode == 0, 30, "the store is replaced")
+            await_healthy(nodes)
+            witness.kill()  # the rebuilt replicas are now needed
+            await_acks(*writers)
+            self.check_written(cluster.addresses, writers)
+
+
+class Transports(ClusterTest):
+    def test_a_peer_on_another_transport_is_named_and_the_change_loses_nothing(self):
+        with Cluster() as cluster:
+            one, two, three = cluster.nodes.values()
+            cluster.create("t")
+            writer = Writer(cluster.addresses, "t")
+            await_acks(writer)
+            for node in (one, two, three):
+                node.terminate()
+                node.env["CHRONIK_PLUGINS_TRANSPORT_PLUGIN"] = "transport_thrift"
+                node.launch()
+                one.await_log("the peer does not speak transport_thrift")
+                two.await_log("the peer speaks transport_thrift")
+            await_acks(writer)
+            self.check_written(cluster.addresses, [writer])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/store.h"
+
+#include <iostream>
+
+#include "kernel/base/size_text.h"
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+struct StoreCommand {
+  std::string name;
+  bool cancel = false;
+  bool accept_loss = false;
+  Waiting waiting;
+};
+
+int PrintStores(const Globals& globals, const Json::Value& answer) {
+  const auto size = [](const Json::Value& bytes) { return bytes.isNull() ? "-" : SizeText(bytes.asUInt64()); };
+  Table table({"STORE", "CLASS", "PLUGIN", "STATE", "REPLICAS", "INCOMING", "LOGS", "FREE", "DIRECTORY", "DETAIL"});
+  for (const Json::Value& store : answer["stores"]) {
+    const std::string blocked = Text(store["blocked"]) + " replicas should leave, but no store takes them";
+    table.Add({Text(store["name"]), Text(store["class"]), Text(store["plugin"]),
+               Text(store["state"]) + (store["draining"].asBool() ? ",draining" : ""), Text(store["replicas"]),
+               Text(store["incoming"]), size(store["log_bytes"]), size(store["available_bytes"]),
+               Text(store["directory"]), store["blocked"].asUInt64() > 0 ? blocked : Text(store["detail"])});
+  }
+  return PrintOutcome(globals, answer, table);
+}
+
+// With --wait, first waits until no replica is moving, or left in the store that the command names.
+int ShowStores(const Globals& globals, const StoreCommand& command) {
+  Json::Value answer;
+  uint64_t told = 0;
+  const bool in_time = WaitUntil(command.waiting, [&] {
+    answer = GetAdmin(globals, "/v1/stores");
+    uint64_t moving = 0;
+    uint64_t left = 0;
+    for (const Json::Value& store : answer["stores"]) {
+      moving += store["incoming"].asUInt64() + store["blocked"].asUInt64();
+      if (store["name"] == command.name) left = store["replicas"].asUInt64();
+    }
+    if (command.name.empty()) left = moving;
+    if (!command.waiting.wait || left == 0) return true;
+    if (std::exchange(told, left) != left) std::cerr << "replicas to move: " << left << "\n";
+    return false;
+  });
+  PrintStores(globals, answer);
+  return in_time ? kOk : kNotInTime;
+}
+
+Json::Value ChangeStore(const Globals& globals, const std::string& action, const std::string& name, const char* flag,
+                        bool value) {
+  Json::Value asked;
+  asked["name"] = name;
+  asked[flag] = value;
+  return PostAdmin(globals, "/v1/stores/" + action, asked.toStyledString());
+}
+
+}  // namespace
+
+void AddStores(CLI::App* app, const LinePtr& line) {
+  const auto command = std::make_shared<StoreCommand>();
+  CLI::App* group = Group(app, "store", "The log stores of one broker");
+  CLI::App* list = AdminCommand(
+      group, "list", "Each store's class, state, replicas and free space", line,
+      [command](Line& l) {
+        return command->waiting.wait ? ShowStores(l.globals, *command)
+                                     : PrintStores(l.globals, GetAdmin(l.globals, "/v1/stores"));
+      },
+      kOneBroker);
+  AddWaiting(list, &command->waiting, "every replica is in the store that it belongs in");
+  CLI::App* drain = AdminCommand(
+      group, "drain", "Moves a store's replicas to the other stores of its class", line,
+      [command](Line& l) {
+        ChangeStore(l.globals, "drain", command->name, "draining", !command->cancel);
+        return ShowStores(l.globals, *command);
+      },
+      kOneBroker);
+  AddWaiting(drain, &command->waiting, "it has no replica");
+  drain->add_flag("--cancel", command->cancel, "Lets the store take replicas again")->excludes("--wait");
+  CLI::App* replace = AdminCommand(
+      group, "replace",
+      "Copies the replicas of an offline store anew from their leaders, and takes its present disk into use", line,
+      [command](Line& l) {
+        return PrintStores(l.globals,
+                           ChangeStore(l.globals, "replace", command->name, "accept_loss", command->accept_loss));
+      },
+      kOneBroker);
+  replace->add_flag("--accept-loss", command->accept_loss,
+                    "Also if records may be lost; without this option, the possible loss is shown");
+  for (CLI::App* each : {drain, replace})
+    each->add_option("store", command->name, "Its name")->required()->type_name("NAME");
+}
+
+}  // namespace chronik::ctl
