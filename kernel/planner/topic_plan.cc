@@ -41,7 +41,7 @@ struct Room {
     std::erase_if(nodes,
                   [&image](const Target& node) { return node.excluded == Rule::kLeaving || image.IsGivenUp(node.id); });
     for (Target& node : nodes) {
-      if (Status suits = storage.Check(node.id); !suits.ok()) unsuited = std::move(suits);
+      if (unsuited.ok()) unsuited = storage.Check(node.id);
       if (!storage.IsAvailable(node.id)) node.excluded = Rule::kStorageClass;
     }
     std::erase_if(nodes, [&storage](const Target& node) { return !storage.Check(node.id).ok(); });

@@ -169,7 +169,8 @@ class OneNode(ClusterTest):
             node.start()
             self.run_ctl(node, "store", "replace", "a", "--accept-loss")
             node.restart()
-            node.await_event(lambda: ctl(node, "partitions", "recover", "t", 0, "--accept-loss").returncode == 0, 10, "recovery")
+            recover = ("partitions", "recover", "--topic", "t", "--partition", 0, "--accept-loss")
+            node.await_event(lambda: ctl(node, *recover).returncode == 0, 10, "recovery")
             self.assertEqual(write(node, "t"), read_all(node.address, "t"))
 
     def test_stores_wait_for_the_upgrade(self):
