@@ -3,7 +3,7 @@
 #include "kernel/protocol/generated/alter_replica_log_dirs.h"
 
 #include "kernel/api/errors.h"
-#include "kernel/api/lookup.h"
+
 #include "kernel/api/table.h"
 
 namespace chronik::api {
@@ -12,7 +12,7 @@ namespace {
 int16_t CodeOfDirectoryChoice(const std::optional<Error>& error) {
   if (!error) return 0;
   if (error->code == ErrorCode::kNotFound) return protocol::ToInt16(protocol::KafkaError::kLogDirNotFound);
-  if (error->code == ErrorCode::kUnknownPartition) return protocol::ToInt16(protocol::KafkaError::kReplicaNotAvailable);
+  if (error->code == ErrorCode::kNotLeader) return protocol::ToInt16(protocol::KafkaError::kReplicaNotAvailable);
   return ToCode(error->code);
 }
 
@@ -23,19 +23,21 @@ void HandleAlterReplicaLogDirs(CallPtr call) {
   if (!call->Decode(&request)) return;
   broker::Broker& broker = call->broker;
   const int16_t denied = call->access.Check(kAlterCluster);
-  protocol::AlterReplicaLogDirsResponse response;
-  std::vector<model::DirectoryChoice> choices;
+  std::map<std::string, std::map<int32_t, std::shared_ptr<const std::string>>> paths;  // the last one counts
   for (auto& directory : request.dirs) {
     const auto path = std::make_shared<const std::string>(std::move(directory.path));
     for (const auto& topic : directory.topics) {
-      const metadata::TopicPtr known = broker.cluster.image()->FindTopic(topic.name);
-      auto& result = response.results.emplace_back();
-      result.topic_name = topic.name;
-      for (const int32_t partition : topic.partitions) {
-        result.partitions.push_back({partition, denied});
-        const bool exists = known && FindPartition(*known, partition).ok();
-        choices.push_back({exists ? known->partitions[partition].group : GroupId{}, path});
-      }
+      for (auto& of_topic = paths[topic.name]; const int32_t partition : topic.partitions) of_topic[partition] = path;
+    }
+  }
+  protocol::AlterReplicaLogDirsResponse response;
+  std::vector<model::DirectoryChoice> choices;
+  for (const auto& [name, partitions] : paths) {
+    const auto topic = std::make_shared<const std::string>(name);
+    response.results.push_back({name, {}});
+    for (const auto& [partition, path] : partitions) {
+      response.results.back().partitions.push_back({partition, denied});
+      choices.push_back({topic, PartitionId(partition), path});
     }
   }
   if (denied != 0) return call->Reply(response);

@@ -87,7 +87,7 @@ struct ConfigDescriber {
     // As in Kafka, throttles and the defaults of all brokers are listed only with their dynamic values.
     for (const metadata::ConfigKey& key : dynamic) {
       ConfigValues values = BrokerConfigValues(settings, image, node, key);
-      if (node == NodeId{} || key.name.ends_with(".throttled.rate")) {
+      if (node == NodeId{} || key.name.ends_with(".throttled.rate") || key.name == metadata::kStoreMoveRate) {
         std::erase_if(values, [](const ConfigValue& value) {
           return value.source == ConfigSource::kDefault || value.source == ConfigSource::kStaticBroker;
         });

@@ -29,7 +29,7 @@ class ClusterAdmin {
   // Applies all of the commands or none, and calls back once this broker's image shows them.
   virtual void ChangeClients(std::vector<metadata::ClientCommand> commands, Callback<Status> done) = 0;
   virtual void DescribeStores(Callback<model::StoreReports> done) = 0;
-  // Begins to move replicas of this broker. kNotFound: no such directory; kUnknownPartition: no such replica.
+  // Begins to move replicas of this broker. kNotFound: no such directory; kNotLeader: no such replica here.
   virtual void ChooseDirectories(std::vector<model::DirectoryChoice> choices, Callback<model::Errors> done) = 0;
 };
 

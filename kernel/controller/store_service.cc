@@ -2,6 +2,7 @@
 #include "kernel/controller/store_service.h"
 
 #include "kernel/base/gather.h"
+#include "kernel/controller/lookup.h"
 #include "kernel/health/conditions.h"
 #include "kernel/metadata/storage_class.h"
 #include "kernel/metadata/topic_name.h"
@@ -11,6 +12,7 @@ namespace {
 
 constexpr std::chrono::seconds kStoreTickInterval{1};
 constexpr std::chrono::seconds kStorageRegistrationTimeout{10};
+constexpr size_t kEarlyPinsMax = 1000;
 
 std::vector<metadata::StorageClass> ClassesOf(const std::vector<stores::Candidate>& stores) {
   using enum model::StoreState;
@@ -47,6 +49,11 @@ void StoreService::OnImage() {
   const metadata::ClusterVersion version = metadata_.image()->cluster_version();
   if (version < metadata::kStoresVersion) return;
   context_.stores.Enable(version);
+  std::erase_if(early_pins_, [this](const auto& pin) {
+    const auto partition = FindPartition(context_, pin.first.first, pin.first.second);
+    if (partition.ok()) context_.stores.Pin((*partition)->group, pin.second, [](const Status&) {});
+    return partition.ok();
+  });
   Register();
   mover_.Wake();
 }
@@ -180,20 +187,25 @@ void StoreService::ChooseDirectories(const std::vector<model::DirectoryChoice>& 
   mover_.Wake();
 }
 
-// As in Kafka, the choice also holds for a replica that a reassignment has yet to bring.
+// As in Kafka, the choice also holds for a replica that a reassignment or a new topic has yet to bring.
 void StoreService::ChooseDirectory(const model::DirectoryChoice& choice, Callback<Status> done) {
+  if (const Status valid = metadata::ValidateTopicName(*choice.topic); !valid.ok())
+    return done(Error{valid.error().code, ""});
   const auto& members = context_.stores.members();
   const auto member = std::ranges::find_if(
       members, [&](const auto& m) { return m.store && m.store->options().directory == *choice.directory; });
   if (member == members.end()) return done(Error{ErrorCode::kNotFound, "no store has that directory"});
   if (member->state != model::StoreState::kOnline) return done(Error{ErrorCode::kStorage, "that store is offline"});
   const metadata::MetadataImage& image = *context_.state().image;
-  const Error absent{ErrorCode::kUnknownPartition, "this broker has no replica of the partition"};
-  const auto place = image.FindGroup(choice.group);
-  if (!place) return done(absent);
-  const metadata::TopicPtr topic = image.FindTopic(place->topic);
+  const auto partition = FindPartition(context_, *choice.topic, choice.partition);
+  if (!partition.ok()) {
+    if (context_.stores.loaded() && early_pins_.size() < kEarlyPinsMax)
+      early_pins_[{*choice.topic, choice.partition}] = member->store->index();
+    return done(Error{partition.error().code, ""});
+  }
+  const metadata::TopicPtr topic = image.FindTopic(*choice.topic);
   const Status outcome =
-      planner::IsHeldBy(topic->partitions[place->partition.value], context_.self()) ? Status() : absent;
+      planner::IsHeldBy(**partition, context_.self()) ? Status() : Error{ErrorCode::kNotLeader, "no replica"};
   if (!context_.stores.loaded()) return done(outcome);  // there is only this store
   const metadata::TopicSettings settings = context_.topic_defaults.For(*topic, image);
   const stores::Need need{metadata::StorageClassOf(topic->configs), metadata::IsInternalTopic(topic->name),
@@ -201,7 +213,7 @@ void StoreService::ChooseDirectory(const model::DirectoryChoice& choice, Callbac
   if (!stores::Placement(context_.stores.Candidates(), 100).Suits(member->store->index(), need))
     return done(Error{ErrorCode::kInvalidReplicaAssignment, "that store is draining, or not of the topic's class"});
   context_.stores.Pin(
-      choice.group, member->store->index(),
+      (*partition)->group, member->store->index(),
       [outcome, done = std::move(done)](const Status& pinned) mutable { done(pinned.ok() ? outcome : pinned); });
 }
 

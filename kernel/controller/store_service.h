@@ -49,6 +49,7 @@ class StoreService {
   StoreRebuilder rebuilder_{context_, metadata_};
   Timer timer_{context_.executor};
   Timer register_timer_{context_.executor};
+  std::map<std::pair<std::string, PartitionId>, size_t> early_pins_;  // for partitions that do not exist yet
   bool registering_ = false;
   uint64_t checked_changes_ = 0;  // of the image that topic_findings_ are about
   std::vector<model::Finding> topic_findings_;

@@ -57,7 +57,8 @@ using StoreReports = std::vector<StoreReport>;
 
 // AlterReplicaLogDirs
 struct DirectoryChoice {
-  GroupId group;
+  std::shared_ptr<const std::string> topic;  // shared, as a request may have many partitions for one long string
+  PartitionId partition;
   std::shared_ptr<const std::string> directory;
 };
 

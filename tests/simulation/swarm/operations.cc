@@ -90,7 +90,8 @@ bool ChangeStores(World& world, const Ledger::Partition& partition) {
         .ok();
   }
   const model::DirectoryChoice choice{
-      partition.ref.group, std::make_shared<std::string>(brokers::DirectoryOfStore(random.OneIn(2) ? "a" : "b"))};
+      std::make_shared<std::string>(partition.topic), partition.ref.partition,
+      std::make_shared<std::string>(brokers::DirectoryOfStore(random.OneIn(2) ? "a" : "b"))};
   return Succeeded(world.client.Call<model::Errors>(
       world.client.AnySlot(),
       [choice](broker::Broker& broker, auto answer) { broker.admin.ChooseDirectories({choice}, answer); }));
