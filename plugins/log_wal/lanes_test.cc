@@ -84,6 +84,8 @@ TEST_F(LanesTest, AGroupMovesWhileItsLanesRotateAndTheFlusherFreesTheirFiles) {
 
 TEST_F(LanesTest, OneFlushOfAGroupServesAllJournalFilesThatWaitedAndNoLaterOne) {
   Options options = SmallOptions();
+  options.flush_threads = 1;  // the test relies on the order of the groups
+
   options.tail_bytes_max = 1 << 20;
   Restart(options);
   while (Journal().size() > 1) std::this_thread::yield();
