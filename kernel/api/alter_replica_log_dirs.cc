@@ -33,6 +33,7 @@ void HandleAlterReplicaLogDirs(CallPtr call) {
   protocol::AlterReplicaLogDirsResponse response;
   std::vector<model::DirectoryChoice> choices;
   for (const auto& [name, partitions] : paths) {
+    if (partitions.empty()) continue;
     const auto topic = std::make_shared<const std::string>(name);
     response.results.push_back({name, {}});
     for (const auto& [partition, path] : partitions) {

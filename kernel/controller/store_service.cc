@@ -189,8 +189,7 @@ void StoreService::ChooseDirectories(const std::vector<model::DirectoryChoice>& 
 
 // As in Kafka, the choice also holds for a replica that a reassignment or a new topic has yet to bring.
 void StoreService::ChooseDirectory(const model::DirectoryChoice& choice, Callback<Status> done) {
-  if (const Status valid = metadata::ValidateTopicName(*choice.topic); !valid.ok())
-    return done(Error{valid.error().code, ""});
+  if (choice.topic->size() > metadata::kMaxTopicNameBytes) return done(Error{ErrorCode::kInvalidTopicName, "too long"});
   const auto& members = context_.stores.members();
   const auto member = std::ranges::find_if(
       members, [&](const auto& m) { return m.store && m.store->options().directory == *choice.directory; });

@@ -170,8 +170,8 @@ void LogMove::Resume() {
 void LogMove::End(const Status& status) {
   if (Partition* const partition = shard_.Find(group())) partition->compaction().SetPaused(false);
   Resume();
-  auto done = [status, answer = AnswerOn(shard_.executor, std::move(done_))](const Status&) mutable { answer(status); };
-  copy_ != nullptr ? order_->to.Close(shard_.id, copy_, std::move(done)) : done({});
+  const auto answer = [this, status](const Status& /*closed*/ = {}) { std::exchange(done_, nullptr)(status); };
+  copy_ != nullptr ? order_->to.Close(shard_.id, copy_, answer) : shard_.executor.Post(answer);
 }
 
 }  // namespace chronik::partition

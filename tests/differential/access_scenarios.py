@@ -317,6 +317,7 @@ class ClusterRequests(Requests):
     def partitions_of_topics(self):
         s, names = self.s, self.names()
         s.ask("DescribeLogDirs", topics=[{"topic": name, "partitions": [0]} for name in names])
+        s.ask("AlterReplicaLogDirs", dirs=[{"path": "/nowhere", "topics": [{"name": name, "partitions": [0]} for name in names]}])
         asked = s.usually([{"topic": name, "partitions": [0]} for name in names], None)
         s.ask("ElectLeaders", keep=self.own("replica_election_results", "topic"), topic_partitions=asked)
         s.ask("ListPartitionReassignments", topics=s.usually([{"name": name, "partition_indexes": [0]} for name in names], None))

@@ -287,6 +287,9 @@ def cluster(s):
             lambda s: describe_configs(s, "fixed"),
             lambda s, asked=asked: s.ask("DescribeLogDirs", topics=[{"topic": t, "partitions": p} for t, p in asked]),
             lambda s, asked=asked: s.ask(
+                "AlterReplicaLogDirs", dirs=[{"path": "/nowhere", "topics": [{"name": t, "partitions": p} for t, p in asked]}]
+            ),
+            lambda s, asked=asked: s.ask(
                 "ListPartitionReassignments", topics=[{"name": t, "partition_indexes": p} for t, p in asked]
             ),
             lambda s, asked=asked: s.ask(
