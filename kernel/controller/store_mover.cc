@@ -141,8 +141,8 @@ void StoreMover::Describe(Callback<model::StoreReports> done) {
       const stores::StoreOptions options = member.store ? member.store->options() : stores::StoreOptions{};
       reports.push_back({member.name, options.storage_class, options.plugin, options.directory, member.state,
                          member.detail, set.loaded() && set.catalog().at(member.name).draining,
-                         set.plain() && options.space ? options.space() : member.space, member.replicas.size(),
-                         plan.blocked[reports.size()]});
+                         set.plain() && options.space ? options.space() : member.space,
+                         set.CountReplicas(reports.size()), plan.blocked[reports.size()]});
     }
     for (const auto& [group, replica] : replicas) {
       reports[replica.resident.store].replicas.push_back({replica.topic, replica.partition, replica.resident.bytes});

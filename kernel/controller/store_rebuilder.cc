@@ -74,8 +74,10 @@ Status StoreRebuilder::CheckReplace(size_t store, const std::vector<Lost>& repli
     return refuse("has the data of store '" + owner + "'; correct the names or the directories");
   if (accept_loss) return {};
   if (member.state == kForeign)
-    return refuse("has " + std::to_string(member.logs.size()) +
-                  " logs that this node does not know. To delete them, say accept_loss (--accept-loss)");
+    return refuse(
+        "has " + std::to_string(member.logs.size()) + " logs that this node does not know, and lacks " +
+        std::to_string(std::ranges::count(replicas, false, &Lost::has_majority)) +
+        " replicas whose partitions have no majority without them. To give up both, say accept_loss (--accept-loss)");
   const auto needed = std::ranges::find(replicas, false, &Lost::has_majority);
   if (needed == replicas.end()) return {};
   return refuse("has " + std::to_string(std::ranges::count(replicas, false, &Lost::has_majority)) +
@@ -90,13 +92,20 @@ void StoreRebuilder::Replace(size_t store, bool accept_loss, Callback<Status> do
   const stores::StoreSet::Member& member = context_.stores.members()[store];
   std::vector<Lost> replicas = ReplicasOf(store);
   if (const Status allowed = CheckReplace(store, replicas, accept_loss); !allowed.ok()) return done(allowed);
-  if (member.state == kOld) std::erase_if(replicas, [](const Lost& lost) { return !lost.has_majority; });
-  Renew(store, replicas,
-        [this, store, &member, state = member.state, done = std::move(done)](const Status& renewed) mutable {
-          const bool has_started = member.state == state && (state == kEmpty || state == kOld || state == kForeign);
-          renewed.ok() && has_started&& context_.serving() ? context_.stores.Adopt(store, std::move(done))
-                                                           : done(renewed);
-        });
+  std::vector<GroupId> kept;
+  std::erase_if(replicas, [&](const Lost& lost) {
+    const GroupId group = lost.topic->partitions[lost.partition.value].group;
+    if (member.state != kOld || lost.has_majority || !member.logs.contains(group)) return false;
+    kept.push_back(group);
+    return true;
+  });
+  auto adopt = [this, store, kept, &member, state = member.state,
+                done = std::move(done)](const Status& renewed) mutable {
+    const bool has_started = member.state == state && (state == kEmpty || state == kOld || state == kForeign);
+    if (!renewed.ok() || !has_started || !context_.serving()) return done(renewed);
+    context_.stores.Adopt(store, kept, std::move(done));
+  };
+  Renew(store, replicas, std::move(adopt));
 }
 
 void StoreRebuilder::Renew(size_t store, const std::vector<Lost>& replicas, Callback<Status> done) {

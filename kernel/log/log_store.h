@@ -130,8 +130,7 @@ class LogStore {
   void Rewrite(ShardId lane, GroupHandle group, std::vector<Entry> entries, DoneCallback done);
 
   // Fails all that the lane waits for, and every later operation, so that the replicas of a hung store can close. The
-  // plugin
-  // may still be at work on their groups, which therefore must not be closed.
+  // plugin may still be at work on their groups, which therefore must not be closed.
   void Abandon(ShardId lane, const Error& why);
 
  private:

@@ -259,7 +259,7 @@ struct RenewArchiveLease {
   friend bool operator==(const RenewArchiveLease&, const RenewArchiveLease&) = default;
 };
 
-// What all stores of one class on a broker can do.
+// The capabilities that all stores of one class on a broker share.
 struct StorageClass {
   std::string name;
   uint64_t entry_bytes_max = 0;

@@ -2,7 +2,7 @@
 // Moves the log of one replica to another store of its node, through the log store interface alone.
 //
 //   1. It copies the committed entries while the replica serves. Compaction rests, so that no copied value loses its
-//   tombstone.
+//      tombstone.
 //   2. The replica hands over its leadership and closes.
 //   3. It copies the rest, the checkpoint and the hard state, and has the catalog name the copy.
 //   4. The replica opens again, from whichever log the catalog names. A sweep deletes the other one.

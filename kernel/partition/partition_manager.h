@@ -91,8 +91,7 @@ class PartitionManager {
 
   struct Slot {
     ReplicaLifecycle lifecycle;
-    // What the replica starts with. A node with one store drops it once it runs, so that an idle partition takes less
-    // memory.
+    // The initial options of the replica. A node with one store drops them once it runs, to save memory.
     std::unique_ptr<model::LocalReplica> assignment;
     std::unique_ptr<log::OpenedGroup> log;  // between opening the log and starting the replica
     stores::Store* store = nullptr;         // while the log is open

@@ -6,8 +6,8 @@
 //
 //   label   := version:u8 id:u64 stamp:u64
 //   catalog := version:u8 count:u32 store*
-//   store   := name id:u64 stamp:u64 draining:u8 count:u32 (group generation:varint)* count:u32 group*    logs, then
-//   pins group   := varint, the difference from the one before
+//   store   := name id:u64 stamp:u64 draining:u8 count:u32 (group generation:varint)* count:u32 pinned:group*
+//   group   := varint, the difference from the one before
 #pragma once
 
 #include <map>

@@ -12,7 +12,7 @@ namespace chronik::stores {
 
 inline constexpr size_t kDefaultStore = 0;
 
-// What a replica demands of its store.
+// A replica's requirements of its store.
 struct Need {
   std::string storage_class;
   bool internal = false;  // it stays in the default store

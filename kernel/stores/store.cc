@@ -55,6 +55,18 @@ void Store::Destroy(ShardId shard, GroupId group, Callback<Status> done) {
   Call(shard, std::move(done), [this, group](auto answer) { log().DestroyGroup(group, std::move(answer)); });
 }
 
+void Store::SkipTerms(GroupId group, uint64_t terms, Callback<Status> done) {
+  Open(ShardId(0), group, false, [this, terms, done = std::move(done)](const Result<log::OpenedGroup>& opened) mutable {
+    if (!opened.ok()) return done(opened.error());
+    auto close = [this, handle = opened->handle, done = std::move(done)](const Status& written) mutable {
+      Close(ShardId(0), handle, [written, done = std::move(done)](const Status&) mutable { done(written); });
+    };
+    const raft::HardState& before = opened->bounds.hard_state;
+    log().Submit(ShardId(0), opened->handle, {raft::HardState{before.term + terms, {}, before.commit}, {}},
+                 std::move(close));
+  });
+}
+
 void Store::Abandon(const Error& why) {
   for (uint32_t i = 0; i < lanes_.size(); ++i) {
     lanes_[i].executor->Post([this, i, why] {

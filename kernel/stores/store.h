@@ -42,6 +42,8 @@ class Store {
   void Open(ShardId shard, GroupId group, bool create, Callback<Result<log::OpenedGroup>> done);
   void Close(ShardId shard, log::GroupHandle handle, Callback<Status> done);
   void Destroy(ShardId shard, GroupId group, Callback<Status> done);
+  // Shard 0. Raises the term in the hard state of a closed log.
+  void SkipTerms(GroupId group, uint64_t terms, Callback<Status> done);
   // Any thread. Fails these calls too; see log::LogStore::Abandon.
   void Abandon(const Error& why);
 

@@ -11,6 +11,8 @@ namespace {
 
 using enum model::StoreState;
 
+constexpr uint64_t kTermsAfterOldLog = 1 << 16;  // see archive::kTermsBetweenBranches
+
 bool IsRunning(model::StoreState state) { return model::IsReadable(state) || state == kHung; }
 
 Error Stopping() { return {ErrorCode::kShuttingDown, "the broker is stopping"}; }
@@ -184,22 +186,25 @@ void StoreSet::Resume() {
   for (Task& task : std::exchange(waiting_, {})) task();
 }
 
-void StoreSet::Adopt(size_t store, Callback<Status> done) {
+void StoreSet::Adopt(size_t store, const std::vector<GroupId>& kept, Callback<Status> done) {
   Member& member = members_[store];
   if (std::exchange(member.stamping, true)) return done(Error{ErrorCode::kOverloaded, "the store is being replaced"});
-  std::vector<GroupId> doomed;
-  if (member.state == kForeign) doomed.assign(member.logs.begin(), member.logs.end());
-  auto label = [this, store, done = std::move(done)](const std::vector<Status>& destroyed) mutable {
+  const bool foreign = member.state == kForeign;
+  std::vector<GroupId> logs = kept;
+  if (foreign) logs.assign(member.logs.begin(), member.logs.end());
+  auto label = [this, store, done = std::move(done)](const std::vector<Status>& prepared) mutable {
     members_[store].stamping = false;
-    if (const auto failed = std::ranges::find(destroyed, false, &Status::ok); failed != destroyed.end())
+    if (const auto failed = std::ranges::find(prepared, false, &Status::ok); failed != prepared.end())
       return done(*failed);
     Stamp(store, [this, store, done = std::move(done)](const Status& stamped) mutable {
       if (stamped.ok()) SetState(store, kOnline);
       done(stamped);
     });
   };
-  GatherAll<Status>(doomed.size(), std::move(label),
-                    [&](size_t i, auto slot) { Destroy(store, doomed[i], std::move(slot)); });
+  GatherAll<Status>(logs.size(), std::move(label), [&](size_t i, auto slot) {
+    if (foreign) return Destroy(store, logs[i], std::move(slot));
+    member.store->SkipTerms(logs[i], kTermsAfterOldLog + hooks_.random() % kTermsAfterOldLog, std::move(slot));
+  });
 }
 
 void StoreSet::SetDraining(size_t store, bool draining, Callback<Status> done) {
@@ -242,6 +247,16 @@ std::vector<Candidate> StoreSet::Candidates() const {
     one.entry_bytes_max = member.store->log().caps().max_entry_bytes;
   }
   return all;
+}
+
+size_t StoreSet::CountReplicas(size_t store) const {
+  const Member& member = members_[store];
+  std::set<GroupId> all = member.replicas;
+  all.insert(member.leaving.begin(), member.leaving.end());
+  if (loaded_) {
+    for (const auto& [group, generation] : catalog_.at(member.name).logs) all.insert(group);
+  }
+  return all.size();
 }
 
 uint64_t StoreSet::appends() const {
@@ -314,6 +329,7 @@ void StoreSet::Switch(ShardId shard, GroupId group, uint32_t generation, size_t 
   CallOn(executor_, *shards_[shard.value], std::move(done), [=, this](auto answer) {
     const size_t from = HomeOf(group);
     members_[from].busy.insert(group);
+    members_[from].leaving.insert(group);
     Name(group, generation, to, [=, this, answer = std::move(answer)](const Status& named) mutable {
       if (named.ok()) Release(from, group);
       answer(named);
@@ -330,6 +346,7 @@ bool StoreSet::BeginCopy(size_t store, GroupId group) {
 }
 
 void StoreSet::Release(size_t store, GroupId group) {
+  members_[store].leaving.erase(group);
   members_[store].busy.erase(group);
   Resume();
 }

@@ -36,6 +36,7 @@ class StoreSet {
     std::set<GroupId> logs = {};      // that may be in the store
     std::set<GroupId> replicas = {};  // that the shards have asked for, without those of internal topics
     std::set<GroupId> busy = {};      // logs that are being copied here, or deleted
+    std::set<GroupId> leaving = {};   // moved away, but the durable catalog may still name them here
     uint64_t stamped_appends = 0;
     bool stamping = false;
     bool measuring = false;
@@ -73,6 +74,8 @@ class StoreSet {
   size_t HomeOf(GroupId group) const;
   std::optional<size_t> PinOf(GroupId group) const;
   std::vector<Candidate> Candidates() const;
+  // The replicas that would be lost with the store, also those that no shard has asked for yet.
+  size_t CountReplicas(size_t store) const;
   uint64_t appends() const;
 
   // Reserves the log in that store for a copy. False: not now.
@@ -86,8 +89,9 @@ class StoreSet {
   void SetCondition(size_t store, model::StoreState state, std::string detail);
   // Takes it offline until the node restarts.
   void Fail(size_t store, const std::string& why);
-  // Takes an empty, old or foreign store into use. A foreign one loses its logs.
-  void Adopt(size_t store, Callback<Status> done);
+  // Takes an empty, old or foreign store into use. A foreign one loses its logs. The `kept` logs of an old one skip
+  // terms, as in a forced recovery, because the archive and other replicas may know later ones.
+  void Adopt(size_t store, const std::vector<GroupId>& kept, Callback<Status> done);
   void SetDraining(size_t store, bool draining, Callback<Status> done);
   void Pin(GroupId group, size_t store, Callback<Status> done);
 

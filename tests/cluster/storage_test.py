@@ -164,6 +164,8 @@ class OneNode(ClusterTest):
                 if state == "old":
                     self.run_ctl(node, "store", "replace", "a", "--accept-loss")
                 self.assertEqual(read_all(node.address, "t"), acked)
+                row, = admin(node, "GET", "/v1/partitions?topic=t")[1]["partitions"]
+                self.assertEqual(row["epoch"] > 1 << 16, state == "old", "an old log begins a new branch of the history")
                 node.terminate()
             shutil.rmtree(node.root / "a")
             node.start()
@@ -172,6 +174,21 @@ class OneNode(ClusterTest):
             recover = ("partitions", "recover", "--topic", "t", "--partition", 0, "--accept-loss")
             node.await_event(lambda: ctl(node, *recover).returncode == 0, 10, "recovery")
             self.assertEqual(write(node, "t"), read_all(node.address, "t"))
+
+    def test_a_foreign_store_loses_its_logs_only_on_request(self):
+        with give_stores(Chronikd(), a="fast") as node, give_stores(Chronikd(), a="fast") as other:
+            for each, partitions in ((node, 1), (other, 3)):
+                create(each.address, "t", "fast", partitions)
+                write(each, "t")
+                each.terminate()
+            shutil.rmtree(node.root / "a")
+            shutil.copytree(other.root / "a", node.root / "a")
+            node.start()
+            await_named(node, "store 'a' is foreign")
+            self.assertRegex(ctl(node, "store", "replace", "a").stderr, "has 3 logs .* lacks 1 replicas")
+            self.assertRegex(self.run_ctl(node, "store", "replace", "a", "--accept-loss"), r"a +fast +log_wal +online ")
+            create(node.address, "new", "fast")
+            self.assertEqual(write(node, "new"), read_all(node.address, "new"))
 
     def test_stores_wait_for_the_upgrade(self):
         with give_stores(Chronikd(["--version-compat=2"]), a="fast") as node:

@@ -38,12 +38,15 @@ int ShowStores(const Globals& globals, const StoreCommand& command) {
     answer = GetAdmin(globals, "/v1/stores");
     uint64_t moving = 0;
     uint64_t left = 0;
+    bool starting = false;  // its replicas may be unknown
+
     for (const Json::Value& store : answer["stores"]) {
       moving += store["incoming"].asUInt64() + store["blocked"].asUInt64();
+      starting |= store["state"] == "starting" && (command.name.empty() || store["name"] == command.name);
       if (store["name"] == command.name) left = store["replicas"].asUInt64();
     }
     if (command.name.empty()) left = moving;
-    if (!command.waiting.wait || left == 0) return true;
+    if (!command.waiting.wait || (left == 0 && !starting)) return true;
     if (std::exchange(told, left) != left) std::cerr << "replicas to move: " << left << "\n";
     return false;
   });

@@ -40,7 +40,8 @@ enum class Feature : uint8_t {
   kLongAbsence,  // of a node, beyond delete.retention.ms
   kStoreFaults,  // one store fills, hangs, fails, or comes back empty or old
   kMoveCrashes,  // the power fails at each write of a move between stores
-                 // Operators' actions
+
+  // Operators' actions
   kConfigs,
   kDeleteRecords,
   kTopics,  // are created, extended and deleted
