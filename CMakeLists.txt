@@ -16,7 +16,7 @@ chronik_folders(
   interfaces
   sdk
   kernel/base kernel/config kernel/records kernel/protocol kernel/raft kernel/metadata
-  kernel/groups
+  kernel/share kernel/groups
   kernel/txn kernel/security
   kernel/archive kernel/model kernel/health kernel/planner kernel/membership
   kernel/host kernel/log kernel/stores kernel/sink kernel/replica kernel/cluster kernel/restore

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/share/delivery.h"
+
+#include <algorithm>
+
+#include "kernel/base/mutation.h"
+
+namespace chronik::share {
+namespace {
+
+void AddAcquired(std::vector<Acquired>& all, const Run& run, int64_t range_size) {
+  if (!all.empty() && all.back().end == run.first && all.back().deliveries == run.deliveries &&
+      all.back().end - all.back().first < range_size) {
+    all.back().end = run.end;
+  } else {
+    all.push_back({run.first, run.end, run.deliveries});
+  }
+}
+
+}  // namespace
+
+Delivery::Delivery(const Progress& progress)
+    : start_(progress.start), redelivered_(progress.redelivered), given_up_(progress.given_up) {
+  for (const Run& run : progress.runs) spans_.push_back({run});
+}
+
+// --- spans
+
+// Returns the index of the span that begins at `offset`.
+size_t Delivery::SplitAt(Offset offset) {
+  if (offset > frontier()) spans_.push_back({{frontier(), offset}});
+  auto at = std::ranges::upper_bound(spans_, offset, {}, &Span::end);
+  if (at != spans_.end() && at->first < offset) {
+    Span tail = *at;
+    at->end = tail.first = offset;
+    at = spans_.insert(at + 1, tail);
+  }
+  return static_cast<size_t>(at - spans_.begin());
+}
+
+std::span<Delivery::Span> Delivery::Cut(Offset first, Offset end) {
+  if (first >= end) return {};
+  const size_t from = SplitAt(first);
+  const size_t to = SplitAt(end);
+  return std::span(spans_).subspan(from, to - from);
+}
+
+// Moves the start, joins equal neighbours, and drops a tail that has never been delivered.
+void Delivery::Tidy() {
+  std::vector<Span> kept;
+  const auto key = [](const Span& s) { return std::tie(s.state, s.deliveries, s.holder, s.until); };
+  for (const Span& span : spans_) {
+    if (kept.empty() && span.state == State::kDone) {
+      start_ = span.end;
+    } else if (!kept.empty() && key(kept.back()) == key(span)) {
+      kept.back().end = span.end;
+    } else {
+      kept.push_back(span);
+    }
+  }
+  if (!kept.empty() && kept.back().is_free() && kept.back().deliveries == 0) kept.pop_back();
+  spans_ = std::move(kept);
+}
+
+void Delivery::Finish(Span& span) {
+  if (span.is_dead()) given_up_ += static_cast<uint64_t>(span.size());
+  changed_ |= span.state != State::kDone;
+  span = {{span.first, span.end, State::kDone}};
+}
+
+// --- acquiring
+
+// The number of records that may be delivered from the frontier on.
+int64_t Delivery::Room() const {
+  int64_t room = rules_.locks_max;
+  for (const Span& span : spans_) room -= span.state != State::kDone ? span.size() : 0;
+  return std::max<int64_t>(room, 0);
+}
+
+std::optional<Offer> Delivery::Next(Holder holder, Offset floor, Offset end) const {
+  bool holds_any = false;
+  for (const Span& span : spans_) {
+    if (span.holder == holder && span.deliveries >= rules_.deliveries_max) return std::nullopt;
+    holds_any |= span.holder == holder;
+  }
+  std::optional<Offer> offer;
+  const auto add = [&](Offset first, int64_t records) {
+    if (records > 0) offer = offer ? Offer{offer->from, offer->records + records} : Offer{first, records};
+  };
+  for (const Span& span : spans_) {
+    if (!span.is_free() || span.first < floor || span.first >= end) continue;
+    if (NextIsLast(span)) return offer || holds_any ? offer : Offer{span.first, 1, true};
+    add(span.first, span.size());
+  }
+  if (frontier() >= floor) add(frontier(), std::min(Room(), end - frontier()));
+  return offer;
+}
+
+void Delivery::Skip(Offset first, Offset end) {
+  for (Span& span : Cut(first, end)) {
+    if (span.is_free()) Finish(span);
+  }
+}
+
+std::vector<Acquired> Delivery::Acquire(const Demand& demand, std::span<const Batch> batches, Instant now,
+                                        const std::function<bool(size_t)>& send) {
+  std::vector<Acquired> acquired;
+  const Offset first_new = frontier();
+  const bool exact = demand.exact || demand.offer.alone;
+  int64_t room = Room();
+  int64_t wanted = demand.offer.records;
+  Offset at = demand.offer.from;
+
+  // Returns false if it stops before the end of the batch.
+  const auto lock_in = [&](size_t batch) {
+    bool sent = false;
+    for (at = std::max(at, start_); at < batches[batch].end;) {
+      const Span next = Cut(at, batches[batch].end).front();
+      if (!next.is_free()) {
+        at = next.end;
+        continue;
+      }
+      const bool is_new = at >= first_new;
+      const int64_t count = std::min({next.size(), is_new ? room : INT64_MAX, exact ? wanted : INT64_MAX});
+      if (count == 0 || (NextIsLast(next) && !demand.offer.alone)) return false;
+      if (!std::exchange(sent, true) && !send(batch)) return false;
+      Span& span = Cut(at, at + count).front();
+      if (span.deliveries++ > 0) redelivered_ += static_cast<uint64_t>(count);
+      span.holder = demand.holder;
+      span.until = now + rules_.lock_duration;
+      AddAcquired(acquired, span, demand.range_size);
+      room -= is_new ? count : 0;
+      wanted -= count;
+      at = span.end;
+    }
+    return true;
+  };
+  for (size_t i = 0; i < batches.size() && (wanted > 0 || !batches[i].deliverable); ++i) {
+    const Offset records_from = std::max(at, batches[i].deliverable ? batches[i].first : batches[i].end);
+    Skip(std::exchange(at, records_from), records_from);
+    if (!lock_in(i)) break;
+  }
+  Tidy();
+  return acquired;
+}
+
+// --- ending locks
+
+Status Delivery::CheckHeld(Holder holder, const Acknowledgement& range) const {
+  Offset at = std::max({range.first, start_, log_start_});
+  for (auto span = std::ranges::upper_bound(spans_, at, {}, &Span::end);
+       at < range.end && span != spans_.end() && span->holder == holder; ++span)
+    at = span->end;
+  if (at >= range.end) return {};
+  return Error{ErrorCode::kInvalidRecordState, "the member does not hold offset " + std::to_string(at.value) +
+                                                   "; a lock ends with its time, its session, or a change of leader"};
+}
+
+Status Delivery::Acknowledge(Holder holder, std::span<const Acknowledgement> acknowledgements, Instant now) {
+  for (const Acknowledgement& range : acknowledgements) CHRONIK_RETURN_IF_ERROR(CheckHeld(holder, range));
+  for (const Acknowledgement& range : acknowledgements) {
+    for (Span& span : Cut(std::max(range.first, log_start_), range.end)) {
+      span.until = now + rules_.lock_duration;
+      if (range.verdict != Verdict::kRenew) Unlock(span, range.verdict);
+    }
+  }
+  Tidy();
+  return {};
+}
+
+void Delivery::Unlock(Span& span, Verdict verdict) {
+  changed_ = true;
+  span.holder = 0;
+  span.until = {};
+  if (verdict == Verdict::kUnsent && --span.deliveries > 0) redelivered_ -= static_cast<uint64_t>(span.size());
+  if (verdict == Verdict::kRelease && span.deliveries >= rules_.deliveries_max) span.state = State::kExhausted;
+  if (verdict == Verdict::kReject) span.state = State::kRejected;
+  if (verdict == Verdict::kAccept || verdict == Verdict::kGap || (span.is_dead() && !rules_.dead_letters)) Finish(span);
+}
+
+void Delivery::ReleaseAll(Holder holder) {
+  for (Span& span : spans_) {
+    if (span.holder == holder) Unlock(span, Verdict::kRelease);
+  }
+  Tidy();
+}
+
+void Delivery::Expire(Instant now) {
+  for (Span& span : spans_) {
+    if (span.holder != 0 && span.until <= now) Unlock(span, Verdict::kRelease);
+  }
+  Tidy();
+}
+
+void Delivery::Bury(Offset first, Offset end) {
+  for (Span& span : Cut(first, end)) {
+    if (span.is_dead()) Finish(span);
+  }
+  Tidy();
+}
+
+// A dead record still gets its letter.
+void Delivery::OnLogStart(Offset log_start) {
+  if (log_start <= log_start_) return;
+  log_start_ = log_start;
+  for (Span& span : Cut(start_, log_start)) {
+    if (!span.is_dead()) Finish(span);
+  }
+  Tidy();
+}
+
+// --- reports
+
+// A delivery counts once it has ended, so a change of leader uses up none.
+Progress Delivery::progress() const {
+  Progress progress{start_, {}, redelivered_, given_up_};
+  std::vector<Run>& runs = progress.runs;
+  for (Span span : spans_) {
+    if (span.holder != 0) --span.deliveries;
+    if (span.holder != 0 && CHRONIK_MUTANT(locked_records_are_stored_as_done)) span.state = State::kDone;
+    if (!runs.empty() && runs.back().state == span.state && runs.back().deliveries == span.deliveries) {
+      runs.back().end = span.end;
+    } else {
+      runs.push_back({span.first, span.end, span.state, span.deliveries});
+    }
+  }
+  if (!runs.empty() && runs.back().state == State::kAvailable && runs.back().deliveries == 0) runs.pop_back();
+  return progress;
+}
+
+std::optional<Instant> Delivery::next_expiry() const {
+  std::optional<Instant> next;
+  for (const Span& span : spans_) {
+    if (span.holder != 0) next = std::min(next.value_or(span.until), span.until);
+  }
+  return next;
+}
+
+uint64_t Delivery::locks() const {
+  uint64_t locks = 0;
+  for (const Span& span : spans_) locks += span.holder != 0 ? static_cast<uint64_t>(span.size()) : 0;
+  return locks;
+}
+
+}  // namespace chronik::share

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// The delivery of one partition's records to one share group, as its leader decides it. Pure.
+//
+//   available --Acquire--> locked --accept--------------------------------> done
+//       ^                    |  `--reject, or its last delivery--> dead --Bury--^
+//       `--release, timeout--'
+//
+// The driver reads the log where Next says, and passes the batches to Acquire. It commits progress() before it answers
+// an acknowledgement. Locks are never stored: the next leader delivers those records again.
+//
+// A record's last delivery is the only lock of its holder. A record that kills its consumers therefore cannot use up
+// the deliveries of its neighbours.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "kernel/base/clock.h"
+#include "kernel/share/progress.h"
+
+namespace chronik::share {
+
+struct Rules {
+  Duration lock_duration = std::chrono::seconds(30);
+  int64_t deliveries_max = 5;
+  int64_t locks_max = 2000;   // records that have been delivered and are not done
+  bool dead_letters = false;  // otherwise a dead record is done at once
+};
+
+struct Offer {
+  Offset from;
+  int64_t records = 0;  // at most so many are available
+  bool alone = false;   // it is a last delivery
+};
+
+struct Batch {
+  Offset first;
+  Offset end;
+  bool deliverable = true;  // false for markers, empty batches and hidden aborted ones
+};
+
+struct Demand {
+  Holder holder = 0;
+  Offer offer = {};                // the part that is wanted
+  bool exact = false;              // otherwise the last batch is finished, even beyond offer.records (KIP-1206)
+  int64_t range_size = INT64_MAX;  // an acquired range ends with the batch in which it reaches this
+};
+
+class Delivery {
+ public:
+  explicit Delivery(const Progress& progress);
+
+  void SetRules(const Rules& rules) { rules_ = rules; }
+
+  // The first records that the holder can get from `floor` to `end`.
+  std::optional<Offer> Next(Holder holder, Offset floor, Offset end) const;
+  // `batches` are what the log has from offer.from on. `send(i)` is asked before a record of batch i is locked.
+  std::vector<Acquired> Acquire(const Demand& demand, std::span<const Batch> batches, Instant now,
+                                const std::function<bool(size_t)>& send);
+  // All or nothing. The ranges ascend and do not overlap. As in Kafka, offsets below the start are ignored.
+  Status Acknowledge(Holder holder, std::span<const Acknowledgement> acknowledgements, Instant now);
+  void ReleaseAll(Holder holder);
+  void Expire(Instant now);
+  // The dead letters of these records are committed.
+  void Bury(Offset first, Offset end);
+  void OnLogStart(Offset log_start);
+
+  Progress progress() const;
+  // Whether records have become done, dead or available since the last call.
+  bool TakeChanged() { return std::exchange(changed_, false); }
+  std::optional<Instant> next_expiry() const;
+  uint64_t locks() const;
+  size_t bytes() const { return spans_.capacity() * sizeof(Span); }
+
+ private:
+  struct Span : Run {
+    Holder holder = 0;  // not 0: available records are locked
+    Instant until = {};
+
+    bool is_free() const { return state == State::kAvailable && holder == 0; }
+  };
+
+  Offset frontier() const { return spans_.empty() ? start_ : spans_.back().end; }
+  bool NextIsLast(const Span& span) const { return span.deliveries + 1 >= rules_.deliveries_max; }
+  int64_t Room() const;
+  size_t SplitAt(Offset offset);
+  std::span<Span> Cut(Offset first, Offset end);
+  void Skip(Offset first, Offset end);
+  Status CheckHeld(Holder holder, const Acknowledgement& range) const;
+  void Unlock(Span& span, Verdict verdict);
+  void Finish(Span& span);
+  void Tidy();
+
+  Rules rules_;
+  Offset start_;
+  Offset log_start_;
+  std::vector<Span> spans_;  // adjacent, from start_ on
+  uint64_t redelivered_;
+  uint64_t given_up_;
+  bool changed_ = false;
+};
+
+}  // namespace chronik::share

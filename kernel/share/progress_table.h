@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// The share groups of one partition, as a function of the kShare entries in its log.
+//
+// An update holds a group's whole progress, and names the group by the index of the entry that started it. It usually
+// takes about ten bytes, and one that a reset has overtaken has no effect (decision 57).
+//
+//   entry := 1 name epoch:u64 progress        start
+//          | 2 id:varint progress             update
+//          | 3 name epoch:u64                 delete
+//   table := count:u32 (name epoch:u64 id:u64 size:u32 progress)*
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "kernel/base/wire.h"
+#include "kernel/share/progress.h"
+
+namespace chronik::share {
+
+class ProgressTable {
+ public:
+  struct Row {
+    std::string group;
+    uint64_t epoch = 0;
+    LogIndex id;
+    std::string encoded;  // followers never need more
+
+    Progress progress() const { return *DecodeProgress(AsBytes(encoded)); }
+  };
+
+  // A start has no effect unless its epoch is higher than the group's, nor beyond kGroupsPerPartitionMax.
+  static Bytes StartEntry(const std::string& group, uint64_t epoch, Offset start);
+  static Bytes UpdateEntry(LogIndex id, const Progress& progress);
+  static Bytes DeleteEntry(const std::string& group, uint64_t epoch);
+  Status Apply(LogIndex index, ByteView entry);
+
+  // For a log that is applied again from `next` on, and whose later offsets may get other records.
+  void Rewind(Offset next);
+
+  const Row* Find(const std::string& group) const;
+  const std::vector<Row>& rows() const { return rows_; }
+  size_t size() const { return rows_.size(); }
+
+  void Encode(WireWriter& out) const;
+  Status Decode(WireReader& in);
+
+ private:
+  std::vector<Row> rows_;
+};
+
+}  // namespace chronik::share

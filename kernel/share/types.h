@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// The values that the parts of share groups (KIP-932) exchange. Ranges of offsets exclude their end.
+#pragma once
+
+#include <optional>
+
+#include "kernel/base/ids.h"
+#include "kernel/base/result.h"
+
+namespace chronik::share {
+
+inline constexpr size_t kGroupsPerPartitionMax = 100;  // with 10,000 locks each, a checkpoint stays below 16 MiB
+
+// Identifies a member on one broker, for the life of its share session. Never 0.
+using Holder = uint64_t;
+
+// The values are Kafka's, except the last.
+enum class Verdict : int8_t {
+  kGap = 0,  // compaction has removed the record
+  kAccept = 1,
+  kRelease = 2,
+  kReject = 3,
+  kRenew = 4,
+  kUnsent = 100,  // the broker did not send the record after all, so the delivery does not count
+};
+
+struct Acknowledgement {
+  Offset first;
+  Offset end;
+  Verdict verdict = Verdict::kAccept;
+};
+
+struct Acquired {
+  Offset first;
+  Offset end;
+  uint8_t deliveries = 0;
+  friend bool operator==(const Acquired&, const Acquired&) = default;
+};
+
+// A coordinator's order to one partition of its group. It is repeated until the partition has carried it out.
+struct Order {
+  enum class Kind : uint8_t {
+    kStart = 0,  // begin at `start`; if that is negative, at `timestamp`
+    kKeep = 1,   // report the progress; a partition that has lost it begins at `start`
+    kDelete = 2,
+  };
+  Kind kind = Kind::kStart;
+  uint64_t epoch = 0;  // the higher one wins
+  Offset start{-1};
+  int64_t timestamp = -1;  // as in ListOffsets; it follows from share.auto.offset.reset
+};
+
+// A partition's response to an order.
+struct Report {
+  std::optional<Error> error = {};
+  Offset start{-1};
+  int32_t leader_epoch = 0;
+  uint64_t lag = 0;
+  uint64_t locks = 0;
+  uint64_t redelivered = 0;
+  uint64_t given_up = 0;
+};
+
+}  // namespace chronik::share
