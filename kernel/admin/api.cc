@@ -91,6 +91,7 @@ const std::vector<Api::Route>& Api::Routes() {
       {"GET", "/v1/acls", &Api::Forward<&ListAcls>},
       {"POST", "/v1/acls/create", &Api::Forward<&CreateAcls>},
       {"POST", "/v1/acls/delete", &Api::Forward<&DeleteAcls>},
+      {"GET", "/v1/queues", &Api::Queues},
       {"GET", "/v1/archive", &Api::Archive},
       {"POST", "/v1/archive/take-over", &Api::TakeOverArchive},
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
@@ -218,6 +219,12 @@ void Api::Archive(Call call) {
   broker_.DescribeCluster(JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
     return Response{200, RenderArchive(cluster, partitions)};
   }));
+}
+
+void Api::Queues(Call call) {
+  broker_.DescribeGroups(true, [respond = std::move(call.respond)](const model::GroupsReport& report) mutable {
+    respond({200, RenderQueues(report)});
+  });
 }
 
 void Api::Balance(Call call) {

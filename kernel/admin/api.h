@@ -54,6 +54,7 @@ class Api {
   void Finalize(Call call);
   void Archive(Call call);
   void TakeOverArchive(Call call);
+  void Queues(Call call);
   void Balance(Call call);
   void Explain(Call call);
   template <bool kPaused>

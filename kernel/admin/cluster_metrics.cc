@@ -18,15 +18,17 @@ host::GaugeFamily Single(const char* name, const char* help, auto value) {
   return {name, help, {{{}, static_cast<double>(value)}}};
 }
 
-host::GaugeFamily LagOfGroups(const model::GroupsReport& report) {
+// The counts of a share group are left out while a partition is missing, so that they do not seem to fall.
+host::GaugeFamily OfGroups(const char* name, const char* help, const model::GroupsReport& report,
+                           uint64_t model::TopicLag::* count) {
   std::map<host::Labels, double> lags;  // ids that were shortened or escaped may coincide
   for (const model::GroupReport& group : report.groups) {
-    for (const model::TopicLag& lag : group.topics)
-      lags[{{"group", Printable(group.id)}, {"topic", lag.topic}}] += static_cast<double>(lag.records);
+    for (const model::TopicLag& lag : group.topics) {
+      if (count == &model::TopicLag::records || (group.type == "share" && lag.complete))
+        lags[{{"group", Printable(group.id)}, {"topic", lag.topic}}] += static_cast<double>(lag.*count);
+    }
   }
-  host::GaugeFamily family{"chronik_consumer_group_lag",
-                           "Records between the group's committed offsets and the high watermarks",
-                           {lags.begin(), lags.end()}};
+  host::GaugeFamily family{name, help, {lags.begin(), lags.end()}};
   std::ranges::stable_sort(family.series, std::greater{}, [](const auto& series) { return series.second; });
   family.series.resize(std::min(family.series.size(), kLagSeriesMax));
   return family;
@@ -122,7 +124,15 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
              warnings.size()),
       Conditions(status.reasons, warnings),
       Single("chronik_consumer_groups", "Groups that this node coordinates", status.groups.groups.size()),
-      LagOfGroups(status.groups),
+      OfGroups("chronik_consumer_group_lag", "Records between the group's committed offsets and the high watermarks",
+               status.groups, &model::TopicLag::records),
+      OfGroups("chronik_share_group_locks", "Records that members of the share group hold", status.groups,
+               &model::TopicLag::locks),
+      OfGroups("chronik_share_group_redelivered", "Repeated deliveries since the share group's offsets were set",
+               status.groups, &model::TopicLag::redelivered),
+      OfGroups("chronik_share_group_given_up",
+               "Records rejected or out of deliveries since the share group's offsets were set", status.groups,
+               &model::TopicLag::given_up),
       SizeOfTopics("chronik_topic_local_bytes", "Size of the topic's replicas on this node", status,
                    &TopicUsage::local_bytes),
       SizeOfTopics("chronik_topic_archived_bytes", "Archived size of the partitions that this node leads", status,

@@ -238,6 +238,23 @@ Html Groups(const model::GroupsReport& report) {
                  {"Group", "State", "Type", "Coordinator", "Topics", "Lag"}, by_lag, kRowsMax, row);
 }
 
+Html Queues(const model::GroupsReport& report) {
+  std::vector<std::pair<std::string, model::TopicLag>> queues;
+  for (const model::GroupReport& group : report.groups) {
+    for (const model::TopicLag& topic : group.topics) {
+      if (group.type == "share") queues.emplace_back(group.id, topic);
+    }
+  }
+  if (queues.empty()) return {};
+  return Section("Queues", {"Share group", "Topic", "Lag", "Locks", "Redelivered", "Given up"}, queues, kRowsMax,
+                 [](const auto& queue) {
+                   const auto& [group, sum] = queue;
+                   return Html::Row("td",
+                                    {group, TopicLink(sum.topic), Html(sum.complete ? "" : "at least ") + sum.records,
+                                     sum.locks, sum.redelivered, sum.given_up});
+                 });
+}
+
 Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
   const Troubles troubles(status.reasons);
   const std::vector<TopicSummary> topics = SummarizeTopics(status.partitions, troubles);
@@ -261,7 +278,7 @@ Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
          Section("Topics, with the sizes and rates of this node's replicas",
                  {"Topic", "Partitions", "Replicas", "Offline", "Under-replicated", "Local", "Archived", "In", "Out"},
                  topics, kRowsMax, topic_row) +
-         Groups(status.groups) +
+         Groups(status.groups) + Queues(status.groups) +
          Section("Plugins of this node", {"Kind", "Plugin", "Version", "Vendor", "State"}, facts.plugins, kRowsMax,
                  plugin_row);
 }

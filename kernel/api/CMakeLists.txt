@@ -7,6 +7,8 @@ chronik_library(chronik_api
           describe_cluster.cc describe_configs.cc describe_groups.cc describe_log_dirs.cc describe_producers.cc describe_quorum.cc describe_topic_partitions.cc describe_transactions.cc elect_leaders.cc end_txn.cc errors.cc fetch.cc fetch_session.cc fetch_source.cc find_coordinator.cc group_call.cc
           heartbeat.cc init_producer_id.cc join_group.cc leave_group.cc list_config_resources.cc list_groups.cc list_offsets.cc list_partition_reassignments.cc list_transactions.cc metadata.cc offset_commit.cc offset_delete.cc offset_fetch.cc
           offset_for_leader_epoch.cc produce.cc sasl.cc sync_group.cc table.cc txn_offset_commit.cc unregister_broker.cc update_features.cc weight.cc write_txn_markers.cc
+          share_acknowledge.cc share_call.cc share_fetch.cc share_group_describe.cc share_group_heartbeat.cc share_sessions.cc
+          alter_share_group_offsets.cc delete_share_group_offsets.cc describe_share_group_offsets.cc
   PUBLIC chronik_base chronik_protocol chronik_broker chronik_groups chronik_metadata chronik_planner chronik_security)
 chronik_alone(fetch_source.cc produce.cc describe_log_dirs.cc describe_quorum.cc describe_topic_partitions.cc)  # names that fetch.cc has too
 chronik_alone(add_offsets_to_txn.cc add_partitions_to_txn.cc describe_transactions.cc end_txn.cc init_producer_id.cc describe_producers.cc txn_offset_commit.cc consumer_group_describe.cc consumer_group_heartbeat.cc find_coordinator.cc join_group.cc leave_group.cc offset_commit.cc offset_delete.cc offset_fetch.cc)  # they share names, too

@@ -127,6 +127,25 @@ TEST_F(AccessTest, AFetchThatWaitsGetsNothingAfterItsRightIsRevoked) {
   EXPECT_TRUE(!partition.records || partition.records->empty());
 }
 
+TEST_F(AccessTest, AShareFetchThatWaitsGivesItsRecordsBackAfterItsRightIsRevoked) {
+  Allow(ResourceType::kTopic, "t", AclOperation::kRead);
+  Allow(ResourceType::kGroup, "workers", AclOperation::kRead);
+  ASSERT_EQ(Reply(protocol::AlterShareGroupOffsetsRequest{"workers", {{"t", {{0, 0}}}}}, 0).error_code, 0);
+  broker_->threads.Advance(std::chrono::milliseconds(1));
+  protocol::ShareFetchRequest fetch;
+  Sensible(*topic_, 2).Fill(fetch);
+  fetch.min_bytes = 1;
+  fetch.max_wait_ms = 60000;
+  const auto waiting = Ask(fetch, 2, ShardId(1));
+  ASSERT_FALSE(waiting.answered());
+  RevokeAll();
+  session_ = nullptr;
+  ASSERT_EQ(Produce("t", 0, Batch({"secret"})).error_code, 0);
+  EXPECT_TRUE(waiting.Get().responses.at(0).partitions.at(0).records.empty());
+  fetch.member_id = "other";
+  EXPECT_EQ(Reply(fetch, 2).responses.at(0).partitions.at(0).acquired_records.at(0).delivery_count, 1);
+}
+
 TEST_F(AccessTest, ATransactionalBatchNeedsItsIdEvenIfTheRequestOmitsIt) {
   Allow(ResourceType::kTopic, "t", AclOperation::kWrite);
   records::BatchOptions options;

@@ -33,6 +33,10 @@ void AddFeatures(const broker::ClusterView& cluster, protocol::ApiVersionsRespon
   response.supported_features.push_back({name, 1, static_cast<int16_t>(cluster.settings().highest_cluster_version)});
   response.finalized_features.push_back({kTransactionFeature, kTransactionFeatureLevel, kTransactionFeatureLevel});
   response.finalized_features.push_back({name, version, version});
+  if (cluster.settings().highest_cluster_version >= metadata::kShareVersion)
+    response.supported_features.push_back({kShareFeature, 1, kShareFeatureLevel});
+  if (version >= metadata::kShareVersion)
+    response.finalized_features.push_back({kShareFeature, kShareFeatureLevel, kShareFeatureLevel});
   response.finalized_features_epoch = static_cast<int64_t>(image->version());
 }
 

@@ -53,14 +53,6 @@ ConsumerGroupDescribeResponse::DescribedGroup ToWire(const groups::ConsumerGroup
   return out;
 }
 
-// The assignments would show the names of the topics.
-bool MayDescribeTopics(const Call& call, const groups::ConsumerGroupDescribeReply::Group& group) {
-  const auto allowed = [&](const auto& topic) { return call.access.Check(kDescribeTopic, topic.name) == 0; };
-  return std::ranges::all_of(group.members, [&](const auto& member) {
-    return std::ranges::all_of(member.assignment, allowed) && std::ranges::all_of(member.target, allowed);
-  });
-}
-
 }  // namespace
 
 void HandleConsumerGroupDescribe(CallPtr call) {

@@ -52,20 +52,6 @@ groups::ConsumerGroupHeartbeat ToBeat(const Call& call, ConsumerGroupHeartbeatRe
   return beat;
 }
 
-void Respond(CallPtr call, const groups::ConsumerGroupHeartbeatReply& reply) {
-  ConsumerGroupHeartbeatResponse response;
-  response.error_code = ToCode(reply.error);
-  if (!reply.message.empty()) response.error_message = reply.message;
-  if (!reply.member.empty()) response.member_id = reply.member;
-  response.member_epoch = reply.epoch;
-  response.heartbeat_interval_ms = static_cast<int32_t>(reply.heartbeat_interval.count());
-  if (reply.assignment) {
-    auto& assignment = response.assignment.emplace();
-    for (const auto& topic : *reply.assignment) assignment.topic_partitions.push_back({topic.topic, topic.partitions});
-  }
-  call->Reply(response);
-}
-
 }  // namespace
 
 void HandleConsumerGroupHeartbeat(CallPtr call) {
@@ -87,7 +73,8 @@ void HandleConsumerGroupHeartbeat(CallPtr call) {
   if (refusal.error_code != 0) return call->Reply(refusal);
   const std::string group = request.group_id;
   groups::ConsumerGroupHeartbeat beat = ToBeat(*call, std::move(request));
-  AskGroup<groups::ConsumerGroupHeartbeatReply>(std::move(call), group, std::move(beat), &Respond);
+  AskGroup<groups::ConsumerGroupHeartbeatReply>(std::move(call), group, std::move(beat),
+                                                &RespondToHeartbeat<ConsumerGroupHeartbeatResponse>);
 }
 
 }  // namespace chronik::api

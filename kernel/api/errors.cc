@@ -9,6 +9,7 @@ protocol::KafkaError ToKafkaError(ErrorCode code) {
   switch (code) {
     case ErrorCode::kInvalidArgument: return kInvalidRequest;
     case ErrorCode::kInvalidRecord: return kInvalidRecord;
+    case ErrorCode::kInvalidRecordState: return kInvalidRecordState;
     case ErrorCode::kCorruptMessage: return kCorruptMessage;
     case ErrorCode::kUnsupportedFormat: return kUnsupportedForMessageFormat;
     case ErrorCode::kUnsupportedCompression: return kUnsupportedCompressionType;

@@ -9,6 +9,7 @@
 
 #include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
+#include "kernel/api/fetch_limits.h"
 #include "kernel/api/fetch_session.h"
 #include "kernel/api/fetch_source.h"
 #include "kernel/api/lookup.h"
@@ -24,8 +25,7 @@ constexpr int16_t kFirstWithRacks = 11;
 constexpr int8_t kReadCommitted = 1;
 constexpr int16_t kFirstWithTopicIds = 13;
 constexpr int16_t kFirstWithEndpoints = 16;
-constexpr std::chrono::milliseconds kLongestWait{300000};
-constexpr int64_t kUsualResponse = 2 << 20;
+
 constexpr int64_t kBytesPerPartition = 16 << 10;
 constexpr int64_t kBytesPerMicrosecond = 1000;  // of the fastest network that clients are expected on
 
@@ -59,12 +59,6 @@ struct Work {
   std::vector<std::pair<FetchKey, int16_t>> refused;
   std::vector<std::pair<FetchKey, NodeId>> elsewhere;  // where it had better ask
 };
-
-// One response must not take a client far beyond its quota.
-uint32_t WithinQuota(const Call& call, uint32_t bytes) {
-  const security::Quota* const quota = call.throttle.Find(metadata::QuotaKind::kFetchedBytes);
-  return quota != nullptr ? static_cast<uint32_t>(std::min<double>(bytes, quota->limit.per_second)) : bytes;
-}
 
 void AddAsked(Work& work, const FetchKey& key, const metadata::TopicPtr& topic) {
   if (work.topics.empty() || work.topics.back().key.topic != key.topic ||
@@ -149,13 +143,6 @@ bool AddOutcome(Work& work, const FetchKey& key, model::FetchOutcome& outcome, F
   const bool moved = data.current_leader.leader_id >= 0;
   if (IsNews(work, key, data)) Add(response, key, std::move(data));
   return moved;
-}
-
-// A client that has to authenticate again gets no records. Nor does one that is over its quota, or it could escape the
-// wait with a new connection.
-bool MayHaveRecords(Call& call) {
-  return !call.session.HasExpired(call.services.Now(call.shard)) &&
-         !call.throttle.IsInDebt(metadata::QuotaKind::kFetchedBytes);
 }
 
 void Finish(Work work, std::vector<model::FetchOutcome> outcomes) {

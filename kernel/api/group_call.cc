@@ -48,4 +48,15 @@ size_t AnswerBytes(const groups::DeleteGroupsReply& reply) {
   return Sum(reply.groups, [](const auto& group) { return group.id.size(); });
 }
 
+bool MayDescribeTopics(const Call& call, const groups::ConsumerGroupDescribeReply::Group& group) {
+  const auto allowed = [&](const auto& topic) { return call.access.Check(kDescribeTopic, topic.name) == 0; };
+  return std::ranges::all_of(group.members, [&](const auto& member) {
+    return std::ranges::all_of(member.assignment, allowed) && std::ranges::all_of(member.target, allowed);
+  });
+}
+
+size_t AnswerBytes(const groups::ShareOffsetsReply& reply) {
+  return Sum(reply.partitions, [](const auto& partition) { return sizeof partition + partition.topic.size(); });
+}
+
 }  // namespace chronik::api

@@ -32,11 +32,31 @@ void AskGroup(CallPtr call, const std::string& group, groups::Request request, T
                          });
 }
 
+// For consumer groups and share groups.
+template <class Response>
+void RespondToHeartbeat(CallPtr call, const groups::ConsumerGroupHeartbeatReply& reply) {
+  Response response;
+  response.error_code = ToCode(reply.error);
+  if (!reply.message.empty()) response.error_message = reply.message;
+  if (!reply.member.empty()) response.member_id = reply.member;
+  response.member_epoch = reply.epoch;
+  response.heartbeat_interval_ms = static_cast<int32_t>(reply.heartbeat_interval.count());
+  if (reply.assignment) {
+    auto& assignment = response.assignment.emplace();
+    for (const auto& topic : *reply.assignment) assignment.topic_partitions.push_back({topic.topic, topic.partitions});
+  }
+  call->Reply(response);
+}
+
+// The assignments would show the names of the topics.
+bool MayDescribeTopics(const Call& call, const groups::ConsumerGroupDescribeReply::Group& group);
+
 // About how much an answer takes.
 size_t AnswerBytes(const groups::DescribeGroupsReply& reply);
 size_t AnswerBytes(const groups::ConsumerGroupDescribeReply& reply);
 size_t AnswerBytes(const groups::OffsetFetchReply& reply);
 size_t AnswerBytes(const groups::DeleteGroupsReply& reply);
+size_t AnswerBytes(const groups::ShareOffsetsReply& reply);
 
 template <class ReplyType, class Then>
 class GroupsCall : public std::enable_shared_from_this<GroupsCall<ReplyType, Then>> {

@@ -13,6 +13,7 @@
 #include "kernel/api/connection_gate.h"
 #include "kernel/api/fetch_session.h"
 #include "kernel/api/quota_tracker.h"
+#include "kernel/api/share_sessions.h"
 #include "kernel/base/clock.h"
 #include "kernel/broker/broker.h"
 #include "kernel/security/audit.h"
@@ -68,6 +69,7 @@ class Services {
   Instant Now(ShardId shard) const { return clocks_[shard.value]->Now(); }
   uint32_t Random() const { return random_(); }
   const SecurityServices& security() const { return security_; }
+  ShareSessions& share_sessions() { return share_sessions_; }
   QuotaTracker& quotas() { return quotas_; }
   // On `shard`, for a new connection.
   Result<Admission> Admit(ShardId shard, const std::string& address) {
@@ -82,6 +84,7 @@ class Services {
   const SecurityServices security_;
   QuotaTracker quotas_;
   ConnectionGate gate_;
+  ShareSessions share_sessions_{brokers_.front().cluster.settings().groups.share_bytes / 2};
   std::atomic<int64_t> next_complaint_ns_{INT64_MIN};
   std::vector<std::unique_ptr<FetchSessionCache>> sessions_;
 };

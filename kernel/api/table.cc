@@ -86,6 +86,14 @@ constexpr std::array kApis = {
     ApiEntry{69, "ConsumerGroupDescribe", 0, 1, &HandleConsumerGroupDescribe, Rule(kDescribeGroup, kDescribeTopic)},
     ApiEntry{74, "ListConfigResources", 0, 1, &HandleListConfigResources, Rule(kDescribeConfigsCluster)},
     ApiEntry{75, "DescribeTopicPartitions", 0, 0, &HandleDescribeTopicPartitions, Rule(kDescribeTopic)},
+    ApiEntry{76, "ShareGroupHeartbeat", 1, 1, &HandleShareGroupHeartbeat, Rule(kReadGroup, kDescribeTopic)},
+    ApiEntry{77, "ShareGroupDescribe", 1, 1, &HandleShareGroupDescribe, Rule(kDescribeGroup, kDescribeTopic)},
+    ApiEntry{78, "ShareFetch", 1, 2, &HandleShareFetch, Rule(kReadGroup, kReadTopic)},
+    ApiEntry{79, "ShareAcknowledge", 1, 2, &HandleShareAcknowledge, Rule(kReadGroup, kReadTopic)},
+    ApiEntry{90, "DescribeShareGroupOffsets", 0, 1, &HandleDescribeShareGroupOffsets,
+             Rule(kDescribeGroup, kDescribeTopic)},
+    ApiEntry{91, "AlterShareGroupOffsets", 0, 0, &HandleAlterShareGroupOffsets, Rule(kReadGroup, kReadTopic)},
+    ApiEntry{92, "DeleteShareGroupOffsets", 0, 0, &HandleDeleteShareGroupOffsets, Rule(kDeleteGroup, kReadTopic)},
 };
 static_assert(std::ranges::is_sorted(kApis, {}, &ApiEntry::key));
 
@@ -103,6 +111,7 @@ constexpr int16_t kProduceKey = 0;
 constexpr int16_t kFetchKey = 1;
 constexpr int16_t kOffsetCommitKey = 8;
 constexpr int16_t kApiVersionsKey = 18;
+constexpr int16_t kShareFetchKey = 78;
 
 // Only the time that the handler takes at once is charged: decoding, checking and routing, but not the partitions'
 // work.
@@ -131,7 +140,9 @@ void Serve(const ApiEntry& api, CallPtr call) {
 std::span<const ApiEntry> Apis() { return kApis; }
 
 bool AnswerMayBeLarge(ByteView frame) {
-  return frame.size() >= sizeof(int16_t) && LoadBig<int16_t>(frame.data()) == kFetchKey;
+  if (frame.size() < sizeof(int16_t)) return false;
+  const auto key = LoadBig<int16_t>(frame.data());
+  return key == kFetchKey || key == kShareFetchKey;
 }
 
 std::optional<int> PipelineOf(ByteView frame) {

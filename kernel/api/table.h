@@ -31,7 +31,7 @@ struct ApiEntry {
 
 std::span<const ApiEntry> Apis();  // ascending by key
 
-// Whether the answer to a request may be far larger than the request: true for Fetch, whatever follows its key.
+// Whether the answer to a request may be far larger than the request: true for Fetch and ShareFetch.
 bool AnswerMayBeLarge(ByteView frame);
 
 // See server::Dispatcher. Produce and OffsetCommit each have a pipeline, so that the requests of one connection can
@@ -104,6 +104,13 @@ void HandleDescribeClientQuotas(CallPtr call);
 void HandleAlterClientQuotas(CallPtr call);
 void HandleDescribeUserScramCredentials(CallPtr call);
 void HandleAlterUserScramCredentials(CallPtr call);
+void HandleShareGroupHeartbeat(CallPtr call);
+void HandleShareGroupDescribe(CallPtr call);
+void HandleShareFetch(CallPtr call);
+void HandleShareAcknowledge(CallPtr call);
+void HandleDescribeShareGroupOffsets(CallPtr call);
+void HandleAlterShareGroupOffsets(CallPtr call);
+void HandleDeleteShareGroupOffsets(CallPtr call);
 // After SaslHandshake v0 a frame is a SASL message, without a request header.
 void HandleBareSaslMessage(CallPtr call, std::string_view message);
 

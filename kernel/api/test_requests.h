@@ -82,6 +82,23 @@ class Sensible {
     r.topic_partitions.emplace();
   }
   void Fill(protocol::ConsumerGroupDescribeRequest& r) const { r.group_ids = {"consumers", "missing"}; }
+  void Fill(protocol::ShareGroupHeartbeatRequest& r) const {
+    r = {"workers", "m", 0, std::nullopt, std::vector{topic_.name}};
+  }
+  void Fill(protocol::ShareGroupDescribeRequest& r) const { r.group_ids = {"workers", "missing"}; }
+  void Fill(protocol::ShareFetchRequest& r) const {
+    r.group_id = "workers";
+    r.member_id = "m";
+    r.max_records = 10;
+    r.topics.push_back({topic_.id, {{0, {}}}});
+  }
+  void Fill(protocol::ShareAcknowledgeRequest& r) const { r = {"workers", "m", -1, false, {{topic_.id, {{0, {}}}}}}; }
+  void Fill(protocol::DescribeShareGroupOffsetsRequest& r) const { r.groups.push_back({"workers", std::nullopt}); }
+  void Fill(protocol::AlterShareGroupOffsetsRequest& r) const { r = {"idle", {{topic_.name, {{0, 0}}}}}; }
+  void Fill(protocol::DeleteShareGroupOffsetsRequest& r) const {
+    r.group_id = "idle";
+    r.topics.push_back({topic_.name});
+  }
   void Fill(protocol::ApiVersionsRequest& r) const {
     r.client_software_name = "test";
     r.client_software_version = "1.0";

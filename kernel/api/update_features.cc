@@ -11,6 +11,7 @@
 
 #include "kernel/api/errors.h"
 #include "kernel/api/features.h"
+#include "kernel/api/share_call.h"
 #include "kernel/api/table.h"
 #include "kernel/protocol/errors.h"
 
@@ -20,7 +21,7 @@ namespace {
 using protocol::UpdateFeaturesRequest;
 
 // The cluster version that the request asks for, if any.
-Result<std::optional<int16_t>> WantedVersion(const UpdateFeaturesRequest& request) {
+Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeaturesRequest& request) {
   std::optional<int16_t> version;
   std::set<std::string> names;
   for (const auto& update : request.feature_updates) {
@@ -30,6 +31,9 @@ Result<std::optional<int16_t>> WantedVersion(const UpdateFeaturesRequest& reques
     if (!names.insert(update.feature).second) return refuse("is named twice");
     if (update.feature == metadata::kClusterVersionFeature) {
       version = update.max_version_level;
+    } else if (update.feature == kShareFeature) {
+      if (update.max_version_level != kShareFeatureLevel || !CheckShareVersion(call).ok())
+        return refuse("is at level 2 from cluster version 3 on, and off before");
     } else if (update.feature != kTransactionFeature) {
       return refuse("does not exist; there is " + std::string(metadata::kClusterVersionFeature));
     } else if (update.max_version_level != kTransactionFeatureLevel) {
@@ -58,7 +62,7 @@ void HandleUpdateFeatures(CallPtr call) {
   UpdateFeaturesRequest request;
   if (!call->Decode(&request)) return;
   if (!call->Authorize(protocol::UpdateFeaturesResponse(), kAlterCluster)) return;
-  const auto version = WantedVersion(request);
+  const auto version = WantedVersion(*call, request);
   if (!version.ok()) return ReplyToUpdate(*call, request, version.error());
   const std::optional<int16_t> wanted = *version;
   if (!wanted) return ReplyToUpdate(*call, request, {});

@@ -9,6 +9,7 @@ std::string_view ErrorCodeName(ErrorCode code) {
   case ErrorCode::name: return text
     CHRONIK_NAME(kInvalidArgument, "invalid argument");
     CHRONIK_NAME(kInvalidRecord, "invalid record");
+    CHRONIK_NAME(kInvalidRecordState, "invalid record state");
     CHRONIK_NAME(kCorruptMessage, "corrupt message");
     CHRONIK_NAME(kUnsupportedFormat, "unsupported message format");
     CHRONIK_NAME(kUnsupportedCompression, "unsupported compression");

@@ -66,7 +66,8 @@ enum class ErrorCode {
   kPreferredLeaderNotAvailable,
   kEligibleLeadersNotAvailable,
   kElectionNotNeeded,
-  kReplacedBroker,  // another data directory has its place in the cluster
+  kReplacedBroker,      // another data directory has its place in the cluster
+  kInvalidRecordState,  // a share consumer acknowledges a record that it does not hold
   kNotFound,
   kCorrupt,  // stored bytes fail their checksum
   kStorage,  // disk error; this replica no longer works

@@ -9,6 +9,8 @@
 #include "kernel/broker/shard_coordinators.h"
 #include "kernel/broker/shard_data_plane.h"
 #include "kernel/partition/partition_listeners.h"
+#include "kernel/queues/order_channel.h"
+#include "kernel/queues/queues.h"
 
 namespace chronik::broker {
 namespace {
@@ -28,8 +30,9 @@ ShardStates MakeShards(const model::Settings& settings, const std::vector<Execut
 }  // namespace
 
 struct ShardInterfaces {
-  ShardInterfaces(controller::Controller& controller, coordinator::Coordinators& all, ShardId id)
-      : control(controller, id), data(controller.context().shards, id), coordinators(controller, all, id) {}
+  ShardInterfaces(controller::Controller& controller, coordinator::Coordinators& all, queues::Queues& queues,
+                  ShardId id)
+      : control(controller, id), data(controller.context().shards, id, queues), coordinators(controller, all, id) {}
 
   ShardControlPlane control;
   ShardDataPlane data;
@@ -40,7 +43,9 @@ struct ShardInterfaces {
 // In the order of construction.
 struct BrokerNode::Parts {
   Parts(model::Settings given, Environment process, partition::TransactionMarkers* marker_writer)
-      : settings(std::move(given)), environment(std::move(process)), coordinators(controller, marker_writer) {}
+      : settings(std::move(given)),
+        environment(std::move(process)),
+        coordinators(controller, share_orders, marker_writer) {}
 
   const model::Settings settings;
   Environment environment;
@@ -52,6 +57,8 @@ struct BrokerNode::Parts {
   partition::PartitionManagers managers;
   controller::Controller controller{settings,        environment,    partition::ShardMap(shards), managers, metrics,
                                     recovery_limits, archive_monitor};
+  queues::Queues queues{controller.context()};
+  queues::OrderChannel share_orders{queues};
   coordinator::Coordinators coordinators;
   std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
   std::unique_ptr<AdminService> admin;
@@ -61,6 +68,12 @@ struct BrokerNode::Parts {
 BrokerNode::BrokerNode(model::Settings settings, Environment environment, TransactionOverrides overrides)
     : parts_(std::make_unique<Parts>(std::move(settings), std::move(environment), overrides.markers)) {
   Parts& p = *parts_;
+  p.environment.findings = [&p, of_process = std::move(p.environment.findings)] {
+    std::vector<model::Finding> all = of_process ? of_process() : std::vector<model::Finding>();
+    if (auto finding = p.queues.letters().finding()) all.push_back(*std::move(finding));
+    return all;
+  };
+  p.listeners.Add(p.queues);
   p.listeners.Add(p.coordinators);
   p.listeners.Add(p.controller.leaders());
   p.listeners.Add(p.controller.reassignments());
@@ -81,7 +94,7 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
             .sink = p.environment.sink,
             .archive_worker = p.environment.ArchiveWorker(shard->id),
             .archive_monitor = p.archive_monitor}));
-    p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, shard->id));
+    p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, p.queues, shard->id));
   }
   p.admin = std::make_unique<AdminService>(p.controller, p.interfaces.front()->coordinators);
 }

@@ -46,6 +46,20 @@ void SumLag(const std::vector<Committed>& committed, const std::map<GroupId, Off
   for (model::GroupReport& group : report.groups) group.id.resize(std::min(group.id.size(), kShownIdBytesMax));
 }
 
+std::vector<model::TopicLag> SumShares(const groups::ShareOffsetsReply& reply) {
+  std::vector<model::TopicLag> topics;
+  for (const auto& one : reply.partitions) {
+    if (topics.empty() || topics.back().topic != one.topic) topics.push_back({one.topic});
+    model::TopicLag& sum = topics.back();
+    sum.complete &= !one.report.error;
+    sum.records += one.report.lag;
+    sum.locks += one.report.locks;
+    sum.redelivered += one.report.redelivered;
+    sum.given_up += one.report.given_up;
+  }
+  return topics;
+}
+
 Callback<std::vector<std::map<GroupId, Offset>>> MergeInto(Callback<std::map<GroupId, Offset>> done) {
   return [done = std::move(done)](std::vector<std::map<GroupId, Offset>> parts) mutable {
     std::map<GroupId, Offset> all;
@@ -84,6 +98,9 @@ void GroupReporter::DescribeOwn(Callback<GroupsReport> done) {
       AddLag(std::move(report), offsets, std::move(done));
     };
     GatherAll<groups::Response>(listed.groups.size(), std::move(add_lag), [&](size_t i, auto slot) {
+      if (listed.groups[i].type == "share")
+        return router_.AskGroup(listed.groups[i].id, groups::ShareOffsets{listed.groups[i].id, kWatermarksTimeout},
+                                std::move(slot));
       groups::OffsetFetch fetch;
       fetch.group = listed.groups[i].id;
       router_.AskGroup(listed.groups[i].id, std::move(fetch), std::move(slot));
@@ -96,6 +113,11 @@ void GroupReporter::AddLag(GroupsReport report, const std::vector<groups::Respon
   std::vector<Committed> committed;
   std::set<GroupId> partitions;
   for (size_t i = 0; i < offsets.size(); ++i) {
+    if (const auto* const shares = std::get_if<groups::ShareOffsetsReply>(&offsets[i])) {
+      report.complete &= shares->error == groups::GroupError::kNone;
+      report.groups[i].topics = SumShares(*shares);
+      continue;
+    }
     const auto& reply = std::get<groups::OffsetFetchReply>(offsets[i]);
     report.complete &= reply.error == groups::GroupError::kNone;
     for (const auto& at : reply.partitions) {

@@ -8,6 +8,8 @@
 #include "kernel/base/gather.h"
 #include "kernel/partition/fetch_operation.h"
 #include "kernel/partition/produce_operation.h"
+#include "kernel/queues/queues.h"
+#include "kernel/queues/share_fetch.h"
 
 namespace chronik::broker {
 namespace {
@@ -76,6 +78,22 @@ void ShardDataPlane::DescribeProducers(std::vector<model::PartitionRef> partitio
     if (partition.reader().CheckReadable(-1, true).ok())
       return answer({std::nullopt, partition.context().state.producers().Describe()});
     answer(NotLeader<model::ProducersOutcome>("this broker neither leads the partition nor follows its leader"));
+  });
+}
+
+void ShardDataPlane::ShareFetch(model::ShareFetchRequest request,
+                                Callback<std::vector<model::ShareFetchOutcome>> done) {
+  CHRONIK_CHECK_THREAD(here_.executor);
+  std::make_shared<queues::ShareFetch>(queues_, here_.executor, std::move(request), std::move(done))->Start();
+}
+
+void ShardDataPlane::ShareAcknowledge(std::vector<model::ShareAcknowledgeItem> items,
+                                      Callback<std::vector<model::ShareAcknowledgeOutcome>> done) {
+  Scatter(items, std::move(done), [&queues = queues_](auto&, const auto& item, auto answer) {
+    const auto queue = queues.Open(item.partition.group, item.group);
+    if (!queue.ok()) return answer({queue.error()});
+    (*queue)->Acknowledge(item,
+                          [answer = std::move(answer)](const Status& status) mutable { answer({ErrorOf(status)}); });
   });
 }
 

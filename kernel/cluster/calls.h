@@ -40,6 +40,8 @@ enum class Method : uint8_t {
   kLogEnds = 13,         // to the survivors of a datacenter failover
   kSelfTest = 14,        // to any node, by one that is asked whether it is safe to stop
   kPing = 15,            // to any node, as part of that
+  kSyncShares = 16,      // to the leader of partitions, by the coordinator of a share group
+  kWriteDeadLetters = 17,  // to the leader of a dead-letter partition
 };
 
 enum class Topic : uint8_t {
@@ -76,8 +78,10 @@ class Calls {
   void Observe(Observer observer) { observer_ = std::move(observer); }
 
   // An answer may be given at any later time, at most once.
-  void Handle(Method method, Handler handler) { handlers_[static_cast<size_t>(method)] = std::move(handler); }
-  void Handle(Topic topic, NoticeHandler handler) { notice_handlers_[static_cast<size_t>(topic)] = std::move(handler); }
+  void Handle(Method method, Handler handler) { handlers_.at(static_cast<size_t>(method)) = std::move(handler); }
+  void Handle(Topic topic, NoticeHandler handler) {
+    notice_handlers_.at(static_cast<size_t>(topic)) = std::move(handler);
+  }
 
   // `done` runs once, never inside the call: with the answer; kNotLeader if it surely was not asked; kTimedOut if no
   // answer came in time or the connection broke before it, so that the outcome is unknown.
@@ -103,7 +107,7 @@ class Calls {
   void Fail(uint64_t id, Error error);
   void Finish(Pending pending, Result<Bytes> answer);
 
-  static constexpr size_t kNumbers = 16;
+  static constexpr size_t kNumbers = 32;
 
   Executor& home_;
   Links& links_;

@@ -207,6 +207,8 @@ void Write(WireWriter& out, const model::GroupsReport& message) {
       out.Put(lag.topic);
       out.PutVarint(lag.records);
       out.PutVarint(lag.complete ? 1 : 0);
+      if (group.type != "share") continue;
+      for (const uint64_t count : {lag.locks, lag.redelivered, lag.given_up}) out.PutVarint(count);
     }
   }
 }
@@ -217,8 +219,12 @@ void Read(WireReader& in, model::GroupsReport& message) {
     model::GroupReport& group = message.groups.emplace_back();
     for (std::string* text : {&group.id, &group.type, &group.state}) *text = in.TakeString(kNameBytesMax);
     group.coordinator = NodeId(in.TakeVarint());
-    for (size_t topics = TakeLength(in); topics > 0 && in.ok(); --topics)
+    for (size_t topics = TakeLength(in); topics > 0 && in.ok(); --topics) {
       group.topics.push_back({in.TakeString(kNameBytesMax), in.TakeVarint(), in.TakeVarint() != 0});
+      if (group.type != "share") continue;
+      model::TopicLag& lag = group.topics.back();
+      for (uint64_t* count : {&lag.locks, &lag.redelivered, &lag.given_up}) *count = in.TakeVarint();
+    }
   }
 }
 

@@ -15,7 +15,8 @@ namespace chronik::coordinator {
 class Coordinators final : public partition::PartitionEvents {
  public:
   // See MarkerChannel for `marker_writer`.
-  Coordinators(controller::Controller& controller, partition::TransactionMarkers* marker_writer);
+  Coordinators(controller::Controller& controller, queues::OrderChannel& orders,
+               partition::TransactionMarkers* marker_writer);
 
   // On the partition's shard.
   void OnOpening(partition::Partition& partition) override;
@@ -35,6 +36,7 @@ class Coordinators final : public partition::PartitionEvents {
   void OnTopicDeleted(const metadata::Topic& topic);
 
   controller::Controller& controller_;
+  queues::OrderChannel& orders_;
   Router<GroupHost> groups_;
   Router<TxnHost> transactions_;
   MarkerChannel markers_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/queues/order_channel.h"
 #include "kernel/records/batch.h"
 #include "kernel/records/builder.h"
 
@@ -60,9 +61,11 @@ Error MarkerError(GroupError error) {
 
 }  // namespace
 
-GroupHost::GroupHost(controller::Controller& controller, const partition::ShardState& shard, PartitionLog partition)
+GroupHost::GroupHost(controller::Controller& controller, queues::OrderChannel& orders,
+                     const partition::ShardState& shard, PartitionLog partition)
     : CoordinatorRuntime(shard.executor, partition),
       controller_(controller),
+      orders_(orders),
       shard_(shard.id),
       topics_(controller.state(shard.id).image),
       seed_(controller.context().environment.random_seed(partition.ref().group)) {}
@@ -73,6 +76,8 @@ CoordinatorReplay GroupHost::CreateCoordinator() {
   const auto batch = static_cast<size_t>(partition_->max_message_bytes());
   options.max_append_bytes = std::min(options.max_append_bytes, batch - std::min(batch, kBatchHeaderBytesMax));
   options.max_group_bytes = std::min(options.max_group_bytes, options.max_append_bytes);
+  *order_epoch_ = std::max(*order_epoch_, partition_->term().value << 32);
+  options.order_epoch = order_epoch_;
   coordinator_ = std::make_unique<groups::Coordinator>(options, topics_, [this] { return MakeUuid(); });
   groups::Coordinator* const coordinator = coordinator_.get();
   CoordinatorReplay replay;
@@ -116,7 +121,10 @@ bool GroupHost::Writes(const groups::Request& request) const {
   return std::holds_alternative<groups::JoinGroup>(request) || std::holds_alternative<groups::LeaveGroup>(request) ||
          std::holds_alternative<groups::OffsetCommit>(request) ||
          std::holds_alternative<groups::TxnOffsetCommit>(request) ||
-         std::holds_alternative<groups::OffsetDelete>(request) || std::holds_alternative<groups::DeleteGroups>(request);
+         std::holds_alternative<groups::OffsetDelete>(request) ||
+         std::holds_alternative<groups::DeleteGroups>(request) ||
+         std::holds_alternative<groups::AlterShareOffsets>(request) ||
+         std::holds_alternative<groups::DeleteShareOffsets>(request);
 }
 
 // The first offset of a transaction waits until the transaction coordinator has verified it.
@@ -146,11 +154,46 @@ void GroupHost::Append(const groups::Append& append) {
 
 // A deposed coordinator would tell offsets that have been replaced, and a consumer would process records again.
 void GroupHost::Respond(groups::Response response, Callback<groups::Response> done) {
+  if (auto* const shares = std::get_if<groups::ShareOffsetsReply>(&response);
+      shares != nullptr && shares->error == GroupError::kNone)
+    return SendOrders(std::move(*shares), std::move(done));
   const auto* const fetched = std::get_if<groups::OffsetFetchReply>(&response);
   if (fetched == nullptr || fetched->error != GroupError::kNone) return done(std::move(response));
   partition_->ConfirmRead([response = std::move(response), done = std::move(done)](const Status& current) mutable {
     done(current.ok() ? std::move(response) : groups::Failed(response, GroupError::kNotCoordinator));
   });
+}
+
+void GroupHost::Hold(groups::Output& output) {
+  for (const std::string& group : output.orders_due)
+    executor_.Post([this, loaded = StillLoaded(), group] {
+      if (loaded()) Ask(groups::ShareOffsets{group}, [](const groups::Response&) {});
+    });
+}
+
+// The orders are committed. A deposed coordinator sends none, because it might start a group that has been deleted.
+void GroupHost::SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Response> done) {
+  queues::OrdersRequest request{reply.request.group, {}};
+  for (const auto& one : reply.partitions) {
+    const metadata::TopicPtr topic = controller_.state(shard_).image->FindTopic(one.topic_id);
+    const auto index = static_cast<size_t>(one.partition);
+    request.orders.emplace_back(topic && index < topic->partitions.size() ? topic->partitions[index].group : GroupId(),
+                                one.order);
+  }
+  const Duration patience = reply.request.patience;
+  auto finish = [this, loaded = StillLoaded(), reply = std::move(reply),
+                 done = std::move(done)](const std::vector<share::Report>& reports) mutable {
+    if (!loaded()) return done(groups::Failed(reply, GroupError::kNotCoordinator));
+    for (size_t i = 0; i < reports.size(); ++i) reply.partitions[i].report = reports[i];
+    Step(0, groups::SharesReported{reply.request.group, reply.partitions});
+    std::erase_if(reply.partitions, [](const auto& one) { return one.order.kind == share::Order::Kind::kDelete; });
+    done(std::move(reply));
+  };
+  partition_->ConfirmRead(AnswerOn<Status>(executor_, [this, request = std::move(request), patience,
+                                                       finish = std::move(finish)](const Status& leads) mutable {
+    if (leads.ok()) return orders_.Send(shard_, std::move(request), patience, std::move(finish));
+    finish(std::vector<share::Report>(request.orders.size(), {leads.error()}));
+  }));
 }
 
 void GroupHost::WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The runtime of a group coordinator (kernel/groups/coordinator.h). It adds transactional offsets, and drops the
-// offsets of deleted topics.
+// The runtime of a group coordinator (kernel/groups/coordinator.h). It adds transactional offsets, drops the offsets of
+// deleted topics, and sends the orders of share groups.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,10 @@
 #include "kernel/coordinator/runtime.h"
 #include "kernel/groups/coordinator.h"
 #include "kernel/model/transaction_requests.h"
+
+namespace chronik::queues {
+class OrderChannel;
+}
 
 namespace chronik::coordinator {
 
@@ -33,7 +37,8 @@ struct GroupTraits {
 
 class GroupHost final : public CoordinatorRuntime<GroupTraits> {
  public:
-  GroupHost(controller::Controller& controller, const partition::ShardState& shard, PartitionLog partition);
+  GroupHost(controller::Controller& controller, queues::OrderChannel& orders, const partition::ShardState& shard,
+            PartitionLog partition);
 
   void OnTopicDeleted(const std::string& name, const TopicId& id);
   // Ends a transaction that has offsets in this partition. Calls back once that is committed.
@@ -47,12 +52,16 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   void Append(const groups::Append& append) override;
   void BeforeStep() override { coordinator_->TakesRecords(!partition_->writes_refused()); }
   void Respond(groups::Response response, Callback<groups::Response> done) override;
+  void Hold(groups::Output& output) override;
   void Abandon(groups::GroupError code, groups::Output& output) override { coordinator_->Abandon(code, &output); }
 
   void DropOrphans();
+  void SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Response> done);
   std::string MakeUuid();
 
   controller::Controller& controller_;
+  queues::OrderChannel& orders_;
+  const std::shared_ptr<uint64_t> order_epoch_ = std::make_shared<uint64_t>(0);
   const ShardId shard_;
   const ImageTopics topics_;
   const uint64_t seed_;  // makes member ids differ from those of other hosts

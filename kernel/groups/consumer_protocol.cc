@@ -106,6 +106,10 @@ void ConsumerProtocol::Refuse(uint64_t token, Refusal refusal) {
 void ConsumerProtocol::Beat(uint64_t token, const ConsumerGroupHeartbeat& request) {
   Refusal refusal = CheckRequest(request);
   Group* group = refusal.error == GroupError::kNone ? core_.Find(request.group) : nullptr;
+  if (group != nullptr && group->share() != nullptr) {
+    Refuse(token, {GroupError::kGroupIdNotFound, "a share group has this id"});
+    return core_.End(group);
+  }
   const bool is_consumer = group != nullptr && group->consumer() != nullptr;
   const bool is_classic = group != nullptr && !is_consumer && group->HasMembers();
   auto upgrade = is_classic && Joins(request) ? ToConsumerGroup(group->name, *group->classic(), topics_)

@@ -9,6 +9,7 @@
 #include "kernel/groups/consumer_protocol.h"
 #include "kernel/groups/core.h"
 #include "kernel/groups/offset_requests.h"
+#include "kernel/groups/share_protocol.h"
 
 namespace chronik::groups {
 
@@ -17,7 +18,8 @@ Coordinator::Coordinator(const Options& options, const Topics& topics, MakeUuid 
       classic_(std::make_unique<ClassicProtocol>(*core_)),
       consumer_(std::make_unique<ConsumerProtocol>(*core_, topics, *classic_)),
       classic_members_(std::make_unique<ConsumerClassicMembers>(*core_, topics, *classic_, *consumer_)),
-      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_)) {
+      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_)),
+      shares_(std::make_unique<ShareProtocol>(*core_, topics)) {
   CHRONIK_CHECK(options.max_offset_metadata_bytes <= kMaxNameBytes) << "offset metadata does not fit its record";
 }
 
@@ -60,6 +62,8 @@ void Coordinator::Start(Now now) {
   for (const auto& [name, group] : core_->groups()) {
     if (group->classic() != nullptr) {
       classic_->Start(*group);
+    } else if (group->share() != nullptr) {
+      shares_->Start(*group);
     } else {
       consumer_->Start(*group);
     }
@@ -83,7 +87,7 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
     uint64_t token;
     Output* output;
     void operator()(const Tick&) const {
-      self.WakeGroups();
+      self.WakeGroups(*output);
       self.ExpireOffsets();
     }
     void operator()(const JoinGroup& r) const {
@@ -112,6 +116,12 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
     void operator()(const DescribeGroups& r) const { self.Describe(token, r); }
     void operator()(const ConsumerGroupHeartbeat& r) const { self.consumer_->Beat(token, r); }
     void operator()(const ConsumerGroupDescribe& r) const { self.DescribeConsumers(token, r); }
+    void operator()(const ShareGroupHeartbeat& r) const { self.shares_->Beat(token, r); }
+    void operator()(const ShareGroupDescribe& r) const { self.shares_->Describe(token, r); }
+    void operator()(const ShareOffsets& r) const { self.shares_->orders().List(token, r); }
+    void operator()(const SharesReported& r) const { self.shares_->orders().OnReported(r); }
+    void operator()(const AlterShareOffsets& r) const { self.shares_->orders().Alter(token, r); }
+    void operator()(const DeleteShareOffsets& r) const { self.shares_->orders().Delete(token, r); }
     void operator()(const TopicDeleted& r) const { self.offsets_->Forget(r); }
     void operator()(const DropOrphans&) const { self.offsets_->DropOrphans(); }
     void operator()(const Renew& r) const { self.RenewPortion(r.begins, output); }
@@ -126,7 +136,7 @@ Group* Coordinator::FindConsumers(const std::string& name) const {
 }
 
 // Each once: time stands still within a step, and one may want to be looked at again at once.
-void Coordinator::WakeGroups() {
+void Coordinator::WakeGroups(Output& output) {
   std::vector<std::string> due;
   while (const Group* const group = core_->TakeDue()) due.push_back(group->name);
   for (const std::string& name : due) {
@@ -134,6 +144,8 @@ void Coordinator::WakeGroups() {
     if (group == nullptr) continue;
     if (group->classic() != nullptr) {
       classic_->Wake(*group);
+    } else if (group->share() != nullptr) {
+      shares_->Wake(*group, output);
     } else {
       consumer_->Wake(*group);
     }
@@ -186,6 +198,7 @@ namespace {
 ListGroupsReply::Group Listed(Group& group) {
   if (const ClassicGroup* const classic = group.classic())
     return {group.name, classic->protocol_type.value_or(""), std::string(StateName(classic->state)), "classic"};
+  if (group.share() != nullptr) return {group.name, "share", std::string(group.share()->StateName()), "share"};
   return {group.name, "consumer", std::string(group.consumer()->StateName()), "consumer"};
 }
 
@@ -194,6 +207,7 @@ ListGroupsReply::Group Listed(Group& group) {
 void Coordinator::List(uint64_t token, const ListGroups& request) {
   ListGroupsReply reply;
   for (const auto& [name, group] : core_->groups()) {
+    if (group->share() != nullptr && group->share()->deleted()) continue;
     ListGroupsReply::Group listed = Listed(*group);
     if (request.states && !request.states->contains(listed.state)) continue;
     if (request.types && !request.types->contains(listed.type)) continue;
@@ -208,10 +222,13 @@ void Coordinator::Delete(uint64_t token, const DeleteGroups& request) {
   for (const std::string& name : request.groups) {
     Group* const group = core_->Find(name);
     GroupError error = GroupError::kNone;
-    if (group == nullptr) {
+    if (group == nullptr || (group->share() != nullptr && group->share()->deleted())) {
       error = GroupError::kGroupIdNotFound;
     } else if (group->HasMembers()) {
       error = GroupError::kNonEmptyGroup;
+    } else if (group->share() != nullptr) {
+      shares_->orders().DeleteGroup(*group);
+      core_->End(group);
     } else {
       offsets_->EraseAll(*group);
       core_->EmitTombstones(*group);
@@ -259,6 +276,12 @@ void Put(State* state, const std::string& name, const ConsumerGroup& group) {
   for (const auto& [id, value] : group.currents) put("current " + id, CurrentAssignmentRecord{name, id, value});
   for (const auto& [id, value] : group.patterns) put("pattern " + id, PatternRecord{name, id, value});
   for (const auto& [instance, id] : group.static_members) (*state)["instance " + instance + ' ' + name] = id;
+}
+
+void Put(State* state, const std::string& name, const ShareGroup& group) {
+  (*state)["share group " + name] = EncodeRecord(ShareGroupRecord{name, group.value}).value.value_or("");
+  for (const auto& [id, value] : group.members)
+    (*state)["member " + id + ' ' + name] = EncodeRecord(ShareMemberRecord{name, id, value}).value.value_or("");
 }
 
 }  // namespace

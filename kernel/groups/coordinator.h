@@ -33,7 +33,7 @@
 //
 // Reader's order: request.h, record.h, this file, classic_group.h, classic_protocol.h (joining, leaving, rebalancing),
 // offsets.h, offset_requests.h, consumer_group.h, consumer_protocol.h, reconcile.h, assignor.h, migration.h,
-// consumer_classic_members.h, core.h, coordinator.cc, renew.cc.
+// consumer_classic_members.h, share_group.h, share_protocol.h, share_orders.h, core.h, coordinator.cc, renew.cc.
 #pragma once
 
 #include <cstdint>
@@ -82,7 +82,10 @@ struct Output {
   std::vector<Reply> replies;
   bool renewed = false;  // see Renew
 
+  std::vector<std::string> orders_due;  // share groups for which the driver is to ask ShareOffsets
+
   void Clear() {
+    orders_due.clear();
     appends.clear();
     replies.clear();
     renewed = false;
@@ -113,6 +116,7 @@ class ConsumerClassicMembers;
 class ConsumerProtocol;
 struct Group;
 class OffsetRequests;
+class ShareProtocol;
 
 class Coordinator {
  public:
@@ -152,6 +156,7 @@ class Coordinator {
   std::unique_ptr<ConsumerProtocol> consumer_;
   std::unique_ptr<ConsumerClassicMembers> classic_members_;
   std::unique_ptr<OffsetRequests> offsets_;
+  std::unique_ptr<ShareProtocol> shares_;
   std::optional<Instant> next_expiry_;
   struct Renewal {
     uint64_t begin = 0;     // records of this order or a later one come after its begin
@@ -163,7 +168,7 @@ class Coordinator {
   // The group if it is a consumer group with members, which classic ones may join.
   Group* FindConsumers(const std::string& name) const;
   void ExpireOffsets();
-  void WakeGroups();
+  void WakeGroups(Output& output);
   void RenewPortion(bool begins, Output* output);
   bool RenewGroup(Group& group, uint64_t enough);
   bool RenewOffsets(Group& group, uint64_t enough);

@@ -8,7 +8,7 @@ namespace chronik::groups {
 bool Group::HasMembers() const {
   const auto* classic = std::get_if<ClassicGroup>(&state);
   return classic != nullptr ? !classic->members.empty() || classic->state != ClassicState::kEmpty
-                            : !std::get<ConsumerGroup>(state).members.empty();
+                            : std::visit([](const auto& group) { return !group.members.empty(); }, state);
 }
 
 bool Group::IsNothing() const {
@@ -123,6 +123,7 @@ void Core::EmitClassic(Group& group) {
 
 void Core::EmitTombstones(Group& group) {
   if (group.classic() != nullptr) return Emit(ClassicGroupRecord{group.name, std::nullopt});
+  if (group.share() != nullptr) return Emit(ShareGroupRecord{group.name, std::nullopt});
   const ConsumerGroup consumer = *group.consumer();
   for (const auto& [member, current] : consumer.currents)
     Emit(CurrentAssignmentRecord{group.name, member, std::nullopt});
@@ -177,6 +178,15 @@ void Core::ApplyConsumer(const Record& record) {
   if (is_tombstone && std::holds_alternative<ConsumerGroupRecord>(record)) DropState(*group);
 }
 
+template <class ShareRecord>
+void Core::ApplyShare(const ShareRecord& record) {
+  Group& group = FindOrMake(record.group);
+  if (group.share() == nullptr && !record.value) return;
+  if (group.share() == nullptr) group.state = ShareGroup{};
+  group.share()->Apply(record);
+  if (std::is_same_v<ShareRecord, ShareGroupRecord> && !record.value) DropState(group);
+}
+
 void Core::Apply(const Record& record) {
   if (const auto* offset = std::get_if<OffsetRecord>(&record)) {
     const PartitionName partition{offset->key.topic, offset->key.partition};
@@ -186,6 +196,7 @@ void Core::Apply(const Record& record) {
     if (group == nullptr) return;
     const bool pending = group->offsets.HasPending(partition);
     group->offsets.Erase(partition);
+    if (group->share() != nullptr) group->share()->topics_version.reset();
     if (!pending) return;
     for (auto producer = open_transactions_.begin(); producer != open_transactions_.end();) {
       if (!group->offsets.pending().contains(producer->first)) producer->second.erase(group->name);
@@ -194,6 +205,8 @@ void Core::Apply(const Record& record) {
     return;
   }
   if (const auto* classic = std::get_if<ClassicGroupRecord>(&record)) return ApplyClassic(*classic);
+  if (const auto* group = std::get_if<ShareGroupRecord>(&record)) return ApplyShare(*group);
+  if (const auto* member = std::get_if<ShareMemberRecord>(&record)) return ApplyShare(*member);
   ApplyConsumer(record);
 }
 

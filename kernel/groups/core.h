@@ -18,6 +18,7 @@
 #include "kernel/groups/consumer_group.h"
 #include "kernel/groups/coordinator.h"
 #include "kernel/groups/offsets.h"
+#include "kernel/groups/share_group.h"
 
 namespace chronik::groups {
 
@@ -27,7 +28,7 @@ struct Group {
   Group& operator=(const Group&) = delete;
 
   const std::string name;
-  std::variant<ClassicGroup, ConsumerGroup> state;  // as new: an Empty classic group without protocol type
+  std::variant<ClassicGroup, ConsumerGroup, ShareGroup> state;  // as new: an Empty classic group without protocol type
   GroupOffsets offsets;
   uint64_t last_append = 0;  // sequence
   uint64_t renewed = 0;      // the order of the record that last told all of its membership
@@ -36,6 +37,7 @@ struct Group {
 
   ClassicGroup* classic() { return std::get_if<ClassicGroup>(&state); }
   ConsumerGroup* consumer() { return std::get_if<ConsumerGroup>(&state); }
+  ShareGroup* share() { return std::get_if<ShareGroup>(&state); }
   bool HasMembers() const;
   size_t bytes() const;  // of memory, about
   // Neither durable nor of use to anybody: a name that was asked for.
@@ -115,6 +117,8 @@ class Core {
   void FinishAppend(Group* group);
   void ApplyClassic(const ClassicGroupRecord& record);
   void ApplyConsumer(const Record& record);
+  template <class ShareRecord>
+  void ApplyShare(const ShareRecord& record);
   void DropState(Group& group);
 
   std::map<std::string, std::unique_ptr<Group>> groups_;

@@ -44,6 +44,7 @@ struct Failer {
     for (DeleteGroupsReply::Group& group : failed.groups) group.error = error;
     return failed;
   }
+  Response operator()(const ShareOffsetsReply& reply) const { return ShareOffsetsReply{error, reply.request}; }
   Response operator()(const ListGroupsReply&) const { return ListGroupsReply{error, {}}; }
   Response operator()(const DescribeGroupsReply& reply) const {
     DescribeGroupsReply failed;
@@ -115,6 +116,14 @@ struct Outline {
   Response operator()(const ConsumerGroupDescribe& request) const {
     return OfGroups<ConsumerGroupDescribeReply>(request.groups);
   }
+  Response operator()(const ShareGroupHeartbeat&) const { return ConsumerGroupHeartbeatReply{}; }
+  Response operator()(const ShareGroupDescribe& request) const {
+    return OfGroups<ConsumerGroupDescribeReply>({request.group});
+  }
+  Response operator()(const ShareOffsets& request) const { return ShareOffsetsReply{GroupError::kNone, request}; }
+  Response operator()(const AlterShareOffsets&) const { return OffsetDeleteReply{}; }
+  Response operator()(const DeleteShareOffsets&) const { return OffsetDeleteReply{}; }
+  Response operator()(const SharesReported&) const { return HeartbeatReply{}; }
   Response operator()(const Tick&) const { return HeartbeatReply{}; }
   Response operator()(const TopicDeleted&) const { return HeartbeatReply{}; }
   Response operator()(const DropOrphans&) const { return HeartbeatReply{}; }

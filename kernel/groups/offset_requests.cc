@@ -65,6 +65,7 @@ GroupError OffsetRequests::Check(const OffsetCommit& request, bool transactional
     if (request.generation < 0) return core_.HasRoomForGroup() ? GroupError::kNone : GroupError::kPolicyViolation;
     return knows_group_errors ? GroupError::kGroupIdNotFound : GroupError::kIllegalGeneration;
   }
+  if (group->share() != nullptr) return GroupError::kGroupIdNotFound;
   if (group->classic() != nullptr) return CheckClassic(request, transactional, *group);
   const bool names_member = request.generation >= 0 || !request.member.empty() || request.instance;
   if (transactional && !names_member) return GroupError::kNone;  // KIP-447: older clients name no member
@@ -158,7 +159,8 @@ OffsetFetchReply::Partition Lookup(const Group* group, const PartitionName& part
 }  // namespace
 
 void OffsetRequests::Fetch(uint64_t token, const OffsetFetch& request) {
-  Group* const group = core_.Find(request.group);
+  Group* group = core_.Find(request.group);
+  if (group != nullptr && group->share() != nullptr) group = nullptr;  // its offsets are orders: share_orders.h
   OffsetFetchReply reply;
   if (group != nullptr && group->consumer() != nullptr && (request.member || request.member_epoch >= 0))
     reply.error = CheckEpoch(*group->consumer(), request.member.value_or(""), request.member_epoch);
@@ -186,7 +188,7 @@ void OffsetRequests::Delete(uint64_t token, const OffsetDelete& request) {
   OffsetDeleteReply reply;
   if (request.group.empty()) {
     reply.error = GroupError::kInvalidGroupId;
-  } else if (group == nullptr) {
+  } else if (group == nullptr || group->share() != nullptr) {
     reply.error = GroupError::kGroupIdNotFound;
   } else if (group->classic() != nullptr && group->HasMembers() && !group->classic()->uses_consumer_protocol()) {
     reply.error = GroupError::kNonEmptyGroup;  // which topics it uses is not known
@@ -287,6 +289,7 @@ bool OffsetRequests::Expired(const Group& group, const PartitionName& partition,
 }
 
 void OffsetRequests::Expire(Group& group) {
+  if (group.share() != nullptr) return;  // as in Kafka, only an operator ends it
   std::vector<PartitionName> expired;
   for (const auto& [partition, entry] : group.offsets.committed()) {
     if (Expired(group, partition, entry.value)) expired.push_back(partition);

@@ -19,6 +19,8 @@ enum Kind : int16_t {
   kTargetEpoch = 6,
   kTargetMember = 7,
   kCurrentAssignment = 8,
+  kShareMember = 10,
+  kShareGroup = 11,
   kPattern = 16,
 };
 
@@ -26,9 +28,10 @@ constexpr int16_t kNewestOffsetValue = 4;
 constexpr int16_t kNewestGroupValue = 4;
 constexpr int16_t kFlexibleClassicValue = 4;  // of offsets and of groups
 
-constexpr uint32_t kMetadataHashTag = 0;   // of a consumer group
-constexpr uint32_t kTopicIdTag = 0;        // of an offset
-constexpr uint32_t kClassicMemberTag = 0;  // of a member of a consumer group
+constexpr uint32_t kMetadataHashTag = 0;     // of a consumer group
+constexpr uint32_t kTopicIdTag = 0;          // of an offset
+constexpr uint32_t kClassicMemberTag = 0;    // of a member of a consumer group
+constexpr uint32_t kShareEpochsTag = 10000;  // far from those that Kafka will use
 constexpr uint32_t kHashBytes = sizeof(int64_t);
 
 int64_t ToInt(WallTime time) { return time.time_since_epoch().count(); }
@@ -189,6 +192,29 @@ std::string Value(const PatternValue& v) {
   return out.Take();
 }
 
+std::string Value(const ShareGroupValue& v) {
+  RecordWriter out(0, true);
+  out.Put(v.epoch);
+  out.Put(v.metadata_hash);
+  out.PutNoTags();
+  return out.Take();
+}
+
+std::string Value(const ShareMemberValue& v) {
+  RecordWriter epochs;
+  epochs.Put(v.epoch);
+  epochs.Put(v.previous_epoch);
+  epochs.Put(v.assignment_hash);
+  RecordWriter out(0, true);
+  out.PutNullableString(v.rack);
+  out.PutString(v.client_id);
+  out.PutString(v.client_host);
+  out.PutArray(v.topics, [&](const std::string& topic) { out.PutString(topic); });
+  out.PutVarint(1);
+  out.PutTag(kShareEpochsTag, epochs.Take());
+  return out.Take();
+}
+
 struct KeyWriter {
   std::string operator()(const OffsetRecord& r) const {
     RecordWriter out(kOffset);
@@ -207,6 +233,8 @@ struct KeyWriter {
     return PairKey(kCurrentAssignment, r.group, r.member);
   }
   std::string operator()(const PatternRecord& r) const { return PairKey(kPattern, r.group, r.pattern); }
+  std::string operator()(const ShareGroupRecord& r) const { return GroupKey(kShareGroup, r.group); }
+  std::string operator()(const ShareMemberRecord& r) const { return PairKey(kShareMember, r.group, r.member); }
 };
 
 // ---- reading ----
@@ -350,6 +378,21 @@ void Take(RecordReader& in, int16_t /*version*/, PatternValue& v) {
   in.SkipTags();
 }
 
+void Take(RecordReader& in, int16_t /*version*/, ShareGroupValue& v) {
+  v = {in.Take<int32_t>(), in.Take<int64_t>()};
+  in.SkipTags();
+}
+
+void Take(RecordReader& in, int16_t /*version*/, ShareMemberValue& v) {
+  v = {in.TakeNullableString(), in.TakeString(), in.TakeString(), TakeStrings(in)};
+  in.TakeTags([&](uint32_t tag, RecordReader& field) {
+    if (tag != kShareEpochsTag) return;
+    v.epoch = field.Take<int32_t>();
+    v.previous_epoch = field.Take<int32_t>();
+    v.assignment_hash = field.Take<int64_t>();
+  });
+}
+
 // Takes `value`, of versions 0 to `newest`, into record.value, and gives the whole.
 template <class R>
 Result<std::optional<Record>> WithValue(const RecordReader& key, R record, std::optional<ByteView> value,
@@ -430,6 +473,8 @@ Result<std::optional<Record>> DecodeRecord(ByteView key, std::optional<ByteView>
     case kTargetEpoch: return OfGroup<TargetEpochRecord>(in, value);
     case kTargetMember: return OfMember<TargetMemberRecord>(in, value);
     case kCurrentAssignment: return OfMember<CurrentAssignmentRecord>(in, value);
+    case kShareMember: return OfMember<ShareMemberRecord>(in, value);
+    case kShareGroup: return OfGroup<ShareGroupRecord>(in, value);
     case kPattern: return OfPattern(in, value);
     default: return std::optional<Record>();
   }

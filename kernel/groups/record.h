@@ -5,6 +5,7 @@
 //   key 0, 1  a committed offset               value 0-4, written as 4 (1 if it carries an expiry of its own)
 //   key 2     a classic group                  value 0-4, written as 3
 //   key 3-8   a consumer group (KIP-848)       value 0
+//   key 10, 11 a share group (KIP-932)          value 0; a member's epochs are in a tagged field of ours
 //   key 16    a resolved regular expression    value 0
 //
 // Kafka's rule for what is newer than this release: a record of an unknown kind is skipped, it belongs to a feature
@@ -194,9 +195,39 @@ struct PatternRecord {
   friend bool operator==(const PatternRecord&, const PatternRecord&) = default;
 };
 
-using Record =
-    std::variant<OffsetRecord, ClassicGroupRecord, ConsumerGroupRecord, PartitionMetadataRecord, ConsumerMemberRecord,
-                 TargetEpochRecord, TargetMemberRecord, CurrentAssignmentRecord, PatternRecord>;
+struct ShareGroupValue {
+  int32_t epoch = 0;  // 0: the group is deleted, and its partitions have yet to hear that
+  int64_t metadata_hash = 0;
+  friend bool operator==(const ShareGroupValue&, const ShareGroupValue&) = default;
+};
+
+struct ShareGroupRecord {
+  std::string group;
+  std::optional<ShareGroupValue> value;
+  friend bool operator==(const ShareGroupRecord&, const ShareGroupRecord&) = default;
+};
+
+struct ShareMemberValue {
+  std::optional<std::string> rack;
+  std::string client_id;
+  std::string client_host;
+  std::vector<std::string> topics;  // ascending
+  int32_t epoch = 0;
+  int32_t previous_epoch = 0;
+  int64_t assignment_hash = 0;
+  friend bool operator==(const ShareMemberValue&, const ShareMemberValue&) = default;
+};
+
+struct ShareMemberRecord {
+  std::string group;
+  std::string member;
+  std::optional<ShareMemberValue> value;
+  friend bool operator==(const ShareMemberRecord&, const ShareMemberRecord&) = default;
+};
+
+using Record = std::variant<OffsetRecord, ClassicGroupRecord, ConsumerGroupRecord, PartitionMetadataRecord,
+                            ConsumerMemberRecord, TargetEpochRecord, TargetMemberRecord, CurrentAssignmentRecord,
+                            PatternRecord, ShareGroupRecord, ShareMemberRecord>;
 
 // As it stands in a record batch.
 struct EncodedRecord {

@@ -21,6 +21,11 @@ void RenewMembership(Core& core, const std::string& name, const ConsumerGroup& g
   for (const auto& [id, value] : group.patterns) core.EmitAgain(PatternRecord{name, id, value});
 }
 
+void RenewMembership(Core& core, const std::string& name, const ShareGroup& group) {
+  core.EmitAgain(ShareGroupRecord{name, group.value});
+  for (const auto& [id, value] : group.members) core.EmitAgain(ShareMemberRecord{name, id, value});
+}
+
 }  // namespace
 
 // Offsets that a transaction may replace stay as they are: written anew they would count as the later ones. If it

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -18,6 +19,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/groups/error.h"
 #include "kernel/groups/record.h"
+#include "kernel/share/types.h"
 
 namespace chronik::groups {
 
@@ -209,7 +211,7 @@ struct DeleteGroupsReply {
 
 inline constexpr std::array<std::string_view, 6> kGroupStates = {"Empty",  "PreparingRebalance", "CompletingRebalance",
                                                                  "Stable", "Assigning",          "Reconciling"};
-inline constexpr std::array<std::string_view, 2> kGroupTypes = {"classic", "consumer"};
+inline constexpr std::array<std::string_view, 3> kGroupTypes = {"classic", "consumer", "share"};
 
 // Every coordinator gets a copy.
 struct ListGroups {
@@ -319,6 +321,60 @@ struct ConsumerGroupDescribeReply {
   std::vector<Group> groups;
 };
 
+// ---- share groups (KIP-932) ----
+
+// The response is a ConsumerGroupHeartbeatReply.
+struct ShareGroupHeartbeat {
+  std::string group;
+  std::string member;
+  int32_t epoch = 0;                                    // 0: joins; -1: leaves
+  std::optional<std::vector<std::string>> topics = {};  // nullopt: as before
+  std::optional<std::string> rack = {};
+  Client client = {};
+  Milliseconds session_timeout{45000};
+  Milliseconds heartbeat_interval{5000};
+};
+
+// The response is a ConsumerGroupDescribeReply.
+struct ShareGroupDescribe {
+  std::string group;
+};
+
+// The coordinator responds with the group's orders. Its driver sends them, adds the reports, and steps SharesReported.
+struct ShareOffsets {
+  std::string group;
+  Milliseconds patience{5000};  // with the partitions' leaders
+};
+
+struct ShareOffsetsReply {
+  GroupError error = GroupError::kNone;
+  ShareOffsets request = {};
+  struct Partition {
+    std::string topic;
+    TopicId topic_id;
+    int32_t partition = 0;
+    share::Order order = {};
+    share::Report report = {};
+  };
+  std::vector<Partition> partitions = {};  // ascending
+};
+
+struct SharesReported {
+  std::string group;
+  std::vector<ShareOffsetsReply::Partition> partitions;
+};
+
+// The response to these two is an OffsetDeleteReply; it lists the topics of a deletion that the group does not have.
+struct AlterShareOffsets {
+  std::string group;
+  std::map<std::pair<std::string, int32_t>, Offset> starts = {};
+};
+
+struct DeleteShareOffsets {
+  std::string group;
+  std::set<std::string> topics = {};
+};
+
 // ---- what the broker itself tells ----
 
 // What was committed for the topic goes.
@@ -341,14 +397,16 @@ struct Renew {
 // Time has passed; see Coordinator::next_deadline().
 struct Tick {};
 
-using Request = std::variant<Tick, JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit, TxnOffsetCommit,
-                             EndTransaction, OffsetFetch, OffsetDelete, DeleteGroups, ListGroups, DescribeGroups,
-                             ConsumerGroupHeartbeat, ConsumerGroupDescribe, TopicDeleted, DropOrphans, Renew>;
+using Request =
+    std::variant<Tick, JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit, TxnOffsetCommit, EndTransaction,
+                 OffsetFetch, OffsetDelete, DeleteGroups, ListGroups, DescribeGroups, ConsumerGroupHeartbeat,
+                 ConsumerGroupDescribe, TopicDeleted, DropOrphans, Renew, ShareGroupHeartbeat, ShareGroupDescribe,
+                 ShareOffsets, SharesReported, AlterShareOffsets, DeleteShareOffsets>;
 
 using Response =
     std::variant<JoinGroupReply, SyncGroupReply, HeartbeatReply, LeaveGroupReply, OffsetCommitReply,
                  EndTransactionReply, OffsetFetchReply, OffsetDeleteReply, DeleteGroupsReply, ListGroupsReply,
-                 DescribeGroupsReply, ConsumerGroupHeartbeatReply, ConsumerGroupDescribeReply>;
+                 DescribeGroupsReply, ConsumerGroupHeartbeatReply, ConsumerGroupDescribeReply, ShareOffsetsReply>;
 
 // The same kind of answer, saying that it failed: for a response whose records were not committed.
 Response Failed(const Response& response, GroupError error);

@@ -32,8 +32,14 @@ const chr_log_store& TestLogStore::table() {
       .reserved = 0,
       .caps = [](void* self, chr_log_caps* out) noexcept -> chr_status {
         const uint64_t entry_bytes_max = Self(self).entry_bytes_max_;
-        *out = {
-            sizeof *out, CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE, entry_bytes_max, 1 << 30, 1 << 24, 1 << 20, 64, 0};
+        *out = {sizeof *out,
+                CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS,
+                entry_bytes_max,
+                1 << 30,
+                1 << 24,
+                1 << 20,
+                64,
+                0};
         return CHR_OK;
       },
       .list_groups =
@@ -134,7 +140,8 @@ chr_status TestLogStore::Submit(void* self, uint32_t lane, const chr_log_op* ops
                                 size_t* accepted) noexcept {
   for (size_t i = 0; i < count; ++i) {
     const chr_log_op& op = ops[i];
-    Operation operation{op.opcode, &Of(op.group), op.tag, op.index, op.term, op.offset, {}, std::nullopt, Bytes()};
+    Operation operation{op.opcode, &Of(op.group), op.tag,  op.index, op.term, op.offset,
+                        {},        std::nullopt,  Bytes(), op.flags};
     CHRONIK_CHECK(operation.group->open && operation.group->lane == lane) << "a group's operation on a foreign lane";
     for (uint64_t e = 0; e < op.entry_count; ++e) {
       const chr_log_entry& entry = op.entries[e];
@@ -154,6 +161,7 @@ chr_status TestLogStore::Submit(void* self, uint32_t lane, const chr_log_op* ops
 
 bool TestLogStore::LeavesReserve(const Operation& operation) {
   if (operation.opcode != CHR_LOG_APPEND) return false;
+  if ((operation.flags & CHR_LOG_HINT_CLIENT) != 0) return true;
   const auto from_client = [](const Stored& entry) { return entry.header.offset_count > 0; };
   if (!operation.entries.empty()) return std::any_of(operation.entries.begin(), operation.entries.end(), from_client);
   const chr_hard_state& known = operation.group->hard_state;

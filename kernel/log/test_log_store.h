@@ -90,6 +90,7 @@ class TestLogStore {
     std::vector<Stored> entries;
     std::optional<chr_hard_state> hard_state;
     Bytes blob;
+    uint32_t flags = 0;
   };
 
   static TestLogStore& Self(void* self) { return *static_cast<TestLogStore*>(self); }

@@ -111,6 +111,7 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.max_partitions_per_node = resources.partitions;
   const auto part = [&](int32_t partitions) { return (resources.groups - 1) / static_cast<uint64_t>(partitions) + 1; };
   settings.groups.max_total_bytes = resources.group_bytes;
+  settings.groups.share_bytes = resources.share_bytes;
   settings.groups.max_groups = part(settings.offsets_topic_partitions);
   settings.transactions.max_ids = part(settings.transactions_topic_partitions);
 }

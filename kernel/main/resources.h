@@ -25,6 +25,7 @@ struct Resources {
   uint64_t lobby_bytes = 0;      // connections in TLS or SASL
   uint64_t producer_bytes = 0;   // the state of idempotent producers
   uint64_t fetch_session_bytes = 0;
+  uint64_t share_bytes = 0;
   uint64_t group_bytes = 0;  // members and offsets
   uint64_t cleaner_bytes = 0;
   uint64_t log_store_bytes = 0;  // of each

@@ -6,6 +6,7 @@
 
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/replication_throttle.h"
+#include "kernel/metadata/share_config.h"
 
 namespace chronik::metadata {
 namespace {
@@ -71,7 +72,12 @@ std::span<const ConfigKey> GroupConfigKeys() {
                 ConfigUse::kHonoured, "Heartbeat interval of the group's KIP-848 consumers, in ms.", "", 100, 30000},
       ConfigKey{kGroupSessionTimeout, ConfigType::kInt, "45000", "group.consumer.session.timeout.ms",
                 ConfigUse::kHonoured, "Session timeout of the group's KIP-848 consumers, in ms.", "", 1000, 1800000}};
-  return kKeys;
+  static const std::vector<ConfigKey> kAll = [] {
+    std::vector<ConfigKey> all(kKeys.begin(), kKeys.end());
+    all.insert(all.end(), ShareConfigKeys().begin(), ShareConfigKeys().end());
+    return all;
+  }();
+  return kAll;
 }
 
 std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name) {

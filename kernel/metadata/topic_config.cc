@@ -5,6 +5,7 @@
 
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/replication_throttle.h"
+#include "kernel/metadata/share_config.h"
 
 namespace chronik::metadata {
 namespace {
@@ -80,6 +81,8 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
     if (const Status allowed = RequireVersion(version, kArchiveVersion, name); !allowed.ok())
       return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   }
+  if (name == kDeadLetterOptIn && !SameConfigValue(*key, value, key->default_value))
+    return CheckShareConfig(name, value, version);
   if (name == "storage.class" && !SameConfigValue(*key, value, key->default_value)) {
     if (const Status allowed = RequireVersion(version, kStoresVersion, name); !allowed.ok())
       return Error{ErrorCode::kInvalidConfig, allowed.error().message};

@@ -60,7 +60,7 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "How long a compacted topic keeps the tombstone of a deleted key, in ms.",
      {},
      0},
-    {"errors.deadletterqueue.group.enable", ConfigType::kBoolean, "false", kNoSynonym, kNotYet,
+    {"errors.deadletterqueue.group.enable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether share groups may write records they could not deliver to this topic."},
     {"file.delete.delay.ms",
      ConfigType::kLong,

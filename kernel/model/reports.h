@@ -146,6 +146,10 @@ struct TopicLag {
   std::string topic;
   uint64_t records = 0;  // summed over the partitions with a committed offset and a leader
   bool complete = true;  // false if a partition's leader did not tell its high watermark
+  // Of share groups only.
+  uint64_t locks = 0;
+  uint64_t redelivered = 0;
+  uint64_t given_up = 0;
   friend bool operator==(const TopicLag&, const TopicLag&) = default;
 };
 

@@ -102,9 +102,7 @@ void FetchOperation::OnShardRead() {
                 std::ranges::any_of(outcomes_, [](const model::FetchOutcome& o) { return !o.records.empty(); })};
   if (quota_ == 0) return Allot();
   home_.reads.Acquire(quota_, [self = shared_from_this()] {
-    // A disk that hangs must not keep the quota from the other disks.
-    constexpr std::chrono::seconds kQuotaHeldMax{5};
-    self->quota_timer_ = self->home_.executor.Schedule(kQuotaHeldMax, [self] { self->ReleaseQuota(); });
+    self->quota_timer_ = self->home_.executor.Schedule(ReadQuota::kHeldMax, [self] { self->ReleaseQuota(); });
     self->Allot();
   });
 }
@@ -119,7 +117,7 @@ uint64_t FetchOperation::StoreBytesWanted() const {
   for (size_t i = 0; i < cold_.size(); ++i) {
     if (cold_[i] != 0 && !outcomes_[i].error) wanted += std::max<uint64_t>(request_.items[i].max_bytes, 1);
   }
-  return wanted == 0 ? 0 : std::max(std::min<uint64_t>(wanted, request_.max_bytes), kQuotaMin);
+  return wanted == 0 ? 0 : std::max(std::min<uint64_t>(wanted, request_.max_bytes), ReadQuota::kReadBytesMin);
 }
 
 // Gives each item what the earlier ones left of the limit. Several reads run at once; until one is back it counts with

@@ -25,8 +25,6 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
 
  private:
   static constexpr uint32_t kSmallRestShare = 8;
-  // A read returns a whole batch whatever its limit, and this is the usual largest one.
-  static constexpr uint64_t kQuotaMin = 1 << 20;
 
   struct Visit {
     ShardState* shard;

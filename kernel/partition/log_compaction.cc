@@ -212,7 +212,7 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   }
   const auto batch = records::BatchView::Parse(entry.body);
   if (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_) return false;
-  if (batch.ok() && !IsAborted(*batch)) {
+  if (batch.ok() && !producers_.transactions().IsAborted(*batch)) {
     const auto added = records::AddKeys(*batch, records::kStoredDecompressedBytesMax, &*pass_->keys);
     if (added.ok() && !*added && pass_->keys->size() > 0) return false;  // the next pass takes it
     if (!added.ok() || !*added) {
@@ -222,15 +222,6 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   }
   pass_->new_bytes += entry.meta.bytes;
   return true;
-}
-
-// A transaction of this producer that was aborted, and of which the batch is a part.
-bool LogCompaction::IsAborted(const records::BatchView& batch) const {
-  if (!batch.is_transactional() || batch.is_control()) return false;
-  const auto aborted = producers_.transactions().Aborted(batch.base_offset(), batch.next_offset());
-  return std::any_of(aborted.begin(), aborted.end(), [&](const records::AbortedTransaction& t) {
-    return t.producer_id == batch.producer_id() && t.first_offset <= batch.base_offset();
-  });
 }
 
 // --- without what is older
@@ -257,7 +248,7 @@ Status LogCompaction::CompactOne(const Entry& entry) {
   const records::CompactionRules rules{*pass_->keys,
                                        pass_->now,
                                        std::chrono::milliseconds(settings_.delete_retention_ms),
-                                       IsAborted(*batch),
+                                       producers_.transactions().IsAborted(*batch),
                                        records::kStoredDecompressedBytesMax,
                                        entry.meta.index >= pass_->keeps_tombstones_from};
   auto compacted = records::CompactBatch(*batch, rules);

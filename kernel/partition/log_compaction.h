@@ -97,7 +97,7 @@ class LogCompaction {
   void CompactAll(const std::vector<log::Entry>& entries);
   Status CompactOne(const log::Entry& entry);
   void HandOver();
-  bool IsAborted(const records::BatchView& batch) const;
+
   void Finish(const Status& status);
 
   Executor& executor_;

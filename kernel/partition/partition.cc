@@ -94,8 +94,9 @@ void Partition::Apply(const log::Entry& entry) {
   compaction_.Applied(entry);
   retention_.OnApplied(entry);
   const auto changes = context_.state.Apply(entry, context_.executor.WallNow());
-  // Only an archive entry can be of a newer format.
-  if (!changes.ok() && kind == raft::EntryKind::kArchive) return replica_.FailForGood(changes.error());
+  // Only these entries can be of a newer format.
+  if (!changes.ok() && (kind == raft::EntryKind::kArchive || kind == raft::EntryKind::kShare))
+    return replica_.FailForGood(changes.error());
   CHRONIK_CHECK(changes.ok()) << "entry " << entry.meta.index << " of group " << context_.ref.group << ": "
                               << changes.error().message;
   archive_.OnApplied(entry.meta, *changes);

@@ -13,11 +13,16 @@ namespace chronik::partition {
 namespace {
 
 constexpr uint8_t kVersionWithManifest = 2;
+constexpr uint8_t kVersionWithShares = 3;
 
 }  // namespace
 
 Bytes PartitionState::Encode() const {
   WireWriter out;
+  if (shares_.size() > 0) {
+    out.Put(kVersionWithShares);
+    shares_.Encode(out);
+  }
   if (manifest_.version == 0) {
     out.PutRaw(EncodeLogStart(log_start_));
   } else {
@@ -31,6 +36,10 @@ Bytes PartitionState::Encode() const {
 
 Result<PartitionState> PartitionState::Decode(ByteView checkpoint) {
   PartitionState state(Offset(0));
+  if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithShares) {
+    CHRONIK_RETURN_IF_ERROR(state.shares_.Decode(head));
+    checkpoint = checkpoint.last(head.left());
+  }
   WireReader in(checkpoint);
   if (in.Take<uint8_t>() != kVersionWithManifest)
     CHRONIK_RETURN_IF_ERROR(StatusOf(DecodeLogStart(checkpoint.first(std::min(kLogStartBytes, checkpoint.size())))));
@@ -53,6 +62,7 @@ Result<PartitionState::Changes> PartitionState::Apply(const log::Entry& entry, W
   // An internal entry may truncate the log, and that checkpoint must include the batches applied just before.
   if (kind != raft::EntryKind::kData) producers_.Commit(entry.meta.base_offset);
   if (kind == raft::EntryKind::kArchive) return ApplyArchive(entry);
+  if (kind == raft::EntryKind::kShare) CHRONIK_RETURN_IF_ERROR(shares_.Apply(entry.meta.index, entry.body));
   if (kind == raft::EntryKind::kLogStart) CHRONIK_RETURN_IF_ERROR(ApplyLogStart(entry));
   if (kind == raft::EntryKind::kData) CHRONIK_RETURN_IF_ERROR(ApplyBatch(entry, now));
   return Changes{};
@@ -113,6 +123,8 @@ PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optio
   state.log_start_ = log_start;
   state.producers_ = producers_.OnlyAbortedBefore(next);
   state.producers_.TrimTransactions(log_start);
+  state.shares_ = shares_;
+  state.shares_.Rewind(next);
   return state;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The replicated state of a partition, which is a function of its log: the log start offset, the archive's manifest,
-// and the producers with their transactions. Pure: replicas and the restore both build it by applying entries.
+// the producers with their transactions, and the share groups. Pure: replicas and the restore both build it by applying
+// entries.
 #pragma once
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 #include "kernel/archive/manifest.h"
 #include "kernel/log/entry.h"
 #include "kernel/records/producer_state.h"
+#include "kernel/share/progress_table.h"
 
 namespace chronik::partition {
 
@@ -26,7 +28,8 @@ class PartitionState {
       : manifest_(std::move(manifest)), producers_end_(first_offset) {}
 
   // version:u8 = 1, the log start offset:i64le, the producers. Version 2, of a partition that has been archived, has
-  // size:u32le and the manifest before the producers. Pending batches are left out.
+  // size:u32le and the manifest before the producers. Version 3 has the share groups, and then a state of version 1
+  // or 2. Pending batches are left out.
   Bytes Encode() const;
   static Result<PartitionState> Decode(ByteView checkpoint);
 
@@ -50,6 +53,7 @@ class PartitionState {
   }
   const archive::Manifest& manifest() const { return manifest_; }
   const records::ProducerStateTable& producers() const { return producers_; }
+  const share::ProgressTable& shares() const { return shares_; }
   // Each replica forgets idle producers by itself.
   records::ProducerStateTable& mutable_producers() { return producers_; }
 
@@ -61,6 +65,7 @@ class PartitionState {
   Offset log_start_{0};
   archive::Manifest manifest_;
   records::ProducerStateTable producers_;
+  share::ProgressTable shares_;
   Offset producers_end_;  // batches below are in producers_, pending ones included
 };
 

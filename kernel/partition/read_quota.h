@@ -3,6 +3,7 @@
 // wait in arrival order. Shard thread only.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <utility>
@@ -13,6 +14,11 @@ namespace chronik::partition {
 
 class ReadQuota {
  public:
+  // A read returns a whole batch whatever its limit, and this is the usual largest one.
+  static constexpr uint64_t kReadBytesMin = 1 << 20;
+  // Readers release their bytes after this time, so that a disk that hangs does not keep them from the other disks.
+  static constexpr std::chrono::seconds kHeldMax{5};
+
   explicit ReadQuota(uint64_t limit_bytes) : limit_bytes_(limit_bytes) {}
 
   // Runs `granted` once the bytes are reserved, possibly inside this call. A single request is granted at any size.

@@ -10,6 +10,7 @@
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/replication_throttle.h"
+#include "kernel/metadata/share_config.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/datacenter_rule.h"
@@ -71,7 +72,8 @@ Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
   return value;
 }
 
-Status CheckGroupTiming(const metadata::MetadataImage& image, const metadata::ChangeGroupConfigs& command) {
+Status CheckGroupTiming(const metadata::MetadataImage& image, const metadata::ChangeGroupConfigs& command,
+                        const char* interval_name, const char* timeout_name) {
   const auto after = [&](const char* name) {
     const auto key = std::ranges::find(metadata::GroupConfigKeys(), name, &metadata::ConfigKey::name);
     const int64_t standard = metadata::ParseConfigInteger(key->default_value).value_or(0);
@@ -80,12 +82,11 @@ Status CheckGroupTiming(const metadata::MetadataImage& image, const metadata::Ch
       return metadata::GroupConfigInteger(image, command.group, name).value_or(standard);
     return metadata::ParseConfigInteger(changed->second.value_or("")).value_or(standard);
   };
-  const int64_t interval = after(metadata::kGroupHeartbeatInterval);
-  const int64_t timeout = after(metadata::kGroupSessionTimeout);
+  const int64_t interval = after(interval_name);
+  const int64_t timeout = after(timeout_name);
   if (interval < timeout) return {};
-  return Error{ErrorCode::kInvalidConfig, std::string(metadata::kGroupSessionTimeout) + ", " + std::to_string(timeout) +
-                                              ", must exceed " + metadata::kGroupHeartbeatInterval + ", " +
-                                              std::to_string(interval)};
+  return Error{ErrorCode::kInvalidConfig, std::string(timeout_name) + ", " + std::to_string(timeout) +
+                                              ", must exceed " + interval_name + ", " + std::to_string(interval)};
 }
 
 }  // namespace
@@ -172,12 +173,18 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
     if (one.how == How::kDelete) continue;
     const auto value = ScalarValue(*key, one);
     if (!value.ok()) return value.error();
+    if (metadata::IsShareConfig(one.name))
+      CHRONIK_RETURN_IF_ERROR(metadata::CheckShareConfig(one.name, *value, image.cluster_version()));
     entry->second = *value;
   }
   for (const metadata::ConfigKey& key : keys) {
+    if (metadata::IsShareConfig(key.name) && image.cluster_version() < metadata::kShareVersion) continue;
     if (replace) command.configs.try_emplace(std::string(key.name));
   }
-  CHRONIK_RETURN_IF_ERROR(CheckGroupTiming(image, command));
+  CHRONIK_RETURN_IF_ERROR(
+      CheckGroupTiming(image, command, metadata::kGroupHeartbeatInterval, metadata::kGroupSessionTimeout));
+  CHRONIK_RETURN_IF_ERROR(
+      CheckGroupTiming(image, command, metadata::kShareHeartbeatInterval, metadata::kShareSessionTimeout));
   return command;
 }
 

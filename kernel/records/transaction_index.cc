@@ -37,4 +37,11 @@ void TransactionIndex::Trim(Offset log_start) {
   aborted_.erase(aborted_.begin(), std::lower_bound(aborted_.begin(), aborted_.end(), log_start, EndsBefore));
 }
 
+bool TransactionIndex::IsAborted(const BatchView& batch) const {
+  if (!batch.is_transactional() || batch.is_control()) return false;
+  return std::ranges::any_of(Aborted(batch.base_offset(), batch.next_offset()), [&](const AbortedTransaction& t) {
+    return t.producer_id == batch.producer_id() && t.first_offset <= batch.base_offset();
+  });
+}
+
 }  // namespace chronik::records

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "kernel/base/ids.h"
+#include "kernel/records/batch.h"
 
 namespace chronik::records {
 
@@ -30,6 +31,7 @@ class TransactionIndex {
   Offset LastStableOffset(Offset high_watermark) const;
   // Those with records in [from, end), by the offsets of their markers.
   std::vector<AbortedTransaction> Aborted(Offset from, Offset end) const;
+  bool IsAborted(const BatchView& batch) const;
   // Nothing below `log_start` is read any more.
   void Trim(Offset log_start);
 

@@ -37,7 +37,8 @@ void Replica::ApplyOne(const Entry& entry) {
       << " cannot follow entry " << applied_.index << " and offset " << high_watermark_;
   applied_ = entry.meta.id();
   high_watermark_ = entry.meta.next_offset();
-  applied_bytes_ += entry.meta.bytes;
+  // A share entry is tiny, and takes as long to replay as a small batch.
+  applied_bytes_ += entry.meta.bytes + (entry.meta.kind == raft::EntryKind::kShare ? sizeof entry : 0);
   machine_.Apply(entry);
 }
 

@@ -36,7 +36,9 @@ bool FullFollowers::CanWin(const raft::RaftGroup& leader, raft::EntryId last) co
 
 std::optional<ReplicaId> FullFollowers::ChooseSuccessor(const raft::RaftGroup& leader, Instant now) {
   std::erase_if(full_, [now](const auto& full) { return full.second.until <= now; });
-  if (CanCommit(leader, leader.next_offset(), now) || CHRONIK_MUTANT(records_block_a_full_majority)) {
+  const bool share_entry_waits = leader.commit_index() < std::min(last_share_entry_, leader.last_index());
+  if (CanCommit(leader, leader.next_offset() + (share_entry_waits ? 1 : 0), now) ||
+      CHRONIK_MUTANT(records_block_a_full_majority)) {
     blocked_since_.reset();
     return std::nullopt;
   }

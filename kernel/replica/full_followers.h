@@ -25,6 +25,8 @@ class FullFollowers {
 
   bool empty() const { return full_.empty(); }
   void Note(ReplicaId follower, const DiskStatus& status, Instant now);
+  // A share entry has no offsets, and blocks the log as records do.
+  void OnShareEntry(LogIndex index) { last_share_entry_ = index; }
   // Whether a majority of the voters has the records before `end`, or has room for them.
   bool CanCommit(const raft::RaftGroup& leader, Offset end, Instant now) const;
   // Call it now and then. Returns the voter that is to take over without the leader's tail.
@@ -40,6 +42,7 @@ class FullFollowers {
 
   std::map<ReplicaId, Full> full_;
   std::optional<Instant> blocked_since_;
+  LogIndex last_share_entry_;
 };
 
 }  // namespace chronik::replica

@@ -27,6 +27,8 @@ bool HasRecords(const raft::Persist& persist) {
   return std::any_of(persist.entries.begin(), persist.entries.end(), from_client);
 }
 
+bool NeedsRoom(const raft::EntryMeta& entry) { return entry.offset_count > 0 || entry.kind == EntryKind::kShare; }
+
 }  // namespace
 
 void Replica::Persist(const raft::Persist& persist) {
@@ -39,6 +41,7 @@ void Replica::Persist(const raft::Persist& persist) {
   for (const raft::EntryMeta& meta : persist.entries) {
     append.entries.push_back(MakeEntry(meta, configuration));
     if (meta.kind == EntryKind::kConfiguration) ++configuration;
+    if (meta.kind == EntryKind::kShare) full_followers_.OnShareEntry(meta.index);
     tail_.Append(append.entries.back());
   }
   const bool shows_room = shortage_ && HasRecords(persist);
@@ -204,7 +207,7 @@ bool Replica::DropUnstorable(RaftMessage& append) {
     return entry.meta.index >= first_index() && raft_->TermAt(entry.meta.index) != entry.meta.term;
   };
   const auto first =
-      std::ranges::find_if(append.entries, [&](const Entry& e) { return e.meta.offset_count > 0 && is_new(e); });
+      std::ranges::find_if(append.entries, [&](const Entry& e) { return NeedsRoom(e.meta) && is_new(e); });
   const raft::EntryId previous = std::get<raft::AppendRequest>(append.message.body).previous;
   if (first == append.entries.end() || raft_->TermAt(previous.index) != previous.term) return false;
   append.entries.erase(first, append.entries.end());

@@ -212,13 +212,17 @@ Status Replica::writable() const {
   return {};
 }
 
+Status Replica::CheckRoom() const {
+  if (shortage_) return *shortage_;
+  if (full_followers_.empty() || full_followers_.CanCommit(*raft_, raft_->next_offset() + 1, executor_.Now()))
+    return {};
+  return Error{ErrorCode::kNoSpace, "no majority of the replicas has free disk space"};
+}
+
 Result<raft::Proposed> Replica::Propose(Proposal proposal, WaitFor wait, log::DoneCallback done) {
   CatchUpWithTicks();
   CHRONIK_RETURN_IF_ERROR(writable());
-  if (shortage_ && proposal.offset_count > 0) return *shortage_;
-  if (!full_followers_.empty() && proposal.offset_count > 0 &&
-      !full_followers_.CanCommit(*raft_, raft_->next_offset() + 1, executor_.Now()))
-    return Error{ErrorCode::kNoSpace, "no majority of the replicas has free disk space"};
+  if (proposal.offset_count > 0 || proposal.kind == EntryKind::kShare) CHRONIK_RETURN_IF_ERROR(CheckRoom());
   if (proposal.body.size() > options_.entry_bytes_max) {
     return Error{ErrorCode::kRecordTooLarge, std::to_string(proposal.body.size()) +
                                                  " bytes; the log store and the transport take " +

@@ -180,6 +180,8 @@ class Replica final : private Ticked, private RepairHost {
   bool damaged() const { return repair_.damaged(); }
   // Why every entry is refused: not leader, failed disk, full disk; ok() if they are not. See also disk_full().
   Status writable() const;
+  // Of a writable replica: whether the disks of a majority take clients' entries.
+  Status CheckRoom() const;
 
   // Close was called: it reads nothing from the store any more.
   bool closing() const { return closing_; }

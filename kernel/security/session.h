@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "kernel/base/clock.h"
+#include "kernel/base/wait_signal.h"
 #include "kernel/metadata/image.h"
 #include "kernel/security/quota_rules.h"
 #include "kernel/security/sasl.h"
@@ -83,6 +84,8 @@ class Session {
 
   // The connection takes no request before this time (KIP-219).
   std::optional<Instant> muted_until;
+  // Ends when the connection closes.
+  WaitSignal closed;
   // Most connections ask for the same permission in request after request. It holds until the metadata changes.
   struct Allowed {
     uint64_t image_version;

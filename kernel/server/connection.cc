@@ -573,6 +573,7 @@ void Connection::Close() {
   }
   slots_.clear();
   Followed();  // a fetch keeps its memory until it is answered
+  session_->closed.End();
   if (!reading_) DropBlock();
   if (has_turn_) EndTurn();
   shard_.connections.erase(shared_from_this());

@@ -14,6 +14,7 @@ constexpr uint64_t kRoundBytesMax = 4 << 20;
 // records fit again.
 bool NeedsRoomForRecords(const sdk::QueuedOp& op, const chr_hard_state& known) {
   if (op->opcode != CHR_LOG_APPEND) return false;
+  if ((op->flags & CHR_LOG_HINT_CLIENT) != 0) return true;
   if (op->entry_count == 0) return std::memcmp(op->hard_state, &known, sizeof known) == 0;
   return std::ranges::any_of(op.entries(), [](const chr_log_entry& entry) { return entry.offset_count > 0; });
 }

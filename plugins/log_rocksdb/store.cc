@@ -62,7 +62,7 @@ std::unique_lock<std::mutex> Store::LockRunning() {
 
 chr_log_caps Store::Caps() const {
   return {0,
-          CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE,
+          CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS,
           kPayloadBytesMax,
           max_inflight_,
           kPayloadBytesMax,

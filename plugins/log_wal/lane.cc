@@ -18,7 +18,8 @@ constexpr uint64_t kBulkGrowBytes = 4ull << 20;  // of one that large frames are
 constexpr uint64_t kReserveBytesMax = 1ull << 20;
 
 bool HasRecordsOfClients(const Lane::Operation& operation) {
-  return std::ranges::any_of(operation.record.entries, [](const Entry& entry) { return entry.meta.offset_count > 0; });
+  return operation.client ||
+         std::ranges::any_of(operation.record.entries, [](const Entry& entry) { return entry.meta.offset_count > 0; });
 }
 
 }  // namespace

@@ -39,6 +39,7 @@ class Lane {
     // flight nor cancels anything.
     bool seals = false;
     bool follower = false;  // CHR_LOG_HINT_FOLLOWER
+    bool client = false;    // CHR_LOG_HINT_CLIENT
     Record record;
     uint64_t tag = 0;
     uint64_t bytes = 0;

@@ -110,6 +110,7 @@ chr_status Store::Submit(uint32_t lane_id, const chr_log_op* ops, size_t count, 
     Lane::Operation operation;
     operation.tag = op.tag;
     operation.follower = (op.flags & CHR_LOG_HINT_FOLLOWER) != 0;
+    operation.client = (op.flags & CHR_LOG_HINT_CLIENT) != 0;
     if (op.opcode == CHR_LOG_BARRIER) {
       operation.has_record = false;
       if (const chr_status status = lane->Enqueue(std::move(operation)); status < 0) return status;

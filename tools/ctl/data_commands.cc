@@ -22,8 +22,10 @@ int CreateWithConfigs(Line& line) {
 
 void AddGroups(CLI::App* app, const LinePtr& line) {
   GroupOptions& g = line->group;
-  CLI::App* groups = Group(app, "group", "Consumer groups");
+  CLI::App* groups = Group(app, "group", "Consumer groups and share groups");
   Command(groups, "list", "All groups, with their state and lag", line, [](Line& l) { return GroupList(l.globals); });
+  AdminCommand(groups, "queues", "Lag, locks, redeliveries and records given up, for each share group and topic", line,
+               [](Line& l) { return GroupQueues(l.globals); });
   CLI::App* describe = Command(groups, "describe", "Committed offset, lag and consumer of each partition", line,
                                [](Line& l) { return GroupDescribe(l.globals, l.group); });
   CLI::App* reset = Command(groups, "reset-offsets", "Moves the offsets of a group without members, within the logs",

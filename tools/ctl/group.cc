@@ -8,6 +8,7 @@
 
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/delete_groups.h"
+#include "tools/ctl/admin_client.h"
 #include "tools/ctl/group_client.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/position.h"
@@ -93,13 +94,15 @@ int TryGroupList(const Globals& globals, const KafkaCluster& cluster) {
   if (KafkaCluster(globals).Coordinators() != cluster.Coordinators())
     throw StaleMetadata(kFailed, "the coordinators keep changing");
   std::map<std::string, OffsetMap> committed;
-  std::set<std::string> denied;
+  std::set<std::string> unknown;
   std::set<TopicPartition> partitions;
   for (const ListedGroup& group : groups) {
     try {
       committed[group.id] = CommittedOffsets(cluster, group);
     } catch (const GroupDenied&) {
-      denied.insert(group.id);
+      unknown.insert(group.id);
+    } catch (const ShareOffsetsUnknown&) {
+      unknown.insert(group.id);
     }
     AddPartitionsOf(committed[group.id], partitions);
   }
@@ -109,7 +112,7 @@ int TryGroupList(const Globals& globals, const KafkaCluster& cluster) {
   Table table({"GROUP", "TYPE", "STATE", "COORDINATOR", "LAG"});
   for (const ListedGroup& group : groups) {
     Json::Value& one = out["groups"].append(Summary(group, committed[group.id], ends));
-    if (denied.contains(group.id)) one["lag"] = Json::Value();
+    if (unknown.contains(group.id)) one["lag"] = Json::Value();
     table.Add({group.id, group.type, group.state, Text(one["coordinator"]), Text(one["lag"])});
   }
   out["complete"] = cluster.HasAllCoordinators();
@@ -158,6 +161,7 @@ int TryGroupDescribe(const Globals& globals, const GroupOptions& options, const 
 struct OffsetReset {
   OffsetMap committed;
   OffsetMap targets;
+  bool of_share_group = false;
 };
 
 OffsetReset PlanReset(const GroupOptions& options, const KafkaCluster& cluster) {
@@ -182,7 +186,7 @@ OffsetReset PlanReset(const GroupOptions& options, const KafkaCluster& cluster) 
       throw StaleMetadata(kFailed, p.first + "-" + std::to_string(p.second) + " has no leader; nothing was changed");
     targets[p] = std::min(std::max(targets[p], starts.at(p)), ends.at(p));
   }
-  return {committed, targets};
+  return {committed, targets, group != groups.end() && group->type == "share"};
 }
 
 void DeleteAtCoordinator(const Globals& coordinator, const std::string& id) {
@@ -199,6 +203,16 @@ void DeleteAtCoordinator(const Globals& coordinator, const std::string& id) {
 
 int GroupList(const Globals& globals) { return WithCurrentLeaders(globals, std::bind_front(TryGroupList, globals)); }
 
+int GroupQueues(const Globals& globals) {
+  const Json::Value answer = GetAdmin(globals, "/v1/queues");
+  Table table({"GROUP", "TOPIC", "LAG", "LOCKS", "REDELIVERED", "GIVEN-UP"});
+  for (const Json::Value& one : answer["queues"])
+    table.Add({Text(one["group"]), Text(one["topic"]), Text(one["lag"]), Text(one["locks"]), Text(one["redelivered"]),
+               Text(one["given_up"])});
+  if (!answer["complete"].asBool()) std::cerr << "chronikctl: the list is partial, because a coordinator is missing\n";
+  return PrintOutcome(globals, answer, table);
+}
+
 int GroupDescribe(const Globals& globals, const GroupOptions& options) {
   return WithCurrentLeaders(globals, std::bind_front(TryGroupDescribe, globals, options));
 }
@@ -211,7 +225,7 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
     return kOk;
   });
   // A commit without a response may have succeeded, so a second plan could shift twice.
-  if (options.execute) CommitOffsets(globals, options.id, reset.targets);
+  if (options.execute) (reset.of_share_group ? AlterStartOffsets : CommitOffsets)(globals, options.id, reset.targets);
 
   Json::Value out;
   out["group"] = options.id;

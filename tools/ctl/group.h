@@ -22,6 +22,7 @@ struct GroupOptions {
 };
 
 int GroupList(const Globals& globals);
+int GroupQueues(const Globals& globals);
 int GroupDescribe(const Globals& globals, const GroupOptions& options);
 int GroupResetOffsets(const Globals& globals, const GroupOptions& options);
 int GroupDelete(const Globals& globals, const GroupOptions& options);

@@ -5,12 +5,15 @@
 
 #include "kernel/groups/subscription.h"
 #include "kernel/protocol/errors.h"
+#include "kernel/protocol/generated/alter_share_group_offsets.h"
 #include "kernel/protocol/generated/consumer_group_describe.h"
 #include "kernel/protocol/generated/describe_groups.h"
+#include "kernel/protocol/generated/describe_share_group_offsets.h"
 #include "kernel/protocol/generated/find_coordinator.h"
 #include "kernel/protocol/generated/list_groups.h"
 #include "kernel/protocol/generated/offset_commit.h"
 #include "kernel/protocol/generated/offset_fetch.h"
+#include "kernel/protocol/generated/share_group_describe.h"
 #include "tools/ctl/waiting.h"
 
 namespace chronik::ctl {
@@ -42,10 +45,10 @@ std::vector<GroupMember> ClassicMembers(const Globals& coordinator, const std::s
   return members;
 }
 
-std::vector<GroupMember> ConsumerMembers(const Globals& coordinator, const std::string& id) {
+template <class Request, class Response>
+std::vector<GroupMember> AssignedMembers(const Globals& coordinator, const std::string& id) {
   std::vector<GroupMember> members;
-  const auto response =
-      Ask<protocol::ConsumerGroupDescribeResponse>(coordinator, protocol::ConsumerGroupDescribeRequest{{id}});
+  const auto response = Ask<Response>(coordinator, Request{{id}});
   for (const auto& group : response.groups) {
     CheckKafka(group.error_code, Subject(id), group.error_message);
     for (const auto& member : group.members) {
@@ -67,14 +70,46 @@ protocol::FindCoordinatorResponse AskForCoordinator(const Globals& globals, cons
 bool IsDenied(int16_t code) { return code == protocol::ToInt16(protocol::KafkaError::kGroupAuthorizationFailed); }
 
 // Returns the first error code.
-int16_t TryToCommit(const Globals& globals, const protocol::OffsetCommitRequest& request) {
+template <class Response, class Request>
+int16_t TryToCommit(const Globals& globals, const Request& request, int16_t version) {
   const auto found = AskForCoordinator(globals, request.group_id);
   if (found.error_code != 0) return found.error_code;
   int16_t first = 0;
   auto note = [&first](int16_t code) { first = first != 0 ? first : code; };
-  Ask<protocol::OffsetCommitResponse>(KafkaCluster(globals).At(found.node_id), request, kOffsetCommitVersion)
-      .ForEachError(note);
+  Ask<Response>(KafkaCluster(globals).At(found.node_id), request, version).ForEachError(note);
   return first;
+}
+
+template <class Response, class Request>
+void Commit(const Globals& globals, const Request& request, int16_t version) {
+  int16_t code = 0;
+  WaitUntil({true, globals.timeout_s}, [&] {
+    code = TryToCommit<Response>(globals, request, version);
+    return !CoordinatorIsMoving(code);
+  });
+  const auto error = static_cast<protocol::KafkaError>(code);
+  if (error == protocol::KafkaError::kUnknownMemberId || error == protocol::KafkaError::kNonEmptyGroup)
+    throw Failure(kFailed, Subject(request.group_id) + " has members; stop its consumers first");
+  CheckKafka(code, Subject(request.group_id));
+}
+
+std::map<TopicPartition, int64_t> StartOffsets(const Globals& coordinator, const std::string& id) {
+  const protocol::DescribeShareGroupOffsetsRequest request{{{id, std::nullopt}}};
+  std::map<TopicPartition, int64_t> offsets;
+  for (const auto& group : Ask<protocol::DescribeShareGroupOffsetsResponse>(coordinator, request).groups) {
+    if (IsDenied(group.error_code)) throw GroupDenied(kFailed, Subject(id) + ": GROUP_AUTHORIZATION_FAILED");
+    CheckKafka(group.error_code, Subject(id));
+    for (const auto& topic : group.topics) {
+      for (const auto& partition : topic.partitions) {
+        if (partition.error_code != 0)
+          throw ShareOffsetsUnknown(kFailed, Subject(id) + ", " + topic.topic_name + "-" +
+                                                 std::to_string(partition.partition_index) + ": " +
+                                                 partition.error_message.value_or(""));
+        offsets[{topic.topic_name, partition.partition_index}] = partition.start_offset;
+      }
+    }
+  }
+  return offsets;
 }
 
 }  // namespace
@@ -115,10 +150,17 @@ ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id) {
 }
 
 std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group) {
-  return (group.type == "consumer" ? ConsumerMembers : ClassicMembers)(cluster.At(group.coordinator), group.id);
+  const Globals at = cluster.At(group.coordinator);
+  if (group.type == "consumer")
+    return AssignedMembers<protocol::ConsumerGroupDescribeRequest, protocol::ConsumerGroupDescribeResponse>(at,
+                                                                                                            group.id);
+  if (group.type == "share")
+    return AssignedMembers<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(at, group.id);
+  return ClassicMembers(at, group.id);
 }
 
 std::map<TopicPartition, int64_t> CommittedOffsets(const KafkaCluster& cluster, const ListedGroup& group) {
+  if (group.type == "share") return StartOffsets(cluster.At(group.coordinator), group.id);
   protocol::OffsetFetchRequest request;
   request.group_id = group.id;
   const auto response = Ask<protocol::OffsetFetchResponse>(cluster.At(group.coordinator), request, kOffsetFetchVersion);
@@ -142,14 +184,15 @@ void CommitOffsets(const Globals& globals, const std::string& group, const std::
       request.topics.emplace_back().name = partition.first;
     request.topics.back().partitions.push_back({partition.second, offset, -1, ""});
   }
-  int16_t code = 0;
-  WaitUntil({true, globals.timeout_s}, [&] {
-    code = TryToCommit(globals, request);
-    return !CoordinatorIsMoving(code);
-  });
-  if (code == protocol::ToInt16(protocol::KafkaError::kUnknownMemberId))
-    throw Failure(kFailed, Subject(group) + " has members; stop its consumers first");
-  CheckKafka(code, Subject(group));
+  Commit<protocol::OffsetCommitResponse>(globals, request, kOffsetCommitVersion);
+}
+
+void AlterStartOffsets(const Globals& globals, const std::string& group,
+                       const std::map<TopicPartition, int64_t>& offsets) {
+  protocol::AlterShareGroupOffsetsRequest request{group, {}};
+  for (const auto& [partition, offset] : offsets)
+    request.topics.push_back({partition.first, {{partition.second, offset}}});
+  Commit<protocol::AlterShareGroupOffsetsResponse>(globals, request, 0);
 }
 
 }  // namespace chronik::ctl

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Kafka's requests about consumer groups of both protocols.
+// Kafka's requests about consumer groups of both protocols, and about share groups.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@ namespace chronik::ctl {
 
 struct ListedGroup {
   std::string id;
-  std::string type;  // "classic" or "consumer"
+  std::string type;  // "classic", "consumer" or "share"
   std::string state;
   int32_t coordinator = -1;
 };
@@ -30,6 +30,12 @@ class GroupDenied : public Failure {
   using Failure::Failure;
 };
 
+// A partition's leader does not tell the start offset of a share group.
+class ShareOffsetsUnknown : public StaleMetadata {
+ public:
+  using StaleMetadata::StaleMetadata;
+};
+
 // Asks every live broker; ascending by id. Unlike FindCoordinator, this never creates __consumer_offsets.
 std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster);
 // For a group that is not listed: throws StaleMetadata unless it is absent.
@@ -37,8 +43,11 @@ void ConfirmAbsence(const KafkaCluster& cluster, const std::string& id);
 // Failure(kNotFound) if there is no such group.
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id);
 std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group);
+// Of a share group: its start offsets.
 std::map<TopicPartition, int64_t> CommittedOffsets(const KafkaCluster& cluster, const ListedGroup& group);
 // Creates the group if it does not exist. The coordinator refuses this while the group has members.
 void CommitOffsets(const Globals& globals, const std::string& group, const std::map<TopicPartition, int64_t>& offsets);
+void AlterStartOffsets(const Globals& globals, const std::string& group,
+                       const std::map<TopicPartition, int64_t>& offsets);
 
 }  // namespace chronik::ctl

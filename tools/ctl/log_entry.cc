@@ -9,6 +9,7 @@
 #include "kernel/metadata/command.h"
 #include "kernel/raft/configuration.h"
 #include "kernel/records/record.h"
+#include "kernel/share/progress_table.h"
 #include "tools/ctl/bytes_text.h"
 
 namespace chronik::ctl {
@@ -24,6 +25,7 @@ const char* KindName(raft::EntryKind kind) {
     case raft::EntryKind::kCommand: return "command";
     case raft::EntryKind::kLogStart: return "log_start";
     case raft::EntryKind::kArchive: return "archive";
+    case raft::EntryKind::kShare: return "share";
   }
   return "unknown";
 }
@@ -214,6 +216,10 @@ std::optional<std::string> WhatIsDamaged(const log::Entry& entry, const Expected
   if (meta.kind == raft::EntryKind::kArchive) {
     const auto change = archive::DecodeChange(entry.body);
     if (!change.ok()) return change.error().message;
+  }
+  if (meta.kind == raft::EntryKind::kShare) {
+    const Status readable = share::ProgressTable().Apply(meta.index, entry.body);
+    if (!readable.ok()) return readable.error().message;
   }
   if (meta.kind == raft::EntryKind::kCommand && is_metadata) {
     const auto command = metadata::DecodeCommand(entry.body);

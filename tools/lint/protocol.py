@@ -26,7 +26,7 @@ The column "ACLs" lists the permissions that a request may need, as in Apache Ka
 # A schema describes the API as Kafka defines it. These APIs do less here.
 PURPOSES = {
     "Produce": "Appends record batches (magic 2). As in Kafka, versions 0 to 2 are only advertised: they close the connection.",
-    "FindCoordinator": "Finds the coordinator of a group or a transactional id. Share groups are rejected.",
+    "FindCoordinator": "Finds the coordinator of a group or a transactional id. The key type of Kafka's share state is rejected.",
     "ElectLeaders": "Transfers leadership to the preferred replicas (KIP-460). An unclean election never elects a leader.",
 }
 

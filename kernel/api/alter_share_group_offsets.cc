@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// AlterShareGroupOffsets (key 91, KIP-932): sets the start offsets of a share group without members, which may be new.
+
+#include "kernel/protocol/generated/alter_share_group_offsets.h"
+#include "kernel/api/group_call.h"
+#include "kernel/api/lookup.h"
+#include "kernel/api/share_call.h"
+#include "kernel/api/table.h"
+
+namespace chronik::api {
+
+void HandleAlterShareGroupOffsets(CallPtr call) {
+  using Response = protocol::AlterShareGroupOffsetsResponse;
+  protocol::AlterShareGroupOffsetsRequest request;
+  if (!call->Decode(&request) || !AdmitShareRequest<Response>(*call, kReadGroup, request.group_id)) return;
+  Response response;
+  groups::AlterShareOffsets alter{request.group_id};
+  for (const auto& [name, partitions] : request.topics) {
+    const auto topic = FindTopic(*call->broker.cluster.image(), false, {}, name);
+    const int16_t denied = call->access.Check(kReadTopic, name);
+    response.responses.push_back({name, topic.ok() && denied == 0 ? (*topic)->id : TopicId(), {}});
+    for (const auto& [partition, start] : partitions) {
+      const int16_t code = CodeOfPartition(denied, topic.ok() ? FindPartition(**topic, partition) : topic.error());
+      response.responses.back().partitions.push_back({partition, code, std::nullopt});
+      if (code == 0) alter.starts[{name, partition}] = Offset(start);
+    }
+  }
+  call->access.NoteChange("share group '" + request.group_id + "'");
+  auto respond = [response = std::move(response)](CallPtr asked, const groups::OffsetDeleteReply& reply) mutable {
+    response.error_code = ToCode(reply.error);
+    if (response.error_code != 0) response.responses.clear();
+    asked->Reply(response);
+  };
+  AskGroup<groups::OffsetDeleteReply>(std::move(call), request.group_id, std::move(alter), std::move(respond));
+}
+
+}  // namespace chronik::api

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/groups/share_protocol.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace chronik::groups {
+namespace {
+
+// Members hear of started partitions at their next heartbeat, so that comes early.
+constexpr Milliseconds kIntervalWhileStarting{100};
+
+ConsumerGroupHeartbeatReply ShareRefusal(GroupError error, std::string why) {
+  ConsumerGroupHeartbeatReply reply;
+  reply.error = error;
+  reply.message = std::move(why);
+  return reply;
+}
+
+// FNV-1a.
+int64_t HashOfPartitions(const std::vector<TopicPartitions>& topics) {
+  uint64_t hash = 0xCBF29CE484222325;
+  const auto add = [&hash](auto value) { hash = (hash ^ static_cast<uint64_t>(value)) * 0x100000001B3; };
+  for (const TopicPartitions& topic : topics) {
+    std::ranges::for_each(topic.topic.bytes, add);
+    std::ranges::for_each(topic.partitions, add);
+  }
+  return static_cast<int64_t>(hash);
+}
+
+ShareMemberValue Updated(ShareMemberValue member, const ShareGroupHeartbeat& request) {
+  member.client_id = request.client.id;
+  member.client_host = request.client.host;
+  if (request.rack) member.rack = request.rack;
+  if (request.topics) {
+    const std::set<std::string> sorted(request.topics->begin(), request.topics->end());
+    member.topics.assign(sorted.begin(), sorted.end());
+  }
+  return member;
+}
+
+const char* MistakeOf(const ShareGroupHeartbeat& request) {
+  if (request.member.empty() || request.member.size() > kMaxNameBytes) return "the member id is empty or too long";
+  if (request.group.empty()) return "the group id is empty";
+  if (request.rack && request.rack->empty()) return "the rack id is empty";
+  if (request.epoch < kLeavingEpoch) return "the member epoch is invalid";
+  if (request.epoch == kJoiningEpoch && (!request.topics || request.topics->empty()))
+    return "a joining member must name its topics";
+  return nullptr;
+}
+
+}  // namespace
+
+void ShareProtocol::Start(Group& group) {
+  ShareGroup& state = *group.share();
+  for (const auto& [id, member] : state.members)
+    state.sessions[id] = core_.now.mono + core_.options.share_session_timeout;
+  orders_.SendIn(group, Duration(0));
+}
+
+void ShareProtocol::Wake(Group& group, Output& output) {
+  ShareGroup& state = *group.share();
+  for (const auto& [id, end] : std::map(state.sessions)) {
+    if (end <= core_.now.mono) Remove(group, id);
+  }
+  Refresh(group, false);
+  if (state.next_orders && *state.next_orders <= core_.now.mono) {
+    state.next_orders.reset();
+    output.orders_due.push_back(group.name);
+  }
+  core_.SetWake(group, state.next_orders);
+  for (const auto& [id, end] : state.sessions) core_.WakeBy(group, end);
+  core_.End(&group);
+}
+
+std::optional<ShareProtocol::BeatReply> ShareProtocol::Refusal(const ShareGroupHeartbeat& request) const {
+  using enum GroupError;
+  if (const char* const mistake = MistakeOf(request)) return ShareRefusal(kInvalidRequest, mistake);
+  const bool joins = request.epoch == kJoiningEpoch;
+  Group* const group = orders_.Find(request.group);
+  const GroupError of_name = orders_.CheckName(request.group);
+  if (of_name == kInvalidGroupId) return ShareRefusal(of_name, "the group id is longer than 1000 bytes");
+  if (of_name == kGroupIdNotFound) return ShareRefusal(of_name, "a consumer group has this id");
+  if (group == nullptr && !joins) return ShareRefusal(kGroupIdNotFound, "there is no such share group");
+  if (of_name != kNone) return ShareRefusal(of_name, "this coordinator takes no more groups (broker.max_groups)");
+
+  const ShareGroup none;
+  const ShareGroup& state = group != nullptr ? *group->share() : none;
+  const bool known = state.members.contains(request.member);
+  if (!known && !joins) return ShareRefusal(kUnknownMemberId, "not a member of the group");
+  const ShareMemberValue before = known ? state.members.at(request.member) : ShareMemberValue();
+  if (request.epoch > 0 && request.epoch != before.epoch && request.epoch != before.previous_epoch)
+    return ShareRefusal(kFencedMemberEpoch, "the member's epoch is not that of the coordinator; it must join again");
+
+  const ShareMemberValue after = Updated(before, request);
+  if (!core_.takes_records && (request.epoch <= 0 || after != before))
+    return ShareRefusal(kCoordinatorNotAvailable, "nothing can be written now");
+  if (!known && state.members.size() >= core_.options.max_share_group_size)
+    return ShareRefusal(kGroupMaxSizeReached,
+                        "a share group has at most " + std::to_string(state.members.size()) + " members");
+  const size_t bytes = state.bytes + BytesOf(request.member, after) - (known ? BytesOf(request.member, before) : 0);
+  if (bytes > core_.options.max_group_bytes / 4 || !core_.MayGrow(state.bytes, bytes))
+    return ShareRefusal(kGroupMaxSizeReached, "the group's members take too much memory (broker.memory_budget)");
+  return std::nullopt;
+}
+
+void ShareProtocol::Beat(uint64_t token, const ShareGroupHeartbeat& request) {
+  BeatReply reply;
+  if (auto refusal = Refusal(request)) {
+    reply = *std::move(refusal);
+  } else if (request.epoch == kLeavingEpoch) {
+    Remove(*core_.Find(request.group), request.member);
+    reply.member = request.member;
+    reply.epoch = kLeavingEpoch;
+  } else {
+    reply = KeepAlive(request, orders_.FindOrCreate(request.group));
+  }
+  core_.Answer(token, std::move(reply));
+  core_.End(core_.Find(request.group));
+}
+
+ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& request, Group& group) {
+  ShareGroup& state = *group.share();
+  if (state.members.empty()) orders_.SendIn(group, Duration(0));
+  const ShareMemberValue before =
+      state.members.contains(request.member) ? state.members.at(request.member) : ShareMemberValue();
+  ShareMemberValue member = Updated(before, request);
+  if (member != before) core_.Emit(ShareMemberRecord{group.name, request.member, member});
+  core_.WakeBy(group, state.sessions[request.member] = core_.now.mono + request.session_timeout);
+
+  BeatReply reply{GroupError::kNone, "", request.member, member.epoch, request.heartbeat_interval, std::nullopt};
+  if (!core_.takes_records) return reply;
+  if (!Refresh(group, member.topics != before.topics))
+    return ShareRefusal(GroupError::kGroupMaxSizeReached, "the group has too many partitions (broker.memory_budget)");
+  const auto refused =
+      std::ranges::find_if(member.topics, [&](const std::string& topic) { return state.refusals.contains(topic); });
+  if (refused != member.topics.end())
+    return ShareRefusal(GroupError::kGroupMaxSizeReached, "topic '" + *refused + "': " + state.refusals.at(*refused));
+  if (state.starting) reply.heartbeat_interval = kIntervalWhileStarting;
+  if (request.epoch == state.value.epoch && !request.topics) return reply;
+
+  std::vector<TopicPartitions> assignment = state.AssignmentOf(request.member);
+  if (member.epoch != state.value.epoch) {
+    member.previous_epoch = std::exchange(member.epoch, state.value.epoch);
+    member.assignment_hash = HashOfPartitions(assignment);
+    core_.Emit(ShareMemberRecord{group.name, request.member, member});
+  }
+  reply.epoch = member.epoch;
+  if (request.topics || request.epoch != before.epoch || member.assignment_hash != before.assignment_hash)
+    reply.assignment = std::move(assignment);
+  return reply;
+}
+
+// Brings ShareGroup::topics and the epoch up to date. False: a topic could not be started.
+bool ShareProtocol::Refresh(Group& group, bool members_changed) {
+  ShareGroup& state = *group.share();
+  if (!members_changed && (state.members.empty() || state.topics_version == topics_.Version())) return true;
+  std::set<std::string> names;
+  for (const auto& [id, member] : state.members) names.insert(member.topics.begin(), member.topics.end());
+  state.topics.clear();
+  bool complete = true;
+  std::vector<TopicPartitions> hashed;
+  for (const std::string& name : names) {
+    const std::optional<Topics::Topic> topic = topics_.Find(name);
+    if (!topic) continue;
+    const auto started = orders_.StartTopic(group, *topic);
+    complete &= started.has_value();
+    if (!started) continue;
+    state.topics[name] = {topic->id, *started};
+    if (!started->empty()) hashed.push_back({topic->id, *started});
+  }
+  state.topics_version = complete ? std::optional(topics_.Version()) : std::nullopt;
+  const int64_t hash = HashOfPartitions(hashed);
+  if (members_changed || hash != state.value.metadata_hash)
+    core_.Emit(ShareGroupRecord{group.name, ShareGroupValue{state.value.epoch % INT32_MAX + 1, hash}});
+  return complete;
+}
+
+// The start offsets are saved when the last member goes.
+void ShareProtocol::Remove(Group& group, const std::string& member) {
+  core_.Emit(ShareMemberRecord{group.name, member, std::nullopt});
+  Refresh(group, true);
+  core_.Split(group);
+  if (!group.HasMembers()) orders_.SendIn(group, Duration(0));
+}
+
+void ShareProtocol::Describe(uint64_t token, const ShareGroupDescribe& request) {
+  Group* const group = orders_.Find(request.group);
+  ConsumerGroupDescribeReply reply;
+  auto& out = reply.groups.emplace_back();
+  out.id = request.group;
+  out.error = request.group.empty() ? GroupError::kInvalidGroupId : GroupError::kGroupIdNotFound;
+  if (group != nullptr) {
+    const ShareGroup& state = *group->share();
+    out = {GroupError::kNone, group->name, std::string(state.StateName()), state.value.epoch, state.value.epoch,
+           "simple",          {}};
+    for (const auto& [id, member] : state.members) {
+      out.members.push_back({id,
+                             std::nullopt,
+                             member.rack,
+                             member.epoch,
+                             member.client_id,
+                             member.client_host,
+                             member.topics,
+                             std::nullopt,
+                             {},
+                             {}});
+      for (const auto& [topic_id, partitions] : state.AssignmentOf(id)) {
+        if (const auto topic = topics_.Find(topic_id))
+          out.members.back().assignment.push_back({topic_id, topic->name, partitions});
+      }
+    }
+  }
+  core_.Answer(token, std::move(reply));
+  core_.End(group);
+}
+
+}  // namespace chronik::groups

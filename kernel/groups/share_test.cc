@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: a share group assigns only partitions that have started, and repeats its orders until they are carried out.
+// Method: TestCoordinator, which also replays and compacts the records of every step.
+#include <gtest/gtest.h>
+
+#include <set>
+#include <vector>
+
+#include "kernel/groups/share_group.h"
+#include "kernel/groups/test_coordinator.h"
+
+namespace chronik::groups {
+namespace {
+
+struct ShareGroupTest : testing::Test {
+  ShareGroupTest() { c.topics.Set("t", 2); }
+
+  ConsumerGroupHeartbeatReply Beat(int32_t epoch = 0) {
+    return c.Ask<ConsumerGroupHeartbeatReply>(ShareGroupHeartbeat{"g", "m", epoch, {{"t"}}});
+  }
+  size_t Assigned() {
+    const auto topics = Beat().assignment.value_or(std::vector<TopicPartitions>());
+    return topics.empty() ? 0 : topics.front().partitions.size();
+  }
+  std::vector<ShareOffsetsReply::Partition> Orders() { return c.Ask<ShareOffsetsReply>(ShareOffsets{"g"}).partitions; }
+  void Report(std::vector<ShareOffsetsReply::Partition> orders, const share::Report& report = {.start = Offset(7)}) {
+    for (auto& order : orders) order.report = report;
+    c.Tell(SharesReported{"g", orders});
+  }
+  void Start() {
+    Beat();
+    Report(Orders());
+  }
+
+  TestCoordinator c;
+};
+
+TEST_F(ShareGroupTest, APartitionIsAssignedOnceItHasStarted) {
+  EXPECT_EQ(Assigned(), 0U);
+  c.Fail();
+  Report(Orders(), {Error{ErrorCode::kNotLeader, ""}});
+  EXPECT_EQ(Assigned(), 0U);
+  Report(Orders());
+  EXPECT_EQ(Assigned(), 2U);
+  c.topics.Set("t", 3);
+  EXPECT_EQ(Assigned(), 2U);
+  EXPECT_EQ(Orders().back().order.start, Offset(0)) << "no record of a new partition is skipped";
+  EXPECT_TRUE(c.RenewSome());
+}
+
+TEST_F(ShareGroupTest, AStartOffsetIsSavedOnceAMinuteAndNeverExpires) {
+  Start();
+  for (const int64_t saved : {7, 9}) {
+    c.Advance(31s);
+    Beat();
+    Report(Orders(), {.start = Offset(9)});
+    EXPECT_EQ(Orders().front().order.start.value, saved);
+  }
+  c.Advance(24h * 8);
+  EXPECT_EQ(Beat(3).error, GroupError::kUnknownMemberId);
+  EXPECT_EQ(Orders().size(), 2U);
+}
+
+TEST_F(ShareGroupTest, ALateReportDoesNotUndoAReset) {
+  Start();
+  const auto before = Orders();
+  const AlterShareOffsets alter{"g", {{{"t", 0}, Offset(1)}}};
+  EXPECT_EQ(c.Ask<OffsetDeleteReply>(alter).error, GroupError::kNonEmptyGroup);
+  Beat(-1);
+  EXPECT_EQ(c.Ask<OffsetDeleteReply>(alter).error, GroupError::kNone);
+  Report(before);
+  EXPECT_EQ(Orders().front().order.start, Offset(1));
+  EXPECT_GT(Orders().front().order.epoch, before.front().order.epoch);
+  EXPECT_EQ(Assigned(), 1U);
+}
+
+TEST_F(ShareGroupTest, ADeletedGroupIsHiddenUntilItsPartitionsHaveHeard) {
+  Start();
+  Beat(-1);
+  EXPECT_EQ(c.Ask<DeleteGroupsReply>(DeleteGroups{{"g"}}).groups.front().error, GroupError::kNone);
+  c.Fail();
+  EXPECT_TRUE(c.Ask<ListGroupsReply>(ListGroups{}).groups.empty());
+  EXPECT_EQ(Orders().at(0).order.kind, share::Order::Kind::kDelete);
+  Report(Orders());
+  c.Fail();
+  EXPECT_EQ(c.coordinator().group_count(), 0U);
+}
+
+TEST_F(ShareGroupTest, MembersStayWhileNothingCanBeWritten) {
+  Start();
+  const int32_t epoch = Beat().epoch;
+  const size_t appends = c.log().size();
+  c.coordinator().TakesRecords(false);
+  c.topics.Set("t", 3);
+  EXPECT_EQ(Beat(epoch).error, GroupError::kNone);
+  EXPECT_EQ(Beat(-1).error, GroupError::kCoordinatorNotAvailable);
+  Report(Orders(), {.start = Offset(0)});
+  EXPECT_EQ(c.log().size(), appends);
+}
+
+TEST_F(ShareGroupTest, ConsumerGroupsCannotTouchItsOrders) {
+  Start();
+  Beat(-1);
+  EXPECT_EQ(c.Ask<OffsetCommitReply>(CommitOf("t", 0, 99)).partitions.front().error, GroupError::kGroupIdNotFound);
+  EXPECT_EQ(c.Ask<OffsetFetchReply>(FetchOf("t", 0)).partitions.front().offset, -1);
+  EXPECT_EQ(c.Ask<OffsetDeleteReply>(OffsetDelete{"g", {{"t", {0}}}}).error, GroupError::kGroupIdNotFound);
+  EXPECT_EQ(c.Ask<JoinGroupReply>(JoinOf("")).error, GroupError::kInconsistentGroupProtocol);
+}
+
+TEST(ShareAssignment, EveryPartitionAndEveryMemberIsUsed) {
+  ShareGroup group;
+  for (int members = 1; members < 25; ++members) {
+    group.members[std::to_string(members)].topics = {"t"};
+    group.topics.clear();
+    for (int32_t partitions = 1; partitions < 200; ++partitions) {
+      group.topics["t"].started.push_back(partitions - 1);
+      std::set<int32_t> used;
+      for (const auto& [id, member] : group.members) {
+        const std::vector<int32_t> own = group.AssignmentOf(id).at(0).partitions;
+        used.insert(own.begin(), own.end());
+      }
+      ASSERT_EQ(std::ssize(used), partitions) << members;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace chronik::groups

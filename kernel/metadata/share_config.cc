@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/metadata/share_config.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "kernel/metadata/config_value.h"
+#include "kernel/metadata/topic_name.h"
+
+namespace chronik::metadata {
+namespace {
+
+constexpr ConfigKey ShareNumber(const char* name, const char* standard, double min, double max, const char* doc) {
+  return {name, ConfigType::kInt, standard, "", ConfigUse::kHonoured, doc, "", min, max};
+}
+
+constexpr ConfigKey ShareOption(const char* name, ConfigType type, const char* standard, const char* doc,
+                                const char* values = "") {
+  return {name, type, standard, "", ConfigUse::kHonoured, doc, values};
+}
+
+constexpr ConfigKey kCopyKey = ShareOption("errors.deadletterqueue.copy.record.enable", ConfigType::kBoolean, "false",
+                                           "Whether a dead letter has the key and value of its record.");
+constexpr ConfigKey kDeadLetterKey = ShareOption("errors.deadletterqueue.topic.name", ConfigType::kString, "",
+                                                 "The topic that gets a dead letter for each record that is given up.");
+constexpr ConfigKey kResetKey = ShareOption("share.auto.offset.reset", ConfigType::kString, "latest",
+                                            "Where the group begins: latest, earliest or by_duration:PnDTnHnMnS.");
+constexpr ConfigKey kDeliveriesKey =
+    ShareNumber("share.delivery.count.limit", "5", 2, 100, "Deliveries after which a record is given up.");
+constexpr ConfigKey kIntervalKey =
+    ShareNumber(kShareHeartbeatInterval, "5000", 100, 30000, "Heartbeat interval of share consumers, in ms.");
+constexpr ConfigKey kIsolationKey =
+    ShareOption("share.isolation.level", ConfigType::kString, "read_uncommitted",
+                "Whether records of open and aborted transactions are delivered.", "read_committed|read_uncommitted");
+constexpr ConfigKey kLocksKey = ShareNumber("share.partition.max.record.locks", "2000", 1, 10000,
+                                            "Records of a partition that are delivered and not yet done.");
+constexpr ConfigKey kLockKey = ShareNumber("share.record.lock.duration.ms", "30000", 1000, 3600000,
+                                           "Time to acknowledge or renew a record, in ms.");
+constexpr ConfigKey kRenewKey =
+    ShareOption("share.renew.acknowledge.enable", ConfigType::kBoolean, "true", "Whether consumers may renew locks.");
+constexpr ConfigKey kTimeoutKey =
+    ShareNumber(kShareSessionTimeout, "45000", 500, 1800000, "Session timeout of share consumers, in ms.");
+constexpr std::array kShareKeys = {kCopyKey,      kDeadLetterKey, kResetKey, kDeliveriesKey, kIntervalKey,
+                                   kIsolationKey, kLocksKey,      kLockKey,  kRenewKey,      kTimeoutKey};
+
+// "earliest", or "by_duration:" and an ISO 8601 duration as Java reads it.
+std::optional<std::chrono::milliseconds> ParseStartAge(std::string_view text) {
+  constexpr std::string_view kPrefix = "by_duration:P";
+  if (text == "earliest") return std::chrono::milliseconds::max();
+  if (!text.starts_with(kPrefix) || text == kPrefix || text.ends_with('T')) return std::nullopt;
+  text.remove_prefix(kPrefix.size());
+  const auto take = [&text](char unit) {
+    const size_t end = text.find_first_not_of(unit == 'S' ? "0123456789." : "0123456789");
+    const auto number = end < 16 && text[end] == unit ? ParseConfigDouble(text.substr(0, end)) : std::nullopt;
+    if (number) text.remove_prefix(end + 1);
+    return number.value_or(0);
+  };
+  double seconds = take('D') * 86400;
+  if (text.starts_with('T')) {
+    text.remove_prefix(1);
+    for (const auto& [unit, factor] : {std::pair('H', 3600), {'M', 60}, {'S', 1}}) seconds += take(unit) * factor;
+  }
+  if (!text.empty()) return std::nullopt;
+  return std::chrono::milliseconds(static_cast<int64_t>(std::min(seconds * 1000, 1e18)));
+}
+
+ShareSettings ParseShareSettings(const ConfigMap& configs) {
+  const auto text = [&](const ConfigKey& key) {
+    const auto found = std::ranges::find(configs, key.name, &ConfigMap::value_type::first);
+    return found != configs.end() ? std::string_view(found->second) : key.default_value;
+  };
+  const auto number = [&](const ConfigKey& key) {
+    return ParseConfigInteger(text(key)).value_or(static_cast<int64_t>(key.max));
+  };
+  return {.heartbeat_interval = std::chrono::milliseconds(number(kIntervalKey)),
+          .session_timeout = std::chrono::milliseconds(number(kTimeoutKey)),
+          .lock_duration = std::chrono::milliseconds(number(kLockKey)),
+          .deliveries_max = number(kDeliveriesKey),
+          .locks_max = number(kLocksKey),
+          .start_age = ParseStartAge(text(kResetKey)),
+          .read_committed = text(kIsolationKey) == "read_committed",
+          .renewable = SameConfigValue(kRenewKey, text(kRenewKey), "true"),
+          .dead_letter_topic = std::string(text(kDeadLetterKey)),
+          .copies_dead_records = SameConfigValue(kCopyKey, text(kCopyKey), "true")};
+}
+
+}  // namespace
+
+std::span<const ConfigKey> ShareConfigKeys() { return kShareKeys; }
+
+bool IsShareConfig(std::string_view name) { return std::ranges::count(kShareKeys, name, &ConfigKey::name) != 0; }
+
+Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVersion version) {
+  const auto refuse = [&](const char* why) {
+    return Error{ErrorCode::kInvalidConfig, std::string(name) + " cannot be '" + std::string(value) + "': " + why};
+  };
+  if (const Status allowed = RequireVersion(version, kShareVersion, name); !allowed.ok())
+    return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  if (name == kResetKey.name && value != "latest" && !ParseStartAge(value))
+    return refuse("it is latest, earliest, or an age such as by_duration:P1DT12H");
+  if (name == kDeadLetterKey.name && (value.starts_with("__") || value.size() > kMaxTopicNameBytes))
+    return refuse("that is not the name of an ordinary topic");
+  return {};
+}
+
+ShareSettings ShareSettingsOf(const MetadataImage& image, std::string_view group) {
+  const ConfigMap* const configs = image.clients().group_configs.Find(group);
+  return configs != nullptr ? ParseShareSettings(*configs) : ParseShareSettings({});
+}
+
+bool TakesDeadLetters(const Topic& topic) {
+  const auto found = topic.configs.find(kDeadLetterOptIn);
+  return found != topic.configs.end() && SameConfigValue(*FindTopicConfig(kDeadLetterOptIn), found->second, "true");
+}
+
+}  // namespace chronik::metadata

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The configs of share groups (KIP-932, KIP-1191).
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "kernel/metadata/image.h"
+#include "kernel/metadata/topic_config.h"
+
+namespace chronik::metadata {
+
+inline constexpr const char* kShareHeartbeatInterval = "share.heartbeat.interval.ms";
+inline constexpr const char* kShareSessionTimeout = "share.session.timeout.ms";
+inline constexpr const char* kDeadLetterOptIn = "errors.deadletterqueue.group.enable";  // a topic config
+
+struct ShareSettings {
+  using Milliseconds = std::chrono::milliseconds;
+
+  Milliseconds heartbeat_interval{};
+  Milliseconds session_timeout{};
+  Milliseconds lock_duration{};
+  int64_t deliveries_max = 0;
+  int64_t locks_max = 0;
+  std::optional<Milliseconds> start_age;  // of the first record for a new group; max(): the earliest; none: the end
+  bool read_committed = false;
+  bool renewable = false;
+  std::string dead_letter_topic;
+  bool copies_dead_records = false;
+};
+
+std::span<const ConfigKey> ShareConfigKeys();
+bool IsShareConfig(std::string_view name);
+// The checks that go beyond the key's type and range.
+Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVersion version);
+ShareSettings ShareSettingsOf(const MetadataImage& image, std::string_view group);
+bool TakesDeadLetters(const Topic& topic);
+
+}  // namespace chronik::metadata

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/queues/dead_letter_writer.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+#include "kernel/base/mutation.h"
+#include "kernel/base/printable.h"
+#include "kernel/queues/batch_read.h"
+#include "kernel/queues/dead_letter_channel.h"
+#include "kernel/records/builder.h"
+#include "kernel/records/compression.h"
+
+namespace chronik::queues {
+namespace {
+
+constexpr size_t kLettersBytes = 256 << 10;
+constexpr std::chrono::milliseconds kLettersRetry{500};
+constexpr int kFailuresToReport = 4;  // more than a change of leader causes
+
+void AddLetter(records::BatchBuilder& batch, const QueueContext& queue, const share::Run& run, Offset offset,
+               const records::RecordView& original) {
+  const partition::PartitionContext& source = queue.partition.context();
+  const std::array<std::pair<std::string_view, std::string>, 6> facts = {{
+      {"__dlq.errors.topic", source.topic},
+      {"__dlq.errors.partition", std::to_string(source.ref.partition.value)},
+      {"__dlq.errors.offset", std::to_string(offset.value)},
+      {"__dlq.errors.group", queue.group},
+      {"__dlq.errors.delivery.count", std::to_string(run.deliveries)},
+      {"__dlq.errors.message", run.state == share::State::kRejected ? "a consumer rejected the record"
+                                                                    : "the record reached share.delivery.count.limit"},
+  }};
+  std::vector<records::RecordHeader> headers = original.Headers();
+  for (const auto& [name, value] : facts) headers.push_back({name, AsBytes(value)});
+  batch.Add(source.executor.WallNow(), original.key, original.value, headers);
+}
+
+// Calls `visit(offset, record)` for the records of these batches, in order.
+Status ForEachRecord(const std::vector<Bytes>& batches,
+                     const std::function<void(Offset, const records::RecordView&)>& visit) {
+  for (const Bytes& batch : batches) {
+    auto records =
+        records::RecordIterator::Open(*records::BatchView::Parse(batch), records::kStoredDecompressedBytesMax);
+    if (!records.ok()) return records.error();
+    Result<bool> more = records->Next();
+    for (; more.ok() && *more; more = records->Next()) visit(records->offset(), records->record());
+    if (!more.ok()) return more.error();
+  }
+  return {};
+}
+
+}  // namespace
+
+void DeadLetterWriter::OnCommitted(const share::Progress& progress) {
+  const auto is_written = [this](const share::Run& run) {
+    return run.is_dead() && run.first <= last_written_ && last_written_ < run.end;
+  };
+  if (!pending_.empty() || std::ranges::any_of(progress.runs, is_written)) return;
+  std::ranges::copy_if(progress.runs, std::back_inserter(pending_), &share::Run::is_dead);
+  batch_bytes_ = kLettersBytes;
+  if (!pending_.empty()) timer_.Start(Duration(0), [this] { Attempt(); });
+}
+
+void DeadLetterWriter::Stop() {
+  stopped_ = true;
+  timer_.Cancel();
+  if (failures_ > 0) Report("");
+}
+
+void DeadLetterWriter::Attempt() {
+  settings_ = metadata::ShareSettingsOf(*queue_.image, queue_.group);
+  const Offset first = pending_.front().first;
+  const Offset log_start = queue_.partition.context().log_start_offset();
+  if (settings_.dead_letter_topic.empty()) return OnSent({}, pending_.back().end);
+  if (!settings_.copies_dead_records) return Send({}, pending_.back().end);
+  if (first < log_start) return Send({}, log_start);
+  ReadBatches(queue_, first, batch_bytes_, [weak = weak_from_this()](const Result<std::vector<Bytes>>& read) {
+    const auto self = weak.lock();
+    if (!self || self->stopped_) return;
+    if (read.ok() && !read->empty()) return self->Send(*read, records::BatchView::Parse(read->back())->next_offset());
+    self->OnSent(read.ok() ? Error{ErrorCode::kTimedOut, "the records cannot be read yet"} : read.error(), {});
+  });
+}
+
+// Sends one batch of the letters before `end`. A record that `originals` lacks gets a letter of headers only.
+void DeadLetterWriter::Send(const std::vector<Bytes>& originals, Offset end) {
+  const metadata::TopicPtr topic = queue_.image->FindTopic(settings_.dead_letter_topic);
+  if (!topic) return OnSent(Error{ErrorCode::kUnknownTopic, "the topic does not exist"}, {});
+  if (!metadata::TakesDeadLetters(*topic))
+    return OnSent(Error{ErrorCode::kPolicyViolation, "the topic lacks errors.deadletterqueue.group.enable=true"}, {});
+
+  records::BatchBuilder batch;
+  auto run = pending_.begin();
+  Offset next = run->first;
+  const auto add_before = [&](Offset limit, const records::RecordView& original) {
+    while (run != pending_.end() && next < limit && batch.plain_bytes() < batch_bytes_) {
+      AddLetter(batch, queue_, *run, next, original);
+      if (++next < run->end) continue;
+      if (++run != pending_.end()) next = run->first;
+    }
+  };
+  const Status parsed = ForEachRecord(originals, [&](Offset offset, const records::RecordView& record) {
+    add_before(offset, {});
+    add_before(offset + 1, record);
+  });
+  if (!parsed.ok()) return OnSent(parsed, {});
+  add_before(end, {});
+
+  const size_t index = static_cast<size_t>(queue_.partition.context().ref.partition.value) % topic->partitions.size();
+  queue_.letters.Send(queue_.shard.executor, {topic->partitions[index].group, batch.Build()},
+                      [weak = weak_from_this(), next](const Status& status) {
+                        if (const auto self = weak.lock(); self && !self->stopped_) self->OnSent(status, next);
+                      });
+}
+
+void DeadLetterWriter::OnSent(const Status& status, Offset end) {
+  if (!status.ok() && !CHRONIK_MUTANT(dead_letters_are_sent_once)) {
+    if (status.error().code == ErrorCode::kRecordTooLarge) batch_bytes_ = 1;
+    failures_ = std::min(failures_ + 1, kFailuresToReport);
+    if (failures_ == kFailuresToReport)
+      Report("share group '" + Printable(queue_.group) + "' cannot write the dead letters of " +
+             queue_.partition.context().name() + " to '" + Printable(settings_.dead_letter_topic) +
+             "': " + status.error().message);
+    return timer_.Start(kLettersRetry, [this] { Attempt(); });
+  }
+  if (std::exchange(failures_, 0) > 0) Report("");
+  for (share::Run& run : pending_) {
+    if (run.first >= end) break;
+    const share::Run written{run.first, std::min(run.end, end)};
+    run.first = written.end;
+    last_written_ = written.first;
+    on_written_(written);
+  }
+  std::erase_if(pending_, [](const share::Run& run) { return run.size() == 0; });
+  if (!pending_.empty()) timer_.Start(Duration(0), [this] { Attempt(); });
+}
+
+void DeadLetterWriter::Report(const std::string& failure) const {
+  queue_.letters.SetFailure(queue_.partition.context().ref.group, queue_.group, failure);
+}
+
+}  // namespace chronik::queues

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/queues/messages.h"
+
+namespace chronik::queues {
+
+void Write(WireWriter& out, const OrdersRequest& message) {
+  out.Put(message.group);
+  out.PutCount(message.orders.size());
+  for (const auto& [partition, order] : message.orders) {
+    out.Put(partition);
+    out.Put(static_cast<uint8_t>(order.kind));
+    out.Put(order.epoch);
+    out.Put(order.start);
+    out.Put(order.timestamp);
+  }
+}
+
+void Read(WireReader& in, OrdersRequest& message) {
+  message.group = in.TakeString(in.left());
+  message.orders.resize(in.TakeCount(in.left(), 3 * sizeof(uint64_t)));
+  for (auto& [partition, order] : message.orders) {
+    partition = in.TakeId<GroupId>();
+    order = {static_cast<share::Order::Kind>(in.Take<uint8_t>()), in.Take<uint64_t>(), in.TakeId<Offset>(),
+             in.Take<int64_t>()};
+    if (order.kind > share::Order::Kind::kDelete) in.Fail();
+  }
+}
+
+void Write(WireWriter& out, const OrdersResponse& message) {
+  out.PutCount(message.reports.size());
+  for (const share::Report& report : message.reports) {
+    out.Put(report.error ? ErrorCodeName(report.error->code) : "");
+    if (report.error) out.Put(report.error->message);
+    out.Put(report.start);
+    out.Put(report.leader_epoch);
+    for (const uint64_t count : {report.lag, report.locks, report.redelivered, report.given_up}) out.PutVarint(count);
+  }
+}
+
+void Read(WireReader& in, OrdersResponse& message) {
+  message.reports.resize(in.TakeCount(in.left(), 2 * sizeof(uint64_t)));
+  for (share::Report& report : message.reports) {
+    if (const std::string code = in.TakeString(in.left()); !code.empty())
+      report.error = Error{ErrorCodeNamed(code), in.TakeString(in.left())};
+    report.start = in.TakeId<Offset>();
+    report.leader_epoch = in.Take<int32_t>();
+    for (uint64_t* count : {&report.lag, &report.locks, &report.redelivered, &report.given_up})
+      *count = in.TakeVarint();
+  }
+}
+
+void Write(WireWriter& out, const LettersRequest& message) {
+  out.Put(message.partition);
+  out.PutRaw(message.batch);
+}
+
+void Read(WireReader& in, LettersRequest& message) {
+  message.partition = in.TakeId<GroupId>();
+  message.batch = Bytes::Copy(in.TakeRaw(in.left()));
+}
+
+}  // namespace chronik::queues

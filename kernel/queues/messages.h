@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// The requests between nodes for share groups; see cluster/rpc.h.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "kernel/base/wire.h"
+#include "kernel/model/partition_ref.h"
+#include "kernel/share/types.h"
+
+namespace chronik::queues {
+
+struct OrdersRequest {
+  std::string group;
+  std::vector<std::pair<GroupId, share::Order>> orders;
+};
+
+struct OrdersResponse {
+  std::vector<share::Report> reports;
+};
+
+struct LettersRequest {
+  GroupId partition;
+  Bytes batch;
+};
+
+void Write(WireWriter& out, const OrdersRequest& message);
+void Read(WireReader& in, OrdersRequest& message);
+void Write(WireWriter& out, const OrdersResponse& message);
+void Read(WireReader& in, OrdersResponse& message);
+void Write(WireWriter& out, const LettersRequest& message);
+void Read(WireReader& in, LettersRequest& message);
+
+}  // namespace chronik::queues

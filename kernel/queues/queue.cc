@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/queues/queue.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/base/mutation.h"
+#include "kernel/queues/batch_read.h"
+#include "kernel/queues/queues.h"
+#include "kernel/queues/share_fetch.h"
+#include "kernel/records/batch.h"
+
+namespace chronik::queues {
+namespace {
+
+constexpr uint64_t kQueueReadBytesMin = 16 << 10;
+constexpr int64_t kLocksWhenMemoryIsShort = 32;
+
+}  // namespace
+
+Queue::Queue(QueueContext context, const share::ProgressTable::Row& row)
+    : context_(std::move(context)),
+      id_(row.id),
+      term_(context_.partition.replica().soft_state().term),
+      delivery_(row.progress()) {}
+
+void Queue::Start() {
+  dead_letters_ = std::make_shared<DeadLetterWriter>(context_, [this](const share::Run& run) {
+    delivery_.Bury(run.first, run.end);
+    OnData();
+  });
+  dead_letters_->OnCommitted(delivery_.progress());
+  Advance();
+}
+
+bool Queue::Refresh() {
+  if (closed_) return false;
+  const partition::PartitionContext& partition = context_.partition.context();
+  const share::ProgressTable::Row* const row = partition.state.shares().Find(context_.group);
+  Status usable = partition.replica.writable();
+  if (usable.ok()) usable = partition.replica.CheckRoom();
+  if (row == nullptr || row->id != id_) usable = Error{ErrorCode::kInvalidRecordState, "the group's offset was reset"};
+  if (partition.replica.soft_state().term != term_) usable = Error{ErrorCode::kNotLeader, "the leader has changed"};
+  if (!usable.ok()) {
+    Close(usable.error());
+    return false;
+  }
+
+  metadata::ShareSettings& settings = context_.settings;
+  if (std::exchange(image_version_, context_.image->version()) != context_.image->version())
+    settings = metadata::ShareSettingsOf(*context_.image, context_.group);
+  context_.shard_bytes += delivery_.bytes() - std::exchange(counted_bytes_, delivery_.bytes());
+  const int64_t affordable = context_.shard_bytes > context_.shard_bytes_max ? kLocksWhenMemoryIsShort : INT64_MAX;
+  delivery_.SetRules({settings.lock_duration, settings.deliveries_max, std::min(settings.locks_max, affordable),
+                      !settings.dead_letter_topic.empty()});
+  delivery_.OnLogStart(partition.log_start_offset());
+  return true;
+}
+
+void Queue::Close(const Error& why) {
+  if (closed_) return;
+  closed_ = why;
+  expiry_timer_.Cancel();
+  dead_letters_->Stop();
+  context_.partition.reader().Unwatch(this);
+  context_.shard_bytes -= counted_bytes_;
+  for (const Waiter& waiter : std::exchange(waiters_, {})) waiter.fetch->Settle(waiter.item, 0, {why});
+  for (auto* const callbacks : {&in_flight_, &gathered_}) {
+    for (Callback<Status>& done : std::exchange(*callbacks, {})) done(why);
+  }
+}
+
+// Advances in a task of its own, outside the replica's step.
+void Queue::OnData() {
+  context_.shard.executor.Post([weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->Advance();
+  });
+}
+
+// Does all that is possible now. Every event ends here.
+void Queue::Advance() {
+  if (advancing_ || !Refresh()) return;
+  const auto self = shared_from_this();  // a step of the replica may end the leadership
+  advancing_ = true;
+  while (!closed_ && !reading_ && ServeNext()) {
+  }
+  advancing_ = false;
+  if (closed_) return;
+
+  partition::PartitionReader& reader = context_.partition.reader();
+  const bool committed_only = context_.settings.read_committed;
+  if (!waiters_.empty()) reader.Watch(reader.EndFor(committed_only), committed_only, self);
+  if (const auto expiry = delivery_.next_expiry(); expiry && (!expiry_timer_.pending() || *expiry < expiry_)) {
+    expiry_ = *expiry;
+    expiry_timer_.Start(std::max(Duration(0), expiry_ - context_.shard.executor.Now()), [this] {
+      if (Refresh()) delivery_.Expire(context_.shard.executor.Now());
+      Advance();
+    });
+  }
+  if (!committing_ && (delivery_.TakeChanged() || !gathered_.empty())) Commit();
+}
+
+// --- fetches
+
+void Queue::Enqueue(Waiter waiter) {
+  if (closed_) return void(waiter.fetch->Settle(waiter.item, 0, {closed_}));
+  waiters_.push_back(std::move(waiter));
+  Advance();
+}
+
+void Queue::Dequeue(const ShareFetch& fetch) {
+  waiters_.remove_if([&fetch](const Waiter& waiter) { return waiter.fetch.get() == &fetch; });
+}
+
+// Begins a read for the first waiter that can get records. False if there is none.
+bool Queue::ServeNext() {
+  constexpr share::Holder kNewcomer = UINT64_MAX;
+  const Offset end = context_.partition.reader().EndFor(context_.settings.read_committed);
+  if (waiters_.empty() || !delivery_.Next(kNewcomer, Offset(0), end)) return false;
+  for (auto at = waiters_.begin(); at != waiters_.end(); ++at) {
+    const model::ShareFetchRequest& request = at->fetch->request();
+    const auto offer = delivery_.Next(request.holder, at->floor, end);
+    const int64_t records = offer ? at->fetch->Reserve(offer->records, offer->alone) : 0;
+    if (!offer || records == 0) continue;
+
+    const share::Demand demand{request.holder, {offer->from, records, offer->alone}, request.exact, request.range_size};
+    const uint64_t expected = std::max(static_cast<uint64_t>(records) * record_bytes_ / 8 * 9, kQueueReadBytesMin);
+    const uint64_t max_bytes = std::min(expected, request.max_bytes);
+    auto on_read = [weak = weak_from_this(), waiter = *at, demand](const Result<std::vector<Bytes>>& read) {
+      const auto self = weak.lock();
+      if (self && self->Refresh() && read.ok() && !read->empty()) {
+        self->OnRead(waiter, demand, *read);
+      } else {
+        waiter.fetch->Settle(waiter.item, demand.offer.records, {ErrorOf(read)});
+      }
+      if (!self) return;
+      self->reading_ = false;
+      self->Advance();
+    };
+    waiters_.erase(at);
+    reading_ = true;
+    ReadBatches(context_, demand.offer.from, max_bytes, std::move(on_read));
+    return true;
+  }
+  return false;
+}
+
+void Queue::OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read) {
+  const records::TransactionIndex& transactions = context_.partition.context().state.producers().transactions();
+  std::vector<share::Batch> batches;
+  uint64_t bytes = 0;
+  uint64_t offsets = 0;
+  for (const Bytes& one : read) {
+    const records::BatchView batch = *records::BatchView::Parse(one);
+    const bool hidden = context_.settings.read_committed && transactions.IsAborted(batch) &&
+                        !CHRONIK_MUTANT(queues_deliver_aborted_records);
+    batches.push_back(
+        {batch.base_offset(), batch.next_offset(), !hidden && !batch.is_control() && batch.record_count() > 0});
+    bytes += one.size();
+    offsets += static_cast<uint64_t>(batch.next_offset() - batch.base_offset());
+  }
+  record_bytes_ = bytes / std::max<uint64_t>(offsets, 1) + 1;
+
+  model::ShareFetchOutcome outcome;
+  outcome.acquired = delivery_.Acquire(demand, batches, context_.shard.executor.Now(), [&](size_t i) {
+    if (!waiter.fetch->TakeBytes(read[i].size())) return false;
+    outcome.records.Append(read[i]);
+    waiter.floor = batches[i].end;
+    return true;
+  });
+  if (!outcome.acquired.empty()) return HandOut(std::move(waiter), demand.offer.records, std::move(outcome));
+  if (waiter.fetch->Unreserve(demand.offer.records)) waiters_.push_front(std::move(waiter));
+}
+
+// A deposed leader would hand out records that its successor has seen accepted.
+void Queue::HandOut(Waiter waiter, int64_t reserved, model::ShareFetchOutcome outcome) {
+  const bool confirmed = waiter.fetch->request().items[waiter.item].confirmed;
+  auto settle = [weak = weak_from_this(), waiter = std::move(waiter), reserved,
+                 outcome = std::move(outcome)](const Status& leads) mutable {
+    if (!leads.ok()) outcome = {leads.error()};
+    const bool wants_more = waiter.fetch->Settle(waiter.item, reserved, std::move(outcome));
+    const auto self = weak.lock();
+    if (!wants_more || !self || self->closed_) return;
+    self->waiters_.push_back(std::move(waiter));
+    self->OnData();
+  };
+  confirmed ? settle({}) : context_.partition.reader().ConfirmRead(std::move(settle));
+}
+
+// --- acknowledgements
+
+// Even one that changes nothing waits for an entry: it may repeat one that is not committed yet.
+void Queue::Acknowledge(const model::ShareAcknowledgeItem& item, Callback<Status> done) {
+  if (closed_) return done(*closed_);
+  const bool refused = !context_.settings.renewable &&
+                       std::ranges::count(item.ranges, share::Verdict::kRenew, &share::Acknowledgement::verdict) != 0;
+  const Status status = refused ? Error{ErrorCode::kInvalidRecordState, "share.renew.acknowledge.enable is false"}
+                                : delivery_.Acknowledge(item.holder, item.ranges, context_.shard.executor.Now());
+  if (item.releases_rest) delivery_.ReleaseAll(item.holder);
+  const bool waits = status.ok() && !item.ranges.empty() && !CHRONIK_MUTANT(share_acks_before_commit);
+  waits ? gathered_.push_back(std::move(done)) : done(status);
+  Advance();
+}
+
+void Queue::Commit() {
+  committing_ = true;
+  in_flight_ = std::exchange(gathered_, {});
+  share::Progress progress = delivery_.progress();
+  Bytes entry = share::ProgressTable::UpdateEntry(id_, progress);
+  CommitShareEntry(context_.partition, std::move(entry),
+                   [weak = weak_from_this(), progress = std::move(progress)](const Status& status) {
+                     if (const auto self = weak.lock()) self->OnCommitted(status, progress);
+                   });
+}
+
+void Queue::OnCommitted(const Status& status, const share::Progress& progress) {
+  if (!status.ok()) Close(status.error());
+  if (!Refresh()) return;
+  committing_ = false;
+  for (Callback<Status>& done : std::exchange(in_flight_, {})) done({});
+  dead_letters_->OnCommitted(progress);
+  OnData();
+}
+
+}  // namespace chronik::queues

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// Drives share::Delivery for one group on one partition, during one term of its leader. It serves the waiting fetches
+// in turn, with one read at a time, and has one entry in flight, which gathers all acknowledgements since the last.
+//
+// The partition's shard only. Callbacks may run inside the calls.
+#pragma once
+
+#include <list>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "kernel/base/timer.h"
+#include "kernel/model/share_requests.h"
+#include "kernel/queues/dead_letter_writer.h"
+#include "kernel/queues/queue_context.h"
+#include "kernel/share/delivery.h"
+
+namespace chronik::queues {
+
+class ShareFetch;
+
+class Queue final : public partition::DataWatcher, public std::enable_shared_from_this<Queue> {
+ public:
+  struct Waiter {
+    std::shared_ptr<ShareFetch> fetch;
+    size_t item = 0;
+    Offset floor{0};  // its response has the batches before this
+  };
+
+  Queue(QueueContext context, const share::ProgressTable::Row& row);
+
+  void Start();
+  // Takes up changes of the configs and the log start. False: the queue has closed, because the term has ended, the
+  // disk is full or the group was reset.
+  bool Refresh();
+  // Fails all that waits. Changes that are not committed are dropped.
+  void Close(const Error& why);
+
+  void Enqueue(Waiter waiter);
+  void Dequeue(const ShareFetch& fetch);
+  void Acknowledge(const model::ShareAcknowledgeItem& item, Callback<Status> done);
+  uint64_t locks() const { return delivery_.locks(); }
+
+ private:
+  void OnData() override;
+  void Advance();
+  bool ServeNext();
+  void OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read);
+  void HandOut(Waiter waiter, int64_t reserved, model::ShareFetchOutcome outcome);
+  void Commit();
+  void OnCommitted(const Status& status, const share::Progress& progress);
+
+  QueueContext context_;
+  const LogIndex id_;
+  const Term term_;
+  share::Delivery delivery_;
+  std::shared_ptr<DeadLetterWriter> dead_letters_;
+  std::optional<uint64_t> image_version_;  // of the settings
+  std::optional<Error> closed_;
+  size_t counted_bytes_ = 0;
+
+  std::list<Waiter> waiters_;
+  uint64_t record_bytes_ = 1024;  // in the last read; it sizes the next one
+  bool reading_ = false;
+  bool advancing_ = false;
+
+  std::vector<Callback<Status>> gathered_;  // wait for the next entry
+  std::vector<Callback<Status>> in_flight_;
+  bool committing_ = false;
+
+  Timer expiry_timer_{context_.shard.executor};
+  Instant expiry_;
+};
+
+}  // namespace chronik::queues

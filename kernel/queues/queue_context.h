@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The references that the parts of one queue share. The partition's shard only.
+#pragma once
+
+#include <string>
+
+#include "kernel/metadata/share_config.h"
+#include "kernel/partition/shard_state.h"
+
+namespace chronik::queues {
+
+class DeadLetterChannel;
+
+struct QueueContext {
+  partition::ShardState& shard;
+  partition::Partition& partition;  // valid until the queue closes
+  const metadata::ImagePtr& image;  // follows the shard's metadata
+  DeadLetterChannel& letters;
+  size_t& shard_bytes;  // of all queues on the shard
+  size_t shard_bytes_max;
+  std::string group;
+  metadata::ShareSettings settings = {};
+};
+
+}  // namespace chronik::queues

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// The queues of a node. A queue is one share group on one partition that the node leads. It exists from its first use
+// until the leadership ends, so other partitions pay nothing.
+//
+// Reader's order: share/delivery.h, queue.h, share_fetch.h, order_channel.h, dead_letter_writer.h.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "kernel/controller/context.h"
+#include "kernel/partition/partition_events.h"
+#include "kernel/queues/dead_letter_channel.h"
+#include "kernel/queues/queue.h"
+
+namespace chronik::queues {
+
+// OK if the partition is open, and leads.
+Status CheckLeads(const partition::Partition* partition);
+// `done` runs once, possibly inside the call.
+void CommitShareEntry(partition::Partition& partition, Bytes entry, Callback<Status> done);
+
+// Methods run on the partition's shard.
+class Queues final : public partition::PartitionEvents {
+ public:
+  explicit Queues(controller::Context& context)
+      : context_(context), letters_(context), shards_(context.shards.size()) {}
+
+  // kInvalidRecordState: the coordinator has not started the group on this partition.
+  Result<std::shared_ptr<Queue>> Open(GroupId partition, const std::string& group);
+  Queue* Find(GroupId partition, const std::string& group);
+  void DropIfStale(GroupId partition, const std::string& group);
+
+  // Resumes the dead letters of earlier leaders, also for groups without consumers.
+  void OnReady(GroupId partition) override;
+  void OnLeadershipLost(GroupId partition) override;
+  void OnClosing(GroupId partition) override { OnLeadershipLost(partition); }
+
+  controller::Context& context() const { return context_; }
+  DeadLetterChannel& letters() { return letters_; }
+
+ private:
+  struct Shard {
+    size_t bytes = 0;  // of its queues
+    std::map<GroupId, std::map<std::string, std::shared_ptr<Queue>>> queues;
+  };
+
+  Shard& ShardOf(GroupId partition) { return shards_[context_.shards.of(partition).id.value]; }
+
+  controller::Context& context_;
+  DeadLetterChannel letters_;
+  std::vector<Shard> shards_;
+};
+
+}  // namespace chronik::queues
