@@ -115,6 +115,13 @@ constexpr Mutant kMutants[] = {
     {"empty_store_is_trusted", "logs are created anew on an unmounted disk", "swarm:store-faults", 60, 1},
     {"old_store_is_trusted", "one disk comes back from a snapshot", "swarm:store-faults", 60, 1},
     {"move_forgets_the_tail", "a move drops the entries that came after its copy", "swarm:stores", 60, 1},
+    {"share_acks_before_commit", "an accepted record returns after a failover", "swarm:queues,crashes,hung-disk", 60,
+     1},
+    {"locked_records_are_stored_as_done", "a failover skips the records that were locked", "swarm:queues,crashes", 60,
+     1},
+    {"queues_deliver_aborted_records", "a share consumer cannot filter them itself", "swarm:queues,transactions", 60,
+     1},
+    {"dead_letters_are_sent_once", "a record is given up without its letter", "swarm:queues,crashes", 60, 1},
 };
 
 }  // namespace

@@ -26,6 +26,7 @@ constexpr auto kFeatureRows = std::to_array<FeatureRow>({
     {.name = "versions"},
     {.name = "min-insync", .excludes = Bit(Feature::kOneNode)},
     {.name = "stores"},
+    {.name = "queues"},
     {.name = "one-node"},
     {.name = "crashes"},
     {.name = "network", .excludes = Bit(Feature::kOneNode)},

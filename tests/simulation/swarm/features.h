@@ -27,6 +27,7 @@ enum class Feature : uint8_t {
   kVersions,   // begins at an older cluster version, and is upgraded among the faults
   kMinInsync,  // a topic needs all its replicas
   kStores,     // three on each node, between which replicas move
+  kQueues,     // a share group consumes all topics
   kOneNode,
   // Faults
   kCrashes,

@@ -116,4 +116,26 @@ std::set<Offset> Ledger::Resurrected(GroupId group, const Scan& scan) const {
   return resurrected;
 }
 
+Status Ledger::Deliver(GroupId group, uint64_t number, Offset offset, Instant asked) {
+  CHRONIK_RETURN_IF_ERROR(Place(group, number, offset));
+  const Partition& partition = partitions.at(group);
+  if (partition.settled.contains(offset) && partition.settled.at(offset) < asked)
+    return Wrong(partition, offset, "the share group gets a record that it has settled");
+  return Decide(partition.records.at(number).transaction, Outcome::kCommitted);
+}
+
+Status Ledger::CheckQueue(GroupId group, const Scan& done, const std::set<std::string>* letters) const {
+  const Partition& partition = partitions.at(group);
+  for (const auto& [offset, number] : partition.log) {
+    const Record& record = partition.records.at(number);
+    if (offset < done.start || offset >= done.end || OutcomeOf(record) != Outcome::kCommitted) continue;
+    const bool skipped = !partition.attempted.contains(offset);
+    const bool lacks_letter = letters != nullptr && IsRejected(number) &&
+                              !letters->contains(LetterOf(partition.topic, partition.ref.partition, offset));
+    if ((skipped || lacks_letter) && !MayBeCompacted(partition, record, done))
+      return Wrong(partition, offset, skipped ? "the share group has skipped it" : "it has no dead letter");
+  }
+  return {};
+}
+
 }  // namespace chronik::sim::swarm

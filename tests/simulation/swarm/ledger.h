@@ -4,6 +4,7 @@
 //   - an acknowledged record is readable until retention, compaction or a deletion takes it;
 //   - a deleted key stays deleted;
 //   - a transaction is visible as a whole or not at all, with its group offset.
+//   - a share group skips no record, gets none again that it has settled, and has a letter for each that it rejects.
 // A ledger is a value, so that a run can go back to an earlier one when an operator accepts a loss.
 #pragma once
 
@@ -22,6 +23,12 @@ namespace chronik::sim::swarm {
 
 inline constexpr int64_t kRetentionBytes = 6000;
 inline constexpr std::chrono::milliseconds kRetentionTime{4000};
+
+inline bool IsRejected(uint64_t number) { return number % 7 == 0; }
+
+inline std::string LetterOf(const std::string& topic, PartitionId partition, Offset offset) {
+  return topic + " " + std::to_string(partition.value) + " " + std::to_string(offset.value) + " ";
+}
 
 // One read_committed pass over a replica.
 struct Scan {
@@ -54,6 +61,9 @@ class Ledger {
     bool expires_by_size = false;
     bool expires_by_age = false;
     Offset deleted_before{0};
+    // The share group's accepts and rejects.
+    std::set<Offset> attempted = {};
+    std::map<Offset, Instant> settled = {};  // when that was answered
   };
 
   struct Circumstances {
@@ -68,11 +78,17 @@ class Ledger {
   // The offsets of values whose keys the scan shows as live, although it has passed their tombstones.
   std::set<Offset> Resurrected(GroupId group, const Scan& scan) const;
   Offset AckedEnd(GroupId group) const;
+  // The share group got the record for a request that it had sent at `asked`.
+  Status Deliver(GroupId group, uint64_t number, Offset offset, Instant asked);
+  // The share group is done with the offsets of `done`. `letters` are as LetterOf gives them; null if some may be on
+  // their way.
+  Status CheckQueue(GroupId group, const Scan& done, const std::set<std::string>* letters) const;
   Status Decide(uint64_t transaction, Outcome outcome);
 
   std::map<GroupId, Partition> partitions;  // of the topics that live
   std::map<uint64_t, Outcome> transactions;
   int64_t acked_group_offset = -1;
+  bool has_queues = false;
 
  private:
   Outcome OutcomeOf(const Record& record) const;

@@ -9,6 +9,7 @@
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/chaos.h"
 #include "tests/simulation/swarm/operations.h"
+#include "tests/simulation/swarm/queues.h"
 #include "tests/simulation/swarm/scenes.h"
 
 namespace chronik::sim::swarm {
@@ -72,6 +73,7 @@ class Swarm {
     for (const Feature feature : {Feature::kOneNode, Feature::kDatacenters, Feature::kBalancer})
       world_.Exercised(feature);
     CreateTopics(world_);
+    CreateQueues(world_);
     chaos_.Run(options_.safety / 2);
     if (world_.cluster.NewestImage()->cluster_version() < metadata::kArchiveVersion) FinishUpgrade(world_);
     if (world_.Has(Feature::kTiering) && world_.Has(Feature::kVersions)) EnableTiering(world_, kTieredTopic);
@@ -92,6 +94,7 @@ class Swarm {
                    [&] { return !world_.cluster.NewestImage()->FindTopic(topic) || DeleteTopic(client, topic); });
     if (world_.Has(Feature::kStores)) AwaitStores(world_);
     Audit(world_);
+    AuditQueues(world_);
     AwaitArchived(world_);
     client.Sleep(1ms);  // throws if the audit's last step has failed
     client.AwaitSettled();

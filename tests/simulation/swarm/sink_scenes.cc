@@ -11,6 +11,7 @@
 #include "tests/simulation/brokers/identity.h"
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/operations.h"
+#include "tests/simulation/swarm/queues.h"
 #include "tests/simulation/swarm/scenes.h"
 
 namespace chronik::sim::swarm {
@@ -122,6 +123,7 @@ void Restore(World& world, Traffic& traffic) {
     if (offset < 0 || offset > restored.ReplicaAt(0, world.Partitions().front().group)->high_watermark().value)
       throw Violated{"the restored group has offset " + std::to_string(offset)};
   }
+  AuditRestoredQueues(world, restored);
   restored.cluster().Stop();
 }
 

@@ -8,6 +8,7 @@
 #include "kernel/records/builder.h"
 #include "tests/simulation/brokers/history.h"
 #include "tests/simulation/swarm/audit.h"
+#include "tests/simulation/swarm/queues.h"
 
 namespace chronik::sim::swarm {
 namespace {
@@ -25,6 +26,8 @@ void Traffic::Start(std::string flooded_topic) {
   phase_ = Phase::kRunning;
   flooded_topic_ = std::move(flooded_topic);
   for (int i = 0; i < 2; ++i) Spawn([this] { Produce(); });
+  for (share::Holder member = 1; member <= 2 && world_.ledger.has_queues; ++member)
+    Repeat(100ms, [this, member] { WorkOnQueues(world_, member); });
   if (!flooded_topic_.empty()) return;
   if (world_.Has(Feature::kTransactions)) Spawn([this] { RunTransactions(); });
   if (world_.Has(Feature::kGroups)) Spawn([this] { RunGroupMember(); });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The clients of a swarm run, each on a simulated thread: idempotent producers, a transactional one, a member of a
-// consumer group, and a consumer that checks replicas all the time.
+// consumer group, two of a share group, and a consumer that checks replicas all the time.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ class Traffic {
  public:
   explicit Traffic(World& world) : world_(world), client_(world.client), process_(world.scheduler, "clients") {}
 
-  // With a topic, there are only producers, which write large batches to it.
+  // With a topic, there are only share consumers, and producers that write large batches to it.
   void Start(std::string flooded_topic = "");
   // One slow producer for each partition, so that none waits for another. They need no producer id, and retry nothing.
   void StartProbers();
