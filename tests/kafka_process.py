@@ -46,6 +46,7 @@ class Kafka:
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "controller.quorum.voters=" + ",".join(f"{n}@{a}" for n, a in controllers.items()),
                 f"log.dirs={self.root / str(i) / 'data'}", f"offsets.topic.replication.factor={size}",
+                f"share.coordinator.state.topic.replication.factor={size}", f"share.coordinator.state.topic.min.isr={size // 2 + 1}",
                 f"transaction.state.log.replication.factor={size}", f"transaction.state.log.min.isr={size // 2 + 1}",
                 *([f"min.insync.replicas={size // 2 + 1}"] if size > 1 else []), *more, ""]))
             # Without KIP-966: it sets min.insync.replicas for all brokers, and chronik elects nobody who lacks a record.

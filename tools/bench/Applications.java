@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The applications of everyday.py, on Kafka's Java client with its defaults. One JVM serves all runs, so that none pays for
+// The applications of everyday.py and queues.py, on Kafka's Java client with its defaults. One JVM serves all runs, so that none pays for
 // compilation. It reads lines of "WORKLOAD BROKERS TOPIC SECONDS CLIENTS GROUPS", and answers each with "OPERATIONS SECONDS".
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -61,6 +63,8 @@ public final class Applications {
                 case "keyed" -> run.keyed(count, Integer.parseInt(words[5]));
                 case "transactions" -> run.transactions(count);
                 case "commits" -> run.commits(count);
+                case "backlog" -> run.backlog(count);
+                case "queue" -> run.queue(count, Integer.parseInt(words[5]), words[6]);
                 default -> throw new IllegalArgumentException("no workload " + words[0]);
             };
             double seconds = (System.nanoTime() - run.begun) / 1e9;
@@ -135,6 +139,45 @@ public final class Applications {
             steps.add(() -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(keys.incrementAndGet()))));
         }
         return repeat(steps);
+    }
+
+    private long backlog(int records) {
+        var producer = producer(Map.of());
+        for (int i = 0; i < records; ++i) producer.send(record());
+        producer.flush();
+        return records;
+    }
+
+    /**
+     * Counts the records whose acknowledgement the broker has confirmed. When all members have
+     * records, it prints a line, and another at the end, so that the broker's CPU time is taken without their start and stop.
+     */
+    private long queue(int members, int records, String group) throws Exception {
+        var acknowledged = new AtomicLong();
+        var ready = new CyclicBarrier(members, () -> {
+            System.out.println();
+            begun = System.nanoTime();
+        });
+        var loops = new ArrayList<Callable<Void>>();
+        for (int i = 0; i < members; ++i) {
+            var bytes = new ByteArrayDeserializer();
+            var consumer = new KafkaShareConsumer<>(config(Map.of("group.id", group)), bytes, bytes);
+            clients.add(consumer);
+            loops.add(() -> {
+                consumer.subscribe(List.of(topic));
+                while (consumer.poll(Duration.ofMillis(100)).isEmpty()) Thread.yield();
+                consumer.commitSync();
+                ready.await();
+                consumer.setAcknowledgementCommitCallback((offsets, error) -> {
+                    if (error == null) offsets.values().forEach(some -> acknowledged.addAndGet(some.size()));
+                });
+                while (acknowledged.get() < records) consumer.poll(Duration.ofMillis(20));
+                return null;
+            });
+        }
+        for (Future<Void> loop : THREADS.invokeAll(loops, nanos, TimeUnit.NANOSECONDS)) loop.get();
+        System.out.println();
+        return acknowledged.get();
     }
 
     /** Repeats each step in a thread of its own. Its first time, which finds the coordinator, does not count. */

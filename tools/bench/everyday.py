@@ -38,14 +38,19 @@ CROWDED = [
 ]
 
 
+def start_jvm(stack: contextlib.ExitStack) -> subprocess.Popen[str]:
+    command = ["java", "-cp", f"{kafka_process.JARS}/*", str(pathlib.Path(__file__).with_name("Applications.java"))]
+    jvm = stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+    stack.callback(jvm.kill)
+    return jvm
+
+
 def workloads(options: argparse.Namespace, stack: contextlib.ExitStack) -> list[Callable[..., None]]:
     """The JVM runs until `stack` ends."""
     chosen = EVERYDAY * ("everyday" in options.only) + CROWDED * ("crowded" in options.only)
     if not chosen:
         return []
-    command = ["java", "-cp", f"{kafka_process.JARS}/*", str(pathlib.Path(__file__).with_name("Applications.java"))]
-    jvm = stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
-    stack.callback(jvm.kill)
+    jvm = start_jvm(stack)
     return [functools.partial(pair, jvm, application, 3 if options.short else 15) for application in chosen]
 
 
