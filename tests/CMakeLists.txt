@@ -140,6 +140,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(datacenters_test FILE cluster/datacenters_test.py TIMEOUT 900 LABEL cluster)
   chronik_python_test(datacenters_test_thrift FILE cluster/datacenters_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults
     TRANSPORT transport_thrift)
+  chronik_python_test(queues_test FILE clients/queues_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(storage_test FILE cluster/storage_test.py TIMEOUT 900 LABEL cluster TESTS OneNode Faults Transports)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(archive_test FILE cluster/archive_test.py TIMEOUT 900 LABEL cluster
@@ -192,6 +193,7 @@ if(TARGET transport_tcp)
   chronik_python_test(interop_platform_test FILE clients/interop_platform_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop)
 endif()
 chronik_python_test(recipes_test FILE recipes/recipes_test.py TIMEOUT 2400 LABEL interop CONFIGURATION interop)
+chronik_python_test(interop_queues_test FILE clients/interop_queues_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_tools_test FILE clients/interop_tools_test.py TIMEOUT 600 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_security_test FILE clients/interop_security_test.py TIMEOUT 1500 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_security_tools_test FILE clients/interop_security_tools_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop)
@@ -208,7 +210,7 @@ endif()
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cold_read_test
-                      groups_test large_requests_test storage_test store_moves_test transactions_test)
+                      groups_test large_requests_test queues_test storage_test store_moves_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
   endif()

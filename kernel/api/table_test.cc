@@ -129,13 +129,14 @@ TEST_F(TableTest, ProduceIsAdvertisedFromZeroAndClosesTheConnectionBelowThree) {
   }
 }
 
-TEST_F(TableTest, FetchAloneMayAnswerFarMoreThanItIsAsked) {
+TEST_F(TableTest, FetchesAloneMayAnswerFarMoreThanTheyAreAsked) {
   for (const ApiEntry& api : Apis()) {
     protocol::FrameWriter frame;
     const protocol::RequestHeader header{api.key, api.max_version, 1, "client"};
     header.Encode(frame.writer());
     const Bytes bytes = std::move(frame).Finish().Flatten();
-    EXPECT_EQ(AnswerMayBeLarge(bytes.Slice(4, bytes.size() - 4)), api.name == "Fetch") << api.name;
+    EXPECT_EQ(AnswerMayBeLarge(bytes.Slice(4, bytes.size() - 4)), api.name == "Fetch" || api.name == "ShareFetch")
+        << api.name;
     EXPECT_EQ(PipelineOf(bytes.Slice(4, bytes.size() - 4)).has_value(),
               api.name == "Produce" || api.name == "OffsetCommit")
         << api.name;
@@ -178,7 +179,8 @@ TEST_F(TableTest, ApiVersionsOffersTransactionsV2) {
   request.client_software_version = "4.4.0";
   for (const int16_t v : {int16_t{3}, int16_t{4}}) {
     const auto response = Reply(request, v);
-    ASSERT_EQ(response.finalized_features.size(), 2u);
+    ASSERT_EQ(response.finalized_features.size(), 3u);
+    EXPECT_EQ(response.finalized_features[2].name, "share.version");
     EXPECT_EQ(response.finalized_features[0].name, "transaction.version");
     EXPECT_EQ(response.finalized_features[0].max_version_level, 2);
     EXPECT_GE(response.finalized_features_epoch, 0) << "else clients ignore it";

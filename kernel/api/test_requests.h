@@ -92,7 +92,9 @@ class Sensible {
     r.max_records = 10;
     r.topics.push_back({topic_.id, {{0, {}}}});
   }
-  void Fill(protocol::ShareAcknowledgeRequest& r) const { r = {"workers", "m", -1, false, {{topic_.id, {{0, {}}}}}}; }
+  void Fill(protocol::ShareAcknowledgeRequest& r) const {
+    r = {"workers", "m", version_, false, {{topic_.id, {{0, {}}}}}};
+  }
   void Fill(protocol::DescribeShareGroupOffsetsRequest& r) const { r.groups.push_back({"workers", std::nullopt}); }
   void Fill(protocol::AlterShareGroupOffsetsRequest& r) const { r = {"idle", {{topic_.name, {{0, 0}}}}}; }
   void Fill(protocol::DeleteShareGroupOffsetsRequest& r) const {

@@ -79,7 +79,7 @@ TEST(PartitionState, BothCheckpointVersionsKeepTheirLayout) {
             "\2\3\0\0\0\0\0\0\0"s + static_cast<char>(manifest.size()) + "\0\0\0"s + manifest + producers);
   for (size_t size = 0; size < checkpoint.size(); ++size)
     EXPECT_FALSE(PartitionState::Decode(checkpoint.Slice(0, size)).ok()) << size;
-  EXPECT_EQ(PartitionState::Decode(AsBytes("\3")).error().code, ErrorCode::kUnsupportedVersion);
+  EXPECT_EQ(PartitionState::Decode(AsBytes("\4")).error().code, ErrorCode::kUnsupportedVersion);
 }
 
 TEST(PartitionState, ACheckpointAndTheRestOfTheLogEqualTheWholeLog) {

@@ -9,6 +9,7 @@ from chronik_process import wait_until
 from log_scenarios import BASE_TIME, batch
 from secured_target import SUPER_USER, USER, credential
 from security_scenarios import BROKER, GROUP, LOGGER, TOPIC, names_and_values
+from share_scenarios import share_access
 
 
 def one_entry_per_topic(response):
@@ -369,6 +370,7 @@ def matrix(s):
     with s.sent_by(user):
         for step in steps:
             step()
+        share_access(s, s.pick(*fixture.existing), {name: fixture.ids[name] for name in topics.names(fixture.existing)})
     read_logs(s, topics.all)
     with s.sent_by(user):
         transactions.end()

@@ -203,6 +203,11 @@ KNOWN = [
         r"(Produce|Fetch) node_endpoints",
         lambda d: d.kafka and d.chronik and all(node in d.chronik for node in d.kafka),
     ),
+    Known(
+        "Start offset of a share group",
+        r"DescribeShareGroupOffsets .*start_offset",
+        lambda d: 0 <= d.kafka < d.chronik and "DeleteGroups" not in d.earlier,
+    ),
     Known("Truncated batch", r"Produce .*error_code", codes((87, 2))),
     Known("Unknown producer", r"Produce .*error_code", codes((0, 6), (45, 6)), True),
     Known("Unknown producer", r"Produce node_endpoints", lambda d: d.kafka is None),

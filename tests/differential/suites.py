@@ -15,6 +15,7 @@ import log_scenarios
 import sasl_scenarios
 import secured_target
 import security_scenarios
+import share_scenarios
 from chronik_process import Chronikd, free_ports
 from cluster_nodes import Cluster, default_directory
 from kafka_process import Kafka
@@ -99,6 +100,7 @@ REPLICATED = Suite([leader_and_followers], replicated_chronik, replicated_kafka)
 PLAIN = Suite(
     [
         admin_scenarios.topics,
+        share_scenarios.share_group,
         *[admin_scenarios.validation, admin_scenarios.cluster, log_scenarios.idempotence, group_scenarios.offsets] * 2,
         *[log_scenarios.records, log_scenarios.transactions, group_scenarios.classic_group, group_scenarios.consumer_group] * 3,
     ],

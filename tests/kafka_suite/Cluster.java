@@ -62,6 +62,19 @@ final class Cluster {
     for (Node node : nodes.values())
       Hooks.await(() -> Stubs.metadata(node).brokers().size() == nodes.size(), "all brokers");
     setDynamically("max.decompressed.message.bytes");
+    setShareConfigs();
+  }
+
+  /** chronik has these for each group only, so they go to the groups that the tests use. */
+  private void setShareConfigs() throws Exception {
+    var changes = new ArrayList<AlterConfigOp>();
+    for (String name : List.of("heartbeat.interval.ms", "session.timeout.ms", "delivery.count.limit", "record.lock.duration.ms")) {
+      if (nodes.get(nodes.firstKey()).config.originals().get("group.share." + name) instanceof String value)
+        changes.add(new AlterConfigOp(new ConfigEntry("share." + name, value), AlterConfigOp.OpType.SET));
+    }
+    if (changes.isEmpty()) return;
+    for (String group : List.of("grp", "group"))
+      admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), changes)).all().get();
   }
 
   /** For a setting that chronik's file lacks. */
@@ -165,7 +178,9 @@ final class Cluster {
 
     private void launch() throws Exception {
       Path file = Files.writeString(dir.resolve(id + ".toml"), toml());
-      process = new ProcessBuilder(System.getProperty("shim.chronikd"), "--config", file.toString())
+      var command = new ArrayList<>(List.of(System.getProperty("shim.chronikd"), "--config", file.toString()));
+      if (config.originals().get("shim.version") instanceof String version) command.add("--version-compat=" + version);
+      process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(dir.resolve(id + ".log").toFile())
                     .start();

@@ -55,7 +55,7 @@ public final class Translation {
       if (inner.has("fields")) {
         List<Object> items = value instanceof Collection<?> many ? new ArrayList<>(many) : List.of(value);
         for (Object item : items) walk(item, inner, schema, by);
-      } else if (spec.path("entityType").asText().equals("brokerId") || field.getName().equals("nodeId")) {
+      } else if (spec.path("entityType").asText().equals("brokerId") || field.getName().matches("nodeId|leaderId")) {
         field.set(struct,
             value instanceof List<?> ids ? ids.stream().map(id -> shifted(id, by)).toList() : shifted(value, by));
       } else if (value instanceof Integer epoch) {

@@ -20,6 +20,7 @@ from chronik_process import deadline_for, free_ports, wait_until
 from cluster.observed_cluster import ObservedCluster
 from cluster_nodes import Writer, admin, read_all
 from peer_programs import SOURCE, Server, call, program
+from share_members import ShareMember
 
 RULES = [SOURCE / "packaging/prometheus" / name for name in ("alerts.yml", "recording_rules.yml")]
 QUERIES = [
@@ -95,6 +96,10 @@ class Queries(unittest.TestCase):
             self.cause_elections_and_a_snapshot(cluster)
             read_all(cluster.addresses, "t")
             self.assertEqual(cluster.partitions("no valid name", 1), {})  # counts as a request error
+            members = [ShareMember(node.address, "t", "queue", "m") for node in cluster.nodes.values()]
+            wait_until(lambda: any(member.beat()["error_code"] == 0 for member in members), 30, "a share group")
+            for member in members:
+                member.close()
             writer = Writer(cluster.addresses, "t")
             self.addCleanup(writer.stop)
             panels = json.loads((SOURCE / "packaging/grafana/chronik_raft_dashboard.json").read_text())["panels"]

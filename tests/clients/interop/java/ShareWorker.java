@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// A worker of interop_queues_test.py: prints and accepts numbers, rejects other jobs, and first releases or renews some.
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+public class ShareWorker {
+  public static void main(String[] arguments) {
+    Map<String, Object> config =
+        Map.of("bootstrap.servers", arguments[0], "group.id", "workers", "share.acknowledgement.mode", "explicit");
+    var seen = new HashSet<String>();
+    try (var consumer = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("jobs"));
+      while (true) {
+        for (var job : consumer.poll(Duration.ofSeconds(1))) {
+          var type = job.value().matches("\\d+") ? AcknowledgeType.ACCEPT : AcknowledgeType.REJECT;
+          if (job.value().endsWith("00") && seen.add(job.value())) type = AcknowledgeType.RELEASE;
+          if (job.value().endsWith("50") && seen.add(job.value())) type = AcknowledgeType.RENEW;
+          if (type == AcknowledgeType.ACCEPT) System.out.println(job.value());
+          consumer.acknowledge(job, type);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,203 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: share groups deliver each record until it is settled, within their limits, and operators see that. (B22)
+
+Method: single requests to real brokers. The swarm covers faults, and interop_queues_test.py real clients.
+"""
+
+import json
+import time
+import unittest
+
+from kafka.record import MemoryRecords
+from kafka.record.default_records import DefaultRecordBatchBuilder
+
+from chronik_process import Chronikd, deadline_for
+from cluster_nodes import ClusterTest, admin, ctl
+from differential.wire import Connection
+from share_members import ACCEPT, REJECT, RELEASE, RENEW, ShareMember, configure, partitions_of
+
+INVALID_RECORD_STATE = 121
+
+
+class Queues(ClusterTest):
+    def start(self, *arguments, configs=(), more=""):
+        self.node = self.enterContext(Chronikd(list(arguments), config="[groups]\noffsets_topic_partitions = 1\n" + more))
+        self.create("t")
+        if configs:
+            self.assertEqual(configure(self.ask, "g", configs)["error_code"], 0)
+
+    def ask(self, *api, **request):
+        connection = Connection(self.node.address, deadline_for(30))
+        self.addCleanup(connection.close)
+        return connection.ask(*api, **request)
+
+    def create(self, topic, *options):
+        self.run_ctl(self.node, "topic", "create", topic, *options)
+
+    def member(self, name="m", group="g", topic="t"):
+        member = ShareMember(self.node.address, topic, group, name)
+        self.addCleanup(member.close)
+        return member
+
+    def produce(self, count, size=1, age_s=0):
+        batch = DefaultRecordBatchBuilder(2, 0, False, -1, -1, -1, 1 << 20)
+        for i in range(count):
+            batch.append(i, int(time.time() - age_s) * 1000, b"%d" % i, bytes(size), [("own", b"header")])
+        data = [{"name": "t", "partition_data": [{"records": bytes(batch.build())}]}]
+        response = self.ask("Produce", 9, acks=-1, timeout_ms=60000, topic_data=data)
+        self.assertEqual(response["responses"][0]["partition_responses"][0]["error_code"], 0)
+
+    def await_figures(self, **figures):
+        self.node.await_event(
+            lambda: any(figures.items() <= row.items() for row in admin(self.node, "GET", "/v1/queues")[1]["queues"]),
+            30, figures)
+
+    def test_acknowledgements_survive_a_crash_and_a_checkpoint_and_locks_do_not(self):
+        self.start()
+        member = self.member().join()
+        self.produce(6)
+        self.assertEqual(member.fetch(), [(0, 5, 1)])
+        self.assertEqual(member.acknowledge((0, 3, ACCEPT, RELEASE, REJECT, ACCEPT)), 0)
+        self.node.kill()
+        self.node.start()
+        self.await_figures(lag=3, locks=0, given_up=1)
+        self.assertEqual(self.node.terminate(), 0)
+        self.run_ctl(self.node, "log", "verify")
+        self.node.start()
+        self.await_figures(lag=3)
+        self.assertEqual(self.member().fetch(), [(1, 1, 2), (4, 5, 1)])
+
+    def test_a_lock_ends_with_its_time(self):
+        self.start(configs={"share.record.lock.duration.ms": 1000, "share.renew.acknowledge.enable": "false"})
+        slow = self.member().join()
+        self.produce(2)
+        slow.fetch()
+        self.assertEqual(slow.acknowledge((0, 0, RENEW)), INVALID_RECORD_STATE)
+        self.assertEqual(self.member("other").fetch(), [(0, 1, 2)])
+        self.assertEqual(slow.acknowledge((0, 1, ACCEPT)), INVALID_RECORD_STATE)
+
+    def test_a_session_ends_only_with_its_newest_connection(self):
+        self.start(configs={"share.record.lock.duration.ms": 3600000})
+        old, new = self.member().join(), self.member()
+        old.fetch(max_wait_ms=0)
+        self.produce(2)
+        new.fetch()
+        old.socket.shutdown(1)
+        self.assertIsNone(old.receive("ShareFetch", 2))
+        self.assertEqual(new.acknowledge((0, 0, ACCEPT)), 0)
+        new.close()
+        self.assertEqual(self.member("other").fetch(), [(1, 1, 2)])
+
+    def test_waiting_members_are_served_in_turn(self):
+        self.start(configs={"share.partition.max.record.locks": 1}, more="[broker]\nshards = 1\n")
+        members = [self.member(name).join() for name in "abc"]
+        for member in members:
+            member.begin_fetch()
+            self.await_figures(locks=0)
+        self.produce(9)
+        for offset, member in enumerate(members * 3):
+            self.assertEqual(member.fetched(), [(offset, offset, 1)])
+            member.begin_fetch((offset, offset, ACCEPT))
+            self.await_figures(lag=8 - offset)
+
+    def test_a_fetch_obeys_its_byte_limits_and_the_quota(self):
+        self.start()
+        member = self.member().join()
+        member.begin_fetch(min_bytes=2500)
+        for _ in range(3):
+            self.produce(1, 1000)
+        self.assertEqual(member.fetched()[-1][1], 2)
+        self.produce(1, 500_000)
+        self.produce(1)
+        quota = {"entity": [{"entity_type": "client-id", "entity_name": None}],
+                 "ops": [{"key": "consumer_byte_rate", "value": 100}]}
+        self.ask("AlterClientQuotas", 1, entries=[quota])
+        self.assertEqual(member.fetch(), [(3, 3, 1)])
+        self.assertGreater(member.response["throttle_time_ms"], 0)
+        self.assertEqual(self.member("other").fetch(), [])
+
+    def test_a_new_group_starts_where_its_config_says(self):
+        self.start()
+        for age_s in (7200, 1800, 0):
+            self.produce(1, age_s=age_s)
+        for reset, first in (("latest", 3), ("earliest", 0), ("by_duration:PT1H", 1), ("by_duration:P0DT20M0.5S", 2)):
+            configure(self.ask, reset, {"share.auto.offset.reset": reset})
+            member = self.member(group=reset).join()
+            self.produce(1)
+            self.assertEqual(member.fetch()[0][0], first, reset)
+        for wrong in ("none", "by_duration:", "by_duration:P", "by_duration:PT", "by_duration:P1H", "by_duration:PT-1S"):
+            self.assertIn(f"cannot be '{wrong}'", configure(self.ask, "g", {"share.auto.offset.reset": wrong})["error_message"])
+
+    def test_a_record_is_given_up_only_after_its_dead_letter(self):
+        self.start(configs={"errors.deadletterqueue.topic.name": "dlq", "errors.deadletterqueue.copy.record.enable": "true",
+                            "share.delivery.count.limit": 2})
+        self.create("dlq", "--config", "max.message.bytes=1500")
+        member = self.member().join()
+        self.produce(3, 1000)
+        member.fetch()
+        self.assertEqual(member.fetch((0, 2, REJECT, ACCEPT, RELEASE)), [(2, 2, 2)])
+        member.acknowledge((2, 2, RELEASE))
+        self.node.restart()
+        self.node.await_event(lambda: "group.enable=true" in json.dumps(admin(self.node, "GET", "/v1/cluster/health")),
+                              30, "health")
+        self.await_figures(lag=2, given_up=0)
+        self.run_ctl(self.node, "topic", "config", "set", "dlq", "errors.deadletterqueue.group.enable=true")
+        self.await_figures(lag=0, given_up=2)
+        read = self.ask("Fetch", 11, replica_id=-1, topics=[{"topic": "dlq", "partitions": [{"partition_max_bytes": 9999}]}])
+        batches = iter(MemoryRecords(partitions_of(read)[0]["records"]).next_batch, None)
+        letters = [record for batch in batches for record in batch]
+        self.assertEqual([(letter.key, len(letter.value), [value for _, value in letter.headers[:6]]) for letter in letters],
+                         [(b"0", 1000, b"header t 0 0 g 1".split()), (b"2", 1000, b"header t 0 2 g 2".split())])
+
+    def test_operators_see_reset_and_delete_a_group(self):
+        self.start()
+        member = self.member(group="<g>").join()
+        self.produce(10)
+        member.fetch(max_records=5)
+        member.fetch((0, 4, ACCEPT, REJECT, RELEASE, RELEASE, ACCEPT), max_records=4)
+        member.acknowledge((2, 2, ACCEPT))
+        self.node.await_event(lambda: ctl(self.node, "group", "queues").stdout.split()[6:] == ["<g>", "t", "6", "3", "2", "1"],
+                              30, "the table")
+        self.node.await_event(lambda: 'chronik_share_group_locks{group="<g>",topic="t"} 3' in self.node.http("/metrics")[1],
+                              30, "the gauge")
+        self.assertRegex(self.run_ctl(self.node, "group", "describe", "<g>"), r"Stable, share, 1 members[^$]*\nt +0 +3 +10 ")
+        reset = ("group", "reset-offsets", "<g>", "--to", "1", "--execute")
+        self.assertIn("has members", ctl(self.node, *reset).stderr)
+        member.beat(-1)
+        self.run_ctl(self.node, *reset)
+        self.assertEqual(member.join().acknowledge((3, 3, ACCEPT)), INVALID_RECORD_STATE)
+        self.assertEqual(member.fetch(), [(1, 9, 1)])
+        member.beat(-1)
+        self.run_ctl(self.node, "group", "delete", "<g>")
+        member.join()
+        self.await_figures(lag=0, locks=0)
+
+    def test_a_client_hears_of_each_limit(self):
+        self.start(more='[broker]\nmemory_budget = "64MiB"\n')
+        members = [self.member(group=str(i)).join() for i in range(100)]
+        late = self.member()
+        self.node.await_event(lambda: "at most 100 share groups" in str(late.beat()), 30, "the refusal")
+        members[0].beat(-1)
+        self.run_ctl(self.node, "group", "delete", "0")
+        late.join()
+        opened = [late.ask("ShareFetch", 2, group_id="g", member_id=str(i)) for i in range(1100)]
+        self.assertEqual((opened[0]["error_code"], opened[-1]["error_code"]), (0, 133))
+        late.close()
+        self.node.await_event(lambda: late.ask("ShareFetch", 2, **late.who)["error_code"] == 0, 30, "room")
+
+    def test_share_groups_wait_for_the_upgrade(self):
+        self.start("--version-compat=2")
+        member = self.member()
+        member.fetch()
+        for response in (member.beat(), member.response, configure(self.ask, "g", {"share.isolation.level": "read_committed"})):
+            self.assertIn("needs cluster version 3", response["error_message"])
+        self.node.args.remove("--version-compat=2")
+        self.node.restart()
+        self.run_ctl(self.node, "cluster", "upgrade", "finalize")
+        member = self.member().join()
+        self.produce(1)
+        self.assertEqual(member.fetch(), [(0, 0, 1)])
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
