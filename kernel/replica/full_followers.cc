@@ -2,6 +2,7 @@
 #include "kernel/replica/full_followers.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "kernel/base/mutation.h"
@@ -36,22 +37,25 @@ bool FullFollowers::CanWin(const raft::RaftGroup& leader, raft::EntryId last) co
 
 std::optional<ReplicaId> FullFollowers::ChooseSuccessor(const raft::RaftGroup& leader, Instant now) {
   std::erase_if(full_, [now](const auto& full) { return full.second.until <= now; });
-  const bool share_entry_waits = leader.commit_index() < std::min(last_share_entry_, leader.last_index());
-  if (CanCommit(leader, leader.next_offset() + (share_entry_waits ? 1 : 0), now) ||
+  if (std::exchange(commit_index_, leader.commit_index()) != leader.commit_index()) blocked_since_.reset();
+  // A share entry needs room but has no offsets, so any entry that stays uncommitted counts.
+  if (commit_index_ == leader.last_index() || CanCommit(leader, leader.next_offset() + 1, now) ||
       CHRONIK_MUTANT(records_block_a_full_majority)) {
     blocked_since_.reset();
     return std::nullopt;
   }
   if (!blocked_since_) blocked_since_ = now;
   if (now - *blocked_since_ < kBlockedMax) return std::nullopt;
+  // A longer log may have share entries that would block the successor as well.
+  std::optional<ReplicaId> shortest;
   for (const auto& [follower, full] : full_) {
     if (!raft::IsVoter(leader.configuration(), follower) || !CanCommit(leader, full.status.next_offset, now) ||
         !CanWin(leader, full.status.last))
       continue;
-    blocked_since_.reset();
-    return follower;
+    if (!shortest || !raft::IsUpToDate(full.status.last, full_.at(*shortest).status.last)) shortest = follower;
   }
-  return std::nullopt;
+  if (shortest) blocked_since_.reset();
+  return shortest;
 }
 
 }  // namespace chronik::replica

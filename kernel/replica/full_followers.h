@@ -25,8 +25,6 @@ class FullFollowers {
 
   bool empty() const { return full_.empty(); }
   void Note(ReplicaId follower, const DiskStatus& status, Instant now);
-  // A share entry has no offsets, and blocks the log as records do.
-  void OnShareEntry(LogIndex index) { last_share_entry_ = index; }
   // Whether a majority of the voters has the records before `end`, or has room for them.
   bool CanCommit(const raft::RaftGroup& leader, Offset end, Instant now) const;
   // Call it now and then. Returns the voter that is to take over without the leader's tail.
@@ -42,7 +40,7 @@ class FullFollowers {
 
   std::map<ReplicaId, Full> full_;
   std::optional<Instant> blocked_since_;
-  LogIndex last_share_entry_;
+  LogIndex commit_index_;  // at the last call of ChooseSuccessor
 };
 
 }  // namespace chronik::replica

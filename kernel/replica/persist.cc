@@ -41,7 +41,6 @@ void Replica::Persist(const raft::Persist& persist) {
   for (const raft::EntryMeta& meta : persist.entries) {
     append.entries.push_back(MakeEntry(meta, configuration));
     if (meta.kind == EntryKind::kConfiguration) ++configuration;
-    if (meta.kind == EntryKind::kShare) full_followers_.OnShareEntry(meta.index);
     tail_.Append(append.entries.back());
   }
   const bool shows_room = shortage_ && HasRecords(persist);

@@ -42,11 +42,7 @@ void World::Configure(brokers::Cluster& machines, const std::function<Bucket*(si
   machines.ExpectDisturbances();
   if (Has(Feature::kStores)) machines.SetOtherStores({{"a", "fast"}, {"b", "fast"}});
   // The reserve for full disks is a share of a journal file, and has to hold more than a few frames.
-  // A share group has every partition write, and each that meets the full disk holds elections. It gets the product's
-  // whole reserve.
-  const int journal_bytes = Has(Feature::kQueues) ? 8 << 20 : 2 << 20;
-  if (Has(Feature::kSinkOutage))
-    machines.SetStoreOptions({{"journal_file_size", journal_bytes}, {"segment_size", 16 << 10}});
+  if (Has(Feature::kSinkOutage)) machines.SetStoreOptions({{"journal_file_size", 2 << 20}, {"segment_size", 16 << 10}});
   machines.AdjustSettings([this, sink_of](model::Settings& settings) {
     if (sink_of(settings.node_id.value - 1) != nullptr) brokers::Archive::Adjust(settings);
     Adjust(settings);
