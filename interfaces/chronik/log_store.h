@@ -14,8 +14,7 @@
  * but for entries that follow others relies on one that has not completed); an operation is atomic:
  * after a crash either all or nothing of it is there. A completed append of a durable store survives power loss. A
  * failed fsync poisons the instance: it calls the host's fatal(), then every operation in flight and every later call
- *   returns CHR_E_FATAL, and nothing is retried (fsync after a failed fsync may lie: Rebello et al., USENIX ATC 2020).
- */
+ *   returns CHR_E_FATAL, and nothing is retried (fsync after a failed fsync may lie: Rebello et al., USENIX ATC 2020). */
 #ifndef CHRONIK_LOG_STORE_H
 #define CHRONIK_LOG_STORE_H
 
@@ -60,7 +59,6 @@ typedef struct chr_log_entry {
 /* Flags of chr_log_op are hints, which change no result. Only a store with CHR_LOG_CAP_HINTS gets any, and it ignores
  * those that it does not know. */
 #define CHR_LOG_HINT_FOLLOWER 1u /* an append of a follower: consumers will probably read another replica */
-#define CHR_LOG_HINT_CLIENT 2u   /* an append for a client, though without offsets: it frees no space */
 #endif
 
 /* frozen: passed in arrays. The arrays (ops, entries, bufs, hard_state) are valid during submit only; the bytes that
@@ -89,12 +87,11 @@ typedef struct chr_log_cqe {
 } chr_log_cqe;
 
 /* What to read: entries from the first one that satisfies `by` and `key`, up to but not including index `end_index`. */
-#define CHR_LOG_BY_INDEX 0u     /* entry.index == key */
-#define CHR_LOG_BY_OFFSET 1u    /* first entry with base_offset + offset_count > key, offset_count > 0 */
-#define CHR_LOG_BY_TIMESTAMP 2u /* first entry with offset_count > 0 and max_timestamp >= key */
-#define CHR_LOG_BY_MAX_TIMESTAMP                                                      \
-  3u /* the first data entry that has the largest max_timestamp of [first, end_index) \
-      */
+#define CHR_LOG_BY_INDEX 0u         /* entry.index == key */
+#define CHR_LOG_BY_OFFSET 1u        /* first entry with base_offset + offset_count > key, offset_count > 0 */
+#define CHR_LOG_BY_TIMESTAMP 2u     /* first entry with offset_count > 0 and max_timestamp >= key */
+#define CHR_LOG_BY_MAX_TIMESTAMP 3u /* the first data entry that has the largest max_timestamp of [first, end_index) \
+                                     */
 typedef struct chr_log_read {
   uint32_t struct_size;
   uint32_t by;
@@ -158,7 +155,7 @@ typedef struct chr_log_caps {
   uint32_t struct_size;
   uint32_t flags; /* CHR_LOG_CAP_* */
   uint64_t max_entry_bytes;
-  uint64_t max_inflight_bytes;   /* per lane; one oversize operation is always admitted when nothing is in flight */
+  uint64_t max_inflight_bytes; /* per lane; one oversize operation is always admitted when nothing is in flight */
   uint64_t max_checkpoint_bytes; /* at least 16 MiB */
   uint64_t max_groups;
   uint32_t max_lanes;
@@ -198,8 +195,8 @@ typedef struct chr_log_store {
    * cheap for a group that is new: thousands may be created in a row. id > 0. [control] */
   chr_status (*open_group)(void* self, uint64_t id, uint32_t lane, int32_t create, chr_log_group** group,
                            chr_log_bounds* bounds, chr_error* err) CHR_NX;
-  /* Nothing of the group is in flight. Groups that are open at stop() need not be closed: destroy() frees their
-   * handles. [control] */
+  /* Nothing of the group is in flight. Groups that are open at stop() need not be closed: destroy() frees their handles.
+   * [control] */
   void (*close_group)(void* self, chr_log_group* group) CHR_NX;
   /* Deletes a closed group and its data for good; a group that does not exist is fine. [control] OK, PENDING or error
    */
@@ -222,15 +219,14 @@ typedef struct chr_log_store {
   chr_status (*checkpoint)(void* self, chr_log_group* group, chr_buf* out, chr_error* err) CHR_NX;
   chr_status (*stats)(void* self, chr_log_stats* out) CHR_NX; /* [any] */
   /* For log compaction. Both are NULL without CHR_LOG_CAP_REWRITE.
-   * Entries below *end_index, which goes down by a reset or restart only, can be rewritten now. At most last_index + 1.
-   * [io] */
+   * Entries below *end_index, which goes down by a reset or restart only, can be rewritten now. At most last_index + 1. [io] */
   chr_status (*rewritable)(void* self, chr_log_group* group, uint64_t* end_index) CHR_NX;
   /* Gives entries, in ascending order of index, other payloads and max_timestamps and frees the space of the old ones;
-   * all else of an entry must be as it is (CHR_E_INVALID). Entries below first_index by now are passed over. A read
-   * that began before may see either; one that begins after `done` sees the new. After a crash each entry is the old or
-   * the new one, and it may be the old one even after `done`. A failure leaves each entry old or new. One call a group
-   * at a time, beside any submit; none is pending at close_group. The array is valid during the call; the bytes stay
-   * valid and unchanged until `done`. [io] OK, PENDING or error */
+   * all else of an entry must be as it is (CHR_E_INVALID). Entries below first_index by now are passed over. A read that
+   * began before may see either; one that begins after `done` sees the new. After a crash each entry is the old or the
+   * new one, and it may be the old one even after `done`. A failure leaves each entry old or new. One call a group at a
+   * time, beside any submit; none is pending at close_group. The array is valid during the call; the bytes stay valid
+   * and unchanged until `done`. [io] OK, PENDING or error */
   chr_status (*rewrite)(void* self, chr_log_group* group, const chr_log_entry* entries, size_t count,
                         chr_done done) CHR_NX;
   /* --- end of 1.0: append below, never reorder --- */

@@ -23,9 +23,9 @@ replica::DataRead GatherBatches(const std::vector<log::Entry>& block, Offset fro
   uint64_t block_bytes = 0;
   for (const log::Entry& entry : block) block_bytes += entry.meta.bytes;
   if (read.bytes() >= block_bytes / 4) return read;
-  Bytes batches = std::exchange(read.batches, {}).Flatten();
-  DetachIfSmall(batches, block_bytes);
-  read.batches.Append(std::move(batches));
+  // Each batch stays a part of its own, which api::FetchSource relies on.
+  const ByteChain shared = std::exchange(read.batches, {});
+  for (const Bytes& batch : shared.parts()) read.batches.Append(Bytes::Copy(batch.view()));
   return read;
 }
 
