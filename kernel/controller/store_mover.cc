@@ -15,6 +15,7 @@ namespace {
 constexpr std::chrono::milliseconds kReplanDelay{200};
 constexpr std::chrono::seconds kReplanInterval{5};
 constexpr std::chrono::seconds kMoveRetryPause{10};
+constexpr std::chrono::seconds kMoveLagInterval{15};
 
 }  // namespace
 
@@ -82,7 +83,18 @@ void StoreMover::Replan(const Replicas& replicas) {
   current_->bytes_per_second = Rate();
   const bool wanted =
       !queue_.empty() && queue_.front().group == current_->group && queue_.front().to == current_->to.index();
-  if (!wanted && replicas.contains(current_->group)) current_->cancelled = true;
+  if (!replicas.contains(current_->group)) return;
+  if (!wanted) current_->cancelled = true;
+  WatchLag(replicas.at(current_->group));
+}
+
+void StoreMover::WatchLag(const Replicas::mapped_type& replica) {
+  Lag now{context_.executor.Now(), replica.end.value - current_->copied_offset};
+  if (lag_ && now.time - lag_->time < kMoveLagInterval) return;
+  if (lag_ && now.offsets >= lag_->offsets)
+    now.complaint = "the move of " + replica.topic + "-" + std::to_string(replica.partition.value) +
+                    " does not catch up, and holds up later ones; see " + std::string(metadata::kStoreMoveRate);
+  lag_ = std::move(now);
 }
 
 uint64_t StoreMover::Rate() const {
@@ -110,6 +122,7 @@ void StoreMover::MoveNext() {
 
 void StoreMover::OnMoved(const Status& status) {
   const auto order = std::exchange(current_, nullptr);
+  lag_.reset();
   context_.stores.Release(order->to.index(), order->group);
   if (!context_.serving()) return;
   const metadata::MetadataImage& image = *context_.state().image;
@@ -127,6 +140,7 @@ void StoreMover::OnMoved(const Status& status) {
 }
 
 std::string StoreMover::obstacle() const {
+  if (lag_ && !lag_->complaint.empty()) return lag_->complaint;
   if (!failures_.empty()) return failures_.begin()->second.message;
   return blocked_ == 0 ? ""
                        : std::to_string(blocked_) + " replicas should move, but no store of their class can take them";

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "kernel/controller/context.h"
 #include "kernel/partition/partition_manager.h"
@@ -34,9 +35,16 @@ class StoreMover {
     std::string message;
   };
 
+  struct Lag {
+    Instant time;
+    int64_t offsets = 0;
+    std::string complaint = {};  // empty if the move has gained on its partition
+  };
+
   void Survey(Callback<Replicas> done);
   stores::MovePlan Plan(const Replicas& replicas) const;
   void Replan(const Replicas& replicas);
+  void WatchLag(const Replicas::mapped_type& replica);
   void MoveNext();
   void OnMoved(const Status& status);
   uint64_t Rate() const;
@@ -47,6 +55,7 @@ class StoreMover {
   bool woken_ = false;
   std::deque<stores::MovePlan::Move> queue_;
   std::shared_ptr<partition::MoveOrder> current_;
+  std::optional<Lag> lag_;  // of the current move
   size_t blocked_ = 0;
   std::map<GroupId, Failure> failures_;
 };

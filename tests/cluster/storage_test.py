@@ -23,6 +23,7 @@ from histories.machine import LIBRARY, TMPFS, Machine
 VENDOR = pathlib.Path(os.environ.get("CHRONIK_TEST_OTHER_STORE", BUILD / "lib/chronik/plugins/log_wal.so"))
 FROZEN = pathlib.Path(__file__).parents[1] / "fixtures/frozen"
 COMPACTED = {"cleanup.policy": "compact", "max.compaction.lag.ms": "200"}
+needs_frozen = unittest.skipUnless(platform.machine() == "x86_64" and not UNDER_TSAN, "the releases' plugins do not load here")
 
 
 def give_stores(node, plugin=VENDOR, **classes):
@@ -122,6 +123,37 @@ class Moves(ClusterTest):
             await_healthy(nodes)
             self.assertEqual([node.terminate() for node in nodes], [0, 0, 0])
 
+    def test_a_move_that_cannot_catch_up_is_in_health(self):
+        with give_stores(Chronikd(), a="fast") as node:
+            client = AdminClient({"bootstrap.servers": node.address, "log_level": 0})
+            throttle = ConfigResource("broker", "1", {"replica.alter.log.dirs.io.max.bytes.per.second": "1"})
+            client.alter_configs([throttle])[throttle].result()
+            create(node.address, "t", "default")
+            write(node, "t")
+            set_class(node.address, "t", "fast")
+            await_named(node, "the move of t-0 does not catch up")
+            client.alter_configs([ConfigResource("broker", "1", {})])[throttle].result()
+            await_replicas(node, a=1)
+
+    @needs_frozen
+    def test_a_cluster_changes_its_default_store(self):
+        cluster = SteadyCluster()
+        for node in cluster.nodes.values():
+            node.env |= {"CHRONIK_BROKER_PLUGIN_DIR": str(plugins_with(FROZEN / "1_1/store_c.so")),
+                         "CHRONIK_PLUGINS_LOG_STORE_PLUGIN": "store_c"}
+        with cluster:
+            cluster.create("t")
+            writer = Writer(cluster.addresses, "t")
+            for node in cluster.nodes.values():
+                await_acks(writer)
+                node.await_event(lambda node=node: ctl(node, "cluster", "safe-to-stop").returncode == 0, 60, "safe to stop")
+                node.terminate()
+                shutil.rmtree(node.data_dir)
+                node.env["CHRONIK_PLUGINS_LOG_STORE_PLUGIN"] = "log_wal"
+                node.start()
+            await_healthy(cluster.nodes.values())
+            self.check_written(cluster.addresses, [writer])
+
 
 class OneNode(ClusterTest):
     def test_disks_share_a_class_and_one_is_drained_and_removed(self):
@@ -205,7 +237,7 @@ class OneNode(ClusterTest):
             await_replicas(node, a=1)
             self.assertEqual(read_all(node.address, "t"), acked)
 
-    @unittest.skipUnless(platform.machine() == "x86_64" and not UNDER_TSAN, "the plugins of the releases do not load here")
+    @needs_frozen
     def test_plugins_of_earlier_abis_serve_as_any_store(self):
         for abi in ("1_0", "1_1"):
             node = Chronikd(env={"CHRONIK_PLUGINS_LOG_STORE_PLUGIN": "store_c"})
