@@ -59,6 +59,7 @@ typedef struct chr_log_entry {
 /* Flags of chr_log_op are hints, which change no result. Only a store with CHR_LOG_CAP_HINTS gets any, and it ignores
  * those that it does not know. */
 #define CHR_LOG_HINT_FOLLOWER 1u /* an append of a follower: consumers will probably read another replica */
+#define CHR_LOG_HINT_CLIENT 2u   /* an append for a client, though without offsets: it frees no space */
 #endif
 
 /* frozen: passed in arrays. The arrays (ops, entries, bufs, hard_state) are valid during submit only; the bytes that

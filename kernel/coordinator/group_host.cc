@@ -189,11 +189,19 @@ void GroupHost::SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Res
     std::erase_if(reply.partitions, [](const auto& one) { return one.order.kind == share::Order::Kind::kDelete; });
     done(std::move(reply));
   };
-  partition_->ConfirmRead(AnswerOn<Status>(executor_, [this, request = std::move(request), patience,
-                                                       finish = std::move(finish)](const Status& leads) mutable {
-    if (leads.ok()) return orders_.Send(shard_, std::move(request), patience, std::move(finish));
-    finish(std::vector<share::Report>(request.orders.size(), {leads.error()}));
-  }));
+  const bool reads_config = std::ranges::any_of(
+      request.orders, [](const auto& one) { return one.second.starts() && one.second.start < Offset(0); });
+  auto send = [this, loaded = StillLoaded(), request = std::move(request), patience,
+               finish = std::move(finish)](const Status& current) mutable {
+    if (current.ok() && loaded()) return orders_.Send(shard_, std::move(request), patience, std::move(finish));
+    finish(std::vector<share::Report>(request.orders.size(), {ErrorOf(current)}));
+  };
+  auto confirm = [this, loaded = StillLoaded(), send = std::move(send)](const Status& caught_up) mutable {
+    caught_up.ok() && loaded() ? partition_->ConfirmRead(AnswerOn<Status>(executor_, std::move(send)))
+                               : send(caught_up);
+  };
+  // share.auto.offset.reset may have been set through another node a moment ago.
+  reads_config ? controller_.CatchUpWithMetadata(shard_, std::move(confirm)) : confirm({});
 }
 
 void GroupHost::WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done) {

@@ -14,13 +14,13 @@ namespace {
 
 using OrderKind = share::Order::Kind;
 
-constexpr std::array<std::string_view, 3> kOrderNames = {"start ", "keep ", "delete "};
+constexpr std::array<std::string_view, 4> kOrderNames = {"start ", "keep ", "delete ", "join "};
 constexpr std::chrono::milliseconds kOrdersRetry{500};
 constexpr std::chrono::seconds kOrdersInterval{10};
 constexpr std::chrono::minutes kSaveStartInterval{1};
 
 share::Order OrderOf(const CommittedOffset& stored) {
-  share::Order order{OrderKind::kKeep, 0, Offset(stored.offset)};
+  share::Order order{OrderKind::kKeep, 0, Offset(stored.offset), -1, stored.leader_epoch};
   const std::string& text = stored.metadata;
   for (size_t i = 0; i < kOrderNames.size(); ++i) {
     if (!text.starts_with(kOrderNames[i])) continue;
@@ -66,8 +66,9 @@ void ShareOrders::Store(Group& group, const PartitionName& partition, std::optio
                         const share::Order& order) {
   const std::string metadata =
       std::string(kOrderNames.at(static_cast<size_t>(order.kind))) + std::to_string(order.epoch);
-  core_.Emit(OffsetRecord{{group.name, partition.first, partition.second},
-                          CommittedOffset{order.start.value, -1, metadata, core_.now.wall, std::nullopt, topic}});
+  core_.Emit(OffsetRecord{
+      {group.name, partition.first, partition.second},
+      CommittedOffset{order.start.value, order.leader_epoch, metadata, core_.now.wall, std::nullopt, topic}});
   core_.Split(group);
   group.share()->topics_version.reset();
 }
@@ -89,11 +90,16 @@ std::optional<std::vector<int32_t>> ShareOrders::StartTopic(Group& group, const 
     if (entry != nullptr && entry->value.topic != topic.id && core_.WasReplayed(*entry)) return std::vector<int32_t>();
     const OrderKind kind =
         entry != nullptr && entry->value.topic == topic.id ? OrderOf(entry->value).kind : OrderKind::kDelete;
-    if (kind != OrderKind::kStart) (kind == OrderKind::kKeep ? started : missing).push_back(partition);
+    if (kind == OrderKind::kKeep) started.push_back(partition);
+    if (kind == OrderKind::kDelete) missing.push_back(partition);
   }
   if (!HasRoom(group, missing.size())) return std::nullopt;
   const Offset start(std::ssize(missing) < topic.partitions ? 0 : -1);
-  for (const int32_t partition : missing) Give(group, {topic.name, partition}, topic.id, OrderKind::kStart, start);
+  for (const int32_t partition : missing) {
+    // Without a pending deletion, progress on the partition means that this coordinator's log has lost the order.
+    const bool replaces = group.offsets.Find({topic.name, partition}) != nullptr;
+    Give(group, {topic.name, partition}, topic.id, replaces ? OrderKind::kStart : OrderKind::kJoin, start);
+  }
   return started;
 }
 
@@ -134,8 +140,8 @@ bool ShareOrders::TakeReport(Group& group, const ShareOffsetsReply::Partition& r
   if (order.kind == OrderKind::kDelete) {
     core_.Emit(OffsetRecord{{group.name, name.first, name.second}, std::nullopt});
     core_.Split(group);
-  } else if (order.kind == OrderKind::kStart || report.start < order.start || (report.start > order.start && due)) {
-    Store(group, name, reported.topic_id, {OrderKind::kKeep, order.epoch, report.start});
+  } else if (order.starts() || report.start < order.start || (report.start > order.start && due)) {
+    Store(group, name, reported.topic_id, {OrderKind::kKeep, order.epoch, report.start, -1, report.leader_epoch});
   }
   return true;
 }

@@ -131,7 +131,7 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
   if (member != before) core_.Emit(ShareMemberRecord{group.name, request.member, member});
   core_.WakeBy(group, state.sessions[request.member] = core_.now.mono + request.session_timeout);
 
-  BeatReply reply{GroupError::kNone, "", request.member, member.epoch, request.heartbeat_interval, std::nullopt};
+  BeatReply reply{GroupError::kNone, "", request.member, request.epoch, request.heartbeat_interval, std::nullopt};
   if (!core_.takes_records) return reply;
   if (!Refresh(group, member.topics != before.topics))
     return ShareRefusal(GroupError::kGroupMaxSizeReached, "the group has too many partitions (broker.memory_budget)");
@@ -170,7 +170,9 @@ bool ShareProtocol::Refresh(Group& group, bool members_changed) {
     complete &= started.has_value();
     if (!started) continue;
     state.topics[name] = {topic->id, *started};
-    if (!started->empty()) hashed.push_back({topic->id, *started});
+    // As in Kafka, the epoch rises when a partition appears, and again when it has started.
+    hashed.push_back({topic->id, *started});
+    hashed.back().partitions.push_back(topic->partitions);
   }
   state.topics_version = complete ? std::optional(topics_.Version()) : std::nullopt;
   const int64_t hash = HashOfPartitions(hashed);

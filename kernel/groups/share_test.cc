@@ -98,6 +98,26 @@ TEST_F(ShareGroupTest, MembersStayWhileNothingCanBeWritten) {
   EXPECT_EQ(c.log().size(), appends);
 }
 
+TEST_F(ShareGroupTest, AMemberGetsNoNewEpochWithoutItsAssignment) {
+  const int32_t old = Beat().epoch;
+  Report(Orders());
+  ASSERT_GT(Beat(old).epoch, old);
+  c.coordinator().TakesRecords(false);
+  EXPECT_EQ(Beat(old).epoch, old);
+}
+
+TEST_F(ShareGroupTest, OnlyADeletionDiscardsTheProgressOfAPartition) {
+  Beat();
+  EXPECT_EQ(Orders().at(0).order.kind, share::Order::Kind::kJoin);
+  Report(Orders(), {.start = Offset(7), .leader_epoch = 3});
+  c.Fail();
+  EXPECT_EQ(Orders().at(0).order.leader_epoch, 3);
+  Beat(-1);
+  c.Ask<DeleteGroupsReply>(DeleteGroups{{"g"}});
+  Beat();
+  EXPECT_EQ(Orders().at(0).order.kind, share::Order::Kind::kStart);
+}
+
 TEST_F(ShareGroupTest, ConsumerGroupsCannotTouchItsOrders) {
   Start();
   Beat(-1);

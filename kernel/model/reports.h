@@ -146,7 +146,7 @@ struct TopicLag {
   std::string topic;
   uint64_t records = 0;  // summed over the partitions with a committed offset and a leader
   bool complete = true;  // false if a partition's leader did not tell its high watermark
-  // Of share groups only.
+  // Only share groups have these counts.
   uint64_t locks = 0;
   uint64_t redelivered = 0;
   uint64_t given_up = 0;

@@ -12,6 +12,7 @@ void Write(WireWriter& out, const OrdersRequest& message) {
     out.Put(order.epoch);
     out.Put(order.start);
     out.Put(order.timestamp);
+    out.Put(order.leader_epoch);
   }
 }
 
@@ -21,8 +22,8 @@ void Read(WireReader& in, OrdersRequest& message) {
   for (auto& [partition, order] : message.orders) {
     partition = in.TakeId<GroupId>();
     order = {static_cast<share::Order::Kind>(in.Take<uint8_t>()), in.Take<uint64_t>(), in.TakeId<Offset>(),
-             in.Take<int64_t>()};
-    if (order.kind > share::Order::Kind::kDelete) in.Fail();
+             in.Take<int64_t>(), in.Take<int32_t>()};
+    if (order.kind > share::Order::Kind::kJoin) in.Fail();
   }
 }
 

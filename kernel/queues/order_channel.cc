@@ -19,6 +19,15 @@ Error TooManyGroups() {
           "a partition serves at most " + std::to_string(share::kGroupsPerPartitionMax) + " share groups"};
 }
 
+// The log may have lost its tail since the start offset was saved. Records of later epochs are then new to the group,
+// whatever their offsets.
+Offset SurvivingStart(partition::Partition& partition, const share::Order& order) {
+  if (order.leader_epoch < 0) return order.start <= partition.replica().high_watermark() ? order.start : Offset(0);
+  const model::EpochOutcome saved =
+      partition.reader().OffsetForLeaderEpoch({partition.context().ref, -1, order.leader_epoch});
+  return std::clamp(saved.end.end_offset, Offset(0), order.start);
+}
+
 int64_t FirstTimestamp(const metadata::ShareSettings& settings, WallTime now) {
   if (!settings.start_age) return model::kLatestTimestamp;
   return *settings.start_age < now.time_since_epoch() ? (now.time_since_epoch() - *settings.start_age).count()
@@ -112,11 +121,12 @@ void OrderChannel::CarryOut(GroupId partition, const std::string& group, const s
   const ProgressTable::Row* const row = table.Find(group);
   if (row != nullptr && row->epoch >= order.epoch) return done({});
   if (row == nullptr && table.size() >= share::kGroupsPerPartitionMax) return done(TooManyGroups());
-  if (order.start < Offset(0)) return StartAt(partition, group, order.epoch, order.timestamp, std::move(done));
-  // A log that ends before the saved offset has lost its tail, and may have new records at any offset.
-  const bool lost = order.kind == kKeep && order.start > local->replica().high_watermark();
-  CommitShareEntry(*local, ProgressTable::StartEntry(group, order.epoch, lost ? Offset(0) : order.start),
-                   std::move(done));
+  const bool resumes = row != nullptr && order.kind == kJoin;
+  if (!resumes && order.start < Offset(0))
+    return StartAt(partition, group, order.epoch, order.timestamp, std::move(done));
+  const share::Progress progress =
+      resumes ? row->progress() : share::Progress{order.kind == kKeep ? SurvivingStart(*local, order) : order.start};
+  CommitShareEntry(*local, ProgressTable::StartEntry(group, order.epoch, progress), std::move(done));
 }
 
 // Without such a record, the group starts at the end. The last stable offset keeps open transactions whole.
@@ -129,7 +139,7 @@ void OrderChannel::StartAt(GroupId partition, const std::string& group, uint64_t
     const Status usable = found.error ? *found.error : CheckLeads(shard.Find(partition));
     if (!usable.ok()) return done(usable);
     CommitShareEntry(*shard.Find(partition),
-                     ProgressTable::StartEntry(group, epoch, found.offset < Offset(0) ? end : found.offset),
+                     ProgressTable::StartEntry(group, epoch, {found.offset < Offset(0) ? end : found.offset}),
                      std::move(done));
   };
   local.reader().ListOffset({local.context().ref, timestamp, -1, true},

@@ -62,6 +62,7 @@ void Queue::Close(const Error& why) {
   closed_ = why;
   expiry_timer_.Cancel();
   dead_letters_->Stop();
+  context_.on_closed();
   context_.partition.reader().Unwatch(this);
   context_.shard_bytes -= counted_bytes_;
   for (const Waiter& waiter : std::exchange(waiters_, {})) waiter.fetch->Settle(waiter.item, 0, {why});

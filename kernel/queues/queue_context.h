@@ -2,6 +2,7 @@
 // The references that the parts of one queue share. The partition's shard only.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "kernel/metadata/share_config.h"
@@ -19,6 +20,7 @@ struct QueueContext {
   size_t& shard_bytes;  // of all queues on the shard
   size_t shard_bytes_max;
   std::string group;
+  std::function<void()> on_closed;
   metadata::ShareSettings settings = {};
 };
 

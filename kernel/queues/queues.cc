@@ -4,6 +4,12 @@
 
 namespace chronik::queues {
 
+namespace {
+
+constexpr std::chrono::seconds kResumeInterval{1};
+
+}  // namespace
+
 Status CheckLeads(const partition::Partition* partition) {
   if (partition == nullptr) return Error{ErrorCode::kNotLeader, "the partition is not open on this broker"};
   return partition->replica().writable();
@@ -33,7 +39,8 @@ Result<std::shared_ptr<Queue>> Queues::Open(GroupId partition, const std::string
 
   const auto queue = std::make_shared<Queue>(
       QueueContext{shard, *local, context_.states[shard.id.value].image, letters_, ShardOf(partition).bytes,
-                   context_.settings.groups.share_bytes / 2 / shards_.size(), group},
+                   context_.settings.groups.share_bytes / 2 / shards_.size(), group,
+                   [this, partition] { ResumeLettersIn(partition, kResumeInterval); }},
       *row);
   ShardOf(partition).queues[partition][group] = queue;
   queue->Start();
@@ -53,12 +60,23 @@ void Queues::DropIfStale(GroupId partition, const std::string& group) {
 }
 
 void Queues::OnReady(GroupId partition) {
-  const partition::ShardState& shard = context_.shards.of(partition);
-  const partition::Partition* const local = shard.Find(partition);
-  if (local == nullptr) return;
-  for (const share::ProgressTable::Row& row : local->context().state.shares().rows()) {
-    if (std::ranges::any_of(row.progress().runs, &share::Run::is_dead))
-      shard.executor.Post([this, partition, group = row.group] { static_cast<void>(Open(partition, group)); });
+  const partition::Partition* const local = context_.shards.of(partition).Find(partition);
+  if (local != nullptr && local->context().state.shares().size() > 0) ResumeLettersIn(partition, Duration(0));
+}
+
+void Queues::ResumeLettersIn(GroupId partition, Duration delay) {
+  Timer& timer =
+      ShardOf(partition).resumptions.try_emplace(partition, context_.shards.of(partition).executor).first->second;
+  timer.Start(delay, [this, partition] { ResumeLetters(partition); });
+}
+
+// A full disk closes queues and keeps them from opening, and no event tells of its end.
+void Queues::ResumeLetters(GroupId partition) {
+  const partition::Partition* const local = context_.shards.of(partition).Find(partition);
+  if (!CheckLeads(local).ok()) return;
+  for (const share::ProgressTable::Row& row : std::vector(local->context().state.shares().rows())) {
+    if (std::ranges::any_of(row.progress().runs, &share::Run::is_dead) && !Open(partition, row.group).ok())
+      ResumeLettersIn(partition, kResumeInterval);
   }
 }
 
@@ -66,6 +84,7 @@ void Queues::OnLeadershipLost(GroupId partition) {
   if (const auto groups = ShardOf(partition).queues.extract(partition)) {
     for (const auto& [group, queue] : groups.mapped()) queue->Close({ErrorCode::kNotLeader, "the leader has changed"});
   }
+  ShardOf(partition).resumptions.erase(partition);
 }
 
 }  // namespace chronik::queues

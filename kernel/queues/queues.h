@@ -45,8 +45,11 @@ class Queues final : public partition::PartitionEvents {
   struct Shard {
     size_t bytes = 0;  // of its queues
     std::map<GroupId, std::map<std::string, std::shared_ptr<Queue>>> queues;
+    std::map<GroupId, Timer> resumptions;
   };
 
+  void ResumeLettersIn(GroupId partition, Duration delay);
+  void ResumeLetters(GroupId partition);
   Shard& ShardOf(GroupId partition) { return shards_[context_.shards.of(partition).id.value]; }
 
   controller::Context& context_;

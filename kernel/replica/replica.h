@@ -180,7 +180,7 @@ class Replica final : private Ticked, private RepairHost {
   bool damaged() const { return repair_.damaged(); }
   // Why every entry is refused: not leader, failed disk, full disk; ok() if they are not. See also disk_full().
   Status writable() const;
-  // Of a writable replica: whether the disks of a majority take clients' entries.
+  // Whether the disks of a majority take clients' entries. The replica must be writable.
   Status CheckRoom() const;
 
   // Close was called: it reads nothing from the store any more.

@@ -20,8 +20,8 @@ Bytes NamingEntry(uint8_t type, const std::string& group, uint64_t epoch, std::s
 
 }  // namespace
 
-Bytes ProgressTable::StartEntry(const std::string& group, uint64_t epoch, Offset start) {
-  return NamingEntry(kStartEntry, group, epoch, EncodeProgress({start}));
+Bytes ProgressTable::StartEntry(const std::string& group, uint64_t epoch, const Progress& progress) {
+  return NamingEntry(kStartEntry, group, epoch, EncodeProgress(progress));
 }
 
 Bytes ProgressTable::DeleteEntry(const std::string& group, uint64_t epoch) {

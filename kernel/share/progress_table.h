@@ -30,7 +30,7 @@ class ProgressTable {
   };
 
   // A start has no effect unless its epoch is higher than the group's, nor beyond kGroupsPerPartitionMax.
-  static Bytes StartEntry(const std::string& group, uint64_t epoch, Offset start);
+  static Bytes StartEntry(const std::string& group, uint64_t epoch, const Progress& progress);
   static Bytes UpdateEntry(LogIndex id, const Progress& progress);
   static Bytes DeleteEntry(const std::string& group, uint64_t epoch);
   Status Apply(LogIndex index, ByteView entry);

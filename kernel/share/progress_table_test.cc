@@ -21,11 +21,11 @@ struct ProgressTableTest : testing::Test {
 };
 
 TEST_F(ProgressTableTest, TheHigherEpochWins) {
-  for (const auto& [entry, expected] : {std::pair(ProgressTable::StartEntry("g", 5, Offset(3)), 3),
+  for (const auto& [entry, expected] : {std::pair(ProgressTable::StartEntry("g", 5, {Offset(3)}), 3),
                                         {update, 9},
-                                        {ProgressTable::StartEntry("g", 5, Offset(3)), 9},
+                                        {ProgressTable::StartEntry("g", 5, {Offset(3)}), 9},
                                         {ProgressTable::DeleteEntry("g", 4), 9},
-                                        {ProgressTable::StartEntry("g", 6, Offset(0)), 0},
+                                        {ProgressTable::StartEntry("g", 6, {Offset(0)}), 0},
                                         {update, 0},
                                         {ProgressTable::DeleteEntry("g", 7), -1},
                                         {update, -1}}) {
@@ -35,7 +35,7 @@ TEST_F(ProgressTableTest, TheHigherEpochWins) {
 }
 
 TEST_F(ProgressTableTest, ARewoundTableFollowsOnlyTheLogThatIsLeft) {
-  Apply(ProgressTable::StartEntry("g", 5, Offset(3)));
+  Apply(ProgressTable::StartEntry("g", 5, {Offset(3)}));
   Apply(ProgressTable::UpdateEntry(LogIndex(1), {Offset(50)}));
   table.Rewind(Offset(2));
   EXPECT_EQ(start(), 2);
@@ -45,13 +45,13 @@ TEST_F(ProgressTableTest, ARewoundTableFollowsOnlyTheLogThatIsLeft) {
 
 TEST_F(ProgressTableTest, TheNumberOfGroupsIsLimited) {
   for (size_t i = 0; i <= kGroupsPerPartitionMax; ++i)
-    Apply(ProgressTable::StartEntry(std::to_string(i), 1, Offset(0)));
+    Apply(ProgressTable::StartEntry(std::to_string(i), 1, {Offset(0)}));
   EXPECT_EQ(table.size(), kGroupsPerPartitionMax);
 }
 
 TEST_F(ProgressTableTest, AnyChangedByteLeavesATableThatCanBeStored) {
   EXPECT_EQ(update.text(), "\x02\x01\x09\x04\x05\x03\x06");
-  const Bytes first = ProgressTable::StartEntry("g", 5, Offset(3));
+  const Bytes first = ProgressTable::StartEntry("g", 5, {Offset(3)});
   Apply(first);
   for (const Bytes& entry : {first, update}) {
     for (size_t i = 0; i < entry.size() * 256; ++i) {

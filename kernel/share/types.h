@@ -43,11 +43,15 @@ struct Order {
     kStart = 0,  // begin at `start`; if that is negative, at `timestamp`
     kKeep = 1,   // report the progress; a partition that has lost it begins at `start`
     kDelete = 2,
+    kJoin = 3,  // as kStart, but a partition that knows the group keeps its progress
   };
   Kind kind = Kind::kStart;
   uint64_t epoch = 0;  // the higher one wins
   Offset start{-1};
-  int64_t timestamp = -1;  // as in ListOffsets; it follows from share.auto.offset.reset
+  int64_t timestamp = -1;     // as in ListOffsets; it follows from share.auto.offset.reset
+  int32_t leader_epoch = -1;  // of the leader that reported `start`
+
+  bool starts() const { return kind == Kind::kStart || kind == Kind::kJoin; }
 };
 
 // A partition's response to an order.

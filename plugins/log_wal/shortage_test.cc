@@ -138,6 +138,20 @@ TEST_F(ShortageTest, AskingWhetherThereIsRoomDoesNotUseUpWhatIsKeptToMakeSome) {
   EXPECT_EQ(rig_->Destroy(2), CHR_OK);
 }
 
+TEST_F(ShortageTest, AClientsEntryWithoutOffsetsLeavesTheReserve) {
+  Restart(Medium());
+  ASSERT_TRUE(rig_->Open(1).ok());
+  disk_->LimitBytes(disk_->BytesUsed() + 100'000);
+  disk_->LimitFiles("/groups/1-", 1);
+  ASSERT_EQ(AppendUntilItFails(1, 10), CHR_E_NO_SPACE);
+  auto entries = Continue(model_[1], 1, 10);
+  entries.front().offset_count = 0;
+  rig_->SetHints(CHR_LOG_HINT_CLIENT);
+  EXPECT_EQ(rig_->Wait(rig_->Append(1, entries)), CHR_E_NO_SPACE);
+  rig_->SetHints(0);
+  EXPECT_EQ(rig_->Wait(rig_->Append(1, entries)), CHR_OK);
+}
+
 TEST_F(ShortageTest, AStartOnAFullDiskServesReadsAndTakesWhatMakesRoom) {
   Restart(Medium());
   for (const uint64_t id : {1, 2}) ASSERT_TRUE(rig_->Open(id, static_cast<uint32_t>(id) - 1).ok());

@@ -5,6 +5,7 @@ Method: single requests to real brokers. The swarm covers faults, and interop_qu
 """
 
 import json
+import shutil
 import time
 import unittest
 
@@ -12,7 +13,8 @@ from kafka.record import MemoryRecords
 from kafka.record.default_records import DefaultRecordBatchBuilder
 
 from chronik_process import Chronikd, deadline_for
-from cluster_nodes import ClusterTest, admin, ctl
+from cluster_nodes import ClusterTest, admin, await_healthy, ctl
+from cluster.storage_test import give_stores
 from differential.wire import Connection
 from share_members import ACCEPT, REJECT, RELEASE, RENEW, ShareMember, configure, partitions_of
 
@@ -66,6 +68,25 @@ class Queues(ClusterTest):
         self.node.start()
         self.await_figures(lag=3)
         self.assertEqual(self.member().fetch(), [(1, 1, 2), (4, 5, 1)])
+
+    def test_no_record_is_skipped_when_a_log_loses_its_tail_and_grows_again(self):
+        self.node = node = self.enterContext(give_stores(Chronikd(), a="fast"))
+        self.create("t", "--config", "storage.class=fast")
+        self.produce(2)
+        node.terminate()
+        shutil.copytree(node.root / "a", node.root / "backup")
+        node.start()
+        self.produce(3)
+        self.member().join().beat(-1)
+        node.terminate()
+        shutil.rmtree(node.root / "a")
+        (node.root / "backup").rename(node.root / "a")
+        node.start()
+        self.run_ctl(node, "store", "replace", "a", "--accept-loss")
+        await_healthy([node])
+        self.produce(6)
+        self.await_figures(lag=6)
+        self.assertEqual(self.member().join().fetch(), [(2, 7, 1)])
 
     def test_a_lock_ends_with_its_time(self):
         self.start(configs={"share.record.lock.duration.ms": 1000, "share.renew.acknowledge.enable": "false"})

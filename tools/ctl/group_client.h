@@ -43,7 +43,7 @@ void ConfirmAbsence(const KafkaCluster& cluster, const std::string& id);
 // Failure(kNotFound) if there is no such group.
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id);
 std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group);
-// Of a share group: its start offsets.
+// For a share group, these are its start offsets.
 std::map<TopicPartition, int64_t> CommittedOffsets(const KafkaCluster& cluster, const ListedGroup& group);
 // Creates the group if it does not exist. The coordinator refuses this while the group has members.
 void CommitOffsets(const Globals& globals, const std::string& group, const std::map<TopicPartition, int64_t>& offsets);

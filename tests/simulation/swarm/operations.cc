@@ -255,4 +255,12 @@ void SkipLostChunks(World& world) {
   }
 }
 
+Offset AwaitHighWatermark(Client& client, const model::PartitionRef& ref) {
+  client.Await("group " + std::to_string(ref.group.value) + " does not open", [&] {
+    const replica::Replica* const replica = client.ReplicaAt(0, ref.group);
+    return replica != nullptr && replica->is_ready();
+  });
+  return client.ReplicaAt(0, ref.group)->high_watermark();
+}
+
 }  // namespace chronik::sim::swarm

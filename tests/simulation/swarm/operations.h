@@ -29,5 +29,7 @@ void Restart(World& world, size_t slot);
 // As the manual says of chunks that are gone for good: moves each log start past those that no replica can replace.
 // The ledger has to allow that already.
 void SkipLostChunks(World& world);
+// The high watermark on the first node. Its replica may be closed for the last step of a move between stores.
+Offset AwaitHighWatermark(Client& client, const model::PartitionRef& ref);
 
 }  // namespace chronik::sim::swarm

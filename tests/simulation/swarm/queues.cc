@@ -12,6 +12,7 @@
 
 #include "kernel/metadata/share_config.h"
 #include "kernel/records/record.h"
+#include "tests/simulation/swarm/operations.h"
 
 namespace chronik::sim::swarm {
 namespace {
@@ -217,7 +218,7 @@ void AuditRestoredQueues(World& world, Client& restored) {
     });
   });
   for (const model::PartitionRef& ref : world.Partitions()) {
-    if (starts.at({ref.topic, ref.partition.value}) > restored.ReplicaAt(0, ref.group)->high_watermark())
+    if (starts.at({ref.topic, ref.partition.value}) > AwaitHighWatermark(restored, ref))
       throw Violated{"the restored share group is ahead of group " + std::to_string(ref.group.value)};
   }
   CheckStartOffsets(world, starts, nullptr);

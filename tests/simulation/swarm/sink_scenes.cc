@@ -120,7 +120,7 @@ void Restore(World& world, Traffic& traffic) {
   }
   if (world.Has(Feature::kGroups)) {
     const int64_t offset = CommittedOffset(restored, kConsumerGroup);
-    if (offset < 0 || offset > restored.ReplicaAt(0, world.Partitions().front().group)->high_watermark().value)
+    if (offset < 0 || offset > AwaitHighWatermark(restored, world.Partitions().front()).value)
       throw Violated{"the restored group has offset " + std::to_string(offset)};
   }
   AuditRestoredQueues(world, restored);
