@@ -113,7 +113,12 @@ bool PartitionReader::Fetch(const model::FetchItem& item, replica::DataLimit lim
   if (item.last_fetched_epoch >= 0) {
     const model::EpochEnd end = EndOfEpoch(item.last_fetched_epoch);
     if (end.epoch < item.last_fetched_epoch || end.end_offset < item.offset) {
-      out.diverging = end;
+      if (end.epoch < 0) {
+        out.error = Error{ErrorCode::kOffsetOutOfRange,
+                          "the log has no leader epoch " + std::to_string(item.last_fetched_epoch)};
+      } else {
+        out.diverging = end;
+      }
       return true;
     }
   }
