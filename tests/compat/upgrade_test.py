@@ -14,9 +14,10 @@ import unittest
 
 import confluent_kafka
 
-from chronik_process import BUILD, deadline_for, wait_until
+from chronik_process import BUILD, deadline_for, free_ports, wait_until
 from cluster_nodes import ClusterTest, Writer, admin, await_healthy, ctl, read_all, request
 from releases import RELEASES, build_of, releases_since
+from secure_nodes import ALL, TOPIC, Authority, allow, connect, set_password
 from stored_nodes import StoredNodes
 
 NEEDS_OPERATOR = 78
@@ -196,6 +197,46 @@ class WithRelease(Upgrade):
                     self.write_large(cluster.nodes[number], written)
                 self.check_written(addresses, [writer])
                 self.assertTrue(read_all(addresses, "large") == written)
+
+    def test_up_back_up_finalize_with_the_archive_and_security(self):
+        self.topics, old = itertools.count(), build_of("6786eae")
+        with StoredNodes(3, old) as cluster:
+            one, authority, secret = cluster.nodes[1], Authority(cluster.root), cluster.root / "secret"
+            cert, key = authority.issue("broker")
+            secret.write_text("the-secret-of-this-whole-cluster\n")
+            secured = [f"127.0.0.1:{port}" for port in free_ports(3)]
+            sink = f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{cluster.sink}"\n'
+            cluster.sink.mkdir()
+            for node, address in zip(cluster.nodes.values(), secured, strict=True):
+                (node.root / "more.toml").write_text(
+                    f'[[broker.listeners]]\nname = "SASL_SSL"\nlisten = "{address}"\ntls_cert_file = "{cert}"\ntls_key_file = "{key}"\n'
+                    f'[security]\nauthorization = true\nsuper_users = ["User:ANONYMOUS"]\n{sink}[archive]\nmax_delay = "1s"\n'
+                    f'[plugins.transport]\ntls = "required"\nsecret_file = "{secret}"\n')
+                node.args += ["--config", str(node.root / "more.toml")]
+            cluster.start()
+            await_healthy(cluster.nodes.values())
+            with contextlib.closing(connect(one.address)) as connection:
+                set_password(connection, "shop", "password")
+                allow(connection, "User:shop", ALL, TOPIC, "load")
+            self.run_ctl(one, "topic", "create", "load", "--config", "remote.storage.enable=true", "--config", "local.retention.bytes=1")
+            writer = Writer(",".join(secured), "load", 0, 1000, {
+                "security.protocol": "SASL_SSL", "ssl.ca.location": str(authority.cert), "sasl.mechanism": "SCRAM-SHA-512",
+                "sasl.username": "shop", "sasl.password": "password"})
+
+            def await_tiered():
+                goal = len(writer.acked)
+                wait_until(lambda: any(p["topic"] == "load" and p["local_start_offset"] > goal
+                                       for p in admin(one, "GET", "/v1/archive")[1]["partitions"]), 120, "records leave the disk")
+
+            for programs in (BUILD, old, BUILD):
+                await_tiered()
+                self.roll(cluster, lambda node, programs=programs: setattr(node, "programs", programs), cluster.nodes)
+            self.assertIn("cluster version 3", self.run_ctl(one, "cluster", "upgrade", "finalize"))
+            await_tiered()
+            self.check_written(one.address, [writer])
+            await_healthy(cluster.nodes.values())
+            cluster.stop()
+            self.run_ctl(one, "--config", one.root / "more.toml", "archive", "verify")
 
     def test_secret_files_whose_first_line_the_release_takes_for_the_key(self):
         for text in ("# Ansible managed\nthe-unused-secret-of-node-{}\n", "#a-real-secret-of-the-cluster\n",
