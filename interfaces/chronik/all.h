@@ -14,4 +14,8 @@
 #include "authorizer.h"
 #endif
 
+#if CHR_TARGET_MINOR >= 2
+#include "link_source.h"
+#endif
+
 #endif

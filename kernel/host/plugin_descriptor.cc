@@ -142,6 +142,7 @@ Status ReadKnownTable(LoadedPlugin& out, const chr_iface& iface, PluginInterface
   CHRONIK_RETURN_IF_ERROR(read(CHR_SNAPSHOT_SINK_1, CHR_SNAPSHOT_SINK_1_0_SIZE, out.snapshot_sink_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_AUTHENTICATOR_1, CHR_AUTHENTICATOR_1_1_SIZE, out.authenticator_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, out.authorizer_table));
+  CHRONIK_RETURN_IF_ERROR(read(CHR_LINK_SOURCE_1, CHR_LINK_SOURCE_1_2_SIZE, out.link_source_table));
   return read(CHR_METRICS_EXPORTER_1, CHR_METRICS_EXPORTER_1_0_SIZE, out.metrics_exporter_table);
 }
 
@@ -192,7 +193,7 @@ Status ReadInterfaces(LoadedPlugin& out) {
 
 std::string SpokenInterfaces() {
   return CHR_LOG_STORE_1 ", " CHR_TRANSPORT_1 ", " CHR_DISCOVERY_1 ", " CHR_SNAPSHOT_SINK_1 ", " CHR_METRICS_EXPORTER_1
-                         ", " CHR_AUTHENTICATOR_1 ", " CHR_AUTHORIZER_1;
+                         ", " CHR_AUTHENTICATOR_1 ", " CHR_AUTHORIZER_1 ", " CHR_LINK_SOURCE_1;
 }
 
 Result<LoadedPluginPtr> ReadDescriptor(const fs::path& file, const chr_plugin* raw) {
@@ -259,6 +260,10 @@ Result<chr_authenticator> LoadedPlugin::authenticator() const {
 
 Result<chr_authorizer> LoadedPlugin::authorizer() const {
   return Offer(authorizer_table, CHR_AUTHORIZER_1, "authorizer", "authorizer");
+}
+
+Result<chr_link_source> LoadedPlugin::link_source() const {
+  return Offer(link_source_table, CHR_LINK_SOURCE_1, "link source", "link_source");
 }
 
 }  // namespace chronik::host

@@ -56,6 +56,7 @@ struct LoadedPlugin {
   std::optional<chr_metrics_exporter> metrics_exporter_table;
   std::optional<chr_authenticator> authenticator_table;
   std::optional<chr_authorizer> authorizer_table;
+  std::optional<chr_link_source> link_source_table;
 
   // The same with an error that says what the plugin is instead.
   Result<chr_log_store> log_store() const;
@@ -65,6 +66,7 @@ struct LoadedPlugin {
   Result<chr_metrics_exporter> metrics_exporter() const;
   Result<chr_authenticator> authenticator() const;
   Result<chr_authorizer> authorizer() const;
+  Result<chr_link_source> link_source() const;
 
  private:
   template <class T>

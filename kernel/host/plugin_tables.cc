@@ -89,4 +89,14 @@ const char* MissingSlot(const chr_authenticator& t) { return t.authenticate == n
 
 const char* MissingSlot(const chr_authorizer& t) { return t.authorize == nullptr ? "authorize" : nullptr; }
 
+const char* MissingSlot(const chr_link_source& t) {
+  return FirstMissing({
+      {t.open != nullptr, "open"},
+      {t.describe != nullptr, "describe"},
+      {t.fetch != nullptr, "fetch"},
+      {t.interrupt != nullptr, "interrupt"},
+      {t.close != nullptr, "close"},
+  });
+}
+
 }  // namespace chronik::host

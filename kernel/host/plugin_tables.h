@@ -15,5 +15,6 @@ const char* MissingSlot(const chr_snapshot_sink& table);
 const char* MissingSlot(const chr_metrics_exporter& table);
 const char* MissingSlot(const chr_authenticator& table);
 const char* MissingSlot(const chr_authorizer& table);
+const char* MissingSlot(const chr_link_source& table);
 
 }  // namespace chronik::host

@@ -283,3 +283,10 @@ endfunction()
 
 # tests/sdk/plugin_check_test.py runs both kits on each of its faults.
 chronik_plugin(faulty_auth SOURCES test/faulty_auth.cc LIBS Threads::Threads DIR ${CHRONIK_TEST_DIR}/faulty_auth)
+
+# --- link sources: chronik-link-source-conformance --plugin my_source.so --source HOST:PORT --topic NAME ---
+chronik_executable(chronik-link-source-conformance
+  SOURCES ${_auth_common} link_source/contract_test.cc
+  LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
+  INSTALL sdk GTEST)
+add_dependencies(chronik-plugin-check chronik-link-source-conformance)

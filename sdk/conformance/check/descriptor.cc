@@ -49,6 +49,7 @@ const Interface kInterfaces[] = {
     {CHR_METRICS_EXPORTER_1, CHR_METRICS_EXPORTER_1_0_SIZE, {offsetof(chr_metrics_exporter, flush)}},
     {CHR_AUTHENTICATOR_1, CHR_AUTHENTICATOR_1_1_SIZE, {}},
     {CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, {}},
+    {CHR_LINK_SOURCE_1, CHR_LINK_SOURCE_1_2_SIZE, {}},
 };
 
 constexpr std::string_view kLower = "abcdefghijklmnopqrstuvwxyz0123456789";

@@ -65,6 +65,15 @@ Kit AuthenticatorKit() {
            {"Stop", "AN-4"}}};
 }
 
+Kit LinkSourceKit() {
+  return {CHR_LINK_SOURCE_1,
+          "chronik-link-source-conformance",
+          "link source",
+          "",
+          false,
+          {{"Reading", "LK-2 LK-3 LK-4 LK-5"}, {"Sessions", "LK-1 LK-6"}}};
+}
+
 Kit AuthorizerKit() {
   return {CHR_AUTHORIZER_1,
           "chronik-authorizer-conformance",
@@ -143,6 +152,7 @@ const std::vector<Kit>& Kits() {
       MetricsExporterKit(),
       AuthenticatorKit(),
       AuthorizerKit(),
+      LinkSourceKit(),
   };
   return kits;
 }
