@@ -18,16 +18,17 @@ chronik_folders(
   kernel/base kernel/config kernel/records kernel/protocol kernel/raft kernel/metadata
   kernel/share kernel/groups
   kernel/txn kernel/security
-  kernel/archive kernel/model kernel/health kernel/planner kernel/membership
+  kernel/archive kernel/model kernel/health kernel/planner kernel/membership kernel/link
   kernel/host kernel/log kernel/stores kernel/sink kernel/replica kernel/cluster kernel/restore
-  kernel/partition kernel/controller kernel/queues kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
+  kernel/partition kernel/controller kernel/queues kernel/linking
+  kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
   kernel/admin kernel/main
   plugins/log_memory plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp
   plugins/transport_thrift plugins/transport_common
   plugins/discovery_dns plugins/discovery_static plugins/registry plugins/discovery_etcd plugins/discovery_consul
   plugins/snapshot_local plugins/snapshot_s3
   sdk/conformance sdk/examples
-  tools tests)
+  tools plugins/link_kafka tests)
 
 # plugins/log_rocksdb is a project of its own. This target is never built; it tells clang-tidy and editors the flags.
 if(TARGET chronik_sdk)

@@ -11,6 +11,7 @@
 #include "kernel/admin/datacenter_routes.h"
 #include "kernel/admin/errors.h"
 #include "kernel/admin/health.h"
+#include "kernel/admin/link_routes.h"
 #include "kernel/admin/render.h"
 #include "kernel/admin/store_routes.h"
 #include "kernel/admin/uri.h"
@@ -84,6 +85,13 @@ const std::vector<Api::Route>& Api::Routes() {
       {"GET", "/v1/stores", &Api::Forward<&ListStores>},
       {"POST", "/v1/stores/drain", &Api::Forward<&DrainStore>},
       {"POST", "/v1/stores/replace", &Api::Forward<&ReplaceStore>},
+      {"GET", "/v1/links", &Api::Forward<&ListLinks>},
+      {"POST", "/v1/links/check", &Api::Forward<&CheckLink>},
+      {"POST", "/v1/links/create", &Api::Forward<&CreateLink>},
+      {"POST", "/v1/links/pause", &Api::Forward<&PauseLink>},
+      {"POST", "/v1/links/resume", &Api::Forward<&ResumeLink>},
+      {"POST", "/v1/links/promote", &Api::Forward<&PromoteLink>},
+      {"POST", "/v1/links/delete", &Api::Forward<&DeleteLink>},
       {"GET", "/v1/users", &Api::Forward<&ListUsers>},
       {"POST", "/v1/users/create", &Api::Forward<&CreateUser>, kSecretBody},
       {"POST", "/v1/users/set-password", &Api::Forward<&SetPassword>, kSecretBody},

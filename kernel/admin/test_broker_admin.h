@@ -2,6 +2,7 @@
 // A broker as the endpoint's tests need it: it answers what it was told to, or is stuck.
 #pragma once
 
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,6 +47,7 @@ class TestBrokerAdmin final : public broker::Admin {
   void DescribeStores(Callback<model::StoreReports> done) override { done({}); }
   void SetStoreDraining(const std::string&, bool, Callback<Status> done) override { done(left); }
   void ReplaceStore(const std::string&, bool, Callback<Status> done) override { done(left); }
+  link::Admin& links() override { throw std::logic_error("links are tested with real brokers"); }
   void FinalizeUpgrade(std::chrono::milliseconds, Callback<Status> done) override {
     asked = "finalize";
     done(left);

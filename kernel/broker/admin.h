@@ -16,6 +16,7 @@
 #include "kernel/base/async.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
+#include "kernel/link/admin.h"
 #include "kernel/metadata/image.h"
 #include "kernel/model/balance.h"
 #include "kernel/model/reports.h"
@@ -88,6 +89,8 @@ class Admin {
   // Gives up the replicas of an offline store, which are then copied from their leaders, and takes its present disk
   // into use. kPolicyViolation without `accept_loss` if that may lose records.
   virtual void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) = 0;
+  virtual link::Admin& links() = 0;
+
   // The metadata with everything that was committed before the call.
   virtual void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) = 0;
   // Changes users or ACLs. kUnsupportedVersion below cluster version 2.

@@ -15,8 +15,11 @@ class AdminService final : public Admin {
   using LeaderCallback = Callback<Result<model::LeaderInfo>>;
 
   // `groups` is the router of shard 0.
-  AdminService(controller::Controller& controller, GroupRouter& groups)
-      : controller_(controller), executor_(controller.context().executor), groups_(controller.context(), groups) {}
+  AdminService(controller::Controller& controller, GroupRouter& groups, link::Admin& links)
+      : controller_(controller),
+        executor_(controller.context().executor),
+        groups_(controller.context(), groups),
+        links_(links) {}
 
   void DescribeCluster(Callback<model::ClusterReport> done) override;
   void DescribeConfirmedCluster(Callback<model::ClusterReport> done) override;
@@ -45,6 +48,7 @@ class AdminService final : public Admin {
   void DescribeStores(Callback<model::StoreReports> done) override;
   void SetStoreDraining(const std::string& name, bool draining, Callback<Status> done) override;
   void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
+  link::Admin& links() override { return links_; }
   void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override;
   void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override;
 
@@ -52,6 +56,7 @@ class AdminService final : public Admin {
   controller::Controller& controller_;
   Executor& executor_;
   GroupReporter groups_;
+  link::Admin& links_;
 };
 
 }  // namespace chronik::broker

@@ -8,6 +8,7 @@
 #include "kernel/broker/shard_control_plane.h"
 #include "kernel/broker/shard_coordinators.h"
 #include "kernel/broker/shard_data_plane.h"
+#include "kernel/linking/link_service.h"
 #include "kernel/partition/partition_listeners.h"
 #include "kernel/queues/order_channel.h"
 #include "kernel/queues/queues.h"
@@ -25,6 +26,14 @@ ShardStates MakeShards(const model::Settings& settings, const std::vector<Execut
     shards.push_back(std::make_unique<partition::ShardState>(ShardId(shards.size()), *executor, settings, limits));
   }
   return shards;
+}
+
+linking::Coordinators CoordinatorsOf(GroupRouter& router) {
+  return {[&router](auto done) { router.PrepareGroups(std::move(done)); },
+          [&router](const std::string& group) { return router.CoordinatorOf(group); },
+          [&router](const groups::OffsetCommit& commit, auto done) {
+            router.AskGroup(commit.group, commit, std::move(done));
+          }};
 }
 
 }  // namespace
@@ -61,6 +70,7 @@ struct BrokerNode::Parts {
   queues::OrderChannel share_orders{queues};
   coordinator::Coordinators coordinators;
   std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
+  std::unique_ptr<linking::LinkService> links;
   std::unique_ptr<AdminService> admin;
   Executor& home = *environment.shards.front();
 };
@@ -71,6 +81,7 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
   p.environment.findings = [&p, of_process = std::move(p.environment.findings)] {
     std::vector<model::Finding> all = of_process ? of_process() : std::vector<model::Finding>();
     if (auto finding = p.queues.letters().finding()) all.push_back(*std::move(finding));
+    std::ranges::move(p.links->Findings(), std::back_inserter(all));
     return all;
   };
   p.listeners.Add(p.queues);
@@ -96,7 +107,10 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
             .archive_monitor = p.archive_monitor}));
     p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, p.queues, shard->id));
   }
-  p.admin = std::make_unique<AdminService>(p.controller, p.interfaces.front()->coordinators);
+  GroupRouter& groups = p.interfaces.front()->coordinators;
+  p.links = std::make_unique<linking::LinkService>(p.controller, CoordinatorsOf(groups));
+  p.listeners.Add(*p.links);
+  p.admin = std::make_unique<AdminService>(p.controller, groups, *p.links);
 }
 
 BrokerNode::~BrokerNode() = default;
@@ -157,6 +171,7 @@ void BrokerNode::Stop(Task done) {
     const auto stopped = std::make_shared<Gather<bool>>(
         p.shards.size() + 1,
         [&p, done = std::move(done)](const auto&) mutable { p.environment.control->Post(std::move(done)); });
+    p.links->Stop();
     p.controller.Stop([slot = stopped->Slot(p.shards.size())]() mutable { slot(true); });
     for (size_t i = 0; i < p.shards.size(); ++i) {
       CallOn(p.shards[i]->executor, p.home, stopped->Slot(i), [&p, i](auto answer) {

@@ -42,6 +42,8 @@ enum class Method : uint8_t {
   kPing = 15,            // to any node, as part of that
   kSyncShares = 16,      // to the leader of partitions, by the coordinator of a share group
   kWriteDeadLetters = 17,  // to the leader of a dead-letter partition
+  kLinkReports = 18,       // to any node, for the linked partitions that it leads
+  kLinkOffsets = 19,       // to the coordinator of a group whose offsets a link copies
 };
 
 enum class Topic : uint8_t {

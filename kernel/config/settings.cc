@@ -189,6 +189,7 @@ Settings MakeSettings(const Config& config) {
   settings.snapshot_sink = MakePluginSettings(config, "snapshot_sink");
   settings.authenticator = MakePluginSettings(config, "authenticator");
   settings.authorizer = MakePluginSettings(config, "authorizer");
+  settings.link_source = MakePluginSettings(config, "link_source");
   settings.security = MakeSecuritySettings(config);
   settings.allow_volatile_log_store = config.Get<bool>("plugins.allow_volatile_log_store");
   settings.allow_ld_env = config.Get<bool>("plugins.allow_ld_env");

@@ -174,6 +174,7 @@ struct Settings {
   PluginSettings snapshot_sink;
   PluginSettings authenticator;
   PluginSettings authorizer;
+  PluginSettings link_source;
   bool allow_volatile_log_store = false;
   bool allow_ld_env = false;
   std::string plugin_checks;  // "auto", "off", "report" or "full"

@@ -216,6 +216,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   peers_.OnImage(*before, *image);
   decommissioner_.OnImage(*before, *image);
   stores_.OnImage();
+  if (context_.on_image) context_.on_image(*image);
   throttles_.OnImage(effect);
   balancer_.OnImage(effect);
   lags_.OnImage();

@@ -15,6 +15,7 @@
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
 #include "kernel/main/glog_sink.h"
+#include "kernel/main/link_session.h"
 #include "kernel/main/node_impl.h"
 
 namespace chronik::main {
@@ -136,7 +137,7 @@ void Node::Impl::StartThreads() {
   std::vector<Executor*> beating;
   for (const auto& shard : shards) beating.push_back(shard.get());
   heartbeat = std::make_unique<Heartbeat>(*control, std::move(beating));
-  heartbeat_timer = tasks.Schedule(kBeatEvery, kBeatEvery, [this] { heartbeat->Beat(); });
+  liveness_timers.emplace_back() = tasks.Schedule(kBeatEvery, kBeatEvery, [this] { heartbeat->Beat(); });
   constexpr std::chrono::hours kDay{24};
   tasks.Schedule(kDay, kDay, [log = setup.settings.log] { RemoveOldLogs(log); });
   services.clock = control.get();
@@ -252,6 +253,10 @@ Status Node::Impl::MakeBroker() {
     settings.shown["log.dirs"] += "," + environment.other_stores.emplace_back(other->options()).directory;
   environment.sink = sink.get();
   for (const auto& worker : archive_workers) environment.archive_workers.push_back(worker.get());
+  environment.open_source = [this](const metadata::Link& link) {
+    return std::make_unique<LinkSession>(*link_plugin, *shards.front(), link);
+  };
+  environment.link_bytes = resources.link_bytes;
   environment.random_id = &RandomTopicId;
   environment.random_seed = [](GroupId) { return RandomValue<uint64_t>() | 1; };
   environment.on_fatal = [this](const Error& error) {
@@ -373,7 +378,7 @@ void Node::Impl::NotifyReady() {
   notifier.Send("READY=1\nSTATUS=Serving Kafka clients at " + BoundListeners().front().listen.ToString());
   const std::optional<Duration> interval = notifier.watchdog_interval();
   if (!interval) return;
-  watchdog_timer = tasks.Schedule(*interval, *interval, [this] {
+  liveness_timers.emplace_back() = tasks.Schedule(*interval, *interval, [this] {
     if (Health(CHR_HEALTH_LIVE).first) notifier.Send("WATCHDOG=1");
   });
 }
@@ -482,6 +487,7 @@ bool Node::Stop() {
   }
   if (n.transport) n.broker->links()->Detach();
   n.transport.Stop();
+  n.link_plugin.reset();
   n.sink_plugin.Stop(kSinkStop);
   for (const auto& worker : n.archive_workers) worker->Stop();
   for (const auto& other : n.other_stores) other->BeginStop();

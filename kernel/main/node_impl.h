@@ -36,6 +36,7 @@
 #include "kernel/main/credential_files.h"
 #include "kernel/main/heartbeat.h"
 #include "kernel/main/identity.h"
+#include "kernel/main/link_plugin.h"
 #include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
 #include "kernel/main/other_store.h"
@@ -61,8 +62,7 @@ struct Node::Impl {
     CHRONIK_CHECK(stop_event >= 0 && started_event >= 0) << "eventfd failed";
   }
   ~Impl() {
-    tasks.Cancel(watchdog_timer);
-    tasks.Cancel(heartbeat_timer);
+    for (const uint64_t timer : liveness_timers) tasks.Cancel(timer);
     tasks.Cancel(certificate_timer);
     tasks.Cancel(dependency_timer);
     ::close(stop_event);
@@ -80,7 +80,7 @@ struct Node::Impl {
   std::atomic<uint64_t> farewell{0};  // the timer that ends service then
 
   const ServiceNotifier notifier;
-  uint64_t watchdog_timer = 0;
+  std::vector<uint64_t> liveness_timers;  // of the heartbeat and of systemd's watchdog
   host::MetricsRegistry metrics;
   host::TaskPool tasks;
   std::atomic<uint32_t> stored_version{0};  // for plugins
@@ -88,7 +88,6 @@ struct Node::Impl {
   std::vector<std::unique_ptr<server::Shard>> shards;
   std::unique_ptr<server::Shard> control;  // may block
   std::unique_ptr<Heartbeat> heartbeat;    // of the shards
-  uint64_t heartbeat_timer = 0;
   // The slots come before their users, which may hold buffers that a contract layer has lent. Stop empties them.
   host::PluginSlot<chr_metrics_exporter, host::ContractMetricsExporter> exporter;
   host::PluginSlot<chr_transport, host::ContractTransport> transport;
@@ -105,6 +104,7 @@ struct Node::Impl {
   std::vector<std::unique_ptr<OtherStore>> other_stores;
   std::unique_ptr<sink::PluginSink> sink;
   std::vector<std::unique_ptr<server::Shard>> archive_workers;
+  std::unique_ptr<LinkPlugin> link_plugin = std::make_unique<LinkPlugin>(setup, services);
   std::unique_ptr<ClientSecurity> security;
   NamedListeners listeners;
   uint64_t certificate_timer = 0;

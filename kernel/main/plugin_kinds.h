@@ -43,6 +43,8 @@ inline constexpr auto kPluginKinds = std::to_array<PluginKind>({
      false, EX_SOFTWARE},
     {"authorizer", CHR_AUTHORIZER_1, &config::Settings::authorizer, Offers<&host::LoadedPlugin::authorizer>, false,
      EX_SOFTWARE},
+    {"link_source", CHR_LINK_SOURCE_1, &config::Settings::link_source, Offers<&host::LoadedPlugin::link_source>, false,
+     0},
 });
 
 inline const PluginKind& KindNamed(std::string_view name) {

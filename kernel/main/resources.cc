@@ -54,6 +54,7 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   resources.lobby_bytes = std::min(64 * kMiB * resources.shards, budget / 8);
   resources.producer_bytes = budget / 8;
   resources.fetch_session_bytes = budget / 16;
+  resources.link_bytes = std::min(32 * kMiB, budget / 16);
   resources.share_bytes = budget / 16;
   resources.group_bytes = budget / 2;
   resources.cleaner_bytes = std::min(settings.log_cleaner_dedupe_buffer_bytes, budget / 8);

@@ -22,6 +22,7 @@ struct Resources {
   uint64_t read_bytes = 0;       // reads from the log store in progress
   uint64_t archive_bytes = 0;    // blocks read from the snapshot sink, and read ahead
   uint64_t peer_bytes = 0;       // messages of other nodes not yet handled
+  uint64_t link_bytes = 0;       // records that links have fetched, until they are committed
   uint64_t lobby_bytes = 0;      // connections in TLS or SASL
   uint64_t producer_bytes = 0;   // the state of idempotent producers
   uint64_t fetch_session_bytes = 0;

@@ -149,10 +149,10 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
     return Error{ErrorCode::kConfig, "--restore-skip-damaged needs --restore or --restore-from"};
   if (command_line.restore && !plugins.contains("snapshot_sink"))
     return Error{ErrorCode::kConfig, "plugins.snapshot_sink.plugin: --restore needs the sink that holds the archive"};
-  return Setup{*std::move(config),      std::move(settings),
-               std::move(plugins),      command_line.highest_cluster_version,
-               command_line.restore,    command_line.restore_skips_damage,
-               std::move(store_plugins)};
+  return Setup{*std::move(config),       std::move(settings),
+               std::move(plugins),       command_line.highest_cluster_version,
+               command_line.restore,     command_line.restore_skips_damage,
+               std::move(store_plugins), rules};
 }
 
 host::OptionValues ToOptionValues(const config::PluginSettings& settings) {

@@ -23,6 +23,7 @@ struct Setup {
   std::optional<std::string> restore = {};               // see CommandLine
   bool restore_skips_damage = false;
   std::vector<host::LoadedPluginPtr> store_plugins = {};  // by settings.stores
+  host::LoadRules rules = {};                             // for a plugin that is loaded on demand
 };
 
 // Reads files and environment, loads the plugins they name, checks all of it. The error holds every problem, one a

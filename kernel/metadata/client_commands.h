@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The metadata commands that concern clients: their users, ACLs and quotas, and the configs of their groups.
+// The metadata commands that concern clients: their users, ACLs and quotas, the configs of their groups, and links.
 #pragma once
 
 #include <compare>
@@ -71,6 +71,13 @@ struct ChangeGroupConfigs {
   friend bool operator==(const ChangeGroupConfigs&, const ChangeGroupConfigs&) = default;
 };
 
-using ClientCommand = std::variant<ChangeAcls, ChangeUser, ChangeQuotas, ChangeGroupConfigs>;
+// See link.h.
+struct ChangeLink {
+  std::string name;
+  std::map<std::string, std::optional<std::string>> values;
+  friend bool operator==(const ChangeLink&, const ChangeLink&) = default;
+};
+
+using ClientCommand = std::variant<ChangeAcls, ChangeUser, ChangeQuotas, ChangeGroupConfigs, ChangeLink>;
 
 }  // namespace chronik::metadata

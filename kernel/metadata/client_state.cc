@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kernel/metadata/client_wire.h"
+#include "kernel/metadata/link.h"
 
 namespace chronik::metadata {
 namespace {
@@ -53,6 +54,10 @@ struct ClientApplier {
   Status operator()(const ChangeGroupConfigs& c) const {
     return ChangeEntry(state.group_configs, c.group, c.configs, "groups with configs");
   }
+  Status operator()(const ChangeLink& c) const {
+    CHRONIK_RETURN_IF_ERROR(CheckLinkChange(state.links.Find(c.name), c));
+    return ChangeEntry(state.links, c.name, c.values, "links");
+  }
 };
 
 template <class Change, class Entries>
@@ -76,6 +81,7 @@ std::vector<ClientCommand> ClientState::AsCommands() const {
   AddCommands<ChangeUser>(users, commands);
   AddCommands<ChangeQuotas>(quotas, commands);
   AddCommands<ChangeGroupConfigs>(group_configs, commands);
+  AddCommands<ChangeLink>(links, commands);
   return commands;
 }
 

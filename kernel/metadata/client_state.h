@@ -33,6 +33,7 @@ struct ClientState {
   SortedMap<std::string, std::string> user_origins;
   SortedMap<QuotaEntity, Quotas> quotas;
   SortedMap<std::string, std::map<std::string, std::string>> group_configs;
+  SortedMap<std::string, std::map<std::string, std::string>> links;
 };
 
 }  // namespace chronik::metadata

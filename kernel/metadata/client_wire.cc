@@ -12,7 +12,7 @@ namespace chronik::metadata {
 namespace {
 
 // Stored: numbers are never reused.
-enum class ClientCommandType : uint8_t { kAcls = 1, kUser = 2, kQuotas = 3, kGroupConfigs = 4 };
+enum class ClientCommandType : uint8_t { kAcls = 1, kUser = 2, kQuotas = 3, kGroupConfigs = 4, kLink = 5 };
 
 constexpr size_t kMinAclBytes = 3 * sizeof(uint32_t) + 4;
 
@@ -53,6 +53,7 @@ struct ClientWriter {
     PutAll(ClientCommandType::kQuotas, c.entity.user, c.entity.client, c.entity.ip, c.rates);
   }
   void operator()(const ChangeGroupConfigs& c) const { PutAll(ClientCommandType::kGroupConfigs, c.group, c.configs); }
+  void operator()(const ChangeLink& c) const { PutAll(ClientCommandType::kLink, c.name, c.values); }
 };
 
 template <class Enum>
@@ -128,6 +129,7 @@ ClientCommand TakeClientCommand(WireReader* in) {
       return ChangeQuotas{{TakeQuotaName(in), TakeQuotaName(in), TakeQuotaName(in)},
                           TakeChanges(in, TakeQuotaKind, TakeRate)};
     case ClientCommandType::kGroupConfigs: return ChangeGroupConfigs{TakeName(in), TakeChanges(in, TakeName, TakeName)};
+    case ClientCommandType::kLink: return ChangeLink{TakeName(in), TakeChanges(in, TakeName, TakeName)};
   }
   in->Fail();
   return {};

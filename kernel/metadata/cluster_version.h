@@ -26,6 +26,7 @@ inline constexpr ClusterVersion kPlacementVersion = 3;     // leaders by traffic
 inline constexpr ClusterVersion kCleanerBackoffVersion = 3;  // older nodes would ignore the dynamic config
 inline constexpr ClusterVersion kStoresVersion = 3;          // several log stores on a node
 inline constexpr ClusterVersion kShareVersion = 3;           // share groups
+inline constexpr ClusterVersion kLinkVersion = 3;            // links to other clusters
 inline constexpr ClusterVersion kNewestClusterVersion = 3;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/link.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/share_config.h"
 
@@ -127,6 +128,7 @@ ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change)
     std::string& value = after.try_emplace(list.name, list.unset).first->second;
     value = ChangeConfigList(value, list.items, list.remove);
   }
+  KeepTopicLink(before, after);
   return after;
 }
 
@@ -163,6 +165,9 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   ReadInteger(configs, "compression.gzip.level", &settings.gzip_level);
   ReadInteger(configs, "compression.lz4.level", &settings.lz4_level);
   ReadInteger(configs, "compression.zstd.level", &settings.zstd_level);
+  settings.link = TopicLinkOf(configs).phase;
+  // The log start follows that of the source.
+  if (IsReadOnly(settings.link)) settings.retention_ms = settings.retention_bytes = -1;
   return settings;
 }
 

@@ -11,6 +11,7 @@
 
 #include "kernel/base/result.h"
 #include "kernel/metadata/command.h"
+#include "kernel/metadata/link_phase.h"
 
 namespace chronik::metadata {
 
@@ -90,6 +91,7 @@ struct TopicSettings {
   int32_t gzip_level = -1;  // zlib's own default
   int32_t lz4_level = 9;
   int32_t zstd_level = 3;
+  LinkPhase link = LinkPhase::kNone;
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -22,6 +23,7 @@ struct NewTopic {
   int16_t replication_factor = -1;
   std::vector<std::vector<NodeId>> assignment;  // by partition; empty: the broker chooses
   std::vector<std::pair<std::string, std::optional<std::string>>> configs;
+  std::map<std::string, std::string> link_configs = {};  // see metadata/link.h
 };
 
 struct CreateTopicOutcome {
@@ -35,6 +37,7 @@ struct NewPartitions {
   std::string topic;
   int32_t count = 0;                            // the new total
   std::vector<std::vector<NodeId>> assignment;  // of the new ones; empty: the broker chooses
+  bool by_link = false;
 };
 
 // The values are those of IncrementalAlterConfigs.

@@ -95,7 +95,8 @@ void Partition::Apply(const log::Entry& entry) {
   retention_.OnApplied(entry);
   const auto changes = context_.state.Apply(entry, context_.executor.WallNow());
   // Only these entries can be of a newer format.
-  if (!changes.ok() && (kind == raft::EntryKind::kArchive || kind == raft::EntryKind::kShare))
+  if (!changes.ok() &&
+      (kind == raft::EntryKind::kArchive || kind == raft::EntryKind::kShare || kind == raft::EntryKind::kLink))
     return replica_.FailForGood(changes.error());
   CHRONIK_CHECK(changes.ok()) << "entry " << entry.meta.index << " of group " << context_.ref.group << ": "
                               << changes.error().message;

@@ -7,6 +7,7 @@
 #include "kernel/base/async.h"
 #include "kernel/base/mutation.h"
 #include "kernel/base/wire.h"
+#include "kernel/link/batches.h"
 #include "kernel/partition/log_start.h"
 
 namespace chronik::partition {
@@ -14,11 +15,16 @@ namespace {
 
 constexpr uint8_t kVersionWithManifest = 2;
 constexpr uint8_t kVersionWithShares = 3;
+constexpr uint8_t kVersionWithCopy = 4;
 
 }  // namespace
 
 Bytes PartitionState::Encode() const {
   WireWriter out;
+  if (copy_) {
+    out.Put(kVersionWithCopy);
+    out.PutRaw(link::EncodeCopyState(*copy_));
+  }
   if (shares_.size() > 0) {
     out.Put(kVersionWithShares);
     shares_.Encode(out);
@@ -36,6 +42,12 @@ Bytes PartitionState::Encode() const {
 
 Result<PartitionState> PartitionState::Decode(ByteView checkpoint) {
   PartitionState state(Offset(0));
+  if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithCopy) {
+    const auto copy = link::DecodeCopyState(head.TakeRaw(link::kCopyStateBytes));
+    if (!copy.ok()) return copy.error();
+    state.copy_ = *copy;
+    checkpoint = checkpoint.last(head.left());
+  }
   if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithShares) {
     CHRONIK_RETURN_IF_ERROR(state.shares_.Decode(head));
     checkpoint = checkpoint.last(head.left());
@@ -63,6 +75,7 @@ Result<PartitionState::Changes> PartitionState::Apply(const log::Entry& entry, W
   if (kind != raft::EntryKind::kData) producers_.Commit(entry.meta.base_offset);
   if (kind == raft::EntryKind::kArchive) return ApplyArchive(entry);
   if (kind == raft::EntryKind::kShare) CHRONIK_RETURN_IF_ERROR(shares_.Apply(entry.meta.index, entry.body));
+  if (kind == raft::EntryKind::kLink) CHRONIK_RETURN_IF_ERROR(ApplyLink(entry));
   if (kind == raft::EntryKind::kLogStart) CHRONIK_RETURN_IF_ERROR(ApplyLogStart(entry));
   if (kind == raft::EntryKind::kData) CHRONIK_RETURN_IF_ERROR(ApplyBatch(entry, now));
   return Changes{};
@@ -72,6 +85,7 @@ Status PartitionState::ApplyBatch(const log::Entry& entry, WallTime now) {
   if (entry.meta.base_offset < producers_end_) return {};  // OnAppended had it
   const auto batch = records::BatchView::Parse(entry.body);
   if (!batch.ok()) return batch.error();
+  if (copy_ && !copy_->sealed) copy_->last_batch = link::Fingerprint(*batch);
   if (batch->has_producer_id() && !CHRONIK_MUTANT(batches_of_other_leaders_are_unknown)) {
     auto known = records::ToProducerBatch(*batch, now);
     if (!known.ok()) return known.error();
@@ -81,6 +95,19 @@ Status PartitionState::ApplyBatch(const log::Entry& entry, WallTime now) {
     producers_.AppendPending(*known);
   }
   producers_end_ = entry.meta.next_offset();
+  return {};
+}
+
+// A repeated seal must not forget the producers that have written since the first.
+Status PartitionState::ApplyLink(const log::Entry& entry) {
+  const auto copy = link::DecodeCopyState(entry.body);
+  if (!copy.ok()) return copy.error();
+  if (copy_ && copy_->sealed) return {};
+  const uint32_t last_batch = copy_ ? copy_->last_batch : 0;
+  copy_ = *copy;
+  copy_->last_batch = last_batch;
+  if (copy->forgets_producers && !CHRONIK_MUTANT(promotion_keeps_copied_producers))
+    producers_ = producers_.OnlyAbortedBefore(entry.meta.base_offset);
   return {};
 }
 
@@ -125,6 +152,8 @@ PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optio
   state.producers_.TrimTransactions(log_start);
   state.shares_ = shares_;
   state.shares_.Rewind(next);
+  state.copy_ = copy_ && copy_->offset > next ? link::CopyState{next, -1, copy_->complete_at} : copy_;
+  if (state.copy_) state.copy_->last_batch = 0;
   return state;
 }
 

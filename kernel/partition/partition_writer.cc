@@ -7,6 +7,7 @@
 
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
+#include "kernel/partition/linked_log.h"
 #include "kernel/partition/stored_batch.h"
 #include "kernel/records/assign.h"
 #include "kernel/records/control.h"
@@ -88,6 +89,10 @@ void PartitionWriter::ResumeWrites() {
 void PartitionWriter::Produce(Bytes records, model::Acks acks, bool zstd_allowed,
                               const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done) {
   if (Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
+  if (const Status open = CheckOpenToClients(context_); !open.ok()) {
+    SealIfDue(context_, [](const Status&) {});
+    return done(Refusal(open.error()));
+  }
   // An awaited follower counts here only: the response still waits for enough copies.
   const auto in_sync = static_cast<int32_t>(replicas_.presumed_in_sync());
   if (acks == model::Acks::kAll && in_sync < context_.settings.min_insync_replicas) {
@@ -268,6 +273,11 @@ Result<records::SequenceCheck> PartitionWriter::CheckMarker(const model::Transac
 void PartitionWriter::WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done) {
   auto answer = [done = std::move(done)](model::ProduceOutcome outcome) mutable { done(std::move(outcome.error)); };
   if (const Status writable = replica_.writable(); !writable.ok()) return answer(Refusal(writable.error()));
+  // The transaction has no record here, and its marker would take an offset of the source.
+  if (HasOnlyCopies(context_))
+    return replica_.ReadBarrier([this, answer = std::move(answer)](const Status& leads) mutable {
+      answer(leads.ok() ? Accepted(Offset(-1), -1) : Refusal({ErrorCode::kNotLeader, "this broker was deposed"}));
+    });
   const auto check = CheckMarker(marker);
   if (!check.ok()) return RefuseSequence(check.error(), std::move(answer));
   // Also of one that changes nothing here: what an earlier coordinator answers from now on is too late.

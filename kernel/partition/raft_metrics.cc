@@ -33,6 +33,8 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kPing: return "ping";
     case cluster::Method::kSyncShares: return "sync_shares";
     case cluster::Method::kWriteDeadLetters: return "write_dead_letters";
+    case cluster::Method::kLinkReports: return "link_reports";
+    case cluster::Method::kLinkOffsets: return "link_offsets";
   }
   return "unknown";
 }

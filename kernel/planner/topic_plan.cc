@@ -165,6 +165,7 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs, image.cluster_version()));
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(command.configs, settings.archive.enabled));
   CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.configs));
+  command.configs.insert(topic.link_configs.begin(), topic.link_configs.end());
   const std::string home = metadata::HomeOf(image, command.configs);
   if (!topic.assignment.empty()) {
     CHRONIK_RETURN_IF_ERROR(CheckAssignment(image, topic.assignment, command.configs));
@@ -190,6 +191,8 @@ Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& im
                                                const model::NewPartitions& request) {
   const metadata::TopicPtr topic = image.FindTopic(request.topic);
   if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + request.topic + "'"};
+  if (!request.by_link && IsReadOnly(metadata::SettingsOf(topic->configs).link))
+    return Error{ErrorCode::kPolicyViolation, "topic '" + request.topic + "' is linked; add partitions at its source"};
   const auto present = static_cast<int32_t>(topic->partitions.size());
   if (request.count <= present || request.count > kPartitionsPerTopicMax) {
     return Error{ErrorCode::kInvalidPartitionCount, "topic '" + request.topic + "' has " + std::to_string(present) +

@@ -18,6 +18,7 @@ enum class EntryKind : uint32_t {
   kLogStart = 5,       // a new log start offset: retention and DeleteRecords are replicated decisions
   kArchive = 6,        // a change of the partition's archive (archive/manifest.h); from cluster version 2 on
   kShare = 7,          // the progress of a share group (share/progress_table.h); from cluster version 3 on
+  kLink = 8,           // the state of a copy from another cluster (link/copy_state.h); likewise
 };
 
 struct EntryId {

@@ -30,7 +30,7 @@ class PartitionRestore {
     ExpectChunks();
     for (const archive::Chunk& chunk : manifest_.chunks) CHRONIK_RETURN_IF_ERROR(RestoreChunk(chunk));
     state_.Commit(manifest_.end.offset);
-    CHRONIK_RETURN_IF_ERROR(AbortOpenTransactions());
+    CHRONIK_RETURN_IF_ERROR(EndTransactions());
     CHRONIK_RETURN_IF_ERROR(LowerGroupOffsets());
     const log::Entry start = NextEntry(raft::EntryKind::kLogStart, partition::EncodeLogStart(manifest_.start));
     CHRONIK_RETURN_IF_ERROR(StatusOf(state_.Apply(start, target_.now)));
@@ -84,13 +84,15 @@ class PartitionRestore {
     return ReadChunk(chunk, [this](std::vector<log::Entry> block) { return RestoreBlock(std::move(block)); });
   }
 
-  // Internal entries speak of the old cluster's members and objects, so they become no-ops.
+  // Most internal entries speak of the old cluster's members and objects, so they become no-ops.
   Status RestoreBlock(std::vector<log::Entry> entries) {
     uint64_t bytes = 0;
     for (log::Entry& entry : entries) {
       bytes += entry.meta.bytes;
       if (entry.meta.kind == raft::EntryKind::kData) {
         CHRONIK_RETURN_IF_ERROR(Replay(entry));
+      } else if (entry.meta.kind == raft::EntryKind::kLink && !source_.tiered) {
+        CHRONIK_RETURN_IF_ERROR(state_.Apply(entry, target_.now));
       } else {
         entry = {{entry.meta.index, entry.meta.term, entry.meta.base_offset}, -1, {}};
       }
@@ -109,6 +111,24 @@ class PartitionRestore {
       CHRONIK_RETURN_IF_ERROR(StatusOf(state_.Apply(entry, target_.now)));
     state_.Commit(entry.meta.next_offset());
     return {};
+  }
+
+  // The transactions of a copy end at its source. If the archive lacks the seal of a promoted topic, it gets a new one.
+  Status EndTransactions() {
+    const bool sealed = state_.copy() && state_.copy()->sealed;
+    if (IsCopied(source_.link) && !sealed) {
+      // The state may have gone with deleted records. A tiered log has not been read, and may hold a seal.
+      return state_.copy() || source_.tiered ? Status() : AppendCopyState({log_.end().offset});
+    }
+    CHRONIK_RETURN_IF_ERROR(AbortOpenTransactions());
+    if (source_.link == metadata::LinkPhase::kNone || sealed) return {};
+    return AppendCopyState(link::SealAt(log_.end().offset));
+  }
+
+  Status AppendCopyState(const link::CopyState& copy) {
+    const log::Entry entry = NextEntry(raft::EntryKind::kLink, link::EncodeCopyState(copy));
+    CHRONIK_RETURN_IF_ERROR(state_.Apply(entry, target_.now));
+    return log_.Append({entry});
   }
 
   Status AbortOpenTransactions() {

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "kernel/metadata/link_phase.h"
 #include "kernel/restore/group_offsets.h"
 #include "kernel/restore/log_writer.h"
 #include "kernel/restore/restore.h"
@@ -16,6 +17,7 @@ struct PartitionSource {
   GroupId group;
   bool tiered = false;              // the chunks stay where they are, and the local log begins behind them
   GroupOffsets* offsets = nullptr;  // for a partition of __consumer_offsets
+  metadata::LinkPhase link = metadata::LinkPhase::kNone;
 };
 
 // The result lacks the partition's name.

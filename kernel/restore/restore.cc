@@ -6,6 +6,7 @@
 
 #include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/image_editor.h"
+#include "kernel/metadata/link.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/metadata/topic_config.h"
@@ -39,7 +40,12 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
     }
     editor.PutTopic(std::make_shared<const metadata::Topic>(std::move(topic)));
   });
-  editor.SetClients(source.clients());
+  // A rehearsal of the restore must not put load on the sources. A link that has ended refuses the change.
+  metadata::ClientState clients = source.clients();
+  source.clients().links.ForEach([&](const std::string& name, const metadata::ConfigMap&) {
+    static_cast<void>(clients.Apply(metadata::SetLinkState(name, metadata::LinkState::kPaused)));
+  });
+  editor.SetClients(std::move(clients));
   if (const auto defaults = source.broker_configs().find(NodeId{}); defaults != source.broker_configs().end())
     editor.SetBrokerConfigs(NodeId{}, defaults->second);
   editor.RaiseNextGroupId(source.next_group_id());
@@ -53,8 +59,12 @@ Status RestoreTopic(Catalog& catalog, const std::string& source_id, const metada
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     const PartitionId partition(static_cast<int32_t>(i));
     GroupOffsets offsets(ends);
-    const PartitionSource source{catalog, source_id, topic.partitions[i].group, settings.tiered && !settings.compact,
-                                 topic.name == kOffsetsTopic ? &offsets : nullptr};
+    const PartitionSource source{catalog,
+                                 source_id,
+                                 topic.partitions[i].group,
+                                 settings.tiered && !settings.compact,
+                                 topic.name == kOffsetsTopic ? &offsets : nullptr,
+                                 settings.link};
     auto restored = RestorePartition(source, target);
     if (!restored.ok()) {
       const char* const hint = IsDamage(restored.error()) ? "; --restore-skip-damaged restores what follows" : "";

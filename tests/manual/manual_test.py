@@ -148,6 +148,19 @@ BACKUP_AND_GROWTH = [
     """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
     '[ "$(ctl 3 consume greetings)" = hello ]',
 ]
+STANDBY = section("migration", "A standby cluster")
+LINKS = [
+    *CLUSTER,
+    "KAFKA=127.0.0.9:9092; PRIMARY=$KAFKA; TMPDIR=$BASE CHRONIK_BROKER_LISTEN=$KAFKA chronikd --dev & source_pid=$!",
+    "fill() { chronikctl --timeout 120 --bootstrap $KAFKA topic create $1; seq 100 | chronikctl --bootstrap $KAFKA produce $1; }",
+    "fill clicks",
+    *section("migration", "From Apache Kafka"),
+    "seq 101 110 | ctl 1 produce clicks; expect_records 2 clicks 110; fill billing",
+    STANDBY[0],
+    "kill -9 $source_pid",
+    STANDBY[1],
+    "seq 101 110 | ctl 1 produce billing; expect_records 2 billing 110",
+]
 LOST_DISK = [
     *CLUSTER,
     *REPLACE_A_DISK,
@@ -183,7 +196,7 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
     "expect_records 2 audit 100",
 ]
 SCENARIOS = [DEPLOYMENT, SECURITY, OPERATIONS, BALANCING, ARCHIVE, DATACENTERS, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY,
-             LOST_PARTITION]
+             LOST_PARTITION, LINKS]
 
 
 def script_of(steps):
@@ -245,6 +258,9 @@ class Manual(unittest.TestCase):
 
     def test_a_restored_node_grows_into_a_cluster(self):
         self.follow(BACKUP_AND_GROWTH)
+
+    def test_a_move_and_a_standby(self):
+        self.follow(LINKS)
 
     def test_a_disk_is_replaced(self):
         self.follow(LOST_DISK)

@@ -50,9 +50,14 @@ constexpr auto kInlinePem = std::to_array<std::pair<std::string_view, std::strin
 constexpr auto kNeedlessProperties = std::to_array<std::string_view>(
     {"ssl.truststore.type", "ssl.keystore.type", "ssl.protocol", "ssl.enabled.protocols"});
 
-// The path of a file in memory that lasts as long as the process.
-std::string MemoryFile(const std::string& content) {
+// The path of a file in memory that lasts as long as `owner` or a copy of it.
+std::string MemoryFile(ClientConfig& owner, const std::string& content) {
   const int file = ::memfd_create("tls", MFD_CLOEXEC);
+  if (file >= 0)
+    owner.memory_files.emplace_back(new int(file), [](const int* open) {
+      ::close(*open);
+      delete open;
+    });
   if (file < 0 || ::write(file, content.data(), content.size()) != std::ssize(content))
     throw Failure(kFailed, std::string("cannot keep a TLS file in memory: ") + std::strerror(errno));
   return "/proc/self/fd/" + std::to_string(file);
@@ -94,7 +99,7 @@ void SetClientProperty(const Property& property, const std::string& where, Clien
   } else if (const auto other = MemberNamed(kOtherProperties, key)) {
     client.*other = property.java;
   } else if (const auto pem = MemberNamed(kInlinePem, key)) {
-    client.*pem = MemoryFile(WithPemLines(property.java));
+    client.*pem = MemoryFile(client, WithPemLines(property.java));
   } else if (key == "ssl.keystore.location") {
     client.certificate_location = client.key_location = property.java;
   } else if (key == "sasl.jaas.config") {
@@ -112,7 +117,7 @@ void ConvertTlsFiles(ClientConfig& client) {
   std::error_code ignored;
   if (!client.ca_location.empty() && !std::filesystem::is_directory(client.ca_location, ignored)) {
     const sdk::TlsObjects authorities("ssl.ca.location", client.ca_location, client.truststore_password);
-    client.ca_location = MemoryFile(sdk::ToPem(authorities.certificates()));
+    client.ca_location = MemoryFile(client, sdk::ToPem(authorities.certificates()));
   }
   if (client.certificate_location.empty()) return;
   const std::string& password = client.keystore_password.empty() ? client.key_password : client.keystore_password;
@@ -120,7 +125,7 @@ void ConvertTlsFiles(ClientConfig& client) {
   const sdk::TlsObjects keys("ssl.key.location", client.key_location, password);
   const sdk::Certificates chain = sdk::ChainOf(keys.key().get(), own.certificates());
   if (chain.empty()) throw keys.Unusable("it is not the key of the certificate");
-  client.certificate_location = client.key_location = MemoryFile(sdk::ToPem(chain, keys.key().get()));
+  client.certificate_location = client.key_location = MemoryFile(client, sdk::ToPem(chain, keys.key().get()));
 }
 
 void CheckClientConfig(const ClientConfig& client, const std::string& path) {

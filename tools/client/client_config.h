@@ -3,7 +3,9 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
+#include <vector>
 
 namespace chronik::client {
 
@@ -25,6 +27,7 @@ struct ClientConfig {
   std::string username;
   std::string password;
   std::string bootstrap_servers;
+  std::vector<std::shared_ptr<const int>> memory_files;  // the descriptors behind the locations above
 };
 
 // Failure(kUsage) names the problem and never a password. Unknown security settings are rejected; those of producers

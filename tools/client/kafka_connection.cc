@@ -19,15 +19,25 @@
 
 namespace chronik::client {
 
-KafkaConnection::KafkaConnection(std::string server, const ClientConfig& client, std::optional<Deadline> deadline)
+KafkaConnection::KafkaConnection(std::string server, const ClientConfig& client, std::optional<Deadline> deadline,
+                                 Patience patience)
     : server_(std::move(server)),
       deadline_(deadline),
+      patience_(patience),
       tls_(client.tls()),
       curl_((client.tls() ? "https://" : "http://") + server_) {
   curl_.Set(CURLOPT_PROXY, "");
   curl_.Set(CURLOPT_CONNECT_ONLY, 1L);
   curl_.Set(CURLOPT_CONNECTTIMEOUT_MS, std::max(MillisecondsLeft(), 1L));
   if (client.tls()) ConfigureTls(client);
+  if (patience.interrupted != nullptr) {
+    const curl_xferinfo_callback give_up = [](void* flag, auto...) {
+      return *static_cast<const std::atomic<bool>*>(flag) ? 1 : 0;
+    };
+    curl_.Set(CURLOPT_XFERINFOFUNCTION, give_up);
+    curl_.Set(CURLOPT_XFERINFODATA, patience.interrupted);
+    curl_.Set(CURLOPT_NOPROGRESS, 0L);
+  }
   CheckConnected(curl_easy_perform(curl_.get()));
   curl_easy_getinfo(curl_.get(), CURLINFO_ACTIVESOCKET, &socket_);
 }
@@ -138,16 +148,19 @@ size_t KafkaConnection::MovedByTls(CURLcode code, size_t bytes, short events) co
 }
 
 void KafkaConnection::Await(short events) const {
-  const long left = MillisecondsLeft();
+  constexpr long kSliceMs = 100;
   pollfd fd{socket_, events, 0};
-  if (left <= 0 || ::poll(&fd, 1, static_cast<int>(left)) == 0)
-    throw Failure(kNotReachable, "no answer in time; the outcome is unknown");
+  for (long left = MillisecondsLeft(); left > 0; left -= kSliceMs) {
+    if (patience_.interrupted != nullptr && *patience_.interrupted) break;
+    if (::poll(&fd, 1, static_cast<int>(std::min(left, kSliceMs))) != 0) return;
+  }
+  throw Failure(kNotReachable, "no answer in time; the outcome is unknown");
 }
 
 void KafkaConnection::Reject(const std::string& what) const { throw Failure(kFailed, server_ + " sent " + what); }
 
 long KafkaConnection::MillisecondsLeft() const {
-  const auto left = deadline_ ? *deadline_ - std::chrono::steady_clock::now() : std::chrono::minutes(2);
+  const auto left = deadline_ ? *deadline_ - std::chrono::steady_clock::now() : patience_.each_wait;
   return std::chrono::duration_cast<std::chrono::milliseconds>(left).count();
 }
 

@@ -5,6 +5,7 @@
 
 #include <chronik/sdk/curl_transfer.h>
 
+#include <atomic>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -24,13 +25,19 @@ Bytes EncodeRequest(const Request& request, int16_t version, int32_t correlation
   return protocol::EncodeRequestFrame({Request::kApiKey, version, correlation_id, kClientId}, request).Flatten();
 }
 
+// For a connection without a deadline.
+struct Patience {
+  std::chrono::milliseconds each_wait = std::chrono::minutes(2);
+  const std::atomic<bool>* interrupted = nullptr;  // ends all waits once it is true
+};
+
 class KafkaConnection {
  public:
   using Deadline = std::chrono::steady_clock::time_point;
 
   // Does not authenticate with SASL. Failure(kNotReachable) if there is no connection by the deadline.
-  // Without a deadline, each wait may take two minutes.
-  explicit KafkaConnection(std::string server, const ClientConfig& client = {}, std::optional<Deadline> deadline = {});
+  explicit KafkaConnection(std::string server, const ClientConfig& client = {}, std::optional<Deadline> deadline = {},
+                           Patience patience = {});
   KafkaConnection(const KafkaConnection&) = delete;
   KafkaConnection& operator=(const KafkaConnection&) = delete;
 
@@ -81,6 +88,7 @@ class KafkaConnection {
 
   const std::string server_;
   const std::optional<Deadline> deadline_;
+  const Patience patience_;
   const bool tls_;
   int32_t requests_ = 0;
   int32_t responses_ = 0;

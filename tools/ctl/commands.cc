@@ -8,6 +8,7 @@
 #include "kernel/base/version.h"
 #include "kernel/config/nearest.h"
 #include "tools/ctl/command_kinds.h"
+#include "tools/ctl/link.h"
 #include "tools/ctl/plugin.h"
 #include "tools/ctl/store.h"
 #include "tools/ctl/support.h"
@@ -396,6 +397,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddBalance(app.get(), line);
   AddDatacenters(app.get(), line);
   AddStores(app.get(), line);
+  AddLinks(app.get(), line);
   AddArchive(app.get(), line);
   AddDataCommands(app.get(), line);
   AddUsers(app.get(), line);

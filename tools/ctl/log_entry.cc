@@ -6,6 +6,7 @@
 
 #include "kernel/archive/manifest.h"
 #include "kernel/base/printable.h"
+#include "kernel/link/copy_state.h"
 #include "kernel/metadata/command.h"
 #include "kernel/raft/configuration.h"
 #include "kernel/records/record.h"
@@ -26,6 +27,7 @@ const char* KindName(raft::EntryKind kind) {
     case raft::EntryKind::kLogStart: return "log_start";
     case raft::EntryKind::kArchive: return "archive";
     case raft::EntryKind::kShare: return "share";
+    case raft::EntryKind::kLink: return "link";
   }
   return "unknown";
 }
@@ -220,6 +222,10 @@ std::optional<std::string> WhatIsDamaged(const log::Entry& entry, const Expected
   if (meta.kind == raft::EntryKind::kShare) {
     const Status readable = share::ProgressTable().Apply(meta.index, entry.body);
     if (!readable.ok()) return readable.error().message;
+  }
+  if (meta.kind == raft::EntryKind::kLink) {
+    const auto state = link::DecodeCopyState(entry.body);
+    if (!state.ok()) return state.error().message;
   }
   if (meta.kind == raft::EntryKind::kCommand && is_metadata) {
     const auto command = metadata::DecodeCommand(entry.body);

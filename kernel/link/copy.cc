@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/link/copy.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/base/mutation.h"
+#include "kernel/link/batches.h"
+
+namespace chronik::link {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr size_t kBatchesPerFetch = 2000;  // each entry costs memory beyond its bytes
+constexpr uint32_t kConfirmBytes = 64 << 10;
+constexpr int64_t kLagMax = int64_t{1} << 46;  // bounds the batches of a gap
+constexpr std::chrono::seconds kGainWindow{3};
+
+records::BatchView ViewOf(const Bytes& batch) { return *records::BatchView::Parse(batch); }
+
+milliseconds TombstoneLife(const metadata::TopicSettings& settings) {
+  return std::max<milliseconds>(milliseconds(settings.delete_retention_ms), Copy::kTombstoneLifeMin);
+}
+
+}  // namespace
+
+void Copy::OnLog(LocalLog log, WallTime now) {
+  log_ = log;
+  if (goal_ && log_.end.value >= goal_->value) {
+    reached_ = goal_->time;
+    goal_.reset();
+  }
+  if (source_end_ < Offset(0) || (last_lag_ && std::chrono::abs(now - last_lag_->time) < kGainWindow)) return;
+  const Sample lag{source_end_ - log_.end, now};
+  if (last_lag_) gain_per_second_ = (last_lag_->value - lag.value) * 1000 / (now - last_lag_->time).count();
+  last_lag_ = lag;
+}
+
+Position Copy::Next(WallTime now) {
+  asked_at_ = now;
+  asked_.offset = std::max(log_.end, source_start_);
+  const bool follows = asked_.offset == log_.end && !CHRONIK_MUTANT(link_trusts_the_source);
+  asked_.epoch = follows && log_.state ? log_.state->epoch : -1;
+  confirmed_ |= !follows || !log_.state || log_.state->last_batch == 0;
+  confirming_ = !confirmed_;
+  if (confirming_) asked_.offset = log_.end - 1;
+  asked_.max_bytes = confirmed_ ? max_bytes_ : kConfirmBytes;
+  asked_.exact_end = log_.settings.link == metadata::LinkPhase::kDraining;
+  return asked_;
+}
+
+Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& fetched, WallTime now) {
+  if (log.end != log_.end || log.state != log_.state || log.sealed() || !IsCopied(log.settings.link))
+    return std::vector<Entry>();
+  log_ = log;
+  if (!log.state && log.end > Offset(0))
+    return Error{ErrorCode::kPolicyViolation, "the log was restored without its position at the source"};
+  if (fetched.end < log.end)
+    return Error{ErrorCode::kOffsetOutOfRange, "the source was truncated, or its new leader is behind: it ends at " +
+                                                   std::to_string(fetched.end.value) + ", and the copy ends at " +
+                                                   std::to_string(log.end.value)};
+  if (fetched.start < Offset(0) || fetched.end < fetched.start || fetched.end - log.end > kLagMax)
+    return Error{ErrorCode::kOffsetOutOfRange, "the source reports impossible offsets, " +
+                                                   std::to_string(fetched.start.value) + " to " +
+                                                   std::to_string(fetched.end.value)};
+  if (confirming_) {
+    CHRONIK_RETURN_IF_ERROR(Confirm(fetched));
+    return std::vector<Entry>();
+  }
+  const Offset known_end = source_end_;
+  source_start_ = fetched.start;
+  NoteSourceEnd(fetched.end);
+  // A new leader of the source may have an earlier start, and then nothing is to be skipped.
+  if (asked_.offset != std::max(log.end, fetched.start)) return std::vector<Entry>();
+
+  auto batches = CheckBatches(fetched.batches, log.end, fetched.end, kBatchesPerFetch,
+                              static_cast<size_t>(log.settings.max_decompressed_bytes));
+  if (!batches.ok()) return batches.error();
+  if (batches->empty() && fetched.comes_first && asked_.offset < std::min(known_end, fetched.end))
+    return Error{ErrorCode::kCorruptMessage,
+                 "the source sends no whole batch at offset " + std::to_string(asked_.offset.value)};
+  CHRONIK_RETURN_IF_ERROR(CheckTombstones(*batches, now));
+  const bool too_many = batches->size() == kBatchesPerFetch;
+  max_bytes_ = too_many ? static_cast<uint32_t>(batches->back().data() - batches->front().data())
+                        : std::min(max_bytes_ + max_bytes_ / 8, kFetchBytesMax);
+
+  // The source's start may lie inside a batch, so only a batch or the source's end tells where the copy goes on.
+  Offset first = asked_.offset == fetched.end ? fetched.end : log.end;
+  if (!batches->empty()) first = std::clamp(ViewOf(batches->front()).base_offset(), log.end, asked_.offset);
+  return PlanEntries(*std::move(batches), first, now);
+}
+
+Status Copy::Confirm(const Fetched& fetched) {
+  const auto batch = records::BatchView::Parse(fetched.batches);
+  const uint32_t found = batch.ok() && batch->base_offset() < log_.end ? Fingerprint(*batch) : 0;
+  if (found != 0 && log_.state && found != log_.state->last_batch)
+    return Error{ErrorCode::kOffsetOutOfRange,
+                 "the source was truncated, and has another record at offset " + std::to_string(asked_.offset.value)};
+  confirmed_ = batch.ok() || fetched.comes_first || fetched.start >= log_.end;
+  quiet_ = false;
+  return {};
+}
+
+void Copy::NoteSourceEnd(Offset end) {
+  if (!goal_) goal_ = {end.value, asked_at_};
+  if (std::exchange(source_end_, end) != end || !asked_.exact_end || quiet_since_ > asked_at_) quiet_since_.reset();
+  if (asked_.exact_end && !quiet_since_) quiet_since_ = asked_at_;
+  quiet_ = quiet_since_ && asked_at_ - *quiet_since_ >= kQuietTime;
+}
+
+// Compaction removes a tombstone or a marker some time after the records that it concerns. A copy that has those
+// records must not be later than that.
+Status Copy::CheckTombstones(const std::vector<Bytes>& batches, WallTime now) const {
+  if (!log_.settings.compact || !log_.state || source_start_ >= log_.end) return {};
+  if (now - std::max(log_.state->complete_at, reached_.value_or(WallTime())) <= TombstoneLife(log_.settings)) return {};
+  Offset whole_end = log_.end;
+  for (const Bytes& batch : batches) whole_end = whole_end + ViewOf(batch).record_count();
+  if (batches.empty() || whole_end == ViewOf(batches.back()).next_offset()) return {};
+  return Error{ErrorCode::kPolicyViolation, "the copy is behind by more than delete.retention.ms, " +
+                                                std::to_string(log_.settings.delete_retention_ms) +
+                                                ", so the source may have removed tombstones that it lacks"};
+}
+
+// The source has deleted the records between the log's end and `first`.
+std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, WallTime now) {
+  std::vector<Entry> entries;
+  CopyState state = log_.state.value_or(CopyState());
+  Offset end = log_.end;
+  const auto store_state = [&](int32_t epoch, bool forgets_producers) {
+    const WallTime complete_at = source_start_ >= log_.end ? asked_at_ : reached_.value_or(state.complete_at);
+    entries.emplace_back(state = {end, epoch, complete_at, forgets_producers});
+  };
+  const auto skip_to = [&](Offset offset) {
+    for (; end < offset; end = end + std::min<int64_t>(offset - end, INT32_MAX))
+      entries.emplace_back(BuildGap(static_cast<int32_t>(std::min<int64_t>(offset - end, INT32_MAX))));
+  };
+
+  // The markers of open transactions may be among the deleted records.
+  const bool overtaken = first > end;
+  const bool outdated =
+      log_.settings.compact && reached_ && *reached_ - state.complete_at > TombstoneLife(log_.settings) / 4;
+  if (overtaken || !log_.state)
+    store_state(-1, overtaken);
+  else if (outdated)
+    store_state(state.epoch, false);
+  skip_to(first);
+  if (const Offset start = std::min(source_start_, overtaken ? end : log_.stable); start > log_.start) {
+    entries.emplace_back(LogStart{start});
+    store_state(state.epoch,
+                false);  // a restore has no checkpoint, and finds the state only in what is left of the log
+  }
+
+  for (Bytes& bytes : batches) {
+    const records::BatchView batch = ViewOf(bytes);
+    if (batch.partition_leader_epoch() != state.epoch) store_state(batch.partition_leader_epoch(), false);
+    // An empty batch may be a marker without its record, which replicas could not apply.
+    skip_to(batch.record_count() == 0 ? batch.next_offset() : batch.base_offset());
+    if (batch.record_count() == 0) continue;
+    end = batch.next_offset();
+    if (batch.max_timestamp() >= WallTime()) newest_record_ = std::min(batch.max_timestamp(), now);
+    entries.emplace_back(std::move(bytes));
+  }
+  return entries;
+}
+
+CopyReport Copy::Report(WallTime now) const {
+  if (log_.sealed()) return {.end = log_.end, .lag = 0, .lag_ms = 0, .sealed = true};
+  const std::optional<WallTime> as_of = std::max(reached_, newest_record_);
+  return {.end = log_.end,
+          .lag = std::max<int64_t>(source_end_ - log_.end, -1),
+          .lag_ms = as_of ? std::max<int64_t>((now - *as_of).count(), 0) : -1,
+          .gain_per_second = gain_per_second_,
+          .drained = (quiet_ && log_.stable == source_end_) || CHRONIK_MUTANT(promotion_does_not_drain)};
+}
+
+}  // namespace chronik::link

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+// The copy of one partition, as its leader decides it. Pure.
+//
+// The driver fetches at Next, commits the entries that OnFetched returns, and reports the log to OnLog. Each prefix of
+// those entries leaves a log from which any leader can go on. An offset holds the source's record or none, and the log
+// is never truncated: a fetch that does not fit fails, and is tried again.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <variant>
+#include <vector>
+
+#include "kernel/link/copy_state.h"
+#include "kernel/link/reports.h"
+#include "kernel/link/source.h"
+#include "kernel/metadata/topic_config.h"
+
+namespace chronik::link {
+
+// A partition without uncommitted records.
+struct LocalLog {
+  Offset start{0};
+  Offset stable{0};
+  Offset end{0};
+  std::optional<CopyState> state = {};
+  metadata::TopicSettings settings = {};
+
+  bool sealed() const { return state && state->sealed; }
+};
+
+struct LogStart {
+  Offset offset;
+};
+using Entry = std::variant<Bytes, CopyState, LogStart>;  // Bytes: a batch
+
+class Copy {
+ public:
+  // A partition is drained once its source has had no new record for so long.
+  static constexpr std::chrono::seconds kQuietTime{2};
+  // A shorter delete.retention.ms is treated as this one.
+  static constexpr std::chrono::minutes kTombstoneLifeMin{1};
+
+  void OnLog(LocalLog log, WallTime now);
+  // Fills in all but the partition's name.
+  Position Next(WallTime now);
+  // Checks that `log` is still the one that was fetched for.
+  Result<std::vector<Entry>> OnFetched(const LocalLog& log, const Fetched& fetched, WallTime now);
+
+  // A source that comes back from a backup may use a leader epoch twice. So after a failure, as at the beginning, the
+  // last batch is fetched again and compared.
+  void OnFailure() { confirmed_ = false; }
+  // Whether the last fetch was for that only.
+  bool confirming() const { return confirming_; }
+
+  const LocalLog& log() const { return log_; }
+  CopyReport Report(WallTime now) const;
+
+ private:
+  static constexpr uint32_t kFetchBytesMax = 8 << 20;
+  struct Sample {
+    int64_t value = 0;
+    WallTime time;
+  };
+
+  Status Confirm(const Fetched& fetched);
+  Status CheckTombstones(const std::vector<Bytes>& batches, WallTime now) const;
+  std::vector<Entry> PlanEntries(std::vector<Bytes> batches, Offset first, WallTime now);
+  void NoteSourceEnd(Offset end);
+
+  LocalLog log_;
+  Position asked_;
+  WallTime asked_at_;
+  uint32_t max_bytes_ = kFetchBytesMax;
+  Offset source_start_{0};
+  Offset source_end_{-1};
+  std::optional<Sample> goal_;       // an end of the source that the copy has yet to reach
+  std::optional<WallTime> reached_;  // the time of the last goal that it did reach
+  std::optional<WallTime> newest_record_;
+  std::optional<WallTime> quiet_since_;
+  bool quiet_ = false;
+  bool confirmed_ = false;
+  bool confirming_ = false;
+  std::optional<Sample> last_lag_;
+  int64_t gain_per_second_ = 0;
+};
+
+}  // namespace chronik::link

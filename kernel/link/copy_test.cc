@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: a copy keeps offsets, and refuses what does not continue it. Method: fetches made by hand. The swarm has
+// faults.
+#include <gtest/gtest.h>
+
+#include <gmock/gmock.h>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "kernel/base/crc32c.h"
+#include "kernel/link/batches.h"
+#include "kernel/link/copy.h"
+#include "kernel/records/assign.h"
+#include "kernel/records/builder.h"
+#include "kernel/records/control.h"
+
+namespace chronik::link {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::string At(int64_t offset, Bytes batch = records::BatchBuilder().Add({}, {}, {}).Add({}, {}, {}).Build(),
+               int32_t epoch = 3) {
+  records::AssignOffsets({batch.unsafe_mutable_data(), batch.size()}, Offset(offset), epoch);
+  return std::string(batch.text());
+}
+
+// Changes one byte, and keeps the checksum right.
+std::string With(std::string batch, size_t at, uint8_t value) {
+  batch[at] = static_cast<char>(value);
+  StoreBig<uint32_t>(reinterpret_cast<uint8_t*>(&batch[records::kCrcAt]),
+                     Crc32c(AsBytes(batch).subspan(records::kAttributesAt)));
+  return batch;
+}
+
+struct CopyTest : testing::Test {
+  // The entries as text, or the error.
+  std::string Fetch(const std::string& batches, int64_t start = 0, int64_t end = 100) {
+    copy.OnLog(log, now);
+    asked = copy.Next(now);
+    const auto entries =
+        copy.OnFetched(log, {{}, 0, Offset(start), Offset(end), Bytes::Copy(AsBytes(batches)), true}, now);
+    if (!entries.ok()) return entries.error().message;
+    std::string text;
+    for (const Entry& entry : *entries) {
+      if (const auto* const state = std::get_if<CopyState>(&entry)) {
+        log.state = *DecodeCopyState(EncodeCopyState(*state));
+        text += state->forgets_producers ? "forget " : "epoch" + std::to_string(state->epoch) + " ";
+      } else if (const auto* const moved = std::get_if<LogStart>(&entry)) {
+        text += "start" + std::to_string((log.start = moved->offset).value) + " ";
+      } else {
+        const auto batch = *records::BatchView::Parse(std::get<Bytes>(entry));
+        EXPECT_TRUE(batch.crc_matches());
+        text += (batch.record_count() == 0 ? "gap@" : "data@") + std::to_string(log.end.value) + " ";
+        log.stable = log.end = log.end + batch.last_offset_delta() + 1;
+      }
+    }
+    copy.OnLog(log, now);
+    return text;
+  }
+
+  WallTime now{1000h};
+  Copy copy;
+  Position asked;
+  LocalLog log{
+      Offset(0), Offset(10), Offset(10), CopyState{Offset(0), 3, now}, {.link = metadata::LinkPhase::kCopying}};
+};
+
+TEST_F(CopyTest, GapsAndEmptyMarkersBecomeEmptyBatches) {
+  const std::string empty_marker = With(At(12, BuildGap(1)), records::kAttributesAt + 1, 0x30);
+  EXPECT_EQ(Fetch(At(10) + empty_marker + At(20) + At(22).substr(0, 40)), "data@10 gap@12 gap@13 data@20 ");
+  EXPECT_EQ(Fetch(At(3'000'000'000, records::BuildEndMarker(ProducerId(1), 0, {}, {}), 5), 0, 4'000'000'000),
+            "epoch5 gap@22 gap@2147483669 data@3000000000 ");
+  EXPECT_EQ(copy.Next(now).epoch, 5);
+}
+
+TEST_F(CopyTest, ItFollowsALogStartInsideABatch) {
+  EXPECT_EQ(Fetch("", 31), "");
+  EXPECT_EQ(Fetch(At(30), 31), "forget gap@10 start30 epoch-1 epoch3 data@30 ");
+  EXPECT_EQ(std::pair(asked.offset.value, asked.epoch), std::pair(int64_t{31}, -1));
+  EXPECT_EQ(Fetch("", 31, 32), "start31 epoch3 ");
+}
+
+TEST_F(CopyTest, NothingIsSkippedIfTheLogStartGoesBack) {
+  Fetch("", 30);
+  EXPECT_EQ(Fetch(At(30), 0), "");
+  EXPECT_EQ(Fetch(At(10), 0), "data@10 ");
+}
+
+TEST_F(CopyTest, BadDataAppendsNothingAndNamesItsCause) {
+  std::string flipped = At(12);
+  flipped.back() ^= 1;
+  for (const auto& [bad, cause] : std::map<std::string, std::string>{
+           {flipped, "checksum"},
+           {With(At(12), records::kMagicAt, 1), "magic"},
+           {At(11), "base offset 11"},
+           {At(99), "base offset 99"},
+           {With(At(12), records::kLastOffsetDeltaAt + 3, 0), "out of order"},
+           {With(At(12), records::kAttributesAt + 1, 0x20), "no transaction"},
+           {With(At(12), records::kRecordCountAt + 3, 3), "offset 12 cannot be copied"}}) {
+    EXPECT_THAT(Fetch(At(10) + bad), testing::HasSubstr(cause));
+  }
+  EXPECT_THAT(Fetch(With(At(10), records::kBatchLengthAt, 1)), testing::HasSubstr("no whole batch"));
+  EXPECT_THAT(Fetch("", 0, 9), testing::HasSubstr("the copy ends at 10"));
+  log.state.reset();
+  EXPECT_THAT(Fetch(At(10)), testing::HasSubstr("restored"));
+  log.state = SealAt(log.end);
+  EXPECT_EQ(Fetch(At(10)), "");
+}
+
+TEST_F(CopyTest, ItGoesOnOnlyIfTheSourceStillHasItsLastBatch) {
+  const std::string last = At(8);
+  log.state = CopyState{.epoch = 3, .last_batch = Fingerprint(*records::BatchView::Parse(AsBytes(last)))};
+  EXPECT_THAT(Fetch(With(last, records::kMaxTimestampAt, 1)), testing::HasSubstr("another record at offset 9"));
+  EXPECT_EQ(Fetch(last + At(10)), "");
+  EXPECT_EQ(Fetch(At(10) + At(12), 0, 12), "data@10 ");
+  copy.OnFailure();
+  EXPECT_EQ(copy.Next(now).offset, Offset(11));
+}
+
+TEST_F(CopyTest, ALateCopyStopsWhereCompactionMayHaveRemovedTombstones) {
+  log.settings.compact = true;
+  now += 23h;
+  EXPECT_EQ(Fetch(At(11)), "gap@10 data@11 ");
+  now += 2h;
+  EXPECT_EQ(Fetch(At(13)), "data@13 ");
+  EXPECT_THAT(Fetch(At(16)), testing::HasSubstr("delete.retention.ms"));
+}
+
+TEST_F(CopyTest, ANewLeaderKnowsThatAnIdleCopyWasComplete) {
+  log.settings.compact = true;
+  for (int hours = 0; hours < 100; ++hours, now += 1h) Fetch("", 0, 10);
+  copy = {};
+  EXPECT_EQ(Fetch(At(11)), "gap@10 data@11 ");
+}
+
+TEST_F(CopyTest, ItIsDrainedWhenTheSourceRestsWithoutOpenTransactions) {
+  log.settings.link = metadata::LinkPhase::kDraining;
+  Fetch("", 0, 10);
+  now += 3s;
+  Fetch(At(10), 0, 12);
+  EXPECT_FALSE(copy.Report(now).drained);
+  now += 3s;
+  for (const int64_t stable : {10, 12}) {
+    log.stable = Offset(stable);
+    Fetch("", 0, 12);
+    EXPECT_EQ(copy.Report(now).drained, stable == 12);
+  }
+}
+
+}  // namespace
+}  // namespace chronik::link

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/link/operations.h"
+
+#include "kernel/base/regular_expression.h"
+#include "kernel/link/planner.h"
+#include "kernel/metadata/client_wire.h"
+#include "kernel/metadata/topic_name.h"
+
+namespace chronik::link {
+namespace {
+
+using Commands = std::vector<metadata::Command>;
+
+metadata::Command ToState(const metadata::Link& link, metadata::LinkState state) {
+  return metadata::ChangeClients{{metadata::SetLinkState(link.name, state)}};
+}
+
+Error NotNow(const metadata::Link& link, const std::string& why) {
+  return {ErrorCode::kPolicyViolation, "link '" + link.name + "' " + why};
+}
+
+Result<Commands> PlanPromotion(const metadata::Link& link, const Operation& operation,
+                               const metadata::MetadataImage& image) {
+  using enum metadata::LinkState;
+  const bool at_once = operation.accept_loss || link.state == kEnded;
+  if (link.state == kPaused && !at_once)
+    return NotNow(link, "is paused; resume it, or say accept_loss (--accept-loss)");
+  if (operation.topics.empty()) return Commands{ToState(link, at_once ? kEnded : kPromoting)};
+  Commands commands;
+  for (const std::string& name : operation.topics) {
+    const metadata::TopicPtr topic = image.FindTopic(name);
+    if (!topic || metadata::TopicLinkOf(topic->configs).link != link.name)
+      return Error{ErrorCode::kUnknownTopic, "link '" + link.name + "' has no topic '" + name + "'"};
+    commands.emplace_back(
+        metadata::SetLinkPhase(topic->id, at_once ? metadata::LinkPhase::kSealing : metadata::LinkPhase::kDraining));
+  }
+  return commands;
+}
+
+}  // namespace
+
+Status CheckNewLink(const metadata::Link& link, const metadata::MetadataImage& image) {
+  const auto invalid = [](std::string why) { return Error{ErrorCode::kInvalidArgument, std::move(why)}; };
+  CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), metadata::kLinkVersion, "a link"));
+  if (!metadata::ValidateTopicName(link.name).ok())
+    return invalid("'" + link.name + "' cannot name a link: use letters, digits, '.', '_' and '-'");
+  // The value is not repeated, because it may have a password in it.
+  if (!MatchesAll(*CompileExpression(R"(([\w.-]+|\[[\w:.]+\]):\d+(,([\w.-]+|\[[\w:.]+\]):\d+)*)"), link.source))
+    return invalid("the source must be HOST:PORT, or several with commas between them");
+  if (!link.credentials_file.empty() && !link.credentials_file.starts_with('/'))
+    return invalid("the source's config must be the absolute path of a file");
+  if (link.topics.empty()) return invalid("a link needs a pattern for its topics");
+  for (const std::string& pattern : {link.topics, link.exclude, link.groups}) {
+    if (const auto compiled = CompileExpression(pattern); !compiled.ok())
+      return invalid("pattern '" + pattern + "': " + compiled.error().message);
+  }
+  if (image.clients().links.size() >= kLinksMax)
+    return NotNow(link, "is one too many: a cluster has at most " + std::to_string(kLinksMax));
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckStorable(metadata::CreateLink(link)));
+  return metadata::CheckLinkChange(image.clients().links.Find(link.name), metadata::CreateLink(link));
+}
+
+Result<Commands> PlanOperation(const Operation& operation, const metadata::MetadataImage& image) {
+  using enum Operation::Kind;
+  const metadata::ConfigMap* const values = image.clients().links.Find(operation.link);
+  if (values == nullptr) return Error{ErrorCode::kNotFound, "there is no link '" + operation.link + "'"};
+  const metadata::Link link = metadata::LinkOf(operation.link, *values);
+  if (operation.kind == kPromote) return PlanPromotion(link, operation, image);
+
+  Commands commands{
+      ToState(link, operation.kind == kPause ? metadata::LinkState::kPaused : metadata::LinkState::kActive)};
+  if (operation.bytes_per_second)
+    commands.emplace_back(metadata::ChangeClients{{metadata::SetLinkRate(link.name, *operation.bytes_per_second)}});
+  for (const metadata::TopicPtr& topic : TopicsOf(image, link.name)) {
+    const metadata::LinkPhase phase = metadata::TopicLinkOf(topic->configs).phase;
+    if (operation.kind == kDelete && IsReadOnly(phase))
+      return NotNow(link, "still has topic '" + topic->name + "'; promote the link, or pause it and delete its topics");
+    if (phase == metadata::LinkPhase::kDraining)
+      commands.emplace_back(metadata::SetLinkPhase(topic->id, metadata::LinkPhase::kCopying));
+  }
+  return operation.kind == kDelete ? Commands{metadata::ChangeClients{{metadata::DeleteLink(link.name)}}} : commands;
+}
+
+}  // namespace chronik::link

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: a link follows its source's topics and offsets, and a promotion neither comes early nor goes back.
+// Method: plans and operations, applied to an image.
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "kernel/link/operations.h"
+#include "kernel/link/planner.h"
+#include "kernel/link/topic_configs.h"
+#include "kernel/metadata/apply.h"
+#include "kernel/metadata/image_editor.h"
+
+namespace chronik::link {
+namespace {
+
+using metadata::LinkPhase;
+
+struct PlannerTest : testing::Test {
+  PlannerTest() {
+    metadata::ImageEditor editor(*image);
+    editor.SetClusterVersion(metadata::kLinkVersion);
+    editor.PutTopic(
+        std::make_shared<metadata::Topic>(metadata::Topic{TopicId{{1}},
+                                                          "t",
+                                                          {{GroupId(2), {NodeId(1)}, {}}},
+                                                          metadata::ConfigsOf({"l", "id", LinkPhase::kCopying}),
+                                                          ""}));
+    image = editor.Publish();
+    EXPECT_TRUE(Apply({metadata::ChangeClients{{metadata::CreateLink({"l", "host:1"})}}}).ok());
+    source.topics["t"] = {"id", 1};
+  }
+
+  Status Apply(const std::vector<metadata::Command>& commands) {
+    for (const metadata::Command& command : commands) {
+      const auto applied = metadata::Apply(*image, command);
+      if (!applied.ok()) return applied.error();
+      image = applied->image;
+    }
+    return {};
+  }
+  bool Operate(Operation::Kind kind) {
+    const auto commands = PlanOperation({kind, "l"}, *image);
+    return commands.ok() && Apply(*commands).ok();
+  }
+  metadata::Link link() const { return metadata::LinkOf("l", *image->clients().links.Find("l")); }
+  LinkPhase phase() const { return metadata::TopicLinkOf(image->FindTopic("t")->configs).phase; }
+
+  Plan Round() {
+    EXPECT_TRUE(Apply(PlanPhases(link(), *image, reports)).ok());
+    Plan plan = planner.OnCatalog(link(), *image, source, reports, {});
+    EXPECT_TRUE(Apply(plan.commands).ok());
+    for (const auto& [group, offsets] : plan.offsets) planner.OnCommitted(group, offsets);
+    return plan;
+  }
+  LinkPhase Settle() {
+    for (int i = 0; i < 5; ++i) Round();
+    return phase();
+  }
+
+  metadata::ImagePtr image = metadata::MetadataImage::Empty();
+  Catalog source;
+  Reports reports;
+  CopyReport& report = reports.copies[GroupId(2)] = {.end = Offset(50), .drained = true};
+  Offset& committed = source.groups["g"][{"t", 0}].offset;
+  Planner planner;
+};
+
+TEST_F(PlannerTest, OffsetsAreCommittedWhenTheyChangeAndNeverPassTheCopy) {
+  committed = Offset(70);
+  EXPECT_EQ(Round().offsets.at("g").begin()->second.offset, Offset(50));
+  EXPECT_TRUE(Round().offsets.empty());
+  committed = Offset(5);
+  EXPECT_EQ(Round().offsets.at("g").begin()->second.offset, Offset(5));
+}
+
+TEST_F(PlannerTest, APromotionWaitsForEverything) {
+  ASSERT_TRUE(Operate(Operation::Kind::kPromote));
+  for (int i = 0; i < 5; ++i, ++committed) Round();
+  const auto topics = source.topics;
+  for (const auto& obstruct : std::vector<std::function<void()>>{
+           [&] { report.drained = false; }, [&] { source.problems = {"unread"}; },
+           [&] { source.topics["t"].partitions = 2; }, [&] { source.topics["t"].id = "other"; },
+           [&] { source.topics["new"] = {"new", 1}; }}) {
+    obstruct();
+    EXPECT_EQ(Settle(), LinkPhase::kDraining);
+    report.drained = true;
+    source.problems.clear();
+    source.topics = topics;
+  }
+  ASSERT_TRUE(Operate(Operation::Kind::kResume));
+  EXPECT_EQ(Settle(), LinkPhase::kCopying);
+  ASSERT_TRUE(Operate(Operation::Kind::kPromote));
+  EXPECT_EQ(Settle(), LinkPhase::kSealing);
+  EXPECT_FALSE(Operate(Operation::Kind::kResume));
+  EXPECT_FALSE(Operate(Operation::Kind::kDelete));
+  report.sealed = true;
+  EXPECT_EQ(Settle(), LinkPhase::kPromoted);
+  ASSERT_TRUE(Apply({metadata::SetLinkPhase(TopicId{{1}}, LinkPhase::kDraining)}).ok());
+  EXPECT_EQ(phase(), LinkPhase::kPromoted);
+  EXPECT_TRUE(Operate(Operation::Kind::kDelete));
+  EXPECT_EQ(image->clients().links.size(), 0U);
+}
+
+TEST_F(PlannerTest, NoClientRemovesTheLinkFromATopic) {
+  for (const bool replace : {false, true}) {
+    ASSERT_TRUE(Apply({metadata::SetTopicConfigs{TopicId{{1}}, {}, {"link.phase"}, {}, replace}}).ok());
+    EXPECT_EQ(phase(), LinkPhase::kCopying);
+  }
+}
+
+TEST(FollowConfigs, CopiesWhatConcernsTheData) {
+  std::vector<std::string> notes;
+  const Catalog::Topic source{"id",
+                              1,
+                              {{"retention.ms", {"604800000", true}},
+                               {"compression.type", {"producer", true}},
+                               {"segment.ms", {"5000"}},
+                               {"min.insync.replicas", {"3"}},
+                               {"link.phase", {"promoted"}}}};
+  const auto change = FollowConfigs("t", source, {{"compression.type", "lz4"}, {"storage.class", "fast"}}, notes);
+  EXPECT_EQ(change.set, (metadata::ConfigMap{{"retention.ms", "604800000"}, {"segment.ms", "5000"}}));
+  EXPECT_EQ(change.remove, std::vector<std::string>{"compression.type"});
+  EXPECT_EQ(notes.size(), 2U);
+}
+
+}  // namespace
+}  // namespace chronik::link

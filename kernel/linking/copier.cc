@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/linking/copier.h"
+
+#include <algorithm>
+#include <set>
+
+#include "kernel/base/gather.h"
+#include "kernel/base/printable.h"
+#include "kernel/partition/linked_log.h"
+
+namespace chronik::linking {
+namespace {
+
+constexpr std::chrono::milliseconds kSourceWait{400};
+constexpr std::chrono::milliseconds kCommitPatience{500};  // after this, a session goes on without a slow partition
+constexpr std::chrono::milliseconds kCopyRetry{200};
+constexpr std::chrono::seconds kStuckRetry{2};
+constexpr size_t kLanesMax = 256;
+
+Result<link::LocalLog> LogOf(const partition::ShardState& shard, GroupId group) {
+  const partition::Partition* const local = shard.Find(group);
+  if (local == nullptr) return Error{ErrorCode::kNotLeader, "the partition is not open on its leader"};
+  return partition::DescribeLinked(local->context());
+}
+
+struct Stepped {
+  link::Copy copy;
+  Status status;
+};
+
+// Runs on the partition's shard. Without a fetch it reads the log, and seals it if that is due.
+void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy copy,
+                 const std::optional<link::Fetched>& fetched, Callback<Stepped> done) {
+  const auto before = LogOf(shard, group);
+  if (!before.ok()) return done({copy, before.error()});
+  Result<std::vector<link::Entry>> entries = std::vector<link::Entry>();
+  if (fetched) entries = copy.OnFetched(*before, *fetched, shard.executor.WallNow());
+  if (!entries.ok()) return done({copy, entries.error()});
+  auto finish =
+      AnswerOn<Status>(shard.executor, [&shard, group, copy, done = std::move(done)](const Status& appended) mutable {
+        const auto after = LogOf(shard, group);
+        if (after.ok()) copy.OnLog(*after, shard.executor.WallNow());
+        done({copy, appended.ok() ? StatusOf(after) : appended});
+      });
+  partition::PartitionContext& partition = shard.Find(group)->context();
+  fetched ? partition::AppendLinked(partition, *std::move(entries), std::move(finish))
+          : partition::SealIfDue(partition, std::move(finish));
+}
+
+}  // namespace
+
+void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicPtr>& topics, uint64_t bytes_max) {
+  const Instant now = context_.executor.Now();
+  if (link_.bytes_per_second != link.bytes_per_second) {
+    timer_.Cancel();
+    paid_until_ = now;
+  }
+  link_ = link;
+  bytes_max_ = bytes_max;
+  for (auto& [group, slot] : slots_) slot.wanted = false;
+  for (const metadata::TopicPtr& topic : topics) {
+    const metadata::LinkPhase phase = metadata::TopicLinkOf(topic->configs).phase;
+    for (size_t i = 0; i < topic->partitions.size() && IsReadOnly(phase); ++i) {
+      const GroupId group = topic->partitions[i].group;
+      if (context_.state().leader(group).leader != context_.self()) continue;
+      Slot& slot = slots_[group];
+      const bool sealed = slot.copy && slot.copy->log().sealed();
+      const bool waits = IsCopied(phase) && (!link.copies() || (timer_.pending() && slot.problem.empty()));
+      if (!slot.topic || sealed || waits) slot.sound_at = now;
+      slot.topic = topic;
+      slot.partition = static_cast<int32_t>(i);
+      slot.wanted = true;
+      // A seal does not wait for a fetch, which may hang.
+      if (!slot.appending && !sealed && (!slot.copy || !IsCopied(phase))) Step(group, std::nullopt, [](bool) {});
+    }
+  }
+  std::erase_if(slots_,
+                [](const auto& one) { return !one.second.wanted && !one.second.fetching && !one.second.appending; });
+  std::set<link::Route> used;
+  for (const auto& [group, slot] : slots_) used.insert(slot.route);
+  std::erase_if(lanes_,
+                [&](const auto& lane) { return !lane.second.busy && !(link.copies() && used.contains(lane.first)); });
+  FetchAll();
+}
+
+bool Copier::IsDue(const Slot& slot) const {
+  return slot.wanted && !slot.fetching && !slot.appending && slot.copy && !slot.copy->log().sealed() &&
+         slot.rests_until <= context_.executor.Now();
+}
+
+void Copier::FetchAll() {
+  if (!link_.copies() || timer_.pending() || appending_bytes_ > bytes_max_ / 2) return;
+  std::map<link::Route, std::vector<GroupId>> due;
+  for (const auto& [group, slot] : slots_) {
+    if ((lanes_.size() < kLanesMax || lanes_.contains(slot.route)) && !lanes_[slot.route].busy && IsDue(slot))
+      due[slot.route].push_back(group);
+  }
+  // The plugin's response and the kernel's copy of it exist at the same time.
+  uint64_t bytes = bytes_max_ / 2;
+  if (link_.bytes_per_second > 0) bytes = std::min(bytes, static_cast<uint64_t>(link_.bytes_per_second) / 2);
+  for (auto& [route, groups] : due) Fetch(route, std::move(groups), bytes / lanes_.size() + 1);
+}
+
+// The source fills a response from the front, so the partitions that have waited longest come first.
+void Copier::Fetch(link::Route route, std::vector<GroupId> groups, uint64_t max_bytes) {
+  std::ranges::stable_sort(groups, {}, [this](GroupId group) { return slots_.at(group).served_at; });
+  link::FetchRequest request{route, static_cast<uint32_t>(max_bytes), kSourceWait};
+  for (const GroupId group : groups) {
+    Slot& slot = slots_.at(group);
+    slot.fetching = true;
+    link::Position& position = request.positions.emplace_back(slot.copy->Next(context_.executor.WallNow()));
+    position.topic = slot.topic->name;
+    position.source_id = metadata::TopicLinkOf(slot.topic->configs).source_id;
+    position.partition = slot.partition;
+  }
+  Lane& lane = lanes_.at(route);
+  if (!lane.session) lane.session = context_.environment.open_source(link_);
+  lane.busy = true;
+  lane.session->Fetch(std::move(request),
+                      Guard([this, route, groups = std::move(groups)](std::vector<link::Fetched> fetched) {
+                        OnFetched(route, groups, std::move(fetched));
+                      }));
+}
+
+void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, std::vector<link::Fetched> fetched) {
+  const Instant now = context_.executor.Now();
+  const auto committed =
+      std::make_shared<Gather<bool>>(groups.size() + 1, Guard([this, route](const std::vector<bool>&) {
+                                       lanes_.at(route).busy = false;
+                                       FetchAll();
+                                     }));
+  committed->SetDeadline(context_.executor, kCommitPatience);
+  size_t bytes = 0;
+  for (size_t i = 0; i < groups.size(); ++i) {
+    fetched[i].comes_first = bytes == 0;
+    Slot& slot = slots_.at(groups[i]);
+    slot.fetching = false;
+    slot.route = fetched[i].route;
+    bytes += fetched[i].batches.size();
+    if (const auto& error = fetched[i].error; error && (route != link::kNoRoute || slot.route == route))
+      Fail(slot, *error);
+    const bool usable = !fetched[i].error && !slot.appending && link_.copies();
+    usable ? Step(groups[i], std::move(fetched[i]), committed->Slot(i)) : committed->Put(i, false);
+  }
+  if (link_.bytes_per_second > 0 && bytes > 0) {
+    const std::chrono::duration<double> cost(static_cast<double>(bytes) / static_cast<double>(link_.bytes_per_second));
+    paid_until_ = std::max(paid_until_, now) + std::chrono::duration_cast<Duration>(cost);
+    timer_.Start(paid_until_ - now, [this] { FetchAll(); });
+  }
+  committed->Put(groups.size(), true);
+}
+
+void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<bool> done) {
+  Slot& slot = slots_.at(group);
+  const size_t bytes = fetched ? fetched->batches.size() : 0;
+  slot.appending = true;
+  appending_bytes_ += bytes;
+  auto finish = Guard([this, &slot, bytes, done = std::move(done)](const Stepped& stepped) mutable {
+    slot.appending = false;
+    appending_bytes_ -= bytes;
+    if (slot.copy && slot.copy->log().end < stepped.copy.log().end) slot.served_at = context_.executor.Now();
+    if (slot.copy || stepped.status.ok()) slot.copy = stepped.copy;
+    if (!stepped.status.ok()) {
+      Fail(slot, stepped.status.error());
+    } else if (slot.problem.empty() || !stepped.copy.confirming()) {
+      slot.problem.clear();
+      slot.sound_at = context_.executor.Now();
+    }
+    done(true);
+  });
+  const partition::ShardState& shard = context_.shards.of(group);
+  CallOn<Stepped>(shard.executor, context_.executor, std::move(finish),
+                  [&shard, group, copy = slot.copy.value_or(link::Copy()), fetched = std::move(fetched)](auto answer) {
+                    StepOnShard(shard, group, copy, fetched, std::move(answer));
+                  });
+}
+
+void Copier::Fail(Slot& slot, const Error& error) const {
+  const Instant now = context_.executor.Now();
+  slot.problem = Printable(error.message);
+  if (slot.copy) slot.copy->OnFailure();
+  slot.rests_until = now + (now - slot.sound_at < kStuckAfter ? kCopyRetry : kStuckRetry);
+}
+
+void Copier::Report(link::Reports& reports) const {
+  for (const auto& [group, slot] : slots_) {
+    if (!slot.wanted) continue;
+    link::CopyReport& report = reports.copies[group];
+    if (slot.copy) report = slot.copy->Report(context_.executor.WallNow());
+    const Duration silence = context_.executor.Now() - slot.sound_at;
+    if (!report.sealed) report.problem = slot.problem;
+    if (report.problem.empty() && silence >= kStuckAfter)
+      report.problem = slot.fetching ? "the source does not respond" : "records are not committed here";
+    report.drained &= report.problem.empty() && !slot.appending && silence < link::Copy::kQuietTime;
+  }
+}
+
+std::vector<std::string> Copier::Stuck() const {
+  link::Reports reports;
+  Report(reports);
+  std::vector<std::string> lines;
+  for (const auto& [group, report] : reports.copies) {
+    const Slot& slot = slots_.at(group);
+    if (context_.executor.Now() - slot.sound_at >= kStuckAfter)
+      lines.push_back(slot.topic->name + "-" + std::to_string(slot.partition) + ": " + report.problem);
+  }
+  return lines;
+}
+
+}  // namespace chronik::linking

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Copies the records of one link into the partitions that this node leads. Drives link::Copy.
+//
+// Each broker of the source has a session of its own, so that it can fail alone. A session fetches for all its
+// partitions, and fetches again once they have committed. Shard 0 only; batches are checked and appended on their
+// partitions' shards.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kernel/base/cancellable.h"
+#include "kernel/base/timer.h"
+#include "kernel/controller/context.h"
+#include "kernel/link/copy.h"
+
+namespace chronik::linking {
+
+// A failure that lasts so long is more than an election on either side.
+inline constexpr std::chrono::seconds kStuckAfter{10};
+
+class Copier : public Cancellable {
+ public:
+  explicit Copier(controller::Context& context) : context_(context), timer_(context.executor) {}
+
+  // Call it periodically. `bytes_max` bounds the records that are fetched and not committed.
+  void Tick(const metadata::Link& link, const std::vector<metadata::TopicPtr>& topics, uint64_t bytes_max);
+  void Report(link::Reports& reports) const;
+  // A line for each partition that is stuck.
+  std::vector<std::string> Stuck() const;
+
+ private:
+  struct Slot {
+    metadata::TopicPtr topic;
+    int32_t partition = 0;
+    std::optional<link::Copy> copy;  // empty until the log has been read
+    link::Route route = link::kNoRoute;
+    bool wanted = false;
+    bool fetching = false;
+    bool appending = false;
+    Instant rests_until;
+    Instant served_at;  // when it last got records
+    Instant sound_at;   // when it last advanced, or had nothing to do
+    std::string problem;
+  };
+  struct Lane {
+    std::unique_ptr<link::Session> session;
+    bool busy = false;
+  };
+
+  bool IsDue(const Slot& slot) const;
+  void FetchAll();
+  void Fetch(link::Route route, std::vector<GroupId> groups, uint64_t max_bytes);
+  void OnFetched(link::Route route, const std::vector<GroupId>& groups, std::vector<link::Fetched> fetched);
+  void Step(GroupId group, std::optional<link::Fetched> fetched, Callback<bool> done);
+  void Fail(Slot& slot, const Error& error) const;
+
+  controller::Context& context_;
+  Timer timer_;  // pending while the link's rate allows no fetch
+  metadata::Link link_;
+  std::map<GroupId, Slot> slots_;
+  std::map<link::Route, Lane> lanes_;
+  uint64_t bytes_max_ = 0;
+  uint64_t appending_bytes_ = 0;
+  Instant paid_until_;
+};
+
+}  // namespace chronik::linking

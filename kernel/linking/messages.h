@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// The requests between nodes for links; see cluster/rpc.h.
+#pragma once
+
+#include <string>
+
+#include "kernel/base/wire.h"
+#include "kernel/link/reports.h"
+#include "kernel/link/source.h"
+
+namespace chronik::linking {
+
+struct ReportsResponse {
+  link::Reports reports;
+};
+
+struct OffsetsRequest {
+  std::string group;
+  link::Catalog::Offsets offsets;
+};
+
+void Write(WireWriter& out, const ReportsResponse& message);
+void Read(WireReader& in, ReportsResponse& message);
+void Write(WireWriter& out, const OffsetsRequest& message);
+void Read(WireReader& in, OffsetsRequest& message);
+
+}  // namespace chronik::linking

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// The node's link source. It is loaded and started by the first call of a session. Thread-safe.
+#pragma once
+
+#include <memory>
+#include <mutex>
+
+#include "kernel/host/plugin_instance.h"
+#include "kernel/main/setup.h"
+#include "kernel/server/shard.h"
+
+namespace chronik::main {
+
+class LinkPlugin {
+ public:
+  LinkPlugin(const Setup& setup, host::HostServices& services) : setup_(setup), services_(services) {}
+  // Waits for the sessions to close, and stops the plugin.
+  ~LinkPlugin() { closer_.reset(); }
+  LinkPlugin(const LinkPlugin&) = delete;
+  LinkPlugin& operator=(const LinkPlugin&) = delete;
+
+  // May block. After an error it tries again, so a missing file can be installed while the node runs.
+  Result<const host::PluginInstance*> Instance();
+  // Runs a task that may block, for a session that ends. Shard 0 only.
+  void Close(Task task);
+
+ private:
+  const Setup& setup_;
+  host::HostServices& services_;
+  std::mutex mutex_;
+  std::unique_ptr<host::PluginInstance> instance_;
+  std::unique_ptr<server::Shard> closer_;
+};
+
+}  // namespace chronik::main

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/main/link_session.h"
+
+#include <chronik/sdk/guard.h>
+#include <atomic>
+#include <cstring>
+#include <functional>
+
+#include "kernel/main/link_listener.h"
+
+namespace chronik::main {
+namespace {
+
+Status CallSource(const std::function<chr_status(chr_error*)>& call) {
+  chr_error error{};
+  error.struct_size = sizeof error;
+  if (call(&error) >= 0) return {};
+  return Error{ErrorCode::kPlugin, {error.message, ::strnlen(error.message, sizeof error.message)}};
+}
+
+}  // namespace
+
+struct LinkSession::Worker {
+  Worker(LinkPlugin& source, metadata::Link copied) : plugin(source), link(std::move(copied)) {}
+
+  // On `thread`.
+  Status Call(const std::function<chr_status(chr_error*)>& call) {
+    const auto instance = plugin.Instance();
+    if (!instance.ok()) return instance.error();
+    if (handle == nullptr) {
+      table = *(*instance)->plugin().link_source();
+      const chr_link_settings settings{sizeof settings, 0, sdk::ToStr(link.source), sdk::ToStr(link.credentials_file),
+                                       sdk::ToStr(link.source_cluster)};
+      chr_link_session* opened = nullptr;
+      CHRONIK_RETURN_IF_ERROR(
+          CallSource([&](chr_error* error) { return table.open((*instance)->self(), &settings, &opened, error); }));
+      handle = opened;
+    }
+    return interrupted ? Error{ErrorCode::kShuttingDown, "the session has ended"} : CallSource(call);
+  }
+
+  LinkPlugin& plugin;
+  const metadata::Link link;
+  chr_link_source table{};  // set before `handle`
+  std::atomic<chr_link_session*> handle{nullptr};
+  std::atomic<bool> interrupted{false};
+  server::Shard thread{"link"};
+};
+
+LinkSession::LinkSession(LinkPlugin& plugin, Executor& home, const metadata::Link& link)
+    : home_(home), worker_(std::make_unique<Worker>(plugin, link)) {}
+
+LinkSession::~LinkSession() {
+  worker_->interrupted = true;
+  if (worker_->handle != nullptr) worker_->table.interrupt(worker_->handle);
+  LinkPlugin& plugin = worker_->plugin;
+  plugin.Close([worker = std::move(worker_)] {
+    worker->thread.Stop();
+    if (worker->handle != nullptr) worker->table.close(worker->handle);
+  });
+}
+
+void LinkSession::Fetch(link::FetchRequest request, Callback<std::vector<link::Fetched>> done) {
+  CallOn(worker_->thread, home_, std::move(done), [&worker = *worker_, request = std::move(request)](auto answer) {
+    std::vector<chr_link_position> positions;
+    positions.reserve(request.positions.size());
+    for (const link::Position& at : request.positions)
+      positions.push_back({sdk::ToStr(at.topic), sdk::ToStr(at.source_id), at.offset.value, at.partition, at.epoch,
+                           at.max_bytes, at.exact_end ? CHR_LINK_EXACT_END : 0});
+    const chr_link_fetch fetch{sizeof fetch,      request.route,
+                               request.max_bytes, static_cast<uint32_t>(request.max_wait.count()),
+                               positions.data(),  positions.size()};
+    LinkListener listener(positions.size());
+    const chr_link_listener table = listener.table();
+    const Status status =
+        worker.Call([&](chr_error* error) { return worker.table.fetch(worker.handle, &fetch, &table, error); });
+    answer(status.ok() ? listener.TakeFetched() : std::vector<link::Fetched>(positions.size(), {status.error()}));
+  });
+}
+
+void LinkSession::Describe(Callback<Result<link::Catalog>> done) {
+  CallOn(worker_->thread, home_, std::move(done), [&worker = *worker_](auto answer) {
+    const uint32_t parts = (worker.link.groups.empty() ? 0 : CHR_LINK_GROUPS) | (worker.link.acls ? CHR_LINK_ACLS : 0);
+    LinkListener listener(worker.link);
+    const chr_link_listener table = listener.table();
+    const Status status =
+        worker.Call([&](chr_error* error) { return worker.table.describe(worker.handle, parts, &table, error); });
+    answer(status.ok() ? listener.TakeCatalog() : status.error());
+  });
+}
+
+}  // namespace chronik::main

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/linked_log.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+
+#include "kernel/partition/log_start.h"
+#include "kernel/records/control.h"
+
+namespace chronik::partition {
+namespace {
+
+replica::Proposal ToProposal(link::Entry entry, PartitionContext& partition) {
+  replica::Proposal proposal;
+  if (const auto* const state = std::get_if<link::CopyState>(&entry)) {
+    proposal.kind = raft::EntryKind::kLink;
+    proposal.body = link::EncodeCopyState(*state);
+  } else if (const auto* const start = std::get_if<link::LogStart>(&entry)) {
+    proposal.kind = raft::EntryKind::kLogStart;
+    proposal.body = EncodeLogStart(start->offset);
+  } else {
+    proposal.body = std::get<Bytes>(std::move(entry));
+    const records::BatchView batch = *records::BatchView::Parse(proposal.body);
+    proposal.offset_count = static_cast<uint32_t>(batch.last_offset_delta()) + 1;
+    // As for a producer, records without a time are as old as their entry.
+    const bool timeless = batch.record_count() > 0 && batch.max_timestamp() < WallTime();
+    proposal.max_timestamp =
+        (timeless ? partition.executor.WallNow() : batch.max_timestamp()).time_since_epoch().count();
+    partition.client_bytes += batch.size();
+    partition.produced_bytes += batch.size();
+    partition.traffic().produced_bytes += batch.size();
+    partition.traffic().produced_records += static_cast<uint64_t>(batch.record_count());
+  }
+  return proposal;
+}
+
+}  // namespace
+
+Result<link::LocalLog> DescribeLinked(const PartitionContext& partition) {
+  CHRONIK_RETURN_IF_ERROR(partition.replica.writable());
+  const Offset end = partition.replica.high_watermark();
+  if (partition.replica.log_end_offset() != end)
+    return Error{ErrorCode::kNotEnoughReplicas, "its last records are not committed"};
+  return link::LocalLog{partition.log_start_offset(), partition.last_stable_offset(), end, partition.state.copy(),
+                        partition.settings};
+}
+
+void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries, Callback<Status> done) {
+  if (entries.empty()) return done({});
+  // Following the source's log start is the only thing that frees space.
+  if (const Status room = partition.replica.CheckRoom(); !room.ok()) {
+    std::erase_if(entries, [&](const link::Entry& entry) { return !std::holds_alternative<link::LogStart>(entry); });
+    const Offset start =
+        entries.empty() ? Offset(0)
+                        : std::min(std::get<link::LogStart>(entries.front()).offset, partition.last_stable_offset());
+    if (start <= partition.log_start_offset()) return done(room);
+    entries = {link::LogStart{start}};
+  }
+  const auto shared = std::make_shared<Callback<Status>>(std::move(done));
+  for (link::Entry& entry : entries) {
+    const auto wait = &entry == &entries.back() ? replica::WaitFor::kCommitted : replica::WaitFor::kNothing;
+    const auto proposed = partition.replica.Propose(ToProposal(std::move(entry), partition), wait,
+                                                    [shared](const Status& status) { (*shared)(status); });
+    if (!proposed.ok()) return (*shared)(proposed.error());
+  }
+}
+
+// A promoted topic lacks a seal only if a forced recovery has lost it.
+void SealIfDue(PartitionContext& partition, Callback<Status> done) {
+  using enum metadata::LinkPhase;
+  const auto log = DescribeLinked(partition);
+  if (!log.ok() || log->sealed() ||
+      (log->settings.link != kSealing && (log->settings.link != kPromoted || !log->state)))
+    return done(StatusOf(log));
+  std::vector<link::Entry> entries;
+  for (const auto& producer : partition.state.producers().Describe()) {
+    if (producer.open_since)
+      entries.emplace_back(
+          records::BuildEndMarker(producer.producer_id, producer.epoch, {}, partition.executor.WallNow()));
+  }
+  entries.emplace_back(link::SealAt(log->end + std::ssize(entries)));
+  AppendLinked(partition, std::move(entries), std::move(done));
+}
+
+Status CheckOpenToClients(const PartitionContext& partition) {
+  const std::optional<link::CopyState>& copy = partition.state.copy();
+  if (IsCopied(partition.settings.link) && !(copy && copy->sealed))
+    return Error{ErrorCode::kPolicyViolation,
+                 "a link copies topic '" + partition.topic + "'; it is read-only until `chronikctl link promote`"};
+  if (IsReadOnly(partition.settings.link) || HasOnlyCopies(partition))
+    return Error{ErrorCode::kNotLeader, "the topic is being promoted"};
+  return {};
+}
+
+bool HasOnlyCopies(const PartitionContext& partition) {
+  const std::optional<link::CopyState>& copy = partition.state.copy();
+  return copy ? !copy->sealed : IsReadOnly(partition.settings.link) && partition.replica.high_watermark() == Offset(0);
+}
+
+}  // namespace chronik::partition

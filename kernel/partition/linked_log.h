@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// A link's access to a partition that this node leads, and the rules that keep clients out meanwhile.
+//
+// The seal in the log decides who writes, since a leader's metadata may be old: the link before it, and clients after
+// it. Shard thread only. Callbacks may run inside the calls.
+#pragma once
+
+#include <vector>
+
+#include "kernel/link/copy.h"
+#include "kernel/partition/partition_context.h"
+
+namespace chronik::partition {
+
+// Fails unless the replica leads and has no uncommitted records.
+Result<link::LocalLog> DescribeLinked(const PartitionContext& partition);
+
+// Changes nothing in a batch but its leader epoch. After an error, a prefix of the entries may still be committed.
+void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries, Callback<Status> done);
+
+// Aborts the open transactions and seals the log, if the topic's phase calls for that.
+void SealIfDue(PartitionContext& partition, Callback<Status> done);
+
+Status CheckOpenToClients(const PartitionContext& partition);
+// Whether it is certain that no client has written to the log.
+bool HasOnlyCopies(const PartitionContext& partition);
+
+}  // namespace chronik::partition

@@ -1,0 +1,9 @@
+# The link source for Apache Kafka and chronik; see docs/links.md. It has its own copy of the tools' Kafka client.
+if(NOT TARGET chronik_client)
+  return()
+endif()
+chronik_plugin(link_kafka SOURCES describe.cc fetcher.cc plugin.cc responses.cc source_cluster.cc LIBS chronik_client)
+# The client's libraries also name gflags, which no plugin may link.
+target_link_options(link_kafka PRIVATE -Wl,--as-needed)
+chronik_fuzzer(link_fuzz SOURCES link_fuzz.cc responses.cc LIBS chronik_partition chronik_protocol chronik_sdk
+  CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// link_kafka: reads a link's source with Kafka's protocol.
+#include <chronik/sdk/link_source.h>
+#include <memory>
+
+#include "plugins/link_kafka/describe.h"
+#include "plugins/link_kafka/fetcher.h"
+
+namespace chronik::link_kafka {
+namespace {
+
+class KafkaSession {
+ public:
+  explicit KafkaSession(const chr_link_settings& settings) : source_(settings) {}
+
+  void Describe(uint32_t parts, const chr_link_listener& listener) { DescribeSource(source_, parts, listener); }
+
+  void Fetch(const chr_link_fetch& fetch, const chr_link_listener& listener) {
+    size_t position = 0;
+    for (const Outcome& one : fetcher_.Fetch(fetch)) {
+      const chr_link_records records{sizeof records, one.status, sdk::ToStr(one.message), one.route, 0,
+                                     one.start,      one.end,    one.batches.abi()};
+      listener.records(listener.ctx, position++, &records);
+    }
+  }
+
+  void Interrupt() noexcept { source_.Interrupt(); }
+
+ private:
+  SourceCluster source_;
+  Fetcher fetcher_{source_};
+};
+
+// Sessions share nothing.
+struct KafkaSource {
+  using Session = KafkaSession;
+  explicit KafkaSource(sdk::Host& /*host*/) {}
+  void Start(sdk::NoSink /*sink*/) {}
+  void Stop(uint64_t /*timeout_ns*/) {}
+  static std::unique_ptr<Session> Open(const chr_link_settings& settings) {
+    return std::make_unique<Session>(settings);
+  }
+};
+
+constexpr sdk::PluginInfo kInfo{
+    .id = "chronik.link.kafka", .version = CHRONIK_SDK_VERSION, .vendor = "chronik", .license = "Apache-2.0"};
+
+}  // namespace
+}  // namespace chronik::link_kafka
+
+const char* const chronik::client::kClientId = "chronik-link";
+
+CHRONIK_LINK_SOURCE_PLUGIN(chronik::link_kafka::KafkaSource, chronik::link_kafka::kInfo);
