@@ -47,11 +47,11 @@ chronik_library(chronik_simulated_cluster
           brokers/node.cc brokers/old_copies.cc brokers/oracle.cc brokers/rolling_upgrade.cc brokers/run.cc
           brokers/transport.cc brokers/workload.cc
           swarm/audit.cc swarm/chaos.cc swarm/client.cc swarm/fault_scenes.cc swarm/features.cc swarm/fork_scenes.cc
-          swarm/health_oracle.cc swarm/health_scenes.cc swarm/queues.cc swarm/store_scenes.cc
+          swarm/health_oracle.cc swarm/health_scenes.cc swarm/links.cc swarm/queues.cc swarm/source.cc swarm/store_scenes.cc
           swarm/ledger.cc swarm/operations.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc swarm/world.cc
   PUBLIC chronik_restore
          chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
-chronik_alone(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/queues.cc)
+chronik_alone(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/links.cc swarm/queues.cc swarm/source.cc)
 set_source_files_properties(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/health_scenes.cc swarm/run.cc
   swarm/sink_scenes.cc swarm/store_scenes.cc PROPERTIES UNITY_GROUP scenes)
 chronik_executable(chronik-sim SOURCES sim_main.cc LIBS chronik_simulated_cluster gflags)
@@ -113,7 +113,7 @@ set(mutated
   kernel/partition/partition_archive.cc kernel/replica/full_followers.cc kernel/health/lane_watch.cc kernel/admin/health.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/stores/catalog.cc kernel/partition/log_move.cc kernel/share/delivery.cc kernel/queues/queue.cc kernel/queues/dead_letter_writer.cc
-  kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc
+  kernel/link/copy.cc kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc
   kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
   kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
   plugins/log_wal/bulk_writer.cc plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)

@@ -122,6 +122,9 @@ constexpr Mutant kMutants[] = {
     {"queues_deliver_aborted_records", "a share consumer cannot filter them itself", "swarm:queues,transactions", 60,
      1},
     {"dead_letters_are_sent_once", "a record is given up without its letter", "swarm:queues,crashes", 60, 1},
+    {"link_trusts_the_source", "a copy goes on after an unclean election at its source", "swarm:links", 60, 1},
+    {"promotion_does_not_drain", "a cut-over loses the last records", "swarm:links", 60, 1},
+    {"promotion_keeps_copied_producers", "a new record is taken for a duplicate", "swarm:links", 60, 1},
 };
 
 }  // namespace

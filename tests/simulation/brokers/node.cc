@@ -135,6 +135,7 @@ broker::BrokerNode::Environment Node::MakeEnvironment() {
   for (auto& [name, store] : other_stores_)
     environment.other_stores.push_back(store.options(name, context_.other_stores.at(name)));
   environment.sink = sink_.get();
+  environment.open_source = [this](const metadata::Link&) { return context_.open_source(*shards_.front()); };
   environment.random_id = [this] {
     TopicId id;
     for (size_t i = 0; i < id.bytes.size(); ++i) id.bytes[i] = static_cast<uint8_t>(context_.scheduler.random().Next());

@@ -40,6 +40,7 @@ struct NodeContext {
   // Optional: runs on the control thread, between the starts of the log store and of the broker.
   std::function<void(log::LogStore&, Executor& lane, model::Life&)> before_start = {};
   std::map<std::string, std::string> other_stores = {};  // their classes, by name
+  std::function<std::unique_ptr<link::Session>(Executor& home)> open_source = {};
 };
 
 class Node {

@@ -27,6 +27,7 @@ constexpr auto kFeatureRows = std::to_array<FeatureRow>({
     {.name = "min-insync", .excludes = Bit(Feature::kOneNode)},
     {.name = "stores"},
     {.name = "queues"},
+    {.name = "links"},
     {.name = "one-node"},
     {.name = "crashes"},
     {.name = "network", .excludes = Bit(Feature::kOneNode)},

@@ -28,6 +28,7 @@ enum class Feature : uint8_t {
   kMinInsync,  // a topic needs all its replicas
   kStores,     // three on each node, between which replicas move
   kQueues,     // a share group consumes all topics
+  kLinks,      // a link copies a topic, and may be promoted
   kOneNode,
   // Faults
   kCrashes,

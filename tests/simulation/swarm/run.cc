@@ -8,6 +8,7 @@
 
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/chaos.h"
+#include "tests/simulation/swarm/links.h"
 #include "tests/simulation/swarm/operations.h"
 #include "tests/simulation/swarm/queues.h"
 #include "tests/simulation/swarm/scenes.h"
@@ -21,13 +22,21 @@ struct Scene {
 };
 
 std::vector<Scene> DrawScenes(World& world) {
-  std::vector<Scene> scenes = {{Feature::kLongAbsence, &LongAbsence}, {Feature::kSinkOutage, &SinkOutage},
-                               {Feature::kMissingSink, &MissingSink}, {Feature::kOtherSink, &OtherSink},
-                               {Feature::kEmptiedSink, &EmptiedSink}, {Feature::kSecondCopy, &SecondCopy},
-                               {Feature::kBackup, &BackToBackup},     {Feature::kForcedRecovery, &ForcedRecovery},
-                               {Feature::kFailover, &Failover},       {Feature::kLastingFault, &LastingFault},
-                               {Feature::kSafeStop, &SafeStop},       {Feature::kStoreFaults, &StoreFaults},
-                               {Feature::kMoveCrashes, &MoveCrashes}, {Feature::kCalm, &Calm}};
+  std::vector<Scene> scenes = {{Feature::kLongAbsence, &LongAbsence},
+                               {Feature::kSinkOutage, &SinkOutage},
+                               {Feature::kMissingSink, &MissingSink},
+                               {Feature::kOtherSink, &OtherSink},
+                               {Feature::kEmptiedSink, &EmptiedSink},
+                               {Feature::kSecondCopy, &SecondCopy},
+                               {Feature::kBackup, &BackToBackup},
+                               {Feature::kForcedRecovery, &ForcedRecovery},
+                               {Feature::kFailover, &Failover},
+                               {Feature::kLastingFault, &LastingFault},
+                               {Feature::kSafeStop, &SafeStop},
+                               {Feature::kStoreFaults, &StoreFaults},
+                               {Feature::kMoveCrashes, &MoveCrashes},
+                               {Feature::kLinks, &Promotion},
+                               {Feature::kCalm, &Calm}};
   for (size_t i = 1; i < scenes.size(); ++i) std::swap(scenes[i], scenes[world.random().Below(i + 1)]);
   // Corruption may stay unnoticed, so no scene follows that leaves a single copy.
   scenes.push_back({Feature::kCorruptDisk, &CorruptDisk});
@@ -74,6 +83,7 @@ class Swarm {
       world_.Exercised(feature);
     CreateTopics(world_);
     CreateQueues(world_);
+    CreateLink(world_);
     chaos_.Run(options_.safety / 2);
     if (world_.cluster.NewestImage()->cluster_version() < metadata::kArchiveVersion) FinishUpgrade(world_);
     if (world_.Has(Feature::kTiering) && world_.Has(Feature::kVersions)) EnableTiering(world_, kTieredTopic);
@@ -95,6 +105,8 @@ class Swarm {
     if (world_.Has(Feature::kStores)) AwaitStores(world_);
     Audit(world_);
     AuditQueues(world_);
+    CreateLink(world_);
+    AuditLink(world_);
     AwaitArchived(world_);
     client.Sleep(1ms);  // throws if the audit's last step has failed
     client.AwaitSettled();

@@ -10,6 +10,7 @@
 #include "kernel/restore/restore.h"
 #include "tests/simulation/brokers/identity.h"
 #include "tests/simulation/swarm/audit.h"
+#include "tests/simulation/swarm/links.h"
 #include "tests/simulation/swarm/operations.h"
 #include "tests/simulation/swarm/queues.h"
 #include "tests/simulation/swarm/scenes.h"
@@ -124,6 +125,7 @@ void Restore(World& world, Traffic& traffic) {
       throw Violated{"the restored group has offset " + std::to_string(offset)};
   }
   AuditRestoredQueues(world, restored);
+  AuditRestoredLink(world, restored);
   restored.cluster().Stop();
 }
 

@@ -28,6 +28,7 @@ void Traffic::Start(std::string flooded_topic) {
   for (int i = 0; i < 2; ++i) Spawn([this] { Produce(); });
   for (share::Holder member = 1; member <= 2 && world_.ledger.has_queues; ++member)
     Repeat(100ms, [this, member] { WorkOnQueues(world_, member); });
+  if (world_.has_link) Repeat(150ms, [this] { world_.source.Change(); });
   if (!flooded_topic_.empty()) return;
   if (world_.Has(Feature::kTransactions)) Spawn([this] { RunTransactions(); });
   if (world_.Has(Feature::kGroups)) Spawn([this] { RunGroupMember(); });

@@ -40,6 +40,7 @@ std::string World::DrawShape() {
 void World::Configure(brokers::Cluster& machines, const std::function<Bucket*(size_t slot)>& sink_of) {
   machines.SetStandalone(machines.size() == 1);
   machines.ExpectDisturbances();
+  machines.UseSource([this](Executor& home) { return source.Open(home); });
   if (Has(Feature::kStores)) machines.SetOtherStores({{"a", "fast"}, {"b", "fast"}});
   // The reserve for full disks is a share of a journal file, and has to hold more than a few frames.
   if (Has(Feature::kSinkOutage)) machines.SetStoreOptions({{"journal_file_size", 2 << 20}, {"segment_size", 16 << 10}});

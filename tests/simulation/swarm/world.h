@@ -16,6 +16,7 @@
 #include "tests/simulation/swarm/features.h"
 #include "tests/simulation/swarm/health_oracle.h"
 #include "tests/simulation/swarm/ledger.h"
+#include "tests/simulation/swarm/source.h"
 
 namespace chronik::sim::swarm {
 
@@ -51,6 +52,9 @@ class World {
   // This applies to a node from its next start on.
   std::vector<Bucket*> sinks;  // by slot; null: none
 
+  Source source{scheduler};
+  bool has_link = false;
+  std::optional<std::vector<SourceLog>> promoted;  // the contents of the linked topic from then on
   brokers::Cluster cluster;
   Client client{cluster};
   brokers::RollingUpgrade upgrade;
