@@ -48,7 +48,8 @@ def consume(addresses, topic, count):
 
 
 def first_offset(addresses, topic):
-    consumer = confluent_kafka.Consumer({"bootstrap.servers": addresses, "group.id": "unused", "enable.auto.commit": False, **QUICK})
+    consumer = confluent_kafka.Consumer({"bootstrap.servers": addresses, "group.id": "unused", "enable.auto.commit": False,
+                                         **QUICK})
     consumer.assign([TopicPartition(topic, 0, confluent_kafka.OFFSET_BEGINNING)])
     with contextlib.closing(consumer):
         return consumer.poll(deadline_for(60)).offset()
@@ -104,7 +105,8 @@ class LinkTest(ClusterTest):
         node.await_event(lambda: text in json.dumps(status(node)), 60, f"the link says: {text}")
 
     def check_kit(self, source, topic):
-        kit = subprocess.run([BUILD / "bin/chronik-link-source-conformance", "--plugin", BUILD / "lib/chronik/plugins/link_kafka.so",
+        kit = subprocess.run([BUILD / "bin/chronik-link-source-conformance",
+                              "--plugin", BUILD / "lib/chronik/plugins/link_kafka.so",
                               "--source", source, "--topic", topic], capture_output=True, text=True, check=False)
         self.assertTrue(kit.returncode == 0 and "SKIPPED" not in kit.stdout, kit.stdout + kit.stderr)
 

@@ -143,7 +143,7 @@ inline constexpr auto kConditions = std::to_array<Condition>({
     {"dead_letters_failing", Level::kWarning, "", "ChronikHealthWarning",
      "A share group cannot write to its dead-letter topic. The records wait, and use up its record locks.",
      "The message has the cause; see [dead letters](queues.md#dead-letters)."},
-    {"link_stuck", Level::kWarning, "", "ChronikHealthWarning",
+    {"link_stuck", Level::kWarning, "link_source", "ChronikHealthWarning",
      "A link has failed for ten seconds to copy a partition, a topic, offsets or ACLs.",
      "The message has the cause; see [links](links.md#a-link-is-stuck)."},
     {"link_paused", Level::kWarning, "", "ChronikHealthWarning",

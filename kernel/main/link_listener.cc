@@ -20,9 +20,9 @@ RegularExpression PatternOrNull(const std::string& pattern) {
 
 bool Selects(const RegularExpression& pattern, chr_str name) { return pattern && MatchesAll(pattern, Copied(name)); }
 
-template <auto kMethod>
+template <auto Method>
 constexpr auto kListenerSlot =
-    [](void* ctx, auto... arguments) noexcept { return (static_cast<LinkListener*>(ctx)->*kMethod)(arguments...); };
+    [](void* ctx, auto... arguments) noexcept { return (static_cast<LinkListener*>(ctx)->*Method)(arguments...); };
 
 }  // namespace
 

@@ -34,7 +34,9 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
 AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store drain default", "store replace default",
                     "cluster add 2 --addr 127.0.0.1:1", "cluster decommission 1", "cluster recommission 1",
                     "cluster maintenance begin 2", "cluster recover-metadata", "partitions recover", "datacenter status",
-                    "datacenter switch b", "datacenter failover", "archive take-over", "topic add-replicas t"]
+                    "datacenter switch b", "datacenter failover", "archive take-over", "topic add-replicas t",
+                    "link check l --source nowhere --topics t", "link create l --source nowhere --topics t", "link status",
+                    "link pause l", "link resume l", "link verify l", "link promote l", "link delete l"]
 # As in Kafka, these list only what the client may see.
 FILTERED = ["topic list", "group list"]
 

@@ -38,8 +38,8 @@ class FromKafka(LinkTest):
         self.kafka.kill(leader)
         self.kafka.launch(leader)
         self.kafka.await_serving(leader)
-        wait_until(lambda: all(len(p.isrs) == 3 for t in client.list_topics(timeout=60).topics.values() for p in t.partitions.values()),
-                   120, "Kafka's replicas are in sync")
+        wait_until(lambda: all(len(p.isrs) == 3 for t in client.list_topics(timeout=60).topics.values()
+                               for p in t.partitions.values()), 120, "Kafka's replicas are in sync")
 
     def move(self, topics, *options):
         self.link(self.cluster.nodes[1], "create", "--source", self.kafka.addresses, "--topics", topics, *options)
@@ -60,7 +60,8 @@ class FromKafka(LinkTest):
     def test_streams_keeps_its_state(self):
         def count(addresses, total):
             """Each run has an empty directory, so its state is from the changelog."""
-            self.run_until((*interop_test.Java.command[:-1], "WordCount"), (addresses, "words", "counts", self.cluster.root / str(total)),
+            self.run_until((*interop_test.Java.command[:-1], "WordCount"),
+                           (addresses, "words", "counts", self.cluster.root / str(total)),
                            lambda _: len(read_all(addresses, "counts")) >= total)
 
         for topic in ("words", "counts"):

@@ -102,7 +102,8 @@ class Operations(TwoNodes):
         send(source.address, "t", [b"x"])
         send(source.address, "t", [b"y"])
         node.restart()
-        node.await_event(lambda: "t-0: the source was truncated" in json.dumps(admin(node, "GET", "/v1/cluster/health")), 60, "health")
+        node.await_event(lambda: "t-0: the source was truncated" in json.dumps(admin(node, "GET", "/v1/cluster/health")),
+                         60, "health")
         node.await_event(lambda: 'chronik_link_stuck{link="move"} 1' in node.http("/metrics")[1], 30, "the gauge")
         self.assertIn("the records at offset 2 differ", ctl(node, "link", "verify", "move").stdout)
         self.run_ctl(source, "topic", "delete", "t")
@@ -128,7 +129,8 @@ class Operations(TwoNodes):
                               ({"--source": f"127.0.0.1:{closed.getsockname()[1]}"}, "connect"),
                               ({"--source-config": self.node.root / "absent"}, "absent"), ({"--rate": -1}, '"rate"')):
             for command in ("check", "create"):
-                words = [word for pair in ({"--source": self.source.address, "--topics": ".*"} | options).items() for word in pair]
+                given = {"--source": self.source.address, "--topics": ".*"} | options
+                words = [word for pair in given.items() for word in pair]
                 refused = ctl(self.node, "link", command, "move", *words)
                 self.assertTrue(refused.returncode != 0 and said in refused.stdout + refused.stderr, refused)
         usable = ("--source", self.source.address, "--topics", ".*", "--exclude", "t")

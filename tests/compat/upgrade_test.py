@@ -209,7 +209,8 @@ class WithRelease(Upgrade):
             cluster.sink.mkdir()
             for node, address in zip(cluster.nodes.values(), secured, strict=True):
                 (node.root / "more.toml").write_text(
-                    f'[[broker.listeners]]\nname = "SASL_SSL"\nlisten = "{address}"\ntls_cert_file = "{cert}"\ntls_key_file = "{key}"\n'
+                    f'[[broker.listeners]]\nname = "SASL_SSL"\nlisten = "{address}"\n'
+                    f'tls_cert_file = "{cert}"\ntls_key_file = "{key}"\n'
                     f'[security]\nauthorization = true\nsuper_users = ["User:ANONYMOUS"]\n{sink}[archive]\nmax_delay = "1s"\n'
                     f'[plugins.transport]\ntls = "required"\nsecret_file = "{secret}"\n')
                 node.args += ["--config", str(node.root / "more.toml")]
@@ -218,7 +219,8 @@ class WithRelease(Upgrade):
             with contextlib.closing(connect(one.address)) as connection:
                 set_password(connection, "shop", "password")
                 allow(connection, "User:shop", ALL, TOPIC, "load")
-            self.run_ctl(one, "topic", "create", "load", "--config", "remote.storage.enable=true", "--config", "local.retention.bytes=1")
+            self.run_ctl(one, "topic", "create", "load", "--config", "remote.storage.enable=true",
+                         "--config", "local.retention.bytes=1")
             writer = Writer(",".join(secured), "load", 0, 1000, {
                 "security.protocol": "SASL_SSL", "ssl.ca.location": str(authority.cert), "sasl.mechanism": "SCRAM-SHA-512",
                 "sasl.username": "shop", "sasl.password": "password"})

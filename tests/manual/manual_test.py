@@ -152,7 +152,7 @@ STANDBY = section("migration", "A standby cluster")
 LINKS = [
     *CLUSTER,
     "KAFKA=127.0.0.9:9092; PRIMARY=$KAFKA; TMPDIR=$BASE CHRONIK_BROKER_LISTEN=$KAFKA chronikd --dev & source_pid=$!",
-    "fill() { chronikctl --timeout 120 --bootstrap $KAFKA topic create $1; seq 100 | chronikctl --bootstrap $KAFKA produce $1; }",
+    "fill() { chronikctl --bootstrap $KAFKA topic create $1; seq 100 | chronikctl --bootstrap $KAFKA produce $1; }",
     "fill clicks",
     *section("migration", "From Apache Kafka"),
     "seq 101 110 | ctl 1 produce clicks; expect_records 2 clicks 110; fill billing",

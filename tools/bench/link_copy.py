@@ -19,7 +19,8 @@ from cluster_nodes import admin, ctl
 
 TOPIC = "backlog"
 RECORD_BYTES = 1024
-INTERNAL_TOPICS = ("offset-syncs.topic", "heartbeats.topic", "checkpoints.topic", "config.storage", "offset.storage", "status.storage")
+INTERNAL_TOPICS = ("offset-syncs.topic", "heartbeats.topic", "checkpoints.topic",
+                   "config.storage", "offset.storage", "status.storage")
 
 
 @contextlib.contextmanager
@@ -37,7 +38,8 @@ def mirror_maker(source: str, node: Any) -> Iterator[list[int]]:
                 "b.producer.linger.ms": 20, **{f"{kind}.replication.factor": 1 for kind in INTERNAL_TOPICS}}
     file = node.root / "mirror.properties"
     file.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
-    command = [*kafka_process.JVM[:-1], f"{kafka_process.JARS.parent}/java/connect/*", "org.apache.kafka.connect.mirror.MirrorMaker", file]
+    command = [*kafka_process.JVM[:-1], f"{kafka_process.JARS.parent}/java/connect/*",
+               "org.apache.kafka.connect.mirror.MirrorMaker", file]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
         try:
             yield [process.pid]

@@ -93,7 +93,11 @@ void StoreFaults(World& world, Traffic& traffic) {
   const StoreState expected = BreakStore(world, slot, before.at(index).directory);
   const std::string text = "store '" + name + "' is " + NameOf(expected);
   const auto is_named = [&] {
-    return client.Inquire(slot, brokers::Question::kHealth).value_or("").find(text) != std::string::npos;
+    const std::string reason = client.Inquire(slot, brokers::Question::kHealth).value_or("");
+    // The balancer may give up a hung store before that is the first of the reasons.
+    const bool given_up = expected == StoreState::kHung &&
+                          reason.ends_with("store '" + name + "' is failed: it was given up while it hung");
+    return given_up || reason.find(text) != std::string::npos;
   };
   // A full store goes on while its journal files have room.
   if (!client.Poll(15s, is_named) && expected != StoreState::kFull) throw Violated{"health does not say that " + text};
