@@ -93,6 +93,9 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
 
 Status Copy::Confirm(const Fetched& fetched) {
   const auto batch = records::BatchView::Parse(fetched.batches);
+  if (batch.ok() ? !batch->crc_matches() : fetched.comes_first && !fetched.batches.empty())
+    return Error{ErrorCode::kCorruptMessage,
+                 "the source's batch at offset " + std::to_string(asked_.offset.value) + " is damaged"};
   const uint32_t found = batch.ok() && batch->base_offset() < log_.end ? Fingerprint(*batch) : 0;
   if (found != 0 && log_.state && found != log_.state->last_batch)
     return Error{ErrorCode::kOffsetOutOfRange,

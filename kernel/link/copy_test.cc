@@ -114,6 +114,10 @@ TEST_F(CopyTest, ItGoesOnOnlyIfTheSourceStillHasItsLastBatch) {
   const std::string last = At(8);
   log.state = CopyState{.epoch = 3, .last_batch = Fingerprint(*records::BatchView::Parse(AsBytes(last)))};
   EXPECT_THAT(Fetch(With(last, records::kMaxTimestampAt, 1)), testing::HasSubstr("another record at offset 9"));
+  std::string flipped = last;
+  flipped[records::kRecordCountAt] ^= 1;
+  for (const std::string& damaged : {flipped, last.substr(0, 40)})
+    EXPECT_THAT(Fetch(damaged), testing::HasSubstr("damaged"));
   EXPECT_EQ(Fetch(last + At(10)), "");
   EXPECT_EQ(Fetch(At(10) + At(12), 0, 12), "data@10 ");
   copy.OnFailure();
