@@ -420,6 +420,20 @@ TEST_F(ClusterTest, MinInsyncReplicasAboveAMajorityIsWaitedForAndRefusedOnceItIs
   EXPECT_EQ(Fetch(leader, partition, Offset(0)).high_watermark, Offset(2)) << "what was refused was not appended";
 }
 
+TEST_F(ClusterTest, APartitionThatClosesRespondsToWritesThatAwaitMoreCopies) {
+  StartAll();
+  ASSERT_FALSE(CreateTopic(1, "all", 1, {{"min.insync.replicas", "3"}}));
+  const model::PartitionRef partition = Ref(1, "all", 0);
+  const uint64_t leader = Leader(1, "all", 0);
+  ASSERT_FALSE(Produce(leader, partition, "all three have it").error);
+  Stop(leader % 3 + 1);
+  nodes_.at(leader)->shards[0]->Schedule(
+      seconds(3), [&] { At(leader).on(kHome).topics.DeleteTopics({partition.topic}, seconds(5), [](const auto&) {}); });
+  const model::ProduceOutcome held = Produce(leader, partition, "committed by two");
+  ASSERT_TRUE(held.error);
+  EXPECT_EQ(held.error->code, ErrorCode::kNotEnoughReplicasAfterAppend);
+}
+
 TEST_F(ClusterTest, ANodeThatLeavesHandsOverWhatItLeads) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 9));

@@ -368,7 +368,7 @@ void PartitionWriter::Acknowledge(model::ProduceOutcome outcome, Callback<model:
   const raft::RaftGroup* const raft = replica_.raft();
   const size_t voters = raft != nullptr ? raft->configuration().voters.size() : 1;
   if (acks_.Acknowledge(replica_.applied().index, voters, min_copies(), std::move(outcome), std::move(done))) return;
-  replica_.is_ready() ? AnswerInSync() : acks_.FailCommitted();
+  replica_.writable().ok() ? AnswerInSync() : acks_.FailCommitted();
 }
 
 void PartitionWriter::AnswerInSync() {
@@ -385,6 +385,11 @@ void PartitionWriter::OnPendingLost() {
   writes_.OnUncommittedLost();
   ResumeWrites();
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "leadership changed before the transaction was found right"});
+  FailAcks();
+}
+
+// A marker has no timeout: its transaction ends only if every attempt gets a response.
+void PartitionWriter::FailAcks() {
   for (AckQueue::Retry& retry : acks_.TakeRetries())
     retry.done(Refusal({ErrorCode::kTimedOut, "the first copy may be lost; the outcome is unknown"}));
   acks_.FailCommitted();
@@ -394,6 +399,7 @@ void PartitionWriter::Close() {
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "this partition is closing"});
   resume_timer_.Cancel();
   writes_.Close();
+  FailAcks();
 }
 
 }  // namespace chronik::partition

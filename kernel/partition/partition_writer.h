@@ -68,6 +68,7 @@ class PartitionWriter {
                 Callback<model::ProduceOutcome>& done);
   void Append(Bytes records, const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome> done);
   void AnswerWhenCommitted(Offset base_offset, model::Acks acks, Callback<model::ProduceOutcome> done);
+  void FailAcks();
   void Acknowledge(model::ProduceOutcome outcome, Callback<model::ProduceOutcome> done);
 
   PartitionContext& context_;
