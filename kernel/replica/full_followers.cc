@@ -9,6 +9,14 @@
 #include "kernel/raft/quorum.h"
 
 namespace chronik::replica {
+namespace {
+
+// A successor goes by the newest configuration in its own log. The blocked tail may have later ones.
+const raft::Configuration& ConfigurationAt(const raft::RaftGroup& leader, LogIndex last) {
+  return leader.ConfigurationAtIndex(std::clamp(last, leader.commit_index(), leader.last_index()));
+}
+
+}  // namespace
 
 void FullFollowers::Note(ReplicaId follower, const DiskStatus& status, Instant now) {
   if (full_.empty()) blocked_since_.reset();
@@ -29,7 +37,7 @@ bool FullFollowers::CanCommit(const raft::RaftGroup& leader, Offset end, Instant
 // A lost election would use up some of the space that the disks have reserved.
 bool FullFollowers::CanWin(const raft::RaftGroup& leader, raft::EntryId last) const {
   if (last.index < leader.commit_index()) return false;
-  return raft::QuorumHolds(leader.configuration(), [&](ReplicaId voter) {
+  return raft::QuorumHolds(ConfigurationAt(leader, last.index), [&](ReplicaId voter) {
     if (voter == leader.soft_state().leader) return leader.may_vote_without_tail();
     return full_.contains(voter) && raft::IsUpToDate(last, full_.at(voter).status.last);
   });
@@ -49,8 +57,9 @@ std::optional<ReplicaId> FullFollowers::ChooseSuccessor(const raft::RaftGroup& l
   // A longer log may have share entries that would block the successor as well.
   std::optional<ReplicaId> shortest;
   for (const auto& [follower, full] : full_) {
-    if (!raft::IsVoter(leader.configuration(), follower) || !CanCommit(leader, full.status.next_offset, now) ||
-        !CanWin(leader, full.status.last))
+    if (!raft::IsVoter(leader.configuration(), follower) ||
+        !raft::IsVoter(ConfigurationAt(leader, full.status.last.index), follower) ||
+        !CanCommit(leader, full.status.next_offset, now) || !CanWin(leader, full.status.last))
       continue;
     if (!shortest || !raft::IsUpToDate(full.status.last, full_.at(*shortest).status.last)) shortest = follower;
   }
