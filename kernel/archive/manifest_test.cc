@@ -110,6 +110,22 @@ TEST(Sweep, LeavesEverythingBesideAManifestThatItHasNotReached) {
   EXPECT_THAT(sweep.garbage, IsEmpty());
 }
 
+TEST(Sweep, KeepsAReplacedChunkButNoExpiredOneForAMemberThatLags) {
+  Manifest manifest = ManifestOf(2);
+  const std::vector<Object> old = ListingOf(manifest);
+  Chunk replacement = manifest.chunks.back();
+  ++replacement.nonce;
+  ASSERT_TRUE(manifest.Apply({2, Offset(10), {}, replacement}, Term(2)));
+  const auto garbage = [&](bool member_lags) {
+    PartitionSweep sweep("c", kGroup, manifest, {.term = Term(2), .member_lags = member_lags});
+    for (const Object& object : {old[0], old[1]}) sweep.Add(object);
+    for (const Object& object : ListingOf(manifest)) sweep.Add(object);
+    return sweep.Finish().garbage;
+  };
+  EXPECT_THAT(garbage(true), ElementsAre(old[0].key));
+  EXPECT_THAT(garbage(false), ElementsAre(old[0].key, old[1].key));
+}
+
 TEST(Sweep, AfterARecoveryTakesExpiredChunksAndSetsLaterOnesAside) {
   const Term recovered(70'000);
   Manifest manifest = ManifestOf(2);

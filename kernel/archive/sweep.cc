@@ -54,10 +54,11 @@ Sweep PartitionSweep::Finish() {
   if (!sweep_.foreign_manifest.empty()) return {.foreign_manifest = std::move(sweep_.foreign_manifest)};
   for (const auto& [key, bytes] : unseen_) sweep_.missing.emplace_back(ParseKey(key)->number);
   if (sweep_.unpublished || sweep_.outdated) sweep_.garbage.clear();
-  // A chunk that a missing one has replaced may be the last copy.
+  // A chunk that a missing one has replaced may be the last copy. And the tier of a member that lags is still in the
+  // replaced chunks, which a forced recovery or a failover would go on with.
   std::erase_if(sweep_.garbage, [this](const std::string& name) {
     const ParsedKey key = *ParseKey(name);
-    return !unseen_.empty() && key.kind == ParsedKey::Kind::kChunk && !IsBeforeStart(key);
+    return (!unseen_.empty() || leader_.member_lags) && key.kind == ParsedKey::Kind::kChunk && !IsBeforeStart(key);
   });
   return std::move(sweep_);
 }

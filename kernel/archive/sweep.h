@@ -49,6 +49,7 @@ class PartitionSweep {
     bool compacted = false;
     std::set<uint64_t> dropped = {};  // the nonces of chunks from before a recovery that it has seen a change drop
     LogIndex applied{UINT64_MAX};
+    bool member_lags = false;  // a member's log may lack the latest replacement of a verified chunk
   };
 
   PartitionSweep(std::string cluster_id, GroupId group, const Manifest& manifest, Leader leader);

@@ -35,6 +35,7 @@ Archiver::Archiver(ShardArchive& shard, const PartitionContext& context, const P
       replica_(context.replica),
       group_(context.ref.group),
       term_(replica_.soft_state().term),
+      replaced_at_(replica_.applied().index),
       planner_(shard.options(), manifest(), DescribeLog(), Now()),
       timer_(client_.executor()) {
   if (manifest().version > 0) published_key_ = archive::ManifestKey(shard_.cluster_id(), group_, manifest());
@@ -199,6 +200,7 @@ void Archiver::Commit(const archive::Change& change) {
     if (manifest().version == change.expected_version)
       return Fail({ErrorCode::kInternal, "a change does not fit the manifest"});
     if (change.chunk) client_.monitor().uploaded_chunks.Increment();
+    if (change.chunk && manifest().chunks.size() <= chunks) replaced_at_ = replica_.applied().index;
     planner_.OnCommitted(change, chunks, manifest(), Now());
     error_.clear();
     EndJob();
@@ -219,11 +221,19 @@ void Archiver::Publish() {
                 }));
 }
 
+// Only verified chunks can be in a member's tier, and their replacements are verified too.
+bool Archiver::MemberLags() const {
+  return std::ranges::any_of(manifest().chunks, &archive::Chunk::verified) &&
+         std::ranges::any_of(replica_.raft()->peers(),
+                             [this](const raft::PeerStatus& peer) { return peer.match < replaced_at_; });
+}
+
 // A deposed leader would take its successor's objects for those of another branch, so the barrier follows the listing.
 void Archiver::Sweep(bool deletes) {
   const auto sweep = std::make_shared<archive::PartitionSweep>(
       shard_.cluster_id(), group_, manifest(),
-      archive::PartitionSweep::Leader{term_, context_.settings.compact, archive_.dropped(), replica_.applied().index});
+      archive::PartitionSweep::Leader{term_, context_.settings.compact, archive_.dropped(), replica_.applied().index,
+                                      MemberLags()});
   const auto on_confirmed = [this, sweep, deletes, begun = Now()](const Status& leads) {
     if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
     AskOthers(sweep->Finish(), deletes && shard_.access().deletes && client_.queued_removals() < archive::kGarbageMax,

@@ -59,6 +59,7 @@ class Archiver final : public Cancellable {
   void OnSweepFailed(const Error& error);
   void Fail(const Error& error);
   void EndJob();
+  bool MemberLags() const;
 
   ShardArchive& shard_;
   sink::SinkClient& client_;
@@ -67,6 +68,7 @@ class Archiver final : public Cancellable {
   replica::Replica& replica_;
   const GroupId group_;
   const Term term_;
+  LogIndex replaced_at_;  // no later entry has replaced a chunk
   archive::UploadPlanner planner_;
   Timer timer_;
   enum class State : uint8_t { kIdle, kQueued, kRunning } state_ = State::kIdle;
