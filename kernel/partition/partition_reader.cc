@@ -114,7 +114,8 @@ bool PartitionReader::Fetch(const model::FetchItem& item, replica::DataLimit lim
     const model::EpochEnd end = EndOfEpoch(item.last_fetched_epoch);
     if (end.epoch < item.last_fetched_epoch || end.end_offset < item.offset) {
       if (end.epoch < 0) {
-        out.error = Error{ErrorCode::kOffsetOutOfRange,
+        // A follower may not have heard of that epoch yet.
+        out.error = Error{replica_.is_ready() ? ErrorCode::kOffsetOutOfRange : ErrorCode::kUnknownLeaderEpoch,
                           "the log has no leader epoch " + std::to_string(item.last_fetched_epoch)};
       } else {
         out.diverging = end;
