@@ -123,7 +123,10 @@ chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL
 if(TARGET transport_tcp)
   chronik_python_test(store_moves_test FILE cluster/storage_test.py TIMEOUT 600 LABEL cluster TESTS Moves)
 endif()
-# chronikctl uses librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
+if(TARGET transport_tcp AND TARGET chronikctl)
+  chronik_python_test(links_test FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Clusters)
+endif()
+# Some commands of chronikctl use librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
 if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(ctl_test FILE cli/ctl_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(version_test FILE cli/version_test.py TIMEOUT 600 LABEL cluster)
@@ -140,7 +143,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(datacenters_test FILE cluster/datacenters_test.py TIMEOUT 900 LABEL cluster)
   chronik_python_test(datacenters_test_thrift FILE cluster/datacenters_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults
     TRANSPORT transport_thrift)
-  chronik_python_test(links_test FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Clusters Operations)
+  chronik_python_test(link_operations_test FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Operations)
   chronik_python_test(link_kafka_conformance FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Kit)
   chronik_python_test(queues_test FILE clients/queues_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(storage_test FILE cluster/storage_test.py TIMEOUT 900 LABEL cluster TESTS OneNode Faults Transports)
@@ -213,7 +216,8 @@ endif()
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cold_read_test
-                      groups_test large_requests_test links_test queues_test storage_test store_moves_test transactions_test)
+                      groups_test large_requests_test link_operations_test links_test queues_test
+                      storage_test store_moves_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
   endif()

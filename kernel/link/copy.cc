@@ -54,6 +54,10 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
   if (log.end != log_.end || log.state != log_.state || log.sealed() || !IsCopied(log.settings.link))
     return std::vector<Entry>();
   log_ = log;
+  if (fetched.error) return *fetched.error;
+  if (log.state && log.state->diverged && fetched.start >= log.end)
+    return Error{ErrorCode::kOffsetOutOfRange,
+                 "the source was truncated, and has since deleted all offsets before " + std::to_string(log.end.value)};
   if (!log.state && log.end > Offset(0))
     return Error{ErrorCode::kPolicyViolation, "the log was restored without its position at the source"};
   if (fetched.end < log.end)
@@ -88,7 +92,17 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
   // The source's start may lie inside a batch, so only a batch or the source's end tells where the copy goes on.
   Offset first = asked_.offset == fetched.end ? fetched.end : log.end;
   if (!batches->empty()) first = std::clamp(ViewOf(batches->front()).base_offset(), log.end, asked_.offset);
+  diverged_since_.reset();
   return PlanEntries(*std::move(batches), first, now);
+}
+
+std::vector<Entry> Copy::OnRefused(const Error& error, WallTime now) {
+  if (error.code != ErrorCode::kOffsetOutOfRange || !log_.state || log_.state->diverged || log_.start == log_.end)
+    return {};
+  if (!diverged_since_) diverged_since_ = now;
+  if (now - *diverged_since_ < kDivergedAfter) return {};
+  return {CopyState{
+      .offset = log_.end, .epoch = log_.state->epoch, .complete_at = log_.state->complete_at, .diverged = true}};
 }
 
 Status Copy::Confirm(const Fetched& fetched) {
@@ -145,13 +159,13 @@ std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, W
       log_.settings.compact && reached_ && *reached_ - state.complete_at > TombstoneLife(log_.settings) / 4;
   if (overtaken || !log_.state)
     store_state(-1, overtaken);
-  else if (outdated)
+  else if (outdated || state.diverged)
     store_state(state.epoch, false);
   skip_to(first);
   if (const Offset start = std::min(source_start_, overtaken ? end : log_.stable); start > log_.start) {
     entries.emplace_back(LogStart{start});
-    store_state(state.epoch,
-                false);  // a restore has no checkpoint, and finds the state only in what is left of the log
+    // A restore has no checkpoint, and finds the state only in what is left of the log.
+    store_state(state.epoch, false);
   }
 
   for (Bytes& bytes : batches) {

@@ -11,13 +11,15 @@ namespace {
 constexpr uint8_t kCopyStateVersion = 1;
 constexpr uint8_t kForgetsFlag = 1;
 constexpr uint8_t kSealedFlag = 2;
+constexpr uint8_t kDivergedFlag = 4;
 
 }  // namespace
 
 Bytes EncodeCopyState(const CopyState& state) {
   WireWriter out;
   out.Put(kCopyStateVersion);
-  out.Put(static_cast<uint8_t>((state.forgets_producers ? kForgetsFlag : 0) | (state.sealed ? kSealedFlag : 0)));
+  out.Put(static_cast<uint8_t>((state.forgets_producers ? kForgetsFlag : 0) | (state.sealed ? kSealedFlag : 0) |
+                               (state.diverged ? kDivergedFlag : 0)));
   out.Put(state.offset);
   out.Put(state.epoch);
   out.Put(state.complete_at.time_since_epoch().count());
@@ -32,7 +34,8 @@ Result<CopyState> DecodeCopyState(ByteView bytes) {
   const auto flags = in.Take<uint8_t>();
   const CopyState state{
       in.TakeId<Offset>(),         in.Take<int32_t>(),         WallTime(std::chrono::milliseconds(in.Take<int64_t>())),
-      (flags & kForgetsFlag) != 0, (flags & kSealedFlag) != 0, in.Take<uint32_t>()};
+      (flags & kForgetsFlag) != 0, (flags & kSealedFlag) != 0, in.Take<uint32_t>(),
+      (flags & kDivergedFlag) != 0};
   if (!in.done()) return Error{ErrorCode::kCorrupt, "a link entry is malformed"};
   return state;
 }

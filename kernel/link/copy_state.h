@@ -20,6 +20,7 @@ struct CopyState {
   bool forgets_producers = false;
   bool sealed = false;      // the copy has ended for good
   uint32_t last_batch = 0;  // its Fingerprint. Replicas take it from the batches, so entries have 0
+  bool diverged = false;    // the source has lost records that the copy has
   friend bool operator==(const CopyState&, const CopyState&) = default;
 };
 

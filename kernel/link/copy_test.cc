@@ -42,9 +42,9 @@ struct CopyTest : testing::Test {
     asked = copy.Next(now);
     const auto entries =
         copy.OnFetched(log, {{}, 0, Offset(start), Offset(end), Bytes::Copy(AsBytes(batches)), true}, now);
-    if (!entries.ok()) return entries.error().message;
+
     std::string text;
-    for (const Entry& entry : *entries) {
+    for (const Entry& entry : entries.ok() ? *entries : copy.OnRefused(entries.error(), now)) {
       if (const auto* const state = std::get_if<CopyState>(&entry)) {
         log.state = *DecodeCopyState(EncodeCopyState(*state));
         text += state->forgets_producers ? "forget " : "epoch" + std::to_string(state->epoch) + " ";
@@ -58,7 +58,7 @@ struct CopyTest : testing::Test {
       }
     }
     copy.OnLog(log, now);
-    return text;
+    return entries.ok() ? text : entries.error().message;
   }
 
   WallTime now{1000h};
@@ -122,6 +122,36 @@ TEST_F(CopyTest, ItGoesOnOnlyIfTheSourceStillHasItsLastBatch) {
   EXPECT_EQ(Fetch(At(10) + At(12), 0, 12), "data@10 ");
   copy.OnFailure();
   EXPECT_EQ(copy.Next(now).offset, Offset(11));
+}
+
+TEST_F(CopyTest, RecordsThatTheSourceHasLostOutliveItsRetention) {
+  Fetch("", 0, 9);
+  now += Copy::kDivergedAfter;
+  Fetch("", 0, 9);
+  copy = {};
+  EXPECT_THAT(Fetch("", 30), testing::HasSubstr("truncated"));
+  EXPECT_THAT(Fetch(At(10), 10), testing::HasSubstr("truncated"));
+  // The source has them again.
+  EXPECT_EQ(Fetch(At(10)), "epoch3 data@10 ");
+  EXPECT_EQ(Fetch("", 12, 12), "start12 epoch3 ");
+}
+
+TEST_F(CopyTest, ALeaderThatIsBehindForAMomentStopsNothing) {
+  Fetch("", 0, 9);
+  Fetch("", 0, 10);
+  now += Copy::kDivergedAfter;
+  Fetch("", 0, 9);
+  EXPECT_EQ(Fetch("", 10, 10), "start10 epoch3 ");
+}
+
+TEST_F(CopyTest, ItReportsHowFastItCatchesUp) {
+  Fetch(At(10));
+  now += 4s;
+  Fetch(At(50));
+  now += 4s;
+  copy.OnLog(log, now);
+  EXPECT_EQ(copy.Report(now).lag, 48);
+  EXPECT_EQ(copy.Report(now).gain_per_second, 10);
 }
 
 TEST_F(CopyTest, ALateCopyStopsWhereCompactionMayHaveRemovedTombstones) {

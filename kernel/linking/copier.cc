@@ -35,13 +35,15 @@ void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy c
   if (!before.ok()) return done({copy, before.error()});
   Result<std::vector<link::Entry>> entries = std::vector<link::Entry>();
   if (fetched) entries = copy.OnFetched(*before, *fetched, shard.executor.WallNow());
-  if (!entries.ok()) return done({copy, entries.error()});
-  auto finish =
-      AnswerOn<Status>(shard.executor, [&shard, group, copy, done = std::move(done)](const Status& appended) mutable {
-        const auto after = LogOf(shard, group);
-        if (after.ok()) copy.OnLog(*after, shard.executor.WallNow());
-        done({copy, appended.ok() ? StatusOf(after) : appended});
-      });
+  const Status fits = StatusOf(entries);
+  if (!fits.ok()) entries = copy.OnRefused(fits.error(), shard.executor.WallNow());
+  auto finish = AnswerOn<Status>(shard.executor,
+                                 [&shard, group, copy, fits, done = std::move(done)](const Status& appended) mutable {
+                                   const auto after = LogOf(shard, group);
+                                   if (after.ok()) copy.OnLog(*after, shard.executor.WallNow());
+                                   if (!fits.ok()) return done({copy, fits});
+                                   done({copy, appended.ok() ? StatusOf(after) : appended});
+                                 });
   partition::PartitionContext& partition = shard.Find(group)->context();
   fetched ? partition::AppendLinked(partition, *std::move(entries), std::move(finish))
           : partition::SealIfDue(partition, std::move(finish));
@@ -137,9 +139,9 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
     slot.fetching = false;
     slot.route = fetched[i].route;
     bytes += fetched[i].batches.size();
-    if (const auto& error = fetched[i].error; error && (route != link::kNoRoute || slot.route == route))
-      Fail(slot, *error);
-    const bool usable = !fetched[i].error && !slot.appending && link_.copies();
+    const std::optional<Error>& error = fetched[i].error;
+    if (error && (route != link::kNoRoute || slot.route == route)) Fail(slot, *error);
+    const bool usable = (!error || error->code == ErrorCode::kOffsetOutOfRange) && !slot.appending && link_.copies();
     usable ? Step(groups[i], std::move(fetched[i]), committed->Slot(i)) : committed->Put(i, false);
   }
   if (link_.bytes_per_second > 0 && bytes > 0) {

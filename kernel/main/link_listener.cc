@@ -63,7 +63,8 @@ void LinkListener::OnRecords(size_t position, const chr_link_records* given) {
   link::Fetched& out =
       fetched_[position] = {std::nullopt, records.route, Offset(records.start_offset), Offset(records.end_offset)};
   if (records.status < 0) {
-    out.error = Error{ErrorCode::kPlugin, Copied(records.message)};
+    out.error = Error{records.status == CHR_E_RANGE ? ErrorCode::kOffsetOutOfRange : ErrorCode::kPlugin,
+                      Copied(records.message)};
   } else if (records.batches.size > 0) {
     out.batches = Bytes::Copy(ByteView(static_cast<const uint8_t*>(records.batches.data), records.batches.size));
   }

@@ -48,8 +48,10 @@ Result<link::LocalLog> DescribeLinked(const PartitionContext& partition) {
 
 void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries, Callback<Status> done) {
   if (entries.empty()) return done({});
-  // Following the source's log start is the only thing that frees space.
-  if (const Status room = partition.replica.CheckRoom(); !room.ok()) {
+  // A full disk takes what ends the copying, and the source's log start, which frees space.
+  const auto* const state = std::get_if<link::CopyState>(&entries.front());
+  const bool ends = state != nullptr && (state->sealed || state->diverged);
+  if (const Status room = partition.replica.CheckRoom(); !room.ok() && !ends) {
     std::erase_if(entries, [&](const link::Entry& entry) { return !std::holds_alternative<link::LogStart>(entry); });
     const Offset start =
         entries.empty() ? Offset(0)

@@ -119,6 +119,16 @@ class Operations(TwoNodes):
         source.kill()
         self.assertEqual(read_all(node.address, "t"), [b"1", b"2", b"3"])
 
+    def test_the_rate_holds_a_copy_back_until_it_is_lifted(self):
+        values = ["x" * 10000, "y"]
+        create(self.source.address, "slow")
+        for value in values:
+            send(self.source.address, "slow", [value])
+        self.link(self.node, "create", "--source", self.source.address, "--topics", "slow", "--rate", 1)
+        self.await_values("slow", values[:1])
+        self.link(self.node, "resume", "--rate", 0)
+        self.await_values("slow", values)
+
     def test_check_names_what_is_wrong(self):
         create(self.node.address, "t")
         create(self.source.address, "u", config={"min.insync.replicas": "2"})

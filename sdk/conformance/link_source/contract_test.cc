@@ -33,7 +33,7 @@ int64_t BigEndian(const std::string& bytes, size_t at, size_t size) {
   return static_cast<int64_t>(value);
 }
 
-// What a call has told its listener.
+// The results that one call has passed to its listener.
 struct Heard {
   static Heard& Of(void* ctx) { return *static_cast<Heard*>(ctx); }
 

@@ -77,7 +77,7 @@ std::vector<link::Fetched> Source::Fetch(const link::FetchRequest& request) cons
     const SourceLog& log = logs.at(static_cast<size_t>(at.partition));
     link::Fetched& out = all.emplace_back(link::Fetched{{}, log.leader, log.start, log.end});
     if (request.route != log.leader) out.error = Error{ErrorCode::kPlugin, "another leader"};
-    if (at.offset >= log.start && Diverges(log, at)) out.error = Error{ErrorCode::kPlugin, "truncated"};
+    if (at.offset >= log.start && Diverges(log, at)) out.error = Error{ErrorCode::kOffsetOutOfRange, "truncated"};
     if (out.error || at.offset < log.start) continue;
     std::string bytes;
     for (auto batch = log.batches.lower_bound(at.offset); batch != log.batches.end(); ++batch) {
