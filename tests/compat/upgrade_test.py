@@ -208,12 +208,13 @@ class WithRelease(Upgrade):
             sink = f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{cluster.sink}"\n'
             cluster.sink.mkdir()
             for node, address in zip(cluster.nodes.values(), secured, strict=True):
-                (node.root / "more.toml").write_text(
+                config = node.root / "chronik.toml"
+                config.write_text(
+                    config.read_text() +
                     f'[[broker.listeners]]\nname = "SASL_SSL"\nlisten = "{address}"\n'
                     f'tls_cert_file = "{cert}"\ntls_key_file = "{key}"\n'
                     f'[security]\nauthorization = true\nsuper_users = ["User:ANONYMOUS"]\n{sink}[archive]\nmax_delay = "1s"\n'
                     f'[plugins.transport]\ntls = "required"\nsecret_file = "{secret}"\n')
-                node.args += ["--config", str(node.root / "more.toml")]
             cluster.start()
             await_healthy(cluster.nodes.values())
             with contextlib.closing(connect(one.address)) as connection:
@@ -238,7 +239,7 @@ class WithRelease(Upgrade):
             self.check_written(one.address, [writer])
             await_healthy(cluster.nodes.values())
             cluster.stop()
-            self.run_ctl(one, "--config", one.root / "more.toml", "archive", "verify")
+            self.run_ctl(one, "--config", one.root / "chronik.toml", "archive", "verify")
 
     def test_secret_files_whose_first_line_the_release_takes_for_the_key(self):
         for text in ("# Ansible managed\nthe-unused-secret-of-node-{}\n", "#a-real-secret-of-the-cluster\n",
