@@ -107,6 +107,13 @@ groups:
         annotations:
           summary: 'Datacenter {{ $labels.datacenter }} lacks records that are over a minute old'
           runbook: docs/troubleshooting.md#chronikdatacenterlagging
+      - alert: ChronikLinkStuck
+        expr: max by (job) (chronik_cluster_health_conditions{kind="link_stuck"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A link of {{ $labels.job }} cannot copy'
+          runbook: docs/troubleshooting.md#chroniklinkstuck
       - alert: ChronikCertificateExpiring
         expr: chronik_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         for: 15m

@@ -199,3 +199,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: chronik, kind: settings_differ}
             exp_annotations: {summary: 'chronik reports settings_differ', runbook: 'docs/troubleshooting.md#chronikhealthwarning'}
+  - interval: 1m
+    input_series:
+      - {series: 'chronik_cluster_health_conditions{job="chronik",kind="link_stuck"}', values: 0x19 1x60}
+    alert_rule_test:
+      - {alertname: ChronikLinkStuck, eval_time: 19m, exp_alerts: []}
+      - alertname: ChronikLinkStuck
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik}
+            exp_annotations: {summary: 'A link of chronik cannot copy', runbook: 'docs/troubleshooting.md#chroniklinkstuck'}
