@@ -16,6 +16,7 @@ constexpr std::chrono::milliseconds kReplanDelay{200};
 constexpr std::chrono::seconds kReplanInterval{5};
 constexpr std::chrono::seconds kMoveRetryPause{10};
 constexpr std::chrono::seconds kMoveLagInterval{15};
+constexpr std::chrono::minutes kStayAfterMove{1};
 
 }  // namespace
 
@@ -52,6 +53,8 @@ stores::MovePlan StoreMover::Plan(const Replicas& replicas) const {
     if (!context_.stores.loaded()) break;
     stores::Resident& resident = residents.emplace_back(replica.resident);
     resident.need.pin = context_.stores.PinOf(group);
+    // Stores may share a quota. Moving back and forth would then use up all the room that each move frees.
+    if (!resident.need.pin && arrivals_.contains(group)) resident.need.pin = resident.store;
     if (current_ && current_->group == group) resident.moving_to = current_->to.index();
   }
   // A store may refuse records although its figures show room.
@@ -73,6 +76,7 @@ void StoreMover::Replan(const Replicas& replicas) {
     return planner::FindStrayGroups(*context_.state().image, {group}, context_.self()).obsolete.empty() ? kUnknown
                                                                                                         : kObsolete;
   });
+  std::erase_if(arrivals_, [this](const auto& one) { return context_.executor.Now() - one.second >= kStayAfterMove; });
   const stores::MovePlan plan = Plan(replicas);
   blocked_ = std::reduce(plan.blocked.begin(), plan.blocked.end());
   queue_ = {plan.moves.begin(), plan.moves.end()};
@@ -130,6 +134,7 @@ void StoreMover::OnMoved(const Status& status) {
     const std::string what = "the move of " + image.FindTopic(place->topic)->name + "-" +
                              std::to_string(place->partition.value) + " to store '" + order->to.options().name + "'";
     if (status.ok()) {
+      arrivals_[order->group] = context_.executor.Now();
       CHRONIK_LOG(kInfo) << what << " is done: " << order->copied_bytes.load() << " bytes";
     } else if (status.error().code != ErrorCode::kShuttingDown) {
       failures_[order->group] = {context_.executor.Now(), what + " fails: " + status.error().message};

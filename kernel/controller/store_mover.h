@@ -58,6 +58,7 @@ class StoreMover {
   std::optional<Lag> lag_;  // of the current move
   size_t blocked_ = 0;
   std::map<GroupId, Failure> failures_;
+  std::map<GroupId, Instant> arrivals_;  // the ends of recent moves
 };
 
 }  // namespace chronik::controller
