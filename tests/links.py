@@ -11,7 +11,7 @@ import confluent_kafka
 from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from chronik_process import BUILD, deadline_for, wait_until
+from chronik_process import BUILD, UNDER_TSAN, deadline_for, wait_until
 from cluster_nodes import ClusterTest, Writer, admin, ctl, read_records
 
 QUICK = {"log_level": 0, "retry.backoff.ms": 20, "reconnect.backoff.max.ms": 200, "topic.metadata.refresh.fast.interval.ms": 20}
@@ -101,6 +101,12 @@ class LinkTest(ClusterTest):
     def link(self, node, command, *options):
         return self.run_ctl(node, "link", command, "move", *options)
 
+    def verify(self, node, *topics, exit_code=0):
+        if UNDER_TSAN:  # the command reads with librdkafka, whose threads crash there
+            return
+        result = ctl(node, "link", "verify", "move", *(word for topic in topics for word in ("--topic", topic)))
+        self.assertEqual(result.returncode, exit_code, result.stdout + result.stderr)
+
     def await_problem(self, node, text):
         node.await_event(lambda: text in json.dumps(status(node)), 60, f"the link says: {text}")
 
@@ -129,12 +135,12 @@ class LinkTest(ClusterTest):
             victim.start()
         delete_records(source, "plain", 11)
         read = consume(source, "events", 25)
-        self.link(node, "verify")
+        self.verify(node)
         for writer in writers:
             writer.stop()
         self.link(node, "promote", "--wait")
 
-        self.link(node, "verify", *(word for topic in ("plain", "events", "state") for word in ("--topic", topic)))
+        self.verify(node, "plain", "events", "state")
         for topic, level in itertools.product(("plain", "events"), ("read_committed", "read_uncommitted")):
             there, here = (read_records(at, topic, 0, {"isolation.level": level}) for at in (source, cluster.addresses))
             self.assertEqual(here, there, (topic, level))
@@ -144,5 +150,5 @@ class LinkTest(ClusterTest):
         moved.stop()
         everything = transactions.acked + moved.acked
         self.assertEqual(read + consume(cluster.addresses, "events", len(everything) - len(read)), everything)
-        self.assertEqual(ctl(node, "link", "verify", "move", "--topic", "events").returncode, 11)
+        self.verify(node, "events", exit_code=11)
         self.link(node, "delete")
