@@ -49,18 +49,26 @@ make_debs() {
   mv "$work"/*.deb "$out"
 }
 
+# Prints the programs of the tree $1 that are not scripts.
+binaries() {
+  local program
+  for program in "$1"/bin/*; do
+    [[ $(head -c 2 "$program") == '#!' ]] || echo "$program"
+  done
+}
+
 # Copies the shared libraries that the tree $1 needs, with their licenses. Only glibc comes from the machine it runs on.
 bundle_libraries() {
-  local library package program
+  local library package
   mkdir -p "$1/lib/chronik/runtime" "$1/share/doc/runtime"
   while read -r library; do
     package=$(dpkg-query --search "*/$(basename "$(realpath "$library")")" | sed -n '1s/:.*//p')
     [[ $package == libc6* ]] && continue
     cp -L "$library" "$1/lib/chronik/runtime"
     cp -L "/usr/share/doc/$package/copyright" "$1/share/doc/runtime/$package-$(dpkg-query -W -f '${Version}' "$package")"
-  done < <(ldd "$1"/bin/* "$1"/lib/chronik/plugins/*.so 2>/dev/null | awk '$2 == "=>" { print $3 }' | sort -u)
+  done < <(binaries "$1" | xargs -d '\n' ldd "$1"/lib/chronik/plugins/*.so 2>/dev/null | awk '$2 == "=>" { print $3 }' | sort -u)
   # Unlike RUNPATH, a program's RPATH also applies to its plugins and libraries.
-  for program in "$1"/bin/*; do patchelf --force-rpath --set-rpath "\$ORIGIN/../lib/chronik/runtime" "$program"; done
+  binaries "$1" | xargs -d '\n' -n 1 patchelf --force-rpath --set-rpath "\$ORIGIN/../lib/chronik/runtime"
 }
 
 # The same files under one directory, which may be unpacked anywhere.
@@ -69,7 +77,7 @@ make_tarball() {
   name=chronik-$version-linux-$(uname -m)
   mv "$root/usr" "$work/$name"
   cp -r "$source/LICENSE" "$source/packaging/systemd" "$work/$name"
-  strip --strip-debug "$work/$name"/bin/* "$work/$name"/lib/chronik/plugins/*.so
+  binaries "$work/$name" | xargs -d '\n' strip --strip-debug "$work/$name"/lib/chronik/plugins/*.so
   bundle_libraries "$work/$name"
   tar -C "$work" --owner=0 --group=0 --mode=go-w --sort=name -czf "$out/$name.tar.gz" "$name"
 }
