@@ -161,6 +161,16 @@ tests:
               runbook: 'docs/troubleshooting.md#chronikdatacenterlagging'
   - interval: 1m
     input_series:
+      - {series: 'chronik_cluster_health_conditions{job="chronik",kind="link_stuck"}', values: 0x19 1x60}
+    alert_rule_test:
+      - {alertname: ChronikLinkStuck, eval_time: 19m, exp_alerts: []}
+      - alertname: ChronikLinkStuck
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik}
+            exp_annotations: {summary: 'A link of chronik cannot copy', runbook: 'docs/troubleshooting.md#chroniklinkstuck'}
+  - interval: 1m
+    input_series:
       - {series: 'chronik_tls_certificate_expiry_timestamp_seconds{listener="SSL",job="chronik",instance="n1"}', values: 606600x80}
     alert_rule_test:
       - {alertname: ChronikCertificateExpiring, eval_time: 19m, exp_alerts: []}
@@ -199,13 +209,3 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: chronik, kind: settings_differ}
             exp_annotations: {summary: 'chronik reports settings_differ', runbook: 'docs/troubleshooting.md#chronikhealthwarning'}
-  - interval: 1m
-    input_series:
-      - {series: 'chronik_cluster_health_conditions{job="chronik",kind="link_stuck"}', values: 0x19 1x60}
-    alert_rule_test:
-      - {alertname: ChronikLinkStuck, eval_time: 19m, exp_alerts: []}
-      - alertname: ChronikLinkStuck
-        eval_time: 26m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: chronik}
-            exp_annotations: {summary: 'A link of chronik cannot copy', runbook: 'docs/troubleshooting.md#chroniklinkstuck'}
