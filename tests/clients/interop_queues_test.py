@@ -33,7 +33,7 @@ def needs(path):
 class Workers(ClusterTest):
     def start_worker(self, command):
         """Returns the list of its finished jobs."""
-        process, done = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)), []
+        process, done = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE)), []
         reader = threading.Thread(target=lambda: [done.append(line.strip()) for line in process.stdout])
         reader.start()
         self.addCleanup(reader.join)

@@ -16,13 +16,17 @@ public class ShareWorker {
     try (var consumer = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("jobs"));
       while (true) {
+        boolean renewed = false;
         for (var job : consumer.poll(Duration.ofSeconds(1))) {
           var type = job.value().matches("\\d+") ? AcknowledgeType.ACCEPT : AcknowledgeType.REJECT;
           if (job.value().endsWith("00") && seen.add(job.value())) type = AcknowledgeType.RELEASE;
           if (job.value().endsWith("50") && seen.add(job.value())) type = AcknowledgeType.RENEW;
           if (type == AcknowledgeType.ACCEPT) System.out.println(job.value());
           consumer.acknowledge(job, type);
+          renewed |= type == AcknowledgeType.RENEW;
         }
+        // The client must not fetch while a renewal is pending; see docs/queues.md.
+        if (renewed) consumer.commitSync();
       }
     }
   }
