@@ -95,7 +95,8 @@ void ToxiproxyPath::SlowClose(std::chrono::milliseconds delay) {
 }
 void ToxiproxyPath::CutAfter(uint64_t bytes) { Add("limit_data", Way::kToPeer, "bytes", bytes); }
 void ToxiproxyPath::ResetAfter(std::chrono::milliseconds age) {
-  Add("reset_peer", Way::kFromPeer, "timeout", static_cast<uint64_t>(age.count()));
+  // The toxic waits for data in its direction, and a transport may send in one direction only.
+  AddBoth("reset_peer", "timeout", static_cast<uint64_t>(age.count()));
 }
 void ToxiproxyPath::Silence(Way way) { Add("timeout", way, "timeout", 0); }
 void ToxiproxyPath::RefuseShare(double part) { Add("reset_peer", Way::kFromPeer, "timeout", 0, part); }
