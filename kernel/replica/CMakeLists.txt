@@ -7,5 +7,3 @@ chronik_library(chronik_replica
 
 chronik_test(replica_test SOURCES in_sync_test.cc recovery_throttle_test.cc replica_test.cc tick_schedule_test.cc LIBS chronik_replica chronik_records chronik_test_log_store)
 chronik_test(full_followers_test SOURCES full_followers_test.cc LIBS chronik_replica chronik_raft_test_cluster)
-
-

@@ -66,7 +66,7 @@ constexpr const char* kHead =
     "| 4 | no such topic, partition, group, node, user, ACL or file |\n"
     "| 5 | `--wait`: not done within the time given; it goes on |\n"
     "| 10 | `cluster health`: not healthy; `cluster safe-to-stop`: not safe |\n"
-    "| 11 | `log verify`, `archive verify`: something is corrupt or missing |\n"
+    "| 11 | `log verify`, `archive verify`: something is corrupt or missing; `link verify`: records differ |\n"
     "| 12 | `log`: a broker runs on the data directory |\n";
 
 std::string Names(const CLI::Option& option) {
