@@ -250,8 +250,8 @@ class OneNode(CtlTest):
     def test_damage_is_found(self):
         with Chronikd() as node:
             self.ok("--bootstrap", node.address, "topic", "create", "t")
-            for number in range(20):
-                self.ok("--bootstrap", node.address, "produce", "t", stdin=f"a message to be damaged, {number}\n" * 50)
+            for number in range(20):  # one record each, because the client may split several into two batches
+                self.ok("--bootstrap", node.address, "produce", "t", stdin=f"a message to be damaged, {number}; " * 50 + "\n")
             self.assertEqual(node.terminate(), 0)
             node.start()  # which moves what the journal has into segments
             wait_until(lambda: self.only_in_segments(node, b"to be damaged, 7"), 30, "what the journal had is in segments")
