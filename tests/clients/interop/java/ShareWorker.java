@@ -16,17 +16,16 @@ public class ShareWorker {
     try (var consumer = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("jobs"));
       while (true) {
-        boolean renewed = false;
         for (var job : consumer.poll(Duration.ofSeconds(1))) {
           var type = job.value().matches("\\d+") ? AcknowledgeType.ACCEPT : AcknowledgeType.REJECT;
           if (job.value().endsWith("00") && seen.add(job.value())) type = AcknowledgeType.RELEASE;
           if (job.value().endsWith("50") && seen.add(job.value())) type = AcknowledgeType.RENEW;
           if (type == AcknowledgeType.ACCEPT) System.out.println(job.value());
+          // This client needs a renewal to be committed by itself; see docs/queues.md.
+          if (type == AcknowledgeType.RENEW) consumer.commitSync();
           consumer.acknowledge(job, type);
-          renewed |= type == AcknowledgeType.RENEW;
+          if (type == AcknowledgeType.RENEW) consumer.commitSync();
         }
-        // The client must not fetch while a renewal is pending; see docs/queues.md.
-        if (renewed) consumer.commitSync();
       }
     }
   }
