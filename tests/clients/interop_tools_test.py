@@ -73,6 +73,7 @@ def comparable(answer, is_sorted):
     """The lines of an answer without what no two runs have in common, where in the tool an error was printed, and progress."""
     status, output, errors = answer
     lines = [line for line in (output + errors).splitlines() if not re.match(r'\s+at |SLF4J|\s*$|.*"ProcessLoop"', line)]
+    lines = [line for line in lines if not line.startswith("  storage.class=default ")]  # only chronik has this config
     for pattern, word in VOLATILE + OWN:
         lines = [re.sub(pattern, word, line).rstrip() for line in lines]
     return [f"status {status}", *(sorted(lines) if is_sorted else lines)]
@@ -136,8 +137,8 @@ class Tools(unittest.TestCase):
             wait_until(lambda: "moves-0 is completed" in says(verify), 30, "the replica has moved")
             self.assertIn("Replicas: 3,2\t", says("TopicCommand --describe --topic moves"))
             self.assertNotIn("throttled", says("ConfigCommand --describe --broker 2"))
-            self.assertRegex(says("FeatureCommand describe"), r"cluster.version.*FinalizedVersionLevel: 2")
-            self.assertIn("cluster.version was upgraded to 2", says("FeatureCommand upgrade --feature cluster.version=2"))
+            self.assertRegex(says("FeatureCommand describe"), r"cluster.version.*FinalizedVersionLevel: 3")
+            self.assertIn("cluster.version was upgraded to 3", says("FeatureCommand upgrade --feature cluster.version=3"))
 
 
 @unittest.skipUnless(interop_test.Java.needs.exists(), "not installed: tests/peers/install_java_clients.sh")
