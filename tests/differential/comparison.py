@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds where two transcripts differ."""
 
+import collections
 import dataclasses
 import json
 
 from known_differences import DENIALS, KNOWN
 
 OPERATIONS_OMITTED = -(2**31)
+MEMBER_ID_REQUIRED = 79
 
 
 @dataclasses.dataclass
@@ -20,6 +22,7 @@ class Difference:
     request: dict
     earlier: list  # the APIs of the requests before it
     as_before: bool  # chronik's response equals its previous one
+    failed_before: collections.Counter = dataclasses.field(default_factory=collections.Counter)  # at Kafka, by API
 
     @property
     def step(self):
@@ -45,6 +48,10 @@ def has_denial(value, key=""):
     return key.endswith("error_code") and value in DENIALS
 
 
+def has_failed(response):
+    return isinstance(response, dict) and response.get("error_code", 0) not in (0, MEMBER_ID_REQUIRED)
+
+
 def differing(kafka, chronik, path="", beside_error=0):
     """Yields path, both values and Difference.beside_error. Where error codes differ, nothing beside them is compared."""
     if isinstance(kafka, dict) and isinstance(chronik, dict):
@@ -67,6 +74,7 @@ def compare(of_kafka, of_chronik):
         for found in differing(expected, answered):
             earlier = [before[0] for before in of_kafka[:step]]
             difference = Difference(api, version, *found, request, earlier, step > 0 and answered == of_chronik[step - 1][3])
+            difference.failed_before.update(before[0] for before in of_kafka[:step] if has_failed(before[3]))
             known = next((entry for entry in KNOWN if entry.matches(difference)), None)
             listed.append(known) if known else unlisted.append(difference)
         if any(d.path.endswith("error_code") or not d.path for d in unlisted) or any(entry.diverges for entry in listed):

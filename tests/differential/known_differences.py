@@ -69,6 +69,17 @@ def is_echo(topics):
     return all(not partition["replicas"] for topic in topics for partition in topic["partitions"])
 
 
+def appends_nothing(d):
+    empty = {"name": "cleanup.policy", "value": "", "config_operation": 2}
+    return any(empty in resource["configs"] for resource in d.request["resources"])
+
+
+def omits_later_aborts(d):
+    """With no bytes allowed, the response has only the batch at the fetch offset."""
+    offset = d.request["topics"][0]["partitions"][0]["fetch_offset"]
+    return d.request["max_bytes"] == 0 and d.kafka and d.chronik == [txn for txn in d.kafka if txn["first_offset"] <= offset]
+
+
 SECURITY = [
     Known("Fetch with a replica id", r"Fetch .*", lambda d: d.request.get("replica_id", -1) >= 0 and d.as_before, access=True),
     Known(
@@ -208,6 +219,18 @@ KNOWN = [
         r"DescribeShareGroupOffsets .*start_offset",
         lambda d: 0 <= d.kafka < d.chronik and "DeleteGroups" not in d.earlier,
     ),
+    Known(
+        "Lenient requests",
+        r"IncrementalAlterConfigs .*error_code",
+        lambda d: (d.kafka, d.chronik) == (40, 0) and appends_nothing(d),
+        True,
+    ),
+    Known("Aborted transactions", r"Fetch .*aborted_transactions", omits_later_aborts),
+    Known(
+        "Several faults in one request",
+        r"DeleteTopics responses",
+        lambda d: d.kafka == 2 * d.chronik and d.chronik[0]["error_code"] == 42,
+    ),
     Known("Truncated batch", r"Produce .*error_code", codes((87, 2))),
     Known("Unknown producer", r"Produce .*error_code", codes((0, 6), (45, 6)), True),
     Known("Unknown producer", r"Produce node_endpoints", lambda d: d.kafka is None),
@@ -231,6 +254,12 @@ KNOWN = [
         "Failed first request of a group",
         r"DescribeGroups groups.error_code",
         lambda d: (d.kafka, d.chronik) == (69, 0) and "OffsetCommit" in d.earlier,
+        True,
+    ),
+    Known(
+        "Failed first request of a group",
+        r"DescribeGroups groups.error_code",
+        lambda d: (d.kafka, d.chronik) == (0, 69) and d.failed_before["JoinGroup"] == d.earlier.count("JoinGroup") > 0,
         True,
     ),
     Known(
