@@ -28,7 +28,13 @@ class ReplicatedTarget(Target):
         self.ask("CreateTopics", 7, topics=[{"name": name, "num_partitions": -1, "replication_factor": -1, "configs": configs,
                                              "assignments": [{"partition_index": 0, "broker_ids": [1, 2, 3]}]}])
         self.await_replicas(name, 0, 0)
+        # Kafka creates a partition with a full ISR; a follower of chronik joins once it has answered its leader.
+        wait_until(lambda: all(self.isr_size(user, name) == 3 for user in (None, *FOLLOWERS)), 30, f"the ISR of {name}")
         return self.ask("Metadata", 12, topics=[{"name": name}])["topics"][0], 0
+
+    def isr_size(self, user, name):
+        [topic] = self.connection_of(user).ask("Metadata", 12, topics=[{"name": name}])["topics"]
+        return sum(len(partition["isr_nodes"]) for partition in topic["partitions"])
 
     def await_replicas(self, name, start, end):
         def bounds(user):
