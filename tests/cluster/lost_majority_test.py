@@ -58,8 +58,8 @@ class LostMajority(ClusterTest):
             self.assertEqual(writer.failed, [])
             self.check_exactly(writer.acked, read_all(cluster.addresses, "t"))
             # The other one has all of it, too.
-            moved = ctl(cluster.nodes[1], "partitions", "transfer", "--topic", "t", "--partition", "0", "--to", "2")
-            self.assertEqual(moved.returncode, 0, moved.stderr)
+            transfer = ("partitions", "transfer", "--topic", "t", "--partition", "0", "--to", "2")
+            wait_until(lambda: ctl(cluster.nodes[1], *transfer).returncode == 0, 30, "node 2 leads")
             self.check_exactly(writer.acked, read_all(cluster.addresses, "t"))
 
     def test_with_two_of_three_disks_lost_the_third_brings_back_the_cluster(self):
