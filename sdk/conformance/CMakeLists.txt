@@ -146,6 +146,11 @@ foreach(_plugin transport_tcp transport_thrift)
     set_tests_properties(${_plugin}_secret PROPERTIES FIXTURES_REQUIRED transport_certificates)
   endif()
 endforeach()
+# A Thrift session's first connection is idle during the TLS handshakes of the others. Under ThreadSanitizer these fit
+# into the short idle_timeout only if no other test runs.
+if(TARGET transport_thrift AND CHRONIK_SANITIZE STREQUAL thread)
+  set_tests_properties(transport_thrift_tls_timeouts PROPERTIES RUN_SERIAL TRUE)
+endif()
 if(TARGET transport_tcp)
   set(_threaded transport_tcp ${_transport_options} --option io_threads=3)
   chronik_transport_conformance(transport_tcp_threads_faults ${_threaded} ${_faults})
