@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // chronikctl.
 
+#include <curl/curl.h>
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <exception>
