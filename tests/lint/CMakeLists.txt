@@ -1,6 +1,7 @@
 # The checks of tools/lint as tests, their own test, and every header compiled alone: the ABI's in each build, the others by
 # `.ci/run headers`.
 set(lint ${PROJECT_SOURCE_DIR}/tools/lint)
+add_test(NAME reviewed_remarks_test COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/reviewed_remarks_test.py)
 add_test(NAME lint_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py)
 add_test(NAME lint_layers COMMAND Python3::Interpreter ${lint}/layers.py)
 add_test(NAME lint_protocol COMMAND Python3::Interpreter ${lint}/protocol.py)
