@@ -19,6 +19,10 @@ constexpr std::chrono::seconds kGainWindow{3};
 
 records::BatchView ViewOf(const Bytes& batch) { return *records::BatchView::Parse(batch); }
 
+Error Truncated(const std::string& evidence) {
+  return {ErrorCode::kOffsetOutOfRange, "the source was truncated, and " + evidence};
+}
+
 milliseconds TombstoneLife(const metadata::TopicSettings& settings) {
   return std::max<milliseconds>(milliseconds(settings.delete_retention_ms), Copy::kTombstoneLifeMin);
 }
@@ -46,7 +50,7 @@ Position Copy::Next(WallTime now) {
   confirming_ = !confirmed_;
   if (confirming_) asked_.offset = log_.end - 1;
   asked_.max_bytes = confirmed_ ? max_bytes_ : kConfirmBytes;
-  asked_.exact_end = log_.settings.link == metadata::LinkPhase::kDraining;
+  asked_.exact_end = source_behind_ || log_.settings.link == metadata::LinkPhase::kDraining;
   return asked_;
 }
 
@@ -56,18 +60,12 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
   log_ = log;
   if (fetched.error) return *fetched.error;
   if (log.state && log.state->diverged && fetched.start >= log.end)
-    return Error{ErrorCode::kOffsetOutOfRange,
-                 "the source was truncated, and has since deleted all offsets before " + std::to_string(log.end.value)};
+    return Truncated("has since deleted all offsets before " + std::to_string(log.end.value));
+  if (log.state && log.state->diverged && log.state->epoch < 0 && log.state->last_batch == 0)
+    return Truncated("the copy has neither a leader epoch nor a whole last batch to compare");
   if (!log.state && log.end > Offset(0))
     return Error{ErrorCode::kPolicyViolation, "the log was restored without its position at the source"};
-  if (fetched.end < log.end)
-    return Error{ErrorCode::kOffsetOutOfRange, "the source was truncated, or its new leader is behind: it ends at " +
-                                                   std::to_string(fetched.end.value) + ", and the copy ends at " +
-                                                   std::to_string(log.end.value)};
-  if (fetched.start < Offset(0) || fetched.end < fetched.start || fetched.end - log.end > kLagMax)
-    return Error{ErrorCode::kOffsetOutOfRange, "the source reports impossible offsets, " +
-                                                   std::to_string(fetched.start.value) + " to " +
-                                                   std::to_string(fetched.end.value)};
+  CHRONIK_RETURN_IF_ERROR(CheckSourceRange(fetched));
   if (confirming_) {
     CHRONIK_RETURN_IF_ERROR(Confirm(fetched));
     return std::vector<Entry>();
@@ -92,17 +90,29 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
   // The source's start may lie inside a batch, so only a batch or the source's end tells where the copy goes on.
   Offset first = asked_.offset == fetched.end ? fetched.end : log.end;
   if (!batches->empty()) first = std::clamp(ViewOf(batches->front()).base_offset(), log.end, asked_.offset);
-  diverged_since_.reset();
   return PlanEntries(*std::move(batches), first, now);
 }
 
-std::vector<Entry> Copy::OnRefused(const Error& error, WallTime now) {
+std::vector<Entry> Copy::OnRefused(const Error& error) const {
   if (error.code != ErrorCode::kOffsetOutOfRange || !log_.state || log_.state->diverged || log_.start == log_.end)
     return {};
-  if (!diverged_since_) diverged_since_ = now;
-  if (now - *diverged_since_ < kDivergedAfter) return {};
   return {CopyState{
       .offset = log_.end, .epoch = log_.state->epoch, .complete_at = log_.state->complete_at, .diverged = true}};
+}
+
+// A new leader's high watermark may lag, so only an exact end proves a truncation. The next fetch asks for one.
+Status Copy::CheckSourceRange(const Fetched& fetched) {
+  source_behind_ = fetched.end < log_.end;
+  if (source_behind_) {
+    const std::string ends =
+        "ends at " + std::to_string(fetched.end.value) + ", while the copy ends at " + std::to_string(log_.end.value);
+    return asked_.exact_end ? Truncated(ends) : Error{ErrorCode::kNotLeader, "the source's leader " + ends};
+  }
+  if (fetched.start < Offset(0) || fetched.end < fetched.start || fetched.end - log_.end > kLagMax)
+    return Error{ErrorCode::kCorruptMessage, "the source reports impossible offsets, " +
+                                                 std::to_string(fetched.start.value) + " to " +
+                                                 std::to_string(fetched.end.value)};
+  return {};
 }
 
 Status Copy::Confirm(const Fetched& fetched) {
@@ -112,9 +122,11 @@ Status Copy::Confirm(const Fetched& fetched) {
                  "the source's batch at offset " + std::to_string(asked_.offset.value) + " is damaged"};
   const uint32_t found = batch.ok() && batch->base_offset() < log_.end ? Fingerprint(*batch) : 0;
   if (found != 0 && log_.state && found != log_.state->last_batch)
-    return Error{ErrorCode::kOffsetOutOfRange,
-                 "the source was truncated, and has another record at offset " + std::to_string(asked_.offset.value)};
-  confirmed_ = batch.ok() || fetched.comes_first || fetched.start >= log_.end;
+    return Truncated("has another record at offset " + std::to_string(asked_.offset.value));
+  const bool answered = batch.ok() || fetched.comes_first || fetched.start >= log_.end;
+  if (answered && found == 0 && log_.state && log_.state->diverged)
+    return Truncated("has since compacted offset " + std::to_string(asked_.offset.value));
+  confirmed_ = answered;
   quiet_ = false;
   return {};
 }

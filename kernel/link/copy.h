@@ -40,20 +40,19 @@ class Copy {
   static constexpr std::chrono::seconds kQuietTime{2};
   // A shorter delete.retention.ms is treated as this one.
   static constexpr std::chrono::minutes kTombstoneLifeMin{1};
-  // During an election, a sound source may seem truncated.
-  static constexpr std::chrono::seconds kDivergedAfter{10};
 
   void OnLog(LocalLog log, WallTime now);
   // Fills in all but the partition's name.
   Position Next(WallTime now);
   // Checks that `log` is still the one that was fetched for.
   Result<std::vector<Entry>> OnFetched(const LocalLog& log, const Fetched& fetched, WallTime now);
-  // Takes the error of OnFetched. A lasting divergence is stored, because the source's retention removes its evidence.
-  std::vector<Entry> OnRefused(const Error& error, WallTime now);
+  // Takes the error of OnFetched. A divergence is stored at once, because the source's retention and compaction remove
+  // its evidence. It is cleared if the source turns out to have the records.
+  std::vector<Entry> OnRefused(const Error& error) const;
 
-  // A source that comes back from a backup may use a leader epoch twice. So after a failure, as at the beginning, the
-  // last batch is fetched again and compared.
-  void OnFailure() { confirmed_ = false; }
+  // A source that comes back from a backup may use a leader epoch twice. So after a failure or a pause, as at the
+  // beginning, the last batch is fetched again and compared.
+  void OnInterruption() { confirmed_ = false; }
   // Whether the last fetch was for that only.
   bool confirming() const { return confirming_; }
 
@@ -67,6 +66,7 @@ class Copy {
     WallTime time;
   };
 
+  Status CheckSourceRange(const Fetched& fetched);
   Status Confirm(const Fetched& fetched);
   Status CheckTombstones(const std::vector<Bytes>& batches, WallTime now) const;
   std::vector<Entry> PlanEntries(std::vector<Bytes> batches, Offset first, WallTime now);
@@ -82,7 +82,7 @@ class Copy {
   std::optional<WallTime> reached_;  // the time of the last goal that it did reach
   std::optional<WallTime> newest_record_;
   std::optional<WallTime> quiet_since_;
-  std::optional<WallTime> diverged_since_;
+  bool source_behind_ = false;  // its last response ended before the copy
   bool quiet_ = false;
   bool confirmed_ = false;
   bool confirming_ = false;

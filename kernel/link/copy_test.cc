@@ -44,9 +44,11 @@ struct CopyTest : testing::Test {
         copy.OnFetched(log, {{}, 0, Offset(start), Offset(end), Bytes::Copy(AsBytes(batches)), true}, now);
 
     std::string text;
-    for (const Entry& entry : entries.ok() ? *entries : copy.OnRefused(entries.error(), now)) {
+    for (const Entry& entry : entries.ok() ? *entries : copy.OnRefused(entries.error())) {
       if (const auto* const state = std::get_if<CopyState>(&entry)) {
+        const uint32_t last_batch = log.state.value_or(CopyState()).last_batch;
         log.state = *DecodeCopyState(EncodeCopyState(*state));
+        log.state->last_batch = last_batch;
         text += state->forgets_producers ? "forget " : "epoch" + std::to_string(state->epoch) + " ";
       } else if (const auto* const moved = std::get_if<LogStart>(&entry)) {
         text += "start" + std::to_string((log.start = moved->offset).value) + " ";
@@ -119,15 +121,15 @@ TEST_F(CopyTest, ItGoesOnOnlyIfTheSourceStillHasItsLastBatch) {
   for (const std::string& damaged : {flipped, last.substr(0, 40)})
     EXPECT_THAT(Fetch(damaged), testing::HasSubstr("damaged"));
   EXPECT_EQ(Fetch(last + At(10)), "");
-  EXPECT_EQ(Fetch(At(10) + At(12), 0, 12), "data@10 ");
-  copy.OnFailure();
+  EXPECT_EQ(Fetch(At(10) + At(12), 0, 12), "epoch3 data@10 ");
+  copy.OnInterruption();
   EXPECT_EQ(copy.Next(now).offset, Offset(11));
 }
 
 TEST_F(CopyTest, RecordsThatTheSourceHasLostOutliveItsRetention) {
   Fetch("", 0, 9);
-  now += Copy::kDivergedAfter;
-  Fetch("", 0, 9);
+  EXPECT_THAT(Fetch("", 0, 9), testing::HasSubstr("truncated"));
+  EXPECT_TRUE(asked.exact_end);
   copy = {};
   EXPECT_THAT(Fetch("", 30), testing::HasSubstr("truncated"));
   EXPECT_THAT(Fetch(At(10), 10), testing::HasSubstr("truncated"));
@@ -139,9 +141,23 @@ TEST_F(CopyTest, RecordsThatTheSourceHasLostOutliveItsRetention) {
 TEST_F(CopyTest, ALeaderThatIsBehindForAMomentStopsNothing) {
   Fetch("", 0, 9);
   Fetch("", 0, 10);
-  now += Copy::kDivergedAfter;
   Fetch("", 0, 9);
+  EXPECT_FALSE(asked.exact_end);
   EXPECT_EQ(Fetch("", 10, 10), "start10 epoch3 ");
+}
+
+TEST_F(CopyTest, ADivergenceOutlivesTheCompactionOfItsEvidence) {
+  const std::string last = At(8);
+  log.state = CopyState{.epoch = 3, .last_batch = Fingerprint(*records::BatchView::Parse(AsBytes(last)))};
+  EXPECT_THAT(Fetch(With(last, records::kMaxTimestampAt, 1)), testing::HasSubstr("another record"));
+  EXPECT_THAT(Fetch(At(10)), testing::HasSubstr("compacted offset 9"));
+  EXPECT_EQ(Fetch(last), "");
+  EXPECT_EQ(Fetch(At(10)), "epoch3 data@10 ");
+}
+
+TEST_F(CopyTest, ADivergenceStaysIfNothingCanBeCompared) {
+  log.state = CopyState{.diverged = true};
+  EXPECT_THAT(Fetch(At(10)), testing::HasSubstr("truncated"));
 }
 
 TEST_F(CopyTest, ItReportsHowFastItCatchesUp) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "kernel/base/gather.h"
 #include "kernel/base/printable.h"
@@ -36,7 +37,7 @@ void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy c
   Result<std::vector<link::Entry>> entries = std::vector<link::Entry>();
   if (fetched) entries = copy.OnFetched(*before, *fetched, shard.executor.WallNow());
   const Status fits = StatusOf(entries);
-  if (!fits.ok()) entries = copy.OnRefused(fits.error(), shard.executor.WallNow());
+  if (!fits.ok()) entries = copy.OnRefused(fits.error());
   auto finish = AnswerOn<Status>(shard.executor,
                                  [&shard, group, copy, fits, done = std::move(done)](const Status& appended) mutable {
                                    const auto after = LogOf(shard, group);
@@ -72,6 +73,7 @@ void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicP
       slot.topic = topic;
       slot.partition = static_cast<int32_t>(i);
       slot.wanted = true;
+      slot.interrupted |= !link.copies();
       // A seal does not wait for a fetch, which may hang.
       if (!slot.appending && !sealed && (!slot.copy || !IsCopied(phase))) Step(group, std::nullopt, [](bool) {});
     }
@@ -110,6 +112,7 @@ void Copier::Fetch(link::Route route, std::vector<GroupId> groups, uint64_t max_
   for (const GroupId group : groups) {
     Slot& slot = slots_.at(group);
     slot.fetching = true;
+    if (std::exchange(slot.interrupted, false)) slot.copy->OnInterruption();
     link::Position& position = request.positions.emplace_back(slot.copy->Next(context_.executor.WallNow()));
     position.topic = slot.topic->name;
     position.source_id = metadata::TopicLinkOf(slot.topic->configs).source_id;
@@ -132,6 +135,10 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
                                        FetchAll();
                                      }));
   committed->SetDeadline(context_.executor, kCommitPatience);
+  // A lost connection also concerns the partitions that were not in this fetch.
+  if (std::ranges::all_of(fetched, [](const link::Fetched& one) { return one.error.has_value(); })) {
+    for (auto& [group, slot] : slots_) slot.interrupted |= slot.route == route;
+  }
   size_t bytes = 0;
   for (size_t i = 0; i < groups.size(); ++i) {
     fetched[i].comes_first = bytes == 0;
@@ -180,7 +187,7 @@ void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<
 void Copier::Fail(Slot& slot, const Error& error) const {
   const Instant now = context_.executor.Now();
   slot.problem = Printable(error.message);
-  if (slot.copy) slot.copy->OnFailure();
+  slot.interrupted = true;
   slot.rests_until = now + (now - slot.sound_at < kStuckAfter ? kCopyRetry : kStuckRetry);
 }
 

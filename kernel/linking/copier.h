@@ -42,6 +42,7 @@ class Copier : public Cancellable {
     bool wanted = false;
     bool fetching = false;
     bool appending = false;
+    bool interrupted = false;  // the source may have been replaced unseen since the last fetch
     Instant rests_until;
     Instant served_at;  // when it last got records
     Instant sound_at;   // when it last advanced, or had nothing to do

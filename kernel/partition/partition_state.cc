@@ -152,7 +152,9 @@ PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optio
   state.producers_.TrimTransactions(log_start);
   state.shares_ = shares_;
   state.shares_.Rewind(next);
-  state.copy_ = copy_ && copy_->offset > next ? link::CopyState{next, -1, copy_->complete_at} : copy_;
+  state.copy_ = copy_;
+  if (copy_ && copy_->offset > next)
+    state.copy_ = {.offset = next, .complete_at = copy_->complete_at, .diverged = copy_->diverged};
   if (state.copy_) state.copy_->last_batch = 0;
   return state;
 }

@@ -82,6 +82,14 @@ TEST(PartitionState, BothCheckpointVersionsKeepTheirLayout) {
   EXPECT_EQ(PartitionState::Decode(AsBytes("\4")).error().code, ErrorCode::kUnsupportedVersion);
 }
 
+TEST(PartitionState, AForcedRecoveryKeepsThatALinksSourceHasDiverged) {
+  StateLog log;
+  for (int i = 0; i < 3; ++i) log.AddBatch(1, false);
+  log.Add(raft::EntryKind::kLink, link::EncodeCopyState({.offset = log.end, .epoch = 7, .diverged = true}));
+  EXPECT_EQ(Replayed(log.entries).Rewound(Offset(0), Offset(2), std::nullopt).copy(),
+            (link::CopyState{.offset = Offset(2), .diverged = true}));
+}
+
 TEST(PartitionState, ACheckpointAndTheRestOfTheLogEqualTheWholeLog) {
   for (uint32_t seed = 0; seed < 50; ++seed) {
     std::mt19937 random(seed);

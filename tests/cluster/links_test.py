@@ -21,6 +21,14 @@ from secure_nodes import CLUSTER, DESCRIBE, READ, TOPIC, SecureNode, allow, conn
 DESCRIBE_CONFIGS = 10
 
 
+def link_threads(node):
+    names = []
+    for comm in pathlib.Path(f"/proc/{node.process.pid}/task").glob("*/comm"):
+        with contextlib.suppress(OSError):  # the thread has ended
+            names.append(comm.read_text().strip())
+    return names.count("link")
+
+
 class Clusters(LinkTest):
     def test_a_move_under_load_and_kills(self):
         source = self.enterContext(Cluster(more=SMALL + '[broker]\nlog_cleaner_backoff = "200ms"\n'))
@@ -87,17 +95,47 @@ class Operations(TwoNodes):
         self.assertEqual(node.terminate(), 0)
         self.run_ctl(node, "log", "verify")
 
+    def copy_a_record_that_the_backup_lacks(self):
+        self.source.terminate()
+        shutil.copytree(self.source.data_dir, self.source.root / "backup")
+        self.source.start()
+        send(self.source.address, "t", [b"3"])
+        self.start_link()
+
+    def restore_source(self):
+        self.source.terminate()
+        shutil.rmtree(self.source.data_dir)
+        (self.source.root / "backup").rename(self.source.data_dir)
+        self.source.start()
+
+    def test_a_source_that_is_restored_during_a_pause_stops_the_copy(self):
+        source, node = self.source, self.node
+        self.copy_a_record_that_the_backup_lacks()
+        self.link(node, "pause")
+        node.await_event(lambda: "link_paused" in json.dumps(admin(node, "GET", "/v1/cluster/health")), 30, "a warning")
+        # A fetch that began before the pause would fail at the restart, and so reveal it. Its thread ends afterwards.
+        wait_until(lambda: not link_threads(node), 30, "the link closes its sessions")
+        self.restore_source()
+        for value in (b"x", b"y"):
+            send(source.address, "t", [value])
+        self.link(node, "resume")
+        self.await_problem(node, "the source was truncated")
+        self.assertEqual(read_all(node.address, "t"), [b"1", b"2", b"3"])
+
+    def test_a_truncated_source_cannot_delete_the_records_that_it_has_lost(self):
+        source, node = self.source, self.node
+        self.copy_a_record_that_the_backup_lacks()
+        self.restore_source()
+        self.await_problem(node, "the source was truncated")
+        send(source.address, "t", [b"x", b"y"])
+        self.run_ctl(source, "topic", "delete-records", "t", "--before", 4, "--execute")
+        self.await_problem(node, "has since deleted all offsets before 3")
+        self.assertEqual(read_all(node.address, "t"), [b"1", b"2", b"3"])
+
     def test_a_source_that_is_truncated_or_replaced_costs_no_record(self):
         source, node = self.source, self.node
-        source.terminate()
-        shutil.copytree(source.data_dir, source.root / "backup")
-        source.start()
-        send(source.address, "t", [b"3"])
-        self.start_link()
-        source.terminate()
-        shutil.rmtree(source.data_dir)
-        (source.root / "backup").rename(source.data_dir)
-        source.start()
+        self.copy_a_record_that_the_backup_lacks()
+        self.restore_source()
         self.await_problem(node, "the source was truncated")
         send(source.address, "t", [b"x"])
         send(source.address, "t", [b"y"])

@@ -139,9 +139,19 @@ std::vector<SourceLog> TruncateSource(World& world) {
   world.client.Await("an open transaction is not copied", [&] { return report().end == log.end; });
   std::vector<SourceLog> copied = world.source.logs;
   copied.front().aborted.insert(log.end - 1);
+  const bool paused = world.random().OneIn(2);
+  if (paused) {
+    OperateLink(world.client, {link::Operation::Kind::kPause, kLinkName});
+    world.client.Sleep(2s);
+  }
   world.source.Truncate(log);
+  if (paused) OperateLink(world.client, {link::Operation::Kind::kResume, kLinkName});
   world.client.Await("the truncation of the source is not noticed",
                      [&] { return report().problem.find("truncated") != std::string::npos; });
+  // The source deletes the evidence, and the copy must keep its records.
+  world.client.Sleep(2s);
+  log.start = log.end;
+  world.client.Sleep(3s);
   return copied;
 }
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "kernel/link/batches.h"
 #include "kernel/records/assign.h"
@@ -18,10 +19,13 @@ using namespace std::chrono_literals;
 
 class SourceSession final : public link::Session {
  public:
-  SourceSession(const Source& source, Random& random, Executor& home) : source_(source), random_(random), home_(home) {}
+  SourceSession(const Source& source, Random& random, Executor& home)
+      : source_(source), random_(random), home_(home), restores_(source.restores) {}
 
   void Fetch(link::FetchRequest request, Callback<std::vector<link::Fetched>> done) override {
     std::vector<link::Fetched> fetched = source_.Fetch(request);
+    if (std::exchange(restores_, source_.restores) != source_.restores)
+      fetched.assign(fetched.size(), {Error{ErrorCode::kPlugin, "the connection is lost"}});
     const bool idle =
         std::ranges::all_of(fetched, [](const link::Fetched& one) { return !one.error && one.batches.empty(); });
     Respond(idle ? request.max_wait : 0ms, std::move(fetched), std::move(done));
@@ -41,6 +45,7 @@ class SourceSession final : public link::Session {
   const Source& source_;
   Random& random_;
   Executor& home_;
+  int restores_;
 };
 
 void AddToSource(SourceLog& log, Bytes batch) {
@@ -133,7 +138,7 @@ void Source::Change() {
 
 void Source::Truncate(SourceLog& log) {
   log.end = records::BatchView::Parse(log.batches.extract(log.end - 1).mapped())->base_offset();
-  scheduler_.random().OneIn(2) ? ++log.epoch : ++log.leader;
+  scheduler_.random().OneIn(2) ? ++log.epoch : ++restores;
   for (int i = 0; i < 3; ++i) Write(log, ProducerId(0), false);
 }
 

@@ -43,6 +43,7 @@ class Source {
   void Truncate(SourceLog& log);
 
   std::vector<SourceLog> logs{1};
+  int restores = 0;  // each breaks the connections
 
  private:
   void EndTransaction(SourceLog& log);
