@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures chronik beside Apache Kafka on this machine, in turn (A B A B ...), with the same client, and prints ratios.
 
@@ -178,6 +178,8 @@ def write(report, options):
     form = f" --{options.form}" if options.form else " --short" * options.short
     if not options.form and options.only != SELECTABLE:
         form += f" --bulk-mib {options.bulk_mib} --only {','.join(options.only)}"
+    if not options.form and options.rates:
+        form += f" --rates {','.join(map(str, options.rates))}"
     lines = ["", f"Measured with `tools/bench/compare.py{form}`, "
              f"{fewest if fewest == most else f'{fewest} to {most}'} pairs of each workload.", ""]
     (options.write / "charts").mkdir(exist_ok=True)
