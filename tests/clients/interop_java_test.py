@@ -199,6 +199,8 @@ class Copier(JavaApplication):
         zombie.process.send_signal(signal.SIGSTOP)
         for copier in [self.copy(partition) for partition in range(PARTITIONS)]:
             copier.end()
+        # A copier that was stopped in an abort resumes at its successor's offset. Only a new record makes it write again.
+        send(self.cluster.addresses, "from", [b"late"])
         zombie.process.send_signal(signal.SIGCONT)
         self.assertNotEqual(zombie.process.wait(PATIENCE_S), 0, zombie.tail())
         self.check_copied()
