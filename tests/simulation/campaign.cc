@@ -2,6 +2,7 @@
 #include "tests/simulation/campaign.h"
 
 #include <sys/mman.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -21,7 +22,7 @@ namespace chronik::sim {
 namespace {
 
 constexpr int kFailed = 3;             // exit code of a process that found something
-constexpr unsigned kSecondsMax = 300;  // of real time for one run, which takes one or two
+constexpr unsigned kSecondsMax = 300;  // of CPU time for one run, which takes one or two
 
 // What parent and children share.
 struct Shared {
@@ -72,13 +73,15 @@ uint64_t g_seed = 0;
 
 // Of a run that a signal ends. Only what a signal handler may do.
 void OnSignal(int signal) {
-  ExitFailed(signal == SIGALRM ? "the run does not end: it keeps itself busy at one moment"
-                               : "the run ended with a signal: a fault of memory, or of the stack");
+  ExitFailed(signal == SIGVTALRM ? "the run does not end: it keeps itself busy at one moment"
+                                 : "the run ended with a signal: a fault of memory, or of the stack");
 }
 
 void RunSeed(RunOptions options, uint64_t seed) {
   g_seed = seed;
-  alarm(kSecondsMax);
+  // The limit counts CPU time, so that a run that waits for a core on a loaded machine does not fail.
+  const itimerval limit{.it_interval = {}, .it_value = {.tv_sec = kSecondsMax, .tv_usec = 0}};
+  CHRONIK_CHECK(setitimer(ITIMER_VIRTUAL, &limit, nullptr) == 0) << "setitimer: " << std::strerror(errno);
   options.seed = seed;
   const RunResult result = Run(options);
   if (!result.violation.empty()) ExitFailed(result.violation.c_str());
@@ -102,7 +105,7 @@ pid_t Spawn(Shared* shared, Body body) {
   CHRONIK_CHECK(child >= 0) << "fork: " << std::strerror(errno);
   if (child != 0) return child;
   g_shared = shared;
-  for (const int signal : {SIGALRM, SIGSEGV, SIGBUS, SIGFPE}) std::signal(signal, &OnSignal);
+  for (const int signal : {SIGVTALRM, SIGSEGV, SIGBUS, SIGFPE}) std::signal(signal, &OnSignal);
   internal::SetCheckFailureHook([](const char* text) { ExitFailed(text); });
   // Simulated disks fail all the time; what the kernel says to that would be the same line for ever.
   SetLogSink([](LogLevel, const char*, int, std::string_view) {});
