@@ -81,6 +81,11 @@ class LayersTest(Tree):
         text = LAYERS.replace("kernel/base     : interfaces", "kernel/base     : kernel/host")
         self.assertIn("a cycle: kernel/base -> kernel/host -> kernel/base", self.problems("kernel/base/a.cc", "", text)[0])
 
+    def test_the_search_for_a_cycle_ends_when_each_folder_includes_all_below_it(self):
+        dense = "".join(f"d{n} : {' '.join(f'd{below}' for below in range(n))}\n" for n in range(60))
+        self.assertIsNone(layers.Layers(dense).cycle())
+        self.assertEqual(layers.Layers(dense + "a : d59 b\nb : d59 a\n").cycle(), ["a", "b", "a"])
+
     def test_pure_folders_have_no_side_effects(self):
         for line in ["#include <thread>", "#include <mutex>", "#include <boost/asio.hpp>", "#include <glog/logging.h>",
                      "#include <sys/socket.h>", "auto t = std::chrono::steady_clock::now();", "std::random_device d;",

@@ -69,7 +69,11 @@ class Layers:
 
     def cycle(self):
         """A folder that may include itself by way of others, as the list of the way, or None."""
+        acyclic = set()  # each folder is searched once; the number of paths through LAYERS is exponential
+
         def visit(folder, way):
+            if folder in acyclic:
+                return None
             if folder in way:
                 return way[way.index(folder):] + [folder]
             for rule in self._rules(self.allowed, folder):
@@ -79,6 +83,7 @@ class Layers:
                         found = visit(other, way + [folder])
                         if found:
                             return found
+            acyclic.add(folder)
             return None
 
         for folder in self.allowed:
