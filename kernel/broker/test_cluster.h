@@ -42,6 +42,7 @@ class ClusterTest : public testing::Test {
     host::MetricsRegistry metrics;
     std::unique_ptr<BrokerNode> broker;
     std::optional<Status> started;
+    metadata::ImagePtr image_at_start;
     model::Life life;
     uint64_t starts = 0;
     std::optional<Error> fatal;
@@ -119,7 +120,10 @@ class ClusterTest : public testing::Test {
       network_.Start(node.id, links->sink());
     }
     node.started.reset();
-    node.broker->Start([&node](Status status) { node.started = std::move(status); });
+    node.broker->Start([&node](Status status) {
+      node.started = std::move(status);
+      node.image_at_start = node.broker->on(ShardId(0)).cluster.image();
+    });
     threads_.Run();
   }
   void Stop(uint64_t id) {

@@ -26,6 +26,12 @@ void ClientSettings::OnImage(const metadata::MetadataImage& image) {
   }
 }
 
+bool ClientSettings::NeedsRegistration() const {
+  const metadata::Broker* const self = metadata_.image()->FindBroker(context_.self());
+  return self != nullptr && self->listeners != context_.settings.listeners &&
+         metadata::CheckVersion(metadata::SetBrokerListeners{}, metadata_.image()->cluster_version()).ok();
+}
+
 void ClientSettings::RegisterListeners() {
   metadata_.Propose(metadata::SetBrokerListeners{context_.self(), context_.settings.listeners}, kClientChangeTimeout,
                     [this](const Result<metadata::Effect>&) {

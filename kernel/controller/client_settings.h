@@ -17,6 +17,8 @@ class ClientSettings {
   // Registers this node's listeners if the image has others.
   void OnImage(const metadata::MetadataImage& image);
   void Stop() { timer_.Cancel(); }
+  // Whether the metadata lacks this node's listeners, and can take them.
+  bool NeedsRegistration() const;
 
   // Applies all of the commands or none, and calls back once this node's image shows them.
   void Change(std::vector<metadata::ClientCommand> commands, Callback<Status> done);

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::chrono::seconds kFullDiskWaitAtStart{5};
 constexpr std::chrono::seconds kAddressUpdateTimeout{10};
+constexpr std::chrono::seconds kRegistrationWaitAtStart{5};
 
 cluster::Links::Options LinkOptions(const model::Settings& settings, const Environment& environment,
                                     partition::ShardMap shards, partition::RaftMetrics& metrics) {
@@ -121,7 +122,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   balancer_.Start();
   log_.Start();
   // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
-  if (context_.settings.clustered()) return FinishStart({});
+  if (context_.settings.clustered()) return AwaitRegistrations();
   std::set<GroupId> groups;
   image->ForEachTopic([&](const metadata::TopicPtr& topic) {
     for (const metadata::Partition& partition : topic->partitions) {
@@ -130,7 +131,26 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
         groups.insert(partition.group);
     }
   });
-  leaders_.AwaitStartup(std::move(groups), [this](Status status) { FinishStart(std::move(status)); });
+  leaders_.AwaitStartup(std::move(groups),
+                        [this](Status status) { status.ok() ? AwaitRegistrations() : FinishStart(std::move(status)); });
+}
+
+// Topics are checked and placed, and clients are directed, by what the metadata says of this node. The wait is limited,
+// because the node's partitions can serve while the metadata takes no writes.
+void Controller::AwaitRegistrations() {
+  if (!context_.serving()) return;
+  registration_deadline_.Start(kRegistrationWaitAtStart, [this] {
+    CHRONIK_LOG(kWarn) << "starting before the metadata has this node's storage classes, listeners or datacenter";
+    FinishStart({});
+  });
+  CheckRegistrations();
+}
+
+void Controller::CheckRegistrations() {
+  if (!registration_deadline_.pending()) return;
+  if (stores_.NeedsRegistration() || clients_.NeedsRegistration() || datacenters_.NeedsRegistration()) return;
+  registration_deadline_.Cancel();
+  FinishStart({});
 }
 
 void Controller::FinishStart(Status status) {
@@ -140,6 +160,7 @@ void Controller::FinishStart(Status status) {
 void Controller::Stop(Task done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   context_.phase = Phase::kStopping;
+  registration_deadline_.Cancel();
   peers_.Stop();
   guard_.Stop();
   leaders_.Stop();
@@ -227,6 +248,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
     });
   }
   clients_.OnImage(*image);
+  CheckRegistrations();
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
   context_.environment.on_fatal(

@@ -95,6 +95,8 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   void NoteShutdown(NodeId peer, bool up);
   void SetConnected(NodeId peer, bool up, const std::string& why);
   void Serve(const std::vector<GroupId>& stored_groups);
+  void AwaitRegistrations();
+  void CheckRegistrations();
   void FinishStart(Status status);
 
   const partition::PartitionManagers& managers_;
@@ -135,6 +137,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   std::shared_ptr<LeaseKeeper> lease_;          // likewise
   Callback<const metadata::Topic&> on_topic_deleted_;
   Callback<Status> started_;
+  Timer registration_deadline_{context_.executor};
   std::optional<Instant> refused_since_;  // when the log store first refused a metadata entry
 };
 

@@ -49,17 +49,20 @@ void Datacenters::Tick() {
   if (metadata_.leads() && !proposing_) Step();
 }
 
+bool Datacenters::NeedsRegistration() const {
+  const metadata::MetadataImage& image = *context_.state().image;
+  const metadata::Broker* const self = image.FindBroker(context_.self());
+  if (options_.local.empty() || self == nullptr || image.cluster_version() < metadata::kDatacenterVersion) return false;
+  return self->datacenter != options_.local || self->wanted_mode != options_.mode;
+}
+
 void Datacenters::Register() {
-  const metadata::Broker* const self = context_.state().image->FindBroker(context_.self());
-  if (options_.local.empty() || self == nullptr ||
-      (self->datacenter == options_.local && self->wanted_mode == options_.mode) || std::exchange(registering_, true))
-    return;
-  metadata_.Propose(metadata::SetBrokerDatacenter{self->id, options_.local, options_.mode}, kDatacenterProposalTimeout,
-                    [this](const Result<metadata::Effect>& effect) {
-                      registering_ = false;
-                      if (!effect.ok() && effect.error().code == ErrorCode::kConfig)
-                        context_.environment.on_fatal(effect.error());
-                    });
+  if (!NeedsRegistration() || std::exchange(registering_, true)) return;
+  const metadata::SetBrokerDatacenter command{context_.self(), options_.local, options_.mode};
+  metadata_.Propose(command, kDatacenterProposalTimeout, [this](const Result<metadata::Effect>& effect) {
+    registering_ = false;
+    if (!effect.ok() && effect.error().code == ErrorCode::kConfig) context_.environment.on_fatal(effect.error());
+  });
 }
 
 const planner::DatacenterPlan& Datacenters::Plan() {

@@ -23,6 +23,8 @@ class Datacenters {
   // While the node serves.
   void OnImage(const metadata::Effect* effect);
   void Stop() { timer_.Cancel(); }
+  // Whether the metadata lacks this node's datacenter, and can take it.
+  bool NeedsRegistration() const;
 
   model::DatacentersReport Describe();
   // See broker::Admin.

@@ -80,11 +80,14 @@ void StoreService::OnState(const stores::StoreSet::Member& member) {
   mover_.Wake();
 }
 
-void StoreService::Register() {
+bool StoreService::NeedsRegistration() const {
   const metadata::Broker* const self = metadata_.image()->FindBroker(context_.self());
-  if (registering_ || self == nullptr || metadata_.image()->cluster_version() < metadata::kStoresVersion ||
-      self->storage_classes == ClassesOf(context_.stores.Candidates()))
-    return;
+  return self != nullptr && metadata_.image()->cluster_version() >= metadata::kStoresVersion &&
+         self->storage_classes != ClassesOf(context_.stores.Candidates());
+}
+
+void StoreService::Register() {
+  if (registering_ || !NeedsRegistration()) return;
   registering_ = true;
   register_timer_.Start(Duration(0), [this] {
     const metadata::SetBrokerStorage command{context_.self(), ClassesOf(context_.stores.Candidates())};

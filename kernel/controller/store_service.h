@@ -22,6 +22,8 @@ class StoreService {
   void Start(const std::vector<GroupId>& stored_groups);
   void OnImage();
   void Stop();
+  // Whether the metadata lacks this node's storage classes, and can take them.
+  bool NeedsRegistration() const;
 
   StoreMonitor& monitor() { return monitor_; }
   std::vector<model::Finding> findings();

@@ -50,29 +50,16 @@ def await_named(node, text):
     node.await_event(lambda: text in json.dumps(admin(node, "GET", "/v1/cluster/health")[1]), 60, f"health says: {text}")
 
 
-def once_stores_are_registered(request):
-    """A broker serves clients before the metadata has its storage classes. Repeats `request` while it has only the default."""
-    def answered():
-        try:
-            request().result()
-        except confluent_kafka.KafkaException as error:
-            if error.args[0].str().endswith("it has: default"):
-                return False
-            raise
-        return True
-    wait_until(answered, 60, "the brokers' storage classes are registered")
-
-
 def create(address, topic, storage_class, partitions=1, more=()):
     client = AdminClient({"bootstrap.servers": address, "log_level": 0})
     new = NewTopic(topic, partitions, -1, config={"storage.class": storage_class, **dict(more)})
-    once_stores_are_registered(lambda: client.create_topics([new], operation_timeout=deadline_for(20))[topic])
+    client.create_topics([new], operation_timeout=deadline_for(20))[topic].result()
 
 
 def set_class(address, topic, storage_class, more=()):
     client = AdminClient({"bootstrap.servers": address, "log_level": 0})
     resource = ConfigResource("topic", topic, {"storage.class": storage_class, **dict(more)})
-    once_stores_are_registered(lambda: client.alter_configs([resource])[resource])
+    client.alter_configs([resource])[resource].result()
 
 
 def await_acks(*writers):
