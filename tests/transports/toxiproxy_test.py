@@ -19,6 +19,10 @@ KIT = chronik_process.BUILD / "bin/chronik-transport-conformance"
 OPTIONS = ["reconnect_backoff_min=10ms", "reconnect_backoff_max=200ms", "max_queued_bytes=4MiB"]
 TIMED = "*OneWaySilence*:Faults.FlippedBits*"  # these wait for a timeout; no other test may meet one
 PARTS = {TIMED: ["idle_timeout=3s", "connect_timeout=3s"], f"*Faults*-{TIMED}": ["idle_timeout=10m", "connect_timeout=5m"]}
+# Toxiproxy 2.12 deadlocks if a toxic is added or removed just when a write to one of its connections fails: the change
+# holds the lock that the writer needs to remove the link. Its API then answers with this status for good.
+DEADLOCKED = "HTTP/1.1 503 Service Unavailable"
+ATTEMPTS = 3
 
 
 class ToxiproxyTest(unittest.TestCase):
@@ -26,9 +30,13 @@ class ToxiproxyTest(unittest.TestCase):
         programs = sorted(PEERS.glob("toxiproxy-v*"))
         if not programs:
             self.skipTest(f"no toxiproxy in {PEERS}; tests/peers/install_toxiproxy.sh builds it")
+        self.program = programs[0]
+        self.start_toxiproxy()
+
+    def start_toxiproxy(self):
         [port] = chronik_process.free_ports(1)
         self.api = f"127.0.0.1:{port}"
-        server = subprocess.Popen([programs[0], "-host", "127.0.0.1", "-port", str(port)], stdout=subprocess.DEVNULL,
+        server = subprocess.Popen([self.program, "-host", "127.0.0.1", "-port", str(port)], stdout=subprocess.DEVNULL,
                                   stderr=subprocess.DEVNULL)
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
@@ -42,14 +50,20 @@ class ToxiproxyTest(unittest.TestCase):
                 return False
             finally:
                 connection.close()
-        chronik_process.wait_until(answers, 30, f"{programs[0].name} answers")
+        chronik_process.wait_until(answers, 30, f"{self.program.name} answers")
 
     def expect_pass(self, plugin, *more):
         for tests, timeouts in PARTS.items():
             options = [word for option in [*OPTIONS, *timeouts, *more] for word in ("--option", option)]
-            run = subprocess.run([KIT, "--plugin", chronik_process.BUILD / f"lib/chronik/plugins/{plugin}.so", *options,
-                                  "--toxiproxy", self.api, f"--gtest_filter={tests}"],
-                                 capture_output=True, text=True, timeout=300, check=False)
+            for _ in range(ATTEMPTS):
+                run = subprocess.run([KIT, "--plugin", chronik_process.BUILD / f"lib/chronik/plugins/{plugin}.so", *options,
+                                      "--toxiproxy", self.api, f"--gtest_filter={tests}", "--gtest_fail_fast"],
+                                     capture_output=True, text=True, timeout=300, check=False)
+                failures = run.stdout.split(": Failure\n")[1:]
+                if not failures or DEADLOCKED not in failures[0]:
+                    break
+                print(f"Toxiproxy has deadlocked; repeating {tests} with a new one")
+                self.start_toxiproxy()
             self.assertEqual(run.returncode, 0, (run.stdout + run.stderr)[-5000:])
 
     def expect_pass_under_tls(self, plugin):
