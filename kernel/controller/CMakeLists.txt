@@ -5,6 +5,6 @@ chronik_library(chronik_controller
           leader_returner.cc leader_tracker.cc leader_waiters.cc leadership_transfers.cc lease_keeper.cc membership.cc
           metadata_archiver.cc metadata_client.cc metadata_group.cc
           metadata_log.cc node_identity.cc peer_directory.cc producer_id_allocator.cc pulse_exchange.cc reassignments.cc
-          reconciler.cc reporter.cc self_tests.cc stamp_exchange.cc status_exchange.cc store_monitor.cc store_mover.cc
+          reconciler.cc reporter.cc self_tests.cc stamp_exchange.cc startup.cc status_exchange.cc store_monitor.cc store_mover.cc
           store_rebuilder.cc store_service.cc throttles.cc topic_service.cc upgrades.cc usage_exchange.cc
   PUBLIC chronik_evidence chronik_partition chronik_planner chronik_membership chronik_cluster)

@@ -11,9 +11,7 @@
 namespace chronik::controller {
 namespace {
 
-constexpr std::chrono::seconds kFullDiskWaitAtStart{5};
 constexpr std::chrono::seconds kAddressUpdateTimeout{10};
-constexpr std::chrono::seconds kRegistrationWaitAtStart{5};
 
 cluster::Links::Options LinkOptions(const model::Settings& settings, const Environment& environment,
                                     partition::ShardMap shards, partition::RaftMetrics& metrics) {
@@ -94,21 +92,21 @@ Controller::Controller(const model::Settings& settings, Environment& environment
 
 void Controller::Start(Callback<Status> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
-  started_ = std::move(done);
+  startup_.Begin(std::move(done));
   peers_.Start();
   leaders_.Start();
   statuses_.Start();
   stamps_.Start();
   floors_.Start();
   membership_.Start([this](const Result<std::vector<GroupId>>& stored_groups) {
-    if (!stored_groups.ok()) return FinishStart(stored_groups.error());
+    if (!stored_groups.ok()) return startup_.Finish(stored_groups.error());
     // The only voter of the metadata can register without a single message.
     stamps_.WhenAdmitted([this, groups = *stored_groups] { Serve(groups); });
   });
 }
 
 void Controller::Serve(const std::vector<GroupId>& stored_groups) {
-  if (!started_) return;  // the start has failed meanwhile
+  if (!startup_.pending()) return;  // the start has failed meanwhile
   context_.phase = Phase::kServing;
   const metadata::ImagePtr image = metadata_.image();
   floors_.HoldPartitions(*image);
@@ -122,7 +120,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   balancer_.Start();
   log_.Start();
   // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
-  if (context_.settings.clustered()) return AwaitRegistrations();
+  if (context_.settings.clustered()) return startup_.AwaitRegistrations();
   std::set<GroupId> groups;
   image->ForEachTopic([&](const metadata::TopicPtr& topic) {
     for (const metadata::Partition& partition : topic->partitions) {
@@ -131,36 +129,15 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
         groups.insert(partition.group);
     }
   });
-  leaders_.AwaitStartup(std::move(groups),
-                        [this](Status status) { status.ok() ? AwaitRegistrations() : FinishStart(std::move(status)); });
-}
-
-// Topics are checked and placed, and clients are directed, by what the metadata says of this node. The wait is limited,
-// because the node's partitions can serve while the metadata takes no writes.
-void Controller::AwaitRegistrations() {
-  if (!context_.serving()) return;
-  registration_deadline_.Start(kRegistrationWaitAtStart, [this] {
-    CHRONIK_LOG(kWarn) << "starting before the metadata has this node's storage classes, listeners or datacenter";
-    FinishStart({});
+  leaders_.AwaitStartup(std::move(groups), [this](Status status) {
+    status.ok() ? startup_.AwaitRegistrations() : startup_.Finish(std::move(status));
   });
-  CheckRegistrations();
-}
-
-void Controller::CheckRegistrations() {
-  if (!registration_deadline_.pending()) return;
-  if (stores_.NeedsRegistration() || clients_.NeedsRegistration() || datacenters_.NeedsRegistration()) return;
-  registration_deadline_.Cancel();
-  FinishStart({});
-}
-
-void Controller::FinishStart(Status status) {
-  if (auto started = std::exchange(started_, nullptr)) started(std::move(status));
 }
 
 void Controller::Stop(Task done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   context_.phase = Phase::kStopping;
-  registration_deadline_.Cancel();
+  startup_.Stop();
   peers_.Stop();
   guard_.Stop();
   leaders_.Stop();
@@ -248,7 +225,7 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
     });
   }
   clients_.OnImage(*image);
-  CheckRegistrations();
+  startup_.OnImage();
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
   context_.environment.on_fatal(
@@ -270,15 +247,7 @@ void Controller::OnMetadataFailed(const Error& error) {
   const bool diverged = error.code == ErrorCode::kNotLeader;
   const std::string advice = diverged ? AdviceOnDamage(context_.settings.clustered()) : "";
   const Error failure{error.code, "metadata group: " + error.message + advice};
-  diverged&& context_.serving() ? context_.environment.on_fatal(failure) : FinishStart(failure);
-}
-
-// The log store may free space by itself, but clients cannot delete anything through a node that does not serve.
-void Controller::OnMetadataRefused(const Error& error) {
-  const Instant now = context_.executor.Now();
-  if (!refused_since_) refused_since_ = now;
-  if (!context_.serving() && now - *refused_since_ >= kFullDiskWaitAtStart)
-    FinishStart(Error{error.code, "metadata group: " + error.message});
+  diverged&& context_.serving() ? context_.environment.on_fatal(failure) : startup_.Finish(failure);
 }
 
 // --- events of discovery and of the transport

@@ -5,8 +5,6 @@
 // Reader's order: context.h, membership.h (startup), metadata_client.h, reconciler.h, leader_tracker.h.
 #pragma once
 
-#include <optional>
-
 #include "kernel/controller/balancer.h"
 #include "kernel/controller/client_settings.h"
 #include "kernel/controller/datacenter_failover.h"
@@ -25,6 +23,7 @@
 #include "kernel/controller/reconciler.h"
 #include "kernel/controller/reporter.h"
 #include "kernel/controller/stamp_exchange.h"
+#include "kernel/controller/startup.h"
 #include "kernel/controller/throttles.h"
 #include "kernel/controller/topic_service.h"
 
@@ -82,7 +81,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   void OnMetadataReady() override;
   void OnMetadataFatal(const Error& error) override { context_.environment.on_fatal(error); }
   void OnMetadataFailed(const Error& error) override;
-  void OnMetadataRefused(const Error& error) override;
+  void OnMetadataRefused(const Error& error) override { startup_.OnMetadataRefused(error); }
 
   void OnMessages(ShardId shard, std::vector<cluster::GroupMessage> messages) override;
   void OnFrame(NodeId from, cluster::FrameKind kind, Bytes frame) override;
@@ -95,9 +94,6 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   void NoteShutdown(NodeId peer, bool up);
   void SetConnected(NodeId peer, bool up, const std::string& why);
   void Serve(const std::vector<GroupId>& stored_groups);
-  void AwaitRegistrations();
-  void CheckRegistrations();
-  void FinishStart(Status status);
 
   const partition::PartitionManagers& managers_;
   cluster::Links links_;
@@ -132,13 +128,11 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   DatacenterFailover failover_{context_, metadata_, recovery_, lags_};
   Upgrades upgrades_{context_, metadata_, guard_, peers_};
   ClientSettings clients_{context_, metadata_};
+  Startup startup_{context_, stores_, clients_, datacenters_};
   Reporter reporter_;
   std::shared_ptr<MetadataArchiver> archiver_;  // null without a sink
   std::shared_ptr<LeaseKeeper> lease_;          // likewise
   Callback<const metadata::Topic&> on_topic_deleted_;
-  Callback<Status> started_;
-  Timer registration_deadline_{context_.executor};
-  std::optional<Instant> refused_since_;  // when the log store first refused a metadata entry
 };
 
 }  // namespace chronik::controller
