@@ -229,6 +229,16 @@ func TestProgressCountsOnlyAfterTheLastFault(t *testing.T) {
 	}
 }
 
+func TestATransactionalIDThatCannotBeFencedIsReported(t *testing.T) {
+	for outcome, expected := range map[history.Outcome]int{ok: 0, unknown: 1} {
+		report := &Report{}
+		checkFences(report, []*op{at(1, 2, history.Fence, "writer-a", 0, outcome)})
+		if len(report.Anomalies) != expected {
+			t.Errorf("%s: the anomalies are %v", outcome, report.Anomalies)
+		}
+	}
+}
+
 func TestExcerptIsShortAndShowsTheFault(t *testing.T) {
 	var ops []*op
 	for i := range time.Duration(100) {

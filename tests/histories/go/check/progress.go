@@ -36,6 +36,15 @@ func Stalled(ops []*op) []string {
 	return slices.Sorted(maps.Keys(waiting))
 }
 
+// checkFences finds a transactional id that is stuck while others make progress.
+func checkFences(report *Report, ops []*op) {
+	for _, o := range ops {
+		if o.Kind == history.Fence && o.Outcome != history.OK {
+			report.add("no-progress", []*op{o}, "the transactional id %s cannot be used again", o.Key)
+		}
+	}
+}
+
 func checkProgress(report *Report, l *logs) {
 	if stalled := Stalled(l.ops); len(stalled) > 0 {
 		var last []*op
@@ -46,6 +55,7 @@ func checkProgress(report *Report, l *logs) {
 		}
 		report.add("no-progress", last, "no success after the last fault: %v", stalled)
 	}
+	checkFences(report, l.ops)
 	unread := map[string]*op{}
 	for _, o := range l.ops {
 		if o.Kind == history.Put || o.Kind == history.TableRead {

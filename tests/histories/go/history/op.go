@@ -23,6 +23,7 @@ const (
 	CreateTopic  Kind = "create-topic"
 	GrowTopic    Kind = "grow-topic"
 	DeleteTopic  Kind = "delete-topic"
+	Fence        Kind = "fence"         // InitProducerId for a transactional id, after all other clients have stopped
 	FinalRead    Kind = "final-read"    // a whole partition with read_committed, after all other clients have stopped
 	RestoredRead Kind = "restored-read" // likewise, from a cluster that was restored from the complete archive
 	Put          Kind = "put"           // a value or a tombstone for the compacted topic; the ID of its record is the key

@@ -5,7 +5,6 @@ package workload
 import (
 	"context"
 	"fmt"
-	"log"
 	"slices"
 	"sync"
 	"time"
@@ -17,9 +16,9 @@ import (
 // readFinalState runs after all clients have stopped.
 func (w *Workload) readFinalState() {
 	for _, id := range slices.Concat(transactionalIDs, copierIDs) {
-		if err := w.retry(func() error { return w.fence(id) }); err != nil {
-			log.Printf("fencing %s: %v", id, err)
-		}
+		op := w.Recorder.Begin(history.Op{Process: "final", Kind: history.Fence, Key: id})
+		err := w.retry(func() error { return w.fence(id) })
+		w.Recorder.End(op, outcomeOfWrite(err), err)
 	}
 	w.readPartitions(history.FinalRead)
 	// The response to a deletion names the topic that existed, if any.

@@ -26,7 +26,7 @@ func (w *Workload) transact(id string, random *rand.Rand) {
 	end := func(ctx context.Context, commit kgo.TransactionEndTry) (bool, error) {
 		return bool(commit), client.EndTransaction(ctx, commit)
 	}
-	for w.pause(random, 200*time.Millisecond) && client.BeginTransaction() == nil {
+	for w.pause(random, 200*time.Millisecond) && begin(client.BeginTransaction) == nil {
 		var records []*kgo.Record
 		for range 2 + random.IntN(3) {
 			records = append(records, w.newRecord(pick(random, transacted), ""))
@@ -57,9 +57,22 @@ func (w *Workload) copy(id string, random *rand.Rand) {
 			continue
 		}
 		op := history.Op{Process: process, Kind: history.Copy}
-		if session.Begin() != nil || w.write(session.Client(), op, records, random.IntN(8) > 0, session.End) != nil {
+		if begin(session.Begin) != nil || w.write(session.Client(), op, records, random.IntN(8) > 0, session.End) != nil {
 			return
 		}
+	}
+}
+
+// begin limits the time that a transaction takes to begin: franz-go repeats InitProducerId for as long as the previous
+// transaction has not ended, until the client is closed.
+func begin(start func() error) error {
+	result := make(chan error, 1)
+	go func() { result <- start() }()
+	select {
+	case err := <-result:
+		return err
+	case <-time.After(abandonAfter):
+		return context.DeadlineExceeded
 	}
 }
 
