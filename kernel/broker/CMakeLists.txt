@@ -6,7 +6,7 @@ chronik_library(chronik_broker
 chronik_alone(membership_test.cc)
 
 chronik_test(broker_cluster_test SOURCES cluster_test.cc discovery_test.cc full_disk_test.cc idempotence_test.cc lost_majority_test.cc membership_test.cc metadata_changes_test.cc recovery_test.cc settings_test.cc
-  transactions_test.cc
+  transactions_test.cc txn_recovery_test.cc
   LIBS chronik_broker chronik_test_log_store chronik_test_transport)
 chronik_test(broker_control_test SOURCES cluster_log_test.cc deposed_leader_test.cc health_test.cc one_cluster_test.cc
   quiescence_test.cc readiness_test.cc scrubber_test.cc

@@ -7,6 +7,15 @@
 #include "kernel/cluster/rpc.h"
 
 namespace chronik::coordinator {
+namespace {
+
+// A partition that has seen a later epoch of the producer is past this transaction, and would refuse its marker for
+// good. The leading coordinator gets that answer only if a forced recovery has cost it records.
+bool HasEnded(const std::optional<Error>& refusal) {
+  return !refusal || refusal->code == ErrorCode::kInvalidProducerEpoch;
+}
+
+}  // namespace
 
 MarkerChannel::MarkerChannel(controller::Controller& controller, Router<GroupHost>& groups,
                              TransactionMarkers* local_writer)
@@ -49,7 +58,7 @@ void MarkerChannel::Write(ShardId here, const txn::Markers& markers, int32_t coo
     for (const auto& [leader, partitions] : names) {
       const model::Errors& errors = *response++;
       for (size_t i = 0; i < partitions.size() && i < errors.size(); ++i) {
-        if (!errors[i]) outcome.written.insert(partitions[i]);
+        if (HasEnded(errors[i])) outcome.written.insert(partitions[i]);
       }
     }
     done(std::move(outcome));

@@ -16,7 +16,7 @@ namespace chronik::coordinator {
 class MarkerChannel final : public partition::TransactionMarkers {
  public:
   struct Outcome {
-    std::set<txn::PartitionName> written;
+    std::set<txn::PartitionName> written;  // or no longer needed
     std::set<txn::PartitionName> unknown;  // not in this shard's metadata image
   };
 

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "kernel/raft/recover.h"
 #include "kernel/records/builder.h"
 
 namespace chronik::coordinator {
@@ -31,8 +32,10 @@ bool IsFinalRefusal(const txn::Response& response) {
 CoordinatorReplay TxnHost::CreateCoordinator() {
   epoch_ = static_cast<int32_t>(partition_->term().value);
   coordinator_ = std::make_unique<txn::Coordinator>(controller_.context().settings.transactions);
-  return {[coordinator = coordinator_.get()](const records::BatchView&, const records::RecordView& record) {
-    return coordinator->Replay(*record.key, record.value);
+  return {[coordinator = coordinator_.get(), epoch = epoch_](const records::BatchView& batch,
+                                                             const records::RecordView& record) {
+    return coordinator->Replay(*record.key, record.value,
+                               raft::MayHaveBeenRecovered(batch.partition_leader_epoch(), epoch));
   }};
 }
 

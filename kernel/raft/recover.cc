@@ -2,19 +2,13 @@
 // The way out of a lost majority, which Raft has not: one voter goes on alone because an operator says so. Whatever
 // only the lost ones had is lost with them. Should one of them come back all the same, it follows, or finds out that it
 // cannot (Output::disowned).
+#include "kernel/raft/recover.h"
+
 #include "kernel/raft/core.h"
 
 namespace chronik::raft {
 
 using Impl = RaftGroup::Impl;
-
-namespace {
-
-// The lost ones may have held elections that this replica never heard of, and another may be told the same as this one.
-// Entries of two leaders must not look alike, so the term is one that nobody else comes to.
-constexpr uint32_t kTermsSkipped = 1u << 16;
-
-}  // namespace
 
 // Term, vote and configuration are one Persist: a crash leaves all of it or nothing. The election is the usual one, of
 // a group of one; it is won when that is durable.

@@ -3,5 +3,5 @@
 chronik_library(chronik_txn
   SOURCES coordinator.cc end.cc failed.cc init.cc record.cc reports.cc
   PUBLIC chronik_base)
-chronik_test(txn_test SOURCES coordinator_test.cc property_test.cc record_test.cc LIBS chronik_txn)
+chronik_test(txn_test SOURCES coordinator_test.cc property_test.cc record_test.cc recovery_test.cc LIBS chronik_txn)
 chronik_fuzzer(txn_fuzz SOURCES txn_fuzz.cc LIBS chronik_txn CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

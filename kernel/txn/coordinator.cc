@@ -9,12 +9,14 @@ namespace chronik::txn {
 
 // ---- replay ----
 
-Status Coordinator::Replay(ByteView key, std::optional<ByteView> value) {
+Status Coordinator::Replay(ByteView key, std::optional<ByteView> value, bool before_recovery) {
   auto record = DecodeRecord(key, value);
   if (!record) return record.error();
   if (!*record) return {};
   if ((*record)->value) {
-    entries_[(*record)->id].durable = *std::move((*record)->value);
+    Entry& entry = entries_[(*record)->id];
+    entry.durable = *std::move((*record)->value);
+    entry.before_recovery = before_recovery;
   } else {
     entries_.erase((*record)->id);
   }
@@ -28,10 +30,20 @@ void Coordinator::Start(Now now, Output* output) {
   next_expiry_ = now.mono + options_.expiry_interval;
   std::vector<std::string> ending;
   for (const auto& [id, entry] : entries_) {
+    if (entry.before_recovery) Retire(id, entry.durable);
     if (IsEnding(entry.durable.state)) ending.push_back(id);
   }
   for (const std::string& id : ending) GiveMarkers(id, entries_.at(id));
   output_ = nullptr;
+}
+
+// The successor that an ending transaction names may have been used too.
+void Coordinator::Retire(const std::string& id, Transaction to) {
+  if (IsRetiring(to) && to.next_producer.value == -1) return;
+  if (to.epoch == 0) to.last_epoch = -1;  // it belongs to the previous producer id
+  to.previous_producer = to.producer;
+  to.next_producer = ProducerId(-1);
+  Put(id, std::move(to));
 }
 
 // ---- steps ----

@@ -81,7 +81,8 @@ class Coordinator {
   Coordinator& operator=(const Coordinator&) = delete;
 
   // An error is final for this object: the partition holds what this release cannot read (record.h).
-  Status Replay(ByteView key, std::optional<ByteView> value);
+  // `before_recovery`: a forced recovery may have lost later records of this id; see IsRetiring.
+  Status Replay(ByteView key, std::optional<ByteView> value, bool before_recovery = false);
   void Start(Now now, Output* output);
 
   // The step needs `new_producer`. If it has become so meanwhile and it is missing: kConcurrentTransactions.
@@ -100,12 +101,14 @@ class Coordinator {
     Transaction durable;
     std::set<PartitionName> unmarked;  // whose marker is not known to be written
     uint64_t last_append = 0;
+    bool before_recovery = false;  // of its last replayed record
   };
 
   Entry* Find(const std::string& id);
   const Entry* Find(const std::string& id) const;
   // Makes it what is known of `id`, and appends that.
   Entry& Put(const std::string& id, Transaction to);
+  void Retire(const std::string& id, Transaction to);
   void Answer(uint64_t token, const Entry* entry, Response response);
 
   Response Init(const InitProducer& request);
@@ -145,6 +148,11 @@ class Coordinator {
 inline constexpr int16_t kMaxEpoch = INT16_MAX;
 // The last one, kMaxEpoch, is kept for the marker that ends its last transaction.
 inline bool IsExhausted(int16_t epoch) { return epoch >= kMaxEpoch - 1; }
+// After a forced recovery, partitions may have seen later epochs of the producer id than the coordinator. They would
+// refuse an epoch that is issued again, or take its batches for duplicates. The mark is stored in Kafka's fields.
+inline bool IsRetiring(const Transaction& t) { return t.previous_producer == t.producer; }
+// The producer gets a new producer id in place of its next epoch.
+inline bool NeedsRotation(const Transaction& t) { return IsExhausted(t.epoch) || IsRetiring(t); }
 inline constexpr int16_t kBumpsEveryTime = 2;  // client version
 
 inline bool IsEnding(State state) { return state == State::kPrepareCommit || state == State::kPrepareAbort; }

@@ -13,7 +13,7 @@ namespace {
 bool IsRepetition(const Transaction& t, const EndTransaction& request) {
   if (request.client_version < kBumpsEveryTime || request.producer.epoch != t.last_epoch || t.last_epoch == -1)
     return false;
-  return request.producer.id == t.producer || (request.producer.id == t.previous_producer && t.epoch == 0);
+  return request.producer.id == (t.epoch == 0 ? t.previous_producer : t.producer);
 }
 
 // Asked to commit what was aborted: it took too long, and the producer may go on once it has aborted it, too (KIP-890;
@@ -27,7 +27,7 @@ TxnError Contradicted(const EndTransaction& request) {
 
 bool Coordinator::NeedsProducerId(const EndTransaction& request) const {
   const Entry* const entry = Find(request.id);
-  return entry != nullptr && request.client_version >= kBumpsEveryTime && IsExhausted(entry->durable.epoch) &&
+  return entry != nullptr && request.client_version >= kBumpsEveryTime && NeedsRotation(entry->durable) &&
          CheckProducer(entry, request.producer) == TxnError::kNone;
 }
 
@@ -70,7 +70,7 @@ Response Coordinator::End(const EndTransaction& request) {
 EndTransactionReply Coordinator::EndOngoing(Entry& entry, const EndTransaction& request) {
   Transaction to = entry.durable;
   if (request.client_version >= kBumpsEveryTime) {
-    if (IsExhausted(to.epoch)) {
+    if (NeedsRotation(to)) {
       if (!request.new_producer) return {TxnError::kConcurrentTransactions, {}};
       to.next_producer = *request.new_producer;
     }
@@ -84,7 +84,7 @@ EndTransactionReply Coordinator::EndOngoing(Entry& entry, const EndTransaction& 
 // A producer of client version 2 does not know whether anything was added, and gets its new epoch all the same.
 EndTransactionReply Coordinator::AbortNothing(Entry& entry, const EndTransaction& request) {
   Transaction to = entry.durable;
-  if (IsExhausted(to.epoch)) {
+  if (NeedsRotation(to)) {
     if (!request.new_producer) return {TxnError::kConcurrentTransactions, {}};
     to.last_epoch = to.epoch;
     to.previous_producer = std::exchange(to.producer, *request.new_producer);

@@ -18,8 +18,9 @@ bool IsRepetition(const Transaction& t, const ProducerAndEpoch& has) {
   return has.id == t.producer || (has.id == t.previous_producer && t.epoch == 0);
 }
 
-// The epochs of its producer id are used up.
+// The epochs of its producer id are used up, or may have been issued before.
 bool Rotates(const Transaction& t, const std::optional<ProducerAndEpoch>& has) {
+  if (IsRetiring(t)) return true;
   if (!IsExhausted(t.epoch)) return false;
   return !has || IsCurrent(t, *has) || t.epoch == kMaxEpoch;
 }

@@ -41,7 +41,7 @@ using PartitionName = std::pair<std::string, int32_t>;  // topic, number
 // All that is known of a transactional id.
 struct Transaction {
   ProducerId producer{-1};
-  ProducerId previous_producer{-1};
+  ProducerId previous_producer{-1};  // equal to `producer` if that is to be replaced; see IsRetiring
   ProducerId next_producer{-1};  // from when this transaction ends, as the epochs of `producer` are used up (KIP-890)
   int16_t epoch = -1;
   // The epoch that whoever has `epoch` had before; -1: somebody else had it, and is fenced. What was asked with this

@@ -109,6 +109,12 @@ class TestCoordinator {
     log_.resize(std::min(log_.size(), committed_ + kept));
     Begin();
   }
+  // A forced recovery, from a replica that has only the first `kept` records.
+  void Recover(size_t kept) {
+    markers_.clear();
+    log_.resize(kept);
+    Begin(true);
+  }
   // A portion is written anew. True: it was the last, what was before the first one went, and another coordinator
   // replayed.
   bool RenewSome() {
@@ -130,18 +136,18 @@ class TestCoordinator {
   const Coordinator& coordinator() const { return *coordinator_; }
 
  private:
-  std::unique_ptr<Coordinator> Replayed() const {
+  std::unique_ptr<Coordinator> Replayed(bool before_recovery = false) const {
     auto coordinator = std::make_unique<Coordinator>(options_);
     for (const EncodedRecord& r : log_) {
-      const Status done =
-          coordinator->Replay(AsBytes(r.key), r.value ? std::optional(AsBytes(*r.value)) : std::nullopt);
+      const Status done = coordinator->Replay(AsBytes(r.key), r.value ? std::optional(AsBytes(*r.value)) : std::nullopt,
+                                              before_recovery);
       EXPECT_TRUE(done.ok()) << done.error();
     }
     return coordinator;
   }
 
-  void Begin() {
-    coordinator_ = Replayed();
+  void Begin(bool after_recovery = false) {
+    coordinator_ = Replayed(after_recovery);
     log_at_start_ = committed_ = log_.size();
     renewal_begin_.reset();
     Output output;
