@@ -14,6 +14,10 @@ import time
 import confluent_kafka
 import kafka
 
+import kafka_python_patch
+
+kafka_python_patch.skip_closed_connections()
+
 MESSAGE_BYTES = 100
 TURN_SECONDS = 0.002  # a writer that waits for each message by itself does little else
 PROCESSES = multiprocessing.get_context("spawn")  # a fork would take over halves of librdkafka
