@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the users of a log can see of a forced recovery (recover.cc).
+// The gap in terms that a forced recovery (recover.cc) leaves in a log, and a check for that gap.
 #pragma once
 
 #include <cstdint>
