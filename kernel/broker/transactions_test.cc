@@ -143,6 +143,34 @@ TEST_F(ClusterTransactionsTest, TheNextLeaderKnowsWhatIsOpenAndWhatWasAborted) {
   EXPECT_EQ(FetchCommitted(next, ref, Offset(2)).last_stable_offset, Offset(6));
 }
 
+TEST_F(ClusterTransactionsTest, HealthNamesAHangingTransactionUntilItIsAborted) {
+  using std::chrono::seconds;
+  adjust_ = [](model::Settings& settings, BrokerNode::Environment&) { settings.transactions.max_timeout = seconds(5); };
+  const auto warnings = [this] {
+    std::optional<model::ClusterReport> cluster;
+    At(3).admin().DescribeConfirmedCluster([&](model::ClusterReport report) { cluster = std::move(report); });
+    Until([&] { return cluster.has_value(); });
+    std::vector<std::string> found;
+    for (const model::MemberReport& member : cluster->members) {
+      for (const model::Finding& finding : member.findings) found.push_back(finding.kind + ": " + finding.message);
+    }
+    return found;
+  };
+  StartAll();
+  const model::PartitionRef ref = CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});
+  ASSERT_FALSE(Produce(1, ref, "before").error);
+  ASSERT_FALSE(Write(1, ref, 0, 0).error);
+  threads_.Advance(seconds(55));
+  ASSERT_TRUE(Transfer(1, "t", 0, 2).ok());
+  EXPECT_THAT(warnings(), testing::IsEmpty());
+  threads_.Advance(seconds(15));
+  EXPECT_THAT(warnings(), testing::ElementsAre(
+                              testing::StartsWith("hanging_transaction: partition t-0: the transaction at offset 1 ")));
+  ASSERT_FALSE(End(Leader(1, "t", 0), ref, 1, false));
+  threads_.Advance(seconds(3));
+  EXPECT_THAT(warnings(), testing::IsEmpty());
+}
+
 TEST_F(ClusterTransactionsTest, AMarkerThatComesAgainLateEndsNoLaterTransaction) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));

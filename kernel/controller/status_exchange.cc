@@ -82,6 +82,7 @@ std::vector<NodeId> StatusExchange::HeardPeers() const {
 // Logs when a finding begins and ends.
 void StatusExchange::CollectFindings() {
   std::vector<model::Finding> findings = store_.findings();
+  if (hanging_transaction_) findings.push_back(*hanging_transaction_);
   if (context_.environment.findings) std::ranges::move(context_.environment.findings(), std::back_inserter(findings));
   const std::vector<model::Finding> before = std::exchange(own_.evidence->findings, findings);
   for (const model::Finding& finding : findings) {
@@ -140,10 +141,12 @@ void StatusExchange::OnInspected(Conditions shards) {
   status.connected = own_.connected;
   status.evidence = own_.evidence;
   bool opening = false;
+  hanging_transaction_.reset();
   for (auto& shard : shards) {
     status.shard_stuck = status.shard_stuck || !shard;
     opening = opening || !shard || shard->opening;
     if (shard) status.faults.merge(shard->faults);
+    if (shard && !hanging_transaction_) hanging_transaction_ = std::move(shard->hanging_transaction);
   }
   const bool was_unreadable = HasFault(own_, model::ReplicaFault::kUnreadableTier);
   const bool is_unreadable = HasFault(status, model::ReplicaFault::kUnreadableTier);

@@ -61,6 +61,7 @@ class StatusExchange {
   const partition::PartitionManagers& managers_;
   StoreService& store_;
   model::NodeStatus own_;
+  std::optional<model::Finding> hanging_transaction_;  // of the latest inspection
   bool handing_over_ = false;
   std::map<NodeId, Received> received_;
   Timer heartbeat_timer_;

@@ -143,6 +143,10 @@ inline constexpr auto kConditions = std::to_array<Condition>({
     {"dead_letters_failing", Level::kWarning, "", "ChronikHealthWarning",
      "A share group cannot write to its dead-letter topic. The records wait, and use up its record locks.",
      "The message has the cause; see [dead letters](queues.md#dead-letters)."},
+    {"hanging_transaction", Level::kWarning, "", "ChronikHealthWarning",
+     "A transaction has been open for a minute longer than `transactions.max_timeout`. It blocks `read_committed` "
+     "consumers, retention and compaction.",
+     "Repair `__transaction_state` if it is offline. Otherwise use `kafka-transactions.sh find-hanging` and `abort`."},
     {"link_stuck", Level::kWarning, "link_source", "ChronikHealthWarning",
      "A link has failed for ten seconds to copy a partition, a topic, offsets or ACLs.",
      "The message has the cause; see [links](links.md#a-link-is-stuck)."},

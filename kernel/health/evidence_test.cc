@@ -12,11 +12,38 @@
 
 #include "kernel/health/certificates.h"
 #include "kernel/health/lane_watch.h"
+#include "kernel/health/transaction_watch.h"
 
 namespace chronik::health {
 namespace {
 
 std::string KindOf(const std::optional<model::Finding>& finding) { return finding ? finding->kind : ""; }
+
+TEST(TransactionWatchTest, OnlyATransactionThatOutlivesTheTimeoutAndTheGraceHangs) {
+  struct Step {
+    int minute;
+    int64_t last_stable;
+    int64_t high_watermark;
+    bool hangs;
+  };
+  const std::map<std::string, std::vector<Step>> cases = {
+      {"none is open", {{0, 0, 0, false}, {99, 5, 5, false}, {199, 5, 5, false}}},
+      {"one stays open", {{0, 3, 5, false}, {16, 3, 9, false}, {17, 3, 9, true}, {18, 10, 10, false}}},
+      {"each ends in time", {{0, 0, 1, false}, {15, 1, 3, false}, {30, 3, 5, false}, {45, 5, 7, false}}},
+      {"one begins after a pause", {{0, 0, 1, false}, {99, 2, 3, false}, {116, 2, 3, true}}},
+      {"two hang", {{0, 0, 2, false}, {17, 0, 2, true}, {18, 1, 3, true}, {19, 4, 4, false}}},
+      {"the log is replaced", {{0, 8, 9, false}, {17, 1, 2, false}, {34, 1, 2, true}}},
+  };
+  for (const auto& [name, steps] : cases) {
+    TransactionWatch watch;
+    for (const Step& step : steps) {
+      EXPECT_EQ(watch.Observe(Offset(step.last_stable), Offset(step.high_watermark),
+                              Instant() + std::chrono::minutes(step.minute), std::chrono::minutes(15)),
+                step.hangs)
+          << name << ", minute " << step.minute;
+    }
+  }
+}
 
 class LaneWatchTest : public testing::Test {
  protected:

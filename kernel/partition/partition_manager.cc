@@ -5,7 +5,9 @@
 
 #include "kernel/base/async.h"
 #include "kernel/base/log.h"
+#include "kernel/health/conditions.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/partition/linked_log.h"
 #include "kernel/partition/replica_options.h"
 #include "kernel/partition/stale_log_check.h"
 
@@ -167,9 +169,28 @@ std::vector<PartitionManager::OpenReplica> PartitionManager::Survey() const {
   return all;
 }
 
-PartitionManager::Condition PartitionManager::Inspect() const {
+// Followers watch too, so that an election does not restart the wait. The transactions of a linked topic are the
+// source's, and its promotion aborts them.
+std::optional<model::Finding> PartitionManager::FindHangingTransaction() {
+  const Instant now = shard_.executor.Now();
+  const PartitionContext* first = nullptr;
+  for (const auto& [group, partition] : shard_.partitions) {
+    const PartitionContext& context = partition->context();
+    if (context.state.producers().transactions().open() == 0 || HasOnlyCopies(context)) continue;
+    const bool hangs = slots_.at(group).transactions.Observe(
+        context.last_stable_offset(), context.replica.high_watermark(), now, with_.settings.transactions.max_timeout);
+    if (hangs && context.replica.is_ready() && (first == nullptr || group < first->ref.group)) first = &context;
+  }
+  if (first == nullptr) return std::nullopt;
+  return health::Found("hanging_transaction", "partition " + first->name() + ": the transaction at offset " +
+                                                  std::to_string(first->last_stable_offset().value) +
+                                                  " has been open for longer than transactions.max_timeout");
+}
+
+PartitionManager::Condition PartitionManager::Inspect() {
   CHRONIK_CHECK_THREAD(shard_.executor);
   Condition condition;
+  condition.hanging_transaction = FindHangingTransaction();
   for (const auto& [group, partition] : shard_.partitions) {
     const replica::Replica& replica = partition->replica();
     if (replica.failed() || replica.damaged()) {

@@ -8,10 +8,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <vector>
 
 #include "kernel/base/timer.h"
+#include "kernel/health/transaction_watch.h"
 #include "kernel/log/log_store.h"
 #include "kernel/model/local_replica.h"
 #include "kernel/model/node_status.h"
@@ -82,8 +84,9 @@ class PartitionManager {
   struct Condition {
     bool opening = false;  // some replica does not take part in its group yet
     std::map<GroupId, model::ReplicaFault> faults;
+    std::optional<model::Finding> hanging_transaction;  // the first one in a partition that this node leads
   };
-  Condition Inspect() const;
+  Condition Inspect();
   bool FailedToOpen(GroupId group) const;
 
  private:
@@ -95,6 +98,7 @@ class PartitionManager {
     std::unique_ptr<model::LocalReplica> assignment;
     std::unique_ptr<log::OpenedGroup> log;  // between opening the log and starting the replica
     stores::Store* store = nullptr;         // while the log is open
+    health::TransactionWatch transactions;
   };
 
   void Step(GroupId group, Input input);
@@ -105,6 +109,7 @@ class PartitionManager {
   void Close(GroupId group, Slot& slot);
   void CloseLog(GroupId group, log::GroupHandle handle);
   void DeleteLog(GroupId group);
+  std::optional<model::Finding> FindHangingTransaction();
   void RetainLater();
   void FinishStop();
 
