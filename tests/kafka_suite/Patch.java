@@ -26,6 +26,10 @@ public final class Patch {
         "ensureConsistentKRaftMetadata", "waitUntilLeaderIsKnown", "awaitLeaderChange", "findLeaderEpoch",
         "findFollowerId");
     hook(out, "kafka.api.PlaintextAdminIntegrationTest", "disableEligibleLeaderReplicas");
+    open("kafka.api.BaseAdminIntegrationTest")
+        .visit(Advice.to(NewTopics.class).on(named("waitForTopics")))
+        .make()
+        .saveIn(out);
     open("org.junit.jupiter.api.AssertionUtils")
         .visit(Advice.to(Wording.OnEquals.class).on(named("objectsAreEqual")))
         .make()
