@@ -3,6 +3,7 @@
 // taken for damage. Method: a store on a test disk; files are changed while it is down, or under it.
 #include <gtest/gtest.h>
 
+#include "plugins/log_wal/group.h"
 #include "plugins/log_wal/store_fixture.h"
 
 namespace chronik_log_wal {
@@ -258,6 +259,29 @@ TEST_F(DamageTest, NoSegmentIsClosedBeforeItsWriteBackErrorsAreKnown) {
   }
   FreeJournal();
   EXPECT_EQ(disk_->unchecked_closes(), 0u);
+}
+
+// --- files with right checksums that describe an impossible log ------------------------------------------------------
+
+TEST(ImpossibleLogTest, ARecordThatCreatesAGroupCannotTruncateEntries) {
+  Record record;
+  record.type = RecordType::kTruncatePrefix;
+  record.creates = true;
+  record.state.last_index = 9;
+  record.index = 5;
+  EXPECT_FALSE(Group(1, record.state, "group").CanApply(record));
+}
+
+TEST(ImpossibleLogTest, ASegmentWithoutTermsIsAGap) {
+  GroupState state;
+  state.last_index = 3;
+  Group group(1, state, "group");
+  group.Restore(state);
+  Segment segment;
+  segment.first_index = 1;
+  segment.rows = 3;
+  group.AddLoadedSegment(segment, {});
+  EXPECT_EQ(group.Gap(UINT64_MAX), "entry 3 is not the one that the journal tells of");
 }
 
 }  // namespace

@@ -258,7 +258,9 @@ std::string Group::Gap(uint64_t journaled) const {
   if (journaled <= state.last_index) return journaled == next ? "" : missing(next, journaled - 1);
   if (next <= state.last_index) return missing(next, state.last_index);
   if (state.IsEmpty()) return "";
-  const bool ends = terms.back().term == state.last_term && segments.back()->next_offset == state.next_offset;
+  // A packed segment has its terms in a table of their own, which may be empty.
+  const bool ends =
+      !terms.empty() && terms.back().term == state.last_term && segments.back()->next_offset == state.next_offset;
   return ends ? "" : "entry " + std::to_string(state.last_index) + " is not the one that the journal tells of";
 }
 

@@ -25,8 +25,9 @@ namespace chronik_log_wal {
 
 class Group {
  public:
+  // The log begins empty, whatever end `at_start` names, so that CanApply judges a creating record by the real log.
   Group(uint64_t group_id, const GroupState& at_start, std::string group_directory)
-      : id(group_id), directory(std::move(group_directory)), state(at_start) {}
+      : id(group_id), directory(std::move(group_directory)), state(at_start.Emptied()) {}
 
   const uint64_t id;
   const std::string directory;
