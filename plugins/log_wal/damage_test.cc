@@ -263,6 +263,27 @@ TEST_F(DamageTest, NoSegmentIsClosedBeforeItsWriteBackErrorsAreKnown) {
 
 // --- files with right checksums that describe an impossible log ------------------------------------------------------
 
+TEST_F(DamageTest, AFrameThatIsOrderedBeforeItsPredecessorIsCorruption) {
+  for (const uint64_t id : {1, 2}) {
+    ASSERT_TRUE(rig_->Open(id).ok());
+    Append(id, 1);
+  }
+  rig_.reset();
+  const std::string path = Journal().back();
+  std::string content = disk_->Content(path);
+  auto* bytes = reinterpret_cast<uint8_t*>(content.data());
+  FileHeader file;
+  uint32_t version = 0;
+  ASSERT_EQ(DecodeFileHeader(bytes, &file, &version), HeaderState::kValid);
+  uint8_t* last = bytes + LastFrame(path);
+  FrameHeader frame = DecodeFrameHeader(last, file.file_id).value_or(FrameHeader{});
+  frame.order = 0;
+  EncodeFrameHeader(frame, last);
+  disk_->Put(path, content);
+  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+  EXPECT_NE(message_.find(path + ": a frame is ordered before"), std::string::npos) << message_;
+}
+
 TEST(ImpossibleLogTest, ARecordThatCreatesAGroupCannotTruncateEntries) {
   Record record;
   record.type = RecordType::kTruncatePrefix;

@@ -256,6 +256,15 @@ Failure Recovery::Replay() {
   for (FoundFile& found : files_) {
     for (const Frame& frame : found.frames) all.emplace_back(&found, &frame);
   }
+  // A lane takes the order of each frame as it writes it. A frame that was replayed behind a later one of its lane
+  // could depend on another lane's files, and the next start would fail once those are dropped.
+  const auto descends = [](const auto& a, const auto& b) {
+    const FileHeader& x = a.first->file.header;
+    const FileHeader& y = b.first->file.header;
+    return x.run == y.run && x.lane == y.lane && a.second->header.order > b.second->header.order;
+  };
+  if (const auto before = std::adjacent_find(all.begin(), all.end(), descends); before != all.end())
+    return Corrupt(std::next(before)->first->file.path + ": a frame is ordered before the one that it follows");
   std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) {
     return std::tie(a.first->file.header.run, a.second->header.order) <
            std::tie(b.first->file.header.run, b.second->header.order);
