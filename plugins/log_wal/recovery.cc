@@ -288,15 +288,38 @@ Failure Recovery::ReplayFrame(FoundFile& found, const Frame& frame) {
     ++record_number_;
     if (record.blob.size() > 0) record.blob = Buffer::Copy(record.blob.data(), record.blob.size());  // frees the frame
     found.file.groups.insert(record.group);
-    // If two lanes vouched for one stay of a group, the files of one could go while the other's bring the group back.
-    const bool has_state = record.type == RecordType::kState || record.creates;
-    if (has_state && record.state.lane != found.file.header.lane) {
+    if (const std::string problem = CheckPlace(found, record); !problem.empty()) {
       return Corrupt(found.file.path + " at " + std::to_string(frame.position) + ": group " +
-                     std::to_string(record.group) + " is recorded for lane " + std::to_string(record.state.lane));
+                     std::to_string(record.group) + " " + problem);
     }
     if (Failure f = ApplyRecord(record); !f.ok()) return f;
   }
   return {};
+}
+
+// Journal files are dropped one by one, and those of different lanes in any order. A record that depends on another
+// file would therefore replay now, and fail or change its meaning at a later start. Returns why `record` cannot be in
+// `found`, or an empty string.
+std::string Recovery::CheckPlace(const FoundFile& found, const Record& record) {
+  const uint32_t lane = found.file.header.lane;
+  const GroupPtr group = store_.Find(record.group);
+  const auto check_lane = [lane](const GroupState& state) {
+    return state.lane == lane ? std::string() : "is recorded for lane " + std::to_string(state.lane);
+  };
+  if (record.type == RecordType::kState || record.creates) {
+    if (record.state.lane != lane) return check_lane(record.state);
+    const bool is_newer = !group || record.state.residence > group->state.residence;
+    if (record.creates && !is_newer) return "is created with a residence that is not new";
+    if (!is_newer && record.state.residence < group->state.residence) return {};  // by the lane that it is leaving
+    state_files_[record.group] = &found;
+    return is_newer ? std::string() : check_lane(group->state);
+  }
+  if (!group) return {};
+  if (record.type == RecordType::kLeave)
+    return record.residence == group->state.residence ? check_lane(group->state) : std::string();
+  if (record.type == RecordType::kDestroy)
+    return record.birth == group->state.birth ? check_lane(group->state) : std::string();
+  return state_files_[record.group] == &found ? std::string() : "changes in a file that does not have its state";
 }
 
 GroupPtr Recovery::AddGroup(const Record& record) {

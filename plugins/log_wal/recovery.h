@@ -58,6 +58,7 @@ class Recovery {
   Failure CheckLength(const FoundFile& found, bool last_frame_is_marked);
   Failure Replay();
   Failure ReplayFrame(FoundFile& found, const Frame& frame);
+  std::string CheckPlace(const FoundFile& found, const Record& record);
   Failure ApplyRecord(const Record& record);
   Failure ApplyState(const Record& record);
   void NoteTail(Group& group, const Record& record);
@@ -77,7 +78,8 @@ class Recovery {
   std::set<std::string> doomed_;               // directories of groups that were destroyed
   std::map<uint64_t, References> references_;  // by group
   std::vector<std::pair<FoundFile*, const Frame*>> in_order_;
-  std::map<uint64_t, JournaledTail> tails_;  // by group
+  std::map<uint64_t, JournaledTail> tails_;           // by group
+  std::map<uint64_t, const FoundFile*> state_files_;  // by group: the latest file with its current state
   uint64_t record_number_ = 0;
   uint64_t number_max_ = 0;
 };
