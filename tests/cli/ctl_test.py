@@ -12,7 +12,7 @@ import tempfile
 import unittest
 import unittest.mock
 
-from chronik_process import BUILD, Chronikd, wait_until
+from chronik_process import BUILD, STALL_SECONDS, Chronikd, wait_until
 from cluster_nodes import SteadyCluster
 
 CTL = BUILD / "bin/chronikctl"
@@ -29,8 +29,8 @@ class Answer:
 
 
 def ctl(*args, stdin=""):
-    return Answer(subprocess.run([str(CTL), *map(str, args)], input=stdin, capture_output=True, text=True, timeout=60,
-                                 env=ENVIRONMENT))
+    return Answer(subprocess.run([str(CTL), *map(str, args)], input=stdin, capture_output=True, text=True,
+                                 timeout=60 + STALL_SECONDS, env=ENVIRONMENT))
 
 
 class CtlTest(unittest.TestCase):

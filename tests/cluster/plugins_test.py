@@ -13,7 +13,7 @@ import subprocess
 import tempfile
 import unittest
 
-from chronik_process import BUILD, CHRONIKD
+from chronik_process import BUILD, CHRONIKD, STALL_SECONDS
 
 
 class Plugins(unittest.TestCase):
@@ -27,7 +27,7 @@ class Plugins(unittest.TestCase):
     def chronikd(self, *args):
         env = {k: v for k, v in os.environ.items() if not k.startswith("CHRONIK_")}
         return subprocess.run([CHRONIKD, "--plugin-dir", self.plugins, "--data-dir", self.root / "data", *args],
-                              capture_output=True, text=True, timeout=30, env=env)
+                              capture_output=True, text=True, timeout=30 + STALL_SECONDS, env=env)
 
     def refused(self, result, *words):
         self.assertNotEqual(result.returncode, 0)
