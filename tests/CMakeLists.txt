@@ -165,6 +165,7 @@ if(TARGET chronik-bench)
   chronik_python_test(stall_probe_test FILE bench/stall_probe_test.py TIMEOUT 600 LABEL clients)
 endif()
 chronik_python_test(bench_report_test FILE bench/report_test.py TIMEOUT 600 LABEL clients)
+chronik_python_test(bench_link_copy_test FILE bench/link_copy_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(service_test FILE cluster/service_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(hostile_test FILE cluster/hostile_test.py TIMEOUT 600 LABEL cluster)
 

@@ -51,7 +51,7 @@ def await_records(node: Any, wanted: int) -> int:
     def copied() -> int:
         time.sleep(0.05)
         rows = admin(node, "GET", f"/v1/partitions?topic={TOPIC}")[1].get("partitions", [])
-        count = sum((row["local"] or {}).get("high_watermark", 0) for row in rows)
+        count = sum(row.get("local", {}).get("high_watermark", 0) for row in rows)
         return count if count >= wanted else 0
 
     return int(wait_until(copied, 600, "the copy"))
