@@ -56,7 +56,7 @@ TEST_F(DescribeTest, PagesOfPartitionsTogetherAreAllOfThem) {
       EXPECT_LE(count, limit);
       if (!response.next_cursor) break;
       EXPECT_EQ(count, limit);
-      request.cursor.emplace();
+      request.cursor.emplace(protocol::DescribeTopicPartitionsRequest::Cursor{});
       request.cursor->topic_name = response.next_cursor->topic_name;
       request.cursor->partition_index = response.next_cursor->partition_index;
     }
@@ -84,7 +84,7 @@ TEST_F(DescribeTest, OnlyTheTopicsAskedForAreDescribedAndUnknownOnesAreSaidToBe)
 
 TEST_F(DescribeTest, ACursorBeforeTheFirstPartitionIsRefused) {
   DescribeTopicPartitionsRequest request;
-  request.cursor.emplace().partition_index = -1;
+  request.cursor.emplace(protocol::DescribeTopicPartitionsRequest::Cursor{}).partition_index = -1;
   EXPECT_EQ(Reply(request, 0).topics.at(0).error_code, Code(KafkaError::kInvalidRequest));
 }
 

@@ -51,7 +51,7 @@ bool AddTopic(const Call& call, const metadata::MetadataImage& image, const meta
   const auto count = static_cast<int32_t>(topic.partitions.size());
   for (int32_t i = from; i < count; ++i) {
     if ((*left)-- == 0) {
-      auto& next = response.next_cursor.emplace();
+      auto& next = response.next_cursor.emplace(DescribeTopicPartitionsResponse::Cursor{});
       next.topic_name = topic.name;
       next.partition_index = i;
       return false;
@@ -88,7 +88,7 @@ void HandleDescribeTopicPartitions(CallPtr call) {
       continue;
     }
     if (left <= 0) {
-      auto& next = response.next_cursor.emplace();
+      auto& next = response.next_cursor.emplace(DescribeTopicPartitionsResponse::Cursor{});
       next.topic_name = name;
       break;
     }

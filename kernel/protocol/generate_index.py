@@ -18,7 +18,7 @@ def fill_field(out, message, field):
         condition = version_condition(field.nullable, field.versions)
         null = f"!(({condition}) && random.Null())" if condition else "!random.Null()"
         out.open(f"if (message.{target}.reset(); {null})")
-        fill_value(out, message, field, f"message.{target}.emplace()")
+        fill_value(out, message, field, f"message.{target}.emplace(decltype(message.{target})::value_type{{}})")
         out.close()
     else:
         fill_value(out, message, field, f"message.{target}")

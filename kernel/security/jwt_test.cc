@@ -89,12 +89,13 @@ Result<Identity> Verify(const Signer& published, const std::string& token) {
   return VerifyToken(token, *KeySet::Parse(published.Jwks()), Rules(), kNow);
 }
 
+EVP_PKEY* NewEcKey(const char* curve) { return EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", curve); }
 EVP_PKEY* NewEd25519() { return EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519"); }
 
 TEST(Jwt, EveryKindOfKeyVerifiesItsOwnTokensOnly) {
-  const std::vector<Signer> signers = {{"RS256", EVP_RSA_gen(2048)},   {"PS384", EVP_RSA_gen(2048)},
-                                       {"ES256", EVP_EC_gen("P-256")}, {"ES384", EVP_EC_gen("P-384")},
-                                       {"ES512", EVP_EC_gen("P-521")}, {"EdDSA", NewEd25519()}};
+  const std::vector<Signer> signers = {{"RS256", EVP_RSA_gen(2048)}, {"PS384", EVP_RSA_gen(2048)},
+                                       {"ES256", NewEcKey("P-256")}, {"ES384", NewEcKey("P-384")},
+                                       {"ES512", NewEcKey("P-521")}, {"EdDSA", NewEd25519()}};
   for (const Signer& signer : signers) {
     for (const Signer& published : signers) EXPECT_EQ(Verify(published, signer.Token()).ok(), &published == &signer);
     const Result<Identity> identity = Verify(signer, signer.Token(""));

@@ -9,7 +9,9 @@
 
 namespace chronik::server {
 
+namespace {
 using SteadyClock = std::chrono::steady_clock;
+}  // namespace
 
 namespace {
 

@@ -73,7 +73,7 @@ std::vector<rpc::StreamEvent> Outbox::Take(Env& env) {
   wake_.Clear();
   const std::scoped_lock lock(mutex_);
   for (auto& [stream, bytes] : std::exchange(taken_, {})) {
-    env.loop.Post([stream = stream, bytes = bytes] { stream->OnArrived(bytes); });
+    env.loop.Post([stream, bytes] { stream->OnArrived(bytes); });
   }
   size_t bytes = 0;
   while (out.size() < kBatchFrames && bytes < kBatchBytes) {

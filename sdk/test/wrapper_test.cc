@@ -32,7 +32,7 @@ class Exporter {
   }
 
  private:
-  Host& host_;
+  [[maybe_unused]] Host& host_;
   MetricsSource source_;
   std::string seen_;
 };

@@ -105,9 +105,9 @@ Limit CopyToFollowers(size_t bytes) {
 void AddRaft() {
   for (const auto& [bytes, name] : {std::pair(100u, "100 B"), std::pair(16u << 10, "16 KiB")}) {
     Compare("Raft, leader: commit " + std::string(name),
-            [bytes = bytes](benchmark::State& state) { CommitOnLeader(state, bytes); }, {CopyToFollowers(bytes)});
+            [bytes](benchmark::State& state) { CommitOnLeader(state, bytes); }, {CopyToFollowers(bytes)});
     Compare("Raft, all three: commit " + std::string(name),
-            [bytes = bytes](benchmark::State& state) { CommitOnAll(state, bytes); }, {CopyToFollowers(bytes)});
+            [bytes](benchmark::State& state) { CommitOnAll(state, bytes); }, {CopyToFollowers(bytes)});
   }
 }
 

@@ -44,7 +44,7 @@ class SimThread {
   SimThread(Scheduler& scheduler, uint64_t number) : scheduler_(scheduler), number_(number) {}
 
   Scheduler& scheduler_;
-  const uint64_t number_;
+  [[maybe_unused]] const uint64_t number_;
   Fiber fiber_;
   std::string name_;
   Process* process_ = nullptr;

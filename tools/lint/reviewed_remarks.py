@@ -17,8 +17,6 @@ REVIEWED = [
      "jsoncpp's Reader and Writer are not the protocol's"),
     ("kernel/admin/api.cc", "readability-identifier-naming", 2, "template parameters are named like constants"),
     ("kernel/admin/api.h", "readability-identifier-naming", 3, "template parameters are named like constants"),
-    ("kernel/api/describe_topic_partitions.cc", "clang-diagnostic-error", 2,
-     "gcc, the supported compiler, accepts emplace() of a nested struct with member initializers"),
     ("kernel/host/plugin_loader.cc", "readability-identifier-naming", 2, "static members are named like other members"),
     ("kernel/log/log_store.cc", "clang-analyzer-cplusplus.NewDelete", 1,
      "the head of the list has no predecessor, so Take replaces it"),

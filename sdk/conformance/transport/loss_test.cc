@@ -39,7 +39,7 @@ struct Wire {
   void ExpectFlow() {
     for (const auto& [from, to] : {std::pair(&a, &b), std::pair(&b, &a)}) {
       const std::string marker = "marker " + std::to_string(++markers_);
-      const auto arrived = [&, from = from, to = to] {
+      const auto arrived = [&, from, to] {
         const auto& frames = to->frames[{from->id(), CHR_LANE_CONTROL}];
         return std::find(frames.begin(), frames.end(), marker) != frames.end();
       };

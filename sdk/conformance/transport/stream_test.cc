@@ -44,13 +44,12 @@ TEST(Streams, CarryTheirHeaderAndBytesInOrderBothWays) {
   const std::string back = Payload(2, 2 << 20);
   far->Credit(there.size() + (1 << 20));
   near->Credit(back.size() + (1 << 20));
-  std::thread answering([&, far = far] { far->WriteAll(back, 70'000); });
+  std::thread answering([&, far] { far->WriteAll(back, 70'000); });
   near->WriteAll(there, 99'999);
   answering.join();
   pair.b.Await("on_data: everything within the credit arrives",
-               [&, far = far] { return far->received.size() == there.size(); });
-  pair.a.Await("on_data: also at the end that opened",
-               [&, near = near] { return near->received.size() == back.size(); });
+               [&, far] { return far->received.size() == there.size(); });
+  pair.a.Await("on_data: also at the end that opened", [&, near] { return near->received.size() == back.size(); });
   EXPECT_TRUE(far->received == there) << "on_data: bytes come in order and unchanged";
   EXPECT_TRUE(near->received == back) << "on_data: bytes come in order and unchanged";
   near->Close(CHR_OK);
@@ -64,14 +63,14 @@ TEST(Streams, RespectTheCredit) {
   EXPECT_EQ(near->Write("x"), CHR_E_BUSY) << "stream_open: both ends begin without credit";
   EXPECT_EQ(far->Write("x"), CHR_E_BUSY) << "on_stream: the sender has no credit yet";
   far->Credit(10);
-  pair.a.Await("on_writable: credit came after CHR_E_BUSY", [near = near] { return near->writable == 1; });
+  pair.a.Await("on_writable: credit came after CHR_E_BUSY", [near] { return near->writable == 1; });
   EXPECT_EQ(near->Write("1234567"), CHR_OK);
   EXPECT_EQ(near->Write("89abcdef"), CHR_OK) << "stream_credit: a write is admitted while credit is left";
   EXPECT_EQ(near->Write("x"), CHR_E_BUSY) << "stream_write: CHR_E_BUSY without credit, nothing was taken";
   EXPECT_EQ(near->Write(std::string((1 << 20) + 1, 'x')), CHR_E_INVALID) << "stream_write: at most 1 MiB at once";
-  pair.b.Await("on_data: what was admitted arrives", [far = far] { return far->received == "123456789abcdef"; });
+  pair.b.Await("on_data: what was admitted arrives", [far] { return far->received == "123456789abcdef"; });
   far->Credit(6);  // what is owed comes off it
-  pair.a.Await("on_writable: credit came after CHR_E_BUSY", [near = near] { return near->writable == 2; });
+  pair.a.Await("on_writable: credit came after CHR_E_BUSY", [near] { return near->writable == 2; });
   EXPECT_EQ(near->Write("g"), CHR_OK);
   EXPECT_EQ(near->Write("x"), CHR_E_BUSY) << "stream_credit: more than was granted is owed";
   near->Close(CHR_OK);
@@ -135,8 +134,8 @@ TEST(Streams, EndWhenThePeerIsLost) {
   near->Write("x");
   const size_t events = pair.a.EventCount(2);
   pair.to_b.Cut(true);
-  pair.a.Await("on_end: the loss of the peer ends its streams", [near = near] { return near->ended; });
-  pair.b.Await("on_end: the loss of the peer ends its streams", [far = far] { return far->ended; });
+  pair.a.Await("on_end: the loss of the peer ends its streams", [near] { return near->ended; });
+  pair.b.Await("on_end: the loss of the peer ends its streams", [far] { return far->ended; });
   EXPECT_LT(near->end_status, 0) << "on_end: bytes may be missing, so the status is an error";
   EXPECT_LT(far->end_status, 0) << "on_end: bytes may be missing, so the status is an error";
   pair.a.AwaitDown(2, events, "on_peer: the loss is reported");
@@ -152,7 +151,7 @@ TEST(Streams, WithoutCreditHoldUpNothing) {
   far->keep = false;
   near->WriteAll(Payload(1, 4 << 20), 1 << 20);
   pair.b.Await("stream_credit: a stream without credit holds up no other",
-               [far = far] { return far->received_bytes == 4 << 20; });
+               [far] { return far->received_bytes == 4 << 20; });
   pair.a.SendAll(2, CHR_LANE_FORWARD, "frame");
   EXPECT_EQ(pair.b.NextFrame(1, CHR_LANE_FORWARD), "frame") << "streams never delay frames";
 }
@@ -163,11 +162,11 @@ TEST(Streams, InFullFlightDelayNoFrame) {
   far->keep = false;
   far->Credit(UINT64_C(1) << 40);
   std::atomic<bool> stop{false};
-  std::thread bulk([&, near = near] {
+  std::thread bulk([&, near] {
     const std::string piece = Payload(1, 1 << 20);
     while (!stop) near->WriteAll(piece, piece.size());
   });
-  pair.b.Await("stream_write: the stream flows", [far = far] { return far->received_bytes > (16 << 20); });
+  pair.b.Await("stream_write: the stream flows", [far] { return far->received_bytes > (16 << 20); });
   std::vector<double> milliseconds_each;
   for (int i = 0; i < 50; ++i) {
     const auto start = std::chrono::steady_clock::now();
@@ -194,7 +193,7 @@ TEST(Streams, OnANarrowNetworkAreOvertakenByFrames) {
   near->WriteAll(piece, piece.size());  // waits for the credit
   uint64_t written = piece.size();
   pair.to_b.Bandwidth(1 << 20);
-  const auto received = [&, far = far] {
+  const auto received = [&, far] {
     const auto guard = pair.b.lock();
     return far->received_bytes;
   };
