@@ -274,7 +274,11 @@ void Loader::RefuseUnknownVariables(const std::vector<OptionSpec>& options) {
     if (hint.empty())
       hint =
           nearest.empty() ? "; the key SECTION.KEY is set by CHRONIK_SECTION_KEY" : "; did you mean '" + nearest + "'?";
-    Refuse(name, "", "unknown environment variable" + hint);
+    if (inputs_.allow_unknown_variables) {
+      warnings_.push_back(ProblemText(name, "", "ignoring this unknown environment variable" + hint));
+    } else {
+      Refuse(name, "", "unknown environment variable" + hint);
+    }
   }
 }
 

@@ -33,6 +33,7 @@ struct Inputs {
   std::map<std::string, std::string> flags;        // "data-dir" -> value; those that override a key
   std::map<std::string, std::string> defaults;     // "broker.plugin_dir" -> a default that depends on this process
   std::vector<std::string> problems;               // what went wrong in reading the above; reported with the rest
+  bool allow_unknown_variables = false;            // they draw a warning in place of a refusal
 };
 
 class Loader {
@@ -64,6 +65,8 @@ class Loader {
   // The configuration; or ErrorCode::kConfig with every problem there is, one a line: "file:line: key: what, and what
   // to do". Call it once.
   Result<Config> Finish();
+  // After Finish: one line for each input that was ignored.
+  const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
   struct FileValue {
@@ -98,6 +101,7 @@ class Loader {
   std::vector<std::string> store_names_;
   std::set<std::string> refused_stores_;  // sections
   std::vector<std::string> problems_;
+  std::vector<std::string> warnings_;
   bool documents_read_ = true;  // false: a file is missing or is no TOML or JSON, so that keys may seem absent
 };
 

@@ -146,7 +146,7 @@ Status CheckDrafts(const LoadRules& rules, const LoadedPlugin& plugin) {
 
 Result<LoadedPluginPtr> LoadPlugin(const LoadRules& rules, const std::string& name, const std::string& pin) {
   CHRONIK_RETURN_IF_ERROR(CheckEnvironment(rules));
-  const Result<fs::path> file = FindPlugin(rules.directory, name);
+  const Result<fs::path> file = FindPlugin(rules.directory, name, rules.writers);
   if (!file.ok()) return file.error();
   const Result<FileIdentity> before = IdentifyFile(*file);
   if (!before.ok()) return before.error();
@@ -165,7 +165,7 @@ Result<LoadedPluginPtr> LoadPlugin(const LoadRules& rules, const std::string& na
 
 Result<std::vector<ListedPlugin>> ListPlugins(const LoadRules& rules) {
   CHRONIK_RETURN_IF_ERROR(CheckEnvironment(rules));
-  CHRONIK_RETURN_IF_ERROR(CheckPluginDirectory(rules.directory));
+  CHRONIK_RETURN_IF_ERROR(CheckPluginDirectory(rules.directory, rules.writers));
   std::vector<ListedPlugin> out;
   LoadRules unpinned = rules;
   unpinned.require_pin = false;

@@ -17,6 +17,7 @@
 
 #include "kernel/base/result.h"
 #include "kernel/host/drafts.h"
+#include "kernel/host/plugin_path.h"
 
 namespace chronik::host {
 
@@ -80,6 +81,7 @@ struct LoadRules {
   bool require_pin = false;         // every plugin's file must be pinned
   bool allow_draft = false;         // accept plugins that offer a draft
   std::span<const std::string_view> drafts = DraftIds();
+  Writers writers = Writers::kThisUser;
 };
 
 // `name`: "log_wal" or "log_wal.so". One line on refusal: plugin, file, what it offers, what this host speaks, what to

@@ -98,7 +98,7 @@ std::string Available(const fs::path& directory, const std::string& wanted) {
 
 }  // namespace
 
-Status CheckPluginDirectory(const fs::path& directory) {
+Status CheckPluginDirectory(const fs::path& directory, Writers writers) {
   if (!directory.is_absolute()) {
     return Refuse("plugin directory '" + directory.string() + "' must be an absolute path; set broker.plugin_dir");
   }
@@ -108,6 +108,7 @@ Status CheckPluginDirectory(const fs::path& directory) {
   if (!fs::is_directory(real, ec)) {
     return Refuse("plugin directory " + real.string() + " is not a directory; set broker.plugin_dir");
   }
+  if (writers == Writers::kAnyone) return {};
   CHRONIK_RETURN_IF_ERROR(CheckComponents(directory));
   return CheckComponents(real);
 }
@@ -122,8 +123,8 @@ std::vector<std::string> PluginNames(const fs::path& directory) {
   return names;
 }
 
-Result<fs::path> FindPlugin(const fs::path& directory, const std::string& name) {
-  CHRONIK_RETURN_IF_ERROR(CheckPluginDirectory(directory));
+Result<fs::path> FindPlugin(const fs::path& directory, const std::string& name, Writers writers) {
+  CHRONIK_RETURN_IF_ERROR(CheckPluginDirectory(directory, writers));
   if (name.empty() || name[0] == '.' || name.find('/') != std::string::npos || name.find('\0') != std::string::npos) {
     return Refuse("plugin '" + name + "': give the name of a file in " + directory.string() + ", not a path");
   }
@@ -136,11 +137,12 @@ Result<fs::path> FindPlugin(const fs::path& directory, const std::string& name) 
     return Refuse("plugin '" + name + "' is not in " + base.string() + " (" + ec.message() + "); " +
                   Available(base, stem));
   }
-  if (real.parent_path() != base) {
+  if (writers != Writers::kAnyone && real.parent_path() != base) {
     return Refuse(file.string() + " leads out of the plugin directory, to " + real.string() + "; copy the file there");
   }
   if (!fs::is_regular_file(real, ec))
     return Refuse(file.string() + " is not a regular file; put the plugin's file there");
+  if (writers == Writers::kAnyone) return real;
   CHRONIK_RETURN_IF_ERROR(CheckOwnerAndMode(file, false));
   CHRONIK_RETURN_IF_ERROR(CheckOwnerAndMode(real, false));
   return real;

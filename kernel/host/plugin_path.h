@@ -11,14 +11,18 @@
 
 namespace chronik::host {
 
+// Who may be able to replace a plugin's file. kAnyone turns off the rules for owners, modes and symbolic links.
+enum class Writers { kThisUser, kAnyone };
+
 // `directory` must be absolute. Every component from / down, of the path as given and of what it resolves to, belongs
 // to root or to this process' user, and nobody else can write to it. On the way - not for the plugin directory itself -
 // a sticky directory such as /tmp is safe: others cannot rename or remove in it what is not theirs.
-Status CheckPluginDirectory(const std::filesystem::path& directory);
+Status CheckPluginDirectory(const std::filesystem::path& directory, Writers writers = Writers::kThisUser);
 
 // The file of plugin `name` ("log_wal" or "log_wal.so", never a path) in `directory`, resolved: a regular file under
 // the same rules that does not lead out of the directory. The error names what is wrong and what to do.
-Result<std::filesystem::path> FindPlugin(const std::filesystem::path& directory, const std::string& name);
+Result<std::filesystem::path> FindPlugin(const std::filesystem::path& directory, const std::string& name,
+                                         Writers writers = Writers::kThisUser);
 
 // The names of the .so files in `directory`, sorted.
 std::vector<std::string> PluginNames(const std::filesystem::path& directory);

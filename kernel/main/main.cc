@@ -12,7 +12,6 @@
 #include "kernel/cluster/message_wire.h"
 #include "kernel/config/explain.h"
 #include "kernel/config/flags.h"
-#include "kernel/config/warnings.h"
 #include "kernel/main/check_files.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/glog_sink.h"
@@ -85,7 +84,7 @@ int Serve(chronik::main::Setup setup, bool prints_address) {
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
     return Refuse(logging.error(), ExitCodeFor(logging.error()));
   CHRONIK_LOG(kInfo) << "starting chronikd " << chronik::VersionWithCommit();
-  for (const std::string& warning : chronik::config::Warnings(setup.config)) CHRONIK_LOG(kWarn) << warning;
+  for (const std::string& warning : setup.warnings) CHRONIK_LOG(kWarn) << warning;
   chronik::main::Node node(std::move(setup));
   g_node = &node;
   struct sigaction action{};
@@ -145,8 +144,7 @@ int Run(int argc, char** argv) {
   if (!setup.ok()) return Refuse(setup.error(), kExitConfig);
   switch (command_line->action) {
     case CommandLine::Action::kCheckConfig:
-      for (const std::string& warning : chronik::config::Warnings(setup->config))
-        std::cerr << "chronikd: warning: " << warning << "\n";
+      for (const std::string& warning : setup->warnings) std::cerr << "chronikd: warning: " << warning << "\n";
       if (const chronik::Status taken = chronik::main::CheckPlugins(*setup); !taken.ok())
         return Refuse(taken.error(), kExitConfig);
       // The user who checks may lack the files, or the right to read the keys.

@@ -14,6 +14,7 @@
 #include "kernel/config/loader.h"
 #include "kernel/config/option.h"
 #include "kernel/config/source.h"
+#include "kernel/config/warnings.h"
 #include "kernel/host/plugin_path.h"
 #include "kernel/main/plugin_kinds.h"
 #include "kernel/main/resources.h"
@@ -42,6 +43,7 @@ config::Inputs ReadAll(const config::CommandLine& command_line) {
   config::Inputs inputs = config::ReadInputs(command_line);
   inputs.defaults["broker.plugin_dir"] = DefaultPluginDirectory();
   if (command_line.dev) {
+    inputs.allow_unknown_variables = true;  // a CI job has its own, such as CHRONIK_VERSION
     inputs.defaults.insert({
         {"admin.remote", "open"},
         {"broker.http_listen", "127.0.0.1:0"},
@@ -49,6 +51,8 @@ config::Inputs ReadAll(const config::CommandLine& command_line) {
         {"groups.initial_rebalance_delay", "0s"},
         {"groups.offsets_topic_partitions", "1"},
         {"log.level", "warn"},
+        {"plugins.allow_ld_env", "true"},
+        {"plugins.allow_volatile_log_store", "true"},
         {"plugins.log_store.journal_file_size", "4MiB"},
         {"plugins.log_store.sync", "interval"},
         {"plugins.metrics_exporter.listen", "127.0.0.1:0"},
@@ -58,8 +62,10 @@ config::Inputs ReadAll(const config::CommandLine& command_line) {
   return inputs;
 }
 
-host::LoadRules Rules(config::Loader& loader) {
+host::LoadRules Rules(config::Loader& loader, const config::CommandLine& command_line) {
   host::LoadRules rules;
+  // The workspaces and tool caches of CI systems are often writable by all, or belong to another user.
+  if (command_line.dev) rules.writers = host::Writers::kAnyone;
   if (const auto directory = loader.Peek("broker.plugin_dir"))
     rules.directory = fs::absolute(std::get<std::string>(*directory));
   if (const auto allowed = loader.Peek("plugins.allow_ld_env")) rules.allow_ld_env = std::get<bool>(*allowed);
@@ -109,7 +115,7 @@ Status CheckDirectories(const config::Settings& settings) {
 
 Result<Setup> SetUp(const config::CommandLine& command_line) {
   config::Loader loader(ReadAll(command_line));
-  const host::LoadRules rules = Rules(loader);
+  const host::LoadRules rules = Rules(loader, command_line);
   std::map<std::string, host::LoadedPluginPtr> plugins;
   for (const PluginKind& row : kPluginKinds) {
     const std::string kind(row.name);
@@ -149,10 +155,13 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
     return Error{ErrorCode::kConfig, "--restore-skip-damaged needs --restore or --restore-from"};
   if (command_line.restore && !plugins.contains("snapshot_sink"))
     return Error{ErrorCode::kConfig, "plugins.snapshot_sink.plugin: --restore needs the sink that holds the archive"};
+  std::vector<std::string> warnings = config::Warnings(*config);
+  warnings.insert(warnings.end(), loader.warnings().begin(), loader.warnings().end());
   return Setup{*std::move(config),       std::move(settings),
                std::move(plugins),       command_line.highest_cluster_version,
                command_line.restore,     command_line.restore_skips_damage,
-               std::move(store_plugins), rules};
+               std::move(store_plugins), rules,
+               std::move(warnings)};
 }
 
 host::OptionValues ToOptionValues(const config::PluginSettings& settings) {
@@ -196,7 +205,7 @@ std::string NormalDirectory(const std::string& directory) {
 
 Result<std::string> ListPlugins(const config::CommandLine& command_line) {
   config::Loader loader(ReadAll(command_line));
-  const host::LoadRules rules = Rules(loader);
+  const host::LoadRules rules = Rules(loader, command_line);
   const auto listed = host::ListPlugins(rules);
   if (!listed.ok()) return listed.error();
   std::ostringstream out;
@@ -220,7 +229,7 @@ Result<std::string> ListPlugins(const config::CommandLine& command_line) {
 
 Result<std::string> GenerateManual(const config::CommandLine& command_line) {
   config::Loader loader(ReadAll(command_line));
-  const auto listed = host::ListPlugins(Rules(loader));
+  const auto listed = host::ListPlugins(Rules(loader, command_line));
   if (!listed.ok()) return listed.error();
   for (const host::ListedPlugin& plugin : *listed) {
     if (!plugin.plugin.ok()) return plugin.plugin.error();

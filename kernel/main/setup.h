@@ -24,6 +24,7 @@ struct Setup {
   bool restore_skips_damage = false;
   std::vector<host::LoadedPluginPtr> store_plugins = {};  // by settings.stores
   host::LoadRules rules = {};                             // for a plugin that is loaded on demand
+  std::vector<std::string> warnings = {};
 };
 
 // Reads files and environment, loads the plugins they name, checks all of it. The error holds every problem, one a
