@@ -192,6 +192,34 @@ TEST_F(ArchiveTest, AChunkThatVanishesIsUploadedAgainByTheNextLeader) {
   EXPECT_EQ(Health(1), "");
 }
 
+// A forced recovery or a failover would go on with the manifest of the member that lags.
+TEST_F(ArchiveTest, AReplacedChunkStaysUntilEveryMemberKnowsItsReplacement) {
+  StartAll();
+  Create({{"remote.storage.enable", "true"}});
+  Write(30);
+  AwaitArchived();
+  const archive::Chunk old = ManifestAt(3).chunks[1];
+  ASSERT_TRUE(old.verified);
+  auto unlisted = bucket_.extract(KeyOf(old));
+  fate_ = [](Call call) { return sink::TestSink::Fate{.delay = seconds(call == Call::kCommit ? 2 : 0)}; };
+  ASSERT_TRUE(Transfer(1, "t", 0, 2).ok());
+  threads_.Advance(seconds(1));
+  ASSERT_EQ(ManifestAt(3).chunks[1], old);
+  Stop(3);
+  Until([&] { return ManifestAt(2).chunks[1] != old; });
+  bucket_.insert(std::move(unlisted));
+  threads_.Advance(10 * kDeleteDelay);
+  ASSERT_TRUE(bucket_.contains(KeyOf(old))) << "deleted by the leader that replaced it";
+  ASSERT_TRUE(Transfer(2, "t", 0, 1).ok());
+  threads_.Advance(10 * kDeleteDelay);
+  ASSERT_TRUE(bucket_.contains(KeyOf(old))) << "deleted by the next leader";
+
+  Start(3);
+  Until([&] { return At(3).replica(ref_.group) != nullptr && ReplicaAt(3).applied() == ReplicaAt(1).applied(); });
+  ASSERT_TRUE(Transfer(1, "t", 0, 2).ok());  // a new leader sweeps
+  Until([&] { return !bucket_.contains(KeyOf(old)); });
+}
+
 TEST_F(ArchiveTest, AWipedNodeBootstrapsFromTheSink) {
   follower_reads_ = true;
   StartAll();
@@ -424,6 +452,38 @@ TEST_F(LeaseTest, FollowersRenewAndReportForALeaderWithoutASink) {
   PutMarker(Image()->archive_lease().epoch + 1'000'000);
   threads_.Advance(seconds(12));
   EXPECT_THAT(Health(2), testing::HasSubstr("chronikctl archive take-over"));
+}
+
+// The leader hangs just as its followers send it their renewals. One of them leads when these time out.
+TEST_F(LeaseTest, ARenewalThatAnElectionInterruptsIsNoFailureOfTheArchive) {
+  without_sink_ = {1};
+  StartAll();
+  Until([&] { return Image()->archive_lease().epoch > 0; });
+  ASSERT_TRUE(At(1).replica(kMetaGroup)->is_ready());
+  const auto hold_leader = [this](bool held) {
+    for (TestThreads::Thread* shard : nodes_.at(1)->shards) shard->Hold(held);
+  };
+  const Instant overdue = network_thread_.Now() + model::Settings().archive.lease_interval * 3 / 2;
+  int renewals = 0;
+  fate_ = [&](Call call) {
+    if (call == Call::kList && network_thread_.Now() > overdue) {
+      hold_leader(true);
+      ++renewals;
+    }
+    return sink::TestSink::Fate{};
+  };
+  Until([&] { return renewals == 2; });
+  fate_ = nullptr;
+  const auto elected = [this] {
+    return At(2).replica(kMetaGroup)->is_ready() || At(3).replica(kMetaGroup)->is_ready();
+  };
+  EXPECT_FALSE(elected());
+  Until(elected, seconds(4));
+  for (int second = 0; second < 10; ++second) {
+    threads_.Advance(seconds(1));
+    EXPECT_THAT(Health(2) + Health(3), testing::Not(testing::HasSubstr("the lease")));
+  }
+  hold_leader(false);
 }
 
 TEST_F(LeaseTest, AFollowerThatIsCutOffBlamesNoCopy) {

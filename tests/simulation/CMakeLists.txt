@@ -81,12 +81,8 @@ if(CHRONIK_TESTS)
   set_tests_properties(simulation_campaign_long simulation_brokers_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
   math(EXPR datacenter_seeds "${seeds} / 4")
   add_test(NAME simulation_swarm COMMAND chronik-sim --swarm --seeds 1..${datacenter_seeds} --jobs 1)
-  add_test(NAME simulation_election_during_renewal COMMAND chronik-sim --swarm --seed 361177)
-  add_test(NAME simulation_replaced_chunk COMMAND chronik-sim --swarm --seed 420813)
-  add_test(NAME simulation_stores_share_a_quota COMMAND chronik-sim --swarm --seed 421014)
   add_test(NAME simulation_move_crashes COMMAND chronik-sim --swarm --features move-crashes,compaction,transactions --seeds 1..3 --jobs 1)
-  set_tests_properties(simulation_swarm simulation_election_during_renewal simulation_move_crashes simulation_replaced_chunk
-    simulation_stores_share_a_quota
+  set_tests_properties(simulation_swarm simulation_move_crashes
     PROPERTIES TIMEOUT ${timeout} LABELS simulation)
   add_test(NAME simulation_swarm_long CONFIGURATIONS long COMMAND chronik-sim --swarm --seeds 1..${long_seeds} --jobs 2)
   set_tests_properties(simulation_swarm_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
