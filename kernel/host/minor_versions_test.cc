@@ -73,7 +73,7 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
   const char* source = std::getenv("CHRONIK_SOURCE");
   ASSERT_NE(source, nullptr) << "ctest sets it to the source tree";
   size_t loaded = 0;
-  for (const char* version : {"1_0", "1_1"}) {
+  for (const char* version : {"1_0", "1_1", "1_2"}) {
     const fs::path kept = fs::path(source) / "tests/fixtures/frozen" / version;
     std::ifstream sums(kept / "SHA256SUMS");
     for (std::string sum, file; sums >> sum >> file; ++loaded) {
@@ -94,7 +94,7 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
       }
     }
   }
-  EXPECT_EQ(loaded, 5u);
+  EXPECT_EQ(loaded, 8u);
 }
 
 }  // namespace

@@ -15,10 +15,12 @@ if(CHRONIK_TESTS AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT CHRONIK_SA
     set_tests_properties(frozen_${name}_conformance PROPERTIES TIMEOUT ${CHRONIK_CONFORMANCE_TIMEOUT} LABELS "abi;conformance")
   endfunction()
   _frozen_conformance(1_0 log-store 1_0/store_c --option compact_bytes=256KiB)
-  _frozen_conformance(1_1 log-store 1_1/store_c --option compact_bytes=256KiB)
   set(files ${CMAKE_CURRENT_SOURCE_DIR}/auth_file/test)
-  _frozen_conformance(1_1_authenticator authenticator 1_1/auth_file
-    --option password_file=${files}/passwords.txt --user alice --password not-a-real-password)
-  _frozen_conformance(1_1_authorizer authorizer 1_1/auth_file
-    --option rules_file=${files}/rules.txt --principal User:alice --readable-topic orders)
+  foreach(abi IN ITEMS 1_1 1_2)
+    _frozen_conformance(${abi} log-store ${abi}/store_c --option compact_bytes=256KiB)
+    _frozen_conformance(${abi}_authenticator authenticator ${abi}/auth_file
+      --option password_file=${files}/passwords.txt --user alice --password not-a-real-password)
+    _frozen_conformance(${abi}_authorizer authorizer ${abi}/auth_file
+      --option rules_file=${files}/rules.txt --principal User:alice --readable-topic orders)
+  endforeach()
 endif()

@@ -22,7 +22,7 @@ sys.path.insert(0, str(FROZEN))
 import freeze  # noqa: E402
 
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror", "-fsyntax-only"]
-RELEASED = ("1_0", "1_1")
+RELEASED = ("1_0", "1_1", "1_2")
 NEXT_MINOR = str(len(RELEASED))
 HAVE_ABIDIFF = shutil.which("abidiff") is not None
 
@@ -129,15 +129,21 @@ class Forbidden(Gates):
                                          "(*on_end)(void* ctx, chr_str message, chr_status status)"))
 
     def test_a_slot_joins_a_released_minor(self):
-        slot = "#if CHR_TARGET_MINOR >= 1\n  chr_status (*forget)(void* self) CHR_NX;\n#endif\n"
-        interfaces = self.changed("discovery.h", "} chr_discovery;", slot + "} chr_discovery;")
-        self.expect_noticed(interfaces, by_assertions=False, versions=["1_1"])
+        for version in RELEASED[1:]:
+            slot = f"#if CHR_TARGET_MINOR >= {version[2:]}\n  chr_status (*forget)(void* self) CHR_NX;\n#endif\n"
+            interfaces = self.changed("discovery.h", "} chr_discovery;", slot + "} chr_discovery;")
+            self.expect_noticed(interfaces, by_assertions=False, versions=[version])
 
     def test_a_slot_of_1_1_changes(self):
         for header, slot in (("log_store.h", "locate"), ("log_store.h", "set_cluster_version"), ("metrics_exporter.h", "page"),
                              ("authenticator.h", "authenticate"), ("authorizer.h", "authorize")):
             with self.subTest(slot):
                 self.expect_noticed(self.changed(header, f"(*{slot})(", f"(*{slot})(int first, "), versions=["1_1"])
+
+    def test_a_slot_of_1_2_changes(self):
+        for header, slot in (("host.h", "cluster_version"), ("link_source.h", "fetch"), ("link_source.h", "records")):
+            with self.subTest(slot):
+                self.expect_noticed(self.changed(header, f"(*{slot})(", f"(*{slot})(int first, "), versions=["1_2"])
 
 
 class Allowed(Gates):

@@ -239,11 +239,12 @@ class OneNode(ClusterTest):
 
     @needs_frozen
     def test_plugins_of_earlier_abis_serve_as_any_store(self):
-        for abi in ("1_0", "1_1"):
+        for abi in ("1_0", "1_1", "1_2"):
             node = Chronikd(env={"CHRONIK_PLUGINS_LOG_STORE_PLUGIN": "store_c"})
             with self.subTest(abi), give_stores(node, FROZEN / abi / "store_c.so", a="fast", vendor="trial"):
-                with self.assertRaisesRegex(confluent_kafka.KafkaException, "cannot compact"):
-                    create(node.address, "t", "trial", more=COMPACTED)
+                if abi in ("1_0", "1_1"):  # later examples compact
+                    with self.assertRaisesRegex(confluent_kafka.KafkaException, "cannot compact"):
+                        create(node.address, "t", "trial", more=COMPACTED)
                 create(node.address, "t", "default")
                 acked = []
                 for storage_class, store in (("trial", "vendor"), ("fast", "a"), ("default", "default")):

@@ -87,7 +87,7 @@ def python_functions(text):
 
 def check_file(path, text):
     lines = text.splitlines()
-    if len(lines) > FILE_LINES_MAX:
+    if len(lines) > FILE_LINES_MAX and not path.match("interfaces/frozen/*.c"):  # freeze.py writes those
         yield f"{path}:1: {len(lines)} lines; at most {FILE_LINES_MAX}, split it by reason to change"
     if not any(SPDX in line for line in lines[:2]):
         yield f"{path}:1: the first line must be 'SPDX-License-Identifier: Apache-2.0' in a comment"
