@@ -7,6 +7,7 @@ Method: tools/lint/new_code.py and the real linters, with the project's settings
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -29,24 +30,39 @@ PLANTED_IN_A_BATCH = [
     (NULL_DEREFERENCE, "clang-analyzer-core.NullDereference"),
     ("int BadName = 0;\n", "readability-identifier-naming"),
     ("namespace n {\nint Unused();\n}\nusing n::Unused;\n", "misc-unused-using-decls"),
+    ("namespace n {\nint One();\n}\nusing n::One;\nint Two() { return n::One(); }  // One\n", "misc-unused-using-decls"),
 ]
+
+
+def release_and_change(root, changes):
+    script = root / "tools/lint/clang_tidy.py"
+    shutil.copy(SOURCE / "tools/lint/clang_tidy.py", script)
+    for command in ("init", "add .", "commit --no-gpg-sign -m release"):
+        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@localhost", *command.split()], cwd=root,
+                       capture_output=True, check=True)
+    script.unlink()
+    for name, text in changes.items():
+        (root / name).write_text(text)
 
 
 class NewCode(unittest.TestCase):
     def setUp(self):
         self.cache = self.enterContext(tempfile.TemporaryDirectory(prefix="chronik-lint-"))
 
-    def lint(self, files, unlinted=(), env=(), program=("new_code.py",)):
-        """Returns the exit code and the output for a new tree of these files."""
+    def lint(self, files, unlinted=(), env=(), program=("new_code.py",), later=None):
+        """Returns the exit code and the output for a new tree of these files. `later`: the changes after their release."""
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="chronik-lint-")))
         commands = [{"directory": str(root), "file": name, "command": f"clang++-19 -std=c++20 -iquote {root} -o a.o -c {name}"}
-                    for name in [name for name in files if name.endswith(".cc")] or ["kernel/a.cc"]]
+                    for name in [name for name in files | (later or {}) if name.endswith(".cc")] or ["kernel/a.cc"]]
         files = files | {"tools/lint/unlinted.txt": "\n".join(unlinted), "build/compile_commands.json": json.dumps(commands)}
         for name, text in files.items():
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(text)
         for settings in (".clang-tidy", "ruff.toml"):
             shutil.copy(SOURCE / settings, root)
+        if later is not None:
+            release_and_change(root, later)
+            program = [program[0], "--since", "HEAD", *program[1:]]
         run = subprocess.run([sys.executable, "-B", *program, "--root", root, "--build", root / "build"],
                              cwd=SOURCE / "tools/lint", capture_output=True, text=True, check=False,
                              env=os.environ | {"XDG_CACHE_HOME": self.cache} | dict(env))
@@ -95,6 +111,26 @@ class NewCode(unittest.TestCase):
     def test_files_of_the_release_are_not_linted_even_where_new_ones_include_them(self):
         old = {name: text for name, text, _ in PLANTED}
         self.assertEqual(self.lint(old | {"kernel/b.cc": '#include "a.h"\n'}, unlinted=old), (0, "new code: ok\n"))
+
+    def test_only_changes_since_the_last_release_are_read(self):
+        # Each source has a remark, which shows whether it was read.
+        source = '#include "kernel/b.h"\n#include "kernel/shared.h"\n' + NULL_DEREFERENCE
+        released = {f"kernel/{name}.cc": source for name in ("a", "b", "old")} | {"kernel/b.h": "", "kernel/shared.h": ""}
+        rules = (SOURCE / ".clang-tidy").read_text()
+        for later, flags, read in (
+                ({}, [], set()),
+                ({"kernel/new.cc": NULL_DEREFERENCE}, [], {"new.cc"}),
+                ({"kernel/b.cc": source + "\n"}, [], {"b.cc"}),
+                ({"kernel/b.h": "class bad {};\n"}, [], {"b.h", "b.cc"}),
+                ({"kernel/shared.h": "class bad {};\n"}, [], {"shared.h", "a.cc"}),
+                ({"tools/lint/unlinted.txt": ""}, [], {"old.cc"}),
+                ({".clang-tidy": "# a comment\n" + rules}, [], set()),
+                ({".clang-tidy": rules.replace("-*,", "-*,misc-no-recursion,", 1)}, [], {"a.cc", "b.cc"}),
+                ({}, ["--all"], {"a.cc", "b.cc"}),
+                ({}, ["--since", "0000000"], {"a.cc", "b.cc"})):
+            with self.subTest(later=list(later), flags=flags):
+                code, output = self.lint(released, ["kernel/old.cc"], program=["new_code.py", *flags], later=later)
+                self.assertEqual((code, set(re.findall(r"kernel/(\S+):\d+:\d+: error", output))), (int(bool(read)), read), output)
 
     def test_a_test_needs_no_type_annotations(self):
         self.assertEqual(self.lint({"tests/rig.py": "def twice(x):\n    return 2 * x\n"}), (0, "new code: ok\n"))

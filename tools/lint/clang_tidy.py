@@ -31,9 +31,10 @@ COMPILER = "clang++-19"
 BATCH_SIZE = 40
 INCLUDE = re.compile(r'^#\s*include\s*["<]([^">.][^">]*)[">]', re.MULTILINE)
 ERROR = re.compile(r"^(\S+):\d+:\d+: error: ", re.MULTILINE)
-# This check skips included files, so it needs a run of its own on each source that has a using-declaration.
+# This check skips included files, so it needs a run of its own on a source whose text makes it a suspect.
 MAIN_FILE_CHECK = "misc-unused-using-decls"
-USING_DECLARATION = re.compile(r"\busing\s+(?!namespace\b)[\w:,\s]+;")
+USING_DECLARATION = re.compile(r"\busing\s+(?!namespace\b)([\w:,\s]+);")
+COMMENT_OR_STRING = re.compile(r'//.*|/\*[\s\S]*?\*/|"(?:\\.|[^"\\\n])*"')
 
 Path = pathlib.Path
 Flags = tuple[str, ...]
@@ -41,6 +42,14 @@ Flags = tuple[str, ...]
 
 def is_test(path: Path) -> bool:
     return path.parts[0] == "tests" or path.stem.endswith("_test")
+
+
+def may_have_unused_using(text: str) -> bool:
+    """Whether a using-declaration names something that the rest of the code does not mention unqualified."""
+    code = COMMENT_OR_STRING.sub(" ", text)
+    declared = {name.rpartition("::")[2].strip() for names in USING_DECLARATION.findall(code) for name in names.split(",")
+                if not names.startswith("enum ")}
+    return not declared <= set(re.findall(r"(?<!::)(?<!->)(?<!\.)\b\w+", USING_DECLARATION.sub(" ", code)))
 
 
 def read_flags(root: Path, build: Path) -> dict[Path, Flags]:
@@ -74,12 +83,23 @@ class ClangTidy:
         self.flags = read_flags(root, build)
         self.passed = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "chronik-lint"
 
-    def problems(self) -> list[str]:
-        # Remarks on a header come with the sources that include it. It is read by itself only if none does.
+    def inputs_for(self, wanted: set[Path]) -> set[Path]:
+        """The files that clang-tidy has to read for the remarks on `wanted`.
+
+        Remarks on a header come with a source that includes it, preferably its own. It is read by itself only if none does.
+        """
         sources = {path for path in self.files if path.suffix != ".h"}
-        unreached = self.files - self.reported_with(sources)
+        inputs = sources & (wanted | {path.with_suffix(".cc") for path in wanted})
+        unreached = wanted - self.reported_with(inputs)
+        for source in sorted(sources - inputs):
+            if unreached and (reached := unreached & self.reported_with([source])):
+                inputs.add(source)
+                unreached -= reached
+        return inputs | unreached
+
+    def problems(self, passed_before: Iterable[Path] = ()) -> list[str]:
         try:
-            stamps = {path: self.stamp(path) for path in sorted(sources | unreached)}
+            stamps = {path: self.stamp(path) for path in sorted(self.inputs_for(self.files.difference(passed_before)))}
         except FileNotFoundError as error:
             return [f"{error.filename} is not installed; `.ci/run lint` installs it"]
         self.passed.mkdir(parents=True, exist_ok=True)
@@ -141,7 +161,7 @@ class ClangTidy:
         # The compiler finds colliding names in a fraction of the time.
         output = self.compile(batch) or self.run(batch, f"--checks=-{MAIN_FILE_CHECK}")
         if not output:
-            declaring = [path for path in batch if USING_DECLARATION.search((self.root / path).read_text())]
+            declaring = [path for path in batch if may_have_unused_using((self.root / path).read_text())]
             return {path: found for path in declaring if (found := self.run([path], f"--checks=-*,{MAIN_FILE_CHECK}"))}
         named = {self.root / name for name in ERROR.findall(output)}
         suspects = [path for path in batch if self.root / path in named]

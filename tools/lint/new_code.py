@@ -3,39 +3,66 @@
 """Runs the linters on every file that unlinted.txt does not list: clang-tidy on C and C++, shellcheck on shell scripts, ruff on
 Python, and mypy in strict mode on Python that is not a test. One remark fails it, and so does a missing linter.
 
+clang-tidy is slow, so it skips the files that are as they were in the last release, where they passed the same rules.
+
 `.ci/run lint` installs the linters, prepares the compile commands and calls this.
 """
 
 import argparse
 import concurrent.futures
+import contextlib
 import os
 import pathlib
 import re
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 import tree
-from clang_tidy import ClangTidy, is_test
+from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
+LAST_RELEASE = "2722ea8"
 UNLINTED = pathlib.Path("tools/lint/unlinted.txt")
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
 Command = list[str]
 
 
-def unlinted(root: pathlib.Path) -> dict[pathlib.Path, pathlib.Path]:
+def git(root: pathlib.Path, *arguments: str) -> str:
+    return subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True, check=True).stdout
+
+
+def without_comments(text: str) -> list[str]:
+    return [line for line in text.splitlines() if not line.startswith("#")]
+
+
+def unlinted(text: str) -> dict[pathlib.Path, pathlib.Path]:
     """Maps each exempt file to its path in the release."""
-    rows = [line.split() for line in (root / UNLINTED).read_text().splitlines() if not line.startswith("#")]
-    return {pathlib.Path(row[0]): pathlib.Path(row[-1]) for row in rows}
+    return {pathlib.Path(row[0]): pathlib.Path(row[-1]) for row in map(str.split, without_comments(text))}
 
 
-def check_exemptions(root: pathlib.Path) -> Iterator[str]:
+def files_of(root: pathlib.Path, commit: str) -> set[pathlib.Path]:
+    return set(map(pathlib.Path, git(root, "ls-tree", "-r", "--name-only", commit).splitlines()))
+
+
+def check_exemptions(root: pathlib.Path, exempt: Iterable[pathlib.Path]) -> Iterator[str]:
     """Rejects an exemption for a file that the release did not have. A shallow clone cannot tell, and rejects none."""
-    git = subprocess.run(["git", "ls-tree", "-r", "--name-only", RELEASE], cwd=root, capture_output=True, text=True, check=False)
-    if git.returncode == 0:
-        for path in sorted(set(unlinted(root).values()) - set(map(pathlib.Path, git.stdout.splitlines()))):
+    with contextlib.suppress(subprocess.CalledProcessError):
+        for path in sorted(set(exempt) - files_of(root, RELEASE)):
             yield f"{UNLINTED}:1: {path} is not a file of {RELEASE}, so it must be linted"
+
+
+def passed_in(root: pathlib.Path, commit: str) -> set[pathlib.Path]:
+    """The files that were linted in `commit` and have not changed. Empty if the rules differ, or the clone lacks the commit."""
+    try:
+        rules, script, exempt = (git(root, "show", f"{commit}:{path}")
+                                 for path in (".clang-tidy", "tools/lint/clang_tidy.py", UNLINTED))
+    except subprocess.CalledProcessError:
+        return set()
+    if without_comments(rules) != without_comments((root / ".clang-tidy").read_text()) or f'"{PROGRAM}"' not in script:
+        return set()
+    changed = map(pathlib.Path, git(root, "diff", "--name-only", "--no-renames", commit, "--").splitlines())
+    return files_of(root, commit).difference(changed, unlinted(exempt))
 
 
 def is_shell_script(path: pathlib.Path) -> bool:
@@ -73,16 +100,19 @@ def main() -> None:
     parser.add_argument("--root", type=pathlib.Path, default=tree.ROOT)
     parser.add_argument("--build", type=pathlib.Path, default=tree.ROOT / "build/lint", help="has compile_commands.json")
     parser.add_argument("--alone", action="store_true", help="only compiles each new source by itself, to find missing includes")
+    parser.add_argument("--since", default=LAST_RELEASE, metavar="COMMIT", help="a commit that has passed this check")
+    parser.add_argument("--all", action="store_true", help="also reads the files that have not changed since then")
     arguments = parser.parse_args()
     root = arguments.root.resolve()
     build = arguments.build.resolve()
-    exempt = unlinted(root)
+    exempt = unlinted((root / UNLINTED).read_text())
     new = [path for path in tree.files("", root=root) if path not in exempt]
     if arguments.alone:
         tree.finish("new sources alone", ClangTidy(root, build, new).problems_alone())
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         found = pool.map(lambda command: remarks(command, root), commands(root, build, new))
-    problems = [*check_exemptions(root), *filter(None, found), *ClangTidy(root, build, new).problems()]
+    passed = set() if arguments.all else passed_in(root, arguments.since)
+    problems = [*check_exemptions(root, exempt.values()), *filter(None, found), *ClangTidy(root, build, new).problems(passed)]
     tree.finish("new code", problems)
 
 
