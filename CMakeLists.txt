@@ -1,8 +1,11 @@
 # chronik: options, warnings, and the folders in layer order; nothing else. Helpers are in cmake/Chronik.cmake.
 cmake_minimum_required(VERSION 3.25)
+include(cmake/Compiler.cmake)
 project(chronik VERSION 0.3.0 LANGUAGES C CXX)
 
 option(CHRONIK_TESTS "Build the tests" ON)
+option(CHRONIK_EXTRAS "Build the tools, the examples and the plugins that are not a default" ON)
+option(CHRONIK_FULL_OPTIMIZATION "Compile the whole product with -O2 and line tables, as for production" ON)
 option(CHRONIK_WERROR "Treat compiler warnings as errors, as CI does" OFF)
 option(CHRONIK_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 set(CHRONIK_SANITIZE "" CACHE STRING "address (with undefined), thread, or empty")
@@ -23,16 +26,23 @@ chronik_folders(
   kernel/partition kernel/controller kernel/queues kernel/linking
   kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
   kernel/admin kernel/main
-  plugins/log_memory plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp
-  plugins/transport_thrift plugins/transport_common
-  plugins/discovery_dns plugins/discovery_static plugins/registry plugins/discovery_etcd plugins/discovery_consul
+  plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp plugins/transport_common plugins/discovery_static)
+if(NOT CHRONIK_EXTRAS)
+  return()
+endif()
+chronik_folders(
+  plugins/log_memory plugins/transport_thrift
+  plugins/discovery_dns plugins/registry plugins/discovery_etcd plugins/discovery_consul
   plugins/snapshot_local plugins/snapshot_s3
   sdk/conformance sdk/examples
   tools plugins/link_kafka tests)
 
-# plugins/log_rocksdb is a project of its own. This target is never built; it tells clang-tidy and editors the flags.
-if(TARGET chronik_sdk)
-  file(GLOB rocksdb_sources plugins/log_rocksdb/*.cc)
-  add_library(log_rocksdb_sources OBJECT EXCLUDE_FROM_ALL ${rocksdb_sources})
-  target_link_libraries(log_rocksdb_sources PRIVATE chronik_sdk)
+# plugins/log_rocksdb is a project of its own. This copy is not installed: tests/compat opens the releases' data with it, and
+# clang-tidy and editors learn the flags from it.
+find_library(CHRONIK_ROCKSDB rocksdb)
+if(TARGET chronikd AND CHRONIK_ROCKSDB)
+  file(GLOB rocksdb_sources CONFIGURE_DEPENDS plugins/log_rocksdb/*.cc)
+  chronik_plugin(log_rocksdb SOURCES ${rocksdb_sources} LIBS ${CHRONIK_ROCKSDB} DIR ${CMAKE_BINARY_DIR}/lib/chronik/optional)
+  target_link_options(log_rocksdb PRIVATE -Wl,-z,nodelete)
+  target_compile_options(log_rocksdb PRIVATE -fno-sanitize=vptr)  # RocksDB may be built without RTTI
 endif()

@@ -14,6 +14,7 @@ set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
 set(CHRONIK_PLUGIN_DIR ${CMAKE_BINARY_DIR}/lib/chronik/plugins)
 set(CHRONIK_EXAMPLE_DIR ${CMAKE_BINARY_DIR}/lib/chronik/examples)
 set(CHRONIK_TEST_DIR ${CMAKE_BINARY_DIR}/test)
+string(COMPARE EQUAL "${CMAKE_CXX_COMPILER_ID}" Clang CHRONIK_CLANG)
 
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
@@ -22,8 +23,12 @@ set(CHRONIK_OPTIMIZE -O2)
 if(CHRONIK_SANITIZE AND NOT CHRONIK_FUZZ)
   set(CHRONIK_OPTIMIZE -O1)  # compiles in two thirds of the time
 endif()
-set(CMAKE_CXX_FLAGS_RELEASE "${CHRONIK_OPTIMIZE} -g1")
-set(CMAKE_C_FLAGS_RELEASE "${CHRONIK_OPTIMIZE} -g1")
+set(CMAKE_CXX_FLAGS_RELEASE ${CHRONIK_OPTIMIZE})
+# Line tables take an eighth of the compile time. Stack traces and profiles name functions without them.
+if(CHRONIK_SANITIZE OR CHRONIK_FULL_OPTIMIZATION)
+  string(APPEND CMAKE_CXX_FLAGS_RELEASE " -g1")
+endif()
+set(CMAKE_C_FLAGS_RELEASE ${CMAKE_CXX_FLAGS_RELEASE})
 
 find_program(CHRONIK_CCACHE ccache)
 if(CHRONIK_CCACHE)
@@ -31,7 +36,7 @@ if(CHRONIK_CCACHE)
   # times and defines that ccache must be told to look through. In depend mode a cache miss does not run the preprocessor a
   # second time.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+      env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 CCACHE_PCH_EXTSUM=1
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CHRONIK_CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
 endif()
@@ -51,7 +56,7 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wcast-qual -Wformat=2 -Wi
                     -fno-omit-frame-pointer -fstack-protector-strong)
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>
                     $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:-fno-gnu-unique>)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+if(CHRONIK_CLANG)
   # std::stable_sort of gcc 12's library calls what the library deprecates.
   add_compile_options(-Wno-unknown-warning-option -Wno-ignored-optimization-argument -Wno-deprecated-declarations)
 endif()
@@ -71,10 +76,12 @@ elseif(CHRONIK_SANITIZE STREQUAL "thread")
 elseif(CHRONIK_SANITIZE)
   message(FATAL_ERROR "CHRONIK_SANITIZE is address, thread or empty, not '${CHRONIK_SANITIZE}'")
 endif()
-# Tests spend their run time in the libraries, so their own sources get the optimization level that compiles fastest.
-set(CHRONIK_TEST_FLAGS $<$<CONFIG:Release>:-Og>)
-if(NOT CHRONIK_SANITIZE)
-  list(APPEND CHRONIK_TEST_FLAGS $<$<CONFIG:Release>:-g0>)
+# Unlike g++, clang 19 defines no macro for its sanitizers. Its operator new for ThreadSanitizer collides with those of tests.
+if(CHRONIK_CLANG AND CHRONIK_SANITIZE STREQUAL "address")
+  add_compile_options(-D__SANITIZE_ADDRESS__)
+elseif(CHRONIK_CLANG AND CHRONIK_SANITIZE STREQUAL "thread")
+  add_compile_options(-D__SANITIZE_THREAD__)
+  add_link_options(-fno-sanitize-link-c++-runtime)
 endif()
 # How many times longer a test may take.
 set(CHRONIK_SLOWDOWN 1)
@@ -94,6 +101,8 @@ if(CHRONIK_TESTS)
   include(GoogleTest)
 endif()
 
+include(Mutants)
+include(Optimization)
 include(PrecompiledHeaders)
 include(UnityBuild)
 
@@ -116,6 +125,7 @@ endfunction()
 function(_chronik_root target)
   # -iquote, not -I: a file in the root can never shadow a system header.
   target_compile_options(${target} PRIVATE "SHELL:-iquote ${PROJECT_SOURCE_DIR}" "SHELL:-iquote ${PROJECT_BINARY_DIR}")
+  chronik_optimize(${target})
   if(NOT "ALONE" IN_LIST ARGN)
     chronik_unify(${target})
   endif()

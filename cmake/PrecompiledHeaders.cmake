@@ -1,10 +1,22 @@
-# Two precompiled headers that all C++ targets share: the standard library for the product, and that with GoogleTest for
-# tests. Parsing them is most of the time that a small source takes. `.ci/run headers` and clang-tidy compile without them,
-# and so find a missing include.
+# Precompiled headers that the C++ targets share. Parsing headers and instantiating their templates is most of the time that a
+# small source takes. `.ci/run headers` and clang-tidy compile without them, and so find a missing include.
 set(_chronik_product_headers
   <algorithm> <array> <atomic> <charconv> <chrono> <condition_variable> <deque> <filesystem> <functional> <map> <memory> <mutex>
-  <optional> <set> <span> <sstream> <string> <string_view> <thread> <unordered_map> <utility> <variant> <vector>)
+  <optional> <ranges> <set> <span> <sstream> <string> <string_view> <thread> <unordered_map> <utility> <variant> <vector>)
 set(_chronik_test_headers <gtest/gtest.h> <gmock/gmock.h> <fstream> <future> <random> ${_chronik_product_headers})
+
+# With clang, two layers of the kernel also precompile the headers that nearly all of their units include.
+set(_chronik_lower_folders kernel/metadata kernel/security kernel/archive kernel/health kernel/planner kernel/membership
+  kernel/link kernel/auth)
+set(_chronik_lower_headers [["kernel/metadata/command.h"]] [["kernel/metadata/image.h"]] [["kernel/model/settings.h"]])
+set(_chronik_upper_folders kernel/stores kernel/sink kernel/replica kernel/cluster kernel/restore kernel/partition
+  kernel/controller kernel/queues kernel/linking kernel/coordinator kernel/broker kernel/api kernel/server kernel/admin
+  kernel/main tests/simulation)
+set(_chronik_upper_headers [["kernel/broker/broker_node.h"]] [["kernel/controller/controller.h"]]
+  [["kernel/partition/partition_manager.h"]] [["cmake/precompiled_templates.h"]])
+
+# CMake's prologue would make the project's headers system headers, which draw no warnings.
+set(CMAKE_PCH_PROLOGUE "")
 
 # A precompiled header fits only sources that are compiled with the same code generation flags. CMake would compile
 # programs with -fPIE and libraries with -fPIC, and some packages add -pthread.
@@ -15,16 +27,41 @@ function(_chronik_precompile_flags target kind)
     target_compile_options(${target} PRIVATE ${CHRONIK_TEST_FLAGS})
     target_link_libraries(${target} PRIVATE GTest::gtest)
   endif()
+  # clang's header holds no code and serves every optimization level, but its validation insists on one. The build tool keeps
+  # the header up to date.
+  if(CHRONIK_CLANG AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+    target_compile_options(${target} PRIVATE "SHELL:-Xclang -fno-validate-pch")
+  endif()
+endfunction()
+
+# clang's precompiled header has absolute paths, so each clone compiles its own. For the sources that use it, ccache hashes
+# the .sum file in its place. That file can be constant, because clang lists the header's inputs among a source's dependencies.
+function(_chronik_keep_out_of_ccache owner)
+  set_property(TARGET ${owner} PROPERTY CXX_COMPILER_LAUNCHER env CCACHE_RECACHE=1 ${CMAKE_CXX_COMPILER_LAUNCHER})
+  file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${owner}.dir/cmake_pch.hxx.pch.sum CONTENT ${owner})
 endfunction()
 
 # chronik_precompile(target product|test): compiles the target with the flags and the precompiled header of that kind.
 function(chronik_precompile target kind)
   set(owner chronik_${kind}_pch)
+  set(headers ${_chronik_${kind}_headers})
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  foreach(layer IN ITEMS lower upper)
+    if(CHRONIK_CLANG AND folder IN_LIST _chronik_${layer}_folders)
+      set(owner chronik_${kind}_${layer}_pch)
+      list(APPEND headers ${_chronik_${layer}_headers})
+    endif()
+  endforeach()
   if(NOT TARGET ${owner})
     file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${owner}.cc CONTENT "")
     add_library(${owner} OBJECT ${PROJECT_BINARY_DIR}/${owner}.cc)
+    _chronik_root(${owner} ALONE)
     _chronik_precompile_flags(${owner} ${kind})
-    target_precompile_headers(${owner} PRIVATE ${_chronik_${kind}_headers})
+    target_link_libraries(${owner} PRIVATE chronik_interfaces)
+    target_precompile_headers(${owner} PRIVATE ${headers})
+    if(CHRONIK_CLANG)
+      _chronik_keep_out_of_ccache(${owner})
+    endif()
   endif()
   _chronik_precompile_flags(${target} ${kind})
   target_precompile_headers(${target} REUSE_FROM ${owner})

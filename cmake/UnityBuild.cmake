@@ -3,11 +3,21 @@
 # CMake's own unity build names the sources by absolute path, so ccache would miss in every other clone.
 #
 # Two source properties apply: SKIP_UNITY_BUILD_INCLUSION compiles a source alone, and sources share a batch only if their
-# UNITY_GROUP is the same.
+# UNITY_GROUP is the same. A batch gets the COMPILE_OPTIONS of its first source.
+
+# g++ needs several GiB for a whole folder.
+if(NOT CHRONIK_CLANG AND CHRONIK_UNITY_SIZE GREATER 10)
+  set(CHRONIK_UNITY_SIZE 10)
+endif()
 
 # chronik_alone(a.cc ...): sources of this folder that use names of their neighbours, so that a unity build compiles them alone.
 function(chronik_alone)
   set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()
+
+# chronik_unit(a.cc ...): like chronik_alone, but these sources share one unit.
+function(chronik_unit first)
+  set_source_files_properties(${first} ${ARGN} PROPERTIES UNITY_GROUP ${first})
 endfunction()
 
 # chronik_unify(target): batches the target's sources after all folders are read, because later folders read and mark them.
@@ -30,6 +40,10 @@ function(_chronik_batch target)
       get_property(alone SOURCE ${path} TARGET_DIRECTORY ${target} PROPERTY SKIP_UNITY_BUILD_INCLUSION)
       get_property(group SOURCE ${path} TARGET_DIRECTORY ${target} PROPERTY UNITY_GROUP)
     endif()
+    if(path IN_LIST CHRONIK_MUTATED_SOURCES)
+      cmake_path(GET path PARENT_PATH folder)
+      cmake_path(GET folder FILENAME group)
+    endif()
     if(alone)
       list(APPEND compiled ${source})
     else()
@@ -47,6 +61,9 @@ function(_chronik_batch target)
       math(EXPR number "${number} + 1")
       set(file ${binary_dir}/${target}.unity/UnifiedSource${number}.cc)
       _chronik_write_batch(${target} ${file} ${batch})
+      list(GET batch 0 first)
+      get_property(options SOURCE ${first} TARGET_DIRECTORY ${target} PROPERTY COMPILE_OPTIONS)
+      set_property(SOURCE ${file} TARGET_DIRECTORY ${target} PROPERTY COMPILE_OPTIONS ${options})
       list(APPEND compiled ${file})
     endwhile()
   endforeach()

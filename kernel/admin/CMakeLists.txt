@@ -13,8 +13,6 @@ chronik_library(chronik_admin
   PRIVATE Boost::boost jsoncpp_lib)
 target_compile_definitions(chronik_admin PRIVATE BOOST_BEAST_SEPARATE_COMPILATION)
 
-chronik_alone(status_page.cc)
-
 chronik_test(admin_test
   SOURCES api_test.cc endpoint_test.cc health_test.cc listen_socket_test.cc security_routes_test.cc status_test.cc topic_usage_test.cc
   LIBS chronik_admin jsoncpp_lib)

@@ -10,8 +10,11 @@ chronik_library(chronik_api
           share_acknowledge.cc share_call.cc share_fetch.cc share_group_describe.cc share_group_heartbeat.cc share_sessions.cc
           alter_share_group_offsets.cc delete_share_group_offsets.cc describe_share_group_offsets.cc
   PUBLIC chronik_base chronik_protocol chronik_broker chronik_groups chronik_metadata chronik_planner chronik_security)
-chronik_alone(fetch_source.cc produce.cc describe_log_dirs.cc describe_quorum.cc describe_topic_partitions.cc)  # names that fetch.cc has too
-chronik_alone(add_offsets_to_txn.cc add_partitions_to_txn.cc describe_transactions.cc end_txn.cc init_producer_id.cc describe_producers.cc txn_offset_commit.cc consumer_group_describe.cc consumer_group_heartbeat.cc find_coordinator.cc join_group.cc leave_group.cc offset_commit.cc offset_delete.cc offset_fetch.cc)  # they share names, too
+# Handlers that define the same file-local names are in different units.
+chronik_unit(join_group.cc add_offsets_to_txn.cc offset_commit.cc)
+chronik_hot_unit(add_partitions_to_txn.cc produce.cc)
+chronik_unit(leave_group.cc end_txn.cc offset_fetch.cc)
+chronik_hot_unit(fetch.cc fetch_session.cc init_producer_id.cc)
 
 chronik_test(api_test
   SOURCES alter_configs_test.cc cluster_test.cc compaction_test.cc cut_off_test.cc delete_records_test.cc describe_test.cc fetch_session_test.cc fetch_test.cc groups_test.cc offset_fetch_test.cc offsets_test.cc old_clients_test.cc produce_test.cc reassign_test.cc

@@ -3,6 +3,7 @@ chronik_library(chronik_broker
   SOURCES admin_service.cc broker_node.cc election_waiters.cc group_reporter.cc shard_control_plane.cc shard_coordinators.cc
     shard_data_plane.cc
   PUBLIC chronik_controller chronik_coordinator chronik_linking)
+chronik_hot_unit(shard_data_plane.cc)
 chronik_alone(membership_test.cc)
 
 chronik_test(broker_cluster_test SOURCES cluster_test.cc discovery_test.cc full_disk_test.cc idempotence_test.cc lost_majority_test.cc membership_test.cc metadata_changes_test.cc recovery_test.cc settings_test.cc

@@ -8,9 +8,7 @@ chronik_library(chronik_cluster
 chronik_alone(links.cc)
 if(CHRONIK_TESTS)
   # A network to order for the tests of this folder and of those above.
-  add_library(chronik_test_transport STATIC test_transport.cc)
-  target_compile_options(chronik_test_transport PRIVATE "SHELL:-iquote ${PROJECT_SOURCE_DIR}")
-  target_link_libraries(chronik_test_transport PUBLIC chronik_base)
+  chronik_library(chronik_test_transport SOURCES test_transport.cc PUBLIC chronik_base)
 endif()
 chronik_test(cluster_wire_test SOURCES message_wire_test.cc pieces_test.cc rpc_messages_test.cc LIBS chronik_cluster chronik_records)
 chronik_test(cluster_links_test SOURCES links_test.cc LIBS chronik_cluster chronik_test_transport)

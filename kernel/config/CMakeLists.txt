@@ -9,7 +9,7 @@ chronik_library(chronik_config
   PUBLIC chronik_base
   PRIVATE jsoncpp_lib gflags)
 # link_kafka uses these two, and must not get gflags with them.
-chronik_alone(nearest.cc text.cc)
+chronik_unit(nearest.cc text.cc)
 chronik_test(config_test
   SOURCES datacenter_options_test.cc document_test.cc explain_test.cc flags_test.cc loader_test.cc option_test.cc
           security_options_test.cc settings_test.cc source_test.cc spellings_test.cc

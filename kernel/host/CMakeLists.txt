@@ -6,7 +6,8 @@ chronik_library(chronik_host
           sha256.cc tasks.cc contract_authenticator.cc contract_authorizer.cc
   PUBLIC chronik_base Threads::Threads
   PRIVATE Boost::boost OpenSSL::Crypto dl)
-chronik_alone(plugin_descriptor.cc plugin_elf.cc contract_log_store.cc)  # names of one another
+chronik_unit(contract_metrics_exporter.cc contract_snapshot_sink.cc plugin_descriptor.cc)
+chronik_alone(plugin_elf.cc)  # names of one another
 
 if(CHRONIK_TESTS)
   add_subdirectory(${PROJECT_SOURCE_DIR}/tests/fixtures/plugins ${PROJECT_BINARY_DIR}/tests/fixtures/plugins)

@@ -5,8 +5,6 @@ chronik_library(chronik_log
 
 if(CHRONIK_TESTS)
   # A store to order for the tests of the folders above.
-  add_library(chronik_test_log_store STATIC test_log_store.cc)
-  target_compile_options(chronik_test_log_store PRIVATE "SHELL:-iquote ${PROJECT_SOURCE_DIR}")
-  target_link_libraries(chronik_test_log_store PUBLIC chronik_log)
+  chronik_library(chronik_test_log_store SOURCES test_log_store.cc PUBLIC chronik_log)
 endif()
 chronik_test(log_test SOURCES cluster_version_test.cc log_test.cc rewrite_test.cc LIBS chronik_log)

@@ -6,7 +6,7 @@ chronik_library(chronik_planner
           explain_placement.cc failover.cc lag_watch.cc layout.cc leader_returns.cc local_replicas.cc node_watch.cc
           partition_limits.cc recovery.cc storage_rule.cc topic_plan.cc upgrade.cc
   PUBLIC chronik_model chronik_metadata chronik_raft)
-chronik_alone(datacenter_plan.cc topic_plan.cc)
+chronik_alone(topic_plan.cc)
 chronik_test(planner_test SOURCES assignment_test.cc drain_test.cc local_replicas_test.cc LIBS chronik_planner)
 chronik_test(datacenter_plan_test SOURCES datacenter_plan_test.cc lag_watch_test.cc LIBS chronik_planner)
 chronik_test(balance_test SOURCES balance_test.cc leader_returns_test.cc upgrade_test.cc LIBS chronik_planner)

@@ -27,6 +27,7 @@ add_custom_command(
 chronik_library(chronik_protocol
   SOURCES errors.cc header.cc reader.cc writer.cc ${codecs} ${index}
   PUBLIC chronik_base)
+chronik_hot_unit(header.cc reader.cc writer.cc ${generated}/fetch.cc ${generated}/produce.cc)
 
 # For tests only: random values for every message.
 chronik_library(chronik_protocol_random

@@ -40,6 +40,7 @@ chronik_executable(chronik-log-store-conformance
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
   INSTALL sdk GTEST)
 
+chronik_alone(log_store/rewrite_test.cc)
 chronik_alone(log_store/sync_test.cc)  # defines functions of the C library
 
 configure_file(cluster_check.py ${CMAKE_BINARY_DIR}/bin/chronik-cluster-conformance COPYONLY)

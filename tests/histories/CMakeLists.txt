@@ -7,14 +7,9 @@ set(output ${CMAKE_BINARY_DIR}/histories)
 add_library(faulty_machine MODULE faulty_machine.cc)
 target_link_libraries(faulty_machine PRIVATE ${CMAKE_DL_LIBS})
 
-# A broker with known bugs (kernel/base/mutation.h). As in tests/simulation, only the sources that have them are compiled again,
-# and each needs an object of its own in its library.
-set(mutated kernel/api/delete_topics.cc kernel/partition/partition_state.cc kernel/partition/partition_writer.cc
-  kernel/raft/read_barrier.cc)
-list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
-set(owners kernel/api kernel/partition kernel/raft)
-list(TRANSFORM owners PREPEND ${PROJECT_SOURCE_DIR}/)
-set_source_files_properties(${mutated} DIRECTORY ${owners} . PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# A broker with known bugs (cmake/Mutants.cmake), in the folders whose bugs the nemesis looks for.
+set(mutated ${CHRONIK_MUTATED_SOURCES})
+list(FILTER mutated INCLUDE REGEX "/kernel/(api|partition|raft)/[^/]+$")
 find_package(glog REQUIRED)
 find_package(jsoncpp REQUIRED)
 find_package(OpenSSL REQUIRED)

@@ -56,8 +56,8 @@ class Alone(unittest.TestCase):
             command = [word for word in command[:command.index("-o")] if "ccache" not in word]
             while command[0] in ("cmake", "/usr/bin/cmake", "-E", "env") or "=" in command[0]:
                 command.pop(0)
-            if "-include" in command:  # the precompiled header, which is no dependency of the source
-                del command[command.index("-include"):command.index("-include") + 2]
+            # The precompiled header is no dependency of the source.
+            command = [word for word in command if word not in ("-Xclang", "-include") and not re.search("[-_]pch", word)]
             rule = subprocess.run([*command, "-M", str(path)], cwd=entry["directory"], capture_output=True, text=True,
                                   check=True).stdout
             self.assertEqual(list(foreign_headers(rule)), [], path.name)

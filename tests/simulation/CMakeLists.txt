@@ -51,9 +51,9 @@ chronik_library(chronik_simulated_cluster
           swarm/ledger.cc swarm/operations.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc swarm/world.cc
   PUBLIC chronik_restore
          chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
-chronik_alone(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/links.cc swarm/queues.cc swarm/source.cc)
-set_source_files_properties(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/health_scenes.cc swarm/run.cc
-  swarm/sink_scenes.cc swarm/store_scenes.cc PROPERTIES UNITY_GROUP scenes)
+chronik_unit(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/links.cc swarm/queues.cc swarm/source.cc)
+chronik_unit(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/health_scenes.cc swarm/run.cc swarm/sink_scenes.cc
+  swarm/store_scenes.cc)
 chronik_executable(chronik-sim SOURCES sim_main.cc LIBS chronik_simulated_cluster gflags)
 if(CHRONIK_TESTS)
   chronik_test(simulation_test SOURCES simulation_test.cc LIBS chronik_simulated_cluster TIMEOUT 600)
@@ -82,8 +82,7 @@ if(CHRONIK_TESTS)
   math(EXPR datacenter_seeds "${seeds} / 4")
   add_test(NAME simulation_swarm COMMAND chronik-sim --swarm --seeds 1..${datacenter_seeds} --jobs 1)
   add_test(NAME simulation_move_crashes COMMAND chronik-sim --swarm --features move-crashes,compaction,transactions --seeds 1..3 --jobs 1)
-  set_tests_properties(simulation_swarm simulation_move_crashes
-    PROPERTIES TIMEOUT ${timeout} LABELS simulation)
+  set_tests_properties(simulation_swarm simulation_move_crashes PROPERTIES TIMEOUT ${timeout} LABELS simulation)
   add_test(NAME simulation_swarm_long CONFIGURATIONS long COMMAND chronik-sim --swarm --seeds 1..${long_seeds} --jobs 2)
   set_tests_properties(simulation_swarm_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
   foreach(mode async sync)
@@ -97,35 +96,12 @@ if(CHRONIK_TESTS)
   set_tests_properties(simulation_same_hash PROPERTIES TIMEOUT 600 LABELS simulation PROCESSORS 2 SKIP_RETURN_CODE 77)
 endif()
 
-# The same with known bugs built in (kernel/base/mutation.h). Only the sources that have any are compiled again; a program's
-# own objects come before those of libraries, so that the linker takes nothing of the same file from there.
+# The same with known bugs built in (cmake/Mutants.cmake). The simulator has no Kafka API.
 if(NOT CHRONIK_TESTS OR CHRONIK_SANITIZE)
   return()
 endif()
-set(mutated
-  kernel/controller/cluster_state.cc kernel/controller/controller.cc kernel/controller/leader_tracker.cc
-  kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc kernel/replica/in_sync.cc
-  kernel/partition/partition_state.cc kernel/partition/partition_writer.cc kernel/partition/replica_set.cc
-  kernel/metadata/apply.cc kernel/archive/upload_planner.cc kernel/sink/chunk_upload.cc
-  kernel/metadata/datacenters.cc kernel/partition/remote_replicas.cc kernel/planner/failover.cc
-  kernel/archive/lease_watch.cc kernel/archive/sweep.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc
-  kernel/partition/partition_archive.cc kernel/replica/full_followers.cc kernel/health/lane_watch.cc kernel/admin/health.cc
-  kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
-  kernel/stores/catalog.cc kernel/partition/log_move.cc kernel/share/delivery.cc kernel/queues/queue.cc kernel/queues/dead_letter_writer.cc
-  kernel/link/copy.cc kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc
-  kernel/raft/replication.cc kernel/replica/apply.cc kernel/replica/replica.cc
-  kernel/replica/snapshots.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
-  plugins/log_wal/bulk_writer.cc plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
-# The mutated sources of a folder are batched apart from its others, so that no object of a library has both kinds.
-foreach(source IN LISTS mutated)
-  cmake_path(GET source PARENT_PATH folder)
-  set_source_files_properties(${PROJECT_SOURCE_DIR}/${source} PROPERTIES UNITY_GROUP ${folder})
-  if(folder MATCHES "^kernel/")
-    set_source_files_properties(${PROJECT_SOURCE_DIR}/${source} DIRECTORY ${PROJECT_SOURCE_DIR}/${folder}
-      PROPERTIES UNITY_GROUP mutated)
-  endif()
-endforeach()
-list(TRANSFORM mutated PREPEND ${PROJECT_SOURCE_DIR}/)
+set(mutated ${CHRONIK_MUTATED_SOURCES})
+list(FILTER mutated EXCLUDE REGEX "/kernel/api/[^/]+$")
 add_library(chronik_mutants OBJECT mutants.cc ${mutated})
 _chronik_root(chronik_mutants)
 chronik_precompile(chronik_mutants product)

@@ -14,6 +14,8 @@ chronik_executable(chronikctl
           recover.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
   LIBS chronik_link chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_share chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
-chronik_alone(link.cc manual.cc store.cc)
+chronik_unit(link.cc store.cc)
+chronik_alone(manual.cc recover.cc)
+target_compile_options(chronikctl PRIVATE $<${CHRONIK_CLANG}:-Wno-gnu-statement-expression>)  # macros of librdkafka
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc log_comparison_test.cc log_comparison.cc
   LIBS chronik_security jsoncpp_lib)
