@@ -1,13 +1,14 @@
 # Tests that a release's data, interfaces and plugins keep working in this build. See README.md.
 foreach(plugin IN ITEMS log_wal log_memory metrics_prometheus transport_tcp transport_thrift discovery_static discovery_dns
-                        snapshot_local)
+                        snapshot_local link_kafka)
   if(NOT TARGET ${plugin})
     return()
   endif()
 endforeach()
 chronik_python_test(compat_data_test FILE stored_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
 chronik_python_test(compat_stretched_test FILE stretched_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
-chronik_python_test(compat_surface_test FILE surface_test.py TIMEOUT 600 LABEL compat TESTS Current Detection)
+chronik_python_test(compat_linked_test FILE linked_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
+chronik_python_test(compat_surface_test FILE surface_test.py TIMEOUT 900 LABEL compat TESTS Current Detection)
 chronik_python_test(compat_sdk_test FILE sdk_test.py TIMEOUT 600 LABEL compat TESTS Current)
 # chronikctl does not run under ThreadSanitizer.
 if(NOT CHRONIK_SANITIZE STREQUAL "thread")
@@ -15,7 +16,7 @@ if(NOT CHRONIK_SANITIZE STREQUAL "thread")
 endif()
 
 # These run the releases' own programs. The first of them to start builds those from git.
-foreach(name IN ITEMS stored_data stretched_data surface sdk upgrade)
+foreach(name IN ITEMS stored_data stretched_data linked_data surface sdk upgrade)
   chronik_python_test(release_${name}_test FILE ${name}_test.py TIMEOUT 3600 LABEL release CONFIGURATION release
     TESTS WithRelease)
 endforeach()

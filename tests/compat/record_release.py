@@ -13,13 +13,15 @@ import tarfile
 import tempfile
 
 import surface
-from releases import CLUSTER_VERSIONS, FOLDER, build_of
+from linked_nodes import LINKED
+from releases import CHART_VALUES, CLUSTER_VERSIONS, FOLDER, SOURCE, build_of
 from sdk_names import list_names
 from stored_nodes import SIZES, anonymous
 from stretched_nodes import STRETCHED
 from surface_offline import every_key_configs, observe_offline
 from surface_running import observe_running
 from write_data import write_archive
+from write_linked import write_linked
 from write_stretched import write_stretched
 
 
@@ -46,6 +48,10 @@ def record(commit):
     writers = {f"{name}.tar.xz": lambda path, size=size: write_archive(programs, size, path) for name, size in SIZES.items()}
     if CLUSTER_VERSIONS[commit] >= 2:
         writers[STRETCHED] = lambda path: write_stretched(programs, path)
+        writers["values.yaml"] = lambda path: path.write_bytes(
+            subprocess.check_output(["git", "show", f"{commit}:{CHART_VALUES}"], cwd=SOURCE))
+    if CLUSTER_VERSIONS[commit] >= 3:
+        writers |= {name: lambda path, plugin=plugin: write_linked(programs, plugin, path) for plugin, name in LINKED.items()}
     writers |= {
         "configs": lambda path: write_configs(programs, path),
         "surface_offline.txt": lambda path: surface.save(path, observe_offline(programs)),

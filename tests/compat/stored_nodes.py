@@ -118,8 +118,8 @@ class StoredNodes:
         wait_until(lead_if_responsive, 120, f"node {number} leads every partition")
         return Client([node], before_retry=lead_if_responsive)
 
-    def pack(self, archive, expected):
-        """Writes the data directories of the stopped nodes, their sink, and `expected` as expected.json."""
+    def pack(self, archive, expected, folders=()):
+        """Writes the data directories of the stopped nodes, their sink, further folders, and `expected` as expected.json."""
         text = json.dumps(expected, indent=1).encode()
         with tarfile.open(archive, "w:xz") as tar:
             member = tarfile.TarInfo("expected.json")
@@ -127,8 +127,8 @@ class StoredNodes:
             tar.addfile(member, io.BytesIO(text))
             for number, node in self.nodes.items():
                 tar.add(node.data_dir, f"{number}/data", filter=anonymous)  # leaves out the admin socket
-            if self.sink.exists():
-                tar.add(self.sink, self.sink.name, filter=anonymous)
+            for folder in filter(pathlib.Path.exists, (self.sink, *folders)):
+                tar.add(folder, folder.relative_to(self.root), filter=anonymous)
 
     def unpack(self, archive):
         """Gives the nodes the data directories of an archive, and returns its expected.json."""

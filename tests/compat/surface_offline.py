@@ -81,11 +81,13 @@ def chronikctl_items(programs, command=()):
 
 
 def plugin_option_items(programs):
-    """Covers the plugins that chronikd does not load, too: the snapshot sinks."""
-    listed = run(programs / "bin/chronikctl", "--format", "json", "plugin", "list", "--dir", programs / "lib/chronik/plugins")
-    for plugin in json.loads(listed.stdout)["plugins"]:
-        if plugin["interfaces"][0]["id"].startswith("chronik.snapshot_sink/"):
-            yield from (f"option {option['key']} of {plugin['id']}: {option['type']}" for option in plugin["options"])
+    """Covers the plugins that chronikd does not load, too: the snapshot sinks and the optional ones."""
+    for folder, interfaces in (("plugins", "chronik.snapshot_sink/"), ("optional", "chronik.")):
+        directory = programs / "lib/chronik" / folder
+        listed = run(programs / "bin/chronikctl", "--format", "json", "plugin", "list", "--dir", directory)
+        for plugin in json.loads(listed.stdout)["plugins"] if directory.exists() else ():
+            if plugin["interfaces"][0]["id"].startswith(interfaces):
+                yield from (f"option {option['key']} of {plugin['id']}: {option['type']}" for option in plugin["options"])
 
 
 def bench_items(programs):
@@ -118,6 +120,10 @@ def every_key_configs(programs):
         sections["plugins"]["allow_volatile_log_store"] = sections["cluster"]["enabled"] = "true"
         peers = ", ".join(f'{{ id = {i}, addr = "127.0.0.1:909{i + 1}", rack = "r{i}" }}' for i in (1, 2, 3))
         sections["cluster.peers"]["nodes"] = f"[{peers}]"
+        if "log_memory" in plugins:  # further stores need a durable default store
+            sections.pop("[stores]", None)
+        if "[stores]" in sections:
+            sections["[stores]"] |= {"name": '"second"', "directory": '"second"'}
         if "discovery_dns" in plugins:
             sections["cluster.discovery"] |= {"mode": '"dns"', "dns_service": '"_chronik._tcp.test"'}
         configs[file] = "\n".join(f"[{section}]\n" + "".join(f"{name} = {value}\n" for name, value in values.items())

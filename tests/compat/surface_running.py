@@ -11,11 +11,13 @@ import socket
 import wire_client
 from chronik_process import free_ports, wait_until
 from cluster_nodes import admin
+from linked_nodes import LINKED
 from releases import Broker, releases_since
 from stored_content import EPOCH_MS
 from stored_nodes import StoredNodes
 from stretched_nodes import STRETCHED
 from surface import json_items, json_values
+from surface_linked import observe_linked
 from surface_offline import run
 from surface_stretched import observe_stretched
 from wire_client import Record, make_batch
@@ -192,6 +194,8 @@ def observe_running(programs, release, with_tools=True):
     observe_one_node(observer, release / "one_node_stopped.tar.xz")
     if release in releases_since(2):
         observe_stretched(observer, release / STRETCHED)
+    if release in releases_since(3):
+        observe_linked(observer, release / LINKED["log_wal"])
     with StoredNodes(3, programs) as stored:
         stored.stop_balancing()
         stored.start()

@@ -2,6 +2,7 @@
 """The routes, JSON fields and metrics that came with cluster version 2, observed on a recorded stretched cluster."""
 
 from cluster_nodes import await_healthy
+from releases import releases_since
 from stretched_nodes import StretchedNodes
 from wire_client import LIST_OFFSETS, Record, exchange, make_batch
 
@@ -93,4 +94,8 @@ def observe_stretched(observer, archive):
         observe_reports(observer, first)
         observe_access(observer, first)
         observe_changes(observer, first)
+        if archive.parent in releases_since(3):
+            observer.command(first, "archive set-aside", "--config", first[0].root / "chronik.toml")
+            observer.route(first, "POST", "/v1/archive/take-over")
+            observer.command(first, "archive take-over")
         observe_failover(observer, stored)

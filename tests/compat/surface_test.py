@@ -10,8 +10,9 @@ import tempfile
 import unittest
 
 import surface
+import yaml
 from chronik_process import BUILD, UNDER_TSAN
-from releases import RELEASES, build_of
+from releases import CHART_VALUES, RELEASES, SOURCE, build_of, releases_since
 from surface_offline import chronikd_items, observe_offline, run
 from surface_running import observe_running
 
@@ -39,6 +40,12 @@ class Current(unittest.TestCase):
         for release in RELEASES:
             current = observe_running(BUILD, release, with_tools=not UNDER_TSAN)
             self.check_contains(release, "surface_running.txt", current)
+
+    def test_chart_values(self):
+        def items(path):
+            return set(surface.json_items("value", yaml.safe_load(path.read_text())))
+        for release in releases_since(2):
+            self.assertEqual(surface.missing(items(release / "values.yaml"), items(SOURCE / CHART_VALUES)), [], release.name)
 
     def test_released_configs_are_accepted(self):
         for release in RELEASES:

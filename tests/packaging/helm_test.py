@@ -84,9 +84,13 @@ class Chart(unittest.TestCase):
             self.assertRaisesRegex(AssertionError, message, render, "--set", value)
 
     def test_the_values_of_a_release_suffice(self):
-        released = yaml.safe_load(run("git", "-C", SOURCE, "show", "6786eae:packaging/helm/chronik/values.yaml"))
-        new = set(yaml.safe_load((CHART / "values.yaml").read_text())) - set(released)
-        self.assertEqual(render("--set", ",".join(f"{key}=null" for key in new))["StatefulSet"], render()["StatefulSet"])
+        recorded = sorted(SOURCE.glob("tests/compat/releases/*/values.yaml"))
+        self.assertTrue(recorded)
+        for values in recorded:
+            new = set(yaml.safe_load((CHART / "values.yaml").read_text())) - set(yaml.safe_load(values.read_text()))
+            objects = render("--values", values, *(f"--set={key}=null" for key in new))
+            self.assertEqual(objects["StatefulSet"], render()["StatefulSet"], values)
+            self.assertNotIn("annotations", objects["ConfigMap"][0]["metadata"], values)
 
     def test_lint(self):
         helm("lint", "--strict", CHART)

@@ -31,7 +31,17 @@ build() { # scratch folder
       --target chronikd tools/all "${plugins[@]/%//all}" &&
     cmake --install "$1/build" --prefix "$1/prefix" --strip &&
     cp -r "$1/source/configs" "$1/prefix/configs" &&
-    cp -r "$1/source/sdk/test" "$1/prefix/sdk-tests"
+    cp -r "$1/source/sdk/test" "$1/prefix/sdk-tests" &&
+    build_rocksdb "$1" "$flags"
+}
+
+# log_rocksdb is a project of its own, since release 0.3.0.
+build_rocksdb() { # scratch folder, flags
+  [[ -d $1/source/plugins/log_rocksdb ]] || return 0
+  cmake -S "$1/source/plugins/log_rocksdb" -B "$1/rocksdb" -G Ninja -DCMAKE_BUILD_TYPE=Peer -DCMAKE_CXX_FLAGS_PEER="$2" \
+    -DCMAKE_PREFIX_PATH="$1/prefix" &&
+    cmake --build "$1/rocksdb" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" &&
+    install -D --strip -t "$1/prefix/lib/chronik/optional" "$1/rocksdb/log_rocksdb.so"
 }
 
 mkdir -p "$folder"

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The routes, JSON fields and metrics that came with cluster version 3, observed on recorded stores, queues and links."""
+
+import shutil
+
+from chronik_process import wait_until
+from linked_nodes import LinkedNodes
+from share_members import GROUP_RESOURCE
+from write_data import Producer, sample_records
+from write_linked import await_copied
+
+LABELLED = ("store_online", "store_total_bytes", "link_lag_offsets", "link_lag_seconds", "link_stuck", "share_group_locks",
+            "topic_local_bytes")
+
+
+def observe_reports(observer, stored, first):
+    for path, command, awaited in (("/v1/stores", "store list", [".total_bytes: number"]),
+                                   ("/v1/queues", "group queues", [".lag: number"]),
+                                   ("/v1/links", "link status", ["links[].lag: number", "links[].seconds_left: number"])):
+        observer.route(first, "GET", path, awaited=awaited)
+        observer.command(first, command, awaited=awaited)
+    observer.command(first, "topic stats", "jobs")
+    observer.metrics(stored.nodes.values(), [f"{name} label" for name in LABELLED])
+    observer.items.update(f"kafka group config {key}" for key, _, _ in stored.client.describe_configs(GROUP_RESOURCE, "workers-0"))
+
+
+def observe_links(observer, stored, first):
+    """Takes one link through its life by the routes, and another by the commands."""
+    source = stored.source.address
+    for name in ("routed", "commanded"):
+        stored.source_client.create_topic(name)
+        Producer(stored.source_client, {}).send(name, 0, sample_records(name, 0))
+    for step in ("check", "create"):
+        observer.route(first, "POST", f"/v1/links/{step}", body={"name": "routed", "source": source, "topics": "routed"})
+        observer.command(first, f"link {step}", "commanded", "--source", source, "--topics", "commanded")
+    for name in ("routed", "commanded") if observer.with_tools else ("routed",):
+        await_copied(stored, name)
+    observer.command(first, "link verify", "commanded")
+    for step in ("pause", "resume", "promote", "delete"):
+        observer.route(first, "POST", f"/v1/links/{step}", body={"name": "routed"})
+        observer.command(first, f"link {step}", "commanded")
+
+
+def observe_stores(observer, stored, first):
+    observer.route(first, "POST", "/v1/stores/drain", body={"name": "drained"})
+    observer.command(first, "store drain", "drained", "--cancel")
+    first[0].kill()
+    for name in ("second", "fast"):
+        shutil.rmtree(stored.stores / "1" / name)
+    first[0].start(120)
+    wait_until(lambda: [store["state"] for store in stored.get("stores")].count("empty") == 2, 60, "two stores are empty")
+    observer.route(first, "POST", "/v1/stores/replace", body={"name": "second"})
+    observer.command(first, "store replace", "fast")
+
+
+def observe_linked(observer, archive):
+    with LinkedNodes("log_wal", observer.programs) as stored:
+        stored.unpack(archive)
+        first = [stored.nodes[1]]
+        observer.command(first, "log dump", "--group", 1)
+        for topic in ("jobs", "ended-1"):
+            observer.command(first, "log dump", "--config", first[0].root / "chronik.toml", "--topic", topic, "--partition", 0)
+        stored.source.start(120)
+        stored.start()
+        observe_reports(observer, stored, first)
+        observer.command(first, "quota set", "--user", "new", "producer_byte_rate=1MiB")
+        observer.command(first, "quota list", awaited=["[]."])
+        observer.command(first, "quota delete", "--user", "new", "producer_byte_rate")
+        observer.command(first, "topic delete-records", "plain", "--before", 1, "--execute")
+        observe_links(observer, stored, first)
+        observe_stores(observer, stored, first)
