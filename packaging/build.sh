@@ -32,7 +32,7 @@ install_everything() {
   mkdir -p "$root/usr/share/chronik" "$root/usr/share/chronik-sdk/examples"
   cp -r "$source"/packaging/{grafana,prometheus} "$source/configs" "$root/usr/share/chronik"
   mkdir -p "$root/usr/share/doc/chronik"
-  (cd "$source" && cp -r --parents README.md docs interfaces/*.md plugins/*/*.md "$root/usr/share/doc/chronik")
+  (cd "$source" && cp -r --parents README.md CHANGELOG.md docs interfaces/*.md plugins/*/*.md "$root/usr/share/doc/chronik")
   cp -r "$source"/sdk/examples/store_{c,rust} "$root/usr/share/chronik-sdk/examples"
   rm "$root"/usr/share/chronik-sdk/examples/*/CMakeLists.txt  # they need the checkout; each README has the command
 }

@@ -54,6 +54,7 @@ class Version(unittest.TestCase):
         self.assertIn(f'\nversion: {VERSION}\nappVersion: "{VERSION}"\n',
                       (SOURCE / "packaging/helm/chronik/Chart.yaml").read_text())
         self.assertIn(f"\n| {VERSION} |", (SOURCE / "docs/operations.md").read_text())
+        self.assertIn(f"\n## {VERSION}", (SOURCE / "CHANGELOG.md").read_text())
 
 
 class Commit(unittest.TestCase):
