@@ -15,7 +15,7 @@ namespace {
 }
 
 // A length and that many bytes; -1 is null. false if malformed.
-inline bool TakeNullable(ByteView* rest, std::optional<ByteView>* out) {
+[[gnu::always_inline]] inline bool TakeNullable(ByteView* rest, std::optional<ByteView>* out) {
   int32_t length = 0;
   if (!TakeVarint(rest, &length) || length < -1) return false;
   if (length == -1) {
@@ -102,7 +102,7 @@ Result<RecordIterator> RecordIterator::Open(BatchView batch, size_t max_decompre
   return RecordIterator(batch, *std::move(plain));
 }
 
-// With all that it calls inlined, the views stay in registers.
+// With all that it calls inlined, the views stay in registers. clang flattens only the direct calls.
 [[gnu::flatten]] Result<bool> RecordIterator::Next() {
   if (left_ <= 0) {
     if (!rest_.empty()) return Malformed("bytes after the last one");

@@ -109,8 +109,9 @@ class Refused {
   std::optional<Error> first_;
 };
 
-// Looks at every record; gives the largest timestamp.
-Result<WallTime> WalkRecords(BatchView batch, const ValidationLimits& limits, std::vector<BadRecord>* bad_records) {
+// Looks at every record; gives the largest timestamp. Flattened, or clang calls Result's accessors for each.
+[[gnu::flatten]] Result<WallTime> WalkRecords(BatchView batch, const ValidationLimits& limits,
+                                              std::vector<BadRecord>* bad_records) {
   Result<RecordIterator> records = RecordIterator::Open(batch, limits.max_decompressed_bytes);
   // At kRecordTooLarge producers split the batch, which cannot help a single record.
   if (!records && records.error().code == ErrorCode::kRecordTooLarge && batch.record_count() == 1)

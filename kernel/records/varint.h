@@ -12,7 +12,7 @@ namespace chronik::records {
 
 // Takes one value from the front of `*rest`. False if it is cut short or does not fit 64 bits. (Not an optional: gcc
 // keeps those on the stack, and each record has six.)
-inline bool TakeVarlong(ByteView* rest, int64_t* out) {
+[[gnu::always_inline]] inline bool TakeVarlong(ByteView* rest, int64_t* out) {
   const uint8_t* const begin = rest->data();
   const size_t size = rest->size();
   uint64_t raw = 0;
@@ -38,7 +38,7 @@ inline bool TakeVarlong(ByteView* rest, int64_t* out) {
 }
 
 // As TakeVarlong, for what must fit 32 bits.
-inline bool TakeVarint(ByteView* rest, int32_t* out) {
+[[gnu::always_inline]] inline bool TakeVarint(ByteView* rest, int32_t* out) {
   int64_t value = 0;
   if (!TakeVarlong(rest, &value)) return false;
   *out = static_cast<int32_t>(value);
