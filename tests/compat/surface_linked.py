@@ -21,7 +21,8 @@ def observe_reports(observer, stored, first):
         observer.command(first, command, awaited=awaited)
     observer.command(first, "topic stats", "jobs")
     observer.metrics(stored.nodes.values(), [f"{name} label" for name in LABELLED])
-    observer.items.update(f"kafka group config {key}" for key, _, _ in stored.client.describe_configs(GROUP_RESOURCE, "workers-0"))
+    configs = stored.client.describe_configs(GROUP_RESOURCE, "workers-0")
+    observer.items.update(f"kafka group config {key}" for key, _, _ in configs)
 
 
 def observe_links(observer, stored, first):
