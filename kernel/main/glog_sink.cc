@@ -112,4 +112,6 @@ Status StartLogging(const config::LogSettings& settings) {
   return {};
 }
 
+void KeepLogsOffStandardOutput() { FLAGS_logtostdout = false; }
+
 }  // namespace chronik::main

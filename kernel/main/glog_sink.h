@@ -13,4 +13,7 @@ Status StartLogging(const config::LogSettings& settings);
 // Those in log.directory that were not written to for log.retention_days: called at the start, and to be called daily.
 void RemoveOldLogs(const config::LogSettings& settings);
 
+// Overrides the variable GLOG_logtostdout, for a process whose standard output is read by a program.
+void KeepLogsOffStandardOutput();
+
 }  // namespace chronik::main

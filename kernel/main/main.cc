@@ -81,6 +81,7 @@ void PrintFormats() {
 
 int Serve(chronik::main::Setup setup, bool prints_address) {
   chronik::main::RaiseOpenFileLimit();
+  if (prints_address) chronik::main::KeepLogsOffStandardOutput();
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
     return Refuse(logging.error(), ExitCodeFor(logging.error()));
   CHRONIK_LOG(kInfo) << "starting chronikd " << chronik::VersionWithCommit();

@@ -15,6 +15,8 @@
 namespace chronik::main {
 namespace {
 
+constexpr size_t kScratchBytesMin = 512 << 10;  // with less, the broker may start and then refuse every record
+
 [[noreturn]] void DeleteWhenClosed(int pipe, const std::string& path) {
   // Test runners signal the whole process group, and wait for its output to close.
   ::setsid();
@@ -34,18 +36,22 @@ namespace {
 Result<std::string> ScratchDirectory::Create() {
   const char* const parent = std::getenv("TMPDIR");
   std::string path = std::string(parent != nullptr && *parent != '\0' ? parent : "/tmp") + "/chronik-dev-XXXXXX";
-  const auto failed = [&path] {
-    return Error{ErrorCode::kStorage, "--dev cannot set up " + path + ": " + std::strerror(errno)};
+  const auto failed = [&path](const std::string& why) {
+    return Error{ErrorCode::kStorage, "--dev cannot set up " + path + ": " + why + "; TMPDIR chooses the place"};
   };
-  if (::mkdtemp(path.data()) == nullptr) return failed();
+  if (::mkdtemp(path.data()) == nullptr) return failed(std::strerror(errno));
   path_ = path;
+  std::error_code unknown;
+  if (const auto space = std::filesystem::space(path, unknown);
+      !unknown && space.capacity > 0 && space.free < kScratchBytesMin)
+    return failed("only " + std::to_string(space.free) + " bytes are free");
   std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failed();
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failed(std::strerror(errno));
   lifeline_ = ends[1];
   child_ = ::fork();
   if (child_ == 0) DeleteWhenClosed(ends[0], path);
   ::close(ends[0]);
-  if (child_ < 0) return failed();
+  if (child_ < 0) return failed(std::strerror(errno));
   return path;
 }
 

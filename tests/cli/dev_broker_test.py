@@ -72,6 +72,19 @@ class DevBroker(CtlTest):
                 broker.terminate()
                 self.assertEqual("CHRONIK_VERSION: ignoring" in broker.communicate()[1], "CHRONIK_VERSION" in variables)
 
+    def test_the_address_comes_first_whatever_glog_is_told(self):
+        self.assertRegex(self.start(GLOG_logtostdout="1").stdout.readline(), r"^127\.0\.0\.1:\d+$")
+
+    def test_it_prints_no_address_without_room_for_records(self):
+        small = ["unshare", "--map-root-user", "--mount", "sh", "-c",
+                 'mount -t tmpfs -o size=256k tmpfs "$0" && TMPDIR=$0 exec "$@"', self.root]
+        if subprocess.run([*small, "true"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("no mount namespace of its own")
+        broker = subprocess.run([*small, CHRONIKD, "--dev", "--listen", "127.0.0.1:0"], env=ENVIRONMENT | {"PATH": os.defpath},
+                                capture_output=True, text=True, timeout=120, check=False)
+        self.assertEqual((broker.returncode, broker.stdout), (74, ""))
+        self.assertIn("262144 bytes are free; TMPDIR", broker.stderr)
+
     def test_the_fixture_of_the_manual_reports_a_failed_start(self):
         page, names = (SOURCE / "docs/application-tests.md").read_text(), {"subprocess": subprocess}
         exec(re.search(r"def bootstrap.*?\n\n", page, re.DOTALL)[0], names)
