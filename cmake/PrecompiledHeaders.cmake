@@ -17,6 +17,10 @@ set(_chronik_upper_headers [["kernel/broker/broker_node.h"]] [["kernel/controlle
 
 # CMake's prologue would make the project's headers system headers, which draw no warnings.
 set(CMAKE_PCH_PROLOGUE "")
+# CMake would also name the header's source, by an absolute path that makes ccache miss in every other clone.
+if(CHRONIK_CLANG)
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
+endif()
 
 # A precompiled header fits only sources that are compiled with the same code generation flags. CMake would compile
 # programs with -fPIE and libraries with -fPIC, and some packages add -pthread.
@@ -37,7 +41,7 @@ endfunction()
 # clang's precompiled header has absolute paths, so each clone compiles its own. For the sources that use it, ccache hashes
 # the .sum file in its place. That file can be constant, because clang lists the header's inputs among a source's dependencies.
 function(_chronik_keep_out_of_ccache owner)
-  set_property(TARGET ${owner} PROPERTY CXX_COMPILER_LAUNCHER env CCACHE_RECACHE=1 ${CMAKE_CXX_COMPILER_LAUNCHER})
+  set_property(TARGET ${owner} PROPERTY CXX_COMPILER_LAUNCHER "")
   file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${owner}.dir/cmake_pch.hxx.pch.sum CONTENT ${owner})
 endfunction()
 
