@@ -80,7 +80,7 @@ class NewCode(unittest.TestCase):
             for text, remark in PLANTED_IN_A_BATCH:
                 with self.subTest(program=program, remark=remark):
                     # Each caller differs, or the cache would take it out of the batch.
-                    code, output = self.lint({"kernel/a.cc": f"{CALLER}// {program} {remark}\n", "kernel/b.cc": text},
+                    code, output = self.lint({"kernel/a.cc": f"{CALLER}// {program} {text!r}\n", "kernel/b.cc": text},
                                              program=[program])
                     self.assertEqual(code, 1, output)
                     self.assertRegex(output, f"kernel/b.cc:.*{remark}")

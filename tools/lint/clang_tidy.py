@@ -45,11 +45,11 @@ def is_test(path: Path) -> bool:
 
 
 def may_have_unused_using(text: str) -> bool:
-    """Whether a using-declaration names something that the rest of the code does not mention unqualified."""
+    """Whether a using-declaration names something that the code after it does not mention unqualified."""
     code = COMMENT_OR_STRING.sub(" ", text)
-    declared = {name.rpartition("::")[2].strip() for names in USING_DECLARATION.findall(code) for name in names.split(",")
-                if not names.startswith("enum ")}
-    return not declared <= set(re.findall(r"(?<!::)(?<!->)(?<!\.)\b\w+", USING_DECLARATION.sub(" ", code)))
+    return any(not re.search(rf"(?<!::)(?<!->)(?<!\.)\b{name}\b", code[declaration.end():])
+               for declaration in USING_DECLARATION.finditer(code) if not declaration[1].startswith("enum ")
+               for name in re.findall(r"(\w+)\s*(?:,|$)", declaration[1]))
 
 
 def read_flags(root: Path, build: Path) -> dict[Path, Flags]:
