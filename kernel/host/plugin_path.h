@@ -11,7 +11,7 @@
 
 namespace chronik::host {
 
-// Who may be able to replace a plugin's file. kAnyone turns off the rules for owners, modes and symbolic links.
+// The users that may replace a plugin's file. kAnyone turns off the rules for owners, modes and symbolic links.
 enum class Writers { kThisUser, kAnyone };
 
 // `directory` must be absolute. Every component from / down, of the path as given and of what it resolves to, belongs
