@@ -42,9 +42,24 @@ typedef struct chr_log_entry {
   uint32_t offset_count; /* 0 for internal records */
   uint32_t kind;         /* opaque to the store, kept and returned */
   uint32_t buf_count;
-  uint32_t reserved; /* 0 */
+  uint32_t reserved; /* 0, but see CHR_LOG_SPAN */
   const chr_buf* bufs;
 } chr_log_entry;
+
+#if CHR_TARGET_MINOR >= 3
+/* A *gap* is one entry in the place of a run of entries, all of one term, that log compaction has removed. Its span is
+ * their number; an ordinary entry has span 0. It has the index of the LAST of them, the base_offset of the first, the
+ * sum of their offset_counts, max_timestamp -1, and a small payload of its own. Only a store with CHR_LOG_CAP_GAPS gets
+ * gaps, and only in a cluster that has reached version 4.
+ *   append    A gap follows its predecessor with its first index, where a new row of the term table also begins. No
+ *             later append replaces a gap or an entry before one.
+ *   read      BY_INDEX finds the gap that covers the key. A gap that begins before end_index is returned whole.
+ *   truncate  A prefix that would end inside a gap ends before it.
+ *   rewrite   A gap replaces all entries that it covers, except those below first_index. A stored gap that a given entry
+ *             overlaps is shortened. The store may keep a gap as several shorter ones, each with the payload. */
+#define CHR_LOG_SPAN(entry) ((entry).reserved)
+#define CHR_LOG_FIRST_INDEX(entry) ((entry).index - (CHR_LOG_SPAN(entry) > 0 ? CHR_LOG_SPAN(entry) - 1 : 0))
+#endif
 
 /* Opcodes of chr_log_op */
 #define CHR_LOG_APPEND 1u /* entries and/or hard state as one unit; entries[0].index <= last drops the old suffix */
@@ -152,6 +167,9 @@ typedef struct chr_log_term {
 #if CHR_TARGET_MINOR >= 2
 #define CHR_LOG_CAP_HINTS 4u /* chr_log_op.flags may have any value */
 #endif
+#if CHR_TARGET_MINOR >= 3
+#define CHR_LOG_CAP_GAPS 8u /* with REWRITE: it takes gaps, and a rewrite that is done survives a crash */
+#endif
 typedef struct chr_log_caps {
   uint32_t struct_size;
   uint32_t flags; /* CHR_LOG_CAP_* */
@@ -183,6 +201,17 @@ typedef struct chr_log_location {
   uint32_t reserved;
   uint64_t position;
 } chr_log_location;
+#endif
+
+#if CHR_TARGET_MINOR >= 3
+/* How soon a group's deleted data has to leave the disk. In each field 0 leaves that to the store. */
+typedef struct chr_log_policy {
+  uint32_t struct_size;
+  uint32_t reserved;
+  uint64_t segment_bytes; /* a store that frees space in units closes a unit at about this size */
+  uint64_t segment_ms;    /* or at this age */
+  uint64_t erase_ms;      /* truncated and rewritten payloads leave all files within this time, or the store's minimum */
+} chr_log_policy;
 #endif
 
 typedef struct chr_log_store {
@@ -241,6 +270,13 @@ typedef struct chr_log_store {
    * checked bytes of `payload`, without waiting for a disk. That range is never written again, since a socket may
    * refer to its pages after the release. The host does not close or seek the descriptor. May be NULL. [any] */
   chr_status (*locate)(void* self, const chr_buf* payload, chr_log_location* out) CHR_NX;
+#endif
+#if CHR_TARGET_MINOR >= 3
+  /* Holds until the next call or a restart, and changes no result. May be NULL. [io] */
+  void (*set_policy)(void* self, chr_log_group* group, const chr_log_policy* policy) CHR_NX;
+  /* The disk space that the group takes, with its indexes and with deleted data that is not freed yet; an estimate where
+   * groups share files. May be NULL: the host then reports chr_log_bounds.bytes. [io] */
+  chr_status (*disk_bytes)(void* self, chr_log_group* group, uint64_t* out) CHR_NX;
 #endif
 } chr_log_store;
 #define CHR_LOG_STORE_1_0_SIZE (offsetof(chr_log_store, rewrite) + sizeof(void (*)(void)))

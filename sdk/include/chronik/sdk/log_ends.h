@@ -35,14 +35,23 @@ struct LogEnds {
     return op.opcode == CHR_LOG_CHECKPOINT;
   }
 
+  // Admit for a store with CHR_LOG_CAP_GAPS. After a truncation inside a gap, first_index is above that of the log.
+  bool AdmitWithGaps(const chr_log_op& op) {
+    const bool appends = op.opcode == CHR_LOG_APPEND && op.entry_count > 0;
+    return appends ? AdmitEntries({op.entries, op.entry_count}, UINT32_MAX) : Admit(op);
+  }
+
  private:
-  bool AdmitEntries(std::span<const chr_log_entry> entries) {
+  static uint64_t FirstIndex(const chr_log_entry& entry) { return entry.index + 1 - std::max(entry.reserved, 1U); }
+
+  bool AdmitEntries(std::span<const chr_log_entry> entries, uint32_t span_max = 0) {
     const chr_log_entry& first = entries.front();
-    if (first.index < first_index || first.base_offset < 0) return false;
-    LogEnds next = first.index < end_index ? LogEnds{first_index, first.index, 0, first.base_offset} : *this;
+    const uint64_t from = FirstIndex(first);
+    if (from < first_index || first.base_offset < 0) return false;
+    LogEnds next = from < end_index ? LogEnds{first_index, from, 0, first.base_offset} : *this;
     for (const chr_log_entry& entry : entries) {
-      if (entry.index != next.end_index || entry.term < next.last_term || entry.base_offset != next.next_offset ||
-          entry.base_offset > INT64_MAX - entry.offset_count || entry.reserved != 0)
+      if (FirstIndex(entry) != next.end_index || entry.term < next.last_term || entry.base_offset != next.next_offset ||
+          entry.base_offset > INT64_MAX - entry.offset_count || entry.reserved > span_max)
         return false;
       next = {first_index, entry.index + 1, entry.term, entry.base_offset + entry.offset_count};
     }

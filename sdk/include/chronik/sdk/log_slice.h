@@ -15,6 +15,12 @@ class SliceBuilder {
  public:
   // `header`: everything but the payload. `payload` must have an owner: the reader may keep it beyond the slice.
   void Add(const chr_log_entry& header, Buffer payload) {
+    AddWithSpan(header, std::move(payload));
+    slice_->entries.back().reserved = 0;
+  }
+
+  // Add for a store with CHR_LOG_CAP_GAPS: keeps the span of `header`, which may be a gap.
+  void AddWithSpan(const chr_log_entry& header, Buffer payload) {
     if (slice_ == nullptr) {
       slice_ = new Slice;
       keep_ = OwnerRef::Adopt(slice_);
@@ -38,7 +44,6 @@ class SliceBuilder {
       slice_->views[i] = slice_->payloads[i].View();
       slice_->entries[i].bufs = &slice_->views[i];
       slice_->entries[i].buf_count = 1;
-      slice_->entries[i].reserved = 0;
     }
     const chr_log_slice out{slice_->entries.data(), count, slice_};
     keep_.Release();

@@ -75,6 +75,19 @@ concept LocatingLogStore = requires(S& store, const chr_buf& payload, chr_log_lo
 };
 #endif
 
+#if CHR_TARGET_MINOR >= 3
+// A store that is told how soon deleted data has to leave the disk (LS-41).
+template <class S>
+concept PolicyLogStore =
+    requires(S& store, typename S::Group& group, const chr_log_policy& policy) { store.SetPolicy(group, policy); };
+
+// A store that reports the disk space of a group (LS-42).
+template <class S>
+concept MeasuringLogStore = requires(S& store, typename S::Group& group, uint64_t& bytes) {
+  { store.DiskBytes(group, bytes) } -> std::same_as<chr_status>;
+};
+#endif
+
 template <class S>
 class LogStoreInterface {
  public:
@@ -183,6 +196,28 @@ class LogStoreInterface {
   }
 #endif
 
+#if CHR_TARGET_MINOR >= 3
+  static void SetPolicy(void* self, chr_log_group* group, const chr_log_policy* policy) noexcept {
+    static_cast<void>(Guard(nullptr, [&] { Store(self).SetPolicy(Group(group), CopyIn(*policy)); }));
+  }
+  static constexpr auto SetPolicySlot() {
+    if constexpr (PolicyLogStore<S>)
+      return &SetPolicy;
+    else
+      return nullptr;
+  }
+
+  static chr_status DiskBytes(void* self, chr_log_group* group, uint64_t* out) noexcept {
+    return Guard(nullptr, [&] { return Store(self).DiskBytes(Group(group), *out); });
+  }
+  static constexpr auto DiskBytesSlot() {
+    if constexpr (MeasuringLogStore<S>)
+      return &DiskBytes;
+    else
+      return nullptr;
+  }
+#endif
+
   static constexpr chr_log_store kTable{.struct_size = sizeof(chr_log_store),
                                         .reserved = 0,
                                         .caps = &Caps,
@@ -200,7 +235,11 @@ class LogStoreInterface {
                                         .rewrite = RewriteSlot(),
 #if CHR_TARGET_MINOR >= 1
                                         .set_cluster_version = SetClusterVersionSlot(),
-                                        .locate = LocateSlot()
+                                        .locate = LocateSlot(),
+#endif
+#if CHR_TARGET_MINOR >= 3
+                                        .set_policy = SetPolicySlot(),
+                                        .disk_bytes = DiskBytesSlot()
 #endif
   };
 
