@@ -5,7 +5,7 @@
 # nodes on a virtual clock and disk. peers/: fetches or builds what is compared and talked with. chronik_process.py starts a broker
 # for the tests in Python. abi/: what the headers promise. sdk/: what is installed is enough to build a plugin. differential/: responses compared with Apache Kafka's. sinks/:
 # snapshot sinks against real servers. transports/: transports through Toxiproxy. cli/: chronikctl. bench/: what the ABI,
-# plugins and hot paths cost.
+# plugins and hot paths cost. age/: what grows with the history of a node.
 if(NOT CHRONIK_TESTS)
   return()
 endif()
@@ -160,6 +160,10 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
 endif()
 if(TARGET transport_tcp AND TARGET chronik-load)
   chronik_python_test(load_generator_test FILE bench/load_generator_test.py TIMEOUT 600 LABEL clients)
+endif()
+# `.ci/run age` runs the full form. A sanitizer's allocator would distort the counts of memory.
+if(TARGET transport_tcp AND NOT CHRONIK_SANITIZE)
+  chronik_python_test(age_test FILE age/age_test.py TIMEOUT 900 LABEL cluster TESTS --small)
 endif()
 if(TARGET chronik-bench)
   chronik_python_test(stall_probe_test FILE bench/stall_probe_test.py TIMEOUT 600 LABEL clients)
