@@ -20,6 +20,8 @@ chronik_executable(chronik-log-store-conformance
     log_store/damage_test.cc
     log_store/disk_full_test.cc
     log_store/durability_test.cc
+    log_store/gap_model.cc
+    log_store/gap_test.cc
     log_store/group_test.cc
     log_store/history.cc
     log_store/instance.cc
@@ -33,6 +35,7 @@ chronik_executable(chronik-log-store-conformance
     log_store/rewrite_test.cc
     log_store/locate_test.cc
     log_store/size_test.cc
+    log_store/space_test.cc
     log_store/submission.cc
     log_store/sync_failure_test.cc
     log_store/sync_test.cc

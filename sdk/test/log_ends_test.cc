@@ -33,6 +33,19 @@ TEST(LogEndsTest, AgreesWithLogOutline) {
   }
 }
 
+TEST(LogEndsTest, AdmitsAGapOnlyOnRequestAndByItsFirstIndex) {
+  chr_log_entry gap{10, 1, 0, -1, 30, 0, 0, 0, nullptr};
+  const chr_log_op op{CHR_LOG_APPEND, 0, nullptr, 0, &gap, 1, nullptr, 0, 0, 0, {}};
+  LogEnds ends;
+  for (const uint32_t span : {9U, 11U, 12U, 10U}) {
+    CHR_LOG_SPAN(gap) = span;
+    EXPECT_FALSE(ends.Admit(op)) << span;
+    EXPECT_EQ(ends.AdmitWithGaps(op), span == 10) << span;
+  }
+  EXPECT_EQ(ends.end_index, 11U);
+  EXPECT_EQ(ends.next_offset, 30);
+}
+
 TEST(QueuedOpTest, OutlivesTheArraysAndAMove) {
   std::array<chr_buf, 3> bufs{{{"a", 1, nullptr}, {"bc", 2, nullptr}, {"def", 3, nullptr}}};
   std::array<chr_log_entry, 2> entries{{{1, 1, 0, -1, 0, 0, 2, 0, bufs.data()}, {2, 1, 0, -1, 0, 0, 1, 0, &bufs[2]}}};

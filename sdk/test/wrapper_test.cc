@@ -92,6 +92,19 @@ TEST(Wrapper, OffersTheLocateSlotOnlyForAStoreThatHasIt) {
   EXPECT_NE(LogStoreInterface<LocatingStore>::LocateSlot(), nullptr);
 }
 
+struct SpaceAwareStore : PlainStore {
+  using PlainStore::PlainStore;
+  void SetPolicy(Group&, const chr_log_policy&) {}
+  chr_status DiskBytes(Group&, uint64_t&) { return CHR_OK; }
+};
+
+TEST(Wrapper, OffersPolicyAndDiskBytesOnlyForAStoreThatHasThem) {
+  EXPECT_EQ(LogStoreInterface<PlainStore>::SetPolicySlot(), nullptr);
+  EXPECT_EQ(LogStoreInterface<PlainStore>::DiskBytesSlot(), nullptr);
+  EXPECT_NE(LogStoreInterface<SpaceAwareStore>::SetPolicySlot(), nullptr);
+  EXPECT_NE(LogStoreInterface<SpaceAwareStore>::DiskBytesSlot(), nullptr);
+}
+
 TEST(Wrapper, DrivesAnInstanceThroughItsLife) {
   testing::FakeHost fake({.option_table = kOptions});
   void* self = nullptr;

@@ -158,6 +158,9 @@ std::string BrokerFeatures(const Instance& store) {
       {store.durable(), "records that survive a restart (CHR_LOG_CAP_DURABLE)"},
       {rewrites, "log compaction (rewrite)"},
       {rewrites, "the repair of damaged entries from other replicas (rewrite)"},
+      {(store.caps().flags & CHR_LOG_CAP_GAPS) != 0, "compacted logs as small as their live keys (CHR_LOG_CAP_GAPS)"},
+      {store.table().set_policy != nullptr, "a time limit for erasing deleted records (set_policy)"},
+      {store.table().disk_bytes != nullptr, "partition sizes as they are on disk (disk_bytes)"},
       {store.table().locate != nullptr, "sending to consumers with sendfile (locate)"},
       {(store.caps().flags & CHR_LOG_CAP_HINTS) != 0, "hints on what to cache (CHR_LOG_CAP_HINTS)"},
       {store.table().set_cluster_version != nullptr, "new formats that wait for an upgrade (set_cluster_version)"}};

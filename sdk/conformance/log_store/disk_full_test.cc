@@ -43,12 +43,6 @@ bool EnterMountNamespace() {
   return ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
 }
 
-bool MountSmallDisk(const std::string& dir) {
-  const std::string size = "size=" + std::to_string(Options().full_disk_mib) + "M";
-  return EnterMountNamespace() &&
-         ::mount("chronik-small", dir.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, size.c_str()) == 0;
-}
-
 void Check(bool condition, const std::string& rule) {
   if (!condition) Breach(rule);
 }
@@ -69,6 +63,12 @@ void CheckIntact(Instance& store, const Group& group, const ModelLog& log, const
 }
 
 }  // namespace
+
+bool MountSmallDisk(const std::string& dir) {
+  const std::string size = "size=" + std::to_string(Options().full_disk_mib) + "M";
+  return EnterMountNamespace() &&
+         ::mount("chronik-small", dir.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, size.c_str()) == 0;
+}
 
 int RunFullDisk() {
   const std::string& dir = Options().data_dir;

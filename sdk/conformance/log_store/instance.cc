@@ -55,7 +55,7 @@ Instance::Instance(const std::string& data_dir, MayFail) { CreateAndStart(data_d
 static void BeSlow() { std::this_thread::sleep_for(std::chrono::milliseconds(20)); }
 
 // That of a new cluster, so that the suite checks the store's newest formats (LS-33).
-constexpr uint32_t kClusterVersion = 2;
+constexpr uint32_t kClusterVersion = 4;
 
 void Instance::CreateAndStart(const std::string& data_dir) {
   table_ = sdk::CopyIn(TheTable());
@@ -243,6 +243,7 @@ ReadAnswer Instance::Read(const Group& group, chr_log_read what) {
   }
   for (const chr_log_entry& entry : std::span(slice.entries, slice.count)) {
     answer.entries.push_back(CopyEntry(entry));
+    if ((caps_.flags & CHR_LOG_CAP_GAPS) != 0) answer.entries.back().span = CHR_LOG_SPAN(entry);
   }
   if (slice.owner != nullptr) {
     slice.owner->release(slice.owner);
@@ -275,13 +276,21 @@ chr_status Instance::Checkpoint(const Group& group, std::string* blob) {
   return status;
 }
 
+uint64_t Instance::Rewritable(const Group& group) {
+  uint64_t end = 0;
+  if ((caps_.flags & CHR_LOG_CAP_REWRITE) == 0) return end;
+  const chr_status status = Calling([&] { return table_.rewritable(self_, group.raw, &end); });
+  if (status < 0) Breach("rewritable failed with " + std::to_string(status));
+  return end;
+}
+
 chr_status Instance::Rewrite(const Group& group, const std::vector<Entry>& entries) {
   std::vector<chr_buf> bufs;
   std::vector<chr_log_entry> raw;
   bufs.reserve(entries.size());
   for (const Entry& e : entries) {
     bufs.push_back({e.payload.data(), e.payload.size(), nullptr});
-    raw.push_back({e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, 1, 0, &bufs.back()});
+    raw.push_back({e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, 1, e.span, &bufs.back()});
   }
   DoneWaiter done;
   return done.Resolve(Calling([&] { return table_.rewrite(self_, group.raw, raw.data(), raw.size(), done.Raw()); }));

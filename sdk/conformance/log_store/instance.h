@@ -104,6 +104,7 @@ class Instance {
   chr_status ReadSlice(const Group& group, chr_log_read what, chr_log_slice* slice);
   ReadAnswer ReadRange(const Group& group, uint64_t first, uint64_t end);  // loops until `end` or a failure
   chr_status Checkpoint(const Group& group, std::string* blob);
+  uint64_t Rewritable(const Group& group);                                    // 0 without CHR_LOG_CAP_REWRITE
   chr_status Rewrite(const Group& group, const std::vector<Entry>& entries);  // waits
   Contents ReadContents(const Group& group);
 

@@ -21,6 +21,8 @@ int main(int argc, char** argv) {
   }
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // also when a tracer between us and the suite is killed
   try {
+    if (child == "gaps") return RunGapWriter();
+    if (child.starts_with("free-by-")) return RunFillAndFree();
     return child == "append" ? RunAppender() : child == "sync-failure" ? RunSyncFailure() : RunFullDisk();
   } catch (const std::exception& e) {
     std::fprintf(stderr, "child %s: %s\n", child.c_str(), e.what());

@@ -140,6 +140,13 @@ Op AppendOp(const ModelLog& log, uint64_t count, size_t bytes) {
   return AppendOp(log, log.last_index() + 1, count, bytes, std::max<uint64_t>(log.last_term(), 1));
 }
 
+Op TruncateOp(uint64_t index) {
+  Op op;
+  op.opcode = CHR_LOG_TRUNCATE_PREFIX;
+  op.index = index;
+  return op;
+}
+
 namespace {
 
 Op RandomAppend(std::mt19937_64& random, const ModelLog& log) {

@@ -21,6 +21,8 @@ struct Entry {
   uint32_t offset_count = 0;
   uint32_t kind = 0;
   std::string payload;
+  uint32_t span = 0;
+  uint64_t first_index() const { return span > 0 ? index + 1 - span : index; }
   bool operator==(const Entry&) const = default;
 };
 
@@ -55,6 +57,7 @@ bool Answers(const ReadAnswer& got, const ReadAnswer& want);
 class ModelLog {
  public:
   void Apply(const Op& op);
+  void Rewrite(const Entry& entry) { entries_.at(entry.index - first_index_) = entry; }
   ReadAnswer Read(const chr_log_read& what) const;
   std::vector<chr_log_term> Terms() const;
 
@@ -90,6 +93,8 @@ Op RandomOp(std::mt19937_64& random, const ModelLog& log);
 Op AppendOp(const ModelLog& log, uint64_t from, uint64_t count, size_t bytes, uint64_t term);
 // The same at the end, in the term of the last entry, or 1.
 Op AppendOp(const ModelLog& log, uint64_t count, size_t bytes);
+
+Op TruncateOp(uint64_t index);
 
 // Uniform in [low, high].
 uint64_t Draw(std::mt19937_64& random, uint64_t low, uint64_t high);

@@ -32,6 +32,7 @@ void ParseOptions(int argc, char** argv) {
       argc, argv, &options,
       {{"--full-disk-mib", "N",
         [&](const std::string& value) { options.full_disk_mib = NumberOf("--full-disk-mib", value); }},
+       {"--erase-ms", "N", [&](const std::string& value) { options.erase_ms = NumberOf("--erase-ms", value); }},
        {"--resume", nullptr, [&](const std::string& value) { options.resume = Numbers("--resume", value); }}});
 }
 

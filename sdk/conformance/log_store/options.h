@@ -11,6 +11,7 @@ namespace chronik_conformance {
 
 struct SuiteOptions : KitOptions {
   uint64_t full_disk_mib = 48;   // size of the small file system
+  uint64_t erase_ms = 0;         // the store's minimum for LS-41; 0: not known
   std::vector<uint64_t> resume;  // of a child (see process.h): history position per group
 };
 

@@ -29,6 +29,11 @@ std::vector<std::string> ChildFlags(const std::string& part, const std::string& 
 int RunAppender();     // appends histories until it is killed
 int RunSyncFailure();  // the same until an operation fails; then checks that the instance stays poisoned
 int RunFullDisk();     // mounts a small file system and fills it
+int RunFillAndFree();  // the same; then deletes most of the data and appends again
+int RunGapWriter();    // writes a history with gaps, seeded by --resume, until it is killed
+
+// In the child: mounts --full-disk-mib of tmpfs, which vanishes with the process. False if that is not permitted.
+bool MountSmallDisk(const std::string& dir);
 
 // How many groups an appender writes, three on each of two lanes (or all on one).
 inline constexpr uint32_t kAppenderGroups = 6;

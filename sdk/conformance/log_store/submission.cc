@@ -32,7 +32,7 @@ class SubmitArrays {
         bufs_[at].push_back(lend(std::string_view(entry.payload).substr(piece * step, size)));
       }
       entries_[at].push_back({entry.index, entry.term, entry.base_offset, entry.max_timestamp, entry.offset_count,
-                              entry.kind, static_cast<uint32_t>(pieces), 0, nullptr});
+                              entry.kind, static_cast<uint32_t>(pieces), entry.span, nullptr});
     }
     for (size_t i = 0, buf = 0; i < entries_[at].size(); buf += entries_[at][i].buf_count, ++i) {
       entries_[at][i].bufs = &bufs_[at][buf];
