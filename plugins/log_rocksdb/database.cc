@@ -4,6 +4,7 @@
 #include <rocksdb/cache.h>
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
+#include <rocksdb/version.h>
 #include <sys/statvfs.h>
 
 #include <algorithm>
@@ -14,6 +15,14 @@ namespace {
 
 constexpr uint64_t kMiB = 1 << 20;
 constexpr const char* kStopMark = "/STOPPED_AT";
+// One flush and two compactions, so that the headers are compacted while payloads are copied.
+constexpr int kBackgroundJobs = 3;
+
+#if ROCKSDB_MAJOR >= 10
+using OpenedDb = std::unique_ptr<rocksdb::DB>;
+#else
+using OpenedDb = rocksdb::DB*;
+#endif
 
 // ENOSPC of a sync means that pages are lost (LS-21). RocksDB names the failed call only in its text.
 bool IsFull(const rocksdb::Status& status) {
@@ -28,7 +37,9 @@ bool MentionsBlob(const std::string& text) {
 rocksdb::DBOptions DatabaseOptions(uint64_t memtable_bytes) {
   rocksdb::DBOptions options;
   options.create_if_missing = options.create_missing_column_families = true;
-  options.atomic_flush = true;
+  // The WAL keeps the families consistent. Before RocksDB 8.7, a failed atomic flush can block all later ones.
+  options.atomic_flush = false;
+  options.max_background_jobs = kBackgroundJobs;
   // The default takes any damage for the end of the WAL, and drops acknowledged writes in silence.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
   options.max_bgerror_resume_count = 0;
@@ -45,7 +56,7 @@ rocksdb::DBOptions DatabaseOptions(uint64_t memtable_bytes) {
 }
 
 // Payloads are in blob files, so compactions do not copy them, and damage to one affects no other.
-std::vector<rocksdb::ColumnFamilyDescriptor> Families(uint64_t memtable_bytes) {
+std::vector<rocksdb::ColumnFamilyDescriptor> Families(uint64_t memtable_bytes, std::shared_ptr<BlobMover> mover) {
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(memtable_bytes, 0);
   table.cache_index_and_filter_blocks = true;
@@ -57,7 +68,19 @@ std::vector<rocksdb::ColumnFamilyDescriptor> Families(uint64_t memtable_bytes) {
   rocksdb::ColumnFamilyOptions payloads = index;
   payloads.write_buffer_size = memtable_bytes;
   payloads.enable_blob_files = true;
+  payloads.blob_file_size = memtable_bytes;  // a full disk has room to copy this much
+  // New table files, which hold only keys, may have to wait for the end of a copy before they are merged.
+  payloads.level0_slowdown_writes_trigger = 1000;
+  payloads.level0_stop_writes_trigger = 2000;
+  payloads.compaction_filter_factory = std::move(mover);
   return {{rocksdb::kDefaultColumnFamilyName, index}, {"payloads", payloads}};
+}
+
+rocksdb::CompactRangeOptions AllLevels(rocksdb::BottommostLevelCompaction bottommost) {
+  rocksdb::CompactRangeOptions options;
+  options.exclusive_manual_compaction = false;
+  options.bottommost_level_compaction = bottommost;
+  return options;
 }
 
 }  // namespace
@@ -73,7 +96,7 @@ class Database::ErrorListener final : public rocksdb::EventListener {
   explicit ErrorListener(Database& database) : database_(database) {}
 
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* error) override {
-    // The compaction has changed nothing. Only Reclaim copies payloads, and succeeds once the entry is repaired.
+    // The compaction has changed nothing. Only EmptyBlobFiles reads payloads, and succeeds once the entry is repaired.
     if (reason == rocksdb::BackgroundErrorReason::kCompaction && error->IsCorruption()) {
       if (!MentionsBlob(error->ToString()) && !database_.table_damaged_.exchange(true))
         database_.host_.LogError("a table file is damaged, so this node has to be rebuilt: " + error->ToString());
@@ -87,33 +110,59 @@ class Database::ErrorListener final : public rocksdb::EventListener {
   Database& database_;
 };
 
+// All databases of a process share RocksDB's thread pools. The pools get as many threads as all of them can occupy, so
+// that a disk that hangs delays no other.
+class Database::ThreadShare {
+ public:
+  ThreadShare() {
+    const int databases = ++Count();
+    rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(databases, rocksdb::Env::HIGH);
+    // A manual compaction starts even if both automatic ones run.
+    rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(databases * kBackgroundJobs, rocksdb::Env::LOW);
+  }
+  ~ThreadShare() { --Count(); }
+  ThreadShare(const ThreadShare&) = delete;
+  ThreadShare& operator=(const ThreadShare&) = delete;
+
+ private:
+  static std::atomic<int>& Count() {
+    static std::atomic<int> count{0};
+    return count;
+  }
+};
+
 // Memtables and the cache take four times `memtable_bytes_`, half of the budget. The rest is for batches and reads.
 Database::Database(const sdk::Host& host)
     : host_(host),
       directory_(host.DataDir()),
-      memtable_bytes_(std::clamp(host.BudgetBytes() / 8, kMiB, static_cast<uint64_t>(host.GetInt("memtable_size")))) {
+      memtable_bytes_(std::clamp(host.BudgetBytes() / 8, kMiB, static_cast<uint64_t>(host.GetInt("memtable_size")))),
+      threads_(std::make_unique<ThreadShare>()) {
   rocksdb::DBOptions options = DatabaseOptions(memtable_bytes_);
-  const auto families = Families(memtable_bytes_);
+  const auto families = Families(memtable_bytes_, mover_);
   CheckNothingIsLost(options, families);
   options.listeners.push_back(std::make_shared<ErrorListener>(*this));
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  rocksdb::DB* opened = nullptr;
+  OpenedDb opened = nullptr;
   const rocksdb::Status status = rocksdb::DB::Open(options, directory_, families, &handles, &opened);
   if (status.ToString().find("While lock file") != std::string::npos)
     throw sdk::Error(CHR_E_BUSY, "another process uses " + directory_);
   Check(status);
-  db_.reset(opened);
+  db_ = std::unique_ptr<rocksdb::DB>(std::exchange(opened, nullptr));
   index_.reset(handles.at(0));
   payloads_.reset(handles.at(1));
 }
 
 Database::~Database() {
   if (poisoned_ || table_damaged_) return;
-  rocksdb::FlushOptions at_once;
-  at_once.allow_write_stall = true;
-  rocksdb::Status status = db_->Flush(at_once, {index(), payloads()});
+  rocksdb::Status status = Flush();
   if (status.ok()) status = WriteStopMark();
   if (!status.ok()) host_.Warn("the database is closed without a flush or its mark: " + status.ToString());
+}
+
+rocksdb::Status Database::Flush() {
+  rocksdb::FlushOptions at_once;
+  at_once.allow_write_stall = true;
+  return db_->Flush(at_once, {index(), payloads()});
 }
 
 // RocksDB takes a damaged length in its manifest for a torn end, and would delete the files named behind it.
@@ -123,9 +172,9 @@ void Database::CheckNothingIsLost(const rocksdb::DBOptions& options,
   std::string mark;
   Check(rocksdb::ReadFileToString(options.env, directory_ + kStopMark, &mark));
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  rocksdb::DB* opened = nullptr;
+  OpenedDb opened = nullptr;
   Check(rocksdb::DB::OpenForReadOnly(options, directory_, families, &handles, &opened));
-  const std::unique_ptr<rocksdb::DB> db(opened);
+  const std::unique_ptr<rocksdb::DB> db(std::exchange(opened, nullptr));
   for (rocksdb::ColumnFamilyHandle* handle : handles) Check(db->DestroyColumnFamilyHandle(handle));
   if (db->GetLatestSequenceNumber() < Decode<uint64_t>(mark))
     throw sdk::Error(CHR_E_CORRUPT, directory_ + " lacks writes that it had at the last stop");
@@ -174,37 +223,54 @@ uint64_t Database::UsedBytes() const {
          Property(Properties::kCurSizeAllMemTables);
 }
 
-// A record is in the WAL and in a blob file for a moment, so it counts twice.
-uint64_t Database::RoomForRecords() const {
+uint64_t Database::SpareBytes() const {
   using Properties = rocksdb::DB::Properties;
-  const uint64_t reserve =
-      Property(Properties::kCurSizeAllMemTables) + Property(Properties::kLiveSstFilesSize) + memtable_bytes_ + 2 * kMiB;
-  return (std::max(FreeBytes(), reserve) - reserve) / 2;
+  const uint64_t needed = Property(Properties::kCurSizeAllMemTables) + Property(Properties::kLiveSstFilesSize) + kMiB;
+  return std::max(FreeBytes(), needed) - needed;
 }
 
-// The first pass drops the blob files that hold only garbage. The second copies the live payloads out of the oldest
-// files, as far as there is room for them.
-void Database::Reclaim() {
-  rocksdb::CompactRangeOptions options;
-  options.exclusive_manual_compaction = false;
-  options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
-  Check(db_->CompactRange(options, payloads(), nullptr, nullptr));
-  Check(db_->CompactRange(options, index(), nullptr, nullptr));
-  const uint64_t all = Property(rocksdb::DB::Properties::kLiveBlobFileSize);
-  const uint64_t garbage = Property(rocksdb::DB::Properties::kLiveBlobFileGarbageSize);
-  if (garbage <= all / (RoomForRecords() < all / 4 ? 16 : 3)) return;
+// A record is in the WAL and in a blob file for a moment, so it counts twice.
+uint64_t Database::RoomForRecords() const {
+  const uint64_t reserve = std::max(memtable_bytes_, copying_bytes_.load()) + kMiB;
+  return (std::max(SpareBytes(), reserve) - reserve) / 2;
+}
+
+// A copy stays reserved until it ends, so its written part counts twice. New table files pile up during a copy, so it
+// is only as long as makes the rewriting of all keys cheap.
+uint64_t Database::RoomForCopies() const {
+  const uint64_t spare = SpareBytes();
+  const uint64_t most = 64 * memtable_bytes_ + 16 * Property(rocksdb::DB::Properties::kLiveSstFilesSize);
+  return std::clamp(spare / 4, std::min(spare, memtable_bytes_), most);
+}
+
+std::vector<rocksdb::BlobMetaData> Database::BlobFiles() const {
   rocksdb::ColumnFamilyMetaData family;
   db_->GetColumnFamilyMetaData(payloads(), &family);
-  const uint64_t room = FreeBytes() / 4 * 3;
-  uint64_t copied = 0;
-  double files = 0.5;  // RocksDB rounds down
-  for (const rocksdb::BlobMetaData& file : family.blob_files) {
-    copied += file.total_blob_bytes - file.garbage_blob_bytes;
-    if (copied <= room) ++files;
-  }
-  options.blob_garbage_collection_policy = rocksdb::BlobGarbageCollectionPolicy::kForce;
-  options.blob_garbage_collection_age_cutoff = files / std::max(files, static_cast<double>(family.blob_files.size()));
+  return std::move(family.blob_files);
+}
+
+bool Database::HasReaderBefore(uint64_t sequence) const {
+  uint64_t oldest = 0;
+  return db_->GetIntProperty(rocksdb::DB::Properties::kOldestSnapshotSequence, &oldest) && oldest > 0 &&
+         oldest < sequence;
+}
+
+void Database::DropDeleted() {
+  Check(Flush());
+  const auto options = AllLevels(rocksdb::BottommostLevelCompaction::kForceOptimized);
   Check(db_->CompactRange(options, payloads(), nullptr, nullptr));
+  Check(db_->CompactRange(options, index(), nullptr, nullptr));
+}
+
+void Database::EmptyBlobFiles(std::set<uint64_t> files, uint64_t live_bytes) {
+  mover_->Choose({db_.get(), payloads(), std::move(files)});
+  copying_bytes_ = live_bytes;
+  // kForceOptimized would skip the table files that automatic compactions write meanwhile.
+  const rocksdb::Status status =
+      db_->CompactRange(AllLevels(rocksdb::BottommostLevelCompaction::kForce), payloads(), nullptr, nullptr);
+  copying_bytes_ = 0;
+  mover_->Choose({});
+  Check(status);
 }
 
 }  // namespace chronik_log_rocksdb

@@ -5,6 +5,7 @@
 #include <rocksdb/slice.h>
 
 #include <bit>
+#include <cstddef>
 #include <cstring>
 #include <string>
 #include <vector>
@@ -33,11 +34,13 @@ struct Header {
   uint32_t offset_count;
   uint32_t kind;
   uint64_t size;
+  uint64_t span;  // stored only for a gap
 
+  uint64_t FirstIndex(uint64_t index) const { return span > 0 ? index + 1 - span : index; }
   int64_t next_offset() const { return base_offset + offset_count; }
 };
 
-static_assert(std::endian::native == std::endian::little && sizeof(LogState) == 80 && sizeof(Header) == 40,
+static_assert(std::endian::native == std::endian::little && sizeof(LogState) == 80 && sizeof(Header) == 48,
               "values are stored as they are in memory");
 
 // All that is kept in memory of a log.
@@ -55,11 +58,15 @@ inline std::string Key(Kind kind, uint64_t group, uint64_t index = 0) {
   return key;
 }
 
-inline uint64_t GroupOfKey(rocksdb::Slice key) {
-  uint64_t group = 0;
-  for (const char byte : key.ToStringView().substr(1, sizeof group)) group = group << 8 | static_cast<uint8_t>(byte);
-  return group;
+inline uint64_t NumberInKey(rocksdb::Slice key, size_t at) {
+  uint64_t number = 0;
+  for (const char byte : key.ToStringView().substr(at, sizeof number))
+    number = number << 8 | static_cast<uint8_t>(byte);
+  return number;
 }
+
+inline uint64_t GroupOfKey(rocksdb::Slice key) { return NumberInKey(key, 1); }
+inline uint64_t IndexOfKey(rocksdb::Slice key) { return NumberInKey(key, 1 + sizeof(uint64_t)); }
 
 inline rocksdb::Slice AsSlice(const void* data, size_t size) { return {static_cast<const char*>(data), size}; }
 
@@ -70,6 +77,17 @@ Value Decode(rocksdb::Slice bytes) {
   Value value{};
   std::memcpy(static_cast<void*>(&value), bytes.data(), sizeof value);
   return value;
+}
+
+inline rocksdb::Slice EncodeHeader(const Header& header) {
+  return AsSlice(&header, header.span > 0 ? sizeof header : offsetof(Header, span));
+}
+
+inline Header DecodeHeader(rocksdb::Slice bytes) {
+  if (bytes.size() != offsetof(Header, span)) return Decode<Header>(bytes);
+  Header header{};
+  std::memcpy(&header, bytes.data(), offsetof(Header, span));
+  return header;
 }
 
 }  // namespace chronik_log_rocksdb

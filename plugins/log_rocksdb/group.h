@@ -19,6 +19,7 @@ struct Group {
   Log completed;
   size_t in_flight = 0;  // without rewrites
   bool failed = false;   // operations are cancelled until none is in flight (LS-18)
+  uint64_t erase_ms = 0;
 };
 
 struct Operation {
@@ -27,6 +28,7 @@ struct Operation {
   uint32_t lane = 0;
   uint64_t bytes = 0;
   sdk::Done done = {};  // of a rewrite or a destruction
+  bool deletes_entries = false;
   chr_log_cqe result = {};
   std::string failure = {};
 };

@@ -3,12 +3,29 @@
 
 #include <algorithm>
 
-#include "log_reader.h"
-
 namespace chronik_log_rocksdb {
+namespace {
+
+constexpr uint64_t kRangeMin = 128;  // each range tombstone in a memtable slows all reads down
+
+// Whether `entry` agrees in term and offsets with `old`, which is stored at `index` and overlaps it.
+bool MayReplace(const chr_log_entry& entry, uint64_t index, const Header& old) {
+  const uint64_t first = CHR_LOG_FIRST_INDEX(entry);
+  const uint64_t old_first = old.FirstIndex(index);
+  const int64_t next_offset = entry.base_offset + entry.offset_count;
+  const auto in_old = [&old](int64_t offset) { return offset >= old.base_offset && offset <= old.next_offset(); };
+  if (old_first == first && old.base_offset != entry.base_offset) return false;
+  if (old_first < first && !in_old(entry.base_offset)) return false;
+  if (index == entry.index && old.next_offset() != next_offset) return false;
+  if (index > entry.index && !in_old(next_offset)) return false;
+  return old.term == entry.term && (old.kind == entry.kind || old.span > 0 || CHR_LOG_SPAN(entry) > 0);
+}
+
+}  // namespace
 
 bool LogEditor::Reads(const Log& log, const chr_log_op& op) {
-  if (op.opcode == CHR_LOG_APPEND) return op.entry_count > 0 && op.entries[0].index < log.state.ends.end_index;
+  if (op.opcode == CHR_LOG_APPEND)
+    return op.entry_count > 0 && CHR_LOG_FIRST_INDEX(op.entries[0]) < log.state.ends.end_index;
   return op.opcode != CHR_LOG_CHECKPOINT;
 }
 
@@ -30,14 +47,16 @@ uint64_t LogEditor::Apply(const chr_log_op& op) {
 
 void LogEditor::Append(std::span<const chr_log_entry> entries) {
   if (entries.empty()) return;
-  const uint64_t from = entries.front().index;
+  const uint64_t from = CHR_LOG_FIRST_INDEX(entries.front());
+  if (from < state_.ends.end_index && LogReader(database_, group_).StartOf(from) != from)
+    throw sdk::Error(CHR_E_INVALID, "an append begins inside a gap, at " + std::to_string(from));
   DeleteEntries(from, state_.ends.end_index);
   bool terms_changed = std::erase_if(terms_, [from](const chr_log_term& row) { return row.first_index >= from; }) > 0;
   for (const chr_log_entry& entry : entries) {
     PutEntry(entry);
     state_.ends = {state_.ends.first_index, entry.index + 1, entry.term, entry.base_offset + entry.offset_count};
     if (!terms_.empty() && terms_.back().term == entry.term) continue;
-    terms_.push_back({entry.term, entry.index, entry.base_offset});
+    terms_.push_back({entry.term, CHR_LOG_FIRST_INDEX(entry), entry.base_offset});
     terms_changed = true;
   }
   if (terms_changed) PutTerms();
@@ -45,7 +64,10 @@ void LogEditor::Append(std::span<const chr_log_entry> entries) {
 
 void LogEditor::TruncatePrefix(uint64_t index) {
   if (index <= state_.ends.first_index) return;
-  const Header last = LogReader(database_, group_).At(index - 1);
+  const LogReader reader(database_, group_);
+  if (index < state_.ends.end_index) index = reader.StartOf(index);
+  if (index == state_.ends.first_index) return;
+  const Header last = reader.At(index - 1);
   DeleteEntries(state_.ends.first_index, index);
   state_.ends.first_index = index;
   state_.prev_term = last.term;
@@ -63,22 +85,68 @@ void LogEditor::Reset(const chr_log_op& op) {
   PutTerms();
 }
 
-// It reads no payload, so it also replaces a damaged one.
+// Reads no payload that it replaces, so it also repairs a damaged one.
 void LogEditor::Rewrite(std::span<const chr_log_entry> entries) {
   const LogReader reader(database_, group_);
   uint64_t previous = 0;
-  for (const chr_log_entry& entry : entries) {
-    if (std::exchange(previous, entry.index) >= entry.index || entry.index >= state_.ends.end_index)
+  for (chr_log_entry entry : entries) {
+    const uint64_t first = CHR_LOG_FIRST_INDEX(entry);
+    if (std::exchange(previous, entry.index) >= first || first > entry.index || entry.index >= state_.ends.end_index)
       throw sdk::Error(CHR_E_INVALID, "entry " + std::to_string(entry.index) + " is out of order or not in the log");
     if (entry.index < state_.ends.first_index) continue;
-    const Header old = reader.At(entry.index);
-    if (old.term != entry.term || old.base_offset != entry.base_offset || old.offset_count != entry.offset_count ||
-        old.kind != entry.kind)
+    if (first < state_.ends.first_index) {
+      CHR_LOG_SPAN(entry) = static_cast<uint32_t>(entry.index + 1 - state_.ends.first_index);
+      entry.offset_count = static_cast<uint32_t>(entry.base_offset + entry.offset_count - state_.first_offset);
+      entry.base_offset = state_.first_offset;
+    }
+    Replace(reader, entry);
+  }
+}
+
+void LogEditor::Replace(const LogReader& reader, const chr_log_entry& entry) {
+  const uint64_t first = CHR_LOG_FIRST_INDEX(entry);
+  std::vector<uint64_t> covered;
+  reader.Scan(first, entry.index + 1, [&](uint64_t index, const Header& stored) {
+    const Header old = shortened_.contains(index) ? shortened_.at(index) : stored;
+    if (!MayReplace(entry, index, old))
       throw sdk::Error(CHR_E_INVALID, "entry " + std::to_string(entry.index) + " has another header");
+    if (old.FirstIndex(index) < first) KeepGapBefore(reader, index, old, entry);
+    if (index > entry.index) {
+      KeepGapAfter(index, old, entry);
+      return false;
+    }
     state_.bytes -= old.size;
     garbage_ += old.size;
-    PutEntry(entry);
+    if (index < entry.index && covered.size() < kRangeMin) covered.push_back(index);
+    return true;
+  });
+  if (covered.size() == kRangeMin) {
+    DeleteKeys(first, entry.index);
+  } else {
+    for (const uint64_t index : covered) DeleteKey(index);
   }
+  PutEntry(entry);
+}
+
+// The part of the gap before `entry` has another last index, so it needs a key and a payload of its own.
+void LogEditor::KeepGapBefore(const LogReader& reader, uint64_t index, Header gap, const chr_log_entry& entry) {
+  rocksdb::PinnableSlice payload;
+  reader.Payload(index, gap, payload);
+  gap.span = CHR_LOG_FIRST_INDEX(entry) - gap.FirstIndex(index);
+  gap.offset_count = static_cast<uint32_t>(entry.base_offset - gap.base_offset);
+  const std::string key = Key(Kind::kEntry, group_, CHR_LOG_FIRST_INDEX(entry) - 1);
+  Check(batch_.Put(database_.index(), key, EncodeHeader(gap)));
+  Check(batch_.Put(database_.payloads(), key, payload));
+  state_.bytes += gap.size;
+}
+
+void LogEditor::KeepGapAfter(uint64_t index, Header gap, const chr_log_entry& entry) {
+  const int64_t base_offset = entry.base_offset + entry.offset_count;
+  gap.span = index - entry.index;
+  gap.offset_count = static_cast<uint32_t>(gap.next_offset() - base_offset);
+  gap.base_offset = base_offset;
+  Check(batch_.Put(database_.index(), Key(Kind::kEntry, group_, index), EncodeHeader(gap)));
+  shortened_[index] = gap;
 }
 
 void LogEditor::Destroy() {
@@ -89,13 +157,13 @@ void LogEditor::Destroy() {
 }
 
 void LogEditor::PutEntry(const chr_log_entry& entry) {
-  const Header header{entry.term,         entry.base_offset, entry.max_timestamp,
-                      entry.offset_count, entry.kind,        sdk::PayloadBytes(entry)};
+  const Header header{entry.term, entry.base_offset,        entry.max_timestamp, entry.offset_count,
+                      entry.kind, sdk::PayloadBytes(entry), CHR_LOG_SPAN(entry)};
   const std::string name = Key(Kind::kEntry, group_, entry.index);
   const rocksdb::Slice key(name);
   std::vector<rocksdb::Slice> parts;
   for (const chr_buf& buf : std::span(entry.bufs, entry.buf_count)) parts.push_back(AsSlice(buf.data, buf.size));
-  Check(batch_.Put(database_.index(), key, AsSlice(&header, sizeof header)));
+  Check(batch_.Put(database_.index(), key, EncodeHeader(header)));
   Check(batch_.Put(database_.payloads(), rocksdb::SliceParts(&key, 1),
                    rocksdb::SliceParts(parts.data(), static_cast<int>(parts.size()))));
   state_.bytes += header.size;
@@ -107,7 +175,6 @@ void LogEditor::PutTerms() {
 }
 
 void LogEditor::DeleteEntries(uint64_t begin, uint64_t end) {
-  constexpr uint64_t kRangeMin = 128;  // each range tombstone in a memtable slows all reads down
   if (begin >= end) return;
   uint64_t bytes = 0;
   if (begin == state_.ends.first_index && end == state_.ends.end_index) {
@@ -120,13 +187,21 @@ void LogEditor::DeleteEntries(uint64_t begin, uint64_t end) {
   }
   state_.bytes -= bytes;
   garbage_ += bytes;
-  for (rocksdb::ColumnFamilyHandle* family : {database_.index(), database_.payloads()}) {
-    if (end - begin >= kRangeMin) {
-      Check(batch_.DeleteRange(family, Key(Kind::kEntry, group_, begin), Key(Kind::kEntry, group_, end)));
-      continue;
-    }
-    for (uint64_t index = begin; index < end; ++index) Check(batch_.Delete(family, Key(Kind::kEntry, group_, index)));
+  DeleteKeys(begin, end);
+}
+
+void LogEditor::DeleteKey(uint64_t index) {
+  for (rocksdb::ColumnFamilyHandle* family : {database_.index(), database_.payloads()})
+    Check(batch_.Delete(family, Key(Kind::kEntry, group_, index)));
+}
+
+void LogEditor::DeleteKeys(uint64_t begin, uint64_t end) {
+  if (end - begin < kRangeMin) {
+    for (uint64_t index = begin; index < end; ++index) DeleteKey(index);
+    return;
   }
+  for (rocksdb::ColumnFamilyHandle* family : {database_.index(), database_.payloads()})
+    Check(batch_.DeleteRange(family, Key(Kind::kEntry, group_, begin), Key(Kind::kEntry, group_, end)));
 }
 
 }  // namespace chronik_log_rocksdb

@@ -2,9 +2,10 @@
 // Turns an operation on a log into writes of a batch, and into the log's next state.
 #pragma once
 
+#include <map>
 #include <span>
 
-#include "database.h"
+#include "log_reader.h"
 
 namespace chronik_log_rocksdb {
 
@@ -27,10 +28,15 @@ class LogEditor {
   void TruncatePrefix(uint64_t index);
   void Reset(const chr_log_op& op);
   void Rewrite(std::span<const chr_log_entry> entries);
+  void Replace(const LogReader& reader, const chr_log_entry& entry);
+  void KeepGapBefore(const LogReader& reader, uint64_t index, Header gap, const chr_log_entry& entry);
+  void KeepGapAfter(uint64_t index, Header gap, const chr_log_entry& entry);
   void Destroy();
   void PutEntry(const chr_log_entry& entry);
   void PutTerms();
   void DeleteEntries(uint64_t begin, uint64_t end);
+  void DeleteKey(uint64_t index);
+  void DeleteKeys(uint64_t begin, uint64_t end);
 
   const Database& database_;
   const uint64_t group_;
@@ -38,6 +44,7 @@ class LogEditor {
   std::vector<chr_log_term>& terms_;
   rocksdb::WriteBatch& batch_;
   uint64_t garbage_ = 0;
+  std::map<uint64_t, Header> shortened_;  // gaps whose new header is only in the batch, by index
 };
 
 }  // namespace chronik_log_rocksdb

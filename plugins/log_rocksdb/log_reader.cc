@@ -57,18 +57,41 @@ Log LogReader::Load() const {
 
 Header LogReader::At(uint64_t index) const {
   rocksdb::PinnableSlice value;
-  if (!Get(database_.index(), Kind::kEntry, index, value)) throw Missing(index);
-  return Decode<Header>(value);
+  if (Get(database_.index(), Kind::kEntry, index, value)) return DecodeHeader(value);
+  Header gap{};
+  Scan(index, index + 1, [&gap](uint64_t, const Header& header) {
+    gap = header;
+    return false;
+  });
+  return gap;
+}
+
+uint64_t LogReader::StartOf(uint64_t index) const {
+  uint64_t start = index;
+  Scan(index, index + 1, [&start](uint64_t last, const Header& header) {
+    start = header.FirstIndex(last);
+    return false;
+  });
+  return start;
+}
+
+void LogReader::Payload(uint64_t index, const Header& header, rocksdb::PinnableSlice& payload) const {
+  if (header.size == 0) return;
+  if (!Get(database_.payloads(), Kind::kEntry, index, payload) || payload.size() != header.size) throw Missing(index);
 }
 
 void LogReader::Scan(uint64_t begin, uint64_t end, const std::function<bool(uint64_t, const Header&)>& each) const {
   const std::unique_ptr<rocksdb::Iterator> at(database_.db().NewIterator(options_, database_.index()));
-  for (uint64_t index = begin; index < end; ++index) {
-    const std::string key = Key(Kind::kEntry, group_, index);
-    index == begin ? at->Seek(key) : at->Next();
+  const std::string limit = Key(Kind::kEntry, group_, UINT64_MAX);
+  for (uint64_t next = begin; next < end;) {
+    next == begin ? at->Seek(Key(Kind::kEntry, group_, begin)) : at->Next();
     Check(at->status());
-    if (!at->Valid() || at->key() != key) throw Missing(index);
-    if (!each(index, Decode<Header>(at->value()))) return;
+    if (!at->Valid() || at->key().compare(limit) >= 0) throw Missing(next);
+    const uint64_t index = IndexOfKey(at->key());
+    const Header header = DecodeHeader(at->value());
+    if (header.FirstIndex(index) > next) throw Missing(next);
+    if (!each(index, header)) return;
+    next = index + 1;
   }
 }
 
@@ -98,7 +121,7 @@ uint64_t LogReader::Find(const LogState& state, const chr_log_read& what, uint64
     const bool first_match = what.by == CHR_LOG_BY_TIMESTAMP;
     const bool matches = first_match ? header.max_timestamp >= what.key : found == end || header.max_timestamp > newest;
     if (header.offset_count == 0 || !matches) return true;
-    found = index;
+    found = header.FirstIndex(index);
     newest = header.max_timestamp;
     return !first_match;
   });
@@ -112,9 +135,10 @@ chr_log_slice LogReader::Read(const sdk::Host& host, const chr_log_read& what) c
   Scan(Find(state, what, end), end, [&](uint64_t index, const Header& h) {
     if (slice.count() > 0 && slice.bytes() + h.size > what.max_bytes) return false;
     rocksdb::PinnableSlice payload;
-    if (!Get(database_.payloads(), Kind::kEntry, index, payload) || payload.size() != h.size) throw Missing(index);
-    slice.Add({index, h.term, h.base_offset, h.max_timestamp, h.offset_count, h.kind, 0, 0, nullptr},
-              CopyOf(host, payload));
+    Payload(index, h, payload);
+    const auto span = static_cast<uint32_t>(h.span);
+    slice.AddWithSpan({index, h.term, h.base_offset, h.max_timestamp, h.offset_count, h.kind, 0, span, nullptr},
+                      CopyOf(host, payload));
     return slice.count() != what.max_entries && slice.count() < kSliceEntriesMax;
   });
   return slice.Finish();

@@ -20,18 +20,30 @@ class Reclaimer {
   Reclaimer& operator=(const Reclaimer&) = delete;
 
   void AddGarbage(uint64_t bytes) { garbage_bytes_ += bytes; }
+  // Makes all payloads that are deleted by now leave the files within this time; 0 asks for nothing. Does not block.
+  void EraseWithin(uint64_t erase_ms);
+  // The size of the database as of the last second or pass. Does not block.
+  uint64_t used_bytes() const { return used_bytes_; }
 
  private:
+  static constexpr uint64_t kNever = UINT64_MAX;
+
   void Run();
+  void Reclaim(bool erase);
+  void Empty(std::vector<rocksdb::BlobMetaData> files);
+  bool TakeDueErasure();
   bool IsDue() const;
   // False if it is to stop.
-  bool Sleep(std::chrono::seconds time);
+  bool Sleep(std::chrono::milliseconds time);
 
   const sdk::Host& host_;
   Database& database_;
+  const uint64_t erase_ms_min_;
+  std::atomic<uint64_t> used_bytes_{0};
   std::atomic<uint64_t> garbage_bytes_{1};  // since the last pass; the previous run may have left some
   std::mutex mutex_;
   std::condition_variable wake_;
+  uint64_t erase_at_ms_ = kNever;  // on the monotonic clock
   bool stopping_ = false;
   std::thread thread_;
 };

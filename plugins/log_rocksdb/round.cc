@@ -58,7 +58,9 @@ void Round::Stage(Operation& operation) {
   if (NeedsRoomForRecords(operation.op, log.state.hard_state) &&
       batch_.GetDataSize() + std::max(operation.bytes, kRoomMin) > room_)
     throw sdk::Error(CHR_E_NO_SPACE, "the disk is full");
-  garbage_bytes_ += LogEditor(database_, group->id, log, batch_).Apply(*operation.op);
+  const uint64_t garbage = LogEditor(database_, group->id, log, batch_).Apply(*operation.op);
+  garbage_bytes_ += garbage;
+  operation.deletes_entries = garbage > 0 && operation.op->opcode != CHR_LOG_CHECKPOINT;
   const uint64_t last_index = log.state.ends.end_index - 1;
   logs_[group] = std::move(log);
   operation.result.last_index = last_index;

@@ -32,13 +32,18 @@ void Store::Start(sdk::LogSink sink) {
   auto opened = open.get_future();
   sdk::StartThread(std::move(open)).join();
   const std::shared_ptr<Database> database = opened.get();
-  const std::vector<uint64_t> ids = StoredGroups(*database);
+  std::map<uint64_t, LogState> states;
+  for (const uint64_t id : StoredGroups(*database)) states[id] = LogReader(*database, id).State();
   committer_.Start(1);
   readers_.Start(static_cast<size_t>(host_.GetInt("read_threads")));
   const std::scoped_lock lock(mutex_);
   database_ = database;
   reclaimer_ = std::make_unique<Reclaimer>(host_, *database_);
-  for (const uint64_t id : ids) groups_[id].id = id;
+  for (const auto& [id, state] : states) {
+    groups_[id].id = id;
+    groups_[id].completed.state = state;
+    live_bytes_ += state.bytes;
+  }
 }
 
 void Store::Stop(uint64_t /*timeout_ns*/) {
@@ -62,7 +67,7 @@ std::unique_lock<std::mutex> Store::LockRunning() {
 
 chr_log_caps Store::Caps() const {
   return {0,
-          CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS,
+          CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS | CHR_LOG_CAP_GAPS,
           kPayloadBytesMax,
           max_inflight_,
           kPayloadBytesMax,
@@ -87,7 +92,8 @@ Group& Store::OpenGroup(uint64_t id, uint32_t lane, bool create) {
   }
   const Log log = LogReader(*database_, id).Load();
   const std::scoped_lock lock(mutex_);
-  return groups_[id] = {id, lane, log.state.ends, log};
+  Group& group = groups_[id];
+  return group = {.id = id, .lane = lane, .submitted = log.state.ends, .completed = log, .erase_ms = group.erase_ms};
 }
 
 void Store::CloseGroup(Group& group) {
@@ -115,7 +121,7 @@ chr_status Store::Submit(uint32_t lane, std::span<const chr_log_op> ops, size_t&
       return CHR_E_BUSY;
     }
     Operation operation{sdk::QueuedOp(op), group, lane, bytes};
-    if (group != nullptr && (group->lane != lane || !group->submitted.Admit(op))) return CHR_E_INVALID;
+    if (group != nullptr && (group->lane != lane || !group->submitted.AdmitWithGaps(op))) return CHR_E_INVALID;
     Enqueue(std::move(operation));
     ++accepted;
   }
@@ -133,6 +139,22 @@ chr_status Store::Rewrite(Group& group, std::span<const chr_log_entry> entries, 
   if (!Fits(op)) return CHR_E_INVALID;
   Enqueue({.op = sdk::QueuedOp(op), .group = &group, .done = std::move(done)});
   return CHR_PENDING;
+}
+
+void Store::SetPolicy(Group& group, const chr_log_policy& policy) {
+  const auto lock = LockRunning();
+  // Payloads that were deleted under another policy, or before the start, may still be in the files.
+  if (std::exchange(group.erase_ms, policy.erase_ms) != policy.erase_ms && group.completed.state.ends.end_index > 1)
+    reclaimer_->EraseWithin(policy.erase_ms);
+}
+
+// Groups share all files, so each is charged in proportion to its payloads.
+chr_status Store::DiskBytes(Group& group, uint64_t& bytes) {
+  const auto lock = LockRunning();
+  const uint64_t own = group.completed.state.bytes;
+  const double share = static_cast<double>(own + 1) / static_cast<double>(live_bytes_ + groups_.size());
+  bytes = std::max(own, static_cast<uint64_t>(share * static_cast<double>(reclaimer_->used_bytes())));
+  return CHR_OK;
 }
 
 // With the mutex held.
@@ -172,11 +194,16 @@ void Store::Publish(Round& round, uint64_t took_ns) {
   if (!round.logs().empty()) ++stats_.syncs;
   stats_.sync_ns_total += took_ns;
   stats_.sync_ns_max = std::max(stats_.sync_ns_max, took_ns);
-  for (auto& [group, log] : round.logs()) group->completed = std::move(log);
+  for (auto& [group, log] : round.logs()) {
+    live_bytes_ += log.state.bytes - group->completed.state.bytes;
+    group->completed = std::move(log);
+  }
   for (const Operation& operation : round.operations()) {
     lanes_.at(operation.lane).bytes -= operation.bytes;
-    if (operation.group == nullptr || operation.op->opcode == kRewrite) continue;
+    if (operation.group == nullptr) continue;
     Group& group = *operation.group;
+    if (operation.deletes_entries) reclaimer_->EraseWithin(group.erase_ms);
+    if (operation.op->opcode == kRewrite) continue;
     const bool ok = operation.result.status >= 0;
     group.failed = group.failed || !ok;
     if (--group.in_flight == 0 && std::exchange(group.failed, false)) group.submitted = group.completed.state.ends;

@@ -36,6 +36,8 @@ class Store {
   chr_log_stats Stats();
   uint64_t Rewritable(Group& group);
   chr_status Rewrite(Group& group, std::span<const chr_log_entry> entries, sdk::Done& done);
+  void SetPolicy(Group& group, const chr_log_policy& policy);
+  chr_status DiskBytes(Group& group, uint64_t& bytes);
 
  private:
   static constexpr uint32_t kLanes = 256;
@@ -63,6 +65,7 @@ class Store {
   std::array<Lane, kLanes> lanes_;
   std::deque<Operation> queue_;
   chr_log_stats stats_{};
+  uint64_t live_bytes_ = 0;  // payloads of all groups
 
   sdk::WorkerPool committer_;
   sdk::WorkerPool readers_;
