@@ -328,7 +328,7 @@ TEST_F(BulkTest, ARewriteWaitsForAnAppendWhoseFrameIsNotWrittenYet) {
   disk_->AwaitHeld();
   model_[1].entries[1].payload = "compacted";
   std::thread rewriter([&] { EXPECT_EQ(rig_->Rewrite(1, {model_[1].entries[1]}), CHR_OK); });
-  while (!rig_->group(1).rewrite_waits.load()) std::this_thread::yield();
+  while (!rig_->group(1).rewriting.waits.load()) std::this_thread::yield();
   disk_->Release();
   rewriter.join();
   ASSERT_EQ(rig_->Wait(tag), CHR_OK);

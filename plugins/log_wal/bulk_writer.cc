@@ -37,6 +37,7 @@ void BulkWriter::Offer(Run& run, Lane::Operation& operation) {
   const Record& record = operation.record;
   if (record.creates || (record.type != RecordType::kAppend && record.type != RecordType::kCheckpoint))
     run.ended = true;
+  run.ended |= std::ranges::any_of(record.entries, [](const Entry& entry) { return entry.meta.span > 0; });
   if (run.ended || record.entries.empty()) return;
   if (!run.operations.empty())
     run.ended = record.entries.front().meta.index != run.operations.back()->record.entries.back().meta.index + 1;
@@ -68,7 +69,7 @@ void BulkWriter::Write() {
 
 // Never waits: the flusher may be deleting gigabytes of this group, and other groups share the lane.
 bool BulkWriter::Lock(Run& run) {
-  if (run.group->rewrite_waits.load()) return false;
+  if (run.group->rewriting.waits.load()) return false;
   run.append_lock = std::unique_lock(run.group->append_mutex, std::try_to_lock);
   if (run.append_lock) run.flush_lock = std::unique_lock(run.group->flush_mutex, std::try_to_lock);
   return run.flush_lock && !store_.fatal();
@@ -96,7 +97,7 @@ int BulkWriter::WriteRun(Run& run) {
     const std::scoped_lock lock(group.mutex);
     // A start loads all segment files that it finds up to a reference, so none may be left of a dropped suffix.
     if (!group.tail.empty() || !group.dead_files.empty()) return EAGAIN;
-    segment = group.SegmentToGrow(group.state.last_index + 1, store_.options().segment_bytes);
+    segment = store_.SegmentToGrow(group, group.state.last_index + 1);
     changed_at = {{store_.run(), group.state.lane}, group.changed_at};
   }
   if (const int error = store_.mark().Cover(changed_at)) return error;

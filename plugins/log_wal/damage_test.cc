@@ -301,7 +301,7 @@ TEST(ImpossibleLogTest, ASegmentWithoutTermsIsAGap) {
   Segment segment;
   segment.first_index = 1;
   segment.rows = 3;
-  group.AddLoadedSegment(segment, {});
+  group.segments.push_back(std::make_shared<Segment>(segment));
   EXPECT_EQ(group.Gap(UINT64_MAX), "entry 3 is not the one that the journal tells of");
 }
 

@@ -33,7 +33,8 @@ class FaultyFile final : public File {
     if (const int error = disk_->Begin(epoch_, &torn)) return error;
     if (torn) bytes.resize(bytes.empty() ? 0 : disk_->random_() % bytes.size());
     uint64_t size_max = UINT64_MAX;
-    if (!disk_->full_for_.empty() && path_.find(disk_->full_for_) != std::string::npos) size_max = disk_->full_at_;
+    if (!disk_->file_limit_.path_part.empty() && path_.find(disk_->file_limit_.path_part) != std::string::npos)
+      size_max = disk_->file_limit_.bytes;
     const int error = disk_->Write(*inode_, position, std::move(bytes), size_max);
     inode_->written = true;
     if (torn) disk_->Die();
@@ -152,7 +153,9 @@ class FaultyMount final : public FileSystem {
     const std::scoped_lock lock(disk_->mutex_);
     if (disk_->dead_ || epoch_ != disk_->epoch_) return EIO;
     if (disk_->names_.contains(path)) return 0;
-    if (!disk_->full_for_.empty() && disk_->full_at_ == 0 && path.find(disk_->full_for_) != path.npos) return ENOSPC;
+    if (!disk_->file_limit_.path_part.empty() && disk_->file_limit_.bytes == 0 &&
+        path.find(disk_->file_limit_.path_part) != path.npos)
+      return ENOSPC;
     auto inode = std::make_shared<FaultyDisk::Inode>();
     inode->directory = true;
     return Name({"", path, inode});
@@ -162,7 +165,9 @@ class FaultyMount final : public FileSystem {
     const auto found = disk_->names_.find(from);
     return found == disk_->names_.end() ? ENOENT : Name({from, to, found->second});
   }
+  bool AvoidCopyOnWrite(const std::string&) override { return disk_->quirks.copies_on_write; }
   int Remove(const std::string& path) override {
+    if (disk_->quirks.refuses_segment_removal && path.ends_with(".rix")) return EPERM;
     std::unique_lock lock(disk_->mutex_);
     disk_->PassGate(lock, FaultyDisk::Held::kRemove, path);
     return disk_->names_.contains(path) ? Name({path, "", nullptr}) : 0;
@@ -189,7 +194,8 @@ class FaultyMount final : public FileSystem {
   int FreeBytes(const std::string&, uint64_t* out) override {
     const uint64_t used = disk_->BytesUsed();
     const std::scoped_lock lock(disk_->mutex_);
-    *out = disk_->limit_ > used ? disk_->limit_ - used : 0;
+    const uint64_t limit = disk_->limit_ != 0 ? disk_->limit_ : uint64_t{1} << 40;
+    *out = limit > used ? limit - used : 0;
     return 0;
   }
   int Lock(const std::string&) override { return 0; }
@@ -245,6 +251,7 @@ int FaultyDisk::Write(Inode& inode, uint64_t position, std::string bytes, uint64
   if (limit_ != 0) {
     uint64_t used = 0;
     for (const auto& [name, other] : names_) used += other->cache.size();
+    if (quirks.copies_on_write && used + bytes.size() > limit_) return ENOSPC;
     end_max = std::min(end_max, inode.cache.size() + (limit_ > used ? limit_ - used : 0));
   }
   const bool full = end > inode.cache.size() && end > end_max;
@@ -488,8 +495,8 @@ void FaultyDisk::LimitBytes(uint64_t bytes) {
 
 void FaultyDisk::LimitFiles(const std::string& path_part, uint64_t bytes) {
   const std::scoped_lock lock(mutex_);
-  full_for_ = path_part;
-  full_at_ = bytes;
+  file_limit_.path_part = path_part;
+  file_limit_.bytes = bytes;
 }
 
 void FaultyDisk::FlipBit(const std::string& path, uint64_t position) {

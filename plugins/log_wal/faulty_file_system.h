@@ -71,6 +71,10 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t BytesUsed() const;
   uint64_t BytesAllocated() const;  // so far, by files that grew without being written
   uint64_t BytesWritten() const;    // so far, counting every block of 4 KiB that a write touched
+  struct Quirks {
+    std::atomic<bool> refuses_segment_removal{false};
+    std::atomic<bool> copies_on_write{false};  // an overwrite needs free space too
+  } quirks;
   std::atomic<uint64_t> uncached_segment_opens{0};
 
  private:
@@ -134,8 +138,10 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t limit_ = 0;
   uint64_t allocated_ = 0;
   uint64_t written_ = 0;
-  std::string full_for_;
-  uint64_t full_at_ = 0;
+  struct FileLimit {
+    std::string path_part;
+    uint64_t bytes = 0;
+  } file_limit_;
   uint64_t epoch_ = 1;
   bool dead_ = false;
 };

@@ -60,6 +60,9 @@ class FileSystem {
   virtual int SyncDirectory(const std::string& path) = 0;
   // Keeps it open, so that a sync of it needs no descriptor. Before any other thread uses this object.
   virtual int HoldDirectory(const std::string& /*path*/) { return 0; }
+  // Asks that new files of a held directory be overwritten in place. True if an overwrite may need free space all the
+  // same, as on ZFS or behind a snapshot.
+  virtual bool AvoidCopyOnWrite(const std::string& /*directory*/) { return false; }
   virtual int MakeDirectory(const std::string& path) = 0;  // present already: 0
   virtual int Rename(const std::string& from, const std::string& to) = 0;
   virtual int Remove(const std::string& path) = 0;                                 // a file; absent: 0

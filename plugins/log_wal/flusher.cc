@@ -23,6 +23,23 @@ constexpr size_t kGroupsBetweenTails = 64;  // that are synced for a journal fil
 // What makes room on a full disk goes without the mark, which needs some.
 int UnlessFull(int error) { return IsFull(error) ? 0 : error; }
 
+// Whether a start would pass over this obsolete segment. One of a dropped suffix would be taken for a part of the log.
+bool IsHarmless(Group& group, const std::string& path) {
+  uint64_t incarnation = 0;
+  uint64_t first = 0;
+  uint32_t generation = 0;
+  if (!ParseSegmentName(path.substr(path.rfind('/') + 1) + ".rix", &incarnation, &first, &generation)) return false;
+  const std::scoped_lock lock(group.mutex);
+  const uint64_t live = group.segments.empty() ? group.state.first_index : group.segments.front()->first_index;
+  return incarnation != group.state.incarnation || first < live ||
+         std::ranges::any_of(
+             group.segments,
+             [&](const SegmentPtr& s) {
+               return s->first_index == first ? s->generation > generation
+                                              : s->first_index < first && first <= s->absorbed;
+             });
+}
+
 }  // namespace
 
 int Store::AwaitFlusher(uint32_t lane) {
@@ -106,7 +123,12 @@ void Store::RunFlusher() {
     const bool idle = fatal() || !FlushDue();
     if (idle && read_cache_.empty()) {
       sleeps_ = true;
-      flush_wake_.wait(lock);
+      const uint64_t due = fatal() ? UINT64_MAX : eraser_.next_ns();
+      if (due == UINT64_MAX) {
+        flush_wake_.wait(lock);
+      } else {
+        flush_wake_.wait_for(lock, std::chrono::nanoseconds(due - std::min(due, host_.NowNs())));
+      }
       sleeps_ = false;
       continue;
     }
@@ -151,7 +173,8 @@ bool Store::ReleaseRetiredReserves() {
 }
 
 bool Store::FlushDue() const {
-  return !doomed_.empty() || !dropped_.empty() || !retired_.empty() || tail_bytes_.load() > TailBytesMax();
+  return !doomed_.empty() || !dropped_.empty() || !retired_.empty() || tail_bytes_.load() > TailBytesMax() ||
+         eraser_.next_ns() <= host_.NowNs();
 }
 
 bool Store::IsStopping() {
@@ -202,6 +225,7 @@ int Store::FlushOnce() {
     if (fatal()) return 0;
   }
   if (const int error = RemoveDropped()) return error;
+  if (!fatal()) eraser_.EraseNext();
   if (fatal()) return 0;
   if (file) {
     if (const int error = FlushFile(file)) return error;
@@ -217,7 +241,12 @@ int Store::FlushOnce() {
 
 int Store::RemoveDoomed(const std::vector<std::string>& doomed) {
   for (const std::string& directory : doomed) {
-    if (const int error = fs_->RemoveDirectory(directory)) return error;
+    int error = fs_->RemoveDirectory(directory);
+    if (IsRefusal(error)) {
+      error = eraser_.trash().AddDirectory(directory, error);
+      eraser_.EraseAfter(options_.flush_retry_ns, {EraseSchedule::Kind::kTrash});
+    }
+    if (error != 0) return error;
   }
   if (const int error = fs_->SyncDirectory(groups_directory())) return error;
   const std::scoped_lock lock(flush_mutex_);
@@ -252,6 +281,7 @@ int Store::RemoveDropped() {
 
 // The largest tails go first, until half of what is allowed is left.
 int Store::FlushTails() {
+  if (tail_bytes_.load() <= TailBytesMax() / 2) return 0;
   std::vector<std::pair<int64_t, GroupPtr>> by_size;
   {
     const std::scoped_lock groups_lock(groups_mutex_);
@@ -297,14 +327,14 @@ int Store::FlushFile(const JournalFile& file) {
   }
   // What replaces it, the states that a later file begins with, is not to be taken for torn.
   if (const int error = UnlessFull(mark_.CoverAll())) return FlushFailed(error, mark_.path());
-  if (const int error = pool_.GiveBack(file)) return FlushFailed(error, file.path);
+  if (const int error = pool_.GiveBack(file)) return FlushFailed(IsRefusal(error) ? EBUSY : error, file.path);
   return 0;
 }
 
 // The errno if it makes sense to try again, else 0 and the store is done for.
 int Store::FlushFailed(int error, const std::string& what) {
   const std::string why = "writing " + what + ": " + std::strerror(error);
-  if (IsShortage(error)) {
+  if (IsShortage(error) || error == EBUSY) {
     if (!shortage_.exchange(true)) host_.Log(CHR_LOG_WARN, why + "; it is tried again");
     return error;
   }
@@ -365,7 +395,7 @@ bool Store::TakeTail(Group& group, TailPiece* out) const {
   if (out->entries.empty() || group.end == Group::End::kDestroyed) return false;
   out->changes = group.changes;
   out->changed_at = {{run_, group.state.lane}, group.changed_at};
-  out->segment = group.SegmentToGrow(out->entries.front().meta.index, options_.segment_bytes);
+  out->segment = SegmentToGrow(group, out->entries.front().meta.first_index());
   out->fresh = out->segment->rows == 0;
   return true;
 }
@@ -494,7 +524,7 @@ int Store::WriteCheckpoint(const GroupPtr& group) {
   if (const int error = fs_->Rename(path + ".new", path)) return error;
   if (const int error = SyncDirectories(*group)) return error;
   const std::scoped_lock lock(group->mutex);
-  group->has_checkpoint_file = true;
+  group->checkpoint_file_bytes = head.out().size() + blob.size();
   if (group->checkpoint && group->checkpoint->data() == blob.data()) group->checkpoint.reset();
   return 0;
 }
@@ -517,7 +547,15 @@ int Store::RemoveDeadFiles(const GroupPtr& group) {
   if (dead.empty()) return 0;
   int error = UnlessFull(mark_.Cover(changed_at));
   for (const std::string& path : dead) {
-    if (error == 0) error = RemoveSegment(path);
+    if (error != 0) break;
+    error = RemoveSegment(path);
+    if (!IsRefusal(error)) continue;
+    if (IsHarmless(*group, path)) {
+      eraser_.trash().AddSegment(path, std::exchange(error, 0));
+      eraser_.EraseAfter(options_.flush_retry_ns, {EraseSchedule::Kind::kTrash});
+    } else {
+      error = EBUSY;
+    }
   }
   if (error == 0) error = fs_->SyncDirectory(group->directory);
   if (error == 0) return 0;

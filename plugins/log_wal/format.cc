@@ -10,6 +10,7 @@
 namespace chronik_log_wal {
 namespace {
 
+constexpr uint32_t kGapBit = 1u << 31;        // in `size`
 constexpr uint32_t kFileMagic = 0x4a524843;   // "CHRJ"
 constexpr uint32_t kFrameMagic = 0x46524843;  // "CHRF"
 constexpr uint32_t kHasHardState = 1;
@@ -147,14 +148,28 @@ std::optional<FrameHeader> DecodeFrameHeader(const uint8_t* in, uint64_t file_id
   return h;
 }
 
+void EntryMeta::BeginAt(uint64_t first, int64_t offset) {
+  if (first <= first_index() || first > index) return;
+  span = static_cast<uint32_t>(index - first + 1);
+  offset_count = static_cast<uint32_t>(next_offset() - offset);
+  base_offset = offset;
+}
+
+void EntryMeta::EndAt(uint64_t last, int64_t next) {
+  if (last < first_index() || last >= index) return;
+  span = static_cast<uint32_t>(last - first_index() + 1);
+  offset_count = static_cast<uint32_t>(next - base_offset);
+  index = last;
+}
+
 void PutEntryMeta(ByteWriter& out, const EntryMeta& m) {
   out.Put(m.index);
   out.Put(m.term);
   out.Put(m.base_offset);
-  out.Put(m.max_timestamp);
+  out.Put(m.span > 0 ? int64_t{m.span} : m.max_timestamp);
   out.Put(m.offset_count);
   out.Put(m.kind);
-  out.Put(m.size);
+  out.Put(m.span > 0 ? m.size | kGapBit : m.size);
   out.Put(m.crc);
 }
 
@@ -168,6 +183,10 @@ EntryMeta GetEntryMeta(ByteReader& in) {
   m.kind = in.Get<uint32_t>();
   m.size = in.Get<uint32_t>();
   m.crc = in.Get<uint32_t>();
+  if ((m.size & kGapBit) == 0) return m;
+  m.size &= ~kGapBit;
+  m.span = static_cast<uint32_t>(m.max_timestamp);
+  m.max_timestamp = -1;
   return m;
 }
 

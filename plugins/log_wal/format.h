@@ -14,11 +14,13 @@
 
 namespace chronik_log_wal {
 
-inline constexpr uint32_t kFormatVersion = 3;  // the newest that this build reads
+inline constexpr uint32_t kFormatVersion = 4;  // the newest that this build reads
 // The format of release 0.1.0. Checkpoints and the mark always have it; journal files until the cluster version rises.
 inline constexpr uint32_t kBaseFormatVersion = 2;
 inline constexpr uint32_t kReferenceFormatVersion = 3;   // adds RecordType::kReference
 inline constexpr uint32_t kReferenceClusterVersion = 2;  // allows that format
+inline constexpr uint32_t kGapFormatVersion = 4;         // adds gaps, merged segments and timestamp bounds in rows
+inline constexpr uint32_t kGapClusterVersion = 4;
 inline constexpr uint64_t kFrameAlign = 4096;
 inline constexpr uint64_t kFileHeaderBytes = 4096;
 inline constexpr size_t kFrameHeaderBytes = 64;
@@ -72,11 +74,16 @@ struct EntryMeta {
   uint32_t offset_count = 0;
   uint32_t kind = 0;
   uint32_t size = 0;
-  uint32_t crc = 0;  // CRC-32C of the payload
+  uint32_t crc = 0;   // CRC-32C of the payload
+  uint32_t span = 0;  // CHR_LOG_SPAN
 
+  uint64_t first_index() const { return span > 0 ? index - span + 1 : index; }
+  // These shorten a gap that reaches beyond the given index, and leave any other entry alone.
+  void BeginAt(uint64_t first, int64_t offset);
+  void EndAt(uint64_t last, int64_t next);
   int64_t next_offset() const { return base_offset + offset_count; }
   bool IsPossible() const {
-    return index <= kCountMax && base_offset >= 0 && static_cast<uint64_t>(base_offset) <= kCountMax;
+    return span <= index && index <= kCountMax && base_offset >= 0 && static_cast<uint64_t>(base_offset) <= kCountMax;
   }
   bool operator==(const EntryMeta&) const = default;
 };

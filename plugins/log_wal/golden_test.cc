@@ -13,7 +13,7 @@ namespace chronik_log_wal {
 namespace {
 
 Options GoldenOptions(int version = 2) {
-  Options options = version >= 3 ? BulkOptions() : SmallOptions();
+  Options options = version >= 4 ? GapOptions() : version >= 3 ? BulkOptions() : SmallOptions();
   options.journal_file_bytes = 32 << 10;
   options.segment_bytes = 4 << 10;
   options.file_id_seed = 12345;
@@ -72,6 +72,19 @@ void AppendBulk(StoreRig& rig, LogImage& log) {
   }
 }
 
+// Version 4: gaps in merged segments, in plain rows and in the journal.
+void WriteGaps(StoreRig& rig, LogImage& log) {
+  ASSERT_TRUE(rig.Open(5, 3).ok());
+  std::vector<LogEntry> gaps;
+  for (int i = 0; i < 6; ++i) {
+    const auto entries = Continue(log, 4, 1100, 7);
+    gaps.push_back(GapOver(entries.front(), entries.back()));
+    log.Append({gaps.back()});
+    ASSERT_EQ(rig.Wait(rig.Append(5, i < 5 ? entries : std::vector{gaps.back()})), CHR_OK);
+    ASSERT_EQ(i == 4 ? rig.Rewrite(5, gaps) : CHR_OK, CHR_OK);
+  }
+}
+
 void WriteDirectory(const FaultyDisk& disk, const std::string& directory) {
   for (const std::string& file : disk.Files("/data/")) {
     if (file.find("/free-") != std::string::npos) continue;
@@ -107,6 +120,9 @@ TEST_P(GoldenTest, IsRead) {
     }
     if (GetParam() >= 3) {
       ASSERT_NO_FATAL_FAILURE(AppendBulk(rig, logs[4]));
+    }
+    if (GetParam() >= 4) {
+      ASSERT_NO_FATAL_FAILURE(WriteGaps(rig, logs[5]));
     }
   }
   if (const char* directory = std::getenv("CHRONIK_WRITE_GOLDEN")) return WriteDirectory(*fresh, directory);

@@ -2,6 +2,7 @@
 #include "plugins/log_wal/group.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "plugins/log_wal/mutation.h"
@@ -9,7 +10,7 @@
 namespace chronik_log_wal {
 
 void Group::Clear(const GroupState& to) {
-  sealed_index = 0;
+  rewriting.sealed_index = 0;
   ++changes;
   for (const SegmentPtr& segment : segments) dead_files.insert(segment->path);
   segments.clear();
@@ -27,17 +28,17 @@ void Group::Restore(const GroupState& to) {
   checkpoint.reset();
 }
 
-void Group::Apply(const Record& record, uint64_t position) {
+void Group::Apply(const Record& record, const Cut& cut) {
   if (record.creates) Clear(record.state);
   exists = true;
   if (record.hard_state) state.hard_state = *record.hard_state;
   switch (record.type) {
     case RecordType::kAppend:
       for (const Entry& entry : record.entries) {
-        if (entry.meta.index >= state.first_index) AppendOne(entry, position);
+        if (entry.meta.first_index() >= state.first_index) AppendOne(entry, cut);
       }
       return;
-    case RecordType::kTruncatePrefix: return DropPrefix(record, position);
+    case RecordType::kTruncatePrefix: return DropPrefix(record, cut);
     case RecordType::kReset: {
       GroupState to = state;  // the hard state above all: a vote must outlive the log
       to.incarnation = record.state.incarnation;
@@ -48,7 +49,7 @@ void Group::Apply(const Record& record, uint64_t position) {
     }
     case RecordType::kCheckpoint: checkpoint = record.blob; return;
     case RecordType::kState:  // it moved here, or was sealed
-      sealed_index = state.last_index;
+      rewriting.sealed_index = state.last_index;
       state.lane = record.state.lane;
       state.residence = record.state.residence;
       return;
@@ -74,21 +75,12 @@ void Group::ReplaceTailBy(SegmentPtr grown) {
   segments.push_back(std::move(grown));
 }
 
-SegmentPtr Group::SegmentToGrow(uint64_t next_index, uint64_t segment_bytes) const {
-  if (!segments.empty() && !segments.back()->closed && segments.back()->log_bytes < segment_bytes)
-    return segments.back();
-  auto segment = std::make_shared<Segment>();
-  segment->first_index = next_index;
-  segment->fresh = true;
-  segment->path = SegmentPath(directory, state.incarnation, next_index);
-  return segment;
-}
-
 bool Group::CanApply(const Record& record) const {
   switch (record.type) {
     case RecordType::kAppend:
-      return std::ranges::all_of(record.entries, [&, behind_first = uint64_t{0}](const Entry& entry) mutable {
-        return entry.meta.IsPossible() && entry.meta.index == record.entries.front().meta.index + behind_first++;
+      return std::ranges::all_of(record.entries, [&, before = uint64_t{0}](const Entry& entry) mutable {
+        const bool follows = std::exchange(before, entry.meta.index) + 1 == entry.meta.first_index();
+        return entry.meta.IsPossible() && (follows || &entry == &record.entries.front());
       });
     case RecordType::kTruncatePrefix:
       if (record.index > state.last_index + 1 || record.offset < 0 || static_cast<uint64_t>(record.offset) > kCountMax)
@@ -99,7 +91,7 @@ bool Group::CanApply(const Record& record) const {
       uint64_t next = state.last_index + 1;
       if (record.creates || record.entries.empty() || record.location.segment > next) return false;
       return record.location.position <= kCountMax && std::ranges::all_of(record.entries, [&](const Entry& entry) {
-               return entry.meta.IsPossible() && entry.meta.index == next++;
+               return entry.meta.IsPossible() && entry.meta.span == 0 && entry.meta.index == next++;
              });
     }
     case RecordType::kReset: return record.state.Emptied().IsPossible();
@@ -109,18 +101,18 @@ bool Group::CanApply(const Record& record) const {
 
 bool Group::OnlyGrowsBy(const Record& record) const {
   if (record.type != RecordType::kAppend || record.creates) return false;
-  return record.entries.empty() || record.entries.front().meta.index > state.last_index;
+  return record.entries.empty() || record.entries.front().meta.first_index() > state.last_index;
 }
 
-void Group::AppendOne(const Entry& entry, uint64_t position) {
-  if (entry.meta.index > state.last_index + 1) {
-    damage = "entries " + std::to_string(state.last_index + 1) + " to " + std::to_string(entry.meta.index - 1) +
-             " are missing";
+void Group::AppendOne(const Entry& entry, const Cut& cut) {
+  const uint64_t first = entry.meta.first_index();
+  if (first > state.last_index + 1) {
+    damage = "entries " + std::to_string(state.last_index + 1) + " to " + std::to_string(first - 1) + " are missing";
     return;
   }
-  if (entry.meta.index <= state.last_index) DropSuffix(entry.meta.index, position);
+  if (first <= state.last_index) DropSuffix(first, cut);
   if (terms.empty() || terms.back().term != entry.meta.term) {
-    terms.push_back({entry.meta.term, entry.meta.index, entry.meta.base_offset});
+    terms.push_back({entry.meta.term, first, entry.meta.base_offset});
   }
   state.last_index = entry.meta.index;
   state.last_term = entry.meta.term;
@@ -129,7 +121,7 @@ void Group::AppendOne(const Entry& entry, uint64_t position) {
   tail.push_back(entry);
 }
 
-void Group::DropRowsFrom(uint64_t from, uint64_t position) {
+void Group::DropRowsFrom(uint64_t from, const Cut& cut) {
   while (!segments.empty() && segments.back()->first_index >= from) {
     ++changes;
     dead_files.insert(segments.back()->path);
@@ -139,26 +131,25 @@ void Group::DropRowsFrom(uint64_t from, uint64_t position) {
     ++changes;
     // A new description, as a reader may hold the old one. The files are cut when the next entries are written.
     auto shorter = std::make_shared<Segment>(*segments.back());
-    shorter->log_bytes = position;
-    shorter->only_rows_unsynced = false;
-    shorter->rows = from - shorter->first_index;
+    ShortenTo(*shorter, from, cut);
+    if (cut.next_offset >= 0) shorter->next_offset = cut.next_offset;
     segments.back() = std::move(shorter);
   }
 }
 
-void Group::DropSuffix(uint64_t from, uint64_t position) {
-  sealed_index = std::min(sealed_index, from - 1);
+void Group::DropSuffix(uint64_t from, const Cut& cut) {
+  rewriting.sealed_index = std::min(rewriting.sealed_index, from - 1);
   while (!tail.empty() && tail.back().meta.index >= from) {
     tail_bytes -= tail.back().meta.size;
     tail.pop_back();
   }
-  if (!CHRONIK_MUTANT(suffix_stays_in_segments)) DropRowsFrom(from, position);
+  if (!CHRONIK_MUTANT(suffix_stays_in_segments)) DropRowsFrom(from, cut);
   while (!terms.empty() && terms.back().first_index >= from) terms.pop_back();
   state.last_index = from - 1;
   state.last_term = terms.empty() ? state.prev_term : terms.back().term;
 }
 
-void Group::DropPrefix(const Record& record, uint64_t position) {
+void Group::DropPrefix(const Record& record, const Cut& cut) {
   const uint64_t first = record.index;
   if (first <= state.first_index) return;
   while (!segments.empty() && segments.front()->last_index() < first) {
@@ -166,7 +157,7 @@ void Group::DropPrefix(const Record& record, uint64_t position) {
     dead_files.insert(segments.front()->path);
     segments.erase(segments.begin());
   }
-  gone_bytes = !segments.empty() && segments.front()->first_index < first ? position : 0;
+  gone_bytes = !segments.empty() && segments.front()->first_index < first ? cut.position : 0;
   while (!tail.empty() && tail.front().meta.index < first) {
     ++changes;
     tail_bytes -= tail.front().meta.size;
@@ -195,17 +186,21 @@ std::pair<SegmentPtr, uint64_t> Group::CutBy(const Record& record) const {
   uint64_t index = 0;
   if (record.type == RecordType::kTruncatePrefix && record.index > state.first_index) index = record.index;
   if (record.type == RecordType::kAppend && !record.entries.empty())
-    index = std::max(record.entries.front().meta.index, state.first_index);
+    index = std::max(record.entries.front().meta.first_index(), state.first_index);
   const bool cuts = index > 0 && index <= state.last_index && !record.creates;
   return {cuts ? CutAt(index) : nullptr, index};
 }
 
-std::optional<int64_t> Group::OffsetOf(uint64_t index, SegmentPtr* row_in) const {
+std::optional<int64_t> Group::OffsetOf(uint64_t& index, SegmentPtr* row_in) const {
   if (index == state.first_index) return state.first_offset;
   if (index > state.last_index) return state.next_offset;
-  if (!tail.empty() && index >= tail.front().meta.index) return tail[index - tail.front().meta.index].meta.base_offset;
+  if (!tail.empty() && index >= tail.front().meta.first_index()) {
+    const auto found = std::ranges::partition_point(tail, [index](const Entry& e) { return e.meta.index < index; });
+    index = found->meta.first_index();
+    return found->meta.base_offset;
+  }
   for (const SegmentPtr& segment : segments) {
-    if (segment->first_index == index) return segment->first_offset;
+    if (segment->first_index == index && segment->first_offset >= 0) return segment->first_offset;
   }
   *row_in = CutAt(index);
   return std::nullopt;
@@ -229,15 +224,32 @@ std::vector<chr_log_term> Group::TermsOf(const Segment& segment) const {
   return out;
 }
 
-void Group::AddLoadedSegment(Segment segment, const std::vector<chr_log_term>& its_terms) {
-  if (segment.rows == 0 || segment.last_index() < state.first_index) return;
-  for (size_t i = 0; i < its_terms.size(); ++i) {
-    chr_log_term term = its_terms[i];
-    if (i + 1 < its_terms.size() && its_terms[i + 1].first_index <= state.first_index) continue;  // of a dropped prefix
-    if (term.first_index < state.first_index) term = {term.term, state.first_index, state.first_offset};
-    if (terms.empty() || terms.back().term != term.term) terms.push_back(term);
+std::vector<std::pair<uint64_t, uint64_t>> Group::FinishLoading(std::vector<TermRun> runs) {
+  if (segments.empty()) return {};
+  if (segments.back()->next_offset < 0 && segments.back()->last_index() == state.last_index)
+    runs.push_back({{state.last_term, state.last_index, state.next_offset}, 0});
+  std::vector<std::pair<uint64_t, uint64_t>> unknown;
+  uint64_t known_end = state.first_index;
+  for (auto [begin, last_index] : runs) {
+    if (last_index != 0 && last_index < state.first_index) continue;
+    const uint64_t before = terms.empty() ? std::max<uint64_t>(state.prev_term, 1) : terms.back().term;
+    const uint64_t first_sound = last_index == 0 ? state.last_index + 1 : begin.first_index;
+    if (begin.term != before && known_end < first_sound) unknown.emplace_back(known_end, first_sound - 1);
+    if (terms.empty()) begin = {begin.term, state.first_index, state.first_offset};
+    if (terms.empty() || begin.term != before) terms.push_back(begin);
+    known_end = last_index + 1;
   }
-  segments.push_back(std::make_shared<Segment>(std::move(segment)));
+  int64_t offset = segments.front()->first_index == state.first_index ? state.first_offset : -1;
+  for (const SegmentPtr& segment : segments) {
+    if (segment->first_offset < 0) segment->first_offset = offset;
+    offset = segment->next_offset;
+  }
+  offset = state.next_offset;
+  for (const SegmentPtr& segment : std::views::reverse(segments)) {
+    if (segment->next_offset < 0) segment->next_offset = offset;
+    if (segment->first_offset >= 0) offset = segment->first_offset;
+  }
+  return unknown;
 }
 
 int64_t Group::DropTail() {
@@ -268,6 +280,13 @@ uint64_t Group::bytes() const {
   auto total = static_cast<uint64_t>(tail_bytes);
   for (const SegmentPtr& segment : segments) total += segment->log_bytes;
   return total - std::min(total, gone_bytes);  // it is larger only where files could not be read
+}
+
+// The tail counts as what it will take in a segment.
+uint64_t Group::disk_bytes() const {
+  uint64_t total = static_cast<uint64_t>(tail_bytes) + tail.size() * kRowBytes + checkpoint_file_bytes.value_or(0);
+  for (const SegmentPtr& segment : segments) total += segment->disk_bytes();
+  return total;
 }
 
 void Group::FillBounds(chr_log_bounds* out) const {

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "plugins/log_wal/format.h"
-#include "plugins/log_wal/segment.h"
+#include "plugins/log_wal/segment_loader.h"
 #include "plugins/log_wal/threads.h"
 
 namespace chronik_log_wal {
@@ -33,19 +33,20 @@ class Group {
   const std::string directory;
 
   Mutex mutex;
-  GroupState state;                  // as of the last completed operation
-  int64_t tail_bytes = 0;            // of payloads in the tail
-  std::vector<chr_log_term> terms;   // of [first, last]
-  std::vector<SegmentPtr> segments;  // ascending; the last one grows
-  uint64_t gone_bytes = 0;           // of payloads in the first one that lie in front of the log
-  std::deque<Entry> tail;            // from segments' end + 1 to last
-  std::optional<Buffer> checkpoint;  // newer than the file
-  bool has_checkpoint_file = false;
+  GroupState state;                               // as of the last completed operation
+  int64_t tail_bytes = 0;                         // of payloads in the tail
+  std::vector<chr_log_term> terms;                // of [first, last]
+  std::vector<SegmentPtr> segments;               // ascending; the last one grows
+  uint64_t gone_bytes = 0;                        // of payloads in the first one that lie in front of the log
+  std::deque<Entry> tail;                         // from segments' end + 1 to last
+  std::optional<Buffer> checkpoint;               // newer than the file
+  std::optional<uint64_t> checkpoint_file_bytes;  // 0 if there is one that was not read yet
   uint64_t changed_at = 0;  // the last frame of its lane in this run that did more than add entries behind the last one
   uint64_t changes = 0;     // counts drops of suffixes and resets: a flush that raced one is void
   uint64_t rewrites = 0;    // counts segments that a rewrite replaced
   std::set<std::string> dead_files;  // segments that are no part of the log any more
   std::string damage;                // found while replaying; the group cannot be opened
+  chr_log_policy policy{};
   bool open = false;
   bool exists = false;  // something of it was made durable
   enum class End : uint8_t { kNone, kDestroying, kDestroyed };
@@ -58,12 +59,15 @@ class Group {
   std::optional<Leave> unrecorded_leave;
 
   Mutex flush_mutex;  // taken before `mutex`: whoever holds it may change the group's files
-  // Taken before `flush_mutex`, and never by the flusher. The lane holds it from writing an append by reference until
-  // that is applied, so that a rewrite cannot copy the segment without the new entries.
+  // Taken before `flush_mutex`, and only tried by the flusher. The lane holds it from writing an append by reference
+  // until that is applied, so that a rewrite cannot copy the segment without the new entries.
   Mutex append_mutex;
-  std::atomic<bool> rewrite_waits{false};   // for `append_mutex`; the lane then leaves it alone
+  struct Rewriting {
+    Mutex mutex;                     // taken before all others, by whoever copies segments
+    std::atomic<bool> waits{false};  // for `append_mutex`; the lane then leaves it alone
+    uint64_t sealed_index = 0;  // a replay takes no payload up to here from the journal; guarded by the group's `mutex`
+  } rewriting;
   std::atomic<uint64_t> bytes_to_cache{0};  // see BulkIo::kAuto; set by reads of segments, used up by the lane
-  uint64_t sealed_index = 0;                // a replay takes no payload up to here from the journal; guarded by `mutex`
   bool directory_synced = false;            // for an append by reference, in this run; guarded by `flush_mutex`
   // The flusher's own. So many journal files had been retired when its last complete flush began: it needs none of
   // them.
@@ -84,8 +88,8 @@ class Group {
   uint64_t segmented_end() const { return segments.empty() ? state.first_index : segments.back()->last_index() + 1; }
 
   // With `mutex` held:
-  // A completed or replayed operation. `position`: of the payload before which it cuts a segment in two, if it does.
-  void Apply(const Record& record, uint64_t position);
+  // A completed or replayed operation. `cut`: where it cuts a segment in two, if it does.
+  void Apply(const Record& record, const Cut& cut);
   // The entry before which it will do that, and the segment that has it; null if it cuts none.
   std::pair<SegmentPtr, uint64_t> CutBy(const Record& record) const;
   SegmentPtr CutAt(uint64_t index) const;  // the segment that has both `index` and the entry in front of it
@@ -94,29 +98,31 @@ class Group {
   bool OnlyGrowsBy(const Record& record) const;  // entries behind the last one, or a hard state
   // The whole tail is in `grown`, which is the last segment or a new one.
   void ReplaceTailBy(SegmentPtr grown);
-  // The segment that takes `next_index`, the first entry that is in none. One without rows is new.
-  SegmentPtr SegmentToGrow(uint64_t next_index, uint64_t segment_bytes) const;
   void FillBounds(chr_log_bounds* out) const;
   uint64_t bytes() const;  // of payloads in the log
+  uint64_t disk_bytes() const;
   std::optional<uint64_t> TermAt(uint64_t index) const;
   std::vector<chr_log_term> TermsOf(const Segment& segment) const;
   void ResetSubmitted();
   // Starts over from a kState record; segments found on disk are added next, in order, up to its last_index.
   void Restore(const GroupState& to);
-  void AddLoadedSegment(Segment segment, const std::vector<chr_log_term>& its_terms);
+  // Builds the term table, and takes the offsets that damage hides from the neighbours. Returns the ranges of indexes
+  // in which damage hides a change of term.
+  std::vector<std::pair<uint64_t, uint64_t>> FinishLoading(std::vector<TermRun> runs);
   int64_t DropTail();  // returns its payload bytes
   // Empty, or what of [first, last] is neither in segments nor in the journal, which has all from `journaled` on.
   std::string Gap(uint64_t journaled) const;
   // Base offset of `index` in [first, last + 1], where memory knows it: else `*row_in` is the segment that has it.
-  std::optional<int64_t> OffsetOf(uint64_t index, SegmentPtr* row_in) const;
+  // An index inside a gap of the tail moves to its beginning.
+  std::optional<int64_t> OffsetOf(uint64_t& index, SegmentPtr* row_in) const;
 
  private:
-  void AppendOne(const Entry& entry, uint64_t position);
+  void AppendOne(const Entry& entry, const Cut& cut);
   // Only replayed. Forgets segments, terms and tail: all entries are in segments, which recovery loads.
   void ApplyReference(const Record& record);
-  void DropSuffix(uint64_t from, uint64_t position);
-  void DropPrefix(const Record& record, uint64_t position);
-  void DropRowsFrom(uint64_t from, uint64_t position);
+  void DropSuffix(uint64_t from, const Cut& cut);
+  void DropPrefix(const Record& record, const Cut& cut);
+  void DropRowsFrom(uint64_t from, const Cut& cut);
   void Clear(const GroupState& to);
 };
 using GroupPtr = std::shared_ptr<Group>;

@@ -63,6 +63,7 @@ Failure Store::OpenGroup(uint64_t id, uint32_t lane_id, bool create, chr_log_gro
     const std::scoped_lock lock(group->mutex);
     if (group->end != Group::End::kNone) return {CHR_E_BUSY, "group " + std::to_string(id) + " is being destroyed", 0};
     if (group->open) return {CHR_E_EXISTS, "group " + std::to_string(id) + " is open", 0};
+    if (!group->damage.empty()) return {CHR_E_CORRUPT, group->damage, 0};
     group->open = true;
     moves = group->exists && group->state.lane != lane_id;
     if (!group->exists) group->state.lane = lane_id;
@@ -208,7 +209,7 @@ Failure Store::DestroyGroup(uint64_t id, chr_done done) {
 // The log's size depends on what is left of a segment, which only its rows tell: they are read without the lock, and
 // once more if compaction has put another segment in its place. If that fails, the log seems smaller than it is, as
 // what is too large is deleted.
-std::unique_lock<Mutex> Store::LockToApply(Group& group, const Record& record, uint64_t* position) {
+std::unique_lock<Mutex> Store::LockToApply(Group& group, const Record& record, Cut* cut) {
   std::string path;
   for (;;) {
     std::unique_lock lock(group.mutex);
@@ -216,8 +217,8 @@ std::unique_lock<Mutex> Store::LockToApply(Group& group, const Record& record, u
     if (!segment || segment->path == path) return lock;
     lock.unlock();
     path = segment->path;
-    *position = record.type == RecordType::kTruncatePrefix ? segment->log_bytes : 0;
-    (void)ReadPosition(*fs_, *segment, index, position);
+    *cut = {record.type == RecordType::kTruncatePrefix ? segment->log_bytes : 0};
+    (void)ReadCut(*fs_, *segment, index, cut);
   }
 }
 

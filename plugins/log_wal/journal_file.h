@@ -20,7 +20,8 @@ struct JournalFile {
   std::set<uint64_t> groups;      // whose records it holds
   uint64_t referenced_bytes = 0;  // of payloads that its records refer to
   bool asked_for_next = false;
-  uint64_t retirement = 0;  // it is the n-th that the flusher got in this run
+  uint64_t used_since = UINT64_MAX;  // JournalPool::epoch at the first frame ever written to it, of any use
+  uint64_t retirement = 0;           // it is the n-th that the flusher got in this run
 
   explicit operator bool() const { return file != nullptr; }
   // Fills it with zeros, so that small writes cost the disk no more than their bytes. An errno.

@@ -61,10 +61,14 @@ std::string JournalPool::NewName() {
 // writes. A retired file costs syncs for each of its groups, so many groups earn a larger file, too.
 uint64_t JournalPool::FileBytesFor(uint64_t written_bytes, size_t groups, uint64_t reserve) {
   const uint64_t usual = store_.options().journal_file_bytes;
+  uint64_t free = 0;
+  (void)store_.fs().FreeBytes(store_.options().directory, &free);
   const std::scoped_lock lock(mutex_);
-  if (lanes_ <= kLanesWithFullSizeMax) return usual;
+  // A file can go only once its entries are in segments, so the journal must leave room for those.
+  const uint64_t most = std::min(usual, std::max(kFirstFileBytes, AlignUp(free / 8 / std::max<size_t>(lanes_, 1))));
+  if (lanes_ <= kLanesWithFullSizeMax) return most;
   const uint64_t earned = std::max<uint64_t>({usual / 64, written_bytes / 4, groups * (usual / 256)});
-  return std::min(usual, AlignUp(earned + reserve));
+  return std::min(most, AlignUp(earned + reserve));
 }
 
 int JournalPool::Take(JournalFile* out, uint64_t wanted, bool to_begin) {
@@ -76,6 +80,7 @@ int JournalPool::Take(JournalFile* out, uint64_t wanted, bool to_begin) {
     if (!free_.empty() && out->size <= usual) {
       out->path = std::move(free_.back().path);
       out->file = std::move(free_.back().file);
+      out->used_since = free_.back().used_since;
       free_.pop_back();
       fresh = false;
     } else {
@@ -114,7 +119,7 @@ void JournalPool::Prepare() {
         return;
       }
     }
-    FreeFile made{NewName(), nullptr};
+    FreeFile made{NewName(), nullptr, UINT64_MAX};
     const int error = Fill(&made);
     if (error != 0) (void)store_.fs().Remove(made.path);
     const std::scoped_lock lock(mutex_);
@@ -128,6 +133,7 @@ void JournalPool::Prepare() {
 }
 
 int JournalPool::Fill(FreeFile* out) {
+  if (store_.LacksHeadroom(store_.options().journal_file_bytes)) return ENOSPC;
   JournalFile made;
   if (const int error = store_.fs().OpenUncached(out->path, &made.file)) return error;
   const uint64_t size = store_.options().journal_file_bytes;
@@ -140,11 +146,26 @@ int JournalPool::Fill(FreeFile* out) {
   return 0;
 }
 
+int JournalPool::DiscardUsed() {
+  {
+    const std::scoped_lock lock(mutex_);
+    ++epoch_;
+    std::erase_if(free_, [this](const FreeFile& file) {
+      if (file.used_since < epoch()) discarded_.push_back(file.path);
+      return file.used_since < epoch();
+    });
+  }
+  std::erase_if(discarded_, [this](const std::string& path) { return store_.fs().Remove(path) == 0; });
+  return discarded_.empty() ? 0 : EBUSY;
+}
+
 int JournalPool::GiveBack(const JournalFile& file) {
   std::string name;
   {
     const std::scoped_lock lock(mutex_);
-    if (file.size == store_.options().journal_file_bytes && free_.size() < kFreeFilesPerLane * lanes_) name = NewName();
+    if (file.used_since >= epoch() && file.size == store_.options().journal_file_bytes &&
+        free_.size() < kFreeFilesPerLane * lanes_)
+      name = NewName();
   }
   FileSystem& fs = store_.fs();
   if (const int error = name.empty() ? fs.Remove(file.path) : fs.Rename(file.path, name)) return error;
@@ -152,7 +173,7 @@ int JournalPool::GiveBack(const JournalFile& file) {
   if (name.empty()) return 0;
   const std::scoped_lock lock(mutex_);
   // Recovery had opened its own for reading, through the page cache.
-  free_.push_back({std::move(name), file.header.run == store_.run() ? file.file : nullptr});
+  free_.push_back({std::move(name), file.header.run == store_.run() ? file.file : nullptr, file.used_since});
   return 0;
 }
 

@@ -36,12 +36,16 @@ class JournalPool {
   }
   // What it held is elsewhere. An errno.
   int GiveBack(const JournalFile& file);
+  // Begins a new epoch: files with frames of an earlier one are removed instead of recycled. An errno.
+  int DiscardUsed();
+  uint64_t epoch() const { return epoch_.load(); }
   void Stop() { stopping_.store(true); }  // preparing ends soon
 
  private:
   struct FreeFile {
     std::string path;
     FilePtr file;  // stays open, so that a lane needs no new descriptor; null if an earlier run left it
+    uint64_t used_since = 0;
   };
 
   std::string NewName();
@@ -51,9 +55,11 @@ class JournalPool {
   Store& store_;
   Mutex mutex_;
   std::vector<FreeFile> free_;
+  std::vector<std::string> discarded_;  // the flusher's own
   size_t lanes_ = 0;
   size_t asked_ = 0;  // for files that were not taken yet
   bool preparing_ = false;
+  std::atomic<uint64_t> epoch_{0};
   std::atomic<bool> stopping_{false};
 };
 

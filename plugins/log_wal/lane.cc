@@ -93,6 +93,7 @@ void Lane::Run() {
 }
 
 Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
+  RenewFile(round);
   BulkWriter bulk(store_, round);
   if (!bulk.empty() && PrepareForReferences()) bulk.Write();
   Outcome outcome{CHR_E_FATAL, "an earlier write failed for good"};
@@ -100,6 +101,16 @@ Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
   ApplyRound(round, outcome.status);
   bulk.Finish();
   return outcome;
+}
+
+// The version of the journal also speaks for the segments, so it follows the cluster version at once.
+void Lane::RenewFile(const std::vector<Operation>& round) {
+  const bool erases = file_.used_since < store_.pool().epoch() && std::ranges::any_of(round, &Operation::renews);
+  const bool outdated =
+      !full_ && file_.header.version < kGapFormatVersion && store_.journal_version() >= kGapFormatVersion;
+  if (store_.fatal() || !(erases || outdated)) return;
+  if (Rotate(0, ReserveBytes(), !erases).status < 0 && erases)
+    store_.eraser().EraseAfter(store_.options().erase_delay_ns, {EraseSchedule::Kind::kJournal});
 }
 
 // False: this round goes through the journal. A reference needs a file whose header has its format version, since an
@@ -162,9 +173,10 @@ int Lane::FindOffset(Operation& operation, std::string* path) {
     SegmentPtr segment;
     {
       const std::scoped_lock lock(group.mutex);
+      const bool gone = record.index < group.state.first_index;
+      const std::optional<int64_t> known = gone ? std::optional<int64_t>(0) : group.OffsetOf(record.index, &segment);
       record.prev_term = group.TermAt(record.index - 1).value_or(group.state.prev_term);
-      if (record.index < group.state.first_index) return 0;  // gone already
-      if (const auto known = group.OffsetOf(record.index, &segment)) {
+      if (known) {
         record.offset = *known;
         return 0;
       }
@@ -175,10 +187,15 @@ int Lane::FindOffset(Operation& operation, std::string* path) {
     SegmentReader reader;
     Row row;
     int error = reader.Open(store_.fs(), *segment);
-    if (error == 0) error = reader.ReadRow(record.index, record.index + 1, &row);
+    if (error == 0) error = reader.ReadRow(record.index, &row);
     if (error == ENOENT && !again) continue;  // compaction has put another segment in its place
     if (error == EMFILE || error == ENFILE) {
       record.index = segment->first_index;  // known without a look, and dropping less is no failure
+      continue;
+    }
+    if (error == 0 && row.meta.first_index() < record.index) {
+      record.index = row.meta.first_index();  // a gap stays whole
+      path->clear();
       continue;
     }
     if (error == 0) record.offset = row.meta.base_offset;
@@ -336,6 +353,7 @@ void Lane::PrepareNextFile() {
 
 Lane::Outcome Lane::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
   const uint64_t bytes = frame.padded_bytes();
+  if (reserve == ReserveBytes() && store_.LacksHeadroom(bytes)) return Failed("writing the journal", ENOSPC);
   const bool fits = position_ + bytes + reserve <= file_.size;
   const int error = fits ? MakeRoom(&file_, position_, bytes, reserve) : 0;
   if (!fits || (IsFull(error) && store_.pool().has_free())) {
@@ -350,7 +368,10 @@ Lane::Outcome Lane::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
   header.durable_sequence = durable_sequence_;
   header.order = store_.NextOrder();
   std::vector<iovec> parts = frame.Finish(header);
+  file_.used_since = std::min(file_.used_since, store_.pool().epoch());
   if (const int failed = file_.file->WriteAt(position_, parts)) {
+    // Copy-on-write has found no room. The frame is torn, and the next one takes its place.
+    if (IsFull(failed)) return Failed("writing " + file_.path, failed);
     store_.SetFatal("writing " + file_.path + ": " + std::strerror(failed));
     return {CHR_E_FATAL, "the journal cannot be written"};
   }
@@ -437,6 +458,10 @@ Lane::Outcome Lane::WriteFileStart(JournalFile* next, FrameBuilder& states, uint
         states.Finish({next->header.file_id, frame_sequence_, frame_sequence_ - 1, order, 0, 0, 0});
     error = next->file->WriteAt(kFileHeaderBytes, parts);
   }
+  if (IsFull(error)) {
+    (void)store_.fs().Remove(next->path);
+    return Failed("starting " + next->path, error);
+  }
   if (error == 0) error = next->file->SyncData();
   const std::string name = store_.journal_directory() + "/" + JournalFileName(next->header);
   if (error == 0) error = store_.fs().Rename(next->path, name);
@@ -477,22 +502,25 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
     if (operation.status < 0 || !operation.has_record) continue;
     bool dropped = false;
     {
-      uint64_t position = 0;
-      const auto lock = store_.LockToApply(group, operation.record, &position);
+      Cut cut;
+      const auto lock = store_.LockToApply(group, operation.record, &cut);
       if (!group.OnlyGrowsBy(operation.record)) {
         store_.mark().Note({{store_.run(), id_}, durable_sequence_});
         if (operation.record.type != RecordType::kLeave) group.changed_at = durable_sequence_;
       }
       tail_bytes -= group.tail_bytes;
       const uint64_t changes = group.changes;
-      group.Apply(operation.record, position);
+      group.Apply(operation.record, cut);
       if (operation.segment) group.ReplaceTailBy(operation.segment);
       dropped = group.changes != changes && !group.dead_files.empty();
       tail_bytes += group.tail_bytes;
       operation.last_index = group.state.last_index;
     }
     if (dropped) store_.RemoveSoon(group.id);
-    if (operation.record.type == RecordType::kDestroy) store_.Destroyed(operation.group);
+    const RecordType type = operation.record.type;
+    if (type == RecordType::kTruncatePrefix || type == RecordType::kReset || type == RecordType::kDestroy)
+      store_.eraser().NoteDeletion(group);
+    if (type == RecordType::kDestroy) store_.Destroyed(operation.group);
   }
   store_.AddTailBytes(tail_bytes);
 }

@@ -38,6 +38,7 @@ class Lane {
     // A kState whose state the lane fills in: see Store::Seal. The host does not know of it, so it neither counts as in
     // flight nor cancels anything.
     bool seals = false;
+    bool renews = false;    // the journal file, if it has frames of an earlier JournalPool::epoch
     bool follower = false;  // CHR_LOG_HINT_FOLLOWER
     bool client = false;    // CHR_LOG_HINT_CLIENT
     Record record;
@@ -66,6 +67,7 @@ class Lane {
   std::vector<Operation> TakeRound();
   void AwaitMemory(const std::vector<Operation>& round);
   Outcome Commit(std::vector<Operation>& round);
+  void RenewFile(const std::vector<Operation>& round);
   bool PrepareForReferences();
   Outcome Write(std::vector<Operation>& round);
   chr_status Prepare(Operation& operation, std::string* message);

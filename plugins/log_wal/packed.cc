@@ -17,6 +17,8 @@ constexpr size_t kRawBytes = kEntryHeaderBytes + kBesideBytes;  // of a row, unp
 constexpr size_t kBlockHeaderBytes = 24;
 constexpr size_t kEndBytes = 72;  // behind the tables of blocks and terms
 constexpr size_t kTermBytes = 24;
+constexpr uint32_t kSparse = 1;  // a flag of the end: it has `skipped` and `absorbed`
+constexpr size_t kSparseBytes = 16;
 constexpr int kLevel = 1;  // what is left after Transposed is zeros and noise
 
 // Rows one after the other become columns one after the other, each byte as the difference from the row before:
@@ -61,6 +63,7 @@ Buffer Restored(const std::vector<uint8_t>& columns, size_t count) {
 
 int PackedWriter::Open(FileSystem& fs, const Segment& segment) {
   segment_ = segment;
+  segment_.first_offset = old_.first_offset;
   packed_.PutBytes(kMagic, kMagicBytes);
   blocks_.push_back(kMagicBytes);
   if (const int error = fs.Open(segment.path + ".log", true, &log_)) return error;
@@ -79,7 +82,7 @@ int PackedWriter::Add(const std::vector<Entry>& entries) {
 }
 
 void PackedWriter::AddRow(const Entry& entry) {
-  EntryMeta meta = entry.meta;
+  EntryMeta meta = entry.meta.index == 0 ? EntryMeta{} : entry.meta;
   Row row{meta, segment_.log_bytes, stored_bytes_, {}};
   if (meta.size <= kBesideBytes) {
     // Zero if it is sound, and a copy must not make it look sound if it is not.
@@ -91,17 +94,20 @@ void PackedWriter::AddRow(const Entry& entry) {
   }
   PutEntryMeta(rows_, meta);
   rows_.PutBytes(beside_, kBesideBytes);  // nothing new of an entry whose payload is elsewhere
-  entry.meta.index == 0 ? NoteDamaged() : Extend(segment_, row, &terms_);
+  entry.meta.index == 0 ? NoteDamaged(entry.meta.span) : Extend(segment_, row, &terms_);
   if (rows_.out().size() == kPackedRows * kRawBytes) PackBlock();
 }
 
 // It does not say any more what it was, but the old segment and the journal do.
-void PackedWriter::NoteDamaged() {
-  const uint64_t index = segment_.first_index + segment_.rows++;
-  segment_.max_timestamp = std::max(segment_.max_timestamp, old_.max_timestamp);
-  const auto begins = std::find_if(old_terms_.begin(), old_terms_.end(),
-                                   [index](const chr_log_term& term) { return term.first_index == index; });
-  if (begins != old_terms_.end()) terms_.push_back(*begins);
+void PackedWriter::NoteDamaged(uint32_t span) {
+  const uint64_t first = segment_.last_index() + 1;
+  ++segment_.rows;
+  segment_.skipped += span - 1;
+  segment_.next_offset = old_.next_offset;
+  segment_.max_timestamp = std::max(segment_.max_timestamp, old_.timestamp_bound());
+  std::ranges::copy_if(old_terms_, std::back_inserter(terms_), [&](const chr_log_term& term) {
+    return first <= term.first_index && term.first_index < first + span;
+  });
 }
 
 void PackedWriter::PackBlock() {
@@ -133,9 +139,12 @@ int PackedWriter::WriteBlocks() {
 
 int PackedWriter::Finish(Segment* out) {
   if (!rows_.out().empty()) PackBlock();
-  segment_.first_offset = old_.first_offset;
-  segment_.next_offset = old_.next_offset;
+  const bool sparse = segment_.skipped > 0 || segment_.absorbed > 0;
   ByteWriter end;
+  if (sparse) {
+    end.Put(segment_.skipped);
+    end.Put(segment_.absorbed);
+  }
   for (const uint64_t block : blocks_) end.Put(block);
   for (const chr_log_term& term : terms_) {
     end.Put(term.term);
@@ -151,10 +160,11 @@ int PackedWriter::Finish(Segment* out) {
   end.Put(stored_bytes_);
   end.Put(static_cast<uint32_t>(blocks_.size()));
   end.Put(static_cast<uint32_t>(terms_.size()));
-  end.Put(uint32_t{0});
+  end.Put(sparse ? kSparse : 0);
   end.Put(Crc32c(end.out().data(), end.out().size()));
   packed_.PutBytes(end.out().data(), end.out().size());
   if (const int error = WriteBlocks()) return error;
+  segment_.packed_bytes = stored_bytes_ + blocks_.back() + end.out().size();
   segment_.blocks = std::make_shared<const std::vector<uint64_t>>(std::move(blocks_));
   segment_.closed = true;
   *out = std::move(segment_);
@@ -178,7 +188,9 @@ int LoadPacked(File& rix, uint64_t rix_bytes, uint64_t log_file_bytes, Segment* 
   const auto stored_bytes = in.Get<uint64_t>();
   const uint64_t block_count = in.Get<uint32_t>();
   const uint64_t term_count = in.Get<uint32_t>();
-  const uint64_t bytes = block_count * sizeof(uint64_t) + term_count * kTermBytes + kEndBytes;
+  const bool sparse = in.Get<uint32_t>() == kSparse;
+  const uint64_t bytes =
+      (sparse ? kSparseBytes : 0) + block_count * sizeof(uint64_t) + term_count * kTermBytes + kEndBytes;
   if (bytes > rix_bytes - kMagicBytes || stored_bytes > log_file_bytes) return 0;
   end.resize(bytes);
   if (const int error = ReadStored(rix, rix_bytes - bytes, end.data(), end.size())) return error;
@@ -186,9 +198,11 @@ int LoadPacked(File& rix, uint64_t rix_bytes, uint64_t log_file_bytes, Segment* 
   std::memcpy(&crc, &end[bytes - sizeof crc], sizeof crc);
   if (crc != Crc32c(end.data(), bytes - sizeof crc) || first_index != out->first_index) return 0;
   ByteReader tables(end.data(), end.size());
+  found.skipped = sparse ? tables.Get<uint64_t>() : 0;
+  found.absorbed = sparse ? tables.Get<uint64_t>() : 0;
   std::vector<uint64_t> blocks(block_count);
   for (uint64_t& block : blocks) block = tables.Get<uint64_t>();
-  const bool fits = found.rows > 0 && (found.rows - 1) / kPackedRows + 2 == blocks.size();
+  const bool fits = found.rows > 0 && found.skipped <= kCountMax && (found.rows - 1) / kPackedRows + 2 == blocks.size();
   if (!fits || !std::is_sorted(blocks.begin(), blocks.end()) || blocks.back() > rix_bytes) return 0;
   for (uint64_t i = 0; i < term_count; ++i) {
     chr_log_term term{};
@@ -203,8 +217,28 @@ int LoadPacked(File& rix, uint64_t rix_bytes, uint64_t log_file_bytes, Segment* 
   return 0;
 }
 
+int FindBlocks(File& rix, uint64_t rix_bytes, Segment* out) {
+  std::vector<uint64_t> blocks{kMagicBytes};
+  std::vector<uint8_t> frame;
+  std::vector<Row> rows(kPackedRows);
+  while (rows.size() == kPackedRows && blocks.back() + kBlockHeaderBytes < rix_bytes) {
+    const uint64_t at = blocks.back() + kBlockHeaderBytes;
+    frame.resize(std::min<uint64_t>(rix_bytes - at, ZSTD_compressBound(kPackedRows * kRawBytes)));
+    if (const int error = rix.ReadAt(at, frame.data(), frame.size())) return error;
+    const size_t size = ZSTD_findFrameCompressedSize(frame.data(), frame.size());
+    blocks.push_back(ZSTD_isError(size) != 0 ? at : at + size);
+    const int error = ReadBlock(rix, blocks, blocks.size() - 2, &rows);
+    if (error != 0 && error != EBADMSG) return error;
+    out->rows += error == 0 ? rows.size() : kPackedRows;
+  }
+  out->blocks = std::make_shared<const std::vector<uint64_t>>(std::move(blocks));
+  out->closed = true;
+  return 0;
+}
+
 int ReadBlock(File& rix, const std::vector<uint64_t>& blocks, uint64_t block, std::vector<Row>* out) {
   out->clear();
+  if (block + 1 >= blocks.size()) return EBADMSG;
   std::vector<uint8_t> packed(blocks.at(block + 1) - blocks.at(block));
   if (const int error = ReadStored(rix, blocks[block], packed.data(), packed.size())) return error;
   ByteReader in(packed.data(), packed.size());

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Segments that were rewritten and do not grow any more, packed. Log compaction leaves entries without records for
-// ever, of 61 bytes each, beside a row of 64. Here payloads as small as that stand beside their rows, and rows are
+// Segments that were rewritten and do not grow any more, packed. Log compaction leaves entries without records,
+// of 61 bytes each, beside a row of 64. Here payloads as small as that stand beside their rows, and rows are
 // compressed in blocks: such an entry takes about 12 bytes. See FORMAT.md.
 #pragma once
 
@@ -22,13 +22,13 @@ class PackedWriter {
  public:
   PackedWriter(const Segment& old, std::vector<chr_log_term> terms) : old_(old), old_terms_(std::move(terms)) {}
   int Open(FileSystem& fs, const Segment& segment);  // which has no rows yet
-  // One without an index stands for an entry that is damaged, and stays so.
+  // One without an index stands for `span` entries that are damaged, and stay so.
   int Add(const std::vector<Entry>& entries);
   int Finish(Segment* out);  // not synced yet
 
  private:
   void AddRow(const Entry& entry);
-  void NoteDamaged();
+  void NoteDamaged(uint32_t span);
   void PackBlock();
   int WriteBlocks();
 
@@ -51,6 +51,9 @@ class PackedWriter {
 bool IsPacked(uint64_t first_word);
 // The whole segment as its end describes it; without rows if that is damaged. `out` has its path and first index.
 int LoadPacked(File& rix, uint64_t rix_bytes, uint64_t log_file_bytes, Segment* out, std::vector<chr_log_term>* terms);
+// For a segment whose end is damaged: finds its blocks by reading them all. Sets `blocks`, and `rows` or an upper
+// bound.
+int FindBlocks(File& rix, uint64_t rix_bytes, Segment* out);
 // EBADMSG: it is damaged.
 int ReadBlock(File& rix, const std::vector<uint64_t>& blocks, uint64_t block, std::vector<Row>* out);
 

@@ -127,21 +127,19 @@ TEST_F(PackedTest, DamageIsSeen) {
   rig_.reset();
   const std::string rows = disk_->Files(".rix").front();
   const size_t size = disk_->Content(rows).size();
-  size_t refused = 0;
+  size_t seen = 0;
   for (size_t at = 0; at < size; at += 97) {
     disk_->FlipBit(rows, at);
     StoreRig rig(disk_);
-    if (const Failure started = rig.Start(); started.ok()) {
-      LogImage found;
-      ASSERT_TRUE(rig.Open(1, 0, false).ok());
-      ASSERT_EQ(rig.ReadImage(1, &found), CHR_E_CORRUPT) << "byte " << at << " of " << size;
-    } else {
-      ASSERT_EQ(started.status, CHR_E_CORRUPT) << started.message;
-      ++refused;
-    }
+    ASSERT_TRUE(rig.Start().ok() && rig.Open(1, 0, false).ok()) << "byte " << at << " of " << size;
+    LogImage found;
+    const chr_status read = rig.ReadImage(1, &found);
+    // The magic and the end are redundant.
+    ASSERT_TRUE(read == CHR_E_CORRUPT || (read == CHR_OK && found == model_[1])) << "byte " << at << " of " << size;
+    seen += read == CHR_E_CORRUPT ? 1 : 0;
     disk_->FlipBit(rows, at);
   }
-  EXPECT_GT(refused, 0u);
+  EXPECT_GE(seen + 2, size / 97);
 }
 
 // As another replica gives them: as many as one answer holds, from wherever the damage was met.

@@ -56,7 +56,11 @@ const chr_option kOptions[] = {
      "more than 8 lanes, files start small and reach this size as their lane is written to.",
      0},
     {"segment_size", "bytes", "128MiB", "1MiB..8GiB",
-     "Size at which a partition's segment file is closed and a new one begun.", 0},
+     "Size at which a partition's segment file is closed and a new one begun, unless segment.bytes is smaller.", 0},
+    {"erase_delay", "duration", "1m", "1s..24h",
+     "Deleted records leave all files within their topic's segment.ms, or within this time if it is longer. Each "
+     "erasure replaces the journal's files, and syncs every partition that was written.",
+     0},
     {"sync", "enum:always,interval", "always", nullptr,
      "always: an operation completes after fdatasync. interval: after the write; a power cut loses up to "
      "sync_interval. In a cluster a broker that lost power then has to join anew, with its data directory moved aside.",
@@ -114,6 +118,7 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     options.flush_threads = bytes("flush_threads", options.flush_threads);
     options.sync_always = view.Text("sync", "always") == "always";
     options.sync_interval_ns = bytes("sync_interval", 100'000'000);
+    options.erase_delay_ns = bytes("erase_delay", options.erase_delay_ns);
     instance->store = std::make_unique<Store>(view, MakePosixFileSystem(), options);
     *self = instance.release();
     return CHR_OK;
@@ -142,10 +147,11 @@ void Destroy(void* self) noexcept {
 }
 
 chr_status Caps(void*, chr_log_caps* out) noexcept {
-  const chr_log_caps full{out->struct_size,    CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS,
-                          kEntryBytesMax,      64ull << 20,
-                          kCheckpointBytesMax, 1u << 20,
-                          kLanesMax,           0};
+  const chr_log_caps full{
+      out->struct_size,    CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS | CHR_LOG_CAP_GAPS,
+      kEntryBytesMax,      64ull << 20,
+      kCheckpointBytesMax, 1u << 20,
+      kLanesMax,           0};
   std::memcpy(out, &full, std::min<size_t>(out->struct_size, sizeof full));
   return CHR_OK;
 }
@@ -228,6 +234,20 @@ chr_status Locate(void*, const chr_buf* payload, chr_log_location* out) noexcept
   return LocateMapped(*payload, out) ? CHR_OK : CHR_E_NOT_FOUND;
 }
 
+void SetPolicy(void* self, chr_log_group* group, const chr_log_policy* policy) noexcept {
+  (void)Guard(nullptr, [&] {
+    Of(self).SetPolicy(group, *policy);
+    return CHR_OK;
+  });
+}
+
+chr_status DiskBytes(void* self, chr_log_group* handle, uint64_t* out) noexcept {
+  if (Of(self).fatal()) return CHR_E_FATAL;
+  const std::scoped_lock lock(handle->group->mutex);
+  *out = handle->group->disk_bytes();
+  return CHR_OK;
+}
+
 const chr_log_store kTable{sizeof(chr_log_store),
                            0,
                            &Caps,
@@ -244,7 +264,9 @@ const chr_log_store kTable{sizeof(chr_log_store),
                            &Rewritable,
                            &Rewrite,
                            &SetClusterVersion,
-                           &Locate};
+                           &Locate,
+                           &SetPolicy,
+                           &DiskBytes};
 const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 const chr_plugin kPlugin{sizeof(chr_plugin),
                          CHR_ABI_EPOCH,

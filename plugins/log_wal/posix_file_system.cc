@@ -2,8 +2,12 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -196,6 +200,18 @@ class PosixFileSystem final : public FileSystem {
     ::close(fd);
     return error;
   }
+  bool AvoidCopyOnWrite(const std::string& directory) override {
+    constexpr uint32_t kZfsMagic = 0x2fc12fc1;
+    constexpr uint32_t kBcachefsMagic = 0xca451a4e;
+    const int fd = held_.at(directory);
+    struct statfs found{};
+    const uint32_t type = ::fstatfs(fd, &found) == 0 ? static_cast<uint32_t>(found.f_type) : 0;
+    if (int flags = 0; type == BTRFS_SUPER_MAGIC && ::ioctl(fd, FS_IOC_GETFLAGS, &flags) == 0) {
+      flags |= FS_NOCOW_FL;
+      (void)::ioctl(fd, FS_IOC_SETFLAGS, &flags);
+    }
+    return type == BTRFS_SUPER_MAGIC || type == kZfsMagic || type == kBcachefsMagic;
+  }
   int MakeDirectory(const std::string& path) override {
     return ::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST ? 0 : errno;
   }
@@ -206,9 +222,11 @@ class PosixFileSystem final : public FileSystem {
   int RemoveDirectory(const std::string& path) override {
     std::vector<std::string> names;
     if (const int error = List(path, &names)) return error == ENOENT ? 0 : error;
+    int failed = 0;
     for (const std::string& name : names) {
-      if (const int error = Remove(path + "/" + name)) return error;
+      if (const int error = Remove(path + "/" + name)) failed = error;
     }
+    if (failed != 0) return failed;
     return ::rmdir(path.c_str()) == 0 || errno == ENOENT ? 0 : errno;
   }
   int List(const std::string& path, std::vector<std::string>* names) override {

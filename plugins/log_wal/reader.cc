@@ -40,7 +40,7 @@ chr_log_slice MakeSlice(std::vector<Entry> entries) {
     if (buf.owner == nullptr) buf.owner = &slice->owner;  // an empty payload still has an owner to retain
     slice->bufs.push_back(buf);
     slice->entries.push_back(
-        {m.index, m.term, m.base_offset, m.max_timestamp, m.offset_count, m.kind, 1, 0, &slice->bufs.back()});
+        {m.index, m.term, m.base_offset, m.max_timestamp, m.offset_count, m.kind, 1, m.span, &slice->bufs.back()});
   }
   Slice* const raw = slice.release();
   return {raw->entries.data(), raw->entries.size(), &raw->owner};
@@ -58,6 +58,7 @@ bool IsMatch(const chr_log_read& what, const EntryMeta& m) {
 struct View {
   std::vector<SegmentPtr> segments;
   uint64_t first_index = 0;
+  int64_t first_offset = 0;
   uint64_t end_index = 0;  // of the read, clipped to the log
   uint64_t tail_start = 0;
   uint64_t committed = 0;
@@ -70,6 +71,7 @@ struct View {
 void TakeSegments(const Group& group, View* view) {
   view->segments = group.segments;
   view->first_index = group.state.first_index;
+  view->first_offset = group.state.first_offset;
   view->tail_start = group.segmented_end();
   view->committed = group.state.hard_state.commit;
   view->changes = group.changes;
@@ -89,7 +91,7 @@ std::vector<Entry> ReadTail(const Group& group, const chr_log_read& what, uint64
   }
   while (at != group.tail.end() && !IsMatch(what, at->meta)) ++at;
   uint64_t bytes = 0;
-  for (; at != group.tail.end() && at->meta.index < end; ++at) {
+  for (; at != group.tail.end() && at->meta.first_index() < end; ++at) {
     if (!out.empty() &&
         (bytes + at->meta.size > what.max_bytes || (what.max_entries != 0 && out.size() >= what.max_entries)))
       break;
@@ -110,57 +112,75 @@ chr_log_read FromIndex(chr_log_read what, uint64_t index) {
 const Entry* NewestInTail(const Group& group, uint64_t end) {
   const Entry* best = nullptr;
   for (const Entry& e : group.tail) {
-    if (e.meta.index >= end) break;
+    if (e.meta.first_index() >= end) break;
     if (e.meta.offset_count > 0 && (best == nullptr || e.meta.max_timestamp > best->meta.max_timestamp)) best = &e;
   }
   return best;
 }
 
-// Moves `*low` to the row of [*low, end) that has the offset, or to the first damaged one that may have it. Other
-// damaged rows are passed over: they hide nothing but themselves.
-int SkipBelowOffset(SegmentReader& reader, int64_t offset, uint64_t end, uint64_t* low) {
-  for (uint64_t high = end; *low < high;) {
-    const uint64_t middle = *low + (high - *low) / 2;
-    uint64_t at = middle;
-    Row row;
-    int error = reader.ReadRow(at, at + 1, &row);
-    while (error == EBADMSG && ++at < high) error = reader.ReadRow(at, at + 1, &row);
-    if (error != 0 && error != EBADMSG) return error;
-    if (error != 0 || row.meta.base_offset > offset) {
-      high = middle;
-    } else if (row.meta.next_offset() <= offset) {
-      *low = at + 1;
-    } else {
-      *low = high = at;
-    }
+// Opens the segment, and gives the numbers of its rows that belong to the read.
+int OpenRows(FileSystem& fs, const View& view, const Segment& segment, SegmentReader& reader, uint64_t* low,
+             uint64_t* end) {
+  *low = 0;
+  *end = segment.rows;
+  int error = reader.Open(fs, segment);
+  if (error == 0 && view.first_index > segment.first_index) error = reader.FindIndex(view.first_index, low);
+  if (error == 0 && view.end_index <= segment.last_index()) {
+    error = reader.FindIndex(view.end_index - 1, end);
+    ++*end;
   }
+  return error;
+}
+
+// Visits the rows of the read until `visit` returns true. A scan of all rows spares later searches this segment.
+int ScanRows(FileSystem& fs, const View& view, const Segment& segment, SegmentReader& reader,
+             const std::function<bool(const EntryMeta&)>& visit) {
+  uint64_t low = 0;
+  uint64_t end = 0;
+  if (const int error = OpenRows(fs, view, segment, reader, &low, &end)) return error;
+  int64_t newest = -1;
+  for (Row row; low < end; ++low) {
+    if (const int error = reader.ReadNumbered(low, end, &row)) return error;
+    if (visit(row.meta)) return 0;
+    if (row.meta.offset_count > 0) newest = std::max(newest, row.meta.max_timestamp);
+  }
+  if (segment.older_timestamp && end == segment.rows) segment.older_timestamp->store(newest);
   return 0;
 }
 
-// In segments: the index of the first row that matches; 0 if none does.
+int FindByOffset(FileSystem& fs, const View& view, const Segment& segment, SegmentReader& reader, int64_t offset,
+                 uint64_t* index) {
+  uint64_t number = 0;
+  uint64_t end = 0;
+  if (const int error = OpenRows(fs, view, segment, reader, &number, &end)) return error;
+  if (const int error = reader.FindOffset(offset, end, &number)) return error;
+  Row row;
+  if (const int error = number < end ? reader.ReadNumbered(number, number + 1, &row) : 0) return error;
+  *index = row.meta.index;
+  return 0;
+}
+
+// In segments: an index of the first row that matches; 0 if none does.
 int FindInSegments(FileSystem& fs, const View& view, const chr_log_read& what, SegmentReader& reader, uint64_t* index) {
-  for (const SegmentPtr& segment : view.segments) {
-    if (segment->first_index >= view.end_index) break;
-    if (what.by == CHR_LOG_BY_INDEX && segment->last_index() < static_cast<uint64_t>(what.key)) continue;
-    if (what.by == CHR_LOG_BY_OFFSET && segment->next_offset <= what.key) continue;
-    if (what.by == CHR_LOG_BY_TIMESTAMP && segment->max_timestamp < what.key) continue;
-    if (const int error = reader.Open(fs, *segment)) return error;
-    uint64_t low = std::max(segment->first_index, view.first_index);
-    const uint64_t end = std::min(segment->last_index() + 1, view.end_index);
-    if (what.by == CHR_LOG_BY_INDEX) low = std::max(low, static_cast<uint64_t>(what.key));
-    if (what.by == CHR_LOG_BY_OFFSET) {
-      if (const int error = SkipBelowOffset(reader, what.key, end, &low)) return error;
-    }
-    Row row;
-    for (; low < end; ++low) {
-      // By index or offset this is the one, or nearly.
-      if (const int error = reader.ReadRow(low, what.by == CHR_LOG_BY_TIMESTAMP ? end : low + 1, &row)) return error;
-      if (!IsMatch(what, row.meta)) continue;
-      *index = low;
-      return 0;
-    }
-  }
   *index = 0;
+  for (const SegmentPtr& segment : view.segments) {
+    if (std::max(segment->first_index, view.first_index) >= view.end_index) break;
+    int error = 0;
+    if (what.by == CHR_LOG_BY_INDEX) {
+      const uint64_t key = std::max(static_cast<uint64_t>(what.key), view.first_index);
+      if (key > segment->last_index() || key >= view.end_index) continue;
+      *index = key;
+      error = reader.Open(fs, *segment);
+    } else if (what.by == CHR_LOG_BY_OFFSET) {
+      if (segment->next_offset > what.key) error = FindByOffset(fs, view, *segment, reader, what.key, index);
+    } else if (segment->timestamp_bound() >= what.key) {
+      error = ScanRows(fs, view, *segment, reader, [&](const EntryMeta& meta) {
+        if (IsMatch(what, meta)) *index = meta.index;
+        return *index != 0;
+      });
+    }
+    if (error != 0 || *index != 0) return error;
+  }
   return 0;
 }
 
@@ -170,21 +190,18 @@ int FindNewest(FileSystem& fs, const View& view, SegmentReader& reader, EntryMet
   const auto beats_best = [&](int64_t timestamp, uint64_t index) {
     return !*found || timestamp > best->max_timestamp || (timestamp == best->max_timestamp && index < best->index);
   };
-  std::vector<SegmentPtr> newest_first = view.segments;
-  std::stable_sort(newest_first.begin(), newest_first.end(),
-                   [](const SegmentPtr& a, const SegmentPtr& b) { return a->max_timestamp > b->max_timestamp; });
-  for (const SegmentPtr& segment : newest_first) {
-    const uint64_t end = std::min(segment->last_index() + 1, view.end_index);
-    uint64_t i = std::max(segment->first_index, view.first_index);
-    if (i >= end || !beats_best(segment->max_timestamp, i)) continue;
-    if (const int error = reader.Open(fs, *segment)) return error;
-    for (; i < end; ++i) {
-      Row row;
-      if (const int error = reader.ReadRow(i, end, &row)) return error;
-      if (row.meta.offset_count == 0 || !beats_best(row.meta.max_timestamp, i)) continue;
-      *best = row.meta;
+  std::multimap<int64_t, SegmentPtr, std::greater<>> newest_first;
+  for (const SegmentPtr& segment : view.segments) newest_first.emplace(segment->timestamp_bound(), segment);
+  for (const auto& [bound, segment] : newest_first) {
+    const uint64_t first = std::max(segment->first_index, view.first_index);
+    if (first >= view.end_index || !beats_best(bound, first)) continue;
+    const int error = ScanRows(fs, view, *segment, reader, [&](const EntryMeta& meta) {
+      if (meta.offset_count == 0 || !beats_best(meta.max_timestamp, meta.index)) return false;
+      *best = meta;
       *found = true;
-    }
+      return false;
+    });
+    if (error != 0) return error;
   }
   return 0;
 }
@@ -269,7 +286,7 @@ class ColdRead {
   bool BeginsBehindKey(const std::vector<Entry>& entries) const {
     if (entries.empty()) return false;
     const EntryMeta& first = entries.front().meta;
-    if (what_.by == CHR_LOG_BY_INDEX) return first.index > static_cast<uint64_t>(what_.key);
+    if (what_.by == CHR_LOG_BY_INDEX) return first.first_index() > static_cast<uint64_t>(what_.key);
     return what_.by == CHR_LOG_BY_OFFSET && first.base_offset > what_.key;
   }
   int ReadFirst(std::vector<Entry>* out) {
@@ -304,8 +321,11 @@ class ColdRead {
       // Mostly it is the one in which the entry was found just now.
       if (const int error = reader_.path() == segment->path ? 0 : reader_.Open(store_.fs(), *segment)) return error;
       reader_.MapThrough(view_.committed);
-      return reader_.ReadEntries(from, std::min(segment->last_index() + 1, view_.end_index), max_bytes, max_entries,
-                                 out);
+      const uint64_t end = std::min(segment->last_index() + 1, view_.end_index);
+      const int error = reader_.ReadEntries(std::min(from, end - 1), end, max_bytes, max_entries, out);
+      // A rewrite may have put a gap over the beginning of the log.
+      if (error == 0) out->front().meta.BeginAt(view_.first_index, view_.first_offset);
+      return error;
     }
     return EBADMSG;
   }
@@ -377,7 +397,7 @@ Failure Store::Checkpoint(chr_log_group* handle, chr_buf* out) {
       *out = Buffer(*group.checkpoint).Release();
       return {};
     }
-    if (!group.has_checkpoint_file) return {CHR_E_NOT_FOUND, "no checkpoint", 0};
+    if (!group.checkpoint_file_bytes) return {CHR_E_NOT_FOUND, "no checkpoint", 0};
   }
   const std::string path = group.directory + "/checkpoint";
   FilePtr file;
@@ -397,6 +417,8 @@ Failure Store::Checkpoint(chr_log_group* handle, chr_buf* out) {
   std::memcpy(&crc, content.data() + 4, 4);
   if (version > kFormatVersion) return {CHR_E_UNSUPPORTED, path + " was written by a newer build", 0};
   if (Crc32c(content.data() + 8, size - 8) != crc) return {CHR_E_CORRUPT, path + " fails its checksum", 0};
+  const std::scoped_lock lock(group.mutex);
+  group.checkpoint_file_bytes = size;
   *out = content.Slice(8, size - 8).Release();
   return {};
 }

@@ -54,6 +54,7 @@ Failure Recovery::Run() {
   store_.doomed_.assign(doomed_.begin(), doomed_.end());
   for (FoundFile& found : files_) {
     found.file.ready = found.end;
+    found.file.used_since = 0;
     // Others are used again. What is left of short lives may be many files, each with room for much more than it holds.
     if (found.file.size < store_.options().journal_file_bytes && found.file.file->Truncate(found.end) == 0)
       found.file.size = found.end;
@@ -124,6 +125,8 @@ Failure Recovery::ReadFrames(FoundFile& found) {
     std::vector<Record> records;
     if (!DecodeFrameBody(*header, body, &records)) break;
     for (const Record& record : records) {
+      if (record.type == RecordType::kState)
+        last_residences_[record.group] = std::max(last_residences_[record.group], record.state.residence);
       if (record.type != RecordType::kReference) continue;
       if (found.file.header.version < kReferenceFormatVersion)
         return Corrupt(found.file.path + " at " + std::to_string(at) + ": a record is newer than the file's version");
@@ -359,9 +362,9 @@ Failure Recovery::ApplyRecord(const Record& record) {
     return Corrupt(group->directory + ": the journal tells of an operation that cannot follow entry " +
                    std::to_string(group->state.last_index));
   {
-    uint64_t position = 0;
-    const auto lock = store_.LockToApply(*group, record, &position);
-    group->Apply(record, position);
+    Cut cut;
+    const auto lock = store_.LockToApply(*group, record, &cut);
+    group->Apply(record, cut);
     NoteTail(*group, record);
   }
   if (record.type == RecordType::kAppend && !record.entries.empty()) references_[group->id].interrupted = true;
@@ -374,7 +377,7 @@ Failure Recovery::ApplyRecord(const Record& record) {
 void Recovery::NoteTail(Group& group, const Record& record) {
   if (record.type == RecordType::kReset || record.type == RecordType::kReference) tails_.erase(group.id);
   if (!group.tail.empty())
-    tails_[group.id].OnAppend(record_number_, group.tail.front().meta.index, group.tail.back().meta.index);
+    tails_[group.id].OnAppend(record_number_, group.tail.front().meta.first_index(), group.tail.back().meta.index);
   (void)group.DropTail();
 }
 
@@ -473,7 +476,7 @@ Failure Recovery::ApplyState(const Record& record) {
 
 Failure Recovery::LoadSegments(const GroupPtr& group) {
   const References& references = references_[group->id];
-  if (references.left > 0) return {};
+  if (references.left > 0 || group->state.residence < last_residences_[group->id]) return {};
   std::vector<std::string> names;
   if (const int error = store_.fs().List(group->directory, &names)) {
     return error == ENOENT ? Failure{} : Io(group->directory, error);
@@ -481,41 +484,46 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
   // Of a segment that was rewritten, the newest generation: it got its name when it was complete and on disk.
   std::map<uint64_t, uint32_t> found;
   for (const std::string& name : names) {
-    if (name == "checkpoint") group->has_checkpoint_file = true;
+    if (name == "checkpoint") group->checkpoint_file_bytes = 0;
     uint64_t incarnation = 0;
     uint64_t first = 0;
     uint32_t generation = 0;
     if (!ParseSegmentName(name, &incarnation, &first, &generation) || incarnation != group->state.incarnation) continue;
     found[first] = std::max(found[first], generation);
   }
-  for (auto at = found.begin(); at != found.end(); ++at) {
-    const auto& [first, generation] = *at;
-    const std::string path = SegmentPath(group->directory, group->state.incarnation, first, generation);
-    Segment segment;
-    std::vector<chr_log_term> terms;
+  std::vector<TermRun> runs;
+  for (auto at = found.begin(); at != found.end();) {
+    const SegmentPtr segment = store_.NewSegment(*group, at->first, at->second);
+    // A newer generation than the journal names was synced with all its rows.
+    if (references.rows && references.rows->path == segment->path) segment->journaled = references.rows;
+    SegmentLoader loader(store_.fs(), *segment, runs);
+    int error = loader.Open();
+    at = found.upper_bound(std::max(at->first, segment->absorbed));
     // Rows behind the recorded end were written for operations that later frames repeat, if they were completed at all.
-    uint64_t end = group->state.last_index + 1;
     // Those behind the next one's beginning are leftovers of a dropped suffix, even if what replaced them is damaged.
     // (If the next one is itself a leftover, the record that dropped it is still to come.)
-    if (const auto next = std::next(at); next != found.end()) end = std::min(end, next->first);
-    // A newer generation than the journal names was synced with all its rows.
-    const auto journaled = references.rows && references.rows->path == path ? references.rows : nullptr;
-    if (const int error = LoadSegment(store_.fs(), path, first, end, &segment, &terms, journaled))
-      return Io("reading " + path, error);
-    segment.generation = generation;
-    group->AddLoadedSegment(std::move(segment), terms);
+    if (error == 0)
+      error = loader.Load(std::min(group->state.last_index + 1, at != found.end() ? at->first : UINT64_MAX));
+    if (error != 0) return Io("reading " + segment->path, error);
+    if (segment->rows > 0 && segment->last_index() >= group->state.first_index) group->segments.push_back(segment);
   }
-  int64_t next_offset = group->state.next_offset;
-  for (auto segment = group->segments.rbegin(); segment != group->segments.rend(); ++segment) {
-    if ((*segment)->next_offset < 0) (*segment)->next_offset = next_offset;  // its last row is damaged
-    next_offset = (*segment)->first_offset;
-  }
-  if (const SegmentPtr cut = group->CutAt(group->state.first_index)) {
-    group->gone_bytes = cut->log_bytes;  // if that row is damaged, which is no reason not to start
-    const int error = ReadPosition(store_.fs(), *cut, group->state.first_index, &group->gone_bytes);
-    if (error != 0 && error != EBADMSG) return Io("reading " + cut->path, error);
+  unknown_terms_[group->id] = group->FinishLoading(std::move(runs));
+  if (const SegmentPtr first = group->CutAt(group->state.first_index)) {
+    Cut cut{first->log_bytes};  // if those rows are damaged, which is no reason not to start
+    const int error = ReadCut(store_.fs(), *first, group->state.first_index, &cut);
+    if (error != 0 && error != EBADMSG) return Io("reading " + first->path, error);
+    group->gone_bytes = cut.position;
   }
   return {};
+}
+
+// Raft cannot run with a guessed term, and a repair needs it too.
+void Recovery::CheckTerms(Group& group) {
+  for (const auto& [first, last] : unknown_terms_[group.id]) {
+    if (group.segments.empty() || last < group.state.first_index || first >= group.segmented_end()) continue;
+    group.damage = group.directory + ": the index of entries " + std::to_string(first) + " to " + std::to_string(last) +
+                   " is damaged where their term changes; this replica has to be replaced";
+  }
 }
 
 Failure Recovery::CheckGroups() {
@@ -526,6 +534,7 @@ Failure Recovery::CheckGroups() {
     if (doomed_.contains(group->directory))
       return Corrupt(group->directory + ": the journal goes on after it was destroyed");
     if (Failure f = FindDeadFiles(group); !f.ok()) return f;
+    CheckTerms(*group);
     known.insert(group->directory);
   }
   std::vector<std::string> names;

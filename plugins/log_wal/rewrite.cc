@@ -7,13 +7,13 @@
 #include <cstring>
 #include <utility>
 
-#include "plugins/log_wal/packed.h"
+#include "plugins/log_wal/segment_copier.h"
 #include "plugins/log_wal/store.h"
 
 namespace chronik_log_wal {
 namespace {
 
-constexpr uint64_t kCopyBytes = 4ull << 20;
+constexpr int kCopyAttempts = 3;
 // The last segment grows on when it was rewritten, unless packing it saves some 8 MB.
 constexpr uint64_t kRowsWorthPacking = 65536;
 
@@ -26,13 +26,26 @@ chr_status StatusOf(int error) {
   }
 }
 
-bool IsSameButForPayload(const EntryMeta& a, const EntryMeta& b) {
-  return a.index == b.index && a.term == b.term && a.base_offset == b.base_offset && a.offset_count == b.offset_count &&
-         a.kind == b.kind;
+// Compaction changes what it has read. Whoever replaces an entry that cannot be read repairs it.
+bool IsDamaged(SegmentReader& reader, const EntryMeta& replacement) {
+  for (uint64_t next = replacement.first_index(); next <= replacement.index;) {
+    std::vector<Entry> entries;
+    if (const int error = reader.ReadEntries(next, replacement.index + 1, 1 << 20, 0, &entries))
+      return error == EBADMSG;
+    next = entries.back().meta.index + 1;
+  }
+  return false;
 }
 
-bool IsPartOf(Group& group, const Segment& segment) {
-  const std::scoped_lock lock(group.mutex);
+// A gap over several segments is stored in parts, which the host will offer to merge again and again.
+bool HasGap(SegmentReader& reader, const Entry& gap) {
+  std::vector<Entry> stored;
+  return gap.meta.span > 0 && reader.ReadEntries(gap.meta.index, gap.meta.index + 1, 0, 1, &stored) == 0 &&
+         stored.front().meta == gap.meta;
+}
+
+// With the group's mutex held.
+bool IsPartOf(const Group& group, const Segment& segment) {
   return std::any_of(group.segments.begin(), group.segments.end(),
                      [&](const SegmentPtr& s) { return s->path == segment.path; });
 }
@@ -59,8 +72,8 @@ std::vector<Entry> Taken(const chr_log_entry* entries, size_t count) {
     const chr_log_entry& e = entries[i];
     Buffer payload = PayloadOf(e);
     const auto size = static_cast<uint32_t>(payload.size());
-    out.push_back(
-        {{e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, size, 0}, std::move(payload)});
+    out.push_back({{e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, size, 0, CHR_LOG_SPAN(e)},
+                   std::move(payload)});
   }
   return out;
 }
@@ -78,12 +91,16 @@ chr_status Store::Rewrite(chr_log_group* handle, const chr_log_entry* entries, s
   for (size_t i = 0; i < count; ++i) {
     uint64_t size = 0;
     for (uint32_t b = 0; b < entries[i].buf_count; ++b) size += entries[i].bufs[b].size;
-    const bool ascending = i == 0 || entries[i].index > entries[i - 1].index;
+    const bool ascending = CHR_LOG_SPAN(entries[i]) <= entries[i].index &&
+                           (i == 0 || CHR_LOG_FIRST_INDEX(entries[i]) > entries[i - 1].index);
     if (!ascending || entries[i].index >= end || size > kEntryBytesMax) return CHR_E_INVALID;
+    if (CHR_LOG_SPAN(entries[i]) > 0) SetClusterVersion(kGapClusterVersion);
   }
   auto to_write = std::make_shared<std::vector<Entry>>(Taken(entries, count));
   const bool taken = PostBlocking([this, group = handle->group, to_write, done] {
-    const int error = RewriteEntries(group, *to_write);
+    int error = EAGAIN;
+    for (int attempt = 0; attempt < kCopyAttempts && error == EAGAIN; ++attempt)
+      error = RewriteEntries(group, *to_write);
     const std::string message =
         error == 0 ? "" : "rewriting entries in " + group->directory + ": " + std::strerror(error);
     done.fn(done.ctx, done.tag, fatal() ? CHR_E_FATAL : StatusOf(error), {message.data(), message.size()});
@@ -97,7 +114,7 @@ int Store::Seal(const GroupPtr& group, uint64_t through) {
   uint32_t lane = 0;
   {
     const std::scoped_lock lock(group->mutex);
-    if (through <= group->sealed_index) return 0;
+    if (through <= group->rewriting.sealed_index) return 0;
     lane = group->state.lane;
   }
   // The lane flushes the group again, but then only what has come since.
@@ -112,9 +129,9 @@ int Store::Seal(const GroupPtr& group, uint64_t through) {
 // Everything up to entry `through` lies in segments that do not grow, now or when what follows them is dropped: a copy
 // would miss that.
 int Store::CloseSegments(const GroupPtr& group, uint64_t through, std::vector<SegmentPtr>* closed) {
-  group->rewrite_waits.store(true);
+  group->rewriting.waits.store(true);
   const std::scoped_lock append_lock(group->append_mutex);
-  group->rewrite_waits.store(false);
+  group->rewriting.waits.store(false);
   const std::scoped_lock flush_lock(group->flush_mutex);
   for (bool again = true; again;) {
     {
@@ -137,6 +154,7 @@ int Store::CloseSegments(const GroupPtr& group, uint64_t through, std::vector<Se
 
 int Store::RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries) {
   if (entries.empty()) return 0;
+  const std::scoped_lock copy_lock(group->rewriting.mutex);
   for (Entry& entry : entries) entry.meta.crc = Crc32c(entry.payload.data(), entry.payload.size());
   if (const int error = Seal(group, entries.back().meta.index)) return error;
   std::vector<SegmentPtr> closed;
@@ -150,18 +168,64 @@ int Store::RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries) {
     (void)FlushFailed(error, group->directory);
     return error;
   }
-  const Entry* next = entries.data();
-  const Entry* const end = next + entries.size();
-  for (const SegmentPtr& segment : closed) {
-    next = std::find_if(next, end, [&](const Entry& e) { return e.meta.index >= segment->first_index; });
-    const Entry* const last =
-        std::find_if(next, end, [&](const Entry& e) { return e.meta.index > segment->last_index(); });
-    if (next != last) error = RewriteSegment(group, segment, next, last);
-    if (error != 0) return error;
-    next = last;
-  }
+  eraser_.NoteDeletion(*group);
+  for (size_t i = 0; i < closed.size() && error == 0; ++i)
+    error = RewriteSegment(group, closed[i], i + 1 < closed.size() ? closed[i + 1]->first_offset : -1, entries);
+  if (error != 0) return error;
+  const auto gap = std::find_if(entries.rbegin(), entries.rend(), [](const Entry& e) { return e.meta.span > 0; });
+  if (gap != entries.rend()) MergeSegments(group, gap->meta.index);
   PackOne(group);
   return 0;
+}
+
+// Takes those of `entries` that lie in the segment, which ends at `next_offset`.
+int Store::RewriteSegment(const GroupPtr& group, const SegmentPtr& old, int64_t next_offset,
+                          const std::vector<Entry>& entries) {
+  CopyPlan plan{{old}, old->first_index, old->first_offset};
+  auto at = std::ranges::partition_point(entries, [&](const Entry& e) { return e.meta.index < old->first_index; });
+  for (; at != entries.end() && at->meta.first_index() <= old->last_index(); ++at) plan.replacements.push_back(*at);
+  if (plan.replacements.empty()) return 0;
+  EntryMeta& first = plan.replacements.front().meta;
+  EntryMeta& last = plan.replacements.back().meta;
+  if ((first.first_index() < old->first_index && old->first_offset < 0) ||
+      (last.index > old->last_index() && next_offset < 0))
+    return EBADMSG;
+  first.BeginAt(old->first_index, old->first_offset);
+  last.EndAt(old->last_index(), next_offset);
+  if (SegmentReader reader; reader.Open(*fs_, *old) == 0) {
+    if (std::ranges::all_of(plan.replacements, [&](const Entry& entry) { return HasGap(reader, entry); })) return 0;
+    plan.repairs = IsDamaged(reader, first);
+  }
+  {
+    const std::scoped_lock lock(group->mutex);
+    const bool is_last = !group->segments.empty() && group->segments.back()->path == old->path;
+    plan.packs = !is_last || old->rows >= kRowsWorthPacking || old->absorbed > 0 || plan.repairs;
+  }
+  return ReplaceByCopy(group, plan);
+}
+
+// Keeps the number of files in proportion to the live data. No append replaces an entry up to `last_gap`, so no new
+// segment can get the name of one that is absorbed.
+void Store::MergeSegments(const GroupPtr& group, uint64_t last_gap) {
+  std::vector<CopyPlan> plans;
+  {
+    const std::scoped_lock lock(group->mutex);
+    uint64_t bytes = 0;
+    for (const SegmentPtr& segment : group->segments) {
+      if (!segment->closed || segment->first_index > last_gap) break;
+      bytes += segment->disk_bytes();
+      if (plans.empty() || bytes > SegmentBytes(*group) / 2) {
+        plans.push_back(
+            {.sources = {}, .first_index = segment->first_index, .first_offset = segment->first_offset, .packs = true});
+        bytes = segment->disk_bytes();
+      }
+      plans.back().sources.push_back(segment);
+    }
+  }
+  for (const CopyPlan& plan : plans) {
+    if (plan.sources.size() > 1 && !IsStopping() && !fatal())
+      (void)ReplaceByCopy(group, plan);  // or with the next rewrite
+  }
 }
 
 // A segment that was rewritten and grew on has plain rows, and so has what version 1 rewrote. One each time: whoever
@@ -179,7 +243,7 @@ void Store::PackOne(const GroupPtr& group) {
     if (found == group->segments.end()) return;
     due = *found;
   }
-  if (RewriteSegment(group, due, nullptr, nullptr) != EBADMSG) return;
+  if (ReplaceByCopy(group, {{due}, due->first_index, due->first_offset, {}, true}) != EBADMSG) return;
   const std::scoped_lock lock(group->mutex);
   const auto found = std::find(group->segments.begin(), group->segments.end(), due);
   if (found == group->segments.end()) return;
@@ -187,81 +251,52 @@ void Store::PackOne(const GroupPtr& group) {
   (*found)->stays_plain = true;
 }
 
-int Store::RewriteSegment(const GroupPtr& group, const SegmentPtr& old, const Entry* begin, const Entry* end) {
-  uint64_t incarnation = 0;
-  bool is_last = false;
+int Store::ReplaceByCopy(const GroupPtr& group, const CopyPlan& plan) {
+  SegmentPtr copy;
+  const int error = WriteCopy(*group, plan, &copy);
+  const std::scoped_lock flush_lock(group->flush_mutex);
+  return FinishCopy(group, plan, copy, error);
+}
+
+// `*out` stays null if the first source has left the log.
+int Store::WriteCopy(Group& group, const CopyPlan& plan, SegmentPtr* out) {
+  const Segment& first = *plan.sources.front();
+  const Segment& last = *plan.sources.back();
   std::vector<chr_log_term> terms;
   {
+    const std::scoped_lock lock(group.mutex);
+    if (!IsPartOf(group, first)) return 0;
+    *out = NewSegment(group, plan.first_index, first.generation + 1);
+    terms = group.TermsOf(first);
+  }
+  Segment& copy = **out;
+  copy.begun_ns = first.begun_ns;
+  copy.absorbed = std::max(last.absorbed, plan.sources.size() > 1 ? last.first_index : 0);
+  const std::string path = std::exchange(copy.path, copy.path + ".tmp");
+  int error = SegmentCopier(*fs_, unsynced_files_, plan, std::move(terms), copy).Run();
+  if (error == 0) error = NameRewritten(group.directory, copy.path, path);
+  if (error != 0) (void)RemoveSegment(copy.path);
+  copy.path = path;
+  copy.unsynced = false;
+  copy.held_open.reset();
+  return error;
+}
+
+// With `flush_mutex` held. Whoever has the old files open reads on in them; whoever opens them too late looks again.
+int Store::FinishCopy(const GroupPtr& group, const CopyPlan& plan, const SegmentPtr& copy, int error) {
+  if (!copy || fatal()) return error;
+  // After an error the copy may have its name, though for want of a descriptor that is not durable.
+  const bool placed = error == 0 && PutInPlace(group, plan.sources, copy);
+  {
     const std::scoped_lock lock(group->mutex);
-    if (old->last_index() < group->state.first_index) return 0;
-    incarnation = group->state.incarnation;
-    is_last = !group->segments.empty() && group->segments.back()->path == old->path;
-    terms = group->TermsOf(*old);
+    for (const SegmentPtr& gone : placed ? plan.sources : std::vector{copy}) group->dead_files.insert(gone->path);
+    // If the segment is still there, a suffix of it was dropped meanwhile, and its other entries are the old ones.
+    if (!placed && error == 0) error = EAGAIN;
+    if ((error == EAGAIN || error == ENOENT) && !IsPartOf(*group, *plan.sources.front())) error = 0;
   }
-  auto rewritten = std::make_shared<Segment>();
-  rewritten->first_index = old->first_index;
-  rewritten->generation = old->generation + 1;
-  const std::string path = SegmentPath(group->directory, incarnation, old->first_index, rewritten->generation);
-  rewritten->path = path + ".tmp";
-  const bool repairs = begin != end && IsDamaged(*old, begin->meta.index);
-  PackedWriter packed(*old, std::move(terms));
-  const bool packs = !is_last || old->rows >= kRowsWorthPacking || repairs;
-  int error = CopySegment(*old, begin, end, packs ? &packed : nullptr, repairs, rewritten.get());
-  if (error == 0) error = NameRewritten(group->directory, rewritten->path, path);
-  if (error != 0) {
-    (void)RemoveSegment(rewritten->path);
-    if (!fatal()) (void)RemoveSegment(path);  // named, but for want of a descriptor that is not durable
-    return error == ENOENT && !IsPartOf(*group, *old) ? 0 : error;  // a prefix was dropped meanwhile
-  }
-  rewritten->path = path;
-  rewritten->unsynced = false;
-  rewritten->held_open.reset();
-  // Whoever has the old files open reads on in them; whoever opens them too late looks again (reader.cc).
-  const std::scoped_lock flush_lock(group->flush_mutex);
-  const std::string& gone = PutInPlace(group, old, rewritten) ? old->path : path;
-  if (RemoveSegment(gone) == 0) return 0;
-  const std::scoped_lock lock(group->mutex);
-  group->dead_files.insert(gone);
-  return 0;
-}
-
-// Compaction changes what it has read. Whoever gives an entry that cannot be read repairs it.
-bool Store::IsDamaged(const Segment& segment, uint64_t index) {
-  SegmentReader reader;
-  std::vector<Entry> ignored;
-  return reader.Open(*fs_, segment) == 0 && reader.ReadEntries(index, index + 1, 0, 1, &ignored) == EBADMSG;
-}
-
-// With the entries of [begin, end) in the place of its own. What else is damaged stays so in a repair, which may not
-// have been given all; otherwise the copy is given up, as the old files are more than it could have.
-int Store::CopySegment(const Segment& old, const Entry* begin, const Entry* end, PackedWriter* packed, bool repairs,
-                       Segment* copy) {
-  SegmentReader reader;
-  reader.DoNotVerify();
-  if (const int error = reader.Open(*fs_, old)) return error;
-  if (packed != nullptr) {
-    if (const int error = packed->Open(*fs_, *copy)) return error;
-  }
-  for (uint64_t next = old.first_index; next <= old.last_index();) {
-    std::vector<Entry> entries;
-    int read = reader.ReadEntries(next, old.last_index() + 1, kCopyBytes, 0, &entries);
-    if (read == EBADMSG) read = reader.ReadEntries(next, next + 1, 0, 1, &entries);  // it may be another one
-    const bool is_known = begin != end && begin->meta.index == next;
-    if (read != 0 && (read != EBADMSG || !(is_known || repairs))) return read;
-    if (read != 0) entries.push_back(is_known ? *begin : Entry{});
-    for (Entry& entry : entries) {
-      if (begin == end || begin->meta.index != entry.meta.index) continue;
-      if (!IsSameButForPayload(begin->meta, entry.meta)) return EINVAL;
-      entry = *begin++;
-    }
-    Segment grown;
-    const int error =
-        packed != nullptr ? packed->Add(entries) : WriteSegment(*fs_, unsynced_files_, *copy, entries, &grown);
-    if (error != 0) return error;
-    if (packed == nullptr) *copy = std::move(grown);
-    next += entries.size();
-  }
-  return packed != nullptr ? packed->Finish(copy) : 0;
+  if (const int failed = RemoveDeadFiles(group); failed != 0 && FlushFailed(failed, group->directory) != 0)
+    RemoveSoon(group->id);
+  return error;
 }
 
 // A `.rix` of a generation's name means that the segment is complete, so it comes last.
@@ -286,28 +321,28 @@ int Store::NameRewritten(const std::string& directory, const std::string& buildi
   return EIO;
 }
 
-// False: the old one is no part of the log any more, and neither shall the new one be.
-bool Store::PutInPlace(const GroupPtr& group, const SegmentPtr& old, const SegmentPtr& rewritten) {
-  uint64_t cut = 0;  // the log begins there, within the segment, with so much of it in front
-  uint64_t gone_bytes = 0;
+// False: the old ones are no part of the log any more as they were, and neither shall the new one be.
+bool Store::PutInPlace(const GroupPtr& group, const std::vector<SegmentPtr>& old, const SegmentPtr& rewritten) {
+  uint64_t cut_at = 0;  // the log begins there, within the segment
+  Cut cut;
   for (;;) {
     {
       const std::scoped_lock lock(group->mutex);
-      const auto found = std::find_if(group->segments.begin(), group->segments.end(), [&](const SegmentPtr& current) {
-        return current->path == old->path && current->rows == old->rows;
+      const auto found = std::ranges::search(group->segments, old, [](const SegmentPtr& a, const SegmentPtr& b) {
+        return a->path == b->path && a->last_index() == b->last_index();
       });
-      if (found == group->segments.end()) return false;
+      if (found.empty()) return false;
       const uint64_t first = group->state.first_index;
-      if (first <= rewritten->first_index || first == cut) {
-        *found = rewritten;
+      if (first <= rewritten->first_index || first == cut_at) {
+        if (found.begin() == group->segments.begin()) group->gone_bytes = cut.position;
+        *group->segments.erase(found.begin(), found.end() - 1) = rewritten;
         ++group->rewrites;
-        if (first == cut) group->gone_bytes = gone_bytes;
         return true;
       }
-      cut = first;
+      cut_at = first;
     }
-    gone_bytes = rewritten->log_bytes;  // as in LockToApply
-    (void)ReadPosition(*fs_, *rewritten, cut, &gone_bytes);
+    cut = {rewritten->log_bytes};  // as in LockToApply
+    (void)ReadCut(*fs_, *rewritten, cut_at, &cut);
   }
 }
 

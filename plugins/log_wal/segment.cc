@@ -14,12 +14,11 @@
 namespace chronik_log_wal {
 namespace {
 
-bool DecodeRow(const uint8_t* in, Row* out) {
-  ByteReader r(in, kRowBytes);
-  out->meta = GetEntryMeta(r);
-  out->position = out->stored_at = r.Get<uint64_t>();
-  (void)r.Get<uint32_t>();
-  return r.Get<uint32_t>() == Crc32c(in, kRowBytes - 4);
+// In seconds plus one, rounded up; 0 if it is unknown.
+uint32_t EncodeTimestampBound(const Segment& segment) {
+  const int64_t bound = segment.timestamp_bound();
+  if (!segment.bounds_timestamps || bound / 1000 + 2 > int64_t{UINT32_MAX}) return 0;
+  return static_cast<uint32_t>((bound + 999) / 1000 + 1);
 }
 
 constexpr uint64_t kRowsAtOnce = 4096;
@@ -27,28 +26,6 @@ constexpr uint64_t kRowsAtOnce = 4096;
 // What is written behind shares the disk with the journal. A frame that is to be committed waits for what the disk has
 // already taken, so that is never more than this: a sync of 64 MiB at once would cost 100 ms.
 constexpr uint64_t kPieceBytes = 1ull << 20;
-
-// Of a packed segment, the rows below `end`. If the last one is damaged, the offset behind it is unknown (-1), and the
-// segment seems smaller than it is, as what is too large is deleted.
-int Shorten(File& rix, uint64_t end, Segment* segment, std::vector<chr_log_term>* terms) {
-  segment->rows = end - std::min(end, segment->first_index);
-  while (!terms->empty() && terms->back().first_index >= end) terms->pop_back();
-  if (segment->rows == 0) return 0;
-  segment->next_offset = -1;
-  segment->log_bytes = 0;
-  std::vector<Row> rows;
-  const int error = ReadBlock(rix, *segment->blocks, (segment->rows - 1) / kPackedRows, &rows);
-  const uint64_t last = (segment->rows - 1) % kPackedRows;
-  if (error != 0 || last >= rows.size() || rows[last].meta.index == 0) return error == EBADMSG ? 0 : error;
-  segment->next_offset = rows[last].meta.next_offset();
-  segment->log_bytes = rows[last].position + rows[last].meta.size;
-  return 0;
-}
-
-bool Continues(const Segment& segment, const Row& row, uint64_t log_file_bytes) {
-  return row.meta.IsPossible() && row.meta.index == segment.first_index + segment.rows &&
-         row.position == segment.log_bytes && row.position + row.meta.size <= log_file_bytes;
-}
 
 // Mapped pages are in no cache of the CPU, whose own prefetching stops at the end of each page.
 uint32_t Crc32cOfMapped(const uint8_t* data, size_t size) {
@@ -69,11 +46,20 @@ bool Matches(const Buffer& payload, bool mapped, uint32_t crc) {
 
 }  // namespace
 
-void EncodeRow(const Row& row, ByteWriter& out) {
+bool DecodeRow(const uint8_t* in, Row* out) {
+  ByteReader r(in, kRowBytes);
+  out->meta = GetEntryMeta(r);
+  out->position = out->stored_at = r.Get<uint64_t>();
+  const int64_t bound = r.Get<uint32_t>();
+  out->timestamp_bound = bound == 0 ? kUnknownTimestamp : (bound - 1) * 1000;
+  return r.Get<uint32_t>() == Crc32c(in, kRowBytes - 4);
+}
+
+void EncodeRow(const Row& row, const Segment& segment, ByteWriter& out) {
   const size_t start = out.out().size();
   PutEntryMeta(out, row.meta);
   out.Put(row.position);
-  out.Put(uint32_t{0});
+  out.Put(EncodeTimestampBound(segment));
   out.Put(Crc32c(out.out().data() + start, out.out().size() - start));
 }
 
@@ -98,11 +84,12 @@ int ReadLogEnd(File& rix, const Segment& segment, uint64_t* end) {
 void Extend(Segment& segment, const Row& row, std::vector<chr_log_term>* terms) {
   if (segment.rows == 0) segment.first_offset = row.meta.base_offset;
   ++segment.rows;
+  segment.skipped += row.meta.index - row.meta.first_index();
   segment.next_offset = row.meta.next_offset();
   if (row.meta.offset_count > 0) segment.max_timestamp = std::max(segment.max_timestamp, row.meta.max_timestamp);
   segment.log_bytes = row.position + row.meta.size;
   if (terms != nullptr && (terms->empty() || terms->back().term != row.meta.term))
-    terms->push_back({row.meta.term, row.meta.index, row.meta.base_offset});
+    terms->push_back({row.meta.term, row.meta.first_index(), row.meta.base_offset});
 }
 
 int WritePayloads(File& log, uint64_t position, const std::vector<Entry>& entries) {
@@ -141,59 +128,15 @@ bool ParseSegmentName(const std::string& name, uint64_t* incarnation, uint64_t* 
   return found >= 2 && SegmentPath("", *incarnation, *first_index, *generation) + ".rix" == "/" + name;
 }
 
-int LoadSegment(FileSystem& fs, const std::string& path, uint64_t first_index, uint64_t end, Segment* out,
-                std::vector<chr_log_term>* terms, std::shared_ptr<const JournaledRows> journaled) {
-  *out = Segment{};
-  out->path = path;
-  out->first_index = first_index;
-  FilePtr rix;
-  FilePtr log;
-  if (const int error = fs.Open(path + ".rix", false, &rix)) return error;
-  if (const int error = fs.Open(path + ".log", false, &log)) return error == ENOENT ? 0 : error;
-  uint64_t rix_bytes = 0;
-  uint64_t log_bytes = 0;
-  if (const int error = rix->Size(&rix_bytes)) return error;
-  if (const int error = log->Size(&log_bytes)) return error;
-  uint64_t first_word = 0;
-  if (rix_bytes >= sizeof first_word) {
-    if (const int error = rix->ReadAt(0, &first_word, sizeof first_word)) return error;
-  }
-  if (IsPacked(first_word)) {
-    const int error = LoadPacked(*rix, rix_bytes, log_bytes, out, terms);
-    if (error != 0 || end > out->last_index()) return error;
-    return Shorten(*rix, end, out, terms);
-  }
-  std::vector<uint8_t> block(kRowsAtOnce * kRowBytes);
-  const uint64_t stored_end = journaled ? std::min(end, journaled->first_index()) : end;
-  const uint64_t stored = std::min(rix_bytes / kRowBytes, stored_end > first_index ? stored_end - first_index : 0);
-  for (uint64_t done = 0; done < stored;) {
-    const uint64_t count = std::min(kRowsAtOnce, stored - done);
-    if (const int error = rix->ReadAt(done * kRowBytes, block.data(), count * kRowBytes)) return error;
-    for (uint64_t i = 0; i < count; ++i) {
-      Row row;
-      if (!DecodeRow(block.data() + i * kRowBytes, &row) || !Continues(*out, row, log_bytes)) return 0;
-      Extend(*out, row, terms);
-    }
-    done += count;
-  }
-  if (!journaled) return 0;
-  for (const Row& row : journaled->rows) {
-    if (row.meta.index >= end || !Continues(*out, row, log_bytes)) break;
-    Extend(*out, row, terms);
-  }
-  out->journaled = std::move(journaled);
-  return 0;
-}
-
 int RestoreRows(FileSystem& fs, const Segment& segment) {
   ByteWriter rows;
   for (const Row& row : segment.journaled->rows) {
-    if (row.meta.index <= segment.last_index()) EncodeRow(row, rows);
+    if (row.meta.index <= segment.last_index()) EncodeRow(row, segment, rows);
   }
   if (rows.out().empty()) return 0;
   FilePtr rix;
   if (const int error = fs.Open(segment.path + ".rix", false, &rix)) return error;
-  const uint64_t position = (segment.journaled->first_index() - segment.first_index) * kRowBytes;
+  const uint64_t position = (segment.journaled->first_index() - segment.first_index - segment.skipped) * kRowBytes;
   if (const int error = rix->WriteAt(position, rows.out().data(), rows.out().size())) return error;
   return SyncError(rix->SyncData());
 }
@@ -212,8 +155,8 @@ int WriteSegment(FileSystem& fs, UnsyncedFiles& unsynced, const Segment& segment
   ByteWriter rows;
   for (const Entry& entry : entries) {
     const Row row{entry.meta, grown->log_bytes, grown->log_bytes, {}};
-    EncodeRow(row, rows);
     Extend(*grown, row);
+    EncodeRow(row, *grown, rows);
   }
   // What a full disk took of it stays: that is room for the next attempt, which frees more.
   if (const int error = WritePayloads(*log, log_start, entries)) return error;
@@ -247,6 +190,9 @@ int ReadStored(File& file, uint64_t position, void* out, size_t size) {
 int SegmentReader::Open(FileSystem& fs, const Segment& segment) {
   path_ = segment.path;
   first_index_ = segment.first_index;
+  rows_ = segment.rows;
+  skipped_ = segment.skipped;
+  latest_index_ = 0;
   block_.clear();
   packed_ = segment.blocks;
   unpacked_.clear();
@@ -254,43 +200,128 @@ int SegmentReader::Open(FileSystem& fs, const Segment& segment) {
   return fs.Open(segment.path + ".rix", false, &rix_);
 }
 
-int SegmentReader::ReadPackedRow(uint64_t index, Row* out) {
-  if (index < unpacked_first_ || index - unpacked_first_ >= unpacked_.size()) {
-    const uint64_t block = (index - first_index_) / kPackedRows;
-    unpacked_first_ = first_index_ + block * kPackedRows;
-    const int error = ReadBlock(*rix_, *packed_, block, &unpacked_);
-    if (error == EBADMSG) unpacked_.resize(kPackedRows);  // rows without an index, which are damaged ones
-    if (error != 0) return error;
-    if (index - unpacked_first_ >= unpacked_.size()) return EBADMSG;
+int SegmentReader::ReadPackedRow(uint64_t number, Row* out) {
+  if (number < unpacked_first_ || number - unpacked_first_ >= unpacked_.size()) {
+    unpacked_first_ = number / kPackedRows * kPackedRows;
+    const int error = ReadBlock(*rix_, *packed_, number / kPackedRows, &unpacked_);
+    if (error != 0 && error != EBADMSG) return error;
+    unpacked_.resize(kPackedRows);  // rows without an index, which are damaged ones
   }
-  *out = unpacked_[index - unpacked_first_];
-  return out->meta.index == index ? 0 : EBADMSG;
+  *out = unpacked_[number - unpacked_first_];
+  return 0;
 }
 
-int SegmentReader::ReadRow(uint64_t index, uint64_t end, Row* out) {
-  if (packed_) return ReadPackedRow(index, out);
-  if (index < block_first_ || index - block_first_ >= block_.size() / kRowBytes) {
-    block_first_ = index;
-    block_.resize(std::min<uint64_t>(end - index, kRowsAtOnce) * kRowBytes);
-    const int error = ReadStored(*rix_, (index - first_index_) * kRowBytes, block_.data(), block_.size());
+int SegmentReader::ReadPlainRow(uint64_t number, uint64_t end, Row* out) {
+  if (number < block_first_ || number - block_first_ >= block_.size() / kRowBytes) {
+    block_first_ = number;
+    block_.resize(std::min<uint64_t>(end - number, kRowsAtOnce) * kRowBytes);
+    const int error = ReadStored(*rix_, number * kRowBytes, block_.data(), block_.size());
     if (error != 0) block_.clear();
     if (error != 0) return error;
   }
-  return DecodeRow(&block_[(index - block_first_) * kRowBytes], out) && out->meta.index == index ? 0 : EBADMSG;
+  return DecodeRow(&block_[(number - block_first_) * kRowBytes], out) ? 0 : EBADMSG;
 }
 
-int ReadPosition(FileSystem& fs, const Segment& segment, uint64_t index, uint64_t* position) {
+int SegmentReader::ReadNumbered(uint64_t number, uint64_t end, Row* out) {
+  if (number >= rows_) return EBADMSG;
+  if (const int error = packed_ ? ReadPackedRow(number, out) : ReadPlainRow(number, std::min(end, rows_), out))
+    return error;
+  const uint64_t lowest = first_index_ + number;
+  if (!out->meta.IsPossible() || out->meta.first_index() < lowest || out->meta.index > lowest + skipped_)
+    return EBADMSG;
+  latest_index_ = out->meta.index;
+  latest_number_ = number;
+  return 0;
+}
+
+int SegmentReader::ReadSound(uint64_t* number, uint64_t end, Row* out) {
+  for (; *number < end; ++*number) {
+    if (const int error = ReadNumbered(*number, *number + 1, out); error != EBADMSG) return error;
+  }
+  return EBADMSG;
+}
+
+int BisectRows(const std::function<int(uint64_t, Row*)>& read, const std::function<bool(const EntryMeta&)>& is_before,
+               uint64_t high, uint64_t* low) {
+  while (*low < high) {
+    const uint64_t middle = *low + (high - *low) / 2;
+    uint64_t at = middle;
+    Row row;
+    int error = read(at, &row);
+    while (error == EBADMSG && ++at < high) error = read(at, &row);
+    if (error != 0 && error != EBADMSG) return error;
+    error == 0 && is_before(row.meta) ? void(*low = at + 1) : void(high = middle);
+  }
+  return 0;
+}
+
+int SegmentReader::Find(const std::function<bool(const EntryMeta&)>& is_before,
+                        const std::function<bool(const EntryMeta&)>& covers, uint64_t end, uint64_t* number) {
+  const auto read = [this](uint64_t at, Row* out) { return ReadNumbered(at, at + 1, out); };
+  if (const int error = BisectRows(read, is_before, end, number)) return error;
+  uint64_t sound = *number;
+  Row row;
+  const int error = ReadSound(&sound, end, &row);
+  if (error == 0 && covers(row.meta)) *number = sound;
+  return error == EBADMSG ? 0 : error;
+}
+
+int SegmentReader::FindIndex(uint64_t index, uint64_t* number) {
+  const uint64_t distance = index - first_index_;
+  *number = distance - std::min(distance, skipped_);
+  if (skipped_ == 0) return 0;
+  if (latest_index_ != 0 && (index == latest_index_ || index == latest_index_ + 1)) {
+    *number = latest_number_ + (index - latest_index_);
+    return 0;
+  }
+  return Find([index](const EntryMeta& meta) { return meta.index < index; },
+              [index](const EntryMeta& meta) { return meta.first_index() <= index; }, std::min(distance + 1, rows_),
+              number);
+}
+
+int SegmentReader::FindOffset(int64_t offset, uint64_t end, uint64_t* number) {
+  return Find([offset](const EntryMeta& meta) { return meta.next_offset() <= offset; },
+              [offset](const EntryMeta& meta) { return meta.base_offset <= offset; }, end, number);
+}
+
+int SegmentReader::ReadRow(uint64_t index, Row* out) {
+  uint64_t number = 0;
+  if (const int error = FindIndex(index, &number)) return error;
+  if (const int error = ReadNumbered(number, number + 1, out)) return error;
+  return out->meta.first_index() <= index && index <= out->meta.index ? 0 : EBADMSG;
+}
+
+// The row before the entry is asked first: after a crash, those from the entry on may be half overwritten.
+int ReadCut(FileSystem& fs, const Segment& segment, uint64_t index, Cut* cut) {
+  const uint64_t distance = index - segment.first_index;
+  cut->rows = distance - std::min(distance - 1, segment.skipped);
   const JournaledRows* const journaled = segment.journaled.get();
   if (journaled != nullptr && index >= journaled->first_index() && index <= journaled->last_index()) {
-    *position = journaled->rows[index - journaled->first_index()].position;
+    const Row& row = journaled->rows[index - journaled->first_index()];
+    *cut = {row.position, cut->rows, row.meta.base_offset};
     return 0;
   }
   SegmentReader reader;
+  uint64_t before = 0;
+  if (const int error = reader.Open(fs, segment)) return error;
+  if (const int error = reader.FindIndex(index - 1, &before)) return error;
+  cut->rows = std::min(before + 1, segment.rows);
   Row row;
-  int error = reader.Open(fs, segment);
-  if (error == 0) error = reader.ReadRow(index, index + 1, &row);
-  if (error == 0) *position = row.position;
+  if (reader.ReadNumbered(before, before + 1, &row) == 0 && row.meta.index + 1 == index) {
+    *cut = {row.position + row.meta.size, cut->rows, row.meta.next_offset()};
+    return 0;
+  }
+  const int error = reader.ReadRow(index, &row);
+  if (error == 0) cut->position = row.position;
   return error;
+}
+
+void ShortenTo(Segment& segment, uint64_t end, const Cut& cut) {
+  segment.log_bytes = cut.position;
+  segment.rows = cut.rows;
+  segment.skipped = end - segment.first_index - cut.rows;
+  segment.only_rows_unsynced = false;
+  segment.closed |= cut.next_offset < 0;  // an append would need the last row
 }
 
 int SegmentReader::ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, uint64_t max_entries,
@@ -300,14 +331,20 @@ int SegmentReader::ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, 
   std::vector<Row> rows;
   uint64_t bytes = 0;
   uint64_t stored = 0;  // of them, in .log
-  for (uint64_t i = 0; i < count; ++i) {
+  uint64_t number = 0;
+  if (const int error = FindIndex(from, &number)) return error;
+  for (uint64_t i = 0; i < count && from < end; ++i) {
     Row row;
-    const int error = ReadRow(from + i, from + count, &row);
+    int error = ReadNumbered(number + i, number + count, &row);
+    const bool follows =
+        i == 0 ? row.meta.first_index() <= from && from <= row.meta.index : row.meta.first_index() == from;
+    if (error == 0 && !follows) error = EBADMSG;
     if (error == EBADMSG && !rows.empty()) break;  // whoever asks for it is told
     if (error != 0) return error;
     if (!rows.empty() && bytes + row.meta.size > max_bytes) break;
     bytes += row.meta.size;
     if (row.beside.size() == 0) stored += row.meta.size;
+    from = row.meta.index + 1;
     rows.push_back(std::move(row));
   }
   const bool may_map = stored > 0 && stored == bytes && rows.back().meta.index <= map_through_;

@@ -6,7 +6,10 @@
 
 #include <chronik/log_store.h>
 
+#include <algorithm>
+#include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -18,12 +21,14 @@
 namespace chronik_log_wal {
 
 inline constexpr size_t kRowBytes = 64;
+inline constexpr int64_t kUnknownTimestamp = INT64_MAX;
 
 struct Row {
   EntryMeta meta;
-  uint64_t position = 0;   // so many payload bytes are in front of it
-  uint64_t stored_at = 0;  // its payload, in .log
-  Buffer beside;           // the payload, if it is here instead (packed.h)
+  uint64_t position = 0;                        // so many payload bytes are in front of it
+  uint64_t stored_at = 0;                       // its payload, in .log
+  Buffer beside;                                // the payload, if it is here instead (packed.h)
+  int64_t timestamp_bound = kUnknownTimestamp;  // no row up to this one has a later timestamp
 };
 
 // Consecutive rows of one segment that a start found in the journal. `.rix` may lack them after a crash.
@@ -41,10 +46,17 @@ struct Segment {
   uint32_t generation = 0;  // how often it was rewritten
   uint64_t first_index = 0;
   uint64_t rows = 0;
-  int64_t first_offset = 0;
+  uint64_t skipped = 0;      // indexes without a row of their own, because gaps cover them
+  uint64_t absorbed = 0;     // the first index of the last segment that was merged into this one
+  int64_t first_offset = 0;  // -1: unknown, because of damage
   int64_t next_offset = 0;
   int64_t max_timestamp = -1;
+  // Set if max_timestamp lacks the rows that a start has found. It is kUnknownTimestamp until a search has read them.
+  std::shared_ptr<std::atomic<int64_t>> older_timestamp;
+  bool bounds_timestamps = false;  // in the rows that are added
   uint64_t log_bytes = 0;
+  uint64_t packed_bytes = 0;  // of both files, if it is packed
+  uint64_t begun_ns = 0;      // or loaded
   bool unsynced = false;
   bool fresh = false;        // its files' names are not synced yet
   bool closed = false;       // it is being rewritten, or packed: what comes goes into the next one
@@ -56,7 +68,9 @@ struct Segment {
   Buffer last_block;  // with only_rows_unsynced: the bytes of `.log` behind its last full block, to save a read
   std::shared_ptr<const JournaledRows> journaled;  // during a start: these take the place of the rows in `.rix`
 
-  uint64_t last_index() const { return first_index + rows - 1; }
+  uint64_t last_index() const { return first_index + rows + skipped - 1; }
+  uint64_t disk_bytes() const { return blocks ? packed_bytes : log_bytes + rows * kRowBytes; }
+  int64_t timestamp_bound() const { return std::max(max_timestamp, older_timestamp ? older_timestamp->load() : -1); }
 };
 using SegmentPtr = std::shared_ptr<Segment>;
 
@@ -68,14 +82,16 @@ bool ParseSegmentName(const std::string& name, uint64_t* incarnation, uint64_t* 
 // One more row, behind the last.
 void Extend(Segment& segment, const Row& row, std::vector<chr_log_term>* terms = nullptr);
 
-// Reads the rows below `end`, until the first that is not whole, in order, or backed by `.log`; gives a description,
-// and where each term begins. Its next_offset is -1 if it ends in a damaged block of packed rows.
-int LoadSegment(FileSystem& fs, const std::string& path, uint64_t first_index, uint64_t end, Segment* out,
-                std::vector<chr_log_term>* terms, std::shared_ptr<const JournaledRows> journaled = nullptr);
 // Writes the segment's journaled rows to `.rix`, and syncs it.
 int RestoreRows(FileSystem& fs, const Segment& segment);
 
-void EncodeRow(const Row& row, ByteWriter& out);
+// `segment` has the row already.
+void EncodeRow(const Row& row, const Segment& segment, ByteWriter& out);
+bool DecodeRow(const uint8_t* in, Row* out);
+// Moves `*low` behind the last row of [*low, high) that satisfies `is_before`. Rows are numbered from 0. Those for
+// which `read` gives EBADMSG are passed over: they hide nothing but themselves.
+int BisectRows(const std::function<int(uint64_t, Row*)>& read, const std::function<bool(const EntryMeta&)>& is_before,
+               uint64_t high, uint64_t* low);
 // Where the payloads of the rows that count end. The files may be longer, if a suffix was dropped.
 int ReadLogEnd(File& rix, const Segment& segment, uint64_t* end);
 int CutOffAt(File& file, uint64_t end);
@@ -89,8 +105,16 @@ int WritePayloads(File& log, uint64_t position, const std::vector<Entry>& entrie
 // What the segment's description says is there. EBADMSG: it is not.
 int ReadStored(File& file, uint64_t position, void* out, size_t size);
 int SyncSegment(FileSystem& fs, const Segment& segment);
-// How many payload bytes lie in front of an entry. EBADMSG as below.
-int ReadPosition(FileSystem& fs, const Segment& segment, uint64_t index, uint64_t* position);
+
+// The part of a segment in front of an entry.
+struct Cut {
+  uint64_t position = 0;  // payload bytes
+  uint64_t rows = 0;
+  int64_t next_offset = -1;  // unknown if the row before the entry is damaged
+};
+// EBADMSG: the rows on both sides are damaged, and `position` stays as it was.
+int ReadCut(FileSystem& fs, const Segment& segment, uint64_t index, Cut* cut);
+void ShortenTo(Segment& segment, uint64_t end, const Cut& cut);
 
 // EBADMSG: what was read is wrong, or missing. Any other errno is the file system's.
 class SegmentReader {
@@ -101,18 +125,32 @@ class SegmentReader {
   // Payloads up to this entry are never overwritten, so they may be mapped instead of copied.
   void MapThrough(uint64_t committed) { map_through_ = committed; }
   const std::string& path() const { return path_; }  // of the segment that was opened last
-  // Those up to `end` are read along, as far as that is worth it, for calls that ask for them next.
-  int ReadRow(uint64_t index, uint64_t end, Row* out);
+  // The row that covers the index.
+  int ReadRow(uint64_t index, Row* out);
+  // By its number in the segment. Those up to `end` are read along, as far as that is worth it.
+  int ReadNumbered(uint64_t number, uint64_t end, Row* out);
+  // Moves `*number` to the next sound row before `end`, and reads it.
+  int ReadSound(uint64_t* number, uint64_t end, Row* out);
+  // These find the row that covers the key, or else the first damaged one that may. FindOffset searches [*number, end).
+  int FindIndex(uint64_t index, uint64_t* number);
+  int FindOffset(int64_t offset, uint64_t end, uint64_t* number);
   // Entries of [from, end) as far as max_bytes and max_entries (0: no limit) go, at least one.
   int ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, uint64_t max_entries, std::vector<Entry>* out);
 
  private:
-  int ReadPackedRow(uint64_t index, Row* out);
+  int ReadPlainRow(uint64_t number, uint64_t end, Row* out);
+  int ReadPackedRow(uint64_t number, Row* out);
+  int Find(const std::function<bool(const EntryMeta&)>& is_before, const std::function<bool(const EntryMeta&)>& covers,
+           uint64_t end, uint64_t* number);
 
   std::string path_;
   bool verifies_ = true;
   uint64_t map_through_ = 0;
   uint64_t first_index_ = 0;
+  uint64_t rows_ = 0;
+  uint64_t skipped_ = 0;
+  uint64_t latest_index_ = 0;  // of the row that was read last, which saves sequential reads a search
+  uint64_t latest_number_ = 0;
   FilePtr log_;
   FilePtr rix_;
   std::vector<uint8_t> block_;  // rows from block_first_ on

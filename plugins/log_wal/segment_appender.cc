@@ -53,8 +53,8 @@ int SegmentAppender::ReadLastBlock(FileSystem& fs) {
 SegmentPtr SegmentAppender::Add(const std::vector<Entry>& entries) {
   for (const Entry& entry : entries) {
     const Row row{entry.meta, grown_.log_bytes, grown_.log_bytes, {}};
-    EncodeRow(row, rows_);
     Extend(grown_, row);
+    EncodeRow(row, grown_, rows_);
     if (entry.payload.size() > 0) parts_.push_back(PartOf(entry.payload.data(), entry.payload.size()));
   }
   latest_ = std::make_shared<Segment>(grown_);

@@ -55,10 +55,48 @@ std::string Store::group_directory(uint64_t id, uint64_t birth) const {
 
 uint64_t Store::NextFileId() { return next_file_id_.fetch_add(0x9e3779b97f4a7c15u); }
 
-void Store::SetClusterVersion(uint32_t version) { cluster_version_.store(std::max(version, cluster_version_.load())); }
+void Store::SetClusterVersion(uint32_t version) {
+  for (uint32_t known = cluster_version_.load();
+       version > known && !cluster_version_.compare_exchange_weak(known, version);) {
+  }
+}
 
 uint32_t Store::journal_version() const {
+  if (cluster_version_.load() >= kGapClusterVersion) return kGapFormatVersion;
   return cluster_version_.load() >= kReferenceClusterVersion ? kReferenceFormatVersion : kBaseFormatVersion;
+}
+
+uint64_t Store::SegmentBytes(const Group& group) const {
+  const uint64_t wanted = group.policy.segment_bytes;
+  return wanted == 0 ? options_.segment_bytes : std::min(wanted, options_.segment_bytes);
+}
+
+SegmentPtr Store::NewSegment(const Group& group, uint64_t first_index, uint32_t generation) const {
+  auto segment = std::make_shared<Segment>();
+  segment->path = SegmentPath(group.directory, group.state.incarnation, first_index, generation);
+  segment->generation = generation;
+  segment->first_index = first_index;
+  segment->bounds_timestamps = journal_version() >= kGapFormatVersion;
+  segment->begun_ns = host_.NowNs();
+  return segment;
+}
+
+SegmentPtr Store::SegmentToGrow(const Group& group, uint64_t next_index) const {
+  if (!group.segments.empty()) {
+    const Segment& last = *group.segments.back();
+    const uint64_t age_max = group.policy.segment_ms;
+    const bool old = age_max > 0 && (host_.NowNs() - last.begun_ns) / 1'000'000 >= age_max;
+    if (!last.closed && !old && last.log_bytes < SegmentBytes(group)) return group.segments.back();
+  }
+  SegmentPtr segment = NewSegment(group, next_index, 0);
+  segment->fresh = true;
+  return segment;
+}
+
+bool Store::LacksHeadroom(uint64_t bytes) {
+  uint64_t free = 0;
+  return copies_on_write_ && fs_->FreeBytes(options_.directory, &free) == 0 &&
+         free < bytes + options_.headroom_bytes + static_cast<uint64_t>(std::max<int64_t>(tail_bytes(), 0));
 }
 
 Failure Store::Start(const chr_log_sink* sink) {
@@ -79,6 +117,7 @@ Failure Store::Start(const chr_log_sink* sink) {
     if (const int error = fs_->HoldDirectory(directory))
       return {CHR_E_IO, directory + ": " + std::strerror(error), error};
   }
+  copies_on_write_ = fs_->AvoidCopyOnWrite(journal_directory());
   Recovery recovery(*this);
   if (Failure recovered = recovery.Run(); !recovered.ok()) return recovered;
   if (!options_.sync_always) {
@@ -96,6 +135,11 @@ Failure Store::Start(const chr_log_sink* sink) {
     return {CHR_E_IO, "writing " + mark_.path() + ": " + std::strerror(error), error};
   if (Failure filled = recovery.FillTails(); !filled.ok()) return filled;
   recovered_tail_bytes_ = tail_bytes_.load();
+  if (run_ > 1) {  // the last run may have deleted groups
+    constexpr uint64_t kHourNs = 3'600'000'000'000;
+    eraser_.EraseAfter(options_.erase_delay_ns, {EraseSchedule::Kind::kTrash});
+    eraser_.EraseAfter(std::max(kHourNs, options_.erase_delay_ns), {EraseSchedule::Kind::kJournal});
+  }
   flusher_ = Thread([this] { RunFlusher(); });
   return {};
 }
@@ -163,9 +207,9 @@ void Store::SetFatal(const std::string& why) {
 }
 
 void Store::NoteSync(uint64_t ns) {
-  syncs_.fetch_add(1);
-  sync_ns_total_.fetch_add(ns);
-  for (uint64_t max = sync_ns_max_.load(); ns > max && !sync_ns_max_.compare_exchange_weak(max, ns);) {
+  syncs_.count.fetch_add(1);
+  syncs_.ns_total.fetch_add(ns);
+  for (uint64_t max = syncs_.ns_max.load(); ns > max && !syncs_.ns_max.compare_exchange_weak(max, ns);) {
   }
   counters_.Add(counters_.syncs, 1);
   counters_.Observe(counters_.sync_seconds, static_cast<double>(ns) / 1e9);
@@ -184,14 +228,14 @@ void Store::Stats(chr_log_stats* out) {
     full.groups = groups_.size();
     for (const auto& [id, group] : groups_) {
       const std::scoped_lock group_lock(group->mutex);
-      full.bytes_used += group->bytes();
+      full.bytes_used += group->disk_bytes();
     }
   }
   (void)fs_->FreeBytes(options_.directory, &full.bytes_free);
   full.appends = completed_.load();
-  full.syncs = syncs_.load();
-  full.sync_ns_total = sync_ns_total_.load();
-  full.sync_ns_max = sync_ns_max_.load();
+  full.syncs = syncs_.count.load();
+  full.sync_ns_total = syncs_.ns_total.load();
+  full.sync_ns_max = syncs_.ns_max.load();
   {
     const std::scoped_lock lock(lanes_mutex_);
     for (const auto& [id, lane] : lanes_) full.inflight_bytes += lane->inflight_bytes();

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "plugins/log_wal/blocking_tasks.h"
+#include "plugins/log_wal/eraser.h"
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/flush_mark.h"
 #include "plugins/log_wal/group.h"
@@ -54,8 +55,10 @@ struct Options {
   size_t flush_threads = 4;                                       // while the flusher is behind
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
-  uint64_t flush_retry_ns = 1'000'000'000;  // after a full disk
-  uint64_t file_id_seed = 0;                // 0: random
+  uint64_t flush_retry_ns = 1'000'000'000;   // after a full disk
+  uint64_t erase_delay_ns = 60'000'000'000;  // the minimum of chr_log_policy.erase_ms
+  uint64_t headroom_bytes = 16ull << 20;     // see Store::LacksHeadroom
+  uint64_t file_id_seed = 0;                 // 0: random
 };
 
 inline constexpr uint64_t kEntryBytesMax = 256ull << 20;
@@ -64,7 +67,7 @@ inline constexpr uint64_t kCheckpointBytesMax = 64ull << 20;
 inline constexpr uint32_t kLanesMax = 256;
 inline constexpr size_t kJournalFilesPendingMax = 4;  // per lane, full and waiting for the flusher
 
-class PackedWriter;
+struct CopyPlan;
 
 struct Failure {
   chr_status status = CHR_OK;
@@ -93,6 +96,7 @@ class Store {
   Failure Checkpoint(chr_log_group* group, chr_buf* out);
   void Stats(chr_log_stats* out);
   void SetClusterVersion(uint32_t version);
+  void SetPolicy(chr_log_group* handle, const chr_log_policy& policy) { eraser_.SetPolicy(*handle->group, policy); }
 
   // For lanes and readers.
   const HostView& host() const { return host_; }
@@ -130,14 +134,18 @@ class Store {
   void NoteSync(uint64_t ns);
   void NoteCompleted(uint64_t operations);
   // Locks the group, and says where in a segment the operation cuts it in two.
-  std::unique_lock<Mutex> LockToApply(Group& group, const Record& record, uint64_t* position);
+  std::unique_lock<Mutex> LockToApply(Group& group, const Record& record, Cut* cut);
   void Destroyed(const GroupPtr& group);
   void RemoveSoon(uint64_t group);      // the files that a drop made superfluous
   void MakeRoomToStart(uint32_t lane);  // on a full disk
+  Eraser& eraser() { return eraser_; }
+  // With copy-on-write even an overwrite needs space. True if writing so much would leave too little for deletions.
+  bool LacksHeadroom(uint64_t bytes);
   Counters& counters() { return counters_; }
 
  private:
   friend class BulkWriter;
+  friend class Eraser;
   friend class Lane;
   friend class Recovery;
 
@@ -166,6 +174,10 @@ class Store {
   int FlushForFile(const JournalFile& file, uint64_t id);
   int WriteTailSlowly(const GroupPtr& group);
   int FlushGroup(const GroupPtr& group);
+  // With the group's mutex held. SegmentToGrow takes the first entry that is in no segment; one without rows is new.
+  uint64_t SegmentBytes(const Group& group) const;
+  SegmentPtr NewSegment(const Group& group, uint64_t first_index, uint32_t generation) const;
+  SegmentPtr SegmentToGrow(const Group& group, uint64_t next_index) const;
   struct TailPiece;
   bool TakeTail(Group& group, TailPiece* out) const;
   int WriteTail(const GroupPtr& group, bool* again);
@@ -177,13 +189,15 @@ class Store {
   int RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries);
   int Seal(const GroupPtr& group, uint64_t through);
   int CloseSegments(const GroupPtr& group, uint64_t through, std::vector<SegmentPtr>* closed);
-  int RewriteSegment(const GroupPtr& group, const SegmentPtr& old, const Entry* begin, const Entry* end);
-  bool IsDamaged(const Segment& segment, uint64_t index);
-  int CopySegment(const Segment& old, const Entry* begin, const Entry* end, PackedWriter* packed, bool repairs,
-                  Segment* copy);
+  int RewriteSegment(const GroupPtr& group, const SegmentPtr& old, int64_t next_offset,
+                     const std::vector<Entry>& entries);
+  void MergeSegments(const GroupPtr& group, uint64_t last_gap);
+  int ReplaceByCopy(const GroupPtr& group, const CopyPlan& plan);
+  int WriteCopy(Group& group, const CopyPlan& plan, SegmentPtr* out);
+  int FinishCopy(const GroupPtr& group, const CopyPlan& plan, const SegmentPtr& copy, int error);
   void PackOne(const GroupPtr& group);
   int NameRewritten(const std::string& directory, const std::string& building, const std::string& path);
-  bool PutInPlace(const GroupPtr& group, const SegmentPtr& old, const SegmentPtr& rewritten);
+  bool PutInPlace(const GroupPtr& group, const std::vector<SegmentPtr>& old, const SegmentPtr& rewritten);
   int FlushFailed(int error, const std::string& what);
 
   const HostView host_;
@@ -195,13 +209,16 @@ class Store {
   std::atomic<uint64_t> next_order_{1};
   std::atomic<uint64_t> next_number_{1};
   std::atomic<uint64_t> next_file_id_{1};
+  bool copies_on_write_ = false;
   uint64_t run_ = 0;
   OnceFlag fatal_once_;
   std::atomic<bool> fatal_{false};
   std::atomic<uint64_t> completed_{0};
-  std::atomic<uint64_t> syncs_{0};
-  std::atomic<uint64_t> sync_ns_total_{0};
-  std::atomic<uint64_t> sync_ns_max_{0};
+  struct Syncs {
+    std::atomic<uint64_t> count{0};
+    std::atomic<uint64_t> ns_total{0};
+    std::atomic<uint64_t> ns_max{0};
+  } syncs_;
 
   Mutex groups_mutex_;
   std::unordered_map<uint64_t, GroupPtr> groups_;
@@ -217,6 +234,7 @@ class Store {
   UnsyncedFiles unsynced_files_{options_.unsynced_segments_open_max};
   JournalPool pool_{*this};
   ReadCache read_cache_{options_.read_ahead_bytes};
+  Eraser eraser_{*this};
   FlushMark mark_{*fs_, journal_directory()};
 
   Mutex flush_mutex_;
@@ -228,7 +246,7 @@ class Store {
   int flush_error_ = 0;               // why the flusher could not write the last time it tried
   bool retries_ = false;              // at once, as a lane waits
   bool stopping_ = false;
-  bool sleeps_ = false;                // the flusher waits without a timeout
+  bool sleeps_ = false;                // the flusher waits with no reads to expire
   std::atomic<bool> shortage_{false};  // known, and logged
   std::atomic<int64_t> tail_bytes_{0};
   // Bytes replayed from the journal at startup. New records do not wait for them; 0 once the flusher has caught up.

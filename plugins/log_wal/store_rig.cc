@@ -15,18 +15,19 @@ int64_t LogImage::next_offset() const {
 void LogImage::Append(const std::vector<LogEntry>& added) {
   exists = true;
   for (const LogEntry& entry : added) {
-    entries.resize(entry.index - first_index);
+    while (!entries.empty() && entries.back().index >= entry.first_index()) entries.pop_back();
     entries.push_back(entry);
   }
 }
 
 void LogImage::TruncatePrefix(uint64_t index) {
   exists = true;
-  if (index <= first_index) return;
-  const size_t count = index - first_index;
+  const auto count =
+      static_cast<size_t>(std::ranges::lower_bound(entries, index, {}, &LogEntry::index) - entries.begin());
+  if (count == 0) return;
   const LogEntry last_gone = entries[count - 1];
   entries.erase(entries.begin(), entries.begin() + static_cast<long>(count));
-  first_index = index;
+  first_index = last_gone.index + 1;
   prev_term = last_gone.term;
   first_offset = last_gone.base_offset + last_gone.offset_count;
 }
@@ -178,6 +179,25 @@ Options BulkOptions() {
   return options;
 }
 
+Options GapOptions() {
+  Options options = BulkOptions();
+  options.cluster_version = kGapClusterVersion;
+  options.erase_delay_ns = 1'000'000;
+  return options;
+}
+
+LogEntry GapOver(const LogEntry& first, const LogEntry& last) {
+  const auto offsets = static_cast<uint32_t>(last.base_offset + last.offset_count - first.base_offset);
+  return {last.index,
+          last.term,
+          first.base_offset,
+          -1,
+          offsets,
+          9,
+          "gap",
+          static_cast<uint32_t>(last.index - first.first_index() + 1)};
+}
+
 namespace {
 
 std::vector<LogEntry> CopyOut(const chr_log_slice& slice) {
@@ -186,7 +206,8 @@ std::vector<LogEntry> CopyOut(const chr_log_slice& slice) {
     const chr_log_entry& e = slice.entries[i];
     std::string payload;
     for (uint32_t b = 0; b < e.buf_count; ++b) payload.append(static_cast<const char*>(e.bufs[b].data), e.bufs[b].size);
-    out.push_back({e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, std::move(payload)});
+    out.push_back(
+        {e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, std::move(payload), CHR_LOG_SPAN(e)});
   }
   if (slice.owner != nullptr) slice.owner->release(slice.owner);
   return out;
@@ -259,7 +280,7 @@ chr_status StoreRig::Rewrite(uint64_t id, const std::vector<LogEntry>& entries) 
   bufs.reserve(entries.size());
   for (const LogEntry& e : entries) {
     bufs.push_back({e.payload.data(), e.payload.size(), nullptr});
-    raw.push_back({e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, 1, 0, &bufs.back()});
+    raw.push_back({e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, 1, e.span, &bufs.back()});
   }
   const uint64_t tag = next_tag_++;
   const chr_status status = store_->Rewrite(handles_.at(id), raw.data(), raw.size(),
@@ -293,7 +314,7 @@ uint64_t StoreRig::Append(uint64_t id, const std::vector<LogEntry>& entries, con
   std::vector<chr_log_entry> raw;
   for (const LogEntry& e : entries) {
     bufs.push_back({e.payload.data(), e.payload.size(), nullptr});
-    raw.push_back({e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, 1, 0, &bufs.back()});
+    raw.push_back({e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind, 1, e.span, &bufs.back()});
   }
   chr_log_op op{};
   op.opcode = CHR_LOG_APPEND;

@@ -29,6 +29,8 @@ struct LogEntry {
   uint32_t offset_count = 0;
   uint32_t kind = 0;
   std::string payload;
+  uint32_t span = 0;
+  uint64_t first_index() const { return span > 0 ? index - span + 1 : index; }
   bool operator==(const LogEntry&) const = default;
 };
 
@@ -43,7 +45,7 @@ struct LogImage {
   std::optional<std::string> checkpoint;
 
   bool operator==(const LogImage&) const = default;
-  uint64_t last_index() const { return first_index + entries.size() - 1; }
+  uint64_t last_index() const { return entries.empty() ? first_index - 1 : entries.back().index; }
   uint64_t last_term() const { return entries.empty() ? prev_term : entries.back().term; }
   int64_t next_offset() const;
   void Append(const std::vector<LogEntry>& added);
@@ -90,6 +92,8 @@ class FakeHost {
 Options SmallOptions();
 // The same at cluster version 2, with appends by reference from 1 KiB on.
 Options BulkOptions();
+// The same at cluster version 4, with deleted entries erased as soon as a policy asks for it.
+Options GapOptions();
 
 class StoreRig {
  public:
@@ -116,6 +120,7 @@ class StoreRig {
   uint64_t Reset(uint64_t id, uint64_t index, uint64_t term, int64_t offset);
   uint64_t Checkpoint(uint64_t id, const std::string& blob);
   uint64_t Barrier(uint32_t lane);
+  void SetPolicy(uint64_t id, const chr_log_policy& policy) { store_->SetPolicy(handles_.at(id), policy); }
   void SetHints(uint32_t flags) { hints_ = flags; }  // of all later operations
   chr_status refused() const { return refused_; }
 
@@ -156,6 +161,8 @@ class StoreRig {
 
 // `count` entries that continue `image`, of about `payload_bytes` each.
 std::vector<LogEntry> Continue(const LogImage& image, size_t count, size_t payload_bytes, uint64_t term = 1);
+// The gap that stands for the entries from `first` to `last`.
+LogEntry GapOver(const LogEntry& first, const LogEntry& last);
 std::string PayloadOf(uint64_t seed, size_t size);
 
 }  // namespace chronik_log_wal

@@ -20,9 +20,10 @@ bool Admit(const chr_log_op& op, Group::Submitted& s) {
         const chr_log_entry& e = op.entries[i];
         uint64_t size = 0;
         for (uint32_t b = 0; b < e.buf_count; ++b) size += e.bufs[b].size;
-        const bool replaces = i == 0 && e.index <= next.last_index && e.index >= next.first_index;
+        const uint64_t first = CHR_LOG_FIRST_INDEX(e);
+        const bool replaces = i == 0 && first <= next.last_index && first >= next.first_index;
         const bool follows =
-            e.index == next.last_index + 1 && e.term >= next.last_term && e.base_offset == next.next_offset;
+            first == next.last_index + 1 && e.term >= next.last_term && e.base_offset == next.next_offset;
         total += size;
         if (size > kEntryBytesMax || total > kOperationBytesMax || e.index > kCountMax || e.base_offset < 0 ||
             static_cast<uint64_t>(e.base_offset) > kCountMax || !(replaces || follows))
@@ -74,7 +75,7 @@ Record MakeRecord(const chr_log_op& op, const Group& group, uint64_t incarnation
         Buffer payload = Joined(e);
         const uint32_t crc = Crc32c(payload.data(), payload.size());
         r.entries.push_back({{e.index, e.term, e.base_offset, e.max_timestamp, e.offset_count, e.kind,
-                              static_cast<uint32_t>(payload.size()), crc},
+                              static_cast<uint32_t>(payload.size()), crc, CHR_LOG_SPAN(e)},
                              std::move(payload)});
       }
       break;
@@ -144,7 +145,10 @@ chr_status Store::Submit(uint32_t lane_id, const chr_log_op* ops, size_t count, 
       }
       group.submitted.exists = true;
     }
-    for (const Entry& entry : operation.record.entries) operation.bytes += entry.meta.size + kEntryHeaderBytes;
+    for (const Entry& entry : operation.record.entries) {
+      operation.bytes += entry.meta.size + kEntryHeaderBytes;
+      if (entry.meta.span > 0) SetClusterVersion(kGapClusterVersion);  // a peer has learnt of it first
+    }
     operation.bytes += operation.record.blob.size() + kFrameHeaderBytes;
     group.in_flight.fetch_add(1);
     if (const chr_status status = lane->Enqueue(std::move(operation)); status < 0) {

@@ -62,7 +62,8 @@ if(TARGET log_memory)
 endif()
 if(TARGET log_wal)
   # Small files, so that they are closed, recycled and dropped often.
-  chronik_log_store_conformance(log_wal --option journal_file_size=1MiB --option segment_size=1MiB)
+  chronik_log_store_conformance(log_wal --option journal_file_size=1MiB --option segment_size=1MiB
+    --option erase_delay=1s --erase-ms 1000)
 endif()
 
 chronik_executable(chronik-transport-conformance

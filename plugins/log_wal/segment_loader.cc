@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/log_wal/segment_loader.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <utility>
+
+#include "plugins/log_wal/packed.h"
+
+namespace chronik_log_wal {
+namespace {
+
+// Over 64 bytes, CRC-32C tells which single bit has flipped. Readers do not use this, so the row is still repaired.
+bool DecodeWithOneBitFlipped(std::array<uint8_t, kRowBytes> raw, Row* out) {
+  for (uint8_t& byte : raw) {
+    for (int bit = 0; bit < 8; ++bit) {
+      byte ^= 1U << bit;
+      if (DecodeRow(raw.data(), out)) return true;
+      byte ^= 1U << bit;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+int SegmentLoader::Open() {
+  FilePtr log;
+  uint64_t rix_bytes = 0;
+  if (const int error = fs_.Open(segment_.path + ".log", false, &log)) return error == ENOENT ? 0 : error;
+  if (const int error = fs_.Open(segment_.path + ".rix", false, &rix_)) return error;
+  if (const int error = rix_->Size(&rix_bytes)) return error;
+  if (const int error = log->Size(&log_file_bytes_)) return error;
+  stored_rows_ = rix_bytes / kRowBytes;
+  if (segment_.generation == 0 || stored_rows_ == 0) return 0;
+  segment_.packed_bytes = rix_bytes + log_file_bytes_;
+  if (const int error = LoadPacked(*rix_, rix_bytes, log_file_bytes_, &segment_, &packed_terms_)) return error;
+  if (segment_.blocks) return 0;
+  uint64_t first_word = 0;
+  if (const int error = rix_->ReadAt(0, &first_word, sizeof first_word)) return error;
+  if (!IsPacked(first_word)) return 0;
+  const int error = FindBlocks(*rix_, rix_bytes, &segment_);
+  stored_rows_ = std::exchange(segment_.rows, 0);
+  return error;
+}
+
+int SegmentLoader::Load(uint64_t end) {
+  if (segment_.blocks) segment_.journaled.reset();
+  if (!rix_ || end <= segment_.first_index) {
+    segment_.rows = 0;
+    return 0;
+  }
+  if (segment_.rows > 0) return ShortenPacked(end);
+  const int error = LoadRows(segment_.journaled ? std::min(end, segment_.journaled->first_index()) : end);
+  if (segment_.journaled) AddJournaledRows(end);
+  return error;
+}
+
+// If the rows at the cut are damaged, the segment seems smaller than it is, because retention deletes what is too
+// large.
+int SegmentLoader::ShortenPacked(uint64_t end) {
+  if (end <= segment_.last_index()) {
+    Cut cut;
+    if (const int error = ReadCut(fs_, segment_, end, &cut); error != 0 && error != EBADMSG) return error;
+    ShortenTo(segment_, end, cut);
+    segment_.next_offset = cut.next_offset;
+  }
+  for (size_t i = 0; i < packed_terms_.size() && packed_terms_[i].first_index < end; ++i) {
+    if (i > 0) runs_.back().last_index = packed_terms_[i].first_index - 1;
+    runs_.push_back({packed_terms_[i], segment_.last_index()});
+  }
+  return 0;
+}
+
+// EBADMSG: the row is damaged. One whose payload is missing gets an index behind every end.
+int SegmentLoader::Probe(uint64_t number, Row* out) {
+  if (segment_.blocks) {
+    if (std::exchange(block_number_, number / kPackedRows) != number / kPackedRows) {
+      const int error = ReadBlock(*rix_, *segment_.blocks, block_number_, &block_);
+      if (error != 0 && error != EBADMSG) return error;
+      block_.resize(kPackedRows);
+    }
+    *out = block_[number % kPackedRows];
+  } else {
+    std::array<uint8_t, kRowBytes> raw{};
+    if (const int error = rix_->ReadAt(number * kRowBytes, raw.data(), raw.size())) return error;
+    if (!DecodeRow(raw.data(), out)) {
+      if (!DecodeWithOneBitFlipped(raw, out)) return EBADMSG;
+      segment_.closed = true;
+    }
+  }
+  if (!out->meta.IsPossible() || out->meta.first_index() < segment_.first_index + number) return EBADMSG;
+  const uint64_t stored = out->meta.size - out->beside.size();
+  if (stored > log_file_bytes_ || out->stored_at > log_file_bytes_ - stored) out->meta.index = UINT64_MAX;
+  return 0;
+}
+
+// The last row is tried first, since it nearly always satisfies `is_before`.
+int SegmentLoader::Bisect(const std::function<bool(const EntryMeta&)>& is_before, uint64_t high, uint64_t* low) {
+  if (Row last; *low < high && Probe(high - 1, &last) == 0 && is_before(last.meta)) *low = high;
+  return BisectRows([this](uint64_t number, Row* out) { return Probe(number, out); }, is_before, high, low);
+}
+
+int SegmentLoader::LoadRows(uint64_t end) {
+  const uint64_t stored_rows = std::min(stored_rows_, end - std::min(end, segment_.first_index));
+  segment_.first_offset = -1;
+  if (const int error = Bisect([end](const EntryMeta& meta) { return meta.index < end; }, stored_rows, &segment_.rows))
+    return error;
+  if (segment_.rows > 0) {
+    Row last;
+    if (const int error = Probe(segment_.rows - 1, &last)) return error;
+    segment_.skipped = last.meta.index + 1 - segment_.first_index - segment_.rows;
+    segment_.next_offset = last.meta.next_offset();
+    segment_.log_bytes = last.position + last.meta.size;
+    segment_.max_timestamp = last.timestamp_bound;
+    if (const int error = FindTerms(last)) return error;
+  }
+  if (const int error = AddDamagedRows(stored_rows, end)) return error;
+  if (segment_.max_timestamp == kUnknownTimestamp)
+    segment_.older_timestamp = std::make_shared<std::atomic<int64_t>>(std::exchange(segment_.max_timestamp, -1));
+  return 0;
+}
+
+int SegmentLoader::FindTerms(const Row& last) {
+  for (uint64_t number = 0; number < segment_.rows;) {
+    Row first;
+    const int error = Probe(number++, &first);
+    if (error != 0 && error != EBADMSG) return error;
+    if (error != 0 || first.meta.index > last.meta.index) continue;
+    if (number == 1) segment_.first_offset = first.meta.base_offset;
+    const auto is_same = [&](const EntryMeta& meta) {
+      return meta.term == first.meta.term && meta.index <= last.meta.index;
+    };
+    Row end;
+    if (const int failed = Bisect(is_same, segment_.rows, &number)) return failed;
+    if (const int failed = Probe(number - 1, &end)) return failed;
+    runs_.push_back({{first.meta.term, first.meta.first_index(), first.meta.base_offset}, end.meta.index});
+  }
+  return 0;
+}
+
+// Damaged rows at the end stand for the entries up to `end`. Without such rows those entries are missing.
+int SegmentLoader::AddDamagedRows(uint64_t stored_rows, uint64_t end) {
+  const uint64_t missing = end - std::min(end, segment_.last_index() + 1);
+  if (missing == 0 || segment_.rows == stored_rows) return 0;
+  Row next;
+  if (const int error = Probe(segment_.rows, &next); error != EBADMSG) return error;
+  const uint64_t rows = std::min(missing, stored_rows - segment_.rows);
+  segment_.rows += rows;
+  segment_.skipped += missing - rows;
+  segment_.next_offset = -1;
+  segment_.max_timestamp = kUnknownTimestamp;
+  segment_.closed = true;
+  return 0;
+}
+
+void SegmentLoader::AddJournaledRows(uint64_t end) {
+  for (const Row& row : segment_.journaled->rows) {
+    const bool follows =
+        row.meta.index == segment_.last_index() + 1 && (segment_.next_offset < 0 || row.position == segment_.log_bytes);
+    if (!follows || row.meta.index >= end || row.position + row.meta.size > log_file_bytes_) return;
+    Extend(segment_, row);
+    if (runs_.empty() || runs_.back().begin.term != row.meta.term)
+      runs_.push_back({{row.meta.term, row.meta.index, row.meta.base_offset}, 0});
+    runs_.back().last_index = row.meta.index;
+  }
+}
+
+}  // namespace chronik_log_wal

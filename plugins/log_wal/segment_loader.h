@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Describes a segment at a start, from its first row, its last row, and a bisection for each change of term. Damage to
+// other rows is found when they are read. FORMAT.md, "Loading a segment", says why the rows can be believed.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "plugins/log_wal/segment.h"
+
+namespace chronik_log_wal {
+
+// Entries that are known to be of one term. Between two runs there are only damaged rows.
+struct TermRun {
+  chr_log_term begin;
+  uint64_t last_index;
+};
+
+class SegmentLoader {
+ public:
+  // `segment` has its path, first index, generation and journaled rows. Its runs are appended to `runs`.
+  SegmentLoader(FileSystem& fs, Segment& segment, std::vector<TermRun>& runs)
+      : fs_(fs), segment_(segment), runs_(runs) {}
+
+  // Reads the end of a packed segment, which tells what it has absorbed. An errno, as for Load.
+  int Open();
+  // Takes the entries below `end`. An offset of the segment is -1 if the row at that side is damaged.
+  int Load(uint64_t end);
+
+ private:
+  int ShortenPacked(uint64_t end);
+  int Probe(uint64_t number, Row* out);
+  int Bisect(const std::function<bool(const EntryMeta&)>& is_before, uint64_t high, uint64_t* low);
+  int LoadRows(uint64_t end);
+  int FindTerms(const Row& last);
+  int AddDamagedRows(uint64_t stored_rows, uint64_t end);
+  void AddJournaledRows(uint64_t end);
+
+  FileSystem& fs_;
+  Segment& segment_;
+  std::vector<TermRun>& runs_;
+  FilePtr rix_;
+  uint64_t log_file_bytes_ = 0;
+  uint64_t stored_rows_ = 0;
+  std::vector<chr_log_term> packed_terms_;
+  std::vector<Row> block_;  // of a packed segment whose end is damaged
+  uint64_t block_number_ = UINT64_MAX;
+};
+
+}  // namespace chronik_log_wal
