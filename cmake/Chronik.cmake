@@ -55,7 +55,9 @@ set(CMAKE_COMPILE_WARNING_AS_ERROR ${CHRONIK_WERROR})
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wcast-qual -Wformat=2 -Wimplicit-fallthrough -Wundef
                     -fno-omit-frame-pointer -fstack-protector-strong)
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>
-                    $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:-fno-gnu-unique>)
+                    $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:-fno-gnu-unique>
+                    # In a unit of several sources, g++ takes each of them for a header.
+                    $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
 if(CHRONIK_CLANG)
   # std::stable_sort of gcc 12's library calls what the library deprecates.
   add_compile_options(-Wno-unknown-warning-option -Wno-ignored-optimization-argument -Wno-deprecated-declarations)
