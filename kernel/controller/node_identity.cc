@@ -31,6 +31,10 @@ void NodeIdentity::Update(model::Life life, Callback<Status> done) {
     };
   }
   Environment& environment = context_.environment;
+  done = [this, done = std::move(done)](const Status& stored) mutable {
+    context_.stores.ShareClusterVersion();
+    done(stored);
+  };
   CallOn(*environment.control, context_.executor, std::move(done), [&environment, stored = life_](auto answer) {
     Status remembered = environment.remember ? environment.remember(stored) : Status();
     // Once the version is on disk, an older release refuses the directory before it opens the log store.

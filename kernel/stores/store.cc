@@ -29,6 +29,15 @@ void Store::Start(uint32_t cluster_version, Callback<Result<std::vector<GroupId>
   });
 }
 
+void Store::SetClusterVersion(uint32_t version) {
+  Call<Status>(
+      ShardId(0), [](const Status&) {},
+      [this, version](auto answer) {
+        log().SetClusterVersion(version);
+        answer(Status());
+      });
+}
+
 // A plugin with much less room than its file system has a limit of its own.
 void Store::Measure(Callback<Result<model::DiskSpace>> done) {
   Call(ShardId(0), std::move(done), [this](auto answer) {

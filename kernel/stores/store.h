@@ -38,6 +38,7 @@ class Store {
 
   // Shard 0. Answers with the groups that the store holds.
   void Start(uint32_t cluster_version, Callback<Result<std::vector<GroupId>>> done);
+  void SetClusterVersion(uint32_t version);  // shard 0
   void Measure(Callback<Result<model::DiskSpace>> done);
   void Open(ShardId shard, GroupId group, bool create, Callback<Result<log::OpenedGroup>> done);
   void Close(ShardId shard, log::GroupHandle handle, Callback<Status> done);

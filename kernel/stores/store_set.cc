@@ -54,6 +54,15 @@ void StoreSet::Enable(uint32_t cluster_version) {
   members_.front().record->Open([this](const Result<Bytes>& stored) { OnCatalog(stored); });
 }
 
+void StoreSet::ShareClusterVersion() {
+  const uint32_t version = default_store_->log().cluster_version();
+  for (const Member& member : members_) {
+    if (!stopped_ && member.store &&
+        version > std::max<uint32_t>(member.store->log().cluster_version(), metadata::kStoresVersion))
+      member.store->SetClusterVersion(version);
+  }
+}
+
 void StoreSet::OnCatalog(const Result<Bytes>& stored) {
   if (stopped_) return;
   Result<Catalog> catalog = stored.ok() ? DecodeCatalog(*stored) : stored.error();
@@ -61,7 +70,8 @@ void StoreSet::OnCatalog(const Result<Bytes>& stored) {
     return hooks_.on_fatal({catalog.error().code, "the catalog of the stores: " + catalog.error().message});
   catalog_ = *std::move(catalog);
   for (size_t i = 1; i < members_.size(); ++i)
-    members_[i].store->Start(cluster_version_, [this, i](const auto& groups) { OnStarted(i, groups); });
+    members_[i].store->Start(std::max<uint32_t>(default_store_->log().cluster_version(), metadata::kStoresVersion),
+                             [this, i](const auto& groups) { OnStarted(i, groups); });
   std::erase_if(catalog_, [this](const auto& known) {
     return known.second.logs.empty() && std::ranges::count(members_, known.first, &Member::name) == 0;
   });

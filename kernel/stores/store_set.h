@@ -56,6 +56,8 @@ class StoreSet {
   void Start(const std::vector<GroupId>& stored, Hooks hooks);
   // Starts the other stores, once the cluster version allows them.
   void Enable(uint32_t cluster_version);
+  // The node has stored its cluster version, and told the default store. The others follow that one.
+  void ShareClusterVersion();
   void Tick();  // every second
   void Stop();
 
