@@ -79,6 +79,7 @@ if(TARGET transport_tcp)
   chronik_python_test(membership_test FILE cluster/membership_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(lost_majority_test FILE cluster/lost_majority_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(cluster_compaction_test FILE cluster/compaction_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(cluster_gaps_test FILE cluster/gaps_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(log_start_test FILE cluster/log_start_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(kafka_parity_test FILE cluster/kafka_parity_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(dependencies_test FILE cluster/dependencies_test.py TIMEOUT 900 LABEL cluster)
@@ -220,7 +221,8 @@ if(TARGET transport_tcp AND TARGET transport_thrift)
 endif()
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
-foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cold_read_test
+foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cluster_gaps_test
+    cold_read_test
                       groups_test large_requests_test link_operations_test links_test queues_test
                       storage_test store_moves_test transactions_test)
   if(TEST ${test})

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/base/crc32c.h"
+#include "kernel/log/gap.h"
 #include "kernel/records/compression.h"
 
 namespace chronik::archive {
@@ -14,7 +15,6 @@ namespace {
 constexpr uint32_t kIndexMagic = 0x49414843;  // "CHAI"
 constexpr uint8_t kChunkFormat = 1;
 constexpr Offset kUnknownOffset{-1};  // the base offset of a chunk without a description
-constexpr size_t kEntryHeaderBytesMin = 5;
 constexpr size_t kIndexRowBytesMin = 10;
 constexpr size_t kSampleBytes = 16 << 10;
 constexpr int kCompressionLevel = 1;  // the fastest of both codecs: producers share the cores
@@ -40,6 +40,7 @@ Bytes Concatenate(std::span<const log::Entry> entries) {
     headers.PutVarint(entry.meta.offset_count);
     headers.PutVarint(entry.body.size());
     PutTimestamp(headers, entry.max_timestamp);
+    if (entry.meta.is_gap()) headers.PutVarint(entry.meta.skipped);
   }
   ByteChain chain;
   chain.Append(Bytes::Copy(headers.bytes()));
@@ -50,19 +51,24 @@ Bytes Concatenate(std::span<const log::Entry> entries) {
 Result<std::vector<log::Entry>> Split(const Bytes& plain, const BlockInfo& info) {
   const Error malformed{ErrorCode::kCorrupt, "a block is malformed"};
   const uint64_t count = info.last - info.first + 1;
-  if (count > plain.size() / kEntryHeaderBytesMin) return malformed;
   WireReader in(plain);
-  std::vector<log::Entry> entries(count);
+  std::vector<log::Entry> entries;
+  entries.reserve(std::min(count, plain.size() / records::kBatchHeaderBytes));
   LogIndex index = info.first;
   Offset offset = info.base_offset;
-  for (log::Entry& entry : entries) {
+  while (index - info.first < count) {
+    log::Entry& entry = entries.emplace_back();
     entry.meta.kind = static_cast<raft::EntryKind>(in.Take<uint8_t>());
-    entry.meta.index = std::exchange(index, index + 1);
     entry.meta.term = Term(in.TakeVarint());
     entry.meta.base_offset = offset;
     entry.meta.offset_count = static_cast<uint32_t>(in.TakeVarint());
     entry.meta.bytes = static_cast<uint32_t>(in.TakeVarint());
     entry.max_timestamp = TakeTimestamp(in);
+    const uint64_t skipped = entry.meta.is_gap() ? in.TakeVarint() : 0;
+    if (!in.ok() || skipped >= log::kGapSpanMax || skipped > info.last - index) return malformed;
+    entry.meta.skipped = static_cast<uint32_t>(skipped);
+    entry.meta.index = index + skipped;
+    index = entry.meta.index + 1;
     offset = entry.meta.next_offset();
   }
   for (log::Entry& entry : entries) {
@@ -84,7 +90,7 @@ std::optional<size_t> FindBlock(const BlockIndex& index, const BlockQuery& query
 }
 
 Bytes EncodeBlock(std::span<const log::Entry> entries, records::Codec codec, BlockInfo* info) {
-  info->first = entries.front().meta.index;
+  info->first = entries.front().meta.first_index();
   info->last = entries.back().meta.index;
   info->base_offset = entries.front().meta.base_offset;
   info->next_offset = entries.back().meta.next_offset();

@@ -88,6 +88,8 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
   p.listeners.Add(p.coordinators);
   p.listeners.Add(p.controller.leaders());
   p.listeners.Add(p.controller.reassignments());
+  const auto cleaner_memory =
+      std::make_shared<partition::CleanerMemory>(p.settings.cleaner_memory_bytes, p.shards.size());
   for (const auto& shard : p.shards) {
     p.managers.push_back(std::make_unique<partition::PartitionManager>(
         *shard,
@@ -99,7 +101,7 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
             .transactions = overrides.coordinators != nullptr ? *overrides.coordinators : verifier(),
             .peers = links() != nullptr ? &links()->peers(shard->id) : nullptr,
             .entry_bytes_max = p.controller.context().topic_defaults.entry_bytes_max,
-            .cleaner_bytes = p.settings.cleaner_memory_bytes / p.shards.size(),
+            .cleaner_memory = cleaner_memory,
             .scrub_bytes_per_second = (p.settings.scrub_bytes_per_second + p.shards.size() - 1) / p.shards.size(),
             .random_seed = p.environment.random_seed,
             .sink = p.environment.sink,

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kernel/base/detach.h"
+#include "kernel/log/gap.h"
 #include "kernel/records/batch.h"
 
 namespace chronik::cluster {
@@ -40,6 +41,7 @@ enum class Type : uint8_t {
   kDiskStatus = 17,  // only to nodes of revision 2, like those that follow
   kCompactionStatus = 18,
   kChunkQuery = 19,
+  kSettledStatus = 20,  // a CompactionStatus with `settled`; from cluster version 4 on
 };
 
 void Put(WireWriter& out, EntryId id) {
@@ -175,9 +177,9 @@ class Decoder {
       out.body = replica::DiskStatus{in_.Take<uint8_t>() != 0, TakeEntryId(in_), Offset(TakeSigned(in_))};
       return {};
     }
-    if (type == Type::kCompactionStatus) {
-      out.body =
-          replica::CompactionStatus{LogIndex(in_.TakeVarint()), LogIndex(in_.TakeVarint()), in_.Take<uint32_t>()};
+    if (type == Type::kCompactionStatus || type == Type::kSettledStatus) {
+      out.body = replica::CompactionStatus{LogIndex(in_.TakeVarint()), LogIndex(in_.TakeVarint()), in_.Take<uint32_t>(),
+                                           LogIndex(type == Type::kSettledStatus ? in_.TakeVarint() : 0)};
       return {};
     }
     if (type == Type::kChunkQuery) {
@@ -301,13 +303,20 @@ class Decoder {
     if (offsets > INT32_MAX || bytes > in_.left()) in_.Fail();
     entry.meta.offset_count = static_cast<uint32_t>(offsets);
     entry.meta.bytes = static_cast<uint32_t>(bytes);
+    if (!entry.meta.is_gap()) return entry;
+    entry.meta.index = LogIndex(in_.TakeVarint());
+    const uint64_t skipped = in_.TakeVarint();
+    entry.meta.skipped = static_cast<uint32_t>(skipped);
+    if (!log::IsValidSkip(skipped, entry.meta.index) || entry.meta.index <= before.index ||
+        entry.meta.first_index() > before.index + 1)
+      in_.Fail();
     return entry;
   }
 
   // What a peer's disk or memory damaged must not be stored here, where it would count as a healthy copy.
   static Status CheckEntry(const log::Entry& entry) {
     const EntryMeta& meta = entry.meta;
-    if (meta.kind < EntryKind::kNoop || meta.kind > EntryKind::kLink) {
+    if (meta.kind < EntryKind::kNoop || meta.kind > EntryKind::kGap) {
       return Error{ErrorCode::kUnsupportedVersion,
                    "an entry is of kind " + std::to_string(static_cast<uint32_t>(meta.kind)) + ", which is not known"};
     }
@@ -315,7 +324,7 @@ class Decoder {
       return Error{ErrorCode::kCorrupt, "entry " + std::to_string(meta.index.value) + " from a peer: " + what};
     };
     if (meta.kind != EntryKind::kData) {
-      if (meta.offset_count != 0) return damaged("it spans offsets and holds no records");
+      if (meta.offset_count != 0 && !meta.is_gap()) return damaged("it spans offsets and holds no records");
       return {};
     }
     const auto batch = records::BatchView::Parse(entry.body);
@@ -398,11 +407,13 @@ bool PutStatus(WireWriter& out, GroupId group, const PeerMessage& message) {
     Put(out, disk->last);
     PutSigned(out, disk->next_offset.value);
   } else if (const auto* compaction = std::get_if<replica::CompactionStatus>(&message.body)) {
-    out.Put(static_cast<uint8_t>(Type::kCompactionStatus));
+    const bool settled = compaction->settled != LogIndex{};
+    out.Put(static_cast<uint8_t>(settled ? Type::kSettledStatus : Type::kCompactionStatus));
     out.PutVarint(group.value);
     out.PutVarint(compaction->compacted.value);
     out.PutVarint(compaction->wanted.value);
     out.Put(compaction->configuration_crc);
+    if (settled) out.PutVarint(compaction->settled.value);
   } else if (const auto* query = std::get_if<replica::ChunkQuery>(&message.body)) {
     out.Put(static_cast<uint8_t>(Type::kChunkQuery));
     out.PutVarint(group.value);
@@ -420,6 +431,9 @@ void PutEntryHeader(WireWriter& out, const log::Entry& entry, Term before) {
   out.PutVarint(entry.meta.offset_count);
   out.PutVarint(entry.meta.bytes);
   PutSigned(out, entry.max_timestamp);
+  if (!entry.meta.is_gap()) return;
+  out.PutVarint(entry.meta.index.value);
+  out.PutVarint(entry.meta.skipped);
 }
 
 }  // namespace

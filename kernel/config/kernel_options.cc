@@ -95,7 +95,7 @@ Specs BrokerLimits() {
        .doc = "The pause of log compaction when no partition needs it."},
       {.section = "broker", .key = "log_cleaner_dedupe_buffer_size", .type = kBytes, .default_text = "128MiB",
        .range = "1MiB..1TiB",
-       .doc = "Memory for keys during compaction, for all shards together; a key takes 24 to 48 bytes. A partition "
+       .doc = "Memory for keys during compaction, which the shards borrow in turn; a key takes 20 bytes. A partition "
               "with more new keys than fit is compacted in several passes. Capped at an eighth of `memory_budget`."},
       {.section = "broker", .key = "log_retention_bytes", .type = kInt, .default_text = "-1",
        .range = "-1..9223372036854775807",

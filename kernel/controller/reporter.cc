@@ -29,7 +29,7 @@ model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
   out.archived_offset = manifest.end.offset;
   out.archived_chunks = manifest.chunks.size();
   for (const archive::Chunk& chunk : manifest.chunks) out.archived_bytes += chunk.object_bytes;
-  out.local_bytes = replica.log_bytes();
+  out.local_bytes = replica.disk_bytes();
   out.produced_bytes = partition.context().produced_bytes;
   out.fetched_bytes = partition.context().fetched_bytes;
   out.failed = replica.failed() || replica.damaged();

@@ -64,7 +64,7 @@ void UsageExchange::Measure() {
       for (const auto& [group, partition] : shard.partitions) {
         const replica::Replica& replica = partition->replica();
         if (!replica.closing() && replica.log_end_offset() > replica.first_offset())
-          measured.sizes.emplace_back(replica.log_bytes(), group);
+          measured.sizes.emplace_back(replica.disk_bytes(), group);
         if (const uint64_t bytes = std::exchange(partition->context().client_bytes, 0); bytes > 0)
           measured.client_bytes[group] = bytes;
       }

@@ -129,6 +129,18 @@ struct ContractLogStore::Slots {
     return Ask(self, "locate", Kind::kAny, none,
                [&](auto* me, auto*) { return me->real_.locate(me->self_, payload, out); });
   }
+  static void SetPolicy(void* self, chr_log_group* group, const chr_log_policy* policy) noexcept {
+    ContractLogStore* me = Me(self);
+    if (!CHR_HAS(chr_log_store, &me->real_, set_policy)) return;
+    const ContractMonitor::Call scope(me->monitor_, "set_policy", Kind::kIo);
+    me->real_.set_policy(me->self_, group, policy);
+  }
+  static chr_status DiskBytes(void* self, chr_log_group* group, uint64_t* out) noexcept {
+    if (!CHR_HAS(chr_log_store, &Me(self)->real_, disk_bytes)) return CHR_E_UNSUPPORTED;
+    chr_error* const none = nullptr;
+    return Ask(self, "disk_bytes", Kind::kIo, none,
+               [&](auto* me, auto*) { return me->real_.disk_bytes(me->self_, group, out); });
+  }
   static chr_status Submit(void* self, uint32_t lane, const chr_log_op* ops, size_t count, size_t* accepted) noexcept {
     return Me(self)->Submit(lane, ops, count, accepted);
   }
@@ -154,7 +166,9 @@ const chr_log_store& ContractLogStore::Table() {
                                         .rewritable = &Slots::Rewritable,
                                         .rewrite = &Slots::Rewrite,
                                         .set_cluster_version = &Slots::SetClusterVersion,
-                                        .locate = &Slots::Locate};
+                                        .locate = &Slots::Locate,
+                                        .set_policy = &Slots::SetPolicy,
+                                        .disk_bytes = &Slots::DiskBytes};
   return kTable;
 }
 

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/link/batches.h"
 
-#include <array>
 #include <string>
 
 #include "kernel/base/async.h"
-#include "kernel/base/crc32c.h"
 #include "kernel/base/endian.h"
 #include "kernel/records/control.h"
 #include "kernel/records/record.h"
@@ -72,17 +70,10 @@ uint32_t Fingerprint(const records::BatchView& batch) {
   return whole ? batch.crc() : 0;
 }
 
-Bytes BuildGap(int32_t offsets) {
-  std::array<uint8_t, records::kBatchHeaderBytes> header{};
-  header.fill(0xFF);  // no timestamps and no producer
-  StoreBig<int64_t>(&header[records::kBaseOffsetAt], 0);
-  StoreBig<int32_t>(&header[records::kBatchLengthAt], records::kBatchHeaderBytes - records::kBatchLengthOverhead);
-  header[records::kMagicAt] = records::kMagicV2;
-  StoreBig<uint16_t>(&header[records::kAttributesAt], 0);
-  StoreBig<int32_t>(&header[records::kLastOffsetDeltaAt], offsets - 1);
-  StoreBig<int32_t>(&header[records::kRecordCountAt], 0);
-  StoreBig<uint32_t>(&header[records::kCrcAt], Crc32c(ByteView(header).subspan(records::kAttributesAt)));
-  return Bytes::Copy(ByteView(header));
+bool HasFingerprint(const records::BatchView& batch, uint32_t fingerprint) {
+  if (Fingerprint(batch) == fingerprint) return true;
+  const Bytes other = records::WithTransactional(batch, !batch.is_transactional());
+  return Fingerprint(*records::BatchView::Parse(other)) == fingerprint;
 }
 
 }  // namespace chronik::link

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "kernel/records/batch.h"
+#include "kernel/records/compaction.h"
 
 namespace chronik::link {
 
@@ -15,8 +15,7 @@ Result<std::vector<Bytes>> CheckBatches(const Bytes& fetched, Offset from, Offse
 
 // Tells apart the batches that two histories have at an offset. It is 0 for one that compaction has changed.
 uint32_t Fingerprint(const records::BatchView& batch);
-
-// A batch without records that spans `offsets`.
-Bytes BuildGap(int32_t offsets);
+// Compaction of either log may have cleared the transactional flag since the fingerprint was taken.
+bool HasFingerprint(const records::BatchView& batch, uint32_t fingerprint);
 
 }  // namespace chronik::link

@@ -121,7 +121,7 @@ Status Copy::Confirm(const Fetched& fetched) {
     return Error{ErrorCode::kCorruptMessage,
                  "the source's batch at offset " + std::to_string(asked_.offset.value) + " is damaged"};
   const uint32_t found = batch.ok() && batch->base_offset() < log_.end ? Fingerprint(*batch) : 0;
-  if (found != 0 && log_.state && found != log_.state->last_batch)
+  if (found != 0 && log_.state && !HasFingerprint(*batch, log_.state->last_batch))
     return Truncated("has another record at offset " + std::to_string(asked_.offset.value));
   const bool answered = batch.ok() || fetched.comes_first || fetched.start >= log_.end;
   if (answered && found == 0 && log_.state && log_.state->diverged)
@@ -162,7 +162,7 @@ std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, W
   };
   const auto skip_to = [&](Offset offset) {
     for (; end < offset; end = end + std::min<int64_t>(offset - end, INT32_MAX))
-      entries.emplace_back(BuildGap(static_cast<int32_t>(std::min<int64_t>(offset - end, INT32_MAX))));
+      entries.emplace_back(records::BuildEmptyBatch(static_cast<int32_t>(std::min<int64_t>(offset - end, INT32_MAX))));
   };
 
   // The markers of open transactions may be among the deleted records.

@@ -71,7 +71,7 @@ struct CopyTest : testing::Test {
 };
 
 TEST_F(CopyTest, GapsAndEmptyMarkersBecomeEmptyBatches) {
-  const std::string empty_marker = With(At(12, BuildGap(1)), records::kAttributesAt + 1, 0x30);
+  const std::string empty_marker = With(At(12, records::BuildEmptyBatch(1)), records::kAttributesAt + 1, 0x30);
   EXPECT_EQ(Fetch(At(10) + empty_marker + At(20) + At(22).substr(0, 40)), "data@10 gap@12 gap@13 data@20 ");
   EXPECT_EQ(Fetch(At(3'000'000'000, records::BuildEndMarker(ProducerId(1), 0, {}, {}), 5), 0, 4'000'000'000),
             "epoch5 gap@22 gap@2147483669 data@3000000000 ");

@@ -1,6 +1,6 @@
 # The kernel's typed view of a log store plugin, and the shard's cache of the newest entries.
 chronik_library(chronik_log
-  SOURCES log_store.cc slice.cc tail_cache.cc
+  SOURCES gap.cc abi_error.cc log_store.cc slice.cc tail_cache.cc
   PUBLIC chronik_base)
 
 if(CHRONIK_TESTS)

@@ -10,6 +10,7 @@
 
 #include <ranges>
 #include "kernel/base/log.h"
+#include "kernel/log/gap.h"
 #include "kernel/log/slice.h"
 
 namespace chronik::log {
@@ -41,27 +42,6 @@ struct ReleaseOwner {
 using SliceOwner = std::unique_ptr<chr_owner, ReleaseOwner>;
 
 }  // namespace
-
-Error FromAbi(chr_status status, std::string message) {
-  const auto make = [&](ErrorCode code, std::string_view fallback) {
-    return Error{code, message.empty() ? std::string(fallback) : std::move(message)};
-  };
-  switch (status) {
-    case CHR_E_INVALID: return make(ErrorCode::kPlugin, "the log store refused an operation as invalid");
-    case CHR_E_NOT_FOUND: return make(ErrorCode::kNotFound, "not in the log store");
-    case CHR_E_BUSY: return make(ErrorCode::kOverloaded, "the log store is busy");
-    case CHR_E_NO_MEMORY: return make(ErrorCode::kOverloaded, "the log store has no memory");
-    case CHR_E_RANGE: return make(ErrorCode::kOffsetOutOfRange, "outside of the log");
-    case CHR_E_CORRUPT: return make(ErrorCode::kCorrupt, "stored data fails its checksum");
-    case CHR_E_NO_SPACE: return make(ErrorCode::kNoSpace, "the log store is full");
-    case CHR_E_TIMEOUT: return make(ErrorCode::kTimedOut, "the log store timed out");
-    case CHR_E_CANCELLED:
-    case CHR_E_CLOSED: return make(ErrorCode::kShuttingDown, "cancelled by the log store");
-    case CHR_E_IO:
-    case CHR_E_FATAL: return make(ErrorCode::kStorage, "the log store failed");
-    default: return make(ErrorCode::kPlugin, "log store status " + std::to_string(status));
-  }
-}
 
 // One operation from Submit until its completion; the ABI wants its bytes alive for that long.
 struct LogStore::PendingOp {
@@ -156,6 +136,7 @@ Status LogStore::Attach(const chr_log_store& table, void* self) {
 
 void LogStore::SetClusterVersion(uint32_t version) {
   if (CHR_HAS(chr_log_store, &table_, set_cluster_version)) table_.set_cluster_version(self_, version);
+  cluster_version_.store(version);
 }
 
 chr_log_stats LogStore::stats() const {
@@ -277,6 +258,7 @@ void LogStore::Submit(ShardId lane_id, GroupHandle group, Append append, DoneCal
   lane(lane_id).CountAppend();
   auto op = std::make_unique<PendingOp>();
   op->group = group;
+  if (!has_gaps()) ExpandGaps(append.entries);
   op->append = std::move(append);
   op->done = std::move(done);
   Enqueue(lane_id, std::move(op));
@@ -298,7 +280,42 @@ void LogStore::Reset(ShardId lane_id, GroupHandle group, raft::EntryId last, Off
   });
 }
 
+void LogStore::SetPolicy(GroupHandle group, const chr_log_policy& policy) {
+  if (CHR_HAS(chr_log_store, &table_, set_policy)) table_.set_policy(self_, group, &policy);
+}
+
+uint64_t LogStore::DiskBytes(GroupHandle group) {
+  uint64_t bytes = 0;
+  const bool known = CHR_HAS(chr_log_store, &table_, disk_bytes) && table_.disk_bytes(self_, group, &bytes) >= 0;
+  return known ? bytes : PayloadBytes(group);
+}
+
+uint64_t LogStore::PayloadBytes(GroupHandle group) {
+  chr_log_bounds bounds{};
+  bounds.struct_size = sizeof bounds;
+  return table_.bounds(self_, group, &bounds) >= 0 ? bounds.bytes : 0;
+}
+
+size_t LogStore::CountToSubmit(std::span<const Entry> entries) const {
+  uint64_t fillers = 0;
+  for (size_t i = 0; i < entries.size() && !has_gaps(); ++i) {
+    fillers += entries[i].meta.skipped;
+    if (i > 0 && fillers > kGapSpanMax) return i;
+  }
+  return entries.size();
+}
+
+// A log must not begin between two fillers, because their offsets are made up.
 void LogStore::TruncatePrefix(ShardId lane_id, GroupHandle group, LogIndex first, DoneCallback done) {
+  if (has_gaps() || first <= LogIndex(1)) return EnqueueTruncation(lane_id, group, first, std::move(done));
+  Read(lane_id, group, {.key = static_cast<int64_t>(first.value - 1), .end_index = first, .max_entries = 1},
+       [=, this, done = std::move(done)](const Result<std::vector<Entry>>& before) mutable {
+         const bool in_gap = before.ok() && !before->empty() && before->front().meta.index >= first;
+         EnqueueTruncation(lane_id, group, in_gap ? before->front().meta.first_index() : first, std::move(done));
+       });
+}
+
+void LogStore::EnqueueTruncation(ShardId lane_id, GroupHandle group, LogIndex first, DoneCallback done) {
   auto op = std::make_unique<PendingOp>();
   op->opcode = CHR_LOG_TRUNCATE_PREFIX;
   op->group = group;
@@ -387,9 +404,7 @@ bool LogStore::SubmitHead(Lane& l) {
     abi.entry_count = op.append.entries.size();
     for (const Entry& e : op.append.entries) {
       l.bufs.push_back(e.body.abi());
-      l.entries.push_back(chr_log_entry{e.meta.index.value, e.meta.term.value, e.meta.base_offset.value,
-                                        e.max_timestamp, e.meta.offset_count, static_cast<uint32_t>(e.meta.kind), 1, 0,
-                                        &l.bufs.back()});
+      l.entries.push_back(ToAbi(e, &l.bufs.back(), has_gaps()));
     }
     if (const auto& hs = op.append.hard_state) {
       l.hard_states.push_back({hs->term.value, hs->vote.value, hs->commit.value});
@@ -493,13 +508,14 @@ void LogStore::Rewrite(ShardId lane_id, GroupHandle group, std::vector<Entry> en
   lane(lane_id).rewrites.push_back(&rewriting->done);
   if (const auto& why = lane(lane_id).abandoned)
     return Rewriting::Answer(std::move(rewriting), CHR_E_FATAL, why->message);
+  if (!has_gaps() && std::ranges::any_of(rewriting->entries, &raft::EntryMeta::is_gap, &Entry::meta))
+    return Rewriting::Answer(std::move(rewriting), CHR_E_CORRUPT, "the log store cannot replace entries with a gap");
   std::vector<chr_buf> bufs;
   std::vector<chr_log_entry> abi;
   bufs.reserve(rewriting->entries.size());
   for (const Entry& e : rewriting->entries) {
     bufs.push_back(e.body.abi());
-    abi.push_back(chr_log_entry{e.meta.index.value, e.meta.term.value, e.meta.base_offset.value, e.max_timestamp,
-                                e.meta.offset_count, static_cast<uint32_t>(e.meta.kind), 1, 0, &bufs.back()});
+    abi.push_back(ToAbi(e, &bufs.back(), has_gaps()));
   }
   Rewriting* const lent = rewriting.release();
   const chr_done told{[](void* ctx, uint64_t, chr_status status, chr_str message) noexcept {

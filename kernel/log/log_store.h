@@ -8,10 +8,12 @@
 
 #include <chronik/log_store.h>
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -91,6 +93,8 @@ class LogStore {
   bool durable() const { return (caps_.flags & CHR_LOG_CAP_DURABLE) != 0; }
   // Whether Rewrite and RewritableEnd can be called.
   bool can_rewrite() const { return (caps_.flags & CHR_LOG_CAP_REWRITE) != 0; }
+  // Whether Rewrite takes gaps, and is durable. Submit takes them in any case; see gap.h.
+  bool has_gaps() const { return can_rewrite() && (caps_.flags & CHR_LOG_CAP_GAPS) != 0; }
   chr_log_stats stats() const;
   // How many appends were submitted so far, without probes. Any thread.
   uint64_t appends() const;
@@ -98,6 +102,7 @@ class LogStore {
 
   // Lets the store write the formats of this cluster version, which must be durable on this node. Control thread.
   void SetClusterVersion(uint32_t version);
+  uint32_t cluster_version() const { return cluster_version_.load(); }  // any thread
 
   Result<std::vector<GroupId>> ListGroups();
   Result<OpenedGroup> OpenGroup(GroupId id, ShardId lane, bool create);
@@ -109,12 +114,20 @@ class LogStore {
   // What is durable now, for a replica that starts over after a refused append. Without the checkpoint. Lane's thread.
   Result<OpenedGroup> Reload(GroupHandle group);
 
+  // See chr_log_store. Lane's thread.
+  void SetPolicy(GroupHandle group, const chr_log_policy& policy);
+  uint64_t DiskBytes(GroupHandle group);
+  uint64_t PayloadBytes(GroupHandle group);
+
+  // How many of these entries one Submit may have; fewer than all only if gaps have to be expanded.
+  size_t CountToSubmit(std::span<const Entry> entries) const;
   // In submission order per group; a full store is waited for, in memory bounded by what replicas have in flight.
   void Submit(ShardId lane, GroupHandle group, Append append, DoneCallback done);
   // Drops all entries; the log goes on behind `last`, whose next entry has base offset `next_offset`. Then makes the
   // hard state durable: after a crash in between the log is empty behind `last` and the old hard state stands.
   void Reset(ShardId lane, GroupHandle group, raft::EntryId last, Offset next_offset, raft::HardState hard_state,
              DoneCallback done);
+  // If `first` lies inside a gap, the log begins with that gap.
   void TruncatePrefix(ShardId lane, GroupHandle group, LogIndex first, DoneCallback done);
   void Checkpoint(ShardId lane, GroupHandle group, Bytes blob, DoneCallback done);
   // Whether the store takes entries of clients now: writes the hard state that is there once more. What is submitted
@@ -140,6 +153,7 @@ class LogStore {
   chr_status ReadTerms(GroupHandle group, std::vector<raft::TermStart>* out);
   Lane& lane(ShardId id) { return *lanes_[id.value]; }
   void Enqueue(ShardId lane, std::unique_ptr<PendingOp> op);
+  void EnqueueTruncation(ShardId lane, GroupHandle group, LogIndex first, DoneCallback done);
   void Flush(Lane& lane);
   bool SubmitHead(Lane& lane);
   void Complete(Lane& lane, const std::vector<chr_log_cqe>& cqes, const std::string& message);
@@ -152,6 +166,7 @@ class LogStore {
   chr_log_store table_{};
   void* self_ = nullptr;
   chr_log_caps caps_{};
+  std::atomic<uint32_t> cluster_version_{1};
   chr_log_sink sink_{};
   std::vector<std::unique_ptr<Lane>> lanes_;
 };

@@ -11,5 +11,6 @@
 namespace chronik::log {
 
 std::vector<Entry> CopyEntries(const chr_log_store& table, void* store, const chr_log_slice& slice);
+chr_log_entry ToAbi(const Entry& entry, const chr_buf* body, bool store_has_gaps);
 
 }  // namespace chronik::log

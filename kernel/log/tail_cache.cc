@@ -13,13 +13,13 @@ CachedTail::~CachedTail() {
 }
 
 void CachedTail::Append(const Entry& entry) {
-  while (!entries_.empty() && entries_.back().meta.index >= entry.meta.index) {
+  while (!entries_.empty() && entries_.back().meta.index >= entry.meta.first_index()) {
     cache_->Removed(entries_.back());
     entries_.pop_back();
   }
   if (!entries_.empty()) {
     const raft::EntryMeta& last = entries_.back().meta;
-    CHRONIK_CHECK(last.index + 1 == entry.meta.index && last.next_offset() == entry.meta.base_offset)
+    CHRONIK_CHECK(last.index + 1 == entry.meta.first_index() && last.next_offset() == entry.meta.base_offset)
         << "entry " << entry.meta.index << " at offset " << entry.meta.base_offset << " after entry " << last.index
         << " which ends at offset " << last.next_offset();
   }
@@ -30,9 +30,15 @@ void CachedTail::Append(const Entry& entry) {
 void CachedTail::Replace(const Entry& entry) {
   const Entry* const cached = At(entry.meta.index);
   if (cached == nullptr || cached->meta.term != entry.meta.term) return;
-  Entry& old = entries_[entry.meta.index - entries_.front().meta.index];
+  if (entry.meta.is_gap() || cached->meta.is_gap()) return EvictThrough(std::min(entry.meta.index, unpinned_));
+  Entry& old = entries_[PositionOf(entry.meta.index)];
   cache_->Replaced(old, entry);
   old = entry;
+}
+
+void CachedTail::EvictThrough(LogIndex index) {
+  for (; !empty() && front().meta.index <= index; ++cache_->stale_rows_) EvictFront();
+  cache_->SweepStaleRows();
 }
 
 void CachedTail::Clear() {
@@ -44,15 +50,25 @@ void CachedTail::Unpin(LogIndex index) {
   if (index <= unpinned_) return;
   if (!entries_.empty()) {
     const LogIndex end = std::min(index, passed_over_) + 1;
-    for (LogIndex i = std::max(unpinned_ + 1, front().meta.index); i < end; ++i)
-      cache_->AddRow(cache_->unpinned_, this, i);
+    for (const Entry* entry = At(std::max(unpinned_ + 1, front().meta.index));
+         entry != nullptr && entry->meta.index < end; entry = At(entry->meta.index + 1))
+      cache_->AddRow(cache_->unpinned_, this, entry->meta.index);
   }
   unpinned_ = index;
 }
 
 const Entry* CachedTail::At(LogIndex index) const {
-  if (entries_.empty() || index < entries_.front().meta.index || index > entries_.back().meta.index) return nullptr;
-  return &entries_[index - entries_.front().meta.index];
+  if (entries_.empty() || index < front().meta.first_index() || index > back().meta.index) return nullptr;
+  return &entries_[PositionOf(index)];
+}
+
+// The first guess is right unless a gap follows the entry.
+size_t CachedTail::PositionOf(LogIndex index) const {
+  size_t last = entries_.size() - 1;
+  size_t first = last - std::min<size_t>(last, back().meta.index - index);
+  for (size_t probe = first; first < last; probe = first + (last - first) / 2)
+    entries_[probe].meta.index < index ? void(first = probe + 1) : void(last = probe);
+  return first;
 }
 
 const Entry* CachedTail::Find(Offset offset) const {
@@ -96,6 +112,19 @@ void TailCache::Forget(CachedTail* tail) {
   for (std::deque<Row>* rows : {&rows_, &unpinned_})
     std::erase_if(*rows, [&](const Row& row) { return !tails_.contains(row.tail); });
   dead_rows_ = 0;
+}
+
+// Evict would remove these rows too, but it does not run while compaction keeps the cache below its budget.
+void TailCache::SweepStaleRows() {
+  if (stale_rows_ <= (rows_.size() + unpinned_.size()) / 2) return;
+  const auto sweep = [this](const Row& row) {
+    const auto found = tails_.find(row.tail);
+    if (found == tails_.end() || found->second->At(row.index) != nullptr) return false;
+    --found->second->rows_;
+    return true;
+  };
+  for (std::deque<Row>* rows : {&rows_, &unpinned_}) std::erase_if(*rows, sweep);
+  stale_rows_ = 0;
 }
 
 // Passes over what waits for the disk or a majority: one log that has neither must not keep all others in memory.

@@ -28,7 +28,7 @@ class CachedTail {
 
   // An index at or below the last one replaces the suffix from there on.
   void Append(const Entry& entry);
-  // The entry has another body now (log compaction). Nothing happens if it is not cached.
+  // The entry has another body now (log compaction). Nothing happens if it is not cached. A gap evicts instead.
   void Replace(const Entry& entry);
   // The log begins anew; everything goes, pinned or not.
   void Clear();
@@ -45,6 +45,8 @@ class CachedTail {
 
  private:
   friend class TailCache;
+  size_t PositionOf(LogIndex index) const;
+  void EvictThrough(LogIndex index);
   void EvictFront();
 
   TailCache* cache_;
@@ -80,12 +82,14 @@ class TailCache {
   void Removed(const Entry& entry) { bytes_ -= entry.body.size() + kEntryOverheadBytes; }
   void Replaced(const Entry& old, const Entry& entry) { bytes_ += entry.body.size() - old.body.size(); }
   void Forget(CachedTail* tail);
+  void SweepStaleRows();
   void Evict();
 
   std::unordered_map<uint64_t, CachedTail*> tails_;  // by an id that is never used again
   uint64_t last_id_ = 0;
   std::deque<Row> rows_;      // in order of arrival
   std::deque<Row> unpinned_;  // were passed over while they were pinned: older than all of rows_
+  uint64_t stale_rows_ = 0;   // of entries that gaps have replaced, at most
   uint64_t dead_rows_ = 0;    // of logs that are closed
   uint64_t bytes_ = 0;
   const uint64_t budget_bytes_;

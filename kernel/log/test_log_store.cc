@@ -89,7 +89,9 @@ const chr_log_store& TestLogStore::table() {
       },
       .rewrite = &Rewrite,
       .set_cluster_version = nullptr,
-      .locate = nullptr};
+      .locate = nullptr,
+      .set_policy = nullptr,
+      .disk_bytes = nullptr};
   return kTable;
 }
 

@@ -27,7 +27,8 @@ inline constexpr ClusterVersion kCleanerBackoffVersion = 3;  // older nodes woul
 inline constexpr ClusterVersion kStoresVersion = 3;          // several log stores on a node
 inline constexpr ClusterVersion kShareVersion = 3;           // share groups
 inline constexpr ClusterVersion kLinkVersion = 3;            // links to other clusters
-inline constexpr ClusterVersion kNewestClusterVersion = 3;
+inline constexpr ClusterVersion kGapVersion = 4;             // gaps in compacted logs, local state in checkpoints
+inline constexpr ClusterVersion kNewestClusterVersion = 4;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).
 inline constexpr std::string_view kClusterVersionFeature = "cluster.version";

@@ -223,9 +223,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "1073741824",
      "log.segment.bytes",
      kHonoured,
-     "How much at the end of a compacted topic's partition may wait to be compacted, in bytes. Files have a size of "
-     "their "
-     "own (option segment_size of log_wal).",
+     "The size at which a segment is closed, unless segment_size of log_wal is smaller. Also how much at the end of a "
+     "compacted partition may wait to be compacted.",
      {},
      1048576},
     {"segment.index.bytes",
@@ -249,7 +248,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "604800000",
      "log.roll.ms",
      kHonoured,
-     "How old the end of a compacted topic's partition may be before it is compacted, in ms.",
+     "The age at which a segment is closed, and the time within which deleted records leave the disk. Also how old "
+     "the end of a compacted partition may be before it is compacted.",
      {},
      1},
     {"storage.class", ConfigType::kString, "default", kNoSynonym, kHonoured,

@@ -15,9 +15,26 @@ constexpr std::chrono::minutes kLagTolerance{1};
 constexpr std::chrono::seconds kPollTimeout{2};
 
 bool IsCompacted(const log::Entry& entry) {
-  if (entry.meta.kind != raft::EntryKind::kData) return false;
+  if (entry.meta.kind != raft::EntryKind::kData) return entry.meta.is_gap();
   const auto batch = records::BatchView::Parse(entry.body);
   return batch.ok() && static_cast<uint32_t>(batch->record_count()) < entry.meta.offset_count;
+}
+
+// A gap may reach over the ends of an upload. Those are ends of chunks, so the manifest knows their offsets.
+bool ShortenGaps(const archive::Manifest& manifest, LogIndex from, LogIndex last, std::vector<log::Entry>& entries) {
+  for (log::Entry& entry : entries) {
+    if (entry.meta.first_index() < from) {
+      const archive::Chunk* const chunk = manifest.FindByIndex(from);
+      if (from != (chunk != nullptr ? chunk->first : manifest.end.index + 1)) return false;
+      entry.meta.BeginAt(from, chunk != nullptr ? chunk->base_offset : manifest.end.offset);
+    }
+    if (entry.meta.first_index() <= last && last < entry.meta.index) {
+      const archive::Chunk* const chunk = manifest.FindByIndex(last);
+      if (chunk == nullptr || chunk->last != last) return false;
+      entry.meta.EndAt(last, chunk->next_offset);
+    }
+  }
+  return true;
 }
 
 // A change of leader, retention that overtakes an upload, and a plugin's limit on open puts pass by themselves.
@@ -167,6 +184,8 @@ void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done)
   auto note = [this, from, last, done = std::move(done)](Result<std::vector<log::Entry>> entries) mutable {
     if (!entries.ok() && from < replica_.first_index())
       return done(Error{ErrorCode::kOverloaded, "retention has overtaken the upload"});
+    if (entries.ok() && !ShortenGaps(manifest(), from, last, *entries))
+      return done(Error{ErrorCode::kOverloaded, "compaction has overtaken the upload"});
     for (size_t i = 0; entries.ok() && i < entries->size(); ++i) {
       const log::Entry& entry = (*entries)[i];
       read_compacted_ = read_compacted_ || (entry.meta.index <= last && IsCompacted(entry));

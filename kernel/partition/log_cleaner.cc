@@ -14,6 +14,7 @@ void LogCleaner::SetBackoff(Duration backoff) {
   options_.backoff = backoff;
   if (timer_ == 0) return;
   shard_.executor.Cancel(timer_);
+  options_.memory->Release(shard_.id);
   LookLater(backoff);
 }
 
@@ -36,10 +37,19 @@ void LogCleaner::Look() {
     most = urgency;
     filthiest = partition.get();
   }
-  if (filthiest == nullptr) return LookLater(options_.backoff);
+  if (filthiest == nullptr) {
+    options_.memory->Release(shard_.id);
+    return LookLater(options_.backoff);
+  }
+  constexpr std::chrono::milliseconds kMemoryWait{100};
+  const std::optional<uint64_t> map_bytes = options_.memory->Borrow(shard_.id, filthiest->compaction().MapBytes());
+  if (!map_bytes) return LookLater(kMemoryWait);
   const GroupId group = filthiest->context().ref.group;
   const records::KeyHash seed{options_.random(group), options_.random(group)};
-  filthiest->compaction().Run({seed, options_.map_bytes, options_.backoff}, [this] { LookLater(Duration(0)); });
+  filthiest->compaction().Run({seed, *map_bytes, options_.backoff}, [this] {
+    options_.memory->Release(shard_.id);
+    LookLater(Duration(0));
+  });
 }
 
 }  // namespace chronik::partition

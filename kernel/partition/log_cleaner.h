@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "kernel/base/clock.h"
+#include "kernel/partition/cleaner_memory.h"
 #include "kernel/partition/shard_state.h"
 
 namespace chronik::partition {
@@ -13,8 +15,8 @@ namespace chronik::partition {
 class LogCleaner {
  public:
   struct Options {
-    Duration backoff{};      // between two looks that found nothing
-    uint64_t map_bytes = 0;  // memory for keys during a pass
+    Duration backoff{};  // between two looks that found nothing
+    std::shared_ptr<CleanerMemory> memory;
     UniqueFunction<uint64_t(GroupId)> random;
   };
 

@@ -2,12 +2,12 @@
 #include "kernel/partition/log_compaction.h"
 
 #include <algorithm>
-#include <bit>
 #include <utility>
 
 #include "kernel/base/crc32c.h"
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
+#include "kernel/metadata/topic_name.h"
 #include "kernel/records/validate.h"
 
 namespace chronik::partition {
@@ -20,69 +20,88 @@ constexpr uint64_t kRewriteBytes = 32 << 20;  // a store may copy a whole segmen
 // Others are compacted meanwhile; longer after each failure in a row.
 constexpr Duration kAfterFailure = std::chrono::seconds(15);
 constexpr Duration kAfterFailures = std::chrono::minutes(10);
-constexpr int kRestPerWork = 3;  // a pass takes a quarter of the shard's time at most
-
-// As much as so many keys need, within the budget.
-uint64_t MapBytes(uint64_t keys, uint64_t budget) {
-  constexpr uint64_t kSlotBytes = 24;
-  const uint64_t slots = std::bit_ceil(std::max<uint64_t>(keys, 3) * 4 / 3 + 1);
-  return std::min(slots * kSlotBytes, budget);
-}
+constexpr int kRestPerWork =
+    3;  // beside producers a pass takes a quarter of the shard's time, or half if it is overdue
+constexpr LogIndex kOnlyStatus{1};  // as CompactionStatus::wanted, it asks for no pass
 
 }  // namespace
 
-LogCompaction::LogCompaction(Executor& executor, std::string name, replica::Replica& replica,
-                             const records::ProducerStateTable& producers, const metadata::TopicSettings& settings,
-                             const PartitionArchive& archive)
-    : executor_(executor),
-      name_(std::move(name)),
-      replica_(replica),
-      producers_(producers),
-      settings_(settings),
-      archive_(archive) {}
+LogCompaction::LogCompaction(PartitionContext& context, const PartitionArchive& archive)
+    : executor_(context.executor),
+      name_(context.name()),
+      replica_(context.replica),
+      producers_(context.state.mutable_producers()),
+      settings_(context.settings),
+      archive_(archive),
+      internal_(metadata::IsInternalTopic(context.topic)) {}
+
+// Coordinators act on markers, and cut their logs themselves (decision 14).
+bool LogCompaction::FormsGaps() const {
+  return !internal_ && replica_.store().has_gaps() && replica_.store().cluster_version() >= metadata::kGapVersion;
+}
+
+// A crash may undo the rewrites of other stores, so their progress is not kept.
+Bytes LogCompaction::EncodeProgress() const { return progress_.cleared ? progress_.Encode() : Bytes(); }
+
+void LogCompaction::RestoreProgress(ByteView state) {
+  if (!FormsGaps()) return;
+  progress_ = CompactionProgress::Decode(state);
+  settled_ = progress_.compacted;
+}
+
+void LogCompaction::SaveProgress() {
+  if (!progress_.cleared || replica_.writes_refused() || !std::exchange(unsaved_, false)) return;
+  replica_.SaveCheckpoint([this, saved = progress_.compacted](const Status& status) {
+    unsaved_ |= !status.ok();
+    if (status.ok()) settled_ = std::min(saved, progress_.compacted);
+  });
+}
 
 void LogCompaction::Applied(const Entry& entry) {
   if (entry.meta.kind != raft::EntryKind::kData) return;
-  if (first_ && bytes_ == 0) since_ = executor_.WallNow();
-  if (!first_ && entry.meta.base_offset == replica_.first_offset()) BeginWith(entry);
-  bytes_ += entry.meta.bytes;
+  const bool known = progress_.compacted != LogIndex{};
+  if (known && progress_.dirty_bytes == 0) progress_.dirty_since = executor_.WallNow();
+  if (!known && entry.meta.base_offset == replica_.first_offset()) BeginWith(entry);
+  progress_.dirty_bytes += entry.meta.bytes;
 }
 
 void LogCompaction::StartOver() {
-  first_.reset();
-  next_tombstones_.reset();
+  progress_ = {};
   horizon_ = {};
-  wanted_ = {};
+  wanted_ = settled_ = {};
   archived_stable_ = sampled_stable_ = sampled_end_ = {};
-  since_.reset();
   ended_ = pass_ != nullptr;
 }
 
 // With its own time: those who restart more often than a lag lasts would else never compact.
 void LogCompaction::BeginWith(const Entry& oldest) {
-  since_ = std::min(executor_.WallNow(), WallTime(std::chrono::milliseconds(oldest.max_timestamp)));
+  progress_.dirty_since = std::min(executor_.WallNow(), WallTime(std::chrono::milliseconds(oldest.max_timestamp)));
 }
 
 void LogCompaction::FindOldest() {
   replica_.FindEntry(log::ReadBy::kTimestamp, 0, [this](const Result<std::optional<Entry>>& oldest) {
-    if (!since_ && oldest.ok() && *oldest) BeginWith(**oldest);  // else nothing is known to be committed yet
+    if (!progress_.dirty_since && oldest.ok() && *oldest)
+      BeginWith(**oldest);  // else nothing is known to be committed yet
   });
 }
 
 // A store that cannot compact keeps each tombstone with the values that it deletes, so it only needs to have it. The
 // tier is never compacted.
 replica::CompactionStatus LogCompaction::OwnStatus() const {
-  LogIndex compacted = replica_.can_rewrite() ? first_.value_or(LogIndex{})
-                                              : std::min(replica_.applied().index, replica_.durable_index()) + 1;
+  LogIndex compacted =
+      replica_.can_rewrite() ? progress_.compacted : std::min(replica_.applied().index, replica_.durable_index()) + 1;
   if (replica_.damaged() || (archive_.holds_tombstones() && !CHRONIK_MUTANT(tombstones_forget_the_tier)))
     compacted = {};
-  return {compacted, {}, Crc32c(raft::EncodeConfiguration(replica_.raft()->configuration()))};
+  return {compacted,
+          {},
+          Crc32c(raft::EncodeConfiguration(replica_.raft()->configuration())),
+          std::min(compacted, settled_)};
 }
 
 void LogCompaction::OnStatus(ReplicaId from, const replica::CompactionStatus& status) {
   if (replica_.raft() == nullptr || replica_.closing() || std::ranges::count(replica_.Others(), from) == 0) return;
   horizon_.Note(from, status);
-  wanted_ = std::max(wanted_, status.wanted);
+  if (status.wanted != kOnlyStatus) wanted_ = std::max(wanted_, status.wanted);
   if (status.wanted != LogIndex{}) replica_.Send(from, OwnStatus());
 }
 
@@ -91,13 +110,30 @@ LogIndex LogCompaction::FirstKeptTombstone() {
   return horizon_.Compute(OwnStatus(), others);
 }
 
+LogIndex LogCompaction::SettledEverywhere() {
+  return horizon_.Compute(OwnStatus(), replica_.Others(), &replica::CompactionStatus::settled);
+}
+
+void LogCompaction::AskOthers(LogIndex wanted) {
+  replica::CompactionStatus status = OwnStatus();
+  status.wanted = wanted;
+  for (const ReplicaId other : replica_.Others()) replica_.Send(other, status);
+}
+
 // Asks the other replicas if the answer depends on them.
 bool LogCompaction::TombstonesCanGo(WallTime now) {
-  if (!next_tombstones_ || now <= next_tombstones_->due) return false;
-  if (next_tombstones_->index < FirstKeptTombstone()) return true;
-  replica::CompactionStatus status = OwnStatus();
-  status.wanted = next_tombstones_->index + 1;
-  for (const ReplicaId other : replica_.Others()) replica_.Send(other, status);
+  if (!progress_.tombstones || now <= progress_.tombstones->due) return false;
+  if (progress_.tombstones->index < FirstKeptTombstone()) return true;
+  AskOthers(progress_.tombstones->index + 1);
+  return false;
+}
+
+// Likewise. Also true if the last pass came before the cluster version allowed gaps, and has to be repeated.
+bool LogCompaction::LeftoversCanGo() {
+  if (!FormsGaps() || !progress_.HasLeftoversToMerge(replica_.log_bytes(), producers_.committed_producers()))
+    return false;
+  if (!progress_.cleared || progress_.compacted <= SettledEverywhere()) return true;
+  AskOthers(progress_.compacted);
   return false;
 }
 
@@ -114,27 +150,29 @@ double LogCompaction::Urgency() {
   if (!settings_.compact || pass_ || unreadable_ || !replica_.can_rewrite() || replica_.failed() || replica_.closing())
     return 0;
   if (replica_.damaged() || replica_.raft() == nullptr) return 0;  // until it is repaired, or has started
-  if (paused_ || executor_.Now() < again_ || archive_.holds_compaction()) return 0;
   const WallTime now = executor_.WallNow();
+  progress_.ExpireMarkers(settings_, now);
+  SaveProgress();
+  if (paused_ || executor_.Now() < again_ || archive_.holds_compaction()) return 0;
   NoteArchivedTransactions();
-  if (TombstonesCanGo(now) || first_.value_or(LogIndex{}) < std::min(wanted_, replica_.applied().index + 1)) return 1;
-  const uint64_t bytes = NewBytes();
-  if (bytes == 0) return 0;
-  if (!since_) {
-    FindOldest();
-    return 0;
-  }
-  since_ = std::min(*since_, now);  // the clock may have been ahead
-  const auto age = now - *since_;
-  if (age < std::chrono::milliseconds(settings_.min_compaction_lag_ms)) return 0;
-  if (age > std::chrono::milliseconds(settings_.max_compaction_lag_ms)) return 2;
-  // As with Kafka, whose newest segment stays as it is, so much of the log's end may be uncompacted.
-  if (bytes < static_cast<uint64_t>(settings_.segment_bytes) && age < std::chrono::milliseconds(settings_.segment_ms))
-    return 0;
   const uint64_t log_bytes = replica_.log_bytes();
-  const uint64_t live_bytes = log_bytes - std::min(log_bytes, hollow_bytes_);
-  const double ratio = static_cast<double>(bytes) / static_cast<double>(std::max(bytes, live_bytes));
-  return ratio > settings_.min_cleanable_dirty_ratio ? ratio : 0;
+  if (!progress_.dirty_since && progress_.DirtyBytes(log_bytes) > 0) FindOldest();
+  if (progress_.dirty_since > now) progress_.dirty_since = now;  // the clock may have been ahead
+  const double urgency = progress_.Urgency(settings_, log_bytes, now);
+  overdue_ = urgency > 1;
+  goal_ = replica_.applied().index + 1;
+  if (TombstonesCanGo(now)) return std::max(urgency, 1.0);
+  if (urgency > 0) return urgency;
+  // A pass that went further than it is asked to would make the others follow, and so on without end.
+  goal_ = std::max(progress_.compacted, std::min(wanted_, goal_));
+  if (progress_.compacted < goal_) return 1;
+  constexpr double kLeastUrgent = 0.001;
+  return LeftoversCanGo() ? kLeastUrgent : 0;
+}
+
+uint64_t LogCompaction::MapBytes() const {
+  const int64_t records = replica_.high_watermark() - std::max(progress_.compacted_offset, replica_.first_offset());
+  return records::OffsetMap::BytesFor(goal_ > progress_.compacted && records > 0 ? static_cast<uint64_t>(records) : 0);
 }
 
 void LogCompaction::Run(Memory memory, Task done) {
@@ -143,8 +181,15 @@ void LogCompaction::Run(Memory memory, Task done) {
   pass_->memory = memory;
   pass_->done = std::move(done);
   pass_->now = executor_.WallNow();
-  pass_->next = first_.value_or(LogIndex{});
+  pass_->next = progress_.compacted;
+  pass_->end = goal_;
+  pass_->end_offset = progress_.compacted_offset;
+  pass_->dirty_bytes = progress_.dirty_bytes = progress_.DirtyBytes(replica_.log_bytes());
+  pass_->keys.emplace(memory.map_bytes, memory.seed);
+  pass_->clears = FormsGaps();
+  if (goal_ <= replica_.applied().index) pass_->left_since = progress_.dirty_since.value_or(pass_->now);
   pass_->keeps_tombstones_from = FirstKeptTombstone();
+  if (pass_->clears) AskOthers(kOnlyStatus);
   ended_ = false;
   LearnKeys();
 }
@@ -167,7 +212,10 @@ void LogCompaction::Read(void (LogCompaction::*take)(const std::vector<Entry>&))
 }
 
 void LogCompaction::Rest(Instant since, void (LogCompaction::*next)()) {
-  timer_ = executor_.Schedule((executor_.Now() - since) * kRestPerWork, [this, next] {
+  const uint64_t appends = replica_.store().appends();
+  const bool idle = std::exchange(pass_->appends, appends) == appends;
+  const int rest_per_work = idle ? 0 : overdue_ ? 1 : kRestPerWork;
+  timer_ = executor_.Schedule((executor_.Now() - since) * rest_per_work, [this, next] {
     timer_ = 0;
     (this->*next)();
   });
@@ -179,23 +227,31 @@ void LogCompaction::AddKeysOf(const std::vector<Entry>& entries) {
   const Instant begun = executor_.Now();
   bool goes_on = !entries.empty();
   for (const Entry& entry : entries) {
-    goes_on = AddKeysOf(entry);
+    goes_on = entry.meta.first_index() < pass_->end && AddKeysOf(entry);
     if (!goes_on) break;
     pass_->next = entry.meta.index + 1;
+    pass_->end_offset = entry.meta.next_offset();
   }
   if (goes_on) return Rest(begun, &LogCompaction::LearnKeys);
-  bytes_ = entries.empty() ? 0 : NewBytes() - std::min(NewBytes(), pass_->new_bytes);
+  if (pass_->next < pass_->end && !pass_->left_since) pass_->left_since = pass_->now;  // not on disk yet
   pass_->end = std::exchange(pass_->next, replica_.first_index());
+  if (BeginRewriting()) return Rest(begun, &LogCompaction::Compact);
+  again_ = executor_.Now() + pass_->memory.backoff;  // the new records are too young, undecided or not archived
+  Finish({});
+}
+
+// False: nothing would change.
+bool LogCompaction::BeginRewriting() {
+  if (replica_.raft() == nullptr) ended_ = true;  // it starts over after a refused write
+  if (ended_) return false;
+  const auto& tombstones = progress_.tombstones;
   const bool tombstones_go =
-      next_tombstones_ && next_tombstones_->due < pass_->now && next_tombstones_->index < pass_->keeps_tombstones_from;
-  if (pass_->new_bytes == 0 && !tombstones_go) {
-    again_ = executor_.Now() + pass_->memory.backoff;  // the new records are too young, undecided or not archived
-    pass_->next_tombstones = next_tombstones_;
-    pass_->hollow_bytes = hollow_bytes_;
-    return Finish({});
-  }
-  if (!pass_->keys) pass_->keys.emplace(0, pass_->memory.seed);
-  Rest(begun, &LogCompaction::Compact);
+      tombstones && tombstones->due < pass_->now && tombstones->index < pass_->keeps_tombstones_from;
+  if (pass_->new_bytes == 0 && !tombstones_go && pass_->clears == progress_.cleared && !LeftoversCanGo()) return false;
+  const LogIndex settled = SettledEverywhere();
+  pass_->gaps.emplace(
+      GapPlanner::Limits{settled, std::min(settled, progress_.markers_expired), replica_.high_watermark()}, producers_);
+  return true;
 }
 
 // False: what is compacted ends before it.
@@ -205,16 +261,20 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   const int64_t lag_ms = settings_.min_compaction_lag_ms;
   // Without a lag no record is too young, not even one that is stamped in the future.
   const bool too_young = lag_ms > 0 && entry.max_timestamp > pass_->now.time_since_epoch().count() - lag_ms;
-  if (entry.meta.next_offset() > stable || too_young || entry.meta.index > archive_.last_compactable()) return false;
-  if (!pass_->keys) {
-    const auto keys = static_cast<uint64_t>(stable.value - entry.meta.base_offset.value);
-    pass_->keys.emplace(MapBytes(keys, pass_->memory.map_bytes), pass_->memory.seed);
-  }
   const auto batch = records::BatchView::Parse(entry.body);
-  if (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_) return false;
+  if (entry.meta.next_offset() > stable || too_young || entry.meta.index > archive_.last_compactable() ||
+      (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_)) {
+    // Producers choose the timestamp, and an old one must not make every next pass overdue.
+    pass_->left_since =
+        std::min(std::max(WallTime(std::chrono::milliseconds(entry.max_timestamp)), last_pass_), pass_->now);
+    return false;
+  }
   if (batch.ok() && !producers_.transactions().IsAborted(*batch)) {
     const auto added = records::AddKeys(*batch, records::kStoredDecompressedBytesMax, &*pass_->keys);
-    if (added.ok() && !*added && pass_->keys->size() > 0) return false;  // the next pass takes it
+    if (added.ok() && !*added && pass_->keys->size() > 0) {  // the next pass takes it
+      pass_->left_since = progress_.dirty_since.value_or(pass_->now);
+      return false;
+    }
     if (!added.ok() || !*added) {
       CHRONIK_LOG(kWarn) << name_ << ": the batch at offset " << entry.meta.base_offset << " is not compacted: "
                          << (added.ok() ? "it has more keys than fit into memory" : added.error().message);
@@ -228,50 +288,57 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
 
 void LogCompaction::CompactAll(const std::vector<Entry>& entries) {
   const Instant begun = executor_.Now();
-  for (const Entry& entry : entries) {
-    if (entry.meta.index >= pass_->end) break;
-    if (const Status status = CompactOne(entry); !status.ok()) return Finish(status);
+  for (Entry entry : entries) {
     pass_->next = entry.meta.index + 1;
+    if (entry.meta.index >= pass_->end) break;
+    const Result<bool> changed = CompactOne(entry);
+    if (!changed.ok()) return Finish(changed.error());
+    if (pass_->gaps->Add(entry, pass_->rewritten) || !*changed) continue;
+    pass_->rewritten_bytes += entry.body.size();
+    pass_->rewritten.push_back(std::move(entry));
   }
-  if (entries.empty() || pass_->next >= pass_->end || pass_->rewritten_bytes >= kRewriteBytes) return HandOver();
+  if (entries.empty() && pass_->next < pass_->end) ended_ = true;  // the replica has started over
+  if (pass_->next >= pass_->end) pass_->gaps->EndGap(pass_->rewritten);
+  const bool enough = pass_->rewritten_bytes + pass_->rewritten.size() * sizeof(Entry) >= kRewriteBytes;
+  if (ended_ || pass_->next >= pass_->end || enough) return HandOver();
   Rest(begun, &LogCompaction::Compact);
 }
 
-Status LogCompaction::CompactOne(const Entry& entry) {
-  if (entry.meta.kind != raft::EntryKind::kData) return {};
-  if (entry.body.size() <= records::kBatchHeaderBytes) {  // an earlier pass took all its records
-    pass_->hollow_bytes += entry.body.size();
-    return {};
-  }
+// Returns whether the entry has changed.
+Result<bool> LogCompaction::CompactOne(Entry& entry) {
+  if (entry.meta.kind != raft::EntryKind::kData) return false;
   const auto batch = records::BatchView::Parse(entry.body);
   if (!batch.ok()) return batch.error();
+  const bool clears = pass_->clears && batch->is_transactional() && !batch->is_control();
+  const bool removed = batch->record_count() > 0 && RemoveRecords(*batch, entry);
+  if (clears) entry.body = records::WithTransactional(*records::BatchView::Parse(entry.body), false);
+  return removed || clears;
+}
+
+bool LogCompaction::RemoveRecords(const records::BatchView& batch, Entry& entry) {
   const records::CompactionRules rules{*pass_->keys,
                                        pass_->now,
                                        std::chrono::milliseconds(settings_.delete_retention_ms),
-                                       producers_.transactions().IsAborted(*batch),
+                                       producers_.transactions().IsAborted(batch),
                                        records::kStoredDecompressedBytesMax,
                                        entry.meta.index >= pass_->keeps_tombstones_from};
-  auto compacted = records::CompactBatch(*batch, rules);
-  if (!compacted.ok()) return {};  // it stays as it is: AddKeysOf has said why
+  auto compacted = records::CompactBatch(batch, rules);
+  if (!compacted.ok()) return false;  // it stays as it is: AddKeysOf has said why
   if (compacted->delete_horizon) {
-    const Tombstones kept{*compacted->delete_horizon, entry.meta.index};
-    pass_->next_tombstones = std::min(pass_->next_tombstones.value_or(kept), kept);
+    const CompactionProgress::Expiry kept{*compacted->delete_horizon, entry.meta.index};
+    pass_->tombstones = std::min(pass_->tombstones.value_or(kept), kept);
   }
-  if (compacted->batch.empty()) return {};
+  if (compacted->batch.empty()) return false;
   // Clients want an answer that ends with a record (replica.h, DataGathering).
-  if (compacted->records == 0 && entry.meta.next_offset() == replica_.log_end_offset()) return {};
-  if (compacted->records == 0) pass_->hollow_bytes += compacted->batch.size();
+  if (compacted->records == 0 && !rules.aborted && entry.meta.next_offset() == replica_.log_end_offset()) return false;
   pass_->removed += static_cast<uint64_t>(compacted->removed);
   pass_->freed_bytes += entry.body.size() - std::min(entry.body.size(), compacted->batch.size());
-  pass_->rewritten_bytes += compacted->batch.size() + sizeof(Entry);
-  Entry rewritten = entry;
-  rewritten.body = std::move(compacted->batch);
-  rewritten.meta.bytes = static_cast<uint32_t>(rewritten.body.size());
+  entry.body = std::move(compacted->batch);
+  entry.meta.bytes = static_cast<uint32_t>(entry.body.size());
   // Records without a time are as old as their entry, as when they were appended.
   if (compacted->records == 0 || compacted->max_timestamp >= WallTime{})
-    rewritten.max_timestamp = compacted->max_timestamp.time_since_epoch().count();
-  pass_->rewritten.push_back(std::move(rewritten));
-  return {};
+    entry.max_timestamp = compacted->max_timestamp.time_since_epoch().count();
+  return true;
 }
 
 void LogCompaction::HandOver() {
@@ -283,19 +350,36 @@ void LogCompaction::HandOver() {
   });
 }
 
+void LogCompaction::Advance(const Pass& pass) {
+  unsaved_ |= pass.gaps || progress_.compacted != pass.end;
+  progress_.compacted = pass.end;
+  progress_.compacted_offset = pass.end_offset;
+  // Entries that are left keep at least one byte, so that the next batch does not restart their clock.
+  progress_.dirty_bytes -= std::min(progress_.dirty_bytes, pass.left_since ? pass.new_bytes : pass.dirty_bytes);
+  if (pass.end_offset < replica_.high_watermark() && pass.left_since)
+    progress_.dirty_bytes = std::max<uint64_t>(progress_.dirty_bytes, 1);
+  if (pass.new_bytes > 0 || !pass.left_since) {
+    progress_.dirty_since = pass.left_since.value_or(pass.now);
+    last_pass_ = pass.now;
+  }
+  if (!pass.gaps) return;
+  producers_.TrimTransactions(pass.gaps->decided_before());
+  progress_.cleared = pass.clears;
+  progress_.tombstones = pass.tombstones;
+  progress_.leftovers = pass.gaps->leftovers();
+  progress_.producers = producers_.committed_producers();
+}
+
 void LogCompaction::Finish(const Status& status) {
   const std::unique_ptr<Pass> pass = std::move(pass_);
-  if (!status.ok() || ended_ || replica_.closing()) first_.reset();
+  pass->keys.reset();
   if (!status.ok()) {
     unreadable_ = status.error().code == ErrorCode::kCorruptMessage;
     again_ = executor_.Now() + std::min(kAfterFailure * (1 << std::min(failures_++, 10)), kAfterFailures);
     CHRONIK_LOG(kWarn) << name_ << ": compaction: " << status.error();
   } else if (!ended_ && !replica_.closing()) {
     failures_ = 0;
-    first_ = pass->end;
-    since_ = pass->now;  // what is left was too young, or in a transaction, or did not fit
-    next_tombstones_ = pass->next_tombstones;
-    hollow_bytes_ = pass->hollow_bytes;
+    Advance(*pass);
     if (pass->removed > 0) {
       CHRONIK_LOG(kInfo) << name_ << ": compaction took out " << pass->removed << " records, " << pass->freed_bytes
                          << " bytes";

@@ -4,7 +4,7 @@
 //
 // A pass learns the newest offset of every key since the last pass, as far as they fit into memory, and then takes out
 // of everything before that point what is older (kernel/records/compaction.h). It works in slices and rests between
-// them, so that the shard serves its clients meanwhile.
+// them, so that the shard serves its clients meanwhile. Entries without records become gaps (gap_planner.h).
 //
 // Shard thread only.
 #pragma once
@@ -19,6 +19,7 @@
 #include "kernel/base/result.h"
 #include "kernel/log/entry.h"
 #include "kernel/metadata/topic_config.h"
+#include "kernel/partition/compaction_progress.h"
 #include "kernel/partition/partition_archive.h"
 #include "kernel/partition/tombstone_horizon.h"
 #include "kernel/records/compaction.h"
@@ -35,10 +36,12 @@ class LogCompaction {
     Duration backoff{};      // after a pass that found nothing to do
   };
 
-  // `name`: of the partition, for the log. The others are the partition's own and need not be constructed yet.
-  LogCompaction(Executor& executor, std::string name, replica::Replica& replica,
-                const records::ProducerStateTable& producers, const metadata::TopicSettings& settings,
-                const PartitionArchive& archive);
+  // The replica need not be constructed yet.
+  LogCompaction(PartitionContext& context, const PartitionArchive& archive);
+
+  // The replica's local state.
+  Bytes EncodeProgress() const;
+  void RestoreProgress(ByteView state);
 
   void Applied(const log::Entry& entry);
   void OnStatus(ReplicaId from, const replica::CompactionStatus& status);
@@ -48,6 +51,8 @@ class LogCompaction {
   // 0: nothing to do now. Else more is more urgent; it is Kafka's dirty ratio, or above 1 if max.compaction.lag.ms is
   // over. After a start it has the log looked at first, and the next call knows.
   double Urgency();
+  // The memory that the pass which Urgency has found due could use.
+  uint64_t MapBytes() const;
   // One at a time. `done` runs once, possibly inside the call.
   void Run(Memory memory, Task done);
   bool running() const { return pass_ != nullptr; }
@@ -57,69 +62,76 @@ class LogCompaction {
   void Stop();
 
  private:
-  // A batch with tombstones, and when they may go.
-  struct Tombstones {
-    WallTime due;
-    LogIndex index;
-    friend auto operator<=>(const Tombstones&, const Tombstones&) = default;
-  };
   struct Pass {
     Memory memory;
     Task done;
-    WallTime now;                            // when it began
-    LogIndex next;                           // to be read
-    LogIndex end;                            // of what is compacted, once that is known
+    WallTime now;   // when it began
+    LogIndex next;  // to be read
+    LogIndex end;   // of what is compacted; an upper bound until the keys are learnt
+    Offset end_offset;
     uint64_t new_bytes = 0;                  // that no earlier pass saw
+    uint64_t dirty_bytes = 0;                // when it began
+    std::optional<WallTime> left_since;      // when the first entry that it leaves for the next pass came
     std::optional<records::OffsetMap> keys;  // newest offset of each
+    std::optional<GapPlanner> gaps;          // once it rewrites
+    bool clears = false;                     // transactional flags
     std::vector<log::Entry> rewritten;       // not handed to the log yet
     uint64_t rewritten_bytes = 0;
     uint64_t removed = 0;  // records
     uint64_t freed_bytes = 0;
-    uint64_t hollow_bytes = 0;  // of batches that lost all records: they stay, and there is nothing to gain from them
+    uint64_t appends = 0;  // of the store, at the last rest
     LogIndex keeps_tombstones_from;
-    std::optional<Tombstones> next_tombstones;  // the earliest of those that stay
+    std::optional<CompactionProgress::Expiry> tombstones;  // the earliest of those that stay
   };
   using Entries = Result<std::vector<log::Entry>>;
 
+  bool FormsGaps() const;
   replica::CompactionStatus OwnStatus() const;
+  void AskOthers(LogIndex wanted);
   LogIndex FirstKeptTombstone();
+  LogIndex SettledEverywhere();
   bool TombstonesCanGo(WallTime now);
+  bool LeftoversCanGo();
+  void SaveProgress();
   void NoteArchivedTransactions();
   void BeginWith(const log::Entry& oldest);
   void FindOldest();
-  uint64_t NewBytes() const { return first_ ? bytes_ : replica_.log_bytes(); }
   void Read(void (LogCompaction::*take)(const std::vector<log::Entry>&));
   void Rest(Instant since, void (LogCompaction::*next)());
   void LearnKeys() { Read(&LogCompaction::AddKeysOf); }
   void AddKeysOf(const std::vector<log::Entry>& entries);
   bool AddKeysOf(const log::Entry& entry);
+  bool BeginRewriting();
   void Compact() { Read(&LogCompaction::CompactAll); }
   void CompactAll(const std::vector<log::Entry>& entries);
-  Status CompactOne(const log::Entry& entry);
+  Result<bool> CompactOne(log::Entry& entry);
+  bool RemoveRecords(const records::BatchView& batch, log::Entry& entry);
   void HandOver();
 
+  void Advance(const Pass& pass);
   void Finish(const Status& status);
 
   Executor& executor_;
   const std::string name_;
   replica::Replica& replica_;
-  const records::ProducerStateTable& producers_;
+  records::ProducerStateTable& producers_;
   const metadata::TopicSettings& settings_;
   const PartitionArchive& archive_;
+  const bool internal_;
 
-  // Entries below were compacted. None: nothing is remembered over a restart.
-  std::optional<LogIndex> first_;
-  uint64_t bytes_ = 0;                         // of record batches from there on, about
-  std::optional<WallTime> since_;              // when the first of them came; none: not looked up yet
-  std::optional<Tombstones> next_tombstones_;  // among what was compacted
+  CompactionProgress progress_;
+  LogIndex settled_;      // progress_.compacted as the durable checkpoint has it, if cleared
+  bool unsaved_ = false;  // a pass has ended since that checkpoint
+  LogIndex goal_;         // the end of the pass that Urgency has found due
+  bool overdue_ = false;  // by max.compaction.lag.ms
+  WallTime last_pass_;
   TombstoneHorizon horizon_;
   LogIndex wanted_;         // another replica waits until the entries before it are compacted here
   Offset archived_stable_;  // the transactions before it have their markers in the archive
   Offset sampled_stable_;   // the last stable offset when the high watermark was sampled_end_
   Offset sampled_end_;
-  uint64_t hollow_bytes_ = 0;  // among what was compacted, about
-  int failures_ = 0;           // in a row
-  Instant again_{};            // not before
+  int failures_ = 0;  // in a row
+  Instant again_{};   // not before
   bool paused_ = false;
   bool unreadable_ = false;  // a batch is none, here and on every replica
 

@@ -81,6 +81,7 @@ void LogMove::CopyCommitted() {
   replica.ReadEntries(last_.index + 1, kMoveReadBytes, [this, end](Result<std::vector<log::Entry>> entries) {
     // Retention may have overtaken the copy.
     if (!entries.ok() && entries.error().code != ErrorCode::kOffsetOutOfRange) return End(entries.error());
+    if (entries.ok()) entries->resize(order_->to.log().CountToSubmit(*entries));
     caught_up_ = entries.ok() && (entries->empty() || entries->back().meta.index >= end);
     read_bytes_ = 0;
     entries.ok() && !entries->empty() ? Write(*std::move(entries), &LogMove::CopyCommitted)
@@ -96,6 +97,8 @@ void LogMove::BeginAt(raft::EntryId previous, Offset offset, Step next) {
 }
 
 void LogMove::Write(std::vector<log::Entry> entries, Step next) {
+  if (entries.front().meta.first_index() != last_.index + 1)
+    return End(Error{ErrorCode::kShuttingDown, "the log was repaired during the move"});
   for (const log::Entry& entry : entries) {
     if (entry.body.size() > order_->to.log().caps().max_entry_bytes)
       return End(Error{ErrorCode::kRecordTooLarge,
@@ -126,6 +129,7 @@ void LogMove::CopyRest() {
   const log::ReadRequest request{log::ReadBy::kIndex, static_cast<int64_t>(last_.index.value + 1),
                                  source_.bounds.last_index + 1, kMoveReadBytes};
   from_.log().Read(shard_.id, source_.handle, request, [this](Result<std::vector<log::Entry>> entries) {
+    if (entries.ok()) entries->resize(order_->to.log().CountToSubmit(*entries));
     if (entries.ok() && !entries->empty()) return Write(*std::move(entries), &LogMove::CopyRest);
     End(entries.ok() ? Error{ErrorCode::kStorage, "the store returned nothing"} : entries.error());
   });

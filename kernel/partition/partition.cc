@@ -16,11 +16,13 @@ Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& c
                ref,      std::move(topic), settings, PartitionState(opened.bounds.first_offset)},
       replicas_(context_, options, in_sync),
       archive_(archive, context_, [this] { return compaction_.running(); }),
-      compaction_(executor, context_.name(), replica_, context_.state.producers(), context_.settings, archive_),
+      compaction_(context_, archive_),
       retention_(context_, replicas_, archive_, producers),
       reader_(context_, replicas_, archive_),
       writer_(context_, replicas_, refused, cache, in_sync),
-      replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {}
+      replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {
+  retention_.OnSettings();
+}
 
 void Partition::Close(Task done) {
   reader_.WakeAllWatchers();
@@ -46,8 +48,7 @@ void Partition::Receive(replica::PeerMessage message) {
 }
 
 void Partition::SetSettings(const metadata::TopicSettings& settings) {
-  if (context_.settings != settings) retention_.ForgetHints();
-  context_.settings = settings;
+  if (std::exchange(context_.settings, settings) != settings) retention_.OnSettings();
   if (replica_.is_ready()) writer_.AnswerInSync();
   archive_.Wake();
 }

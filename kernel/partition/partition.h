@@ -48,6 +48,8 @@ class Partition final : public replica::StateMachine {
  private:
   Status RestoreCheckpoint(ByteView checkpoint) override;
   Bytes EncodeCheckpoint() const override { return context_.state.Encode(); }
+  Bytes EncodeLocalState() const override { return compaction_.EncodeProgress(); }
+  void RestoreLocalState(ByteView state) override { compaction_.RestoreProgress(state); }
   void Apply(const log::Entry& entry) override;
   void OnHighWatermark(Offset high_watermark) override;
   void OnPendingLost() override;

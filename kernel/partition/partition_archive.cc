@@ -200,7 +200,8 @@ void PartitionArchive::ReadArchived(ByteView location, LogIndex from, Callback<R
   auto take = [this, from, done = std::move(done)](const Result<Block>& block) mutable {
     if (!block.ok() && enabled() && !closed_) shard_->client().monitor().bootstrap_fallbacks.Increment();
     if (!block.ok()) return done(block.error());
-    const auto first = std::ranges::find(**block, from, [](const log::Entry& entry) { return entry.meta.index; });
+    const auto first =
+        std::ranges::lower_bound(**block, from, {}, [](const log::Entry& entry) { return entry.meta.index; });
     std::vector<log::Entry> entries(first, (*block)->end());
     for (const log::Entry& entry : entries) shard_->client().monitor().bootstrap_bytes.Add(entry.meta.bytes);
     done(std::move(entries));

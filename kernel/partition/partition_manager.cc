@@ -26,7 +26,7 @@ stores::Need NeedOf(const model::LocalReplica& replica) {
 PartitionManager::PartitionManager(ShardState& shard, Dependencies dependencies)
     : shard_(shard),
       with_(std::move(dependencies)),
-      cleaner_(shard, {with_.settings.cleaner_backoff, with_.cleaner_bytes, with_.random_seed}),
+      cleaner_(shard, {with_.settings.cleaner_backoff, with_.cleaner_memory, with_.random_seed}),
       scrubber_(shard, with_.metrics.registry(),
                 {with_.scrub_bytes_per_second, with_.settings.scrub_interval, with_.random_seed}),
       retry_timer_(shard.executor),
@@ -72,7 +72,9 @@ void PartitionManager::Apply(const std::vector<GroupId>& removed, std::vector<mo
   for (const GroupId group : removed) Step(group, Input::kRemove);
   for (model::LocalReplica& replica : assigned) {
     const GroupId group = replica.ref.group;
-    slots_[group].assignment = std::make_unique<model::LocalReplica>(std::move(replica));
+    auto& known = slots_[group].assignment;
+    if (known && known->self == replica.self && !known->rejoined) replica.rejoined = false;
+    known = std::make_unique<model::LocalReplica>(std::move(replica));
     Step(group, Input::kAssign);
   }
 }
@@ -159,12 +161,12 @@ std::vector<PartitionManager::OpenReplica> PartitionManager::Survey() const {
     if (partition == nullptr) continue;
     const replica::Replica& replica = partition->replica();
     const bool running = replica.raft() != nullptr && !replica.failed() && replica.durable_index() > LogIndex{};
-    all.push_back(
-        {{group, slot.store->index(), slot.assignment ? NeedOf(*slot.assignment) : stores::Need{}, replica.log_bytes()},
-         partition->context().topic,
-         partition->context().ref.partition,
-         replica.log_end_offset(),
-         running});
+    all.push_back({{group, slot.store->index(), slot.assignment ? NeedOf(*slot.assignment) : stores::Need{},
+                    replica.disk_bytes()},
+                   partition->context().topic,
+                   partition->context().ref.partition,
+                   replica.log_end_offset(),
+                   running});
   }
   return all;
 }
@@ -324,7 +326,11 @@ void PartitionManager::OnFailed(GroupId group, const Error& error) {
 }
 
 void PartitionManager::Close(GroupId group, Slot& slot) {
-  in_doubt_.erase(group);
+  // A move to another store reopens the log. Its acknowledgements may still be on their way, so it is not judged again.
+  Partition* const running = shard_.Find(group);
+  if (in_doubt_.erase(group) == 0 && running != nullptr && slot.assignment &&
+      slot.assignment->self == running->replicas().self())
+    slot.assignment->rejoined = false;
   if (const auto log = std::move(slot.log)) return CloseLog(group, log->handle);
   with_.events.OnClosing(group);
   shard_.Find(group)->Close([this, group] {

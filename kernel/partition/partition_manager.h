@@ -42,7 +42,7 @@ class PartitionManager {
     TransactionCoordinators& transactions;
     replica::Peers* peers;  // null on a node without a cluster
     size_t entry_bytes_max;
-    uint64_t cleaner_bytes;
+    std::shared_ptr<CleanerMemory> cleaner_memory;
     uint64_t scrub_bytes_per_second;
     std::function<uint64_t(GroupId)> random_seed;
     sink::Sink* sink;  // null on a node without one

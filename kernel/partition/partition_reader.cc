@@ -29,6 +29,18 @@ replica::DataRead GatherBatches(const std::vector<log::Entry>& block, Offset fro
   return read;
 }
 
+// A client that misses the marker of an aborted transaction skips the producer's later ones, too. A marker goes only
+// after the records, but a state from a snapshot may still have its transaction.
+void DropUnmarked(const ByteChain& batches, Offset end, std::vector<records::AbortedTransaction>& aborted) {
+  const auto view = [](const Bytes& batch) { return *records::BatchView::Parse(batch); };
+  const auto& parts = batches.parts();
+  std::erase_if(aborted, [&](const records::AbortedTransaction& transaction) {
+    const Offset marker = transaction.last_offset;
+    const auto at = std::ranges::partition_point(parts, [&](const Bytes& b) { return view(b).last_offset() < marker; });
+    return marker < end && (at == parts.end() || view(*at).base_offset() > marker);
+  });
+}
+
 }  // namespace
 
 Status PartitionReader::CheckEpoch(int32_t current_leader_epoch) const {
@@ -153,6 +165,7 @@ void PartitionReader::FillIn(const model::FetchItem& item, Offset end, replica::
   context_.traffic().fetched_bytes += out.records.size();
   out.more = read.next < end;
   if (item.read_committed) out.aborted = context_.state.producers().transactions().Aborted(item.offset, read.next);
+  if (read.has_gaps) DropUnmarked(out.records, read.next, out.aborted);
 }
 
 // Consumers begin anew at this error. A leader that was deposed and does not know it misses what its successor has, so
@@ -167,20 +180,24 @@ void PartitionReader::FetchCold(const model::FetchItem& item, replica::DataLimit
   }
   limit.max_bytes = std::min<uint64_t>(item.max_bytes, limit.max_bytes);
   limit.before = item.read_committed ? out.last_stable_offset : out.high_watermark;
-  ReadBatches(item.offset, limit, wait,
-              [this, item, end = limit.before, out = std::move(out),
-               done = std::move(done)](Result<replica::DataRead> read) mutable {
-                if (item.offset < context_.log_start_offset()) {
-                  // Deleted meanwhile, and with it the knowledge of which transactions there were aborted.
-                  out.log_start_offset = context_.log_start_offset();
-                  out.error = OutOfRange(item.offset);
-                } else if (read.ok()) {
-                  FillIn(item, end, *std::move(read), out);
-                } else {
-                  out.error = read.error();
-                }
-                done(std::move(out));
-              });
+  const Offset known_from = std::max(item.offset, context_.state.producers().transactions().trimmed_before());
+  ReadBatches(
+      item.offset, limit, wait,
+      [this, item, known_from, end = limit.before, out = std::move(out),
+       done = std::move(done)](Result<replica::DataRead> read) mutable {
+        if (item.offset < context_.log_start_offset()) {
+          // Deleted meanwhile, and with it the knowledge of which transactions there were aborted.
+          out.log_start_offset = context_.log_start_offset();
+          out.error = OutOfRange(item.offset);
+        } else if (item.read_committed && known_from < context_.state.producers().transactions().trimmed_before()) {
+          out.more = true;  // compaction has overtaken the read, which may still have aborted records
+        } else if (read.ok()) {
+          FillIn(item, end, *std::move(read), out);
+        } else {
+          out.error = read.error();
+        }
+        done(std::move(out));
+      });
 }
 
 // Local retention may take the records away while they are read.

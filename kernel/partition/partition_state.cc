@@ -8,6 +8,7 @@
 #include "kernel/base/mutation.h"
 #include "kernel/base/wire.h"
 #include "kernel/link/batches.h"
+#include "kernel/partition/gap_planner.h"
 #include "kernel/partition/log_start.h"
 
 namespace chronik::partition {
@@ -78,6 +79,10 @@ Result<PartitionState::Changes> PartitionState::Apply(const log::Entry& entry, W
   if (kind == raft::EntryKind::kLink) CHRONIK_RETURN_IF_ERROR(ApplyLink(entry));
   if (kind == raft::EntryKind::kLogStart) CHRONIK_RETURN_IF_ERROR(ApplyLogStart(entry));
   if (kind == raft::EntryKind::kData) CHRONIK_RETURN_IF_ERROR(ApplyBatch(entry, now));
+  if (kind == raft::EntryKind::kGap) {
+    producers_.NoteForgotten(ForgottenIn(entry));
+    if (copy_ && !copy_->sealed) copy_->last_batch = 0;
+  }
   return Changes{};
 }
 

@@ -72,6 +72,19 @@ void Retention::MoveLogStart(Offset to, log::DoneCallback done) {
   if (!proposed.ok()) (*shared)(proposed.error());
 }
 
+// Segments are closed by age so that they can expire as a whole. A log that never expires would only get more files.
+void Retention::OnSettings() {
+  ForgetHints();
+  const metadata::TopicSettings& settings = context_.settings;
+  const auto segment_ms = static_cast<uint64_t>(settings.segment_ms);
+  const bool expires = settings.retention_ms >= 0 || settings.retention_bytes >= 0 || settings.tiered;
+  replica_.store().SetPolicy(replica_.handle(), {.struct_size = sizeof(chr_log_policy),
+                                                 .reserved = 0,
+                                                 .segment_bytes = static_cast<uint64_t>(settings.segment_bytes),
+                                                 .segment_ms = expires ? segment_ms : 0,
+                                                 .erase_ms = segment_ms});
+}
+
 void Retention::OnApplied(const log::Entry& entry) {
   if (context_.settings.compact || context_.settings.retention_bytes < 0) return;
   hints_.OnApplied(entry.meta.index, entry.meta.base_offset, entry.body.size(),
@@ -79,7 +92,10 @@ void Retention::OnApplied(const log::Entry& entry) {
 }
 
 void Retention::Retain() {
-  context_.state.mutable_producers().Expire(context_.executor.WallNow(), producer_share_.pool().expiration);
+  const size_t expired =
+      context_.state.mutable_producers().Expire(context_.executor.WallNow(), producer_share_.pool().expiration);
+  // A restart would bring them back, and no entry may come that causes a checkpoint.
+  if (expired > 0 && !replica_.closing() && !replica_.writes_refused()) replica_.SaveCheckpoint([](const Status&) {});
   LimitProducers();
   CutOff();
   CutOffArchived();
@@ -129,7 +145,7 @@ void Retention::DropOldest(LogIndex next, uint64_t dropped, Offset start) {
   constexpr uint64_t kBytesAtATime = 1 << 20;
   const uint64_t kept = dropped + static_cast<uint64_t>(context_.settings.retention_bytes);
   if (next > replica_.applied().index || replica_.closing() || replica_.log_bytes() <= kept) return RetainFrom(start);
-  replica_.ReadEntries(next, kBytesAtATime, [=, this](const auto& entries) {
+  replica_.ReadEntries(next, std::min(kBytesAtATime, replica_.log_bytes() - kept), [=, this](const auto& entries) {
     // Unlimited since the walk began: nothing goes, and the next look begins anew.
     if (context_.settings.retention_bytes < 0) return RetainFrom(context_.log_start_offset());
     if (!entries.ok() && entries.error().code == ErrorCode::kCorrupt) return DropDamaged(next, start);
@@ -174,7 +190,7 @@ void Retention::CutOff() {
   replica_.FindEntry(log::ReadBy::kOffset, context_.state.log_start().value,
                      [this, start = context_.state.log_start()](const auto& entry) {
                        if (entry.ok() && entry->has_value() && !replica_.closing())
-                         return CutOffBefore((*entry)->meta.index, start);
+                         return CutOffBefore((*entry)->meta.first_index(), start);
                        cutting_off_ = false;
                      });
 }

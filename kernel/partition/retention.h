@@ -43,7 +43,8 @@ class Retention {
     context_.metrics.OnProducersForgotten(producer_share_.Enforce(context_.state.mutable_producers()));
   }
   void OnApplied(const log::Entry& entry);
-  // Call it when the settings change or the log is replaced.
+  void OnSettings();
+  // Call it when the log is replaced.
   void ForgetHints() { hints_ = {}; }
   void Close();
 

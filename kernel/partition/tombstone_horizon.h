@@ -19,14 +19,15 @@ class TombstoneHorizon {
  public:
   void Note(ReplicaId from, const replica::CompactionStatus& status) { statuses_[from] = status; }
 
-  // Returns the first entry whose tombstones have to stay.
-  LogIndex Compute(const replica::CompactionStatus& own, const std::vector<ReplicaId>& others) {
+  // Returns the first entry whose tombstones have to stay. With `settled`, the first that must not become a gap.
+  LogIndex Compute(const replica::CompactionStatus& own, const std::vector<ReplicaId>& others,
+                   LogIndex replica::CompactionStatus::* position = &replica::CompactionStatus::compacted) {
     std::erase_if(statuses_,
                   [&](const auto& known) { return known.second.configuration_crc != own.configuration_crc; });
-    LogIndex horizon = own.compacted;
+    LogIndex horizon = own.*position;
     for (const ReplicaId other : others) {
       const auto known = statuses_.find(other);
-      horizon = known != statuses_.end() ? std::min(horizon, known->second.compacted) : LogIndex{};
+      horizon = known != statuses_.end() ? std::min(horizon, known->second.*position) : LogIndex{};
     }
     return horizon;
   }

@@ -13,15 +13,17 @@ using Impl = RaftGroup::Impl;
 
 namespace {
 
-// Indexes without a gap, terms that never fall and do not exceed the sender's, offsets that form one chain, a
+// Indexes that follow on, terms that never fall and do not exceed the sender's, offsets that form one chain, a
 // configuration for each entry that says it holds one.
 bool WellFormed(const AppendRequest& request, Term sender_term) {
   if (request.previous.term > sender_term) return false;
   if (request.entries.empty()) return request.configurations.empty();
   if (request.previous_next_offset < Offset(0)) return false;
   EntryMeta before{request.previous.index, request.previous.term, request.previous_next_offset};
+  if (const EntryMeta& first = request.entries.front(); first.term == before.term && first.index > before.index)
+    before.index = std::min(before.index, first.first_index() - 1);
   for (const EntryMeta& entry : request.entries) {
-    if (entry.index != before.index + 1 || entry.base_offset != before.next_offset() || entry.term == Term{} ||
+    if (entry.first_index() != before.index + 1 || entry.base_offset != before.next_offset() || entry.term == Term{} ||
         entry.term < before.term || entry.term > sender_term) {
       return false;
     }
@@ -35,14 +37,24 @@ bool WellFormed(const AppendRequest& request, Term sender_term) {
          std::all_of(request.configurations.begin(), request.configurations.end(), IsValid);
 }
 
+// Removes the part of a gap that the log has already. That part ends with the log or with a term, so its offset is
+// known.
+void ShortenGap(const LogView& log, EntryMeta& gap) {
+  const EntryId known = log.LastNotAbove(gap.index, gap.term);
+  if (known.term != gap.term || known.index < gap.first_index()) return;
+  const std::optional<Offset> offset = log.NextOffsetAfter(known.index);
+  if (offset) gap.BeginAt(known.index + 1, std::clamp(*offset, gap.base_offset, gap.next_offset()));
+}
+
 }  // namespace
 
 void Impl::OnAppendRequest(const Message& message, AppendRequest& request) {
   if (!WellFormed(request, message.term)) return;
   if (request.previous.index <= commit()) {
-    const bool agrees = Agrees(request.previous) && std::all_of(request.entries.begin(), request.entries.end(),
-                                                                [this](const EntryMeta& e) { return Agrees(e.id()); });
-    if (!agrees) {
+    const auto agrees = [this](const EntryMeta& e) {
+      return Agrees({std::clamp(commit(), e.first_index(), e.index), e.term});
+    };
+    if (!Agrees(request.previous) || !std::ranges::all_of(request.entries, agrees)) {
       out_->disowned = true;
       return;
     }
@@ -54,14 +66,20 @@ void Impl::OnAppendRequest(const Message& message, AppendRequest& request) {
   // How many of the entries are here already?
   size_t known = 0;
   while (known < request.entries.size() && log_.Matches(request.entries[known].id())) ++known;
-  const LogIndex agreed = request.previous.index + known;
-  const Offset agreed_next_offset =
-      known == 0 ? request.previous_next_offset : request.entries[known - 1].next_offset();
+  const bool empty = request.entries.empty();
+  const LogIndex match = empty ? request.previous.index : request.entries.back().index;
+  LogIndex agreed = match;
+  Offset agreed_next_offset = empty ? request.previous_next_offset : request.entries.back().next_offset();
+  if (known < request.entries.size()) {
+    EntryMeta& first_new = request.entries[known];
+    if (first_new.is_gap()) ShortenGap(log_, first_new);
+    agreed = first_new.first_index() - 1;
+    agreed_next_offset = first_new.base_offset;
+  }
   if (agreed_next_offset >= Offset(0) && !log_.OffsetFits(agreed, agreed_next_offset)) {
     ++offset_conflicts_;
     return RejectAppend(message.from, request, request.previous);
   }
-  const LogIndex match = request.previous.index + request.entries.size();
   if (known < request.entries.size()) {
     if (agreed < commit()) return;  // it would replace what is committed: not from a correct leader
     TakeEntries(request, known);
@@ -83,7 +101,7 @@ void Impl::TakeEntries(AppendRequest& request, size_t known) {
   configurations.erase(configurations.begin(),
                        configurations.begin() + std::count_if(entries.begin(), new_begin, holds_one));
   entries.erase(entries.begin(), new_begin);
-  const LogIndex first = entries.front().index;
+  const LogIndex first = entries.front().first_index();
   if (first <= log_.last_index()) {
     const LogIndex kept = CHRONIK_MUTANT(stale_completion_attests) ? log_.last_index() : first - 1;
     log_.TruncateSuffix(first, entries.front().base_offset);
@@ -96,6 +114,7 @@ void Impl::TakeEntries(AppendRequest& request, size_t known) {
   for (const EntryMeta& entry : entries) {
     AppendToLog(entry);
     if (holds_one(entry)) configurations_.Append(entry.index, *configuration++);
+    if (entry.is_gap()) request.commit = std::max(request.commit, entry.index);
   }
   OpenPersist().entries = std::move(entries);
   OpenPersist().configurations = std::move(configurations);

@@ -71,13 +71,14 @@ bool LogView::OffsetFits(LogIndex index, Offset offset) const {
 }
 
 void LogView::Append(const EntryMeta& entry) {
-  CHRONIK_CHECK(entry.index == last_index_ + 1) << "entry " << entry.index << " after " << last_index_;
+  CHRONIK_CHECK(entry.first_index() == last_index_ + 1) << "entry " << entry.index << " after " << last_index_;
   CHRONIK_CHECK(entry.base_offset == next_offset_) << "offset " << entry.base_offset << ", expected " << next_offset_;
   CHRONIK_CHECK(entry.term >= last().term) << "term " << entry.term << " after " << last().term;
   if (terms_.empty() || terms_.back().term != entry.term) {
-    terms_.push_back({entry.term, entry.index, entry.base_offset});
+    terms_.push_back({entry.term, entry.first_index(), entry.base_offset});
   }
-  window_.push_back(entry);
+  // Everything up to a gap is committed, so the window can do without it.
+  entry.is_gap() ? window_.clear() : window_.push_back(entry);
   last_index_ = entry.index;
   next_offset_ = entry.next_offset();
 }

@@ -34,6 +34,8 @@ struct VoteResponse {
 // Bodies never enter the core, with one exception: the receiver's driver decodes the body of each kConfiguration entry
 // (DecodeConfiguration) into `configurations` before it steps the message, and drops the message if it cannot. The
 // sender's core leaves them empty, as the bodies travel anyway.
+//
+// The first entry may be a gap that also covers `previous`. Only the receiver knows the offset there, and shortens it.
 struct AppendRequest {
   EntryId previous;
   Offset previous_next_offset;     // checked by the receiver: offsets can never drift; -1: unknown, no entries

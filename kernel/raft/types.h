@@ -19,6 +19,7 @@ enum class EntryKind : uint32_t {
   kArchive = 6,        // a change of the partition's archive (archive/manifest.h); from cluster version 2 on
   kShare = 7,          // the progress of a share group (share/progress_table.h); from cluster version 3 on
   kLink = 8,           // the state of a copy from another cluster (link/copy_state.h); likewise
+  kGap = 9,  // in the place of committed entries that compaction has removed (log/gap.h); from cluster version 4 on
 };
 
 struct EntryId {
@@ -33,13 +34,28 @@ struct EntryMeta {
   LogIndex index;
   Term term;
   Offset base_offset;
-  uint32_t offset_count = 0;  // 0 for all but kData
+  uint32_t offset_count = 0;  // 0 for all but kData and kGap
   uint32_t bytes = 0;         // payload
   EntryKind kind = EntryKind::kNoop;
+  uint32_t skipped = 0;  // a gap also stands for so many entries before `index`, all of its term
   friend bool operator==(const EntryMeta&, const EntryMeta&) = default;
 
   EntryId id() const { return {index, term}; }
   Offset next_offset() const { return base_offset + offset_count; }
+  bool is_gap() const { return kind == EntryKind::kGap; }
+  LogIndex first_index() const { return index - skipped; }
+
+  // These move the ends of a gap. The caller has to know the offset there, because the gap does not.
+  void BeginAt(LogIndex first, Offset offset) {
+    skipped = static_cast<uint32_t>(index - first);
+    offset_count = static_cast<uint32_t>(next_offset() - offset);
+    base_offset = offset;
+  }
+  void EndAt(LogIndex last, Offset next) {
+    skipped = static_cast<uint32_t>(last - first_index());
+    offset_count = static_cast<uint32_t>(next - base_offset);
+    index = last;
+  }
 };
 
 // One row of the term table, which doubles as Kafka's leader-epoch cache.

@@ -2,6 +2,7 @@
 #include "kernel/records/compaction.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 
@@ -14,9 +15,6 @@
 
 namespace chronik::records {
 namespace {
-
-// Beyond that a time might overflow, here or at a reader, and would lie in the past.
-constexpr std::chrono::hours kForEver{24 * 365 * 1000};
 
 class SipState {
  public:
@@ -105,28 +103,47 @@ struct Verdict {
   WallTime max_timestamp = kNoTimestamp;
 };
 
-Result<Verdict> Judge(const BatchView& batch, const CompactionRules& rules) {
-  auto it = RecordIterator::Open(batch, rules.max_decompressed_bytes);
+struct KeyedRecord {
+  std::optional<KeyHash> key;
+  Offset offset;
+  WallTime timestamp;
+  bool tombstone = false;
+};
+
+// Visits the records in order. It hashes several keys ahead, so that their cache misses in the map overlap.
+template <class Visit>
+Status ForEachKey(const BatchView& batch, size_t max_decompressed_bytes, const OffsetMap& map, Visit visit) {
+  auto it = RecordIterator::Open(batch, max_decompressed_bytes);
   if (!it.ok()) return it.error();
+  std::array<KeyedRecord, 16> ahead;
+  for (size_t count = ahead.size(); count == ahead.size();) {
+    for (count = 0; count < ahead.size(); ++count) {
+      const auto more = it->Next();
+      if (!more.ok()) return more.error();
+      if (!*more) break;
+      const RecordView& record = it->record();
+      ahead[count] = {std::nullopt, it->offset(), it->timestamp(), !record.value};
+      if (record.key) ahead[count].key = map.Prepare(*record.key);
+    }
+    std::for_each_n(ahead.begin(), count, visit);
+  }
+  return {};
+}
+
+Result<Verdict> Judge(const BatchView& batch, const CompactionRules& rules) {
   const bool tombstones_go = !rules.keeps_tombstones && HasHorizon(batch) && batch.base_timestamp() < rules.now;
   Verdict out;
-  for (;;) {
-    const auto more = it->Next();
-    if (!more.ok()) return more.error();
-    if (!*more) return out;
-    const RecordView& record = it->record();
-    const bool tombstone = !record.value;
-    bool keeps = record.key.has_value() && !(tombstone && tombstones_go);
-    if (keeps) {
-      const auto newest = rules.newest.Find(*record.key);
-      keeps = !newest || *newest <= it->offset();
-    }
+  const auto judge = [&](const KeyedRecord& record) {
+    const bool keeps = record.key && !(record.tombstone && tombstones_go) &&
+                       rules.newest.Find(*record.key).value_or(record.offset) <= record.offset;
     out.keeps.push_back(keeps);
-    if (!keeps) continue;
+    if (!keeps) return;
     ++out.kept;
-    out.keeps_tombstones = out.keeps_tombstones || tombstone;
-    out.max_timestamp = std::max(out.max_timestamp, it->timestamp());
-  }
+    out.keeps_tombstones = out.keeps_tombstones || record.tombstone;
+    out.max_timestamp = std::max(out.max_timestamp, record.timestamp);
+  };
+  CHRONIK_RETURN_IF_ERROR(ForEachKey(batch, rules.max_decompressed_bytes, rules.newest, judge));
+  return out;
 }
 
 Bytes Rewrite(const BatchView& batch, const Verdict& verdict, uint16_t attributes, WallTime base_timestamp,
@@ -178,45 +195,49 @@ KeyHash HashKey(ByteView key, const KeyHash& seed) {
 }
 
 OffsetMap::OffsetMap(size_t budget_bytes, KeyHash seed)
-    : slots_(std::bit_floor(std::max<size_t>(budget_bytes / sizeof(Slot), 4))),
-      room_(slots_.size() / 4 * 3),
-      seed_(seed) {}
-
-size_t OffsetMap::SlotOf(const KeyHash& key) const {
-  size_t at = key.low & (slots_.size() - 1);
-  while (slots_[at].offset >= 0 && slots_[at].key != key) at = (at + 1) & (slots_.size() - 1);
-  return at;
+    : slot_count_(std::clamp<size_t>(budget_bytes / sizeof(Slot), 4, UINT32_MAX)),
+      slots_(static_cast<Slot*>(std::calloc(slot_count_, sizeof(Slot))), &std::free),
+      room_(slot_count_ * 4 / 5),
+      seed_(seed) {
+  if (!slots_) throw std::bad_alloc();
 }
 
-bool OffsetMap::Put(ByteView key, Offset offset) {
-  CHRONIK_CHECK(offset >= Offset(0)) << "offset " << offset << " of a key";
+KeyHash OffsetMap::Prepare(ByteView key) const {
   const KeyHash hash = HashKey(key, seed_);
-  Slot& slot = slots_[SlotOf(hash)];
-  if (slot.offset < 0) {
-    if (size_ == room_) return false;
-    ++size_;
-    slot.key = hash;
+  __builtin_prefetch(&slots_[HomeOf(hash)]);
+  return hash;
+}
+
+size_t OffsetMap::SlotOf(const KeyHash& key) const {
+  for (size_t at = HomeOf(key);; at = at + 1 == slot_count_ ? 0 : at + 1) {
+    const Slot& slot = slots_[at];
+    if (slot.distance == 0 || (slot.low == key.low && slot.high == static_cast<uint32_t>(key.high))) return at;
   }
-  slot.offset = std::max(slot.offset, offset.value);
+}
+
+bool OffsetMap::Put(const KeyHash& key, Offset offset) {
+  if (size_ == 0) base_ = offset - 1;
+  CHRONIK_CHECK(offset > base_) << "offset " << offset << " of a key comes after " << base_ + 1;
+  Slot& slot = slots_[SlotOf(key)];
+  if (!Reaches(offset) || (slot.distance == 0 && size_ == room_)) return false;
+  if (slot.distance == 0) ++size_;
+  slot = {key.low, static_cast<uint32_t>(key.high), std::max(slot.distance, static_cast<uint32_t>(offset - base_))};
   return true;
 }
 
-std::optional<Offset> OffsetMap::Find(ByteView key) const {
-  const Slot& slot = slots_[SlotOf(HashKey(key, seed_))];
-  return slot.offset < 0 ? std::nullopt : std::optional(Offset(slot.offset));
+std::optional<Offset> OffsetMap::Find(const KeyHash& key) const {
+  const Slot& slot = slots_[SlotOf(key)];
+  return slot.distance == 0 ? std::nullopt : std::optional(base_ + slot.distance);
 }
 
 Result<bool> AddKeys(const BatchView& batch, size_t max_decompressed_bytes, OffsetMap* map) {
   if (batch.is_control()) return true;
-  if (static_cast<size_t>(std::max(batch.record_count(), 0)) > map->room()) return false;
-  auto it = RecordIterator::Open(batch, max_decompressed_bytes);
-  if (!it.ok()) return it.error();
-  for (;;) {
-    const auto more = it->Next();
-    if (!more.ok()) return more.error();
-    if (!*more) return true;
-    if (it->record().key) CHRONIK_CHECK(map->Put(*it->record().key, it->offset())) << "a batch with more records";
-  }
+  if (static_cast<size_t>(std::max(batch.record_count(), 0)) > map->room() || !map->Reaches(batch.last_offset()))
+    return false;
+  CHRONIK_RETURN_IF_ERROR(ForEachKey(batch, max_decompressed_bytes, *map, [map](const KeyedRecord& record) {
+    if (record.key) CHRONIK_CHECK(map->Put(*record.key, record.offset)) << "a batch with more records";
+  }));
+  return true;
 }
 
 Result<CompactedBatch> CompactBatch(const BatchView& batch, const CompactionRules& rules) {
@@ -239,6 +260,28 @@ Result<CompactedBatch> CompactBatch(const BatchView& batch, const CompactionRule
   out.max_timestamp = verdict->max_timestamp;
   out.records = verdict->kept;
   return out;
+}
+
+Bytes WithTransactional(const BatchView& batch, bool transactional) {
+  Bytes bytes = Bytes::Copy(batch.bytes());
+  uint8_t* const out = bytes.unsafe_mutable_data();
+  const int attributes = (batch.attributes() & ~kTransactionalBit) | (transactional ? kTransactionalBit : 0);
+  StoreBig<uint16_t>(out + kAttributesAt, static_cast<uint16_t>(attributes));
+  StoreBig<uint32_t>(out + kCrcAt, Crc32c(bytes.view().subspan(kAttributesAt)));
+  return bytes;
+}
+
+Bytes BuildEmptyBatch(int32_t offsets) {
+  std::array<uint8_t, kBatchHeaderBytes> header{};
+  header.fill(0xFF);  // no timestamps and no producer
+  StoreBig<int64_t>(&header[kBaseOffsetAt], 0);
+  StoreBig<int32_t>(&header[kBatchLengthAt], kBatchHeaderBytes - kBatchLengthOverhead);
+  header[kMagicAt] = kMagicV2;
+  StoreBig<uint16_t>(&header[kAttributesAt], 0);
+  StoreBig<int32_t>(&header[kLastOffsetDeltaAt], offsets - 1);
+  StoreBig<int32_t>(&header[kRecordCountAt], 0);
+  StoreBig<uint32_t>(&header[kCrcAt], Crc32c(ByteView(header).subspan(kAttributesAt)));
+  return Bytes::Copy(ByteView(header));
 }
 
 }  // namespace chronik::records

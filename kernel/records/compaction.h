@@ -9,11 +9,14 @@
 // A batch keeps its base offset, last offset delta, producer fields and codec; a record keeps its offset. A batch that
 // loses all records stays as a header, so that readers get past it and the sequence of its producer is not forgotten.
 // Only what is below the last stable offset may be compacted: batches of committed transactions are like any other,
-// those of aborted ones lose all records and are not for AddKeys. Control batches are left alone, as readers need the
-// markers.
+// those of aborted ones lose all records and are not for AddKeys. Control batches are left alone here; see
+// partition/gap_planner.h.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <cstdlib>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -25,6 +28,9 @@
 
 namespace chronik::records {
 
+// Beyond that a time might overflow, here or at a reader, and would lie in the past.
+inline constexpr std::chrono::hours kForEver{24 * 365 * 1000};
+
 // Two keys with one hash would cost a record, so it is keyed: nobody can look for such keys.
 struct KeyHash {
   uint64_t low = 0;
@@ -34,27 +40,38 @@ struct KeyHash {
 // SipHash-2-4 with 128 bits of output (Aumasson and Bernstein, 2012).
 KeyHash HashKey(ByteView key, const KeyHash& seed);
 
-// The newest offset of each key, in bounded memory: open addressing over slots of 24 bytes, filled up to 3/4.
+// The newest offset of each key, in bounded memory: open addressing over slots of 16 bytes, filled up to 4/5.
 class OffsetMap {
  public:
   // `seed`: random, new for every pass.
   OffsetMap(size_t budget_bytes, KeyHash seed);
+  static uint64_t BytesFor(uint64_t keys) { return (std::min<uint64_t>(keys, UINT32_MAX) * 5 / 4 + 5) * sizeof(Slot); }
 
-  // Later offsets come later. False: the key is new and there is no room.
-  bool Put(ByteView key, Offset offset);
-  std::optional<Offset> Find(ByteView key) const;
+  // Hashes the key, and starts loading its slot.
+  KeyHash Prepare(ByteView key) const;
+  // Later offsets come later. False: the key is new and there is no room, or the map does not reach the offset.
+  bool Put(const KeyHash& key, Offset offset);
+  bool Put(ByteView key, Offset offset) { return Put(Prepare(key), offset); }
+  std::optional<Offset> Find(const KeyHash& key) const;
+  std::optional<Offset> Find(ByteView key) const { return Find(Prepare(key)); }
+  bool Reaches(Offset offset) const { return size_ == 0 || offset - base_ <= int64_t{UINT32_MAX}; }
   size_t size() const { return size_; }
   size_t room() const { return room_ - size_; }  // so many new keys fit
-  size_t bytes() const { return slots_.size() * sizeof(Slot); }
+  size_t bytes() const { return slot_count_ * sizeof(Slot); }
 
  private:
+  // Holds 96 bits of the hash. The other 32 choose where the search begins.
   struct Slot {
-    KeyHash key;
-    int64_t offset = -1;  // nothing
+    uint64_t low;
+    uint32_t high;
+    uint32_t distance;  // of the offset from base_; 0: the slot is free
   };
+  size_t HomeOf(const KeyHash& key) const { return (key.high >> 32) * slot_count_ >> 32; }
   size_t SlotOf(const KeyHash& key) const;
 
-  std::vector<Slot> slots_;  // a power of two
+  size_t slot_count_;
+  std::unique_ptr<Slot[], void (*)(void*)> slots_;  // from calloc, so that unused pages cost nothing
+  Offset base_;
   size_t room_;
   size_t size_ = 0;
   const KeyHash seed_;
@@ -84,5 +101,10 @@ struct CompactedBatch {
 // A record goes if the map knows a newer one of its key, if it has no key, or if it is a tombstone whose horizon, set
 // by the first pass that met it, has passed. Errors as RecordIterator.
 Result<CompactedBatch> CompactBatch(const BatchView& batch, const CompactionRules& rules);
+
+// A copy of the batch with that value of its transactional flag.
+Bytes WithTransactional(const BatchView& batch, bool transactional);
+// A batch without records that spans `offsets`.
+Bytes BuildEmptyBatch(int32_t offsets);
 
 }  // namespace chronik::records

@@ -91,7 +91,7 @@ TEST(OffsetMap, KeepsTheNewestAndRefusesKeysBeyondItsBudget) {
 }
 
 TEST(AddKeys, TakesABatchAsAWholeOrNotAtAll) {
-  OffsetMap map(4 * 24, {5, 6});
+  OffsetMap map(0, {5, 6});
   const Bytes three = Batch(0, {{0, 1, "a", "1"}, {1, 1, "b", "1"}, {2, 1, "c", "1"}});
   const Bytes one = Batch(3, {{3, 1, "d", "1"}});
   EXPECT_TRUE(*AddKeys(*BatchView::Parse(three), kDecompressedMax, &map));

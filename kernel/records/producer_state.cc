@@ -248,6 +248,14 @@ size_t ProducerStateTable::Expire(WallTime now, std::chrono::milliseconds max_ag
   return expired.size();
 }
 
+bool ProducerStateTable::Remembers(ProducerId producer_id, Offset base_offset) const {
+  const auto found = committed_.find(producer_id);
+  if (found == committed_.end()) return false;
+  const Entry& entry = found->second;
+  return entry.newest_at == base_offset ||
+         std::ranges::count(std::span(entry.batches).first(entry.size), base_offset, &Remembered::base_offset) > 0;
+}
+
 bool ProducerStateTable::ForgetOldest() {
   const auto idle =
       std::ranges::find_if(by_last_batch_, [this](const auto& one) { return !overlay_.contains(one.second); });

@@ -108,6 +108,12 @@ class ProducerStateTable {
   // Forgets the committed producer that has been idle longest. False if all are in use.
   bool ForgetOldest();
 
+  // Whether a replica that applies the log anew needs this committed batch or marker to know its producer.
+  bool Remembers(ProducerId producer_id, Offset base_offset) const;
+  ProducerId newest_forgotten() const { return newest_forgotten_; }
+  // The log has lost the batches of some producers up to this one.
+  void NoteForgotten(ProducerId newest) { newest_forgotten_ = std::max(newest_forgotten_, newest); }
+
   size_t committed_producers() const { return committed_.size(); }
   size_t pending_batches() const { return pending_.size(); }
   Offset committed_end() const { return committed_end_; }

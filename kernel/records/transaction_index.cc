@@ -35,6 +35,8 @@ std::vector<AbortedTransaction> TransactionIndex::Aborted(Offset from, Offset en
 
 void TransactionIndex::Trim(Offset log_start) {
   aborted_.erase(aborted_.begin(), std::lower_bound(aborted_.begin(), aborted_.end(), log_start, EndsBefore));
+  if (aborted_.size() < aborted_.capacity() / 4) aborted_.shrink_to_fit();
+  trimmed_before_ = std::max(trimmed_before_, log_start);
 }
 
 bool TransactionIndex::IsAborted(const BatchView& batch) const {

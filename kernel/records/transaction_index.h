@@ -32,8 +32,9 @@ class TransactionIndex {
   // Those with records in [from, end), by the offsets of their markers.
   std::vector<AbortedTransaction> Aborted(Offset from, Offset end) const;
   bool IsAborted(const BatchView& batch) const;
-  // Nothing below `log_start` is read any more.
+  // Nothing below `log_start` is read any more, or has aborted records.
   void Trim(Offset log_start);
+  Offset trimmed_before() const { return trimmed_before_; }
 
   // Of a snapshot: `aborted` is ascending by last_offset.
   void Restore(std::vector<AbortedTransaction> aborted) { aborted_ = std::move(aborted); }
@@ -41,6 +42,7 @@ class TransactionIndex {
   size_t open() const { return open_.size(); }
 
  private:
+  Offset trimmed_before_{0};
   std::set<Offset> open_;                    // their first offsets
   std::vector<AbortedTransaction> aborted_;  // ascending by last_offset
 };

@@ -32,13 +32,18 @@ void Replica::ApplyCommitted() {
 }
 
 void Replica::ApplyOne(const Entry& entry) {
-  CHRONIK_CHECK(entry.meta.index == applied_.index + 1 && entry.meta.base_offset == high_watermark_)
+  if (entry.meta.is_gap() && entry.meta.first_index() <= applied_.index) {
+    Entry rest = entry;
+    rest.meta.BeginAt(applied_.index + 1, high_watermark_);
+    return ApplyOne(rest);
+  }
+  CHRONIK_CHECK(entry.meta.first_index() == applied_.index + 1 && entry.meta.base_offset == high_watermark_)
       << "group " << options_.group << ": entry " << entry.meta.index << " at offset " << entry.meta.base_offset
       << " cannot follow entry " << applied_.index << " and offset " << high_watermark_;
   applied_ = entry.meta.id();
   high_watermark_ = entry.meta.next_offset();
   // A share entry is tiny, and takes as long to replay as a small batch.
-  applied_bytes_ += entry.meta.bytes + (entry.meta.kind == raft::EntryKind::kShare ? sizeof entry : 0);
+  checkpoints_.OnApplied(entry.meta.bytes + (entry.meta.kind == raft::EntryKind::kShare ? sizeof entry : 0));
   machine_.Apply(entry);
 }
 
@@ -61,7 +66,8 @@ void Replica::ReadForApply(LogIndex next) {
               } else if (!closing_ && !failed_) {
                 const Offset before = high_watermark_;
                 for (size_t i = 0; entries.ok() && !failed_ && i < entries->size(); ++i) {
-                  if ((*entries)[i].meta.index == applied_.index + 1) ApplyOne((*entries)[i]);
+                  const raft::EntryMeta& meta = (*entries)[i].meta;
+                  if (meta.first_index() <= applied_.index + 1 && applied_.index < meta.index) ApplyOne((*entries)[i]);
                 }
                 if (high_watermark_ != before) machine_.OnHighWatermark(high_watermark_);
                 ApplyCommitted();
@@ -139,11 +145,17 @@ void Replica::AnswerBarriers(const std::vector<uint64_t>& passed, const std::vec
 }
 
 void Replica::MaybeCheckpoint() {
-  if (applied_bytes_ >= options_.checkpoint_every_bytes) WriteCheckpoint();
+  if (checkpoints_.backlog_bytes() >= options_.checkpoint_every_bytes) WriteCheckpoint();
+  if (closing_ || failed_) return;
+  checkpoints_.Arm([this] {
+    if (!shortage_) WriteCheckpoint();  // a full disk needs its reserve for truncations
+    MaybeCheckpoint();
+  });
 }
 
-Bytes Replica::EncodeState() const {
+Bytes Replica::EncodeState(Bytes local) const {
   Checkpoint checkpoint;
+  checkpoint.local = std::move(local);
   checkpoint.applied = applied_;
   checkpoint.next_offset = high_watermark_;
   checkpoint.pulled = raft_->TermAt(applied_.index) != applied_.term;
@@ -154,17 +166,28 @@ Bytes Replica::EncodeState() const {
   return replica::EncodeCheckpoint(checkpoint);
 }
 
-// Not while the state is ahead of the log on disk: a checkpoint vouches for the log up to where it stands.
 void Replica::WriteCheckpoint() {
-  if (checkpoint_in_flight_ || refused_ || failed_ || !raft_ || applied_.index > durable_) return;
-  if (raft_->TermAt(applied_.index) != applied_.term) return;
+  SaveCheckpoint([](const Status&) {});
+}
+
+// Not while the state is ahead of the log on disk: a checkpoint vouches for the log up to where it stands.
+void Replica::SaveCheckpoint(log::DoneCallback done) {
+  if (checkpoint_in_flight_ || refused_ || failed_ || !raft_ || applied_.index > durable_ ||
+      raft_->TermAt(applied_.index) != applied_.term)
+    return done(Error{ErrorCode::kOverloaded, "no checkpoint can be written now"});
   checkpoint_in_flight_ = true;
-  applied_bytes_ = 0;
+  const Bytes local = machine_.EncodeLocalState();
+  if (!local.empty()) checkpoints_.SetHasLocalState(true);
+  Bytes checkpoint = EncodeState(local);
+  checkpoints_.OnCheckpoint(checkpoint.size());
   ++operations_;
-  store_.Checkpoint(options_.shard, handle_, EncodeState(), [this, applied = applied_.index](Status status) {
-    OnCheckpoint(applied, status);
-    OperationDone();
-  });
+  store_.Checkpoint(options_.shard, handle_, std::move(checkpoint),
+                    [this, local, applied = applied_.index, done = std::move(done)](const Status& status) mutable {
+                      if (status.ok()) checkpoints_.SetHasLocalState(!local.empty());
+                      OnCheckpoint(applied, status);
+                      done(status);
+                      OperationDone();
+                    });
 }
 
 void Replica::OnCheckpoint(LogIndex applied, const Status& status) {
@@ -186,7 +209,8 @@ void Replica::Close(Task done) {
   closed_ = std::move(done);
   if (retry_timer_ != 0) executor_.Cancel(std::exchange(retry_timer_, 0));
   if (options_.recovery != nullptr) options_.recovery->Forget(this);
-  if (applied_bytes_ > 0) WriteCheckpoint();
+  checkpoints_.Stop();
+  if (checkpoints_.backlog_bytes() > 0) WriteCheckpoint();
   ++operations_;  // so that the callback never runs inside this call
   executor_.Post([this] { OperationDone(); });
 }

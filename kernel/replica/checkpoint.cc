@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/replica/checkpoint.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "kernel/base/crc32c.h"
@@ -10,6 +11,7 @@ namespace chronik::replica {
 namespace {
 
 constexpr uint32_t kMagic = 0x504b4843;  // "CHKP"
+constexpr uint32_t kVersionWithoutLocal = 2;
 constexpr size_t kCrcAt = 44;
 constexpr size_t kHeaderBytes = 48;
 constexpr size_t kRowHeaderBytes = 12;
@@ -46,9 +48,9 @@ Bytes EncodeCheckpoint(const Checkpoint& checkpoint) {
     rows.insert(rows.end(), encoded.begin(), encoded.end());
   }
   uint8_t* out = nullptr;
-  Bytes bytes = Bytes::Allocate(kHeaderBytes + rows.size() + checkpoint.state.size(), &out);
+  Bytes bytes = Bytes::Allocate(kHeaderBytes + rows.size() + checkpoint.state.size() + checkpoint.local.size(), &out);
   StoreLittle(out, kMagic);
-  StoreLittle(out + 4, kCheckpointVersion);
+  StoreLittle(out + 4, checkpoint.local.empty() ? kVersionWithoutLocal : kCheckpointVersion);
   StoreLittle(out + 8, checkpoint.applied.index.value);
   StoreLittle(out + 16, checkpoint.applied.term.value);
   StoreLittle(out + 24, checkpoint.next_offset.value);
@@ -58,6 +60,7 @@ Bytes EncodeCheckpoint(const Checkpoint& checkpoint) {
   if (!rows.empty()) std::memcpy(out + kHeaderBytes, rows.data(), rows.size());
   if (!checkpoint.state.empty())
     std::memcpy(out + kHeaderBytes + rows.size(), checkpoint.state.data(), checkpoint.state.size());
+  std::ranges::copy(checkpoint.local.view(), out + bytes.size() - checkpoint.local.size());
   StoreLittle(out + kCrcAt, Checksum(out, bytes.size()));
   return bytes;
 }
@@ -66,7 +69,8 @@ Result<Checkpoint> DecodeCheckpoint(const Bytes& bytes) {
   const Error broken{ErrorCode::kCorrupt, "a checkpoint is damaged"};
   const uint8_t* in = bytes.data();
   if (bytes.size() < kHeaderBytes || LoadLittle<uint32_t>(in) != kMagic) return broken;
-  if (const auto version = LoadLittle<uint32_t>(in + 4); version != kCheckpointVersion) {
+  const auto version = LoadLittle<uint32_t>(in + 4);
+  if (version < kVersionWithoutLocal || version > kCheckpointVersion) {
     return Error{ErrorCode::kUnsupportedVersion, "a checkpoint of version " + std::to_string(version) +
                                                      "; this chronik reads version " +
                                                      std::to_string(kCheckpointVersion)};
@@ -82,8 +86,10 @@ Result<Checkpoint> DecodeCheckpoint(const Bytes& bytes) {
     if (!row || (!out.configurations.empty() && row->index <= out.configurations.back().index)) return broken;
     out.configurations.push_back(*std::move(row));
   }
-  if (rest.size() != LoadLittle<uint32_t>(in + 40)) return broken;
-  out.state = bytes.Slice(bytes.size() - rest.size(), rest.size());
+  const size_t state_bytes = LoadLittle<uint32_t>(in + 40);
+  if (version == kVersionWithoutLocal ? rest.size() != state_bytes : rest.size() <= state_bytes) return broken;
+  out.state = bytes.Slice(bytes.size() - rest.size(), state_bytes);
+  out.local = Bytes::Copy(rest.subspan(state_bytes));
   return out;
 }
 

@@ -15,7 +15,7 @@
 
 namespace chronik::replica {
 
-inline constexpr uint32_t kCheckpointVersion = 2;
+inline constexpr uint32_t kCheckpointVersion = 3;  // only with a local state; otherwise version 2 is written
 
 struct Checkpoint {
   raft::EntryId applied;  // the last entry that is in `state`
@@ -24,11 +24,12 @@ struct Checkpoint {
   bool pulled = false;
   // What held at the beginning of the log, then each that a committed entry up to `applied` brought.
   std::vector<raft::ConfigurationAt> configurations;
-  Bytes state;  // StateMachine::EncodeCheckpoint
+  Bytes state;       // StateMachine::EncodeCheckpoint
+  Bytes local = {};  // StateMachine::EncodeLocalState; a snapshot has none
 };
 
 // checkpoint := magic:u32le version:u32le index:u64le term:u64le next_offset:i64le pulled:u32le configurations:u32le
-//               state_size:u32le crc32c:u32le (index:u64le size:u32le configuration)* state
+//               state_size:u32le crc32c:u32le (index:u64le size:u32le configuration)* state local
 // crc32c covers all but itself. Configurations are those of EncodeConfiguration.
 Bytes EncodeCheckpoint(const Checkpoint& checkpoint);
 Result<Checkpoint> DecodeCheckpoint(const Bytes& bytes);

@@ -13,6 +13,15 @@ using log::Entry;
 using raft::AppendRequest;
 using raft::EntryKind;
 
+namespace {
+
+LogIndex NextToAdd(const RaftMessage& append) {
+  if (!append.entries.empty()) return append.entries.back().meta.index + 1;
+  return std::get<AppendRequest>(append.message.body).previous.index + 1;
+}
+
+}  // namespace
+
 void Replica::Send(ReplicaId to, decltype(PeerMessage::body) body) {
   CHRONIK_CHECK(options_.peers != nullptr) << "group " << options_.group << " has nobody to send to";
   options_.peers->Send(options_.group, {options_.raft.self, to, std::move(body)});
@@ -74,19 +83,20 @@ void Replica::NoteRoundTrip(ReplicaId from, const raft::AppendResponse& response
 bool Replica::FillFromCache(RaftMessage& out) const {
   auto& request = std::get<AppendRequest>(out.message.body);
   const bool chosen = request.read_through == LogIndex{};  // by the core; else: as many as go into one message
-  LogIndex next = request.previous.index + 1 + out.entries.size();
+  LogIndex next = NextToAdd(out);
   const LogIndex last = chosen ? request.previous.index + request.entries.size() : request.read_through;
   uint64_t bytes = 0;
   for (const Entry& entry : out.entries) bytes += entry.body.size();
-  for (; next <= last; ++next) {
+  for (; next <= last; next = NextToAdd(out)) {
     const Entry* entry = tail_.At(next);
-    if (entry == nullptr) break;
+    if (entry == nullptr || (!out.entries.empty() && entry->meta.first_index() != next)) break;
     if (!chosen && !out.entries.empty() && bytes + entry->body.size() > options_.raft.max_append_bytes) break;
     bytes += entry->body.size();
     out.entries.push_back(*entry);
   }
-  if (out.entries.empty() || (chosen && next <= last)) return false;
-  if (!chosen) request.previous_next_offset = out.entries.front().meta.base_offset;
+  if (out.entries.empty()) return false;
+  request.previous_next_offset = out.entries.front().meta.base_offset;
+  if (chosen && next <= last) return false;
   request.read_through = LogIndex{};
   request.entries.clear();
   return true;
@@ -94,7 +104,7 @@ bool Replica::FillFromCache(RaftMessage& out) const {
 
 void Replica::ReadBodies(RaftMessage out) {
   const auto& request = std::get<AppendRequest>(out.message.body);
-  const LogIndex first = request.previous.index + 1 + out.entries.size();
+  const LogIndex first = NextToAdd(out);
   LogIndex last = request.read_through;
   uint64_t bytes = options_.raft.max_append_bytes;
   if (last == LogIndex{}) {
@@ -126,6 +136,7 @@ void Replica::SendWhatWasRead(RaftMessage out, std::vector<Entry> read) {
   if (now.role != raft::Role::kLeader || now.term != out.message.term || read.empty()) return;
   auto& request = std::get<AppendRequest>(out.message.body);
   if (raft_->TermAt(request.previous.index) != request.previous.term) return;
+  if (!out.entries.empty() && read.front().meta.first_index() != NextToAdd(out)) read.clear();
   for (Entry& entry : read) out.entries.push_back(std::move(entry));
   const ReplicaId to = out.message.to;
   const bool chosen = request.read_through == LogIndex{};
@@ -194,6 +205,7 @@ void Replica::OnRaftMessage(RaftMessage in) {
     return;
   if (auto* request = std::get_if<AppendRequest>(&in.message.body)) {
     if (disk_full() && DropUnstorable(in)) return;
+    in.entries.resize(store_.CountToSubmit(in.entries));  // the leader sends the rest again
     request->read_through = LogIndex{};
     request->entries.clear();
     request->configurations.clear();

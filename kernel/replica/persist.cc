@@ -69,10 +69,10 @@ void Replica::PersistReset(const raft::Persist& persist) {
 
 Entry Replica::MakeEntry(const raft::EntryMeta& meta, const raft::Configuration* configuration) {
   if (!incoming_.empty() && raft_->soft_state().role != raft::Role::kLeader) {
-    const uint64_t position = meta.index - incoming_.front().meta.index;
-    CHRONIK_CHECK(position < incoming_.size() && incoming_[position].meta == meta)
+    const auto came = std::ranges::lower_bound(incoming_, meta.index, {}, [](const Entry& e) { return e.meta.index; });
+    CHRONIK_CHECK(came != incoming_.end() && (came->meta == meta || (meta.is_gap() && came->meta.id() == meta.id())))
         << "entry " << meta.index << " is not the one that came";
-    return std::move(incoming_[position]);
+    return {meta, came->max_timestamp, std::move(came->body)};  // the core may have shortened a gap
   }
   if (meta.kind == EntryKind::kNoop) return {meta, -1, Bytes()};
   if (meta.kind == EntryKind::kConfiguration) return {meta, -1, Bytes::Copy(EncodeConfiguration(*configuration))};

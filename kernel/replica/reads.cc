@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/records/assign.h"
 #include "kernel/records/batch.h"
+#include "kernel/records/compaction.h"
 #include "kernel/replica/replica.h"
 
 namespace chronik::replica {
@@ -16,32 +18,36 @@ namespace {
 // So long a read looks for a batch with records. Clients wait for an answer for 30 s, and then ask for the same again.
 constexpr std::chrono::seconds kOnlyHollowMax{5};
 
+Bytes AsBatch(const Entry& entry) {
+  if (!entry.meta.is_gap()) return entry.body;
+  Bytes batch = records::BuildEmptyBatch(static_cast<int32_t>(entry.meta.offset_count));
+  records::AssignOffsets({batch.unsafe_mutable_data(), batch.size()}, entry.meta.base_offset,
+                         static_cast<int32_t>(entry.meta.term.value));
+  return batch;
+}
+
 }  // namespace
 
 bool DataGathering::Add(const Entry& entry) {
-  if (entry.meta.kind != EntryKind::kData) return true;
+  if (entry.meta.kind != EntryKind::kData && entry.meta.offset_count == 0) return true;
   if (entry.meta.base_offset >= limit_.before) return false;
-  const bool hollow = entry.meta.bytes <= records::kBatchHeaderBytes;
+  out_.has_gaps |= entry.meta.is_gap();
+  const bool hollow = entry.meta.is_gap() || entry.meta.bytes <= records::kBatchHeaderBytes;
   const bool must = limit_.at_least_one && out_.batches.empty();
   if (!hollow && !must && out_.bytes() + entry.body.size() > limit_.max_bytes) return false;
   out_.next = entry.meta.next_offset();
-  hollow ? void(last_hollow_ = entry.body) : out_.batches.Append(entry.body);
+  hollow ? void(last_hollow_ = entry) : out_.batches.Append(entry.body);
   return true;
 }
 
 DataRead DataGathering::Take() {
-  if (out_.batches.empty() && !last_hollow_.empty()) out_.batches.Append(std::move(last_hollow_));
+  if (out_.batches.empty() && last_hollow_) out_.batches.Append(AsBatch(*last_hollow_));
   return std::move(out_);
 }
 
 // Where the state is ahead of the log, what the log holds below applied_ need not be what was committed there.
 LogIndex Replica::Readable() const {
   return raft_ ? std::min(applied_.index, raft_->commit_index()) : log_begin_.index;
-}
-
-uint64_t Replica::log_bytes() const {
-  const auto durable = store_.Reload(handle_);
-  return durable.ok() ? durable->bounds.bytes : 0;
 }
 
 // What is damaged fails the whole read: then ever less is read, at last the first entry alone, so that all but the

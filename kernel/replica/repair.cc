@@ -177,15 +177,20 @@ void Repair::Tick(uint32_t count) {
 void Repair::OnFetchedEntries(ReplicaId from, const FetchedEntries& fetched) {
   if (repairing_) return;  // an answer that came late, of another replica
   std::vector<Entry> entries;
-  for (const Entry& entry : fetched.entries) {
-    if (damaged_.contains(entry.meta.index) && host_.TermAt(entry.meta.index) == entry.meta.term)
-      entries.push_back(entry);
+  const LogIndex durable = replica_.durable_index();
+  for (Entry entry : fetched.entries) {
+    const auto damaged = damaged_.lower_bound(entry.meta.first_index());
+    if (damaged == damaged_.end() || *damaged > std::min(entry.meta.index, durable)) continue;
+    // A replica that has started waits for the rest of the gap instead.
+    if (entry.meta.index > durable && !replica_.raft()) entry.meta.EndAt(durable, replica_.log_end_offset());
+    if (entry.meta.index <= durable && host_.TermAt(entry.meta.index) == entry.meta.term)
+      entries.push_back(std::move(entry));
   }
   if (entries.empty()) return;
-  const LogIndex first = entries.front().meta.index;
+  const LogIndex first = entries.front().meta.first_index();
   const LogIndex last = entries.back().meta.index;
   repairing_ = true;
-  replica_.Rewrite(std::move(entries), [=, this](const Status& status) { OnRepaired(from, first, last, status); });
+  host_.ReplaceDamaged(std::move(entries), [=, this](const Status& status) { OnRepaired(from, first, last, status); });
 }
 
 void Repair::OnRepaired(ReplicaId from, LogIndex first, LogIndex last, const Status& status) {

@@ -34,6 +34,7 @@ class RepairHost {
   virtual void LetAnotherLead() = 0;
   // The repair needs ticks.
   virtual void Reschedule() = 0;
+  virtual void ReplaceDamaged(std::vector<log::Entry> entries, log::DoneCallback done) = 0;
   virtual void OnRepaired() = 0;
 };
 

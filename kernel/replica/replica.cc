@@ -91,6 +91,8 @@ Status Replica::RestoreCheckpoint() {
                                           std::to_string(bounds.last_index.value)};
   }
   CHRONIK_RETURN_IF_ERROR(machine_.RestoreCheckpoint(checkpoint->state));
+  checkpoints_.SetHasLocalState(!checkpoint->local.empty());
+  if (!checkpoint->local.empty()) machine_.RestoreLocalState(checkpoint->local);
   high_watermark_ = checkpoint->next_offset;
   checkpoint_index_ = applied_.index;
   if (CHRONIK_MUTANT(applied_twice_after_restart)) {
@@ -146,7 +148,9 @@ void Replica::ReadConfigurations(LogIndex next) {
 
 Status Replica::CollectConfigurations(const std::vector<Entry>& entries) {
   if (entries.empty()) return Error{ErrorCode::kStorage, "the store returned nothing"};
+  LogIndex& commit = opened_.bounds.hard_state.commit;
   for (const Entry& entry : entries) {
+    if (entry.meta.is_gap()) commit = std::max(commit, entry.meta.index);  // so that no leader truncates it
     if (entry.meta.kind != EntryKind::kConfiguration) continue;
     auto configuration = raft::DecodeConfiguration(entry.body);
     if (!configuration.ok()) return configuration.error();
@@ -288,7 +292,7 @@ Status Replica::ReturnTo(raft::RecoverAlone how, const Checkpoint& fallback) {
   applied_ = fallback.applied;
   state_is_ahead_ = raft_->TermAt(applied_.index) != applied_.term;
   high_watermark_ = fallback.next_offset;
-  applied_bytes_ = 0;
+  checkpoints_.OnCheckpoint(fallback.state.size());
   checkpoint_in_flight_ = true;
   ++operations_;
   store_.Checkpoint(options_.shard, handle_, EncodeState(),

@@ -29,6 +29,7 @@
 #include "kernel/log/tail_cache.h"
 #include "kernel/raft/raft.h"
 #include "kernel/replica/checkpoint.h"
+#include "kernel/replica/checkpoint_schedule.h"
 #include "kernel/replica/full_followers.h"
 #include "kernel/replica/in_sync.h"
 #include "kernel/replica/repair.h"
@@ -60,7 +61,8 @@ struct DataLimit {
 // What it gets: whole record batches, committed ones only.
 struct DataRead {
   ByteChain batches;
-  Offset next;  // of the first record that is not in it
+  Offset next;            // of the first record that is not in it
+  bool has_gaps = false;  // markers may be missing
   uint64_t bytes() const { return batches.size(); }
 };
 
@@ -81,7 +83,7 @@ class DataGathering {
  private:
   DataLimit limit_;
   DataRead out_;
-  Bytes last_hollow_;
+  std::optional<log::Entry> last_hollow_;  // or gap
 };
 
 class Replica final : private Ticked, private RepairHost {
@@ -150,6 +152,8 @@ class Replica final : private Ticked, private RepairHost {
   // Drops the entries before `first`, which are applied: first <= applied() + 1. The present state is made durable
   // first, because the reason for the truncation may be an entry behind `first`.
   void TruncatePrefix(LogIndex first, log::DoneCallback done);
+  // Makes the present state durable. kOverloaded, inside the call, if that cannot begin now.
+  void SaveCheckpoint(log::DoneCallback done);
   bool truncating() const { return static_cast<bool>(truncated_); }
 
   log::GroupHandle handle() const { return handle_; }
@@ -166,7 +170,10 @@ class Replica final : private Ticked, private RepairHost {
   Offset log_end_offset() const { return raft_ ? raft_->next_offset() : opened_.bounds.next_offset; }
   Offset first_offset() const { return first_offset_; }
   // Of the bodies that are on disk, about; asks the store.
-  uint64_t log_bytes() const;
+  uint64_t log_bytes() const { return store_.PayloadBytes(handle_); }
+  // With indexes, and deleted entries that are still in files.
+  uint64_t disk_bytes() const { return store_.DiskBytes(handle_); }
+  log::LogStore& store() const { return store_; }
   // A message for a follower waits for the RecoveryThrottle.
   bool throttled() const { return !waiting_to_be_fed_.empty(); }
   bool failed() const { return failed_; }
@@ -196,7 +203,8 @@ class Replica final : private Ticked, private RepairHost {
   bool can_rewrite() const { return store_.can_rewrite(); }
   // The entries from `from` on that are committed, applied and on disk here: none, or at least one.
   void ReadEntries(LogIndex from, uint64_t max_bytes, UniqueFunction<void(Result<std::vector<log::Entry>>)> done);
-  // Gives entries that ReadEntries gave other bodies and max_timestamps. One call at a time.
+  // Gives entries that ReadEntries gave other bodies and max_timestamps, or replaces them with gaps. One call at a
+  // time.
   void Rewrite(std::vector<log::Entry> entries, log::DoneCallback done);
 
   // Writes a checkpoint if anything was applied since the last one, waits for what is in flight, and calls back once.
@@ -280,7 +288,7 @@ class Replica final : private Ticked, private RepairHost {
   void AnswerBarriers(const std::vector<uint64_t>& passed, const std::vector<uint64_t>& failed);
   void MaybeCheckpoint();
   void WriteCheckpoint();
-  Bytes EncodeState() const;
+  Bytes EncodeState(Bytes local = {}) const;
   void OnCheckpoint(LogIndex applied, const Status& status);
 
   // reads.cc
@@ -296,6 +304,7 @@ class Replica final : private Ticked, private RepairHost {
   LogIndex LastRepairable() const override { return raft_ ? std::min(Readable(), durable_) : durable_; }
   bool TakesWrites() const override { return !closing_ && !failed_ && !refused_; }
   void LetAnotherLead() override;
+  void ReplaceDamaged(std::vector<log::Entry> entries, log::DoneCallback done) override;
   void OnRepaired() override;
 
   // messages.cc
@@ -369,9 +378,9 @@ class Replica final : private Ticked, private RepairHost {
   Term lacks_records_of_;             // the term of the leader whose records it has dropped for lack of room
   FullFollowers full_followers_;
   Executor::TimerId retry_timer_ = 0;
-  uint32_t operations_ = 0;     // in flight at the store
-  uint64_t applied_bytes_ = 0;  // since the last checkpoint
-  LogIndex checkpoint_index_;   // what the durable checkpoint covers
+  uint32_t operations_ = 0;    // in flight at the store
+  LogIndex checkpoint_index_;  // what the durable checkpoint covers
+  CheckpointSchedule checkpoints_{executor_};
   bool checkpoint_in_flight_ = false;
   SnapshotTransfer transfer_{options_};
   Repair repair_{options_, *this, *this, transfer_};

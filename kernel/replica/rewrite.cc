@@ -29,6 +29,17 @@ void Replica::Rewrite(std::vector<Entry> entries, log::DoneCallback done) {
   if (rewrites_.size() == 1) RewriteNext();
 }
 
+// The local state says how far this log is compacted. A crash must not leave it beside a peer's entries. Before the
+// group has started, only entries behind the checkpoint are repaired.
+void Replica::ReplaceDamaged(std::vector<Entry> entries, log::DoneCallback done) {
+  if (!checkpoints_.has_local_state() || !raft_) return Rewrite(std::move(entries), std::move(done));
+  machine_.OnRepaired();
+  SaveCheckpoint([this, entries = std::move(entries), done = std::move(done)](const Status& saved) mutable {
+    if (closing_) return done(Error{ErrorCode::kShuttingDown, "this partition is closing"});
+    saved.ok() ? Rewrite(std::move(entries), std::move(done)) : done(saved);
+  });
+}
+
 // A store takes one rewrite of a group at a time, and a repair may come while the log is compacted.
 void Replica::RewriteNext() {
   std::vector<Entry> entries = std::move(rewrites_.front().entries);

@@ -76,7 +76,7 @@ void Replica::OnPulledIsDurable() {
     applied_ = to_install_->applied;
     state_is_ahead_ = true;
     high_watermark_ = to_install_->next_offset;
-    applied_bytes_ = 0;
+    checkpoints_.OnCheckpoint(to_install_->state.size());
     machine_.OnHighWatermark(high_watermark_);
     machine_.OnSnapshotInstalled(to_install_->state.size(), executor_.Now() - installing_since_);
   }

@@ -30,6 +30,9 @@ class StateMachine {
   virtual Status RestoreCheckpoint(ByteView checkpoint) = 0;
   // A versioned encoding of the state after the last Apply.
   virtual Bytes EncodeCheckpoint() const = 0;
+  // Facts about this replica's own copy of the log. They are stored with each checkpoint, and never sent to a peer.
+  virtual Bytes EncodeLocalState() const { return {}; }
+  virtual void RestoreLocalState(ByteView /*state*/) {}
   // The next committed entry, in index order, each once.
   virtual void Apply(const log::Entry& entry) = 0;
   // The high watermark moved: entries below it were applied.
@@ -45,7 +48,8 @@ class StateMachine {
   virtual void OnReady() = 0;
   // This replica takes no part any more, and why.
   virtual void OnFailed(const Error& /*why*/) {}
-  // Corrupt entries were replaced with those of another replica, which may have compacted less.
+  // Corrupt entries were replaced with those of another replica, which may have compacted less. Also called
+  // before the replacement, if a local state is stored: it has to be empty afterwards.
   virtual void OnRepaired() {}
   // After a Tick that the schedule of Options::ticks made.
   virtual void OnTicked() {}

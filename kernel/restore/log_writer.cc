@@ -40,11 +40,12 @@ Status LogWriter::Create(GroupId group, archive::Position previous) {
 }
 
 Status LogWriter::Append(std::vector<log::Entry> entries) {
-  const raft::EntryMeta& last = entries.back().meta;
-  end_ = {last.index, last.term, last.next_offset()};
   for (log::Entry& entry : entries) {
-    unwritten_bytes_ += entry.body.size() + sizeof entry;
+    end_ = {entry.meta.index, entry.meta.term, entry.meta.next_offset()};
+    const uint64_t fillers = store_.has_gaps() ? 0 : entry.meta.skipped;
+    unwritten_bytes_ += entry.body.size() + (1 + fillers) * sizeof entry;
     unwritten_.push_back(std::move(entry));
+    if (fillers > 0 && unwritten_bytes_ >= kFlushBytes) CHRONIK_RETURN_IF_ERROR(Flush());
   }
   return unwritten_bytes_ < kFlushBytes ? Status() : Flush();
 }

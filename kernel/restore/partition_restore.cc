@@ -48,7 +48,7 @@ class PartitionRestore {
     }
   }
 
-  // A log has no gaps, so the chunks before a damaged one go with it.
+  // A log has no holes, so the chunks before a damaged one go with it.
   Status DropDamagedPrefix() {
     std::vector<archive::Chunk>& chunks = manifest_.chunks;
     ExpectChunks();
@@ -91,7 +91,7 @@ class PartitionRestore {
       bytes += entry.meta.bytes;
       if (entry.meta.kind == raft::EntryKind::kData) {
         CHRONIK_RETURN_IF_ERROR(Replay(entry));
-      } else if (entry.meta.kind == raft::EntryKind::kLink && !source_.tiered) {
+      } else if (entry.meta.is_gap() || (entry.meta.kind == raft::EntryKind::kLink && !source_.tiered)) {
         CHRONIK_RETURN_IF_ERROR(state_.Apply(entry, target_.now));
       } else {
         entry = {{entry.meta.index, entry.meta.term, entry.meta.base_offset}, -1, {}};

@@ -28,6 +28,7 @@ const char* KindName(raft::EntryKind kind) {
     case raft::EntryKind::kArchive: return "archive";
     case raft::EntryKind::kShare: return "share";
     case raft::EntryKind::kLink: return "link";
+    case raft::EntryKind::kGap: return "gap";
   }
   return "unknown";
 }
@@ -147,6 +148,7 @@ Json::Value DescribeEntry(const log::Entry& entry, bool with_records) {
   out["bytes"] = Json::UInt64(entry.body.size());
   out["base_offset"] = Json::Int64(entry.meta.base_offset.value);
   out["offset_count"] = entry.meta.offset_count;
+  if (entry.meta.is_gap()) out["first_index"] = Json::UInt64(entry.meta.first_index().value);
   if (entry.meta.kind == raft::EntryKind::kConfiguration) {
     const auto configuration = raft::DecodeConfiguration(entry.body);
     if (!configuration.ok()) return out;
@@ -173,6 +175,8 @@ Json::Value DescribeEntry(const log::Entry& entry, bool with_records) {
 std::string EntryLine(const Json::Value& entry) {
   std::ostringstream out;
   out << entry["index"].asUInt64() << "  term " << entry["term"].asUInt64() << "  " << entry["kind"].asString();
+  if (entry.isMember("first_index"))
+    out << " from " << entry["first_index"].asUInt64() << "  " << entry["offset_count"].asUInt64() << " offsets";
   if (entry.isMember("command")) out << " " << Printable(entry["command"].asString());
   for (const char* list : {"voters", "learners", "next_voters", "next_learners"}) {
     if (!entry.isMember(list)) continue;
@@ -204,12 +208,13 @@ std::string EntryLine(const Json::Value& entry) {
 
 std::optional<std::string> WhatIsDamaged(const log::Entry& entry, const Expected& expected, bool is_metadata) {
   const raft::EntryMeta& meta = entry.meta;
-  if (meta.index != expected.index) return "its index should be " + std::to_string(expected.index.value);
+  if (meta.first_index() != expected.index) return "its index should be " + std::to_string(expected.index.value);
   if (meta.term < expected.term) return "its term is less than the one before";
   if (meta.base_offset != expected.base_offset)
     return "its base offset is " + std::to_string(meta.base_offset.value) + " and should be " +
            std::to_string(expected.base_offset.value);
-  if (meta.kind != raft::EntryKind::kData && meta.offset_count != 0) return "it holds no data and takes offsets";
+  if (meta.kind != raft::EntryKind::kData && !meta.is_gap() && meta.offset_count != 0)
+    return "it holds no data and takes offsets";
   if (meta.kind == raft::EntryKind::kData) return DamagedBatch(entry);
   if (meta.kind == raft::EntryKind::kConfiguration) {
     const auto configuration = raft::DecodeConfiguration(entry.body);

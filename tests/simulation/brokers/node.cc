@@ -18,6 +18,7 @@ PluginOptions StoreOptions() {
   return {.numbers = {{"journal_file_size", 256 << 10},
                       {"segment_size", 64 << 10},
                       {"bulk_size", 2 << 10},
+                      {"erase_delay", 2'000'000'000},
                       {"max_inflight", 256 << 10},
                       {"tail_memory", 64 << 10}},
           .texts = {}};

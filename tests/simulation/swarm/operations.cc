@@ -62,12 +62,13 @@ Configs Compacted() {
   return {{"cleanup.policy", "compact,delete"},
           {"delete.retention.ms", "200"},
           {"max.compaction.lag.ms", "300"},
+          {"segment.ms", "1000"},
           {"remote.storage.enable", "false"}};
 }
 
 Configs Expiring(Random& random) {
   if (random.OneIn(2)) return {{"retention.bytes", std::to_string(kRetentionBytes)}};
-  return {{"retention.ms", std::to_string(kRetentionTime.count())}};
+  return {{"retention.ms", std::to_string(kRetentionTime.count())}, {"segment.ms", "1000"}};
 }
 
 bool ChangeConfigs(World& world, const Ledger::Partition& partition) {
