@@ -142,13 +142,16 @@ void Copy::NoteSourceEnd(Offset end) {
 // records must not be later than that.
 Status Copy::CheckTombstones(const std::vector<Bytes>& batches, WallTime now) const {
   if (!log_.settings.compact || !log_.state || source_start_ >= log_.end) return {};
-  if (now - std::max(log_.state->complete_at, reached_.value_or(WallTime())) <= TombstoneLife(log_.settings)) return {};
+  // Without its marker, an open transaction would get the outcome of its producer's next one. That allows no minimum.
+  const milliseconds life =
+      log_.stable < log_.end ? milliseconds(log_.settings.delete_retention_ms) : TombstoneLife(log_.settings);
+  if (now - std::max(log_.state->complete_at, reached_.value_or(WallTime())) <= life) return {};
   Offset whole_end = log_.end;
   for (const Bytes& batch : batches) whole_end = whole_end + ViewOf(batch).record_count();
   if (batches.empty() || whole_end == ViewOf(batches.back()).next_offset()) return {};
   return Error{ErrorCode::kPolicyViolation, "the copy is behind by more than delete.retention.ms, " +
                                                 std::to_string(log_.settings.delete_retention_ms) +
-                                                ", so the source may have removed tombstones that it lacks"};
+                                                ", so the source may have removed tombstones or markers that it lacks"};
 }
 
 // The source has deleted the records between the log's end and `first`.

@@ -179,6 +179,23 @@ TEST_F(CopyTest, ALateCopyStopsWhereCompactionMayHaveRemovedTombstones) {
   EXPECT_THAT(Fetch(At(16)), testing::HasSubstr("delete.retention.ms"));
 }
 
+TEST_F(CopyTest, AnOpenTransactionIsNotCarriedOverAMissingMarker) {
+  log.settings.compact = true;
+  log.settings.delete_retention_ms = 1000;
+  now += 12s;
+  EXPECT_EQ(Fetch(At(11)), "gap@10 data@11 ");
+  log.stable = Offset(11);
+  EXPECT_THAT(Fetch(At(14)), testing::HasSubstr("delete.retention.ms"));
+}
+
+TEST_F(CopyTest, ABatchThatHasLostItsTransactionalFlagIsStillTheSame) {
+  const std::string copied = With(At(8), records::kAttributesAt + 1, records::kTransactionalBit);
+  log.state = CopyState{.epoch = 3, .last_batch = Fingerprint(*records::BatchView::Parse(AsBytes(copied)))};
+  copy = {};
+  EXPECT_EQ(Fetch(At(8)), "");
+  EXPECT_EQ(Fetch(At(10)), "data@10 ");
+}
+
 TEST_F(CopyTest, ANewLeaderKnowsThatAnIdleCopyWasComplete) {
   log.settings.compact = true;
   for (int hours = 0; hours < 100; ++hours, now += 1h) Fetch("", 0, 10);
