@@ -142,6 +142,26 @@ TEST_F(AgingTest, LostRowsAreRepairedAlsoAmongGaps) {
   }
 }
 
+TEST_F(AgingTest, AShortOrMissingIndexCostsItsSegmentsRepair) {
+  for (int i = 0; i < 3; ++i) {
+    Append(1, 6, 3000);
+    FreeJournal();
+  }
+  ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries[7]}), CHR_OK);
+  FlushAndStop();
+  const auto sound = disk_;
+  for (const std::string& path : Indexes()) {
+    for (const bool missing : {false, true}) {
+      disk_ = sound->Copy();
+      disk_->Put(path, disk_->Content(path).substr(0, 70));
+      ASSERT_EQ(missing ? disk_->Mount()->Remove(path) : 0, 0);
+      ASSERT_NO_FATAL_FAILURE(Reopen()) << path;
+      EXPECT_LE(Repair(), 6U) << path;
+      ExpectImage(1);
+    }
+  }
+}
+
 TEST_F(AgingTest, LostRowsAtAChangeOfTermCostOnlyTheirGroup) {
   Append(1, 5, 100, 1);
   Append(1, 5, 100, 2);

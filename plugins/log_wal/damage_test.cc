@@ -71,7 +71,7 @@ TEST_F(DamageTest, TheOnlyFrameOfAFileThatIsNotTheLastMayNotBeMissing) {
   EXPECT_NE(message_.find(first), std::string::npos) << message_;
 }
 
-TEST_F(DamageTest, AFlippedBitInASegmentIsReportedByReadsOrTheStart) {
+TEST_F(DamageTest, AFlippedBitInASegmentIsReportedByReads) {
   ASSERT_TRUE(rig_->Open(1).ok());
   for (int i = 0; i < 200; ++i) Append(1, 1, 2000);
   const std::string log = disk_->Files(".log").front();
@@ -82,8 +82,10 @@ TEST_F(DamageTest, AFlippedBitInASegmentIsReportedByReadsOrTheStart) {
   EXPECT_EQ(rig_->Read(1, CHR_LOG_BY_INDEX, 1, 2, 1, 0, &got), CHR_OK);
   Append(1, 1);  // the group goes on
   rig_.reset();
-  disk_->FlipBit(disk_->Files(".rix").front(), 100);
-  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+  disk_->FlipBit(disk_->Files(".rix").front(), 8);
+  Boot();
+  ASSERT_TRUE(rig_->Open(1).ok());
+  EXPECT_EQ(rig_->Read(1, CHR_LOG_BY_INDEX, 1, 2, 1, 0, &got), CHR_E_CORRUPT);
 }
 
 TEST_F(DamageTest, ADamagedRowFailsOnlyItsGroupsTruncation) {
@@ -114,7 +116,11 @@ TEST_F(DamageTest, RowsOfADroppedSuffixNeverStandInForDamagedOnes) {
   const std::string second = disk_->Files(".rix").at(1);
   ASSERT_EQ(disk_->Content(second).size() / kRowBytes, 3u);
   disk_->FlipBit(second, 8);
-  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+  Boot();
+  ASSERT_TRUE(rig_->Open(1).ok());
+  std::vector<LogEntry> got;
+  EXPECT_EQ(rig_->Read(1, CHR_LOG_BY_INDEX, 28, 29, 1, 0, &got), CHR_E_CORRUPT);
+  EXPECT_EQ(rig_->group(1).TermAt(28), 2u);
 }
 
 TEST_F(DamageTest, AHalfWrittenSegmentIsNoneAfterItsEntriesWereReplaced) {

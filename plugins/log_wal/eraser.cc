@@ -41,11 +41,12 @@ void Eraser::SetPolicy(Group& group, const chr_log_policy& policy) {
   NoteDeletion(group);
 }
 
-void Eraser::NoteDeletion(Group& group) {
+void Eraser::NoteDeletion(Group& group, bool disk_is_full) {
   std::unique_lock lock(group.mutex);
   const uint64_t erase_ms = group.policy.erase_ms == 0 ? kEraseMsMax : std::min(group.policy.erase_ms, kEraseMsMax);
   const bool has_prefix = !group.segments.empty() && group.segments.front()->first_index < group.state.first_index;
-  const bool at_once = has_prefix && WastesSpace(group, store_.SegmentBytes(group));
+  const bool at_once = has_prefix && ((disk_is_full && group.gone_bytes >= kWastedBytesMin) ||
+                                      WastesSpace(group, store_.SegmentBytes(group)));
   lock.unlock();
   EraseAfter(std::max(std::min(erase_ms, kHourMs) * kNsPerMs, store_.options().erase_delay_ns), {Erasure::kJournal});
   if (!has_prefix) return;
@@ -99,14 +100,23 @@ int Eraser::ErasePrefix(const GroupPtr& group) {
   const std::scoped_lock flush_lock(group->flush_mutex);
   CopyPlan plan;
   FlushMark::Frame changed_at;
+  uint64_t dead_bytes = 0;
   {
     const std::scoped_lock lock(group->mutex);
     const SegmentPtr first = group->CutAt(group->state.first_index);
     if (!first || group->end != Group::End::kNone) return 0;
+    dead_bytes = group->gone_bytes;
     plan = {{first}, group->state.first_index, group->state.first_offset, {}, first->blocks != nullptr};
     changed_at = {{store_.run_, group->state.lane}, group->changed_at};
   }
-  if (const int error = store_.mark_.Cover(changed_at)) return store_.FlushFailed(error, store_.mark_.path());
+  const int marked = store_.mark_.Cover(changed_at);
+  if (marked != 0 && !IsFull(marked)) return store_.FlushFailed(marked, store_.mark_.path());
+  // The copy must not take the last space from producers.
+  const Segment& first = *plan.sources.front();
+  uint64_t free = UINT64_MAX;
+  (void)store_.fs().FreeBytes(store_.options().directory, &free);
+  if (marked != 0 || free / 2 <= first.disk_bytes() - std::min(first.disk_bytes(), dead_bytes))
+    return FreeInPlace(*group, first, plan.first_index);
   if (const int error = store_.RemoveDeadFiles(group)) return store_.FlushFailed(error, group->directory);
   SegmentPtr copy;
   int error = store_.WriteCopy(*group, plan, &copy);
@@ -115,6 +125,22 @@ int Eraser::ErasePrefix(const GroupPtr& group) {
     host_.Log(CHR_LOG_WARN,
               "erasing deleted entries in " + group->directory + ": " + std::strerror(error) + "; it is tried again");
   return error;
+}
+
+// Never returns 0, because the copy remains to be made.
+int Eraser::FreeInPlace(Group& group, const Segment& first, uint64_t first_index) {
+  SegmentReader reader;
+  Row row;
+  FilePtr log;
+  if (const int error = reader.Open(store_.fs(), first)) return error;
+  if (const int error = reader.ReadRow(first_index, &row)) return error;
+  if (const int error = store_.fs().Open(first.path + ".log", false, &log)) return error;
+  {
+    // A read from before the truncation may meet the hole. A new description makes it look again.
+    const std::scoped_lock lock(group.mutex);
+    if (!group.segments.empty()) group.segments.front() = std::make_shared<Segment>(*group.segments.front());
+  }
+  return log->FreePrefix(row.stored_at) == EAGAIN ? EAGAIN : ENOSPC;
 }
 
 }  // namespace chronik_log_wal

@@ -19,7 +19,7 @@ class Eraser {
 
   // Any thread, with no mutex of the store held.
   void SetPolicy(Group& group, const chr_log_policy& policy);
-  void NoteDeletion(Group& group);
+  void NoteDeletion(Group& group, bool disk_is_full = false);
   void EraseAfter(uint64_t delay_ns, EraseSchedule::Task task);
   Trash& trash() { return trash_; }
 
@@ -31,6 +31,7 @@ class Eraser {
  private:
   int EraseJournal();
   int ErasePrefix(const GroupPtr& group);
+  int FreeInPlace(Group& group, const Segment& first, uint64_t first_index);
 
   Store& store_;
   const HostView& host_;

@@ -295,7 +295,7 @@ void Lane::RetireIntoReserve() {
 uint64_t Lane::ReserveBytes() const {
   const uint64_t file_bytes = store_.options().journal_file_bytes;
   // Files that are smaller than the whole reserve would be rotated for it all the time.
-  return std::min(kReserveBytesMax, file_bytes / (file_bytes > kReserveBytesMax ? 8 : 64) / kFrameAlign * kFrameAlign);
+  return std::min(kReserveBytesMax, file_bytes / (file_bytes >= kReserveBytesMax ? 8 : 64) / kFrameAlign * kFrameAlign);
 }
 
 // It takes the journal to make room on a full disk: votes and entries of Raft, commands to the metadata, checkpoints,
@@ -519,7 +519,7 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
     if (dropped) store_.RemoveSoon(group.id);
     const RecordType type = operation.record.type;
     if (type == RecordType::kTruncatePrefix || type == RecordType::kReset || type == RecordType::kDestroy)
-      store_.eraser().NoteDeletion(group);
+      store_.eraser().NoteDeletion(group, full_ || store_.shortage_.load());
     if (type == RecordType::kDestroy) store_.Destroyed(operation.group);
   }
   store_.AddTailBytes(tail_bytes);

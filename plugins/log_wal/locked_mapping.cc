@@ -2,6 +2,7 @@
 #include "plugins/log_wal/locked_mapping.h"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -9,6 +10,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <memory>
 #include <utility>
 
@@ -77,6 +79,8 @@ Buffer MapLocked(int fd, uint64_t position, size_t size) {
   if (size < kMappedBytesMin || ::fstat(fd, &file) != 0 ||
       std::cmp_greater(position + size + FolioBytesMax(), file.st_size))
     return {};
+  // The mapping keeps the open file, and with it this lock.
+  if (::flock(fd, LOCK_SH | LOCK_NB) != 0) return {};
   const size_t skipped = position % static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
   auto mapping = std::make_unique<Mapping>();
   mapping->size = skipped + size;
@@ -89,6 +93,15 @@ Buffer MapLocked(int fd, uint64_t position, size_t size) {
   mapping->fd = KeepDescriptor(fd);
   const uint8_t* const data = static_cast<const uint8_t*>(mapping->address) + skipped;
   return Buffer(chr_buf{data, size, mapping.release()});
+}
+
+int PunchPrefix(int fd, uint64_t end) {
+  const auto size = static_cast<off_t>(end - end % FolioBytesMax());
+  if (size == 0) return 0;
+  if (::flock(fd, LOCK_EX | LOCK_NB) != 0) return errno;
+  const int error = ::fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size) == 0 ? 0 : errno;
+  ::flock(fd, LOCK_UN);
+  return error;
 }
 
 bool LocateMapped(const chr_buf& bytes, chr_log_location* out) {

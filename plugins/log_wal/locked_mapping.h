@@ -18,6 +18,10 @@ namespace chronik_log_wal {
 // copies it. The range must never be overwritten or truncated. The file may be closed and removed.
 Buffer MapLocked(int fd, uint64_t position, size_t size);
 
+// Frees the disk space of the whole folios before `end`, which then read as zeros. Pages that a socket still refers to
+// keep their bytes. An errno; EAGAIN while any part of the file is mapped.
+int PunchPrefix(int fd, uint64_t end);
+
 // Where a slice of such a Buffer is in its file (LS-34). False for other bytes, and if descriptors were short.
 bool LocateMapped(const chr_buf& bytes, chr_log_location* out);
 

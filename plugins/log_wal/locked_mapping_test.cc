@@ -86,6 +86,19 @@ TEST_F(LockedMappingTest, AMappingOutlivesItsFileAndEndsWithItsLastSlice) {
   EXPECT_FALSE(IsMapped());
 }
 
+TEST_F(LockedMappingTest, APrefixIsFreedOnlyOnceNothingIsMapped) {
+  Buffer payload = ReadSegment(1, 8).at(0).payload;
+  FilePtr log;
+  ASSERT_EQ(rig_->store().fs().Open(segment_.path + ".log", false, &log), 0);
+  EXPECT_EQ(log->FreePrefix(15 * kEntryBytes), EAGAIN);
+  payload = Buffer();
+  const int freed = log->FreePrefix(15 * kEntryBytes);
+  if (freed == EOPNOTSUPP) GTEST_SKIP() << "this file system has no holes";
+  EXPECT_EQ(freed, 0);
+  EXPECT_EQ(Read(1), CHR_E_CORRUPT);
+  EXPECT_EQ(Read(16), CHR_OK);
+}
+
 TEST_F(LockedMappingTest, AMappedPayloadIsLocatedInItsFileUntilItIsReleased) {
   Buffer payload = ReadSegment(3, 8).at(1).payload;
   chr_log_location at{};

@@ -81,6 +81,7 @@ class PosixFile : public File {
     return 0;
   }
   Buffer Map(uint64_t position, size_t size) override { return MapLocked(fd_, position, size); }
+  int FreePrefix(uint64_t end) override { return PunchPrefix(fd_, end); }
   int SyncData() override { return ::fdatasync(fd_) == 0 ? 0 : errno; }
   int WriteBack(uint64_t position, uint64_t size) override {
     constexpr unsigned kWriteAndWait = SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;

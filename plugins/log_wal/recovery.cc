@@ -450,6 +450,10 @@ void Recovery::NoteRows(const Group& group, const Record& record) {
 Failure Recovery::RestoreJournaledRows() {
   for (const auto& [id, group] : store_.groups_) {
     for (const SegmentPtr& segment : group->segments) {
+      if (FilePtr rix; std::exchange(segment->lacks_index, false)) {
+        if (const int error = store_.fs().Open(segment->path + ".rix", true, &rix))
+          return Io(segment->path + ".rix", error);
+      }
       if (!segment->journaled) continue;
       if (const int error = RestoreRows(store_.fs(), *segment)) return Io("writing " + segment->path + ".rix", error);
       segment->journaled.reset();
@@ -481,19 +485,11 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
   if (const int error = store_.fs().List(group->directory, &names)) {
     return error == ENOENT ? Failure{} : Io(group->directory, error);
   }
-  // Of a segment that was rewritten, the newest generation: it got its name when it was complete and on disk.
-  std::map<uint64_t, uint32_t> found;
-  for (const std::string& name : names) {
-    if (name == "checkpoint") group->checkpoint_file_bytes = 0;
-    uint64_t incarnation = 0;
-    uint64_t first = 0;
-    uint32_t generation = 0;
-    if (!ParseSegmentName(name, &incarnation, &first, &generation) || incarnation != group->state.incarnation) continue;
-    found[first] = std::max(found[first], generation);
-  }
+  if (std::ranges::count(names, "checkpoint") > 0) group->checkpoint_file_bytes = 0;
+  const std::map<uint64_t, SegmentFiles> found = FindSegments(names, group->state.incarnation);
   std::vector<TermRun> runs;
   for (auto at = found.begin(); at != found.end();) {
-    const SegmentPtr segment = store_.NewSegment(*group, at->first, at->second);
+    const SegmentPtr segment = store_.NewSegment(*group, at->first, at->second.generation);
     // A newer generation than the journal names was synced with all its rows.
     if (references.rows && references.rows->path == segment->path) segment->journaled = references.rows;
     SegmentLoader loader(store_.fs(), *segment, runs);
@@ -502,8 +498,10 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
     // Rows behind the recorded end were written for operations that later frames repeat, if they were completed at all.
     // Those behind the next one's beginning are leftovers of a dropped suffix, even if what replaced them is damaged.
     // (If the next one is itself a leftover, the record that dropped it is still to come.)
+    const auto next = std::find_if(at, found.end(), [](const auto& files) { return !files.second.MayBeUnfinished(); });
     if (error == 0)
-      error = loader.Load(std::min(group->state.last_index + 1, at != found.end() ? at->first : UINT64_MAX));
+      error = loader.Load(std::min(group->state.last_index + 1, next != found.end() ? next->first : UINT64_MAX));
+    while (segment->rows > 0 && at != next && at->first <= segment->last_index()) ++at;
     if (error != 0) return Io("reading " + segment->path, error);
     if (segment->rows > 0 && segment->last_index() >= group->state.first_index) group->segments.push_back(segment);
   }

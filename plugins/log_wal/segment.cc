@@ -215,7 +215,11 @@ int SegmentReader::ReadPlainRow(uint64_t number, uint64_t end, Row* out) {
   if (number < block_first_ || number - block_first_ >= block_.size() / kRowBytes) {
     block_first_ = number;
     block_.resize(std::min<uint64_t>(end - number, kRowsAtOnce) * kRowBytes);
-    const int error = ReadStored(*rix_, number * kRowBytes, block_.data(), block_.size());
+    int error = ReadStored(*rix_, number * kRowBytes, block_.data(), block_.size());
+    if (error == EBADMSG && block_.size() > kRowBytes) {  // the file is cut short, though perhaps not here
+      block_.resize(kRowBytes);
+      error = ReadStored(*rix_, number * kRowBytes, block_.data(), kRowBytes);
+    }
     if (error != 0) block_.clear();
     if (error != 0) return error;
   }
@@ -301,6 +305,7 @@ int ReadCut(FileSystem& fs, const Segment& segment, uint64_t index, Cut* cut) {
     *cut = {row.position, cut->rows, row.meta.base_offset};
     return 0;
   }
+  if (segment.lacks_index) return EBADMSG;
   SegmentReader reader;
   uint64_t before = 0;
   if (const int error = reader.Open(fs, segment)) return error;

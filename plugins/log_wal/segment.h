@@ -53,6 +53,7 @@ struct Segment {
   int64_t max_timestamp = -1;
   // Set if max_timestamp lacks the rows that a start has found. It is kUnknownTimestamp until a search has read them.
   std::shared_ptr<std::atomic<int64_t>> older_timestamp;
+  bool lacks_index = false;        // during a start: `.rix` is gone, and is made anew without rows
   bool bounds_timestamps = false;  // in the rows that are added
   uint64_t log_bytes = 0;
   uint64_t packed_bytes = 0;  // of both files, if it is packed

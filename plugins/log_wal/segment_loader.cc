@@ -25,13 +25,28 @@ bool DecodeWithOneBitFlipped(std::array<uint8_t, kRowBytes> raw, Row* out) {
 
 }  // namespace
 
+std::map<uint64_t, SegmentFiles> FindSegments(const std::vector<std::string>& names, uint64_t incarnation) {
+  std::map<uint64_t, SegmentFiles> found;
+  for (std::string name : names) {
+    SegmentFiles files{.has_index = !name.ends_with(".log")};
+    if (!files.has_index) name.replace(name.size() - 3, 3, "rix");
+    uint64_t its_incarnation = 0;
+    uint64_t first = 0;
+    if (ParseSegmentName(name, &its_incarnation, &first, &files.generation) && its_incarnation == incarnation)
+      found[first] = std::max(found[first], files);
+  }
+  return found;
+}
+
 int SegmentLoader::Open() {
   FilePtr log;
   uint64_t rix_bytes = 0;
   if (const int error = fs_.Open(segment_.path + ".log", false, &log)) return error == ENOENT ? 0 : error;
-  if (const int error = fs_.Open(segment_.path + ".rix", false, &rix_)) return error;
-  if (const int error = rix_->Size(&rix_bytes)) return error;
   if (const int error = log->Size(&log_file_bytes_)) return error;
+  const int opened = fs_.Open(segment_.path + ".rix", false, &rix_);
+  segment_.lacks_index = opened == ENOENT;
+  if (opened != 0) return opened == ENOENT ? 0 : opened;
+  if (const int error = rix_->Size(&rix_bytes)) return error;
   stored_rows_ = rix_bytes / kRowBytes;
   if (segment_.generation == 0 || stored_rows_ == 0) return 0;
   segment_.packed_bytes = rix_bytes + log_file_bytes_;
@@ -47,7 +62,7 @@ int SegmentLoader::Open() {
 
 int SegmentLoader::Load(uint64_t end) {
   if (segment_.blocks) segment_.journaled.reset();
-  if (!rix_ || end <= segment_.first_index) {
+  if ((!rix_ && !segment_.lacks_index) || end <= segment_.first_index) {
     segment_.rows = 0;
     return 0;
   }
@@ -133,20 +148,32 @@ int SegmentLoader::FindTerms(const Row& last) {
       return meta.term == first.meta.term && meta.index <= last.meta.index;
     };
     Row end;
-    if (const int failed = Bisect(is_same, segment_.rows, &number)) return failed;
+    // Compaction leaves many short runs, so the search widens step by step.
+    for (uint64_t high = number, step = first.meta.term == last.meta.term ? segment_.rows : 2;
+         number == high && high < segment_.rows; step *= 16) {
+      high = std::min(number + step, segment_.rows);
+      if (const int failed = Bisect(is_same, high, &number)) return failed;
+    }
     if (const int failed = Probe(number - 1, &end)) return failed;
     runs_.push_back({{first.meta.term, first.meta.first_index(), first.meta.base_offset}, end.meta.index});
   }
   return 0;
 }
 
-// Damaged rows at the end stand for the entries up to `end`. Without such rows those entries are missing.
+// Damaged rows at the end stand for the entries up to `end`, and so do payloads whose rows are lost. With neither, a
+// whole segment is missing.
 int SegmentLoader::AddDamagedRows(uint64_t stored_rows, uint64_t end) {
   const uint64_t missing = end - std::min(end, segment_.last_index() + 1);
-  if (missing == 0 || segment_.rows == stored_rows) return 0;
-  Row next;
-  if (const int error = Probe(segment_.rows, &next); error != EBADMSG) return error;
-  const uint64_t rows = std::min(missing, stored_rows - segment_.rows);
+  if (missing == 0) return 0;
+  if (segment_.rows < stored_rows) {
+    Row next;
+    if (const int error = Probe(segment_.rows, &next); error != EBADMSG) return error;
+  } else if (stored_rows > 0 &&
+             (log_file_bytes_ == segment_.log_bytes || log_file_bytes_ == AlignUp(segment_.log_bytes))) {
+    return 0;
+  }
+  // With gaps there are fewer rows than indexes, but hardly any row is without a payload.
+  const uint64_t rows = std::min(missing, stored_rows - segment_.rows + (segment_.blocks ? 0 : log_file_bytes_) + 1);
   segment_.rows += rows;
   segment_.skipped += missing - rows;
   segment_.next_offset = -1;

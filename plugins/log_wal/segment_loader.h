@@ -4,7 +4,8 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "plugins/log_wal/segment.h"
@@ -16,6 +17,17 @@ struct TermRun {
   chr_log_term begin;
   uint64_t last_index;
 };
+
+struct SegmentFiles {
+  bool has_index = false;
+  uint32_t generation = 0;
+  friend auto operator<=>(const SegmentFiles&, const SegmentFiles&) = default;
+
+  // A copy gets its `.rix` last. Without one it counts only if no other segment has its first entry.
+  bool MayBeUnfinished() const { return !has_index && generation > 0; }
+};
+// For each first index among the file names: the newest generation with a `.rix`, or else with a `.log`.
+std::map<uint64_t, SegmentFiles> FindSegments(const std::vector<std::string>& names, uint64_t incarnation);
 
 class SegmentLoader {
  public:
