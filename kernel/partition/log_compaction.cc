@@ -22,6 +22,8 @@ constexpr Duration kAfterFailure = std::chrono::seconds(15);
 constexpr Duration kAfterFailures = std::chrono::minutes(10);
 constexpr int kRestPerWork =
     3;  // beside producers a pass takes a quarter of the shard's time, or half if it is overdue
+// The cleaner looks at every partition after each pass of any of them.
+constexpr Duration kBetweenQuestions = std::chrono::milliseconds(250);
 constexpr LogIndex kOnlyStatus{1};  // as CompactionStatus::wanted, it asks for no pass
 
 }  // namespace
@@ -111,7 +113,8 @@ LogIndex LogCompaction::FirstKeptTombstone() {
 }
 
 LogIndex LogCompaction::SettledEverywhere() {
-  return horizon_.Compute(OwnStatus(), replica_.Others(), &replica::CompactionStatus::settled);
+  const auto others = CHRONIK_MUTANT(markers_forget_other_replicas) ? std::vector<ReplicaId>() : replica_.Others();
+  return horizon_.Compute(OwnStatus(), others, &replica::CompactionStatus::settled);
 }
 
 void LogCompaction::AskOthers(LogIndex wanted) {
@@ -134,6 +137,7 @@ bool LogCompaction::LeftoversCanGo() {
     return false;
   if (!progress_.cleared || progress_.compacted <= SettledEverywhere()) return true;
   AskOthers(progress_.compacted);
+  again_ = executor_.Now() + kBetweenQuestions;
   return false;
 }
 

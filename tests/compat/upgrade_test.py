@@ -105,7 +105,7 @@ class Upgrade(ClusterTest):
             self.run_ctl(node, "cluster", "upgrade", "finalize")
             for _ in ("when it is finalized", "after a restart"):
                 wait_until(lambda: self.write_large(node, written) or bulk_bytes(node) > 0, 60, "an append bypasses the journal")
-                self.assertIn(3, journal_versions(node))
+                self.assertIn(4, journal_versions(node))
                 node.kill()
                 self.run_ctl(node, "log", "verify")
                 node.start(120)
@@ -134,7 +134,7 @@ class Upgrade(ClusterTest):
             self.assertEqual(update_features(two, 2), 0)
             self.assertIn("cluster version 4", self.run_ctl(one, "cluster", "upgrade", "finalize"))
             for node in cluster.nodes.values():
-                wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 3, 30,
+                wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 4, 30,
                            "the version is stored")
             self.check_refuses(one)
             self.check_written(addresses, writers)
