@@ -61,7 +61,7 @@ struct BrokerNode::Parts {
   partition::RaftMetrics metrics{environment.metrics, settings.node_id};
   sink::ArchiveMonitor archive_monitor{metrics.registry()};
   partition::PartitionListeners listeners;
-  replica::RecoveryLimits recovery_limits{settings.recovery_bytes_per_second};
+  replica::RecoveryLimits recovery_limits{settings.recovery_bytes_per_second, settings.peer_backlog_bytes};
   const ShardStates shards = MakeShards(settings, environment.shards, recovery_limits);
   partition::PartitionManagers managers;
   controller::Controller controller{settings,        environment,    partition::ShardMap(shards), managers, metrics,

@@ -52,6 +52,7 @@ class PartitionTest : public testing::Test, public replica::Peers {
     options.raft.self = id;
     options.voters = assignment_.members;
     options.peers = this;
+    options.recovery = &throttle_;
     options.ticks = &ticks_;
     node.partition = std::make_unique<Partition>(shard_, node.store, cache_, events_, node.metrics, refused_,
                                                  producers_, assignment_.ref, "t", assignment_.settings, options,
@@ -93,6 +94,8 @@ class PartitionTest : public testing::Test, public replica::Peers {
 
   TestThreads threads_;
   TestThreads::Thread& shard_ = threads_.Add();
+  replica::RecoveryLimits limits_{0};
+  replica::RecoveryThrottle throttle_{shard_, limits_};
   replica::TickSchedule ticks_{[] {}};
   log::TailCache cache_{1 << 20};
   PartitionEvents events_;

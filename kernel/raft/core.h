@@ -95,6 +95,7 @@ class RaftGroup::Impl {
   void OnAppendResponse(ReplicaId from, const AppendResponse& response);
   bool HasBegin(ReplicaId from, EntryId begin);
   void OnHeartbeatResponse(ReplicaId from, const HeartbeatResponse& response);
+  void OnEntriesSent(const EntriesSent& sent);
   void Broadcast();
   void Beat();
   void Replicate(Progress& peer);

@@ -124,22 +124,5 @@ TEST(Progress, OldAnswersNeitherMoveNorReopenAnything) {
   EXPECT_EQ(peer.next(), LogIndex(8));
 }
 
-TEST(Progress, AnsweredRepetitionsOfALogReadBreedNoMore) {
-  Progress peer(ReplicaId(2), false, LogIndex(10));
-  EXPECT_TRUE(peer.Refused(LogIndex(9), LogIndex(4)));
-  peer.SentProbe(false);
-  EXPECT_TRUE(peer.Accepted(LogIndex(4)));
-  peer.BecomeProbe();
-  peer.SentProbe(true);
-  EXPECT_FALSE(peer.Accepted(LogIndex(4)));
-  EXPECT_TRUE(peer.probing() && peer.probe_sent());
-  EXPECT_FALSE(peer.ResumeProbe());
-  EXPECT_FALSE(peer.ResumeProbe());
-  EXPECT_TRUE(peer.ResumeProbe());  // lost after all
-  peer.SentProbe(true);
-  EXPECT_TRUE(peer.Accepted(LogIndex(6)));
-  EXPECT_TRUE(peer.replicating());
-}
-
 }  // namespace
 }  // namespace chronik::raft

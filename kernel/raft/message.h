@@ -25,11 +25,10 @@ struct VoteResponse {
   bool granted = false;
 };
 
-// The leader's core remembers the metas of its newest entries only. For older ones it sends `read_through` >
-// previous.index instead of entries: its driver reads (previous.index, read_through] from the log, as much as
-// max_append_bytes allows but at least one, and fills in `entries` and `previous_next_offset` (=
-// entries[0].base_offset) before it sends the message. It drops the message if the log does not have them or the term
-// has changed since; the core tries again.
+// The leader's core remembers the metas of uncommitted entries only. For older ones it sends `read_through` >
+// previous.index instead of entries. Its driver decides when to read them from the log and how many, but at least one.
+// It fills in `entries` and `previous_next_offset` (= entries[0].base_offset), sends the message, and steps
+// EntriesSent. The core repeats the request until then, so the driver may drop it, and must if the term has changed.
 //
 // Bodies never enter the core, with one exception: the receiver's driver decodes the body of each kConfiguration entry
 // (DecodeConfiguration) into `configurations` before it steps the message, and drops the message if it cannot. The

@@ -25,13 +25,12 @@ void Inflight::Clear() {
 
 void Progress::SentEntries(LogIndex last, uint64_t bytes) {
   next_ = last + 1;
+  reading_ = false;
   inflight_.Add(last, bytes);
 }
 
-bool Progress::ResumeProbe() {
-  if (probe_sent_ && reads_log_ && ++beats_waited_ < kBeatsPerLogRead) return false;
-  probe_sent_ = false;
-  return true;
+void Progress::OnHeartbeatAnswered() {
+  if (reading_ && ++beats_waited_ == kBeatsPerLogRead) reading_ = false;
 }
 
 void Progress::BecomeProbe() {
@@ -49,8 +48,8 @@ void Progress::BecomeSnapshot() {
 
 bool Progress::Accepted(LogIndex match) {
   const bool news = match > match_;
-  if (match < match_) return false;                                   // an old answer, overtaken
-  if (!news && probing() && probe_sent_ && reads_log_) return false;  // to a repetition of what was answered before
+  if (match < match_) return false;  // an old answer, overtaken
+  if (match >= next_ || !replicating()) reading_ = false;
   match_ = match;
   next_ = std::max(next_, match + 1);
   inflight_.FreeThrough(match);

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a leader knows of one follower, and what it may send it next.
 //
-//   kProbe      where the follower's log agrees is unknown, or entries must be read from disk: one message at a time
+//   kProbe      where the follower's log agrees is unknown: one message at a time
 //   kReplicate  agreed up to `match`: messages leave ahead of the answers, up to a window in messages and in bytes
 //   kSnapshot   the follower needs entries that are gone: nothing is sent until it has pulled a snapshot
+//
+// A slow message is never taken for a lost one: entries are sent again only after the follower has shown that it
+// lacks them.
 //
 // match only grows within one leadership: it is what the follower said is durable. match < next always.
 #pragma once
@@ -55,19 +58,18 @@ class Progress {
   LogIndex next() const { return next_; }
   bool probing() const { return state_ == State::kProbe; }
   bool replicating() const { return state_ == State::kReplicate; }
-  // Everything before `next` is known to agree, so that entries sent now will be taken.
-  bool agreed() const { return next_ == match_ + 1; }
 
-  // One message of a probe is out: wait for its answer, or for a heartbeat's if it was lost. `reads_log`: it carries
-  // entries that the driver has to read, up to max_append_bytes of them. Such a one gets more time, and only an answer
-  // that brings the follower forward asks for the next: else every repetition would breed another.
+  // A probe is out. The answer to a heartbeat has it repeated, without its entries.
   bool probe_sent() const { return probe_sent_; }
-  void SentProbe(bool reads_log) {
-    probe_sent_ = true;
-    reads_log_ = reads_log;
+  void SentProbe() { probe_sent_ = true; }
+  // The driver was asked to send the entries from `next` on. It may drop that request, so the request lapses after a
+  // few heartbeats.
+  bool reading() const { return reading_; }
+  void BeginRead() {
+    reading_ = true;
     beats_waited_ = 0;
   }
-  bool ResumeProbe();  // a heartbeat was answered; returns whether to send again
+  void OnHeartbeatAnswered();
   // Entries up to `last` left while replicating.
   void SentEntries(LogIndex last, uint64_t bytes);
 
@@ -97,7 +99,7 @@ class Progress {
   Inflight inflight_;
   State state_ = State::kProbe;
   bool probe_sent_ = false;
-  bool reads_log_ = false;
+  bool reading_ = false;
   uint8_t beats_waited_ = 0;
   bool learner_;
 };

@@ -67,6 +67,8 @@ void Impl::Dispatch(Input& input) {
     OnStorageDone(done->sequence);
   } else if (const auto* tick = std::get_if<Tick>(&input)) {
     OnTick(tick->count);
+  } else if (const auto* sent = std::get_if<EntriesSent>(&input)) {
+    OnEntriesSent(*sent);
   } else if (const auto* barrier = std::get_if<ReadBarrier>(&input)) {
     OnReadBarrier(barrier->context);
   } else if (const auto* lost = std::get_if<PeerLost>(&input)) {

@@ -117,6 +117,14 @@ struct StorageDone {
   uint64_t sequence;
 };
 
+// The driver has filled in and sent an AppendRequest of this term that had `read_through` (message.h).
+struct EntriesSent {
+  ReplicaId to;
+  LogIndex previous;
+  LogIndex last;
+  uint64_t bytes = 0;
+};
+
 // Storage failed for good: the replica steps down, promises nothing any more and ignores all but Tick.
 struct StorageFailed {};
 
@@ -187,7 +195,7 @@ struct Wake {
 
 using Input =
     std::variant<Tick, Message, Propose, StorageDone, StorageFailed, PeerLost, TransferLeadership, ReadBarrier,
-                 CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone, Floor, Quiesce, Wake>;
+                 CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone, Floor, Quiesce, Wake, EntriesSent>;
 
 // To be made durable as one unit, in order of `sequence`. The first entry's index may be <= the last one in the log:
 // the old suffix goes. Completion is told by StorageDone with the same sequence, also if only hard_state is set.

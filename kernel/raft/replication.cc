@@ -15,8 +15,6 @@ using Impl = RaftGroup::Impl;
 namespace {
 
 constexpr size_t kMaxEntriesPerAppend = 4096;
-// Committed entries whose metas stay for followers that lag a little; who lags more is served from the log.
-constexpr uint64_t kLaggardEntries = 1024;
 constexpr uint32_t kSmallRing = 8;
 
 }  // namespace
@@ -68,7 +66,10 @@ void Impl::Replicate(Progress& peer) {
 
 // Returns whether an AppendRequest left. Without allow_empty only with entries in it, except for a probe.
 bool Impl::SendAppend(Progress& peer, bool allow_empty) {
-  if (peer.state() == Progress::State::kSnapshot || (peer.probing() && peer.probe_sent())) return false;
+  const bool held = peer.probing() ? peer.probe_sent()
+                                   : peer.reading() || peer.inflight().Full(options_.max_inflight_messages,
+                                                                            options_.max_inflight_bytes);
+  if (peer.state() == Progress::State::kSnapshot || (held && !allow_empty)) return false;
   const LogIndex previous = peer.next() - 1;
   const std::optional<Term> term = log_.TermAt(previous);
   if (!term) {
@@ -79,30 +80,33 @@ bool Impl::SendAppend(Progress& peer, bool allow_empty) {
   request.previous = {previous, *term};
   request.previous_next_offset = log_.NextOffsetAfter(previous).value_or(Offset(-1));
   request.commit = commit();
-  const bool full =
-      peer.replicating() && peer.inflight().Full(options_.max_inflight_messages, options_.max_inflight_bytes);
-  const bool more = peer.next() <= log_.last_index();
-  if (full && !allow_empty) return false;
+  const bool more = !held && peer.next() <= log_.last_index();
   uint64_t bytes = 0;
   LogIndex end = previous;
-  if (more && !full && peer.next() >= log_.window_first()) {
+  if (more && peer.next() >= log_.window_first()) {
     bytes = CollectEntries(peer, request.entries);
     end = request.entries.back().index;
-  } else if (more && !full && peer.agreed()) {
-    // Older than the window: the driver will read them. How much it sends only the answer tells, hence one at a time.
-    if (peer.replicating()) peer.BecomeProbe();
+  } else if (more && peer.replicating()) {
+    peer.BeginRead();
     end = request.read_through = log_.last_index();
   } else if (!allow_empty && !peer.probing()) {
-    return false;  // nothing to say, or older entries whose predecessors are still under way
+    return false;
   }
   if (peer.probing()) {
-    peer.SentProbe(request.read_through != LogIndex{});
+    peer.SentProbe();
   } else if (!request.entries.empty()) {
     peer.SentEntries(end, bytes);
   }
   peer.told_commit = std::max(peer.told_commit, std::min(commit(), end));
   Send(peer.peer(), std::move(request));
   return true;
+}
+
+void Impl::OnEntriesSent(const EntriesSent& sent) {
+  Progress* peer = FindPeer(sent.to);
+  if (peer == nullptr || !peer->replicating() || peer->next() != sent.previous + 1) return;
+  peer->SentEntries(sent.last, sent.bytes);
+  Replicate(*peer);
 }
 
 uint64_t Impl::CollectEntries(const Progress& peer, std::vector<EntryMeta>& entries) const {
@@ -154,10 +158,7 @@ void Impl::OnAppendResponse(ReplicaId from, const AppendResponse& response) {
     return;
   }
   if (begin != EntryId{} && !HasBegin(from, begin)) return;
-  if (peer->Accepted(response.match)) {
-    AdvanceCommit();
-    TrimWindow();
-  }
+  if (peer->Accepted(response.match)) AdvanceCommit();
   Replicate(*peer);
   MaybeTransfer(*peer);
 }
@@ -176,12 +177,13 @@ void Impl::OnHeartbeatResponse(ReplicaId from, const HeartbeatResponse& response
   Progress* peer = FindPeer(from);
   if (role_ != Role::kLeader || peer == nullptr) return;
   peer->recently_active = true;
+  peer->OnHeartbeatAnswered();
   if (response.read_context <= read_round_) peer->read_round = std::max(peer->read_round, response.read_context);
   if (peer->state() == Progress::State::kSnapshot) {
     SendSnapshotOffer(*peer);  // a small message; the receiver knows whether it is busy with it
   } else if (peer->probing()) {
-    if (peer->ResumeProbe()) SendAppend(*peer, true);
-  } else if (peer->match() < log_.last_index() && !peer->accepted_since_beat) {
+    SendAppend(*peer, true);
+  } else if (!peer->inflight().empty() && !peer->accepted_since_beat) {
     // Something may be lost. If so, the follower refuses whatever follows it, and an empty message follows all.
     SendAppend(*peer, true);
   } else {
@@ -212,15 +214,9 @@ void Impl::AdvanceCommit() {
   AdvanceBarriers();
 }
 
-// Keeps the metas that are not committed, and those that followers who keep up still have to be sent.
+// Keeps the metas that are not committed. A follower that was not sent the others yet is catching up.
 void Impl::TrimWindow() {
-  LogIndex done = commit();
-  for (const Progress& peer : peers_) {
-    if (peer.replicating()) done = std::min(done, peer.match());
-  }
-  const uint64_t last = log_.last_index().value;
-  const LogIndex bound = std::min(commit(), LogIndex(last > kLaggardEntries ? last - kLaggardEntries : 0));
-  log_.ForgetThrough(std::max(done, bound));
+  log_.ForgetThrough(commit());
   // A group of one may get no ticks, so a burst's memory goes here; what a trickle of proposals needs stays.
   log_.ReleaseMemory(kSmallRing);
   persists_.ReleaseIfEmpty(kSmallRing);

@@ -265,6 +265,32 @@ TEST(Leader, HasTheDriverReadWhatItNoLongerRemembers) {
   EXPECT_EQ(leader.Now<AppendRequest>(2).at(0).read_through, LogIndex(5));
 }
 
+TEST(Leader, StreamsFromTheLogAndSendsAgainOnlyWhatIsRefused) {
+  Single leader(3, {}, StartWith(1, {Entry(1, 1, 0, 0), Entry(2, 1, 0, 7), Entry(3, 1, 7, 1)}));
+  leader.Lead();
+  leader.Refuse(2, At(1, 1), 3);
+  leader.Accept(2, 1);
+  leader.Go(EntriesSent{ReplicaId(2), LogIndex(1), LogIndex(2), 10});
+  EXPECT_EQ(leader.Now<AppendRequest>(2).at(0).previous, At(2, 1)) << "without waiting for the answer";
+  leader.Go(EntriesSent{ReplicaId(2), LogIndex(1), LogIndex(3), 10});
+  EXPECT_TRUE(leader.Now<AppendRequest>(2).empty()) << "a stale report";
+  for (int beat = 0; beat < 20; ++beat) {
+    leader.From(2, 2, HeartbeatResponse{});
+    for (const AppendRequest& request : leader.Now<AppendRequest>(2)) EXPECT_EQ(request.previous, At(2, 1));
+  }
+  leader.Refuse(2, At(1, 1), 2);
+  leader.Accept(2, 1);
+  EXPECT_EQ(leader.Now<AppendRequest>(2).at(0).previous, At(1, 1));
+  EXPECT_EQ(leader.Now<AppendRequest>(2).at(0).read_through, LogIndex(4));
+}
+
+TEST(Leader, RepeatsAProbeWithoutItsEntries) {
+  Single leader(3);
+  leader.Lead();
+  leader.From(2, 1, HeartbeatResponse{});
+  EXPECT_TRUE(leader.Now<AppendRequest>(2).at(0).entries.empty());
+}
+
 TEST(Leader, OffersASnapshotForWhatIsGone) {
   Single leader(3, {}, StartWith(1, {Entry(1, 1, 0, 0), Entry(2, 1, 0, 7), Entry(3, 1, 7, 1)}, 3));
   leader.group.TruncatedPrefix(LogIndex(3), Offset(7));

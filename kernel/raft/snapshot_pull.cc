@@ -39,6 +39,7 @@ SnapshotPull::Action SnapshotPull::OnChunk(ReplicaId from, const SnapshotChunk& 
   if (chunk.position != position_) return Action::kNothing;  // to a question that was asked twice
   position_ += chunk.bytes;
   total_ = chunk.total;
+  if (doublings_ > 0 && waited_ < (retry_ticks_ << doublings_) / 4) --doublings_;
   asked_ = false;
   if (position_ < total_) return Action::kWrite;
   from_ = ReplicaId{};  // offer() stays for SnapshotReady
@@ -47,8 +48,12 @@ SnapshotPull::Action SnapshotPull::OnChunk(ReplicaId from, const SnapshotChunk& 
 
 void SnapshotPull::Tick(uint32_t count) {
   if (!asked_) return;
-  waited_ += std::min(count, retry_ticks_);
-  if (waited_ >= retry_ticks_) asked_ = false;
+  constexpr uint8_t kDoublingsMax = 3;
+  const uint32_t patience = retry_ticks_ << doublings_;
+  waited_ += std::min(count, patience);
+  if (waited_ < patience) return;
+  asked_ = false;
+  if (doublings_ < kDoublingsMax) ++doublings_;
 }
 
 }  // namespace chronik::raft

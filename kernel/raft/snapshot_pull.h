@@ -64,6 +64,7 @@ class SnapshotPull {
   uint64_t position_ = 0;
   uint64_t total_ = 0;  // as of the first chunk
   bool asked_ = false;
+  uint8_t doublings_ = 0;  // of retry_ticks_: on a slow link each repetition would delay the answers further
   uint32_t waited_ = 0;
 };
 

@@ -42,6 +42,8 @@ TEST(SnapshotPull, AsksAgainWhenNoAnswerComes) {
   EXPECT_FALSE(pull.Next().has_value());
   pull.Tick(1);
   EXPECT_EQ(pull.Next()->position, 0u);
+  pull.Tick(9);
+  EXPECT_FALSE(pull.Next().has_value()) << "it waits twice as long now";
   // Both answers come: the second is not written again.
   EXPECT_EQ(pull.OnChunk(ReplicaId(2), Chunk(9, 0, 100)), Action::kWrite);
   EXPECT_EQ(pull.OnChunk(ReplicaId(2), Chunk(9, 0, 100)), Action::kNothing);

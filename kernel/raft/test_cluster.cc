@@ -226,7 +226,15 @@ void TestCluster::Drain(uint64_t id, Output& out) {
     const uint64_t after = n.writes.empty() ? 0 : n.writes.back().due;
     n.writes.push_back({std::max(after, now_ + 1 + Random(faults.max_write_delay)), std::move(persist)});
   }
-  for (Message& message : out.messages) SendNow(id, std::move(message));
+  std::vector<EntriesSent> reads;
+  for (Message& message : out.messages) {
+    const auto* append = std::get_if<AppendRequest>(&message.body);
+    if (append != nullptr && append->read_through != LogIndex{}) {
+      if (!FillFromLog(n, message)) continue;
+      reads.push_back(SentOf(message));
+    }
+    SendNow(id, std::move(message));
+  }
   for (auto& [sequence, message] : out.messages_after) n.waiting.emplace_back(sequence, std::move(message));
   const uint64_t open = n.writes.empty() ? UINT64_MAX : n.writes.front().persist.sequence;
   while (!n.waiting.empty() && n.waiting.front().first < open) {
@@ -255,6 +263,7 @@ void TestCluster::Drain(uint64_t id, Output& out) {
     ++n.barriers_failed;
   }
   if (out.pull_snapshot && !n.pull) n.pull = {now_ + 1 + Random(faults.max_pull_delay), *out.pull_snapshot};
+  for (const EntriesSent& sent : reads) Step(id, sent);
 }
 
 // The chunks have arrived, unless the leader has dropped that snapshot or cannot be reached.
@@ -276,7 +285,6 @@ void TestCluster::FinishPull(uint64_t id) {
 
 void TestCluster::SendNow(uint64_t id, Message message) {
   EXPECT_EQ(message.from, ReplicaId(id));
-  if (!FillFromLog(node(id), message)) return;
   if (auto* append = std::get_if<AppendRequest>(&message.body)) {
     for (const EntryMeta& entry : append->entries) {
       if (entry.kind != EntryKind::kConfiguration) continue;
@@ -291,6 +299,13 @@ void TestCluster::SendNow(uint64_t id, Message message) {
     if (Random(100) < faults.drop_percent) continue;
     flying_.push_back({now_ + 1 + Random(faults.max_message_delay), message});
   }
+}
+
+EntriesSent SentOf(const Message& message) {
+  const auto& append = std::get<AppendRequest>(message.body);
+  EntriesSent sent{message.to, append.previous.index, append.entries.back().index};
+  for (const EntryMeta& entry : append.entries) sent.bytes += entry.bytes;
+  return sent;
 }
 
 // What a driver does with read_through.

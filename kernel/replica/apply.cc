@@ -208,7 +208,7 @@ void Replica::Close(Task done) {
   closing_ = true;
   closed_ = std::move(done);
   if (retry_timer_ != 0) executor_.Cancel(std::exchange(retry_timer_, 0));
-  if (options_.recovery != nullptr) options_.recovery->Forget(this);
+  catch_ups_.clear();
   checkpoints_.Stop();
   if (checkpoints_.backlog_bytes() > 0) WriteCheckpoint();
   ++operations_;  // so that the callback never runs inside this call

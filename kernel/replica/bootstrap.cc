@@ -20,7 +20,7 @@ bool Replica::ReferToArchive(const raft::Message& append) {
   const auto& request = std::get<raft::AppendRequest>(append.body);
   const auto known = referrals_.find(append.to);
   const bool unreadable = known != referrals_.end() && executor_.Now() < known->second.unreadable_until;
-  if (request.read_through == LogIndex{} || unreadable || !ready_ || soft_state().term != append.term) return false;
+  if (unreadable || !ready_ || !MaySend(append)) return false;
   const LogIndex next = request.previous.index + 1;
   std::optional<ArchivedEntries> run = machine_.FindArchived(next);
   if (!run || raft_->TermAt(run->last.index) != run->last.term) {

@@ -32,33 +32,32 @@ void Replica::SendRaft(raft::Message message) {
   auto* request = std::get_if<AppendRequest>(&message.body);
   if (request == nullptr || (request->entries.empty() && request->read_through == LogIndex{}))
     return Send(to, RaftMessage{std::move(message)});
-  // The catch-up of a partition's new replica is throttled even if the cache has its entries.
-  const bool catches_up = request->read_through != LogIndex{} && options_.recovery != nullptr &&
-                          options_.group != kMetaGroup && !raft::IsVoter(configuration(), to);
+  const LogIndex first = request->previous.index + 1;
+  const size_t count = std::exchange(request->entries, {}).size();
   RaftMessage out{std::move(message)};
-  if (!catches_up && FillFromCache(out)) return SendEntries(std::move(out));
-  FeedFromStore(std::move(out));
-}
-
-// One message a follower waits; what the core repeats meanwhile is dropped, as the network might.
-void Replica::FeedFromStore(RaftMessage out) {
+  FillFromCache(out, first + count - 1, UINT64_MAX);
+  if (!out.entries.empty()) return SendEntries(std::move(out));
   if (closing_) return;
-  if (options_.recovery == nullptr) return ReadBodies(std::move(out));
-  const ReplicaId to = out.message.to;
-  if (std::find(waiting_to_be_fed_.begin(), waiting_to_be_fed_.end(), to) != waiting_to_be_fed_.end()) return;
-  waiting_to_be_fed_.push_back(to);
-  options_.recovery->Ask(this, options_.group, to.node(),
-                         [this, to, generation = generation_, out = std::move(out)]() mutable {
-                           std::erase(waiting_to_be_fed_, to);
-                           if (generation == generation_ && !failed_ && !refused_ && !closing_) Feed(std::move(out));
-                         });
+  std::shared_ptr<CatchUp>& catch_up = catch_ups_[to];
+  if (!catch_up) catch_up = std::make_shared<CatchUp>(executor_, options_, static_cast<CatchUpHost&>(*this), to.node());
+  // The catch-up of a partition's new replica is throttled even if the cache has its entries.
+  const bool urgent =
+      tail_.At(first) != nullptr && (options_.group == kMetaGroup || raft::IsVoter(configuration(), to));
+  catch_up->Request(std::move(out.message), urgent);
 }
 
-void Replica::Feed(RaftMessage out) {
-  if (ReferToArchive(out.message)) return;
-  const auto& request = std::get<AppendRequest>(out.message.body);
-  const Entry* const first = request.read_through != LogIndex{} ? tail_.At(request.previous.index + 1) : nullptr;
-  first != nullptr ? SendWhatWasRead(std::move(out), {*first}) : ReadBodies(std::move(out));
+bool Replica::throttled() const {
+  return std::ranges::any_of(catch_ups_, [](const auto& catch_up) { return catch_up.second->throttled(); });
+}
+
+void Replica::UpdateCatchUps() {
+  if (catch_ups_.empty()) return;
+  const std::vector<raft::PeerStatus> peers = raft_->peers();
+  std::erase_if(catch_ups_, [&peers](const auto& catch_up) {
+    const auto peer = std::ranges::find(peers, catch_up.first, &raft::PeerStatus::peer);
+    if (peer != peers.end()) catch_up.second->OnProgress(*peer);
+    return peer == peers.end() || catch_up.second->idle();
+  });
 }
 
 void Replica::SendEntries(RaftMessage out) {
@@ -79,75 +78,61 @@ void Replica::NoteRoundTrip(ReplicaId from, const raft::AppendResponse& response
   watched_.reset();
 }
 
-// False: the first of its entries is not cached.
-bool Replica::FillFromCache(RaftMessage& out) const {
-  auto& request = std::get<AppendRequest>(out.message.body);
-  const bool chosen = request.read_through == LogIndex{};  // by the core; else: as many as go into one message
-  LogIndex next = NextToAdd(out);
-  const LogIndex last = chosen ? request.previous.index + request.entries.size() : request.read_through;
+// Adds the cached entries that follow, up to `last`. The first entry of a message may exceed `max_bytes`.
+void Replica::FillFromCache(RaftMessage& out, LogIndex last, uint64_t max_bytes) const {
   uint64_t bytes = 0;
   for (const Entry& entry : out.entries) bytes += entry.body.size();
-  for (; next <= last; next = NextToAdd(out)) {
+  for (LogIndex next = NextToAdd(out); next <= last; next = NextToAdd(out)) {
     const Entry* entry = tail_.At(next);
-    if (entry == nullptr || (!out.entries.empty() && entry->meta.first_index() != next)) break;
-    if (!chosen && !out.entries.empty() && bytes + entry->body.size() > options_.raft.max_append_bytes) break;
+    if (entry == nullptr) break;
     bytes += entry->body.size();
+    if (!out.entries.empty() && (entry->meta.first_index() != next || bytes > max_bytes)) break;
     out.entries.push_back(*entry);
   }
-  if (out.entries.empty()) return false;
-  request.previous_next_offset = out.entries.front().meta.base_offset;
-  if (chosen && next <= last) return false;
-  request.read_through = LogIndex{};
-  request.entries.clear();
-  return true;
-}
-
-void Replica::ReadBodies(RaftMessage out) {
-  const auto& request = std::get<AppendRequest>(out.message.body);
-  const LogIndex first = NextToAdd(out);
-  LogIndex last = request.read_through;
-  uint64_t bytes = options_.raft.max_append_bytes;
-  if (last == LogIndex{}) {
-    last = request.previous.index + request.entries.size();
-    bytes = 0;
-    for (const raft::EntryMeta& meta : request.entries) bytes += meta.bytes;
-  }
-  last = std::min(last, durable_);
-  if (first > last || first <= log_begin_.index || closing_) return;  // the core tries again
-  ++operations_;
-  ReadStore(
-      {.by = log::ReadBy::kIndex, .key = static_cast<int64_t>(first.value), .end_index = last + 1, .max_bytes = bytes},
-      [this, generation = generation_, out = std::move(out)](Result<std::vector<Entry>> read) mutable {
-        if (!read.ok()) {
-          if (!damaged()) {
-            CHRONIK_LOG(kWarn) << "group " << options_.group << ": cannot read entries for node " << out.message.to
-                               << ": " << read.error();
-          }
-        } else if (generation == generation_ && !failed_ && !refused_ && !closing_) {
-          SendWhatWasRead(std::move(out), *std::move(read));
-        }
-        OperationDone();
-      });
-}
-
-// Only if it is still the leader of that term, so that what it read is what that leader's log holds.
-void Replica::SendWhatWasRead(RaftMessage out, std::vector<Entry> read) {
-  const raft::SoftState now = raft_->soft_state();
-  if (now.role != raft::Role::kLeader || now.term != out.message.term || read.empty()) return;
+  if (out.entries.empty()) return;
   auto& request = std::get<AppendRequest>(out.message.body);
-  if (raft_->TermAt(request.previous.index) != request.previous.term) return;
-  if (!out.entries.empty() && read.front().meta.first_index() != NextToAdd(out)) read.clear();
-  for (Entry& entry : read) out.entries.push_back(std::move(entry));
-  const ReplicaId to = out.message.to;
-  const bool chosen = request.read_through == LogIndex{};
-  const bool complete = FillFromCache(out);
-  if (!complete && chosen) {  // a part is better than nothing: what follows is refused, and sent again
-    request.entries.clear();
-  }
-  uint64_t bytes = 0;
-  for (const Entry& entry : out.entries) bytes += entry.body.size();
-  if (options_.recovery != nullptr) options_.recovery->Took(options_.group, to.node(), bytes);
-  Send(to, std::move(out));
+  request.previous_next_offset = out.entries.front().meta.base_offset;
+  request.read_through = LogIndex{};
+}
+
+// Only if it is still the leader of that term, so that what it reads is what that leader's log holds.
+bool Replica::MaySend(const raft::Message& append) const {
+  const raft::EntryId previous = std::get<AppendRequest>(append.body).previous;
+  const raft::SoftState now = soft_state();
+  return TakesWrites() && now.role == raft::Role::kLeader && now.term == append.term &&
+         raft_->TermAt(previous.index) == previous.term;
+}
+
+void Replica::ReadForFollower(raft::Message append, uint64_t max_bytes, UniqueFunction<void(RaftMessage)> done) {
+  RaftMessage out{std::move(append)};
+  const LogIndex first = NextToAdd(out);
+  if (!MaySend(out.message)) return done(std::move(out));
+  FillFromCache(out, raft_->last_index(), max_bytes);
+  if (!out.entries.empty() || first > durable_ || first <= log_begin_.index) return done(std::move(out));
+  ++operations_;
+  ReadStore({.by = log::ReadBy::kIndex,
+             .key = static_cast<int64_t>(first.value),
+             .end_index = durable_ + 1,
+             .max_bytes = max_bytes},
+            [this, max_bytes, out = std::move(out), done = std::move(done)](Result<std::vector<Entry>> read) mutable {
+              if (read.ok() && MaySend(out.message)) {
+                out.entries = *std::move(read);
+                FillFromCache(out, raft_->last_index(), max_bytes);
+              } else if (!read.ok() && !damaged()) {
+                CHRONIK_LOG(kWarn) << "group " << options_.group << ": cannot read entries for node " << out.message.to
+                                   << ": " << read.error();
+              }
+              done(std::move(out));
+              OperationDone();
+            });
+}
+
+void Replica::SendToFollower(RaftMessage append, uint64_t bytes) {
+  auto& request = std::get<AppendRequest>(append.message.body);
+  request.commit = raft_->commit_index();
+  const raft::EntriesSent sent{append.message.to, request.previous.index, append.entries.back().meta.index, bytes};
+  Send(sent.to, std::move(append));
+  Step(sent);
 }
 
 void Replica::SendDurable(uint64_t sequence) {
@@ -238,6 +223,7 @@ void Replica::OnRaftMessage(RaftMessage in) {
   raft_->Step(std::move(in.message), out_);
   CarryOut();
   incoming_.clear();
+  UpdateCatchUps();
 }
 
 std::vector<ReplicaId> Replica::Others() const {

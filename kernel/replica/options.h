@@ -22,7 +22,7 @@ struct Options {
   Peers* peers = nullptr;                      // outlives the replica; null: fails unless the group is alone
   TickSchedule* ticks = nullptr;               // outlives the replica; null: its owner calls Tick
   LiveNodes* live_nodes = nullptr;             // outlives the replica; null: it is never quiet
-  RecoveryThrottle* recovery = nullptr;        // outlives the replica; null: followers are fed without a limit
+  RecoveryThrottle* recovery = nullptr;        // outlives the replica; needed with `peers`
   size_t entry_bytes_max = SIZE_MAX;           // what the store and the peers take; a larger one is not proposed
   uint64_t checkpoint_every_bytes = 64 << 20;  // of applied entries: bounds what a restart has to read again
   std::chrono::milliseconds no_space_retry{1000};

@@ -11,6 +11,7 @@
 
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
+#include "kernel/replica/peer_windows.h"
 
 namespace chronik::replica {
 
@@ -41,7 +42,11 @@ struct RecoveryStream {
 // Any thread.
 class RecoveryLimits {
  public:
-  explicit RecoveryLimits(uint64_t send_rate) { send_.all.rate = static_cast<double>(send_rate); }
+  explicit RecoveryLimits(uint64_t send_rate, uint64_t window_bytes = 32 << 20) : windows_(window_bytes) {
+    send_.all.rate = static_cast<double>(send_rate);
+  }
+
+  PeerWindows& windows() { return windows_; }
 
   void Set(RecoveryRates rates);
 
@@ -65,6 +70,7 @@ class RecoveryLimits {
   template <class Visit>
   void ForEachBucket(const RecoveryStream& stream, Instant now, Visit visit);
 
+  PeerWindows windows_;
   mutable std::mutex mutex_;
   Buckets send_;
   std::map<NodeId, Buckets> receive_;

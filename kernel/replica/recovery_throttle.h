@@ -28,6 +28,7 @@ class RecoveryThrottle {
     limits_.Take(limits_.StreamOf(group, to), bytes, executor_.Now());
   }
   void Forget(const void* who);
+  PeerWindows& windows() { return limits_.windows(); }
 
  private:
   struct Waiting {

@@ -116,6 +116,7 @@ void Replica::OpenGroup(log::OpenedGroup opened, std::vector<raft::Configuration
   opened_ = std::move(opened);
   configurations_ = std::move(configurations);
   raft_.reset();  // one that knows of entries which the disk did not take must say nothing more
+  catch_ups_.clear();
   ++generation_;
   log_begin_ = bounds.previous;
   first_offset_ = bounds.first_offset;
@@ -421,6 +422,7 @@ void Replica::CarryOut() {
   for (const raft::Persist& persist : out_.persist) Persist(persist);
   for (raft::Message& message : out_.messages) SendRaft(std::move(message));
   for (auto& promise : out_.messages_after) after_.push_back(std::move(promise));
+  if (out_.configuration) UpdateCatchUps();
   if (out_.pull_snapshot) OnPullSnapshot(*out_.pull_snapshot);
   const std::optional<raft::SoftState> soft_state = out_.soft_state;
   const bool committed = out_.committed.has_value();
@@ -471,6 +473,7 @@ void Replica::OnStepped(const std::optional<raft::SoftState>& soft_state, bool c
   if (soft_state && soft_state->role != raft::Role::kLeader) {
     transfer_.StopServing();
     referrals_.clear();
+    catch_ups_.clear();
     full_followers_ = {};
     FailWaiters(Error{ErrorCode::kTimedOut, "leadership changed; the outcome is unknown"});
   }

@@ -28,6 +28,7 @@
 #include "kernel/log/log_store.h"
 #include "kernel/log/tail_cache.h"
 #include "kernel/raft/raft.h"
+#include "kernel/replica/catch_up.h"
 #include "kernel/replica/checkpoint.h"
 #include "kernel/replica/checkpoint_schedule.h"
 #include "kernel/replica/full_followers.h"
@@ -86,7 +87,7 @@ class DataGathering {
   std::optional<log::Entry> last_hollow_;  // or gap
 };
 
-class Replica final : private Ticked, private RepairHost {
+class Replica final : private Ticked, private RepairHost, private CatchUpHost {
  public:
   Replica(Executor& executor, log::LogStore& store, log::TailCache& cache, StateMachine& machine, Options options,
           log::OpenedGroup opened);
@@ -174,8 +175,8 @@ class Replica final : private Ticked, private RepairHost {
   // With indexes, and deleted entries that are still in files.
   uint64_t disk_bytes() const { return store_.DiskBytes(handle_); }
   log::LogStore& store() const { return store_; }
-  // A message for a follower waits for the RecoveryThrottle.
-  bool throttled() const { return !waiting_to_be_fed_.empty(); }
+  // A message for a follower waits for a recovery rate, or for its turn.
+  bool throttled() const;
   bool failed() const { return failed_; }
   // Its log store failed a write, for a reason that may pass: it takes no records until the store does.
   bool writes_refused() const { return shortage_ && !failed_; }
@@ -312,17 +313,17 @@ class Replica final : private Ticked, private RepairHost {
   void SendEntries(RaftMessage out);
   void NoteRoundTrip(ReplicaId from, const raft::AppendResponse& response);
   void NoteLoss(ReplicaId from, const raft::AppendResponse& response);
-  bool FillFromCache(RaftMessage& out) const;
-  void FeedFromStore(RaftMessage out);
-  void Feed(RaftMessage out);
-  void ReadBodies(RaftMessage out);
-  void SendWhatWasRead(RaftMessage out, std::vector<log::Entry> read);
+  void FillFromCache(RaftMessage& out, LogIndex last, uint64_t max_bytes) const;
+  bool MaySend(const raft::Message& append) const;
+  void ReadForFollower(raft::Message append, uint64_t max_bytes, UniqueFunction<void(RaftMessage)> done) override;
+  void SendToFollower(RaftMessage append, uint64_t bytes) override;
+  void UpdateCatchUps();
   void SendDurable(uint64_t sequence);
   void OnFetchEntries(ReplicaId from, const FetchEntries& fetch);
   void OnRaftMessage(RaftMessage message);
 
   // bootstrap.cc
-  bool ReferToArchive(const raft::Message& append);
+  bool ReferToArchive(const raft::Message& append) override;
   void OnArchivedAppend(ReplicaId from, const ArchivedAppend& append);
   void OnArchiveUnreadable(ReplicaId from);
 
@@ -387,7 +388,7 @@ class Replica final : private Ticked, private RepairHost {
   std::optional<Checkpoint> to_install_;
   Instant installing_since_{};
   std::optional<Watched> watched_;
-  std::vector<ReplicaId> waiting_to_be_fed_;
+  std::map<ReplicaId, std::shared_ptr<CatchUp>> catch_ups_;
   std::map<ReplicaId, Referral> referrals_;
   bool reading_archive_ = false;
   std::map<ReplicaId, uint32_t> lossy_;  // how often in a row each said that it lacks what it acknowledged

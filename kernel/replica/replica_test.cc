@@ -80,6 +80,7 @@ class ReplicaTest : public testing::Test {
     options.raft.self = ReplicaId(1);
     options.voters = std::move(voters);
     options.peers = &silence_;
+    options.recovery = &throttle_;
     replica_ = std::make_unique<Replica>(shard_, *store_, cache_, machine_, options, *std::move(opened));
     return replica_->Start();
   }

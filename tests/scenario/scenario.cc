@@ -125,10 +125,12 @@ void Scenario::DrainPermissions(uint64_t id, const Output& out) {
 
 void Scenario::Send(uint64_t id, Message message) {
   auto* append = std::get_if<AppendRequest>(&message.body);
+  std::optional<EntriesSent> read;
   if (append != nullptr) {
     if (append->read_through != LogIndex{}) {
       Detail() << id << " reads entries " << append->previous.index + 1 << " to " << append->read_through << "\n";
       if (!FillFromLog(At(id), message)) return;
+      read = SentOf(message);
     }
     for (const EntryMeta& entry : append->entries) {
       if (entry.kind != EntryKind::kConfiguration) continue;
@@ -137,6 +139,7 @@ void Scenario::Send(uint64_t id, Message message) {
   }
   Detail() << Describe(message) << "\n";
   flying_.push_back(std::move(message));
+  if (read) Step(id, *read);
 }
 
 // What a driver does with read_through.

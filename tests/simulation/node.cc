@@ -53,6 +53,7 @@ Broker::Broker(const BrokerContext& context, SimDisk& disk, ReplicaId id, std::v
   for (size_t i = 0; i < kShards; ++i) {
     shards_.push_back(std::make_unique<SimExecutor>(process_, "shard" + std::to_string(i)));
     caches_.push_back(std::make_unique<log::TailCache>(kTailCacheBytes));
+    throttles_.push_back(std::make_unique<replica::RecoveryThrottle>(*shards_.back(), recovery_limits_));
     executors.push_back(shards_.back().get());
   }
   log_ = std::make_unique<log::LogStore>(executors);
@@ -104,6 +105,7 @@ void Broker::MakeReplica(GroupId group, log::OpenedGroup opened) {
   g.machine = std::make_unique<DigestMachine>(context_.oracle, group, id_);
   replica::Options options = ReplicaOptions(group, g.shard, id_, voters_, context_.scheduler.random().Next());
   options.peers = this;
+  options.recovery = throttles_[options.shard.value].get();
   g.replica = std::make_unique<replica::Replica>(*shards_[g.shard.value], *log_, *caches_[g.shard.value], *g.machine,
                                                  std::move(options), std::move(opened));
   g.machine->SetReplica(g.replica.get());

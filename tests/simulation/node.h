@@ -87,6 +87,8 @@ class Broker final : public replica::Peers {
   std::unique_ptr<SimStore> store_;
   std::unique_ptr<log::LogStore> log_;
   std::vector<std::unique_ptr<log::TailCache>> caches_;
+  replica::RecoveryLimits recovery_limits_{0};
+  std::vector<std::unique_ptr<replica::RecoveryThrottle>> throttles_;
   std::map<GroupId, Group> groups_;
   size_t ready_groups_ = 0;
   size_t closing_groups_ = 0;
