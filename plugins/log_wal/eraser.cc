@@ -79,13 +79,12 @@ void Eraser::EraseNext() {
 // Every lane goes on in an unused file. The flusher then empties the old ones, and the pool removes them.
 int Eraser::EraseJournal() {
   const int error = store_.pool_.DiscardUsed();
-  for (const std::atomic<Lane*>& lane : store_.lane_table_) {
-    if (lane.load() == nullptr) continue;
+  for (Lane* const lane : store_.lanes_.Started()) {
     Lane::Operation renewal;
     renewal.has_record = false;
     renewal.renews = true;
     renewal.done.fn = [](void*, uint64_t, chr_status, chr_str) noexcept {};
-    lane.load()->EnqueueOwn(std::move(renewal));
+    lane->EnqueueOwn(std::move(renewal));
   }
   return error;
 }

@@ -188,7 +188,7 @@ bool Store::FlushLags() const {
 }
 
 bool Store::FlushHurried() const {
-  return stopping_ || fatal() || shortage_.load() || !doomed_.empty() || !dropped_.empty() || FlushLags();
+  return stopping_ || emptying_ || fatal() || shortage_.load() || !doomed_.empty() || !dropped_.empty() || FlushLags();
 }
 
 // Each step is of another group. In a shortage they take turns, so that one of them gets all it needs.

@@ -6,9 +6,29 @@
 #include <optional>
 #include <utility>
 
+#include "plugins/log_wal/own_operations.h"
+#include "plugins/log_wal/parallel_loop.h"
 #include "plugins/log_wal/store.h"
 
 namespace chronik_log_wal {
+namespace {
+
+Lane::Operation OperationOf(GroupPtr group, Record record) {
+  Lane::Operation operation;
+  operation.group = std::move(group);
+  operation.record = std::move(record);
+  return operation;
+}
+
+Record Departure(const Group& group, const Group::Leave& leave) {
+  Record record;
+  record.type = RecordType::kLeave;
+  record.group = group.id;
+  record.residence = leave.residence;
+  return record;
+}
+
+}  // namespace
 
 GroupPtr Store::Find(uint64_t id) {
   const std::scoped_lock lock(groups_mutex_);
@@ -49,14 +69,15 @@ void Store::ListGroups(std::vector<uint64_t>* ids) {
   std::sort(ids->begin(), ids->end());
 }
 
-Failure Store::OpenGroup(uint64_t id, uint32_t lane_id, bool create, chr_log_group** out, chr_log_bounds* bounds) {
+Failure Store::OpenGroup(uint64_t id, uint32_t host_lane, bool create, chr_log_group** out, chr_log_bounds* bounds) {
   if (fatal()) return {CHR_E_FATAL, "an earlier write failed for good", 0};
-  if (id == 0 || lane_id >= kLanesMax)
+  if (id == 0 || host_lane >= kLanesMax)
     return {CHR_E_INVALID, "group ids start at 1, lanes end at " + std::to_string(kLanesMax - 1), 0};
+  const uint32_t lane_id = lanes_.IdFor(host_lane);
   GroupPtr group = create ? FindOrAdd(id) : Find(id);
   if (!group) return {CHR_E_NOT_FOUND, "there is no group " + std::to_string(id), 0};
   Failure why;
-  Lane* const lane = LaneOf(lane_id, &why);
+  Lane* const lane = lanes_.Get(lane_id, &why);
   if (lane == nullptr) return why;
   bool moves = false;
   {
@@ -80,7 +101,7 @@ Failure Store::OpenGroup(uint64_t id, uint32_t lane_id, bool create, chr_log_gro
   }
   group->ResetSubmitted();
   group->FillBounds(bounds);
-  auto handle = std::make_unique<chr_log_group>(chr_log_group{group, lane_id});
+  auto handle = std::make_unique<chr_log_group>(chr_log_group{group, host_lane});
   *out = handle.get();
   const std::scoped_lock handles_lock(handles_mutex_);
   handles_.emplace(*out, std::move(handle));
@@ -88,27 +109,59 @@ Failure Store::OpenGroup(uint64_t id, uint32_t lane_id, bool create, chr_log_gro
 }
 
 chr_status Store::CommitAndWait(Lane& lane, const GroupPtr& group, Record record, bool seals) {
-  struct Wait {
-    Mutex mutex;
-    Condition arrived;
-    std::optional<chr_status> status;
-  } wait;
-  Lane::Operation operation;
-  operation.group = group;
-  operation.record = std::move(record);
-  operation.done = {[](void* ctx, uint64_t, chr_status status, chr_str) noexcept {
-                      auto* w = static_cast<Wait*>(ctx);
-                      const std::scoped_lock lock(w->mutex);
-                      w->status = status;
-                      w->arrived.notify_one();
-                    },
-                    &wait, 0};
+  OwnOperations own;
+  Lane::Operation operation = OperationOf(group, std::move(record));
   operation.seals = seals;
-  if (!seals) group->in_flight.fetch_add(1);
-  lane.EnqueueOwn(std::move(operation));
-  std::unique_lock lock(wait.mutex);
-  wait.arrived.wait(lock, [&] { return wait.status.has_value(); });
-  return *wait.status;
+  own.Submit(lane, std::move(operation));
+  return own.Await().front();
+}
+
+Record Store::ArrivalOn(Group& group, uint32_t lane, Group::Leave* leave) {
+  Record arrive;
+  arrive.type = RecordType::kState;
+  arrive.group = group.id;
+  const std::scoped_lock lock(group.mutex);
+  *leave = {group.state.lane, group.state.residence};
+  arrive.state = group.state;
+  arrive.state.lane = lane;
+  arrive.state.residence = NextNumber();
+  return arrive;
+}
+
+// Moves the groups of lanes beyond Options::journals, with the steps of MoveGroup but all together. If the disk is too
+// full for that, the store keeps its lanes for this run: the groups have to open, so that some can be deleted.
+void Store::MergeLanes() {
+  std::vector<GroupPtr> movers;
+  uint32_t found = 0;
+  for (const auto& [id, group] : groups_) {
+    found = std::max(found, group->state.lane + 1);
+    if (group->state.lane >= options_.journals && group->damage.empty()) movers.push_back(group);
+  }
+  std::ranges::sort(movers, {}, &Group::id);
+  const auto target = [&](size_t i) { return lanes_.IdFor(movers[i]->state.lane); };
+  const auto prepare = [&](size_t i) { return lanes_.Get(target(i)) == nullptr ? ENOSPC : FlushGroup(movers[i]); };
+  if (const int error = ParallelLoop(movers.size(), options_.flush_threads, [] { return true; }, prepare)) {
+    (void)FlushFailed(error, groups_directory());
+    host_.Log(CHR_LOG_WARN, "the store keeps its " + std::to_string(found) + " journals until the next start");
+    return lanes_.SetJournals(found);
+  }
+  std::vector<Group::Leave> leaves(movers.size());
+  OwnOperations arrivals;
+  for (size_t i = 0; i < movers.size(); ++i)
+    arrivals.Submit(*lanes_.Get(target(i)), OperationOf(movers[i], ArrivalOn(*movers[i], target(i), &leaves[i])));
+  const std::vector<chr_status> arrived = arrivals.Await();
+  OwnOperations departures;
+  std::vector<size_t> moved;
+  for (size_t i = 0; i < movers.size(); ++i) {
+    if (arrived[i] < 0) continue;  // OpenGroup tries again
+    moved.push_back(i);
+    departures.Submit(*lanes_.Get(leaves[i].lane), OperationOf(movers[i], Departure(*movers[i], leaves[i])));
+  }
+  const std::vector<chr_status> left = departures.Await();
+  for (size_t i = 0; i < moved.size(); ++i) {
+    const std::scoped_lock lock(movers[moved[i]]->mutex);
+    if (left[i] < 0) movers[moved[i]]->unrecorded_leave = leaves[moved[i]];
+  }
 }
 
 // Journal files of different lanes are dropped in any order. So nothing that the old lane's journal says of the group
@@ -121,17 +174,8 @@ Failure Store::MoveGroup(const GroupPtr& group, Lane& to, uint32_t lane_id) {
     const chr_status status = IsShortage(error) ? CHR_E_NO_SPACE : error == EBADMSG ? CHR_E_CORRUPT : CHR_E_IO;
     return {status, what + ": " + group->directory + ": " + std::strerror(error), error};
   }
-  Record arrive;
-  arrive.type = RecordType::kState;
-  arrive.group = group->id;
   Group::Leave leave{};
-  {
-    const std::scoped_lock lock(group->mutex);
-    leave = {group->state.lane, group->state.residence};
-    arrive.state = group->state;
-    arrive.state.lane = lane_id;
-    arrive.state.residence = NextNumber();
-  }
+  Record arrive = ArrivalOn(*group, lane_id, &leave);
   // The group's own lane changes when the record is applied, no sooner: until then the old lane vouches for the group.
   if (const chr_status status = CommitAndWait(to, group, std::move(arrive)); status < 0) return {status, what, 0};
   const std::scoped_lock lock(group->mutex);
@@ -149,13 +193,9 @@ Failure Store::RecordLeave(const GroupPtr& group) {
   const std::string what =
       "lane " + std::to_string(leave->lane) + " cannot record that group " + std::to_string(group->id) + " left";
   Failure why;
-  Lane* const lane = LaneOf(leave->lane, &why);
+  Lane* const lane = lanes_.Get(leave->lane, &why);
   if (lane == nullptr) return {why.status, what + ": " + why.message, 0};
-  Record record;
-  record.type = RecordType::kLeave;
-  record.group = group->id;
-  record.residence = leave->residence;
-  if (const chr_status status = CommitAndWait(*lane, group, std::move(record)); status < 0) {
+  if (const chr_status status = CommitAndWait(*lane, group, Departure(*group, *leave)); status < 0) {
     group->failed.store(false);
     return {status, what, 0};
   }
@@ -187,7 +227,7 @@ Failure Store::DestroyGroup(uint64_t id, chr_done done) {
   }
   group->failed.store(false);
   Failure ready;
-  Lane* const lane = LaneOf(lane_id, &ready);
+  Lane* const lane = lanes_.Get(lane_id, &ready);
   // Its old lane would bring the group back if the file with the record below were dropped first.
   if (ready.ok()) ready = RecordLeave(group);
   if (!ready.ok()) {

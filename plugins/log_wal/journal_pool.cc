@@ -77,7 +77,8 @@ int JournalPool::Take(JournalFile* out, uint64_t wanted, bool to_begin) {
   {
     const std::scoped_lock lock(mutex_);
     if (asked_ > 0) --asked_;
-    if (!free_.empty() && out->size <= usual) {
+    // A start reads a file to its end, so a lane that may stay idle does not begin in a large one.
+    if (!free_.empty() && out->size <= usual && !(to_begin && usual > kFirstFileBytes)) {
       out->path = std::move(free_.back().path);
       out->file = std::move(free_.back().file);
       out->used_since = free_.back().used_since;

@@ -55,11 +55,13 @@ chr_status Lane::Enqueue(Operation operation) {
   bool wake = false;
   {
     const std::scoped_lock lock(mutex_);
-    const uint64_t inflight = inflight_bytes_.load(std::memory_order_relaxed);
+    Submitter& submitter = submitters_[operation.host_lane];
+    const uint64_t inflight = submitter.inflight_bytes;
     if (inflight > 0 && inflight + operation.bytes > store_.options().inflight_bytes_max) {
-      want_writable_ = true;
+      submitter.wants_writable = true;
       return CHR_E_BUSY;
     }
+    submitter.inflight_bytes += operation.bytes;
     inflight_bytes_.fetch_add(operation.bytes, std::memory_order_relaxed);
     wake = queue_.empty();
     queue_.push_back(std::move(operation));
@@ -128,21 +130,40 @@ void Lane::AwaitMemory(const std::vector<Operation>& round) {
   store_.AwaitRoomInTails();
 }
 
-// Waits for work; empty at the end.
-std::vector<Lane::Operation> Lane::TakeRound() {
-  std::unique_lock lock(mutex_);
+bool Lane::SettleSoon() {
+  const std::scoped_lock lock(mutex_);
+  settles_ = should_settle();
+  wake_.notify_one();
+  return settles_;
+}
+
+// Goes on in a small new file, so that the flusher empties the large one and a start does not read it.
+void Lane::Settle() {
+  if (!full_ && !store_.fatal()) (void)Rotate(0, ReserveBytes(), true);
+  settled_bytes_ = written_bytes_;
+  should_settle_.store(false);
+}
+
+void Lane::AwaitWork(std::unique_lock<Mutex>& lock) {
   while (queue_.empty() && !stopping_) {
-    if (!unsynced_ || store_.fatal()) {
+    // sync = "interval": nothing new came, but what came before still waits for its sync.
+    const bool syncs = unsynced_ && !store_.fatal();
+    if (!syncs && !should_settle()) {
       wake_.wait(lock);
       continue;
     }
-    // sync = "interval": nothing new came, but what came before still waits for its sync.
-    if (wake_.wait_for(lock, std::chrono::nanoseconds(store_.options().sync_interval_ns)) == std::cv_status::timeout) {
-      lock.unlock();
-      (void)Sync();
-      lock.lock();
-    }
+    const std::chrono::nanoseconds delay(syncs ? store_.options().sync_interval_ns : store_.options().settle_ns);
+    if (!settles_ && wake_.wait_for(lock, delay) != std::cv_status::timeout) continue;
+    lock.unlock();
+    syncs ? (void)Sync() : Settle();
+    lock.lock();
   }
+}
+
+// Waits for work; empty at the end.
+std::vector<Lane::Operation> Lane::TakeRound() {
+  std::unique_lock lock(mutex_);
+  AwaitWork(lock);
   std::vector<Operation> round;
   ++round_;
   uint64_t bytes = 0;
@@ -377,6 +398,8 @@ Lane::Outcome Lane::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
   }
   position_ += bytes;
   written_bytes_ += bytes;
+  should_settle_.store(
+      IsWorthSettling(store_.options(), std::min(file_.size, written_bytes_ - settled_bytes_), file_.groups.size()));
   ++frame_sequence_;
   unsynced_ = true;
   store_.counters().Add(store_.counters().written_bytes, static_cast<double>(bytes));
@@ -526,19 +549,18 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
 }
 
 void Lane::CompleteRound(std::vector<Operation>& round, const std::string& message) {
-  std::vector<chr_log_cqe> cqes;
-  cqes.reserve(round.size());
-  uint64_t bytes = 0;
-  for (const Operation& operation : round) {
-    bytes += operation.bytes;
-    if (operation.done.fn == nullptr) cqes.push_back({operation.tag, operation.last_index, operation.status, 0});
-  }
-  store_.NoteCompleted(cqes.size());
-  bool writable = false;
+  std::map<uint32_t, std::vector<chr_log_cqe>> completions;  // by the host's lane
+  std::vector<uint32_t> writable;
   {
     const std::scoped_lock lock(mutex_);
-    inflight_bytes_.fetch_sub(bytes, std::memory_order_relaxed);
-    writable = std::exchange(want_writable_, false);
+    for (const Operation& operation : round) {
+      inflight_bytes_.fetch_sub(operation.bytes, std::memory_order_relaxed);
+      if (operation.done.fn != nullptr) continue;
+      completions[operation.host_lane].push_back({operation.tag, operation.last_index, operation.status, 0});
+      Submitter& submitter = submitters_[operation.host_lane];
+      submitter.inflight_bytes -= operation.bytes;
+      if (std::exchange(submitter.wants_writable, false)) writable.push_back(operation.host_lane);
+    }
   }
   // Before the completions: whoever hears of the last one may submit again and must see that nothing is in flight.
   for (Operation& operation : round) {
@@ -546,11 +568,14 @@ void Lane::CompleteRound(std::vector<Operation>& round, const std::string& messa
   }
   const chr_log_sink& sink = store_.sink();
   const chr_str why{message.data(), message.size()};
-  if (!cqes.empty()) sink.on_complete(sink.ctx, id_, cqes.data(), cqes.size(), why);
+  for (const auto& [host_lane, cqes] : completions) {
+    store_.NoteCompleted(cqes.size());
+    sink.on_complete(sink.ctx, host_lane, cqes.data(), cqes.size(), why);
+  }
   for (const Operation& operation : round) {
     if (operation.done.fn != nullptr) operation.done.fn(operation.done.ctx, operation.done.tag, operation.status, why);
   }
-  if (writable) sink.on_writable(sink.ctx, id_);
+  for (const uint32_t host_lane : writable) sink.on_writable(sink.ctx, host_lane);
 }
 
 }  // namespace chronik_log_wal

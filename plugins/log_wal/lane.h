@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <mutex>
 #include <set>
 #include <string>
@@ -42,6 +43,7 @@ class Lane {
     bool follower = false;  // CHR_LOG_HINT_FOLLOWER
     bool client = false;    // CHR_LOG_HINT_CLIENT
     Record record;
+    uint32_t host_lane = 0;  // that gets the completion
     uint64_t tag = 0;
     uint64_t bytes = 0;
     chr_done done{};             // instead of a completion: destroy, and the store's own
@@ -56,6 +58,9 @@ class Lane {
   // The store's own operations are refused only after Stop, through their `done`.
   void EnqueueOwn(Operation operation);
   uint64_t inflight_bytes() const { return inflight_bytes_.load(std::memory_order_relaxed); }
+  // Whether a start would have much of the journal to read. SettleSoon ends that, and returns whether it was so.
+  bool should_settle() const { return should_settle_.load(); }
+  bool SettleSoon();
 
  private:
   struct Outcome {
@@ -63,7 +68,14 @@ class Lane {
     std::string message;
   };
 
+  struct Submitter {
+    uint64_t inflight_bytes = 0;
+    bool wants_writable = false;
+  };
+
   void Run();
+  void AwaitWork(std::unique_lock<Mutex>& lock);
+  void Settle();
   std::vector<Operation> TakeRound();
   void AwaitMemory(const std::vector<Operation>& round);
   Outcome Commit(std::vector<Operation>& round);
@@ -95,13 +107,16 @@ class Lane {
   Condition wake_;
   std::deque<Operation> queue_;
   bool stopping_ = false;
-  bool want_writable_ = false;
+  bool settles_ = false;                      // without waiting to be idle
+  std::map<uint32_t, Submitter> submitters_;  // by the host's lane
+  std::atomic<bool> should_settle_{false};
   std::atomic<uint64_t> inflight_bytes_{0};
 
   // The committing thread's own.
   JournalFile file_;
   uint64_t position_ = 0;
   uint64_t written_bytes_ = 0;  // of frames, since the start
+  uint64_t settled_bytes_ = 0;  // of those, before the last Settle
   uint64_t file_sequence_ = 0;
   uint64_t round_ = 0;
   uint64_t frame_sequence_ = 1;

@@ -51,9 +51,15 @@ chr_status Guard(chr_error* err, F&& body) noexcept {
 Store& Of(void* self) { return *static_cast<Instance*>(self)->store; }
 
 const chr_option kOptions[] = {
+    {"journals", "int", "2", "1..256",
+     "Journals that the shards share, each with a thread that writes and syncs. Every one adds to the disk's "
+     "operations. "
+     "Raise it for a local NVMe disk, to about one for each 250 MB/s that it is to take.",
+     0},
     {"journal_file_size", "bytes", "64MiB", "1MiB..1GiB",
-     "Size of one journal file; each lane has a few. Larger files mean fewer segment syncs and a longer recovery. With "
-     "more than 8 lanes, files start small and reach this size as their lane is written to.",
+     "Size of one journal file; each journal has a few. Larger files mean fewer segment syncs and a longer recovery. "
+     "With "
+     "more than 8 journals, files start small and reach this size as their journal is written to.",
      0},
     {"segment_size", "bytes", "128MiB", "1MiB..8GiB",
      "Size at which a partition's segment file is closed and a new one begun, unless segment.bytes is smaller.", 0},
@@ -101,6 +107,7 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     const auto bytes = [&](const char* key, uint64_t fallback) {
       return static_cast<uint64_t>(view.Int(key, static_cast<int64_t>(fallback)));
     };
+    options.journals = static_cast<uint32_t>(bytes("journals", 2));
     options.journal_file_bytes = AlignUp(bytes("journal_file_size", options.journal_file_bytes));
     options.segment_bytes = bytes("segment_size", options.segment_bytes);
     options.bulk_bytes = bytes("bulk_size", options.bulk_bytes);

@@ -122,7 +122,7 @@ int Store::Seal(const GroupPtr& group, uint64_t through) {
   Record record;
   record.type = RecordType::kState;
   record.group = group->id;
-  const chr_status status = CommitAndWait(*lane_table_[lane].load(), group, std::move(record), true);
+  const chr_status status = CommitAndWait(*lanes_.Get(lane), group, std::move(record), true);
   return status >= 0 ? 0 : status == CHR_E_NO_SPACE ? ENOSPC : EIO;
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cinttypes>
 #include <cstdio>
 #include <cstring>
@@ -128,7 +129,7 @@ Failure Store::Start(const chr_log_sink* sink) {
   std::set<uint32_t> used = {0};
   for (const auto& [id, group] : groups_) used.insert(std::min(group->state.lane, kLanesMax - 1));
   for (const uint32_t lane : used) {
-    if (Failure why; LaneOf(lane, &why) == nullptr) return why;
+    if (Failure why; lanes_.Get(lane, &why) == nullptr) return why;
   }
   // From now on damage to the last frames that were found is no torn write. With a full disk the flusher does it later.
   if (const int error = mark_.CoverAll(); error != 0 && !IsFull(error))
@@ -141,20 +142,36 @@ Failure Store::Start(const chr_log_sink* sink) {
     eraser_.EraseAfter(std::max(kHourNs, options_.erase_delay_ns), {EraseSchedule::Kind::kJournal});
   }
   flusher_ = Thread([this] { RunFlusher(); });
+  MergeLanes();
   return {};
 }
 
+// Spares the next start from reading the journals, as far as that is cheap. What is left stays for it.
+void Store::EmptyJournals() {
+  constexpr std::chrono::seconds kWaitMax{2};
+  std::vector<Lane*> lanes = lanes_.Started();
+  std::erase_if(lanes, [](Lane* lane) { return !lane->SettleSoon(); });
+  std::unique_lock lock(flush_mutex_);
+  emptying_ = true;
+  flush_wake_.notify_all();
+  const auto is_worth_it = [this](const JournalFile& file) {
+    return IsWorthSettling(options_, file.size, file.groups.size());
+  };
+  room_made_.wait_for(lock, kWaitMax, [&] {
+    return fatal() || flush_error_ != 0 ||
+           (std::ranges::none_of(lanes, &Lane::should_settle) && std::ranges::none_of(retired_, is_worth_it));
+  });
+}
+
 void Store::Stop() {
+  if (flusher_.joinable()) EmptyJournals();
   {
     const std::scoped_lock lock(flush_mutex_);
     stopping_ = true;
   }
   flush_wake_.notify_one();
   room_made_.notify_all();
-  {
-    const std::scoped_lock lock(lanes_mutex_);
-    for (auto& [id, lane] : lanes_) lane->Stop();
-  }
+  for (Lane* const lane : lanes_.Started()) lane->Stop();
   pool_.Stop();
   if (flusher_.joinable()) flusher_.join();
   // After this stop a damaged last frame is no torn one. On a full disk it may still be taken for that.
@@ -171,28 +188,6 @@ void Store::Stop() {
 }
 
 bool Store::PostBlocking(std::function<void()> work) { return blocking_tasks_.Post(host_, std::move(work)); }
-
-Lane* Store::LaneOf(uint32_t id, Failure* why) {
-  if (id >= kLanesMax) return nullptr;
-  if (Lane* known = lane_table_[id].load(std::memory_order_acquire)) return known;
-  const std::scoped_lock lock(lanes_mutex_);
-  auto& lane = lanes_[id];
-  if (!lane) {
-    lane = std::make_unique<Lane>(*this, id);
-    std::string message;
-    if (const chr_status started = lane->Start(&message); started < 0) {
-      if (why != nullptr) {
-        *why = {started == CHR_E_NO_SPACE ? started : CHR_E_IO,
-                "the journal of lane " + std::to_string(id) + " cannot be started: " + message, 0};
-      }
-      lanes_.erase(id);
-      return nullptr;
-    }
-    pool_.AddLane();
-    lane_table_[id].store(lane.get(), std::memory_order_release);
-  }
-  return lane.get();
-}
 
 void Store::SetFatal(const std::string& why) {
   // The host hears of it before any call answers CHR_E_FATAL; a second failure waits until the first has closed the
@@ -236,10 +231,7 @@ void Store::Stats(chr_log_stats* out) {
   full.syncs = syncs_.count.load();
   full.sync_ns_total = syncs_.ns_total.load();
   full.sync_ns_max = syncs_.ns_max.load();
-  {
-    const std::scoped_lock lock(lanes_mutex_);
-    for (const auto& [id, lane] : lanes_) full.inflight_bytes += lane->inflight_bytes();
-  }
+  for (const Lane* const lane : lanes_.Started()) full.inflight_bytes += lane->inflight_bytes();
   std::memcpy(out, &full, std::min<size_t>(out->struct_size, sizeof full));
 }
 

@@ -25,7 +25,7 @@
 #include "plugins/log_wal/host_view.h"
 #include "plugins/log_wal/journal_file.h"
 #include "plugins/log_wal/journal_pool.h"
-#include "plugins/log_wal/lane.h"
+#include "plugins/log_wal/lane_table.h"
 #include "plugins/log_wal/read_cache.h"
 #include "plugins/log_wal/threads.h"
 
@@ -38,7 +38,11 @@ enum class BulkIo : uint8_t { kAuto, kDirect, kCached };
 
 struct Options {
   std::string directory;
+  uint32_t journals = kLanesMax;  // see LaneTable
   uint64_t journal_file_bytes = 64ull << 20;
+  // A journal that has taken this much is emptied at a stop, and when it has been idle for so long: see Lane::Settle.
+  uint64_t settle_bytes = 16ull << 20;
+  uint64_t settle_ns = 3'000'000'000;
   // Frames from this size on get new space without zeros written to it first (decision 22).
   uint64_t bulk_frame_bytes = 64ull << 10;
   // A group that appends this much in one round bypasses the journal (decision 52).
@@ -64,8 +68,12 @@ struct Options {
 inline constexpr uint64_t kEntryBytesMax = 256ull << 20;
 inline constexpr uint64_t kOperationBytesMax = 1ull << 30;
 inline constexpr uint64_t kCheckpointBytesMax = 64ull << 20;
-inline constexpr uint32_t kLanesMax = 256;
 inline constexpr size_t kJournalFilesPendingMax = 4;  // per lane, full and waiting for the flusher
+
+// Whether reading so many bytes of a journal at a start costs more than syncing the segments of its groups.
+inline bool IsWorthSettling(const Options& options, uint64_t bytes, size_t groups) {
+  return bytes >= options.settle_bytes && bytes / (options.settle_bytes / 64) >= groups;
+}
 
 struct CopyPlan;
 
@@ -152,9 +160,12 @@ class Store {
   GroupPtr Find(uint64_t id);
   GroupPtr FindOrAdd(uint64_t id);
   Failure MoveGroup(const GroupPtr& group, Lane& to, uint32_t lane_id);
+  void MergeLanes();
+  Record ArrivalOn(Group& group, uint32_t lane, Group::Leave* leave);
   Failure RecordLeave(const GroupPtr& group);
   static chr_status CommitAndWait(Lane& lane, const GroupPtr& group, Record record, bool seals = false);
   void RunFlusher();
+  void EmptyJournals();
   void ExpireReads();
   int64_t TailBytesMax() const { return static_cast<int64_t>(options_.tail_bytes_max); }
   int64_t HurriedTailBytes() const { return TailBytesMax() + TailBytesMax() / 2; }
@@ -226,10 +237,7 @@ class Store {
   Mutex handles_mutex_;
   std::unordered_map<chr_log_group*, std::unique_ptr<chr_log_group>> handles_;  // of open groups
 
-  Mutex lanes_mutex_;
-  std::map<uint32_t, std::unique_ptr<Lane>> lanes_;
-  Lane* LaneOf(uint32_t id, Failure* why = nullptr);
-  std::atomic<Lane*> lane_table_[kLanesMax] = {};
+  LaneTable lanes_{*this, options_.journals};
 
   UnsyncedFiles unsynced_files_{options_.unsynced_segments_open_max};
   JournalPool pool_{*this};
@@ -245,6 +253,7 @@ class Store {
   std::set<uint64_t> dropped_;        // groups with files that a drop made superfluous
   int flush_error_ = 0;               // why the flusher could not write the last time it tried
   bool retries_ = false;              // at once, as a lane waits
+  bool emptying_ = false;             // a stop waits for the flusher
   bool stopping_ = false;
   bool sleeps_ = false;                // the flusher waits with no reads to expire
   std::atomic<bool> shortage_{false};  // known, and logged

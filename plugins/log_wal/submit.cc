@@ -103,13 +103,14 @@ Record MakeRecord(const chr_log_op& op, const Group& group, uint64_t incarnation
 
 chr_status Store::Submit(uint32_t lane_id, const chr_log_op* ops, size_t count, size_t* accepted) {
   *accepted = 0;
-  Lane* const lane = LaneOf(lane_id);
+  Lane* const lane = lane_id < kLanesMax ? lanes_.Get(lanes_.IdFor(lane_id)) : nullptr;
   if (lane == nullptr) return CHR_E_INVALID;
   if (fatal()) return CHR_E_FATAL;
   for (; *accepted < count; ++*accepted) {
     const chr_log_op& op = ops[*accepted];
     Lane::Operation operation;
     operation.tag = op.tag;
+    operation.host_lane = lane_id;
     operation.follower = (op.flags & CHR_LOG_HINT_FOLLOWER) != 0;
     operation.client = (op.flags & CHR_LOG_HINT_CLIENT) != 0;
     if (op.opcode == CHR_LOG_BARRIER) {

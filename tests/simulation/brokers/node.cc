@@ -49,6 +49,7 @@ Node::~Node() { CHRONIK_CHECK(end_ == End::kStopped) << "a broker's process ends
 
 void Node::Start() {
   PluginOptions options = StoreOptions();
+  options.numbers["journals"] = slot_ % 2 == 0 && boot() > 2 ? 1 : 2;  // so that a start merges them
   for (const auto& [name, value] : context_.store_options) options.numbers[name] = value;
   store_ = std::make_unique<SimStore>(process_, disk_, options);
   std::vector<Executor*> shards;
