@@ -60,6 +60,7 @@ if(CHRONIK_TESTS)
   chronik_test(availability_test SOURCES brokers/availability_test.cc LIBS chronik_simulated_cluster chronik_config
     TIMEOUT 600)
   chronik_long_test(availability_test)
+  chronik_test(catch_up_test SOURCES brokers/catch_up_test.cc LIBS chronik_simulated_cluster TIMEOUT 600)
   if(TARGET api_test)  # runs a broker on a virtual clock, too
     chronik_long_test(api_test)
   endif()

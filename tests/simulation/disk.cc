@@ -20,7 +20,7 @@ class SimFile final : public File {
   int WriteAt(uint64_t position, std::vector<iovec>& parts) override {
     uint64_t size = 0;
     for (const iovec& part : parts) size += part.iov_len;
-    if (!disk_.Delay(mount_, SimDisk::Kind::kWrite)) return EIO;
+    if (!disk_.Delay(mount_, SimDisk::Kind::kWrite, disk_.bandwidth_.Take(size, disk_.scheduler_.Now()))) return EIO;
     int error = 0;
     if (disk_.scheduler_.random().OneIn(disk_.settings_.write_error_one_in)) {
       ++disk_.counts_.write_errors;
@@ -33,7 +33,7 @@ class SimFile final : public File {
     return Finish("disk.write", SimDisk::Kind::kWrite, position, size, error);
   }
   int ReadAt(uint64_t position, void* out, size_t size) override {
-    if (!disk_.Delay(mount_, SimDisk::Kind::kRead)) return EIO;
+    if (!disk_.Delay(mount_, SimDisk::Kind::kRead, disk_.bandwidth_.Take(size, disk_.scheduler_.Now()))) return EIO;
     int error = inner_->ReadAt(position, out, size);
     if (disk_.scheduler_.random().OneIn(disk_.settings_.read_error_one_in)) {
       ++disk_.counts_.read_errors;

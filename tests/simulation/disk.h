@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "plugins/log_wal/faulty_file_system.h"
+#include "tests/simulation/bandwidth.h"
 #include "tests/simulation/scheduler.h"
 
 namespace chronik::sim {
@@ -59,6 +60,7 @@ class SimDisk {
 
   Scheduler& scheduler() const { return scheduler_; }
   DiskSettings& settings() { return settings_; }
+  Bandwidth& bandwidth() { return bandwidth_; }  // of reads and writes together
   const DiskCounts& counts() const { return counts_; }
 
   // The file system as one process sees it, with the directory /data. What was mounted before fails from now on. After
@@ -102,6 +104,7 @@ class SimDisk {
   Scheduler& scheduler_;
   const uint64_t number_;
   DiskSettings settings_;
+  Bandwidth bandwidth_;
   DiskCounts counts_;
   std::shared_ptr<chronik_log_wal::FaultyDisk> disk_;
   uint64_t mount_ = 0;

@@ -21,7 +21,8 @@ DEFINE_string(features, "", "with --swarm: exactly these, comma-separated");
 DEFINE_bool(archive, false, "with --cluster: every seed has a snapshot sink with faults, not only about half of them");
 DEFINE_string(datacenters, "",
               "async or sync: whole brokers in two or three datacenters; most seeds end with the loss of one");
-DEFINE_uint64(nodes, 0, "nodes of a cluster, up to 8; 0: each seed has its own, 1, 3 or 5 (--cluster: 3, 4 or 5)");
+DEFINE_uint64(nodes, 0,
+              "nodes of a cluster, up to 8 (--swarm: 30); 0: each seed has its own, 1, 3 or 5 (--cluster: 3, 4 or 5)");
 DEFINE_uint64(groups, 2, "Raft groups; not with --cluster");
 DEFINE_uint64(seconds, 15, "simulated seconds with faults, of each run");
 DEFINE_string(faults, "", "only these kinds, comma-separated (default: all)");
@@ -147,7 +148,7 @@ int main(int argc, char** argv) {
     }
   }
   if (FLAGS_archive) options.archive = true;
-  options.nodes = std::min<uint64_t>(FLAGS_nodes, chronik::sim::SimNetwork::kSlotsMax);
+  options.nodes = std::min<uint64_t>(FLAGS_nodes, FLAGS_swarm ? 30 : chronik::sim::SimNetwork::kSlotsMax);
   options.groups = std::max<uint64_t>(1, FLAGS_groups);
   options.safety = std::chrono::seconds(FLAGS_seconds);
   options.fault_period = std::chrono::microseconds(std::max<uint64_t>(1, FLAGS_fault_period_us));

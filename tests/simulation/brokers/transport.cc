@@ -109,7 +109,7 @@ void LinkNetwork::Cut(size_t from, size_t to, bool cut) {
 
 void LinkNetwork::Watch() {
   for (size_t from = 0; from < kSlotsMax; ++from) {
-    for (size_t to = 0; to < kSlotsMax; ++to) {
+    for (size_t to = 0; to < kSlotsMax && endpoints_[from] != nullptr; ++to) {
       const auto silent = [this](const Link& l) { return l.cut && scheduler_.Now() - l.cut_since > idle_timeout_; };
       if (link(from, to).up && (silent(link(from, to)) || silent(link(to, from))))
         End(from, to, CHR_E_TIMEOUT, "silent");
@@ -143,7 +143,8 @@ chr_status LinkNetwork::Send(size_t from, size_t to, uint32_t lane, Bytes frame)
   }
   const Instant soonest =
       std::max(scheduler_.Now(), l.clogged_until) + random.LogNormal(settings_.delay) + l.more + l.distance;
-  const Instant due = std::max(soonest, l.lane_free[lane]);
+  const Duration queued = downlinks_[to].Take(frame.size(), scheduler_.Now());
+  const Instant due = std::max(lane == CHR_LANE_REPLICATION ? soonest + queued : soonest, l.lane_free[lane]);
   l.lane_free[lane] = due;
   scheduler_.Note("frame", {from, to, lane, frame.size()});
   scheduler_.At(due, [this, from, to, number = l.number, lane, frame = std::move(frame)] {
@@ -160,6 +161,7 @@ void LinkNetwork::Arrive(size_t from, size_t to, uint64_t number, uint32_t lane,
     return;
   }
   if (receiver->process_.Hold([this, from, to, number, lane, frame] { Arrive(from, to, number, lane, frame); })) return;
+  if (tap_ && lane == CHR_LANE_REPLICATION) tap_(endpoints_[from]->id_, receiver->id_, frame);
   const chr_transport_sink& sink = *receiver->sink_;
   const chr_status taken = sink.on_frame(sink.ctx, endpoints_[from]->id_.value, lane, &frame.abi(), 1);
   CHRONIK_CHECK(taken == CHR_OK) << "a frame is not taken, status " << taken << ", and nothing is queued here";

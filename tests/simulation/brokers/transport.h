@@ -11,6 +11,7 @@
 #include <chronik/transport.h>
 
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -18,6 +19,7 @@
 
 #include "kernel/base/bytes.h"
 #include "kernel/base/ids.h"
+#include "tests/simulation/bandwidth.h"
 #include "tests/simulation/network.h"
 #include "tests/simulation/process.h"
 
@@ -35,7 +37,7 @@ struct LinkCounts {
 
 class LinkNetwork {
  public:
-  static constexpr size_t kSlotsMax = SimNetwork::kSlotsMax;
+  static constexpr size_t kSlotsMax = 32;
 
   explicit LinkNetwork(Scheduler& scheduler) : scheduler_(scheduler) {}
 
@@ -49,6 +51,11 @@ class LinkNetwork {
   void Slow(size_t from, size_t to, Duration more) { link(from, to).more = more; }
   // A delay that Heal leaves.
   void SetDistance(size_t from, size_t to, Duration delay) { link(from, to).distance = delay; }
+  // Shared by all frames to that node. Only those of the replication lane wait for it. Heal leaves it.
+  Bandwidth& downlink(size_t to) { return downlinks_[to]; }
+  // Sees the frames of the replication lane as they arrive.
+  using Tap = std::function<void(NodeId from, NodeId to, const Bytes& frame)>;
+  void SetTap(Tap tap) { tap_ = std::move(tap); }
   // Both connections between the two end, and both ends see it.
   void Break(size_t a, size_t b);
   void FillQueues(bool full) { full_ = full; }  // whoever sends finds the queue full
@@ -86,6 +93,8 @@ class LinkNetwork {
   NetworkSettings settings_;
   LinkCounts counts_;
   Duration idle_timeout_ = std::chrono::milliseconds(1500);  // until a silent connection is given up
+  std::array<Bandwidth, kSlotsMax> downlinks_;
+  Tap tap_;
   bool full_ = false;
   uint64_t connections_ = 0;
   std::array<Endpoint*, kSlotsMax> endpoints_{};

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "tests/simulation/brokers/entry_counter.h"
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/operations.h"
 #include "tests/simulation/swarm/scenes.h"
@@ -66,6 +67,26 @@ void LongAbsence(World& world, Traffic& traffic) {
                           : world.cluster.node(slot)->process().Pause(absence);
   world.client.Sleep(absence);
   traffic.Finish();
+}
+
+// Messages take many heartbeats, but none is lost.
+void SlowReturn(World& world, Traffic& traffic) {
+  brokers::Cluster& cluster = world.cluster;
+  const size_t slot = world.client.AnySlot();
+  traffic.Start();
+  cluster.Kill(slot, brokers::Cluster::Loss::kProcess, 1500ms);
+  world.client.Sleep(1400ms);
+  const brokers::EntryCounter entries(cluster.network(), NodeId(slot + 1));
+  cluster.network().downlink(slot).SetRate(world.random().Between(30'000, 300'000));
+  cluster.disk(slot).bandwidth().SetRate(world.random().Between(2'000'000, 20'000'000));
+  world.client.Sleep(3s);
+  cluster.network().downlink(slot).SetRate(0);
+  cluster.disk(slot).bandwidth().SetRate(0);
+  traffic.Finish();
+  if (entries.repeated_bytes() > entries.distinct_bytes() / 10) {
+    throw Violated{"catch-up has sent " + std::to_string(entries.repeated_bytes()) + " of " +
+                   std::to_string(entries.distinct_bytes()) + " bytes again"};
+  }
 }
 
 void CorruptDisk(World& world, Traffic& traffic) {

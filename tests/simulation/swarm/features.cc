@@ -38,6 +38,7 @@ constexpr auto kFeatureRows = std::to_array<FeatureRow>({
     {.name = "sink-faults", .needs = Bit(Feature::kArchive)},
     {.name = "sink-outage", .needs = Bit(Feature::kArchive) | Bit(Feature::kTiering)},
     {.name = "long-absence", .excludes = Bit(Feature::kOneNode)},
+    {.name = "slow-return", .excludes = Bit(Feature::kOneNode)},
     {.name = "store-faults", .needs = Bit(Feature::kStores), .excludes = Bit(Feature::kOneNode)},
     {.name = "move-crashes", .needs = Bit(Feature::kStores) | Bit(Feature::kOneNode)},
     {.name = "configs"},

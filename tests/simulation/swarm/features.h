@@ -40,6 +40,7 @@ enum class Feature : uint8_t {
   kSinkFaults,
   kSinkOutage,   // lasts until the disks are full
   kLongAbsence,  // of a node, beyond delete.retention.ms
+  kSlowReturn,   // of a node, behind a slow link or with a slow disk
   kStoreFaults,  // one store fills, hangs, fails, or comes back empty or old
   kMoveCrashes,  // the power fails at each write of a move between stores
 

@@ -23,6 +23,7 @@ struct Scene {
 
 std::vector<Scene> DrawScenes(World& world) {
   std::vector<Scene> scenes = {{Feature::kLongAbsence, &LongAbsence},
+                               {Feature::kSlowReturn, &SlowReturn},
                                {Feature::kSinkOutage, &SinkOutage},
                                {Feature::kMissingSink, &MissingSink},
                                {Feature::kOtherSink, &OtherSink},
@@ -47,7 +48,7 @@ std::vector<Scene> DrawScenes(World& world) {
 
 class Swarm {
  public:
-  explicit Swarm(const RunOptions& options) : options_(options), world_(options.seed, options.features) {
+  explicit Swarm(const RunOptions& options) : options_(options), world_(options.seed, options.features, options.nodes) {
     world_.scheduler.trace().Record(options.trace_lines);
   }
 

@@ -11,6 +11,7 @@ namespace chronik::sim::swarm {
 
 // fault_scenes.cc
 void LongAbsence(World& world, Traffic& traffic);
+void SlowReturn(World& world, Traffic& traffic);
 void CorruptDisk(World& world, Traffic& traffic);
 void SinkOutage(World& world, Traffic& traffic);
 

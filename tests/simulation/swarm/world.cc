@@ -6,11 +6,19 @@
 #include "tests/simulation/brokers/archive.h"
 
 namespace chronik::sim::swarm {
+namespace {
 
-World::World(uint64_t seed, std::optional<Features> given)
+std::string Enlarged(std::string shape, size_t nodes) {
+  for (size_t i = 0; shape.size() > 1 && shape.size() < nodes; ++i) shape += shape[i];
+  return shape;
+}
+
+}  // namespace
+
+World::World(uint64_t seed, std::optional<Features> given, size_t nodes)
     : scheduler(seed),
       features(given.value_or(DrawFeatures(random()))),
-      shape(DrawShape()),
+      shape(Enlarged(DrawShape(), nodes)),
       sinks(shape.size(), Has(Feature::kArchive) ? &bucket : nullptr),
       cluster(scheduler, shape.size(), true),
       upgrade(cluster, !Has(Feature::kVersions)                          ? metadata::kNewestClusterVersion

@@ -24,8 +24,8 @@ using Bucket = sink::TestSink::Bucket;
 
 class World {
  public:
-  // The seed draws the features unless they are given.
-  World(uint64_t seed, std::optional<Features> given);
+  // The seed draws the features unless they are given. A cluster has at least `nodes`.
+  World(uint64_t seed, std::optional<Features> given, size_t nodes);
 
   bool Has(Feature feature) const { return (features & Bit(feature)) != 0; }
   // The feature has had an effect, as opposed to being drawn.
