@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/endian.h"
 #include "kernel/protocol/chronik_admin.h"
 #include "kernel/protocol/errors.h"
@@ -113,9 +114,10 @@ constexpr int16_t kOffsetCommitKey = 8;
 constexpr int16_t kApiVersionsKey = 18;
 constexpr int16_t kShareFetchKey = 78;
 
-// Only the time that the handler takes at once is charged: decoding, checking and routing, but not the partitions'
-// work.
+// Only the time that the handler takes at once or in a CallScan is charged: decoding, checking and routing, but not
+// the partitions' work.
 void Serve(const ApiEntry& api, CallPtr call) {
+  NameActivity(api.name);
   call->access.Begin(api.name, api.rule);
   if (api.rule.open()) return api.handle(std::move(call));
   const metadata::ImagePtr image = call->broker.cluster.image();

@@ -5,6 +5,7 @@
 #include <sstream>
 #include <utility>
 
+#include "kernel/base/activity.h"
 #include "kernel/membership/bootstrap.h"
 
 namespace chronik::controller {
@@ -55,6 +56,7 @@ bool ClusterLog::IsBelowMinimum(GroupId group, size_t in_sync) const {
 }
 
 void ClusterLog::Tick() {
+  NameActivity("cluster_log");
   timer_.Start(kLogInterval, [this] { Tick(); });
   const Instant now = context_.executor.Now();
   CheckMetadata(now);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/log.h"
 #include "kernel/membership/bootstrap.h"
 #include "kernel/planner/leader_returns.h"
@@ -40,6 +41,7 @@ void Datacenters::OnImage(const metadata::Effect* effect) {
 }
 
 void Datacenters::Tick() {
+  NameActivity("datacenters");
   due_soon_ = false;
   timer_.Start(kDatacenterInterval, [this] { Tick(); });
   for (const NodeId node : context_.AliveNodes())

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
 
@@ -65,6 +66,7 @@ void LagExchange::Measure(ReportCallback done) {
 
 // A node that does not answer counts as leading nothing, so its partitions are missing from the sum.
 void LagExchange::AskAll() {
+  NameActivity("datacenters");
   const std::set<NodeId> nodes = context_.AliveNodes();
   const auto gather = std::make_shared<Gather<model::LagReport>>(
       nodes.size(), [this, asked = context_.executor.Now()](const std::vector<model::LagReport>& reports) {

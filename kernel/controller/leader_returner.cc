@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
 
@@ -87,6 +88,7 @@ void LeaderReturner::HandOverUnserved() {
 }
 
 void LeaderReturner::Tick() {
+  NameActivity("balancer");
   timer_.Start(kReturnInterval, [this] { Tick(); });
   const metadata::Broker* const self = context_.state().image->FindBroker(context_.self());
   const bool in_maintenance = self != nullptr && self->maintenance;

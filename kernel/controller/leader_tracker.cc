@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/mutation.h"
 #include "kernel/cluster/rpc.h"
 
@@ -44,6 +45,7 @@ void LeaderTracker::Start() {
 }
 
 void LeaderTracker::Heartbeat() {
+  NameActivity("leaders");
   for (const NodeId peer : context_.state().connected) Send(peer, Kind::kDelta, {});
   heartbeat_timer_.Start(kClaimsHeartbeatInterval, [this] { Heartbeat(); });
 }

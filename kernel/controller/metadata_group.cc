@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/base/activity.h"
 #include "kernel/metadata/snapshot.h"
 
 namespace chronik::controller {
@@ -157,6 +158,7 @@ void MetadataGroup::OnSnapshotInstalled(uint64_t, Duration) {
 Bytes MetadataGroup::EncodeCheckpoint() const { return metadata::EncodeImage(*image_); }
 
 void MetadataGroup::Apply(const log::Entry& entry) {
+  NameActivity("metadata_change");
   if (entry.meta.kind != raft::EntryKind::kCommand) {
     return Answer(entry, Error{ErrorCode::kInternal, "the entry holds no command"});
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <iterator>
+#include "kernel/base/activity.h"
 #include "kernel/base/crc32c.h"
 #include "kernel/base/gather.h"
 #include "kernel/base/log.h"
@@ -126,6 +127,7 @@ void StatusExchange::Broadcast() {
 }
 
 void StatusExchange::Inspect() {
+  NameActivity("health");
   const auto gather = std::make_shared<Gather<Conditions::value_type>>(
       context_.shards.size(), [this](Conditions shards) { OnInspected(std::move(shards)); });
   gather->SetDeadline(context_.executor, kStuckAfter);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/gather.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/replication_throttle.h"
@@ -38,6 +39,7 @@ void Throttles::OnImage(const metadata::Effect* effect) {
 }
 
 void Throttles::Update() {
+  NameActivity("throttles");
   timer_.Start(kThrottleInterval, [this] { Update(); });
   if (std::exchange(seen_, context_.state().version()) == context_.state().version()) return;
   const metadata::MetadataImage& image = *context_.state().image;

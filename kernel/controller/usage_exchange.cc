@@ -5,6 +5,7 @@
 #include <functional>
 #include <ranges>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
 
@@ -56,6 +57,7 @@ void UsageExchange::Send(NodeId to) {
 
 // The log store is not asked about partitions without records, which keeps many idle ones cheap.
 void UsageExchange::Measure() {
+  NameActivity("disk_usage");
   auto done = [this](const std::vector<Measured>& shards) { OnMeasured(shards); };
   GatherAll<Measured>(context_.shards.size(), done, [this](size_t i, Callback<Measured> slot) {
     const partition::ShardState& shard = context_.shards.at(ShardId(i));

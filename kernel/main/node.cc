@@ -17,6 +17,7 @@
 #include "kernel/main/glog_sink.h"
 #include "kernel/main/link_session.h"
 #include "kernel/main/node_impl.h"
+#include "kernel/server/stall_meter.h"
 
 namespace chronik::main {
 namespace {
@@ -131,9 +132,12 @@ std::string Node::Impl::FailureOf(const std::string& kind) const {
 }
 
 void Node::Impl::StartThreads() {
-  for (uint32_t i = 0; i < resources.shards; ++i)
-    shards.push_back(std::make_unique<server::Shard>("shard-" + std::to_string(i)));
+  for (uint32_t i = 0; i < resources.shards; ++i) {
+    server::Shard& shard = *shards.emplace_back(std::make_unique<server::Shard>("shard-" + std::to_string(i)));
+    shard.Measure(std::make_unique<server::StallMeter>(std::to_string(i), shard, &server::ThreadCpuTime, metrics));
+  }
   control = std::make_unique<server::Shard>("control");
+  admin_thread = std::make_unique<server::Shard>("admin");
   std::vector<Executor*> beating;
   for (const auto& shard : shards) beating.push_back(shard.get());
   heartbeat = std::make_unique<Heartbeat>(*control, std::move(beating));
@@ -290,7 +294,6 @@ Status Node::Impl::StartAdmin() {
                                          : admin::ListenOnLoopback(settings.address);
   if (!socket.ok()) return socket.error();
   admin_address = socket->address;
-  admin_thread = std::make_unique<server::Shard>("admin");
   admin::ProgramFacts facts = Facts();
   const config::BrokerSettings& b = setup.settings.broker;
   std::vector<config::Listener> bound = BoundListeners();

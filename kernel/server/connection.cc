@@ -360,7 +360,9 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
     origin.round_trip = RoundTrip(stream_.socket().native_handle());
     if (has_turn_) Followed();  // others wait for the turn, so this one does not wait for data
   }
-  state_.dispatcher->Dispatch({std::move(frame), shard_.id, std::move(origin)}, std::move(responder));
+  shard_.shard->RunAs("request", [&] {
+    state_.dispatcher->Dispatch({std::move(frame), shard_.id, std::move(origin)}, std::move(responder));
+  });
 }
 
 // Answers leave in order, so a fetch that waits for data must not keep back what was asked for behind it.

@@ -8,32 +8,66 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <future>
 #include <mutex>
 #include <thread>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
+#include "kernel/server/stall_meter.h"
+
 namespace chronik::server {
 
 // Tasks of other threads gather in `inbox`; the first one wakes the loop, which takes all that are there at once.
 struct Shard::Impl {
+  struct Posted {
+    Task task;
+    std::string_view activity;
+  };
+
   boost::asio::io_context io{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
   std::mutex mutex;
-  std::vector<Task> inbox;
-  std::vector<Task> running;
+  std::vector<Posted> inbox;
+  std::vector<Posted> running;
   std::unordered_map<TimerId, std::unique_ptr<boost::asio::steady_timer>> timers;
   TimerId next_timer = 1;
+  std::unique_ptr<StallMeter> meter;  // may be null
+  bool in_turn = false;
   std::thread thread;
+
+  template <class Body>
+  void Turn(Body body) {
+    if (in_turn) return body();
+    in_turn = true;
+    if (meter) meter->BeginTurn();
+    body();
+    if (meter) meter->EndTurn();
+    in_turn = false;
+  }
+
+  // `kind` stands for a task that neither inherits a name nor gives itself one.
+  void Run(Task& task, std::string_view inherited, std::string_view kind) {
+    Activity& activity = CurrentActivity();
+    if (meter && !activity.name.empty()) meter->EndTask({activity.name});  // the enclosing task's time so far
+    const Activity outer = std::exchange(activity, {inherited});
+    task();
+    if (activity.name.empty()) activity.name = kind;
+    if (meter) meter->EndTask(activity);
+    activity = outer;
+  }
 
   void Drain() {
     {
       const std::scoped_lock lock(mutex);
       running.swap(inbox);
     }
-    for (Task& task : running) task();
-    running.clear();
+    Turn([this] {
+      for (Posted& posted : running) Run(posted.task, posted.activity, "task");
+      running.clear();
+      if (meter) meter->EndTask({"task"});
+    });
   }
 };
 
@@ -59,7 +93,7 @@ void Shard::Post(Task task) {
   {
     const std::scoped_lock lock(impl_->mutex);
     first = impl_->inbox.empty();
-    impl_->inbox.push_back(std::move(task));
+    impl_->inbox.push_back({std::move(task), CurrentActivity().name});
   }
   if (first) boost::asio::post(impl_->io, [impl = impl_.get()] { impl->Drain(); });
 }
@@ -70,7 +104,7 @@ Executor::TimerId Shard::Schedule(Duration delay, Task task) {
       impl_->io, std::chrono::duration_cast<std::chrono::steady_clock::duration>(delay));
   timer->async_wait([impl = impl_.get(), id, task = std::move(task)](const boost::system::error_code& error) mutable {
     if (error || impl->timers.erase(id) == 0) return;
-    task();
+    impl->Turn([&] { impl->Run(task, {}, "timer"); });
   });
   impl_->timers.emplace(id, std::move(timer));
   return id;
@@ -79,6 +113,17 @@ Executor::TimerId Shard::Schedule(Duration delay, Task task) {
 void Shard::Cancel(TimerId id) { impl_->timers.erase(id); }
 
 bool Shard::InThread() const { return std::this_thread::get_id() == impl_->thread.get_id(); }
+
+void Shard::Measure(std::unique_ptr<StallMeter> meter) {
+  std::packaged_task<void()> install([&] { impl_->meter = std::move(meter); });
+  const std::future<void> installed = install.get_future();
+  boost::asio::post(impl_->io, [install = std::move(install)]() mutable { install(); });  // between two turns
+  installed.wait();
+}
+
+void Shard::RunAs(std::string_view activity, Task work) {
+  impl_->Turn([&] { impl_->Run(work, activity, activity); });
+}
 
 void Shard::Stop() {
   if (!impl_->thread.joinable()) return;

@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "kernel/base/clock.h"
 
@@ -12,6 +13,8 @@ class io_context;
 }
 
 namespace chronik::server {
+
+class StallMeter;
 
 class Shard final : public Executor {
  public:
@@ -25,6 +28,11 @@ class Shard final : public Executor {
   TimerId Schedule(Duration delay, Task task) override;
   void Cancel(TimerId id) override;
   bool InThread() const override;
+
+  // Has the turns measured from now on. Waits for the shard, so not from its own thread.
+  void Measure(std::unique_ptr<StallMeter> meter);
+  // Runs `work` at once, as a measured turn or as a part of the current one. For the handlers of sockets.
+  void RunAs(std::string_view activity, Task work);
 
   // Ends the loop after the tasks that are queued now, and joins. Not from the shard's own thread.
   void Stop();
