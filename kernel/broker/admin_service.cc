@@ -6,7 +6,7 @@
 namespace chronik::broker {
 
 void AdminService::DescribeCluster(Callback<model::ClusterReport> done) {
-  executor_.Post([this, done = std::move(done)]() mutable { done(controller_.reporter().DescribeCluster()); });
+  executor_.Post([this, done = std::move(done)]() mutable { controller_.reporter().DescribeCluster(std::move(done)); });
 }
 
 void AdminService::DescribeConfirmedCluster(Callback<model::ClusterReport> done) {
@@ -61,13 +61,14 @@ void AdminService::FinalizeUpgrade(std::chrono::milliseconds timeout, Callback<S
 }
 
 void AdminService::DescribeBalance(Callback<Result<model::BalanceReport>> done) {
-  executor_.Post([=, this, done = std::move(done)]() mutable { done(controller_.balancer().Describe()); });
+  executor_.Post([=, this, done = std::move(done)]() mutable { controller_.balancer().Describe(std::move(done)); });
 }
 
 void AdminService::ExplainPlacement(const std::string& topic, PartitionId partition,
                                     Callback<Result<model::PlacementReport>> done) {
-  executor_.Post(
-      [=, this, done = std::move(done)]() mutable { done(controller_.balancer().Explain(topic, partition)); });
+  executor_.Post([=, this, done = std::move(done)]() mutable {
+    controller_.balancer().Explain(topic, partition, std::move(done));
+  });
 }
 
 void AdminService::TakeOverArchive(Callback<Status> done) {

@@ -2,11 +2,13 @@
 #include "kernel/broker/group_reporter.h"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <set>
 #include <utility>
 
 #include "kernel/base/gather.h"
+#include "kernel/broker/lag_scan.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/coordinator/group_host.h"
 
@@ -23,43 +25,6 @@ constexpr std::chrono::milliseconds kGroupsTimeout{1000};
 // Group ids are the clients' text. A report shows this much of one, so that it fits into a frame and a label.
 constexpr size_t kShownIdBytesMax = 256;
 
-struct Committed {
-  size_t group;  // position in the report
-  std::string topic;
-  GroupId partition;
-  int64_t offset;
-};
-
-// `committed` is ordered by group and topic.
-void SumLag(const std::vector<Committed>& committed, const std::map<GroupId, Offset>& watermarks,
-            GroupsReport& report) {
-  for (const Committed& at : committed) {
-    std::vector<model::TopicLag>& topics = report.groups[at.group].topics;
-    if (topics.empty() || topics.back().topic != at.topic) topics.push_back({at.topic});
-    const auto watermark = watermarks.find(at.partition);
-    if (watermark == watermarks.end()) {
-      topics.back().complete = false;
-    } else if (watermark->second.value > at.offset) {
-      topics.back().records += static_cast<uint64_t>(watermark->second.value - at.offset);
-    }
-  }
-  for (model::GroupReport& group : report.groups) group.id.resize(std::min(group.id.size(), kShownIdBytesMax));
-}
-
-std::vector<model::TopicLag> SumShares(const groups::ShareOffsetsReply& reply) {
-  std::vector<model::TopicLag> topics;
-  for (const auto& one : reply.partitions) {
-    if (topics.empty() || topics.back().topic != one.topic) topics.push_back({one.topic});
-    model::TopicLag& sum = topics.back();
-    sum.complete &= !one.report.error;
-    sum.records += one.report.lag;
-    sum.locks += one.report.locks;
-    sum.redelivered += one.report.redelivered;
-    sum.given_up += one.report.given_up;
-  }
-  return topics;
-}
-
 Callback<std::vector<std::map<GroupId, Offset>>> MergeInto(Callback<std::map<GroupId, Offset>> done) {
   return [done = std::move(done)](std::vector<std::map<GroupId, Offset>> parts) mutable {
     std::map<GroupId, Offset> all;
@@ -73,11 +38,13 @@ Callback<std::vector<std::map<GroupId, Offset>>> MergeInto(Callback<std::map<Gro
 GroupReporter::GroupReporter(controller::Context& context, GroupRouter& router) : context_(context), router_(router) {
   cluster::Serve<cluster::Empty, GroupsReport>(
       context.calls, cluster::Method::kGroupLags, [this](NodeId, cluster::Empty, auto respond) {
+        NameActivity("status");
         DescribeOwn([respond = std::move(respond)](GroupsReport report) mutable { respond(std::move(report)); });
       });
   cluster::Serve<HighWatermarksRequest, HighWatermarksResponse>(
       context.calls, cluster::Method::kHighWatermarks,
       [this](NodeId, const HighWatermarksRequest& request, auto respond) {
+        NameActivity("status");
         ReadWatermarks(request.groups, [respond = std::move(respond)](Watermarks offsets) mutable {
           respond(HighWatermarksResponse{std::move(offsets)});
         });
@@ -90,12 +57,16 @@ void GroupReporter::DescribeOwn(Callback<GroupsReport> done) {
   router_.ListGroups({}, [this, done = std::move(done)](groups::ListGroupsReply listed) mutable {
     GroupsReport report;
     report.complete = listed.error == groups::GroupError::kNone && listed.groups.size() <= kGroupsPerNodeMax;
-    std::ranges::sort(listed.groups, {}, &groups::ListGroupsReply::Group::id);
-    listed.groups.resize(std::min(listed.groups.size(), kGroupsPerNodeMax));
+    const size_t shown = std::min(listed.groups.size(), kGroupsPerNodeMax);
+    std::ranges::partial_sort(listed.groups, listed.groups.begin() + static_cast<ptrdiff_t>(shown), {},
+                              &groups::ListGroupsReply::Group::id);
+    listed.groups.resize(shown);
     for (const auto& group : listed.groups)
-      report.groups.push_back({group.id, group.type, group.state, context_.self(), {}});
-    auto add_lag = [this, report = std::move(report), done = std::move(done)](const auto& offsets) mutable {
-      AddLag(std::move(report), offsets, std::move(done));
+      report.groups.push_back({group.id.substr(0, kShownIdBytesMax), group.type, group.state, context_.self(), {}});
+    auto add_lag = [this, report = std::move(report), done = std::move(done)](auto offsets) mutable {
+      RunScan(context_.executor,
+              std::make_unique<LagScan>(context_.state(), std::move(report), std::move(offsets),
+                                        std::bind_front(&GroupReporter::AskLeader, this), std::move(done)));
     };
     GatherAll<groups::Response>(listed.groups.size(), std::move(add_lag), [&](size_t i, auto slot) {
       if (listed.groups[i].type == "share")
@@ -108,48 +79,13 @@ void GroupReporter::DescribeOwn(Callback<GroupsReport> done) {
   });
 }
 
-void GroupReporter::AddLag(GroupsReport report, const std::vector<groups::Response>& offsets,
-                           Callback<GroupsReport> done) {
-  std::vector<Committed> committed;
-  std::set<GroupId> partitions;
-  for (size_t i = 0; i < offsets.size(); ++i) {
-    if (const auto* const shares = std::get_if<groups::ShareOffsetsReply>(&offsets[i])) {
-      report.complete &= shares->error == groups::GroupError::kNone;
-      report.groups[i].topics = SumShares(*shares);
-      continue;
-    }
-    const auto& reply = std::get<groups::OffsetFetchReply>(offsets[i]);
-    report.complete &= reply.error == groups::GroupError::kNone;
-    for (const auto& at : reply.partitions) {
-      const metadata::TopicPtr topic = context_.state().image->FindTopic(at.topic);
-      if (!topic || at.offset < 0 || static_cast<size_t>(at.partition) >= topic->partitions.size()) continue;
-      committed.push_back({i, at.topic, topic->partitions[static_cast<size_t>(at.partition)].group, at.offset});
-      partitions.insert(committed.back().partition);
-    }
-  }
-  std::map<NodeId, std::vector<GroupId>> by_leader;
-  for (const GroupId partition : partitions) {
-    if (context_.state().HasLiveLeader(partition))
-      by_leader[context_.state().leader(partition).leader].push_back(partition);
-  }
-  AskLeaders(by_leader, [report = std::move(report), committed = std::move(committed),
-                         done = std::move(done)](const Watermarks& watermarks) mutable {
-    SumLag(committed, watermarks, report);
-    done(std::move(report));
-  });
-}
-
-void GroupReporter::AskLeaders(const std::map<NodeId, std::vector<GroupId>>& by_leader, Callback<Watermarks> done) {
-  auto next = by_leader.begin();
-  GatherAll<Watermarks>(by_leader.size(), MergeInto(std::move(done)), [&](size_t, Callback<Watermarks> slot) {
-    const auto& [leader, groups] = *next++;
-    if (leader == context_.self()) return ReadWatermarks(groups, std::move(slot));
-    cluster::Call<HighWatermarksResponse>(
-        context_.calls, leader, cluster::Method::kHighWatermarks, HighWatermarksRequest{groups}, kWatermarksTimeout,
-        [slot = std::move(slot)](const Result<HighWatermarksResponse>& response) mutable {
-          slot(response.ok() ? response->offsets : Watermarks{});
-        });
-  });
+void GroupReporter::AskLeader(NodeId leader, const std::vector<GroupId>& groups, Callback<Watermarks> done) {
+  if (leader == context_.self()) return ReadWatermarks(groups, std::move(done));
+  cluster::Call<HighWatermarksResponse>(
+      context_.calls, leader, cluster::Method::kHighWatermarks, HighWatermarksRequest{groups}, kWatermarksTimeout,
+      [done = std::move(done)](const Result<HighWatermarksResponse>& response) mutable {
+        done(response.ok() ? response->offsets : Watermarks{});
+      });
 }
 
 void GroupReporter::ReadWatermarks(const std::vector<GroupId>& groups, Callback<Watermarks> done) {

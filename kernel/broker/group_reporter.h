@@ -28,9 +28,7 @@ class GroupReporter {
  private:
   using Watermarks = std::map<GroupId, Offset>;
 
-  void AddLag(model::GroupsReport report, const std::vector<groups::Response>& offsets,
-              Callback<model::GroupsReport> done);
-  void AskLeaders(const std::map<NodeId, std::vector<GroupId>>& by_leader, Callback<Watermarks> done);
+  void AskLeader(NodeId leader, const std::vector<GroupId>& groups, Callback<Watermarks> done);
   void ReadWatermarks(const std::vector<GroupId>& groups, Callback<Watermarks> done);
 
   controller::Context& context_;

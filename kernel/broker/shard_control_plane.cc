@@ -48,8 +48,8 @@ void ShardControlPlane::ReassignPartitions(std::vector<model::PartitionMove> mov
 
 void ShardControlPlane::ElectLeaders(std::vector<model::PartitionElection> elections, std::chrono::milliseconds timeout,
                                      Callback<model::Errors> done) {
-  controller_.CallFrom(here_, std::move(done), [=, this, elections = std::move(elections)](auto answer) {
-    controller_.transfers().Elect(elections, timeout, std::move(answer));
+  controller_.CallFrom(here_, std::move(done), [=, this, elections = std::move(elections)](auto answer) mutable {
+    controller_.transfers().Elect(std::move(elections), timeout, std::move(answer));
   });
 }
 

@@ -34,7 +34,7 @@ class ShardDataPlane final : public DataPlane {
 
  private:
   template <class Item, class Outcome, class Ask>
-  void Scatter(const std::vector<Item>& items, Callback<std::vector<Outcome>> done, Ask ask);
+  void Scatter(std::vector<Item> items, Callback<std::vector<Outcome>> done, Ask ask);
 
   const partition::ShardMap shards_;
   partition::ShardState& here_;

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <string_view>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/gather.h"
 #include "kernel/base/log.h"
 #include "kernel/controller/lookup.h"
+#include "kernel/controller/planning_scan.h"
 #include "kernel/membership/bootstrap.h"
 #include "kernel/model/topic_requests.h"
 
@@ -39,6 +41,25 @@ const char* StateOf(const model::BalanceReport& report) {
   if (report.moving > 0 || !report.planned.empty()) return "moving";
   if (has("waiting")) return "waiting";
   return report.obstacles.size() > (has("tolerated") ? 1 : 0) ? "blocked" : "balanced";
+}
+
+model::BalanceReport ReportBalance(const PlanningInput& input, const std::optional<model::Obstacle>& idle) {
+  planner::BalancePlan plan = planner::PlanBalance(*input.image, input.condition, input.options);
+  model::BalanceReport report{"", 0, 0, std::move(plan.nodes), {}, std::move(plan.moves), std::move(plan.obstacles)};
+  std::map<NodeId, size_t> leaders = input.leaders;
+  input.image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      const metadata::Partition& p = topic->partitions[i];
+      report.pinned += p.pinned ? 1 : 0;
+      if (p.moving() && ++report.moving <= model::BalanceReport::kListedMovesMax)
+        report.in_progress.push_back(
+            {topic->name, PartitionId(static_cast<int32_t>(i)), p.origin, p.replicas, p.cause});
+    }
+  });
+  for (model::NodeBalance& node : report.nodes) node.leaders = leaders[node.id];
+  report.state = idle ? idle->kind : StateOf(report);
+  if (idle) report.obstacles = {*idle};
+  return report;
 }
 
 }  // namespace
@@ -75,6 +96,7 @@ planner::NodeWatch::Sighting Balancer::SightingOf(NodeId node) const {
 }
 
 void Balancer::Tick() {
+  NameActivity("balancer");
   due_soon_ = false;
   timer_.Start(kBalanceInterval, [this] { Tick(); });
   std::map<NodeId, planner::NodeWatch::Sighting> brokers;
@@ -177,36 +199,23 @@ void Balancer::ProposeAll(const std::vector<metadata::Command>& commands, Durati
 
 // --- for operators
 
-Result<model::BalanceReport> Balancer::Describe() const {
-  if (!context_.serving()) return ShuttingDown();
-  const ClusterState& state = context_.state();
-  planner::BalancePlan plan = planner::PlanBalance(*state.image, Condition(), options_);
-  model::BalanceReport report{"", 0, 0, std::move(plan.nodes), {}, std::move(plan.moves), std::move(plan.obstacles)};
-  std::map<NodeId, size_t> leaders;
-  state.image->ForEachTopic([&](const metadata::TopicPtr& topic) {
-    for (size_t i = 0; i < topic->partitions.size(); ++i) {
-      const metadata::Partition& p = topic->partitions[i];
-      ++leaders[state.leader(p.group).leader];
-      report.pinned += p.pinned ? 1 : 0;
-      if (p.moving() && ++report.moving <= model::BalanceReport::kListedMovesMax)
-        report.in_progress.push_back(
-            {topic->name, PartitionId(static_cast<int32_t>(i)), p.origin, p.replicas, p.cause});
-    }
-  });
-  for (model::NodeBalance& node : report.nodes) node.leaders = leaders[node.id];
-  const std::optional<model::Obstacle> idle = WhyIdle();
-  report.state = idle ? idle->kind : StateOf(report);
-  if (idle) report.obstacles = {*idle};
-  return report;
+void Balancer::Describe(Callback<Result<model::BalanceReport>> done) const {
+  if (!context_.serving()) return done(ShuttingDown());
+  PlanningScan::Run(context_, context_.state().image, Condition(), std::move(done),
+                    [idle = WhyIdle()](const PlanningInput& input) { return ReportBalance(input, idle); });
 }
 
-Result<model::PlacementReport> Balancer::Explain(const std::string& topic, PartitionId partition) const {
+void Balancer::Explain(const std::string& topic, PartitionId partition,
+                       Callback<Result<model::PlacementReport>> done) const {
   const auto found = FindPartition(context_, topic, partition);
-  if (!found.ok()) return found.error();
-  model::PlacementReport report = planner::ExplainPlacement(*context_.state().image, Condition(), options_, **found);
-  if (const auto idle = WhyIdle(); idle && report.partition.kind == std::string_view("movable"))
-    report.partition = *idle;
-  return report;
+  if (!found.ok()) return done(found.error());
+  // The input's image keeps the partition alive.
+  auto explain = [asked = *found, idle = WhyIdle()](const PlanningInput& input) {
+    model::PlacementReport report = planner::ExplainPlacement(*input.image, input.condition, input.options, *asked);
+    if (idle && report.partition.kind == std::string_view("movable")) report.partition = *idle;
+    return report;
+  };
+  PlanningScan::Run(context_, context_.state().image, Condition(), std::move(done), std::move(explain));
 }
 
 // The catch-up also keeps a node that has not heard of an upgrade from refusing.

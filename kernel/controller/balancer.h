@@ -28,8 +28,8 @@ class Balancer {
   void OnImage(const metadata::Effect* effect);
 
   // See broker::Admin for these.
-  Result<model::BalanceReport> Describe() const;
-  Result<model::PlacementReport> Explain(const std::string& topic, PartitionId partition) const;
+  void Describe(Callback<Result<model::BalanceReport>> done) const;
+  void Explain(const std::string& topic, PartitionId partition, Callback<Result<model::PlacementReport>> done) const;
   void SetPaused(bool paused, Duration timeout, Callback<Status> done);
   void SetMaintenance(NodeId node, bool maintenance, Duration timeout, Callback<Status> done);
   void Unpin(const std::string& topic, Duration timeout, Callback<Status> done);

@@ -6,6 +6,7 @@
 
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/controller/planning_scan.h"
 #include "kernel/planner/balance.h"
 #include "kernel/planner/metadata_voters.h"
 
@@ -68,11 +69,22 @@ std::optional<planner::DrainPlan> Decommissioner::Plan() const {
   return planner::PlanDrain(image, balancer_.Condition(), context_.settings.balancer);
 }
 
+void Decommissioner::CountBlocked(Callback<size_t> done) const {
+  if (std::ranges::none_of(metadata_.image()->Brokers(), &metadata::Broker::leaving)) return done(0);
+  PlanningScan::Run(context_, metadata_.image(), balancer_.Condition(), std::move(done),
+                    [](const PlanningInput& input) {
+                      return planner::PlanDrain(*input.image, input.condition, input.options).waiting;
+                    });
+}
+
 void Decommissioner::Drain() {
   if (!context_.settings.clustered() || !context_.serving() || !metadata_.leads()) return;
   const std::optional<planner::DrainPlan> plan = Plan();
   if (!plan) return;
-  timer_.Start(kDrainInterval, [this] { Drain(); });
+  timer_.Start(kDrainInterval, [this] {
+    NameActivity("decommission");
+    Drain();
+  });
   if (plan->waiting > 0) {
     CHRONIK_LOG(kWarn) << plan->waiting
                        << " partitions of leaving brokers wait for a leader, or for a broker that can take them";

@@ -20,10 +20,12 @@ class Decommissioner {
   void Drain();
   void Stop() { timer_.Cancel(); }
 
-  // Returns the metadata leader's next drain steps, from this node's view. Empty if no broker leaves.
-  std::optional<planner::DrainPlan> Plan() const;
+  // Counts the partitions of leaving brokers that cannot be moved, from this node's view.
+  void CountBlocked(Callback<size_t> done) const;
 
  private:
+  // Returns the metadata leader's next drain steps, from this node's view. Empty if no broker leaves.
+  std::optional<planner::DrainPlan> Plan() const;
   void OnSelfRetired(uint64_t generation);
 
   Context& context_;

@@ -24,6 +24,7 @@ struct Environment {
 
   std::vector<Executor*> shards;   // one thread each
   Executor* control = nullptr;     // a thread that may block
+  Executor* reports = nullptr;     // plans for reports; null: shard 0 does
   log::LogStore* store = nullptr;  // attached and started
   std::string store_plugin;
   std::vector<stores::StoreOptions> other_stores;

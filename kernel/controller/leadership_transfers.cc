@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/base/gather.h"
+#include "kernel/base/scan.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/controller/lookup.h"
 
@@ -69,21 +70,27 @@ void LeadershipTransfers::TransferHere(const cluster::TransferRequest& request, 
   });
 }
 
-void LeadershipTransfers::Elect(const std::vector<model::PartitionElection>& elections,
-                                std::chrono::milliseconds timeout, Callback<model::Errors> done) {
+void LeadershipTransfers::Elect(std::vector<model::PartitionElection> elections, std::chrono::milliseconds timeout,
+                                Callback<model::Errors> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
-  GatherAll(elections.size(), std::move(done), [&](size_t i, Callback<std::optional<Error>> slot) {
-    const model::PartitionElection& election = elections[i];
-    if (!context_.serving()) return slot(ShuttingDown());
-    const metadata::TopicPtr topic = context_.state().image->FindTopic(election.topic);
-    if (!topic)
-      return slot(Error{ErrorCode::kUnknownTopicId, "there is no topic with id " + election.topic.ToString()});
-    const auto partition = FindPartition(context_, topic->name, election.partition);
-    const Result<NodeId> preferred = partition.ok() ? CheckElection(**partition, election.unclean) : partition.error();
-    if (!preferred.ok()) return slot(preferred.error());
-    Transfer(topic->name, election.partition, *preferred, std::min(timeout, kElectionTimeoutMax),
-             ToError<model::LeaderInfo>(std::move(slot)));
+  const size_t count = elections.size();
+  if (count == 0) return done({});
+  const auto outcomes = std::make_shared<Gather<std::optional<Error>>>(count, std::move(done));
+  ForEachInSlices(context_.executor, count, [this, elections = std::move(elections), timeout, outcomes](size_t i) {
+    ElectOne(elections[i], timeout, outcomes->Slot(i));
   });
+}
+
+void LeadershipTransfers::ElectOne(const model::PartitionElection& election, std::chrono::milliseconds timeout,
+                                   Callback<std::optional<Error>> slot) {
+  if (!context_.serving()) return slot(ShuttingDown());
+  const metadata::TopicPtr topic = context_.state().image->FindTopic(election.topic);
+  if (!topic) return slot(Error{ErrorCode::kUnknownTopicId, "there is no topic with id " + election.topic.ToString()});
+  const auto partition = FindPartition(context_, topic->name, election.partition);
+  const Result<NodeId> preferred = partition.ok() ? CheckElection(**partition, election.unclean) : partition.error();
+  if (!preferred.ok()) return slot(preferred.error());
+  Transfer(topic->name, election.partition, *preferred, std::min(timeout, kElectionTimeoutMax),
+           ToError<model::LeaderInfo>(std::move(slot)));
 }
 
 Result<NodeId> LeadershipTransfers::CheckElection(const metadata::Partition& partition, bool unclean) const {

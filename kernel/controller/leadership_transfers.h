@@ -23,10 +23,12 @@ class LeadershipTransfers {
   // After kTimedOut, `to` may still take over.
   void Transfer(const std::string& topic, PartitionId partition, NodeId to, std::chrono::milliseconds timeout,
                 LeaderCallback done);
-  void Elect(const std::vector<model::PartitionElection>& elections, std::chrono::milliseconds timeout,
+  void Elect(std::vector<model::PartitionElection> elections, std::chrono::milliseconds timeout,
              Callback<model::Errors> done);
 
  private:
+  void ElectOne(const model::PartitionElection& election, std::chrono::milliseconds timeout,
+                Callback<std::optional<Error>> slot);
   void TransferHere(const cluster::TransferRequest& request, LeaderCallback done);
   // Returns the preferred replica if it should take over.
   Result<NodeId> CheckElection(const metadata::Partition& partition, bool unclean) const;

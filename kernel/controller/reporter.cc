@@ -7,54 +7,13 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/controller/partition_scan.h"
+#include "kernel/metadata/all_topics.h"
 
 namespace chronik::controller {
 namespace {
 
-constexpr std::chrono::seconds kShardTimeout{2};
 constexpr std::chrono::seconds kConfirmTimeout{2};
-
-model::ReplicaReport DescribeReplica(const partition::Partition& partition) {
-  const replica::Replica& replica = partition.replica();
-  model::ReplicaReport out;
-  out.role = replica.soft_state().role;
-  out.term = replica.soft_state().term;
-  out.first_index = replica.first_index();
-  out.applied_index = replica.applied().index;
-  out.log_start_offset = partition.context().log_start_offset();
-  out.high_watermark = replica.high_watermark();
-  out.log_end_offset = replica.log_end_offset();
-  out.local_start_offset = std::max(out.log_start_offset, replica.first_offset());
-  const archive::Manifest& manifest = partition.archive().manifest();
-  out.archived_offset = manifest.end.offset;
-  out.archived_chunks = manifest.chunks.size();
-  for (const archive::Chunk& chunk : manifest.chunks) out.archived_bytes += chunk.object_bytes;
-  out.local_bytes = replica.disk_bytes();
-  out.produced_bytes = partition.context().produced_bytes;
-  out.fetched_bytes = partition.context().fetched_bytes;
-  out.failed = replica.failed() || replica.damaged();
-  out.writes_refused = replica.writes_refused();
-  out.tier_unreadable = partition.archive().tier_unreadable();
-  out.disk_full = replica.disk_full();
-  const raft::RaftGroup* const raft = replica.raft();
-  if (raft == nullptr) return out;  // it is still reading its log
-  out.last_index = raft->last_index();
-  out.commit_index = raft->commit_index();
-  for (const raft::PeerStatus& peer : raft->peers()) {
-    const uint64_t lag = peer.match >= out.last_index ? 0 : out.last_index - peer.match;
-    out.followers.push_back({peer.peer.node(), peer.match, lag, peer.recently_active, peer.learner});
-  }
-  return out;
-}
-
-std::optional<model::ReplicaReport> DescribeLocal(const partition::ShardState& shard,
-                                                  const partition::PartitionManager& manager, GroupId group) {
-  if (const partition::Partition* const partition = shard.Find(group)) return DescribeReplica(*partition);
-  if (!manager.FailedToOpen(group)) return std::nullopt;
-  model::ReplicaReport report;
-  report.failed = true;
-  return report;
-}
 
 std::vector<NodeId> NodesOf(const std::vector<ReplicaId>& replicas) {
   std::vector<NodeId> out;
@@ -83,8 +42,13 @@ Reporter::Reporter(Context& context, Sources sources) : context_(context), from_
       [this](NodeId, cluster::Empty, auto respond) { respond(DescribeOwnQuorum()); });
 }
 
-model::ClusterReport Reporter::DescribeCluster() const {
+void Reporter::DescribeCluster(Callback<model::ClusterReport> done) const {
   CHRONIK_CHECK_THREAD(context_.executor);
+  from_.decommissioner.CountBlocked(
+      [this, done = std::move(done)](size_t blocked) mutable { done(ClusterReportWith(blocked)); });
+}
+
+model::ClusterReport Reporter::ClusterReportWith(size_t drain_blocked) const {
   const metadata::MetadataImage& image = *from_.metadata.image();
   model::ClusterReport out;
   out.cluster_id = image.cluster_id();
@@ -98,7 +62,7 @@ model::ClusterReport Reporter::DescribeCluster() const {
   out.default_replication_factor = static_cast<size_t>(context_.settings.default_replication_factor);
   if (const MetadataGroup* const group = from_.metadata.group()) out.metadata_term = group->soft_state().term;
   if (const raft::RaftGroup* const raft = from_.metadata.raft()) AddMetadataVoters(*raft, out);
-  if (const auto plan = from_.decommissioner.Plan()) out.drain_blocked = plan->waiting;
+  out.drain_blocked = drain_blocked;
   from_.upgrades.Describe(out);
   out.datacenters = from_.datacenters.Describe();
   return out;
@@ -107,10 +71,12 @@ model::ClusterReport Reporter::DescribeCluster() const {
 void Reporter::DescribeConfirmedCluster(Callback<model::ClusterReport> done) {
   const auto tests = std::make_shared<SelfTests::Results>();
   auto describe = [this, tests, done = std::move(done)](const std::vector<Status>& steps) mutable {
-    model::ClusterReport report = DescribeCluster();
-    report.metadata_confirmed = steps.front().ok();
-    AddSelfTests(*tests, report);
-    done(std::move(report));
+    DescribeCluster(
+        [tests, confirmed = steps.front().ok(), done = std::move(done)](model::ClusterReport report) mutable {
+          report.metadata_confirmed = confirmed;
+          AddSelfTests(*tests, report);
+          done(std::move(report));
+        });
   };
   if (!context_.serving() || from_.metadata.leader() == NodeId(0)) return describe({ShuttingDown()});
   const auto steps = std::make_shared<Gather<Status>>(2, std::move(describe));
@@ -195,78 +161,16 @@ std::vector<model::MemberReport> Reporter::DescribeMembers() const {
 void Reporter::DescribePartitions(const std::string& topic, Callback<Result<PartitionReports>> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   const metadata::MetadataImage& image = *from_.metadata.image();
-  PartitionReports reports;
+  std::vector<metadata::TopicPtr> topics;
   if (topic.empty()) {
-    image.ForEachTopic([&](const metadata::TopicPtr& each) { DescribeTopic(*each, reports); });
+    topics = metadata::AllTopics(image);
   } else if (const metadata::TopicPtr found = image.FindTopic(topic)) {
-    DescribeTopic(*found, reports);
+    topics = {found};
   } else if (from_.metadata.group() != nullptr) {
     return done(Error{ErrorCode::kUnknownTopic, "there is no topic '" + topic + "'"});
   }
-  AddLocalReplicas(std::move(reports), std::move(done));
-}
-
-void Reporter::DescribeTopic(const metadata::Topic& topic, PartitionReports& out) const {
-  const metadata::TopicSettings settings = context_.topic_defaults.For(topic, *context_.state().image);
-  for (size_t i = 0; i < topic.partitions.size(); ++i) {
-    const metadata::Partition& partition = topic.partitions[i];
-    model::PartitionReport& report = out.emplace_back();
-    report.topic = topic.name;
-    report.topic_id = topic.id;
-    report.partition = PartitionId(static_cast<int32_t>(i));
-    report.group = partition.group;
-    report.replicas = partition.replicas;
-    report.previous = partition.previous;
-    report.learners = partition.learners;
-    report.previous_learners = partition.previous_learners;
-    report.leader = context_.state().leader(partition.group);
-    report.in_sync = context_.state().in_sync(partition.group);
-    report.min_in_sync = planner::MinInSync(partition, settings);
-    report.stuck = planner::IsHeldBy(partition, context_.self());  // until its shard responds
-    if (const model::LeaderClaim* const claim = context_.state().leaders.winner(partition.group)) {
-      report.reconfiguring = claim->reconfiguring;
-      report.move_stalled = claim->move_stalled && partition.moving();
-    }
-    for (const NodeId node : partition.Holders()) {
-      const model::NodeStatus* const status = node != context_.self() ? from_.statuses.StatusOf(node) : nullptr;
-      if (status != nullptr && status->faults.contains(partition.group))
-        report.remote_faults[node] = status->faults.at(partition.group);
-    }
-  }
-}
-
-void Reporter::AddLocalReplicas(PartitionReports reports, Callback<Result<PartitionReports>> done) {
-  struct Local {
-    size_t position;  // in `reports`
-    GroupId group;
-    std::optional<model::ReplicaReport> report = {};
-  };
-  using Locals = std::vector<Local>;
-  std::map<ShardId, Locals> by_shard;
-  for (size_t i = 0; i < reports.size(); ++i) {
-    if (reports[i].stuck) by_shard[context_.shards.of(reports[i].group).id].push_back({i, reports[i].group});
-  }
-  if (by_shard.empty()) return done(std::move(reports));
-  const auto gather = std::make_shared<Gather<Locals>>(
-      by_shard.size(), [reports = std::move(reports), done = std::move(done)](std::vector<Locals> shards) mutable {
-        for (Locals& locals : shards) {
-          for (Local& local : locals) {
-            reports[local.position].local = std::move(local.report);
-            reports[local.position].stuck = false;
-          }
-        }
-        done(std::move(reports));
-      });
-  gather->SetDeadline(context_.executor, kShardTimeout);
-  size_t slot = 0;
-  for (auto& entry : by_shard) {
-    const partition::ShardState& shard = context_.shards.at(entry.first);
-    CallOn(shard.executor, context_.executor, gather->Slot(slot++),
-           [&shard, &manager = *from_.managers[shard.id.value], locals = std::move(entry.second)](auto answer) mutable {
-             for (Local& local : locals) local.report = DescribeLocal(shard, manager, local.group);
-             answer(std::move(locals));
-           });
-  }
+  RunScan(context_.executor, std::make_unique<PartitionScan>(context_, from_.statuses, from_.managers,
+                                                             std::move(topics), std::move(done)));
 }
 
 void Reporter::DescribeQuorum(Callback<Result<model::QuorumReport>> done) {

@@ -40,7 +40,7 @@ class Reporter {
 
   Reporter(Context& context, Sources sources);
 
-  model::ClusterReport DescribeCluster() const;
+  void DescribeCluster(Callback<model::ClusterReport> done) const;
   // The same after catching up with the metadata, if that succeeds within two seconds, and with the peers' self-tests.
   void DescribeConfirmedCluster(Callback<model::ClusterReport> done);
   // Of one topic, or of all if `topic` is empty. A shard that does not respond leaves its partitions marked as stuck.
@@ -49,11 +49,10 @@ class Reporter {
   void DescribeQuorum(Callback<Result<model::QuorumReport>> done);
 
  private:
+  model::ClusterReport ClusterReportWith(size_t drain_blocked) const;
   std::vector<model::MemberReport> DescribeMembers() const;
   void AddStatus(model::MemberReport& member) const;
   void AddMetadataVoters(const raft::RaftGroup& raft, model::ClusterReport& out) const;
-  void DescribeTopic(const metadata::Topic& topic, PartitionReports& out) const;
-  void AddLocalReplicas(PartitionReports reports, Callback<Result<PartitionReports>> done);
   Result<model::QuorumReport> DescribeOwnQuorum() const;
 
   Context& context_;

@@ -2,10 +2,10 @@
 #include "kernel/controller/store_mover.h"
 
 #include <numeric>
-#include <ranges>
 
 #include "kernel/base/gather.h"
 #include "kernel/base/log.h"
+#include "kernel/base/scan.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/topic_name.h"
 
@@ -18,6 +18,29 @@ constexpr std::chrono::seconds kMoveRetryPause{10};
 constexpr std::chrono::seconds kMoveLagInterval{15};
 constexpr std::chrono::minutes kStayAfterMove{1};
 
+// Moves `replicas` into the reports of their stores, a slice in each task.
+void ListReplicas(const Context& context, std::map<GroupId, partition::PartitionManager::OpenReplica> replicas,
+                  model::StoreReports reports, Callback<model::StoreReports> done) {
+  for (size_t i = 0; i < kSliceItems && !replicas.empty(); ++i) {
+    auto& replica = replicas.begin()->second;
+    if (context.stores.plain() && !metadata::IsInternalTopic(replica.topic)) ++reports.front().assigned;
+    reports[replica.resident.store].replicas.push_back(
+        {std::move(replica.topic), replica.partition, replica.resident.bytes});
+    replicas.erase(replicas.begin());
+  }
+  if (replicas.empty()) {
+    std::erase_if(reports, [](const model::StoreReport& store) {
+      return store.state == model::StoreState::kMissing && store.assigned == 0;
+    });
+    return done(std::move(reports));
+  }
+  ++CurrentActivity().slices;
+  context.executor.Post(
+      [&context, replicas = std::move(replicas), reports = std::move(reports), done = std::move(done)]() mutable {
+        ListReplicas(context, std::move(replicas), std::move(reports), std::move(done));
+      });
+}
+
 }  // namespace
 
 bool MayRebalance(const Context& context) {
@@ -27,24 +50,41 @@ bool MayRebalance(const Context& context) {
 
 void StoreMover::Wake() {
   if (!context_.serving() || !context_.stores.loaded() || std::exchange(woken_, true)) return;
-  timer_.Start(kReplanDelay, [this] { Survey([this](const Replicas& replicas) { Replan(replicas); }); });
+  timer_.Start(kReplanDelay, [this] {
+    NameActivity("store_mover");
+    Survey([this](const Replicas& replicas) { Replan(replicas); });
+  });
 }
 
 void StoreMover::Survey(Callback<Replicas> done) {
-  using Part = std::vector<partition::PartitionManager::OpenReplica>;
-  auto join = [this, done = std::move(done)](std::vector<Part> parts) mutable {
-    Replicas all;
-    for (auto& replica : parts | std::views::join) {
-      const GroupId group = replica.resident.group;
-      if (replica.resident.store == context_.stores.HomeOf(group))
-        all.emplace(group, std::move(replica));  // else it has just moved
-    }
-    done(std::move(all));
+  const auto all = std::make_shared<Replicas>();
+  auto join = [this, all, done = std::move(done)](const std::vector<Status>&) mutable {
+    const auto has_moved = [this](const auto& one) {
+      return one.second.resident.store != context_.stores.HomeOf(one.first);
+    };
+    if (!context_.stores.plain()) std::erase_if(*all, has_moved);
+    done(std::move(*all));
   };
-  GatherAll<Part>(managers_.size(), std::move(join), [this](size_t i, Callback<Part> slot) {
-    CallOn(context_.shards.at(ShardId(i)).executor, context_.executor, std::move(slot),
-           [&manager = *managers_[i]](auto answer) { answer(manager.Survey()); });
+  GatherAll<Status>(managers_.size(), std::move(join), [&](size_t i, Callback<Status> slot) {
+    SurveyShard(ShardId(i), GroupId{}, *all, std::move(slot));
   });
+}
+
+void StoreMover::SurveyShard(ShardId shard, GroupId first, Replicas& all, Callback<Status> done) {
+  using Part = std::vector<partition::PartitionManager::OpenReplica>;
+  auto add = [this, shard, &all, done = std::move(done)](Part part) mutable {
+    GroupId last;
+    for (auto& replica : part) {
+      last = replica.resident.group;
+      all.emplace(last, std::move(replica));
+    }
+    if (part.size() < kSliceItems) return done({});
+    ++CurrentActivity().slices;
+    SurveyShard(shard, last + 1, all, std::move(done));
+  };
+  CallOn<Part>(
+      context_.shards.at(shard).executor, context_.executor, std::move(add),
+      [&manager = *managers_[shard.value], first](auto answer) { answer(manager.Survey(first, kSliceItems)); });
 }
 
 stores::MovePlan StoreMover::Plan(const Replicas& replicas) const {
@@ -152,7 +192,7 @@ std::string StoreMover::obstacle() const {
 }
 
 void StoreMover::Describe(Callback<model::StoreReports> done) {
-  Survey([this, done = std::move(done)](const Replicas& replicas) mutable {
+  Survey([this, done = std::move(done)](Replicas replicas) mutable {
     const stores::StoreSet& set = context_.stores;
     const stores::MovePlan plan = Plan(replicas);
     model::StoreReports reports;
@@ -163,10 +203,7 @@ void StoreMover::Describe(Callback<model::StoreReports> done) {
                          set.plain() && options.space ? options.space() : member.space,
                          set.CountReplicas(reports.size()), plan.blocked[reports.size()]});
     }
-    for (const auto& [group, replica] : replicas) {
-      reports[replica.resident.store].replicas.push_back({replica.topic, replica.partition, replica.resident.bytes});
-      if (set.plain() && !metadata::IsInternalTopic(replica.topic)) ++reports.front().assigned;
-    }
+    if (set.plain()) reports.front().replicas.reserve(replicas.size());
     for (const auto& [group, to] : plan.moves) {
       const auto& replica = replicas.at(group);
       const bool begun = current_ && current_->group == group;
@@ -186,10 +223,7 @@ void StoreMover::Describe(Callback<model::StoreReports> done) {
           reports[current_->to.index()].replicas.push_back({topic, place->partition, current_->copied_bytes, true});
       }
     }
-    std::erase_if(reports, [](const model::StoreReport& store) {
-      return store.state == model::StoreState::kMissing && store.assigned == 0;
-    });
-    done(std::move(reports));
+    ListReplicas(context_, std::move(replicas), std::move(reports), std::move(done));
   });
 }
 

@@ -42,6 +42,8 @@ class StoreMover {
   };
 
   void Survey(Callback<Replicas> done);
+  // `done` keeps `all` alive.
+  void SurveyShard(ShardId shard, GroupId first, Replicas& all, Callback<Status> done);
   stores::MovePlan Plan(const Replicas& replicas) const;
   void Replan(const Replicas& replicas);
   void WatchLag(const Replicas::mapped_type& replica);

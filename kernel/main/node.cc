@@ -250,6 +250,7 @@ Status Node::Impl::MakeBroker() {
   broker::BrokerNode::Environment environment;
   for (const auto& shard : shards) environment.shards.push_back(shard.get());
   environment.control = control.get();
+  environment.reports = admin_thread.get();
   environment.store = store.get();
   environment.store_plugin = setup.settings.log_store.plugin;
   settings.shown["log.dirs"] = settings.log_dir;

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/async.h"
 #include "kernel/base/log.h"
 #include "kernel/health/conditions.h"
@@ -62,6 +63,7 @@ void PartitionManager::Start() {
 
 void PartitionManager::RetainLater() {
   retention_timer_.Start(with_.settings.retention_check_interval, [this] {
+    NameActivity("retention");
     for (const auto& [group, partition] : shard_.partitions) partition->retention().Retain();
     RetainLater();
   });
@@ -153,10 +155,11 @@ bool PartitionManager::ProbeLane(const stores::Store& store) {
   });
 }
 
-std::vector<PartitionManager::OpenReplica> PartitionManager::Survey() const {
+std::vector<PartitionManager::OpenReplica> PartitionManager::Survey(GroupId first, size_t limit) const {
   CHRONIK_CHECK_THREAD(shard_.executor);
   std::vector<OpenReplica> all;
-  for (const auto& [group, slot] : slots_) {
+  for (auto at = slots_.lower_bound(first); at != slots_.end() && all.size() < limit; ++at) {
+    const auto& [group, slot] = *at;
     const Partition* const partition = shard_.Find(group);
     if (partition == nullptr) continue;
     const replica::Replica& replica = partition->replica();

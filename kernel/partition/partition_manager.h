@@ -79,7 +79,8 @@ class PartitionManager {
     Offset end;
     bool running = false;  // from a log that has entries
   };
-  std::vector<OpenReplica> Survey() const;
+  // Ascending by group, from `first` on; fewer than `limit` only at the end.
+  std::vector<OpenReplica> Survey(GroupId first, size_t limit) const;
 
   struct Condition {
     bool opening = false;  // some replica does not take part in its group yet
