@@ -16,6 +16,7 @@
 #include "kernel/admin/store_routes.h"
 #include "kernel/admin/uri.h"
 #include "kernel/admin/user_routes.h"
+#include "kernel/base/activity.h"
 
 namespace chronik::admin {
 namespace {
@@ -121,6 +122,7 @@ void Api::Handle(Request request, Respond respond) {
     auto names = Match(Segments(route.pattern), path);
     if (!names) continue;
     if (request.method == route.method) {
+      NameActivity(route.pattern);
       Respond done = audited(route.secret_body ? "" : ArgumentsOf(request));
       return (this->*route.handler)({std::move(request), *std::move(names), std::move(done)});
     }
@@ -139,18 +141,19 @@ void Api::Cluster(Call call) {
 }
 
 Callback<model::ClusterReport> Api::JudgeWithPartitions(Respond respond, Judge judge) {
-  return [this, respond = std::move(respond), judge = std::move(judge)](model::ClusterReport cluster) mutable {
-    broker_.DescribePartitions(
-        "", [respond = std::move(respond), judge = std::move(judge),
-             cluster = std::move(cluster)](const Result<std::vector<model::PartitionReport>>& reports) mutable {
-          respond(reports.ok() ? judge(cluster, *reports) : Failed(reports.error()));
-        });
+  return [this, route = CurrentActivity().name, respond = std::move(respond),
+          judge = std::move(judge)](model::ClusterReport cluster) mutable {
+    NameActivity(route);  // a peer's message may have completed the report
+    partitions_.Ask("", [respond = std::move(respond), judge = std::move(judge), cluster = std::move(cluster)](
+                            const Result<std::vector<model::PartitionReport>>& reports) mutable {
+      respond(reports.ok() ? judge(cluster, *reports) : Failed(reports.error()));
+    });
   };
 }
 
 void Api::Health(Call call) {
   broker_.DescribeCluster(JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
-    return Response{200, RenderHealth(WhatIsWrong(cluster, partitions), Warnings(cluster, partitions))};
+    return Response{200, RenderHealth(WhatIsWrong(cluster, partitions), Warnings(cluster, partitions), partitions)};
   }));
 }
 
@@ -167,10 +170,9 @@ void Api::Partitions(Call call) {
   for (const auto& [name, value] : call.request.query) {
     if (name != "topic") return call.respond(BadRequest("unknown parameter '" + name + "'; there is topic=NAME"));
   }
-  broker_.DescribePartitions(
-      call.request.query["topic"], [respond = std::move(call.respond)](const auto& reports) mutable {
-        respond(reports.ok() ? Response{200, RenderPartitions(*reports)} : Failed(reports.error()));
-      });
+  partitions_.Ask(call.request.query["topic"], [respond = std::move(call.respond)](const auto& reports) mutable {
+    respond(reports.ok() ? Response{200, RenderPartitions(*reports)} : Failed(reports.error()));
+  });
 }
 
 void Api::Transfer(Call call) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "kernel/admin/http.h"
+#include "kernel/admin/partition_rounds.h"
 #include "kernel/admin/render.h"
 #include "kernel/broker/admin.h"
 #include "kernel/security/audit.h"
@@ -16,8 +17,9 @@ namespace chronik::admin {
 class Api {
  public:
   // `broker` and `audit` outlive this. `audit`, if not null, receives every request that is not a GET.
-  Api(broker::Admin& broker, ProgramFacts facts, security::AuditSink* audit = nullptr)
-      : broker_(broker), facts_(std::move(facts)), audit_(audit) {}
+  // `thread` is the endpoint's; see PartitionRounds.
+  Api(broker::Admin& broker, ProgramFacts facts, security::AuditSink* audit = nullptr, Executor* thread = nullptr)
+      : broker_(broker), facts_(std::move(facts)), audit_(audit), partitions_(broker, thread) {}
 
   // On the endpoint's thread.
   void Handle(Request request, Respond respond);
@@ -73,6 +75,7 @@ class Api {
   broker::Admin& broker_;
   const ProgramFacts facts_;
   security::AuditSink* const audit_;
+  PartitionRounds partitions_;
 };
 
 }  // namespace chronik::admin

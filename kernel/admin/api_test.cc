@@ -11,6 +11,7 @@
 #include "kernel/admin/api.h"
 #include "kernel/admin/test_broker_admin.h"
 #include "kernel/admin/uri.h"
+#include "kernel/base/test_executor.h"
 
 namespace chronik::admin {
 namespace {
@@ -46,6 +47,24 @@ class ApiTest : public testing::Test {
                                   return plugin_failure_;
                                 }}}}};
 };
+
+TEST(PartitionRounds, ReadersRunOnTheEndpointsThreadAndShareTheRoundAfterTheirCall) {
+  TestThreads threads;
+  Executor& thread = threads.Add();
+  TestBrokerAdmin broker;
+  PartitionRounds rounds(broker, &thread);
+  std::vector<size_t> seen;
+  const auto read = [&](const PartitionRounds::Reports& reports) {
+    seen.push_back(reports->size());
+    broker.partitions->emplace_back();
+  };
+  broker.partitions->clear();
+  for (int i = 0; i < 3; ++i) rounds.Ask("", read);
+  ASSERT_TRUE(threads.RunOne());  // the broker answers the first one
+  EXPECT_TRUE(seen.empty());
+  threads.Run();
+  EXPECT_EQ(seen, (std::vector<size_t>{0, 1, 1}));
+}
 
 TEST_F(ApiTest, RequestsToTheBalancerArePassedOnOrRefused) {
   const auto post = [this](const std::string& target, const std::string& body = "") {

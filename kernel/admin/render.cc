@@ -3,10 +3,12 @@
 
 #include <json/json.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "kernel/admin/http.h"
 #include "kernel/admin/json.h"
+#include "kernel/admin/json_rows.h"
 
 namespace chronik::admin {
 namespace {
@@ -43,34 +45,34 @@ const char* RoleName(raft::Role role) {
   return "";
 }
 
-Json::Value Replica(const model::ReplicaReport& replica) {
-  Json::Value out;
-  out["role"] = RoleName(replica.role);
-  out["term"] = Number(replica.term);
-  out["first_index"] = Number(replica.first_index);
-  out["last_index"] = Number(replica.last_index);
-  out["commit_index"] = Number(replica.commit_index);
-  out["applied_index"] = Number(replica.applied_index);
-  out["log_start_offset"] = Json::Int64(replica.log_start_offset.value);
-  out["high_watermark"] = Json::Int64(replica.high_watermark.value);
-  out["log_end_offset"] = Json::Int64(replica.log_end_offset.value);
-  out["local_bytes"] = Json::UInt64(replica.local_bytes);
-  out["archived_bytes"] = Json::UInt64(replica.archived_bytes);
-  out["produced_bytes"] = Json::UInt64(replica.produced_bytes);
-  out["fetched_bytes"] = Json::UInt64(replica.fetched_bytes);
-  out["failed"] = replica.failed;
-  out["disk_full"] = replica.disk_full;
-  if (replica.role != raft::Role::kLeader) return out;
-  out["followers"] = Json::Value(Json::arrayValue);
+void WriteReplica(const model::ReplicaReport& replica, JsonRows& rows) {
+  rows.String("role", RoleName(replica.role));
+  rows.Integer("term", replica.term.value);
+  rows.Integer("first_index", replica.first_index.value);
+  rows.Integer("last_index", replica.last_index.value);
+  rows.Integer("commit_index", replica.commit_index.value);
+  rows.Integer("applied_index", replica.applied_index.value);
+  rows.Integer("log_start_offset", replica.log_start_offset.value);
+  rows.Integer("high_watermark", replica.high_watermark.value);
+  rows.Integer("log_end_offset", replica.log_end_offset.value);
+  rows.Integer("local_bytes", replica.local_bytes);
+  rows.Integer("archived_bytes", replica.archived_bytes);
+  rows.Integer("produced_bytes", replica.produced_bytes);
+  rows.Integer("fetched_bytes", replica.fetched_bytes);
+  rows.Flag("failed", replica.failed);
+  rows.Flag("disk_full", replica.disk_full);
+  if (replica.role != raft::Role::kLeader) return;
+  rows.OpenArray("followers");
   for (const model::FollowerReport& follower : replica.followers) {
-    Json::Value& one = out["followers"].append(Json::Value());
-    one["node"] = Number(follower.node);
-    one["match_index"] = Number(follower.match);
-    one["lag_entries"] = Json::UInt64(follower.lag_entries);
-    one["recently_active"] = follower.recently_active;
-    one["learner"] = follower.learner;
+    rows.OpenObject();
+    rows.Integer("node", follower.node.value);
+    rows.Integer("match_index", follower.match.value);
+    rows.Integer("lag_entries", follower.lag_entries);
+    rows.Flag("recently_active", follower.recently_active);
+    rows.Flag("learner", follower.learner);
+    rows.CloseObject();
   }
-  return out;
+  rows.CloseArray();
 }
 
 constexpr size_t kReasonsMax = 1000;
@@ -131,32 +133,41 @@ std::string RenderReasons(const char* verdict, const std::vector<Reason>& reason
   return Text(Verdict(verdict, reasons));
 }
 
-std::string RenderHealth(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings) {
+std::string RenderHealth(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings,
+                         const std::vector<model::PartitionReport>& partitions) {
   Json::Value out = Verdict("healthy", reasons);
   out["warnings"] = ListOf(warnings);
+  const auto is_led = [](const model::PartitionReport& report) { return report.leader.leader != NodeId(0); };
+  out["partitions"]["count"] = Json::UInt64{partitions.size()};
+  out["partitions"]["with_leader"] = Json::Int64{std::ranges::count_if(partitions, is_led)};
   return Text(out);
 }
 
 std::string RenderPartitions(const std::vector<model::PartitionReport>& reports) {
-  Json::Value out;
-  out["partitions"] = Json::Value(Json::arrayValue);
+  constexpr size_t kRowBytes = 800;  // generous: unused pages cost nothing, but growing copies the text
+  JsonRows rows(Json::objectValue, "partitions", reports.size() * kRowBytes);
   for (const model::PartitionReport& report : reports) {
-    Json::Value& one = out["partitions"].append(Json::Value());
-    one["topic"] = report.topic;
-    one["topic_id"] = report.topic_id.ToString();
-    one["partition"] = report.partition.value;
-    one["group"] = Number(report.group);
-    one["leader"] = NodeOrNull(report.leader.leader);
-    one["epoch"] = report.leader.epoch;
-    one["replicas"] = Nodes(report.replicas);
-    if (!report.previous.empty()) one["previous"] = Nodes(report.previous);
-    if (!report.learners.empty()) one["learners"] = Nodes(report.learners);
-    one["isr"] = Nodes(report.in_sync);
-    one["min_isr"] = report.min_in_sync;
-    if (report.local) one["local"] = Replica(*report.local);
-    if (report.stuck) one["stuck"] = true;
+    rows.OpenObject();
+    rows.String("topic", report.topic);
+    rows.String("topic_id", report.topic_id.ToString());
+    rows.Integer("partition", report.partition.value);
+    rows.Integer("group", report.group.value);
+    report.leader.leader == NodeId(0) ? rows.Null("leader") : rows.Integer("leader", report.leader.leader.value);
+    rows.Integer("epoch", report.leader.epoch);
+    rows.Nodes("replicas", report.replicas);
+    if (!report.previous.empty()) rows.Nodes("previous", report.previous);
+    if (!report.learners.empty()) rows.Nodes("learners", report.learners);
+    rows.Nodes("isr", report.in_sync);
+    rows.Integer("min_isr", report.min_in_sync);
+    if (report.local) {
+      rows.OpenObject("local");
+      WriteReplica(*report.local, rows);
+      rows.CloseObject();
+    }
+    if (report.stuck) rows.Flag("stuck", true);
+    rows.CloseObject();
   }
-  return Text(out);
+  return std::move(rows).Finish();
 }
 
 std::string RenderLeader(const model::LeaderInfo& leader) {

@@ -59,7 +59,8 @@ struct ProgramFacts {
 std::string RenderCluster(const model::ClusterReport& report);
 // {"<verdict>": whether there are no reasons, "counts": by kind, "reasons": the first 1,000}
 std::string RenderReasons(const char* verdict, const std::vector<Reason>& reasons);
-std::string RenderHealth(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings);
+std::string RenderHealth(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings,
+                         const std::vector<model::PartitionReport>& partitions);
 std::string RenderPartitions(const std::vector<model::PartitionReport>& reports);
 std::string RenderUpgrade(const model::ClusterReport& report);
 std::string RenderArchive(const model::ClusterReport& cluster, const std::vector<model::PartitionReport>& partitions);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "kernel/admin/json.h"
+#include "kernel/admin/json_rows.h"
 #include "kernel/admin/render.h"
 
 namespace chronik::admin {
@@ -23,7 +24,7 @@ std::string RenderArchive(const model::ClusterReport& cluster, const std::vector
   out["complete"] = std::ranges::all_of(cluster.members, &model::MemberReport::alive) &&
                     std::ranges::none_of(partitions, &model::PartitionReport::stuck);
   out["cluster_id"] = cluster.cluster_id;
-  out["nodes"] = out["partitions"] = Json::Value(Json::arrayValue);
+  out["nodes"] = Json::Value(Json::arrayValue);
   for (const model::MemberReport& member : cluster.members) {
     Json::Value& one = out["nodes"].append(Json::Value());
     const std::optional<model::ArchiveCondition>& archive = member.archive;
@@ -32,19 +33,22 @@ std::string RenderArchive(const model::ClusterReport& cluster, const std::vector
     one["pending_bytes"] = archive ? Json::Value(Json::UInt64(archive->pending_bytes)) : Json::Value();
     one["error"] = archive && !archive->error.empty() ? Json::Value(archive->error) : Json::Value();
   }
+  constexpr size_t kRowBytes = 256;
+  JsonRows rows(out, "partitions", partitions.size() * kRowBytes);
   for (const model::PartitionReport& partition : partitions) {
     if (!partition.local) continue;
-    Json::Value& one = out["partitions"].append(Json::Value());
-    one["topic"] = partition.topic;
-    one["partition"] = partition.partition.value;
-    one["log_start_offset"] = Json::Int64(partition.local->log_start_offset.value);
-    one["local_start_offset"] = Json::Int64(partition.local->local_start_offset.value);
-    one["archived_offset"] = Json::Int64(partition.local->archived_offset.value);
-    one["high_watermark"] = Json::Int64(partition.local->high_watermark.value);
-    one["chunks"] = Json::UInt64(partition.local->archived_chunks);
-    one["bytes"] = Json::UInt64(partition.local->archived_bytes);
+    rows.OpenObject();
+    rows.String("topic", partition.topic);
+    rows.Integer("partition", partition.partition.value);
+    rows.Integer("log_start_offset", partition.local->log_start_offset.value);
+    rows.Integer("local_start_offset", partition.local->local_start_offset.value);
+    rows.Integer("archived_offset", partition.local->archived_offset.value);
+    rows.Integer("high_watermark", partition.local->high_watermark.value);
+    rows.Integer("chunks", partition.local->archived_chunks);
+    rows.Integer("bytes", partition.local->archived_bytes);
+    rows.CloseObject();
   }
-  return Text(out);
+  return std::move(rows).Finish();
 }
 
 }  // namespace chronik::admin

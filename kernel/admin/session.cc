@@ -119,11 +119,13 @@ void Session::Ask(Request request) {
       if (const auto self = weak.lock()) self->Answer(question, std::move(response));
     });
   };
-  try {
-    shared_->handler(std::move(request), std::move(respond));
-  } catch (const std::exception& e) {
-    Answer(question, ErrorResponse(500, "internal", e.what()));
-  }
+  shared_->thread.RunAs("admin", [&] {
+    try {
+      shared_->handler(std::move(request), std::move(respond));
+    } catch (const std::exception& e) {
+      Answer(question, ErrorResponse(500, "internal", e.what()));
+    }
+  });
 }
 
 void Session::Answer(uint64_t question, Response response) {

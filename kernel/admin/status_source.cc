@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "kernel/base/activity.h"
+
 namespace chronik::admin {
 
 using SteadyClock = std::chrono::steady_clock;
@@ -17,7 +19,9 @@ std::shared_ptr<const ClusterStatus> StatusSource::Get() {
     state.asked = now;
     const bool for_groups = !std::exchange(state.groups_pending, true);
     lock.unlock();
+    const Activity before = std::exchange(CurrentActivity(), {"status"});
     Ask(for_groups);
+    CurrentActivity() = before;
     lock.lock();
   }
   // The groups come separately: they wait for every shard, and the rest must tell of one that is stuck.

@@ -303,7 +303,8 @@ Status Node::Impl::StartAdmin() {
     const config::HostPort& address = listener.advertised.empty() ? listener.listen : listener.advertised;
     facts.listeners.push_back({listener.name, listener.protocol, address.ToString()});
   }
-  admin_api = std::make_unique<admin::Api>(broker->admin(), std::move(facts), security->services().audit);
+  admin_api =
+      std::make_unique<admin::Api>(broker->admin(), std::move(facts), security->services().audit, admin_thread.get());
   admin = std::make_unique<admin::Endpoint>(*admin_thread, admin::Limits{},
                                             [api = admin_api.get()](admin::Request request, admin::Respond respond) {
                                               api->Handle(std::move(request), std::move(respond));

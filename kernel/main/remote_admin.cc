@@ -18,10 +18,11 @@ namespace {
 // A response can describe every partition, and is outside the memory budget until it is complete.
 constexpr size_t kRemoteRequestsMax = 4;
 
-void ReplyToAdmin(api::Call& call, const admin::Response& response) {
-  call.Reply(protocol::ChronikAdminResponse{static_cast<int16_t>(response.status),
-                                            Bytes::Copy(std::string_view(response.body))});
+protocol::ChronikAdminResponse ToKafkaResponse(const admin::Response& response) {
+  return {static_cast<int16_t>(response.status), Bytes::Copy(std::string_view(response.body))};
 }
+
+void ReplyToAdmin(api::Call& call, const admin::Response& response) { call.Reply(ToKafkaResponse(response)); }
 
 api::Permission PermissionFor(const admin::Request& request) {
   if (request.method != "GET") return api::kAlterCluster;
@@ -73,10 +74,11 @@ void RemoteAdmin::Forward(api::CallPtr call, admin::Request request) {
   Executor& shard = *shards_[call->shard.value];
   const auto pending = std::make_shared<Pending>(Pending{std::move(call)});
   pending->timer = shard.Schedule(admin::Limits().answer_timeout, [this, pending] {
-    Finish(*pending, admin::ErrorResponse(504, "timed_out", "the broker did not answer in time"));
+    Finish(*pending, ToKafkaResponse(admin::ErrorResponse(504, "timed_out", "the broker did not answer in time")));
   });
-  const auto respond = [this, &shard, weak = std::weak_ptr(pending)](admin::Response response) {
-    shard.Post([this, &shard, weak, response = std::move(response)] {
+  const auto respond = [this, &shard, weak = std::weak_ptr(pending)](const admin::Response& response) {
+    // The body may be large, so it is copied before it reaches the shard.
+    shard.Post([this, &shard, weak, response = ToKafkaResponse(response)] {
       const auto waiting = weak.lock();
       if (!waiting) return;
       shard.Cancel(waiting->timer);
@@ -92,10 +94,10 @@ void RemoteAdmin::Forward(api::CallPtr call, admin::Request request) {
   });
 }
 
-void RemoteAdmin::Finish(Pending& pending, const admin::Response& response) {
+void RemoteAdmin::Finish(Pending& pending, const protocol::ChronikAdminResponse& response) {
   if (!pending.call) return;
   --in_flight_;
-  ReplyToAdmin(*std::exchange(pending.call, nullptr), response);
+  std::exchange(pending.call, nullptr)->Reply(response);
 }
 
 }  // namespace chronik::main

@@ -10,12 +10,13 @@
 #include "kernel/admin/api.h"
 #include "kernel/api/call.h"
 #include "kernel/base/clock.h"
+#include "kernel/protocol/chronik_admin.h"
 
 namespace chronik::main {
 
 class RemoteAdmin {
  public:
-  // `mode` is admin.remote. `api` runs on `thread`; both are null if the admin endpoint is off. All outlive this.
+  // `mode` is admin.remote. `api` runs on `thread`, and is null if the admin endpoint is off. All outlive this.
   RemoteAdmin(std::string mode, admin::Api* api, Executor* thread, std::vector<Executor*> shards)
       : mode_(std::move(mode)), api_(api), thread_(thread), shards_(std::move(shards)) {}
 
@@ -28,7 +29,7 @@ class RemoteAdmin {
   // Empty if the client may make this request.
   std::string Refusal(const api::Call& call, const admin::Request& request) const;
   void Forward(api::CallPtr call, admin::Request request);
-  void Finish(Pending& pending, const admin::Response& response);
+  void Finish(Pending& pending, const protocol::ChronikAdminResponse& response);
 
   const std::string mode_;
   admin::Api* const api_;

@@ -45,22 +45,31 @@ void PrintKinds(const Json::Value& health) {
   std::cout << "`chronikctl cluster health` lists the reasons in full.\n";
 }
 
+// Takes the counts out of `health`. Older nodes do not send them, and have to list every partition.
+Json::Value TakePartitionCounts(const Globals& globals, Json::Value& health) {
+  Json::Value counts;
+  if (health.removeMember("partitions", &counts)) return counts;
+  const Json::Value listed = GetAdmin(globals, "/v1/partitions");
+  Json::UInt64 led = 0;
+  for (const Json::Value& partition : listed["partitions"]) led += partition["leader"].isNull() ? 0 : 1;
+  counts["count"] = listed["partitions"].size();
+  counts["with_leader"] = led;
+  return counts;
+}
+
 }  // namespace
 
 int ClusterStatus(const Globals& globals) {
   const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
-  const Json::Value health = GetAdmin(globals, "/v1/cluster/health");
-  const Json::Value partitions = GetAdmin(globals, "/v1/partitions")["partitions"];
-  size_t led = 0;
-  for (const Json::Value& partition : partitions) led += partition["leader"].isNull() ? 0 : 1;
+  Json::Value health = GetAdmin(globals, "/v1/cluster/health");
+  const Json::Value partitions = TakePartitionCounts(globals, health);
   size_t alive = 0;
   for (const Json::Value& member : cluster["members"]) alive += member["alive"].asBool() ? 1 : 0;
   if (globals.json()) {
     Json::Value out;
     out["cluster"] = cluster;
     out["health"] = health;
-    out["partitions"]["count"] = partitions.size();
-    out["partitions"]["with_leader"] = Json::UInt64(led);
+    out["partitions"] = partitions;
     PrintJson(out);
     return kOk;
   }
@@ -70,7 +79,8 @@ int ClusterStatus(const Globals& globals) {
             << "brokers      " << alive << " of " << cluster["members"].size() << " alive\n"
             << "metadata     led by node " << Text(metadata["leader"]) << ", term " << metadata["term"].asString()
             << ", voters " << Text(metadata["voters"]) << "\n"
-            << "partitions   " << led << " of " << partitions.size() << " have a leader\n"
+            << "partitions   " << Text(partitions["with_leader"]) << " of " << Text(partitions["count"])
+            << " have a leader\n"
             << "health       " << (health["healthy"].asBool() ? "healthy" : "unhealthy") << "\n";
   if (!health["warnings"].empty())
     std::cout << "warnings     " << health["warnings"].size() << ", which `chronikctl cluster health` lists\n";
