@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/api/call_scan.h"
 #include "kernel/api/config_values.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
@@ -127,22 +128,37 @@ struct ConfigDescriber {
   DescribeConfigsResponse::DescribeConfigsResult& out;
 };
 
+class ConfigScan final : public CallScan {
+ public:
+  ConfigScan(CallPtr asking, DescribeConfigsRequest request)
+      : CallScan(std::move(asking), request.resources.size(), kConfigsPerResource), request_(std::move(request)) {}
+
+ private:
+  static constexpr size_t kConfigsPerResource = 40;  // roughly
+
+  size_t Open(size_t list) override {
+    const auto& resource = request_.resources[list];
+    auto& out = response_.results.emplace_back();
+    out.resource_type = resource.resource_type;
+    out.resource_name = resource.resource_name;
+    const metadata::ImagePtr image = call().broker.cluster.image();
+    const ConfigDescriber describer{call().broker.cluster.settings(), *image, request_, resource, out};
+    if (const Status described = describer.Describe(call().access); !described.ok()) SetError(out, described.error());
+    return 0;
+  }
+  void Finish() override { call().Reply(response_); }
+
+  const DescribeConfigsRequest request_;
+  DescribeConfigsResponse response_;
+};
+
 }  // namespace
 
 void HandleDescribeConfigs(CallPtr call) {
   DescribeConfigsRequest request;
   if (!call->Decode(&request)) return;
   DropRepeated(request.resources, [](const auto& r) { return std::pair(r.resource_type, r.resource_name); });
-  DescribeConfigsResponse response;
-  const metadata::ImagePtr image = call->broker.cluster.image();
-  for (const auto& resource : request.resources) {
-    auto& out = response.results.emplace_back();
-    out.resource_type = resource.resource_type;
-    out.resource_name = resource.resource_name;
-    const ConfigDescriber describer{call->broker.cluster.settings(), *image, request, resource, out};
-    if (const Status described = describer.Describe(call->access); !described.ok()) SetError(out, described.error());
-  }
-  call->Reply(response);
+  CallScan::Run(std::make_unique<ConfigScan>(std::move(call), std::move(request)));
 }
 
 }  // namespace chronik::api

@@ -2,12 +2,14 @@
 // DescribeLogDirs (key 35): the replicas on this broker and their bytes. Each log store is one directory.
 #include "kernel/protocol/generated/describe_log_dirs.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "kernel/api/call_scan.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
 
@@ -17,45 +19,60 @@ namespace {
 using protocol::DescribeLogDirsRequest;
 using protocol::DescribeLogDirsResponse;
 
-// Whether it is asked for, of each replica here. The request may be far longer than their list, and repeat itself.
-std::map<std::pair<std::string_view, int32_t>, bool> AskedFor(const DescribeLogDirsRequest& request,
-                                                              const std::vector<model::StoredReplica>& replicas) {
-  std::map<std::pair<std::string_view, int32_t>, bool> asked;
-  for (const model::StoredReplica& replica : replicas)
-    asked.emplace(std::pair(std::string_view(replica.topic), replica.partition.value), !request.topics);
-  if (!request.topics) return asked;
-  for (const auto& topic : *request.topics) {
-    for (const int32_t partition : topic.partitions) {
-      if (const auto here = asked.find({topic.topic, partition}); here != asked.end()) here->second = true;
+class LogDirScan final : public CallScan {
+ public:
+  LogDirScan(CallPtr asking, const DescribeLogDirsRequest& request, model::StoreReports stores)
+      : CallScan(std::move(asking), stores.size()), stores_(std::move(stores)), all_(!request.topics) {
+    if (!request.topics) return;
+    for (const auto& topic : *request.topics) {
+      std::vector<int32_t>& partitions = asked_[topic.topic];
+      partitions.insert(partitions.end(), topic.partitions.begin(), topic.partitions.end());
     }
+    for (auto& [name, partitions] : asked_) std::ranges::sort(partitions);
   }
-  return asked;
-}
 
-DescribeLogDirsResponse::DescribeLogDirsResult Describe(const DescribeLogDirsRequest& request,
-                                                        const model::StoreReport& store) {
-  DescribeLogDirsResponse::DescribeLogDirsResult directory;
-  directory.log_dir = store.directory.empty() ? store.name : store.directory;
-  if (!model::IsReadable(store.state)) {
-    directory.error_code = ToCode(ErrorCode::kStorage);
-    return directory;
+ private:
+  size_t Open(size_t list) override {
+    CloseDirectory();
+    const model::StoreReport& store = stores_[list];
+    auto& directory = response_.results.emplace_back();
+    directory.log_dir = store.directory.empty() ? store.name : store.directory;
+    if (!model::IsReadable(store.state)) {
+      directory.error_code = ToCode(ErrorCode::kStorage);
+      return 0;
+    }
+    directory.total_bytes = store.space.total_bytes;
+    directory.usable_bytes = store.space.usable_bytes;
+    directory.is_cordoned = store.draining;
+    return store.replicas.size();
   }
-  directory.total_bytes = store.space.total_bytes;
-  directory.usable_bytes = store.space.usable_bytes;
-  directory.is_cordoned = store.draining;
-  const std::vector<model::StoredReplica>& replicas = store.replicas;
-  std::map<std::string, DescribeLogDirsResponse::DescribeLogDirsTopic> topics;
-  const auto asked = AskedFor(request, replicas);
-  for (const model::StoredReplica& replica : replicas) {
-    if (!asked.at({replica.topic, replica.partition.value})) continue;
-    auto& topic = topics[replica.topic];
+
+  void Visit(size_t list, size_t item) override {
+    const model::StoredReplica& replica = stores_[list].replicas[item];
+    const auto asked = asked_.find(replica.topic);
+    if (!all_ && (asked == asked_.end() || !std::ranges::binary_search(asked->second, replica.partition.value))) return;
+    auto& topic = topics_[replica.topic];
     topic.name = replica.topic;
     topic.partitions.push_back(
         {replica.partition.value, static_cast<int64_t>(replica.bytes), replica.lag, replica.incoming});
   }
-  for (auto& [name, topic] : topics) directory.topics.push_back(std::move(topic));
-  return directory;
-}
+
+  void Finish() override {
+    CloseDirectory();
+    call().Reply(response_);
+  }
+
+  void CloseDirectory() {
+    for (auto& [name, topic] : topics_) response_.results.back().topics.push_back(std::move(topic));
+    topics_.clear();
+  }
+
+  const model::StoreReports stores_;
+  const bool all_;
+  std::map<std::string, std::vector<int32_t>> asked_;
+  std::map<std::string_view, DescribeLogDirsResponse::DescribeLogDirsTopic> topics_;  // of the current directory
+  DescribeLogDirsResponse response_;
+};
 
 }  // namespace
 
@@ -65,10 +82,8 @@ void HandleDescribeLogDirs(CallPtr call) {
   if (!call->Authorize(DescribeLogDirsResponse(), kDescribeCluster)) return;
   broker::Broker& broker = call->broker;
   broker.admin.DescribeStores(
-      [call = std::move(call), request = std::move(request)](const model::StoreReports& stores) {
-        DescribeLogDirsResponse response;
-        for (const model::StoreReport& store : stores) response.results.push_back(Describe(request, store));
-        call->Reply(response);
+      [call = std::move(call), request = std::move(request)](model::StoreReports stores) mutable {
+        CallScan::Run(std::make_unique<LogDirScan>(std::move(call), request, std::move(stores)));
       });
 }
 

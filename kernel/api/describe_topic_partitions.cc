@@ -35,6 +35,8 @@ std::set<std::string> TopicsOf(const Call& call, const DescribeTopicPartitionsRe
   for (const auto& topic : request.topics) add(topic.name);
   if (!request.topics.empty()) return names;
   image.ForEachTopic([&](const metadata::TopicPtr& topic) {
+    // The cursor's topic may have nothing left, and one more name becomes the next cursor.
+    if (std::ssize(names) >= kPartitionsMax + 2 || (request.cursor && topic->name < request.cursor->topic_name)) return;
     if (call.access.Allows(kDescribeTopic, topic->name)) add(topic->name);
   });
   return names;

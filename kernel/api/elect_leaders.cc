@@ -103,6 +103,7 @@ void HandleElectLeaders(CallPtr call) {
         for (size_t i = 0; i < outcomes.size(); ++i) {
           auto& answer = response.replica_election_results[places[i].first].partition_result[places[i].second];
           answer.error_code = ToCode(outcomes[i]);
+          if (all && answer.error_code == ToCode(ErrorCode::kElectionNotNeeded)) continue;
           answer.error_message = ToMessage(outcomes[i]);
         }
         if (all) LeaveOutNotNeeded(response);

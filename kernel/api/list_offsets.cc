@@ -2,6 +2,8 @@
 // ListOffsets (key 2): earliest, latest, by timestamp, and the record with the largest timestamp.
 #include "kernel/protocol/generated/list_offsets.h"
 
+#include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -39,12 +41,16 @@ using Name = std::pair<std::string_view, int32_t>;
 
 // Each of them could cost as much as the first.
 std::set<Name> NamedAgain(const protocol::ListOffsetsRequest& request) {
-  std::set<Name> named;
-  std::set<Name> again;
+  std::map<std::string_view, std::vector<int32_t>> named;
   for (const auto& topic : request.topics) {
-    for (const auto& partition : topic.partitions) {
-      const Name name(topic.name, partition.partition_index);
-      if (!named.insert(name).second) again.insert(name);
+    std::vector<int32_t>& indexes = named[topic.name];
+    for (const auto& partition : topic.partitions) indexes.push_back(partition.partition_index);
+  }
+  std::set<Name> again;
+  for (auto& [topic, indexes] : named) {
+    std::ranges::sort(indexes);
+    for (size_t i = 1; i < indexes.size(); ++i) {
+      if (indexes[i] == indexes[i - 1]) again.emplace(topic, indexes[i]);
     }
   }
   return again;

@@ -6,10 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/api/call_scan.h"
 #include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/partition_answer.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/all_topics.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/protocol/errors.h"
 
@@ -28,19 +30,6 @@ void HideOffline(MetadataResponse::MetadataResponsePartition& partition) {
     std::erase(partition.replica_nodes, node);
     std::erase(partition.isr_nodes, node);
     if (partition.error_code == 0) partition.error_code = protocol::ToInt16(protocol::KafkaError::kReplicaNotAvailable);
-  }
-}
-
-void AddTopic(const Call& call, const metadata::MetadataImage& image, const metadata::Topic& topic,
-              bool with_operations, MetadataResponse& response) {
-  auto& out = response.topics.emplace_back();
-  out.name = topic.name;
-  out.topic_id = topic.id;
-  out.is_internal = metadata::IsInternalTopic(topic.name);
-  if (with_operations) out.topic_authorized_operations = call.access.Operations(ResourceType::kTopic, topic.name);
-  for (size_t i = 0; i < topic.partitions.size(); ++i) {
-    FillPartition(call, image, topic.partitions[i], static_cast<int32_t>(i), out.partitions.emplace_back());
-    if (call.version() == 0) HideOffline(out.partitions.back());
   }
 }
 
@@ -90,43 +79,87 @@ ErrorCode WhyMissing(ErrorCode failure) {
 
 using CreationErrors = std::map<std::string, int16_t>;  // by topic
 
-void Respond(CallPtr call, const MetadataRequest& request, const CreationErrors& failed) {
-  const metadata::ImagePtr image = call->broker.cluster.image();
-  MetadataResponse response;
-  const bool cut_off = AddBrokers(*call, *image, response);
-  response.cluster_id = image->cluster_id();
-  response.controller_id = static_cast<int32_t>(call->broker.cluster.settings().node_id.value);
-  if (request.include_cluster_authorized_operations)
-    response.cluster_authorized_operations = call->access.Operations(ResourceType::kCluster);
-  const bool all = !request.topics || (call->version() == 0 && request.topics->empty());
-  if (all) {
-    image->ForEachTopic([&](const metadata::TopicPtr& topic) {
-      if (call->access.Allows(kDescribeTopic, topic->name))
-        AddTopic(*call, *image, *topic, request.include_topic_authorized_operations, response);
-    });
-    return call->Reply(response);
+bool AsksForAll(const Call& call, const MetadataRequest& request) {
+  return !request.topics || (call.version() == 0 && request.topics->empty());
+}
+
+class MetadataScan final : public CallScan {
+ public:
+  MetadataScan(CallPtr asking, size_t topics, MetadataRequest request, CreationErrors failed)
+      : CallScan(std::move(asking), topics),
+        request_(std::move(request)),
+        failed_(std::move(failed)),
+        image_(call().broker.cluster.image()),
+        cut_off_(AddBrokers(call(), *image_, response_)) {
+    if (AsksForAll(call(), request_)) all_ = metadata::AllTopics(*image_);
   }
-  for (const auto& asked : *request.topics) {
-    const metadata::TopicPtr topic = asked.name ? image->FindTopic(*asked.name) : image->FindTopic(asked.topic_id);
+
+ private:
+  size_t Open(size_t list) override {
+    topic_ = all_ ? (*all_)[list] : FindOrAddError((*request_.topics)[list]);
+    if (!topic_ || (all_ && !call().access.Allows(kDescribeTopic, topic_->name))) return 0;
+    auto& out = response_.topics.emplace_back();
+    out.name = topic_->name;
+    out.topic_id = topic_->id;
+    out.is_internal = metadata::IsInternalTopic(topic_->name);
+    if (request_.include_topic_authorized_operations)
+      out.topic_authorized_operations = call().access.Operations(ResourceType::kTopic, topic_->name);
+    return topic_->partitions.size();
+  }
+
+  void Visit(size_t /*list*/, size_t item) override {
+    auto& out = response_.topics.back().partitions.emplace_back();
+    FillPartition(call(), *image_, topic_->partitions[item], static_cast<int32_t>(item), out);
+    if (call().version() == 0) HideOffline(out);
+  }
+
+  void Finish() override {
+    if (has_paused()) {  // a later slice may name a leader that was not alive at first
+      AddBrokers(call(), *call().broker.cluster.image(), response_);
+      DropRepeated(response_.brokers, [](const auto& broker) { return broker.node_id; });
+    }
+    response_.cluster_id = image_->cluster_id();
+    response_.controller_id = static_cast<int32_t>(call().broker.cluster.settings().node_id.value);
+    if (request_.include_cluster_authorized_operations)
+      response_.cluster_authorized_operations = call().access.Operations(ResourceType::kCluster);
+    if (!all_ && cut_off_ && LeadersMayBeElsewhere(response_))
+      return call().Close("this node is cut off, other brokers may know the leaders");
+    call().Reply(response_);
+  }
+
+  metadata::TopicPtr FindOrAddError(const MetadataRequest::MetadataRequestTopic& asked) {
+    metadata::TopicPtr topic = asked.name ? image_->FindTopic(*asked.name) : image_->FindTopic(asked.topic_id);
     const bool named = topic || asked.name;
     if (const int16_t denied =
-            named ? call->access.Check(kDescribeTopic, topic ? topic->name : *asked.name) : int16_t{0}) {
-      AddError(asked, denied, response);
+            named ? call().access.Check(kDescribeTopic, topic ? topic->name : *asked.name) : int16_t{0}) {
+      AddError(asked, denied, response_);
     } else if (topic) {
-      AddTopic(*call, *image, *topic, request.include_topic_authorized_operations, response);
+      return topic;
     } else if (!asked.name) {
-      AddError(asked, ToCode(ErrorCode::kUnknownTopicId), response);
-    } else if (const auto why = failed.find(*asked.name); why != failed.end()) {
-      AddError(asked, why->second, response);
+      AddError(asked, ToCode(ErrorCode::kUnknownTopicId), response_);
+    } else if (const auto why = failed_.find(*asked.name); why != failed_.end()) {
+      AddError(asked, why->second, response_);
     } else {
-      const ErrorCode unknown = cut_off ? ErrorCode::kLeaderNotAvailable : ErrorCode::kUnknownTopic;
+      const ErrorCode unknown = cut_off_ ? ErrorCode::kLeaderNotAvailable : ErrorCode::kUnknownTopic;
       const Status valid = metadata::ValidateTopicName(*asked.name);
-      AddError(asked, ToCode(valid.ok() ? unknown : ErrorCode::kInvalidTopicName), response);
+      AddError(asked, ToCode(valid.ok() ? unknown : ErrorCode::kInvalidTopicName), response_);
     }
+    return nullptr;
   }
-  if (cut_off && LeadersMayBeElsewhere(response))
-    return call->Close("this node is cut off, other brokers may know the leaders");
-  call->Reply(response);
+
+  const MetadataRequest request_;
+  const CreationErrors failed_;
+  const metadata::ImagePtr image_;
+  MetadataResponse response_;
+  const bool cut_off_;
+  std::optional<std::vector<metadata::TopicPtr>> all_;  // unless the request names its topics
+  metadata::TopicPtr topic_;
+};
+
+void Respond(CallPtr call, MetadataRequest request, CreationErrors failed) {
+  const size_t topics =
+      AsksForAll(*call, request) ? call->broker.cluster.image()->topic_count() : request.topics->size();
+  CallScan::Run(std::make_unique<MetadataScan>(std::move(call), topics, std::move(request), std::move(failed)));
 }
 
 // The requested partitions that have lost a node and their leader, and still have a majority.
@@ -151,11 +184,11 @@ std::vector<GroupId> GroupsInFailover(const Call& call, const MetadataRequest& r
 // Decision 55.
 void RespondAfterElections(CallPtr call, MetadataRequest request, CreationErrors failed) {
   std::vector<GroupId> groups = GroupsInFailover(*call, request);
-  if (groups.empty()) return Respond(std::move(call), request, failed);
+  if (groups.empty()) return Respond(std::move(call), std::move(request), std::move(failed));
   broker::ClusterView& cluster = call->broker.cluster;
   cluster.AwaitLeaders(std::move(groups),
                        [call = std::move(call), request = std::move(request), failed = std::move(failed)]() mutable {
-                         Respond(std::move(call), request, failed);
+                         Respond(std::move(call), std::move(request), std::move(failed));
                        });
 }
 
@@ -211,7 +244,7 @@ void HandleMetadata(CallPtr call) {
                                  if (outcomes[i].error && outcomes[i].error->code != ErrorCode::kTopicExists)
                                    failed.emplace(names[i], ToCode(WhyMissing(outcomes[i].error->code)));
                                }
-                               Respond(std::move(call), request, failed);
+                               Respond(std::move(call), std::move(request), std::move(failed));
                              });
 }
 

@@ -2,9 +2,9 @@
 // OffsetFetch (key 9): what was committed; from version 8 on of several groups, from 10 on by topic id.
 #include "kernel/protocol/generated/offset_fetch.h"
 
+#include <map>
 #include <set>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -39,10 +39,10 @@ OffsetFetchRequest::OffsetFetchRequestGroup OnlyGroup(const OffsetFetchRequest& 
 // Leaves each partition once: what was committed for it may be a thousand times as long as its number.
 void DropRepeatedPartitions(OffsetFetchRequest::OffsetFetchRequestGroup& group) {
   if (!group.topics) return;
-  std::set<std::tuple<std::string_view, TopicId, int32_t>> seen;
+  std::map<std::pair<std::string_view, TopicId>, std::set<int32_t>> by_topic;
   for (auto& topic : *group.topics) {
-    std::erase_if(topic.partition_indexes,
-                  [&](int32_t p) { return !seen.emplace(topic.name, topic.topic_id, p).second; });
+    std::set<int32_t>& seen = by_topic[{topic.name, topic.topic_id}];
+    std::erase_if(topic.partition_indexes, [&](int32_t p) { return !seen.insert(p).second; });
   }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The services that handlers use: the broker, its security and quotas, and per shard the fetch sessions and a clock.
+// The services that handlers use: the broker, its security and quotas, and per shard the fetch sessions, scans and a
+// clock.
 #pragma once
 
 #include <algorithm>
@@ -15,6 +16,7 @@
 #include "kernel/api/quota_tracker.h"
 #include "kernel/api/share_sessions.h"
 #include "kernel/base/clock.h"
+#include "kernel/base/scan_queue.h"
 #include "kernel/broker/broker.h"
 #include "kernel/security/audit.h"
 #include "kernel/security/authorizer.h"
@@ -39,13 +41,14 @@ class Services {
   // Kafka's default is 1,000 sessions a broker.
   static constexpr size_t kFetchSessions = 1000;
 
-  // `brokers` and `shard_clocks` are by shard.
-  Services(std::vector<broker::Broker> brokers, std::vector<const Clock*> shard_clocks, const RandomNumber& random,
+  // `brokers` and `executors` are by shard.
+  Services(std::vector<broker::Broker> brokers, const std::vector<Executor*>& executors, const RandomNumber& random,
            SecurityServices security = {})
       : brokers_(std::move(brokers)),
-        clocks_(std::move(shard_clocks)),
+        clocks_(executors.begin(), executors.end()),
         random_(random),
         security_(std::move(security)) {
+    for (Executor* const executor : executors) scans_.emplace_back(*executor);
     const size_t shards = clocks_.size();
     const size_t bytes = brokers_.front().cluster.settings().fetch_session_bytes_per_shard;
     for (size_t i = 0; i < shards; ++i)
@@ -54,6 +57,7 @@ class Services {
   }
 
   broker::Broker& broker(ShardId shard) { return brokers_[shard.value]; }
+  ScanQueue& scans(ShardId shard) { return scans_[shard.value]; }
   FetchSessionCache& sessions(ShardId shard) { return *sessions_[shard.value]; }
   // The cache that has the session with this id, or else the shard's own.
   FetchSessionCache& sessions(ShardId shard, int32_t id) {
@@ -82,6 +86,7 @@ class Services {
   const std::vector<const Clock*> clocks_;
   const RandomNumber random_;
   const SecurityServices security_;
+  std::vector<ScanQueue> scans_;
   QuotaTracker quotas_;
   ConnectionGate gate_;
   ShareSessions share_sessions_{brokers_.front().cluster.settings().groups.share_bytes / 2};

@@ -178,8 +178,8 @@ class ApiTest : public ::testing::Test {
   void ServeAgain() {
     const auto started = broker_->Start();
     ASSERT_TRUE(started && started->ok());
-    const std::vector<const Clock*> clocks(broker_->shards.begin(), broker_->shards.end());
-    services_ = std::make_unique<Services>(broker_->broker->on_each_shard(), clocks, CountFrom(1), security_);
+    const std::vector<Executor*> shards(broker_->shards.begin(), broker_->shards.end());
+    services_ = std::make_unique<Services>(broker_->broker->on_each_shard(), shards, CountFrom(1), security_);
   }
 
   // Dispatches; runs nothing but the handler itself.

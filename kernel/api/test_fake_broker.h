@@ -160,9 +160,9 @@ class FakeBrokerTest : public ApiTest {
   explicit FakeBrokerTest(uint64_t nodes) : fake_(nodes) {}
   void SetUp() override {
     ApiTest::SetUp();
-    const std::vector<const Clock*> clocks(broker_->shards.begin(), broker_->shards.end());
+    const std::vector<Executor*> shards(broker_->shards.begin(), broker_->shards.end());
     services_ = std::make_unique<Services>(
-        std::vector(clocks.size(), broker::Broker{fake_, fake_, fake_, fake_, fake_, fake_}), clocks, CountFrom(1));
+        std::vector(shards.size(), broker::Broker{fake_, fake_, fake_, fake_, fake_, fake_}), shards, CountFrom(1));
   }
 
   FakeBroker fake_;

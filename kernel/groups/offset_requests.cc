@@ -139,21 +139,35 @@ void OffsetRequests::End(uint64_t token, const EndTransaction& request) {
 
 namespace {
 
+// `entry` is null if the partition has no committed offset.
 OffsetFetchReply::Partition Lookup(const Group* group, const PartitionName& partition, const std::optional<TopicId>& id,
-                                   bool require_stable) {
+                                   bool require_stable, const GroupOffsets::Entry* entry) {
   OffsetFetchReply::Partition found{partition.first, partition.second, -1, -1, "", GroupError::kNone};
   if (group == nullptr) return found;
   if (require_stable && group->offsets.HasPending(partition)) {
     found.error = GroupError::kUnstableOffsetCommit;
     return found;
   }
-  const GroupOffsets::Entry* const entry = group->offsets.Find(partition);
   const bool of_another = entry != nullptr && id && entry->value.topic.value_or(*id) != *id;
   if (entry == nullptr || of_another) return found;
   found.offset = entry->value.offset;
   found.leader_epoch = entry->value.leader_epoch;
   found.metadata = entry->value.metadata;
   return found;
+}
+
+// Partitions are mostly named in order, so the entry behind the previous one is tried before a search.
+void LookupTopic(const Group* group, const OffsetFetch::Topic& topic, bool require_stable, OffsetFetchReply& reply) {
+  const GroupOffsets::Entries none;
+  const GroupOffsets::Entries& entries = group != nullptr ? group->offsets.committed() : none;
+  auto next = entries.end();
+  PartitionName name{topic.name, 0};
+  for (const int32_t partition : topic.partitions) {
+    name.second = partition;
+    if (next == entries.end() || next->first != name) next = entries.find(name);
+    const GroupOffsets::Entry* const entry = next != entries.end() ? &(next++)->second : nullptr;
+    reply.partitions.push_back(Lookup(group, name, topic.id, require_stable, entry));
+  }
 }
 
 }  // namespace
@@ -168,14 +182,15 @@ void OffsetRequests::Fetch(uint64_t token, const OffsetFetch& request) {
     // nothing more to say
   } else if (!request.topics) {
     if (group != nullptr) {
+      reply.partitions.reserve(group->offsets.committed().size());
       for (const auto& [partition, entry] : group->offsets.committed())
-        reply.partitions.push_back(Lookup(group, partition, std::nullopt, request.require_stable));
+        reply.partitions.push_back(Lookup(group, partition, std::nullopt, request.require_stable, &entry));
     }
   } else {
-    for (const OffsetFetch::Topic& topic : *request.topics) {
-      for (const int32_t partition : topic.partitions)
-        reply.partitions.push_back(Lookup(group, {topic.name, partition}, topic.id, request.require_stable));
-    }
+    size_t count = 0;
+    for (const OffsetFetch::Topic& topic : *request.topics) count += topic.partitions.size();
+    reply.partitions.reserve(count);
+    for (const OffsetFetch::Topic& topic : *request.topics) LookupTopic(group, topic, request.require_stable, reply);
   }
   core_.Answer(token, std::move(reply));
   core_.End(group);

@@ -410,10 +410,10 @@ Status Node::Start() {
   if (n.setup.restore) CHRONIK_RETURN_IF_ERROR(n.Restore(RandomTopicId().ToString(), HighestVersion(n.setup)));
   // The port is taken before the broker starts, as it may be part of what is advertised; clients are accepted after it.
   std::vector<server::Shard*> shards;
-  std::vector<const Clock*> clocks;
+  std::vector<Executor*> executors;
   for (const auto& shard : n.shards) {
     shards.push_back(shard.get());
-    clocks.push_back(shard.get());
+    executors.push_back(shard.get());
   }
   server::Limits limits;
   limits.connections_max = n.resources.connections;
@@ -442,7 +442,7 @@ Status Node::Start() {
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
   n.api =
-      std::make_unique<api::Services>(n.broker->on_each_shard(), clocks, &RandomValue<uint32_t>, n.ClientServices());
+      std::make_unique<api::Services>(n.broker->on_each_shard(), executors, &RandomValue<uint32_t>, n.ClientServices());
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);
   n.server->Accept(*n.dispatcher);
   n.phase.store(Impl::Phase::kServing);
