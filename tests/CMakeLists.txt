@@ -165,6 +165,7 @@ endif()
 # `.ci/run age` runs the full form. A sanitizer's allocator would distort the counts of memory.
 if(TARGET transport_tcp AND NOT CHRONIK_SANITIZE)
   chronik_python_test(age_test FILE age/age_test.py TIMEOUT 900 LABEL cluster TESTS --small)
+  chronik_python_test(observe_test FILE age/observe_test.py TIMEOUT 600 LABEL cluster TESTS --small)
 endif()
 if(TARGET chronik-bench)
   chronik_python_test(stall_probe_test FILE bench/stall_probe_test.py TIMEOUT 600 LABEL clients)
