@@ -24,7 +24,7 @@ struct Options {
   // Between two renewals of the lease. It is no setting, because a copy has to know how long its original may be
   // silent.
   Duration lease_interval = std::chrono::seconds(10);
-  uint64_t cache_bytes_per_shard = 32 << 20;
+  uint64_t cache_bytes = 64 << 20;  // all shards together
 };
 
 }  // namespace chronik::archive

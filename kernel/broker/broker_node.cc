@@ -60,6 +60,7 @@ struct BrokerNode::Parts {
   Environment environment;
   partition::RaftMetrics metrics{environment.metrics, settings.node_id};
   sink::ArchiveMonitor archive_monitor{metrics.registry()};
+  SharedBudget archive_memory{settings.archive.cache_bytes};
   partition::PartitionListeners listeners;
   replica::RecoveryLimits recovery_limits{settings.recovery_bytes_per_second, settings.peer_backlog_bytes};
   const ShardStates shards = MakeShards(settings, environment.shards, recovery_limits);
@@ -106,7 +107,10 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
             .random_seed = p.environment.random_seed,
             .sink = p.environment.sink,
             .archive_worker = p.environment.ArchiveWorker(shard->id),
-            .archive_monitor = p.archive_monitor}));
+            .archive_monitor = p.archive_monitor,
+            .archive_memory = p.archive_memory,
+            // Half, so that a second shard can begin to read without waiting for the first.
+            .archive_loan_bytes_max = p.settings.archive.cache_bytes / std::min<size_t>(p.shards.size(), 2)}));
     p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, p.queues, shard->id));
   }
   GroupRouter& groups = p.interfaces.front()->coordinators;

@@ -32,7 +32,7 @@ class ArchiveFixture : public ClusterTest {
                           .block_bytes = 1000,
                           .max_delay = kMaxDelay,
                           .delete_delay = kDeleteDelay,
-                          .cache_bytes_per_shard = 20'000};
+                          .cache_bytes = 40'000};
       environment.random_seed = [this](GroupId) { return ++last_random_; };
       auto& sink = sinks_[settings.node_id.value] = std::make_unique<sink::TestSink>(
           bucket_, [this](Duration delay, Task task) { network_thread_.Schedule(delay, std::move(task)); },

@@ -33,10 +33,10 @@ PartitionManager::PartitionManager(ShardState& shard, Dependencies dependencies)
       retry_timer_(shard.executor),
       retention_timer_(shard.executor) {
   if (with_.sink == nullptr) return;
-  archive_ =
-      std::make_unique<ShardArchive>(shard.id, shard.executor,
-                                     ShardArchive::Dependencies{with_.settings.archive, with_.archive_worker,
-                                                                *with_.sink, with_.archive_monitor, with_.random_seed});
+  archive_ = std::make_unique<ShardArchive>(
+      shard.id, shard.executor,
+      ShardArchive::Dependencies{with_.settings.archive, with_.archive_worker, *with_.sink, with_.archive_monitor,
+                                 with_.archive_memory, with_.archive_loan_bytes_max, with_.random_seed});
 }
 
 void PartitionManager::EnableArchive(const std::string& cluster_id, const archive::Access& access) {

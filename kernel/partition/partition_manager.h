@@ -48,6 +48,8 @@ class PartitionManager {
     sink::Sink* sink;  // null on a node without one
     Executor& archive_worker;
     sink::ArchiveMonitor& archive_monitor;
+    SharedBudget& archive_memory;
+    uint64_t archive_loan_bytes_max;
   };
 
   PartitionManager(ShardState& shard, Dependencies dependencies);

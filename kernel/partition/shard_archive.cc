@@ -16,7 +16,7 @@ ShardArchive::ShardArchive(ShardId shard, Executor& executor, Dependencies depen
     : shard_(shard),
       with_(std::move(dependencies)),
       client_(std::make_shared<sink::SinkClient>(executor, with_.worker, with_.sink, with_.monitor)),
-      reader_(std::make_shared<sink::ChunkReader>(*client_, with_.options.cache_bytes_per_shard)),
+      reader_(std::make_shared<sink::ChunkReader>(*client_, with_.memory, with_.loan_bytes_max)),
       report_timer_(executor) {}
 
 void ShardArchive::Enable(std::string cluster_id) {
@@ -59,6 +59,7 @@ void ShardArchive::Find(GroupId group, const archive::Chunk& chunk, Callback<Sta
 }
 
 void ShardArchive::Report() {
+  reader_->Tick();
   if (client_->executor().Now() >= not_found_until_) not_found_.reset();
   model::ArchiveCondition condition;
   for (const auto& [group, archiver] : listed_) condition.Merge(archiver->condition());

@@ -27,6 +27,8 @@ class ShardArchive {
     Executor& worker;
     sink::Sink& sink;
     sink::ArchiveMonitor& monitor;
+    SharedBudget& memory;  // of the node, for blocks
+    uint64_t loan_bytes_max;
     std::function<uint64_t(GroupId)> random;
   };
 

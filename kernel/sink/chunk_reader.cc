@@ -12,6 +12,9 @@ constexpr uint64_t kRequestsAhead = 3;
 constexpr uint64_t kSlotOverheadBytes = 512;
 constexpr uint64_t kIndexGrowth = 8;  // of a block index when it is decoded
 constexpr std::chrono::seconds kFailureShownFor{5};
+constexpr std::chrono::seconds kReaderIdleAfter{2};
+// A slow consumer would otherwise have the same blocks read ahead, and dropped, for each of its requests.
+constexpr std::chrono::seconds kReadAheadKeptFor{30};
 
 }  // namespace
 
@@ -59,6 +62,9 @@ void ChunkReader::Read(Request request, Callback<Result<Block>> done) {
 }
 
 void ChunkReader::Demand(const Name& name, Slot wanted, Callback<Result<Part>> done) {
+  last_used_ = client_.executor().Now();
+  if (!std::exchange(active_, true)) memory_.Join();
+  AdjustLoan();
   const auto [found, added] = slots_.try_emplace(name, std::move(wanted));
   Slot& slot = found->second;
   if (std::exchange(slot.unread, false)) unread_bytes_ -= slot.memory_bytes;
@@ -116,6 +122,32 @@ void ChunkReader::ReadAhead(const Request& request, const archive::BlockIndex& i
   } else if (const std::optional<Part> next = known->second.part) {
     PrefetchBlocks(name.first, *next->index, 0, ahead_bytes);
   }
+}
+
+void ChunkReader::Tick() {
+  const Instant now = client_.executor().Now();
+  if (by_use_.size() < slots_.size()) last_used_ = now;  // loads are on their way
+  const bool idle = now - last_used_ >= (unread_bytes_ > 0 ? kReadAheadKeptFor : kReaderIdleAfter);
+  if (idle && std::exchange(active_, false)) memory_.Leave();
+  AdjustLoan();
+  StartQueued();
+}
+
+// An idle reader keeps its blocks unless others read, and less than a share is left for them.
+uint64_t ChunkReader::BytesDue() const {
+  const uint64_t share = std::min(loan_bytes_max_, memory_.equal_share());
+  if (active_) return share;
+  return memory_.users() > 0 && memory_.available() < share ? 0 : reserved_bytes_;
+}
+
+void ChunkReader::AdjustLoan() {
+  const uint64_t due = BytesDue();
+  if (due > loan_bytes_) loan_bytes_ += memory_.TakeUpTo(due - loan_bytes_);
+  limit_bytes_ = std::min(due, loan_bytes_);
+  if (active_ && loan_bytes_ == limit_bytes_) return;  // a single block may stay above the limit
+  MakeRoom(0);
+  const uint64_t kept = std::clamp(reserved_bytes_, limit_bytes_, loan_bytes_);
+  memory_.Release(std::exchange(loan_bytes_, kept) - kept);
 }
 
 bool ChunkReader::MakeRoom(uint64_t bytes) {

@@ -2,6 +2,8 @@
 // Reads blocks of chunks for one shard, through a cache in memory. Cached blocks and those on their way share one
 // limit. Half of it at most is read ahead, several blocks with each request. Loads beyond the limit wait in arrival
 // order.
+//
+// The limit is a loan from the node's memory for blocks. The shards that are reading get equal shares of that.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +17,7 @@
 #include <vector>
 
 #include "kernel/archive/block.h"
+#include "kernel/base/shared_budget.h"
 #include "kernel/sink/sink_client.h"
 
 namespace chronik::sink {
@@ -37,11 +40,15 @@ class ChunkReader final : public Cancellable {
     std::optional<StoredChunk> next = {};  // and so is the beginning of this chunk
   };
 
-  // `client` outlives the reader.
-  ChunkReader(SinkClient& client, uint64_t limit_bytes) : client_(client), limit_bytes_(limit_bytes) {}
+  // `client` and `memory` outlive the reader, which borrows at most `loan_bytes_max`.
+  ChunkReader(SinkClient& client, SharedBudget& memory, uint64_t loan_bytes_max)
+      : client_(client), memory_(memory), loan_bytes_max_(loan_bytes_max) {}
 
   // The block is null if none matches the query. `done` may run inside the call, and is dropped with the reader.
   void Read(Request request, Callback<Result<Block>> done);
+
+  // Returns the memory that other shards need. Call it about once a second.
+  void Tick();
 
   // The latest failure, until a load succeeds or some time has passed.
   std::optional<Error> failure() const;
@@ -71,6 +78,8 @@ class ChunkReader final : public Cancellable {
   bool Prefetch(const Name& name, Slot wanted);
   bool PrefetchBlocks(const std::string& key, const archive::BlockIndex& index, size_t block, uint64_t& ahead_bytes);
   void ReadAhead(const Request& request, const archive::BlockIndex& index, size_t block);
+  uint64_t BytesDue() const;
+  void AdjustLoan();
   bool MakeRoom(uint64_t bytes);
   void StartQueued();
   void Load(const std::vector<Name>& run);
@@ -79,7 +88,12 @@ class ChunkReader final : public Cancellable {
   void Erase(const Name& name);
 
   SinkClient& client_;
-  const uint64_t limit_bytes_;
+  SharedBudget& memory_;
+  const uint64_t loan_bytes_max_;
+  uint64_t loan_bytes_ = 0;  // above the limit only while loads from before it fell are on their way
+  uint64_t limit_bytes_ = 0;
+  bool active_ = false;  // it has joined `memory_`
+  Instant last_used_{};
   uint64_t reserved_bytes_ = 0;  // of the slots that are loaded or loading
   uint64_t unread_bytes_ = 0;
   std::map<Name, Slot> slots_;

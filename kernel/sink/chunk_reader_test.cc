@@ -14,6 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr uint64_t kBlockBytes = 100'000;
+constexpr uint64_t kNodeBlocks = 48;
 constexpr milliseconds kLatency{10};
 
 class ChunkReaderTest : public testing::Test {
@@ -33,7 +34,9 @@ class ChunkReaderTest : public testing::Test {
     bucket_[key] = object.Flatten();
     return {key, builder.chunk()};
   }
-  void Limit(uint64_t blocks) { reader_ = std::make_shared<ChunkReader>(*client_, blocks * kBlockBytes + 50'000); }
+  void Limit(uint64_t blocks) {
+    reader_ = std::make_shared<ChunkReader>(*client_, memory_, blocks * kBlockBytes + 50'000);
+  }
   void Ask(const StoredChunk& chunk, uint64_t index, bool sequential, std::optional<StoredChunk> next = {}) {
     reader_->Read({chunk, {.index = LogIndex(index)}, sequential, std::move(next)},
                   [this, index](const Result<Block>& block) {
@@ -42,6 +45,33 @@ class ChunkReaderTest : public testing::Test {
                     }
                     block.ok() ? void(++served_) : errors_.push_back(block.error().message);
                   });
+  }
+  void AddShards(size_t count) {
+    while (readers_.size() < count) {
+      Limit(kNodeBlocks / 2);
+      readers_.push_back(reader_);
+    }
+  }
+  void PassSeconds(int seconds) {
+    for (int i = 0; i < seconds; ++i) {
+      threads_.Advance(std::chrono::seconds(1));
+      for (const auto& reader : readers_) reader->Tick();
+    }
+  }
+  // Returns the requests to the sink.
+  size_t Scan(size_t shard, const StoredChunk& chunk) {
+    const size_t before = gets_;
+    reader_ = readers_[shard];
+    for (LogIndex index = chunk.chunk.first; index <= chunk.chunk.last; index = index + 1) {
+      Ask(chunk, index.value, true);
+      PassSeconds(1);
+    }
+    return gets_ - before;
+  }
+  uint64_t ReservedByAll() const {
+    uint64_t bytes = 0;
+    for (const auto& reader : readers_) bytes += reader->reserved_bytes();
+    return bytes;
   }
 
   TestThreads threads_;
@@ -57,7 +87,9 @@ class ChunkReaderTest : public testing::Test {
   host::MetricsRegistry metrics_;
   ArchiveMonitor monitor_{metrics_};
   std::shared_ptr<SinkClient> client_ = std::make_shared<SinkClient>(shard_, threads_.Add(), sink_, monitor_);
+  SharedBudget memory_{kNodeBlocks * kBlockBytes};
   std::shared_ptr<ChunkReader> reader_;
+  std::vector<std::shared_ptr<ChunkReader>> readers_;  // by shard
   size_t served_ = 0;
   std::vector<std::string> errors_;
 };
@@ -96,6 +128,41 @@ TEST_F(ChunkReaderTest, ManyReadersTakeTurnsWithinTheLimit) {
     ASSERT_LT(reader_->reserved_bytes(), 4 * kBlockBytes);
   }
   EXPECT_EQ(served_, 40U);
+}
+
+TEST_F(ChunkReaderTest, EachOfManyShardsInTurnReadsInLargeRequests) {
+  AddShards(32);
+  const StoredChunk chunk = Store(1, 60);
+  for (size_t shard = 0; shard < readers_.size(); ++shard) {
+    EXPECT_LT(Scan(shard, chunk), 25U) << "shard " << shard;
+    EXPECT_LE(ReservedByAll(), kNodeBlocks * kBlockBytes);
+  }
+  EXPECT_EQ(served_, 32U * 60);
+}
+
+TEST_F(ChunkReaderTest, SlowReadersOnSeveralShardsShareTheMemoryAndKeepWhatWasReadAhead) {
+  AddShards(4);
+  const StoredChunk chunk = Store(1, 60);
+  for (uint64_t index = 1; index <= 60; ++index) {
+    for (const auto& reader : readers_) {
+      reader_ = reader;
+      Ask(chunk, index, true);
+      PassSeconds(3);
+      ASSERT_LE(ReservedByAll(), kNodeBlocks * kBlockBytes);
+    }
+  }
+  EXPECT_EQ(served_, 4U * 60);
+  EXPECT_LT(monitor_.downloaded_bytes.value(), 1.1 * 4 * static_cast<double>(chunk.chunk.object_bytes));
+}
+
+TEST_F(ChunkReaderTest, AnIdleReaderKeepsItsBlocksAndReturnsTheRestOfItsLoan) {
+  AddShards(2);
+  const StoredChunk chunk = Store(1, 5);
+  Scan(0, chunk);
+  PassSeconds(60);
+  EXPECT_EQ(memory_.users(), 0U);
+  EXPECT_EQ(memory_.used(), ReservedByAll());
+  EXPECT_EQ(Scan(0, chunk), 0U);
 }
 
 TEST_F(ChunkReaderTest, ABlockLargerThanTheLimitIsServed) {

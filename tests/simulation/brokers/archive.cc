@@ -41,7 +41,7 @@ void Archive::Adjust(model::Settings& settings) {
                       .check_interval = std::chrono::seconds(4),
                       .full_sweep_interval = std::chrono::seconds(8),
                       .lease_interval = std::chrono::milliseconds(1500),
-                      .cache_bytes_per_shard = 24 << 10};
+                      .cache_bytes = 48 << 10};
   settings.retention_check_interval = std::chrono::milliseconds(700);
 }
 
