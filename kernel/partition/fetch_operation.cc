@@ -22,7 +22,11 @@ model::FetchOutcome NotOpenHere() {
 
 FetchOperation::FetchOperation(const ShardMap& shards, ShardState& home, model::FetchRequest request,
                                Callback<std::vector<model::FetchOutcome>> done)
-    : shards_(shards), home_(home), request_(std::move(request)), done_(std::move(done)) {}
+    : shards_(shards),
+      home_(home),
+      id_((++home.fetches_begun * shards.size()) + home.id.value),
+      request_(std::move(request)),
+      done_(std::move(done)) {}
 
 void FetchOperation::Start() {
   const auto self = shared_from_this();
@@ -32,7 +36,7 @@ void FetchOperation::Start() {
     std::optional<size_t>& visit = visit_of[shard.id.value];
     if (!visit) {
       visit = visits_.size();
-      visits_.push_back({&shard, {}});
+      visits_.push_back({&shard, {}, {}});
     }
     visits_[*visit].items.push_back(i);
   }
@@ -63,18 +67,18 @@ void FetchOperation::ReadRound() {
   full_ = false;
   outcomes_.resize(request_.items.size());
   cold_.assign(request_.items.size(), 0);
-  pending_ = visits_.size() + 1;  // one is for this call
-  for (const Visit& visit : visits_) {
-    if (visit.shard == &home_) continue;
+  pending_ = 1;  // for this call
+  for (Visit& visit : visits_) {
+    visit.to_read = visit.shard->ends.AnswerCaughtUp(SelectionOf(visit), outcomes_);
+    if (visit.shard == &home_ || visit.to_read.empty()) continue;
+    ++pending_;
     visit.shard->executor.Post([self = shared_from_this(), &visit] {
       self->ReadCachedOn(visit);
       self->home_.executor.Post([self] { self->OnShardRead(); });
     });
   }
   for (const Visit& visit : visits_) {
-    if (visit.shard != &home_) continue;
-    ReadCachedOn(visit);
-    --pending_;
+    if (visit.shard == &home_) ReadCachedOn(visit);
   }
   OnShardRead();
 }
@@ -82,7 +86,7 @@ void FetchOperation::ReadRound() {
 // On the visited shard. Each shard may fill the whole limit: cached batches are shared, not copied.
 void FetchOperation::ReadCachedOn(const Visit& visit) {
   uint64_t bytes = 0;
-  for (const size_t i : visit.items) {
+  for (const size_t i : visit.to_read) {
     const model::FetchItem& item = request_.items[i];
     Partition* const partition = visit.shard->Find(item.partition.group);
     if (partition == nullptr) {
@@ -92,6 +96,7 @@ void FetchOperation::ReadCachedOn(const Visit& visit) {
     const uint64_t left = request_.max_bytes - std::min<uint64_t>(bytes, request_.max_bytes);
     cold_[i] = partition->reader().Fetch(item, {left, bytes == 0}, outcomes_[i]) ? 0 : 1;
     bytes += outcomes_[i].records.size();
+    if (!outcomes_[i].error) partition->reader().PublishIn(visit.shard->ends);
   }
 }
 
@@ -214,32 +219,9 @@ void FetchOperation::WatchAll() {
   watching_ = true;
   woken_.store(false);
   const std::vector<model::FetchOutcome> outcomes = std::exchange(outcomes_, {});
-  for (const Visit& visit : visits_) {
-    ShardState& shard = *visit.shard;
-    struct Seen {
-      GroupId group;
-      Offset end;
-      bool read_committed;
-    };
-    std::vector<Seen> all_seen;
-    all_seen.reserve(visit.items.size());
-    for (const size_t i : visit.items) {
-      const model::FetchItem& item = request_.items[i];
-      const Offset end = item.read_committed ? outcomes[i].last_stable_offset : outcomes[i].high_watermark;
-      all_seen.push_back({item.partition.group, end, item.read_committed});
-    }
-    auto watch = [self = shared_from_this(), &shard, all_seen = std::move(all_seen)] {
-      for (const Seen& seen : all_seen) {
-        Partition* partition = shard.Find(seen.group);
-        if (partition == nullptr || !partition->reader().Watch(seen.end, seen.read_committed, self)) self->OnData();
-      }
-    };
-    if (&shard == &home_) {
-      watch();
-    } else {
-      shard.executor.Post(std::move(watch));
-    }
-  }
+  const std::shared_ptr<DataWatcher> self = shared_from_this();
+  const auto watch = [&](const Visit& visit) { return visit.shard->ends.Watch(SelectionOf(visit), outcomes, self); };
+  if (!std::ranges::all_of(visits_, watch)) OnData();
 }
 
 void FetchOperation::OnData() {
@@ -255,20 +237,7 @@ void FetchOperation::EndWait() {
 void FetchOperation::Finish() {
   if (timer_ != 0) home_.executor.Cancel(std::exchange(timer_, 0));
   if (watching_) {
-    for (const Visit& visit : visits_) {
-      ShardState& shard = *visit.shard;
-      const auto unwatch = [self = shared_from_this(), &shard, &visit] {
-        for (const size_t i : visit.items) {
-          if (Partition* partition = shard.Find(self->request_.items[i].partition.group))
-            partition->reader().Unwatch(self.get());
-        }
-      };
-      if (&shard == &home_) {
-        unwatch();
-      } else {
-        shard.executor.Post(unwatch);
-      }
-    }
+    for (const Visit& visit : visits_) visit.shard->ends.Unwatch(SelectionOf(visit));
   }
   auto done = std::exchange(done_, nullptr);
   done(std::move(outcomes_));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// One Fetch request. A round has two phases. First all shards of its partitions read what they have in memory. Then the
-// home shard hands out the byte limit in the order of the request (KIP-74), and has the rest read from the log store.
+// One Fetch request. A round has two phases. First the shards whose PublishedEnds show news read what they have in
+// memory. Then the home shard hands out the byte limit in the order of the request (KIP-74), and has the rest read from
+// the log store.
+//
 // If a round gave too little, the request waits until a partition has more or the time is up, and reads again.
 #pragma once
 
@@ -29,8 +31,10 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   struct Visit {
     ShardState* shard;
     std::vector<size_t> items;
+    std::vector<size_t> to_read;  // those of them that the shard has to read in this round
   };
 
+  PublishedEnds::Selection SelectionOf(const Visit& visit) const { return {id_, request_.items, visit.items}; }
   void ReadRound();
   void ReadCachedOn(const Visit& visit);
   void OnShardRead();
@@ -49,6 +53,7 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
 
   const ShardMap shards_;
   ShardState& home_;
+  const uint64_t id_;
   const model::FetchRequest request_;
   Callback<std::vector<model::FetchOutcome>> done_;
   std::vector<Visit> visits_;                  // one for each shard of its partitions

@@ -83,6 +83,7 @@ void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
 Status Partition::RestoreCheckpoint(ByteView checkpoint) {
   auto state = PartitionState::Decode(checkpoint);
   if (!state.ok()) return state.error();
+  reader_.OutdatePublished();
   context_.state = *std::move(state);
   archive_.OnRestored();
   retention_.ForgetHints();
@@ -92,6 +93,7 @@ Status Partition::RestoreCheckpoint(ByteView checkpoint) {
 
 void Partition::Apply(const log::Entry& entry) {
   const raft::EntryKind kind = entry.meta.kind;
+  reader_.OutdatePublished();
   compaction_.Applied(entry);
   retention_.OnApplied(entry);
   const auto changes = context_.state.Apply(entry, context_.executor.WallNow());

@@ -287,11 +287,30 @@ bool PartitionReader::Watch(Offset offset, bool read_committed, std::shared_ptr<
   return true;
 }
 
+void PartitionReader::PublishIn(PublishedEnds& ends) {
+  published_in_ = &ends;
+  // No event tells when a replica starts over after a failed write, or when its log reaches its snapshot.
+  published_is_current_ = !replica_.writes_refused() && replica_.log_end_offset() >= replica_.high_watermark();
+  ends.Publish(context_.ref.group, {.leader = replicas_.leader(),
+                                    .log_start_offset = context_.log_start_offset(),
+                                    .high_watermark = replica_.high_watermark(),
+                                    .last_stable_offset = context_.last_stable_offset(),
+                                    .leads = replica_.is_ready(),
+                                    .current = published_is_current_});
+}
+
+void PartitionReader::OutdatePublished() {
+  if (std::exchange(published_is_current_, false)) published_in_->Outdate(context_.ref.group);
+}
+
 void PartitionReader::WakeAllWatchers() {
+  published_is_current_ = false;
+  if (published_in_ != nullptr) std::exchange(published_in_, nullptr)->Withdraw(context_.ref.group);
   for (auto& [key, watching] : std::exchange(watchers_, {})) watching.watcher->OnData();
 }
 
 void PartitionReader::OnHighWatermark(Offset high_watermark) {
+  if (published_in_ != nullptr) PublishIn(*published_in_);
   const Offset stable = context_.state.producers().transactions().LastStableOffset(high_watermark);
   for (auto at = watchers_.begin(); at != watchers_.end();) {
     if (at->second.offset >= (at->second.read_committed ? stable : high_watermark)) {

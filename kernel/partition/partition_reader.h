@@ -9,16 +9,10 @@
 #include <memory>
 
 #include "kernel/partition/partition_archive.h"
+#include "kernel/partition/published_ends.h"
 #include "kernel/partition/replica_set.h"
 
 namespace chronik::partition {
-
-// Woken once when a partition gets more committed data; see PartitionReader::Watch.
-class DataWatcher {
- public:
-  virtual ~DataWatcher() = default;
-  virtual void OnData() = 0;
-};
 
 class PartitionReader {
  public:
@@ -51,6 +45,11 @@ class PartitionReader {
   void OnHighWatermark(Offset high_watermark);
   void WakeAllWatchers();
 
+  // After a Fetch without an error: keeps the partition's end in `ends` until WakeAllWatchers.
+  void PublishIn(PublishedEnds& ends);
+  // Before the state changes. A client that is told of the change must not find the old end through another shard.
+  void OutdatePublished();
+
  private:
   struct Watching {
     Offset offset;
@@ -74,6 +73,8 @@ class PartitionReader {
   const ReplicaSet& replicas_;
   PartitionArchive& archive_;
   std::map<const DataWatcher*, Watching> watchers_;
+  PublishedEnds* published_in_ = nullptr;
+  bool published_is_current_ = false;
   bool follower_reads_ = false;
 };
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The data path of one shard: its partitions and the resources that they share. Only that shard's thread touches it.
+// The data path of one shard: its partitions and the resources that they share. Only that shard's thread touches it,
+// except for `ends`.
 #pragma once
 
 #include <list>
@@ -67,6 +68,8 @@ struct ShardState {
   replica::RecoveryThrottle recovery;
   log::TailCache cache;
   ReadQuota reads;
+  PublishedEnds ends;
+  uint64_t fetches_begun = 0;
   records::ProducerPool producers;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;
   // Replicas that start with raft::Options::awaits_floor, and the floors that came before they were open.
