@@ -13,7 +13,7 @@ chronik_test(broker_control_test SOURCES cluster_log_test.cc deposed_leader_test
   quiescence_test.cc readiness_test.cc scrubber_test.cc store_move_test.cc
   LIBS chronik_broker chronik_health chronik_test_log_store chronik_test_transport)
 chronik_test(broker_load_test SOURCES back_pressure_test.cc election_waiters_test.cc fetch_order_test.cc fetch_wake_test.cc
-  partition_limits_test.cc
+  partition_limits_test.cc producer_memory_test.cc
   LIBS chronik_broker chronik_test_log_store chronik_test_transport)
 chronik_test(broker_groups_test SOURCES group_host_test.cc LIBS chronik_broker chronik_test_log_store)
 chronik_test(broker_txn_test SOURCES txn_host_test.cc LIBS chronik_broker chronik_test_log_store)

@@ -19,11 +19,12 @@ namespace {
 using ShardStates = std::vector<std::unique_ptr<partition::ShardState>>;
 
 ShardStates MakeShards(const model::Settings& settings, const std::vector<Executor*>& executors,
-                       replica::RecoveryLimits& limits) {
+                       replica::RecoveryLimits& limits, records::ProducerPool& producers) {
   CHRONIK_CHECK(!executors.empty()) << "a broker needs a shard";
   ShardStates shards;
   for (Executor* executor : executors) {
-    shards.push_back(std::make_unique<partition::ShardState>(ShardId(shards.size()), *executor, settings, limits));
+    shards.push_back(
+        std::make_unique<partition::ShardState>(ShardId(shards.size()), *executor, settings, limits, producers));
   }
   return shards;
 }
@@ -63,7 +64,9 @@ struct BrokerNode::Parts {
   SharedBudget archive_memory{settings.archive.cache_bytes};
   partition::PartitionListeners listeners;
   replica::RecoveryLimits recovery_limits{settings.recovery_bytes_per_second, settings.peer_backlog_bytes};
-  const ShardStates shards = MakeShards(settings, environment.shards, recovery_limits);
+  records::ProducerPool producers{SharedBudget(settings.producer_bytes / records::ProducerPool::kBytesPerProducer),
+                                  settings.producer_id_expiration};
+  const ShardStates shards = MakeShards(settings, environment.shards, recovery_limits, producers);
   partition::PartitionManagers managers;
   controller::Controller controller{settings,        environment,    partition::ShardMap(shards), managers, metrics,
                                     recovery_limits, archive_monitor};

@@ -105,7 +105,7 @@ void SetCoordinators(const config::Settings& config, model::Settings& settings) 
 void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
-  settings.producer_bytes_per_shard = resources.producer_bytes / resources.shards;
+  settings.producer_bytes = resources.producer_bytes;
   settings.fetch_session_bytes_per_shard = resources.fetch_session_bytes / resources.shards;
   settings.fetch_max_bytes = resources.fetch_bytes;
   settings.peer_backlog_bytes = resources.peer_bytes;

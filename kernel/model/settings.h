@@ -62,7 +62,7 @@ struct Settings {
   int64_t retention_bytes = -1;      // likewise, of a partition
   std::chrono::milliseconds retention_check_interval{300000};
   std::chrono::milliseconds producer_id_expiration = std::chrono::hours(24);
-  uint64_t producer_bytes_per_shard = 64 << 20;
+  uint64_t producer_bytes = 128 << 20;
   uint64_t fetch_session_bytes_per_shard = 256 << 20;
   Duration cleaner_backoff = std::chrono::seconds(15);  // between looks for logs to compact
   uint64_t cleaner_memory_bytes = 128 << 20;            // for keys, all shards together

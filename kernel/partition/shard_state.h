@@ -25,7 +25,7 @@ class ProduceOperation;
 
 struct ShardState {
   ShardState(ShardId shard_id, Executor& shard_executor, const model::Settings& settings,
-             replica::RecoveryLimits& limits)
+             replica::RecoveryLimits& limits, records::ProducerPool& node_producers)
       : id(shard_id),
         executor(shard_executor),
         tick(settings.tick),
@@ -33,8 +33,7 @@ struct ShardState {
         recovery(shard_executor, limits),
         cache(settings.tail_cache_bytes_per_shard),
         reads(settings.read_bytes_per_shard),
-        producers{settings.producer_bytes_per_shard / records::ProducerPool::kBytesPerProducer,
-                  settings.producer_id_expiration} {}
+        producers(node_producers) {}
 
   Partition* Find(GroupId group) const {
     const auto found = partitions.find(group);
@@ -70,7 +69,7 @@ struct ShardState {
   ReadQuota reads;
   PublishedEnds ends;
   uint64_t fetches_begun = 0;
-  records::ProducerPool producers;
+  records::ProducerPool& producers;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;
   // Replicas that start with raft::Options::awaits_floor, and the floors that came before they were open.
   std::map<GroupId, std::optional<raft::Floor>> floors;

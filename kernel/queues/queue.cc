@@ -49,8 +49,8 @@ bool Queue::Refresh() {
   metadata::ShareSettings& settings = context_.settings;
   if (std::exchange(image_version_, context_.image->version()) != context_.image->version())
     settings = metadata::ShareSettingsOf(*context_.image, context_.group);
-  context_.shard_bytes += delivery_.bytes() - std::exchange(counted_bytes_, delivery_.bytes());
-  const int64_t affordable = context_.shard_bytes > context_.shard_bytes_max ? kLocksWhenMemoryIsShort : INT64_MAX;
+  context_.memory.Recount(std::exchange(counted_bytes_, delivery_.bytes()), delivery_.bytes());
+  const int64_t affordable = context_.memory.exceeded() ? kLocksWhenMemoryIsShort : INT64_MAX;
   delivery_.SetRules({settings.lock_duration, settings.deliveries_max, std::min(settings.locks_max, affordable),
                       !settings.dead_letter_topic.empty()});
   delivery_.OnLogStart(partition.log_start_offset());
@@ -64,7 +64,7 @@ void Queue::Close(const Error& why) {
   dead_letters_->Stop();
   context_.on_closed();
   context_.partition.reader().Unwatch(this);
-  context_.shard_bytes -= counted_bytes_;
+  context_.memory.Release(counted_bytes_);
   for (const Waiter& waiter : std::exchange(waiters_, {})) waiter.fetch->Settle(waiter.item, 0, {why});
   for (auto* const callbacks : {&in_flight_, &gathered_}) {
     for (Callback<Status>& done : std::exchange(*callbacks, {})) done(why);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "kernel/base/shared_budget.h"
 #include "kernel/metadata/share_config.h"
 #include "kernel/partition/shard_state.h"
 
@@ -17,8 +18,7 @@ struct QueueContext {
   partition::Partition& partition;  // valid until the queue closes
   const metadata::ImagePtr& image;  // follows the shard's metadata
   DeadLetterChannel& letters;
-  size_t& shard_bytes;  // of all queues on the shard
-  size_t shard_bytes_max;
+  SharedBudget& memory;  // of all queues on the node
   std::string group;
   std::function<void()> on_closed;
   metadata::ShareSettings settings = {};

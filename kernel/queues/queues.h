@@ -43,7 +43,6 @@ class Queues final : public partition::PartitionEvents {
 
  private:
   struct Shard {
-    size_t bytes = 0;  // of its queues
     std::map<GroupId, std::map<std::string, std::shared_ptr<Queue>>> queues;
     std::map<GroupId, Timer> resumptions;
   };
@@ -54,6 +53,7 @@ class Queues final : public partition::PartitionEvents {
 
   controller::Context& context_;
   DeadLetterChannel letters_;
+  SharedBudget memory_{context_.settings.groups.share_bytes / 2};  // the other half is for share sessions
   std::vector<Shard> shards_;
 };
 

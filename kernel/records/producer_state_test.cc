@@ -263,7 +263,7 @@ TEST(ProducerStateTable, AgreesWithAModelThatKeepsTheWholeLog) {
 }
 
 TEST(ProducerShare, AFloodCostsOnlyItsOwnPartitionItsIdlestProducers) {
-  ProducerPool pool{.producers_max = 100};
+  ProducerPool pool{.producers = SharedBudget(100)};
   const auto fill = [](ProducerStateTable& table, ProducerShare& share, int from, int to) {
     size_t forgotten = 0;
     for (int id = from; id < to; ++id) {
@@ -285,7 +285,7 @@ TEST(ProducerShare, AFloodCostsOnlyItsOwnPartitionItsIdlestProducers) {
     EXPECT_EQ(fill(quiet, quiet_share, 30, 50), 0U);
     EXPECT_EQ(share.Enforce(flooded), 20U);
   }
-  EXPECT_EQ(pool.producers, 50U);
+  EXPECT_EQ(pool.producers.used(), 50U);
 }
 
 }  // namespace
