@@ -54,11 +54,9 @@ FetchSessionCache::Begun FetchSessionCache::Begin(const protocol::FetchRequest& 
     auto session = std::make_shared<FetchSession>();
     session->by_id = by_id;
     AddPartitions(request, *session);
-    const size_t partitions = session->partitions.size();
-    if (request.session_epoch == kInitialEpoch && partitions > 0 && MakeRoom(partitions, now)) {
+    if (request.session_epoch == kInitialEpoch && !session->partitions.empty() && MakeRoom(*session, now)) {
       session->id = NewId();
       session->last_used = now;
-      Count(*session);
       sessions_[session->id] = session;
     }
     return {kNone, std::move(session), false};
@@ -74,9 +72,8 @@ FetchSessionCache::Begun FetchSessionCache::Begin(const protocol::FetchRequest& 
     for (const int32_t partition : topic.partitions) session.partitions.erase({topic.topic, topic.topic_id, partition});
   }
   AddPartitions(request, session);
-  Count(session);
   const FetchSessionPtr used = found->second;
-  if (session.partitions.empty() || partitions_ > partitions_max()) {
+  if (session.partitions.empty() || !TryCount(session)) {
     Drop(found);
     session.id = 0;  // which tells the client to begin anew
   }
@@ -92,24 +89,38 @@ int32_t FetchSessionCache::NewId() const {
 
 // A full cache gives up the sessions that have been idle longest, if that was long; otherwise the client goes without
 // one.
-bool FetchSessionCache::MakeRoom(size_t partitions, Instant now) {
-  while (sessions_.size() >= sessions_max_ || partitions_ + partitions > partitions_max()) {
+bool FetchSessionCache::MakeRoom(FetchSession& session, Instant now) {
+  while (!TryAdmit(session)) {
     const auto oldest = std::min_element(sessions_.begin(), sessions_.end(), [](const auto& a, const auto& b) {
       return a.second->last_used < b.second->last_used;
     });
-    if (oldest == sessions_.end() || now - oldest->second->last_used < kIdleBeforeEviction) return false;
+    if (oldest == sessions_.end() || now - oldest->second->last_used < kIdleBeforeEviction) {
+      ++limits_.refusals;
+      return false;
+    }
     Drop(oldest);
   }
   return true;
 }
 
-void FetchSessionCache::Count(FetchSession& session) {
-  partitions_ += session.partitions.size() - session.counted;
-  session.counted = session.partitions.size();
+bool FetchSessionCache::TryAdmit(FetchSession& session) {
+  if (!limits_.sessions.TryTake(1)) return false;
+  if (TryCount(session)) return true;
+  limits_.sessions.Release(1);
+  return false;
+}
+
+bool FetchSessionCache::TryCount(FetchSession& session) {
+  const size_t partitions = session.partitions.size();
+  if (partitions > session.counted && !limits_.partitions.TryTake(partitions - session.counted)) return false;
+  if (partitions < session.counted) limits_.partitions.Release(session.counted - partitions);
+  session.counted = partitions;
+  return true;
 }
 
 void FetchSessionCache::Drop(Sessions::iterator session) {
-  partitions_ -= session->second->counted;
+  limits_.partitions.Release(session->second->counted);
+  limits_.sessions.Release(1);
   sessions_.erase(session);
 }
 

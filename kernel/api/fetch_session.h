@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Incremental fetch sessions (KIP-227): the broker remembers what a consumer follows, requests name changes only, and
-// responses leave out partitions without news. One cache per shard, bounded in sessions and partitions; a session's id
+// responses leave out partitions without news. One cache per shard, within the limits of the node; a session's id
 // names its cache, so a client keeps it when it reconnects to another shard.
 #pragma once
 
@@ -17,6 +17,7 @@
 #include <vector>
 
 #include <mutex>
+#include "kernel/api/fetch_session_limits.h"
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 #include "kernel/protocol/errors.h"
@@ -50,7 +51,7 @@ struct FetchSession {
   bool by_id = false;  // topics are named by id; a session cannot change that (error 106)
   Instant last_used{};
   std::map<FetchKey, FetchedPartition> partitions;
-  size_t counted = 0;  // of them, in the cache's sum
+  size_t counted = 0;  // of them, in the node's sum
   uint64_t last_turn = 0;
 
   // New partitions come last, in the order of the request; so does one that had data, or it might use up the limits of
@@ -64,13 +65,8 @@ using RandomNumber = std::function<uint32_t()>;  // called on any shard
 class FetchSessionCache {
  public:
   // By its id alone any client can use a session, or end it.
-  FetchSessionCache(size_t sessions_max, RandomNumber random, size_t bytes_max = SIZE_MAX, uint32_t number = 0,
-                    uint32_t caches = 1)
-      : sessions_max_(sessions_max),
-        bytes_max_(bytes_max),
-        random_(std::move(random)),
-        number_(number),
-        caches_(caches) {}
+  FetchSessionCache(FetchSessionLimits& limits, RandomNumber random, uint32_t number = 0, uint32_t caches = 1)
+      : limits_(limits), random_(std::move(random)), number_(number), caches_(caches) {}
 
   // Guards the cache and its sessions.
   std::mutex& mutex() { return mutex_; }
@@ -90,27 +86,21 @@ class FetchSessionCache {
   using Sessions = std::map<int32_t, FetchSessionPtr>;
 
   static constexpr Duration kIdleBeforeEviction = std::chrono::minutes(2);
-  static constexpr size_t kPartitionsPerSession = 500;  // on average
-  static constexpr size_t kBytesPerPartition = 448;     // with the longest topic name
   static constexpr size_t kPartitionsPerRequest = 100000;
 
   static bool IsTooMuch(const protocol::FetchRequest& request);
   int32_t NewId() const;
-  bool MakeRoom(size_t partitions, Instant now);
-  void Count(FetchSession& session);
+  bool MakeRoom(FetchSession& session, Instant now);
+  bool TryAdmit(FetchSession& session);
+  bool TryCount(FetchSession& session);
   void Drop(Sessions::iterator session);
-  size_t partitions_max() const {
-    return std::min(sessions_max_ * kPartitionsPerSession, bytes_max_ / kBytesPerPartition);
-  }
 
-  const size_t sessions_max_;
-  const size_t bytes_max_;
+  FetchSessionLimits& limits_;
   const RandomNumber random_;
   const uint32_t number_;  // its ids modulo caches_
   const uint32_t caches_;
   std::mutex mutex_;
   Sessions sessions_;
-  size_t partitions_ = 0;  // of all of them
 };
 
 }  // namespace chronik::api

@@ -177,7 +177,8 @@ FetchRequest Opening(const std::string& topic) {
 
 TEST(FetchSessionCache, AnIdIsRandomAndOfNoOtherSession) {
   std::vector<uint32_t> numbers = {9, 0x80000007, 0x80000000, 7, 7};
-  FetchSessionCache cache(2, [&] {
+  FetchSessionLimits limits(2);
+  FetchSessionCache cache(limits, [&] {
     const uint32_t number = numbers.back();
     numbers.pop_back();
     return number;
@@ -187,7 +188,8 @@ TEST(FetchSessionCache, AnIdIsRandomAndOfNoOtherSession) {
 }
 
 TEST(FetchSessionCache, AFullCacheGivesUpTheIdlestSessionOnceThatIsLongIdle) {
-  FetchSessionCache cache(2, CountFrom(100));
+  FetchSessionLimits limits(2);
+  FetchSessionCache cache(limits, CountFrom(100));
   Instant now{std::chrono::hours(1)};
   const int32_t first = cache.Begin(Opening("a"), false, now).session->id;
   const int32_t second = cache.Begin(Opening("b"), false, now + std::chrono::seconds(30)).session->id;
@@ -214,7 +216,8 @@ FetchRequest Opening(const std::string& topic, int32_t partitions) {
 
 // Unknown partitions cost as much as others, and the session stays when its connection is gone.
 TEST(FetchSessionCache, SessionsThatFollowTooMuchTogetherAreNotKept) {
-  FetchSessionCache cache(2, CountFrom(1));
+  FetchSessionLimits limits(2);
+  FetchSessionCache cache(limits, CountFrom(1));
   Instant now{std::chrono::hours(1)};
   const auto large = cache.Begin(Opening("a", 700), false, now);
   EXPECT_EQ(large.session->id, 1);
@@ -238,7 +241,8 @@ TEST(FetchSessionCache, SessionsThatFollowTooMuchTogetherAreNotKept) {
 }
 
 TEST(FetchSessionCache, ARequestThatNoClientNeedsIsRefusedBeforeItCostsMemory) {
-  FetchSessionCache cache(2, CountFrom(1));
+  FetchSessionLimits limits(2);
+  FetchSessionCache cache(limits, CountFrom(1));
   EXPECT_EQ(cache.Begin(Opening(std::string(250, 'a')), false, Instant{}).error, KafkaError::kInvalidRequest)
       << "no topic has such a name, which is kept for each partition";
   EXPECT_EQ(cache.Begin(Opening("a", 100001), false, Instant{}).error, KafkaError::kInvalidRequest);
@@ -246,13 +250,34 @@ TEST(FetchSessionCache, ARequestThatNoClientNeedsIsRefusedBeforeItCostsMemory) {
 }
 
 TEST(FetchSessionCache, SessionsStayWithinTheirShareOfTheBudget) {
-  FetchSessionCache cache(1000, CountFrom(1), 64 << 10);
+  FetchSessionLimits limits(1000, 64 << 10);
+  FetchSessionCache cache(limits, CountFrom(1));
   EXPECT_EQ(cache.Begin(Opening("a", 100), false, Instant{}).session->id, 1);
   EXPECT_EQ(cache.Begin(Opening("b", 100), false, Instant{}).session->id, 0);
 }
 
+TEST(FetchSessionCache, OneShardMayUseTheLimitsOfTheNodeUntilItsSessionsAreIdle) {
+  FetchSessionLimits limits(2);
+  FetchSessionCache first(limits, CountFrom(1), 0, 2);
+  FetchSessionCache second(limits, CountFrom(1), 1, 2);
+  Instant now{};
+  const auto opens_on = [&](size_t shard) {
+    FetchSessionCache& cache = limits.CacheForNewSession(shard, 2) == 0 ? first : second;
+    return cache.Begin(Opening("a", 900), false, now).session->id != 0;
+  };
+  EXPECT_TRUE(opens_on(0));
+  EXPECT_FALSE(opens_on(1));
+  EXPECT_FALSE(opens_on(1));
+  now += std::chrono::minutes(2);
+  EXPECT_FALSE(opens_on(1)) << "the idle session is in the other cache";
+  EXPECT_TRUE(opens_on(1));
+  EXPECT_EQ(limits.sessions.used(), 1U);
+  EXPECT_EQ(limits.partitions.used(), 900U);
+}
+
 TEST(FetchSessionCache, EpochsWrapToOne) {
-  FetchSessionCache cache(2, CountFrom(1));
+  FetchSessionLimits limits(2);
+  FetchSessionCache cache(limits, CountFrom(1));
   const auto begun = cache.Begin(Opening("a"), false, Instant{});
   begun.session->next_epoch = std::numeric_limits<int32_t>::max();
   FetchRequest next;

@@ -50,18 +50,17 @@ class Services {
         security_(std::move(security)) {
     for (Executor* const executor : executors) scans_.emplace_back(*executor);
     const size_t shards = clocks_.size();
-    const size_t bytes = brokers_.front().cluster.settings().fetch_session_bytes_per_shard;
     for (size_t i = 0; i < shards; ++i)
-      sessions_.push_back(
-          std::make_unique<FetchSessionCache>(std::max<size_t>(1, kFetchSessions / shards), random, bytes, i, shards));
+      sessions_.push_back(std::make_unique<FetchSessionCache>(session_limits_, random, i, shards));
   }
 
   broker::Broker& broker(ShardId shard) { return brokers_[shard.value]; }
   ScanQueue& scans(ShardId shard) { return scans_[shard.value]; }
   FetchSessionCache& sessions(ShardId shard) { return *sessions_[shard.value]; }
-  // The cache that has the session with this id, or else the shard's own.
+  // The cache that has the session with this id, or else the one for a new session.
   FetchSessionCache& sessions(ShardId shard, int32_t id) {
-    return *sessions_[id > 0 ? static_cast<size_t>(id) % sessions_.size() : shard.value];
+    return *sessions_[id > 0 ? static_cast<size_t>(id) % sessions_.size()
+                             : session_limits_.CacheForNewSession(shard.value, sessions_.size())];
   }
   // True once a minute at most, over all shards: for log lines that any client can cause.
   bool MayComplain(ShardId shard) {
@@ -91,6 +90,7 @@ class Services {
   ConnectionGate gate_;
   ShareSessions share_sessions_{brokers_.front().cluster.settings().groups.share_bytes / 2};
   std::atomic<int64_t> next_complaint_ns_{INT64_MIN};
+  FetchSessionLimits session_limits_{kFetchSessions, brokers_.front().cluster.settings().fetch_session_bytes};
   std::vector<std::unique_ptr<FetchSessionCache>> sessions_;
 };
 

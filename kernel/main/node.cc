@@ -106,7 +106,7 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.tail_cache_bytes_per_shard = resources.cache_bytes / resources.shards;
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
   settings.producer_bytes = resources.producer_bytes;
-  settings.fetch_session_bytes_per_shard = resources.fetch_session_bytes / resources.shards;
+  settings.fetch_session_bytes = resources.fetch_session_bytes;
   settings.fetch_max_bytes = resources.fetch_bytes;
   settings.peer_backlog_bytes = resources.peer_bytes;
   settings.cleaner_memory_bytes = resources.cleaner_bytes;

@@ -63,7 +63,7 @@ struct Settings {
   std::chrono::milliseconds retention_check_interval{300000};
   std::chrono::milliseconds producer_id_expiration = std::chrono::hours(24);
   uint64_t producer_bytes = 128 << 20;
-  uint64_t fetch_session_bytes_per_shard = 256 << 20;
+  uint64_t fetch_session_bytes = 256 << 20;
   Duration cleaner_backoff = std::chrono::seconds(15);  // between looks for logs to compact
   uint64_t cleaner_memory_bytes = 128 << 20;            // for keys, all shards together
   uint64_t scrub_bytes_per_second = 0;                  // likewise; 0: no scrubbing
