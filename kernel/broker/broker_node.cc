@@ -62,6 +62,7 @@ struct BrokerNode::Parts {
   partition::RaftMetrics metrics{environment.metrics, settings.node_id};
   sink::ArchiveMonitor archive_monitor{metrics.registry()};
   SharedBudget archive_memory{settings.archive.cache_bytes};
+  SharedBudget scrub_bytes_per_second{settings.scrub_bytes_per_second};
   partition::PartitionListeners listeners;
   replica::RecoveryLimits recovery_limits{settings.recovery_bytes_per_second, settings.peer_backlog_bytes};
   records::ProducerPool producers{SharedBudget(settings.producer_bytes / records::ProducerPool::kBytesPerProducer),
@@ -96,24 +97,23 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
       std::make_shared<partition::CleanerMemory>(p.settings.cleaner_memory_bytes, p.shards.size());
   for (const auto& shard : p.shards) {
     p.managers.push_back(std::make_unique<partition::PartitionManager>(
-        *shard,
-        partition::PartitionManager::Dependencies{
-            .settings = p.settings,
-            .stores = p.controller.context().stores,
-            .metrics = p.metrics,
-            .events = p.listeners,
-            .transactions = overrides.coordinators != nullptr ? *overrides.coordinators : verifier(),
-            .peers = links() != nullptr ? &links()->peers(shard->id) : nullptr,
-            .entry_bytes_max = p.controller.context().topic_defaults.entry_bytes_max,
-            .cleaner_memory = cleaner_memory,
-            .scrub_bytes_per_second = (p.settings.scrub_bytes_per_second + p.shards.size() - 1) / p.shards.size(),
-            .random_seed = p.environment.random_seed,
-            .sink = p.environment.sink,
-            .archive_worker = p.environment.ArchiveWorker(shard->id),
-            .archive_monitor = p.archive_monitor,
-            .archive_memory = p.archive_memory,
-            // Half, so that a second shard can begin to read without waiting for the first.
-            .archive_loan_bytes_max = p.settings.archive.cache_bytes / std::min<size_t>(p.shards.size(), 2)}));
+        *shard, partition::PartitionManager::Dependencies{
+                    .settings = p.settings,
+                    .stores = p.controller.context().stores,
+                    .metrics = p.metrics,
+                    .events = p.listeners,
+                    .transactions = overrides.coordinators != nullptr ? *overrides.coordinators : verifier(),
+                    .peers = links() != nullptr ? &links()->peers(shard->id) : nullptr,
+                    .entry_bytes_max = p.controller.context().topic_defaults.entry_bytes_max,
+                    .cleaner_memory = cleaner_memory,
+                    .scrub_bytes_per_second = p.scrub_bytes_per_second,
+                    .random_seed = p.environment.random_seed,
+                    .sink = p.environment.sink,
+                    .archive_worker = p.environment.ArchiveWorker(shard->id),
+                    .archive_monitor = p.archive_monitor,
+                    .archive_memory = p.archive_memory,
+                    // Half, so that a second shard can begin to read without waiting for the first.
+                    .archive_loan_bytes_max = p.settings.archive.cache_bytes / std::min<size_t>(p.shards.size(), 2)}));
     p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, p.queues, shard->id));
   }
   GroupRouter& groups = p.interfaces.front()->coordinators;

@@ -36,7 +36,7 @@ TEST_F(ScrubberTest, RepairsEveryDamagedEntryOfAQuietFollowerAndLeader) {
 }
 
 TEST_F(ScrubberTest, KeepsItsRateAndItsInterval) {
-  Fill(uint64_t{2} * 600'000);  // half of it for the partition's shard
+  Fill(600'000);  // the other shard has nothing to read, and takes none of it
   const size_t before = DiskOf(3).reads();
   Until([&] { return DiskOf(3).reads() > before; }, kInterval);
   threads_.Advance(std::chrono::milliseconds(4500));

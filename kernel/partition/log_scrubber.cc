@@ -26,7 +26,7 @@ LogScrubber::LogScrubber(ShardState& shard, host::MetricsRegistry& registry, Opt
       timer_(shard.executor) {}
 
 void LogScrubber::Start() {
-  if (options_.bytes_per_second == 0) return;
+  if (options_.bytes_per_second.available() == 0) return;
   timer_.Start(std::min<Duration>(options_.interval, kFirstPassAfter), [this] { BeginPass(); });
 }
 
@@ -37,6 +37,7 @@ void LogScrubber::Stop() {
 
 // A pass begins at a random partition, so that a node that restarts often does not always read the same ones.
 void LogScrubber::BeginPass() {
+  options_.bytes_per_second.Join();
   pass_began_ = shard_.executor.Now();
   for (const auto& [group, partition] : shard_.partitions) {
     if (partition->replica().log_end_offset() > partition->replica().first_offset()) pending_.push_back(group);
@@ -61,6 +62,7 @@ void LogScrubber::ReadNext() {
       return partition->replica().ReadEntries(next_, kScrubReadBytes, [this](const auto& entries) { OnRead(entries); });
   }
   pending_.shrink_to_fit();
+  options_.bytes_per_second.Leave();
   passes_.Increment();
   timer_.Start(std::max(Duration(0), pass_began_ + options_.interval - shard_.executor.Now()), [this] { BeginPass(); });
 }
@@ -77,7 +79,8 @@ void LogScrubber::OnRead(const Result<std::vector<log::Entry>>& entries) {
   bytes_.Add(static_cast<double>(bytes));
   failures_ = 0;
   next_ = entries->back().meta.index + 1;
-  const std::chrono::microseconds pause(std::max(bytes, kScrubCostBytesMin) * 1'000'000 / options_.bytes_per_second);
+  const uint64_t rate = std::max<uint64_t>(options_.bytes_per_second.equal_share(), 1);
+  const std::chrono::microseconds pause(std::max(bytes, kScrubCostBytesMin) * 1'000'000 / rate);
   timer_.Start(pause, [this] { ReadNext(); });
 }
 

@@ -7,6 +7,7 @@
 #include <functional>
 #include <vector>
 
+#include "kernel/base/shared_budget.h"
 #include "kernel/base/timer.h"
 #include "kernel/host/metrics.h"
 #include "kernel/partition/shard_state.h"
@@ -16,8 +17,8 @@ namespace chronik::partition {
 class LogScrubber {
  public:
   struct Options {
-    uint64_t bytes_per_second = 0;  // of this shard; 0: it does not scrub
-    Duration interval{};            // from the beginning of one pass to that of the next, at least
+    SharedBudget& bytes_per_second;  // of the node, for the shards that are in a pass; 0: no scrubbing
+    Duration interval{};             // from the beginning of one pass to that of the next, at least
     std::function<uint64_t(GroupId)> random;
   };
 

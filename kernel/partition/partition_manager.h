@@ -43,7 +43,7 @@ class PartitionManager {
     replica::Peers* peers;  // null on a node without a cluster
     size_t entry_bytes_max;
     std::shared_ptr<CleanerMemory> cleaner_memory;
-    uint64_t scrub_bytes_per_second;
+    SharedBudget& scrub_bytes_per_second;
     std::function<uint64_t(GroupId)> random_seed;
     sink::Sink* sink;  // null on a node without one
     Executor& archive_worker;
