@@ -82,7 +82,7 @@ struct Node::Impl {
   const ServiceNotifier notifier;
   std::vector<uint64_t> liveness_timers;  // of the heartbeat and of systemd's watchdog
   host::MetricsRegistry metrics;
-  host::TaskPool tasks;
+  host::TaskPool tasks{BlockingThreads(resources.shards)};
   std::atomic<uint32_t> stored_version{0};  // for plugins
   host::HostServices services;
   std::vector<std::unique_ptr<server::Shard>> shards;

@@ -2,6 +2,7 @@
 #include "kernel/main/other_store.h"
 
 #include "kernel/main/check_plugins.h"
+#include "kernel/main/resources.h"
 
 namespace chronik::main {
 
@@ -16,6 +17,7 @@ OtherStore::OtherStore(const Setup& setup, size_t index, host::HostServices serv
     : setup_(setup),
       settings_(setup.settings.stores[index]),
       loaded_(setup.store_plugins[index]),
+      tasks_(BlockingThreads(shards.size())),
       services_(std::move(services)),
       log_(std::move(shards)),
       control_("store-" + std::to_string(index + 1)) {

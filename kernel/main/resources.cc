@@ -10,6 +10,7 @@ constexpr uint64_t kMiB = 1 << 20;
 constexpr uint64_t kBudgetMin = 64 * kMiB;
 constexpr uint64_t kBudgetPerShard = 32 * kMiB;  // a shard has a thread, a journal buffer and a malloc arena
 constexpr uint64_t kCachePerShard = 16 * kMiB;
+constexpr uint64_t kReadsPerShard = 32 * kMiB;
 constexpr uint32_t kDefaultShardsMax = 64;
 constexpr uint64_t kBudgetPerPartition = 24 << 10;  // an idle replica takes half of it
 constexpr uint64_t kBudgetPerGroup = 4 << 10;
@@ -22,15 +23,20 @@ uint64_t DefaultBudget(const Machine& machine) {
 
 // The descriptors that client connections must leave to the rest of the node.
 uint64_t ReservedDescriptors(uint64_t open_files, uint64_t shards, uint64_t stores) {
-  constexpr uint64_t kPerNode = 1024;  // open segments, other nodes, the sink, HTTP and the admin socket
+  constexpr uint64_t kPerNode = 1024;  // open segments, the sink, HTTP and the admin socket
   constexpr uint64_t kPerShard = 32;   // the event loop, journal files and reads in progress
   constexpr uint64_t kSendfileShare =
       32;  // log_wal keeps up to this share open for responses that wait for their client
-  return std::min(open_files / 2, (kPerNode + kPerShard * shards) * stores) +
+  constexpr uint64_t kForPeers = 10 << 10;  // up to ten connections with each of 1,024 nodes
+  const uint64_t for_peers = std::min(open_files / 8, kForPeers);
+  return std::min(open_files / 2, ((kPerNode + kPerShard * shards) * stores) + for_peers) +
          std::min(open_files / 4, open_files / kSendfileShare * stores);
 }
 
 }  // namespace
+
+// Each shard may have a rewrite under way, and reads must not wait for those.
+size_t BlockingThreads(size_t shards) { return std::max<size_t>(4, shards + 2); }
 
 Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine, size_t stores) {
   const uint64_t budget =
@@ -41,13 +47,13 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   if (resources.shards == 0)
     resources.shards =
         static_cast<uint32_t>(std::min<uint64_t>({machine.cpus, kDefaultShardsMax, budget / kBudgetPerShard}));
-  resources.cache_bytes = std::min({128 * kMiB, kCachePerShard * resources.shards, budget / 8});
+  resources.cache_bytes = std::min(kCachePerShard * resources.shards, budget / 8);
   resources.request_bytes = std::min(settings.request_bytes_max, budget / 8);
   resources.evictable_bytes = resources.request_bytes / 4;
   resources.request_weight = std::min(256 * kMiB, budget / 4);
   resources.fetch_bytes =
       static_cast<uint32_t>(std::clamp(resources.evictable_bytes / 2, 2 * kMiB, kKafkaFetchMaxBytes));
-  resources.read_bytes = std::min(256 * kMiB, budget / 16);
+  resources.read_bytes = std::min(std::max(256 * kMiB, kReadsPerShard * resources.shards), budget / 16);
   resources.archive_bytes = std::min(128 * kMiB, budget / 16);
   resources.peer_bytes = std::min(64 * kMiB, budget / 16);
   // With thousands of handshakes under way, each step waits behind all others, and all time out together.

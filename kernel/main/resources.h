@@ -10,7 +10,7 @@
 
 namespace chronik::main {
 
-// Sizes are for the whole node, so they do not grow with the number of shards.
+// Sizes are for the whole node.
 struct Resources {
   uint32_t shards = 1;
   uint64_t budget_bytes = 0;
@@ -35,6 +35,9 @@ struct Resources {
   uint64_t groups = 0;           // consumer groups, and likewise transactional ids
   uint64_t connections = 0;      // of clients
 };
+
+// The most threads that run the cold reads and rewrites of one log store.
+size_t BlockingThreads(size_t shards);
 
 Resources PlanResources(const config::BrokerSettings& settings, const Machine& machine, size_t stores = 1);
 

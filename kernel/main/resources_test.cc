@@ -50,11 +50,28 @@ TEST(Resources, TheSharesFitTheBudgetWhateverTheNumberOfCpus) {
       EXPECT_LE(r.cache_bytes + r.request_bytes + r.read_bytes + r.peer_bytes + r.cleaner_bytes + r.log_store_bytes +
                     r.free_heap_bytes * r.shards,
                 r.budget_bytes);
-      EXPECT_LE(r.cache_bytes, std::min(8U, r.shards) * (16 * kOneMiB));
+      EXPECT_LE(r.cache_bytes, r.shards * (16 * kOneMiB));
       EXPECT_LE(r.fetch_bytes, r.evictable_bytes);
       EXPECT_TRUE(r.shards >= 1 && r.shards <= cpus) << r.shards;
     }
   }
+}
+
+TEST(Resources, AShardOfALargeNodeIsNotShortOfCacheReadsOrThreads) {
+  const Resources small = PlanResources(Defaults(), {2, 64 * kOneGiB, std::nullopt});
+  const Resources large = PlanResources(Defaults(), {64, 64 * kOneGiB, std::nullopt});
+  EXPECT_EQ(large.cache_bytes / large.shards, small.cache_bytes / small.shards);
+  EXPECT_GE(large.read_bytes / large.shards, 32 * kOneMiB);
+  EXPECT_GT(BlockingThreads(large.shards), large.shards);
+}
+
+TEST(Resources, ClientsLeaveDescriptorsForAHundredNodes) {
+  config::BrokerSettings settings = Defaults();
+  settings.max_connections = 1'000'000;
+  constexpr uint64_t kFiles = 8192;
+  constexpr uint64_t kForStoreAndSendfile = 1024 + (kFiles / 32);
+  const Resources plan = PlanResources(settings, {2, 16 * kOneGiB, std::nullopt, kFiles});
+  EXPECT_GE(kFiles - plan.connections - kForStoreAndSendfile, 100U * 10);
 }
 
 TEST(Resources, ExplicitShardsAndPartitionsWin) {

@@ -118,7 +118,7 @@ class Volumes(unittest.TestCase):
 class OpenFiles(unittest.TestCase):
     def test_the_soft_limit_is_raised_before_the_shards_and_the_store_start(self):
         with Chronikd(config="[broker]\nshards = 16\n", prefix=["prlimit", "--nofile=40:4096"]) as node:
-            node.await_log("may open 4096 files (ulimit -n): 2432 clients can be connected")
+            node.await_log("may open 4096 files (ulimit -n): 1920 clients can be connected")
             produce(node, b"value")
             self.assertEqual(read_all(node.address, "t"), [b"value"])
 
