@@ -18,7 +18,7 @@ class Acceptor final : private Connection::Owner {
  public:
   // Connections that have not been accepted, and sessions that are not complete; one more ends the oldest.
   static constexpr size_t kPendingMax = 64;
-  static constexpr size_t kSessionsMax = 256;
+  static constexpr size_t kSessionsMax = 1024;  // the most nodes in a cluster
 
   Acceptor(Env& env, const PeerTable& peers);
 

@@ -147,6 +147,10 @@ foreach(_plugin transport_tcp transport_thrift)
       chronik_transport_conformance(${_plugin}_tls_${_part} ${_plugin} ${_transport_options} ${_${_part}} ${_tls} ${_refused})
       set_tests_properties(${_plugin}_tls_${_part} PROPERTIES FIXTURES_REQUIRED transport_certificates)
     endforeach()
+    add_test(NAME ${_plugin}_many_peers CONFIGURATIONS wide
+      COMMAND chronik-transport-conformance --plugin $<TARGET_FILE:${_plugin}> ${_long_timeouts}
+        --gtest_also_run_disabled_tests --gtest_filter=*ThreeHundred*)
+    set_tests_properties(${_plugin}_many_peers PROPERTIES LABELS wide TIMEOUT 300)
     chronik_transport_conformance(${_plugin}_secret ${_plugin} ${_transport_options} ${_secret})
     set_tests_properties(${_plugin}_secret PROPERTIES FIXTURES_REQUIRED transport_certificates)
   endif()

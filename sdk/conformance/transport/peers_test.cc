@@ -2,7 +2,9 @@
 // Goal: peers come, move and go as the host says, and nobody is let in whom either host refuses.
 // Method: nodes over loopback, with hosts that say no.
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
+#include <deque>
 #include <memory>
 
 #include "sdk/conformance/transport/node.h"
@@ -31,6 +33,25 @@ TEST(Peers, WithMalformedAddressesAreRefused) {
   EXPECT_EQ(a.SetPeer(0, "127.0.0.1:1"), CHR_E_INVALID) << "set_peer: node ids are > 0";
   EXPECT_EQ(a.SetPeer(1, "127.0.0.1:1"), CHR_E_INVALID) << "set_peer: the id is this node's";
   EXPECT_EQ(a.RemovePeer(9), CHR_OK) << "remove_peer: unknown peers are fine";
+}
+
+// Runs only on request: the contract sets no number of peers, and this takes thousands of threads and descriptors.
+TEST(Peers, DISABLED_ThreeHundredReachOneNode) {
+  rlimit files{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &files), 0);
+  files.rlim_cur = files.rlim_max;
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &files), 0);
+  Node hub({.id = 1});
+  std::deque<Node> peers;
+  for (uint64_t id = 2; id <= 301; ++id) {
+    Node& peer = peers.emplace_back(NodeSetup{.id = id});
+    ASSERT_EQ(peer.SetPeer(hub.id(), hub.address()), CHR_OK);
+    peer.AwaitUp(hub.id());
+  }
+  for (Node& peer : peers) {
+    peer.SendAll(hub.id(), CHR_LANE_CONTROL, "x");
+    EXPECT_EQ(hub.NextFrame(peer.id(), CHR_LANE_CONTROL), "x");
+  }
 }
 
 TEST(Peers, PresentTheirHellosToEachOther) {
