@@ -3,7 +3,7 @@
 
 Method: each axis of axes.py ages a real node to N and on to 10 N, and compares counts, which a busy machine does not change.
 A count that background work lowers is taken again until it meets its limit or the timeout ends. librdkafka checks the live
-records before and after the restarts, and on a new replica.
+records before and after the restarts, and on a new replica. Each load of shard_counts.py compares 2 shards with 32.
 """
 
 import argparse
@@ -15,6 +15,7 @@ import traceback
 from age.aged_cluster import AgedCluster
 from age.axes import AXES, COMPACTED, LIMITS
 from age.client import TOPIC
+from age.shard_counts import COMPARISONS, FEW, MANY
 from archive_sinks import DirectorySink
 from chronik_process import deadline_for, wait_until
 from cluster_nodes import default_directory, read_records
@@ -156,9 +157,11 @@ class Survey:
             self.axis.check(cluster, steps.stop)
 
 
+def cell(value):
+    return f"{'-' if value is None else format(value, ','):>15}"
+
+
 def table(young, old):
-    def cell(value):
-        return f"{'-' if value is None else format(value, ','):>15}"
     yield f"  {'count':<30}{'N':>15}{'10 N':>15}{'limit':>15}"
     for name in sorted(young.counts):
         cells = young.counts[name], old.counts.get(name), old.limits.get(name)
@@ -190,9 +193,26 @@ def run(name, shards, options):
     return "\n".join(report), [f"FAILED {title}: {'; '.join(failures)}"] if failures else []
 
 
+def compare_shards(name):
+    """Runs one load with few shards and with many. Returns its report and its failures."""
+    comparison = COMPARISONS[name]
+    try:
+        few, many = comparison.load(FEW), comparison.load(MANY)
+    except Exception as error:  # the other runs go on
+        return traceback.format_exc(), [f"FAILED {name}: {traceback.format_exception_only(error)[0].splitlines()[0]}"]
+    limits = {count: int(factor * few[count]) for count, factor in comparison.factors.items()}
+    # A count of zero means that its probe sees nothing.
+    failures = [count for count, limit in limits.items() if not 0 < many[count] <= limit]
+    report = [name, f"  {'count':<30}{FEW:>8} shards{MANY:>8} shards{'limit':>15}"]
+    for count in few:
+        cells = few[count], many[count], limits.get(count)
+        report.append(f"  {count:<30}{''.join(map(cell, cells))}{'  EXCEEDED' * (count in failures)}")
+    return "\n".join(report), [f"FAILED {name}: {'; '.join(failures)}"] if failures else []
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--axes", nargs="+", choices=AXES, metavar="AXIS", help=", ".join(AXES))
+    parser.add_argument("--axes", nargs="+", choices=AXES | COMPARISONS, metavar="AXIS", help=", ".join(AXES | COMPARISONS))
     parser.add_argument("--shards", nargs="+", type=int, help="default: 2 and 32")
     parser.add_argument("--small", action="store_true", help="the form of the default tests: a few axes, a small N, 2 shards")
     parser.add_argument("--jobs", type=int, default=6, help="runs side by side")
@@ -200,17 +220,23 @@ def main():
     parser.add_argument("-v", action="store_true", help=argparse.SUPPRESS)  # CTest passes it to every Python test
     options = parser.parse_args()
     offered = [name for name, axis in AXES.items() if axis.small_steps or not options.small]
+    offered += [] if options.small else COMPARISONS
     if missing := set(options.axes or []) - set(offered):
         parser.error(f"no small form of {', '.join(sorted(missing))}")
     shard_counts = options.shards or ([2] if options.small else [2, 32])
-    failures = []
+    chosen, failures = options.axes or offered, []
     with concurrent.futures.ProcessPoolExecutor(options.jobs) as pool:
-        runs = [pool.submit(run, name, shards, options) for name in options.axes or offered for shards in shard_counts]
+        runs = [pool.submit(run, name, shards, options) for name in chosen if name in AXES for shards in shard_counts]
         for finished in concurrent.futures.as_completed(runs):
             report, failed = finished.result()
             print(report, end="\n\n", flush=True)
             failures += failed
-    print(*sorted(failures), f"{len(runs) - len(failures)} of {len(runs)} runs passed", sep="\n")
+    compared = [name for name in chosen if name in COMPARISONS]
+    for report, failed in map(compare_shards, compared):  # one at a time: busy cores merge wake-ups and commits
+        print(report, end="\n\n", flush=True)
+        failures += failed
+    count = len(runs) + len(compared)
+    print(*sorted(failures), f"{count - len(failures)} of {count} runs passed", sep="\n")
     return 1 if failures else 0
 
 
