@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/base/activity.h"
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
 #include "kernel/metadata/storage_class.h"
@@ -271,6 +272,7 @@ void Controller::OnDiscovered(const cluster::Discovered& found) {
 // On the shard of the messages' groups.
 void Controller::OnMessages(ShardId shard, std::vector<cluster::GroupMessage> messages) {
   CHRONIK_CHECK_THREAD(context_.shards.at(shard).executor);
+  NameActivity("raft");
   for (cluster::GroupMessage& message : messages) {
     const ReplicaId from = message.message.from;
     if (state(shard).foreign.contains(from.node())) continue;

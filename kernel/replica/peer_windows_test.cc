@@ -39,14 +39,14 @@ TEST_F(PeerWindowsTest, UrgentMessagesGoFirstAndAFullWindowHoldsUpNoOtherPeer) {
   EXPECT_EQ(Granted(), std::vector{0});
   windows_.Release(Ask(4, NodeId(3)));
   EXPECT_EQ(Granted(), std::vector{4});
-  windows_.Charge(first, 127 << 10);
+  windows_.Charge(first, WindowController::kBytesMin - 1);
   EXPECT_EQ(Granted(), std::vector{3});
   windows_.Release(first);
   EXPECT_EQ(Granted(), std::vector{1});
 }
 
 TEST_F(PeerWindowsTest, PeersShareTheBudget) {
-  for (int i = 0; i < 20; ++i) Ask(i, NodeId(i % 2 == 0 ? 2 : 3));
+  for (int i = 0; i < 20; ++i) Ask(i, NodeId(2 + (static_cast<uint64_t>(i) % 4)));
   EXPECT_EQ(Granted().size(), 4U) << "of 32 KiB each";
 }
 

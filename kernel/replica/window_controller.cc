@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::chrono::seconds kDrainPeriod{2};
 constexpr std::chrono::seconds kPatienceMin{2};
-constexpr double kFirstWindowBytes = 256 << 10;
+constexpr double kSmallWindowBytes = 1 << 20;
 constexpr double kGrowthBytes = 8 << 10;  // in each round trip; it makes the shares of several senders converge
 constexpr uint64_t kMessagesPerWindow = 8;
 
@@ -18,7 +18,7 @@ double Ratio(Duration a, Duration b) { return std::chrono::duration<double>(a) /
 
 WindowController::WindowController(uint64_t bytes_max)
     : bytes_max_(static_cast<double>(std::max(bytes_max, kBytesMin))) {
-  Resize(kFirstWindowBytes);
+  Resize(kBytesMin);  // more would only wait for TCP's slow start
 }
 
 uint64_t WindowController::message_bytes() const { return std::max(bytes() / kMessagesPerWindow, kBytesMin / 2); }
@@ -47,7 +47,9 @@ void WindowController::OnAck(const Ack& ack) {
     draining_since_ = ack.received;
     return Resize(bytes_ * Ratio(base, base + 2 * kQueueTarget));
   }
-  const double gain = std::clamp(Ratio(base + kQueueTarget, latest_) - 1, -0.5, 1.0) + (kGrowthBytes / bytes_);
+  double gain = std::clamp(Ratio(base + kQueueTarget, latest_) - 1, -0.5, 1.0) + (kGrowthBytes / bytes_);
+  // On a distant path the target is a small part of the round trip, and a small window would take seconds to grow.
+  if (bytes_ < kSmallWindowBytes && latest_ < base + kQueueTarget / 4) gain = std::max(gain, 0.5);
   const bool limits = ack.inflight_bytes >= bytes() / 2 || ack.bytes >= message_bytes() / 2;
   if (gain < 0 || limits) Resize(bytes_ + (gain * std::min(bytes_, static_cast<double>(ack.bytes))));
 }

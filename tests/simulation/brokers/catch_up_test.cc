@@ -96,24 +96,26 @@ TEST_P(CatchUpTest, SendsEachByteOnceAndFillsThePathWithoutALongQueue) {
   cluster_.disk(kFarSlot).bandwidth().SetRate(path.disk_rate);
   const brokers::EntryCounter entries(network, NodeId(kFarSlot + 1));
   network.Heal();
-  client_.Await("catch-up does not begin", [&] { return entries.distinct_bytes() > 0; });
+  // The window takes about ten round trips to open.
+  client_.Await("catch-up does not begin", [&] { return entries.distinct_bytes() > kMissedBytes / 10; });
+  const auto left = static_cast<double>(kMissedBytes - entries.distinct_bytes());
   const Instant began = client_.Now();
   Duration longest_queue(0);
   while (entries.distinct_bytes() < kMissedBytes && client_.Now() - began < 60s) {
     client_.Sleep(10ms);
-    if (client_.Now() - began > 500ms) longest_queue = std::max(longest_queue, link.Take(0, client_.Now()));
+    longest_queue = std::max(longest_queue, link.Take(0, client_.Now()));
   }
-  EXPECT_GT(kMissedBytes / std::chrono::duration<double>(client_.Now() - began).count(), 0.8 * kPathRate);
+  EXPECT_GT(left / std::chrono::duration<double>(client_.Now() - began).count(), 0.8 * kPathRate);
   EXPECT_LT(longest_queue / 1ms, 100);
   client_.AwaitSettled();
   EXPECT_LT(entries.total_bytes(), kMissedBytes * 11 / 10);
 }
 
-// A disk also writes the journal and the indexes.
+// A disk writes each byte up to three times: zeros for the journal, the journal, and the segment.
 INSTANTIATE_TEST_SUITE_P(Paths, CatchUpTest,
                          testing::Values(Path{"Near", 12, 1ms, kPathRate, 0}, Path{"Far", 12, 140ms, kPathRate, 0},
                                          Path{"OnePartitionFar", 1, 140ms, kPathRate, 0},
-                                         Path{"SlowDisk", 12, 1ms, 0, 2 * kPathRate}),
+                                         Path{"SlowDisk", 12, 1ms, 0, 3 * kPathRate}),
                          testing::PrintToStringParamName());
 
 }  // namespace
