@@ -152,11 +152,12 @@ void Store::EmptyJournals() {
   std::vector<Lane*> lanes = lanes_.Started();
   std::erase_if(lanes, [](Lane* lane) { return !lane->SettleSoon(); });
   std::unique_lock lock(flush_mutex_);
-  emptying_ = true;
-  flush_wake_.notify_all();
   const auto is_worth_it = [this](const JournalFile& file) {
     return IsWorthSettling(options_, file.size, file.groups.size());
   };
+  if (lanes.empty() && std::ranges::none_of(retired_, is_worth_it)) return;
+  emptying_ = true;
+  flush_wake_.notify_all();
   room_made_.wait_for(lock, kWaitMax, [&] {
     return fatal() || flush_error_ != 0 ||
            (std::ranges::none_of(lanes, &Lane::should_settle) && std::ranges::none_of(retired_, is_worth_it));
