@@ -27,6 +27,7 @@ TUNSETIFF = 0x400454CA
 IFF_TUN_NO_PI = 0x1001
 PROBE = "ip link set lo up && ip tuntap add dev probe mode tun && ip link add probe0 type veth peer name probe1"
 serial = itertools.count(1)  # a namespace that was left takes a moment to go: its names are not used again
+busy_until = {}  # of the carrier: by target node, when its link has sent what is queued
 why_not = "the test was not started as a program"
 
 
@@ -83,7 +84,7 @@ class Network:
             tun = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
             fcntl.ioctl(tun, TUNSETIFF, struct.pack("16sH22x", b"nodes", IFF_TUN_NO_PI))
             ip(f"addr add {self.rpc_host(node)}/24 dev nodes")
-            ip("link set nodes up")
+            ip("link set nodes up txqueuelen 10000")
             return tun
         self.tuns[node], self.namespaces[node] = in_new_namespace(devices)
         ip(f"addr add 10.1.{subnet}.1/24 dev node{subnet}")
@@ -110,9 +111,10 @@ class Network:
         """Of a command that is to run where the node is."""
         return ["nsenter", f"--net=/proc/{os.getpid()}/fd/{self.namespaces[node]}"]
 
-    def set_path(self, source, target, loss=0.0, delay=0.0):
-        """From now on packets from `source` to `target` get lost with this probability, or arrive later, in order."""
-        self.carrier.stdin.write(f"{source} {target} {loss} {delay}\n")
+    def set_path(self, source, target, loss=0.0, delay=0.0, rate=0):
+        """From now on packets from `source` to `target` get lost with this probability, or arrive later, in order.
+        The paths to one target share their `rate`, in bytes a second."""
+        self.carrier.stdin.write(f"{source} {target} {loss} {delay} {rate}\n")
         assert self.carrier.stdout.readline() == "done\n"
 
     def set_all(self, node, **fault):
@@ -185,8 +187,8 @@ def carry(tuns):
 
 def follow(text, rules):
     for line in text.decode().splitlines():
-        source, target, loss, delay = line.split()
-        rules[int(source), int(target)] = float(loss), float(delay)
+        source, target, loss, delay, rate = line.split()
+        rules[int(source), int(target)] = float(loss), float(delay), float(rate)
         os.write(1, b"done\n")
     return text
 
@@ -197,8 +199,12 @@ def receive(fd, tuns, rules, waiting, order):
             packet = os.read(fd, 65536)
             if packet[0] >> 4 != 4 or packet[19] not in tuns:  # the last byte of an address is the node
                 continue
-            loss, delay = rules.get((packet[15], packet[19]), (0, 0))
-            if delay > 0:
+            loss, delay, rate = rules.get((packet[15], packet[19]), (0, 0, 0))
+            if rate > 0:
+                now = time.monotonic()
+                busy_until[packet[19]] = max(busy_until.get(packet[19], 0), now) + len(packet) / rate
+                heapq.heappush(waiting, (busy_until[packet[19]] + delay, next(order), tuns[packet[19]], packet))
+            elif delay > 0:
                 heapq.heappush(waiting, (time.monotonic() + delay, next(order), tuns[packet[19]], packet))
             elif loss == 0 or random.random() >= loss:
                 send(tuns[packet[19]], packet)

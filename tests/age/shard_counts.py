@@ -86,6 +86,17 @@ def waiting_fetch(shards):
         return {"thread runs for a record": runs, "CPU for a record, µs": cpu}
 
 
+def spread_writes(shards):
+    """Each request has a small batch for each of 64 partitions, and several requests are in flight."""
+    partitions = 64
+    with node_with_topic(shards, partitions) as (node, client):
+        def syncs():
+            return int(total([node], "chronik_log_wal_syncs_total"))
+        before = syncs()
+        client.repeat(batch(None, os.urandom(1000)), 2000, partitions)
+        return {"syncs of the journals": syncs() - before}
+
+
 @dataclasses.dataclass(frozen=True)
 class Comparison:
     """`load` takes the number of shards and returns counts by name. A count without a factor is only printed."""
@@ -96,5 +107,6 @@ class Comparison:
 
 COMPARISONS = {
     "tiered-read": Comparison(tiered_read, {"requests to the sink": 2}),
+    "spread-writes": Comparison(spread_writes, {"syncs of the journals": 1.5}),
     "waiting-fetch": Comparison(waiting_fetch, {"thread runs for a record": 2}),
 }
