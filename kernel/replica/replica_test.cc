@@ -148,6 +148,8 @@ class ReplicaTest : public testing::Test {
   Recorder machine_;
   Silence silence_;
   log::GroupHandle handle_ = nullptr;
+  RecoveryLimits limits_{0};
+  RecoveryThrottle throttle_{shard_, limits_};
   std::unique_ptr<Replica> replica_;
 };
 
