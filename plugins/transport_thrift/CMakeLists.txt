@@ -18,7 +18,7 @@ target_link_libraries(transport_thrift_rpc PUBLIC PkgConfig::thrift Boost::boost
 
 # Everything but the C face, so that other programs link what the plugin links.
 chronik_library(transport_thrift_core
-  SOURCES acceptor.cc dialer.cc frame_queue.cc inbound.cc link.cc loop.cc outbound.cc peer.cc resolve.cc
+  SOURCES acceptor.cc call_pipeline.cc dialer.cc frame_queue.cc inbound.cc link.cc loop.cc outbound.cc peer.cc resolve.cc
     stream.cc tls.cc transport.cc
   PUBLIC chronik_sdk transport_thrift_rpc OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 set_target_properties(transport_thrift_rpc transport_thrift_core

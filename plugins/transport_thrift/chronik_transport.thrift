@@ -22,6 +22,7 @@ struct Welcome {
   4: i64 max_frame_bytes
   5: binary hello
   6: i64 checksum
+  7: bool pipelines // calls need not wait for earlier answers; not in the checksum, which older releases compute too
 }
 
 enum StreamEventKind {
@@ -48,8 +49,9 @@ service Node {
   // The dialler refuses the listener. The last call.
   void refuse(1: i32 status, 2: string text)
 
-  // Lanes 0 to 2. Returns how many frames the host has not taken yet; then only `rest` may follow, until it returns 0. An
-  // answer comes within a third of the idle timeout, so it is the receiver's sign of life as well.
+  // Lanes 0 to 2. Returns how many frames the host has not taken yet; once that answer has arrived, only `rest` may
+  // follow, until it returns 0. An answer comes within a third of the idle timeout,
+  // so it is the receiver's sign of life as well.
   i32 deliver(1: list<binary> frames, 2: i64 checksum)
   i32 rest()
 

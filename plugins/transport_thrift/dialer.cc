@@ -146,6 +146,7 @@ uint64_t Attempt::Greet(Link& link, size_t lane, int64_t session) {
     throw sdk::Error(CHR_E_DENIED, "refused by us: " + refusal);
   }
   link.Establish();
+  link.SetPipelines(welcome.pipelines);
   return static_cast<uint64_t>(std::max<int64_t>(welcome.max_frame_bytes, 1));
 }
 

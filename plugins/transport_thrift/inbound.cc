@@ -92,6 +92,7 @@ void InboundConnection::greet(rpc::Welcome& out, const rpc::Hello& hello) {
   out.node_id = static_cast<int64_t>(env_.sink.node_id());
   out.max_frame_bytes = env_.settings.max_frame_bytes;
   if (refusal.empty()) out.hello = env_.sink.Hello();
+  out.pipelines = true;
   out.checksum = SumOf(out);
   if (refusal.empty()) return;
   ending_ = true;
@@ -108,13 +109,15 @@ void InboundConnection::refuse(int32_t, const std::string& text) {
 
 int32_t InboundConnection::deliver(const std::vector<std::string>& frames, int64_t checksum) {
   Expect(lane_ < CHR_LANE_COUNT && session->complete, "frames where none are expected");
-  Expect(frames_.empty(), "more frames before the last ones were taken");
+  if (frames_.empty()) waiting_bytes_ = 0;
+  Expect(waiting_bytes_ < kUnansweredBytesMax, "more frames before the last ones were taken");
   Expect(!checksums_ || SumOf(frames) == checksum, "the checksum of frames does not fit");
   size_t bytes = 0;
   for (const std::string& frame : frames) {
     Expect(!frame.empty() && frame.size() <= env_.settings.max_frame_bytes, "a frame of a forbidden size");
     bytes += frame.size();
   }
+  waiting_bytes_ += bytes + frames.size() * kFrameCostBytes;
   env_.counters.received_bytes.Add(static_cast<double>(bytes));
   // The generated code drops them after the call, so they may as well be moved.
   for (std::string& frame : const_cast<std::vector<std::string>&>(frames)) {
@@ -133,7 +136,7 @@ int32_t InboundConnection::rest() {
       const Link::Event event = link_->Wait(resumed_, static_cast<uint64_t>(left.count()));
       if (event == Link::Event::kTimeout) return static_cast<int32_t>(frames_.size());
       if (event == Link::Event::kReadable) {
-        Expect(link_->ended_by_peer(), "a call before the last one was answered");
+        if (!link_->ended_by_peer()) return static_cast<int32_t>(frames_.size());  // the next call is there
         ending_ = true;
         throw sdk::Error(CHR_E_CLOSED, "closed");
       }

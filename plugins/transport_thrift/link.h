@@ -18,6 +18,10 @@ namespace chronik_transport_thrift {
 // What an unaccepted connection may send in one message.
 inline constexpr size_t kGreetingBytesMax = 8 << 10;
 
+// A `deliver` may follow unanswered ones while their frames count for less than this.
+inline constexpr size_t kUnansweredBytesMax = 8 << 20;
+inline constexpr size_t kFrameCostBytes = 128;  // on top of its size
+
 // An accepted connection, which is plain until its first byte shows that it is TLS.
 class AcceptedSocket final : public apache::thrift::transport::TSocket {
  public:
@@ -42,6 +46,9 @@ class Link {
   const std::shared_ptr<apache::thrift::protocol::TProtocol>& protocol() const { return protocol_; }
   // Greeted: longer messages, and the idle timeout for every read and write.
   void Establish();
+  // Whether the listener takes calls before it has answered earlier ones.
+  bool pipelines() const { return pipelines_; }
+  void SetPipelines(bool pipelines) { pipelines_ = pipelines; }
   // The identity that the other end proved; empty without TLS. After the first message was read.
   std::string Identity() const;
   const std::string& remote() const { return remote_; }
@@ -65,6 +72,7 @@ class Link {
   std::shared_ptr<apache::thrift::transport::TFramedTransport> framed_;
   std::shared_ptr<apache::thrift::protocol::TProtocol> protocol_;
   bool established_ = false;
+  bool pipelines_ = false;
   int fd_ = -1;  // our own duplicate, which nobody closes under us
   std::string remote_;
 };

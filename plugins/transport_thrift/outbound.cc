@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "plugins/transport_thrift/call_pipeline.h"
 #include "plugins/transport_thrift/checksum.h"
 
 namespace chronik_transport_thrift {
@@ -65,27 +66,17 @@ void OutboundSession::Lose(const Loss& loss) {
 
 void OutboundSession::RunLane(size_t lane) {
   FrameQueue& queue = *queues_[lane];
-  const Link& link = *links_[lane];
-  rpc::NodeClient node(link.protocol());
+  CallPipeline calls(env_, *links_[lane]);
   while (!over_) {
+    const bool woken = calls.AwaitWork(queue.wake());
     const std::vector<std::string> frames = queue.Take(kBatchBytes, kBatchFrames);
     const bool asked = lane == CHR_LANE_CONTROL && probe_.exchange(false);
-    if (frames.empty() && !asked && link.Wait(queue.wake(), env_.settings.idle_timeout_ns / 3) == Link::Event::kWoken) {
-      continue;
-    }
+    if (frames.empty() && !asked && woken) continue;
     if (queue.TakeRoom() && !over_) env_.sink.Writable(peer_, static_cast<uint32_t>(lane));
     // With nothing to send the call is a sign of life, or finds out that the connection has ended.
-    int32_t rest = 0;
-    if (frames.empty()) {
-      rest = node.rest();
-    } else {
-      rest = node.deliver(frames, env_.checksums ? SumOf(frames) : 0);
-    }
-    while (rest > 0) rest = node.rest();
-    size_t bytes = 0;
-    for (const std::string& frame : frames) bytes += frame.size();
-    env_.counters.sent_bytes.Add(static_cast<double>(bytes));
+    calls.Call(frames);
     if (asked) {
+      calls.Drain();
       env_.loop.Post([self = shared_from_this()] {
         if (!self->over_) self->on_pong_();
       });

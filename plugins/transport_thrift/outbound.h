@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A session that we dialled: a thread for each of its connections, which makes one call at a time.
+// A session that we dialled: a thread for each of its connections.
 #pragma once
 
 #include <array>
