@@ -98,7 +98,8 @@ def measure(cluster: Any, round_trip_ms: int, options: argparse.Namespace) -> No
         if time.monotonic() > deadline:
             raise AssertionError("the follower does not catch up")
         return received_bytes(far) < missed or any(
-            row["local"]["log_end_offset"] <= count for row in admin(far, "GET", f"/v1/partitions?topic={TOPIC}")[1]["partitions"])
+            row["local"]["log_end_offset"] <= count
+            for row in admin(far, "GET", f"/v1/partitions?topic={TOPIC}")[1]["partitions"])
     live = connect_to_leader(cluster, LIVE, 0)
     during = live_p99(live, is_behind)
     end, carried = time.monotonic(), received_bytes(far)

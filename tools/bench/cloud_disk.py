@@ -90,7 +90,8 @@ def measure(shards: int, options: argparse.Namespace) -> None:
         time.sleep(options.seconds / 2)
         before = sample(broker, sysfs, options)
         time.sleep(options.seconds)
-        seconds, committed, operations, written, cpu = (b - a for a, b in zip(before, sample(broker, sysfs, options), strict=True))
+        after = sample(broker, sysfs, options)
+        seconds, committed, operations, written, cpu = (b - a for a, b in zip(before, after, strict=True))
         stop.set()
         for producer in producers:
             producer.join()
