@@ -24,7 +24,11 @@ void InboundConnection::Serve() {
   rpc::NodeProcessor processor(self);
   try {
     if (const std::string refusal = link_->Admit(); !refusal.empty()) Reject(refusal);
-    while (!ending_ && processor.process(link_->protocol(), link_->protocol(), nullptr)) {
+    while (!ending_) {
+      expects_frames_ = lane_ < CHR_LANE_COUNT;
+      if (!processor.process(link_->protocol(), link_->protocol(), nullptr)) break;
+      // Thrift answers a damaged name with an error and goes on, but later frames must not overtake the lost ones.
+      Expect(ending_ || !expects_frames_, "an unknown call");
     }
   } catch (const std::exception& e) {
     if (!ending_) {
@@ -128,6 +132,7 @@ int32_t InboundConnection::deliver(const std::vector<std::string>& frames, int64
 
 int32_t InboundConnection::rest() {
   Expect(lane_ < CHR_LANE_COUNT && session->complete, "frames where none are expected");
+  expects_frames_ = false;
   using Clock = std::chrono::steady_clock;
   const auto answer_at = Clock::now() + std::chrono::nanoseconds(env_.settings.idle_timeout_ns / 3);
   while (!frames_.empty()) {

@@ -77,6 +77,7 @@ class InboundConnection final : public rpc::NodeIf, public std::enable_shared_fr
   bool checksums_ = false;
 
   std::deque<sdk::Buffer> frames_;  // not yet taken by the host
+  bool expects_frames_ = false;     // the current call has yet to turn out as `deliver` or `rest`
   size_t waiting_bytes_ = 0;        // received since frames_ was empty
   bool busy_ = false;               // the first of them was refused
   Wake resumed_;
