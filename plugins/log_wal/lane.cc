@@ -15,6 +15,8 @@ namespace {
 
 constexpr uint64_t kGrowBytes = 256ull << 10;    // of a file that was not prepared, at a time
 constexpr uint64_t kBulkGrowBytes = 4ull << 20;  // of one that large frames are written to
+constexpr size_t kCrowdMin = 3;
+constexpr std::chrono::microseconds kGatherTime{500};
 constexpr uint64_t kReserveBytesMax = 1ull << 20;
 
 bool HasRecordsOfClients(const Lane::Operation& operation) {
@@ -164,6 +166,9 @@ void Lane::AwaitWork(std::unique_lock<Mutex>& lock) {
 std::vector<Lane::Operation> Lane::TakeRound() {
   std::unique_lock lock(mutex_);
   AwaitWork(lock);
+  // Many shards submit the parts of a request one after another. The first would otherwise get a sync of its own.
+  if (crowd_ >= kCrowdMin && inflight_bytes() < store_.options().bulk_frame_bytes)
+    wake_.wait_for(lock, kGatherTime, [this] { return stopping_; });
   std::vector<Operation> round;
   ++round_;
   uint64_t bytes = 0;
@@ -562,6 +567,7 @@ void Lane::CompleteRound(std::vector<Operation>& round, const std::string& messa
       if (std::exchange(submitter.wants_writable, false)) writable.push_back(operation.host_lane);
     }
   }
+  crowd_ = std::max(crowd_ / 2, completions.size());
   // Before the completions: whoever hears of the last one may submit again and must see that nothing is in flight.
   for (Operation& operation : round) {
     if (operation.group && !operation.seals) operation.group->in_flight.fetch_sub(1);

@@ -119,6 +119,7 @@ class Lane {
   uint64_t settled_bytes_ = 0;  // of those, before the last Settle
   uint64_t file_sequence_ = 0;
   uint64_t round_ = 0;
+  size_t crowd_ = 0;  // of the host's lanes in recent rounds; halves with each round
   uint64_t frame_sequence_ = 1;
   uint64_t durable_sequence_ = 0;
   bool unsynced_ = false;
