@@ -39,13 +39,19 @@ TEST_F(PeerWindowsTest, UrgentMessagesGoFirstAndAFullWindowHoldsUpNoOtherPeer) {
   EXPECT_EQ(Granted(), std::vector{0});
   windows_.Release(Ask(4, NodeId(3)));
   EXPECT_EQ(Granted(), std::vector{4});
-  windows_.Charge(first, WindowController::kBytesMin - 1);
+  windows_.Charge(first, WindowController(1 << 20).bytes() - 1);
   EXPECT_EQ(Granted(), std::vector{3});
   windows_.Release(first);
   EXPECT_EQ(Granted(), std::vector{1});
 }
 
 TEST_F(PeerWindowsTest, PeersShareTheBudget) {
+  for (uint64_t i = 0; i < 20; ++i) {
+    const PeerWindows::Ticket opening = Ask(0, NodeId(2 + (i % 4)));
+    const Executor& clock = threads_.Add();
+    windows_.Acknowledged(opening, clock.Now(), clock);
+  }
+  Granted();
   for (int i = 0; i < 20; ++i) Ask(i, NodeId(2 + (static_cast<uint64_t>(i) % 4)));
   EXPECT_EQ(Granted().size(), 4U) << "of 32 KiB each";
 }

@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::chrono::seconds kDrainPeriod{2};
 constexpr std::chrono::seconds kPatienceMin{2};
+constexpr double kInitialBytes = 16 << 10;  // more would hold up live records during TCP's slow start
 constexpr double kSmallWindowBytes = 1 << 20;
 constexpr double kGrowthBytes = 8 << 10;  // in each round trip; it makes the shares of several senders converge
 constexpr uint64_t kMessagesPerWindow = 8;
@@ -17,15 +18,15 @@ double Ratio(Duration a, Duration b) { return std::chrono::duration<double>(a) /
 }  // namespace
 
 WindowController::WindowController(uint64_t bytes_max)
-    : bytes_max_(static_cast<double>(std::max(bytes_max, kBytesMin))) {
-  Resize(kBytesMin);  // more would only wait for TCP's slow start
-}
+    : bytes_max_(static_cast<double>(std::max(bytes_max, kBytesMin))), bytes_(kInitialBytes) {}
 
 uint64_t WindowController::message_bytes() const { return std::max(bytes() / kMessagesPerWindow, kBytesMin / 2); }
 
 Duration WindowController::patience() const { return std::max<Duration>(kPatienceMin, 4 * latest_); }
 
-void WindowController::Resize(double bytes) { bytes_ = std::clamp<double>(bytes, kBytesMin, bytes_max_); }
+void WindowController::Resize(double bytes) {
+  bytes_ = std::clamp<double>(bytes, std::min<double>(bytes_, kBytesMin), bytes_max_);
+}
 
 void WindowController::OnAck(const Ack& ack) {
   latest_ = std::max(ack.received - ack.sent, Duration(1));
