@@ -87,13 +87,18 @@ def waiting_fetch(shards):
 
 
 def spread_writes(shards):
-    """Each request has a small batch for each of 64 partitions, and several requests are in flight."""
+    """Each request has a small batch for each of 64 partitions.
+
+    One request is in flight, so that both nodes get the same load: a faster node would merge more requests into a sync.
+    """
     partitions = 64
     with node_with_topic(shards, partitions) as (node, client):
         def syncs():
             return int(total([node], "chronik_log_wal_syncs_total"))
         before = syncs()
-        client.repeat(batch(None, os.urandom(1000)), 2000, partitions)
+        request = produce_request(batch(None, os.urandom(1000)), partitions)
+        for _ in range(500):
+            client.call("Produce", 3, **request)
         return {"syncs of the journals": syncs() - before}
 
 
