@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a thread is working on, so that a stall can be attributed (server/stall_meter.h).
+// The name of a thread's current task, so that a stall can be attributed (server/stall_meter.h).
 #pragma once
 
 #include <cstdint>

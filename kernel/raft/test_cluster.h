@@ -162,7 +162,7 @@ class TestCluster {
   std::map<std::pair<uint64_t, uint64_t>, uint64_t> vote_of_;  // {term, voter} -> candidate
 };
 
-// What a driver reports of an AppendRequest that it has filled in.
+// The driver's report of an AppendRequest that it has filled in.
 EntriesSent SentOf(const Message& message);
 
 }  // namespace chronik::raft

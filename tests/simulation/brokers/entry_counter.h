@@ -26,7 +26,7 @@ class EntryCounter {
   EntryCounter& operator=(const EntryCounter&) = delete;
 
   uint64_t distinct_bytes() const { return distinct_bytes_; }
-  // Of committed entries that the leader of the same term had sent as committed before.
+  // The bytes of committed entries that the leader of the same term had sent as committed before.
   uint64_t repeated_bytes() const { return repeated_bytes_; }
   uint64_t total_bytes() const { return total_bytes_; }
 
