@@ -1,7 +1,7 @@
 # What nodes say to each other, over a transport plugin: frames, hello, links between shards, calls. And where they are, by a
 # discovery plugin.
 chronik_library(chronik_cluster
-  SOURCES calls.cc discovery.cc hello.cc links.cc message_wire.cc pieces.cc rpc_messages.cc
+  SOURCES calls.cc discovery.cc hello.cc links.cc message_wire.cc pieces.cc rpc_messages.cc usage_messages.cc
   PUBLIC chronik_base chronik_model chronik_replica
   PRIVATE chronik_records)
 

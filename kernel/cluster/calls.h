@@ -44,6 +44,7 @@ enum class Method : uint8_t {
   kWriteDeadLetters = 17,  // to the leader of a dead-letter partition
   kLinkReports = 18,       // to any node, for the linked partitions that it leads
   kLinkOffsets = 19,       // to the coordinator of a group whose offsets a link copies
+  kReplicaSizes = 20,      // to the holders of partitions, by a node that is to copy them
 };
 
 enum class Topic : uint8_t {
@@ -60,6 +61,7 @@ enum class Topic : uint8_t {
   kGivenUp = 11,         // a failover has given up the receiver's data directory
   kRecoverGroups = 12,   // in a failover, the receiver has the most of these groups; a FailoverRequest
   kPulse = 13,           // all shards of the sender run; a PulseNotice
+  kStorageUsage = 14,    // the model::StorageUsage of the sender's next kUsage
 };
 
 class Calls {

@@ -328,39 +328,8 @@ void Read(WireReader& in, model::NodeStatus& message) {
   if (in.left() > 0) message.archive = {in.TakeVarint(), in.TakeVarint(), in.TakeString(kArchiveErrorBytesMax)};
 }
 
-void Write(WireWriter& out, const model::NodeUsage& message) {
-  for (const uint64_t bytes : {message.recovery_bytes_per_second, message.disk_bytes, message.used_bytes})
-    out.PutVarint(bytes);
-  const auto put = [&out](const std::map<GroupId, uint64_t>& groups) {
-    out.PutVarint(groups.size());
-    for (const auto& [group, bytes] : groups) {
-      out.PutVarint(group.value);
-      out.PutVarint(bytes);
-    }
-  };
-  put(message.largest);
-  out.Put(static_cast<uint8_t>(message.evening_out));
-  if (!message.traffic) return;
-  out.PutVarint(message.traffic->total);
-  put(message.traffic->busiest);
-}
-
-void Read(WireReader& in, model::NodeUsage& message) {
-  constexpr uint64_t kBytesMax = uint64_t{1} << 56;  // leaves room for sums and percentages
-  for (uint64_t* bytes : {&message.recovery_bytes_per_second, &message.disk_bytes, &message.used_bytes})
-    *bytes = std::min(in.TakeVarint(), kBytesMax);
-  const auto take = [&](std::map<GroupId, uint64_t>& groups) {
-    for (size_t left = TakeLength(in); left > 0; --left) {
-      const GroupId group(in.TakeVarint());
-      groups[group] = std::min(in.TakeVarint(), kBytesMax);
-    }
-  };
-  take(message.largest);
-  message.evening_out = in.Take<uint8_t>() != 0;
-  if (in.left() == 0) return;
-  message.traffic = {std::min(in.TakeVarint(), kBytesMax)};
-  take(message.traffic->busiest);
-}
+void Write(WireWriter& out, const SizesRequest& message) { PutIds(out, message.groups); }
+void Read(WireReader& in, SizesRequest& message) { TakeIds(in, message.groups); }
 
 void Write(WireWriter& out, const model::LagReport& message) {
   out.Put(message.group_sum);

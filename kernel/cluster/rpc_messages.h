@@ -130,6 +130,14 @@ struct ClusterIdNotice {
   bool reply_wanted = false;
 };
 
+struct SizesRequest {
+  std::vector<GroupId> groups;
+};
+
+struct SizesResponse {
+  model::ReplicaSizes bytes;  // of those that are open
+};
+
 #define CHRONIK_RPC_MESSAGE(Message)                   \
   void Write(WireWriter& out, const Message& message); \
   void Read(WireReader& in, Message& message)
@@ -153,6 +161,9 @@ CHRONIK_RPC_MESSAGE(LeadersNotice);
 CHRONIK_RPC_MESSAGE(InSyncNotice);
 CHRONIK_RPC_MESSAGE(RetiredNotice);
 CHRONIK_RPC_MESSAGE(ClusterIdNotice);
+CHRONIK_RPC_MESSAGE(SizesRequest);
+CHRONIK_RPC_MESSAGE(SizesResponse);
+CHRONIK_RPC_MESSAGE(model::StorageUsage);
 CHRONIK_RPC_MESSAGE(model::GroupsReport);
 CHRONIK_RPC_MESSAGE(model::JoinRequest);
 CHRONIK_RPC_MESSAGE(model::JoinResponse);

@@ -34,13 +34,13 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   to.snapshot_max_log_bytes = raft.snapshot_max_log_bytes;
   to.snapshot_min_interval_entries = raft.snapshot_min_interval_entries;
   to.rack = from.cluster.rack;
+  to.balancer = BalancerOptionsOf(from.balancer);
   if (!from.cluster.enabled) return;
   to.default_replication_factor = from.cluster.replication_factor;
   to.min_insync_replicas = from.cluster.min_insync_replicas;
   to.replica_lag_max = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.replica_lag_max);
   to.replica_lag_max_entries = from.cluster.replica_lag_max_entries;
   to.bootstrap_grace = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.bootstrap_grace);
-  to.balancer = BalancerOptionsOf(from.balancer);
   const config::DatacenterSettings& datacenters = from.cluster.datacenters;
   to.datacenters = {datacenters.local, datacenters.remotes, datacenters.primary,
                     datacenters.sync ? metadata::ReplicationMode::kSync : metadata::ReplicationMode::kAsync};

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/main/other_store.h"
 
+#include <sys/stat.h>
+
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/resources.h"
 
@@ -9,8 +11,9 @@ namespace chronik::main {
 model::DiskSpace SpaceOf(const std::filesystem::path& directory) {
   std::error_code error;
   const std::filesystem::space_info space = std::filesystem::space(directory, error);
-  if (error) return {};
-  return {static_cast<int64_t>(space.capacity), static_cast<int64_t>(space.available)};
+  struct stat status{};
+  if (error || ::stat(directory.c_str(), &status) != 0) return {};
+  return {static_cast<int64_t>(space.capacity), static_cast<int64_t>(space.available), status.st_dev};
 }
 
 OtherStore::OtherStore(const Setup& setup, size_t index, host::HostServices services, std::vector<Executor*> shards)

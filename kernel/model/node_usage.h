@@ -4,9 +4,12 @@
 
 #include <cstdint>
 #include <map>
-
 #include <optional>
+#include <string>
+#include <vector>
+
 #include "kernel/base/ids.h"
+#include "kernel/model/disk_room.h"
 
 namespace chronik::model {
 
@@ -20,6 +23,24 @@ struct NodeTraffic {
   friend bool operator==(const NodeTraffic&, const NodeTraffic&) = default;
 };
 
+using ReplicaSizes = std::map<GroupId, uint64_t>;
+
+struct StoreUsage {
+  std::string storage_class;
+  DiskRoom room;
+  bool takes_replicas = true;
+  ReplicaSizes largest = {};  // as in NodeUsage
+  friend bool operator==(const StoreUsage&, const StoreUsage&) = default;
+};
+
+struct StorageUsage {
+  static constexpr size_t kHomelessMax = 1000;
+
+  std::vector<StoreUsage> stores;  // empty if the node has only the default store, or is of release 0.3.0 or older
+  ReplicaSizes homeless = {};      // some of the replicas that are assigned to it, and that none of its stores takes
+  friend bool operator==(const StorageUsage&, const StorageUsage&) = default;
+};
+
 struct NodeUsage {
   static constexpr size_t kLargestMax = 32;
 
@@ -29,6 +50,7 @@ struct NodeUsage {
   std::map<GroupId, uint64_t> largest;      // the sizes of its largest replicas that are not empty
   bool evening_out = false;                 // of the metadata's leader: see planner::ClusterCondition
   std::optional<NodeTraffic> traffic = {};  // once it has measured for a window; from revision 2 on
+  StorageUsage storage = {};                // travels in a notice of its own, which older releases ignore
   friend bool operator==(const NodeUsage&, const NodeUsage&) = default;
 };
 

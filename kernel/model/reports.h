@@ -20,6 +20,7 @@ namespace chronik::model {
 struct DiskSpace {
   int64_t total_bytes = -1;  // -1: not known
   int64_t usable_bytes = -1;
+  uint64_t volume = 0;  // equal for directories that share their space; 0: not known
 };
 
 // One who holds the cluster's metadata, as its leader sees it.

@@ -52,6 +52,8 @@ struct StoreReport {
   size_t assigned = 0;                       // replicas, open or not, without those of internal topics
   size_t blocked = 0;                        // of them: those that should leave and cannot
   std::vector<StoredReplica> replicas = {};  // a closed one has no size
+  size_t waiting = 0;                        // new replicas of its class that have no room yet
+  size_t set_aside = 0;                      // logs that no replica uses, and that may have the only copy of records
 };
 using StoreReports = std::vector<StoreReport>;
 

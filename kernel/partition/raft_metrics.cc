@@ -35,6 +35,7 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kWriteDeadLetters: return "write_dead_letters";
     case cluster::Method::kLinkReports: return "link_reports";
     case cluster::Method::kLinkOffsets: return "link_offsets";
+    case cluster::Method::kReplicaSizes: return "replica_sizes";
   }
   return "unknown";
 }

@@ -62,11 +62,14 @@ class BalancePlanner {
     in_progress_ = layout_.MovesInProgress();
     budget_ = options_.max_moves - std::min<size_t>(in_progress_, options_.max_moves);
     ReplaceDeadReplicas();
+    for (const Layout::Position node : layout_.Available()) ReplaceHomelessReplicas(node);
     GrowInternalTopics();
     GrowRestoredPartitions();
     const bool calm = IsCalm();
     if (calm) SpreadOverRacks();
-    for (const Layout::Position node : layout_.Available()) RelieveDisk(node);
+    for (const Layout::Position node : layout_.Available()) {
+      for (const NodeDisks::Disk& disk : NodeAt(node).disks.all()) RelieveDisk(node, disk);
+    }
     plan_.evening_out = condition_.evening_out;
     if (calm) EvenCounts();
     if (calm && image_.cluster_version() >= metadata::kPlacementVersion) {
@@ -95,8 +98,9 @@ class BalancePlanner {
       out.state = NameOf(node.excluded);
       out.replicas = static_cast<size_t>(node.replicas);
       out.preferred = static_cast<size_t>(node.preferred);
-      if (node.disk_bytes != 0)
-        out.disk_percent = static_cast<uint32_t>(condition_.usages.at(node.id).used_bytes * 100 / node.disk_bytes);
+      const auto usage = condition_.usages.find(node.id);
+      if (usage != condition_.usages.end() && usage->second.disk_bytes != 0)
+        out.disk_percent = static_cast<uint32_t>(usage->second.used_bytes * 100 / usage->second.disk_bytes);
     }
   }
 
@@ -136,6 +140,26 @@ class BalancePlanner {
     Report("dead_node", pinned, "have a replica on a dead node, and were placed by an operator; move or unpin them");
     Report("dead_node", leaderless, "have a replica on a dead node, and no leader to copy from");
     Report("dead_node", homeless, "have a replica on a dead node, and no other node can take it; add a node");
+  }
+
+  void ReplaceHomelessReplicas(Layout::Position node) {
+    const auto usage = condition_.usages.find(NodeAt(node).id);
+    if (usage == condition_.usages.end() || usage->second.storage.homeless.empty()) return;
+    size_t stuck = 0;
+    for (Layout::Row* row : NodeAt(node).rows) {
+      if (budget_ == 0 || row->planned || row->draining || !layout_.IsHomeless(*row, node)) continue;
+      Holders holders = CopyHolders(layout_, *row);
+      const auto to = layout_.ChooseForRepair(*row, holders, layout_.DatacenterAt(node));
+      if (!to || row->partition->pinned || row->state == PartitionState::kLeaderless) {
+        ++stuck;
+        continue;
+      }
+      std::ranges::replace(holders, node, *to);
+      Begin(*row, holders, MoveCause::kDisk);
+    }
+    Report("disk", stuck,
+           "have no room on node " + std::to_string(NodeAt(node).id.value) +
+               ", and are pinned or fit on no other node; add a disk or a node");
   }
 
   // Two replicas would be less available than one, so these topics go to three at once.
@@ -187,19 +211,23 @@ class BalancePlanner {
     }
   }
 
-  // The largest replicas go first, so that few moves are needed.
-  void RelieveDisk(Layout::Position position) {
+  // The largest replicas go first, so that few moves are needed. The node itself moves those that fit into another of
+  // its stores.
+  void RelieveDisk(Layout::Position position, const NodeDisks::Disk& disk) {
     const Layout::Node& node = NodeAt(position);
-    if (!node.IsAbove(options_.disk_high_percent)) return;
+    const auto is_done = [&] { return budget_ == 0 || !disk.room.IsAbove(options_.disk_high_percent); };
+    if (is_done()) return;
     std::vector<Layout::Row*> rows;
     std::ranges::copy_if(node.rows, std::back_inserter(rows),
-                         [](const Layout::Row* row) { return row->measured && row->movable(); });
+                         [&](const Layout::Row* row) { return disk.largest.contains(row->group) && row->movable(); });
     std::ranges::stable_sort(rows, std::greater{}, &Layout::Row::bytes);
     for (Layout::Row* row : rows) {
-      if (budget_ == 0 || !node.IsAbove(options_.disk_high_percent)) return;
+      if (node.disks.RoomFor(layout_.ClassOf(*row))
+              .Takes(row->bytes, model::Urgency::kOptional, options_.disk_high_percent))
+        return;
       MoveToBest(*row, position, MoveCause::kDisk, [](Layout::Position) { return true; });
+      if (is_done()) return;
     }
-    if (budget_ == 0 || !node.IsAbove(options_.disk_high_percent)) return;
     plan_.obstacles.push_back({"disk", "the disk of node " + std::to_string(node.id.value) + " is above " +
                                            std::to_string(options_.disk_high_percent) +
                                            " %, and no other node can take one of its replicas"});

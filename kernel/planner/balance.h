@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plans the next reassignments that make a cluster safer or more even, and says why a goal stays unmet.
 //
-// The goals, in order: no replica on a dead node; three replicas of internal topics; as many racks as a partition can
-// have; no disk above the high mark; even replica counts; even leader counts; even traffic. No move breaks an earlier
-// goal, so repeated plans end. Partitions that an operator has placed, and those of leaving brokers, are left alone. In
-// a stretched cluster no replica leaves its datacenter, and counts are compared within each.
+// The goals, in order: no replica on a dead node or without a store; three replicas of internal topics; as many racks
+// as a partition can have; no disk above the high mark; even replica counts; even leader counts; even traffic. No move
+// breaks an earlier goal, so repeated plans end. Partitions that an operator has placed, and those of leaving brokers,
+// are left alone. In a stretched cluster no replica leaves its datacenter, and counts are compared within each.
 #pragma once
 
 #include <vector>

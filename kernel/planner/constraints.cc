@@ -51,8 +51,9 @@ Targets TargetsOf(const metadata::MetadataImage& image, const ClusterCondition& 
     node.excluded = ExclusionOf(broker, condition, image.stretched());
     const auto usage = condition.usages.find(broker.id);
     if (usage == condition.usages.end()) continue;
-    node.disk_bytes = usage->second.disk_bytes;
-    node.used_bytes = usage->second.used_bytes;
+    const model::NodeUsage& used = usage->second;
+    node.room = used.storage.stores.empty() ? model::DiskRoom{used.disk_bytes, used.used_bytes}
+                                            : used.storage.stores.front().room;
   }
   return {std::move(nodes), std::move(datacenters)};
 }

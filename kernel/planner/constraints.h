@@ -39,12 +39,7 @@ struct Target {
   uint32_t datacenter = 0;      // position in Targets::datacenters
   Rule excluded = Rule::kNone;  // from getting anything
   int64_t replicas = 0;
-  uint64_t disk_bytes = 0;  // 0: not known
-  uint64_t used_bytes = 0;
-
-  bool IsAbove(uint32_t percent, uint64_t more = 0) const {
-    return disk_bytes != 0 && (used_bytes + more) * 100 > disk_bytes * percent;
-  }
+  model::DiskRoom room = {};  // of the store that would get the replica; at first, of the default store
 };
 
 struct Targets {
@@ -67,16 +62,14 @@ struct Breaches {
 };
 
 struct Constraints {
-  // A missing replica matters more than a disk above the high mark, up to here.
-  static constexpr uint32_t kDiskFullPercent = 97;
-
   uint64_t replicas_per_node_max = UINT64_MAX;
   uint32_t disk_high_percent = 100;
 
   Breaches Judge(const Target& node, size_t rack_mates, uint64_t bytes = 0) const {
-    return {std::cmp_greater_equal(node.replicas, replicas_per_node_max), node.excluded != Rule::kNone,
-            node.IsAbove(std::max(kDiskFullPercent, disk_high_percent), bytes), rack_mates,
-            node.IsAbove(disk_high_percent, bytes)};
+    const bool full = node.room.IsAbove(std::max(model::DiskRoom::kFullPercent, disk_high_percent)) ||
+                      !node.room.Takes(bytes, model::Urgency::kRequired, disk_high_percent);
+    return {std::cmp_greater_equal(node.replicas, replicas_per_node_max), node.excluded != Rule::kNone, full,
+            rack_mates, node.room.IsAbove(disk_high_percent, bytes)};
   }
 };
 

@@ -5,26 +5,27 @@
 #include <string>
 #include <utility>
 
+#include "kernel/metadata/topic_name.h"
+
 namespace chronik::planner {
-namespace {
-
-// An optional move leaves its target this far below the high mark, so that no move causes the next.
-constexpr uint32_t kDiskMarginPercent = 5;
-
-}  // namespace
 
 Layout::Layout(const metadata::MetadataImage& image, const ClusterCondition& condition,
                const model::BalancerOptions& options)
     : condition_(condition), constraints_{condition.replicas_per_node_max, options.disk_high_percent} {
   AddNodes(image);
   std::map<GroupId, uint64_t> sizes;
-  for (const auto& [node, usage] : condition.usages) {
-    for (const auto& [group, bytes] : usage.largest) sizes[group] = std::max(sizes[group], bytes);
+  for (const Node& node : nodes_) {
+    for (const NodeDisks::Disk& disk : node.disks.all()) {
+      for (const auto& [group, bytes] : disk.largest) sizes[group] = std::max(sizes[group], bytes);
+    }
   }
+  for (const auto& [node, usage] : condition.usages)
+    sizes.insert(usage.storage.homeless.begin(), usage.storage.homeless.end());
   rows_.reserve(image.partition_count());  // the nodes point into it
   image.ForEachTopic([&](const metadata::TopicPtr& topic) {
     topics_.push_back(topic.get());
     storage_.emplace_back(image, topic->configs);
+    classes_.emplace_back(metadata::IsInternalTopic(topic->name) ? kInternalClass : storage_.back().name());
     for (const metadata::Partition& partition : topic->partitions) AddRow(partition, sizes);
   });
   DiscountMovedAway(image);
@@ -33,14 +34,7 @@ Layout::Layout(const metadata::MetadataImage& image, const ClusterCondition& con
 void Layout::AddNodes(const metadata::MetadataImage& image) {
   Targets targets = TargetsOf(image, condition_);
   datacenters_ = std::move(targets.datacenters);
-  for (const Target& target : targets.nodes) {
-    Node& node = nodes_.emplace_back(Node{target});
-    const auto usage = condition_.usages.find(node.id);
-    if (usage == condition_.usages.end()) continue;
-    const auto& largest = usage->second.largest;
-    if (largest.size() >= model::NodeUsage::kLargestMax)
-      node.unlisted_bytes = std::ranges::min_element(largest, {}, [](const auto& size) { return size.second; })->second;
-  }
+  for (const Target& target : targets.nodes) nodes_.push_back({target, NodeDisks(condition_, target.id)});
 }
 
 void Layout::AddRow(const metadata::Partition& partition, const std::map<GroupId, uint64_t>& sizes) {
@@ -59,7 +53,7 @@ void Layout::AddRow(const metadata::Partition& partition, const std::map<GroupId
     ++node.replicas;
     node.rows.push_back(&row);
     row.draining = row.draining || node.excluded == Rule::kLeaving;
-    row.bytes = std::max(row.bytes, node.unlisted_bytes);
+    row.bytes = std::max(row.bytes, node.disks.UnlistedBytes(ClassOf(row)));
   }
   ++nodes_[holders_[row.first_holder]].preferred;
   const auto size = sizes.find(partition.group);
@@ -67,22 +61,28 @@ void Layout::AddRow(const metadata::Partition& partition, const std::map<GroupId
   if (row.measured) row.bytes = size->second;
   if (!partition.moving()) return;
   for (const Position holder : HoldersOf(row)) {
-    if (std::ranges::count(partition.origin, nodes_[holder].id) == 0) nodes_[holder].used_bytes += row.bytes;
+    if (std::ranges::count(partition.origin, nodes_[holder].id) == 0) nodes_[holder].disks.Add(ClassOf(row), row.bytes);
   }
 }
 
 // A node's measurement may still include replicas that are moving away, or have gone since.
 void Layout::DiscountMovedAway(const metadata::MetadataImage& image) {
   for (Node& node : nodes_) {
-    const auto usage = condition_.usages.find(node.id);
-    if (usage == condition_.usages.end()) continue;
-    for (const auto& [group, bytes] : usage->second.largest) {
-      const auto place = image.FindGroup(group);
-      const metadata::TopicPtr topic = place ? image.FindTopic(place->topic) : nullptr;
-      if (!place || std::ranges::count(topic->partitions[place->partition.value].replicas, node.id) == 0)
-        node.used_bytes -= std::min(bytes, node.used_bytes);
+    for (const NodeDisks::Disk& disk : node.disks.all()) {
+      for (const auto& [group, bytes] : disk.largest) {
+        const auto place = image.FindGroup(group);
+        const metadata::TopicPtr topic = place ? image.FindTopic(place->topic) : nullptr;
+        if (!place || std::ranges::count(topic->partitions[place->partition.value].replicas, node.id) == 0)
+          node.disks.Remove(group);
+      }
     }
   }
+}
+
+Target Layout::TargetFor(const Row& row, Position node) const {
+  Target target = static_cast<const Target&>(nodes_[node]);
+  target.room = nodes_[node].disks.RoomFor(ClassOf(row));
+  return target;
 }
 
 Layout::Position Layout::PositionOf(NodeId node) const {
@@ -118,9 +118,14 @@ bool Layout::IsProgressing(const Row& row) const {
   if (!row.partition->moving() || row.state == PartitionState::kLeaderless) return false;
   return std::ranges::none_of(HoldersOf(row), [&](Position holder) {
     const auto state = condition_.nodes.find(nodes_[holder].id);
-    return (state == condition_.nodes.end() || state->second != NodeState::kWorking) &&
+    return (state == condition_.nodes.end() || state->second != NodeState::kWorking || IsHomeless(row, holder)) &&
            std::ranges::count(row.partition->origin, nodes_[holder].id) == 0;
   });
+}
+
+bool Layout::IsHomeless(const Row& row, Position holder) const {
+  const auto usage = condition_.usages.find(nodes_[holder].id);
+  return usage != condition_.usages.end() && usage->second.storage.homeless.contains(row.group);
 }
 
 size_t Layout::RackMates(std::span<const Position> holders, Position node, Position except) const {
@@ -131,12 +136,12 @@ size_t Layout::RackMates(std::span<const Position> holders, Position node, Posit
 Rule Layout::WhyNot(const Row& row, Position from, Position to) const {
   const std::span<const Position> holders = HoldersOf(row);
   if (std::ranges::find(holders, to) != holders.end()) return Rule::kHolds;
-  const Constraints stricter{constraints_.replicas_per_node_max, constraints_.disk_high_percent - kDiskMarginPercent};
-  const Breaches breaches = stricter.Judge(nodes_[to], RackMates(holders, to, from), row.bytes);
+  const Target target = TargetFor(row, to);
+  const Breaches breaches = constraints_.Judge(target, RackMates(holders, to, from), row.bytes);
   if (breaches.excluded) return nodes_[to].excluded;
   if (!storage_[row.topic].IsAvailable(nodes_[to].id)) return Rule::kStorageClass;
   if (breaches.partition_limit) return Rule::kPartitionLimit;
-  if (breaches.disk_high) return Rule::kDisk;
+  if (!target.room.Takes(row.bytes, model::Urgency::kOptional, constraints_.disk_high_percent)) return Rule::kDisk;
   if (nodes_[to].datacenter != nodes_[from].datacenter) return Rule::kDatacenter;
   return breaches.rack_mates > RackMates(holders, from, from) ? Rule::kRack : Rule::kNone;
 }
@@ -144,8 +149,8 @@ Rule Layout::WhyNot(const Row& row, Position from, Position to) const {
 std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::span<const Position> kept,
                                                         std::string_view datacenter) const {
   std::vector<Position> staying(kept.begin(), kept.end());
-  std::erase_if(staying, [this](Position node) {
-    return nodes_[node].excluded == Rule::kDead || nodes_[node].excluded == Rule::kLeaving;
+  std::erase_if(staying, [&](Position node) {
+    return nodes_[node].excluded == Rule::kDead || nodes_[node].excluded == Rule::kLeaving || IsHomeless(row, node);
   });
   std::optional<Position> best;
   std::pair<Breaches, int64_t> best_cost;
@@ -153,7 +158,7 @@ std::optional<Layout::Position> Layout::ChooseForRepair(const Row& row, std::spa
     const auto node = static_cast<Position>(i);
     if (DatacenterAt(node) != datacenter || std::ranges::count(kept, node) != 0) continue;
     if (!storage_[row.topic].IsAvailable(nodes_[node].id)) continue;
-    const std::pair cost(constraints_.Judge(nodes_[node], RackMates(staying, node, node), row.bytes),
+    const std::pair cost(constraints_.Judge(TargetFor(row, node), RackMates(staying, node, node), row.bytes),
                          nodes_[node].replicas);
     if (cost.first.forbid_a_move() || (best && cost >= best_cost)) continue;
     best = node;
@@ -168,11 +173,11 @@ model::MoveReport Layout::Assign(Row& row, std::span<const Position> holders, me
   for (const Position holder : holders) {
     move.to.push_back(nodes_[holder].id);
     ++nodes_[holder].replicas;
-    nodes_[holder].used_bytes += row.bytes;
+    if (std::ranges::count(HoldersOf(row), holder) == 0) nodes_[holder].disks.Add(ClassOf(row), row.bytes);
   }
   for (const Position holder : HoldersOf(row)) {
     --nodes_[holder].replicas;
-    nodes_[holder].used_bytes -= std::min(row.bytes, nodes_[holder].used_bytes);
+    if (std::ranges::count(holders, holder) == 0) nodes_[holder].disks.Remove(row.group);
   }
   ++nodes_[holders.front()].preferred;
   --nodes_[HoldersOf(row).front()].preferred;

@@ -13,6 +13,7 @@
 
 #include "kernel/model/balance.h"
 #include "kernel/planner/constraints.h"
+#include "kernel/planner/node_disks.h"
 #include "kernel/planner/storage_rule.h"
 
 namespace chronik::planner {
@@ -42,8 +43,8 @@ class Layout {
   };
 
   struct Node : Target {
+    NodeDisks disks;
     int64_t preferred = 0;
-    uint64_t unlisted_bytes = 0;  // the most that a replica can have which is not among its largest
     std::vector<Row*> rows = {};  // before any Assign, ascending by topic
   };
 
@@ -60,6 +61,7 @@ class Layout {
   std::span<const Position> HoldersOf(const Row& row) const {
     return {holders_.data() + row.first_holder, row.holder_count};
   }
+  std::string_view ClassOf(const Row& row) const { return classes_[row.topic]; }
   PartitionId NumberOf(const Row& row) const;
   // One empty name unless the cluster is stretched.
   const std::vector<std::string>& datacenters() const { return datacenters_; }
@@ -67,9 +69,11 @@ class Layout {
   // The nodes that are not excluded: all, or those of one datacenter.
   std::vector<Position> Available() const;
   std::vector<Position> Available(std::string_view datacenter) const;
-  // Leaves out moves that wait for a node or a leader, which must not keep the others waiting.
+  // Leaves out moves that wait for a node, room or a leader, which must not keep the others waiting.
   size_t MovesInProgress() const;
   bool IsProgressing(const Row& row) const;
+  // None of the node's stores takes the replica.
+  bool IsHomeless(const Row& row, Position holder) const;
 
   // For an optional move of the replica on `from`. It must not fill a disk, cost the partition a rack, or
   // leave the datacenter.
@@ -91,9 +95,11 @@ class Layout {
   void AddRow(const metadata::Partition& partition, const std::map<GroupId, uint64_t>& sizes);
   void DiscountMovedAway(const metadata::MetadataImage& image);
   Position PositionOf(NodeId node) const;
+  Target TargetFor(const Row& row, Position node) const;
 
   const ClusterCondition& condition_;
   std::vector<StorageRule> storage_;  // by topic
+  std::vector<std::string> classes_;  // likewise
   const Constraints constraints_;
   std::vector<const metadata::Topic*> topics_;
   std::vector<std::string> datacenters_;

@@ -40,7 +40,7 @@ Target TakeNextVoter(const metadata::MetadataImage& image, std::vector<Target>& 
     const bool excluded = node.excluded != Rule::kNone;
     const bool dead = node.excluded == Rule::kDead;
     return std::tuple(is_new && excluded, dead, dead ? 0 : std::ranges::count(chosen, node.rack, &Target::rack), is_new,
-                      excluded, node.IsAbove(Constraints::kDiskFullPercent));
+                      excluded, node.room.IsAbove(model::DiskRoom::kFullPercent));
   });
   const Target next = *best;
   candidates.erase(best);

@@ -16,6 +16,7 @@ class StorageRule {
   // The arguments outlive the rule.
   StorageRule(const metadata::MetadataImage& image, const metadata::ConfigMap& configs);
 
+  const std::string& name() const { return name_; }
   bool is_default() const;
   // kInvalidConfig, with the reason, if the node cannot hold the topic.
   Status Check(NodeId node) const;

@@ -9,6 +9,7 @@
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/assignment.h"
 #include "kernel/planner/datacenter_rule.h"
+#include "kernel/planner/node_disks.h"
 #include "kernel/planner/storage_rule.h"
 
 namespace chronik::planner {
@@ -41,6 +42,7 @@ struct Room {
     std::erase_if(nodes,
                   [&image](const Target& node) { return node.excluded == Rule::kLeaving || image.IsGivenUp(node.id); });
     for (Target& node : nodes) {
+      node.room = NodeDisks(condition, node.id).RoomFor(storage.name());
       if (unsuited.ok()) unsuited = storage.Check(node.id);
       if (!storage.IsAvailable(node.id)) node.excluded = Rule::kStorageClass;
     }
