@@ -86,6 +86,7 @@ const std::vector<Api::Route>& Api::Routes() {
       {"GET", "/v1/stores", &Api::Forward<&ListStores>},
       {"POST", "/v1/stores/drain", &Api::Forward<&DrainStore>},
       {"POST", "/v1/stores/replace", &Api::Forward<&ReplaceStore>},
+      {"POST", "/v1/stores/purge", &Api::Forward<&PurgeStore>},
       {"GET", "/v1/links", &Api::Forward<&ListLinks>},
       {"POST", "/v1/links/check", &Api::Forward<&CheckLink>},
       {"POST", "/v1/links/create", &Api::Forward<&CreateLink>},

@@ -22,6 +22,8 @@ Json::Value RenderStore(const model::StoreReport& store) {
   out["replicas"] = Json::UInt64{store.assigned};
   out["incoming"] = Json::Int64{std::ranges::count(store.replicas, true, &model::StoredReplica::incoming)};
   out["blocked"] = Json::UInt64{store.blocked};
+  out["waiting"] = Json::UInt64{store.waiting};
+  out["set_aside"] = Json::UInt64{store.set_aside};
   out["log_bytes"] = Json::UInt64{bytes};
   out["total_bytes"] = size(store.space.total_bytes);
   out["available_bytes"] = size(store.space.usable_bytes);
@@ -56,6 +58,10 @@ void DrainStore(broker::Admin& broker, const Request& request, Respond respond) 
 
 void ReplaceStore(broker::Admin& broker, const Request& request, Respond respond) {
   ChangeStore(broker, request, std::move(respond), "accept_loss", false, &broker::Admin::ReplaceStore);
+}
+
+void PurgeStore(broker::Admin& broker, const Request& request, Respond respond) {
+  ChangeStore(broker, request, std::move(respond), "accept_loss", false, &broker::Admin::PurgeStore);
 }
 
 }  // namespace chronik::admin

@@ -10,5 +10,6 @@ namespace chronik::admin {
 void ListStores(broker::Admin& broker, const Request& request, Respond respond);
 void DrainStore(broker::Admin& broker, const Request& request, Respond respond);
 void ReplaceStore(broker::Admin& broker, const Request& request, Respond respond);
+void PurgeStore(broker::Admin& broker, const Request& request, Respond respond);
 
 }  // namespace chronik::admin

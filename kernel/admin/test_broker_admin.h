@@ -47,6 +47,7 @@ class TestBrokerAdmin final : public broker::Admin {
   void DescribeStores(Callback<model::StoreReports> done) override { done({}); }
   void SetStoreDraining(const std::string&, bool, Callback<Status> done) override { done(left); }
   void ReplaceStore(const std::string&, bool, Callback<Status> done) override { done(left); }
+  void PurgeStore(const std::string&, bool, Callback<Status> done) override { done(left); }
   link::Admin& links() override { throw std::logic_error("links are tested with real brokers"); }
   void FinalizeUpgrade(std::chrono::milliseconds, Callback<Status> done) override {
     asked = "finalize";

@@ -89,6 +89,8 @@ class Admin {
   // Gives up the replicas of an offline store, which are then copied from their leaders, and takes its present disk
   // into use. kPolicyViolation without `accept_loss` if that may lose records.
   virtual void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) = 0;
+  // Deletes the logs that a replacement has set aside. kPolicyViolation without `accept_loss` if there are any.
+  virtual void PurgeStore(const std::string& name, bool accept_loss, Callback<Status> done) = 0;
   virtual link::Admin& links() = 0;
 
   // The metadata with everything that was committed before the call.

@@ -145,4 +145,9 @@ void AdminService::ReplaceStore(const std::string& name, bool accept_loss, Callb
   });
 }
 
+void AdminService::PurgeStore(const std::string& name, bool accept_loss, Callback<Status> done) {
+  executor_.Post(
+      [=, this, done = std::move(done)]() mutable { controller_.stores().Purge(name, accept_loss, std::move(done)); });
+}
+
 }  // namespace chronik::broker

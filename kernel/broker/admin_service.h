@@ -48,6 +48,7 @@ class AdminService final : public Admin {
   void DescribeStores(Callback<model::StoreReports> done) override;
   void SetStoreDraining(const std::string& name, bool draining, Callback<Status> done) override;
   void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
+  void PurgeStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
   link::Admin& links() override { return links_; }
   void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override;
   void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override;

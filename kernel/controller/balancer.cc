@@ -11,6 +11,7 @@
 #include "kernel/controller/planning_scan.h"
 #include "kernel/membership/bootstrap.h"
 #include "kernel/model/topic_requests.h"
+#include "kernel/planner/node_disks.h"
 
 namespace chronik::controller {
 namespace {
@@ -162,8 +163,13 @@ void Balancer::Step() {
                 {},
                 condition.settled,
                 context_.executor.Now().time_since_epoch() / (options_.traffic_window / 4)};
-  for (const auto& [node, usage] : condition.usages)
-    inputs.disk_percents[node] = usage.used_bytes * 100 / std::max<uint64_t>(usage.disk_bytes, 1);
+  for (const auto& [node, usage] : condition.usages) {
+    std::vector<uint64_t>& figures = inputs.disks[node] = {usage.storage.homeless.size()};
+    const planner::NodeDisks disks(condition, node);
+    for (const planner::NodeDisks::Disk& disk : disks.all())
+      figures.push_back(disk.takes_replicas ? disk.room.used_bytes * 100 / std::max<uint64_t>(disk.room.disk_bytes, 1)
+                                            : 100);
+  }
   if (std::exchange(planned_for_, inputs) == inputs) return;
   const metadata::MetadataImage& image = *context_.state().image;
   const planner::BalancePlan plan = planner::PlanBalance(image, condition, options_);

@@ -49,7 +49,7 @@ class Balancer {
   struct Inputs {
     std::pair<uint64_t, uint64_t> version;  // ClusterState::version()
     std::map<NodeId, planner::NodeState> nodes;
-    std::map<NodeId, uint64_t> disk_percents;
+    std::map<NodeId, std::vector<uint64_t>> disks;  // the homeless replicas, and the percentage of each store
     bool settled = false;
     int64_t traffic_round = 0;  // rates change all the time, so they are looked at a few times a window
     friend bool operator==(const Inputs&, const Inputs&) = default;

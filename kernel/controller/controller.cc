@@ -71,7 +71,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .stores = {StoresOf(settings, environment), environment.shards, settings.balancer.disk_high_percent}},
       leaders_(context_, guard_, log_, metrics),
       statuses_(context_, guard_, managers, stores_),
-      reconciler_(context_, identity_, managers),
+      reconciler_(context_, identity_, managers, stores_.intake()),
       throttles_(context_, metadata_, usages_, recovery_limits),
       reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_,
                            datacenters_, self_tests_, usages_, managers}) {

@@ -108,7 +108,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   FloorExchange floors_{context_, identity_, metadata_, guard_};
   ClusterLog log_{context_, metadata_};
   LeaderTracker leaders_;
-  StoreService stores_{context_, metadata_, managers_};
+  StoreService stores_{context_, metadata_, managers_, {self_tests_, statuses_, usages_}};
   SelfTests self_tests_{context_, guard_, stores_.monitor()};
   StatusExchange statuses_;
   Reconciler reconciler_;
@@ -117,7 +117,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   LeaderReturner returner_{context_, metadata_, statuses_};
   LeadershipTransfers transfers_{context_, leaders_.waiters(), returner_};
   ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
-  UsageExchange usages_{context_, guard_};
+  UsageExchange usages_{context_, guard_, stores_};
   PulseExchange pulses_{context_, guard_};
   Throttles throttles_;
   Balancer balancer_{context_, metadata_, statuses_, usages_};

@@ -19,6 +19,7 @@ void Reconciler::Start(const metadata::MetadataImage& image, const std::vector<G
                        << ", which the metadata does not know; it is left alone";
   }
   Send(strays.obsolete, {});
+  intake_.Start(stored_groups, [this](ReplicaIntake::Replicas admitted) { Send({}, std::move(admitted)); });
 }
 
 std::vector<metadata::TopicPtr> Reconciler::OnImage(const metadata::ImagePtr& image, const metadata::Effect* effect) {
@@ -34,7 +35,7 @@ std::vector<metadata::TopicPtr> Reconciler::OnImage(const metadata::ImagePtr& im
           [backoff, &manager = *managers_[shard->id.value]] { manager.cleaner().SetBackoff(backoff); });
   }
   context_.Publish([image](ClusterState& state) { state.image = image; });
-  Send(plan.removed, std::move(plan.assigned));
+  Send(plan.removed, intake_.Filter(plan.removed, std::move(plan.assigned)));
   if (const auto* created = std::get_if<metadata::TopicCreated>(effect)) {
     CHRONIK_LOG(kInfo) << "topic '" << created->topic->name << "' created with " << created->topic->partitions.size()
                        << " partitions, id " << created->topic->id.ToString();

@@ -7,14 +7,16 @@
 
 #include "kernel/controller/context.h"
 #include "kernel/controller/node_identity.h"
+#include "kernel/controller/replica_intake.h"
 #include "kernel/partition/partition_manager.h"
 
 namespace chronik::controller {
 
 class Reconciler {
  public:
-  Reconciler(Context& context, const NodeIdentity& identity, const partition::PartitionManagers& managers)
-      : context_(context), identity_(identity), managers_(managers) {}
+  Reconciler(Context& context, const NodeIdentity& identity, const partition::PartitionManagers& managers,
+             ReplicaIntake& intake)
+      : context_(context), identity_(identity), managers_(managers), intake_(intake) {}
 
   // Starts the shards' maintenance, and deletes the logs that an earlier process did not get to delete.
   void Start(const metadata::MetadataImage& image, const std::vector<GroupId>& stored_groups);
@@ -28,6 +30,7 @@ class Reconciler {
   Context& context_;
   const NodeIdentity& identity_;
   const partition::PartitionManagers& managers_;
+  ReplicaIntake& intake_;
 };
 
 }  // namespace chronik::controller

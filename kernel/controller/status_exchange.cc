@@ -109,6 +109,11 @@ model::NodeStatus StatusExchange::StatusFor(NodeId peer) const {
   model::NodeStatus status = own_;
   if (context_.archives()) status.archive = context_.archive_monitor.condition();
   const model::NodeStatus* const theirs = StatusOf(peer);
+  for (model::Finding& finding : status.evidence->findings) {
+    // Release 0.3.0 takes a warning that it does not know for a fault.
+    if (finding.kind == "disk_almost_full" && context_.state().image->cluster_version() < metadata::kGapVersion)
+      finding.kind = "store_placement";
+  }
   if (guard_.RevisionOf(peer) < 2) {
     status.evidence.reset();
     std::erase_if(status.faults,
@@ -129,7 +134,8 @@ void StatusExchange::Broadcast() {
 void StatusExchange::Inspect() {
   NameActivity("health");
   const auto gather = std::make_shared<Gather<Conditions::value_type>>(
-      context_.shards.size(), [this](Conditions shards) { OnInspected(std::move(shards)); });
+      context_.shards.size(),
+      [this, deciding = store_.intake().deciding()](Conditions shards) { OnInspected(std::move(shards), deciding); });
   gather->SetDeadline(context_.executor, kStuckAfter);
   for (const auto& shard : context_.shards) {
     CallOn(shard->executor, context_.executor, gather->Slot(shard->id.value),
@@ -137,12 +143,11 @@ void StatusExchange::Inspect() {
   }
 }
 
-void StatusExchange::OnInspected(Conditions shards) {
+void StatusExchange::OnInspected(Conditions shards, bool opening) {
   if (handing_over_) return;
   model::NodeStatus status;
   status.connected = own_.connected;
   status.evidence = own_.evidence;
-  bool opening = false;
   hanging_transaction_.reset();
   for (auto& shard : shards) {
     status.shard_stuck = status.shard_stuck || !shard;

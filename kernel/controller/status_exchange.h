@@ -50,7 +50,7 @@ class StatusExchange {
 
   void Heartbeat();
   void Inspect();
-  void OnInspected(Conditions shards);
+  void OnInspected(Conditions shards, bool opening);
   void CollectFindings();
   std::vector<NodeId> HeardPeers() const;
   model::NodeStatus StatusFor(NodeId peer) const;

@@ -52,7 +52,9 @@ void StoreMover::Wake() {
   if (!context_.serving() || !context_.stores.loaded() || std::exchange(woken_, true)) return;
   timer_.Start(kReplanDelay, [this] {
     NameActivity("store_mover");
-    Survey([this](const Replicas& replicas) { Replan(replicas); });
+    context_.stores.Refresh([this] {
+      if (context_.serving()) Survey([this](const Replicas& replicas) { Replan(replicas); });
+    });
   });
 }
 
@@ -92,17 +94,15 @@ stores::MovePlan StoreMover::Plan(const Replicas& replicas) const {
   for (const auto& [group, replica] : replicas) {
     if (!context_.stores.loaded()) break;
     stores::Resident& resident = residents.emplace_back(replica.resident);
-    resident.need.pin = context_.stores.PinOf(group);
-    // Stores may share a quota. Moving back and forth would then use up all the room that each move frees.
+    resident.need = context_.stores.Complete(group, resident.need);
+    // Plugins may share a quota that no figure shows. Moving back and forth would then use up all the room that each
+    // move frees.
     if (!resident.need.pin && arrivals_.contains(group)) resident.need.pin = resident.store;
-    if (current_ && current_->group == group) resident.moving_to = current_->to.index();
+    if (!current_ || current_->group != group) continue;
+    resident.moving_to = current_->to.index();
+    resident.copied_bytes = std::min<uint64_t>(current_->copied_bytes, resident.bytes);
   }
-  // A store may refuse records although its figures show room.
-  std::vector<stores::Candidate> candidates = context_.stores.Candidates();
-  for (stores::Candidate& store : candidates) {
-    if (store.state == model::StoreState::kFull) store.space = {std::max<int64_t>(store.space.total_bytes, 1), 0};
-  }
-  return stores::Placement(std::move(candidates), context_.settings.balancer.disk_high_percent)
+  return stores::Placement(context_.stores.Candidates(), context_.settings.balancer.disk_high_percent)
       .Plan(std::move(residents), MayRebalance(context_));
 }
 
@@ -113,6 +113,8 @@ void StoreMover::Replan(const Replicas& replicas) {
   timer_.Start(kReplanInterval, [this] { Wake(); });
   context_.stores.Sweep([&](GroupId group) {
     if (replicas.contains(group)) return replicas.at(group).running ? kRunning : kUnknown;
+    // The log of the member that was given up may take the room that its successor waits for.
+    if (intake_.LacksRoom(group) && context_.state().HasLiveLeader(group)) return kObsolete;
     return planner::FindStrayGroups(*context_.state().image, {group}, context_.self()).obsolete.empty() ? kUnknown
                                                                                                         : kObsolete;
   });
@@ -128,7 +130,11 @@ void StoreMover::Replan(const Replicas& replicas) {
   const bool wanted =
       !queue_.empty() && queue_.front().group == current_->group && queue_.front().to == current_->to.index();
   if (!replicas.contains(current_->group)) return;
-  if (!wanted) current_->cancelled = true;
+  if (wanted) {
+    intake_.ReserveForMove({queue_.front().to, queue_.front().bytes});
+  } else {
+    current_->cancelled = true;
+  }
   WatchLag(replicas.at(current_->group));
 }
 
@@ -148,12 +154,13 @@ uint64_t StoreMover::Rate() const {
 
 void StoreMover::MoveNext() {
   for (; !queue_.empty() && !current_; queue_.pop_front()) {
-    const auto [group, to] = queue_.front();
+    const auto [group, to, bytes] = queue_.front();
     const stores::StoreSet::Member& target = context_.stores.members()[to];
     const bool rests =
         failures_.contains(group) && context_.executor.Now() - failures_.at(group).time < kMoveRetryPause;
     if (rests || target.state != model::StoreState::kOnline || !context_.stores.BeginCopy(to, group)) continue;
     current_ = std::make_shared<partition::MoveOrder>(group, *target.store);
+    intake_.ReserveForMove({to, bytes});
     current_->bytes_per_second = Rate();
     const partition::ShardState& shard = context_.shards.of(group);
     CallOn<Status>(
@@ -167,6 +174,7 @@ void StoreMover::MoveNext() {
 void StoreMover::OnMoved(const Status& status) {
   const auto order = std::exchange(current_, nullptr);
   lag_.reset();
+  intake_.ReserveForMove({});
   context_.stores.Release(order->to.index(), order->group);
   if (!context_.serving()) return;
   const metadata::MetadataImage& image = *context_.state().image;
@@ -187,8 +195,9 @@ void StoreMover::OnMoved(const Status& status) {
 std::string StoreMover::obstacle() const {
   if (lag_ && !lag_->complaint.empty()) return lag_->complaint;
   if (!failures_.empty()) return failures_.begin()->second.message;
-  return blocked_ == 0 ? ""
-                       : std::to_string(blocked_) + " replicas should move, but no store of their class can take them";
+  return blocked_ == 0
+             ? ""
+             : std::to_string(blocked_) + " replicas should move, but no store of their class has room for them";
 }
 
 void StoreMover::Describe(Callback<model::StoreReports> done) {
@@ -202,9 +211,11 @@ void StoreMover::Describe(Callback<model::StoreReports> done) {
                          member.detail, set.loaded() && set.catalog().at(member.name).draining,
                          set.plain() && options.space ? options.space() : member.space,
                          set.CountReplicas(reports.size()), plan.blocked[reports.size()]});
+      if (set.loaded()) reports.back().set_aside = set.catalog().at(member.name).set_aside.size();
     }
+    intake_.CountWaiting(reports);
     if (set.plain()) reports.front().replicas.reserve(replicas.size());
-    for (const auto& [group, to] : plan.moves) {
+    for (const auto& [group, to, bytes] : plan.moves) {
       const auto& replica = replicas.at(group);
       const bool begun = current_ && current_->group == group;
       reports[to].replicas.push_back(
@@ -214,7 +225,7 @@ void StoreMover::Describe(Callback<model::StoreReports> done) {
     // A replica is closed for the last step of its move, and until it has opened again.
     const metadata::MetadataImage& image = *context_.state().image;
     for (size_t i = 0; i < reports.size(); ++i) {
-      for (const GroupId group : set.members()[i].replicas) {
+      for (const auto& [group, topic_id] : set.members()[i].replicas) {
         const auto place = replicas.contains(group) ? std::nullopt : image.FindGroup(group);
         if (!place) continue;
         const std::string& topic = image.FindTopic(place->topic)->name;

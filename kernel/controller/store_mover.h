@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "kernel/controller/context.h"
+#include "kernel/controller/replica_intake.h"
 #include "kernel/partition/partition_manager.h"
 
 namespace chronik::controller {
@@ -18,8 +19,8 @@ bool MayRebalance(const Context& context);
 
 class StoreMover {
  public:
-  StoreMover(Context& context, const partition::PartitionManagers& managers)
-      : context_(context), managers_(managers), timer_(context.executor) {}
+  StoreMover(Context& context, const partition::PartitionManagers& managers, ReplicaIntake& intake)
+      : context_(context), managers_(managers), intake_(intake), timer_(context.executor) {}
 
   // Plans anew soon, and from then on periodically.
   void Wake();
@@ -53,6 +54,7 @@ class StoreMover {
 
   Context& context_;
   const partition::PartitionManagers& managers_;
+  ReplicaIntake& intake_;
   Timer timer_;
   bool woken_ = false;
   std::deque<stores::MovePlan::Move> queue_;

@@ -11,24 +11,32 @@ namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kRenewReplicasTimeout{10};
+constexpr std::chrono::seconds kRebuildPause{3};
+// A hung store is made to fail, because its replicas could not close otherwise.
+constexpr const char* kGivenUpWhileHung = "it was given up while it hung";
 
-bool GoesOnWithout(const ClusterState& state, const metadata::Partition& partition) {
-  const std::vector<NodeId> in_sync = state.in_sync(partition.group);
-  const auto has_majority = [&](const std::vector<NodeId>& voters) {
-    const auto is_left = [&](NodeId node) {
-      return node != state.self && state.IsAlive(node) && std::ranges::count(in_sync, node) != 0;
-    };
-    return voters.empty() || 2 * std::ranges::count_if(voters, is_left) > std::ssize(voters);
-  };
-  return state.HasLiveLeader(partition.group) && has_majority(partition.Voters()) &&
-         has_majority(partition.PreviousVoters());
+std::string NameOfLog(const metadata::MetadataImage& image, GroupId group) {
+  const auto place = image.FindGroup(group);
+  if (!place) return "group " + std::to_string(group.value);
+  return image.FindTopic(place->topic)->name + "-" + std::to_string(place->partition.value);
+}
+
+Error Refuse(const stores::StoreSet::Member& member, const std::string& why) {
+  return {ErrorCode::kPolicyViolation, "store '" + member.name + "' " + why};
+}
+
+Status AcceptLoss(const stores::StoreSet::Member& member, const std::string& loss, bool accepted) {
+  if (loss.empty()) return {};
+  if (!accepted) return Refuse(member, loss + ". To go on, say accept_loss (--accept-loss)");
+  CHRONIK_LOG(kWarn) << "an operator accepts this loss: store '" << member.name << "' " << loss;
+  return {};
 }
 
 }  // namespace
 
-std::vector<StoreRebuilder::Lost> StoreRebuilder::ReplicasOf(size_t store) const {
+StoreRebuilder::LostReplicas StoreRebuilder::ReplicasOf(size_t store) const {
   const metadata::MetadataImage& image = *context_.state().image;
-  std::vector<Lost> replicas;
+  LostReplicas replicas;
   for (const auto& [group, generation] : context_.stores.catalog().at(context_.stores.members()[store].name).logs) {
     const auto place = image.FindGroup(group);
     if (!place) continue;
@@ -36,88 +44,150 @@ std::vector<StoreRebuilder::Lost> StoreRebuilder::ReplicasOf(size_t store) const
     const metadata::Partition& partition = topic->partitions[place->partition.value];
     const ReplicaId member = image.MemberOf(partition, context_.self());
     if (planner::IsHeldBy(partition, context_.self()) && member.generation() <= generation)
-      replicas.push_back({topic, place->partition, member, GoesOnWithout(context_.state(), partition)});
+      replicas[group] = {topic, place->partition, member};
   }
   return replicas;
 }
 
-void StoreRebuilder::Tick() {
-  if (!context_.stores.loaded() || !MayRebalance(context_)) return;
-  for (size_t i = 1; i < context_.stores.members().size() && !renewing_; ++i) {
+// --- without an operator
+
+StoreRebuilder::LostReplicas StoreRebuilder::OverdueReplicas() const {
+  LostReplicas all;
+  if (!context_.serving() || !context_.stores.loaded() || !MayRebalance(context_)) return all;
+  for (size_t i = 1; i < context_.stores.members().size(); ++i) {
     const stores::StoreSet::Member& member = context_.stores.members()[i];
     const Duration patience = member.state == model::StoreState::kStarting ? stores::kStartPatience : Duration(0);
-    if (model::IsReadable(member.state) ||
-        context_.executor.Now() - member.since < patience + context_.settings.balancer.dead_node_timeout)
-      continue;
-    const stores::Placement placement(context_.stores.Candidates(), context_.settings.balancer.disk_high_percent);
-    std::vector<Lost> replicas = ReplicasOf(i);
-    std::erase_if(replicas, [&](const Lost& lost) {
-      const auto target = placement.Choose({metadata::StorageClassOf(lost.topic->configs)});
-      return !lost.has_majority || !target || context_.stores.members()[*target].state != model::StoreState::kOnline;
-    });
-    if (replicas.empty()) continue;
-    renewing_ = true;
-    Renew(i, replicas, [this](const Status&) { renewing_ = false; });
+    if (!model::IsReadable(member.state) && !member.replacing &&
+        context_.executor.Now() - member.since >= patience + context_.settings.balancer.dead_node_timeout)
+      all.merge(ReplicasOf(i));
   }
+  return all;
 }
 
-Status StoreRebuilder::CheckReplace(size_t store, const std::vector<Lost>& replicas, bool accept_loss) const {
-  using enum model::StoreState;
+void StoreRebuilder::Tick() {
+  if (!next_attempt_ || context_.executor.Now() < *next_attempt_ || intake_.deciding()) return;
+  std::vector<GroupId> groups;
+  for (const auto& [group, lost] : OverdueReplicas()) {
+    if (context_.state().HasLiveLeader(group)) groups.push_back(group);
+  }
+  if (groups.empty()) return homeless_.clear();
+  next_attempt_.reset();
+  majorities_.Run(std::move(groups), [this](const std::set<GroupId>& proven) {
+    sizes_.AskPeers({proven.begin(), proven.end()},
+                    [this](const model::ReplicaSizes& sizes) { RebuildWhatFits(sizes); });
+  });
+}
+
+// A replica that fits nowhere keeps its place, so that it serves again if its disk returns.
+void StoreRebuilder::RebuildWhatFits(const model::ReplicaSizes& sizes) {
+  const LostReplicas replicas = OverdueReplicas();
+  std::vector<GroupId> groups;
+  for (const auto& [group, bytes] : sizes) {
+    if (replicas.contains(group)) groups.push_back(group);
+  }
+  std::ranges::stable_sort(groups, std::greater{}, [&](GroupId group) { return sizes.at(group); });
+  stores::Placement placement = intake_.CurrentPlacement();
+  std::vector<GroupId> fitting;
+  homeless_.clear();
+  for (const GroupId group : groups) {
+    const stores::Need need{metadata::StorageClassOf(replicas.at(group).topic->configs)};
+    if (placement.Reserve(context_.stores.Complete(group, need), sizes.at(group))) {
+      fitting.push_back(group);
+    } else {
+      homeless_[group] = sizes.at(group);
+    }
+  }
+  Renew(replicas, fitting, [this](const Status&) { next_attempt_ = context_.executor.Now() + kRebuildPause; });
+}
+
+// --- for operators
+
+Status StoreRebuilder::CheckReplace(size_t store) const {
   const stores::StoreSet::Member& member = context_.stores.members()[store];
-  const auto refuse = [&](const std::string& why) {
-    return Error{ErrorCode::kPolicyViolation, "store '" + member.name + "' " + why};
-  };
-  if (store == stores::kDefaultStore) return refuse("holds the metadata, and is replaced only with the whole node");
-  if (model::IsReadable(member.state)) return refuse("can be read; drain it instead");
+  if (!context_.serving()) return ShuttingDown();
+  if (store == stores::kDefaultStore)
+    return Refuse(member, "holds the metadata, and is replaced only with the whole node");
+  if (model::IsReadable(member.state)) return Refuse(member, "can be read; drain it instead");
   const std::string owner = stores::OwnerOf(context_.stores.catalog(), member.label);
-  if (!owner.empty() && owner != member.name)
-    return refuse("has the data of store '" + owner + "'; correct the names or the directories");
-  if (accept_loss) return {};
-  if (member.state == kForeign)
-    return refuse(
-        "has " + std::to_string(member.logs.size()) + " logs that this node does not know, and lacks " +
-        std::to_string(std::ranges::count(replicas, false, &Lost::has_majority)) +
-        " replicas whose partitions have no majority without them. To give up both, say accept_loss (--accept-loss)");
-  const auto needed = std::ranges::find(replicas, false, &Lost::has_majority);
-  if (needed == replicas.end()) return {};
-  return refuse("has " + std::to_string(std::ranges::count(replicas, false, &Lost::has_majority)) +
-                " replicas whose partitions have no majority without them, such as " + needed->topic->name + "-" +
-                std::to_string(needed->partition.value) + ". To " +
-                (member.state == kOld ? "go on with their old logs" : "give up their records") +
-                ", say accept_loss (--accept-loss)");
+  if (owner.empty() || owner == member.name) return {};
+  return Refuse(member, "has the data of store '" + owner + "'; correct the names or the directories");
+}
+
+stores::ReplacedStore StoreRebuilder::Describe(size_t store, const std::set<GroupId>& proven) const {
+  const metadata::MetadataImage& image = *context_.state().image;
+  const stores::StoreSet::Member& member = context_.stores.members()[store];
+  const stores::CatalogEntry& entry = context_.stores.catalog().at(member.name);
+  const LostReplicas replicas = ReplicasOf(store);
+  std::set<GroupId> groups = member.logs;
+  for (const auto& [group, lost] : replicas) groups.insert(group);
+  stores::ReplacedStore described{member.state, stores::IsAhead(member.label, entry.label),
+                                  image.cluster_version() >= metadata::kGapVersion};
+  for (const GroupId group : groups) {
+    if (member.state == model::StoreState::kOld && entry.set_aside.contains(group)) continue;
+    described.logs.push_back({group, NameOfLog(image, group), replicas.contains(group), member.logs.contains(group),
+                              proven.contains(group)});
+  }
+  return described;
 }
 
 void StoreRebuilder::Replace(size_t store, bool accept_loss, Callback<Status> done) {
-  using enum model::StoreState;
-  const stores::StoreSet::Member& member = context_.stores.members()[store];
-  std::vector<Lost> replicas = ReplicasOf(store);
-  if (const Status allowed = CheckReplace(store, replicas, accept_loss); !allowed.ok()) return done(allowed);
-  std::vector<GroupId> kept;
-  std::erase_if(replicas, [&](const Lost& lost) {
-    const GroupId group = lost.topic->partitions[lost.partition.value].group;
-    if (member.state != kOld || lost.has_majority || !member.logs.contains(group)) return false;
-    kept.push_back(group);
-    return true;
-  });
-  auto adopt = [this, store, kept, &member, state = member.state,
-                done = std::move(done)](const Status& renewed) mutable {
-    const bool has_started = member.state == state && (state == kEmpty || state == kOld || state == kForeign);
-    if (!renewed.ok() || !has_started || !context_.serving()) return done(renewed);
-    context_.stores.Adopt(store, kept, std::move(done));
+  if (const Status allowed = CheckReplace(store); !allowed.ok()) return done(allowed);
+  if (context_.stores.members()[store].replacing)
+    return done(Error{ErrorCode::kOverloaded, "the store is being replaced"});
+  context_.stores.SetReplacing(store, true);
+  Callback<Status> finish = [this, store, done = std::move(done)](const Status& status) mutable {
+    context_.stores.SetReplacing(store, false);
+    done(status);
   };
-  Renew(store, replicas, std::move(adopt));
+  std::vector<GroupId> groups;
+  for (const stores::ReplacedStore::Log& log : Describe(store, {}).logs) groups.push_back(log.group);
+  majorities_.Run(std::move(groups), [=, this, finish = std::move(finish)](const std::set<GroupId>& proven) mutable {
+    CarryOut(store, proven, accept_loss, std::move(finish));
+  });
 }
 
-void StoreRebuilder::Renew(size_t store, const std::vector<Lost>& replicas, Callback<Status> done) {
+void StoreRebuilder::CarryOut(size_t store, const std::set<GroupId>& proven, bool accept_loss, Callback<Status> done) {
+  using enum model::StoreState;
+  if (const Status allowed = CheckReplace(store); !allowed.ok()) return done(allowed);
   const stores::StoreSet::Member& member = context_.stores.members()[store];
-  CHRONIK_LOG(kWarn) << "store '" << member.name << "' is " << NameOf(member.state) << ": " << replicas.size()
-                     << " replicas are given up, and copied anew";
-  // They could not close otherwise.
-  if (member.state == model::StoreState::kHung) context_.stores.Fail(store, "it was given up while it hung");
+  const stores::Replacement plan = stores::PlanReplacement(Describe(store, proven));
+  if (const Status accepted = AcceptLoss(member, plan.loss, accept_loss); !accepted.ok()) return done(accepted);
+  auto adopt = [this, store, plan, &member, state = member.state,
+                done = std::move(done)](const Status& renewed) mutable {
+    const bool has_started = member.state == state && (state == kEmpty || state == kOld || state == kForeign);
+    if (!renewed.ok() || !has_started) return done(renewed);
+    context_.serving() ? context_.stores.Adopt(store, plan, std::move(done)) : done(ShuttingDown());
+  };
+  if (member.state == kHung) context_.stores.Fail(store, kGivenUpWhileHung);
+  Renew(ReplicasOf(store), plan.renewed, std::move(adopt));
+}
+
+void StoreRebuilder::Purge(size_t store, bool accept_loss, Callback<Status> done) {
+  const stores::StoreSet::Member& member = context_.stores.members()[store];
+  std::vector<std::string> names;
+  for (const GroupId group : context_.stores.catalog().at(member.name).set_aside)
+    names.push_back(std::to_string(group.value));
+  if (names.empty()) return done({});
+  if (!model::IsReadable(member.state)) return done(Refuse(member, std::string("is ") + NameOf(member.state)));
+  const std::string loss = "has set aside the logs of groups " + stores::ListNames(names) + "; they would be deleted";
+  const Status accepted = AcceptLoss(member, loss, accept_loss);
+  accepted.ok() ? context_.stores.DeleteSetAside(store, std::move(done)) : done(accepted);
+}
+
+void StoreRebuilder::Renew(const LostReplicas& replicas, const std::vector<GroupId>& groups, Callback<Status> done) {
+  std::map<size_t, size_t> by_store;
   std::vector<metadata::RenewReplicas> commands;
-  for (const Lost& lost : replicas) {
+  for (const GroupId group : std::set(groups.begin(), groups.end())) {
+    const Lost& lost = replicas.at(group);
     if (commands.empty() || commands.back().id != lost.topic->id) commands.push_back({lost.topic->id, {}});
     commands.back().members[lost.partition] = lost.member;
+    ++by_store[context_.stores.HomeOf(group)];
+  }
+  for (const auto& [store, count] : by_store) {
+    const stores::StoreSet::Member& member = context_.stores.members()[store];
+    CHRONIK_LOG(kWarn) << "store '" << member.name << "' is " << NameOf(member.state) << ": " << count
+                       << " replicas are given up, and copied anew";
+    if (member.state == model::StoreState::kHung) context_.stores.Fail(store, kGivenUpWhileHung);
   }
   auto finish = [done = std::move(done)](const model::Errors& errors) mutable {
     const auto failed = std::ranges::find_if(errors, [](const auto& error) { return error.has_value(); });

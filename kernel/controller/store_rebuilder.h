@@ -1,40 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives up the replicas of an offline store, so that they join their groups as new members and are copied again.
+// Gives up the replicas of an offline store, so that they join their groups as new members and are copied again. Drives
+// stores::PlanReplacement.
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "kernel/controller/context.h"
+#include "kernel/controller/majority_check.h"
 #include "kernel/controller/metadata_client.h"
+#include "kernel/controller/replica_intake.h"
 
 namespace chronik::controller {
 
 class StoreRebuilder {
  public:
-  StoreRebuilder(Context& context, MetadataClient& metadata) : context_(context), metadata_(metadata) {}
+  StoreRebuilder(Context& context, MetadataClient& metadata, MajorityCheck& majorities, SizeExchange& sizes,
+                 const ReplicaIntake& intake)
+      : context_(context), metadata_(metadata), majorities_(majorities), sizes_(sizes), intake_(intake) {}
 
-  // Acts on the stores that have been offline for balancer.dead_node_timeout, where that loses nothing.
+  // Acts on the stores that have been offline for balancer.dead_node_timeout, where that loses nothing and fills no
+  // disk.
   void Tick();
-  // See broker::Admin::ReplaceStore.
+  // The replicas of those stores that no other store takes.
+  const model::ReplicaSizes& homeless() const { return homeless_; }
+  // See broker::Admin.
   void Replace(size_t store, bool accept_loss, Callback<Status> done);
+  void Purge(size_t store, bool accept_loss, Callback<Status> done);
 
  private:
   struct Lost {
     metadata::TopicPtr topic;
     PartitionId partition;
     ReplicaId member;
-    bool has_majority = false;  // its group goes on without it
   };
+  using LostReplicas = std::map<GroupId, Lost>;
 
-  std::vector<Lost> ReplicasOf(size_t store) const;
-  Status CheckReplace(size_t store, const std::vector<Lost>& replicas, bool accept_loss) const;
-  void Renew(size_t store, const std::vector<Lost>& replicas, Callback<Status> done);
+  LostReplicas ReplicasOf(size_t store) const;
+  LostReplicas OverdueReplicas() const;
+  void RebuildWhatFits(const model::ReplicaSizes& sizes);
+  Status CheckReplace(size_t store) const;
+  stores::ReplacedStore Describe(size_t store, const std::set<GroupId>& proven) const;
+  void CarryOut(size_t store, const std::set<GroupId>& proven, bool accept_loss, Callback<Status> done);
+  void Renew(const LostReplicas& replicas, const std::vector<GroupId>& groups, Callback<Status> done);
 
   Context& context_;
   MetadataClient& metadata_;
-  bool renewing_ = false;
+  MajorityCheck& majorities_;
+  SizeExchange& sizes_;
+  const ReplicaIntake& intake_;
+  model::ReplicaSizes homeless_;
+  std::optional<Instant> next_attempt_ = Instant{};  // empty during one
 };
 
 }  // namespace chronik::controller

@@ -11,8 +11,10 @@ namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kStoreTickInterval{1};
+constexpr std::chrono::seconds kPlainTickInterval{5};  // only measures the disk
 constexpr std::chrono::seconds kStorageRegistrationTimeout{10};
 constexpr size_t kEarlyPinsMax = 1000;
+constexpr uint32_t kAlmostFullPercent = 90;
 
 std::vector<metadata::StorageClass> ClassesOf(const std::vector<stores::Candidate>& stores) {
   using enum model::StoreState;
@@ -35,13 +37,14 @@ void StoreService::Start(const std::vector<GroupId>& stored_groups) {
   context_.stores.Start(stored_groups, {[&environment] { return environment.random_seed(kMetaGroup); },
                                         [this](const auto& member) { OnState(member); },
                                         [&environment](const Error& error) { environment.on_fatal(error); }});
-  if (!context_.stores.plain()) Tick();
+  Tick();
 }
 
 void StoreService::Stop() {
   timer_.Cancel();
   register_timer_.Cancel();
   mover_.Stop();
+  intake_.Stop();
   context_.stores.Stop();
 }
 
@@ -59,8 +62,9 @@ void StoreService::OnImage() {
 }
 
 void StoreService::Tick() {
-  timer_.Start(kStoreTickInterval, [this] { Tick(); });
+  timer_.Start(context_.stores.plain() ? kPlainTickInterval : kStoreTickInterval, [this] { Tick(); });
   context_.stores.Tick();
+  if (context_.stores.plain()) return;
   rebuilder_.Tick();
   for (const stores::StoreSet::Member& member : context_.stores.members()) {
     Export(member);
@@ -145,12 +149,42 @@ void StoreService::CheckTopics() {
   for (const auto& [kind, finding] : first_by_kind) topic_findings_.push_back(finding);
 }
 
+void StoreService::CheckStore(const stores::StoreSet::Member& member, std::vector<model::Finding>& out) const {
+  if (!model::IsReadable(member.state)) return;
+  if (stores::RoomOf(member.space).IsAbove(kAlmostFullPercent)) {
+    out.push_back(health::Found("disk_almost_full", "the disk of store '" + member.name + "' is more than " +
+                                                        std::to_string(kAlmostFullPercent) + " % full"));
+  }
+  if (!context_.stores.loaded()) return;
+  std::vector<std::string> groups;
+  for (const GroupId group : context_.stores.catalog().at(member.name).set_aside)
+    groups.push_back(std::to_string(group.value));
+  if (!groups.empty())
+    out.push_back(health::Found("logs_set_aside",
+                                "store '" + member.name + "' keeps the logs of groups " + stores::ListNames(groups)));
+}
+
+model::ReplicaSizes StoreService::homeless() const {
+  model::ReplicaSizes all = intake_.homeless();
+  all.insert(rebuilder_.homeless().begin(), rebuilder_.homeless().end());
+  while (all.size() > model::StorageUsage::kHomelessMax) all.erase(std::prev(all.end()));
+  return all;
+}
+
 std::vector<model::Finding> StoreService::findings() {
   CheckTopics();
   std::vector<model::Finding> all = monitor_.findings();
   all.insert(all.end(), topic_findings_.begin(), topic_findings_.end());
-  if (std::string obstacle = mover_.obstacle(); !obstacle.empty())
-    all.push_back(health::Found("store_placement", std::move(obstacle)));
+  for (const std::string& obstacle : {mover_.obstacle(), intake_.obstacle()}) {
+    if (!obstacle.empty()) all.push_back(health::Found("store_placement", obstacle));
+  }
+  if (const size_t count = rebuilder_.homeless().size(); count > 0) {
+    all.push_back(health::Found(
+        "store_placement",
+        std::to_string(count) +
+            " replicas of offline stores are not rebuilt here, because no store of their class has room for them"));
+  }
+  for (const stores::StoreSet::Member& member : context_.stores.members()) CheckStore(member, all);
   return all;
 }
 
@@ -184,6 +218,11 @@ void StoreService::Replace(const std::string& name, bool accept_loss, Callback<S
   store.ok() ? rebuilder_.Replace(*store, accept_loss, std::move(done)) : done(store.error());
 }
 
+void StoreService::Purge(const std::string& name, bool accept_loss, Callback<Status> done) {
+  const Result<size_t> store = Find(name);
+  store.ok() ? rebuilder_.Purge(*store, accept_loss, std::move(done)) : done(store.error());
+}
+
 void StoreService::ChooseDirectories(const std::vector<model::DirectoryChoice>& choices, Callback<model::Errors> done) {
   GatherAll(choices.size(), std::move(done),
             [&](size_t i, auto slot) { ChooseDirectory(choices[i], ToError<void>(std::move(slot))); });
@@ -212,7 +251,8 @@ void StoreService::ChooseDirectory(const model::DirectoryChoice& choice, Callbac
   const metadata::TopicSettings settings = context_.topic_defaults.For(*topic, image);
   const stores::Need need{metadata::StorageClassOf(topic->configs), metadata::IsInternalTopic(topic->name),
                           settings.compact, static_cast<uint64_t>(settings.max_message_bytes)};
-  if (!stores::Placement(context_.stores.Candidates(), 100).Suits(member->store->index(), need))
+  if (!stores::Placement(context_.stores.Candidates(), 100)
+           .Suits(member->store->index(), context_.stores.Complete((*partition)->group, need)))
     return done(Error{ErrorCode::kInvalidReplicaAssignment, "that store is draining, or not of the topic's class"});
   context_.stores.Pin(
       (*partition)->group, member->store->index(),

@@ -15,8 +15,19 @@ namespace chronik::controller {
 
 class StoreService {
  public:
-  StoreService(Context& context, MetadataClient& metadata, const partition::PartitionManagers& managers)
-      : context_(context), metadata_(metadata), managers_(managers) {}
+  // These may be constructed later.
+  struct Peers {
+    SelfTests& tests;
+    const StatusExchange& statuses;
+    const UsageExchange& usages;
+  };
+
+  StoreService(Context& context, MetadataClient& metadata, const partition::PartitionManagers& managers, Peers peers)
+      : context_(context),
+        metadata_(metadata),
+        managers_(managers),
+        majorities_(context, peers.tests, peers.statuses),
+        sizes_(context, peers.usages) {}
 
   // Before the first replica is assigned.
   void Start(const std::vector<GroupId>& stored_groups);
@@ -26,12 +37,16 @@ class StoreService {
   bool NeedsRegistration() const;
 
   StoreMonitor& monitor() { return monitor_; }
+  ReplicaIntake& intake() { return intake_; }
   std::vector<model::Finding> findings();
+  // See model::StorageUsage.
+  model::ReplicaSizes homeless() const;
 
   // See broker::Admin and broker::ClusterAdmin.
   void Describe(Callback<model::StoreReports> done) { mover_.Describe(std::move(done)); }
   void SetDraining(const std::string& name, bool draining, Callback<Status> done);
   void Replace(const std::string& name, bool accept_loss, Callback<Status> done);
+  void Purge(const std::string& name, bool accept_loss, Callback<Status> done);
   void ChooseDirectories(const std::vector<model::DirectoryChoice>& choices, Callback<model::Errors> done);
 
  private:
@@ -40,15 +55,19 @@ class StoreService {
   void Register();
   void Export(const stores::StoreSet::Member& member);
   void CheckTopics();
+  void CheckStore(const stores::StoreSet::Member& member, std::vector<model::Finding>& out) const;
   Result<size_t> Find(const std::string& name) const;
   void ChooseDirectory(const model::DirectoryChoice& choice, Callback<Status> done);
 
   Context& context_;
   MetadataClient& metadata_;
   const partition::PartitionManagers& managers_;
+  MajorityCheck majorities_;
+  SizeExchange sizes_;
+  ReplicaIntake intake_{context_, sizes_};
   StoreMonitor monitor_{context_, metadata_, managers_};
-  StoreMover mover_{context_, managers_};
-  StoreRebuilder rebuilder_{context_, metadata_};
+  StoreMover mover_{context_, managers_, intake_};
+  StoreRebuilder rebuilder_{context_, metadata_, majorities_, sizes_, intake_};
   Timer timer_{context_.executor};
   Timer register_timer_{context_.executor};
   std::map<std::pair<std::string, PartitionId>, size_t> early_pins_;  // for partitions that do not exist yet

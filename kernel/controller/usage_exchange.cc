@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <functional>
-#include <ranges>
+#include <set>
 
 #include "kernel/base/activity.h"
 #include "kernel/base/gather.h"
@@ -20,14 +20,27 @@ void KeepLargest(std::vector<std::pair<uint64_t, GroupId>>& sizes) {
   sizes.resize(kept);
 }
 
+model::ReplicaSizes Largest(std::vector<std::pair<uint64_t, GroupId>> sizes) {
+  KeepLargest(sizes);
+  model::ReplicaSizes largest;
+  for (const auto& [bytes, group] : sizes) largest[group] = bytes;
+  return largest;
+}
+
 }  // namespace
 
-UsageExchange::UsageExchange(Context& context, const ClusterGuard& guard)
-    : context_(context), guard_(guard), timer_(context.executor) {
+UsageExchange::UsageExchange(Context& context, const ClusterGuard& guard, const StoreService& stores)
+    : context_(context), guard_(guard), stores_(stores), timer_(context.executor) {
   usages_[context.self()].recovery_bytes_per_second = context.settings.recovery_bytes_per_second;
-  cluster::Subscribe<model::NodeUsage>(
-      context.calls, cluster::Topic::kUsage,
-      [this](NodeId from, model::NodeUsage usage) { usages_[from] = std::move(usage); });
+  cluster::Subscribe<model::NodeUsage>(context.calls, cluster::Topic::kUsage,
+                                       [this](NodeId from, model::NodeUsage usage) {
+                                         if (auto storage = announced_.extract(from))
+                                           usage.storage = std::move(storage.mapped());
+                                         usages_[from] = std::move(usage);
+                                       });
+  cluster::Subscribe<model::StorageUsage>(
+      context.calls, cluster::Topic::kStorageUsage,
+      [this](NodeId from, model::StorageUsage storage) { announced_[from] = std::move(storage); });
 }
 
 void UsageExchange::Start() {
@@ -52,6 +65,8 @@ const model::NodeUsage* UsageExchange::UsageOf(NodeId node) const {
 void UsageExchange::Send(NodeId to) {
   model::NodeUsage usage = usages_[context_.self()];
   if (guard_.RevisionOf(to) < 2) usage.traffic.reset();
+  if (usage.storage != model::StorageUsage{})
+    context_.calls.Notify(to, cluster::Topic::kStorageUsage, cluster::Encode(usage.storage));
   if (guard_.RevisionOf(to) > 0) context_.calls.Notify(to, cluster::Topic::kUsage, cluster::Encode(usage));
 }
 
@@ -66,36 +81,53 @@ void UsageExchange::Measure() {
       for (const auto& [group, partition] : shard.partitions) {
         const replica::Replica& replica = partition->replica();
         if (!replica.closing() && replica.log_end_offset() > replica.first_offset())
-          measured.sizes.emplace_back(replica.disk_bytes(), group);
+          measured.sizes[&replica.store()].emplace_back(replica.disk_bytes(), group);
         if (const uint64_t bytes = std::exchange(partition->context().client_bytes, 0); bytes > 0)
           measured.client_bytes[group] = bytes;
       }
-      KeepLargest(measured.sizes);
+      for (auto& [store, sizes] : measured.sizes) KeepLargest(sizes);
       answer(std::move(measured));
     });
   });
 }
 
+void UsageExchange::DescribeDisks(const std::vector<Measured>& shards, model::NodeUsage& own) const {
+  own.storage = {{}, stores_.homeless()};
+  own.disk_bytes = own.used_bytes = 0;
+  std::vector<stores::Candidate> stores = context_.stores.Candidates();
+  if (context_.stores.plain())
+    stores.front().space = context_.settings.disk_space ? context_.settings.disk_space() : model::DiskSpace{};
+  std::set<std::pair<uint64_t, int64_t>> volumes;
+  Sizes all;
+  for (size_t i = 0; i < stores.size() && context_.stores.members()[i].store; ++i) {
+    const stores::Candidate& store = stores[i];
+    Sizes sizes;
+    for (const Measured& shard : shards) {
+      const auto part = shard.sizes.find(&context_.stores.members()[i].store->log());
+      if (part != shard.sizes.end()) sizes.insert(sizes.end(), part->second.begin(), part->second.end());
+    }
+    all.insert(all.end(), sizes.begin(), sizes.end());
+    const bool counts = i == stores::kDefaultStore || model::IsReadable(store.state);
+    const model::DiskRoom room = counts ? stores::RoomOf(store.space) : model::DiskRoom{};
+    const bool open =
+        (store.state == model::StoreState::kOnline || store.state == model::StoreState::kStarting) && !store.draining;
+    if (!context_.stores.plain())
+      own.storage.stores.push_back({store.storage_class, room, open, Largest(std::move(sizes))});
+    if (!counts || (store.space.volume != 0 && !volumes.emplace(store.space.volume, store.space.total_bytes).second))
+      continue;
+    own.disk_bytes += room.disk_bytes;
+    own.used_bytes += room.used_bytes;
+  }
+  own.largest = Largest(std::move(all));
+}
+
 void UsageExchange::OnMeasured(const std::vector<Measured>& shards) {
   if (context_.stopping()) return;
-  Sizes sizes;
   std::map<GroupId, uint64_t> client_bytes;
-  for (const Measured& shard : shards) {
-    sizes.insert(sizes.end(), shard.sizes.begin(), shard.sizes.end());
-    client_bytes.insert(shard.client_bytes.begin(), shard.client_bytes.end());
-  }
-  KeepLargest(sizes);
+  for (const Measured& shard : shards) client_bytes.insert(shard.client_bytes.begin(), shard.client_bytes.end());
   model::NodeUsage& own = usages_[context_.self()];
   own.traffic = meter_.Add(client_bytes, context_.executor.Now());
-  own.largest.clear();
-  for (const auto& [bytes, group] : sizes) own.largest[group] = bytes;
-  model::DiskSpace space = context_.settings.disk_space ? context_.settings.disk_space() : model::DiskSpace{};
-  for (const stores::StoreSet::Member& other : context_.stores.members() | std::views::drop(1)) {
-    if (!model::IsReadable(other.state) || other.space.total_bytes < 0) continue;
-    space = {space.total_bytes + other.space.total_bytes, space.usable_bytes + other.space.usable_bytes};
-  }
-  own.disk_bytes = static_cast<uint64_t>(std::max<int64_t>(space.total_bytes, 0));
-  own.used_bytes = static_cast<uint64_t>(std::max<int64_t>(space.total_bytes - space.usable_bytes, 0));
+  DescribeDisks(shards, own);
   for (const NodeId peer : context_.state().connected) Send(peer);
   timer_.Start(std::min<Duration>(kUsageInterval, context_.settings.balancer.traffic_window / 4),
                [this] { Measure(); });

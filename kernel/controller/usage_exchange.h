@@ -8,6 +8,7 @@
 
 #include "kernel/base/timer.h"
 #include "kernel/controller/cluster_guard.h"
+#include "kernel/controller/store_service.h"
 #include "kernel/model/node_usage.h"
 #include "kernel/planner/traffic_meter.h"
 
@@ -15,7 +16,7 @@ namespace chronik::controller {
 
 class UsageExchange {
  public:
-  UsageExchange(Context& context, const ClusterGuard& guard);
+  UsageExchange(Context& context, const ClusterGuard& guard, const StoreService& stores);
 
   // The node has begun to serve.
   void Start();
@@ -29,16 +30,19 @@ class UsageExchange {
  private:
   using Sizes = std::vector<std::pair<uint64_t, GroupId>>;
   struct Measured {
-    Sizes sizes;
+    std::map<const log::LogStore*, Sizes> sizes;
     std::map<GroupId, uint64_t> client_bytes;
   };
 
   void Measure();
   void OnMeasured(const std::vector<Measured>& shards);
+  void DescribeDisks(const std::vector<Measured>& shards, model::NodeUsage& own) const;
   void Send(NodeId to);
 
   Context& context_;
   const ClusterGuard& guard_;
+  const StoreService& stores_;
+  std::map<NodeId, model::StorageUsage> announced_;  // until the rest of the usage arrives
   std::map<NodeId, model::NodeUsage> usages_;
   planner::TrafficMeter meter_{context_.settings.balancer.traffic_window};
   Timer timer_;

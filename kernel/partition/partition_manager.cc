@@ -17,12 +17,16 @@ namespace {
 
 constexpr std::chrono::seconds kReopenInterval{10};
 
-stores::Need NeedOf(const model::LocalReplica& replica) {
-  return {replica.storage_class, metadata::IsInternalTopic(replica.topic), replica.settings.compact,
-          static_cast<uint64_t>(replica.settings.max_message_bytes)};
-}
-
 }  // namespace
+
+stores::Need NeedOf(const model::LocalReplica& replica) {
+  return {replica.storage_class,
+          metadata::IsInternalTopic(replica.topic),
+          replica.settings.compact,
+          static_cast<uint64_t>(replica.settings.max_message_bytes),
+          std::nullopt,
+          replica.ref.topic};
+}
 
 PartitionManager::PartitionManager(ShardState& shard, Dependencies dependencies)
     : shard_(shard),

@@ -31,6 +31,8 @@
 
 namespace chronik::partition {
 
+stores::Need NeedOf(const model::LocalReplica& replica);
+
 class PartitionManager {
  public:
   // Everything here outlives the manager.

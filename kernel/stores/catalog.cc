@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/stores/catalog.h"
 
+#include <algorithm>
+
 #include "kernel/base/mutation.h"
 #include "kernel/base/wire.h"
 
@@ -8,6 +10,20 @@ namespace chronik::stores {
 namespace {
 
 constexpr uint8_t kRecordVersion = 1;
+constexpr uint8_t kSetAsideVersion = 2;
+
+void PutGroups(WireWriter& out, const std::set<GroupId>& groups) {
+  out.PutCount(groups.size());
+  for (uint64_t previous = 0; const GroupId group : groups)
+    out.PutVarint(group.value - std::exchange(previous, group.value));
+}
+
+std::set<GroupId> TakeGroups(WireReader& in) {
+  std::set<GroupId> groups;
+  for (uint64_t left = in.TakeCount(in.left(), 1), group = 0; left > 0; --left)
+    groups.emplace(group += in.TakeVarint());
+  return groups;
+}
 
 }  // namespace
 
@@ -30,7 +46,9 @@ Result<Label> DecodeLabel(ByteView bytes) {
 
 Bytes EncodeCatalog(const Catalog& catalog) {
   WireWriter out;
-  out.Put(kRecordVersion);
+  const bool sets_aside =
+      std::ranges::any_of(catalog, [](const auto& store) { return !store.second.set_aside.empty(); });
+  out.Put(sets_aside ? kSetAsideVersion : kRecordVersion);
   out.PutCount(catalog.size());
   for (const auto& [name, entry] : catalog) {
     out.Put(name);
@@ -42,9 +60,8 @@ Bytes EncodeCatalog(const Catalog& catalog) {
       out.PutVarint(group.value - std::exchange(previous, group.value));
       out.PutVarint(generation);
     }
-    out.PutCount(entry.pins.size());
-    for (uint64_t previous = 0; const GroupId group : entry.pins)
-      out.PutVarint(group.value - std::exchange(previous, group.value));
+    PutGroups(out, entry.pins);
+    if (sets_aside) PutGroups(out, entry.set_aside);
   }
   return Bytes::Copy(out.bytes());
 }
@@ -53,7 +70,8 @@ Result<Catalog> DecodeCatalog(ByteView bytes) {
   Catalog catalog;
   if (bytes.empty()) return catalog;
   WireReader in(bytes);
-  if (in.Take<uint8_t>() != kRecordVersion) in.Fail();
+  const auto version = in.Take<uint8_t>();
+  if (version != kRecordVersion && version != kSetAsideVersion) in.Fail();
   for (size_t stores = in.TakeCount(in.left(), 1); stores > 0; --stores) {
     CatalogEntry& entry = catalog[in.TakeString(metadata::kMaxHostBytes)];
     entry = {{in.Take<uint64_t>(), in.Take<uint64_t>()}, in.Take<uint8_t>() != 0};
@@ -61,8 +79,8 @@ Result<Catalog> DecodeCatalog(ByteView bytes) {
       group += in.TakeVarint();
       entry.logs[GroupId(group)] = static_cast<uint32_t>(in.TakeVarint());
     }
-    for (uint64_t left = in.TakeCount(in.left(), 1), group = 0; left > 0; --left)
-      entry.pins.emplace(group += in.TakeVarint());
+    entry.pins = TakeGroups(in);
+    if (version == kSetAsideVersion) entry.set_aside = TakeGroups(in);
   }
   if (!in.done()) return Error{ErrorCode::kCorrupt, "the catalog of the stores is malformed"};
   return catalog;
@@ -85,7 +103,7 @@ Verdict JudgeStore(const Catalog& catalog, const std::string& name, const Label&
   if (owner != name) return {kForeign, "its directory is that of store '" + owner + "'"};
   if (found.stamp < known.stamp && !CHRONIK_MUTANT(old_store_is_trusted))
     return {kOld, "it is an old copy, and may lack records that it has acknowledged"};
-  if (found.stamp > known.stamp + 1) return {kOld, "the data directory is an older copy than this store"};
+  if (IsAhead(found, known)) return {kOld, "the data directory is an older copy than this store"};
   return {kOnline};
 }
 

@@ -7,6 +7,7 @@
 //   label   := version:u8 id:u64 stamp:u64
 //   catalog := version:u8 count:u32 store*
 //   store   := name id:u64 stamp:u64 draining:u8 count:u32 (group generation:varint)* count:u32 pinned:group*
+//              [count:u32 set_aside:group*]    in version 2, which is written only while some log is set aside
 //   group   := varint, the difference from the one before
 #pragma once
 
@@ -34,7 +35,8 @@ struct CatalogEntry {
   bool draining = false;
   // The generation of the Raft member that each log belongs to. The default store lists none, and has all other logs.
   std::map<GroupId, uint32_t> logs = {};
-  std::set<GroupId> pins = {};  // the replicas that an operator wants here
+  std::set<GroupId> pins = {};       // the replicas that an operator wants here
+  std::set<GroupId> set_aside = {};  // logs that are neither opened nor deleted; from cluster version 4 on
   friend bool operator==(const CatalogEntry&, const CatalogEntry&) = default;
 };
 using Catalog = std::map<std::string, CatalogEntry>;  // by the store's name
@@ -43,6 +45,9 @@ Bytes EncodeLabel(const Label& label);
 Result<Label> DecodeLabel(ByteView bytes);
 Bytes EncodeCatalog(const Catalog& catalog);
 Result<Catalog> DecodeCatalog(ByteView bytes);
+
+// Whether the store has been written after the catalog's last knowledge of it.
+inline bool IsAhead(const Label& found, const Label& known) { return found.stamp > known.stamp + 1; }
 
 struct Verdict {
   model::StoreState state;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "kernel/model/disk_room.h"
 #include "kernel/model/stores.h"
 
 namespace chronik::stores {
@@ -19,6 +20,8 @@ struct Need {
   bool compacted = false;
   uint64_t entry_bytes = 0;
   std::optional<size_t> pin = {};
+  TopicId topic = {};
+  std::vector<size_t> barred = {};  // the stores that have set aside a log of its group
 };
 
 struct Candidate {
@@ -29,7 +32,11 @@ struct Candidate {
   uint64_t entry_bytes_max = UINT64_MAX;
   model::DiskSpace space = {};
   size_t replicas = 0;
+  size_t siblings = 0;          // of the topic that is being placed
+  uint64_t reserved_bytes = 0;  // that copies in progress have yet to write
 };
+
+model::DiskRoom RoomOf(const model::DiskSpace& space);
 
 // An open replica.
 struct Resident {
@@ -38,12 +45,14 @@ struct Resident {
   Need need = {};
   uint64_t bytes = 0;
   std::optional<size_t> moving_to = {};
+  uint64_t copied_bytes = 0;  // of that move
 };
 
 struct MovePlan {
   struct Move {
     GroupId group;
     size_t to = 0;
+    uint64_t bytes = 0;
   };
   std::vector<Move> moves;
   std::vector<size_t> blocked;  // by store: the replicas that should leave it, and that no other store takes
@@ -57,15 +66,19 @@ class Placement {
   // A class that the node lacks counts as the default one.
   bool IsOfClass(size_t store, const Need& need) const;
   bool Suits(size_t store, const Need& need) const;
-  // Spreads replicas in proportion to free space. A new replica cannot wait, so the result may be full or draining.
-  // Empty if the class has no store that answers.
+  // Spreads each topic, and all replicas, in proportion to free space. A new partition cannot wait, so the result may
+  // be full or draining. Empty if the class has no store that answers.
   std::optional<size_t> Choose(const Need& need, uint64_t bytes = 0) const;
+  // Chooses the store for a copy from another node, and counts it there. Empty if it has to wait.
+  std::optional<size_t> Reserve(const Need& need, uint64_t bytes);
   // With `balance`, replicas also leave a disk that is above the high mark.
   MovePlan Plan(std::vector<Resident> residents, bool balance) &&;
 
  private:
-  bool IsAbove(size_t store, uint32_t percent, uint64_t more_bytes = 0) const;
-  std::optional<size_t> TargetOf(const Resident& resident, uint32_t percent) const;
+  bool SharesSpace(size_t a, size_t b) const;
+  model::DiskRoom RoomAt(size_t store) const;
+  bool Takes(size_t store, uint64_t bytes, model::Urgency urgency) const;
+  std::optional<size_t> TargetOf(const Resident& resident, model::Urgency urgency) const;
 
   std::vector<Candidate> stores_;
   const uint32_t high_percent_;

@@ -42,6 +42,45 @@ TEST(StorePlacementTest, ADrainWaitsForAStoreThatSuits) {
   EXPECT_EQ(plan.blocked[0], 2U);
 }
 
+TEST(StorePlacementTest, ATopicSpreadsWhateverTheStoresHoldAlready) {
+  std::vector stores = {Disk("default", 990), Disk("default", 1000)};
+  stores[0].replicas = 60;
+  for (int i = 0; i < 24; ++i) {
+    Candidate& chosen = stores[Placement(stores, 80).Choose({"default"}).value_or(0)];
+    ++chosen.replicas;
+    ++chosen.siblings;
+  }
+  EXPECT_NEAR(static_cast<double>(stores[0].siblings), 12, 1);
+}
+
+TEST(StorePlacementTest, CopiesReserveTheirRoomOnceForEachDisk) {
+  for (const auto& [volume, expected] : {std::pair(1, 3), {2, 6}}) {
+    std::vector stores = {Disk("default", 440), Disk("default", 440)};
+    stores[0].space.volume = 1;
+    stores[1].space.volume = volume;
+    Placement placement(stores, 80);
+    int copies = 0;
+    while (copies < 10 && placement.Reserve({"default"}, 100)) ++copies;
+    EXPECT_EQ(copies, expected);
+  }
+}
+
+TEST(StorePlacementTest, AChangeOfClassStopsAtTheHighMark) {
+  std::vector<Resident> residents(12, {GroupId(2), 0, {"fast"}, 100});
+  const MovePlan plan = Placement({Disk("default", 500), Disk("fast", 900)}, 80).Plan(residents, true);
+  EXPECT_EQ(plan.moves.size(), 7U);
+  EXPECT_EQ(plan.blocked[0], 5U);
+}
+
+TEST(StorePlacementTest, AQuotaIsNotRelievedByAStoreThatSharesIt) {
+  std::vector stores = {Disk("default", 900), Disk("default", 900)};
+  stores[0].state = model::StoreState::kFull;
+  const std::vector<Resident> residents = {{GroupId(2), 0, {"default"}, 10}};
+  EXPECT_EQ(Placement(stores, 80).Plan(residents, true).moves.size(), 1U);
+  stores[0].space.volume = stores[1].space.volume = 1;
+  EXPECT_EQ(Placement(stores, 80).Plan(residents, true).moves.size(), 0U);
+}
+
 TEST(StorePlacementTest, PlansEndAndFillNoDisk) {
   size_t moves = 0;
   for (uint32_t seed = 0; seed < 500; ++seed) {
@@ -60,10 +99,11 @@ TEST(StorePlacementTest, PlansEndAndFillNoDisk) {
       ASSERT_LT(round, 10) << seed;
       const MovePlan plan = Placement(stores, 80).Plan(residents, true);
       if (plan.moves.empty()) break;
-      for (const auto& [group, to] : plan.moves) {
+      for (const auto& [group, to, bytes] : plan.moves) {
         Resident& moved = residents[group.value];
         stores[std::exchange(moved.store, to)].space.usable_bytes += static_cast<int64_t>(moved.bytes);
-        ASSERT_GE(stores[to].space.usable_bytes -= static_cast<int64_t>(moved.bytes), 30) << seed;
+        ASSERT_GE(stores[to].space.usable_bytes -= static_cast<int64_t>(moved.bytes), moved.bytes > 0 ? 100 : 0)
+            << seed;
         ASSERT_EQ(stores[to].storage_class, moved.need.storage_class) << seed;
         ++moves;
       }

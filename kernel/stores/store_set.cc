@@ -19,6 +19,11 @@ Error Stopping() { return {ErrorCode::kShuttingDown, "the broker is stopping"}; 
 
 void Ignore(const Status& /*status*/) {}
 
+Status FirstFailure(const std::vector<Status>& all) {
+  const auto failed = std::ranges::find(all, false, &Status::ok);
+  return failed != all.end() ? *failed : Status();
+}
+
 }  // namespace
 
 StoreSet::StoreSet(std::vector<StoreOptions> stores, std::vector<Executor*> shards, uint32_t high_percent)
@@ -73,7 +78,8 @@ void StoreSet::OnCatalog(const Result<Bytes>& stored) {
     members_[i].store->Start(std::max<uint32_t>(default_store_->log().cluster_version(), metadata::kStoresVersion),
                              [this, i](const auto& groups) { OnStarted(i, groups); });
   std::erase_if(catalog_, [this](const auto& known) {
-    return known.second.logs.empty() && std::ranges::count(members_, known.first, &Member::name) == 0;
+    return known.second.logs.empty() && known.second.set_aside.empty() &&
+           std::ranges::count(members_, known.first, &Member::name) == 0;
   });
   for (const auto& [name, entry] : catalog_) {
     if (std::ranges::count(members_, name, &Member::name) == 0)
@@ -166,6 +172,22 @@ void StoreSet::Measure(size_t store) {
   });
 }
 
+void StoreSet::Refresh(Task done) {
+  const auto gather =
+      std::make_shared<Gather<Status>>(members_.size(), [done = std::move(done)](const auto&) mutable { done(); });
+  gather->SetDeadline(executor_, std::chrono::seconds(1));
+  for (size_t i = 0; i < members_.size(); ++i) {
+    if (!model::IsReadable(members_[i].state)) {
+      gather->Put(i, {});
+      continue;
+    }
+    members_[i].store->Measure([this, gather, i](const Result<model::DiskSpace>& space) {
+      if (space.ok()) members_[i].space = *space;
+      gather->Put(i, {});
+    });
+  }
+}
+
 // A store gets a new id unless it has its own, so that the disk which it replaces is foreign if that comes back.
 void StoreSet::Stamp(size_t store, Callback<Status> done) {
   Member& member = members_[store];
@@ -196,25 +218,44 @@ void StoreSet::Resume() {
   for (Task& task : std::exchange(waiting_, {})) task();
 }
 
-void StoreSet::Adopt(size_t store, const std::vector<GroupId>& kept, Callback<Status> done) {
-  Member& member = members_[store];
-  if (std::exchange(member.stamping, true)) return done(Error{ErrorCode::kOverloaded, "the store is being replaced"});
-  const bool foreign = member.state == kForeign;
-  std::vector<GroupId> logs = kept;
-  if (foreign) logs.assign(member.logs.begin(), member.logs.end());
+void StoreSet::SetReplacing(size_t store, bool replacing) {
+  members_[store].replacing = replacing;
+  Resume();
+}
+
+// The catalog lists the logs that are set aside before the new label makes the store trusted.
+void StoreSet::Adopt(size_t store, const Replacement& plan, Callback<Status> done) {
   auto label = [this, store, done = std::move(done)](const std::vector<Status>& prepared) mutable {
-    members_[store].stamping = false;
-    if (const auto failed = std::ranges::find(prepared, false, &Status::ok); failed != prepared.end())
-      return done(*failed);
+    if (const Status all = FirstFailure(prepared); !all.ok()) return done(all);
     Stamp(store, [this, store, done = std::move(done)](const Status& stamped) mutable {
       if (stamped.ok()) SetState(store, kOnline);
       done(stamped);
     });
   };
-  GatherAll<Status>(logs.size(), std::move(label), [&](size_t i, auto slot) {
-    if (foreign) return Destroy(store, logs[i], std::move(slot));
-    member.store->SkipTerms(logs[i], kTermsAfterOldLog + hooks_.random() % kTermsAfterOldLog, std::move(slot));
+  if (members_[store].state != kOld) EntryOf(store).set_aside.clear();
+  EntryOf(store).set_aside.insert(plan.set_aside.begin(), plan.set_aside.end());
+  const size_t logs = plan.kept.size() + plan.deleted.size();
+  GatherAll<Status>(logs + 1, std::move(label), [&](size_t i, auto slot) {
+    if (i == logs) return Commit(std::move(slot));
+    if (i >= plan.kept.size()) return Destroy(store, plan.deleted[i - plan.kept.size()], std::move(slot));
+    members_[store].store->SkipTerms(plan.kept[i], kTermsAfterOldLog + hooks_.random() % kTermsAfterOldLog,
+                                     std::move(slot));
   });
+}
+
+void StoreSet::DeleteSetAside(size_t store, Callback<Status> done) {
+  if (std::exchange(members_[store].replacing, true))
+    return done(Error{ErrorCode::kOverloaded, "the store is being changed"});
+  const std::vector<GroupId> logs(EntryOf(store).set_aside.begin(), EntryOf(store).set_aside.end());
+  auto forget = [this, store, done = std::move(done)](const std::vector<Status>& destroyed) mutable {
+    const Status all = FirstFailure(destroyed);
+    if (all.ok()) EntryOf(store).set_aside.clear();
+    SetReplacing(store, false);
+    if (!stopped_) hooks_.on_state(members_[store]);  // replicas may have waited for these groups
+    all.ok() ? Commit(std::move(done)) : done(all);
+  };
+  GatherAll<Status>(logs.size(), std::move(forget),
+                    [&](size_t i, auto slot) { Destroy(store, logs[i], std::move(slot)); });
 }
 
 void StoreSet::SetDraining(size_t store, bool draining, Callback<Status> done) {
@@ -238,19 +279,42 @@ size_t StoreSet::HomeOf(GroupId group) const {
   return kDefaultStore;
 }
 
-std::optional<size_t> StoreSet::PinOf(GroupId group) const {
+Need StoreSet::Complete(GroupId group, Need need) const {
   for (size_t i = 0; loaded_ && i < members_.size(); ++i) {
-    if (catalog_.at(members_[i].name).pins.contains(group)) return i;
+    const CatalogEntry& entry = catalog_.at(members_[i].name);
+    if (entry.pins.contains(group)) need.pin = i;
+    if (entry.set_aside.contains(group)) need.barred.push_back(i);
   }
-  return std::nullopt;
+  return need;
 }
 
-std::vector<Candidate> StoreSet::Candidates() const {
+void StoreSet::Reserve(std::map<GroupId, Reservation> reservations) {
+  reservations_ = std::move(reservations);
+  for (Member& member : members_) member.reserved_bytes = 0;
+  for (const auto& [group, reserved] : reservations_) members_[reserved.store].reserved_bytes += reserved.bytes;
+}
+
+void StoreSet::Count(size_t store, GroupId group, TopicId topic) {
+  Uncount(group);
+  members_[store].replicas[group] = topic;
+  ++members_[store].topics[topic];
+}
+
+void StoreSet::Uncount(GroupId group) {
+  for (Member& member : members_) {
+    const auto counted = member.replicas.extract(group);
+    if (counted && --member.topics[counted.mapped()] == 0) member.topics.erase(counted.mapped());
+  }
+}
+
+std::vector<Candidate> StoreSet::Candidates(const TopicId& topic) const {
   std::vector<Candidate> all;
   for (const Member& member : members_) {
     Candidate& one = all.emplace_back(Candidate{
         .storage_class = {}, .state = member.state, .space = member.space, .replicas = member.replicas.size()});
     if (!member.store) continue;
+    one.siblings = member.topics.contains(topic) ? member.topics.at(topic) : 0;
+    one.reserved_bytes = member.reserved_bytes;
     one.storage_class = member.store->options().storage_class;
     one.draining = loaded_ && catalog_.at(member.name).draining;
     one.compacts = member.store->log().can_rewrite();
@@ -261,8 +325,8 @@ std::vector<Candidate> StoreSet::Candidates() const {
 
 size_t StoreSet::CountReplicas(size_t store) const {
   const Member& member = members_[store];
-  std::set<GroupId> all = member.replicas;
-  all.insert(member.leaving.begin(), member.leaving.end());
+  std::set<GroupId> all = member.leaving;
+  for (const auto& [group, topic] : member.replicas) all.insert(group);
   if (loaded_) {
     for (const auto& [group, generation] : catalog_.at(member.name).logs) all.insert(group);
   }
@@ -281,16 +345,22 @@ void StoreSet::Locate(ShardId shard, GroupId group, uint32_t generation, Need ne
          [=, this, need = std::move(need)](auto answer) { Find(group, generation, need, std::move(answer)); });
 }
 
-// A new replica waits for all stores of its class, or the first one to start would get all replicas.
+bool StoreSet::AwaitsStore(const std::string& storage_class) const {
+  return std::ranges::any_of(members_, [&](const Member& member) {
+    const bool starts = member.state == kStarting && executor_.Now() - member.since < kStartPatience;
+    return (starts || member.replacing) && member.store && member.store->options().storage_class == storage_class;
+  });
+}
+
 bool StoreSet::MustWait(GroupId group, const Need& need) const {
   if (!loaded_) return cluster_version_ != 0;
   const size_t home = HomeOf(group);
   const bool is_new = home == kDefaultStore && !members_.front().logs.contains(group);
+  if (is_new && AwaitsStore(need.storage_class)) return true;
   return std::ranges::any_of(members_, [&](const Member& member) {
     if (member.busy.contains(group))
       return &member == &members_[home] || &member == &members_.front() || (is_new && model::IsReadable(member.state));
-    if (member.state != kStarting || executor_.Now() - member.since >= kStartPatience) return false;
-    return is_new ? member.store->options().storage_class == need.storage_class : &member == &members_[home];
+    return &member == &members_[home] && member.state == kStarting && executor_.Now() - member.since < kStartPatience;
   });
 }
 
@@ -305,15 +375,18 @@ void StoreSet::Find(GroupId group, uint32_t generation, Need need, Callback<Resu
   size_t home = HomeOf(group);
   bool named = home == kDefaultStore || EntryOf(home).logs.at(group) == generation;
   if (loaded_ && home == kDefaultStore && !members_.front().logs.contains(group)) {
-    need.pin = PinOf(group);
-    const std::optional<size_t> chosen = Placement(Candidates(), high_percent_).Choose(need);
+    Need all = Complete(group, need);
+    if (reservations_.contains(group)) all.pin = reservations_.at(group).store;
+    const std::optional<size_t> chosen = Placement(Candidates(need.topic), high_percent_).Choose(all);
+    if (!chosen && !all.barred.empty())
+      return done(Error{ErrorCode::kNotFound, "a log that is set aside has its group's number; see `store purge`"});
     if (!chosen) return done(Error{ErrorCode::kNotFound, "no store of class '" + need.storage_class + "' is online"});
     if (members_[*chosen].logs.contains(group)) return Destroy(*chosen, group, again());
     home = *chosen;
     named = false;
   }
   Member& member = members_[home];
-  member.replicas.insert(group);
+  Count(home, group, need.topic);
   if (!IsRunning(member.state)) {
     if (EntryOf(home).logs.at(group) < generation) return Discard(group, again());  // that member has ended
     return done(Error{ErrorCode::kNotFound, "store '" + member.name + "' is " + NameOf(member.state)});
@@ -328,8 +401,7 @@ void StoreSet::Find(GroupId group, uint32_t generation, Need need, Callback<Resu
 void StoreSet::Name(GroupId group, uint32_t generation, size_t store, Callback<Status> done) {
   const size_t former = HomeOf(group);
   EntryOf(former).logs.erase(group);
-  members_[former].replicas.erase(group);
-  members_[store].replicas.insert(group);
+  if (members_[former].replicas.contains(group)) Count(store, group, members_[former].replicas.at(group));
   if (store != kDefaultStore) EntryOf(store).logs[group] = generation;
   Commit(std::move(done));
 }
@@ -372,12 +444,12 @@ void StoreSet::Delete(ShardId shard, GroupId group, Callback<Status> done) {
 // A copy in the default store goes before the catalog's entry, without which it would count as the log. Other stores
 // are not waited for: they may hang.
 void StoreSet::Discard(GroupId group, Callback<Status> done) {
-  if ((cluster_version_ != 0 && !loaded_) || members_.front().busy.contains(group)) {
+  if (loading() || members_.front().busy.contains(group)) {
     if (stopped_) return done(Stopping());
     return void(
         waiting_.emplace_back([this, group, done = std::move(done)]() mutable { Discard(group, std::move(done)); }));
   }
-  for (Member& member : members_) member.replicas.erase(group);
+  Uncount(group);
   for (auto& [name, entry] : catalog_) entry.pins.erase(group);
   Destroy(kDefaultStore, group, [this, group, done = std::move(done)](const Status& destroyed) mutable {
     if (const size_t home = HomeOf(group); destroyed.ok() && home != kDefaultStore) {
@@ -404,7 +476,7 @@ void StoreSet::Sweep(const std::function<Fate(GroupId)>& fate_of) {
   for (size_t i = 0; i < members_.size(); ++i) {
     const Member& member = members_[i];
     const auto is_idle = [&](GroupId group) {
-      return !member.replicas.contains(group) && !member.busy.contains(group);
+      return !member.replicas.contains(group) && !member.busy.contains(group) && !EntryOf(i).set_aside.contains(group);
     };
     for (const auto& [group, generation] : EntryOf(i).logs) {
       if (is_idle(group) && !members_.front().busy.contains(group) && fate_of(group) == Fate::kObsolete)

@@ -16,6 +16,7 @@
 #include "kernel/stores/catalog.h"
 #include "kernel/stores/placement.h"
 #include "kernel/stores/record.h"
+#include "kernel/stores/replacement.h"
 
 namespace chronik::stores {
 
@@ -32,12 +33,15 @@ class StoreSet {
     std::string detail = {};
     Instant since = {};  // of the state
     model::DiskSpace space = {};
-    Label label = {};                 // in the store
-    std::set<GroupId> logs = {};      // that may be in the store
-    std::set<GroupId> replicas = {};  // that the shards have asked for, without those of internal topics
-    std::set<GroupId> busy = {};      // logs that are being copied here, or deleted
-    std::set<GroupId> leaving = {};   // moved away, but the durable catalog may still name them here
+    Label label = {};                          // in the store
+    std::set<GroupId> logs = {};               // that may be in the store
+    std::map<GroupId, TopicId> replicas = {};  // that the shards have asked for, except internal ones
+    std::map<TopicId, size_t> topics = {};     // their counts
+    std::set<GroupId> busy = {};               // logs that are being copied here, or deleted
+    std::set<GroupId> leaving = {};            // moved away, but the durable catalog may still name them here
+    uint64_t reserved_bytes = 0;               // for copies from other nodes
     uint64_t stamped_appends = 0;
+    bool replacing = false;
     bool stamping = false;
     bool measuring = false;
   };
@@ -45,6 +49,10 @@ class StoreSet {
     std::function<uint64_t()> random;
     std::function<void(const Member&)> on_state;
     std::function<void(const Error&)> on_fatal;
+  };
+  struct Reservation {
+    size_t store = kDefaultStore;
+    uint64_t bytes = 0;  // that are still to come
   };
   // The node's knowledge of a group, for Sweep.
   enum class Fate : uint8_t { kUnknown, kRunning, kObsolete };
@@ -70,12 +78,20 @@ class StoreSet {
   // Names the copy in `to` as the log. It fails only at a stop, with an unknown outcome.
   void Switch(ShardId shard, GroupId group, uint32_t generation, size_t to, Callback<Status> done);
 
+  bool loading() const { return cluster_version_ != 0 && !loaded_; }
   bool loaded() const { return loaded_; }
   const std::deque<Member>& members() const { return members_; }
   const Catalog& catalog() const { return catalog_; }
   size_t HomeOf(GroupId group) const;
-  std::optional<size_t> PinOf(GroupId group) const;
-  std::vector<Candidate> Candidates() const;
+  // Adds the catalog's pin and barred stores.
+  Need Complete(GroupId group, Need need) const;
+  std::vector<Candidate> Candidates(const TopicId& topic = {}) const;
+  // Whether a store of that class is starting or being replaced. Another one would get all new replicas meanwhile.
+  bool AwaitsStore(const std::string& storage_class) const;
+  // Measures the stores that answer within a second.
+  void Refresh(Task done);
+  // Replaces all reservations. A new log is created in the store that is reserved for it.
+  void Reserve(std::map<GroupId, Reservation> reservations);
   // The replicas that would be lost with the store, also those that no shard has asked for yet.
   size_t CountReplicas(size_t store) const;
   uint64_t appends() const;
@@ -91,9 +107,11 @@ class StoreSet {
   void SetCondition(size_t store, model::StoreState state, std::string detail);
   // Takes it offline until the node restarts.
   void Fail(size_t store, const std::string& why);
-  // Takes an empty, old or foreign store into use. A foreign one loses its logs. The `kept` logs of an old one skip
-  // terms, as in a forced recovery, because the archive and other replicas may know later ones.
-  void Adopt(size_t store, const std::vector<GroupId>& kept, Callback<Status> done);
+  void SetReplacing(size_t store, bool replacing);
+  // Takes an empty, old or foreign store into use. The logs that it keeps skip terms, as in a forced recovery, because
+  // the archive and other replicas may know later ones.
+  void Adopt(size_t store, const Replacement& plan, Callback<Status> done);
+  void DeleteSetAside(size_t store, Callback<Status> done);
   void SetDraining(size_t store, bool draining, Callback<Status> done);
   void Pin(GroupId group, size_t store, Callback<Status> done);
 
@@ -104,6 +122,8 @@ class StoreSet {
   void OnLabel(size_t store, const Result<Bytes>& stored);
   void SetState(size_t store, model::StoreState state, std::string detail = {});
   void Measure(size_t store);
+  void Count(size_t store, GroupId group, TopicId topic);
+  void Uncount(GroupId group);
   void Stamp(size_t store, Callback<Status> done);
   void Commit(Callback<Status> done);
   bool MustWait(GroupId group, const Need& need) const;
@@ -120,6 +140,7 @@ class StoreSet {
   Store* default_store_ = nullptr;
   Hooks hooks_;
   Catalog catalog_;
+  std::map<GroupId, Reservation> reservations_;
   uint32_t cluster_version_ = 0;  // 0: not enabled
   bool plain_ = true;
   bool loaded_ = false;

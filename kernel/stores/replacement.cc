@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/stores/replacement.h"
+
+#include "kernel/base/mutation.h"
+
+namespace chronik::stores {
+
+std::string ListNames(const std::vector<std::string>& names) {
+  constexpr size_t kListedMax = 20;
+  std::string text;
+  for (size_t i = 0; i < names.size() && i < kListedMax; ++i) text += (i == 0 ? "" : ", ") + names[i];
+  return names.size() > kListedMax ? text + " and " + std::to_string(names.size() - kListedMax) + " more" : text;
+}
+
+Replacement PlanReplacement(const ReplacedStore& store) {
+  const bool foreign = store.state == model::StoreState::kForeign;
+  const bool old = store.state == model::StoreState::kOld;
+  Replacement plan;
+  std::vector<std::string> emptied;
+  std::vector<std::string> kept;
+  std::vector<std::string> unknown;
+  for (const ReplacedStore::Log& log : store.logs) {
+    if (old && log.assigned && log.present && !log.expendable) {
+      plan.kept.push_back(log.group);
+      kept.push_back(log.name);
+      continue;
+    }
+    if (log.assigned) plan.renewed.push_back(log.group);
+    if (log.assigned && !log.expendable) emptied.push_back(log.name);
+    if (!log.present || (!old && !foreign)) continue;
+    const bool unique = old && store.ahead && !log.expendable && !CHRONIK_MUTANT(stale_catalog_is_proof);
+    if (unique || foreign) unknown.push_back(foreign ? "group " + std::to_string(log.group.value) : log.name);
+    (unique && store.can_set_aside ? plan.set_aside : plan.deleted).push_back(log.group);
+  }
+  const auto say = [&plan](const char* verb, const std::vector<std::string>& names, const char* what,
+                           const char* fate) {
+    if (names.empty()) return;
+    if (!plan.loss.empty()) plan.loss += ". It ";
+    plan.loss += verb + std::to_string(names.size()) + what + " (" + ListNames(names) + "); " + fate;
+  };
+  const char* const needed = " replicas whose partitions have no majority without them";
+  say("has ", unknown, " logs that the data directory does not know",
+      plan.set_aside.empty() ? "they would be deleted" : "they would be set aside, and their records not served");
+  say("lacks ", emptied, needed, "their records would be given up");
+  say("has ", kept, needed, "they would go on with the logs that are there, which may lack records");
+  return plan;
+}
+
+}  // namespace chronik::stores
