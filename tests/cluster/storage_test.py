@@ -207,6 +207,58 @@ class OneNode(ClusterTest):
             node.await_event(lambda: ctl(node, *recover).returncode == 0, 10, "recovery")
             self.assertEqual(write(node, "t"), read_all(node.address, "t"))
 
+    def test_logs_that_a_restored_data_directory_does_not_know_are_set_aside(self):
+        with give_stores(Chronikd(), a="fast") as node:
+            create(node.address, "t", "default")
+            early = write(node, "t")
+            node.terminate()
+            shutil.copytree(node.data_dir, node.root / "backup")
+            node.start()
+            set_class(node.address, "t", "fast")
+            create(node.address, "new", "fast")
+            await_replicas(node, a=2)
+            late = write(node, "t")
+            node.restart()
+            node.terminate()
+            shutil.rmtree(node.data_dir)
+            (node.root / "backup").rename(node.data_dir)
+            node.start()
+            await_named(node, "store 'a' is old")
+            self.assertRegex(ctl(node, "store", "replace", "a").stderr, r"2 logs .*\(t-0, group 3\).* set aside")
+            self.run_ctl(node, "store", "replace", "a", "--accept-loss")
+            set_class(node.address, "t", "fast")
+            node.await_event(lambda: stores(node)["default"]["blocked"] == 1, 60, "the move does not overwrite the log")
+            node.terminate()
+            dump = self.run_ctl(node, "--config", node.root / "stores.toml", "log", "dump", "--set-aside-in", "a",
+                                "--group", 2, "--records")
+            self.assertIn(max(late, key=len).decode(), dump)
+            self.assertGreater(dump.count("\n"), len(early + late))
+            node.start()
+            await_named(node, "store 'a' keeps the logs of groups 2, 3")
+            self.assertIn("--accept-loss", ctl(node, "store", "purge", "a").stderr)
+            self.run_ctl(node, "store", "purge", "a", "--accept-loss")
+            await_replicas(node, a=1)
+            self.assertEqual(read_all(node.address, "t"), early)
+
+    def test_a_filling_disk_is_announced_and_an_added_one_relieves_it(self):
+        node = Chronikd(env={"CHRONIK_PLUGINS_LOG_STORE_JOURNAL_FILE_SIZE": "2MiB"})
+        for name in "a", "b":
+            (node.root / name).mkdir()
+            mount = ["mount", "-t", "tmpfs", "-o", "size=200m", name, node.root / name]
+            if subprocess.run(mount, capture_output=True, check=False).returncode:
+                self.skipTest("cannot mount a tmpfs")
+            self.addCleanup(subprocess.run, ["umount", "--lazy", node.root / name], check=True)
+        with give_stores(node, a="fast"):
+            create(node.address, "t", "fast")
+            acked = write(node, "t")
+            with (node.root / "a/other").open("wb") as other:
+                os.posix_fallocate(other.fileno(), 0, 181 << 20)
+            await_named(node, "the disk of store 'a' is more than 90 % full")
+            give_stores(node, a="fast", b="fast").restart()
+            await_replicas(node, b=1)
+            self.assertEqual(read_all(node.address, "t"), acked)
+            self.doCleanups()
+
     def test_a_foreign_store_loses_its_logs_only_on_request(self):
         with give_stores(Chronikd(), a="fast") as node, give_stores(Chronikd(), a="fast") as other:
             for each, partitions in ((node, 1), (other, 3)):

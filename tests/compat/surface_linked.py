@@ -52,6 +52,8 @@ def observe_stores(observer, stored, first):
     wait_until(lambda: [store["state"] for store in stored.get("stores")].count("empty") == 2, 60, "two stores are empty")
     observer.route(first, "POST", "/v1/stores/replace", body={"name": "second"})
     observer.command(first, "store replace", "fast")
+    observer.route(first, "POST", "/v1/stores/purge", body={"name": "second"})
+    observer.command(first, "store purge", "fast")
 
 
 def observe_linked(observer, archive):

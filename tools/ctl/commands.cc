@@ -363,6 +363,8 @@ void AddLog(CLI::App* app, const LinePtr& line) {
   dump->add_option("--from", line->dump.from, "The first index")->default_val(1)->type_name("INDEX");
   dump->add_option("--count", line->dump.count, "At most so many entries; 0: all")->default_val(0)->type_name("N");
   dump->add_flag("--records", line->dump.records, "Keys and values too");
+  dump->add_option("--set-aside-in", line->dump.set_aside_in, "Reads the log that this store has set aside")
+      ->type_name("STORE");
   CLI::App* verify =
       LocalCommand(log, "verify",
                    "Reads logs, all or one, and checks indexes, terms, offsets, every CRC and every record; "

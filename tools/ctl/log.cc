@@ -115,8 +115,12 @@ void PrintVerified(const Json::Value& log) {
 int LogDump(const Globals& globals, const DumpOptions& options) {
   if (options.log.group == 0 && (options.log.topic.empty() || options.log.partition < 0))
     throw Failure(kUsage, "which log? --topic and --partition, or --group");
-  OfflineStore store(globals);
-  const log::OpenedGroup opened = OpenOrThrow(store, Find(store, options.log));
+  OfflineStore store(globals, options.set_aside_in);
+  const GroupId group = Find(store, options.log);
+  if (!options.set_aside_in.empty() && !store.IsSetAside(group))
+    throw Failure(kNotFound,
+                  "store '" + options.set_aside_in + "' has not set aside group " + std::to_string(group.value));
+  const log::OpenedGroup opened = OpenOrThrow(store, group);
   uint64_t count = 0;
   const Status read = store.ForEach(LogIndex(options.from), [&](const log::Entry& entry) {
     const Json::Value described = DescribeEntry(entry, options.records);

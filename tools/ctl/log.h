@@ -21,6 +21,7 @@ struct DumpOptions {
   uint64_t from = 1;   // index
   uint64_t count = 0;  // 0: to the end
   bool records = false;
+  std::string set_aside_in;  // a store
 };
 
 // Text: a line for each entry; JSON: an object a line.

@@ -113,7 +113,8 @@ struct OfflineStore::Impl {
   }
 };
 
-OfflineStore::OfflineStore(const Globals& globals) : impl_(stores_.emplace_back(std::make_unique<Impl>()).get()) {
+OfflineStore::OfflineStore(const Globals& globals, const std::string& set_aside_in)
+    : impl_(stores_.emplace_back(std::make_unique<Impl>()).get()) {
   SetLogLevel(LogLevel::kWarn);
   const std::filesystem::path directory = std::filesystem::path(DataDirectory(globals)) / "log_store";
   if (!std::filesystem::is_directory(directory))
@@ -122,10 +123,10 @@ OfflineStore::OfflineStore(const Globals& globals) : impl_(stores_.emplace_back(
   const auto setup = main::SetUp(BrokersCommandLine(globals));
   if (!setup.ok()) throw Failure(kUsage, setup.error().message);
   impl_->Start(setup->plugins.at("log_store"), setup->settings.log_store, directory);
-  StartOthers(*setup);
+  StartOthers(*setup, set_aside_in);
 }
 
-void OfflineStore::StartOthers(const main::Setup& setup) {
+void OfflineStore::StartOthers(const main::Setup& setup, const std::string& set_aside_in) {
   const auto record = Open(stores::kRecordGroup);
   if (!record.ok()) return record.error().code == ErrorCode::kNotFound ? void() : Throw(record.error());
   const auto catalog =
@@ -135,12 +136,15 @@ void OfflineStore::StartOthers(const main::Setup& setup) {
   for (const auto& [name, entry] : *catalog) {
     const auto found = std::ranges::find(configured, name, &config::StoreSettings::name);
     Impl* store = nullptr;
-    if (found != configured.end() && !entry.logs.empty()) {
+    if (found != configured.end() && (!entry.logs.empty() || name == set_aside_in)) {
       store = stores_.emplace_back(std::make_unique<Impl>()).get();
       store->Start(setup.store_plugins[found - configured.begin()], found->plugin,
                    main::InstanceOf(setup.settings, *found).data_dir);
     }
-    for (const auto& [group, generation] : entry.logs) elsewhere_[group] = store;
+    for (const auto& [group, generation] : entry.logs) elsewhere_.emplace(group, store);
+    if (name != set_aside_in) continue;
+    for (const GroupId group : entry.set_aside) elsewhere_[group] = store;
+    set_aside_ = entry.set_aside;
   }
 }
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,12 +23,14 @@ class OfflineStore {
  public:
   // Starts the store, which recovers as at a broker's start. Failure: kInUse if a broker holds the directory, kDamaged
   // if the store finds it damaged, kNotFound if there is none.
-  explicit OfflineStore(const Globals& globals);
+  // With `set_aside_in`, the logs that this store has set aside stand for their groups.
+  explicit OfflineStore(const Globals& globals, const std::string& set_aside_in = "");
   ~OfflineStore();
   OfflineStore(const OfflineStore&) = delete;
   OfflineStore& operator=(const OfflineStore&) = delete;
 
   std::vector<GroupId> Groups();
+  bool IsSetAside(GroupId group) const { return set_aside_.contains(group); }
   // Open until the next Open. kNotFound if it is not there.
   Result<log::OpenedGroup> Open(GroupId group);
   // Entries of the open group from `from` on, in order, until the end or until `visit` says no more (false).
@@ -39,11 +42,12 @@ class OfflineStore {
 
  private:
   struct Impl;
-  void StartOthers(const main::Setup& setup);
+  void StartOthers(const main::Setup& setup, const std::string& set_aside_in);
 
   std::vector<std::unique_ptr<Impl>> stores_;  // the first is the default one
   std::map<GroupId, Impl*> elsewhere_;         // null if that store is not configured
-  Impl* impl_;                                 // of the open group
+  std::set<GroupId> set_aside_;
+  Impl* impl_;  // of the open group
 };
 
 }  // namespace chronik::ctl

@@ -17,15 +17,24 @@ struct StoreCommand {
   Waiting waiting;
 };
 
+std::string DetailOf(const Json::Value& store) {
+  std::string detail = store["detail"].asString();
+  for (const auto& [count, text] : {std::pair("blocked", " replicas should leave, but no store takes them"),
+                                    {"waiting", " new replicas of its class are not placed yet"},
+                                    {"set_aside", " logs are set aside"}}) {
+    if (store[count].asUInt64() > 0) detail += (detail.empty() ? "" : "; ") + Text(store[count]) + text;
+  }
+  return Text(Json::Value(detail));
+}
+
 int PrintStores(const Globals& globals, const Json::Value& answer) {
   const auto size = [](const Json::Value& bytes) { return bytes.isNull() ? "-" : SizeText(bytes.asUInt64()); };
   Table table({"STORE", "CLASS", "PLUGIN", "STATE", "REPLICAS", "INCOMING", "LOGS", "FREE", "DIRECTORY", "DETAIL"});
   for (const Json::Value& store : answer["stores"]) {
-    const std::string blocked = Text(store["blocked"]) + " replicas should leave, but no store takes them";
     table.Add({Text(store["name"]), Text(store["class"]), Text(store["plugin"]),
                Text(store["state"]) + (store["draining"].asBool() ? ",draining" : ""), Text(store["replicas"]),
                Text(store["incoming"]), size(store["log_bytes"]), size(store["available_bytes"]),
-               Text(store["directory"]), store["blocked"].asUInt64() > 0 ? blocked : Text(store["detail"])});
+               Text(store["directory"]), DetailOf(store)});
   }
   return PrintOutcome(globals, answer, table);
 }
@@ -41,7 +50,7 @@ int ShowStores(const Globals& globals, const StoreCommand& command) {
     bool starting = false;  // its replicas may be unknown
 
     for (const Json::Value& store : answer["stores"]) {
-      moving += store["incoming"].asUInt64() + store["blocked"].asUInt64();
+      moving += store["incoming"].asUInt64() + store["blocked"].asUInt64() + store["waiting"].asUInt64();
       starting |= store["state"] == "starting" && (command.name.empty() || store["name"] == command.name);
       if (store["name"] == command.name) left = store["replicas"].asUInt64();
     }
@@ -92,9 +101,17 @@ void AddStores(CLI::App* app, const LinePtr& line) {
                            ChangeStore(l.globals, "replace", command->name, "accept_loss", command->accept_loss));
       },
       kOneBroker);
-  replace->add_flag("--accept-loss", command->accept_loss,
-                    "Also if records may be lost; without this option, the possible loss is shown");
-  for (CLI::App* each : {drain, replace})
+  CLI::App* purge = AdminCommand(
+      group, "purge", "Deletes the logs that a replacement has set aside", line,
+      [command](Line& l) {
+        return PrintStores(l.globals,
+                           ChangeStore(l.globals, "purge", command->name, "accept_loss", command->accept_loss));
+      },
+      kOneBroker);
+  for (CLI::App* each : {replace, purge})
+    each->add_flag("--accept-loss", command->accept_loss,
+                   "Also if records may be lost; without this option, the possible loss is shown");
+  for (CLI::App* each : {drain, replace, purge})
     each->add_option("store", command->name, "Its name")->required()->type_name("NAME");
 }
 
