@@ -13,7 +13,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc kernel/partition/log_move.cc
   kernel/partition/partition_archive.cc kernel/partition/partition_state.cc kernel/partition/partition_writer.cc
   kernel/partition/remote_replicas.cc kernel/partition/replica_set.cc
-  kernel/planner/failover.cc
+  kernel/planner/failover.cc kernel/planner/surviving_majority.cc
   kernel/queues/dead_letter_writer.cc kernel/queues/queue.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc kernel/raft/replication.cc
@@ -21,7 +21,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/replica/snapshots.cc
   kernel/share/delivery.cc
   kernel/sink/chunk_upload.cc
-  kernel/stores/catalog.cc
+  kernel/stores/catalog.cc kernel/stores/placement.cc kernel/stores/replacement.cc
   plugins/log_wal/bulk_writer.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
   plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
 list(TRANSFORM CHRONIK_MUTATED_SOURCES PREPEND ${PROJECT_SOURCE_DIR}/)

@@ -564,10 +564,11 @@ uint64_t FaultyDisk::BytesWritten() const {
   return written_ - allocated_;  // Allocate is emulated by a write
 }
 
-uint64_t FaultyDisk::BytesUsed() const {
+uint64_t FaultyDisk::BytesUsed(const std::string& directory) const {
   const std::scoped_lock lock(mutex_);
   uint64_t used = 0;
-  for (const auto& [name, inode] : names_) used += inode->cache.size();
+  for (auto at = names_.lower_bound(directory); at != names_.end() && at->first.starts_with(directory); ++at)
+    used += at->second->cache.size();
   return used;
 }
 

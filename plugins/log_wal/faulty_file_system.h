@@ -68,7 +68,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   std::vector<std::string> Files(const std::string& part) const;
   std::string Content(const std::string& path) const;
   std::map<std::string, std::string> Snapshot() const;  // every file
-  uint64_t BytesUsed() const;
+  uint64_t BytesUsed(const std::string& directory = "") const;
   uint64_t BytesAllocated() const;  // so far, by files that grew without being written
   uint64_t BytesWritten() const;    // so far, counting every block of 4 KiB that a write touched
   struct Quirks {

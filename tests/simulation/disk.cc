@@ -28,7 +28,7 @@ class SimFile final : public File {
       if (!parts.empty()) (void)inner_->WriteAt(position, parts);
       error = EIO;
     } else {
-      error = inner_->WriteAt(position, parts);
+      error = FitsVolume(position + size) ? inner_->WriteAt(position, parts) : ENOSPC;
     }
     return Finish("disk.write", SimDisk::Kind::kWrite, position, size, error);
   }
@@ -58,6 +58,16 @@ class SimFile final : public File {
   int Size(uint64_t* out) override { return inner_->Size(out); }
 
  private:
+  bool FitsVolume(uint64_t end) {
+    for (auto& [directory, volume] : disk_.volumes_) {
+      uint64_t size = 0;
+      if (!path_.starts_with(directory) || inner_->Size(&size) != 0 || end <= size) continue;
+      if (disk_.inner().BytesUsed(directory) + end - size <= volume.bytes) return true;
+      ++volume.refusals;
+      return false;
+    }
+    return true;
+  }
   int Finish(const char* what, SimDisk::Kind kind, uint64_t a, uint64_t b, int error) {
     (void)disk_.Note(what, path_, a, b, error);
     return disk_.Delay(mount_, kind) ? error : EIO;

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -52,6 +53,12 @@ struct DiskCounts {
   uint64_t wipes = 0;
 };
 
+// A directory with a file system of its own.
+struct Volume {
+  uint64_t bytes = 0;
+  uint64_t refusals = 0;  // of writes, for lack of space
+};
+
 class SimDisk {
  public:
   // `number` tells the disks of a run apart in its trace. Outlives what is mounted.
@@ -60,7 +67,8 @@ class SimDisk {
 
   Scheduler& scheduler() const { return scheduler_; }
   DiskSettings& settings() { return settings_; }
-  Bandwidth& bandwidth() { return bandwidth_; }  // of reads and writes together
+  std::map<std::string, Volume>& volumes() { return volumes_; }  // by directory
+  Bandwidth& bandwidth() { return bandwidth_; }                  // of reads and writes together
   const DiskCounts& counts() const { return counts_; }
 
   // The file system as one process sees it, with the directory /data. What was mounted before fails from now on. After
@@ -104,6 +112,7 @@ class SimDisk {
   Scheduler& scheduler_;
   const uint64_t number_;
   DiskSettings settings_;
+  std::map<std::string, Volume> volumes_;
   Bandwidth bandwidth_;
   DiskCounts counts_;
   std::shared_ptr<chronik_log_wal::FaultyDisk> disk_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One of a simulated node's [[stores]]. It has a directory on the machine's disk, so that backups and wipes cover it.
+// One of a simulated node's [[stores]]. It has a volume of the machine's disk, so that backups and wipes cover it.
 #pragma once
 
 #include <string>
@@ -18,6 +18,7 @@ class OtherStore {
   // The default store has mounted the disk.
   OtherStore(Process& process, SimDisk& disk, PluginOptions plugin, std::vector<Executor*> shards)
       : directory_(plugin.data_dir),
+        disk_(disk),
         files_(disk.View()),
         control_(process, "store"),
         store_(process, disk, std::move(plugin)),
@@ -31,9 +32,14 @@ class OtherStore {
         return Error{ErrorCode::kStorage, "its directory cannot be made"};
       return store_.Start(log_.sink());
     };
+    const auto space = [this]() -> model::DiskSpace {
+      if (!disk_.volumes().contains(directory_)) return {};
+      const auto total = static_cast<int64_t>(disk_.volumes().at(directory_).bytes);
+      return {total, total - static_cast<int64_t>(disk_.inner().BytesUsed(directory_))};
+    };
     return {name,       storage_class, "log_wal",
             directory_, &log_,         &control_,
-            {},         start,         [this] { return store_.host().fatal_reason(); }};
+            space,      start,         [this] { return store_.host().fatal_reason(); }};
   }
   bool quiet() const { return !control_.busy() && control_.queued() == 0; }
   void Stop() {
@@ -42,6 +48,7 @@ class OtherStore {
 
  private:
   const std::string directory_;
+  SimDisk& disk_;
   const std::unique_ptr<chronik_log_wal::FileSystem> files_;
   SimExecutor control_;
   SimStore store_;

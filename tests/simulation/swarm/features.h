@@ -43,6 +43,7 @@ enum class Feature : uint8_t {
   kSlowReturn,   // of a node, behind a slow link or with a slow disk
   kStoreFaults,  // one store fills, hangs, fails, or comes back empty or old
   kMoveCrashes,  // the power fails at each write of a move between stores
+  kTightStores,  // more has to be copied than the stores have room for
 
   // Operators' actions
   kConfigs,
@@ -56,7 +57,8 @@ enum class Feature : uint8_t {
   kBackup,  // all nodes go back to one
   kRestore,
   // Operators' mistakes
-  kOldCopy,  // of one node's disk is put back
+  kOldCopy,      // of one node's disk is put back
+  kRashReplace,  // of a store whose logs are needed
   kMissingSink,
   kOtherSink,  // on one node
   kEmptiedSink,

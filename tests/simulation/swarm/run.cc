@@ -36,6 +36,8 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kSafeStop, &SafeStop},
                                {Feature::kStoreFaults, &StoreFaults},
                                {Feature::kMoveCrashes, &MoveCrashes},
+                               {Feature::kTightStores, &TightStores},
+                               {Feature::kRashReplace, &RashReplace},
                                {Feature::kLinks, &Promotion},
                                {Feature::kCalm, &Calm}};
   for (size_t i = 1; i < scenes.size(); ++i) std::swap(scenes[i], scenes[world.random().Below(i + 1)]);

@@ -18,6 +18,8 @@ void SinkOutage(World& world, Traffic& traffic);
 // store_scenes.cc
 void StoreFaults(World& world, Traffic& traffic);
 void MoveCrashes(World& world, Traffic& traffic);
+void TightStores(World& world, Traffic& traffic);
+void RashReplace(World& world, Traffic& traffic);
 // Until every store is online, no replica moves, and each has one log.
 void AwaitStores(World& world);
 

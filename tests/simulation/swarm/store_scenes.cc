@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Scenes in which one store of a node fails alone.
+// Scenes in which one store of a node fails alone, or has too little room.
+#include "kernel/records/builder.h"
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/operations.h"
 #include "tests/simulation/swarm/scenes.h"
@@ -16,8 +17,8 @@ model::StoreReports StoresAt(World& world, size_t slot) {
   return stores.ok() && world.cluster.serving(slot) != nullptr ? *stores : model::StoreReports();
 }
 
-// Restarts the node with the directory as `source` has it.
-void PutBack(World& world, size_t slot, const std::string& directory, const FaultyDisk& source) {
+// Restarts the node with the directory as `source` has it. Returns the disk as it was.
+std::shared_ptr<FaultyDisk> PutBack(World& world, size_t slot, const std::string& directory, const FaultyDisk& source) {
   world.cluster.Kill(slot, brokers::Cluster::Loss::kProcess, brokers::Cluster::kUntilStarted);
   const auto mixed = std::make_shared<FaultyDisk>(1);
   const auto files = mixed->Mount();
@@ -29,21 +30,24 @@ void PutBack(World& world, size_t slot, const std::string& directory, const Faul
       mixed->Put(path, content);
     }
   }
+  std::shared_ptr<FaultyDisk> before = world.cluster.disk(slot).inner().Copy();
   world.cluster.disk(slot).Replace(mixed->Copy());
   world.cluster.StartLater(slot, 50ms);
+  return before;
 }
 
-StoreState BreakStore(World& world, size_t slot, const std::string& directory) {
+// `intact` gets the disk as it was before its data was taken away, if it is.
+StoreState BreakStore(World& world, size_t slot, const std::string& directory, std::shared_ptr<FaultyDisk>& intact) {
   SimDisk& disk = world.cluster.disk(slot);
   const std::shared_ptr<FaultyDisk> old = disk.inner().Copy();
   switch (world.random().Below(5)) {
     case 0: disk.inner().LimitFiles(directory, 0); return StoreState::kFull;
-    case 1: disk.StallSyncs(directory, 100s); return StoreState::kHung;
+    case 1: disk.StallSyncs(directory, world.cluster.size() == 1 ? 12s : 100s); return StoreState::kHung;
     case 2: disk.inner().FailSync(directory); return StoreState::kFailed;
-    case 3: PutBack(world, slot, directory, FaultyDisk(1)); return StoreState::kEmpty;
+    case 3: intact = PutBack(world, slot, directory, FaultyDisk(1)); return StoreState::kEmpty;
     default:
       world.client.Sleep(3s);
-      PutBack(world, slot, directory, *old);
+      intact = PutBack(world, slot, directory, *old);
       return StoreState::kOld;
   }
 }
@@ -57,12 +61,106 @@ bool HasSecondCopy(const FaultyDisk& disk) {
   });
 }
 
+void MoveTo(World& world, const std::string& topic, const char* storage_class) {
+  world.client.Await("storage.class is refused", [&] { return SetStorageClass(world, topic, storage_class); });
+  world.client.AwaitSettled();
+  AwaitStores(world);
+}
+
+std::string StoreOfPlainTopic(World& world, size_t slot) {
+  return std::ranges::count(StoresAt(world, slot).at(1).replicas, kPlainTopic, &model::StoredReplica::topic) != 0 ? "a"
+                                                                                                                  : "b";
+}
+
+Status Replace(World& world, size_t slot, const std::string& name) {
+  return world.client.Administer<void>(
+      slot, [&](broker::Admin& admin, auto answer) { admin.ReplaceStore(name, false, answer); });
+}
+
+// A topic outside the ledger that is large against the journals, whose size varies.
+constexpr const char* kBallastTopic = "ballast";
+constexpr uint64_t kBallastBatchBytes = 60'000;
+constexpr uint64_t kBallastBatches = 8;  // in each partition
+
+TopicId CreateBallast(World& world, const char* storage_class) {
+  Client& client = world.client;
+  client.Await("the ballast is not created", [&] {
+    client.Call<bool>(client.AnySlot(), [](broker::Broker& broker, auto answer) {
+      broker.topics.CreateTopics({{kBallastTopic, 8, -1, {}, {}}}, false, 2s,
+                                 [answer](const auto&) mutable { answer(true); });
+    });
+    return world.cluster.NewestImage()->FindTopic(kBallastTopic) != nullptr;
+  });
+  MoveTo(world, kBallastTopic, storage_class);
+  const metadata::TopicPtr topic = world.cluster.NewestImage()->FindTopic(kBallastTopic);
+  for (size_t i = 0; i < kBallastBatches * topic->partitions.size(); ++i) {
+    const size_t index = i / kBallastBatches;
+    const model::PartitionRef ref{topic->id, PartitionId(static_cast<int32_t>(index)), topic->partitions[index].group};
+    const auto produce = [ref, now = world.cluster.node(0)->process().WallNow()](broker::Broker& broker, auto answer) {
+      records::BatchBuilder builder;
+      builder.Add(now, std::nullopt, AsBytes(std::string(kBallastBatchBytes, 'b')));
+      model::ProduceRequest request;
+      request.items.push_back({ref, builder.Build()});
+      request.timeout = 3s;
+      broker.data.Produce(std::move(request), [answer](const auto& outcomes) mutable { answer(!outcomes[0].error); });
+    };
+    client.Await("the ballast is refused",
+                 [&] { return client.Call<bool>(client.LeaderOf(ref.group), produce).value_or(false); });
+  }
+  client.AwaitSettled();
+  return topic->id;
+}
+
+// The stores of a majority hang under an idle leader, whose ISR therefore keeps them.
+void ReplaceHungMajority(World& world) {
+  MoveTo(world, kPlainTopic, "fast");
+  const metadata::Partition partition = world.cluster.NewestImage()->FindTopic(kPlainTopic)->partitions.front();
+  std::vector<NodeId> followers = partition.Voters();
+  std::erase(followers, NodeId(world.client.LeaderOf(partition.group) + 1));
+  for (const NodeId node : followers) world.cluster.disk(node.value - 1).StallSyncs(brokers::DirectoryOfStore(""), 24s);
+  world.client.Sleep(12s);
+  for (const NodeId node : followers) {
+    for (const char* const name : {"a", "b"}) std::ignore = Replace(world, node.value - 1, name);
+  }
+  world.client.Sleep(12s);
+}
+
+// The data directory of a single node comes back from before a move. Afterwards the operator finds the newer one.
+void ReplaceNewerStore(World& world, Traffic& traffic) {
+  std::set<std::string> topics;
+  for (const auto& [group, partition] : world.ledger.partitions) topics.insert(partition.topic);
+  for (const std::string& topic : topics) MoveTo(world, topic, "default");
+  SimDisk& disk = world.cluster.disk(0);
+  const std::shared_ptr<FaultyDisk> backup = disk.inner().Copy();
+  MoveTo(world, kPlainTopic, "fast");
+  traffic.RunFor(1s);
+  for (int stamps = 0; stamps < 2; ++stamps) {
+    Restart(world, 0);
+    AwaitStores(world);
+  }
+  const std::string name = StoreOfPlainTopic(world, 0);
+  const auto start_on = [&](const std::shared_ptr<FaultyDisk>& data_directory) {
+    world.cluster.Kill(0, brokers::Cluster::Loss::kProcess, brokers::Cluster::kUntilStarted);
+    std::shared_ptr<FaultyDisk> before = disk.inner().Copy();
+    world.cluster.Restore(0, data_directory);
+    world.cluster.ForgetImages();
+    PutBack(world, 0, brokers::DirectoryOfStore(""), *before);
+    world.client.Sleep(1s);
+    return before;
+  };
+  world.repairs_stores = false;
+  const std::shared_ptr<FaultyDisk> newer = start_on(backup);
+  std::ignore = Replace(world, 0, name);
+  start_on(newer);
+  world.repairs_stores = true;
+}
+
 }  // namespace
 
 void AwaitStores(World& world) {
   const auto is_steady = [](const model::StoreReport& store) {
     return (store.state == StoreState::kOnline || store.state == StoreState::kUnused) && store.blocked == 0 &&
-           std::ranges::none_of(store.replicas, &model::StoredReplica::incoming);
+           store.waiting == 0 && std::ranges::none_of(store.replicas, &model::StoredReplica::incoming);
   };
   for (size_t slot = 0; slot < world.cluster.size(); ++slot) {
     const std::string node = "broker " + std::to_string(slot + 1);
@@ -78,19 +176,16 @@ void AwaitStores(World& world) {
 void StoreFaults(World& world, Traffic& traffic) {
   Client& client = world.client;
   FinishUpgrade(world);
-  client.Await("storage.class is refused", [&] { return SetStorageClass(world, kPlainTopic, "fast"); });
-  client.AwaitSettled();
-  AwaitStores(world);
+  MoveTo(world, kPlainTopic, "fast");
   const std::vector<NodeId> holders = world.cluster.NewestImage()->FindTopic(kPlainTopic)->partitions.front().replicas;
   const size_t slot = holders[world.random().Below(holders.size())].value - 1;
-  const model::StoreReports before = StoresAt(world, slot);
-  const size_t index =
-      std::ranges::count(before.at(1).replicas, kPlainTopic, &model::StoredReplica::topic) != 0 ? 1 : 2;
-  const std::string name = before.at(index).name;
+  const std::string name = StoreOfPlainTopic(world, slot);
+  const std::string directory = brokers::DirectoryOfStore(name);
+  std::shared_ptr<FaultyDisk> intact;
 
   world.repairs_stores = false;
   traffic.StartProbers();
-  const StoreState expected = BreakStore(world, slot, before.at(index).directory);
+  const StoreState expected = BreakStore(world, slot, directory, intact);
   const std::string text = "store '" + name + "' is " + NameOf(expected);
   const auto is_named = [&] {
     const std::string reason = client.Inquire(slot, brokers::Question::kHealth).value_or("");
@@ -101,14 +196,16 @@ void StoreFaults(World& world, Traffic& traffic) {
   };
   // A full store goes on while its journal files have room.
   if (!client.Poll(15s, is_named) && expected != StoreState::kFull) throw Violated{"health does not say that " + text};
-  if (expected != StoreState::kFull) {
+  if (holders.size() == 1) {
+    std::ignore = Replace(world, slot, name);  // the audit finds what this loses
+    if (intact) PutBack(world, slot, directory, *intact);
+  } else if (expected != StoreState::kFull) {
     client.Sleep(world.random().Between(0s, 4s));
     std::string why;
     client.Await(why, [&] {
-      const Status replaced = client.Administer<void>(
-          slot, [&](broker::Admin& admin, auto answer) { admin.ReplaceStore(name, false, answer); });
+      const Status replaced = Replace(world, slot, name);
       why = replaced.ok() ? "" : replaced.error().message;
-      return replaced.ok();
+      return replaced.ok() || why.ends_with("drain it instead");  // after a success that came too late
     });
     traffic.Finish();
     client.AwaitSettled();  // without a restart
@@ -118,6 +215,50 @@ void StoreFaults(World& world, Traffic& traffic) {
   world.cluster.disk(slot).inner().FailSync("");
   world.repairs_stores = true;
   traffic.Finish();
+}
+
+// World::RepairStores has the oracle: no volume refuses a write.
+void TightStores(World& world, Traffic& /*traffic*/) {
+  FinishUpgrade(world);
+  const bool loses_disk = world.cluster.size() > 1 && world.random().OneIn(2);
+  const TopicId ballast = CreateBallast(world, loses_disk ? "fast" : "default");
+  const size_t slot = world.client.AnySlot();
+  SimDisk& disk = world.cluster.disk(slot);
+  for (auto& [directory, volume] : disk.volumes()) {
+    // Other files take a part, so that the margin above each limit holds the journals.
+    disk.inner().Put(directory + "/other", std::string(6 << 20, 'o'));
+    const uint64_t wanted = disk.inner().BytesUsed(directory) + world.random().Between(1, 12) * kBallastBatchBytes;
+    volume.bytes = wanted * 100 / (loses_disk ? 90 : 80);
+  }
+  world.repairs_stores = false;
+  if (loses_disk) {
+    disk.inner().FailSync(brokers::DirectoryOfStore("a"));
+    world.client.Sleep(world.random().Between(4s, 10s));
+    std::ignore = Replace(world, slot, "a");
+  } else {
+    world.client.Await("storage.class is refused", [&] { return SetStorageClass(world, kBallastTopic, "fast"); });
+  }
+  world.client.Sleep(world.random().Between(3s, 8s));
+  for (const auto& [directory, volume] : disk.volumes()) disk.inner().Put(directory + "/other", "");
+  world.DrawVolumes();
+  disk.inner().FailSync("");
+  world.repairs_stores = true;
+  AwaitStores(world);
+  world.client.AwaitSettled();
+  world.doomed_topics.push_back(ballast);
+}
+
+// No command says accept_loss, so the audit has to find every record. An archive would take the node for a copy.
+void RashReplace(World& world, Traffic& traffic) {
+  FinishUpgrade(world);
+  if (world.cluster.size() > 1) {
+    ReplaceHungMajority(world);
+  } else if (world.Has(Feature::kArchive)) {
+    StoreFaults(world, traffic);
+  } else {
+    ReplaceNewerStore(world, traffic);
+  }
+  world.client.AwaitSettled();
 }
 
 // The replica is the only one, so nothing repairs what a move loses. It moves back and forth.

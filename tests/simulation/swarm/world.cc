@@ -33,15 +33,24 @@ World::World(uint64_t seed, std::optional<Features> given, size_t nodes)
   }
   Configure(cluster, [this](size_t slot) { return sinks[slot]; });
   Housekeep();
-  if (Has(Feature::kStores)) RepairStores();
+  if (!Has(Feature::kStores)) return;
+  DrawVolumes();
+  RepairStores();
+}
+
+void World::DrawVolumes() {
+  for (size_t slot = 0; slot < cluster.size(); ++slot) {
+    for (const char* const name : {"a", "b"})
+      cluster.disk(slot).volumes()[brokers::DirectoryOfStore(name)].bytes = random().Between(200, 600) << 20;
+  }
 }
 
 // A partition survives the loss of a disk only with three voters.
 std::string World::DrawShape() {
   if (Has(Feature::kOneNode)) return "a";
   if (!Has(Feature::kDatacenters)) return Has(Feature::kDecommission) || random().OneIn(3) ? "aaaa" : "aaa";
-  const bool loses_disks =
-      Has(Feature::kReplaceDisk) || Has(Feature::kCorruptDisk) || Has(Feature::kOldCopy) || Has(Feature::kStoreFaults);
+  const bool loses_disks = Has(Feature::kReplaceDisk) || Has(Feature::kCorruptDisk) || Has(Feature::kOldCopy) ||
+                           Has(Feature::kStoreFaults) || Has(Feature::kTightStores);
   return loses_disks || Has(Feature::kDecommission) ? "aabbcc" : "aabb";
 }
 
@@ -88,6 +97,13 @@ void World::Adjust(model::Settings& settings) const {
 // Nothing but a scene takes a store's data, so any other verdict on its label is a false alarm.
 void World::RepairStores() {
   scheduler.After(500ms, [this] { RepairStores(); });
+  // Producers alone never fill a volume.
+  for (size_t slot = 0; slot < cluster.size(); ++slot) {
+    for (const auto& [directory, volume] : cluster.disk(slot).volumes()) {
+      if (volume.refusals > 0)
+        cluster.Violate("copies have filled " + directory + " of broker " + std::to_string(slot + 1));
+    }
+  }
   for (size_t slot = 0; slot < cluster.size() && repairs_stores; ++slot) {
     brokers::Node* const node = cluster.serving(slot);
     if (node == nullptr) continue;

@@ -38,6 +38,8 @@ class World {
   model::PartitionRef AnyPartition();
   // Machines with the same settings, which share only a sink with `cluster`. They have not started.
   Client& AddCluster(size_t nodes, Bucket& sink);
+  // Gives each store a size of its own, with room for all that a run writes.
+  void DrawVolumes();
   // Ends all processes.
   void Stop();
 
