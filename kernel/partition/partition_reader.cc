@@ -65,7 +65,8 @@ Status PartitionReader::CheckReadable(int32_t current_leader_epoch, bool as_foll
   if (!replica_.is_ready()) {
     // Committed data can still be read while the disk refuses writes, also when the replica starts over, as it does
     // then again and again.
-    const bool only = replica_.writes_refused() && replica_.Alone() && replica_.raft() != nullptr;
+    const bool only = replica_.writes_refused() && replica_.Alone() && replica_.raft() != nullptr &&
+                      replica_.applied().index >= replica_.raft()->commit_index();
     if (only) return CheckEpoch(current_leader_epoch);
     const Status writable = replica_.writable();
     const ErrorCode code = writable.ok() ? ErrorCode::kNotLeader : writable.error().code;

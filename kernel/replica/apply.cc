@@ -72,6 +72,7 @@ void Replica::ReadForApply(LogIndex next) {
                 if (high_watermark_ != before) machine_.OnHighWatermark(high_watermark_);
                 ApplyCommitted();
                 CompleteWaiters();
+                if (refused_ && !failed_ && !reading_for_apply_ && Alone()) machine_.OnReadOnly();
               }
               OperationDone();
             });

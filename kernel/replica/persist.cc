@@ -125,7 +125,7 @@ void Replica::OnAppendFailed(const Error& error) {
   AnswerBarriers({}, {});
   machine_.OnPendingLost();
   if (Alone()) {
-    machine_.OnReadOnly();
+    if (!reading_for_apply_) machine_.OnReadOnly();  // otherwise once the replay has ended
   } else {
     machine_.OnSoftState(raft::SoftState{raft::Role::kFollower, ReplicaId(0), raft_->soft_state().term});
   }

@@ -168,6 +168,11 @@ void Replica::StartGroup() {
   tail_.Clear();
   after_.clear();
   transfer_.StopPulling();
+  // The only member's log is committed as it stands. On a full disk it cannot write the entry that would prove that.
+  if (configurations_.back().configuration == raft::Configuration{{options_.raft.self}, {}} &&
+      configurations_.back().index <= std::max(known, b.hard_state.commit) && known == applied_.index &&
+      !options_.raft.awaits_floor)
+    opened_.bounds.hard_state.commit = b.last_index;
   raft::Configuration base = std::move(configurations_.front().configuration);
   configurations_.erase(configurations_.begin());
   raft::Options options = options_.raft;

@@ -218,6 +218,15 @@ TEST_F(ReplicaTest, WhatWasAckedStaysReadableWhileTheGroupStartsOverOnADiskThatI
   }
 }
 
+TEST_F(ReplicaTest, ARestartOnAFullDiskServesTheLastAckedRecord) {
+  for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(Produce(value).ok());
+  disk_.FailWith(CHR_E_NO_SPACE);
+  Stop();
+  Start();
+  EXPECT_TRUE(machine_.read_only);
+  EXPECT_EQ(replica_->high_watermark(), Offset(3));
+}
+
 TEST_F(ReplicaTest, TakesProduceAgainOnceThereIsRoom) {
   ASSERT_TRUE(Produce("a").ok());
   disk_.FailWith(CHR_E_NO_SPACE);
