@@ -63,6 +63,7 @@ class Partition final : public replica::StateMachine {
   void OnRepaired() override { compaction_.StartOver(); }
   void OnTicked() override;
   bool MayQuiesce() const override { return !retention_.NeedsCutOff() && replicas_.MayQuiesce(); }
+  bool IsInSync(ReplicaId follower) const override { return replicas_.IsPresumedInSync(follower); }
   void OnQuietUntilNow() override { replicas_.LookWhoIsInSync(); }
   std::optional<replica::ArchivedEntries> FindArchived(LogIndex index) override { return archive_.FindArchived(index); }
   void ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done) override {

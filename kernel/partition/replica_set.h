@@ -44,6 +44,9 @@ class ReplicaSet {
   Error WhyNotServing() const;
   // The voters in sync, with those that a new leader has not heard yet.
   size_t presumed_in_sync() const { return in_sync_.followers().size() + in_sync_.awaited() + 1; }
+  bool IsPresumedInSync(ReplicaId follower) const {
+    return in_sync_.Awaits(follower) || std::ranges::binary_search(in_sync_.followers(), follower);
+  }
   size_t CopiesOf(LogIndex index) const;
   // `first`, or an earlier entry that an in-sync follower still needs from this leader.
   LogIndex FirstNeeded(LogIndex first) const;

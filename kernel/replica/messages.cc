@@ -40,9 +40,10 @@ void Replica::SendRaft(raft::Message message) {
   if (closing_) return;
   std::shared_ptr<CatchUp>& catch_up = catch_ups_[to];
   if (!catch_up) catch_up = std::make_shared<CatchUp>(executor_, options_, static_cast<CatchUpHost&>(*this), to.node());
-  // The catch-up of a partition's new replica is throttled even if the cache has its entries.
+  // The catch-up of a partition's new or lagging replica is throttled even if the cache has its entries.
   const bool urgent =
-      tail_.At(first) != nullptr && (options_.group == kMetaGroup || raft::IsVoter(configuration(), to));
+      tail_.At(first) != nullptr &&
+      (options_.group == kMetaGroup || (raft::IsVoter(configuration(), to) && (!ready_ || machine_.IsInSync(to))));
   catch_up->Request(std::move(out.message), urgent);
 }
 

@@ -55,6 +55,8 @@ class StateMachine {
   virtual void OnTicked() {}
   // Whether this idle leader can do without OnTicked for a long time.
   virtual bool MayQuiesce() const { return false; }
+  // Whether the leader counts that follower as in sync. Throttles spare its recent entries.
+  virtual bool IsInSync(ReplicaId /*follower*/) const { return true; }
   // A quiet leader may be about to wake. What it knows of its followers held until now. Must not step the replica.
   virtual void OnQuietUntilNow() {}
 

@@ -34,10 +34,11 @@ class CatchUpTest : public testing::TestWithParam<Path> {
   void SetUp() override {
     SetLogSink([](LogLevel, const char*, int, std::string_view) {});
     cluster_.ExpectDisturbances();
-    cluster_.AdjustSettings([](model::Settings& settings) {
+    cluster_.AdjustSettings([this](model::Settings& settings) {
       settings.election_ticks = 50;
       settings.max_inflight_messages = 256;
       settings.max_append_bytes = 1 << 20;
+      Adjust(settings);
     });
     cluster_.Start();
     client_.AwaitSettled();
@@ -52,6 +53,8 @@ class CatchUpTest : public testing::TestWithParam<Path> {
     cluster_.Stop();
     SetLogSink(nullptr);
   }
+
+  virtual void Adjust(model::Settings& /*settings*/) {}
 
   void Housekeep() {
     cluster_.Housekeep();
@@ -116,6 +119,32 @@ INSTANTIATE_TEST_SUITE_P(Paths, CatchUpTest,
                          testing::Values(Path{"Near", 12, 1ms, kPathRate, 0}, Path{"Far", 12, 140ms, kPathRate, 0},
                                          Path{"OnePartitionFar", 1, 140ms, kPathRate, 0},
                                          Path{"SlowDisk", 12, 1ms, 0, 3 * kPathRate}),
+                         testing::PrintToStringParamName());
+
+class ThrottledCatchUpTest : public CatchUpTest {
+ protected:
+  void Adjust(model::Settings& settings) override {
+    settings.tail_cache_bytes_per_shard = 16 << 20;
+    settings.recovery_bytes_per_second = 100'000;
+  }
+};
+
+TEST_P(ThrottledCatchUpTest, AlsoOfEntriesInTheCache) {
+  Housekeep();
+  for (size_t slot = 0; slot < kFarSlot; ++slot) {
+    cluster_.network().Cut(slot, kFarSlot, true);
+    cluster_.network().Cut(kFarSlot, slot, true);
+  }
+  client_.Sleep(5s);
+  for (size_t i = 0; i < 200; ++i) Produce(0);
+  const brokers::EntryCounter entries(cluster_.network(), NodeId(kFarSlot + 1));
+  cluster_.network().Heal();
+  client_.Await("catch-up does not begin", [&] { return entries.distinct_bytes() > 0; });
+  client_.Sleep(5s);
+  EXPECT_LT(entries.total_bytes(), 1'000'000U);
+}
+
+INSTANTIATE_TEST_SUITE_P(Paths, ThrottledCatchUpTest, testing::Values(Path{"Near", 1, 1ms, 0, 0}),
                          testing::PrintToStringParamName());
 
 }  // namespace
