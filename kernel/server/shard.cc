@@ -102,9 +102,13 @@ Executor::TimerId Shard::Schedule(Duration delay, Task task) {
   const TimerId id = impl_->next_timer++;
   auto timer = std::make_unique<boost::asio::steady_timer>(
       impl_->io, std::chrono::duration_cast<std::chrono::steady_clock::duration>(delay));
-  timer->async_wait([impl = impl_.get(), id, task = std::move(task)](const boost::system::error_code& error) mutable {
+  timer->async_wait([impl = impl_.get(), id, due = Now() + delay,
+                     task = std::move(task)](const boost::system::error_code& error) mutable {
     if (error || impl->timers.erase(id) == 0) return;
-    impl->Turn([&] { impl->Run(task, {}, "timer"); });
+    impl->Turn([&] {
+      if (impl->meter) impl->meter->OnTimer(due);
+      impl->Run(task, {}, "timer");
+    });
   });
   impl_->timers.emplace(id, std::move(timer));
   return id;

@@ -12,6 +12,7 @@ namespace {
 // Reading the CPU time is a system call, so turns share a reading. A turn's figure is too high by at most this.
 constexpr std::chrono::milliseconds kCpuSampleAge{2};
 constexpr std::chrono::milliseconds kNotableTurn{10};
+constexpr std::chrono::milliseconds kNotablePause{500};
 
 double InSeconds(Duration time) { return std::chrono::duration<double>(time).count(); }
 int64_t InMilliseconds(Duration time) { return time / std::chrono::milliseconds(1); }
@@ -25,7 +26,9 @@ Duration ThreadCpuTime() {
 }
 
 void StallMeter::BeginTurn() {
-  turn_began_ = task_began_ = clock_.Now();
+  turn_began_ = clock_.Now();
+  if (turn_began_ - task_began_ >= kNotablePause) pause_ = {task_began_, turn_began_};
+  task_began_ = turn_began_;
   shares_.clear();
   if (turn_began_ - sampled_at_ < kCpuSampleAge) return;
   sampled_at_ = turn_began_;
@@ -57,6 +60,13 @@ void StallMeter::EndTurn() {
       metrics_.Gauge("chronik_shard_longest_turn_cpu_seconds", "Most CPU time that the activity has taken at once",
                      LabelsOf(largest.activity));
   longest.Set(std::max(longest.value(), InSeconds(cpu) * InSeconds(largest.time) / InSeconds(took)));
+}
+
+void StallMeter::OnTimer(Instant due) {
+  const Duration late = pause_.second - std::max(pause_.first, due);
+  if (late < kNotablePause) return;
+  pause_ = {};
+  ReportStall(late, Duration(0), {"not_running", late});
 }
 
 host::Labels StallMeter::LabelsOf(std::string_view activity) const {

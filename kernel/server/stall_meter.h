@@ -33,6 +33,8 @@ class StallMeter {
   // Attributes the time since the previous task, or since BeginTurn.
   void EndTask(const Activity& activity);
   void EndTurn();
+  // Within the turn of a timer. Only its delay shows that an idle thread was kept from running.
+  void OnTimer(Instant due);
 
  private:
   struct Share {
@@ -49,7 +51,8 @@ class StallMeter {
   host::MetricsRegistry& metrics_;
   Instant turn_began_;
   Instant task_began_;
-  std::vector<Share> shares_;  // of this turn
+  std::pair<Instant, Instant> pause_;  // the latest long time between two turns
+  std::vector<Share> shares_;          // of this turn
   Instant sampled_at_;
   Duration sampled_cpu_{};
   std::map<std::string_view, host::Metric*> slices_;  // saves the registry's lock, which a scrape holds

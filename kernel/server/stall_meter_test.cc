@@ -48,6 +48,18 @@ class StallMeterTest : public testing::Test, public Clock {
   Shard shard_{"test"};
 };
 
+TEST_F(StallMeterTest, APauseCountsOnceAndOnlyWhileATimerWasDue) {
+  StallMeter meter("8", *this, [] { return Duration(0); }, metrics_);
+  meter.BeginTurn();
+  now_ += std::chrono::seconds(5);
+  for (const int late_seconds : {0, 3, 2}) {
+    meter.BeginTurn();
+    meter.OnTimer(now_ - std::chrono::seconds(late_seconds));
+  }
+  shard_.Stop();
+  EXPECT_THAT(Lines(), testing::ElementsAre("shard 8 stalled for 3000 ms (0 ms of CPU); not_running took 3000 ms"));
+}
+
 TEST_F(StallMeterTest, BlamesTheActivityThatTookMostOfATurn) {
   RunTurn({{"Metadata", 99}});
   RunTurn({{"Metadata", 60}, {"Fetch", 80}, {"Metadata", 60}});
