@@ -29,8 +29,11 @@ uint64_t ReservedDescriptors(uint64_t open_files, uint64_t shards, uint64_t stor
       32;  // log_wal keeps up to this share open for responses that wait for their client
   constexpr uint64_t kForPeers = 10 << 10;  // up to ten connections with each of 1,024 nodes
   const uint64_t for_peers = std::min(open_files / 8, kForPeers);
-  return std::min(open_files / 2, ((kPerNode + kPerShard * shards) * stores) + for_peers) +
-         std::min(open_files / 4, open_files / kSendfileShare * stores);
+  const uint64_t indispensable =
+      std::min(open_files - 1, (3 * shards) + std::min<uint64_t>(128, open_files / 4));  // each event loop has three
+  const uint64_t wanted = std::min(open_files / 2, ((kPerNode + kPerShard * shards) * stores) + for_peers) +
+                          std::min(open_files / 4, open_files / kSendfileShare * stores);
+  return std::max(wanted, indispensable);
 }
 
 }  // namespace

@@ -36,7 +36,8 @@ TEST(Resources, ConnectionsAndSendfileTogetherLeaveTheStoreItsDescriptors) {
       const uint64_t for_sendfile = files / 32;
       const uint64_t for_the_store = std::min(files / 2, 1024 + uint64_t{16} * plan.shards);
       EXPECT_LE(plan.connections + for_sendfile + for_the_store, files) << cpus << " CPUs";
-      EXPECT_GT(plan.connections, files / 3) << cpus << " CPUs";
+      EXPECT_LT(plan.connections + (3 * uint64_t{plan.shards}), files) << "the event loops of " << cpus << " CPUs";
+      EXPECT_GT(plan.connections, files >= 8 * uint64_t{plan.shards} ? files / 3 : 0) << cpus << " CPUs";
     }
   }
   settings.max_connections = 10'000;

@@ -109,8 +109,9 @@ struct Server::Impl {
 
   void Admit(const Port& port, ShardState& target, tcp::socket socket) {
     if (!state->Enter()) {
-      return state->Refused(PeerOf(socket), "there are " + std::to_string(state->limits.connections_max) +
-                                                " connections already (broker.max_connections)");
+      return state->Refused(PeerOf(socket),
+                            "there are " + std::to_string(state->limits.connections_max) +
+                                " connections already (broker.max_connections) or all that ulimit -n allows");
     }
     auto connection = std::make_shared<Connection>(state, target, port.listener, std::move(socket));
     target.shard->Post([&target, connection = std::move(connection)] {
@@ -185,7 +186,8 @@ void Server::Accept(Dispatcher& dispatcher) {
 std::string Server::WhyNotAccepting() const {
   const ServerState& state = *impl_->state;
   if (state.connections() >= state.limits.connections_max)
-    return "it has " + std::to_string(state.limits.connections_max) + " connections (broker.max_connections)";
+    return "it has " + std::to_string(state.limits.connections_max) +
+           " connections (broker.max_connections) or all that ulimit -n allows";
   for (const Impl::Port& port : impl_->ports) {
     const tcp::endpoint& address = port.any_port;
     const int probe = ::socket(address.protocol().family(), SOCK_DGRAM | SOCK_CLOEXEC, 0);

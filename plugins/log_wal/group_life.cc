@@ -172,12 +172,15 @@ Failure Store::MoveGroup(const GroupPtr& group, Lane& to, uint32_t lane_id) {
   if (const int error = FlushGroup(group)) {
     (void)FlushFailed(error, group->directory);
     const chr_status status = IsShortage(error) ? CHR_E_NO_SPACE : error == EBADMSG ? CHR_E_CORRUPT : CHR_E_IO;
-    return {status, what + ": " + group->directory + ": " + std::strerror(error), error};
+    return {status,
+            what + ": " + group->directory + ": " + std::strerror(error) + (IsFull(error) ? kFewerJournalsAdvice : ""),
+            error};
   }
   Group::Leave leave{};
   Record arrive = ArrivalOn(*group, lane_id, &leave);
   // The group's own lane changes when the record is applied, no sooner: until then the old lane vouches for the group.
-  if (const chr_status status = CommitAndWait(to, group, std::move(arrive)); status < 0) return {status, what, 0};
+  if (const chr_status status = CommitAndWait(to, group, std::move(arrive)); status < 0)
+    return {status, what + (status == CHR_E_NO_SPACE ? kFewerJournalsAdvice : ""), 0};
   const std::scoped_lock lock(group->mutex);
   group->unrecorded_leave = leave;
   return {};

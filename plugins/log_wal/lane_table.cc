@@ -18,7 +18,9 @@ Lane* LaneTable::Get(uint32_t id, Failure* why) {
   if (const chr_status started = lane->Start(&message); started < 0) {
     if (why != nullptr) {
       *why = {started == CHR_E_NO_SPACE ? started : CHR_E_IO,
-              "the journal of lane " + std::to_string(id) + " cannot be started: " + message, 0};
+              "the journal of lane " + std::to_string(id) + " cannot be started: " + message +
+                  (started == CHR_E_NO_SPACE && id > 0 ? kFewerJournalsAdvice : ""),
+              0};
     }
     return nullptr;
   }

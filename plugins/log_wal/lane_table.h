@@ -13,6 +13,9 @@
 
 namespace chronik_log_wal {
 
+inline constexpr const char* kFewerJournalsAdvice =
+    "; if `journals` or broker.shards has changed, undo that until the disk has room";
+
 struct Failure;
 
 inline constexpr uint32_t kLanesMax = 256;
