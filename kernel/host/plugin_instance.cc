@@ -77,6 +77,22 @@ Status CheckTypes(const LoadedPlugin& plugin, const OptionValues& values) {
   return {};
 }
 
+// A plugin syncs only within its directory, so a power cut could take that directory's name and all that is below.
+// Failures are left to the plugin's own syncs, because a parent may be unreadable or on a file system without syncs.
+void SyncParents(const fs::path& directory) {
+  struct stat own{};
+  if (::stat(directory.c_str(), &own) != 0) return;
+  std::error_code ignored;
+  for (fs::path path = fs::canonical(directory, ignored); path.has_relative_path(); path = path.parent_path()) {
+    const int parent = ::open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (parent < 0) return;
+    struct stat found{};
+    const bool synced = ::fstat(parent, &found) == 0 && found.st_dev == own.st_dev && ::fsync(parent) == 0;
+    ::close(parent);
+    if (!synced) return;
+  }
+}
+
 }  // namespace
 
 Status MakePrivateDirectory(const fs::path& directory) {
@@ -88,8 +104,10 @@ Status MakePrivateDirectory(const fs::path& directory) {
   std::error_code ec;
   if (directory.has_parent_path()) fs::create_directories(directory.parent_path(), ec);
   if (ec) return failed(ec);
-  if (::mkdir(directory.c_str(), 0700) == 0) return {};
-  if (errno != EEXIST) return failed({errno, std::generic_category()});
+  const bool made = ::mkdir(directory.c_str(), 0700) == 0;
+  if (!made && errno != EEXIST) return failed({errno, std::generic_category()});
+  if (made || fs::is_empty(directory, ec)) SyncParents(directory);  // an earlier start may have ended before its sync
+  if (made) return {};
   if (!fs::is_directory(directory, ec)) return failed(std::make_error_code(std::errc::not_a_directory));
   // Only the owner may change the mode. A volume of Kubernetes may belong to another user and be ours by its group.
   struct stat found{};
