@@ -22,3 +22,4 @@ chronik_test(api_test
   LIBS chronik_api chronik_protocol_random chronik_test_log_store)
 chronik_alone(offsets_test.cc)
 chronik_test(api_access_test SOURCES access_test.cc dynamic_configs_test.cc throttle_test.cc LIBS chronik_api chronik_test_log_store)
+chronik_test(api_produce_errors_test SOURCES produce_errors_test.cc LIBS chronik_api chronik_test_log_store chronik_test_transport)

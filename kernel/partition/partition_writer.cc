@@ -49,6 +49,12 @@ Error ForProducer(const Error& error, const model::ProduceTransaction& transacti
   }
 }
 
+// Clients take the errors of a closing or failed replica for "not written", but a follower or the disk may have a batch
+// that was appended. Only a sole replica whose store had no room for it knows that it is gone.
+Error AfterAppend(const Error& error, bool alone) {
+  return alone && error.code == ErrorCode::kNoSpace ? error : Error{ErrorCode::kTimedOut, error.message};
+}
+
 }  // namespace
 
 PartitionWriter::PartitionWriter(PartitionContext& context, const ReplicaSet& replicas, const RefusedBatches& refused,
@@ -328,7 +334,8 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
   const auto proposed =
       replica_.Propose(std::move(proposal), wait,
                        [this, all, shared_done, base_offset, log_append_time_ms, begun](const Status& status) {
-                         if (!status.ok()) return (*shared_done)(Refusal(status.error()));
+                         if (!status.ok())
+                           return (*shared_done)(Refusal(AfterAppend(status.error(), replica_.Alone())));
                          if (!all) return (*shared_done)(Accepted(base_offset, log_append_time_ms));
                          context_.metrics.OnCommitted(context_.executor.Now() - begun);
                          Acknowledge(Accepted(base_offset, log_append_time_ms), std::move(*shared_done));

@@ -18,6 +18,10 @@ bool MayComeAgain(ErrorCode why) {
     case ErrorCode::kOverloaded:
     case ErrorCode::kShuttingDown:
     case ErrorCode::kNoSpace:
+    case ErrorCode::kCorrupt:
+    case ErrorCode::kConfig:
+    case ErrorCode::kPlugin:
+    case ErrorCode::kInternal:
     case ErrorCode::kStorage: return true;
     default: return false;
   }
