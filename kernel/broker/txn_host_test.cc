@@ -20,6 +20,10 @@ class FakeMarkers final : public partition::TransactionMarkers {
   explicit FakeMarkers(TestBroker& broker) : broker_(broker) {}
   void WriteMarkersHere(ShardId here, std::vector<model::TransactionMarker> markers,
                         Callback<std::vector<std::optional<Error>>> done) override {
+    if (std::exchange(holds_next, false)) {
+      held = std::move(done);
+      return;
+    }
     std::vector<std::optional<Error>> errors;
     for (const model::TransactionMarker& marker : markers) {
       if (failures > 0) {
@@ -34,6 +38,8 @@ class FakeMarkers final : public partition::TransactionMarkers {
         [done = std::move(done), errors = std::move(errors)]() mutable { done(std::move(errors)); });
   }
   int failures = 0;
+  bool holds_next = false;
+  Callback<model::Errors> held;
   std::vector<model::TransactionMarker> written;
 
  private:
@@ -113,6 +119,18 @@ TEST_F(TxnHostTest, MarkersAreRepeatedUntilAllAreWritten) {
     EXPECT_EQ(marker.producer_epoch, producer.epoch + 1);
     EXPECT_EQ(marker.partition.topic, topic_->id);
   }
+}
+
+TEST_F(TxnHostTest, ALocalMarkerThatGetsNoResponseIsRepeated) {
+  const auto producer = Init();
+  Question(producer, 0, true);
+  markers_.holds_next = true;
+  EXPECT_EQ(End(producer, true), TxnError::kNone);
+  broker_.threads.Advance(model::Settings().commit_rpc_timeout() + seconds(1));
+  EXPECT_EQ(State(), txn::State::kCompleteCommit);
+  markers_.held(model::Errors(1));  // a late response changes nothing
+  EXPECT_EQ(State(), txn::State::kCompleteCommit);
+  EXPECT_EQ(markers_.written.size(), 1U);
 }
 
 TEST_F(TxnHostTest, ATransactionThatWasDecidedEndsAfterARestart) {

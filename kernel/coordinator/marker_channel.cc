@@ -2,6 +2,7 @@
 #include "kernel/coordinator/marker_channel.h"
 
 #include <map>
+#include <memory>
 #include <utility>
 
 #include "kernel/cluster/rpc.h"
@@ -13,6 +14,17 @@ namespace {
 // good. The leading coordinator gets that answer only if a forced recovery has cost it records.
 bool HasEnded(const std::optional<Error>& refusal) {
   return !refusal || refusal->code == ErrorCode::kInvalidProducerEpoch;
+}
+
+// `done` gets no outcomes if the returned callback is not called in time. Both run on `executor`.
+Callback<model::Errors> WithDeadline(Executor& executor, Duration timeout, Callback<model::Errors> done) {
+  const auto waiting = std::make_shared<Callback<model::Errors>>(std::move(done));
+  const Executor::TimerId timer = executor.Schedule(timeout, [waiting] { std::exchange(*waiting, nullptr)({}); });
+  return [&executor, waiting, timer](model::Errors errors) {
+    if (!*waiting) return;
+    executor.Cancel(timer);
+    std::exchange(*waiting, nullptr)(std::move(errors));
+  };
 }
 
 }  // namespace
@@ -72,8 +84,12 @@ void MarkerChannel::Write(ShardId here, const txn::Markers& markers, int32_t coo
 
 void MarkerChannel::WriteAt(NodeId leader, ShardId here, cluster::WriteMarkersRequest request,
                             Callback<model::Errors> done) {
-  if (leader == controller_.context().self())
-    return local_writer_.WriteMarkersHere(here, std::move(request.markers), std::move(done));
+  // A marker that waits here must not hold up the next attempt for the other partitions.
+  if (const auto& context = controller_.context(); leader == context.self()) {
+    return local_writer_.WriteMarkersHere(
+        here, std::move(request.markers),
+        WithDeadline(context.shards.at(here).executor, context.settings.commit_rpc_timeout(), std::move(done)));
+  }
   controller_.CallFrom(here, std::move(done), [this, leader, request = std::move(request)](auto answer) mutable {
     Send(leader, cluster::Method::kWriteMarkers, std::move(request), std::move(answer));
   });

@@ -395,7 +395,6 @@ void PartitionWriter::OnPendingLost() {
   FailAcks();
 }
 
-// A marker has no timeout: its transaction ends only if every attempt gets a response.
 void PartitionWriter::FailAcks() {
   for (AckQueue::Retry& retry : acks_.TakeRetries())
     retry.done(Refusal({ErrorCode::kTimedOut, "the first copy may be lost; the outcome is unknown"}));
