@@ -19,6 +19,8 @@ TEST_F(ClusterTest, OnlyALeaderThatIsProvenToBeOneRefusesASequenceForGood) {
   of_producer.base_sequence = 0;
   ASSERT_FALSE(Produce(leader, ref, "first", seconds(30), of_producer).error);
   of_producer.base_sequence = 5;
+  ASSERT_TRUE(Produce(leader, ref, "gap", seconds(30), of_producer).error);
+  threads_.Advance(partition::OpenGaps::kPatience);
   EXPECT_EQ(Produce(leader, ref, "gap", seconds(30), of_producer).error->code, ErrorCode::kOutOfOrderSequence);
   CutOff(leader);
   EXPECT_EQ(Produce(leader, ref, "gap", seconds(30), of_producer).error->code, ErrorCode::kNotLeader)
@@ -90,6 +92,8 @@ TEST_F(ClusterTest, ABatchBehindOneThatWasRefusedIsToBeSentAgainWhoeverSentIt) {
   EXPECT_EQ(produce(next, 1), std::nullopt);
   EXPECT_EQ(produce(next, 2), std::nullopt);
   EXPECT_EQ(produce(next, 5), ErrorCode::kNotLeader) << "3 may have been refused, too";
+  EXPECT_EQ(produce(next, 5), ErrorCode::kNotLeader) << "3 may have gone to another node";
+  threads_.Advance(partition::OpenGaps::kPatience);
   EXPECT_EQ(produce(next, 5), ErrorCode::kOutOfOrderSequence) << "its client has given up what was before";
   EXPECT_EQ(produce(next, 3, 2 << 20), ErrorCode::kRecordTooLarge);
   EXPECT_EQ(produce(next, 4), ErrorCode::kOutOfOrderSequence) << "3 will not come";
@@ -116,7 +120,7 @@ TEST_F(ClusterTest, AProducerOfOldRecordsIsNotForgottenSooner) {
   EXPECT_EQ(produce(leader % 3 + 1), Offset(0));
 }
 
-TEST_F(ClusterTest, ABatchThatOvertakesOneForTheOldLeaderGetsOneRetry) {
+TEST_F(ClusterTest, ABatchThatOvertakesOneForTheOldLeaderIsRetriedForAWhile) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 1));
   const model::PartitionRef ref = Ref(1, "t", 0);
@@ -132,8 +136,11 @@ TEST_F(ClusterTest, ABatchThatOvertakesOneForTheOldLeaderGetsOneRetry) {
   ASSERT_TRUE(Transfer(1, "t", 0, leader).ok());
   EXPECT_EQ(produce(77, 2), ErrorCode::kNotLeader);
   for (const int32_t sequence : {1, 2}) EXPECT_EQ(produce(77, sequence), std::nullopt);
-  EXPECT_EQ(produce(78, 2), ErrorCode::kNotLeader);
+  for (int attempt = 0; attempt < 3; ++attempt) EXPECT_EQ(produce(78, 2), ErrorCode::kNotLeader);
+  threads_.Advance(partition::OpenGaps::kPatience);
   EXPECT_EQ(produce(78, 2), ErrorCode::kOutOfOrderSequence) << "its client has nothing to send before it";
+  threads_.Advance(2 * partition::RefusedBatches::kRemembered);
+  EXPECT_EQ(produce(77, 4), ErrorCode::kNotLeader) << "outdated metadata may have sent 3 to another node";
 }
 
 }  // namespace

@@ -157,7 +157,7 @@ bool PartitionWriter::AnswerKnown(const records::BatchInfo& info, model::Acks ac
     return true;
   }
   if (!check.ok()) {
-    if (!fits && gap == SequenceGap::kNone && MayHaveOvertaken(info))
+    if (!fits && gap != SequenceGap::kRefusedForGood && MayHaveOvertaken(info))
       check = Error{ErrorCode::kNotLeader, check.error().message + "; retry, oldest batch first"};
     RefuseSequence(check.error(), std::move(done));
     return true;
@@ -175,14 +175,10 @@ SequenceGap PartitionWriter::RefusedBefore(const records::BatchInfo& info) const
                             context_.executor.Now());
 }
 
-// When the previous leader fails a batch, librdkafka may send the next one here before it has queued the first for its
-// retry. It would take the sequence error for fatal, so the first gap under a new leader gets one retry.
-bool PartitionWriter::MayHaveOvertaken(const records::BatchInfo& info) const {
-  const std::vector<raft::TermStart>& terms = replica_.term_table();
-  return !replica_.Alone() && !terms.empty() && producers().Knows(info.producer_id) &&
-         producers().NewestOffsetOf(info.producer_id) < terms.back().first_offset &&
-         !refused_.IsRetryOfOldest(context_.ref.group, {info.producer_id, info.base_sequence, info.producer_epoch},
-                                   context_.executor.Now());
+// The missing batch may have gone to another replica, so this one need not have heard of it.
+bool PartitionWriter::MayHaveOvertaken(const records::BatchInfo& info) {
+  return !replica_.Alone() && producers().Knows(info.producer_id) &&
+         gaps_.MayClose(info.producer_id, producers().NewestOffsetOf(info.producer_id), context_.executor.Now());
 }
 
 // Producers take these errors for final. A leader that was deposed and does not know it misses what the producer sent
@@ -389,6 +385,7 @@ void PartitionWriter::OnHighWatermark(Offset high_watermark) {
 }
 
 void PartitionWriter::OnPendingLost() {
+  gaps_.Clear();
   writes_.OnUncommittedLost();
   ResumeWrites();
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "leadership changed before the transaction was found right"});

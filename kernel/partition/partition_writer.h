@@ -10,6 +10,7 @@
 
 #include "kernel/model/transaction_requests.h"
 #include "kernel/partition/ack_queue.h"
+#include "kernel/partition/open_gaps.h"
 #include "kernel/partition/refused_batches.h"
 #include "kernel/partition/replica_set.h"
 #include "kernel/partition/transaction_gate.h"
@@ -60,7 +61,7 @@ class PartitionWriter {
   void ResumeWrites();
   bool AnswerKnown(const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome>& done);
   SequenceGap RefusedBefore(const records::BatchInfo& info) const;
-  bool MayHaveOvertaken(const records::BatchInfo& info) const;
+  bool MayHaveOvertaken(const records::BatchInfo& info);
   void RefuseSequence(Error error, Callback<model::ProduceOutcome> done);
   void ProduceInTransaction(Bytes records, const records::BatchInfo& info, model::Acks acks,
                             const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done);
@@ -80,6 +81,7 @@ class PartitionWriter {
   WriteQueue writes_;
   Timer resume_timer_;
   AckQueue acks_;
+  OpenGaps gaps_;
 };
 
 }  // namespace chronik::partition

@@ -66,6 +66,7 @@ bool RefusedBatches::IsRetryOfOldest(GroupId group, const SentBatch& batch, Inst
 SequenceGap RefusedBatches::GapBefore(GroupId group, const SentBatch& batch, Instant now) const {
   const Refused* const refused = Find(group, batch, now);
   if (refused == nullptr || refused->lowest >= batch.sequence) return SequenceGap::kNone;
+  if (refused->newest == kFinal) return SequenceGap::kRefusedForGood;
   return refused->newest < batch.sequence ? SequenceGap::kMayClose : SequenceGap::kStays;
 }
 

@@ -32,7 +32,7 @@ struct SentBatch {
 };
 
 // Before a batch, to all that is known of those that were refused.
-enum class SequenceGap { kNone, kMayClose, kStays };
+enum class SequenceGap { kNone, kMayClose, kStays, kRefusedForGood };
 
 class RefusedBatches {
  public:
