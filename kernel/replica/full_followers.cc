@@ -16,6 +16,13 @@ const raft::Configuration& ConfigurationAt(const raft::RaftGroup& leader, LogInd
   return leader.ConfigurationAtIndex(std::clamp(last, leader.commit_index(), leader.last_index()));
 }
 
+// The last configuration of a move drops this voter, and is not committed. A successor without the tail needs its
+// vote. It hears nothing from the leader, so it stops repeating its status, and its log stays as it is.
+bool IsDroppedByTail(const raft::RaftGroup& leader, ReplicaId voter) {
+  return raft::IsVoter(ConfigurationAt(leader, leader.commit_index()), voter) &&
+         std::ranges::count(raft::Members(leader.configuration()), voter) == 0;
+}
+
 }  // namespace
 
 void FullFollowers::Note(ReplicaId follower, const DiskStatus& status, Instant now) {
@@ -44,7 +51,8 @@ bool FullFollowers::CanWin(const raft::RaftGroup& leader, raft::EntryId last) co
 }
 
 std::optional<ReplicaId> FullFollowers::ChooseSuccessor(const raft::RaftGroup& leader, Instant now) {
-  std::erase_if(full_, [now](const auto& full) { return full.second.until <= now; });
+  std::erase_if(full_,
+                [&](const auto& full) { return full.second.until <= now && !IsDroppedByTail(leader, full.first); });
   if (std::exchange(commit_index_, leader.commit_index()) != leader.commit_index()) blocked_since_.reset();
   // A share entry needs room but has no offsets, so any entry that stays uncommitted counts.
   if (commit_index_ == leader.last_index() || CanCommit(leader, leader.next_offset() + 1, now) ||

@@ -35,5 +35,28 @@ TEST(FullFollowers, AJointConfigurationInTheTailDoesNotPreventTheHandOver) {
   EXPECT_EQ(successor_at(Instant() + FullFollowers::kBlockedMax), ReplicaId(std::min(stays, leaves)));
 }
 
+TEST(FullFollowers, AVoterThatTheTailDropsStillCountsForTheSuccessor) {
+  constexpr uint64_t kNewVoter = 4;
+  raft::TestCluster cluster(3, 0, 1, {}, 1);
+  const uint64_t leader = cluster.ElectLeader();
+  const uint64_t stays = leader % 3 + 1;
+  const uint64_t leaves = stays % 3 + 1;
+  const raft::RaftGroup& group = cluster.group(leader);
+  ASSERT_TRUE(cluster.Change(leader, {ReplicaId(leader), ReplicaId(stays), ReplicaId(kNewVoter)}, {}).ok());
+  ASSERT_TRUE(cluster.RunUntil([&] { return group.configuration().joint(); }));
+  const DiskStatus full{true, {group.last_index(), group.soft_state().term}, group.next_offset()};
+  ASSERT_TRUE(cluster.RunUntil([&] { return !group.configuration().joint(); }));
+  ASSERT_EQ(group.commit_index(), full.last.index);
+
+  FullFollowers followers;
+  followers.Note(ReplicaId(leaves), full, {});
+  const auto successor_at = [&](Instant now) {
+    for (const uint64_t follower : {stays, kNewVoter}) followers.Note(ReplicaId(follower), full, now);
+    return followers.ChooseSuccessor(group, now);
+  };
+  EXPECT_EQ(successor_at({}), std::nullopt);
+  EXPECT_EQ(successor_at(Instant() + FullFollowers::kStatusLifetime + FullFollowers::kBlockedMax), ReplicaId(stays));
+}
+
 }  // namespace
 }  // namespace chronik::replica

@@ -162,7 +162,10 @@ void Replica::Receive(PeerMessage message) {
   } else if (std::holds_alternative<ArchiveUnreadable>(message.body)) {
     OnArchiveUnreadable(message.from);
   } else if (const auto* status = std::get_if<DiskStatus>(&message.body)) {
-    if (soft_state().role == raft::Role::kLeader && raft::IsVoter(configuration(), message.from))
+    // A voter that an uncommitted configuration drops can still elect a successor.
+    if (soft_state().role == raft::Role::kLeader &&
+        (raft::IsVoter(configuration(), message.from) ||
+         raft::IsVoter(raft_->ConfigurationAtIndex(raft_->commit_index()), message.from)))
       full_followers_.Note(message.from, *status, executor_.Now());
   }
 }
