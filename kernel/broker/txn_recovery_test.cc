@@ -78,7 +78,7 @@ class CoordinatorLossTest : public ClusterTest {
     Stop(3);
   }
 
-  void RecoverOnSurvivor() {
+  void RecoverOnSurvivor(chr_status its_disk = CHR_OK) {
     for (const uint64_t lost : {4, 5}) {
       Stop(lost);
       nodes_.at(lost)->NewDisk();
@@ -86,6 +86,7 @@ class CoordinatorLossTest : public ClusterTest {
     Start(3);
     StartLastTwo();
     threads_.Advance(std::chrono::seconds(10));
+    nodes_.at(3)->disk->FailClientsWith(its_disk);
     bool recovered = false;
     At(3).admin().RecoverPartition(kLog, PartitionId(0), true, [&](const auto& said) { recovered = said.ok(); });
     Until([&] { return recovered; });
@@ -101,6 +102,16 @@ TEST_F(CoordinatorLossTest, ARecordOfTheNextProducerIsNotTakenForADuplicate) {
   StartAndWrite();
   RecoverOnSurvivor();
   StartAndWrite();
+}
+
+TEST_F(CoordinatorLossTest, AProducerIdIsReplacedThoughTheSurvivorHadNoRoomForItsMark) {
+  Commit(StartAndWrite());
+  StopSurvivor();
+  const txn::ProducerAndEpoch lost = StartAndWrite();
+  RecoverOnSurvivor(CHR_E_NO_SPACE);
+  threads_.Advance(std::chrono::seconds(10));
+  nodes_.at(3)->disk->FailClientsWith(CHR_OK);
+  EXPECT_NE(StartAndWrite().id, lost.id);
 }
 
 TEST_F(CoordinatorLossTest, ATransactionEndsThoughThePartitionHasSeenLaterEpochs) {

@@ -13,10 +13,11 @@ chronik_python_test(compat_sdk_test FILE sdk_test.py TIMEOUT 600 LABEL compat TE
 # chronikctl does not run under ThreadSanitizer.
 if(NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(compat_upgrade_test FILE upgrade_test.py TIMEOUT 600 LABEL compat TESTS WithCeiling)
+  chronik_python_test(compat_recovered_ids_test FILE recovered_ids_test.py TIMEOUT 600 LABEL compat TESTS Current)
 endif()
 
 # These run the releases' own programs. The first of them to start builds those from git.
-foreach(name IN ITEMS stored_data stretched_data linked_data surface sdk upgrade)
+foreach(name IN ITEMS stored_data stretched_data linked_data surface sdk upgrade recovered_ids)
   chronik_python_test(release_${name}_test FILE ${name}_test.py TIMEOUT 3600 LABEL release CONFIGURATION release
     TESTS WithRelease)
 endforeach()
