@@ -215,6 +215,13 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
         return result.stdout
 
+    def accept_loss(self, node, *arguments, announced):
+        """Runs a command with --accept-loss, which must succeed and announce a loss that matches the pattern."""
+        result = ctl(node, *arguments, "--accept-loss")
+        self.assertEqual(result.returncode, 0, f"{arguments}: {result.stdout}{result.stderr}")
+        self.assertRegex(result.stderr, f"accepting this loss: .*{announced}")
+        self.assertNotIn("accepting this loss", result.stdout)
+
     @staticmethod
     def await_in_sync(cluster, topic, through, nodes):
         return wait_until(lambda: all(sorted(p.isrs) == nodes for p in cluster.partitions(topic, through).values()), 60,

@@ -82,7 +82,7 @@ class Queues(ClusterTest):
         shutil.rmtree(node.root / "a")
         (node.root / "backup").rename(node.root / "a")
         node.start()
-        self.run_ctl(node, "store", "replace", "a", "--accept-loss")
+        self.accept_loss(node, "store", "replace", "a", announced="store 'a'")
         await_healthy([node])
         self.produce(6)
         self.await_figures(lag=6)

@@ -211,7 +211,7 @@ class Async(DatacentersTest):
             preview = ctl(cluster.nodes[3], "datacenter", "failover")
             self.assertEqual(preview.returncode, 1)
             self.assertRegex(preview.stderr, r"nodes 1, 2 .* 'west' would be the primary. Records of at most the last \d+ s")
-            self.run_ctl(cluster.nodes[3], "datacenter", "failover", "--accept-loss")
+            self.accept_loss(cluster.nodes[3], "datacenter", "failover", announced="Records of at most the last")
             timing.report("a datacenter failover", time.monotonic() - asked, target=10)
 
             west = cluster.addresses_in("west")

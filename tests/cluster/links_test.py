@@ -153,7 +153,7 @@ class Operations(TwoNodes):
         source.start()
         self.await_problem(node, f"cluster {status(node)['source_cluster']} was replaced")
         source.freeze()
-        self.link(node, "promote", "--accept-loss", "--wait")
+        self.accept_loss(node, "link", "promote", "move", "--wait", announced="t: .* offsets")
         source.kill()
         self.assertEqual(read_all(node.address, "t"), [b"1", b"2", b"3"])
 

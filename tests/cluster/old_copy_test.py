@@ -89,7 +89,7 @@ class OldCopies(ClusterTest):
             self.assertEqual(two.process.wait(deadline_for(30)), NEEDS_OPERATOR)
             for node in (one, three):
                 node.kill()
-            self.run_ctl(two, "cluster", "rejoin", "--accept-loss")
+            self.accept_loss(two, "cluster", "rejoin", announced="is an old copy")
             cluster.start()
             await_healthy(cluster.nodes.values())
             self.assertEqual(identity(two)["generation"], generation)

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/loss.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
@@ -78,11 +79,9 @@ int DatacenterSwitch(const Globals& globals, const DatacenterOptions& options) {
 
 // The broker answers within seconds, finished or not; a repetition continues.
 int DatacenterFailover(const Globals& globals, const DatacenterOptions& options) {
-  Json::Value asked;
-  asked["accept_loss"] = options.accept_loss;
   AdminAnswer answer;
   const bool finished = WaitUntil(options.waiting, [&] {
-    answer = AskAdmin(globals, "POST", "/v1/datacenters/failover", asked.toStyledString());
+    answer = PostWithLoss(globals, "/v1/datacenters/failover", {}, options.accept_loss);
     if (answer.body["error"] != "timed_out") return true;
     std::cerr << Text(answer.body["message"]) << "\n";
     return false;

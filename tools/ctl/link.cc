@@ -13,6 +13,7 @@
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/command_kinds.h"
 #include "tools/ctl/link_verify.h"
+#include "tools/ctl/loss.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
@@ -70,6 +71,23 @@ Json::Value GetLinks(const Globals& globals, const std::string& name) {
   }
   if (!name.empty() && chosen["links"].empty()) throw Failure(kNotFound, "there is no link '" + name + "'");
   return chosen;
+}
+
+// The route has no preview, because without accept_loss it begins an orderly promotion.
+void AnnounceUncopied(const Globals& globals, const LinkCommand& command) {
+  Json::Value link;
+  try {
+    link = GetLinks(globals, command.name)["links"][0];
+  } catch (const Failure&) {
+    link = Json::objectValue;  // a promotion in an emergency must not depend on the status
+  }
+  AnnounceLoss("the records and group offsets that link '" + command.name + "' has not copied, and open transactions");
+  for (const Json::Value& topic : link["topics"]) {
+    const bool chosen = command.topics.empty() || std::ranges::count(command.topics, topic["name"].asString()) > 0;
+    if (!chosen || topic["phase"] == "promoted") continue;
+    AnnounceLoss(Text(topic["name"]) + ": " + (topic["lag"].isNull() ? "an unknown number of" : Text(topic["lag"])) +
+                 " offsets, and what the source has taken since it last answered");
+  }
 }
 
 void PrintLinks(const Globals& globals, const Json::Value& answer) {
@@ -153,6 +171,7 @@ void AddLinks(CLI::App* app, const LinePtr& line) {
   };
   const auto add_change = [&](const std::string& name, const std::string& what) {
     return add(name, what, [=](Line& l) {
+      if (command->accept_loss) AnnounceUncopied(l.globals, *command);
       PostLink(l.globals, name, *command);
       return ShowLinks(l.globals, *command, true);
     });

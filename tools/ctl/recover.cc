@@ -10,6 +10,7 @@
 #include "kernel/main/identity.h"
 #include "kernel/main/old_copy.h"
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/loss.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/where.h"
 
@@ -68,12 +69,10 @@ std::vector<Group> WithoutLeader(const Globals& globals, const std::string& topi
 
 // Goes on with the others if one is refused.
 int Recover(const Globals& globals, const std::vector<Group>& groups, bool accept_loss) {
-  Json::Value asked;
-  asked["accept_loss"] = accept_loss;
   Json::Value recovered(Json::arrayValue);
   bool all = true;
   for (const Group& group : groups) {
-    const AdminAnswer answer = AskAdmin(globals, "POST", group.path, asked.toStyledString());
+    const AdminAnswer answer = PostWithLoss(globals, group.path, {}, accept_loss, group.name + ": ");
     if (answer.status != 200) {
       if (groups.size() == 1) ThrowRefused(answer);
       std::cerr << "chronikctl: " << group.name << ": " << answer.body["message"].asString() << "\n";
@@ -118,6 +117,11 @@ int Rejoin(const Globals& globals, const RecoverOptions& options) {
   const std::string data_dir = DataDirectory(globals);
   Json::Value out;
   if (options.accept_loss) {
+    if (const auto copy = main::ReadIdentity(data_dir); copy.ok() && copy->life.stamps.exposed_by != NodeId(0)) {
+      AnnounceLoss(data_dir +
+                   " is an old copy. Records and metadata that this node has acknowledged since the copy "
+                   "was made can be lost on all nodes; how many is not known here");
+    }
     const auto now = std::chrono::time_point_cast<WallTime::duration>(std::chrono::system_clock::now());
     const Status accepted = main::AcceptOldCopy(data_dir, now);
     if (!accepted.ok()) throw Failure(kFailed, accepted.error().message);

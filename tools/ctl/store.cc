@@ -5,6 +5,7 @@
 
 #include "kernel/base/size_text.h"
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/loss.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
@@ -63,12 +64,20 @@ int ShowStores(const Globals& globals, const StoreCommand& command) {
   return in_time ? kOk : kNotInTime;
 }
 
-Json::Value ChangeStore(const Globals& globals, const std::string& action, const std::string& name, const char* flag,
-                        bool value) {
+int DrainStore(const Globals& globals, const StoreCommand& command) {
   Json::Value asked;
-  asked["name"] = name;
-  asked[flag] = value;
-  return PostAdmin(globals, "/v1/stores/" + action, asked.toStyledString());
+  asked["name"] = command.name;
+  asked["draining"] = !command.cancel;
+  PostAdmin(globals, "/v1/stores/drain", asked.toStyledString());
+  return ShowStores(globals, command);
+}
+
+int GiveUpLogs(const Globals& globals, const std::string& action, const StoreCommand& command) {
+  Json::Value asked;
+  asked["name"] = command.name;
+  const AdminAnswer answer = PostWithLoss(globals, "/v1/stores/" + action, asked, command.accept_loss);
+  if (answer.status != 200) ThrowRefused(answer);
+  return PrintStores(globals, answer.body);
 }
 
 }  // namespace
@@ -86,28 +95,16 @@ void AddStores(CLI::App* app, const LinePtr& line) {
   AddWaiting(list, &command->waiting, "every replica is in the store that it belongs in");
   CLI::App* drain = AdminCommand(
       group, "drain", "Moves a store's replicas to the other stores of its class", line,
-      [command](Line& l) {
-        ChangeStore(l.globals, "drain", command->name, "draining", !command->cancel);
-        return ShowStores(l.globals, *command);
-      },
-      kOneBroker);
+      [command](Line& l) { return DrainStore(l.globals, *command); }, kOneBroker);
   AddWaiting(drain, &command->waiting, "it has no replica");
   drain->add_flag("--cancel", command->cancel, "Lets the store take replicas again")->excludes("--wait");
   CLI::App* replace = AdminCommand(
       group, "replace",
       "Copies the replicas of an offline store anew from their leaders, and takes its present disk into use", line,
-      [command](Line& l) {
-        return PrintStores(l.globals,
-                           ChangeStore(l.globals, "replace", command->name, "accept_loss", command->accept_loss));
-      },
-      kOneBroker);
+      [command](Line& l) { return GiveUpLogs(l.globals, "replace", *command); }, kOneBroker);
   CLI::App* purge = AdminCommand(
       group, "purge", "Deletes the logs that a replacement has set aside", line,
-      [command](Line& l) {
-        return PrintStores(l.globals,
-                           ChangeStore(l.globals, "purge", command->name, "accept_loss", command->accept_loss));
-      },
-      kOneBroker);
+      [command](Line& l) { return GiveUpLogs(l.globals, "purge", *command); }, kOneBroker);
   for (CLI::App* each : {replace, purge})
     each->add_flag("--accept-loss", command->accept_loss,
                    "Also if records may be lost; without this option, the possible loss is shown");
