@@ -32,7 +32,12 @@ EVIDENCE = {
     "sink": ["sink calls failed"],
     "s3_outage": ["overdue uploads"],
     "hung_disk": ["waits of hanging syncs"],
+    "store_move": ["replicas moved between stores"],
+    "store_away": ["empty stores reported"],
+    "store_loss": ["stores replaced"],
 }
+STORE_FAULTS = ("store_move", "store_away", "store_loss")
+LOSSES = ("wipe", "store_loss")
 
 
 class BrokerFailed(Exception):
@@ -48,6 +53,15 @@ def within(seconds, condition):
 
 def names(nodes):
     return ",".join(str(node.number) for node in nodes)
+
+
+def may_lose_disk(node):
+    """The product promises to survive the loss of a disk only once the last lost one has been rebuilt."""
+    def is_safe():
+        health = node.ask("/v1/cluster/health")
+        return not node.old and health and health["healthy"] and node.ask("/v1/broker/safe-to-stop")
+
+    return within(8, is_safe)
 
 
 class Faults:
@@ -165,13 +179,8 @@ class Faults:
 
     @contextlib.contextmanager
     def wipe(self):
-        """The product promises to survive the loss of a disk only once the last lost one has been rebuilt."""
-        def may_be_lost(node):
-            health = node.ask("/v1/cluster/health")
-            return not node.old and health and health["healthy"] and node.ask("/v1/broker/safe-to-stop")
-
         with self.victims() as nodes:
-            lost = [node for node in nodes if within(8, lambda node=node: may_be_lost(node))]
+            lost = [node for node in nodes if may_lose_disk(node)]
             for node in lost:
                 self.begin("wipe", node.number)
                 self.kill_at_once([node])
@@ -180,6 +189,66 @@ class Faults:
             yield
             if lost:
                 self.launch(lost)
+
+    def restart_with_disk(self, node, store, disk):
+        self.kill_at_once([node])
+        node.mount(store, disk)
+        self.launch([node])
+
+    def take_disk(self, kind, node):
+        """Restarts the node with an empty disk for its fuller store. Returns that store and its own disk."""
+        store = max(node.disks, key=lambda name: node.store(name).get("replicas", 0))
+        disk = node.disks[store]
+        self.begin(kind, f"{node.number}: {store}")
+        self.restart_with_disk(node, store, f"disk-{self.applied.total()}")
+        return store, disk
+
+    @contextlib.contextmanager
+    def store_away(self):
+        """Spares a node whose stores are not in use yet, because it would adopt the empty disk."""
+        def uses_stores(node):
+            return all(node.store(name).get("state") == "online" for name in node.disks)
+
+        with self.victims() as nodes:
+            taken = [(node, *self.take_disk("store_away", node)) for node in nodes if uses_stores(node)]
+            yield
+            for node, store, disk in taken:
+                self.effects["empty stores reported"] += node.store(store).get("state") == "empty"
+                self.restart_with_disk(node, store, disk)
+
+    @contextlib.contextmanager
+    def store_loss(self):
+        with self.victims() as nodes:
+            taken = [(node, *self.take_disk("store_loss", node)) for node in nodes if may_lose_disk(node)]
+            yield
+            for node, store, _ in taken:
+                self.replace_store(node, store)
+
+    def replace_store(self, node, store):
+        """Accepts no loss, so the checkers must find every record."""
+        def is_online():
+            self.check_running(self.target.members)
+            if node.store(store).get("state") == "empty":
+                self.effects["stores replaced"] += bool(node.ask("/v1/stores/replace", "POST", {"name": store}))
+            return node.store(store).get("state") == "online"
+
+        if not within(90, is_online):
+            raise BrokerFailed(f"node {node.number} does not replace its store: {node.store(store)}")
+
+    @contextlib.contextmanager
+    def store_move(self):
+        """Drains one store on the nodes that have no fault, and opens the other. The moves go on during later faults."""
+        def moves_done():
+            return sum(len(re.findall("the move of .* is done", node.broker.log)) for node in self.target.members)
+
+        nodes, before = self.free_nodes(), moves_done()
+        self.begin("store_move", names(nodes))
+        for node in nodes:
+            opened, drained = sorted(node.disks, key=lambda name, node=node: node.store(name).get("replicas", 0))
+            for name in (opened, drained):
+                node.ask("/v1/stores/drain", "POST", {"name": name, "draining": name == drained})
+        yield
+        self.effects["replicas moved between stores"] += moves_done() - before
 
     @contextlib.contextmanager
     def on_machines(self, kind, nodes, setting, control=None):

@@ -26,6 +26,7 @@ from rounds import Plan, Round, describe
 
 SKIPPED = 77
 UPGRADE_EVERY = 4  # seeds
+ONE_STORE_EVERY = 5
 # Evidence is required of a fault that was applied so often. A single power cut may find everything synced.
 ENOUGH = 5
 
@@ -63,10 +64,11 @@ def has_s3():
 
 
 def features_of(seed, release, s3):
-    """A round that upgrades has only what the release has. The others go through all combinations in 12 seeds."""
+    """A round that upgrades has only what the release has. The others go through all combinations in 60 seeds."""
     if release and seed % UPGRADE_EVERY == 0:
         return {"release": release}
-    return {"secured": True, "s3": s3 and seed % 2 == 1, "replication_mode": (None, "async", "sync")[seed % 3]}
+    return {"secured": True, "s3": s3 and seed % 2 == 1, "replication_mode": (None, "async", "sync")[seed % 3],
+            "stores": seed % ONE_STORE_EVERY != 0}
 
 
 class Totals:

@@ -12,7 +12,7 @@ import time
 
 from chronik_process import BUILD
 from clients import Clients
-from faults import EVIDENCE, BrokerFailed, Faults, within
+from faults import EVIDENCE, LOSSES, STORE_FAULTS, BrokerFailed, Faults, within
 from target import Target
 
 CHECKED_TOPICS = ("plain", "tiered", "atomic", "copies", "table")
@@ -33,13 +33,15 @@ class Plan:
     s3: bool = False
     replication_mode: str | None = None  # of a stretched cluster
     restores: bool = False
+    stores: bool = False  # each node has three
 
 
 class Round:
     def __init__(self, plan):
         self.plan, self.random = plan, random.Random(plan.seed)
         self.target = self.clients = self.faults = None
-        self.kinds = [kind for kind in plan.kinds if kind != ("sink" if plan.s3 else "s3_outage")]
+        impossible = ("sink" if plan.s3 else "s3_outage", *(() if plan.stores else STORE_FAULTS))
+        self.kinds = [kind for kind in plan.kinds if kind not in impossible]
         self.deck = []
 
     def run(self, keep_in):
@@ -50,6 +52,8 @@ class Round:
             self.target = stack.enter_context(contextlib.closing(Target(size, self.plan.replication_mode)))
             if self.plan.s3:
                 self.target.use_s3()
+            if self.plan.stores:
+                self.target.add_stores()
             if self.plan.secured:
                 self.target.secure()
             self.clients = stack.enter_context(contextlib.closing(Clients(self.target, self.plan)))
@@ -101,8 +105,10 @@ class Round:
         for _ in range(self.random.choice((1, 1, 2, 2, 3)) if self.kinds else 0):
             self.deck = self.deck or self.random.sample(self.kinds, len(self.kinds))
             kinds.append(self.deck.pop())
-        # A wipe needs a healthy cluster, and a cut must replace a delay on its paths.
-        return sorted(dict.fromkeys(kinds), key=lambda kind: (kind != "wipe", kind != "delay"))
+        if "wipe" in kinds:  # two lost disks could be a majority
+            kinds = [kind for kind in kinds if kind != "store_loss"]
+        # A loss needs a healthy cluster, and a cut must replace a delay on its paths.
+        return sorted(dict.fromkeys(kinds), key=lambda kind: (kind not in LOSSES, kind != "delay"))
 
     def episode(self):
         # closing() ends the faults in order after an exception too, so that the final read can succeed.

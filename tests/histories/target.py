@@ -51,6 +51,14 @@ disk_high_percent = 100
 max_delay = "2s"
 delete_delay = "2s"
 """
+# The stores lie in the data directory, so that the faults of the machine's disk reach them too.
+STORE_CONFIG = """[[stores]]
+name = "{name}"
+class = "default"
+directory = "{directory}"
+journal_file_size = "1MiB"
+segment_size = "1MiB"
+"""
 SECURED_PORT = 9093
 # The plain listener stays open for the nemesis itself.
 SECURED_CONFIG = """[[broker.listeners]]
@@ -75,6 +83,7 @@ class Node:
     def __init__(self, broker, number, sink):
         self.broker, self.number = broker, number
         self.security_config = ""
+        self.disks = {}  # by store: the name of its directory
         self.sink_config = f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{sink}"\n'
         self.machine = Machine(broker.root, sink)
         self.config = broker.root / "chronik.toml"
@@ -97,17 +106,30 @@ class Node:
     def install_build(self, planted_bug=None):
         self.program, self.more_arguments, self.old = BUILD / "bin/chronikd", [], False
         self.check_plugins("full")
-        new_config = NEW_CONFIG.format(bulk_size="1KiB" if self.number % 2 else "1MiB")
-        self.config.write_text(CONFIG + new_config + self.sink_config + self.security_config)
+        self.write_config()
         if planted_bug:
             self.program = PLANTED / "chronikd_with_bugs"
             self.more_arguments = ["--plugin-dir", str(plugins_with(PLANTED / "log_wal.so"))]
             self.broker.env["PLANTED_BUG"] = planted_bug
 
-    def ask(self, path, method="GET"):
+    def write_config(self):
+        new_config = NEW_CONFIG.format(bulk_size="1KiB" if self.number % 2 else "1MiB")
+        stores = "".join(STORE_CONFIG.format(name=name, directory=self.machine.data / disk) for name, disk in self.disks.items())
+        self.config.write_text(CONFIG + new_config + self.sink_config + self.security_config + stores)
+
+    def mount(self, store, disk):
+        """Takes effect at the next start. A disk with a new name is empty."""
+        self.disks[store] = disk
+        self.write_config()
+
+    def store(self, name):
+        """What the node reports of one store; empty without a response."""
+        return next((store for store in (self.ask("/v1/stores") or {}).get("stores", ()) if store["name"] == name), {})
+
+    def ask(self, path, method="GET", request=None):
         """The body of a successful response of the admin API, or None."""
         try:
-            status, body = admin(self.broker, method, path)
+            status, body = admin(self.broker, method, path, request)
         except OSError:
             return None
         return body if status == 200 else None
@@ -138,6 +160,10 @@ class Target(NetworkCluster):
         self.s3.start()
         for node in self.members:
             node.sink_config = self.s3.config.replace("127.0.0.1", self.network.gateway(node.number))
+
+    def add_stores(self):
+        for node in self.members:
+            node.disks = {"a": "disk-a", "b": "disk-b"}
 
     def secure(self):
         self.authority = Authority(self.root)
