@@ -52,18 +52,23 @@ groups:
           summary: '{{ $labels.job }} reports {{ $labels.kind }}'
           runbook: docs/troubleshooting.md#chronikreplicafault
       - alert: ChronikDiskAlmostFull
-        expr: chronik_disk_available_bytes / chronik_disk_total_bytes < 0.15
+        # The store "default" is on the disk of the data directory, which every node reports.
+        expr: >-
+          chronik_disk_available_bytes / chronik_disk_total_bytes < 0.15
+          or chronik_store_available_bytes{store!="default"} / chronik_store_total_bytes < 0.15
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'The disk of {{ $labels.instance }} is more than 85 % full'
+          summary: 'The disk of {{ with $labels.store }}store {{ . }} on {{ end }}{{ $labels.instance }} is more than 85 % full'
           runbook: docs/troubleshooting.md#chronikdiskalmostfull
       - alert: ChronikDiskFillingUp
-        expr: predict_linear(chronik_disk_available_bytes[30m], 4 * 3600) < 0
+        expr: >-
+          predict_linear(chronik_disk_available_bytes[30m], 4 * 3600) < 0
+          or predict_linear(chronik_store_available_bytes{store!="default"}[30m], 4 * 3600) < 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'The disk of {{ $labels.instance }} will be full within four hours'
+          summary: 'The disk of {{ with $labels.store }}store {{ . }} on {{ end }}{{ $labels.instance }} will be full within four hours'
           runbook: docs/troubleshooting.md#chronikdiskfillingup
       - alert: ChronikFrequentElections
         expr: count by (job) (sum by (job, topic, partition) (increase(chronik_raft_election_count{partition!=""}[10m])) > 5)

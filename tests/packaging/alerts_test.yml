@@ -76,6 +76,10 @@ tests:
     input_series:
       - {series: 'chronik_disk_total_bytes{job="chronik",instance="n1"}', values: 100x80}
       - {series: 'chronik_disk_available_bytes{job="chronik",instance="n1"}', values: 50x19 10x60}
+      - {series: 'chronik_store_total_bytes{store="default",job="chronik",instance="n1"}', values: 100x80}
+      - {series: 'chronik_store_total_bytes{store="nvme",job="chronik",instance="n1"}', values: 100x80}
+      - {series: 'chronik_store_available_bytes{store="default",job="chronik",instance="n1"}', values: 50x19 10x60}
+      - {series: 'chronik_store_available_bytes{store="nvme",job="chronik",instance="n1"}', values: 50x19 10x60}
     alert_rule_test:
       - {alertname: ChronikDiskAlmostFull, eval_time: 19m, exp_alerts: []}
       - alertname: ChronikDiskAlmostFull
@@ -83,9 +87,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: chronik, instance: n1}
             exp_annotations: {summary: 'The disk of n1 is more than 85 % full', runbook: 'docs/troubleshooting.md#chronikdiskalmostfull'}
+          - exp_labels: {severity: warning, job: chronik, instance: n1, store: nvme}
+            exp_annotations: {summary: 'The disk of store nvme on n1 is more than 85 % full', runbook: 'docs/troubleshooting.md#chronikdiskalmostfull'}
   - interval: 1m
     input_series:
       - {series: 'chronik_disk_available_bytes{job="chronik",instance="n1"}', values: 1000x19 1000-10x60}
+      - {series: 'chronik_store_available_bytes{store="default",job="chronik",instance="n1"}', values: 1000x19 1000-10x60}
+      - {series: 'chronik_store_available_bytes{store="nvme",job="chronik",instance="n1"}', values: 1000x19 1000-10x60}
     alert_rule_test:
       - {alertname: ChronikDiskFillingUp, eval_time: 19m, exp_alerts: []}
       - alertname: ChronikDiskFillingUp
@@ -93,6 +101,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: chronik, instance: n1}
             exp_annotations: {summary: 'The disk of n1 will be full within four hours', runbook: 'docs/troubleshooting.md#chronikdiskfillingup'}
+          - exp_labels: {severity: warning, job: chronik, instance: n1, store: nvme}
+            exp_annotations: {summary: 'The disk of store nvme on n1 will be full within four hours', runbook: 'docs/troubleshooting.md#chronikdiskfillingup'}
   - interval: 1m
     input_series:
       - {series: 'chronik_raft_election_count{topic="t",partition="0",job="chronik",instance="n1"}', values: 1x19 1+1x60}
