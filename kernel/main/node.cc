@@ -141,7 +141,7 @@ void Node::Impl::StartThreads() {
   std::vector<Executor*> beating;
   for (const auto& shard : shards) beating.push_back(shard.get());
   heartbeat = std::make_unique<Heartbeat>(*control, std::move(beating));
-  liveness_timers.emplace_back() = tasks.Schedule(kBeatEvery, kBeatEvery, [this] { heartbeat->Beat(); });
+  timers.emplace_back() = tasks.Schedule(kBeatEvery, kBeatEvery, [this] { heartbeat->Beat(); });
   constexpr std::chrono::hours kDay{24};
   tasks.Schedule(kDay, kDay, [log = setup.settings.log] { RemoveOldLogs(log); });
   services.clock = control.get();
@@ -203,6 +203,8 @@ Status Node::Impl::StartStore() {
   }
   store->SetClusterVersion(identity.life.cluster_version);
   stored_version = VersionForPlugins(identity.life);
+  CHRONIK_RETURN_IF_ERROR(data_paths.Add(InstanceOf(setup.settings, setup.settings.log_store).data_dir));
+  control->Post([this] { WatchDataDirectory(); });
   CHRONIK_RETURN_IF_ERROR(store_plugin.Start(store->sink()));
   // This goes to the disk with the next change of the identity, which a new directory has when it joins or founds.
   if (store->durable()) identity.log_store = writer.empty() ? store_plugin->plugin().id : writer;
@@ -213,6 +215,11 @@ std::optional<host::CheckLevel> Node::Impl::CheckLevel() const {
   const std::string& level = setup.settings.plugin_checks;
   if (level == "off" || (level == "auto" && !kDebugBuild)) return std::nullopt;
   return level == "report" ? host::CheckLevel::kReport : host::CheckLevel::kFull;
+}
+
+Status Node::Impl::SaveIdentity() const {
+  ExitIfDisplaced();
+  return WriteIdentity(setup.settings.broker.data_dir, identity);
 }
 
 Status Node::Impl::MakeBroker() {
@@ -275,7 +282,7 @@ Status Node::Impl::MakeBroker() {
   if (store->durable()) {
     environment.remember = [this](const model::Life& life) {
       identity.life = life;
-      Status written = WriteIdentity(setup.settings.broker.data_dir, identity);
+      Status written = SaveIdentity();
       if (written.ok()) stored_version = VersionForPlugins(life);
       return written;
     };
@@ -334,7 +341,7 @@ void Node::Impl::Retire() {
   if (store->durable())
     control->Post([this] {
       identity.retired = true;
-      const Status remembered = WriteIdentity(setup.settings.broker.data_dir, identity);
+      const Status remembered = SaveIdentity();
       if (!remembered.ok()) CHRONIK_LOG(kWarn) << remembered.error();
     });
   farewell.store(tasks.Schedule(kServeRetired, Duration(0), [this] { server->Leave(); }));
@@ -383,7 +390,7 @@ void Node::Impl::NotifyReady() {
   notifier.Send("READY=1\nSTATUS=Serving Kafka clients at " + BoundListeners().front().listen.ToString());
   const std::optional<Duration> interval = notifier.watchdog_interval();
   if (!interval) return;
-  liveness_timers.emplace_back() = tasks.Schedule(*interval, *interval, [this] {
+  timers.emplace_back() = tasks.Schedule(*interval, *interval, [this] {
     if (Health(CHR_HEALTH_LIVE).first) notifier.Send("WATCHDOG=1");
   });
 }
@@ -400,6 +407,7 @@ Status Node::Start() {
   CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(identity->life.cluster_version, HighestVersion(n.setup)));
   if (identity->life.stamps.exposed_by != NodeId(0)) return controller::WhyRefused(identity->life.stamps);
   n.identity = *identity;
+  CHRONIK_RETURN_IF_ERROR(n.data_paths.Add(b.data_dir));
   KeepFreeHeap(n.resources.free_heap_bytes);
   n.StartThreads();
   CHRONIK_RETURN_IF_ERROR(n.StartExporter());
@@ -471,6 +479,7 @@ bool Node::Stop() {
   Impl& n = *impl_;
   n.phase.store(Impl::Phase::kStopping);
   n.tasks.Cancel(n.dependency_timer);
+  if (n.broker) n.control->Post([&n] { n.ExitIfDisplaced(); });
   n.notifier.Send("STOPPING=1\nSTATUS=Handing over and closing the logs");
   const auto deadline = std::chrono::duration_cast<std::chrono::milliseconds>(n.setup.settings.broker.shutdown_timeout);
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);

@@ -19,7 +19,7 @@ Status Node::Impl::StartSecurity() {
   listeners = *std::move(loaded);
   listeners.ExportMetrics(metrics);
   if (listeners.has_tls())
-    certificate_timer =
+    timers.emplace_back() =
         tasks.Schedule(kCertificateCheck, kCertificateCheck, [this] { listeners.RefreshCertificates(); });
   security = std::make_unique<ClientSecurity>(setup.settings, *control, metrics);
   CHRONIK_RETURN_IF_ERROR(Create("authenticator", &host::LoadedPlugin::authenticator, authenticator));

@@ -19,6 +19,20 @@ constexpr std::chrono::seconds kDependencyCheckAgeMax{30};
 
 }  // namespace
 
+void Node::Impl::WatchDataDirectory() {
+  ExitIfDisplaced();
+  control->Schedule(kDependencyCheckInterval, [this] { WatchDataDirectory(); });
+}
+
+// An orderly stop would write to whatever the path leads to, and a supervisor's restart would serve that.
+void Node::Impl::ExitIfDisplaced() const {
+  const Status in_place = data_paths.Check();
+  if (in_place.ok() || !store->durable()) return;
+  CHRONIK_LOG(kError) << "broker.data_dir: " << in_place.error().message << "; the broker stops with exit code "
+                      << EX_CONFIG;
+  ::_exit(EX_CONFIG);
+}
+
 void Node::Impl::WatchDependencies() {
   const auto files = std::make_shared<CredentialFiles>(setup.config, metrics);
   CheckDependencies(*files);

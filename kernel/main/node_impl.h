@@ -40,6 +40,7 @@
 #include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
 #include "kernel/main/other_store.h"
+#include "kernel/main/path_guard.h"
 #include "kernel/main/plugin_kinds.h"
 #include "kernel/main/resources.h"
 #include "kernel/main/service_notifier.h"
@@ -62,8 +63,7 @@ struct Node::Impl {
     CHRONIK_CHECK(stop_event >= 0 && started_event >= 0) << "eventfd failed";
   }
   ~Impl() {
-    for (const uint64_t timer : liveness_timers) tasks.Cancel(timer);
-    tasks.Cancel(certificate_timer);
+    for (const uint64_t timer : timers) tasks.Cancel(timer);
     tasks.Cancel(dependency_timer);
     ::close(stop_event);
     ::close(started_event);
@@ -80,7 +80,8 @@ struct Node::Impl {
   std::atomic<uint64_t> farewell{0};  // the timer that ends service then
 
   const ServiceNotifier notifier;
-  std::vector<uint64_t> liveness_timers;  // of the heartbeat and of systemd's watchdog
+  std::vector<uint64_t> timers;  // of the heartbeat, the certificates and systemd's watchdog
+  PathGuard data_paths;          // once the store runs: the control thread's
   host::MetricsRegistry metrics;
   host::TaskPool tasks{BlockingThreads(resources.shards)};
   std::atomic<uint32_t> stored_version{0};  // for plugins
@@ -107,7 +108,6 @@ struct Node::Impl {
   std::unique_ptr<LinkPlugin> link_plugin = std::make_unique<LinkPlugin>(setup, services);
   std::unique_ptr<ClientSecurity> security;
   NamedListeners listeners;
-  uint64_t certificate_timer = 0;
   uint64_t dependency_timer = 0;
   std::mutex findings_mutex;
   std::pair<Instant, std::vector<model::Finding>> findings;  // of the latest CheckDependencies
@@ -151,6 +151,7 @@ struct Node::Impl {
   Status Listen();
   std::vector<config::Listener> BoundListeners() const;
   void SetListeners(model::Settings& settings) const;
+  Status SaveIdentity() const;
   Status MakeBroker();
   Status StartDiscovery();
   void SetOwnRpcAddress(model::Settings* settings);
@@ -160,6 +161,8 @@ struct Node::Impl {
   Status StartTransport();
   admin::ProgramFacts Facts() const;
   std::string HttpAddress() const;
+  void WatchDataDirectory();
+  void ExitIfDisplaced() const;
   void WatchDependencies();
   void CheckDependencies(CredentialFiles& files);
   std::vector<model::Finding> Findings();

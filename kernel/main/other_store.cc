@@ -37,37 +37,56 @@ Status OtherStore::Create(std::optional<host::CheckLevel> level) {
   return CheckStore(setup_.settings, log_, &settings_);
 }
 
+Status OtherStore::Start() {
+  const std::filesystem::path logs = InstanceOf(setup_.settings, settings_).data_dir;
+  CHRONIK_RETURN_IF_ERROR(host::MakePrivateDirectory(logs));
+  CHRONIK_RETURN_IF_ERROR(path_.Add(logs));
+  CHRONIK_RETURN_IF_ERROR(plugin_.Start(log_.sink()));
+  return path_.Check();
+}
+
+bool OtherStore::CheckPath() {
+  const Status in_place = path_.Check();
+  const std::scoped_lock lock(mutex_);
+  if (!in_place.ok()) path_failure_ = in_place.error().message;
+  return in_place.ok();
+}
+
+std::string OtherStore::Failure() {
+  const std::scoped_lock lock(mutex_);
+  return path_failure_.empty() ? plugin_->failure() : path_failure_;
+}
+
 stores::StoreOptions OtherStore::options() {
   const std::string directory = NormalDirectory(settings_.directory);
-  const auto start = [this] {
-    const Status made = host::MakePrivateDirectory(InstanceOf(setup_.settings, settings_).data_dir);
-    return made.ok() ? plugin_.Start(log_.sink()) : made;
-  };
   return {settings_.name,
           settings_.storage_class,
           settings_.plugin.plugin,
           directory,
           &log_,
           &control_,
-          [directory] { return SpaceOf(directory); },
-          start,
-          [this] { return plugin_->failure(); }};
+          [this, directory] { return CheckPath() ? SpaceOf(directory) : model::DiskSpace{}; },
+          [this] { return Start(); },
+          [this] { return Failure(); }};
 }
 
+// A plugin that stops may write, so it is left alone if its path leads to other data.
 void OtherStore::BeginStop() {
   control_.Post([this] {
-    plugin_.Stop();
-    stopped_.set_value();
+    const bool in_place = CheckPath();
+    if (in_place) plugin_.Stop();
+    stopped_.set_value(in_place);
   });
 }
 
 bool OtherStore::AwaitStop(std::chrono::steady_clock::time_point deadline) {
-  if (stopped_.get_future().wait_until(deadline) != std::future_status::ready) {
+  std::future<bool> stopped = stopped_.get_future();
+  if (stopped.wait_until(deadline) != std::future_status::ready) {
     CHRONIK_LOG(kWarn) << "store '" << settings_.name << "' does not stop";
     return false;
   }
   control_.Stop();
-  return !plugin_ || !plugin_->abandoned();
+  return stopped.get() && (!plugin_ || !plugin_->abandoned());
 }
 
 }  // namespace chronik::main

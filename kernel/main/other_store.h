@@ -5,9 +5,12 @@
 #include <filesystem>
 #include <future>
 #include <memory>
+#include <mutex>
+#include <string>
 
 #include "kernel/host/contract_log_store.h"
 #include "kernel/host/plugin_slot.h"
+#include "kernel/main/path_guard.h"
 #include "kernel/main/setup.h"
 #include "kernel/server/shard.h"
 #include "kernel/stores/store.h"
@@ -25,11 +28,16 @@ class OtherStore {
   Status Create(std::optional<host::CheckLevel> level);
   stores::StoreOptions options();
   void BeginStop();
-  // False: its threads hang, and the object must not be destroyed.
+  // False: its threads hang or still run, and the object must not be destroyed.
   bool AwaitStop(std::chrono::steady_clock::time_point deadline);
   void Destroy() { plugin_.Destroy(); }
 
  private:
+  // These two run on `control_`.
+  Status Start();
+  bool CheckPath();
+  std::string Failure();
+
   const Setup& setup_;
   const config::StoreSettings& settings_;
   const host::LoadedPluginPtr loaded_;
@@ -37,7 +45,10 @@ class OtherStore {
   host::HostServices services_;
   host::PluginSlot<chr_log_store, host::ContractLogStore> plugin_;
   log::LogStore log_;
-  std::promise<void> stopped_;
+  PathGuard path_;
+  std::mutex mutex_;
+  std::string path_failure_;  // guarded by mutex_
+  std::promise<bool> stopped_;
   server::Shard control_;
 };
 

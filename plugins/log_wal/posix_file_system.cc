@@ -176,12 +176,14 @@ class PosixFileSystem final : public FileSystem {
     for (const auto& [path, fd] : held_) ::close(fd);
   }
   int Open(const std::string& path, bool create, FilePtr* out) override {
+    if (IsDisplaced()) return ESTALE;
     const int fd = ::open(path.c_str(), O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), 0600);
     if (fd < 0) return errno;
     *out = std::make_shared<PosixFile>(fd);
     return 0;
   }
   int OpenUncached(const std::string& path, FilePtr* out) override {
+    if (IsDisplaced()) return ESTALE;
     const int fd = ::open(path.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_DIRECT, 0600);
     if (fd < 0) return errno == EINVAL ? Open(path, true, out) : errno;  // not every filesystem can
     *out = std::make_shared<UncachedFile>(fd, staging_);
@@ -214,12 +216,17 @@ class PosixFileSystem final : public FileSystem {
     return type == BTRFS_SUPER_MAGIC || type == kZfsMagic || type == kBcachefsMagic;
   }
   int MakeDirectory(const std::string& path) override {
+    if (IsDisplaced()) return ESTALE;
     return ::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST ? 0 : errno;
   }
   int Rename(const std::string& from, const std::string& to) override {
+    if (IsDisplaced()) return ESTALE;
     return ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
   }
-  int Remove(const std::string& path) override { return ::unlink(path.c_str()) == 0 || errno == ENOENT ? 0 : errno; }
+  int Remove(const std::string& path) override {
+    if (IsDisplaced()) return ESTALE;
+    return ::unlink(path.c_str()) == 0 || errno == ENOENT ? 0 : errno;
+  }
   int RemoveDirectory(const std::string& path) override {
     std::vector<std::string> names;
     if (const int error = List(path, &names)) return error == ENOENT ? 0 : error;
@@ -231,6 +238,7 @@ class PosixFileSystem final : public FileSystem {
     return ::rmdir(path.c_str()) == 0 || errno == ENOENT ? 0 : errno;
   }
   int List(const std::string& path, std::vector<std::string>* names) override {
+    if (IsDisplaced()) return ESTALE;
     DIR* dir = ::opendir(path.c_str());
     if (dir == nullptr) return errno;
     // readdir returns null both at the end and on an error. A short list would hide journal files.
@@ -253,15 +261,26 @@ class PosixFileSystem final : public FileSystem {
   }
   int Lock(const std::string& path) override {
     lock_fd_ = ::open((path + "/LOCK").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (lock_fd_ < 0) return errno;
+    if (lock_fd_ < 0 || ::stat(path.c_str(), &locked_) != 0) return errno;
+    locked_path_ = path;
     return ::flock(lock_fd_, LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
   }
 
  private:
   static int Sync(int fd) { return ::fsync(fd) == 0 ? 0 : SyncError(errno); }
 
+  // After a mount or a rename, paths may lead to another store's files, which have the same names as this one's.
+  bool IsDisplaced() const {
+    if (locked_path_.empty()) return false;
+    struct stat found{};
+    if (::stat(locked_path_.c_str(), &found) != 0) return errno == ENOENT;
+    return found.st_dev != locked_.st_dev || found.st_ino != locked_.st_ino;
+  }
+
   StagingPool staging_;
   int lock_fd_ = -1;
+  std::string locked_path_;
+  struct stat locked_{};
   std::map<std::string, int> held_;  // directories
 };
 
