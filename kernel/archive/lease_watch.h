@@ -39,6 +39,10 @@ class LeaseWatch {
   void OnListed(LeaseMark found, Term own_term, Instant begun);
   void OnListFailed() { watching_since_.reset(); }
 
+  // Whether a sink without a marker is not the cluster's, such as a bare mount point. `own` is from before the listing.
+  // A sink that this process has accepted has only lost its objects, and is filled again.
+  bool NeedsMarker(LeaseMark own) const { return own.epoch > 0 && !listed_in_; }
+
   // Another branch holds the lease, and only an operator can change that. A lagging follower may think so too.
   bool IsLost(LeaseMark own) const;
   bool MayUpload(LeaseMark own) const;

@@ -33,6 +33,14 @@ TEST_F(LeaseWatchTest, ANewArchiveNeedsOneListing) {
   EXPECT_EQ(Rights(), "upload delete renew");
 }
 
+TEST_F(LeaseWatchTest, ANodeThatStartsNeedsAMarkerIfItsClusterHasHadOne) {
+  EXPECT_FALSE(watch_.NeedsMarker({own_.term, 0}));
+  watch_.OnListFailed();
+  EXPECT_TRUE(watch_.NeedsMarker(own_));
+  List(100);
+  EXPECT_FALSE(watch_.NeedsMarker(own_));
+}
+
 TEST_F(LeaseWatchTest, ARestartedNodeDeletesOnlyAfterAnUnbrokenWait) {
   List(100, 3);
   watch_.OnListFailed();

@@ -89,7 +89,13 @@ void LeaseKeeper::Check() {
     context_.archive_monitor.Report(sink::ArchiveMonitor::kLeaseSource,
                                     {.error = "the lease: the snapshot sink leaves a call unanswered"});
   });
-  auto on_listed = [this, term = Own().term, begun = context_.executor.Now()](Result<Listing> listing) {
+  auto on_listed = [this, term = Own().term, needs_marker = watch_.NeedsMarker(Own()),
+                    begun = context_.executor.Now()](Result<Listing> listing) {
+    if (needs_marker && listing.ok() && listing->markers.empty()) {
+      listing = Error{ErrorCode::kNotFound,
+                      "this node's sink lacks it, so nothing is archived. Mount or configure the cluster's sink and "
+                      "restart the node; to fill this one instead, run `chronikctl archive take-over`"};
+    }
     listing.ok() ? watch_.OnListed(listing->newest, term, begun) : watch_.OnListFailed();
     Wake();
     if (!listing.ok() || !ShouldRenew(listing->newest)) return EndCheck(StatusOf(listing));
@@ -99,12 +105,23 @@ void LeaseKeeper::Check() {
     }
     listing->floor = {};
     // A renewal that an election has interrupted says nothing about the archive.
-    Renew(*std::move(listing), [this, term](const Status& renewed) {
+    MarkAndRenew(*std::move(listing), [this, term](const Status& renewed) {
       const bool led_throughout = metadata_.leads() && Own().term == term;
       EndCheck(renewed.ok() || !led_throughout || renewed.error().code == ErrorCode::kOverloaded ? Status() : renewed);
     });
   };
   List(archive::LeasePrefix(metadata_.image()->cluster_id()), on_listed);
+}
+
+// A marker of epoch 0 precedes the first renewal, so that no crash leaves a cluster with an epoch and an unmarked sink.
+void LeaseKeeper::MarkAndRenew(Listing listing, Callback<Status> done) {
+  if (Own().epoch > 0 || !listing.markers.empty()) return Renew(std::move(listing), std::move(done));
+  const std::string key = archive::LeaseKey(metadata_.image()->cluster_id(), Own().term, 0);
+  listing.markers.push_back(key);
+  auto renew = [this, listing = std::move(listing), done = std::move(done)](const Status& stored) mutable {
+    stored.ok() ? Renew(std::move(listing), std::move(done)) : done(stored);
+  };
+  client_->Store(key, Bytes::Copy(AsBytes(key)), Guard(std::move(renew)));
 }
 
 // The epoch is committed first, so that no crash leaves a marker which this branch has not reached. Old markers that
@@ -153,7 +170,7 @@ void LeaseKeeper::TakeOver(Callback<Status> done) {
          if (!listing.ok()) return done(listing.error());
          CHRONIK_LOG(kWarn) << "archive: an operator takes it over; the groups continue in term "
                             << listing->floor.term;
-         Renew(*std::move(listing), std::move(done));
+         MarkAndRenew(*std::move(listing), std::move(done));
        });
 }
 

@@ -41,6 +41,7 @@ class LeaseKeeper final : public Cancellable {
   bool HasRoom() const;
   bool ShouldRenew(archive::LeaseMark found) const;
   void Check();
+  void MarkAndRenew(Listing listing, Callback<Status> done);
   void Renew(Listing listing, Callback<Status> done);
   void EndCheck(const Status& status);
   void Report(const Status& status, bool lost);

@@ -141,7 +141,17 @@ void Tree::Remove(const std::string& key) {
   }
 }
 
+void Tree::CheckPath() const {
+  const std::string path = directory_ + "/objects";
+  const struct stat held = objects_.Stat(path);
+  struct stat found{};
+  if (::stat(path.c_str(), &found) != 0 && errno != ENOENT) ThrowErrno("stat " + path);
+  if (found.st_dev == held.st_dev && found.st_ino == held.st_ino) return;
+  throw Error(CHR_E_IO, path + " does not lead to the directory that is in use; check its mount, and restart the node");
+}
+
 File Tree::OpenFolder(const std::string& key, Missing missing, std::vector<File>* changed) const {
+  CheckPath();
   File folder = Duplicate(objects_);
   for (size_t begin = 0, slash = 0; (slash = key.find('/', begin)) != std::string::npos; begin = slash + 1) {
     folder = Enter(folder, key.substr(begin, slash - begin), PathOf(key.substr(0, slash)), missing, changed);

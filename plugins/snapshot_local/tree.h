@@ -47,6 +47,8 @@ class Tree {
 
  private:
   enum class Missing { kIsNoFile, kIsCreated };
+  // Throws if a mount or a rename has hidden the open folder, where nobody else would find the objects.
+  void CheckPath() const;
   // The folder of `key`, or no file. `changed` gets the folders in which one was created.
   File OpenFolder(const std::string& key, Missing missing, std::vector<File>* changed) const;
   // The folder `name` in `folder`, or no file if there is none and none is to be created.
