@@ -4,8 +4,8 @@ find_package(jsoncpp REQUIRED)
 find_package(OpenSSL REQUIRED)
 # From the command line to a checked configuration with its plugins; chronikctl reads logs with it.
 chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC chronik_host chronik_config PRIVATE chronik_security)
-# identity.json, which chronikctl changes too.
-chronik_library(chronik_identity SOURCES identity.cc old_copy.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
+# identity.json and owner.json, which chronikctl uses too.
+chronik_library(chronik_identity SOURCES identity.cc old_copy.cc store_owner.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
 chronik_executable(chronikd
   SOURCES check_files.cc check_plugins.cc client_security.cc credential_files.cc data_directory.cc glog_sink.cc heartbeat.cc main.cc
           link_listener.cc link_plugin.cc link_session.cc

@@ -34,20 +34,6 @@ Status SyncDirectory(const fs::path& directory) {
   return status;
 }
 
-// Beside, then renamed: a crash leaves either no file or a whole one.
-Status WriteDurably(const fs::path& path, const std::string& text) {
-  const fs::path fresh = path.string() + ".new";
-  const int fd = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (fd < 0) return Failed(fresh, "cannot be created");
-  Status status;
-  if (::write(fd, text.data(), text.size()) != static_cast<ssize_t>(text.size()) || ::fsync(fd) != 0)
-    status = Failed(fresh, "cannot be written");
-  ::close(fd);
-  CHRONIK_RETURN_IF_ERROR(status);
-  if (::rename(fresh.c_str(), path.c_str()) != 0) return Failed(path, "cannot be put in place");
-  return SyncDirectory(path.parent_path());
-}
-
 Json::Value StampAsJson(const model::Stamp& stamp) {
   Json::Value out;
   out["run"] = static_cast<Json::UInt64>(stamp.run);
@@ -121,6 +107,20 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
 }
 
 }  // namespace
+
+// Beside, then renamed: a crash leaves either no file or a whole one.
+Status WriteDurably(const fs::path& path, const std::string& text) {
+  const fs::path fresh = path.string() + ".new";
+  const int fd = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+  if (fd < 0) return Failed(fresh, "cannot be created");
+  Status status;
+  if (::write(fd, text.data(), text.size()) != static_cast<ssize_t>(text.size()) || ::fsync(fd) != 0)
+    status = Failed(fresh, "cannot be written");
+  ::close(fd);
+  CHRONIK_RETURN_IF_ERROR(status);
+  if (::rename(fresh.c_str(), path.c_str()) != 0) return Failed(path, "cannot be put in place");
+  return SyncDirectory(path.parent_path());
+}
 
 Result<Identity> ReadIdentity(const fs::path& data_dir) {
   const fs::path path = data_dir / "identity.json";

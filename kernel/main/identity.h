@@ -29,5 +29,7 @@ Result<Identity> ReadOrMakeIdentity(const std::filesystem::path& data_dir, NodeI
 std::string StoreThatWrote(const std::filesystem::path& data_dir, const Identity& identity);
 // Replaces it, durably and as a whole.
 Status WriteIdentity(const std::filesystem::path& data_dir, const Identity& identity);
+// The same for any small file.
+Status WriteDurably(const std::filesystem::path& path, const std::string& text);
 
 }  // namespace chronik::main

@@ -262,7 +262,7 @@ Status Node::Impl::MakeBroker() {
   environment.store_plugin = setup.settings.log_store.plugin;
   settings.shown["log.dirs"] = settings.log_dir;
   for (const auto& other : other_stores)
-    settings.shown["log.dirs"] += "," + environment.other_stores.emplace_back(other->options()).directory;
+    settings.shown["log.dirs"] += "," + environment.other_stores.emplace_back(other->options(identity.life)).directory;
   environment.sink = sink.get();
   for (const auto& worker : archive_workers) environment.archive_workers.push_back(worker.get());
   environment.open_source = [this](const metadata::Link& link) {
@@ -401,7 +401,7 @@ Node::~Node() = default;
 Status Node::Start() {
   Impl& n = *impl_;
   const config::BrokerSettings& b = n.setup.settings.broker;
-  MakeWritableIfRestored(b.data_dir);
+  MakeWritableIfRestored(b.data_dir, "identity.json");
   auto identity = ReadOrMakeIdentity(b.data_dir, b.node_id, RandomValue<uint64_t>() >> 1);
   if (!identity.ok()) return identity.error();
   CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(identity->life.cluster_version, HighestVersion(n.setup)));

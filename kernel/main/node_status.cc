@@ -37,7 +37,7 @@ admin::ProgramFacts Node::Impl::Facts() const {
     for (const host::PluginInterface& i : plugin->interfaces) facts.interfaces.push_back({i.id, i.size});
     facts.failure = [this, of = kind] { return FailureOf(of); };
     for (size_t i = 0; i < other_stores.size(); ++i) {
-      if (setup.settings.stores[i].plugin.kind == kind) facts.failure = other_stores[i]->options().failure;
+      if (setup.settings.stores[i].plugin.kind == kind) facts.failure = other_stores[i]->options({}).failure;
     }
     out.plugins.push_back(std::move(facts));
   }

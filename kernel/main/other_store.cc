@@ -4,7 +4,9 @@
 #include <sys/stat.h>
 
 #include "kernel/main/check_plugins.h"
+#include "kernel/main/data_directory.h"
 #include "kernel/main/resources.h"
+#include "kernel/main/store_owner.h"
 
 namespace chronik::main {
 
@@ -37,12 +39,19 @@ Status OtherStore::Create(std::optional<host::CheckLevel> level) {
   return CheckStore(setup_.settings, log_, &settings_);
 }
 
-Status OtherStore::Start() {
+Status OtherStore::Start(const model::Life& life) {
+  const std::string& data_dir = setup_.settings.broker.data_dir;
+  CHRONIK_RETURN_IF_ERROR(CheckStoreOwner(settings_.directory, data_dir));
+  MakeWritableIfRestored(settings_.directory, kStoreOwnerFile);
   const std::filesystem::path logs = InstanceOf(setup_.settings, settings_).data_dir;
   CHRONIK_RETURN_IF_ERROR(host::MakePrivateDirectory(logs));
   CHRONIK_RETURN_IF_ERROR(path_.Add(logs));
   CHRONIK_RETURN_IF_ERROR(plugin_.Start(log_.sink()));
-  return path_.Check();
+  CHRONIK_RETURN_IF_ERROR(path_.Check());
+  // A full store has to start, so that something can be deleted.
+  const Status recorded = RecordStoreOwner(settings_.directory, data_dir, life.incarnation);
+  if (!recorded.ok()) CHRONIK_LOG(kWarn) << recorded.error();
+  return {};
 }
 
 bool OtherStore::CheckPath() {
@@ -57,7 +66,7 @@ std::string OtherStore::Failure() {
   return path_failure_.empty() ? plugin_->failure() : path_failure_;
 }
 
-stores::StoreOptions OtherStore::options() {
+stores::StoreOptions OtherStore::options(const model::Life& life) {
   const std::string directory = NormalDirectory(settings_.directory);
   return {settings_.name,
           settings_.storage_class,
@@ -66,7 +75,7 @@ stores::StoreOptions OtherStore::options() {
           &log_,
           &control_,
           [this, directory] { return CheckPath() ? SpaceOf(directory) : model::DiskSpace{}; },
-          [this] { return Start(); },
+          [this, life] { return Start(life); },
           [this] { return Failure(); }};
 }
 

@@ -12,6 +12,7 @@
 #include "kernel/host/plugin_slot.h"
 #include "kernel/main/path_guard.h"
 #include "kernel/main/setup.h"
+#include "kernel/model/life.h"
 #include "kernel/server/shard.h"
 #include "kernel/stores/store.h"
 
@@ -26,7 +27,7 @@ class OtherStore {
 
   // Does not touch the disk. The broker starts the store, through its options.
   Status Create(std::optional<host::CheckLevel> level);
-  stores::StoreOptions options();
+  stores::StoreOptions options(const model::Life& life);
   void BeginStop();
   // False: its threads hang or still run, and the object must not be destroyed.
   bool AwaitStop(std::chrono::steady_clock::time_point deadline);
@@ -34,7 +35,7 @@ class OtherStore {
 
  private:
   // These two run on `control_`.
-  Status Start();
+  Status Start(const model::Life& life);
   bool CheckPath();
   std::string Failure();
 

@@ -73,8 +73,9 @@ Json::Value Verify(OfflineStore& store, GroupId group) {
   out["group"] = Json::UInt64(group.value);
   out["problems"] = Json::Value(Json::arrayValue);
   const auto opened = store.Open(group);
+  if (!store.store_problem().empty()) AddProblem(&out, store.store_problem());
   if (!opened.ok()) {
-    if (opened.error().code == ErrorCode::kNotFound)
+    if (opened.error().code == ErrorCode::kNotFound && store.store_problem().empty())
       throw Failure(kNotFound, "this node has no log of group " + std::to_string(group.value));
     AddProblem(&out, opened.error().message);
     return out;

@@ -16,6 +16,7 @@
 #include "kernel/host/plugin_instance.h"
 #include "kernel/host/tasks.h"
 #include "kernel/main/setup.h"
+#include "kernel/main/store_owner.h"
 #include "kernel/metadata/apply.h"
 #include "kernel/metadata/command.h"
 #include "kernel/metadata/snapshot.h"
@@ -58,6 +59,7 @@ struct OfflineStore::Impl {
   std::unique_ptr<log::LogStore> store;
   std::unique_ptr<host::PluginInstance> plugin;
   std::optional<log::OpenedGroup> opened;
+  std::string problem;  // of one of [[stores]]; without `plugin`, why it was not started
 
   void Start(const host::LoadedPluginPtr& loaded, const config::PluginSettings& options,
              const std::filesystem::path& directory) {
@@ -82,6 +84,31 @@ struct OfflineStore::Impl {
                                 started.error().message + ")");
     }
     Throw(started.error());
+  }
+
+  // A start writes, so a store that is absent or another data directory's is left alone.
+  void StartOther(const main::Setup& setup, size_t index, const stores::Catalog& catalog) {
+    const config::StoreSettings& settings = setup.settings.stores[index];
+    const std::filesystem::path directory = main::InstanceOf(setup.settings, settings).data_dir;
+    const Status owned = main::CheckStoreOwner(settings.directory, setup.settings.broker.data_dir);
+    if (!owned.ok() || !std::filesystem::is_directory(directory)) {
+      problem = "store '" + settings.name +
+                "': " + (owned.ok() ? "there is no log in " + settings.directory : owned.error().message);
+      return;
+    }
+    Start(setup.store_plugins[index], settings.plugin, directory);
+    const stores::Verdict verdict = Judge(settings.name, catalog);
+    if (verdict.state != model::StoreState::kOnline)
+      problem = "store '" + settings.name + "' is " + model::NameOf(verdict.state) + ": " + verdict.detail;
+  }
+
+  stores::Verdict Judge(const std::string& name, const stores::Catalog& catalog) const {
+    const auto record = store->OpenGroup(stores::kRecordGroup, ShardId(0), false);
+    if (!record.ok()) return {model::StoreState::kFailed, "its label: " + record.error().message};
+    const auto label = stores::DecodeLabel(record->checkpoint);
+    store->CloseGroup(record->handle);
+    if (!label.ok()) return {model::StoreState::kFailed, label.error().message};
+    return stores::JudgeStore(catalog, name, *label, label->id != 0);
   }
 
   // Up to kReadBytes; what is damaged in them fails all of it, so that then the first one is read alone.
@@ -138,8 +165,7 @@ void OfflineStore::StartOthers(const main::Setup& setup, const std::string& set_
     Impl* store = nullptr;
     if (found != configured.end() && (!entry.logs.empty() || name == set_aside_in)) {
       store = stores_.emplace_back(std::make_unique<Impl>()).get();
-      store->Start(setup.store_plugins[found - configured.begin()], found->plugin,
-                   main::InstanceOf(setup.settings, *found).data_dir);
+      store->StartOther(setup, found - configured.begin(), *catalog);
     }
     for (const auto& [group, generation] : entry.logs) elsewhere_.emplace(group, store);
     if (name != set_aside_in) continue;
@@ -165,11 +191,14 @@ Result<log::OpenedGroup> OfflineStore::Open(GroupId group) {
   if (store == nullptr)
     throw Failure(kUsage,
                   "group " + std::to_string(group.value) + " is in one of [[stores]]; give the broker's --config");
+  if (!store->plugin) throw Failure(kNotFound, store->problem);
   impl_ = store;
   auto opened = impl_->store->OpenGroup(group, ShardId(0), false);
   if (opened.ok()) impl_->opened = *opened;
   return opened;
 }
+
+const std::string& OfflineStore::store_problem() const { return impl_->problem; }
 
 Status OfflineStore::ForEach(LogIndex from, const std::function<bool(const log::Entry&)>& visit) {
   const log::Bounds& bounds = impl_->opened->bounds;

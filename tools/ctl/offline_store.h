@@ -31,6 +31,8 @@ class OfflineStore {
 
   std::vector<GroupId> Groups();
   bool IsSetAside(GroupId group) const { return set_aside_.contains(group); }
+  // Why a broker would not use the store of the open group; empty if it would.
+  const std::string& store_problem() const;
   // Open until the next Open. kNotFound if it is not there.
   Result<log::OpenedGroup> Open(GroupId group);
   // Entries of the open group from `from` on, in order, until the end or until `visit` says no more (false).
