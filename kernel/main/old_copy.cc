@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "kernel/base/log.h"
 #include "kernel/main/identity.h"
+#include "kernel/main/store_owner.h"
 
 namespace chronik::main {
 namespace {
@@ -42,6 +44,27 @@ Result<std::filesystem::path> SetOldCopyAside(const std::filesystem::path& data_
     fs::create_directory(aside, data_dir);
     for (const fs::path& name : names) fs::rename(data_dir / name, aside / name);
     return aside;
+  } catch (const fs::filesystem_error& error) {
+    return Error{ErrorCode::kStorage, error.what()};
+  }
+}
+
+Status SetStoreOfOldCopyAside(const std::filesystem::path& store, const std::filesystem::path& data_dir) {
+  namespace fs = std::filesystem;
+  const auto owns_store = [&store](const fs::directory_entry& entry) {
+    return entry.path().filename().string().starts_with(kAsidePrefix) && IsStoreOf(store, entry.path());
+  };
+  try {
+    if (!fs::exists(store / "log_store") || std::ranges::none_of(fs::directory_iterator(data_dir), owns_store))
+      return {};
+    fs::path aside;
+    for (int number = 1; aside.empty() || fs::exists(aside / "log_store"); ++number)
+      aside = store / (std::string(kAsidePrefix) + std::to_string(number));
+    fs::create_directory(aside, store);
+    fs::rename(store / "log_store", aside / "log_store");
+    CHRONIK_LOG(kWarn) << "the old copy of a store is in " << aside.string()
+                       << "; delete it once the cluster is healthy";
+    return {};
   } catch (const fs::filesystem_error& error) {
     return Error{ErrorCode::kStorage, error.what()};
   }

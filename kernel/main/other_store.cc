@@ -5,6 +5,7 @@
 
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
+#include "kernel/main/old_copy.h"
 #include "kernel/main/resources.h"
 #include "kernel/main/store_owner.h"
 
@@ -43,6 +44,8 @@ Status OtherStore::Start(const model::Life& life) {
   const std::string& data_dir = setup_.settings.broker.data_dir;
   CHRONIK_RETURN_IF_ERROR(CheckStoreOwner(settings_.directory, data_dir));
   MakeWritableIfRestored(settings_.directory, kStoreOwnerFile);
+  // An established node may have filled the store under a release that does not record the owner.
+  if (!life.established) CHRONIK_RETURN_IF_ERROR(SetStoreOfOldCopyAside(settings_.directory, data_dir));
   const std::filesystem::path logs = InstanceOf(setup_.settings, settings_).data_dir;
   CHRONIK_RETURN_IF_ERROR(host::MakePrivateDirectory(logs));
   CHRONIK_RETURN_IF_ERROR(path_.Add(logs));
