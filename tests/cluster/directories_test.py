@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: a node writes only to directories that are its own, and that its next start will find. (B17, B21, B25)
+
+Method: single real brokers. A rename hides a directory from its path as a mount does, and needs no privileges.
+"""
+
+import shutil
+import unittest
+
+from archive_sinks import DirectorySink, objects
+from chronik_process import Chronikd, deadline_for
+from cluster.archive_test import replicas, settings
+from cluster.storage_test import await_named, create, give_stores, write
+from cluster_nodes import ClusterTest, await_healthy, ctl, read_all
+
+DISPLACED = "does not lead to the directory that is in use"
+
+
+def contents(directory):
+    return {path.relative_to(directory): path.read_bytes() for path in directory.rglob("*") if path.is_file()}
+
+
+def mount(disk, path):
+    path.rename(path.with_name("hidden"))
+    disk.rename(path)
+
+
+def unmount(disk, path):
+    path.rename(disk)
+    path.with_name("hidden").rename(path)
+
+
+class Stores(ClusterTest):
+    def setUp(self):
+        small = {"CHRONIK_PLUGINS_LOG_STORE_JOURNAL_FILE_SIZE": "2MiB"}
+        self.node = self.enterContext(give_stores(Chronikd(env=small), a="fast"))
+        self.store, self.disk = self.node.root / "a", self.node.root / "disk"
+        create(self.node.address, "t", "fast")
+        self.acked = write(self.node, "t")
+        self.node.terminate()
+
+    def check_serves(self, node):
+        node.start()
+        await_healthy([node])
+        self.assertEqual(read_all(node.address, "t"), self.acked)
+        self.assertEqual(node.terminate(), 0)
+
+    def check_mount_over(self, path, await_end):
+        shutil.copytree(path, self.disk)
+        before = contents(self.disk)
+        self.node.start()
+        self.acked += write(self.node, "t")
+        mount(self.disk, path)
+        await_end()
+        self.assertTrue(contents(path) == before, "the mounted disk was written to")
+        unmount(self.disk, path)
+        self.check_serves(self.node)
+
+    def test_a_hidden_store_fails(self):
+        self.check_mount_over(self.store, lambda: (await_named(self.node, DISPLACED), self.node.terminate()))
+
+    def test_a_hidden_data_directory_ends_the_node(self):
+        self.check_mount_over(self.node.data_dir, lambda: self.assertEqual(self.node.process.wait(deadline_for(5)), 78))
+
+    def test_the_disk_of_an_empty_store_is_mounted_before_the_restart(self):
+        self.store.rename(self.disk)
+        before = contents(self.disk)
+        self.node.start()
+        await_named(self.node, "store 'a' is empty")
+        mount(self.disk, self.store)
+        self.assertEqual(self.node.terminate(), 0)
+        self.assertTrue(contents(self.store) == before, "the mounted disk was written to")
+        self.check_serves(self.node)
+
+    def test_a_copy_of_the_data_directory_gets_the_store_only_when_the_original_is_gone(self):
+        copy = Chronikd(self.node.args, env=self.node.env)
+        shutil.copytree(self.node.data_dir, copy.data_dir)
+        before = contents(self.store)
+        verified = ctl(copy, "--config", self.node.root / "stores.toml", "log", "verify")
+        with copy:
+            self.assertIn("belongs to the data directory", verified.stderr)
+            await_named(copy, "belongs to the data directory")
+            self.assertEqual(copy.terminate(), 0)
+            self.assertTrue(contents(self.store) == before, "the original's store was written to")
+            shutil.rmtree(self.node.data_dir)
+            self.check_serves(copy)
+
+    def test_verify_reports_a_store_that_is_absent_or_of_another_time(self):
+        verify = ("--config", self.node.root / "stores.toml", "log", "verify")
+        shutil.copytree(self.store, self.disk)
+        self.check_serves(self.node)
+        shutil.rmtree(self.store)
+        self.assertIn("store 'a': there is no log in", ctl(self.node, *verify).stderr)
+        self.disk.rename(self.store)
+        verified = ctl(self.node, *verify)
+        self.assertIn("store 'a' is old", verified.stdout)
+        self.assertEqual(verified.returncode, 11)
+
+
+class Sinks(ClusterTest):
+    def setUp(self):
+        self.sink = self.enterContext(DirectorySink())
+        self.disk = self.sink.root / "disk"
+        self.node = self.enterContext(Chronikd(config=settings(self.sink)))
+        create(self.node.address, "t", "default", more={"remote.storage.enable": "true", "local.retention.bytes": "0"})
+        self.node.await_event(lambda: any(path.name.startswith("lease-") and int(path.name.split("-")[2])
+                                          for path in objects(self.sink)), 30, "the lease is renewed")
+
+    def check_tiered(self, acked):
+        self.node.await_event(lambda: replicas(self.node, "t")[0]["local_start_offset"] == len(acked), 60, "the disk is freed")
+        self.assertEqual(read_all(self.node.address, "t"), acked)
+
+    def start_without_the_disk(self):
+        self.node.terminate()
+        self.sink.bucket.rename(self.disk)
+        self.node.start()
+        acked = write(self.node, "t")
+        await_named(self.node, "this node's sink lacks it")
+        self.assertFalse(objects(self.sink))
+        return acked
+
+    def test_a_bare_mount_point_takes_no_record(self):
+        acked = self.start_without_the_disk()
+        mount(self.disk, self.sink.bucket)
+        await_named(self.node, DISPLACED)
+        self.node.restart()
+        self.check_tiered(acked)
+
+    def test_an_operator_begins_a_new_archive(self):
+        acked = self.start_without_the_disk()
+        self.run_ctl(self.node, "archive", "take-over")
+        self.check_tiered(acked)
+
+
+if __name__ == "__main__":
+    unittest.main()
