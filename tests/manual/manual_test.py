@@ -3,6 +3,7 @@
 
 Method: a scenario is a list of the pages' `sh` blocks, with failures and checks in between. It runs as one bash script in an
 empty home directory, with free ports in place of the documented ones. prelude.sh has the stand-ins and the added steps.
+Each row of PROCEDURES becomes one test for each of its layouts.
 """
 
 import contextlib
@@ -19,6 +20,7 @@ import unittest
 
 from chronik_process import BUILD, free_ports
 from cluster_nodes import default_directory
+from manual.layouts import Procedure
 
 HERE = pathlib.Path(__file__).resolve().parent
 PAGES = ("deployment", "security", "operations", "balancing", "archive", "datacenters", "recovery", "migration")
@@ -76,7 +78,8 @@ for n in 1 2 3; do
   until ctl $n partitions list --topic __consumer_offsets > /dev/null; do sleep 1; done
   await_healthy $n
 done"""
-CLUSTER = [*INSTALL, *THREE_NODES, AWAIT_OFFSETS_TOPIC]
+CLUSTER = [*INSTALL, *THREE_NODES, AWAIT_OFFSETS_TOPIC, "for n in 1 2 3; do await_tiered $BASE/$n/data 1000; done"]
+RESTORE = section("archive", "Restore")
 REPLACE_A_DISK = section("recovery", "Replace a disk")
 
 DEPLOYMENT = [
@@ -115,14 +118,14 @@ OPERATIONS = [
 BALANCING = [*CLUSTER, *(block for block in BLOCKS if block.page == "balancing"), "expect_records 1 orders 1000"]
 ARCHIVE = [
     *CLUSTER,
-    *section("archive", "Enable it"),
+    "if ! has tier; then", *section("archive", "Enable it"), "fi",
     *section("archive", "Tiered topics"),
     "await_archived events 0; await_archived orders 1000",
     *section("archive", "When the sink fails"),
     *section("archive", "Chunks that are set aside"),
     *section("archive", "A backup or a copy of a node"),
     "for n in 1 2 3; do lose_disk $n; done",
-    *section("archive", "Restore"),
+    *RESTORE,
     """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
     "expect_records 3 orders 1000",
 ]
@@ -137,16 +140,40 @@ DATACENTERS = [
     "seq 1001 1100 | ctl 2 produce orders",
     *section("datacenters", "Fail back"),
     "expect_records 5 orders 1100",
+    "if has stores; then ls $BASE/{4,5}/data-{a,b}/old-copy-1/log_store; fi",
 ]
+SERVES = "serves_greeting {} 127.0.0.1:9092 127.0.0.1:9644"
 BACKUP_AND_GROWTH = [
     *INSTALL,
     *ONE_NODE,
+    SERVES.format("$BASE/single"),
     *section("operations", "Back up and restore"),
-    "rm -r $BASE/single; mv $BASE/restored $BASE/single",
+    "if has tier; then cp -a $BASE/archive $BASE/restored; fi",
+    SERVES.format("$BASE/restored/single"),
+    SERVES.format("$BASE/single"),
+    "rm -rf $BASE/single* $BASE/archive; mv $BASE/restored/* $BASE; mkdir $BASE/1",
+    "if has stores; then for name in a b; do mv $BASE/single-$name $BASE/1/data-$name; done; fi",
     *FUNCTIONS,
     *section("migration", "From one node to a cluster"),
     """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
     '[ "$(ctl 3 consume greetings)" = hello ]',
+]
+ALONE = [
+    *INSTALL,
+    FUNCTIONS[1],
+    "mkdir -p $BASE/1; export CHRONIK_BROKER_LISTEN=127.0.0.1:9092; start_node 1; await_healthy 1",
+    "ctl 1 topic create orders --partitions 3; seq 1000 | ctl 1 produce orders; await_tiered $BASE/1/data 1000",
+    *section("operations", "Check the cluster"),
+    *section("operations", "Consumer groups"),
+    *section("operations", "Upgrade"),
+    *section("recovery", "Full disk"),
+    "if has tier; then await_archived orders 1000",
+    *section("archive", "When the sink fails"),
+    *section("archive", "A backup or a copy of a node"),
+    "lose_disk 1",
+    *RESTORE[:2],
+    "fi",
+    "await_healthy 1; expect_records 1 orders 1000",
 ]
 STANDBY = section("migration", "A standby cluster")
 LINKS = [
@@ -187,22 +214,36 @@ LOST_PARTITION = [
 client = AdminClient({"bootstrap.servers": "127.0.0.1:9092"})
 client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operation_timeout=200,
                      request_timeout=200)["audit"].result()'""",
+    "if has stores; then ctl 1 topic config set audit storage.class=fast; ctl 1 store list --wait; fi",
     """await_that 1 'p[0]["topic"] == "audit" and len(p[0]["isr"]) == 2'""",
     "seq 100 | ctl 1 produce audit; lose_disk 2",
     """await_that 1 'p[0]["leader"] is None'""",
     *section("recovery", "Recover one partition"),
-    "start_node 2; await_ready 2",
+    "set_aside 2; start_node 2; await_ready 2",
     "await_healthy 2",
     "expect_records 2 audit 100",
 ]
-SCENARIOS = [DEPLOYMENT, SECURITY, OPERATIONS, BALANCING, ARCHIVE, DATACENTERS, BACKUP_AND_GROWTH, LOST_DISK, LOST_MAJORITY,
-             LOST_PARTITION, LINKS]
+PROCEDURES = [
+    Procedure("deployment", DEPLOYMENT),
+    Procedure("security", SECURITY),
+    Procedure("operations", OPERATIONS),
+    Procedure("balancing", BALANCING),
+    Procedure("archive", ARCHIVE),
+    Procedure("links", LINKS),
+    Procedure("lost_disk", LOST_DISK, by_default=("plain", "stores")),
+    Procedure("lost_majority", LOST_MAJORITY),
+    Procedure("lost_partition", LOST_PARTITION, never=("stretched",)),  # three datacenters need three replicas
+    Procedure("datacenters", DATACENTERS, by_default=("stores",), never=("stretched",)),  # it stretches the cluster itself
+    Procedure("one_node", ALONE, by_default=(), never=("stretched",)),
+    Procedure("backup_and_growth", BACKUP_AND_GROWTH, by_default=("plain", "stores_tier"), never=("stretched",)),
+]
 
 
-def script_of(steps):
+def script_of(steps, layout):
     ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
     text = "\n".join(step.script() if isinstance(step, Block) else step for step in steps)
-    return 'source "$MANUAL_TEST/prelude.sh"\n' + re.sub(rf"(?<=:)({'|'.join(PORTS)})\b", lambda port: str(ports[port[0]]), text)
+    head = f'LAYOUT={layout}; source "$MANUAL_TEST/prelude.sh"; source "$MANUAL_TEST/layout.sh"\n'
+    return head + re.sub(rf"(?<=:)({'|'.join(PORTS)})\b", lambda port: str(ports[port[0]]), text)
 
 
 def run(script, home):
@@ -224,53 +265,35 @@ def run(script, home):
         shell.wait()
 
 
-class Manual(unittest.TestCase):
-    def follow(self, steps):
+class ProcedureTest(unittest.TestCase):
+    def follow(self, steps, layout):
         parent = default_directory()
         with tempfile.TemporaryDirectory(prefix="chronik-manual-", dir=parent, ignore_cleanup_errors=True) as directory:
             home = pathlib.Path(directory)
-            code = run(script_of(steps), home)
+            code = run(script_of(steps, layout), home)
             if code != 0:
                 logs = [*sorted(home.glob("chronik-nodes/*/log")), home / "output"]
                 tails = "".join(f"\n=== {log}\n{log.read_text(errors='replace')[-4000:]}" for log in logs)
                 self.fail(f"{tails}\nthe script {'timed out' if code is None else f'exited with {code}'}")
 
+
+class Manual(ProcedureTest):
     def test_every_block_is_in_a_scenario(self):
-        self.assertEqual([block for block in BLOCKS if not any(block in steps for steps in SCENARIOS)], [])
+        self.assertEqual([block for block in BLOCKS if not any(block in each.steps for each in PROCEDURES)], [])
 
-    def test_deployment(self):
-        self.follow(DEPLOYMENT)
 
-    def test_a_cluster_is_locked_while_clients_write(self):
-        self.follow(SECURITY)
+class OtherLayouts(ProcedureTest):
+    """The pairs that the default run leaves out."""
 
-    def test_a_cluster_is_stretched_and_fails_over(self):
-        self.follow(DATACENTERS)
 
-    def test_operations(self):
-        self.follow(OPERATIONS)
+def add_tests():
+    for procedure in PROCEDURES:
+        for layout in procedure.layouts():
+            setattr(Manual if layout in procedure.by_default else OtherLayouts, f"test_{procedure.name}_on_{layout}",
+                    lambda test, steps=procedure.steps, layout=layout: test.follow(steps, layout))
 
-    def test_balancing(self):
-        self.follow(BALANCING)
 
-    def test_a_cluster_is_archived_and_restored(self):
-        self.follow(ARCHIVE)
-
-    def test_a_restored_node_grows_into_a_cluster(self):
-        self.follow(BACKUP_AND_GROWTH)
-
-    def test_a_move_and_a_standby(self):
-        self.follow(LINKS)
-
-    def test_a_disk_is_replaced(self):
-        self.follow(LOST_DISK)
-
-    def test_a_lost_majority_is_recovered(self):
-        self.follow(LOST_MAJORITY)
-
-    def test_a_partition_with_two_replicas_is_recovered(self):
-        self.follow(LOST_PARTITION)
-
+add_tests()
 
 if __name__ == "__main__":
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that run() ends the brokers

@@ -14,9 +14,6 @@ cmake() {
   ln -s "$BUILD/bin" "$PREFIX/bin"
 }
 
-# A loaded machine may need more than the default of 15 seconds.
-chronikctl() { command chronikctl --timeout 200 "$@"; }
-
 # The manual sleeps only between polls. Polls faster, and stops waiting if a node has exited.
 sleep() {
   local file

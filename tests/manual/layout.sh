@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+# Adds the features that LAYOUT names to the manual's nodes and topics; see layouts.py.
+
+has() { [[ $LAYOUT == *$1* ]]; }
+
+# add_layout CONFIG DATA_DIR: adds what the file lacks. Each rack becomes a datacenter.
+add_layout() {
+  local name
+  touch "$1"
+  if has stores && ! grep -qF '[[stores]]' "$1"; then
+    for name in a b; do
+      printf '[[stores]]\nname = "%s"\nclass = "fast"\ndirectory = "%s"\njournal_file_size = "2MiB"\n' $name "$2-$name" >> "$1"
+    done
+  fi
+  if has tier && ! grep -q snapshot_local "$1"; then
+    printf '[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "%s"\n' "$BASE/archive" >> "$1"
+    printf '[archive]\nmax_delay = "1s"\n' >> "$1"
+  fi
+  if has stretched && ! grep -q replication_mode "$1"; then
+    for name in a b c; do sed -i "s/rack = \"$name\"/&, datacenter = \"$name\"/" "$1"; done
+    printf '[cluster.datacenters]\nprimary = "a"\nreplication_mode = "sync"\n' >> "$1"
+  fi
+}
+
+# A node starts in the background, where exec keeps the process id that the manual notes.
+chronikd() {
+  if [ "$1" = --data-dir ] && [ "$LAYOUT" != plain ]; then
+    mkdir -p "$BASE"
+    set -- --config "$2.toml" "$@"
+  fi
+  if [ "$3" = --data-dir ]; then add_layout "$2" "$4"; fi
+  if [ $BASHPID = $$ ]; then command chronikd "$@"; else exec chronikd "$@"; fi
+}
+
+# A loaded machine may need more than the default of 15 seconds.
+chronikctl() {
+  if [[ $* =~ "topic create "(orders|greetings) ]]; then
+    if has stores; then set -- "$@" --config storage.class=fast; fi
+    if has tier; then set -- "$@" --config remote.storage.enable=true --config local.retention.bytes=0; fi
+  fi
+  if has stretched && [[ $* == *"cluster add 4"* ]]; then set -- "$@" --datacenter a; fi
+  command chronikctl --timeout 200 "$@"
+}
+
+# await_tiered DATA_DIR COUNT: with a tier, so many records have left the node's disks.
+await_tiered() {
+  while has tier && [ "$(chronikctl --data-dir "$1" --format json archive status | python3 -c '
+import json, sys
+print(sum(x["local_start_offset"] for x in json.load(sys.stdin)["partitions"] if x["topic"][0] != "_"))')" != "$2" ]; do sleep 1; done
+}
+
+# serves_greeting DATA_DIR ADDRESS HTTP_ADDRESS: the single node starts there, is healthy, and has its record.
+serves_greeting() {
+  chronikd --data-dir "$1" --listen "$2" --http-listen "$3" &
+  until chronikctl --data-dir "$1" cluster health; do sleep 1; done
+  await_tiered "$1" 1
+  [ "$(chronikctl --data-dir "$1" consume greetings)" = hello ]
+  kill -TERM $!
+  wait $!
+}
