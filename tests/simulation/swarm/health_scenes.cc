@@ -78,6 +78,7 @@ void LastingFault(World& world, Traffic& traffic) {
   for (size_t slot = 0; slot < cluster.size(); ++slot) cluster.disk(slot).settings().limit_bytes = 0;
   traffic.Finish();
   AwaitHealthy(world);
+  traffic.RunFor(100ms);  // without a success, the outage of the next scene would continue this one
 }
 
 // The question comes at any time after a fault, also at once. A yes has to hold while that fault lasts.

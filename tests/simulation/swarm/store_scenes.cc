@@ -215,6 +215,7 @@ void StoreFaults(World& world, Traffic& traffic) {
   world.cluster.disk(slot).inner().FailSync("");
   world.repairs_stores = true;
   traffic.Finish();
+  traffic.RunFor(100ms);  // ends the outage for the health oracle
 }
 
 // World::RepairStores has the oracle: no volume refuses a write.
