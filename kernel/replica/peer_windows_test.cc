@@ -35,13 +35,13 @@ TEST_F(PeerWindowsTest, UrgentMessagesGoFirstAndAFullWindowHoldsUpNoOtherPeer) {
   windows_.Charge(first, 1 << 20);
   Ask(1);
   windows_.Release(Ask(2));
-  Ask(3, NodeId(2), true);
+  const PeerWindows::Ticket urgent = Ask(3, NodeId(2), true);
   EXPECT_EQ(Granted(), std::vector{0});
   windows_.Release(Ask(4, NodeId(3)));
   EXPECT_EQ(Granted(), std::vector{4});
   windows_.Charge(first, WindowController(1 << 20).bytes() - 1);
   EXPECT_EQ(Granted(), std::vector{3});
-  windows_.Release(first);
+  windows_.Release(urgent);
   EXPECT_EQ(Granted(), std::vector{1});
 }
 

@@ -24,9 +24,7 @@ uint64_t WindowController::message_bytes() const { return std::max(bytes() / kMe
 
 Duration WindowController::patience() const { return std::max<Duration>(kPatienceMin, 4 * latest_); }
 
-void WindowController::Resize(double bytes) {
-  bytes_ = std::clamp<double>(bytes, std::min<double>(bytes_, kBytesMin), bytes_max_);
-}
+void WindowController::Resize(double bytes) { bytes_ = std::clamp<double>(bytes, kInitialBytes, bytes_max_); }
 
 void WindowController::OnAck(const Ack& ack) {
   latest_ = std::max(ack.received - ack.sent, Duration(1));
