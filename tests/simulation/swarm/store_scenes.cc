@@ -111,7 +111,7 @@ TopicId CreateBallast(World& world, const char* storage_class) {
   return topic->id;
 }
 
-// The stores of a majority hang under an idle leader, whose ISR therefore keeps them.
+// The stores of a majority hang under an idle leader, whose ISR therefore keeps them. All are replaced at once.
 void ReplaceHungMajority(World& world) {
   MoveTo(world, kPlainTopic, "fast");
   const metadata::Partition partition = world.cluster.NewestImage()->FindTopic(kPlainTopic)->partitions.front();
@@ -120,7 +120,9 @@ void ReplaceHungMajority(World& world) {
   for (const NodeId node : followers) world.cluster.disk(node.value - 1).StallSyncs(brokers::DirectoryOfStore(""), 24s);
   world.client.Sleep(12s);
   for (const NodeId node : followers) {
-    for (const char* const name : {"a", "b"}) std::ignore = Replace(world, node.value - 1, name);
+    brokers::Node* const broker = world.cluster.serving(node.value - 1);
+    if (broker == nullptr) continue;
+    for (const char* const name : {"a", "b"}) broker->broker().admin().ReplaceStore(name, false, [](const Status&) {});
   }
   world.client.Sleep(12s);
 }
