@@ -3,13 +3,14 @@
 // reason to raise its epoch. Method: three brokers; each fault meets a batch that the followers have received.
 #include "kernel/api/errors.h"
 #include "kernel/broker/test_cluster.h"
+#include "kernel/partition/refused_batches.h"
 
 namespace chronik::api {
 namespace {
 
 enum class Reading : uint8_t { kWritten, kPerhapsWritten, kNotWritten, kFinal };
 
-// What librdkafka makes of a response to Produce. It and Java's producer repeat a batch unchanged unless the error is
+// librdkafka's reading of a response to Produce. It and Java's producer repeat a batch unchanged unless the error is
 // final; then they raise their epoch or give up.
 Reading ReadingOf(ErrorCode code) {
   using enum protocol::KafkaError;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which data directory has last used a store: the file owner.json in the store's directory.
+// The file owner.json in a store names the data directory that has last used it.
 //
 // Labels (kernel/stores/catalog.h) cannot tell a data directory from its copy, and the first of the two to stamp a
 // store takes it from the other. This file is read before the store's plugin starts. A store without it is judged by
