@@ -195,9 +195,10 @@ void StoreMover::OnMoved(const Status& status) {
 std::string StoreMover::obstacle() const {
   if (lag_ && !lag_->complaint.empty()) return lag_->complaint;
   if (!failures_.empty()) return failures_.begin()->second.message;
-  return blocked_ == 0
-             ? ""
-             : std::to_string(blocked_) + " replicas should move, but no store of their class has room for them";
+  return blocked_ == 0 ? ""
+                       : std::to_string(blocked_) +
+                             " replicas should move, but no store of their class takes them; it is short of room, "
+                             "offline, or has set aside a log of that group";
 }
 
 void StoreMover::Describe(Callback<model::StoreReports> done) {
@@ -211,6 +212,7 @@ void StoreMover::Describe(Callback<model::StoreReports> done) {
                          member.detail, set.loaded() && set.catalog().at(member.name).draining,
                          set.plain() && options.space ? options.space() : member.space,
                          set.CountReplicas(reports.size()), plan.blocked[reports.size()]});
+      if (member.store) reports.back().waiting = member.store->catch_up_room().paused().size();
       if (set.loaded()) reports.back().set_aside = set.catalog().at(member.name).set_aside.size();
     }
     intake_.CountWaiting(reports);

@@ -155,6 +155,15 @@ void StoreService::CheckStore(const stores::StoreSet::Member& member, std::vecto
     out.push_back(health::Found("disk_almost_full", "the disk of store '" + member.name + "' is more than " +
                                                         std::to_string(kAlmostFullPercent) + " % full"));
   }
+  const metadata::MetadataImage& image = *context_.state().image;
+  std::vector<std::string> paused;
+  for (const GroupId group : member.store->catch_up_room().paused()) {
+    if (const auto place = image.FindGroup(group))
+      paused.push_back(image.FindTopic(place->topic)->name + "-" + std::to_string(place->partition.value));
+  }
+  if (!paused.empty())
+    out.push_back(health::Found("store_placement", "the catch-up of " + stores::ListNames(paused) +
+                                                       " waits for room in store '" + member.name + "'"));
   if (!context_.stores.loaded()) return;
   std::vector<std::string> groups;
   for (const GroupId group : context_.stores.catalog().at(member.name).set_aside)
@@ -179,10 +188,9 @@ std::vector<model::Finding> StoreService::findings() {
     if (!obstacle.empty()) all.push_back(health::Found("store_placement", obstacle));
   }
   if (const size_t count = rebuilder_.homeless().size(); count > 0) {
-    all.push_back(health::Found(
-        "store_placement",
-        std::to_string(count) +
-            " replicas of offline stores are not rebuilt here, because no store of their class has room for them"));
+    all.push_back(health::Found("store_placement",
+                                std::to_string(count) + " replicas of offline stores are not rebuilt here, because no "
+                                                        "store of their class is online and has room"));
   }
   for (const stores::StoreSet::Member& member : context_.stores.members()) CheckStore(member, all);
   return all;

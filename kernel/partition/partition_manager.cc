@@ -280,6 +280,11 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
   options.raft.self = assignment.self;
   options.raft.priority = assignment.priority;
   options.raft.max_uncommitted_bytes = UINT64_MAX;  // the WriteQueue makes producers wait where Raft would refuse
+  if (!metadata::IsInternalTopic(assignment.topic)) {
+    options.admit_catch_up = [this, group](uint64_t bytes, uint64_t rest_bytes) {
+      return slots_.at(group).store->catch_up_room().Admit(group, bytes, rest_bytes, shard_.executor.Now());
+    };
+  }
   // At a start all partitions of the shard replay at once.
   options.replay_bytes = static_cast<uint32_t>(
       std::clamp<uint64_t>(settings.read_bytes_per_shard / slots_.size(), 4 << 10, options.replay_bytes));

@@ -44,9 +44,9 @@ void Replica::OnArchivedAppend(ReplicaId from, const ArchivedAppend& append) {
   if (std::exchange(reading_archive_, true)) return;  // the leader repeats itself while it waits
   machine_.ReadArchived(
       append.location, append.previous.index + 1, [this, from, append](Result<std::vector<log::Entry>> entries) {
-        reading_archive_ = false;
         if (closing_) return;
         if (!entries.ok()) {
+          reading_archive_ = false;
           CHRONIK_LOG(kWarn) << "group " << options_.group << ": catching up from node " << from
                              << ", because the archive cannot be read: " << entries.error().message;
           return Send(from, ArchiveUnreadable{});
@@ -54,6 +54,7 @@ void Replica::OnArchivedAppend(ReplicaId from, const ArchivedAppend& append) {
         const raft::AppendRequest request{append.previous, entries->front().meta.base_offset, {}, append.commit, {}};
         const ReplicaId self = options_.raft.self;
         Receive({from, self, RaftMessage{{from, self, append.term, request}, *std::move(entries)}});
+        reading_archive_ = false;
       });
 }
 

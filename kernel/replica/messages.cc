@@ -193,7 +193,7 @@ void Replica::OnRaftMessage(RaftMessage in) {
   if (shortage_ && lacks_records_of_ != in.message.term && std::holds_alternative<raft::TimeoutNow>(in.message.body))
     return;
   if (auto* request = std::get_if<AppendRequest>(&in.message.body)) {
-    if (disk_full() && DropUnstorable(in)) return;
+    if (disk_full() ? DropUnstorable(in) : !AdmitCatchUp(in)) return;
     in.entries.resize(store_.CountToSubmit(in.entries));  // the leader sends the rest again
     request->read_through = LogIndex{};
     request->entries.clear();

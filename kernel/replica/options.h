@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "kernel/raft/raft.h"
@@ -30,6 +31,8 @@ struct Options {
   uint32_t snapshot_retry_ticks = 10;         // an answer to a question for a chunk is overdue after so many
   uint64_t snapshot_max_bytes = 64ull << 20;  // a larger one is not pulled
   uint32_t replay_bytes = 1 << 20;            // of one read of entries to apply after a restart
+  // Whether a follower that is behind may store `bytes`, with about `rest_bytes` to come. Empty: always.
+  std::function<bool(uint64_t bytes, uint64_t rest_bytes)> admit_catch_up = {};
 };
 
 }  // namespace chronik::replica

@@ -215,6 +215,23 @@ bool Replica::DropUnstorable(RaftMessage& append) {
   return append.entries.empty();
 }
 
+// The committed entries that follow the message are taken to be as large as those in it.
+bool Replica::AdmitCatchUp(const RaftMessage& append) {
+  const auto& request = std::get<raft::AppendRequest>(append.message.body);
+  if (append.entries.empty() || !options_.admit_catch_up) return true;
+  const LogIndex last = append.entries.back().meta.index;
+  if (last >= request.commit || last <= raft_->last_index() || request.previous.index > raft_->last_index())
+    return true;
+  uint64_t bytes = 0;
+  for (const Entry& entry : append.entries) bytes += entry.body.size();
+  if (options_.admit_catch_up(bytes, bytes / (last - request.previous.index) * (request.commit - last))) return true;
+  const LogIndex own = raft_->last_index();
+  Send(append.message.from, DiskStatus{true, {own, raft_->TermAt(own).value_or(Term{})}, raft_->next_offset()});
+  // The leader's own attempts are small, and cost no requests to the sink.
+  if (reading_archive_) Send(append.message.from, ArchiveUnreadable{});
+  return false;
+}
+
 void Replica::UnblockLog() {
   if (full_followers_.empty() || refused_ || closing_ || soft_state().role != raft::Role::kLeader) return;
   const std::optional<ReplicaId> successor = full_followers_.ChooseSuccessor(*raft_, executor_.Now());

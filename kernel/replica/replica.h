@@ -273,6 +273,7 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
   void StartOver();
   void TellDiskStatus(ReplicaId leader);
   bool DropUnstorable(RaftMessage& append);
+  bool AdmitCatchUp(const RaftMessage& append);
   void UnblockLog();
   void LetOneWithRoomLead();
   void EndShortage();

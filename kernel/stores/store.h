@@ -11,6 +11,7 @@
 #include "kernel/base/async.h"
 #include "kernel/log/log_store.h"
 #include "kernel/model/stores.h"
+#include "kernel/stores/catch_up_room.h"
 
 namespace chronik::stores {
 
@@ -35,6 +36,7 @@ class Store {
   size_t index() const { return index_; }
   const StoreOptions& options() const { return options_; }
   log::LogStore& log() const { return *options_.log; }
+  CatchUpRoom& catch_up_room() { return catch_up_room_; }
 
   // Shard 0. Answers with the groups that the store holds.
   void Start(uint32_t cluster_version, Callback<Result<std::vector<GroupId>>> done);
@@ -62,6 +64,7 @@ class Store {
   const size_t index_;
   const StoreOptions options_;
   std::vector<Lane> lanes_;
+  CatchUpRoom catch_up_room_;
 };
 
 }  // namespace chronik::stores

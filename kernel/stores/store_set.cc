@@ -166,9 +166,10 @@ void StoreSet::Fail(size_t store, const std::string& why) {
 void StoreSet::Measure(size_t store) {
   Member& member = members_[store];
   if (std::exchange(member.measuring, true)) return;
-  member.store->Measure([&member](const Result<model::DiskSpace>& space) {
+  member.store->Measure([this, &member](const Result<model::DiskSpace>& space) {
     member.measuring = false;
     if (space.ok()) member.space = *space;
+    member.store->catch_up_room().OnMeasured(RoomOf(member.space), high_percent_, executor_.Now());
   });
 }
 
@@ -373,13 +374,12 @@ void StoreSet::Find(GroupId group, uint32_t generation, Need need, Callback<Resu
   };
   if (MustWait(group, need)) return void(waiting_.emplace_back(again()));
   size_t home = HomeOf(group);
+  if (home != kDefaultStore && EntryOf(home).set_aside.contains(group)) return Discard(group, again());
   bool named = home == kDefaultStore || EntryOf(home).logs.at(group) == generation;
   if (loaded_ && home == kDefaultStore && !members_.front().logs.contains(group)) {
     Need all = Complete(group, need);
     if (reservations_.contains(group)) all.pin = reservations_.at(group).store;
     const std::optional<size_t> chosen = Placement(Candidates(need.topic), high_percent_).Choose(all);
-    if (!chosen && !all.barred.empty())
-      return done(Error{ErrorCode::kNotFound, "a log that is set aside has its group's number; see `store purge`"});
     if (!chosen) return done(Error{ErrorCode::kNotFound, "no store of class '" + need.storage_class + "' is online"});
     if (members_[*chosen].logs.contains(group)) return Destroy(*chosen, group, again());
     home = *chosen;
@@ -454,8 +454,8 @@ void StoreSet::Discard(GroupId group, Callback<Status> done) {
   Destroy(kDefaultStore, group, [this, group, done = std::move(done)](const Status& destroyed) mutable {
     if (const size_t home = HomeOf(group); destroyed.ok() && home != kDefaultStore) {
       EntryOf(home).logs.erase(group);
-
-      if (model::IsReadable(members_[home].state) && !members_[home].busy.contains(group)) Destroy(home, group, Ignore);
+      const bool stays = members_[home].busy.contains(group) || EntryOf(home).set_aside.contains(group);
+      if (model::IsReadable(members_[home].state) && !stays) Destroy(home, group, Ignore);
       if (members_.front().state == kOnline) Commit(Ignore);
     }
     done(destroyed);

@@ -21,7 +21,7 @@ struct StoreCommand {
 std::string DetailOf(const Json::Value& store) {
   std::string detail = store["detail"].asString();
   for (const auto& [count, text] : {std::pair("blocked", " replicas should leave, but no store takes them"),
-                                    {"waiting", " new replicas of its class are not placed yet"},
+                                    {"waiting", " replicas of its class wait for their copy"},
                                     {"set_aside", " logs are set aside"}}) {
     if (store[count].asUInt64() > 0) detail += (detail.empty() ? "" : "; ") + Text(store[count]) + text;
   }

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/stores/catch_up_room.h"
+
+#include <ranges>
+
+namespace chronik::stores {
+
+void CatchUpRoom::OnMeasured(model::DiskRoom room, uint32_t high_percent, Instant now) {
+  const std::scoped_lock lock(mutex_);
+  room_ = room;
+  limit_percent_ = (high_percent + 100) / 2;
+  std::erase_if(paused_, [now](const auto& one) { return now - one.second >= kPauseLifetime; });
+}
+
+// A disk without any free space is left to its plugin, which may have room in its files, or else reports it as full.
+bool CatchUpRoom::Admit(GroupId group, uint64_t bytes, uint64_t rest_bytes, Instant now) {
+  const std::scoped_lock lock(mutex_);
+  if (room_.IsAbove(limit_percent_, bytes) && room_.free_bytes() > 0 && bytes + rest_bytes > room_.free_bytes() / 2) {
+    paused_[group] = now;
+    return false;
+  }
+  paused_.erase(group);
+  room_.used_bytes += bytes;
+  return true;
+}
+
+std::vector<GroupId> CatchUpRoom::paused() const {
+  const std::scoped_lock lock(mutex_);
+  const auto groups = std::views::keys(paused_);
+  return {groups.begin(), groups.end()};
+}
+
+}  // namespace chronik::stores

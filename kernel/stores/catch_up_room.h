@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pauses the followers of one store whose catch-up would fill its disk.
+//
+// Reservations (controller::ReplicaIntake) do not suffice: producers may take the room, and a replica that has only
+// been away reserves none. Below the limit for needed copies every catch-up runs. Above it, one runs only if it leaves
+// half of the free space to producers.
+//
+// Any thread.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <vector>
+
+#include "kernel/base/clock.h"
+#include "kernel/base/ids.h"
+#include "kernel/model/disk_room.h"
+
+namespace chronik::stores {
+
+class CatchUpRoom {
+ public:
+  // A leader keeps sending to a paused follower, so one that has not asked for this long is gone.
+  static constexpr std::chrono::seconds kPauseLifetime{10};
+
+  void OnMeasured(model::DiskRoom room, uint32_t high_percent, Instant now);
+  // Whether the follower may store `bytes`, after which it would lack about `rest_bytes`.
+  bool Admit(GroupId group, uint64_t bytes, uint64_t rest_bytes, Instant now);
+  std::vector<GroupId> paused() const;
+
+ private:
+  mutable std::mutex mutex_;
+  model::DiskRoom room_;  // with the bytes that were admitted since the measurement
+  uint32_t limit_percent_ = 100;
+  std::map<GroupId, Instant> paused_;  // the latest refusal
+};
+
+}  // namespace chronik::stores
