@@ -173,9 +173,10 @@ std::string ReplicaIntake::obstacle() const {
   const auto first = std::ranges::find_if(waiting_, is_refused);
   if (first == waiting_.end()) return {};
   const model::LocalReplica& replica = first->second.replica;
-  return std::to_string(std::ranges::count_if(waiting_, is_refused)) + " new replicas wait for room, such as " +
-         replica.topic + "-" + std::to_string(replica.ref.partition.value) + " in a store of class '" +
-         replica.storage_class + "'";
+  const bool online = CurrentPlacement().Choose(partition::NeedOf(replica)).has_value();
+  return std::to_string(std::ranges::count_if(waiting_, is_refused)) + " new replicas wait for " +
+         (online ? "room" : "a store that is online") + ", such as " + replica.topic + "-" +
+         std::to_string(replica.ref.partition.value) + " in a store of class '" + replica.storage_class + "'";
 }
 
 void ReplicaIntake::CountWaiting(model::StoreReports& reports) const {

@@ -30,7 +30,7 @@ Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
     return Error{ErrorCode::kElectionNotNeeded,
                  who +
                      ". That is a majority, which elects a leader by itself; a node whose replica is beyond repair "
-                     "has to be stopped first"};
+                     "has to be stopped first. A replica whose store is offline counts until `store replace`"};
   }
   if (request.accept_loss) return {};
   const bool joining = request.learner_may_recover && members.empty() && !request.present.empty();

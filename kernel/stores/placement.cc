@@ -63,7 +63,7 @@ std::optional<size_t> Placement::Choose(const Need& need, uint64_t bytes) const 
     all_free += free(i);
     all_siblings += static_cast<double>(stores_[i].siblings);
   }
-  if (possible.empty()) return std::nullopt;
+  if (possible.empty()) return need.barred.empty() ? std::nullopt : std::optional(kDefaultStore);
   return std::ranges::min(possible, {}, [&](size_t i) {
     const Candidate& store = stores_[i];
     const bool has_its_share = static_cast<double>(store.siblings) * all_free >= all_siblings * free(i);

@@ -67,7 +67,7 @@ class Placement {
   bool IsOfClass(size_t store, const Need& need) const;
   bool Suits(size_t store, const Need& need) const;
   // Spreads each topic, and all replicas, in proportion to free space. A new partition cannot wait, so the result may
-  // be full or draining. Empty if the class has no store that answers.
+  // be full or draining. Empty if the class has no store that answers. The default store stands in for a barred one.
   std::optional<size_t> Choose(const Need& need, uint64_t bytes = 0) const;
   // Chooses the store for a copy from another node, and counts it there. Empty if it has to wait.
   std::optional<size_t> Reserve(const Need& need, uint64_t bytes);

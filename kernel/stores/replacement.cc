@@ -18,7 +18,8 @@ Replacement PlanReplacement(const ReplacedStore& store) {
   Replacement plan;
   std::vector<std::string> emptied;
   std::vector<std::string> kept;
-  std::vector<std::string> unknown;
+  std::vector<std::string> set_aside;
+  std::vector<std::string> deleted;
   for (const ReplacedStore::Log& log : store.logs) {
     if (old && log.assigned && log.present && !log.expendable) {
       plan.kept.push_back(log.group);
@@ -28,9 +29,11 @@ Replacement PlanReplacement(const ReplacedStore& store) {
     if (log.assigned) plan.renewed.push_back(log.group);
     if (log.assigned && !log.expendable) emptied.push_back(log.name);
     if (!log.present || (!old && !foreign)) continue;
-    const bool unique = old && store.ahead && !log.expendable && !CHRONIK_MUTANT(stale_catalog_is_proof);
-    if (unique || foreign) unknown.push_back(foreign ? "group " + std::to_string(log.group.value) : log.name);
-    (unique && store.can_set_aside ? plan.set_aside : plan.deleted).push_back(log.group);
+    const bool unique = (foreign || store.ahead) && !log.expendable && !CHRONIK_MUTANT(stale_catalog_is_proof);
+    const bool stays = unique && store.can_set_aside;
+    if (unique || foreign)
+      (stays ? set_aside : deleted).push_back(foreign ? "group " + std::to_string(log.group.value) : log.name);
+    (stays ? plan.set_aside : plan.deleted).push_back(log.group);
   }
   const auto say = [&plan](const char* verb, const std::vector<std::string>& names, const char* what,
                            const char* fate) {
@@ -39,8 +42,9 @@ Replacement PlanReplacement(const ReplacedStore& store) {
     plan.loss += verb + std::to_string(names.size()) + what + " (" + ListNames(names) + "); " + fate;
   };
   const char* const needed = " replicas whose partitions have no majority without them";
-  say("has ", unknown, " logs that the data directory does not know",
-      plan.set_aside.empty() ? "they would be deleted" : "they would be set aside, and their records not served");
+  const char* const unknown = " logs that the data directory does not know";
+  say("has ", set_aside, unknown, "they would be set aside, and their records not served");
+  say("has ", deleted, unknown, "they would be deleted");
   say("lacks ", emptied, needed, "their records would be given up");
   say("has ", kept, needed, "they would go on with the logs that are there, which may lack records");
   return plan;

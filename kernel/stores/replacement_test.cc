@@ -8,7 +8,7 @@
 namespace chronik::stores {
 namespace {
 
-TEST(ReplacementTest, EveryLogThatMayBeTheOnlyOneIsNamedAndNoneOfAnOldStoreIsDeleted) {
+TEST(ReplacementTest, EveryLogThatMayBeTheOnlyOneIsNamedAndNotDeleted) {
   using enum model::StoreState;
   for (const model::StoreState state : {kHung, kFailed, kMissing, kEmpty, kOld, kForeign}) {
     for (unsigned bits = 0; bits < 16; ++bits) {
@@ -18,7 +18,8 @@ TEST(ReplacementTest, EveryLogThatMayBeTheOnlyOneIsNamedAndNoneOfAnOldStoreIsDel
       const Replacement plan = PlanReplacement({state, ahead, true, {log}});
       const bool only = !log.expendable && (log.assigned || (log.present && state == kOld && ahead));
       EXPECT_EQ(plan.loss.find("group 7") != std::string::npos, only || (state == kForeign && log.present));
-      EXPECT_EQ(plan.kept.size() + plan.set_aside.size(), only && state == kOld && log.present ? 1U : 0U);
+      const bool stays = log.present && (state == kForeign ? !log.expendable : only && state == kOld);
+      EXPECT_EQ(plan.kept.size() + plan.set_aside.size(), stays ? 1U : 0U);
       EXPECT_LE(plan.kept.size() + plan.set_aside.size() + plan.deleted.size(), 1U);
       EXPECT_EQ(plan.kept.size() + plan.renewed.size(), log.assigned ? 1U : 0U);
     }

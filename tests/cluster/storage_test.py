@@ -273,6 +273,10 @@ class OneNode(ClusterTest):
             self.assertRegex(self.run_ctl(node, "store", "replace", "a", "--accept-loss"), r"a +fast +log_wal +online ")
             create(node.address, "new", "fast")
             self.assertEqual(write(node, "new"), read_all(node.address, "new"))
+            await_named(node, "store 'a' keeps the logs of groups 2, 3, 4")
+            node.terminate()
+            self.assertIn("data", self.run_ctl(node, "--config", node.root / "stores.toml", "log", "dump", "--set-aside-in", "a",
+                                               "--group", 2))
 
     def test_stores_wait_for_the_upgrade(self):
         with give_stores(Chronikd(["--version-compat=2"]), a="fast") as node:
