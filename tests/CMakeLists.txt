@@ -150,6 +150,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(link_kafka_conformance FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Kit)
   chronik_python_test(queues_test FILE clients/queues_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(storage_test FILE cluster/storage_test.py TIMEOUT 900 LABEL cluster TESTS OneNode Faults Transports)
+  chronik_python_test(returning_node_test FILE cluster/returning_node_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(directories_test FILE cluster/directories_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(archive_test FILE cluster/archive_test.py TIMEOUT 900 LABEL cluster

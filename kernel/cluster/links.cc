@@ -374,7 +374,8 @@ Status Links::CheckLife(const Peer& peer, const Hello& theirs) const {
   return Error{
       ErrorCode::kReplacedBroker,
       "another data directory has taken the place of its own in the cluster; move that aside to join as a new broker, "
-      "under another node id unless the other one is gone"};
+      "under another node id unless the other one is gone. To return with its data, run `chronikctl cluster rejoin "
+      "--keep-logs` on it"};
 }
 
 Status Links::OnHello(NodeId id, chr_str identity, chr_str hello) {

@@ -43,6 +43,7 @@ void Membership::Start(Joined done) {
 
 void Membership::BeginBootstrap() {
   const bool standalone = !context_.settings.clustered();
+  if (identity_.life().established) founders_.clear();  // `cluster rejoin --keep-logs`: it has a cluster
   bootstrap_.emplace(Bootstrap::Options{.self = context_.self(),
                                         .incarnation = identity_.life().incarnation,
                                         .founders = standalone ? std::vector{context_.self()} : founders_,
@@ -68,7 +69,7 @@ void Membership::Stop(Task done) {
 // list could found a second cluster.
 void Membership::OnDiscovered(const cluster::Discovered& found) {
   discovered_ = found;
-  if (identity_.life().generation || !founders_.empty()) return;
+  if (identity_.life().generation || identity_.life().established || !founders_.empty()) return;
   if (found.origin != cluster::Discovered::Origin::kFresh || found.ambiguous) return;
   if (found.nodes.size() != context_.settings.founders_to_discover || !found.nodes.contains(context_.self())) return;
   founders_ = NodesIn(found);
@@ -117,9 +118,11 @@ void Membership::OnDecided(model::Life life, bool campaign) {
   } else if (context_.settings.clustered()) {
     CHRONIK_LOG(kInfo) << "founding a cluster of nodes " << ListOf(life.founders);
   }
+  life.established = identity_.life().established;
+  if (life.established) life.cluster_version = identity_.life().cluster_version;
   identity_.Update(std::move(life), [this, campaign](const Status& stored) {
     if (!stored.ok()) return OnLogOpened(stored.error(), campaign);
-    if (!context_.stopping()) OpenLog(true, campaign);
+    if (!context_.stopping()) OpenLog(!identity_.life().established, campaign);
   });
 }
 
@@ -264,6 +267,7 @@ void Membership::ReportWaiting() {
 }
 
 std::string Membership::WhyNotFounding() const {
+  if (identity_.life().established) return "this node rejoins with its logs, and needs the metadata's leader for that";
   const uint32_t expected = context_.settings.founders_to_discover;
   const std::string named = "discovery names nodes " + ListOf(NodesIn(discovered_));
   if (expected == 0) return named + ", and cluster.discovery.founders = 0: this node founds none";

@@ -22,6 +22,8 @@
 namespace chronik::stores {
 
 inline constexpr GroupId kRecordGroup{metadata::kMaxGroupId + 2};
+// The generation of a log that was kept for the node's next life. The member that opens it puts in its own.
+inline constexpr uint32_t kAnyGeneration = UINT32_MAX;
 
 // The stamp grows at each start, and once a second while the store is written: first in the store, then in the catalog.
 struct Label {

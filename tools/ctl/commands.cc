@@ -170,13 +170,18 @@ void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
       ->type_name("N");
   for (CLI::App* command : {metadata, partition})
     command->add_flag("--accept-loss", line->recover.accept_loss, "Does it; without, it only says what would be lost");
-  LocalCommand(cluster, "rejoin",
-               "For a stopped node that was found to be an old copy, decommissioned, or given up by a failover: sets "
-               "its data aside, so "
-               "that it joins as a new generation",
-               line, [](Line& l) { return Rejoin(l.globals, l.recover); })
-      ->add_flag("--accept-loss", line->recover.accept_loss,
-                 "Keeps the copy in use instead; acknowledged records can be lost");
+  CLI::App* const rejoin = LocalCommand(
+      cluster, "rejoin",
+      "For a stopped node that was found to be an old copy, decommissioned, or given up by a failover: sets "
+      "its data aside, so "
+      "that it joins as a new generation",
+      line, [](Line& l) { return l.recover.keep_logs ? RejoinWithLogs(l.globals) : Rejoin(l.globals, l.recover); });
+  rejoin->add_flag("--accept-loss", line->recover.accept_loss,
+                   "Keeps the copy in use instead; acknowledged records can be lost");
+  rejoin
+      ->add_flag("--keep-logs", line->recover.keep_logs,
+                 "For a data directory that another one has replaced: the new generation begins with its logs")
+      ->excludes("--accept-loss");
 }
 
 void AddPlacement(CLI::App* partitions, const LinePtr& line) {

@@ -153,6 +153,11 @@ int LogVerify(const Globals& globals, const LogSelector& selector) {
     if (!globals.json()) PrintVerified(verified);
     out["logs"].append(std::move(verified));
   }
+  for (const std::string& problem : all ? store.CheckUnlistedStores(globals) : std::vector<std::string>()) {
+    damaged = true;
+    if (!globals.json()) std::cout << Printable(problem) << "\n";
+    out["store_problems"].append(problem);
+  }
   out["damaged"] = damaged;
   if (globals.json()) PrintJson(out);
   return damaged ? kDamaged : kOk;

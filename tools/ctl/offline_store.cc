@@ -105,10 +105,16 @@ struct OfflineStore::Impl {
   stores::Verdict Judge(const std::string& name, const stores::Catalog& catalog) const {
     const auto record = store->OpenGroup(stores::kRecordGroup, ShardId(0), false);
     if (!record.ok()) return {model::StoreState::kFailed, "its label: " + record.error().message};
-    const auto label = stores::DecodeLabel(record->checkpoint);
+    const auto label = record->checkpoint_damage ? *record->checkpoint_damage : stores::DecodeLabel(record->checkpoint);
     store->CloseGroup(record->handle);
     if (!label.ok()) return {model::StoreState::kFailed, label.error().message};
-    return stores::JudgeStore(catalog, name, *label, label->id != 0);
+    return stores::JudgeStore(catalog, name, *label, HasLogs());
+  }
+
+  bool HasLogs() const {
+    const auto groups = store->ListGroups();
+    if (!groups.ok()) Throw(groups.error());
+    return std::ranges::any_of(*groups, [](GroupId group) { return group != stores::kRecordGroup; });
   }
 
   // Up to kReadBytes; what is damaged in them fails all of it, so that then the first one is read alone.
@@ -153,19 +159,52 @@ OfflineStore::OfflineStore(const Globals& globals, const std::string& set_aside_
   StartOthers(*setup, set_aside_in);
 }
 
-void OfflineStore::StartOthers(const main::Setup& setup, const std::string& set_aside_in) {
+stores::Catalog OfflineStore::ReadCatalog() {
   const auto record = Open(stores::kRecordGroup);
-  if (!record.ok()) return record.error().code == ErrorCode::kNotFound ? void() : Throw(record.error());
-  const auto catalog =
-      record->checkpoint_damage ? *record->checkpoint_damage : stores::DecodeCatalog(record->checkpoint);
+  if (!record.ok() && record.error().code == ErrorCode::kNotFound) return {};
+  if (!record.ok()) Throw(record.error());
+  auto catalog = record->checkpoint_damage ? *record->checkpoint_damage : stores::DecodeCatalog(record->checkpoint);
   if (!catalog.ok()) Throw(catalog.error());
+  return *std::move(catalog);
+}
+
+void OfflineStore::KeepLogsForNextLife() {
+  stores::Catalog catalog = ReadCatalog();
+  if (catalog.empty()) return;
+  for (auto& [name, entry] : catalog) {
+    for (auto& [group, generation] : entry.logs) generation = stores::kAnyGeneration;
+  }
+  std::promise<Status> written;
+  impl_->lane.Post([&] {
+    impl_->store->Checkpoint(ShardId(0), impl_->opened->handle, stores::EncodeCatalog(catalog),
+                             [&](const Status& status) { written.set_value(status); });
+  });
+  if (const Status status = written.get_future().get(); !status.ok()) Throw(status.error());
+}
+
+std::vector<std::string> OfflineStore::CheckUnlistedStores(const Globals& globals) {
+  const auto setup = main::SetUp(BrokersCommandLine(globals));
+  if (!setup.ok()) throw Failure(kUsage, setup.error().message);
+  stores::Catalog catalog = ReadCatalog();
+  std::vector<std::string> problems;
+  for (size_t i = 0; i < setup->settings.stores.size(); ++i) {
+    if (!catalog[setup->settings.stores[i].name].logs.empty()) continue;
+    Impl unlisted;
+    unlisted.StartOther(*setup, i, catalog);
+    if (unlisted.plugin && unlisted.HasLogs() && !unlisted.problem.empty()) problems.push_back(unlisted.problem);
+  }
+  return problems;
+}
+
+void OfflineStore::StartOthers(const main::Setup& setup, const std::string& set_aside_in) {
+  const stores::Catalog catalog = ReadCatalog();
   const std::vector<config::StoreSettings>& configured = setup.settings.stores;
-  for (const auto& [name, entry] : *catalog) {
+  for (const auto& [name, entry] : catalog) {
     const auto found = std::ranges::find(configured, name, &config::StoreSettings::name);
     Impl* store = nullptr;
     if (found != configured.end() && (!entry.logs.empty() || name == set_aside_in)) {
       store = stores_.emplace_back(std::make_unique<Impl>()).get();
-      store->StartOther(setup, found - configured.begin(), *catalog);
+      store->StartOther(setup, found - configured.begin(), catalog);
     }
     for (const auto& [group, generation] : entry.logs) elsewhere_.emplace(group, store);
     if (name != set_aside_in) continue;

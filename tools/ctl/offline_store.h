@@ -15,6 +15,7 @@
 #include "kernel/log/log_store.h"
 #include "kernel/main/setup.h"
 #include "kernel/metadata/image.h"
+#include "kernel/stores/catalog.h"
 #include "tools/ctl/command.h"
 
 namespace chronik::ctl {
@@ -41,9 +42,14 @@ class OfflineStore {
   // The metadata as far as this node's log of it goes, also where that is not known to be committed. Without a
   // metadata group: empty.
   Result<metadata::ImagePtr> ReadMetadata();
+  // Marks all logs of the catalog with stores::kAnyGeneration.
+  void KeepLogsForNextLife();
+  // Starts the stores in which the catalog lists no log, and returns why a broker would not use some of them.
+  std::vector<std::string> CheckUnlistedStores(const Globals& globals);
 
  private:
   struct Impl;
+  stores::Catalog ReadCatalog();
   void StartOthers(const main::Setup& setup, const std::string& set_aside_in);
 
   std::vector<std::unique_ptr<Impl>> stores_;  // the first is the default one

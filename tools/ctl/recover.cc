@@ -2,7 +2,9 @@
 #include "tools/ctl/recover.h"
 
 #include <chrono>
+#include <filesystem>
 #include <iostream>
+#include <random>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -11,6 +13,7 @@
 #include "kernel/main/old_copy.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/loss.h"
+#include "tools/ctl/offline_store.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/where.h"
 
@@ -137,6 +140,40 @@ int Rejoin(const Globals& globals, const RecoverOptions& options) {
   return PrintOutcome(globals, out,
                       "start the node, and it joins as a new generation. The old copy is in " + aside->string() +
                           "; delete it once the cluster is healthy");
+}
+
+// A new Raft member may begin with any log that its group has had, because the leader compares it.
+int RejoinWithLogs(const Globals& globals) {
+  OfflineStore store(globals);  // keeps a broker away
+  const std::filesystem::path data_dir = DataDirectory(globals);
+  auto identity = main::ReadIdentity(data_dir);
+  if (!identity.ok()) throw Failure(kFailed, identity.error().message);
+  model::Life& life = identity->life;
+  if (identity->retired || life.stamps.exposed_by != NodeId(0))
+    throw Failure(kFailed, data_dir.string() + " is an old copy, decommissioned or given up; leave out --keep-logs");
+  const auto image = store.ReadMetadata();
+  if (!image.ok()) throw Failure(kDamaged, "the metadata: " + image.error().message);
+  if ((*image)->broker_count() < 2)
+    throw Failure(kFailed, data_dir.string() + " knows no other node that it could join; nothing was changed");
+  const std::filesystem::path former = data_dir / "identity.json.former";
+  if (life.generation) {
+    store.KeepLogsForNextLife();
+    std::filesystem::copy_file(data_dir / "identity.json", former, std::filesystem::copy_options::overwrite_existing);
+    std::random_device random;
+    life = {.incarnation = std::uniform_int_distribution<uint64_t>(1, INT64_MAX)(random),
+            .generation = std::nullopt,
+            .founders = {},
+            .established = true,
+            .cluster_id = life.cluster_id,
+            .cluster_version = life.cluster_version};
+    const Status written = main::WriteIdentity(data_dir, *identity);
+    if (!written.ok()) throw Failure(kFailed, written.error().message);
+  }
+  Json::Value out;
+  out["former_identity"] = former.string();
+  return PrintOutcome(globals, out,
+                      "start the node, and it joins as a new generation with its logs. Then run `chronikctl partitions "
+                      "recover` on it for the partitions that have no other replica");
 }
 
 int RecoverMetadata(const Globals& globals, const RecoverOptions& options) {

@@ -15,10 +15,13 @@ struct RecoverOptions {
   std::string topic;                 // empty: all
   std::optional<int32_t> partition;  // none: all that have a replica there and no leader
   bool accept_loss = false;
+  bool keep_logs = false;
 };
 int RecoverPartitions(const Globals& globals, const RecoverOptions& options);
 // For a data directory that was found to be an old copy. With accept_loss it is kept, else set aside.
 int Rejoin(const Globals& globals, const RecoverOptions& options);
+// For a data directory that another one has replaced.
+int RejoinWithLogs(const Globals& globals);
 int RecoverMetadata(const Globals& globals, const RecoverOptions& options);
 
 }  // namespace chronik::ctl

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: a node that returns to its cluster neither loses its records nor fills its disk. (B21, B25)
+
+Method: three real brokers, each with one more store.
+"""
+
+import os
+import shutil
+import subprocess
+import unittest
+
+from confluent_kafka.admin import AdminClient, NewTopic
+
+from cluster.storage_test import await_acks, await_named, create, give_stores, write
+from cluster_nodes import ClusterTest, SteadyCluster, Writer, await_healthy, ctl, read_all
+
+
+class ReturningNode(ClusterTest):
+    def setUp(self):
+        self.cluster = SteadyCluster()
+        self.nodes = [give_stores(node, a="fast") for node in self.cluster.nodes.values()]
+
+    def test_a_data_directory_returns_after_a_start_on_its_bare_mount_point(self):
+        one, _, three = self.nodes
+        with self.cluster:
+            await_healthy(self.nodes)
+            client = AdminClient({"bootstrap.servers": one.address, "log_level": 0})
+            for name in "default", "fast":
+                client.create_topics([NewTopic(name, 1, replica_assignment=[[3]], config={"storage.class": name})])[name].result()
+            create(one.address, "shared", "fast")
+            acked = {topic: write(one, topic) for topic in ("default", "fast", "shared")}
+            rejoin = ("cluster", "rejoin", "--keep-logs")
+            self.assertIn("stop it first", ctl(three, *rejoin).stderr)
+            three.terminate()
+            three.data_dir.rename(three.root / "disk")
+            three.start()
+            three.terminate()
+            shutil.rmtree(three.data_dir)
+            (three.root / "disk").rename(three.data_dir)
+            acked["shared"] += write(one, "shared")
+            three.launch()
+            three.await_log("its log says why")
+            one.await_log("rejoin --keep-logs")
+            three.terminate()
+            for _ in range(2):
+                self.run_ctl(three, *rejoin)
+
+            (three.root / "a").rename(three.root / "disk")  # the store's disk is late, too
+            three.start()
+            await_named(three, "store 'a' is empty")
+            three.terminate()
+            shutil.rmtree(three.root / "a")
+            (three.root / "disk").rename(three.root / "a")
+            three.start()
+            for topic in "default", "fast":
+                recover = ("partitions", "recover", "--topic", topic, "--partition", 0, "--accept-loss")
+                three.await_event(lambda recover=recover: ctl(three, *recover).returncode == 0, 30, "recovery")
+            await_healthy(self.nodes)
+            one.kill()
+            self.assertEqual({topic: read_all(three.address, topic) for topic in acked}, acked)
+
+    def test_a_catch_up_that_does_not_fit_waits(self):
+        one, _, three = self.nodes
+        disk = three.root / "a"
+        disk.mkdir()
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=150m", "a", disk], capture_output=True, check=False).returncode:
+            self.skipTest("cannot mount a tmpfs")
+        self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
+        with self.cluster:
+            await_healthy(self.nodes)
+            create(one.address, "large", "fast")
+            create(one.address, "small", "fast")
+            three.terminate()
+            writer = Writer(one.address, "large", size=900_000)
+            await_acks(writer)
+            writer.stop()
+            with (disk / "other").open("wb") as other:
+                os.posix_fallocate(other.fileno(), 0, shutil.disk_usage(disk).free - (12 << 20))
+            three.start()
+            await_named(one, "the catch-up of large-0 waits for room in store 'a'")
+            self.assertEqual(write(one, "small"), read_all(one.address, "small"))
+            self.assertGreater(shutil.disk_usage(disk).free, 2 << 20)
+            (disk / "other").unlink()
+            await_healthy(self.nodes)
+            self.doCleanups()
+
+
+if __name__ == "__main__":
+    unittest.main()
