@@ -39,8 +39,9 @@ class LeaseWatch {
   void OnListed(LeaseMark found, Term own_term, Instant begun);
   void OnListFailed() { watching_since_.reset(); }
 
-  // Whether a sink without a marker is not the cluster's, such as a bare mount point. `own` is from before the listing.
-  // A sink that this process has accepted has only lost its objects, and is filled again.
+  // Whether a sink is not the cluster's if it has no marker, or only older ones than the node has seen: a bare mount
+  // point, or an old copy. `own` is from before the listing. A sink that this process has accepted has only lost its
+  // objects, and is filled again.
   bool NeedsMarker(LeaseMark own) const { return own.epoch > 0 && !listed_in_; }
 
   // Another branch holds the lease, and only an operator can change that. A lagging follower may think so too.

@@ -79,10 +79,11 @@ Controller::Controller(const model::Settings& settings, Environment& environment
       << "a founder's list has to name it";
   if (environment.sink != nullptr) {
     archiver_ = std::make_shared<MetadataArchiver>(context_, metadata_);
-    lease_ = std::make_shared<LeaseKeeper>(context_, metadata_, statuses_, [this](const archive::Access& access) {
-      reconciler_.EnableArchive(metadata_.image()->cluster_id(), access);
-      archiver_->SetAccess(access);
-    });
+    lease_ =
+        std::make_shared<LeaseKeeper>(context_, identity_, metadata_, statuses_, [this](const archive::Access& access) {
+          reconciler_.EnableArchive(metadata_.image()->cluster_id(), access);
+          archiver_->SetAccess(access);
+        });
   }
   calls_.Observe([&metrics](cluster::Method method, Duration took, const std::optional<Error>& error) {
     metrics.OnCall(method, took, error);

@@ -20,9 +20,10 @@ constexpr std::chrono::seconds kLeaseCheckTimeMax{12};
 
 }  // namespace
 
-LeaseKeeper::LeaseKeeper(Context& context, MetadataClient& metadata, const StatusExchange& statuses,
-                         Callback<const archive::Access&> on_access)
+LeaseKeeper::LeaseKeeper(Context& context, NodeIdentity& identity, MetadataClient& metadata,
+                         const StatusExchange& statuses, Callback<const archive::Access&> on_access)
     : context_(context),
+      identity_(identity),
       metadata_(metadata),
       statuses_(statuses),
       on_access_(std::move(on_access)),
@@ -90,13 +91,16 @@ void LeaseKeeper::Check() {
                                     {.error = "the lease: the snapshot sink leaves a call unanswered"});
   });
   auto on_listed = [this, term = Own().term, needs_marker = watch_.NeedsMarker(Own()),
-                    begun = context_.executor.Now()](Result<Listing> listing) {
-    if (needs_marker && listing.ok() && listing->markers.empty()) {
+                    seen = identity_.life().sink_epoch, begun = context_.executor.Now()](Result<Listing> listing) {
+    if (needs_marker && listing.ok() && (listing->markers.empty() || listing->newest.epoch < seen)) {
+      const std::string fault = listing->markers.empty() ? "lacks it" : "is an old copy";
       listing = Error{ErrorCode::kNotFound,
-                      "this node's sink lacks it, so nothing is archived. Mount or configure the cluster's sink and "
-                      "restart the node; to fill this one instead, run `chronikctl archive take-over`"};
+                      "this node's sink " + fault +
+                          ", so nothing is archived. Mount or configure the cluster's sink and "
+                          "restart the node; to fill this one instead, run `chronikctl archive take-over`"};
     }
     listing.ok() ? watch_.OnListed(listing->newest, term, begun) : watch_.OnListFailed();
+    if (listing.ok()) RememberMarker(listing->newest.epoch);
     Wake();
     if (!listing.ok() || !ShouldRenew(listing->newest)) return EndCheck(StatusOf(listing));
     if (listing->markers.size() > kMarkersMax) {
@@ -111,6 +115,15 @@ void LeaseKeeper::Check() {
     });
   };
   List(archive::LeasePrefix(metadata_.image()->cluster_id()), on_listed);
+}
+
+// The metadata's epoch cannot expose an old copy of the sink, because its marker may never have been stored. Markers
+// of another branch are left out: a copy of the cluster may go on with a sink of its own.
+void LeaseKeeper::RememberMarker(uint64_t epoch) {
+  if (epoch <= identity_.life().sink_epoch || epoch > Own().epoch) return;
+  model::Life life = identity_.life();
+  life.sink_epoch = epoch;
+  identity_.Update(std::move(life), [](const Status&) {});  // the next marker tries again
 }
 
 // A marker of epoch 0 precedes the first renewal, so that no crash leaves a cluster with an epoch and an unmarked sink.
@@ -129,10 +142,13 @@ void LeaseKeeper::MarkAndRenew(Listing listing, Callback<Status> done) {
 void LeaseKeeper::Renew(Listing listing, Callback<Status> done) {
   const auto now = static_cast<uint64_t>(std::max<int64_t>(context_.executor.WallNow().time_since_epoch().count(), 0));
   const metadata::RenewArchiveLease command{
-      std::max({now, Own().epoch, watch_.newest().epoch, listing.newest.epoch}) + 1, listing.floor};
+      std::max({now, Own().epoch, identity_.life().sink_epoch, watch_.newest().epoch, listing.newest.epoch}) + 1,
+      listing.floor};
   const std::string key =
       archive::LeaseKey(metadata_.image()->cluster_id(), std::max(Own().term, command.floor.term), command.epoch);
-  auto finish = [this, old = std::move(listing.markers), done = std::move(done)](const Status& stored) mutable {
+  auto finish = [this, epoch = command.epoch, old = std::move(listing.markers),
+                 done = std::move(done)](const Status& stored) mutable {
+    if (stored.ok()) RememberMarker(epoch);
     if (stored.ok() && client_->queued_removals() == 0) client_->Remove(std::move(old), [](const Status&) {});
     done(stored);
   };

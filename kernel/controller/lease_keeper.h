@@ -12,6 +12,7 @@
 #include "kernel/archive/lease_watch.h"
 #include "kernel/base/timer.h"
 #include "kernel/controller/metadata_client.h"
+#include "kernel/controller/node_identity.h"
 #include "kernel/controller/status_exchange.h"
 #include "kernel/sink/sink_client.h"
 
@@ -20,7 +21,7 @@ namespace chronik::controller {
 class LeaseKeeper final : public Cancellable {
  public:
   // The node must have a sink. `on_access` first runs when the cluster version allows the archive.
-  LeaseKeeper(Context& context, MetadataClient& metadata, const StatusExchange& statuses,
+  LeaseKeeper(Context& context, NodeIdentity& identity, MetadataClient& metadata, const StatusExchange& statuses,
               Callback<const archive::Access&> on_access);
 
   // The image may have changed. The node must be serving.
@@ -41,12 +42,14 @@ class LeaseKeeper final : public Cancellable {
   bool HasRoom() const;
   bool ShouldRenew(archive::LeaseMark found) const;
   void Check();
+  void RememberMarker(uint64_t epoch);
   void MarkAndRenew(Listing listing, Callback<Status> done);
   void Renew(Listing listing, Callback<Status> done);
   void EndCheck(const Status& status);
   void Report(const Status& status, bool lost);
 
   Context& context_;
+  NodeIdentity& identity_;
   MetadataClient& metadata_;
   const StatusExchange& statuses_;
   Callback<const archive::Access&> on_access_;

@@ -101,6 +101,7 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
       identity.life.cofounders[NodeId(cofounder["node_id"].asUInt64())] = cofounder["incarnation"].asUInt64();
   }
   identity.life.stamps = ParseStamps(root);
+  identity.life.sink_epoch = NumberAt(root, "sink_epoch");
   identity.retired = root["retired"].isBool() && root["retired"].asBool();
   if (root["log_store"].isString()) identity.log_store = root["log_store"].asString();
   return identity;
@@ -182,6 +183,7 @@ Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
     cofounder["incarnation"] = static_cast<Json::UInt64>(incarnation);
   }
   PutStamps(identity.life.stamps, root);
+  if (identity.life.sink_epoch != 0) root["sink_epoch"] = static_cast<Json::UInt64>(identity.life.sink_epoch);
   if (!identity.log_store.empty()) root["log_store"] = identity.log_store;
   if (identity.retired) root["retired"] = true;
   return WriteDurably(data_dir / "identity.json", Json::writeString(Json::StreamWriterBuilder(), root) + "\n");

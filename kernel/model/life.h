@@ -25,6 +25,7 @@ struct Life {
   std::map<NodeId, uint64_t> cofounders = {};  // generation 0: the incarnations that agreed to found with this one
   metadata::ClusterVersion cluster_version = metadata::kFirstClusterVersion;  // the highest that it has applied
   Stamps stamps = {};
+  uint64_t sink_epoch = 0;  // of the newest lease marker that the node has seen in its sink
   friend bool operator==(const Life&, const Life&) = default;
 };
 

@@ -4,6 +4,7 @@
 Method: single real brokers. A rename hides a directory from its path as a mount does, and needs no privileges.
 """
 
+import json
 import shutil
 import unittest
 
@@ -96,6 +97,14 @@ class Stores(ClusterTest):
         self.assertIn("store 'a' is old", verified.stdout)
         self.assertEqual(verified.returncode, 11)
 
+    def test_verify_reports_a_store_that_the_data_directory_does_not_know(self):
+        shutil.rmtree(self.node.data_dir)
+        give_stores(self.node).start()
+        self.node.terminate()
+        verified = ctl(give_stores(self.node, a="fast"), "--config", self.node.root / "stores.toml", "log", "verify")
+        self.assertIn("store 'a' is foreign", verified.stdout)
+        self.assertEqual(verified.returncode, 11)
+
 
 class Sinks(ClusterTest):
     def setUp(self):
@@ -124,6 +133,24 @@ class Sinks(ClusterTest):
         mount(self.disk, self.sink.bucket)
         await_named(self.node, DISPLACED)
         self.node.restart()
+        self.check_tiered(acked)
+
+    def test_an_old_copy_of_the_sink_takes_no_record_until_an_operator_says_so(self):
+        def seen_epoch():
+            return json.loads((self.node.data_dir / "identity.json").read_text()).get("sink_epoch", 0)
+
+        self.node.terminate()
+        shutil.copytree(self.sink.bucket, self.disk)
+        copied = max(int(path.name.split("-")[2]) for path in objects(self.sink) if path.name.startswith("lease-"))
+        self.node.start()
+        self.node.await_event(lambda: seen_epoch() > copied, 60, "the lease is renewed again")
+        self.node.terminate()
+        mount(self.disk, self.sink.bucket)
+        self.node.start()
+        acked = write(self.node, "t")
+        await_named(self.node, "this node's sink is an old copy")
+        self.assertEqual(replicas(self.node, "t")[0]["local_start_offset"], 0)
+        self.run_ctl(self.node, "archive", "take-over")
         self.check_tiered(acked)
 
     def test_an_operator_begins_a_new_archive(self):
