@@ -20,7 +20,7 @@ TEST(CatchUpRoomTest, ACopyPassesTheLimitOnlyIfItLeavesHalfOfTheRest) {
   EXPECT_EQ(CopyInto({1000, 500}, 460), 400U);
   EXPECT_EQ(CopyInto({1000, 980}, 10), 10U);
   EXPECT_EQ(CopyInto({1000, 980}, 15), 0U);
-  EXPECT_EQ(CopyInto({1000, 980}, 15, 100), 15U);
+  EXPECT_EQ(CopyInto({1000, 980}, 25, 100), 25U);
   EXPECT_EQ(CopyInto({}, 5000), 5000U);
 }
 

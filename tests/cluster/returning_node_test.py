@@ -11,8 +11,10 @@ import unittest
 
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from cluster.storage_test import await_acks, await_named, create, give_stores, write
-from cluster_nodes import ClusterTest, SteadyCluster, Writer, await_healthy, ctl, read_all
+from cluster.archive_test import new_producer
+from cluster.archive_test import write as write_large
+from cluster.storage_test import await_named, create, give_stores, write
+from cluster_nodes import ClusterTest, SteadyCluster, await_healthy, ctl, read_all
 
 
 class ReturningNode(ClusterTest):
@@ -63,6 +65,7 @@ class ReturningNode(ClusterTest):
         one, _, three = self.nodes
         disk = three.root / "a"
         disk.mkdir()
+        three.env["CHRONIK_BALANCER_DISK_HIGH_PERCENT"] = "80"
         if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=150m", "a", disk], capture_output=True, check=False).returncode:
             self.skipTest("cannot mount a tmpfs")
         self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
@@ -71,9 +74,7 @@ class ReturningNode(ClusterTest):
             create(one.address, "large", "fast")
             create(one.address, "small", "fast")
             three.terminate()
-            writer = Writer(one.address, "large", size=900_000)
-            await_acks(writer)
-            writer.stop()
+            write_large(new_producer(one.address), "large", range(640))
             with (disk / "other").open("wb") as other:
                 os.posix_fallocate(other.fileno(), 0, shutil.disk_usage(disk).free - (12 << 20))
             three.start()
