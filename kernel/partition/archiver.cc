@@ -13,6 +13,7 @@ namespace {
 // Uploads that are this much later than twice max_delay count as a failure of the sink.
 constexpr std::chrono::minutes kLagTolerance{1};
 constexpr std::chrono::seconds kPollTimeout{2};
+constexpr std::chrono::seconds kProbeRetry{10};
 
 bool IsCompacted(const log::Entry& entry) {
   if (entry.meta.kind != raft::EntryKind::kData) return entry.meta.is_gap();
@@ -90,6 +91,7 @@ void Archiver::OnChunkNotFound() {
 void Archiver::Stop() {
   Cancel();
   timer_.Cancel();
+  probe_timer_.Cancel();
   upload_.reset();
   shard_.SetListed(group_, nullptr);
   if (state_ == State::kRunning) shard_.turns().Release(1);
@@ -108,6 +110,8 @@ model::ArchiveCondition Archiver::condition() const {
     error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
   } else if (manifest().chunks.size() >= archive::kChunksMax) {
     error = "it has " + std::to_string(archive::kChunksMax) + " chunks, which is the limit; lower its retention";
+  } else if (error.empty() && !probe_error_.empty()) {
+    error = "its oldest chunk cannot be read: " + probe_error_;
   } else if (error.empty() && lag > 2 * shard_.options().max_delay + kLagTolerance) {
     error = std::string(shard_.access().uploads ? "the sink is too slow"
                                                 : "this cluster lacks the lease (see `chronikctl archive take-over`)") +
@@ -301,11 +305,22 @@ void Archiver::OnSwept(archive::Sweep sweep, bool deletes, Instant begun) {
   }
   if (sweep.garbage.empty()) sweep_error_.clear();
   if (deletes) Remove(std::move(sweep.garbage));
+  ProbeOldestChunk();
   EndJob();
   // Another replica may still have the records, and uploads them when it leads.
   if (stays_missing && deletes &&
       std::ranges::any_of(sweep.missing, [this](LogIndex first) { return first < replica_.first_index(); }))
     replica_.HandOver();
+}
+
+// A listing also shows objects that are in cold storage, or whose key is disabled. Both meet the oldest chunk first.
+void Archiver::ProbeOldestChunk() {
+  auto report = [this](const Status& read) {
+    const bool unreadable = !read.ok() && read.error().code != ErrorCode::kNotFound && !IsRoutine(read.error());
+    if (unreadable) probe_timer_.Start(kProbeRetry, [this] { ProbeOldestChunk(); });
+    if (std::exchange(probe_error_, unreadable ? read.error().message : "").empty() == unreadable) Wake();
+  };
+  manifest().chunks.empty() ? report({}) : shard_.Check(group_, manifest().chunks.front(), Guard(report));
 }
 
 // No later change names these objects, so uploads go on meanwhile.

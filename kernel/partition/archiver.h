@@ -55,6 +55,7 @@ class Archiver final : public Cancellable {
   void AskOthers(archive::Sweep sweep, bool deletes, Instant begun);
   void EndPoll();
   void OnSwept(archive::Sweep sweep, bool deletes, Instant begun);
+  void ProbeOldestChunk();
   void Remove(std::vector<std::string> keys);
   void OnSweepFailed(const Error& error);
   void Fail(const Error& error);
@@ -77,6 +78,8 @@ class Archiver final : public Cancellable {
   std::string published_key_;                            // of the manifest's copy, which the next one replaces
   std::string error_;                                    // of the latest job but a sweep
   std::string sweep_error_;
+  std::string probe_error_;
+  Timer probe_timer_{client_.executor()};
   std::unique_ptr<Poll> poll_;
   bool other_sink_ = false;
   std::string foreign_manifest_;  // see archive::Sweep

@@ -153,6 +153,17 @@ class Sinks(ClusterTest):
         self.run_ctl(self.node, "archive", "take-over")
         self.check_tiered(acked)
 
+    def test_a_chunk_that_is_listed_but_unreadable_is_reported(self):
+        create(self.node.address, "plain", "default")
+        write(self.node, "plain")
+        self.node.await_event(lambda: any(self.sink.bucket.rglob("manifest-*")), 30, "an upload")
+        chunk = min(self.sink.bucket.rglob("chunk-*"))
+        content = chunk.read_bytes()
+        chunk.write_bytes(content.replace(b"CHAI", b"cold"))
+        await_named(self.node, "its oldest chunk cannot be read")
+        chunk.write_bytes(content)
+        await_healthy([self.node])
+
     def test_an_operator_begins_a_new_archive(self):
         acked = self.start_without_the_disk()
         self.run_ctl(self.node, "archive", "take-over")
