@@ -8,6 +8,7 @@
 #include "kernel/api/errors.h"
 #include "kernel/api/lookup.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/deletion_guard.h"
 
 namespace chronik::api {
 namespace {
@@ -18,6 +19,7 @@ constexpr std::chrono::milliseconds kMarkerPatienceMax{5000};
 // Of a topic that is only compacted the newest record of each key stays.
 Result<metadata::TopicPtr> RemovesOld(Result<metadata::TopicPtr> found) {
   if (!found.ok()) return found;
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckUnprotected(**found));
   const auto policy = (*found)->configs.find("cleanup.policy");
   if (policy == (*found)->configs.end() || policy->second.find("delete") != std::string::npos) return found;
   return Error{ErrorCode::kPolicyViolation, "cleanup.policy of '" + (*found)->name + "' is not delete"};

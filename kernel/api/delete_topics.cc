@@ -11,6 +11,7 @@
 #include "kernel/api/lookup.h"
 #include "kernel/api/table.h"
 #include "kernel/base/mutation.h"
+#include "kernel/metadata/deletion_guard.h"
 
 namespace chronik::api {
 namespace {
@@ -37,6 +38,7 @@ bool MayDelete(const Call& call, const metadata::MetadataImage& image,
 // `known`: whether the image is up to date.
 void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& known) {
   constexpr int16_t kFirstWithQuotaError = 5;
+  constexpr int16_t kFirstWithDisabledError = 3;
   protocol::DeleteTopicsResponse response;
   std::vector<TopicId> topics;
   std::vector<size_t> places;
@@ -50,6 +52,12 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
     out.name = topic.name;
     out.topic_id = topic.topic_id;
     if (times[key_of(topic)] == 1 && !MayDelete(*call, *image, out)) continue;
+    if (!metadata::MayDeleteTopics(*image)) {
+      using enum protocol::KafkaError;
+      out.error_code = ToInt16(call->version() >= kFirstWithDisabledError ? kTopicDeletionDisabled : kInvalidRequest);
+      out.error_message = "delete.topic.enable is false";
+      continue;
+    }
     auto found = known.ok() ? FindToDelete(*image, topic) : Result<metadata::TopicPtr>(known.error());
     if (times[key_of(topic)] > 1) found = Error{ErrorCode::kInvalidArgument, "the topic is named more than once"};
     if (found.ok() &&

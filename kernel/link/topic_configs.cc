@@ -15,8 +15,9 @@ constexpr auto kAlwaysCopied = std::to_array<std::string_view>(
     {"cleanup.policy", "delete.retention.ms", "max.message.bytes", "retention.bytes", "retention.ms"});
 
 // Prefixes of the configs that describe a cluster rather than a topic's data. Operators set them here.
-constexpr auto kNeverCopied = std::to_array<std::string_view>(
-    {"follower.", "home.", "leader.", "local.", "max.decompressed.", "min.insync.", "remote.", "storage."});
+constexpr auto kNeverCopied =
+    std::to_array<std::string_view>({"deletion.", "follower.", "home.", "leader.", "local.", "max.decompressed.",
+                                     "min.insync.", "remote.", "storage."});
 
 constexpr int64_t kShortTombstoneLifeMs = 3'600'000;
 

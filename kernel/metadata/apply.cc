@@ -10,6 +10,7 @@
 
 #include "kernel/base/mutation.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
@@ -287,6 +288,7 @@ struct Applier {
   Result<Applied> operator()(const DeleteTopic& c) const {
     TopicPtr topic = image.FindTopic(c.id);
     if (topic == nullptr) return UnknownTopic(c.id);
+    CHRONIK_RETURN_IF_ERROR(CheckUnprotected(*topic));
     ImageEditor editor(image);
     editor.DropTopic(*topic);
     return Done(&editor, TopicDeleted{std::move(topic)});

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/share_config.h"
 
@@ -40,6 +41,7 @@ std::vector<ConfigKey> ListDynamicBrokerConfigs() {
        {},
        100,
        86400000},
+      *FindBrokerConfig(kDeleteTopicEnable),
       Limit(kMaxConnections, ConfigType::kInt, "Client connections at a time; broker.max_connections applies too."),
       Limit(kMaxConnectionsPerIp, ConfigType::kInt, "Client connections at a time from one IP address.")};
   for (const ConfigKey& key : TopicConfigKeys()) {

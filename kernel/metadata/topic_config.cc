@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/share_config.h"
@@ -86,6 +87,10 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
     return CheckShareConfig(name, value, version);
   if (name == "storage.class" && !SameConfigValue(*key, value, key->default_value)) {
     if (const Status allowed = RequireVersion(version, kStoresVersion, name); !allowed.ok())
+      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  }
+  if (name == kDeletionProtection && !SameConfigValue(*key, value, key->default_value)) {
+    if (const Status allowed = RequireVersion(version, kDeletionGuardVersion, name); !allowed.ok())
       return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   }
   if (key->use != ConfigUse::kRefused || SameConfigValue(*key, value, key->default_value)) return {};

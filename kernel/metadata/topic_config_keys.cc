@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of topic configs: names, types and defaults are those of Kafka 4.4, but for home.datacenter and
-// storage.class; the texts are ours.
+// The table of topic configs: names, types and defaults are those of Kafka 4.4, but for deletion.protection,
+// home.datacenter and storage.class; the texts are ours.
 #include <array>
 
 #include "kernel/metadata/topic_config.h"
@@ -60,6 +60,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "How long a compacted topic keeps the tombstone of a deleted key, in ms.",
      {},
      0},
+    {"deletion.protection", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
+     "Refuses requests to delete the topic or its records. Retention and compaction go on."},
     {"errors.deadletterqueue.group.enable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether share groups may write records they could not deliver to this topic."},
     {"file.delete.delay.ms",

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/share_config.h"
@@ -152,6 +153,14 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
   if (command.set.empty() && command.remove.empty() && !(command.replace && configured))
     return std::optional<metadata::SetBrokerConfigs>();
   if (!exists) return Error{ErrorCode::kInvalidArgument, "there is no broker '" + change.broker + "'"};
+  if (command.set.contains(metadata::kDeleteTopicEnable)) {
+    if (node != NodeId{})
+      return Error{ErrorCode::kInvalidArgument,
+                   "delete.topic.enable can only be set for all brokers (--entity-default)"};
+    const Status known = metadata::RequireVersion(image.cluster_version(), metadata::kDeletionGuardVersion,
+                                                  metadata::kDeleteTopicEnable);
+    if (!known.ok()) return Error{ErrorCode::kInvalidConfig, known.error().message};
+  }
   const Status allowed = command.set.contains(metadata::kCleanerBackoff)
                              ? metadata::RequireVersion(image.cluster_version(), metadata::kCleanerBackoffVersion,
                                                         metadata::kCleanerBackoff)

@@ -73,7 +73,8 @@ def comparable(answer, is_sorted):
     """The lines of an answer without what no two runs have in common, where in the tool an error was printed, and progress."""
     status, output, errors = answer
     lines = [line for line in (output + errors).splitlines() if not re.match(r'\s+at |SLF4J|\s*$|.*"ProcessLoop"', line)]
-    lines = [line for line in lines if not line.startswith("  storage.class=default ")]  # only chronik has this config
+    own = ("  storage.class=default ", "  deletion.protection=false ")  # only chronik has these configs
+    lines = [line for line in lines if not line.startswith(own)]
     for pattern, word in VOLATILE + OWN:
         lines = [re.sub(pattern, word, line).rstrip() for line in lines]
     return [f"status {status}", *(sorted(lines) if is_sorted else lines)]

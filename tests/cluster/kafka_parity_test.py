@@ -27,6 +27,7 @@ offsets_topic_partitions = 1
 initial_rebalance_delay = "0s"
 """
 TIMED_OUT, INVALID_CONFIG, INVALID_REQUEST, GROUP_ID_NOT_FOUND, REBOOTSTRAP_REQUIRED = 7, 40, 42, 69, 129
+POLICY_VIOLATION, TOPIC_DELETION_DISABLED = 44, 73
 
 
 def beat(connection, member, **more):
@@ -97,6 +98,28 @@ class OneNode(ParityTest):
         connection = self.start()
         for configs in ({"compression.gzip.level": "0"}, {"min.compaction.lag.ms": "10", "max.compaction.lag.ms": "5"}):
             self.assertEqual(create(connection, "t", configs), INVALID_CONFIG)
+
+    def test_configs_keep_a_topic_from_being_deleted(self):
+        connection = self.start()
+
+        def alter(resource_type, resource, name, value):
+            change = {"resource_type": resource_type, "resource_name": resource, "configs": [{"name": name, "value": value}]}
+            return connection.ask("IncrementalAlterConfigs", 1, resources=[change])["responses"][0]["error_code"]
+
+        def delete(version=5):
+            records = connection.ask("DeleteRecords", 2, topics=[{"name": "t", "partitions": [{"offset": 0}]}])
+            topic = connection.ask("DeleteTopics", version, topic_names=["t"], timeout_ms=30000)
+            return records["topics"][0]["partitions"][0]["error_code"], topic["responses"][0]["error_code"]
+
+        self.assertEqual(create(connection, "t", {"deletion.protection": "TRUE"}), 0)
+        self.assertEqual(delete(), (POLICY_VIOLATION, POLICY_VIOLATION))
+        self.assertEqual(alter(4, "1", "delete.topic.enable", "false"), INVALID_REQUEST)
+        self.assertEqual(alter(4, "", "delete.topic.enable", "false"), 0)
+        self.assertEqual(alter(2, "t", "deletion.protection", "false"), 0)
+        wait_until(lambda: delete() == (0, TOPIC_DELETION_DISABLED), 30, "only the deletion of the topic is refused")
+        self.assertEqual(delete(2), (0, INVALID_REQUEST))
+        self.assertEqual(alter(4, "", "delete.topic.enable", "true"), 0)
+        self.assertEqual(delete(), (0, 0))
 
     def test_a_broker_describes_its_settings_and_a_shorter_cleaner_backoff_takes_effect(self):
         connection, broker = self.start(), {"resource_type": 4, "resource_name": "1"}
