@@ -46,6 +46,25 @@ Status RecoverLocally(partition::Partition* partition, const planner::RecoveryRe
   return partition->RecoverAlone({.learner = request.learner_may_recover, .joining = request.learner_may_recover});
 }
 
+// A partition that has no replica left goes on from its archive.
+void RecoverWithArchive(const partition::ShardState& shard, GroupId group, const planner::RecoveryRequest& request,
+                        Callback<Status> done) {
+  const auto is_lost = [&shard, group] {
+    return shard.Find(group) != nullptr && shard.Find(group)->archive().CanStandInForLog();
+  };
+  if (!request.learner_may_recover || !is_lost()) return done(RecoverLocally(shard.Find(group), request));
+  auto recover = [=, &shard, done = std::move(done)](const Result<partition::PartitionState>& archived) mutable {
+    if (!archived.ok()) return done(archived.error());
+    partition::Partition* const partition = shard.Find(group);
+    const archive::Position end = archived->manifest().end;
+    if (!is_lost() || end.index == LogIndex{}) return done(RecoverLocally(partition, request));
+    const Status allowed =
+        planner::CheckRecovery(request, {partition->replica().raft()->configuration(), end.index, end.offset});
+    done(allowed.ok() ? partition->RecoverFromArchive(*archived) : allowed);
+  };
+  shard.Find(group)->archive().LoadState(std::move(recover));
+}
+
 }  // namespace
 
 ForcedRecovery::ForcedRecovery(Context& context, const NodeIdentity& identity, MetadataClient& metadata,
@@ -89,10 +108,10 @@ void ForcedRecovery::RecoverPartition(const std::string& topic, PartitionId inde
     const bool no_data = status.error().code == ErrorCode::kEligibleLeadersNotAvailable;
     done(Error{status.error().code, status.error().message + (no_data ? advice : "")});
   };
-  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the callback frees its heap storage
-  context_.shards.Post(group,
-                       [request, answer = AnswerOn<Status>(context_.executor, std::move(on_recovered))](
-                           partition::Partition* partition) mutable { answer(RecoverLocally(partition, request)); });
+  const partition::ShardState& shard = context_.shards.of(group);
+  CallOn<Status>(shard.executor, context_.executor, std::move(on_recovered), [&shard, group, request](auto answer) {
+    RecoverWithArchive(shard, group, request, std::move(answer));
+  });
 }
 
 Status ForcedRecovery::CheckMetadata(bool accept_loss) const {

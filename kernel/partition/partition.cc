@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/base/log.h"
+#include "kernel/raft/recover.h"
 
 namespace chronik::partition {
 
@@ -73,6 +74,18 @@ Status Partition::RecoverAlone(raft::RecoverAlone how) {
   const Offset start = std::min(context_.log_start_offset(), std::max(replica_.log_end_offset(), fallback.next_offset));
   fallback.state = context_.state.Rewound(start, fallback.next_offset, last_archived).Encode();
   return replica_.RecoverAlone(how, fallback);
+}
+
+// The terms are skipped first, because a replica that crashes once its log has moved elects itself.
+Status Partition::RecoverFromArchive(const PartitionState& archived) {
+  const archive::Manifest& manifest = archived.manifest();
+  compaction_.StartOver();
+  replica_.Campaign(std::max(manifest.term, manifest.end.term) + raft::kTermsSkipped);
+  replica::Checkpoint checkpoint;
+  checkpoint.applied = {manifest.end.index, manifest.end.term};
+  checkpoint.next_offset = manifest.end.offset;
+  checkpoint.state = archived.Encode();
+  return replica_.RecoverAlone({.learner = true, .joining = true}, checkpoint);
 }
 
 void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {

@@ -40,6 +40,8 @@ class Partition final : public replica::StateMachine {
   void Receive(replica::PeerMessage message);
   // See replica.h.
   Status RecoverAlone(raft::RecoverAlone how);
+  // For an empty replica, with the result of PartitionArchive::LoadState.
+  Status RecoverFromArchive(const PartitionState& archived);
   // What is waited for counts from now on by these, too.
   void SetSettings(const metadata::TopicSettings& settings);
   // Calls back once nothing is in flight; then the partition may be destroyed and its group closed.

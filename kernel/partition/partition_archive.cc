@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "kernel/base/mutation.h"
+#include "kernel/metadata/topic_name.h"
+#include "kernel/partition/archived_state_loader.h"
 #include "kernel/partition/archiver.h"
 
 namespace chronik::partition {
@@ -135,6 +137,15 @@ bool PartitionArchive::holds_tombstones() const {
   const bool unmarked = !manifest_.chunks.empty() && !manifest_.chunks.back().compactable;
   const bool marks = enabled() && shard_->access().marks_compactable;
   return has_tier() || (unmarked && (marks || std::ranges::any_of(manifest_.chunks, &archive::Chunk::verified)));
+}
+
+bool PartitionArchive::CanStandInForLog() const {
+  return enabled() && replica_.raft() != nullptr && replica_.raft()->last_index() == LogIndex{} &&
+         !metadata::IsInternalTopic(context_.topic) && !metadata::IsCopied(context_.settings.link);
+}
+
+void PartitionArchive::LoadState(Callback<Result<PartitionState>> done) const {
+  std::make_shared<ArchivedStateLoader>(*shard_, context_.ref.group, std::move(done))->Start();
 }
 
 bool PartitionArchive::stalled() const { return enabled() && shard_->client().Stall(); }

@@ -91,6 +91,12 @@ class PartitionArchive {
   // The sink has been unanswered for long; a read that timed out is then more than slow.
   bool stalled() const;
 
+  // Whether this replica has no log, and could go on from the archive. Coordinators read only their local logs, and a
+  // link copies its topic again.
+  bool CanStandInForLog() const;
+  // See ArchivedStateLoader. `done` may run after Close.
+  void LoadState(Callback<Result<PartitionState>> done) const;
+
   // See replica::StateMachine.
   std::optional<replica::ArchivedEntries> FindArchived(LogIndex index);
   void ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done);

@@ -169,7 +169,8 @@ struct ReadBarrier {
 
 // A follower that is alone in its configuration (or told so by an operator) does not wait for its timeout.
 struct CampaignNow {
-  Term from = {};  // a leader of a lower term skips to this one, and stands for election again
+  // A leader of a lower term skips to this one, and stands for election again. A replica with an empty log only skips.
+  Term from = {};
 };
 
 // An operator's word that the voters which this one misses are lost for good, and whatever only they had with them. It

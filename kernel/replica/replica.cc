@@ -271,7 +271,7 @@ Status Replica::RecoverAlone(raft::RecoverAlone how, const std::optional<Checkpo
   const bool may =
       how.learner || how.joining || raft_->configurations().IsVoterSince(options_.raft.self, raft_->commit_index());
   if (!may || raft_->soft_state().leader != ReplicaId{}) return GoOnAlone(how);  // the core says why not
-  const bool ahead = IsAheadOfLog();
+  const bool ahead = IsAheadOfLog() || (fallback && fallback->applied.index > raft_->last_index());
   if (to_install_ || (ahead && (checkpoint_in_flight_ || truncated_ || reading_for_apply_)))
     return Error{ErrorCode::kOverloaded, "this replica is busy with its checkpoint; try again"};
   transfer_.StopPulling();
