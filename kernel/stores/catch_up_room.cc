@@ -3,6 +3,8 @@
 
 #include <ranges>
 
+#include "kernel/base/mutation.h"
+
 namespace chronik::stores {
 
 void CatchUpRoom::OnMeasured(model::DiskRoom room, uint32_t high_percent, Instant now) {
@@ -15,7 +17,8 @@ void CatchUpRoom::OnMeasured(model::DiskRoom room, uint32_t high_percent, Instan
 // A disk without any free space is left to its plugin, which may have room in its files, or else reports it as full.
 bool CatchUpRoom::Admit(GroupId group, uint64_t bytes, uint64_t rest_bytes, Instant now) {
   const std::scoped_lock lock(mutex_);
-  const bool above_limit = limit_percent_ < 100 && room_.IsAbove(limit_percent_, bytes);
+  const bool above_limit =
+      limit_percent_ < 100 && room_.IsAbove(limit_percent_, bytes) && !CHRONIK_MUTANT(catch_up_never_pauses);
   if (above_limit && room_.free_bytes() > 0 && bytes + rest_bytes > room_.free_bytes() / 2) {
     paused_[group] = now;
     return false;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <ranges>
 #include <utility>
 
 namespace chronik::sim {
@@ -59,10 +60,10 @@ class SimFile final : public File {
 
  private:
   bool FitsVolume(uint64_t end) {
-    for (auto& [directory, volume] : disk_.volumes_) {
+    for (auto& [directory, volume] : std::views::reverse(disk_.volumes_)) {
       uint64_t size = 0;
       if (!path_.starts_with(directory) || inner_->Size(&size) != 0 || end <= size) continue;
-      if (disk_.inner().BytesUsed(directory) + end - size <= volume.bytes) return true;
+      if (disk_.BytesInVolume(directory) + end - size <= volume.bytes) return true;
       ++volume.refusals;
       return false;
     }
@@ -181,6 +182,14 @@ void SimDisk::Disconnect() {
   scheduler_.Note("disk.disconnect", {number_});
   disk_->Disconnect();
   EndMount();
+}
+
+uint64_t SimDisk::BytesInVolume(const std::string& directory) const {
+  uint64_t bytes = disk_->BytesUsed(directory);
+  for (const auto& [other, volume] : volumes_) {
+    if (other != directory && other.starts_with(directory)) bytes -= disk_->BytesUsed(other);
+  }
+  return bytes;
 }
 
 void SimDisk::Wipe() {

@@ -67,8 +67,9 @@ class SimDisk {
 
   Scheduler& scheduler() const { return scheduler_; }
   DiskSettings& settings() { return settings_; }
-  std::map<std::string, Volume>& volumes() { return volumes_; }  // by directory
-  Bandwidth& bandwidth() { return bandwidth_; }                  // of reads and writes together
+  std::map<std::string, Volume>& volumes() { return volumes_; }  // by directory; one may lie in another
+  uint64_t BytesInVolume(const std::string& directory) const;
+  Bandwidth& bandwidth() { return bandwidth_; }  // of reads and writes together
   const DiskCounts& counts() const { return counts_; }
 
   // The file system as one process sees it, with the directory /data. What was mounted before fails from now on. After

@@ -61,6 +61,7 @@ std::vector<uint8_t> Encode(const model::Life& life) {
   }
   out.Put(life.cluster_version);
   PutStamps(out, life.stamps);
+  out.Put(life.sink_epoch);
   return {out.bytes().begin(), out.bytes().end()};
 }
 
@@ -81,6 +82,7 @@ Result<model::Life> Decode(ByteView bytes) {
   }
   life.cluster_version = in.Take<metadata::ClusterVersion>();
   life.stamps = TakeStamps(in);
+  life.sink_epoch = in.Take<uint64_t>();
   if (!in.done()) return Error{ErrorCode::kCorrupt, "identity: a damaged file"};
   return life;
 }

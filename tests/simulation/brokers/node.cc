@@ -124,6 +124,7 @@ model::Settings Node::MakeSettings() const {
     settings.peer_addresses.clear();
     settings.rpc_address.clear();
   }
+  settings.disk_space = [&disk = disk_] { return SpaceOf(disk, kDataDirectory); };
   if (context_.adjust_settings) context_.adjust_settings(settings);
   return settings;
 }

@@ -12,6 +12,13 @@
 namespace chronik::sim::brokers {
 
 inline std::string DirectoryOfStore(const std::string& name) { return "/data/store-" + name; }
+inline constexpr const char* kDataDirectory = "/data";
+
+inline model::DiskSpace SpaceOf(SimDisk& disk, const std::string& directory) {
+  if (!disk.volumes().contains(directory)) return {};
+  const auto total = static_cast<int64_t>(disk.volumes().at(directory).bytes);
+  return {total, total - static_cast<int64_t>(disk.BytesInVolume(directory))};
+}
 
 class OtherStore {
  public:
@@ -32,11 +39,7 @@ class OtherStore {
         return Error{ErrorCode::kStorage, "its directory cannot be made"};
       return store_.Start(log_.sink());
     };
-    const auto space = [this]() -> model::DiskSpace {
-      if (!disk_.volumes().contains(directory_)) return {};
-      const auto total = static_cast<int64_t>(disk_.volumes().at(directory_).bytes);
-      return {total, total - static_cast<int64_t>(disk_.inner().BytesUsed(directory_))};
-    };
+    const auto space = [this] { return SpaceOf(disk_, directory_); };
     return {name,       storage_class, "log_wal",
             directory_, &log_,         &control_,
             space,      start,         [this] { return store_.host().fatal_reason(); }};

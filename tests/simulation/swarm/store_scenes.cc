@@ -92,11 +92,16 @@ TopicId CreateBallast(World& world, const char* storage_class) {
     return world.cluster.NewestImage()->FindTopic(kBallastTopic) != nullptr;
   });
   MoveTo(world, kBallastTopic, storage_class);
+  return world.cluster.NewestImage()->FindTopic(kBallastTopic)->id;
+}
+
+void FillBallast(World& world, WallTime now) {
+  Client& client = world.client;
   const metadata::TopicPtr topic = world.cluster.NewestImage()->FindTopic(kBallastTopic);
   for (size_t i = 0; i < kBallastBatches * topic->partitions.size(); ++i) {
     const size_t index = i / kBallastBatches;
     const model::PartitionRef ref{topic->id, PartitionId(static_cast<int32_t>(index)), topic->partitions[index].group};
-    const auto produce = [ref, now = world.cluster.node(0)->process().WallNow()](broker::Broker& broker, auto answer) {
+    const auto produce = [ref, now](broker::Broker& broker, auto answer) {
       records::BatchBuilder builder;
       builder.Add(now, std::nullopt, AsBytes(std::string(kBallastBatchBytes, 'b')));
       model::ProduceRequest request;
@@ -107,8 +112,19 @@ TopicId CreateBallast(World& world, const char* storage_class) {
     client.Await("the ballast is refused",
                  [&] { return client.Call<bool>(client.LeaderOf(ref.group), produce).value_or(false); });
   }
-  client.AwaitSettled();
-  return topic->id;
+}
+
+// A copy that does not fit would pause before it fills the disk, but it should not have begun.
+void ExpectBallastFits(World& world, size_t slot, const std::string& name) {
+  for (const model::StoreReport& store : StoresAt(world, slot)) {
+    int64_t missing = 0;
+    for (const model::StoredReplica& replica : store.replicas) {
+      if (replica.topic == kBallastTopic)
+        missing += static_cast<int64_t>(kBallastBatches * kBallastBatchBytes) - static_cast<int64_t>(replica.bytes);
+    }
+    if (store.name == name && missing > store.space.usable_bytes)
+      throw Violated{"store '" + name + "' has begun copies that do not fit"};
+  }
 }
 
 // The stores of a majority hang under an idle leader, whose ISR therefore keeps them. All are replaced at once.
@@ -223,25 +239,36 @@ void StoreFaults(World& world, Traffic& traffic) {
 // World::RepairStores has the oracle: no volume refuses a write.
 void TightStores(World& world, Traffic& /*traffic*/) {
   FinishUpgrade(world);
-  const bool loses_disk = world.cluster.size() > 1 && world.random().OneIn(2);
-  const TopicId ballast = CreateBallast(world, loses_disk ? "fast" : "default");
+  enum class Cause : uint8_t { kClassChange, kLostDisk, kDowntime };
+  const auto cause = static_cast<Cause>(world.random().Below(world.cluster.size() > 1 ? 3 : 1));
+  const bool starts_fast = cause == Cause::kLostDisk || world.random().OneIn(2);
+  const TopicId ballast = CreateBallast(world, starts_fast ? "fast" : "default");
   const size_t slot = world.client.AnySlot();
+  const WallTime now = world.cluster.node(0)->process().WallNow();
+  if (cause == Cause::kDowntime)
+    world.cluster.Kill(slot, brokers::Cluster::Loss::kProcess, brokers::Cluster::kUntilStarted);
+  FillBallast(world, now);
+  if (cause != Cause::kDowntime) world.client.AwaitSettled();
   SimDisk& disk = world.cluster.disk(slot);
   for (auto& [directory, volume] : disk.volumes()) {
     // Other files take a part, so that the margin above each limit holds the journals.
     disk.inner().Put(directory + "/other", std::string(6 << 20, 'o'));
-    const uint64_t wanted = disk.inner().BytesUsed(directory) + world.random().Between(1, 12) * kBallastBatchBytes;
-    volume.bytes = wanted * 100 / (loses_disk ? 90 : 80);
+    const uint64_t wanted = disk.BytesInVolume(directory) + world.random().Between(1, 12) * kBallastBatchBytes;
+    volume.bytes = wanted * 100 / (cause == Cause::kClassChange ? 80 : 90);
   }
   world.repairs_stores = false;
-  if (loses_disk) {
+  if (cause == Cause::kLostDisk) {
     disk.inner().FailSync(brokers::DirectoryOfStore("a"));
     world.client.Sleep(world.random().Between(4s, 10s));
     std::ignore = Replace(world, slot, "a");
+  } else if (cause == Cause::kDowntime) {
+    world.cluster.StartLater(slot, 50ms);
   } else {
-    world.client.Await("storage.class is refused", [&] { return SetStorageClass(world, kBallastTopic, "fast"); });
+    world.client.Await("storage.class is refused",
+                       [&] { return SetStorageClass(world, kBallastTopic, starts_fast ? "default" : "fast"); });
   }
   world.client.Sleep(world.random().Between(3s, 8s));
+  if (cause == Cause::kLostDisk) ExpectBallastFits(world, slot, "b");
   for (const auto& [directory, volume] : disk.volumes()) disk.inner().Put(directory + "/other", "");
   world.DrawVolumes();
   disk.inner().FailSync("");

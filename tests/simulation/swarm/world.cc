@@ -40,6 +40,7 @@ World::World(uint64_t seed, std::optional<Features> given, size_t nodes)
 
 void World::DrawVolumes() {
   for (size_t slot = 0; slot < cluster.size(); ++slot) {
+    cluster.disk(slot).volumes()[brokers::kDataDirectory].bytes = random().Between(200, 600) << 20;
     for (const char* const name : {"a", "b"})
       cluster.disk(slot).volumes()[brokers::DirectoryOfStore(name)].bytes = random().Between(200, 600) << 20;
   }
