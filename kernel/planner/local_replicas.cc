@@ -110,7 +110,8 @@ class ReplicaPlanner {
         .move = partition.moving() ? std::optional(partition.moves) : std::nullopt,
         .priority = static_cast<uint32_t>(std::find(holders.begin(), holders.end(), self_.node()) - holders.begin()),
         .roles = RolesOf(partition, after_),
-        .rejoined = partition.DeparturesOf(self_.node()) > 0,
+        // A later life of the node may have kept the logs of an earlier one.
+        .rejoined = partition.DeparturesOf(self_.node()) > 0 || (self_.generation() > 0 && !partition.IsFounder(self_)),
         .storage_class = metadata::StorageClassOf(topic.configs)};
   }
 

@@ -31,7 +31,7 @@ class ReturningNode(ClusterTest):
                 client.create_topics([NewTopic(name, 1, replica_assignment=[[3]], config={"storage.class": name})])[name].result()
             create(one.address, "shared", "fast")
             acked = {topic: write(one, topic) for topic in ("default", "fast", "shared")}
-            rejoin = ("cluster", "rejoin", "--keep-logs")
+            rejoin = ("--config", three.root / "stores.toml", "cluster", "rejoin", "--keep-logs")
             self.assertIn("stop it first", ctl(three, *rejoin).stderr)
             three.terminate()
             three.data_dir.rename(three.root / "disk")
@@ -58,6 +58,7 @@ class ReturningNode(ClusterTest):
                 recover = ("partitions", "recover", "--topic", topic, "--partition", 0, "--accept-loss")
                 three.await_event(lambda recover=recover: ctl(three, *recover).returncode == 0, 30, "recovery")
             await_healthy(self.nodes)
+            self.assertIn("its log is copied anew", three.log, "the group has kept no tombstones for the old log")
             one.kill()
             self.assertEqual({topic: read_all(three.address, topic) for topic in acked}, acked)
 

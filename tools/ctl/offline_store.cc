@@ -182,6 +182,19 @@ void OfflineStore::KeepLogsForNextLife() {
   if (const Status status = written.get_future().get(); !status.ok()) Throw(status.error());
 }
 
+void OfflineStore::SkipTerms(GroupId group, uint64_t terms) {
+  const auto opened = Open(group);
+  if (!opened.ok()) return opened.error().code == ErrorCode::kNotFound ? void() : Throw(opened.error());
+  if (!store_problem().empty()) throw Failure(kFailed, store_problem());
+  const raft::HardState& before = opened->bounds.hard_state;
+  std::promise<Status> written;
+  impl_->lane.Post([&] {
+    impl_->store->Submit(ShardId(0), opened->handle, {raft::HardState{before.term + terms, {}, before.commit}, {}},
+                         [&](const Status& status) { written.set_value(status); });
+  });
+  if (const Status status = written.get_future().get(); !status.ok()) Throw(status.error());
+}
+
 std::vector<std::string> OfflineStore::CheckUnlistedStores(const Globals& globals) {
   const auto setup = main::SetUp(BrokersCommandLine(globals));
   if (!setup.ok()) throw Failure(kUsage, setup.error().message);

@@ -44,6 +44,8 @@ class OfflineStore {
   Result<metadata::ImagePtr> ReadMetadata();
   // Marks all logs of the catalog with stores::kAnyGeneration.
   void KeepLogsForNextLife();
+  // Raises the term in the hard state, if the node has that log.
+  void SkipTerms(GroupId group, uint64_t terms);
   // Starts the stores in which the catalog lists no log, and returns why a broker would not use some of them.
   std::vector<std::string> CheckUnlistedStores(const Globals& globals);
 

@@ -142,8 +142,10 @@ int Rejoin(const Globals& globals, const RecoverOptions& options) {
                           "; delete it once the cluster is healthy");
 }
 
-// A new Raft member may begin with any log that its group has had, because the leader compares it.
+// The broker copies a log anew if its group has a leader (partition::JudgeFoundLog). A sole replica skips the terms of
+// recoveries that have gone on without it, so that no leader replaces it and no client sees its epoch fall.
 int RejoinWithLogs(const Globals& globals) {
+  constexpr uint64_t kTermsSkipped = 1 << 19;
   OfflineStore store(globals);  // keeps a broker away
   const std::filesystem::path data_dir = DataDirectory(globals);
   auto identity = main::ReadIdentity(data_dir);
@@ -157,6 +159,11 @@ int RejoinWithLogs(const Globals& globals) {
     throw Failure(kFailed, data_dir.string() + " knows no other node that it could join; nothing was changed");
   const std::filesystem::path former = data_dir / "identity.json.former";
   if (life.generation) {
+    (*image)->ForEachTopic([&](const metadata::TopicPtr& topic) {
+      for (const metadata::Partition& partition : topic->partitions) {
+        if (partition.Holders() == std::vector{identity->node}) store.SkipTerms(partition.group, kTermsSkipped);
+      }
+    });
     store.KeepLogsForNextLife();
     std::filesystem::copy_file(data_dir / "identity.json", former, std::filesystem::copy_options::overwrite_existing);
     std::random_device random;
