@@ -57,7 +57,7 @@ void RecoverWithArchive(const partition::ShardState& shard, GroupId group, const
     if (!archived.ok()) return done(archived.error());
     partition::Partition* const partition = shard.Find(group);
     const archive::Position end = archived->manifest().end;
-    if (!is_lost() || end.index == LogIndex{}) return done(RecoverLocally(partition, request));
+    if (!is_lost() || archived->manifest().version == 0) return done(RecoverLocally(partition, request));
     const Status allowed =
         planner::CheckRecovery(request, {partition->replica().raft()->configuration(), end.index, end.offset});
     done(allowed.ok() ? partition->RecoverFromArchive(*archived) : allowed);

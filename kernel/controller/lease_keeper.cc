@@ -90,8 +90,8 @@ void LeaseKeeper::Check() {
     context_.archive_monitor.Report(sink::ArchiveMonitor::kLeaseSource,
                                     {.error = "the lease: the snapshot sink leaves a call unanswered"});
   });
-  auto on_listed = [this, term = Own().term, needs_marker = watch_.NeedsMarker(Own()),
-                    seen = identity_.life().sink_epoch, begun = context_.executor.Now()](Result<Listing> listing) {
+  auto on_listed = [this, term = Own().term, needs_marker = watch_.NeedsMarker(Own()), seen = ExpectedEpoch(),
+                    begun = context_.executor.Now()](Result<Listing> listing) {
     if (needs_marker && listing.ok() && (listing->markers.empty() || listing->newest.epoch < seen)) {
       const std::string fault = listing->markers.empty() ? "lacks it" : "is an old copy";
       listing = Error{ErrorCode::kNotFound,
@@ -115,6 +115,14 @@ void LeaseKeeper::Check() {
     });
   };
   List(archive::LeasePrefix(metadata_.image()->cluster_id()), on_listed);
+}
+
+// A node that has joined a running cluster has seen no marker yet, but the others store one at each renewal.
+uint64_t LeaseKeeper::ExpectedEpoch() const {
+  const model::Life& life = identity_.life();
+  if (life.sink_epoch > 0 || life.generation == 0U) return life.sink_epoch;
+  const auto slack = static_cast<uint64_t>(2 * watch_.interval() / std::chrono::milliseconds(1));
+  return Own().epoch - std::min(Own().epoch, slack);
 }
 
 // The metadata's epoch cannot expose an old copy of the sink, because its marker may never have been stored. Markers

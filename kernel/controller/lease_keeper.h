@@ -42,6 +42,7 @@ class LeaseKeeper final : public Cancellable {
   bool HasRoom() const;
   bool ShouldRenew(archive::LeaseMark found) const;
   void Check();
+  uint64_t ExpectedEpoch() const;
   void RememberMarker(uint64_t epoch);
   void MarkAndRenew(Listing listing, Callback<Status> done);
   void Renew(Listing listing, Callback<Status> done);

@@ -13,8 +13,7 @@ void ArchivedStateLoader::Start() {
   const auto newest = std::make_shared<archive::Object>();
   const auto compare = [newest, floor = shard_.access().floor.For(group_)](const archive::Object& object) {
     const auto key = archive::ParseKey(object.key);
-    if (key && key->kind == archive::ParsedKey::Kind::kManifest && key->term >= floor && object.key > newest->key)
-      *newest = object;
+    if (key && key->term >= floor && object.key > newest->key) *newest = object;  // manifests sort behind chunks
   };
   shard_.client().List(archive::PartitionPrefix(shard_.cluster_id(), group_), compare,
                        [this, self = shared_from_this(), newest](const Status& listed) {
@@ -24,6 +23,8 @@ void ArchivedStateLoader::Start() {
 }
 
 void ArchivedStateLoader::ReadManifest(const archive::Object& object) {
+  if (archive::ParseKey(object.key)->kind != archive::ParsedKey::Kind::kManifest)
+    return Fail({ErrorCode::kNotFound, "it has chunks, such as " + object.key + ", but its manifest is missing"});
   shard_.client().Get(object.key, 0, object.bytes, [this, self = shared_from_this()](const Result<Bytes>& bytes) {
     Result<archive::Manifest> manifest = bytes.ok() ? archive::DecodeManifest(*bytes) : bytes.error();
     if (!manifest.ok()) return Fail(manifest.error());

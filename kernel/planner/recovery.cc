@@ -25,7 +25,9 @@ Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
       request.learner_may_recover ? raft::Members(survivor.configuration) : raft::Voters(survivor.configuration);
   std::vector<ReplicaId> left;
   std::copy_if(members.begin(), members.end(), std::back_inserter(left), is_present);
-  const std::string who = "it has replicas on nodes " + NodesOf(members) + "; left with their data: " + NodesOf(left);
+  const std::string who =
+      members.empty() ? "this node's replica does not know the group's members"
+                      : "it has replicas on nodes " + NodesOf(members) + "; left with their data: " + NodesOf(left);
   if (raft::QuorumHolds(survivor.configuration, is_present)) {
     return Error{ErrorCode::kElectionNotNeeded,
                  who +
@@ -54,7 +56,10 @@ std::string HowToRestartEmpty(const metadata::Partition& partition, const Recove
     steps = "assign it to node " + std::to_string(request.self.value) + " alone (AlterPartitionReassignments)";
   if (!others.empty()) steps += (steps.empty() ? "" : ", ") + ("stop its other nodes: " + NodesOf(others));
   if (steps.empty()) return {};
-  return ". If no node has its data any more, it can begin anew here: " + steps + ", then recover it";
+  const std::string check = others.empty() ? "" : ". Nodes " + NodesOf(others) + " may have its data: ask them first";
+  return check +
+         ". If no node has its data any more, it can begin anew here, which deletes the other replicas: " + steps +
+         ", then recover it";
 }
 
 }  // namespace chronik::planner

@@ -70,6 +70,12 @@ class LostPartition(ClusterTest):
             self.await_recovery_says("plain", "chunk-", "--accept-loss")
             for path, content in chunks.items():
                 path.write_bytes(content)
+            manifests = {path: path.read_bytes() for path in self.sink.bucket.rglob("partitions/2/manifest-*")}
+            for path in manifests:
+                path.unlink()
+            self.await_recovery_says("plain", "its manifest is missing", "--accept-loss")
+            for path, content in manifests.items():
+                path.write_bytes(content)
             for topic in TOPICS:
                 self.run_ctl(self.node, *self.await_recovery_says(topic, f"offsets below {6 * loss};"), "--accept-loss")
             self.assertEqual(read_topics(self.node), expected)
