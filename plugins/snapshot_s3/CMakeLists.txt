@@ -7,7 +7,7 @@ chronik_library(snapshot_s3_core
   SOURCES bucket_location.cc checksum.cc container_provider.cc credential_cache.cc credential_document.cc
     credential_inputs.cc credential_options.cc credential_request.cc credentials.cc http_client.cc
     instance_role_provider.cc redaction.cc redirect_policy.cc response_body.cc s3_client.cc s3_store.cc url.cc
-    web_identity_provider.cc xml.cc
+    signature.cc signing.cc web_identity_provider.cc xml.cc
   PUBLIC chronik_sdk CURL::libcurl jsoncpp_lib OpenSSL::Crypto pugixml::pugixml Threads::Threads)
 set_target_properties(snapshot_s3_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(snapshot_s3 SOURCES plugin.cc LIBS snapshot_s3_core)

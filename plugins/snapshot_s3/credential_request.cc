@@ -29,11 +29,10 @@ std::string SendCredentialRequest(const chronik::sdk::Host& host, const Credenti
                          .headers = request.headers,
                          .body = std::as_bytes(std::span(request.body)),
                          .into = {},
-                         .sign = false,
                          // A proxy could read the credentials, and would reach its own metadata service.
                          .bypass_proxy = !ParseUrl(request.url).value_or(Url()).https};
   const auto timeout = limits.timeout.count() > 0 ? limits.timeout : settings.connect_timeout + settings.stall_timeout;
-  HttpResponse response = HttpClient(settings).Do(http, {}, limits.stop, timeout);
+  HttpResponse response = HttpClient(settings).Do(http, limits.stop, timeout);
   if (response.status == 200) return std::move(response.text);
   const std::string prefix = request.service + ": ";
   if (response.status == 0) {

@@ -77,14 +77,19 @@ struct HttpClient::Transfer {
   }
 };
 
+std::string HttpRequest::EncodedQuery() const {
+  std::string text;
+  for (const auto& [name, value] : query) text += (text.empty() ? "" : "&") + name + "=" + PercentEncode(value);
+  return text;
+}
+
 std::string HttpResponse::Header(const std::string& name) const {
   const auto found = headers.find(name);
   return found == headers.end() ? "" : found->second;
 }
 
 HttpClient::Settings HttpClient::SettingsOf(const chronik::sdk::Host& host) {
-  return {.region = std::string(host.GetString("region")),
-          .ca_file = std::string(host.GetString("ca_file")),
+  return {.ca_file = std::string(host.GetString("ca_file")),
           .connect_timeout = std::chrono::milliseconds(host.GetInt("connect_timeout") / 1'000'000),
           .stall_timeout = std::chrono::seconds(host.GetInt("stall_timeout") / 1'000'000'000)};
 }
@@ -97,15 +102,11 @@ HttpClient::HttpClient(const Settings& settings) : settings_(settings) {
 
 HttpClient::~HttpClient() { curl_multi_cleanup(multi_); }
 
-HttpResponse HttpClient::Do(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
+HttpResponse HttpClient::Do(const HttpRequest& request, const std::stop_token& stop,
                             std::chrono::milliseconds deadline) {
-  std::string url = request.url;
-  for (char separator = '?'; const auto& [name, value] : request.query) {
-    url += separator + name + "=" + PercentEncode(value);
-    separator = '&';
-  }
+  const std::string url = request.query.empty() ? request.url : request.url + "?" + request.EncodedQuery();
   Transfer transfer{.curl = chronik::sdk::CurlTransfer(url), .into = request.into, .response = {}};
-  SetOptions(request, credentials, &transfer);
+  SetOptions(request, &transfer);
   transfer.curl.Set(CURLOPT_TIMEOUT_MS, static_cast<long>(deadline.count()));  // NOLINT: curl's type
   const CURLcode code = Perform(transfer.curl.get(), stop);
   if (code == CURLE_OK && !transfer.headers_complete) {
@@ -119,21 +120,11 @@ HttpResponse HttpClient::Do(const HttpRequest& request, const Credentials& crede
   return std::move(transfer.response);
 }
 
-void HttpClient::SetOptions(const HttpRequest& request, const Credentials& credentials, Transfer* transfer) {
+void HttpClient::SetOptions(const HttpRequest& request, Transfer* transfer) {
   for (const std::string& header : request.headers) Append(&transfer->headers, header);
-  // libcurl 7.88 hashes no body for us; TLS protects it on the way, and the object's own checksum afterwards.
-  if (request.sign) Append(&transfer->headers, "x-amz-content-sha256: UNSIGNED-PAYLOAD");
-  if (!credentials.session_token.empty()) {
-    Append(&transfer->headers, "x-amz-security-token: " + credentials.session_token);
-  }
   chronik::sdk::CurlTransfer& curl = transfer->curl;
   curl.Set(CURLOPT_PATH_AS_IS, 1L);
   if (request.bypass_proxy) curl.Set(CURLOPT_PROXY, "");
-  if (request.sign) {
-    curl.Set(CURLOPT_AWS_SIGV4, ("aws:amz:" + settings_.region + ":s3").c_str());
-    curl.Set(CURLOPT_USERNAME, credentials.access_key.c_str());
-    curl.Set(CURLOPT_PASSWORD, credentials.secret_key.c_str());
-  }
   if (!request.url.starts_with("http://")) tls_.Apply(curl.get());
   curl.Set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(settings_.connect_timeout.count()));  // NOLINT: curl's type
   curl.Set(CURLOPT_LOW_SPEED_LIMIT, 1L);
@@ -144,8 +135,7 @@ void HttpClient::SetOptions(const HttpRequest& request, const Credentials& crede
   curl.Set(CURLOPT_HEADERFUNCTION, &Transfer::OnHeader);
   curl.Set(CURLOPT_HEADERDATA, transfer);
   curl.Set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
-  if (request.method == "PUT" || request.method == "POST") {
-    if (request.sign) Append(&transfer->headers, "Content-Type: application/octet-stream");
+  if (request.HasBody()) {
     curl.Set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
     curl.Set(CURLOPT_POSTFIELDS, request.body.empty() ? "" : reinterpret_cast<const char*>(request.body.data()));
   }

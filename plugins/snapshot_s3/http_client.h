@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One signed HTTP request at a time, by libcurl, on connections that are kept. Four rules of libcurl 7.88's SigV4, each
-// found against MinIO or versitygw: the query comes sorted and percent-encoded; a parameter without a value has its
-// '='; no header is suppressed by an empty one; the path comes as it is to be signed.
+// One HTTP request at a time, by libcurl, on connections that are kept.
 #pragma once
 
 #include <chronik/sdk/curl_transfer.h>
@@ -14,8 +12,7 @@
 #include <vector>
 
 #include <chronik/sdk/curl_tls.h>
-
-#include "plugins/snapshot_s3/credentials.h"
+#include <chronik/sdk/host.h>
 
 namespace chronik_snapshot_s3 {
 
@@ -26,8 +23,10 @@ struct HttpRequest {
   std::vector<std::string> headers;          // "Name: value"
   std::span<const std::byte> body;
   std::span<std::byte> into;  // where the body of a 206 goes, if not into the text
-  bool sign = true;
   bool bypass_proxy = false;
+
+  bool HasBody() const { return method == "PUT" || method == "POST"; }
+  std::string EncodedQuery() const;
 };
 
 struct HttpResponse {
@@ -46,7 +45,6 @@ struct HttpResponse {
 class HttpClient {
  public:
   struct Settings {
-    std::string region;
     std::string ca_file;
     std::chrono::milliseconds connect_timeout;
     std::chrono::seconds stall_timeout;
@@ -60,12 +58,11 @@ class HttpClient {
   HttpClient& operator=(const HttpClient&) = delete;
 
   // Gives up soon after `stop`, and at `deadline` from now if that is not zero.
-  HttpResponse Do(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
-                  std::chrono::milliseconds deadline = {});
+  HttpResponse Do(const HttpRequest& request, const std::stop_token& stop, std::chrono::milliseconds deadline = {});
 
  private:
   struct Transfer;
-  void SetOptions(const HttpRequest& request, const Credentials& credentials, Transfer* transfer);
+  void SetOptions(const HttpRequest& request, Transfer* transfer);
   CURLcode Perform(CURL* transfer, const std::stop_token& stop);
 
   const Settings settings_;

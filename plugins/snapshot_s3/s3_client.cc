@@ -14,6 +14,7 @@
 #include "plugins/snapshot_s3/credential_options.h"
 #include "plugins/snapshot_s3/redaction.h"
 #include "plugins/snapshot_s3/response_body.h"
+#include "plugins/snapshot_s3/signature.h"
 #include "plugins/snapshot_s3/xml.h"
 
 namespace chronik_snapshot_s3 {
@@ -109,6 +110,7 @@ S3Client::S3Client(const Host& host)
     : host_(host),
       bucket_(host.GetString("bucket")),
       prefix_(host.GetString("prefix")),
+      region_(host.GetString("region")),
       base_url_(BaseUrl(host)),
       settings_(HttpClient::SettingsOf(host)),
       retry_timeout_ns_(static_cast<uint64_t>(host.GetInt("retry_timeout"))),
@@ -172,8 +174,10 @@ void S3Client::AskForEncryption(Call& call) const {
     call.request.headers.push_back("x-amz-server-side-encryption-aws-kms-key-id: " + key);
 }
 
-HttpResponse S3Client::Send(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
+HttpResponse S3Client::Send(HttpRequest request, const Credentials& credentials, const std::stop_token& stop,
                             milliseconds deadline) {
+  if (request.HasBody()) request.headers.emplace_back("Content-Type: application/octet-stream");
+  SignV4(credentials, region_, std::time(nullptr), &request);
   std::unique_ptr<HttpClient> client;
   {
     const std::scoped_lock lock(mutex_);
@@ -184,7 +188,7 @@ HttpResponse S3Client::Send(const HttpRequest& request, const Credentials& crede
   }
   if (!client) client = std::make_unique<HttpClient>(settings_);
   requests_.Add();
-  HttpResponse response = client->Do(request, credentials, stop, deadline);
+  HttpResponse response = client->Do(request, stop, deadline);
   const std::scoped_lock lock(mutex_);
   idle_.push_back(std::move(client));
   return response;
@@ -207,7 +211,7 @@ HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, con
     if (redirects == kRedirectsMax) {
       throw Error(CHR_E_IO, text + ": more than " + std::to_string(kRedirectsMax) + " redirects");
     }
-    // The request keeps its own query, because libcurl signs only a query that is sorted and encoded.
+    // The request keeps its own query, because the signature needs its parameters one by one.
     request.url = target->Origin() + target->path;
   }
 }
@@ -266,7 +270,7 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const Credent
     if (defect.empty()) return std::nullopt;
   }
   const std::string code = ElementText(response.text, "Code");
-  if (const std::string advice = BucketLocationAdvice(response, bucket_, settings_.region); !advice.empty()) {
+  if (const std::string advice = BucketLocationAdvice(response, bucket_, region_); !advice.empty()) {
     return Failure{false, CHR_E_CONFIG,
                    DescribeBucket(call) + "HTTP " + std::to_string(response.status) +
                        Redact((code.empty() ? "" : " " + code) + ": " + advice, credentials.Secrets())};

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "plugins/snapshot_s3/checksum.h"
+#include "plugins/snapshot_s3/credentials.h"
 #include "plugins/snapshot_s3/http_client.h"
 #include "plugins/snapshot_s3/redirect_policy.h"
 
@@ -80,7 +81,7 @@ class S3Client {
   HttpResponse Do(Call& call, const std::stop_token& stop);
   // Loads the credentials and tries the call once. Returns nullopt on success.
   std::optional<Failure> Attempt(const Call& call, const std::stop_token& stop, HttpResponse* response);
-  HttpResponse Send(const HttpRequest& request, const Credentials& credentials, const std::stop_token& stop,
+  HttpResponse Send(HttpRequest request, const Credentials& credentials, const std::stop_token& stop,
                     std::chrono::milliseconds deadline);
   // Sends the request and follows its redirects. Throws Error if one must not be followed.
   HttpResponse Try(const Call& call, const Credentials& credentials, const std::stop_token& stop,
@@ -99,6 +100,7 @@ class S3Client {
   const chronik::sdk::Host& host_;
   const std::string bucket_;
   const std::string prefix_;
+  const std::string region_;
   const std::string base_url_;  // of the bucket, with a slash at its end
   const HttpClient::Settings settings_;
   const uint64_t retry_timeout_ns_;

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/snapshot_s3/signature.h"
+
+#include "plugins/snapshot_s3/signing.h"
+#include "plugins/snapshot_s3/url.h"
+
+namespace chronik_snapshot_s3 {
+namespace {
+
+// Hashing the body would cost more CPU than the rest of an upload. TLS and the content checksum protect it.
+constexpr const char* kUnsignedPayload = "UNSIGNED-PAYLOAD";
+
+}  // namespace
+
+void SignV4(const Credentials& credentials, const std::string& region, std::time_t now, HttpRequest* request) {
+  const std::optional<Url> url = ParseUrl(request->url);
+  if (!url) throw chronik::sdk::Error(CHR_E_CONFIG, "endpoint: '" + request->url + "' is not a valid URL");
+  const std::string time = FormatUtc(now, "%Y%m%dT%H%M%SZ");
+  const std::string day = time.substr(0, time.find('T'));
+  request->headers.push_back("Host: " + url->Authority());
+  request->headers.push_back("x-amz-date: " + time);
+  request->headers.push_back(std::string("x-amz-content-sha256: ") + kUnsignedPayload);
+  if (!credentials.session_token.empty()) {
+    request->headers.push_back("x-amz-security-token: " + credentials.session_token);
+  }
+
+  std::string canonical = request->method + "\n" + url->path + "\n" + request->EncodedQuery() + "\n";
+  std::string names;
+  for (const auto& [name, value] : CanonicalHeaders(request->headers)) {
+    canonical += name + ":" + value + "\n";
+    names += (names.empty() ? "" : ";") + name;
+  }
+  canonical += "\n" + names + "\n" + kUnsignedPayload;
+
+  std::string key = "AWS4" + credentials.secret_key;
+  for (const char* part : {day.c_str(), region.c_str(), "s3", "aws4_request"}) key = HmacSha256(key, part);
+  const std::string scope = day + "/" + region + "/s3/aws4_request";
+  const std::string signature =
+      HmacSha256(key, "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + Hex(Sha256(canonical)));
+  request->headers.push_back("Authorization: AWS4-HMAC-SHA256 Credential=" + credentials.access_key + "/" + scope +
+                             ", SignedHeaders=" + names + ", Signature=" + Hex(signature));
+}
+
+}  // namespace chronik_snapshot_s3
