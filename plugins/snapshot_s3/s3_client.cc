@@ -129,9 +129,12 @@ void S3Client::Validate(const Host& host) {
                 "endpoint: " + QuoteUrl(endpoint) + " is not http:// or https:// with a host and perhaps a port");
   }
   const std::string_view bucket = host.GetString("bucket");
-  if (bucket.size() < 3 || bucket.size() > 63 ||
-      bucket.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-") != bucket.npos) {
-    throw Error(CHR_E_CONFIG, "bucket: 3 to 63 characters of a-z, 0-9, '.' and '-'");
+  // Google Cloud Storage allows underscores, and longer names if they have dots.
+  const size_t bucket_max = bucket.find('.') == bucket.npos ? 63 : 222;
+  if (bucket.size() < 3 || bucket.size() > bucket_max ||
+      bucket.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") != bucket.npos) {
+    throw Error(CHR_E_CONFIG, "bucket: " + QuoteUrl(bucket) + " must be 3 to " + std::to_string(bucket_max) +
+                                  " characters of a-z, 0-9 and '._-'");
   }
   std::string_view prefix = host.GetString("prefix");
   constexpr size_t kPrefixMax = 400;  // S3 takes 1024 bytes, 512 of them are the host's
