@@ -1,14 +1,8 @@
 # The snapshot sink that keeps objects in a bucket of S3 or a server that speaks it, by libcurl. See README.md.
-find_package(CURL REQUIRED)
-find_package(jsoncpp REQUIRED)
-find_package(OpenSSL REQUIRED)
-find_package(pugixml REQUIRED)
 chronik_library(snapshot_s3_core
-  SOURCES bucket_location.cc checksum.cc container_provider.cc credential_cache.cc credential_document.cc
-    credential_inputs.cc credential_options.cc credential_request.cc credentials.cc http_client.cc
-    instance_role_provider.cc redaction.cc redirect_policy.cc response_body.cc s3_client.cc s3_store.cc url.cc
-    signature.cc signing.cc web_identity_provider.cc xml.cc
-  PUBLIC chronik_sdk CURL::libcurl jsoncpp_lib OpenSSL::Crypto pugixml::pugixml Threads::Threads)
+  SOURCES bucket_location.cc container_provider.cc credential_document.cc credential_options.cc credentials.cc
+    instance_role_provider.cc redirect_policy.cc s3_client.cc s3_store.cc signature.cc web_identity_provider.cc
+  PUBLIC sink_common)
 set_target_properties(snapshot_s3_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(snapshot_s3 SOURCES plugin.cc LIBS snapshot_s3_core)
 

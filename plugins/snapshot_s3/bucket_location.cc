@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/bucket_location.h"
 
-#include "plugins/snapshot_s3/url.h"
-#include "plugins/snapshot_s3/xml.h"
+#include "plugins/sink_common/url.h"
+#include "plugins/sink_common/xml.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

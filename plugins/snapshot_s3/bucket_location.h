@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "plugins/snapshot_s3/http_client.h"
+#include "plugins/snapshot_s3/common.h"
 
 namespace chronik_snapshot_s3 {
 

@@ -3,10 +3,10 @@
 
 #include <arpa/inet.h>
 
+#include "plugins/sink_common/credential_inputs.h"
+#include "plugins/sink_common/credential_request.h"
+#include "plugins/sink_common/redaction.h"
 #include "plugins/snapshot_s3/credential_document.h"
-#include "plugins/snapshot_s3/credential_inputs.h"
-#include "plugins/snapshot_s3/credential_request.h"
-#include "plugins/snapshot_s3/redaction.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

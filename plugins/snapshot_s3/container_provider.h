@@ -4,8 +4,7 @@
 
 #include <chronik/sdk/host.h>
 
-#include "plugins/snapshot_s3/credential_provider.h"
-#include "plugins/snapshot_s3/url.h"
+#include "plugins/snapshot_s3/common.h"
 
 namespace chronik_snapshot_s3 {
 

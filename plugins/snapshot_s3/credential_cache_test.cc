@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: the cache refreshes ahead of expiry, once for all threads, and survives a failing service. Method: a provider
 // that the test controls, on a simulated clock.
-#include "plugins/snapshot_s3/credential_cache.h"
+#include "plugins/sink_common/credential_cache.h"
 
 #include <atomic>
 #include <latch>

@@ -1,35 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/credential_document.h"
 
-#include <json/json.h>
-
 #include <algorithm>
 #include <cstring>
 #include <ctime>
-#include <memory>
 
-#include "plugins/snapshot_s3/xml.h"
+#include "plugins/sink_common/service_response.h"
+#include "plugins/sink_common/xml.h"
 
 namespace chronik_snapshot_s3 {
 namespace {
 
 using chronik::sdk::Error;
-
-// Returns an empty object if `text` is not a JSON object.
-Json::Value ParseJsonObject(const std::string& text) {
-  const std::unique_ptr<Json::CharReader> reader(Json::CharReaderBuilder().newCharReader());
-  Json::Value root;
-  try {
-    if (reader->parse(text.data(), text.data() + text.size(), &root, nullptr) && root.isObject()) return root;
-  } catch (const Json::Exception&) {
-    return {Json::objectValue};  // nested too deeply
-  }
-  return {Json::objectValue};
-}
-
-std::string StringMember(const Json::Value& object, const char* name) {
-  return object[name].isString() ? object[name].asString() : "";
-}
+using chronik_sink_common::ParseJsonObject;
+using chronik_sink_common::StringMember;
 
 // Parses an RFC 3339 time, such as "2026-01-31T12:00:00.5+01:00", into nanoseconds since 1970. Drops the fraction.
 std::optional<uint64_t> ParseTimestampNs(const std::string& text) {
@@ -67,14 +51,6 @@ TemporaryCredentials ParseStsCredentials(const std::string& service, const std::
   return CheckedCredentials(
       service, {ElementText(xml, "AccessKeyId"), ElementText(xml, "SecretAccessKey"), ElementText(xml, "SessionToken")},
       ElementText(xml, "Expiration"));
-}
-
-ServiceError ParseServiceError(const std::string& body) {
-  const Json::Value root = ParseJsonObject(body);
-  if (root.empty()) return {ElementText(body, "Code"), ElementText(body, "Message")};
-  // ECS writes the names in lower case, EC2 capitalizes them.
-  return {StringMember(root, "code") + StringMember(root, "Code"),
-          StringMember(root, "message") + StringMember(root, "Message")};
 }
 
 }  // namespace chronik_snapshot_s3

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "plugins/snapshot_s3/credential_provider.h"
+#include "plugins/snapshot_s3/common.h"
 
 namespace chronik_snapshot_s3 {
 
@@ -12,13 +12,5 @@ namespace chronik_snapshot_s3 {
 // starts with `service` if the document is incomplete.
 TemporaryCredentials ParseJsonCredentials(const std::string& service, const std::string& json);
 TemporaryCredentials ParseStsCredentials(const std::string& service, const std::string& xml);
-
-struct ServiceError {
-  std::string code;
-  std::string message;  // may echo a token
-};
-
-// Extracts the code and the message of an error in XML or JSON. Both are empty for any other text.
-ServiceError ParseServiceError(const std::string& body);
 
 }  // namespace chronik_snapshot_s3

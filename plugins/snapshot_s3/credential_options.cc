@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "plugins/sink_common/credential_inputs.h"
 #include "plugins/snapshot_s3/container_provider.h"
-#include "plugins/snapshot_s3/credential_inputs.h"
 #include "plugins/snapshot_s3/instance_role_provider.h"
 #include "plugins/snapshot_s3/options.h"
 #include "plugins/snapshot_s3/web_identity_provider.h"

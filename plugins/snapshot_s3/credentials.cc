@@ -3,8 +3,8 @@
 
 #include <sstream>
 
-#include "plugins/snapshot_s3/credential_cache.h"
-#include "plugins/snapshot_s3/credential_inputs.h"
+#include "plugins/sink_common/credential_cache.h"
+#include "plugins/sink_common/credential_inputs.h"
 #include "plugins/snapshot_s3/credential_options.h"
 
 #include <chronik/sdk/secret_file.h>

@@ -6,22 +6,12 @@
 #include <memory>
 #include <stop_token>
 #include <string>
-#include <vector>
 
 #include <chronik/sdk/host.h>
 
+#include "plugins/snapshot_s3/common.h"
+
 namespace chronik_snapshot_s3 {
-
-struct Credentials {
-  std::string access_key;
-  std::string secret_key;
-  std::string session_token;  // may be empty
-
-  std::vector<std::string> Secrets() const { return {secret_key, session_token}; }
-  bool operator==(const Credentials&) const = default;
-};
-
-class CredentialCache;
 
 class CredentialSource {
  public:

@@ -5,9 +5,9 @@
 
 #include <chronik/sdk/testing/fake_host.h>
 
+#include "plugins/sink_common/xml.h"
 #include "plugins/snapshot_s3/options.h"
 #include "plugins/snapshot_s3/s3_client.h"
-#include "plugins/snapshot_s3/xml.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

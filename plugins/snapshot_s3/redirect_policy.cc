@@ -6,7 +6,7 @@
 
 #include <chronik/sdk/guard.h>
 
-#include "plugins/snapshot_s3/redaction.h"
+#include "plugins/sink_common/redaction.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

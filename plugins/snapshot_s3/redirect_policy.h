@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "plugins/snapshot_s3/url.h"
+#include "plugins/snapshot_s3/common.h"
 
 namespace chronik_snapshot_s3 {
 

@@ -10,12 +10,12 @@
 #include <ctime>
 #include <random>
 
+#include "plugins/sink_common/redaction.h"
+#include "plugins/sink_common/response_body.h"
+#include "plugins/sink_common/xml.h"
 #include "plugins/snapshot_s3/bucket_location.h"
 #include "plugins/snapshot_s3/credential_options.h"
-#include "plugins/snapshot_s3/redaction.h"
-#include "plugins/snapshot_s3/response_body.h"
 #include "plugins/snapshot_s3/signature.h"
-#include "plugins/snapshot_s3/xml.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

@@ -10,9 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "plugins/snapshot_s3/checksum.h"
+#include "plugins/snapshot_s3/common.h"
 #include "plugins/snapshot_s3/credentials.h"
-#include "plugins/snapshot_s3/http_client.h"
 #include "plugins/snapshot_s3/redirect_policy.h"
 
 namespace chronik_snapshot_s3 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/signature.h"
 
-#include "plugins/snapshot_s3/signing.h"
-#include "plugins/snapshot_s3/url.h"
+#include "plugins/sink_common/signing.h"
+#include "plugins/sink_common/url.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

@@ -6,8 +6,8 @@
 #include <ctime>
 #include <string>
 
+#include "plugins/snapshot_s3/common.h"
 #include "plugins/snapshot_s3/credentials.h"
-#include "plugins/snapshot_s3/http_client.h"
 
 namespace chronik_snapshot_s3 {
 

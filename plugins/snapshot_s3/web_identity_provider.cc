@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/web_identity_provider.h"
 
+#include "plugins/sink_common/credential_inputs.h"
+#include "plugins/sink_common/credential_request.h"
+#include "plugins/sink_common/http_client.h"
 #include "plugins/snapshot_s3/credential_document.h"
-#include "plugins/snapshot_s3/credential_inputs.h"
-#include "plugins/snapshot_s3/credential_request.h"
-#include "plugins/snapshot_s3/http_client.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

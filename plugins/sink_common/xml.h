@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Elements of S3's XML responses, by name and at any depth. A document that is not well-formed has none.
+// Elements of XML responses, by name and at any depth. A document that is not well-formed has none.
 #pragma once
 
 #include <functional>
@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 bool IsWellFormed(std::string_view xml);
 void ForEachElement(std::string_view xml, std::string_view name, const std::function<void(pugi::xml_node)>& visit);
@@ -16,4 +16,4 @@ void ForEachElement(std::string_view xml, std::string_view name, const std::func
 std::string ElementText(pugi::xml_node parent, std::string_view name);
 std::string ElementText(std::string_view xml, std::string_view name);
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "plugins/snapshot_s3/http_client.h"
+#include "plugins/sink_common/http_client.h"
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 struct ContentRange {
   uint64_t first = 0;
@@ -31,4 +31,4 @@ std::string RangeDefect(const HttpResponse& response, uint64_t offset);
 // Text that is not XML passes: it does not come from S3, so a retry would not help, and the caller rejects it.
 std::string DocumentDefect(std::string_view body, bool required);
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/url.h"
+#include "plugins/sink_common/url.h"
 
 #include <curl/curl.h>
 
@@ -7,7 +7,7 @@
 #include <memory>
 #include <new>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 std::optional<std::string> UrlPart(CURLU* url, CURLUPart part, unsigned flags = 0) {
@@ -39,4 +39,4 @@ std::optional<Url> ParseUrl(const std::string& text, const std::string& base) {
   return url;
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

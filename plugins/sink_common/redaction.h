@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 // Replaces with "[redacted]" each of `secrets`, plain or percent-encoded, any fragment of one that has at least 12
 // characters, and the user and password of any URL. Keeps at most 1 KiB and replaces control characters with spaces.
@@ -17,4 +17,4 @@ std::string Redact(std::string_view text, const std::vector<std::string>& secret
 // be malformed.
 std::string QuoteUrl(std::string_view url);
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

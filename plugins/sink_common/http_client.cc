@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/http_client.h"
+#include "plugins/sink_common/http_client.h"
 
 #include <algorithm>
 #include <cstring>
 #include <memory>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 using chronik::sdk::Error;
@@ -157,4 +157,4 @@ CURLcode HttpClient::Perform(CURL* transfer, const std::stop_token& stop) {
   return result;
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

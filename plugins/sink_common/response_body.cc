@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/response_body.h"
+#include "plugins/sink_common/response_body.h"
 
 #include <charconv>
 
-#include "plugins/snapshot_s3/xml.h"
+#include "plugins/sink_common/xml.h"
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 // Removes `prefix` and the number after it from the front of `text`.
@@ -67,4 +67,4 @@ std::string DocumentDefect(std::string_view body, bool required) {
   return is_xml && !IsWellFormed(body) ? kCutOff : "";
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -9,9 +9,9 @@
 
 #include <chronik/sdk/host.h>
 
-#include "plugins/snapshot_s3/credential_provider.h"
+#include "plugins/sink_common/credential_provider.h"
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 class CredentialCache {
  public:
@@ -20,7 +20,7 @@ class CredentialCache {
   // One caller at a time runs a refresh that is due. The others use the old credentials, or wait if those have expired.
   // A failed refresh throws the provider's error only if there are no valid credentials to fall back on.
   Credentials Get(const FetchLimits& limits);
-  // Drops the credentials that S3 has rejected, unless another caller has already replaced them.
+  // Drops the credentials that the server has rejected, unless another caller has already replaced them.
   void Invalidate(const Credentials& rejected);
 
  private:
@@ -40,4 +40,4 @@ class CredentialCache {
   uint64_t expires_ns_ = 0;
 };
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -6,7 +6,7 @@
 
 #include <chronik/sdk/host.h>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 // Returns an empty string if the variable is not set.
 std::string EnvironmentVariable(const std::string& name);
@@ -21,4 +21,4 @@ std::string CheckedServiceUrl(const std::string& name, std::string url);
 // Returns the file's content without surrounding white space. Throws Error(CHR_E_CONFIG) if there is none.
 std::string ReadTokenFile(const std::string& path);
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

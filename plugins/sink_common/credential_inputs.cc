@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/credential_inputs.h"
+#include "plugins/sink_common/credential_inputs.h"
 
 #include <cstdlib>
 
-#include "plugins/snapshot_s3/redaction.h"
-#include "plugins/snapshot_s3/url.h"
+#include "plugins/sink_common/redaction.h"
+#include "plugins/sink_common/url.h"
 
 #include <chronik/sdk/secret_file.h>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 using chronik::sdk::Error;
 
@@ -33,4 +33,4 @@ std::string CheckedServiceUrl(const std::string& name, std::string url) {
 
 std::string ReadTokenFile(const std::string& path) { return chronik::sdk::ReadSecret("the token file", path); }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

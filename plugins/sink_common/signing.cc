@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/signing.h"
+#include "plugins/sink_common/signing.h"
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
@@ -12,7 +12,7 @@
 
 #include <chronik/sdk/guard.h>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 std::string Sha256(std::string_view text) {
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
@@ -60,4 +60,4 @@ std::map<std::string, std::string> CanonicalHeaders(const std::vector<std::strin
   return canonical;
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -6,10 +6,20 @@
 #include <cstdint>
 #include <optional>
 #include <stop_token>
+#include <string>
+#include <vector>
 
-#include "plugins/snapshot_s3/credentials.h"
+namespace chronik_sink_common {
 
-namespace chronik_snapshot_s3 {
+// A source fills the members that its cloud uses. An OAuth access token is a session token without keys.
+struct Credentials {
+  std::string access_key = {};
+  std::string secret_key = {};
+  std::string session_token = {};
+
+  std::vector<std::string> Secrets() const { return {secret_key, session_token}; }
+  bool operator==(const Credentials&) const = default;
+};
 
 struct TemporaryCredentials {
   Credentials credentials;
@@ -29,4 +39,4 @@ class CredentialProvider {
   virtual TemporaryCredentials Fetch(const FetchLimits& limits) const = 0;
 };
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

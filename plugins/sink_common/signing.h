@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 // Both return the raw 32 bytes.
 std::string Sha256(std::string_view text);
@@ -24,4 +24,4 @@ std::string FormatUtc(std::time_t time, const char* format);
 // Splits "Name: value" lines into lower-case names and values without surplus white space.
 std::map<std::string, std::string> CanonicalHeaders(const std::vector<std::string>& headers);
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -7,9 +7,9 @@
 
 #include <chronik/sdk/host.h>
 
-#include "plugins/snapshot_s3/credential_provider.h"
+#include "plugins/sink_common/credential_provider.h"
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 struct CredentialRequest {
   std::string service;  // starts every error message
@@ -25,4 +25,4 @@ struct CredentialRequest {
 std::string SendCredentialRequest(const chronik::sdk::Host& host, const CredentialRequest& request,
                                   const FetchLimits& limits);
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

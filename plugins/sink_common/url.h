@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 struct Url {
   bool https = false;
@@ -22,4 +22,4 @@ struct Url {
 // Resolves `text` against `base` unless that is empty. Returns nullopt unless the result is an http or https URL.
 std::optional<Url> ParseUrl(const std::string& text, const std::string& base = "");
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 enum class ChecksumKind : uint8_t { kNone, kMd5, kCrc32c };
 
@@ -21,4 +21,4 @@ std::string ComputeChecksum(ChecksumKind kind, std::span<const std::byte> body);
 // Returns the name of the request header that carries the checksum. `kind` must not be kNone.
 std::string ChecksumHeaderName(ChecksumKind kind);
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

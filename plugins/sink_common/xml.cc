@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/xml.h"
+#include "plugins/sink_common/xml.h"
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 pugi::xml_document ParseXml(std::string_view xml) {
@@ -27,4 +27,4 @@ std::string ElementText(pugi::xml_node parent, std::string_view name) {
 
 std::string ElementText(std::string_view xml, std::string_view name) { return ElementText(ParseXml(xml), name); }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -14,7 +14,7 @@
 #include <chronik/sdk/curl_tls.h>
 #include <chronik/sdk/host.h>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 
 struct HttpRequest {
   std::string method;
@@ -72,4 +72,4 @@ class HttpClient {
 
 using chronik::sdk::PercentEncode;
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/credential_request.h"
+#include "plugins/sink_common/credential_request.h"
 
-#include "plugins/snapshot_s3/credential_document.h"
-#include "plugins/snapshot_s3/http_client.h"
-#include "plugins/snapshot_s3/redaction.h"
-#include "plugins/snapshot_s3/url.h"
+#include "plugins/sink_common/http_client.h"
+#include "plugins/sink_common/redaction.h"
+#include "plugins/sink_common/service_response.h"
+#include "plugins/sink_common/url.h"
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 using chronik::sdk::Error;
@@ -45,4 +45,4 @@ std::string SendCredentialRequest(const chronik::sdk::Host& host, const Credenti
               prefix + "HTTP " + std::to_string(response.status) + Redact(detail, {request.token}));
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

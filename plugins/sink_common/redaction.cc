@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/redaction.h"
+#include "plugins/sink_common/redaction.h"
 
 #include <algorithm>
 
-#include "plugins/snapshot_s3/http_client.h"
+#include "plugins/sink_common/http_client.h"
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 constexpr const char* kRedacted = "[redacted]";
@@ -66,4 +66,4 @@ std::string QuoteUrl(std::string_view url) {
   return "'" + shown + "'";
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/checksum.h"
+#include "plugins/sink_common/checksum.h"
 
 #include <openssl/evp.h>
 
@@ -9,7 +9,7 @@
 #include <chronik/sdk/crc32c.h>
 #include <chronik/sdk/guard.h>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 template <size_t Size>
@@ -20,7 +20,7 @@ std::string Base64(const std::array<unsigned char, Size>& bytes) {
 std::array<unsigned char, 16> Md5(std::span<const std::byte> body) {
   std::array<unsigned char, 16> digest{};
   if (EVP_Digest(body.data(), body.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) {
-    throw chronik::sdk::Error(CHR_E_CONFIG, "checksum: OpenSSL offers no MD5 (FIPS mode?); set checksum = \"crc32c\"");
+    throw chronik::sdk::Error(CHR_E_CONFIG, "checksum: OpenSSL offers no MD5 (FIPS mode?); choose another checksum");
   }
   return digest;
 }
@@ -46,4 +46,4 @@ std::string ChecksumHeaderName(ChecksumKind kind) {
   return kind == ChecksumKind::kMd5 ? "Content-MD5" : "x-amz-checksum-crc32c";
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common

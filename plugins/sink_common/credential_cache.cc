@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "plugins/snapshot_s3/credential_cache.h"
+#include "plugins/sink_common/credential_cache.h"
 
 #include <algorithm>
 #include <exception>
 
-namespace chronik_snapshot_s3 {
+namespace chronik_sink_common {
 namespace {
 
 using chronik::sdk::Error;
@@ -68,7 +68,7 @@ Credentials CredentialCache::Refresh(std::unique_lock<std::mutex>& lock, const F
     std::rethrow_exception(failure);
   } catch (const Error& error) {
     if (!IsValid() || limits.stop.stop_requested()) throw;
-    host_.Warn(std::string("cannot refresh the credentials for S3; the current ones are still valid: ") + error.what());
+    host_.Warn(std::string("cannot refresh the credentials; the current ones are still valid: ") + error.what());
   }
   refresh_at_ns_ = host_.WallNs() + kRefreshIntervalMinNs;
   return *cached_;
@@ -77,10 +77,11 @@ Credentials CredentialCache::Refresh(std::unique_lock<std::mutex>& lock, const F
 void CredentialCache::Store(const TemporaryCredentials& fetched) {
   const uint64_t now = host_.WallNs();
   cached_ = fetched.credentials;
-  // Credentials that look expired on arrival are used anyway: this machine's clock may be ahead, and S3 decides.
+  // Credentials that look expired on arrival are used anyway: this machine's clock may be ahead, and the server
+  // decides.
   expires_ns_ = std::max(fetched.expires_ns.value_or(now + kUnstatedLifetimeNs), now + kRefreshIntervalMinNs);
   const uint64_t ahead = std::min(kRefreshAheadNs, (expires_ns_ - now) / 2);
   refresh_at_ns_ = std::max(expires_ns_ - ahead, now + kRefreshIntervalMinNs);
 }
 
-}  // namespace chronik_snapshot_s3
+}  // namespace chronik_sink_common
