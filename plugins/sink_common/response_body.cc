@@ -28,6 +28,12 @@ std::string_view FromRoot(std::string_view xml) {
 
 }  // namespace
 
+uint64_t NumberOf(std::string_view text) {
+  uint64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
 std::optional<ContentRange> ParseContentRange(std::string_view header) {
   ContentRange range;
   const bool parsed = ConsumeNumber(&header, "bytes ", &range.first) && ConsumeNumber(&header, "-", &range.last) &&

@@ -18,6 +18,9 @@ struct ContentRange {
   uint64_t object_bytes = 0;
 };
 
+// Returns 0 unless `text` starts with a number.
+uint64_t NumberOf(std::string_view text);
+
 // Parses "bytes 0-9/100". Returns nullopt unless first <= last < object_bytes.
 std::optional<ContentRange> ParseContentRange(std::string_view header);
 

@@ -4,13 +4,15 @@
 
 #include <chronik/plugin.h>
 
+#include "plugins/sink_common/options.h"
+
 namespace chronik_snapshot_s3 {
 
 inline constexpr chr_option kOptions[] = {
     {"endpoint", "string", nullptr, nullptr,
      "URL of the server, like https://s3.eu-central-1.amazonaws.com; without a path.", 0},
     {"bucket", "string", nullptr, nullptr, "The bucket; it must exist.", 0},
-    {"prefix", "string", "", nullptr, "Put in front of every key, like chronik/prod/; one for each cluster.", 0},
+    chronik_sink_common::kPrefixOption,
     {"region", "string", "us-east-1", nullptr, "The region that requests are signed for.", 0},
     {"addressing", "enum:path,host", "path", nullptr,
      "Where the bucket stands in a URL: in the path, or in front of the host name.", 0},
@@ -38,11 +40,8 @@ inline constexpr chr_option kOptions[] = {
      "For container: URL that AWS_CONTAINER_CREDENTIALS_RELATIVE_URI is appended to. Empty: the ECS agent's.", 0},
     {"instance_metadata_endpoint", "string", "", nullptr,
      "For instance_role: URL of the metadata service. Empty: AWS_EC2_METADATA_SERVICE_ENDPOINT, or that of EC2.", 0},
-    {"ca_file", "path", "", nullptr, "Certificates that a TLS server is checked against. Empty: the system's.", 0},
-    {"part_bytes", "bytes", "8MiB", "5MiB..1GiB",
-     "Larger objects are uploaded in parts of this size; 10000 of them are the largest object, and every open put may "
-     "hold one in memory.",
-     0},
+    chronik_sink_common::kCaFileOption,
+    chronik_sink_common::kPartBytesOption,
     {"checksum", "enum:md5,crc32c,none", "md5", nullptr,
      "Checksum that the server verifies on every upload. crc32c needs less CPU, but not every server supports it. "
      "Buckets with Object Lock reject none.",
@@ -51,14 +50,12 @@ inline constexpr chr_option kOptions[] = {
      "Server-side encryption that every upload asks for, as some bucket policies demand.", 0},
     {"kms_key_id", "string", "", nullptr, "For kms: the id, alias or ARN of the key. Empty: the account's default key.",
      0},
-    {"read_bytes", "bytes", "8MiB", "64KiB..256MiB",
-     "Asked for at a time when an object is read; every open get may hold so much in memory.", 0},
+    chronik_sink_common::kReadBytesOption,
     {"threads", "int", "4", "1..64", "Requests at a time.", 0},
-    {"open_puts", "int", "16", "1..1000", "Objects that may be written at a time.", 0},
-    {"connect_timeout", "duration", "5s", "10ms..5m", "For a connection, with TLS.", 0},
-    {"stall_timeout", "duration", "30s", "1s..1h", "A request on which nothing moves for so long has failed.", 0},
-    {"retry_timeout", "duration", "60s", "0s..24h",
-     "How long a request is tried again while the server is away or asks to slow down.", 0},
+    chronik_sink_common::kOpenPutsOption,
+    chronik_sink_common::kConnectTimeoutOption,
+    chronik_sink_common::kStallTimeoutOption,
+    chronik_sink_common::kRetryTimeoutOption,
     {"abandoned_after", "duration", "24h", "0s..720h",
      "Unfinished uploads of the archive that are older are removed at start. 0s also ends those of other brokers.", 0},
 };

@@ -5,11 +5,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <condition_variable>
 #include <ctime>
-#include <random>
 
+#include "plugins/sink_common/options.h"
 #include "plugins/sink_common/redaction.h"
 #include "plugins/sink_common/response_body.h"
 #include "plugins/sink_common/xml.h"
@@ -24,37 +22,14 @@ using chronik::sdk::Error;
 using chronik::sdk::Host;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kFirstPause(50);
-constexpr milliseconds kLongestPause(5000);
 constexpr milliseconds kAbortDeadline(2000);
 constexpr int kRedirectsMax = 5;
-
-uint64_t NumberOf(std::string_view text) {
-  uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
 
 // "2026-01-31T12:00:00.000Z" in seconds since 1970; 0 if it is no time.
 uint64_t SecondsOf(const std::string& iso) {
   std::tm time{};
   if (::strptime(iso.c_str(), "%Y-%m-%dT%H:%M:%S", &time) == nullptr) return 0;
   return static_cast<uint64_t>(::timegm(&time));
-}
-
-// Doubled with each attempt, and anything from a half to the whole of that, so that clients do not return together.
-milliseconds PauseAfter(int attempts) {
-  thread_local std::mt19937_64 random{std::random_device()()};
-  const milliseconds full = std::min(kLongestPause, kFirstPause * (1 << std::min(attempts - 1, 10)));
-  return milliseconds(std::uniform_int_distribution<int64_t>(full.count() / 2, full.count())(random));
-}
-
-// Until then, or until `stop`.
-void Sleep(milliseconds time, const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any never;
-  std::unique_lock lock(mutex);
-  never.wait_for(lock, stop, time, [] { return false; });
 }
 
 std::string BaseUrl(const Host& host) {
@@ -70,8 +45,6 @@ RedirectPolicy RedirectPolicyOf(const Host& host) {
   return {std::string(host.GetString("endpoint")), std::string(host.GetString("bucket")),
           host.GetString("redirect_hosts")};
 }
-
-bool IsThrottle(const HttpResponse& response) { return response.status == 503 || response.status == 429; }
 
 // The second code is MinIO's, for an x-amz-checksum header.
 bool IsChecksumMismatch(const std::string& code) {
@@ -112,13 +85,12 @@ S3Client::S3Client(const Host& host)
       prefix_(host.GetString("prefix")),
       region_(host.GetString("region")),
       base_url_(BaseUrl(host)),
-      settings_(HttpClient::SettingsOf(host)),
-      retry_timeout_ns_(static_cast<uint64_t>(host.GetInt("retry_timeout"))),
       checksum_(ParseChecksumKind(host.GetString("checksum"))),
       redirects_(RedirectPolicyOf(host)),
       credentials_(host),
-      requests_(host.DefineCounter("chronik_snapshot_s3_requests_total", "", "Requests to S3, each try counted")),
-      retries_(host.DefineCounter("chronik_snapshot_s3_retries_total", "", "Tries after the first")) {}
+      connections_(host,
+                   host.DefineCounter("chronik_snapshot_s3_requests_total", "", "Requests to S3, each try counted")),
+      retrier_(host, host.DefineCounter("chronik_snapshot_s3_retries_total", "", "Tries after the first")) {}
 
 void S3Client::Validate(const Host& host) {
   const std::string_view endpoint = host.GetString("endpoint");
@@ -136,12 +108,7 @@ void S3Client::Validate(const Host& host) {
     throw Error(CHR_E_CONFIG, "bucket: " + QuoteUrl(bucket) + " must be 3 to " + std::to_string(bucket_max) +
                                   " characters of a-z, 0-9 and '._-'");
   }
-  std::string_view prefix = host.GetString("prefix");
-  constexpr size_t kPrefixMax = 400;  // S3 takes 1024 bytes, 512 of them are the host's
-  if (prefix.size() > kPrefixMax || prefix.starts_with('/') || prefix.find("//") != prefix.npos ||
-      prefix.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/") != prefix.npos) {
-    throw Error(CHR_E_CONFIG, "prefix: at most 400 characters of A-Z, a-z, 0-9, '._-' and '/' between parts");
-  }
+  chronik_sink_common::ValidatePrefix(host.GetString("prefix"));
   const std::string_view kms_key = host.GetString("kms_key_id");
   if (!kms_key.empty() && host.GetString("encryption") != "kms")
     throw Error(CHR_E_CONFIG, "kms_key_id: needs encryption = \"kms\"");
@@ -181,20 +148,7 @@ HttpResponse S3Client::Send(HttpRequest request, const Credentials& credentials,
                             milliseconds deadline) {
   if (request.HasBody()) request.headers.emplace_back("Content-Type: application/octet-stream");
   SignV4(credentials, region_, std::time(nullptr), &request);
-  std::unique_ptr<HttpClient> client;
-  {
-    const std::scoped_lock lock(mutex_);
-    if (!idle_.empty()) {
-      client = std::move(idle_.back());
-      idle_.pop_back();
-    }
-  }
-  if (!client) client = std::make_unique<HttpClient>(settings_);
-  requests_.Add();
-  HttpResponse response = client->Do(request, stop, deadline);
-  const std::scoped_lock lock(mutex_);
-  idle_.push_back(std::move(client));
-  return response;
+  return connections_.Send(request, stop, deadline);
 }
 
 HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, const std::stop_token& stop,
@@ -241,21 +195,13 @@ std::optional<S3Client::Failure> S3Client::Attempt(const Call& call, const std::
 }
 
 HttpResponse S3Client::Do(Call& call, const std::stop_token& stop) {
-  const uint64_t began = host_.MonoNs();
-  while (true) {
-    HttpResponse response;
-    auto failure = Attempt(call, stop, &response);
+  HttpResponse response;
+  const auto attempt = [&] {
     ++call.attempts;
-    if (!failure) return response;
-    if (stop.stop_requested()) throw Error(CHR_E_CANCELLED, failure->text);
-    const milliseconds pause = PauseAfter(call.attempts);
-    const uint64_t pause_ns = static_cast<uint64_t>(pause.count()) * 1'000'000;
-    if (!failure->retry || host_.MonoNs() + pause_ns - began > retry_timeout_ns_) {
-      throw Error(failure->status, failure->text + ", try " + std::to_string(call.attempts));
-    }
-    retries_.Add();
-    Sleep(pause, stop);
-  }
+    return Attempt(call, stop, &response);
+  };
+  retrier_.Run(attempt, stop);
+  return response;
 }
 
 // What is wrong with an answer, if anything.
@@ -284,10 +230,10 @@ std::optional<S3Client::Failure> S3Client::Judge(const Call& call, const Credent
   } else if (!defect.empty()) {
     text += ": " + defect;
   }
-  const bool retry = !defect.empty() || IsThrottle(response) || response.status == 408 || response.status == 500 ||
-                     response.status == 502 || response.status == 504 || code == "RequestTimeout" ||
-                     code == "SlowDown" || IsChecksumMismatch(code);
-  if (retry) return Failure{true, IsThrottle(response) ? CHR_E_TIMEOUT : CHR_E_IO, text};
+  if (const auto transient = chronik_sink_common::TransientStatus(response)) return Failure{true, *transient, text};
+  if (!defect.empty() || code == "RequestTimeout" || code == "SlowDown" || IsChecksumMismatch(code)) {
+    return Failure{true, CHR_E_IO, text};
+  }
   return Failure{false, StatusOf(response.status, code), text};
 }
 
@@ -319,18 +265,10 @@ HttpResponse S3Client::GetPage(Call& call, const std::string& root, const std::s
 S3Client::Range S3Client::Get(const std::string& key, uint64_t offset, std::span<std::byte> into,
                               const std::string& etag, const std::stop_token& stop) {
   Call call = NewCall("GET", key, "GetObject");
-  call.request.headers.push_back("Range: bytes=" + std::to_string(offset) + "-" +
-                                 std::to_string(offset + into.size() - 1));
-  if (!etag.empty()) call.request.headers.push_back("If-Match: " + etag);
-  call.request.into = into;
+  chronik_sink_common::RequestRange(offset, into, etag, &call.request);
   call.range_offset = offset;
   const HttpResponse response = Do(call, stop);
-  const std::string found_etag = response.Header("etag");
-  // A server that ignores If-Match would otherwise let a reader mix two versions.
-  if (!etag.empty() && !found_etag.empty() && found_etag != etag) {
-    throw Error(CHR_E_BUSY, Describe(call) + "the object was replaced during the read");
-  }
-  return {response.into_bytes, ParseContentRange(response.Header("content-range")).value().object_bytes, found_etag};
+  return chronik_sink_common::ReceivedRange(response, etag, Describe(call));
 }
 
 void S3Client::Put(const std::string& key, std::span<const std::byte> body, const std::stop_token& stop) {
@@ -364,12 +302,6 @@ bool S3Client::TryRemoveAll(std::span<const std::string> keys, const std::stop_t
 
 void S3Client::List(const std::string& prefix, const std::function<void(const Object&)>& each,
                     const std::stop_token& stop) {
-  // Servers that keep folders list "a/b" before "a.b". The archive has no such names; a window sorts the others.
-  constexpr size_t kWindowObjects = 10'000;
-  std::map<std::string, Object> window;
-  const auto keep_at_most = [&](size_t count) {
-    while (window.size() > count) each(window.extract(window.begin()).mapped());
-  };
   std::string token;
   do {
     Call call = NewCall("GET", "", "ListObjectsV2");
@@ -379,13 +311,11 @@ void S3Client::List(const std::string& prefix, const std::function<void(const Ob
     ForEachElement(page.text, "Contents", [&](pugi::xml_node contents) {
       std::string key = ElementText(contents, "Key");
       if (!key.starts_with(prefix_ + prefix)) return;
-      window.emplace(key, Object{key.substr(prefix_.size()), NumberOf(ElementText(contents, "Size")),
-                                 SecondsOf(ElementText(contents, "LastModified")) * 1'000'000'000});
+      each(Object{key.substr(prefix_.size()), NumberOf(ElementText(contents, "Size")),
+                  SecondsOf(ElementText(contents, "LastModified")) * 1'000'000'000});
     });
-    keep_at_most(kWindowObjects);
     token = IsTruncated(page) ? ElementText(page.text, "NextContinuationToken") : "";
   } while (!token.empty());
-  keep_at_most(0);
 }
 
 std::string S3Client::BeginUpload(const std::string& key, const std::stop_token& stop) {

@@ -4,12 +4,14 @@
 #pragma once
 
 #include <functional>
-#include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "plugins/sink_common/connection_pool.h"
+#include "plugins/sink_common/listing.h"
+#include "plugins/sink_common/ranged_get.h"
+#include "plugins/sink_common/retrier.h"
 #include "plugins/snapshot_s3/common.h"
 #include "plugins/snapshot_s3/credentials.h"
 #include "plugins/snapshot_s3/redirect_policy.h"
@@ -22,11 +24,7 @@ class S3Client {
   // Throws Error(CHR_E_CONFIG).
   static void Validate(const chronik::sdk::Host& host);
 
-  struct Range {
-    size_t bytes;
-    uint64_t object_bytes;
-    std::string etag;
-  };
+  using Range = chronik_sink_common::Range;
   // Fills `into` from `offset`, as far as the object goes. `etag`: of that version only, or CHR_E_BUSY.
   Range Get(const std::string& key, uint64_t offset, std::span<std::byte> into, const std::string& etag,
             const std::stop_token& stop);
@@ -35,12 +33,8 @@ class S3Client {
   // One DeleteObjects request, which not every server has. False: some of the keys may be left.
   bool TryRemoveAll(std::span<const std::string> keys, const std::stop_token& stop);
 
-  struct Object {
-    std::string key;
-    uint64_t bytes;
-    uint64_t modified_ns;
-  };
-  // Ascending, in bounded memory.
+  using Object = chronik_sink_common::ListedObject;
+  // In the server's order.
   void List(const std::string& prefix, const std::function<void(const Object&)>& each, const std::stop_token& stop);
 
   std::string BeginUpload(const std::string& key, const std::stop_token& stop);  // the upload's id
@@ -67,11 +61,7 @@ class S3Client {
     bool returns_document = false;           // success comes with an XML body
     std::optional<uint64_t> range_offset{};  // set for a ranged read
   };
-  struct Failure {
-    bool retry;
-    chr_status status;
-    std::string text;
-  };
+  using Failure = chronik_sink_common::Failure;
 
   Call NewCall(const char* method, const std::string& key, const char* what) const;
   // Sets the body and its checksum header, and returns the checksum.
@@ -101,15 +91,11 @@ class S3Client {
   const std::string prefix_;
   const std::string region_;
   const std::string base_url_;  // of the bucket, with a slash at its end
-  const HttpClient::Settings settings_;
-  const uint64_t retry_timeout_ns_;
   const ChecksumKind checksum_;
   const RedirectPolicy redirects_;
   CredentialSource credentials_;
-  const chronik::sdk::Counter requests_;
-  const chronik::sdk::Counter retries_;
-  std::mutex mutex_;
-  std::vector<std::unique_ptr<HttpClient>> idle_;
+  chronik_sink_common::ConnectionPool connections_;
+  const chronik_sink_common::Retrier retrier_;
 };
 
 }  // namespace chronik_snapshot_s3

@@ -3,13 +3,13 @@
 
 #include <chronik/sdk/object_trailer.h>
 
+#include "plugins/sink_common/range_reader.h"
+
 namespace chronik_snapshot_s3 {
 namespace {
 
-using chronik::sdk::Buffer;
 using chronik::sdk::Error;
 using chronik::sdk::Host;
-using chronik::sdk::IsSnapshotKey;
 using chronik::sdk::ObjectDigest;
 using chronik::sdk::ObjectReader;
 using chronik::sdk::ObjectTrailer;
@@ -90,86 +90,6 @@ class S3Writer final : public ObjectWriter {
   std::vector<S3Client::Part> sent_parts_;
 };
 
-class S3Reader final : public ObjectReader {
- public:
-  S3Reader(const Host& host, S3Client& client, std::string key, uint64_t offset, uint64_t size, size_t read_bytes,
-           std::stop_token stop)
-      : host_(host),
-        client_(client),
-        key_(std::move(key)),
-        read_bytes_(read_bytes),
-        stop_(std::move(stop)),
-        at_(offset),
-        whole_(offset == 0) {
-    Fetch(size == 0 ? read_bytes_ : std::min<uint64_t>(size, read_bytes_));
-    if (object_bytes_ < ObjectTrailer::kSize) throw Error(CHR_E_CORRUPT, key_ + " is too short for an object");
-    const uint64_t data_bytes = object_bytes_ - ObjectTrailer::kSize;
-    if (offset > data_bytes) throw Error(CHR_E_RANGE, key_ + " has " + std::to_string(data_bytes) + " bytes");
-    end_ = size == 0 || size > data_bytes - offset ? data_bytes : offset + size;
-    whole_ = offset == 0 && end_ == data_bytes;
-    if (whole_ && end_ == 0) Verify();
-  }
-
-  bool AtEnd() const override { return at_ == end_; }
-
-  Buffer Read(uint64_t max_bytes) override {
-    if (at_ == window_begin_ + window_.size()) Fetch(std::min<uint64_t>(read_bytes_, end_ - at_));
-    const size_t skip = static_cast<size_t>(at_ - window_begin_);
-    const uint64_t count = std::min({max_bytes, end_ - at_, window_.size() - skip});
-    const chr_buf view = window_.View();
-    Buffer part = Buffer::Retain({window_.data() + skip, static_cast<size_t>(count), view.owner});
-    at_ += count;
-    if (whole_) {
-      digest_.Add(part.bytes());
-      if (AtEnd()) Verify();
-    }
-    return part;
-  }
-
- private:
-  // The next bytes from at_ on become the window.
-  void Fetch(uint64_t count) {
-    window_ = Buffer();
-    // A read of the whole object needs the trailer. Requesting it with the data saves a round trip.
-    auto memory = host_.Allocate(static_cast<size_t>(count) + (whole_ ? ObjectTrailer::kSize : 0));
-    const auto range = client_.Get(key_, at_, {memory.data(), memory.size()}, etag_, stop_);
-    if (range.bytes == 0) throw Error(CHR_E_IO, key_ + ": an empty range");
-    etag_ = range.etag;
-    object_bytes_ = range.object_bytes;
-    window_begin_ = at_;
-    const Buffer all = std::move(memory).Freeze();
-    window_ = Buffer::Retain({all.data(), std::min<size_t>(range.bytes, count), all.View().owner});
-    if (range.bytes >= ObjectTrailer::kSize && at_ + range.bytes == object_bytes_) {
-      std::copy_n(all.data() + range.bytes - ObjectTrailer::kSize, ObjectTrailer::kSize, trailer_.begin());
-      trailer_bytes_ = ObjectTrailer::kSize;
-    }
-  }
-  void Verify() {
-    // Runs only if the server returned a shorter range than requested.
-    while (trailer_bytes_ < ObjectTrailer::kSize) {
-      const auto missing = std::span(trailer_).subspan(trailer_bytes_);
-      trailer_bytes_ += client_.Get(key_, end_ + trailer_bytes_, missing, etag_, stop_).bytes;
-    }
-    if (ObjectTrailer::Decode(trailer_) != digest_) throw Error(CHR_E_CORRUPT, key_ + " fails its checksum");
-  }
-
-  const Host& host_;
-  S3Client& client_;
-  const std::string key_;
-  const size_t read_bytes_;
-  const std::stop_token stop_;
-  uint64_t at_;
-  uint64_t end_ = 0;
-  bool whole_;        // until the first response: whether the read may cover the whole object
-  std::string etag_;  // every range is of the version that the first was of
-  uint64_t object_bytes_ = 0;
-  uint64_t window_begin_ = 0;
-  Buffer window_;
-  ObjectTrailer::Bytes trailer_{};
-  size_t trailer_bytes_ = 0;  // received so far
-  ObjectDigest digest_;
-};
-
 }  // namespace
 
 S3Store::S3Store(Host& host)
@@ -197,16 +117,16 @@ std::unique_ptr<ObjectWriter> S3Store::Put(const std::string& key, uint64_t, std
 
 std::unique_ptr<ObjectReader> S3Store::Get(const std::string& key, uint64_t offset, uint64_t size,
                                            std::stop_token stop) {
-  return std::make_unique<S3Reader>(host_, client_, key, offset, size, read_bytes_, std::move(stop));
+  const auto get = [this, key, stop](uint64_t at, std::span<std::byte> into, const std::string& etag) {
+    return client_.Get(key, at, into, etag, stop);
+  };
+  return std::make_unique<chronik_sink_common::RangeReader>(host_, get, key, offset, size, read_bytes_);
 }
 
 void S3Store::List(const std::string& prefix, const Each& each, std::stop_token stop) {
-  const auto visit = [&each](const S3Client::Object& object) {
-    // Whatever else lies there is not ours.
-    if (object.bytes < ObjectTrailer::kSize || !IsSnapshotKey(object.key)) return;
-    each(object.key, object.bytes - ObjectTrailer::kSize, object.modified_ns);
-  };
-  client_.List(prefix, visit, stop);
+  chronik_sink_common::Listing listing(each);
+  client_.List(prefix, [&listing](const S3Client::Object& object) { listing.Add(object); }, stop);
+  listing.Finish();
 }
 
 void S3Store::RemoveInBulk(std::span<const std::string> keys, const std::stop_token& stop) {

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/sink_common/retrier.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <mutex>
+#include <random>
+
+namespace chronik_sink_common {
+namespace {
+
+using chronik::sdk::Error;
+using std::chrono::milliseconds;
+
+constexpr milliseconds kFirstPause(50);
+constexpr milliseconds kLongestPause(5000);
+
+// Doubled with each attempt, and anything from a half to the whole of that, so that clients do not return together.
+milliseconds PauseAfter(int attempts) {
+  thread_local std::mt19937_64 random{std::random_device()()};
+  const milliseconds full = std::min(kLongestPause, kFirstPause * (1 << std::min(attempts - 1, 10)));
+  return milliseconds(std::uniform_int_distribution<int64_t>(full.count() / 2, full.count())(random));
+}
+
+void Sleep(milliseconds time, const std::stop_token& stop) {
+  std::mutex mutex;
+  std::condition_variable_any never;
+  std::unique_lock lock(mutex);
+  never.wait_for(lock, stop, time, [] { return false; });
+}
+
+}  // namespace
+
+std::optional<chr_status> TransientStatus(const HttpResponse& response) {
+  switch (response.status) {
+    case 0: return response.timed_out ? CHR_E_TIMEOUT : CHR_E_IO;
+    case 429:
+    case 503: return CHR_E_TIMEOUT;
+    case 408:
+    case 500:
+    case 502:
+    case 504: return CHR_E_IO;
+    default: return std::nullopt;
+  }
+}
+
+Retrier::Retrier(const chronik::sdk::Host& host, chronik::sdk::Counter retries)
+    : host_(host), timeout_ns_(static_cast<uint64_t>(host.GetInt("retry_timeout"))), retries_(retries) {}
+
+void Retrier::Run(const std::function<std::optional<Failure>()>& attempt, const std::stop_token& stop) const {
+  const uint64_t began = host_.MonoNs();
+  for (int attempts = 1; const std::optional<Failure> failure = attempt(); ++attempts) {
+    if (stop.stop_requested()) throw Error(CHR_E_CANCELLED, failure->text);
+    const milliseconds pause = PauseAfter(attempts);
+    const uint64_t pause_ns = static_cast<uint64_t>(pause.count()) * 1'000'000;
+    if (!failure->retry || host_.MonoNs() + pause_ns - began > timeout_ns_) {
+      throw Error(failure->status, failure->text + ", try " + std::to_string(attempts));
+    }
+    retries_.Add();
+    Sleep(pause, stop);
+  }
+}
+
+}  // namespace chronik_sink_common
