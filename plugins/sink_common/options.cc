@@ -4,8 +4,17 @@
 #include <chronik/sdk/guard.h>
 
 #include "plugins/sink_common/redaction.h"
+#include "plugins/sink_common/upload.h"
 
 namespace chronik_sink_common {
+
+chronik::sdk::ObjectStore::Limits LimitsOf(const chronik::sdk::Host& host) {
+  const auto option = [&host](const char* key) { return static_cast<size_t>(host.GetInt(key)); };
+  return {.threads = option("threads"),
+          .open_puts = option("open_puts"),
+          .object_bytes = option("part_bytes") * kPartsMax - chronik::sdk::ObjectTrailer::kSize,
+          .read_bytes = option("read_bytes")};
+}
 
 void ValidatePrefix(std::string_view prefix) {
   constexpr size_t kPrefixMax = 400;  // a name may have 1024 bytes, of which the host uses up to 512

@@ -2,9 +2,9 @@
 // The options that all sinks of this library have.
 #pragma once
 
-#include <chronik/plugin.h>
-
 #include <string_view>
+
+#include <chronik/sdk/blocking_sink.h>
 
 namespace chronik_sink_common {
 
@@ -19,6 +19,14 @@ inline constexpr chr_option kPartBytesOption = {
     "5MiB..1GiB",
     "Larger objects are uploaded in parts of this size; 10000 of them are the largest object, and every open put may "
     "hold one in memory.",
+    0};
+inline constexpr chr_option kUploadMemoryOption = {
+    "upload_memory",
+    "bytes",
+    "64MiB",
+    "0..1GiB",
+    "For parts that are sent in the background, each on a connection of its own; limited to an eighth of the memory "
+    "budget. Below part_bytes, an object's parts are sent in sequence.",
     0};
 inline constexpr chr_option kReadBytesOption = {
     "read_bytes",
@@ -40,6 +48,8 @@ inline constexpr chr_option kRetryTimeoutOption = {
     "0s..24h",
     "How long a request is tried again while the server is away or asks to slow down.",
     0};
+
+chronik::sdk::ObjectStore::Limits LimitsOf(const chronik::sdk::Host& host);
 
 // Throws Error(CHR_E_CONFIG). A valid prefix needs no escaping in a URL or in XML.
 void ValidatePrefix(std::string_view prefix);

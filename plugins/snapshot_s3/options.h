@@ -42,6 +42,7 @@ inline constexpr chr_option kOptions[] = {
      "For instance_role: URL of the metadata service. Empty: AWS_EC2_METADATA_SERVICE_ENDPOINT, or that of EC2.", 0},
     chronik_sink_common::kCaFileOption,
     chronik_sink_common::kPartBytesOption,
+    chronik_sink_common::kUploadMemoryOption,
     {"checksum", "enum:md5,crc32c,none", "md5", nullptr,
      "Checksum that the server verifies on every upload. crc32c needs less CPU, but not every server supports it. "
      "Buckets with Object Lock reject none.",
@@ -51,7 +52,7 @@ inline constexpr chr_option kOptions[] = {
     {"kms_key_id", "string", "", nullptr, "For kms: the id, alias or ARN of the key. Empty: the account's default key.",
      0},
     chronik_sink_common::kReadBytesOption,
-    {"threads", "int", "4", "1..64", "Requests at a time.", 0},
+    {"threads", "int", "4", "1..64", "Requests at a time, besides the parts in upload_memory.", 0},
     chronik_sink_common::kOpenPutsOption,
     chronik_sink_common::kConnectTimeoutOption,
     chronik_sink_common::kStallTimeoutOption,

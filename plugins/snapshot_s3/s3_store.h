@@ -7,6 +7,7 @@
 
 #include <chronik/sdk/blocking_sink.h>
 
+#include "plugins/sink_common/part_senders.h"
 #include "plugins/snapshot_s3/s3_client.h"
 
 namespace chronik_snapshot_s3 {
@@ -32,6 +33,7 @@ class S3Store final : public chronik::sdk::ObjectStore {
   const size_t part_bytes_;
   const size_t read_bytes_;
   S3Client client_;
+  chronik_sink_common::PartSenders senders_{host_};
 };
 
 }  // namespace chronik_snapshot_s3

@@ -39,6 +39,7 @@ StoreFixture::StoreFixture() {
 
 void StoreFixture::Open(Options options) {
   options.insert({{"endpoint", bucket_.server().url()}, {"bucket", "archive"}, {"part_bytes", "5MiB"}});
+  options.emplace("upload_memory", "0");  // most tests script and inspect parts by their order
   store_.reset();
   fake_ = std::make_unique<chronik::sdk::testing::FakeHost>(
       chronik::sdk::testing::FakeHostSetup{.option_table = kOptions, .options = options, .simulated_time = true});
