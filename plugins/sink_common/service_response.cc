@@ -25,6 +25,7 @@ std::string StringMember(const Json::Value& object, const char* name) {
 ServiceError ParseServiceError(const std::string& body) {
   const Json::Value root = ParseJsonObject(body);
   if (root.empty()) return {ElementText(body, "Code"), ElementText(body, "Message")};
+  if (root["error"].isString()) return {StringMember(root, "error"), StringMember(root, "error_description")};  // OAuth
   // ECS writes the names in lower case, EC2 capitalizes them.
   return {StringMember(root, "code") + StringMember(root, "Code"),
           StringMember(root, "message") + StringMember(root, "Message")};

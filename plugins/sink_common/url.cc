@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/sink_common/url.h"
 
+#include <arpa/inet.h>
 #include <curl/curl.h>
 
 #include <algorithm>
@@ -18,6 +19,12 @@ std::optional<std::string> UrlPart(CURLU* url, CURLUPart part, unsigned flags = 
 }
 
 }  // namespace
+
+bool Url::IsLoopback() const {
+  in_addr address{};
+  return host == "localhost" || host == "[::1]" ||
+         (::inet_pton(AF_INET, host.c_str(), &address) == 1 && ntohl(address.s_addr) >> 24 == 127);
+}
 
 std::optional<Url> ParseUrl(const std::string& text, const std::string& base) {
   const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> owner(curl_url(), &curl_url_cleanup);

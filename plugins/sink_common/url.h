@@ -15,6 +15,7 @@ struct Url {
   bool has_user_info = false;
   bool has_query = false;  // or a fragment
 
+  bool IsLoopback() const;
   std::string Authority() const { return port.empty() ? host : host + ":" + port; }
   std::string Origin() const { return (https ? "https://" : "http://") + Authority(); }
 };

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/container_provider.h"
 
-#include <arpa/inet.h>
-
 #include "plugins/sink_common/credential_inputs.h"
 #include "plugins/sink_common/credential_request.h"
 #include "plugins/sink_common/redaction.h"
@@ -53,11 +51,8 @@ std::string ContainerToken() {
 
 bool IsAllowedContainerUrl(const Url& url) {
   if (url.has_user_info) return false;
-  in_addr address{};
-  const bool loopback = url.host == "localhost" || url.host == "[::1]" ||
-                        (::inet_pton(AF_INET, url.host.c_str(), &address) == 1 && ntohl(address.s_addr) >> 24 == 127);
   const bool eks_agent = url.host == "169.254.170.23" || url.host == "[fd00:ec2::23]";
-  return url.https || loopback || eks_agent || url.host == kEcsAgent;
+  return url.https || url.IsLoopback() || eks_agent || url.host == kEcsAgent;
 }
 
 TemporaryCredentials ContainerProvider::Fetch(const FetchLimits& limits) const {

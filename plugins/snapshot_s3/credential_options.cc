@@ -6,6 +6,7 @@
 
 #include "plugins/sink_common/credential_inputs.h"
 #include "plugins/snapshot_s3/container_provider.h"
+#include "plugins/snapshot_s3/google_identity_provider.h"
 #include "plugins/snapshot_s3/instance_role_provider.h"
 #include "plugins/snapshot_s3/options.h"
 #include "plugins/snapshot_s3/web_identity_provider.h"
@@ -32,6 +33,7 @@ constexpr SourceOption kSourceOptions[] = {
     {"sts_endpoint", "web_identity"},
     {"container_endpoint", "container"},
     {"instance_metadata_endpoint", "instance_role"},
+    {"google_metadata_endpoint", "google_identity"},
 };
 
 bool IsLocalSource(std::string_view source) { return source == "environment" || source == "file"; }
@@ -60,9 +62,11 @@ void ValidateCredentialOptions(const Host& host) {
     if (IsLocalSource(option.source) && IsLocalSource(host.GetString("credentials"))) continue;
     throw chronik::sdk::Error(CHR_E_CONFIG, UnusedOptionMessage(host, option));
   }
-  for (const char* key : {"sts_endpoint", "container_endpoint", "instance_metadata_endpoint"}) {
+  for (const char* key :
+       {"sts_endpoint", "container_endpoint", "instance_metadata_endpoint", "google_metadata_endpoint"}) {
     if (const std::string_view url = host.GetString(key); !url.empty()) CheckedServiceUrl(key, std::string(url));
   }
+  if (GoogleIdentityProvider::IsSelected(host)) GoogleIdentityProvider::Validate(host);
 }
 
 void WarnOfUnusedCredentialOptions(const Host& host) {
@@ -74,6 +78,7 @@ std::unique_ptr<CredentialProvider> MakeCredentialProvider(const Host& host) {
   if (source == "web_identity") return std::make_unique<WebIdentityProvider>(host);
   if (source == "container") return std::make_unique<ContainerProvider>(host);
   if (source == "instance_role") return std::make_unique<InstanceRoleProvider>(host);
+  if (GoogleIdentityProvider::IsSelected(host)) return std::make_unique<GoogleIdentityProvider>(host);
   return nullptr;
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <ctime>
+#include <utility>
 
 #include "plugins/sink_common/options.h"
 #include "plugins/sink_common/redaction.h"
@@ -13,6 +14,7 @@
 #include "plugins/sink_common/xml.h"
 #include "plugins/snapshot_s3/bucket_location.h"
 #include "plugins/snapshot_s3/credential_options.h"
+#include "plugins/snapshot_s3/google_identity_provider.h"
 #include "plugins/snapshot_s3/signature.h"
 
 namespace chronik_snapshot_s3 {
@@ -85,6 +87,7 @@ S3Client::S3Client(const Host& host)
       prefix_(host.GetString("prefix")),
       region_(host.GetString("region")),
       base_url_(BaseUrl(host)),
+      google_identity_(GoogleIdentityProvider::IsSelected(host)),
       checksum_(ParseChecksumKind(host.GetString("checksum"))),
       redirects_(RedirectPolicyOf(host)),
       credentials_(host),
@@ -138,6 +141,10 @@ std::string S3Client::SetContent(Call& call, std::span<const std::byte> body) co
 void S3Client::AskForEncryption(Call& call) const {
   const std::string_view kind = host_.GetString("encryption");
   if (kind == "bucket_default") return;
+  if (google_identity_) {
+    call.request.headers.push_back("x-goog-encryption-kms-key-name: " + std::string(host_.GetString("kms_key_id")));
+    return;
+  }
   call.request.headers.push_back(std::string("x-amz-server-side-encryption: ") +
                                  (kind == "kms" ? "aws:kms" : "AES256"));
   if (const std::string key(host_.GetString("kms_key_id")); !key.empty())
@@ -147,7 +154,13 @@ void S3Client::AskForEncryption(Call& call) const {
 HttpResponse S3Client::Send(HttpRequest request, const Credentials& credentials, const std::stop_token& stop,
                             milliseconds deadline) {
   if (request.HasBody()) request.headers.emplace_back("Content-Type: application/octet-stream");
-  SignV4(credentials, region_, std::time(nullptr), &request);
+  if (google_identity_) {
+    request.headers.push_back("Date: " + FormatUtc(std::time(nullptr), chronik_sink_common::kHttpDateFormat));
+    request.headers.push_back("Authorization: Bearer " + credentials.session_token);
+    request.bypass_proxy = request.url.starts_with("http://");  // a proxy could read the token
+  } else {
+    SignV4(credentials, region_, std::time(nullptr), &request);
+  }
   return connections_.Send(request, stop, deadline);
 }
 
@@ -173,8 +186,7 @@ HttpResponse S3Client::Try(const Call& call, const Credentials& credentials, con
   }
 }
 
-std::optional<S3Client::Failure> S3Client::Attempt(const Call& call, const std::stop_token& stop,
-                                                   HttpResponse* response) {
+std::optional<S3Client::Failure> S3Client::Attempt(Call& call, const std::stop_token& stop, HttpResponse* response) {
   Credentials credentials;
   try {
     credentials = credentials_.Load(stop);
@@ -184,6 +196,11 @@ std::optional<S3Client::Failure> S3Client::Attempt(const Call& call, const std::
   }
   *response = Try(call, credentials, stop);
   std::optional<Failure> failure = Judge(call, credentials, *response);
+  if (google_identity_ && response->status == 401) {
+    credentials_.Expire(credentials);
+    return Failure{!std::exchange(call.token_rejected, true), CHR_E_DENIED,
+                   DescribeBucket(call) + "HTTP 401: the access token of google_identity is invalid or has expired"};
+  }
   const std::string code = failure ? ElementText(response->text, "Code") : "";
   if (code != "ExpiredToken" && code != "TokenRefreshRequired") return failure;
   const bool renewable = credentials_.Expire(credentials);

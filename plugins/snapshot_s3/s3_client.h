@@ -58,6 +58,7 @@ class S3Client {
     std::string key;   // for messages, as the host knows it
     const char* what;  // likewise
     int attempts = 0;
+    bool token_rejected = false;             // an access token is replaced once
     bool returns_document = false;           // success comes with an XML body
     std::optional<uint64_t> range_offset{};  // set for a ranged read
   };
@@ -69,7 +70,7 @@ class S3Client {
   void AskForEncryption(Call& call) const;
   HttpResponse Do(Call& call, const std::stop_token& stop);
   // Loads the credentials and tries the call once. Returns nullopt on success.
-  std::optional<Failure> Attempt(const Call& call, const std::stop_token& stop, HttpResponse* response);
+  std::optional<Failure> Attempt(Call& call, const std::stop_token& stop, HttpResponse* response);
   HttpResponse Send(HttpRequest request, const Credentials& credentials, const std::stop_token& stop,
                     std::chrono::milliseconds deadline);
   // Sends the request and follows its redirects. Throws Error if one must not be followed.
@@ -91,6 +92,7 @@ class S3Client {
   const std::string prefix_;
   const std::string region_;
   const std::string base_url_;  // of the bucket, with a slash at its end
+  const bool google_identity_;  // requests carry an access token instead of a signature
   const ChecksumKind checksum_;
   const RedirectPolicy redirects_;
   CredentialSource credentials_;
