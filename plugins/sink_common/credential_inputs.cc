@@ -22,6 +22,15 @@ std::string OptionOrVariable(const chronik::sdk::Host& host, const char* option,
   return value.empty() ? EnvironmentVariable(variable) : std::string(value);
 }
 
+std::string RequiredSetting(const chronik::sdk::Host& host, const char* option, const char* variable) {
+  std::string value = OptionOrVariable(host, option, variable);
+  if (value.empty()) {
+    throw Error(CHR_E_CONFIG, "credentials = \"" + std::string(host.GetString("credentials")) + "\" needs the option " +
+                                  option + " or the environment variable " + variable);
+  }
+  return value;
+}
+
 std::string CheckedServiceUrl(const std::string& name, std::string url) {
   const std::optional<Url> parsed = ParseUrl(url);
   if (!parsed || parsed->has_user_info || parsed->has_query) {

@@ -14,6 +14,9 @@ std::string EnvironmentVariable(const std::string& name);
 // Returns the option, or the variable if the option is empty.
 std::string OptionOrVariable(const chronik::sdk::Host& host, const char* option, const char* variable);
 
+// Like OptionOrVariable, but throws Error(CHR_E_CONFIG) if both are empty.
+std::string RequiredSetting(const chronik::sdk::Host& host, const char* option, const char* variable);
+
 // Checks that `url` is an http or https URL without user, password or query, and returns it without trailing slashes.
 // Throws Error(CHR_E_CONFIG) that starts with `name`.
 std::string CheckedServiceUrl(const std::string& name, std::string url);

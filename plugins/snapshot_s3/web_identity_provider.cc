@@ -10,15 +10,7 @@ namespace chronik_snapshot_s3 {
 namespace {
 
 using chronik::sdk::Host;
-
-std::string RequiredSetting(const Host& host, const char* option, const char* variable) {
-  std::string value = OptionOrVariable(host, option, variable);
-  if (value.empty()) {
-    throw chronik::sdk::Error(CHR_E_CONFIG, std::string("credentials = \"web_identity\" needs the option ") + option +
-                                                " or the environment variable " + variable);
-  }
-  return value;
-}
+using chronik_sink_common::RequiredSetting;
 
 std::string StsUrl(const Host& host) {
   const std::string configured = OptionOrVariable(host, "sts_endpoint", "AWS_ENDPOINT_URL_STS");
