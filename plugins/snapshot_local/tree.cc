@@ -77,14 +77,21 @@ size_t Tree::ClearLeftovers() {
 
 Tree::Unfinished Tree::Begin() {
   static std::atomic<uint64_t> next{1};
+  constexpr int kRacesMax = 10;
+  int races = 0;
   while (true) {
     std::string name = std::to_string(::getpid()) + "-" + std::to_string(next.fetch_add(1));
     File file(::openat(unfinished_.fd(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
     if (!file && errno == EEXIST) continue;
     if (!file) ThrowErrno("create " + directory_ + "/unfinished/" + name);
     // Another instance that starts just now may have taken the file for a leftover before it was locked.
-    if (::flock(file.fd(), LOCK_EX | LOCK_NB) == 0 && file.Stat(name).st_nlink == 1) return {std::move(file), name};
+    const int failure = ::flock(file.fd(), LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
+    if (failure == 0 && file.Stat(name).st_nlink == 1) return {std::move(file), name};
     Discard(name);
+    const bool lost_race = failure == 0 || failure == EWOULDBLOCK;
+    if (!lost_race || ++races == kRacesMax) {
+      ThrowErrno("cannot lock a file in " + directory_ + "/unfinished", failure == 0 ? ESTALE : failure);
+    }
   }
 }
 
