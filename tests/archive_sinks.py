@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Snapshot sinks for tests and benchmarks: a directory, or MinIO on loopback.
+"""Snapshot sinks for tests and benchmarks: a directory, or MinIO or Azurite on loopback.
 
 CHRONIK_TEST_SINK=minio selects MinIO: the one that tests/peers/install_minio.sh builds, or else conda-forge's.
+CHRONIK_TEST_SINK=azurite selects Azurite.
 """
 
 import os
@@ -9,6 +10,7 @@ import pathlib
 import shutil
 import tempfile
 
+from azurite import Azurite
 from chronik_process import free_ports
 from peer_programs import Server, call, program
 
@@ -55,11 +57,14 @@ class Minio(Server):
 
 
 def chosen_sink(parent=None):
-    return Minio() if os.environ.get("CHRONIK_TEST_SINK") == "minio" else DirectorySink(parent)
+    server = {"minio": Minio, "azurite": Azurite}.get(os.environ.get("CHRONIK_TEST_SINK"))
+    return server() if server else DirectorySink(parent)
 
 
 def objects(sink, cluster_id=None):
-    """The sink's files, with their sizes and times. Both sinks keep an object below a path that has its key."""
+    """The sink's files, with their sizes and times. MinIO too keeps an object below a path that has its key."""
+    if isinstance(sink, Azurite):
+        return sink.blobs(cluster_id or "")
     found = {}
     for path in sink.bucket.rglob("*"):
         try:

@@ -14,6 +14,7 @@ import threading
 import unittest
 
 import chronik_process
+from archive_sinks import minio_program
 
 PEERS = pathlib.Path(os.environ.get("CHRONIK_PEERS", pathlib.Path.home() / ".cache/chronik-peers"))
 KIT = chronik_process.BUILD / "bin/chronik-snapshot-sink-conformance"
@@ -79,7 +80,7 @@ class QuietServer(http.server.ThreadingHTTPServer):
 
 class S3Test(unittest.TestCase):
     def serve(self, pattern, command, environment):
-        programs = sorted(PEERS.glob(pattern))
+        programs = [pathlib.Path(minio_program())] if pattern == "minio-*" else sorted(PEERS.glob(pattern))
         if not programs:
             self.skipTest(f"no {pattern} in {PEERS}; tests/peers/install_*.sh builds it")
         folder = tempfile.mkdtemp()
@@ -140,6 +141,16 @@ class S3Test(unittest.TestCase):
 
     def test_minio_accepts_crc32c(self):
         self.expect_pass(self.minio(), "--option", "checksum=crc32c", "--gtest_filter=Put.*-*Thousands*")
+
+    def test_minio_encrypts_with_the_named_key(self):
+        address = self.minio(MINIO_KMS_SECRET_KEY="archive:" + "A" * 43 + "=")
+        tests = "--gtest_filter=Put.WhatIsWritten*:Put.NothingIsVisible*"
+        self.expect_pass(address, tests, "--option", "encryption=aes256")
+        self.expect_pass(address, tests, "--option", "encryption=kms", "--option", "kms_key_id=archive")
+        status, output = self.run_kit(address, "--gtest_filter=Put.AnAbortLeaves*", "--option", "encryption=kms",
+                                      "--option", "kms_key_id=other", "--option", "retry_timeout=0s")
+        self.assertNotEqual(status, 0)
+        self.assertIn("KeyNotFound", output)
 
     def test_minio_accepts_the_signature_of_a_redirected_request(self):
         Redirect.upstream = self.minio()
