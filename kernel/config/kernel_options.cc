@@ -191,8 +191,8 @@ Specs PluginOptions() {
               "checked. The libraries that the plugin needs are not covered.",
        .may_be_empty = true},
       {.section = "plugins.snapshot_sink", .key = "plugin", .type = kString, .default_text = "", .range = "",
-       .doc = "Where the archive is kept: `snapshot_s3`, `snapshot_local`, or a path. Empty: nothing is archived. All nodes "
-              "need the same sink.",
+       .doc = "Where the archive is kept: `snapshot_s3`, `snapshot_azure`, `snapshot_local`, or a path. Empty: nothing is "
+              "archived. All nodes need the same sink.",
        .may_be_empty = true},
       {.section = "plugins.snapshot_sink", .key = "sha256", .type = kString, .default_text = "", .range = "",
        .doc = "The SHA-256 of the plugin's file, which `--list-plugins` prints; no other file is loaded then. Empty: not "
