@@ -188,9 +188,9 @@ std::vector<model::Finding> StoreService::findings() {
     if (!obstacle.empty()) all.push_back(health::Found("store_placement", obstacle));
   }
   if (const size_t count = rebuilder_.homeless().size(); count > 0) {
-    all.push_back(health::Found("store_placement",
-                                std::to_string(count) + " replicas of offline stores are not rebuilt here, because no "
-                                                        "store of their class is online and has room"));
+    all.push_back(health::Found("store_placement", std::to_string(count) +
+                                                       " replicas of offline stores are not rebuilt here, because no "
+                                                       "store of their class is online and has room"));
   }
   for (const stores::StoreSet::Member& member : context_.stores.members()) CheckStore(member, all);
   return all;
