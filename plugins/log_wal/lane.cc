@@ -113,8 +113,9 @@ void Lane::RenewFile(const std::vector<Operation>& round) {
   const bool outdated =
       !full_ && file_.header.version < kGapFormatVersion && store_.journal_version() >= kGapFormatVersion;
   if (store_.fatal() || !(erases || outdated)) return;
-  if (Rotate(0, ReserveBytes(), !erases).status < 0 && erases)
-    store_.eraser().EraseAfter(store_.options().erase_delay_ns, {EraseSchedule::Kind::kJournal});
+  if (Rotate(0, ReserveBytes(), !erases).status >= 0 || !erases) return;
+  if (!store_.fatal()) RetireIntoReserve();  // this file may hold the space that another lane lacks
+  store_.eraser().EraseAfter(store_.options().erase_delay_ns, {EraseSchedule::Kind::kJournal});
 }
 
 // False: this round goes through the journal. A reference needs a file whose header has its format version, since an
