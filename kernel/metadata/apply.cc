@@ -14,6 +14,7 @@
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/metadata/topic_restore.h"
 
 namespace chronik::metadata {
 namespace {
@@ -278,6 +279,7 @@ struct Applier {
                     "topic '" + c.name + "' collides with one that differs only in '.' and '_'");
     }
     CHRONIK_RETURN_IF_ERROR(CheckConfigBounds(c.configs));
+    CHRONIK_RETURN_IF_ERROR(CheckRestoreSource(image, c));
     Result<std::vector<Partition>> partitions = PlacePartitions(image, 0, c.partitions);
     if (!partitions) return partitions.error();
     auto topic = std::make_shared<const Topic>(Topic{c.id, c.name, *std::move(partitions), c.configs, c.created_by});
@@ -292,6 +294,21 @@ struct Applier {
     ImageEditor editor(image);
     editor.DropTopic(*topic);
     return Done(&editor, TopicDeleted{std::move(topic)});
+  }
+
+  Result<Applied> operator()(const DeleteAndKeepTopic& c) const {
+    Result<Applied> deleted = (*this)(DeleteTopic{c.id});
+    if (!deleted.ok()) return deleted;
+    ImageEditor editor(*deleted->image);
+    editor.PutKeptTopic(KeptFrom(*image.FindTopic(c.id), c));
+    return Applied{editor.Publish(), deleted->effect};
+  }
+
+  Result<Applied> operator()(const PurgeTopic& c) const {
+    CHRONIK_RETURN_IF_ERROR(CheckPurge(image, c));
+    ImageEditor editor(image);
+    editor.DropKeptTopic(c.id);
+    return Done(&editor, ClusterSettingsChanged{});
   }
 
   Result<Applied> operator()(const AddPartitions& c) const {

@@ -28,6 +28,8 @@ inline constexpr ClusterVersion kStoresVersion = 3;          // several log stor
 inline constexpr ClusterVersion kShareVersion = 3;           // share groups
 inline constexpr ClusterVersion kLinkVersion = 3;            // links to other clusters
 inline constexpr ClusterVersion kGapVersion = 4;             // gaps in compacted logs, local state in checkpoints
+inline constexpr ClusterVersion kAgedArchiveVersion = 4;     // merged chunks, manifest tails, lease pages
+inline constexpr ClusterVersion kKeptTopicVersion = 4;       // archive.keep_deleted
 inline constexpr ClusterVersion kNewestClusterVersion = 4;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

@@ -43,6 +43,8 @@ enum class CommandType : uint16_t {
   kRenewArchiveLease = 25,
   kSetBrokerStorage = 26,
   kRenewReplicas = 27,
+  kDeleteAndKeepTopic = 28,
+  kPurgeTopic = 29,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -249,6 +251,14 @@ struct FieldWriter {
       out->Put(partition);
       out->Put(member.value);
     }
+  }
+  void operator()(const DeleteAndKeepTopic& c) const {
+    Head(CommandType::kDeleteAndKeepTopic);
+    PutDeleteAndKeepTopic(out, c);
+  }
+  void operator()(const PurgeTopic& c) const {
+    Head(CommandType::kPurgeTopic);
+    out->Put(c.id);
   }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
@@ -503,6 +513,8 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
     return RequireVersion(current, kStoresVersion, "[[stores]]");
   if (std::holds_alternative<RenewArchiveLease>(command))
     return RequireVersion(current, kArchiveLeaseVersion, "taking over the archive");
+  if (std::holds_alternative<DeleteAndKeepTopic>(command) || std::holds_alternative<PurgeTopic>(command))
+    return RequireVersion(current, kKeptTopicVersion, "archive.keep_deleted");
   return {};
 }
 
@@ -558,6 +570,8 @@ Result<Command> DecodeCommand(ByteView bytes) {
       command = SetBrokerStorage{in.TakeId<NodeId>(), TakeStorageClasses(&in)};
       break;
     case CommandType::kRenewReplicas: command = TakeRenewReplicas(&in); break;
+    case CommandType::kDeleteAndKeepTopic: command = TakeDeleteAndKeepTopic(&in); break;
+    case CommandType::kPurgeTopic: command = PurgeTopic{in.TakeTopicId()}; break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

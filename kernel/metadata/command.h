@@ -17,6 +17,7 @@
 #include "kernel/metadata/archive_lease.h"
 #include "kernel/metadata/client_commands.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/metadata/kept_topic.h"
 #include "kernel/metadata/move_cause.h"
 #include "kernel/metadata/replication_mode.h"
 
@@ -286,7 +287,8 @@ using Command =
                  SetClusterId, ReassignPartitions, FinishReassignment, SetBrokerLeaving, RetireBroker, SkipIds,
                  SetClusterVersion, SetBrokerConfigs, MovePartitions, UnpinTopic, SetBrokerMaintenance,
                  SetBalancerPaused, SetBrokerListeners, ChangeClients, SetBrokerDatacenter, StretchCluster,
-                 SetPrimaryDatacenter, SetMetadataVoters, RenewArchiveLease, SetBrokerStorage, RenewReplicas>;
+                 SetPrimaryDatacenter, SetMetadataVoters, RenewArchiveLease, SetBrokerStorage, RenewReplicas,
+                 DeleteAndKeepTopic, PurgeTopic>;
 
 // Whether the command may be proposed at this cluster version. See RequireVersion.
 Status CheckVersion(const Command& command, ClusterVersion current);

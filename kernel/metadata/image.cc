@@ -142,6 +142,7 @@ bool operator==(const MetadataImage& a, const MetadataImage& b) {
          SameContent(a.brokers_, b.brokers_, std::equal_to<>()) &&
          SameContent(a.retired_, b.retired_, std::equal_to<>()) &&
          SameContent(a.deleted_groups_, b.deleted_groups_, std::equal_to<>()) &&
+         SameContent(a.kept_topics_, b.kept_topics_, [](const auto& x, const auto& y) { return *x == *y; }) &&
          SameContent(a.by_name_, b.by_name_, [](const TopicPtr& x, const TopicPtr& y) { return x == y || *x == *y; });
 }
 

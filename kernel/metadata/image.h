@@ -155,6 +155,8 @@ class MetadataImage {
     by_name_.ForEach([&f](const std::string&, const TopicPtr& topic) { f(topic); });
   }
 
+  const SortedMap<TopicId, KeptTopicPtr>& kept_topics() const { return kept_topics_; }
+
   // Which partition a Raft group is.
   std::optional<GroupMembership> FindGroup(GroupId id) const;
   // Whether a committed DeleteTopic ended this group: only then may a replica drop its data. A group that the image
@@ -188,6 +190,7 @@ class MetadataImage {
   SortedMap<std::string, TopicPtr> by_name_;
   SortedMap<TopicId, TopicPtr> by_id_;
   SortedMap<GroupId, GroupMembership> by_group_;
+  SortedMap<TopicId, KeptTopicPtr> kept_topics_;
   // Tombstones, as ranges first -> last of deleted groups, merged where they touch: ids are handed out in sequence and
   // never again, so this stays small.
   SortedMap<GroupId, GroupId> deleted_groups_;

@@ -36,6 +36,8 @@ class ImageEditor {
   // Adds a topic or replaces the one of its id; a topic's name never changes, its partitions only grow.
   void PutTopic(const TopicPtr& topic);
   void DropTopic(const Topic& topic);  // leaves tombstones of its groups
+  void PutKeptTopic(const KeptTopicPtr& topic) { image_->kept_topics_.Put(topic->id, topic); }
+  void DropKeptTopic(const TopicId& id) { image_->kept_topics_.Erase(id); }
   void AddTombstones(GroupId first, GroupId last);
   void RaiseNextGroupId(GroupId at_least) { image_->next_group_id_ = std::max(image_->next_group_id_, at_least); }
   void RaiseNextProducerId(ProducerId at_least) {

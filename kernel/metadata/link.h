@@ -29,10 +29,15 @@ struct Link {
   friend bool operator==(const Link&, const Link&) = default;
 };
 
+// See topic_restore.h. No link can have this name.
+inline constexpr const char* kRestoreLink = "(archive)";
+
 struct TopicLink {
   std::string link;
   std::string source_id;
   LinkPhase phase = LinkPhase::kNone;
+
+  bool restores() const { return link == kRestoreLink && IsReadOnly(phase); }
 };
 
 const char* NameOf(LinkState state);

@@ -235,6 +235,15 @@ void TakeSettings(WireReader* in, uint32_t format, ImageEditor* editor) {
       {in->Take<uint64_t>(), in->Take<uint64_t>(), {in->TakeId<Term>(), in->TakeId<GroupId>()}, in->TakeId<GroupId>()});
 }
 
+// They fill the rest of the snapshot, ascending by id.
+void TakeKeptTopics(WireReader* in, ImageEditor* editor) {
+  for (TopicId previous; in->ok() && in->left() > 0;) {
+    const auto topic = std::make_shared<const KeptTopic>(TakeKeptTopic(in));
+    if (topic->id <= std::exchange(previous, topic->id)) in->Fail();
+    editor->PutKeptTopic(topic);
+  }
+}
+
 }  // namespace
 
 Bytes EncodeImage(const MetadataImage& image) {
@@ -283,6 +292,7 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(last);
   });
   if (format >= kFirstWithSettings) PutSettings(&out, image);
+  image.kept_topics().ForEach([&out](const TopicId&, const KeptTopicPtr& topic) { PutKeptTopic(&out, *topic); });
   out.Put(Crc32c(out.bytes()));
   return Bytes::Copy(out.bytes());
 }
@@ -308,6 +318,7 @@ Result<ImagePtr> DecodeImage(ByteView bytes) {
   TakeTopics(&in, version, &editor);
   TakeTombstones(&in, &editor);
   if (version >= kFirstWithSettings) TakeSettings(&in, version, &editor);
+  if (editor.image().cluster_version() >= kKeptTopicVersion) TakeKeptTopics(&in, &editor);
   if (!in.done()) return Corrupt("malformed");
   // Every group in use must lie below the next id, or that id would be given out twice.
   if (next_group_id < editor.image().next_group_id() || next_group_id.value > kMaxGroupId + 1 ||

@@ -171,6 +171,7 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   ReadInteger(configs, "compression.lz4.level", &settings.lz4_level);
   ReadInteger(configs, "compression.zstd.level", &settings.zstd_level);
   settings.link = TopicLinkOf(configs).phase;
+  settings.restoring = TopicLinkOf(configs).restores();
   // The log start follows that of the source.
   if (IsReadOnly(settings.link)) settings.retention_ms = settings.retention_bytes = -1;
   return settings;

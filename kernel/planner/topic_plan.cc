@@ -193,6 +193,8 @@ Result<metadata::AddPartitions> PlanPartitions(const metadata::MetadataImage& im
                                                const model::NewPartitions& request) {
   const metadata::TopicPtr topic = image.FindTopic(request.topic);
   if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + request.topic + "'"};
+  if (metadata::SettingsOf(topic->configs).restoring)
+    return Error{ErrorCode::kPolicyViolation, "topic '" + request.topic + "' is being restored"};
   if (!request.by_link && IsReadOnly(metadata::SettingsOf(topic->configs).link))
     return Error{ErrorCode::kPolicyViolation, "topic '" + request.topic + "' is linked; add partitions at its source"};
   const auto present = static_cast<int32_t>(topic->partitions.size());

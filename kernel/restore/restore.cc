@@ -40,6 +40,11 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
     }
     editor.PutTopic(std::make_shared<const metadata::Topic>(std::move(topic)));
   });
+  source.kept_topics().ForEach([&](const TopicId&, const metadata::KeptTopicPtr& old) {
+    const auto kept = std::make_shared<metadata::KeptTopic>(*old);
+    if (kept->origin.empty()) kept->origin = source.cluster_id();
+    editor.PutKeptTopic(kept);
+  });
   // A rehearsal of the restore must not put load on the sources. A link that has ended refuses the change.
   metadata::ClientState clients = source.clients();
   source.clients().links.ForEach([&](const std::string& name, const metadata::ConfigMap&) {
