@@ -12,6 +12,7 @@ struct Access {
   bool marks_compactable = false;  // the cluster version allows Chunk::compactable
   metadata::TermFloor floor = {};
 
+  bool merges = false;  // the cluster version allows merged chunks and manifest tails
   friend bool operator==(const Access&, const Access&) = default;
 };
 

@@ -165,26 +165,34 @@ Result<BlockIndex> DecodeBlockIndex(ByteView bytes, const Chunk& chunk) {
 }
 
 // The index has no length, so it is searched from the end. Only the true one accounts for all bytes of the object.
-Result<std::vector<log::Entry>> DecodeChunk(const Bytes& object, LogIndex first) {
+Result<Chunk> DescribeChunk(ByteView end, uint64_t object_bytes, LogIndex first) {
   Chunk chunk;
   chunk.first = first;
   chunk.base_offset = kUnknownOffset;
-  chunk.object_bytes = object.size();
-  for (chunk.index_bytes = sizeof kIndexMagic; chunk.index_bytes < object.size(); ++chunk.index_bytes) {
-    const ByteView tail = object.view().last(chunk.index_bytes);
+  chunk.object_bytes = object_bytes;
+  for (chunk.index_bytes = sizeof kIndexMagic; chunk.index_bytes < end.size(); ++chunk.index_bytes) {
+    const ByteView tail = end.last(chunk.index_bytes);
     if (LoadLittle<uint32_t>(tail.data()) != kIndexMagic) continue;
     chunk.index_crc = Crc32c(tail);
     const auto index = DecodeBlockIndex(tail, chunk);
-    if (!index.ok()) continue;
-    std::vector<log::Entry> entries;
-    for (const BlockInfo& block : *index) {
-      auto more = DecodeBlock(object.Slice(block.position, block.stored_bytes), block);
-      if (!more.ok()) return more;
-      entries.insert(entries.end(), more->begin(), more->end());
-    }
-    return entries;
+    if (!index.ok() || index->empty()) continue;
+    chunk.last = index->back().last;
+    return chunk;
   }
   return Error{ErrorCode::kCorrupt, "the chunk has no block index"};
+}
+
+Result<std::vector<log::Entry>> DecodeChunk(const Bytes& object, LogIndex first) {
+  const auto chunk = DescribeChunk(object, object.size(), first);
+  const auto index = chunk.ok() ? DecodeBlockIndex(object.view().last(chunk->index_bytes), *chunk) : chunk.error();
+  if (!index.ok()) return index.error();
+  std::vector<log::Entry> entries;
+  for (const BlockInfo& block : *index) {
+    auto more = DecodeBlock(object.Slice(block.position, block.stored_bytes), block);
+    if (!more.ok()) return more;
+    entries.insert(entries.end(), more->begin(), more->end());
+  }
+  return entries;
 }
 
 }  // namespace chronik::archive

@@ -42,6 +42,9 @@ Bytes EncodeBlockIndex(const BlockIndex& index);
 
 // kCorrupt unless the bytes are those that were written; kUnsupportedVersion for a newer format.
 Result<std::vector<log::Entry>> DecodeBlock(const Bytes& stored, const BlockInfo& info);
+// Finds the block index of a chunk that no manifest describes, in the last bytes of its object. The description
+// suffices to read its blocks.
+Result<Chunk> DescribeChunk(ByteView end, uint64_t object_bytes, LogIndex first);
 // Reads a chunk that no manifest describes, from its whole object. Its key tells `first`.
 Result<std::vector<log::Entry>> DecodeChunk(const Bytes& object, LogIndex first);
 Result<BlockIndex> DecodeBlockIndex(ByteView bytes, const Chunk& chunk);

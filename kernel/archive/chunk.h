@@ -34,6 +34,10 @@ struct Chunk {
   friend bool operator==(const Chunk&, const Chunk&) = default;
 };
 
+// The key of a merged chunk has to tell that, because such a chunk can reach from before a fork into one branch.
+inline constexpr uint64_t kMergedNonceBits = uint64_t{0xffff} << 48;
+inline bool IsMerged(uint64_t nonce) { return nonce >= kMergedNonceBits; }
+
 void PutChunk(WireWriter& out, const Chunk& chunk);
 // Fails `in` if the description contradicts itself.
 Chunk TakeChunk(WireReader& in);

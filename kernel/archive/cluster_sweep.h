@@ -2,6 +2,7 @@
 // Finds the objects of deleted partitions and the superseded images in a listing, in bounded memory.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,12 +17,17 @@ class ClusterSweep {
  public:
   // `image` was published under `image_key`.
   ClusterSweep(metadata::ImagePtr image, std::string image_key)
-      : image_(std::move(image)), image_key_(std::move(image_key)) {}
+      : image_(std::move(image)), image_key_(std::move(image_key)) {
+    image_->kept_topics().ForEach([this](const TopicId&, const metadata::KeptTopicPtr& topic) {
+      for (const metadata::KeptPartition& partition : topic->partitions) kept_.insert(partition.group);
+    });
+  }
 
   // An image of a version that this one has not reached belongs to another branch, and stays.
   void Add(const Object& object) {
     const std::optional<ParsedKey> key = ParseKey(object.key);
-    if (!key || key->cluster_id != image_->cluster_id()) return;
+    if (!key || key->cluster_id != image_->cluster_id() || kept_.contains(key->group)) return;
+    if (key->kind == ParsedKey::Kind::kLease) return AddMarker(object.key, *key);
     const bool is_image = key->kind == ParsedKey::Kind::kImage;
     if (is_image && object.key == image_key_) published = true;
     if (is_image && object.key > image_key_) later_image = object.key;
@@ -37,8 +43,16 @@ class ClusterSweep {
   std::set<GroupId> unfinished;  // deleted groups with objects beyond `garbage`
 
  private:
+  // The root, which names the current page, is listed before the pages.
+  void AddMarker(const std::string& name, const ParsedKey& key) {
+    if (key.number == 0) lease_page_ = std::max(lease_page_, key.page);
+    if (0 < key.page && key.page < lease_page_ && garbage.size() < kGarbageMax) garbage.push_back(name);
+  }
+
   const metadata::ImagePtr image_;
   const std::string image_key_;
+  std::set<GroupId> kept_;
+  uint64_t lease_page_ = 0;
 };
 
 }  // namespace chronik::archive

@@ -35,10 +35,18 @@ std::string PartitionPrefix(std::string_view cluster_id, GroupId group) {
   return ClusterPrefix(cluster_id) + "partitions/" + std::to_string(group.value) + "/";
 }
 
-std::string LeasePrefix(std::string_view cluster_id) { return MetadataPrefix(cluster_id) + "lease-"; }
+std::string RenewalsPrefix(std::string_view cluster_id) { return ClusterPrefix(cluster_id) + "renewals/"; }
 
-std::string LeaseKey(std::string_view cluster_id, Term term, uint64_t epoch) {
-  return LeasePrefix(cluster_id) + Padded(term.value) + "-" + Padded(epoch);
+std::string LeasePrefix(std::string_view cluster_id, uint64_t page) {
+  return (page == 0 ? MetadataPrefix(cluster_id) : RenewalsPrefix(cluster_id) + Padded(page) + "/") + "lease-";
+}
+
+std::string LeaseKey(std::string_view cluster_id, Term term, uint64_t epoch, uint64_t page) {
+  return LeasePrefix(cluster_id, page) + Padded(term.value) + "-" + Padded(epoch);
+}
+
+std::string LeasePageKey(std::string_view cluster_id, uint64_t page) {
+  return LeasePrefix(cluster_id) + "page-" + Padded(page);
 }
 
 std::string ImageKey(std::string_view cluster_id, Term term, uint64_t version) {
@@ -60,6 +68,11 @@ std::optional<ParsedKey> ParseKey(std::string_view key) {
   key.remove_prefix(parsed.cluster_id.size());
   if (Consume(key, "/metadata/lease-")) {
     parsed.kind = ParsedKey::Kind::kLease;
+    if (Consume(key, "page-"))
+      return ConsumeNumber(key, parsed.page) && key.empty() ? std::optional(parsed) : std::nullopt;
+  } else if (Consume(key, "/renewals/")) {
+    parsed.kind = ParsedKey::Kind::kLease;
+    if (!ConsumeNumber(key, parsed.page) || !Consume(key, "/lease-")) return std::nullopt;
   } else if (!Consume(key, "/metadata/image-")) {
     if (!Consume(key, "/partitions/") || !ConsumeNumber(key, parsed.group.value)) return std::nullopt;
     parsed.kind = Consume(key, "/chunk-") ? ParsedKey::Kind::kChunk : ParsedKey::Kind::kManifest;
@@ -69,6 +82,7 @@ std::optional<ParsedKey> ParseKey(std::string_view key) {
     return std::nullopt;
   if (parsed.kind == ParsedKey::Kind::kChunk && !(Consume(key, "-") && ConsumeNumber(key, parsed.nonce)))
     return std::nullopt;
+  if (parsed.kind == ParsedKey::Kind::kManifest) Consume(key, kTailSuffix);
   return key.empty() ? std::optional(parsed) : std::nullopt;
 }
 

@@ -37,4 +37,9 @@ bool LeaseWatch::IsOverdue(LeaseMark found, WallTime now) const {
   return std::cmp_less(found.epoch, oldest.count());
 }
 
+bool LeaseWatch::IsRenewedByOther(LeaseMark found, LeaseMark own, WallTime now) const {
+  const auto ahead = std::chrono::floor<std::chrono::milliseconds>(now + 3 * interval_);
+  return found.epoch > own.epoch && !IsOverdue(found, now) && IsOverdue(found, ahead);
+}
+
 }  // namespace chronik::archive

@@ -51,6 +51,8 @@ class LeaseWatch {
   bool MayRenew(LeaseMark own) const;
   // The metadata's leader has let `found` grow old, for example because it has no sink. The other nodes renew then.
   bool IsOverdue(LeaseMark found, WallTime now) const;
+  // `found` is a recent marker of another branch. One far in the future says nothing, and must not block a take-over.
+  bool IsRenewedByOther(LeaseMark found, LeaseMark own, WallTime now) const;
 
  private:
   const Duration interval_;

@@ -58,8 +58,12 @@ struct Manifest {
 
 Bytes EncodeChange(const Change& change);
 Bytes EncodeManifest(const Manifest& manifest);
+// Leaves out all but the last `chunks`. The others must be unchanged since `base_version`.
+Bytes EncodeTail(const Manifest& manifest, size_t chunks, uint64_t base_version);
 // kCorrupt, or kUnsupportedVersion for a newer format.
 Result<Change> DecodeChange(ByteView bytes);
 Result<Manifest> DecodeManifest(ByteView bytes);
+// kNotFound if `base` is older than the manifest that the tail continues.
+Result<Manifest> DecodeTail(ByteView bytes, const Manifest& base);
 
 }  // namespace chronik::archive

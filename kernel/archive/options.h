@@ -25,6 +25,10 @@ struct Options {
   // silent.
   Duration lease_interval = std::chrono::seconds(10);
   uint64_t cache_bytes = 64 << 20;  // all shards together
+  Duration keep_deleted{};          // 0: the archive of a topic is deleted with the topic
+  size_t lease_page_markers = 100;
+  size_t merged_chunks_min = 16;
+  size_t whole_manifest_chunks = 64;  // a longer manifest is mostly published as a tail
 };
 
 }  // namespace chronik::archive

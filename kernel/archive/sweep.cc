@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/archive/sweep.h"
 
+#include <algorithm>
 #include "kernel/base/mutation.h"
 
 namespace chronik::archive {
@@ -23,12 +24,13 @@ bool PartitionSweep::IsBeforeStart(const ParsedKey& chunk) const {
   return front_ && chunk.number < front_->first.value;
 }
 
-// The branches have in common what precedes a named chunk from before the fork, unless compaction has merged it with
+// The branches have in common what precedes a named chunk from before the fork, unless it was merged with
 // later records.
 bool PartitionSweep::IsOfThisBranch(const ParsedKey& chunk) const {
   if (chunk.number > leader_.applied.value) return false;
   if (!IsRecoveryBetween(chunk.term, leader_.term) || leader_.dropped.contains(chunk.nonce)) return true;
-  return !leader_.compacted && IsBeforeStart(chunk) && !IsRecoveryBetween(chunk.term, front_->uploaded_in);
+  return !leader_.compacted && !IsMerged(chunk.nonce) && IsBeforeStart(chunk) &&
+         !IsRecoveryBetween(chunk.term, front_->uploaded_in);
 }
 
 void PartitionSweep::Add(const Object& object) {
@@ -36,10 +38,15 @@ void PartitionSweep::Add(const Object& object) {
   if (!key || key->cluster_id != cluster_id_ || key->group != group_) return;
   sweep_.outdated = manifest_is_old_;
   const bool is_chunk = key->kind == ParsedKey::Kind::kChunk;
-  const bool unreached = !is_chunk && (key->number >= version_ || object.key > manifest_key_);
+  const bool is_own_tail = !is_chunk && object.key == manifest_key_ + kTailSuffix;
+  if (is_chunk && !unseen_.contains(object.key))
+    sweep_.first_unnamed = std::min(sweep_.first_unnamed, LogIndex(key->number));
+  const bool unreached = !is_chunk && !is_own_tail && (key->number >= version_ || object.key > manifest_key_);
   if (const auto named = unseen_.find(object.key); named != unseen_.end()) {
     if (named->second == object.bytes) unseen_.erase(named);
-  } else if (object.key == manifest_key_) {
+  } else if (object.key == leader_.manifest_base) {
+    has_base_ = true;
+  } else if (object.key == manifest_key_ || (is_own_tail && has_base_)) {
     sweep_.unpublished = false;
   } else if (unreached && !IsRecoveryBetween(key->term, leader_.term) && !CHRONIK_MUTANT(copy_sweeps_the_archive)) {
     sweep_.foreign_manifest = object.key;
@@ -50,16 +57,20 @@ void PartitionSweep::Add(const Object& object) {
   }
 }
 
+// A chunk that a missing one has replaced, or was merged into, may be the last copy. And the tier of a member that lags
+// is still in the replaced chunks, which a forced recovery or a failover would go on with.
+bool PartitionSweep::MayBeNeeded(const ParsedKey& unnamed) const {
+  if (unnamed.kind != ParsedKey::Kind::kChunk) return false;
+  if (!unseen_.empty()) return !IsBeforeStart(unnamed) || IsMerged(unnamed.nonce);
+  return leader_.member_lags && !IsBeforeStart(unnamed) && unnamed.number <= leader_.lagging_end.value &&
+         !leader_.unknown_to_lagging.contains(unnamed.nonce);
+}
+
 Sweep PartitionSweep::Finish() {
   if (!sweep_.foreign_manifest.empty()) return {.foreign_manifest = std::move(sweep_.foreign_manifest)};
   for (const auto& [key, bytes] : unseen_) sweep_.missing.emplace_back(ParseKey(key)->number);
   if (sweep_.unpublished || sweep_.outdated) sweep_.garbage.clear();
-  // A chunk that a missing one has replaced may be the last copy. And the tier of a member that lags is still in the
-  // replaced chunks, which a forced recovery or a failover would go on with.
-  std::erase_if(sweep_.garbage, [this](const std::string& name) {
-    const ParsedKey key = *ParseKey(name);
-    return (!unseen_.empty() || leader_.member_lags) && key.kind == ParsedKey::Kind::kChunk && !IsBeforeStart(key);
-  });
+  std::erase_if(sweep_.garbage, [this](const std::string& name) { return MayBeNeeded(*ParseKey(name)); });
   return std::move(sweep_);
 }
 

@@ -38,6 +38,7 @@ struct Sweep {
   std::vector<std::string> garbage = {};
   std::vector<Object> set_aside = {};
   std::vector<LogIndex> missing = {};  // the first indexes of chunks that are absent or have the wrong size
+  LogIndex first_unnamed{UINT64_MAX};  // no earlier chunk can have a substitute
 };
 
 // For the leader of `term`, once it has applied all earlier terms and while it has no change in flight. No later change
@@ -50,6 +51,10 @@ class PartitionSweep {
     std::set<uint64_t> dropped = {};  // the nonces of chunks from before a recovery that it has seen a change drop
     LogIndex applied{UINT64_MAX};
     bool member_lags = false;  // a member's log may lack the latest replacement of a verified chunk
+    // Those members know no chunk that begins behind this entry, and none with these nonces.
+    LogIndex lagging_end{UINT64_MAX};
+    std::set<uint64_t> unknown_to_lagging = {};
+    std::string manifest_base = {};  // its key, if the manifest was published as a tail
   };
 
   PartitionSweep(std::string cluster_id, GroupId group, const Manifest& manifest, Leader leader);
@@ -59,6 +64,7 @@ class PartitionSweep {
 
  private:
   bool IsBeforeStart(const ParsedKey& chunk) const;
+  bool MayBeNeeded(const ParsedKey& unnamed) const;
   bool IsOfThisBranch(const ParsedKey& chunk) const;
 
   const std::string cluster_id_;
@@ -69,6 +75,7 @@ class PartitionSweep {
   const bool manifest_is_old_;  // from before a recovery
   std::optional<Chunk> front_;
   std::map<std::string, uint64_t> unseen_;  // the sizes of named chunks, by key
+  bool has_base_ = false;
   Sweep sweep_;
 };
 

@@ -87,6 +87,11 @@ bool UploadPlanner::OnBootstrap() {
   return pending_bytes_ >= options_.chunk_bytes / kBootstrapShare && !std::exchange(urgent_, true);
 }
 
+void UploadPlanner::Hurry(Instant now) {
+  urgent_ = true;
+  if (!check_at_) check_at_ = now;
+}
+
 std::optional<Instant> UploadPlanner::pending_since() const {
   return marks_.empty() ? std::nullopt : std::optional(marks_.front().time);
 }
@@ -146,7 +151,29 @@ UploadPlanner::Job UploadPlanner::NextWrite(const Manifest& manifest, const Lead
   }
   if (std::optional<Upload> repair = Repair(manifest, log)) return *std::move(repair);
   if (std::optional<Upload> rewrite = Rewrite(manifest, log)) return *std::move(rewrite);
+  if (const auto chunks = NextMerge(manifest, log, now); !chunks.empty()) return Merge{{chunks.begin(), chunks.end()}};
   return Idle{wake};
+}
+
+// No merge joins the tier with local chunks, because the result could not be repaired from the log.
+std::span<const Chunk> UploadPlanner::NextMerge(const Manifest& manifest, const LeaderLog& log, Instant now) const {
+  if (const auto missing = missing_.lower_bound(salvage_from_); missing != missing_.end()) {
+    if (const Chunk* const chunk = manifest.FindByIndex(*missing); !IsLocal(*chunk, log)) return {chunk, 1};
+  }
+  if (!missing_.empty() || log.disk_full) return {};
+  const auto end = manifest.chunks.end();
+  const auto begin =
+      std::ranges::lower_bound(manifest.chunks, now < merge_retry_ ? merge_failed_at_ : LogIndex{}, {}, &Chunk::first);
+  const auto local = std::ranges::lower_bound(begin, end, log.local.first_index, {}, &Chunk::last);
+  const std::span<const Chunk> run = ChooseMerge({begin, local}, log.tier_merges, options_.merged_chunks_min);
+  return run.empty() ? ChooseMerge({local, end}, log.local_merges, options_.merged_chunks_min) : run;
+}
+
+void UploadPlanner::OnMergeFailed(const Chunk& last, Instant now) {
+  salvage_from_ = last.last + 1;
+  merge_failed_at_ = last.first;
+  merge_retry_ = now + options_.check_interval;
+  sweeps_.Request(now);
 }
 
 Upload UploadPlanner::Append(const Manifest& manifest, const LeaderLog& log) {
@@ -241,6 +268,7 @@ void UploadPlanner::OnSwept(const Sweep& sweep, bool deletes, Instant begun) {
   unpublished_ = sweep.unpublished;
   outdated_ = sweep.outdated;
   missing_ = {sweep.missing.begin(), sweep.missing.end()};
+  salvage_from_ = sweep.first_unnamed;
   check_at_ = begun + std::max(options_.check_interval, kRestPerCheck * sweep.took);
   if (sweeps_.due() && *sweeps_.due() <= begun) sweeps_.OnSwept(begun);
   const bool garbage_is_left = sweep.garbage.size() >= (deletes ? kGarbageMax : 1);

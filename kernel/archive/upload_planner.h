@@ -7,6 +7,7 @@
 //   Upload   appends a chunk when enough is pending, or when the oldest pending record has waited max_delay
 //   Trim     commits a new log start while no record is pending
 //   Upload   replaces chunks that are missing, that tiering needs verified, or that compaction has made obsolete
+//   Merge    copies chunks within the sink: small ones into one, or a missing one out of its substitute
 //
 // An idle partition causes one listing every check_interval.
 #pragma once
@@ -18,6 +19,7 @@
 #include <vector>
 
 #include "kernel/archive/backoff.h"
+#include "kernel/archive/merge_policy.h"
 #include "kernel/archive/options.h"
 #include "kernel/archive/sweep.h"
 #include "kernel/archive/sweep_schedule.h"
@@ -34,6 +36,8 @@ struct LeaderLog {
   bool compacted = false;
   bool compacting = false;  // a pass is running
   bool disk_full = false;
+  MergeLimits local_merges = {};
+  MergeLimits tier_merges = {};
 };
 
 struct Upload {
@@ -62,7 +66,10 @@ class UploadPlanner {
   struct Trim {
     Change change;
   };
-  using Job = std::variant<Idle, Publish, SweepNow, Upload, Trim>;
+  struct Merge {
+    std::vector<Chunk> chunks;
+  };
+  using Job = std::variant<Idle, Publish, SweepNow, Upload, Trim, Merge>;
 
   // `options` outlives the planner.
   UploadPlanner(const Options& options, const Manifest& manifest, const LeaderLog& log, Instant now);
@@ -72,6 +79,9 @@ class UploadPlanner {
   // A replica is loading the archive, and would get from the leader whatever is not in it. Returns as OnBatch does.
   bool OnBootstrap();
 
+  // The pending records are not to wait, and neither is the listing that shows whether the rest is published.
+  void Hurry(Instant now);
+  bool published() const { return surveyed_ && !unpublished_ && !outdated_; }
   Job Next(const Manifest& manifest, const LeaderLog& log, Instant now);
 
   // The outcome of a job. `manifest` has the committed change.
@@ -84,6 +94,8 @@ class UploadPlanner {
   // A read has not found a chunk.
   void CheckSoon(Instant now);
   void OnSweepFailed(Instant now);
+  // Uploads go on, and so do merges of later chunks: these may be in cold storage.
+  void OnMergeFailed(const Chunk& last, Instant now);
   void OnFailed(Instant now);
 
   // Since when the oldest record that is not archived has been committed, as far as this leader knows.
@@ -106,6 +118,7 @@ class UploadPlanner {
   bool HasEnough() const;
   Upload Append(const Manifest& manifest, const LeaderLog& log);
   std::optional<Upload> Repair(const Manifest& manifest, const LeaderLog& log) const;
+  std::span<const Chunk> NextMerge(const Manifest& manifest, const LeaderLog& log, Instant now) const;
   std::optional<Upload> Rewrite(const Manifest& manifest, const LeaderLog& log);
 
   const Options& options_;
@@ -125,6 +138,9 @@ class UploadPlanner {
   bool mark_next_ = true;
   LogIndex end_;  // of the manifest
   std::set<LogIndex> missing_;
+  LogIndex salvage_from_;
+  LogIndex merge_failed_at_;
+  Instant merge_retry_{};
   std::optional<LogIndex> rewrite_from_;
   bool must_rewrite_ = false;
   bool wrote_all_ = false;  // every local chunk comes from this leader's log

@@ -4,33 +4,20 @@
 #include <algorithm>
 
 #include "kernel/partition/log_start.h"
+#include "kernel/sink/manifest_fetch.h"
 
 namespace chronik::partition {
 
 // Without the lease, the sink may be a bare mount point. A manifest from before a take-over may be of another topic.
 void ArchivedStateLoader::Start() {
   if (!shard_.access().uploads) return Fail({ErrorCode::kOverloaded, "this node has not found its cluster's lease"});
-  const auto newest = std::make_shared<archive::Object>();
-  const auto compare = [newest, floor = shard_.access().floor.For(group_)](const archive::Object& object) {
-    const auto key = archive::ParseKey(object.key);
-    if (key && key->term >= floor && object.key > newest->key) *newest = object;  // manifests sort behind chunks
-  };
-  shard_.client().List(archive::PartitionPrefix(shard_.cluster_id(), group_), compare,
-                       [this, self = shared_from_this(), newest](const Status& listed) {
-                         if (!listed.ok()) return Fail(listed.error());
-                         newest->key.empty() ? done_(std::move(state_)) : ReadManifest(*newest);
-                       });
-}
-
-void ArchivedStateLoader::ReadManifest(const archive::Object& object) {
-  if (archive::ParseKey(object.key)->kind != archive::ParsedKey::Kind::kManifest)
-    return Fail({ErrorCode::kNotFound, "it has chunks, such as " + object.key + ", but its manifest is missing"});
-  shard_.client().Get(object.key, 0, object.bytes, [this, self = shared_from_this()](const Result<Bytes>& bytes) {
-    Result<archive::Manifest> manifest = bytes.ok() ? archive::DecodeManifest(*bytes) : bytes.error();
+  auto replay = [this, self = shared_from_this()](Result<archive::Manifest> manifest) {
     if (!manifest.ok()) return Fail(manifest.error());
     state_ = PartitionState(Offset(0), *std::move(manifest));
     ReadFrom(LogIndex{});
-  });
+  };
+  sink::FetchManifest(shard_.client(), archive::PartitionPrefix(shard_.cluster_id(), group_),
+                      shard_.access().floor.For(group_), replay);
 }
 
 void ArchivedStateLoader::ReadFrom(LogIndex index) {
@@ -54,7 +41,7 @@ void ArchivedStateLoader::ReadFrom(LogIndex index) {
           if (!client.expired()) self->ReadFrom(next);
         });
   };
-  shard_.reader().Read({shard_.Locate(group_, *chunk), {.index = std::max(index, chunk->first)}, true}, on_block);
+  shard_.Read({shard_.Locate(group_, *chunk), {.index = std::max(index, chunk->first)}, true}, on_block);
 }
 
 // The sequences of other producers may go on in chunks that are not read, and a wrong one would be worse than none.

@@ -21,7 +21,6 @@ class ArchivedStateLoader : public std::enable_shared_from_this<ArchivedStateLoa
   void Start();
 
  private:
-  void ReadManifest(const archive::Object& object);
   void ReadFrom(LogIndex index);
   Status Replay(const sink::Block& block);
   void Fail(const Error& error);

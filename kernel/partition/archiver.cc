@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/partition/chunk_scan.h"
 #include "kernel/partition/log_start.h"
 
 namespace chronik::partition {
@@ -53,22 +54,27 @@ Archiver::Archiver(ShardArchive& shard, const PartitionContext& context, const P
       replica_(context.replica),
       group_(context.ref.group),
       term_(replica_.soft_state().term),
-      replaced_at_(replica_.applied().index),
+      elected_at_(replica_.applied().index),
       planner_(shard.options(), manifest(), DescribeLog(), Now()),
-      timer_(client_.executor()) {
-  if (manifest().version > 0) published_key_ = archive::ManifestKey(shard_.cluster_id(), group_, manifest());
-}
+      timer_(client_.executor()),
+      publisher_(manifest().version > 0 ? archive::ManifestKey(shard_.cluster_id(), group_, manifest()) : "") {}
 
 const archive::Manifest& Archiver::manifest() const { return archive_.manifest(); }
 
 archive::LeaderLog Archiver::DescribeLog() const {
+  const auto merges = [this](bool on_disk) {
+    return shard_.access().merges ? archive::MergeLimitsOf(context_.settings, shard_.options(), on_disk)
+                                  : archive::MergeLimits{};
+  };
   return {.local = {replica_.first_index(), replica_.first_offset(), replica_.log_bytes()},
           .applied = {replica_.applied().index, replica_.applied().term, replica_.high_watermark()},
           .start = context_.log_start_offset(),
           .tiered = archive_.tiered(),
           .compacted = context_.settings.compact,
           .compacting = archive_.compacting(),
-          .disk_full = replica_.disk_full()};
+          .disk_full = replica_.disk_full(),
+          .local_merges = merges(true),
+          .tier_merges = merges(false)};
 }
 
 void Archiver::Wake() {
@@ -86,6 +92,13 @@ void Archiver::OnBootstrap() {
 void Archiver::OnChunkNotFound() {
   planner_.CheckSoon(Now());
   Wake();
+}
+
+bool Archiver::Flush() {
+  planner_.Hurry(Now());
+  Wake();
+  return planner_.published() && planner_.missing_chunks() == 0 && manifest().end.offset == replica_.log_end_offset() &&
+         manifest().start >= context_.log_start_offset();
 }
 
 void Archiver::Stop() {
@@ -151,6 +164,7 @@ void Archiver::OnTurn() {
   using Planner = archive::UploadPlanner;
   Planner::Job job = NextJob();
   if (auto* upload = std::get_if<archive::Upload>(&job)) return Upload(std::move(*upload));
+  if (const auto* merge = std::get_if<Planner::Merge>(&job)) return Merge(merge->chunks);
   if (const auto* trim = std::get_if<Planner::Trim>(&job)) return Commit(trim->change);
   if (std::holds_alternative<Planner::Idle>(job)) return EndJob();
   if (const auto* sweep = std::get_if<Planner::SweepNow>(&job)) return Sweep(sweep->deletes);
@@ -164,23 +178,50 @@ void Archiver::OnTurn() {
 void Archiver::Upload(archive::Upload upload) {
   log_starts_.clear();
   read_compacted_ = false;
-  const archive::ChunkBuilder builder(shard_.options().codec, term_, shard_.NewNonce(group_));
+  auto read = [this, last = upload.last](LogIndex from, log::ReadCallback done) {
+    ReadEntries(from, last, std::move(done));
+  };
+  auto commit = [this, start = upload.start](const Result<archive::Chunk>& chunk) {
+    chunk.ok() ? OnUploaded(start, *chunk) : Fail(chunk.error());
+  };
+  WriteChunk(std::move(upload), shard_.NewNonce(group_), read, commit);
+}
+
+// The entries come from the sink even if the log has them, because compaction may have changed them there.
+void Archiver::Merge(const std::vector<archive::Chunk>& chunks) {
+  auto read = [this, scan = std::make_shared<ChunkScan>(shard_, group_, chunks)](LogIndex, log::ReadCallback done) {
+    scan->Next(shard_.options().block_bytes / 2, std::move(done));
+  };
+  auto commit = [this, last = chunks.back()](Result<archive::Chunk> merged) {
+    if (!merged.ok()) {
+      planner_.OnMergeFailed(last, Now());
+      return EndJob();
+    }
+    merged->verified = last.verified;
+    merged->compactable = last.compactable;
+    Commit({manifest().version, manifest().start, manifest().end, *std::move(merged)});
+  };
+  WriteChunk({.first = chunks.front().first, .last = chunks.back().last, .start = manifest().start, .read_back = true},
+             shard_.NewNonce(group_) | (chunks.size() > 1 ? archive::kMergedNonceBits : 0), read, commit);
+}
+
+void Archiver::WriteChunk(archive::Upload upload, uint64_t nonce, decltype(sink::ChunkUpload::Source::read) read,
+                          Callback<Result<archive::Chunk>> done) {
+  const archive::ChunkBuilder builder(shard_.options().codec, term_, nonce);
   archive::Chunk name = builder.chunk();
   name.first = upload.first;
-  const Offset start = upload.start;
-  sink::ChunkUpload::Source source{
-      [this, last = upload.last](LogIndex from, log::ReadCallback done) { ReadEntries(from, last, std::move(done)); },
-      [this](Callback<Status> done) {
-        replica_.ReadBarrier([done = std::move(done)](const Status& leads) mutable {
-          done(leads.ok() ? leads : Error{ErrorCode::kNotLeader, leads.error().message});
-        });
-      }};
-  const auto job = std::make_shared<sink::ChunkUpload>(client_, shard_.Locate(group_, name).key, std::move(upload),
-                                                       builder, std::move(source));
+  const auto confirm = [this](Callback<Status> confirmed) {
+    replica_.ReadBarrier([confirmed = std::move(confirmed)](const Status& leads) mutable {
+      confirmed(leads.ok() ? leads : Error{ErrorCode::kNotLeader, leads.error().message});
+    });
+  };
+  const auto job =
+      std::make_shared<sink::ChunkUpload>(client_, shard_.memory(), shard_.Locate(group_, name).key, std::move(upload),
+                                          builder, sink::ChunkUpload::Source{std::move(read), confirm});
   upload_ = job;
-  job->Start(Guard([this, start](const Result<archive::Chunk>& chunk) {
+  job->Start(Guard([this, done = std::move(done)](const Result<archive::Chunk>& chunk) mutable {
     upload_.reset();
-    chunk.ok() ? OnUploaded(start, *chunk) : Fail(chunk.error());
+    done(chunk);
   }));
 }
 
@@ -223,7 +264,9 @@ void Archiver::Commit(const archive::Change& change) {
     if (manifest().version == change.expected_version)
       return Fail({ErrorCode::kInternal, "a change does not fit the manifest"});
     if (change.chunk) client_.monitor().uploaded_chunks.Increment();
-    if (change.chunk && manifest().chunks.size() <= chunks) replaced_at_ = replica_.applied().index;
+    if (change.chunk && change.chunk->verified && manifest().chunks.size() <= chunks)
+      replacements_[replica_.applied().index] = change.chunk->nonce;
+    publisher_.OnCommitted(change);
     planner_.OnCommitted(change, chunks, manifest(), Now());
     error_.clear();
     EndJob();
@@ -233,30 +276,42 @@ void Archiver::Commit(const archive::Change& change) {
 }
 
 void Archiver::Publish() {
-  const std::string key = archive::ManifestKey(shard_.cluster_id(), group_, manifest());
-  client_.Store(key, archive::EncodeManifest(manifest()), Guard([this, key](const Status& stored) {
+  const archive::ManifestPublisher::Copy copy =
+      publisher_.Next(manifest(), archive::ManifestKey(shard_.cluster_id(), group_, manifest()),
+                      shard_.access().merges ? shard_.options().whole_manifest_chunks : SIZE_MAX);
+  client_.Store(copy.key, copy.bytes, Guard([this, key = copy.key](const Status& stored) {
                   if (!stored.ok()) return Fail(stored.error());
                   planner_.OnPublished();
                   error_.clear();
-                  const std::string replaced = std::exchange(published_key_, key);
-                  if (!replaced.empty() && replaced != key) Remove({replaced});
+                  if (auto replaced = publisher_.OnPublished(manifest(), key); !replaced.empty())
+                    Remove(std::move(replaced));
                   EndJob();
                 }));
 }
 
 // Only verified chunks can be in a member's tier, and their replacements are verified too.
-bool Archiver::MemberLags() const {
-  return std::ranges::any_of(manifest().chunks, &archive::Chunk::verified) &&
-         std::ranges::any_of(replica_.raft()->peers(),
-                             [this](const raft::PeerStatus& peer) { return peer.match < replaced_at_; });
+archive::PartitionSweep::Leader Archiver::DescribeLeader() {
+  archive::PartitionSweep::Leader leader{term_, context_.settings.compact, archive_.dropped(),
+                                         replica_.applied().index};
+  leader.manifest_base = publisher_.needed_base();
+  leader.lagging_end = elected_at_;
+  const LogIndex replaced_at = replacements_.empty() ? elected_at_ : replacements_.rbegin()->first;
+  for (const raft::PeerStatus& peer : replica_.raft()->peers()) {
+    if (peer.match >= replaced_at) continue;
+    leader.member_lags = std::ranges::any_of(manifest().chunks, &archive::Chunk::verified);
+    leader.lagging_end = std::max(leader.lagging_end, peer.match);
+  }
+  if (!leader.member_lags) replacements_.clear();
+  for (const auto& [index, nonce] : replacements_) {
+    if (index > leader.lagging_end) leader.unknown_to_lagging.insert(nonce);
+  }
+  return leader;
 }
 
 // A deposed leader would take its successor's objects for those of another branch, so the barrier follows the listing.
 void Archiver::Sweep(bool deletes) {
-  const auto sweep = std::make_shared<archive::PartitionSweep>(
-      shard_.cluster_id(), group_, manifest(),
-      archive::PartitionSweep::Leader{term_, context_.settings.compact, archive_.dropped(), replica_.applied().index,
-                                      MemberLags()});
+  const auto sweep =
+      std::make_shared<archive::PartitionSweep>(shard_.cluster_id(), group_, manifest(), DescribeLeader());
   const auto on_confirmed = [this, sweep, deletes, begun = Now()](const Status& leads) {
     if (!leads.ok()) return Fail({ErrorCode::kNotLeader, leads.error().message});
     AskOthers(sweep->Finish(), deletes && shard_.access().deletes && client_.queued_removals() < archive::kGarbageMax,
@@ -299,6 +354,7 @@ void Archiver::OnSwept(archive::Sweep sweep, bool deletes, Instant begun) {
   planner_.OnSwept(sweep, deletes, begun);
   foreign_manifest_ = sweep.foreign_manifest;
   other_sink_ = sweep.other_sink;
+  if (sweep.unpublished) publisher_.OnLost();
   if (std::exchange(set_aside_, sweep.set_aside.size()) < sweep.set_aside.size()) {
     CHRONIK_LOG(kWarn) << context_.name() << ": " << set_aside_
                        << " chunks of another branch of its history are kept; see `chronikctl archive set-aside`";

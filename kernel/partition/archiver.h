@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "kernel/archive/manifest_publisher.h"
 #include "kernel/archive/upload_planner.h"
 #include "kernel/base/timer.h"
 #include "kernel/partition/partition_archive.h"
@@ -24,6 +25,8 @@ class Archiver final : public Cancellable {
   void OnBootstrap();
   void OnChunkNotFound();
   void OnChunkResponse(ReplicaId from, const replica::ChunkQuery& response);
+  // Uploads the pending records now. Returns whether the sink has all records, with their manifest.
+  bool Flush();
   void Stop();
 
   bool rewriting() const { return planner_.rewriting(); }
@@ -47,6 +50,9 @@ class Archiver final : public Cancellable {
   void Rest(const archive::UploadPlanner::Idle& idle);
   void OnTurn();
   void Upload(archive::Upload upload);
+  void Merge(const std::vector<archive::Chunk>& chunks);
+  void WriteChunk(archive::Upload upload, uint64_t nonce, decltype(sink::ChunkUpload::Source::read) read,
+                  Callback<Result<archive::Chunk>> done);
   void ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done);
   void OnUploaded(Offset start, archive::Chunk chunk);
   void Commit(const archive::Change& change);
@@ -60,7 +66,7 @@ class Archiver final : public Cancellable {
   void OnSweepFailed(const Error& error);
   void Fail(const Error& error);
   void EndJob();
-  bool MemberLags() const;
+  archive::PartitionSweep::Leader DescribeLeader();
 
   ShardArchive& shard_;
   sink::SinkClient& client_;
@@ -69,14 +75,16 @@ class Archiver final : public Cancellable {
   replica::Replica& replica_;
   const GroupId group_;
   const Term term_;
-  LogIndex replaced_at_;  // no later entry has replaced a chunk
+  const LogIndex elected_at_;
+  std::map<LogIndex, uint64_t>
+      replacements_;  // the nonces of verified ones, by their entries, while a member may lack those
   archive::UploadPlanner planner_;
   Timer timer_;
   enum class State : uint8_t { kIdle, kQueued, kRunning } state_ = State::kIdle;
   std::shared_ptr<sink::ChunkUpload> upload_;
   std::vector<std::pair<LogIndex, Offset>> log_starts_;  // the kLogStart entries that the upload has read
-  std::string published_key_;                            // of the manifest's copy, which the next one replaces
-  std::string error_;                                    // of the latest job but a sweep
+  archive::ManifestPublisher publisher_;
+  std::string error_;  // of the latest job but a sweep
   std::string sweep_error_;
   std::string probe_error_;
   Timer probe_timer_{client_.executor()};

@@ -69,6 +69,15 @@ void PartitionArchive::StopArchiving() {
   if (const auto archiver = std::exchange(archiver_, nullptr)) archiver->Stop();
 }
 
+uint64_t PartitionArchive::pending_bytes() const { return archiver_ ? archiver_->condition().pending_bytes : 0; }
+
+Status PartitionArchive::Flush() {
+  if (!archiver_) return Error{ErrorCode::kStorage, "its leader does not archive"};
+  if (archiver_->Flush()) return {};
+  const std::string error = archiver_->condition().error;
+  return Error{ErrorCode::kTimedOut, error.empty() ? "its last records are not uploaded" : error};
+}
+
 void PartitionArchive::Close() {
   closed_ = true;
   finding_.reset();
@@ -83,7 +92,11 @@ void PartitionArchive::FindInSink(LogIndex first, Callback<LogIndex> done) {
   if (CHRONIK_MUTANT(replica_trusts_the_uploader)) return done(first);
   if (finding_) return;
   finding_ = std::make_shared<Callback<LogIndex>>(std::move(done));
-  FindFrom(std::max(replica_.first_index(), manifest_.chunks.front().first), first);
+  const LogIndex local = std::max(replica_.first_index(), manifest_.chunks.front().first);
+  // A sink that lacks the end of the tier is an old copy. New records would be stranded in it.
+  const std::span<const archive::Chunk> tier = RemoteChunks(context_.log_start_offset());
+  const bool doubted = !tier_found_ && !tier.empty() && tier.back().origin.empty();
+  FindFrom(doubted ? std::min(tier.back().first, local) : local, first);
 }
 
 void PartitionArchive::FindFrom(LogIndex next, LogIndex end) {
@@ -92,6 +105,7 @@ void PartitionArchive::FindFrom(LogIndex next, LogIndex end) {
   shard_->Find(context_.ref.group, *chunk,
                [this, next, end, last = chunk->last, weak = std::weak_ptr(finding_)](const Status& found) {
                  if (weak.expired()) return;
+                 tier_found_ = tier_found_ || found.ok();
                  if (found.ok()) return FindFrom(last + 1, end);
                  if (archiver_ && found.error().code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
                  FindFrom(next, next);
@@ -145,7 +159,14 @@ bool PartitionArchive::CanStandInForLog() const {
 }
 
 void PartitionArchive::LoadState(Callback<Result<PartitionState>> done) const {
-  std::make_shared<ArchivedStateLoader>(*shard_, context_.ref.group, std::move(done))->Start();
+  // The seal of a promoted topic may be in a chunk that is not read, and the source's producer ids may be in use here.
+  auto seal = [promoted = context_.settings.link != metadata::LinkPhase::kNone,
+               done = std::move(done)](Result<PartitionState> state) mutable {
+    if (promoted && state.ok() && state->producers().transactions().open() == 0)
+      state->mutable_producers() = state->producers().OnlyAbortedBefore(state->manifest().end.offset);
+    done(std::move(state));
+  };
+  std::make_shared<ArchivedStateLoader>(*shard_, context_.ref.group, std::move(seal))->Start();
 }
 
 bool PartitionArchive::stalled() const { return enabled() && shard_->client().Stall(); }
@@ -170,16 +191,15 @@ void PartitionArchive::ReadBlock(const archive::Chunk& chunk, const archive::Blo
   fail_after(*read, patience, {ErrorCode::kTimedOut, "the snapshot sink has not answered in time"});
   const GroupId group = context_.ref.group;
   sink::ChunkReader::Request request{shard_->Locate(group, chunk), query, sequential};
-  const archive::Chunk* const next = manifest_.FindByIndex(chunk.last + 1);
-  if (next != nullptr && next->first < replica_.first_index()) request.next = shard_->Locate(group, *next);
-  shard_->reader().Read(std::move(request), [this, id, fail_after, offset = chunk.base_offset,
-                                             weak = std::weak_ptr(read)](Result<Block> block) {
-    const auto pending = weak.lock();
-    if (!pending) return;
-    if (block.ok()) return FinishRead(id, std::move(block));
-    OnReadFailed(offset, block.error());
-    fail_after(*pending, kFailurePause, {ErrorCode::kStorage, block.error().message});
-  });
+  if (sequential) request.following = sink::LocateAhead(shard_->cluster_id(), group, RemoteChunks(chunk.next_offset));
+  shard_->Read(std::move(request),
+               [this, id, fail_after, offset = chunk.base_offset, weak = std::weak_ptr(read)](Result<Block> block) {
+                 const auto pending = weak.lock();
+                 if (!pending) return;
+                 if (block.ok()) return FinishRead(id, std::move(block));
+                 OnReadFailed(offset, block.error());
+                 fail_after(*pending, kFailurePause, {ErrorCode::kStorage, block.error().message});
+               });
 }
 
 void PartitionArchive::FinishRead(uint64_t id, Result<Block> block) {

@@ -52,6 +52,10 @@ class PartitionArchive {
   // Starts archiving if the replica leads and the cluster archives, or has the Archiver look at what has changed.
   void Wake();
   void StopArchiving();
+  // See Archiver::Flush. The error says what is in the way.
+  Status Flush();
+  uint64_t pending_bytes() const;
+  ShardArchive* shard() const { return shard_; }
   // Also fails the reads in progress.
   void Close();
 
@@ -131,6 +135,7 @@ class PartitionArchive {
   std::shared_ptr<replica::ChunkQuery> answering_;
   std::unique_ptr<TierFailure> tier_failure_;
   std::shared_ptr<archive::Chunk> probed_;
+  bool tier_found_ = false;  // in this process
   bool closed_ = false;
 };
 

@@ -14,6 +14,7 @@
 #include "kernel/base/timer.h"
 #include "kernel/partition/read_quota.h"
 #include "kernel/sink/chunk_reader.h"
+#include "kernel/sink/substitutes.h"
 
 namespace chronik::partition {
 
@@ -45,6 +46,11 @@ class ShardArchive {
   const archive::Options& options() const { return with_.options; }
   sink::SinkClient& client() { return *client_; }
   sink::ChunkReader& reader() { return *reader_; }
+  // As ChunkReader::Read, but a missing chunk is read from its substitute.
+  void Read(sink::ChunkReader::Request request, Callback<Result<sink::Block>> done) {
+    substitutes_->Read(std::move(request), std::move(done));
+  }
+  SharedBudget& memory() const { return with_.memory; }
   ReadQuota& turns() { return turns_; }  // one unit for each job that runs
   uint64_t NewNonce(GroupId group) const { return with_.random(group); }
   sink::StoredChunk Locate(GroupId group, const archive::Chunk& chunk) const;
@@ -66,6 +72,7 @@ class ShardArchive {
   const Dependencies with_;
   const std::shared_ptr<sink::SinkClient> client_;
   const std::shared_ptr<sink::ChunkReader> reader_;
+  const std::shared_ptr<sink::Substitutes> substitutes_ = std::make_shared<sink::Substitutes>(*client_, *reader_);
   ReadQuota turns_{kConcurrentJobs};
   std::string cluster_id_;
   archive::Access access_;

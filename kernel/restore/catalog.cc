@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/archive/block.h"
+#include "kernel/archive/manifest_keys.h"
 #include "kernel/archive/sweep.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/restore/blocking.h"
@@ -26,6 +27,14 @@ Error Naming(const std::string& key, const Error& error) {
 
 std::future<Result<Bytes>> StartGet(sink::Sink& sink, const std::string& key, uint64_t position, uint64_t bytes) {
   return Start<Result<Bytes>>([&](auto done) { sink.Get(key, position, bytes, std::move(done)); });
+}
+
+Result<archive::Manifest> GetManifest(sink::Sink& sink, const archive::ManifestKeys& keys) {
+  const Result<Bytes> whole = StartGet(sink, keys.whole, 0, 0).get();
+  auto base = whole.ok() ? archive::DecodeManifest(*whole) : whole.error();
+  if (!base.ok() || keys.tail.empty()) return base;
+  const Result<Bytes> tail = StartGet(sink, keys.tail, 0, 0).get();
+  return tail.ok() ? archive::DecodeTail(*tail, *base) : tail.error();
 }
 
 }  // namespace
@@ -94,15 +103,18 @@ Result<metadata::ImagePtr> Catalog::ReadImage(const std::string& cluster_id) {
 
 Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, GroupId group) {
   const std::string prefix = archive::PartitionPrefix(cluster_id, group);
-  const auto bytes = ReadNewest(prefix, archive::ParsedKey::Kind::kManifest);
-  if (!bytes.ok()) return bytes.error();
-  if (bytes->empty()) {
-    const auto chunk = objects_.lower_bound({prefix});
-    if (chunk == objects_.end() || !chunk->key.starts_with(prefix)) return archive::Manifest{};
-    return Error{ErrorCode::kNotFound, prefix + " has chunks, but its manifest is missing"};
+  for (int attempt = 1;; ++attempt) {
+    archive::ManifestKeys keys;
+    for (auto at = objects_.lower_bound({prefix}); at != objects_.end() && at->key.starts_with(prefix); ++at)
+      keys.Add(at->key);
+    if (keys.any.empty()) return archive::Manifest{};
+    if (keys.whole.empty()) return Error{ErrorCode::kNotFound, prefix + " has chunks, but its manifest is missing"};
+    auto manifest = GetManifest(sink_, keys);
+    if (manifest.ok()) return manifest;
+    if (manifest.error().code != ErrorCode::kNotFound || attempt == kNewestAttempts)
+      return Naming(prefix, manifest.error());
+    CHRONIK_RETURN_IF_ERROR(List(prefix));
   }
-  auto manifest = archive::DecodeManifest(*bytes);
-  return manifest.ok() ? std::move(manifest) : Naming(prefix, manifest.error());
 }
 
 Status Catalog::CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk) {
@@ -184,7 +196,10 @@ Result<std::vector<UnnamedChunks>> Catalog::FindUnnamed(const metadata::Metadata
     }
     archive::PartitionSweep sweep(image.cluster_id(), group, *manifest, {.term = manifest->term, .compacted = true});
     for (const archive::Object& chunk : chunks) sweep.Add(chunk);
-    all.push_back({group, topic, place->partition, kAbandoned, true, sweep.Finish().set_aside});
+    const archive::Sweep swept = sweep.Finish();
+    const bool needed = !swept.missing.empty();
+    all.push_back({group, topic, place->partition, needed ? "they may stand in for missing chunks" : kAbandoned,
+                   !needed, swept.set_aside});
     std::erase_if(chunks, [&](const archive::Object& chunk) {
       const archive::ParsedKey key = *archive::ParseKey(chunk.key);
       return key.number <= manifest->end.index.value || archive::IsRecoveryBetween(key.term, manifest->term);

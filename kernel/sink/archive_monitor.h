@@ -20,6 +20,7 @@ class ArchiveMonitor {
   // Each shard reports under its number, and the controller under these. Logs when failures begin and end.
   static constexpr size_t kMetadataSource = SIZE_MAX;
   static constexpr size_t kLeaseSource = SIZE_MAX - 1;
+  static constexpr size_t kRestoreSource = SIZE_MAX - 2;
   void Report(size_t source, model::ArchiveCondition condition);
   model::ArchiveCondition condition() const;
 

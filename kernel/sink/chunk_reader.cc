@@ -8,7 +8,8 @@ namespace {
 
 // A server spends far less on one request of 8 MiB than on eight small ones.
 constexpr uint64_t kRequestBytesMax = 8 << 20;
-constexpr uint64_t kRequestsAhead = 3;
+constexpr uint64_t kRequestsAheadMin = 3;
+constexpr uint64_t kAheadBytesMax = 6 * kRequestBytesMax;
 constexpr uint64_t kSlotOverheadBytes = 512;
 constexpr uint64_t kIndexGrowth = 8;  // of a block index when it is decoded
 constexpr std::chrono::seconds kFailureShownFor{5};
@@ -17,6 +18,19 @@ constexpr std::chrono::seconds kReaderIdleAfter{2};
 constexpr std::chrono::seconds kReadAheadKeptFor{30};
 
 }  // namespace
+
+std::vector<StoredChunk> LocateAhead(const std::string& cluster_id, GroupId group,
+                                     std::span<const archive::Chunk> chunks) {
+  constexpr size_t kChunksAhead = 32;
+  std::vector<StoredChunk> ahead;
+  uint64_t bytes = 0;
+  for (const archive::Chunk& chunk : chunks.first(std::min(chunks.size(), kChunksAhead))) {
+    ahead.push_back({archive::ChunkKey(cluster_id, group, chunk), chunk});
+    bytes += chunk.log_bytes;
+    if (bytes >= kAheadBytesMax) break;
+  }
+  return ahead;
+}
 
 ChunkReader::Slot ChunkReader::IndexSlot(const archive::Chunk& chunk) {
   Slot slot;
@@ -91,8 +105,8 @@ bool ChunkReader::Prefetch(const Name& name, Slot wanted) {
 // From `block` on. `ahead_bytes` lie between it and the reader. Returns whether the end of the chunk was reached.
 bool ChunkReader::PrefetchBlocks(const std::string& key, const archive::BlockIndex& index, size_t block,
                                  uint64_t& ahead_bytes) {
-  const uint64_t request_bytes = std::min(kRequestBytesMax, limit_bytes_ / 2 / kRequestsAhead);
-  while (block < index.size() && ahead_bytes <= (kRequestsAhead - 1) * request_bytes) {
+  const uint64_t request_bytes = std::min(kRequestBytesMax, limit_bytes_ / 2 / kRequestsAheadMin);
+  while (block < index.size() && ahead_bytes + request_bytes <= std::min(kAheadBytesMax, limit_bytes_ / 2)) {
     if (slots_.contains({key, block})) {
       ahead_bytes += index[block++].plain_bytes;
       continue;
@@ -115,12 +129,16 @@ void ChunkReader::ReadAhead(const Request& request, const archive::BlockIndex& i
   const auto before = block > 0 ? slots_.find({request.chunk.key, block - 1}) : slots_.end();
   if (before != slots_.end() && before->second.part) by_use_.splice(by_use_.begin(), by_use_, before->second.use);
   uint64_t ahead_bytes = 0;
-  if (!PrefetchBlocks(request.chunk.key, index, block + 1, ahead_bytes) || !request.next) return;
-  const Name name{request.next->key, kIndexPart};
-  if (const auto known = slots_.find(name); known == slots_.end()) {
-    if (Prefetch(name, IndexSlot(request.next->chunk))) Load({name});
-  } else if (const std::optional<Part> next = known->second.part) {
-    PrefetchBlocks(name.first, *next->index, 0, ahead_bytes);
+  bool has_room = PrefetchBlocks(request.chunk.key, index, block + 1, ahead_bytes);
+  for (const StoredChunk& next : request.following) {
+    const Name name{next.key, kIndexPart};
+    if (const auto known = slots_.find(name); known == slots_.end()) {
+      if (!Prefetch(name, IndexSlot(next.chunk))) return;
+      Load({name});
+    } else if (const std::optional<Part> part = known->second.part) {
+      by_use_.splice(by_use_.end(), by_use_, known->second.use);
+      has_room = has_room && PrefetchBlocks(next.key, *part->index, 0, ahead_bytes);
+    }
   }
 }
 

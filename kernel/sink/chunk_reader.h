@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,6 +29,10 @@ struct StoredChunk {
   archive::Chunk chunk;
 };
 
+// The chunks at the front of `chunks` that are worth reading ahead: one large one, or many small ones.
+std::vector<StoredChunk> LocateAhead(const std::string& cluster_id, GroupId group,
+                                     std::span<const archive::Chunk> chunks);
+
 using Block = std::shared_ptr<const std::vector<log::Entry>>;
 
 // The client's thread only.
@@ -36,8 +41,8 @@ class ChunkReader final : public Cancellable {
   struct Request {
     StoredChunk chunk;
     archive::BlockQuery query;
-    bool sequential = false;               // the blocks behind it are read ahead
-    std::optional<StoredChunk> next = {};  // and so is the beginning of this chunk
+    bool sequential = false;                  // the blocks behind it are read ahead
+    std::vector<StoredChunk> following = {};  // and so are these; see LocateAhead
   };
 
   // `client` and `memory` outlive the reader, which borrows at most `loan_bytes_max`.

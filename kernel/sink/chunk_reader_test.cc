@@ -37,7 +37,7 @@ class ChunkReaderTest : public testing::Test {
   void Limit(uint64_t blocks) {
     reader_ = std::make_shared<ChunkReader>(*client_, memory_, blocks * kBlockBytes + 50'000);
   }
-  void Ask(const StoredChunk& chunk, uint64_t index, bool sequential, std::optional<StoredChunk> next = {}) {
+  void Ask(const StoredChunk& chunk, uint64_t index, bool sequential, std::vector<StoredChunk> next = {}) {
     reader_->Read({chunk, {.index = LogIndex(index)}, sequential, std::move(next)},
                   [this, index](const Result<Block>& block) {
                     if (block.ok()) {
@@ -107,10 +107,10 @@ TEST_F(ChunkReaderTest, ASequentialReaderWaitsOnlyForItsFirstBlockAndLoadsNoneTw
   Limit(24);
   const StoredChunk first = Store(1, 20);
   const StoredChunk second = Store(21, 20);
-  Ask(first, 1, true, second);
+  Ask(first, 1, true, {second});
   threads_.Advance(2 * kLatency);
   for (uint64_t index = 2; index <= 40; ++index) {
-    index <= 20 ? Ask(first, index, true, second) : Ask(second, index, true);
+    index <= 20 ? Ask(first, index, true, {second}) : Ask(second, index, true);
     ASSERT_EQ(served_, index);
     threads_.Advance(kLatency);
   }
@@ -187,6 +187,18 @@ TEST_F(ChunkReaderTest, WrongBytesAreAnErrorThatNamesTheObjectAndIsNotCached) {
   threads_.Advance(kLatency);
   EXPECT_EQ(served_, 2U);
   EXPECT_FALSE(reader_->failure());
+}
+
+TEST_F(ChunkReaderTest, SmallChunksAreReadManyAtATime) {
+  Limit(40);
+  std::vector<StoredChunk> chunks;
+  for (uint64_t first = 1; first <= 60; ++first) chunks.push_back(Store(first, 1));
+  int round_trips = 0;
+  for (auto chunk = chunks.begin(); chunk != chunks.end(); ++chunk) {
+    Ask(*chunk, chunk->chunk.first.value, true, {chunk + 1, chunks.end()});
+    for (; served_ < chunk->chunk.first.value && round_trips < 100; ++round_trips) threads_.Advance(kLatency);
+  }
+  EXPECT_LE(round_trips, 8);
 }
 
 }  // namespace

@@ -11,12 +11,14 @@ namespace chronik::sink {
 namespace {
 
 constexpr uint64_t kReadBackBytes = 4 << 20;
+constexpr uint64_t kReadBackLoanMax = 7 * kReadBackBytes;
 
 }  // namespace
 
-ChunkUpload::ChunkUpload(SinkClient& client, std::string key, archive::Upload plan,
+ChunkUpload::ChunkUpload(SinkClient& client, SharedBudget& memory, std::string key, archive::Upload plan,
                          const archive::ChunkBuilder& builder, Source source)
     : client_(client),
+      memory_(memory),
       key_(std::move(key)),
       plan_(std::move(plan)),
       builder_(std::make_shared<archive::ChunkBuilder>(builder)),
@@ -69,23 +71,35 @@ void ChunkUpload::Commit() {
   client_.Commit(key_, *put_, builder_->chunk().object_bytes, builder_->object_crc(), Then([this] {
                    const archive::Chunk& chunk = builder_->chunk();
                    if (CHRONIK_MUTANT(put_is_believed)) return Finish(chunk);
-                   ReadBack(plan_.read_back ? 0 : chunk.object_bytes - chunk.index_bytes, 0);
+                   requested_end_ = checked_end_ = plan_.read_back ? 0 : chunk.object_bytes - chunk.index_bytes;
+                   const uint64_t more = (chunk.object_bytes - checked_end_) / kReadBackBytes * kReadBackBytes;
+                   loan_bytes_ = memory_.TakeUpTo(std::min({more, kReadBackLoanMax, memory_.available() / 2}));
+                   ReadBack();
                  }));
 }
 
-// `crc` covers what was read back before `position`.
-void ChunkUpload::ReadBack(uint64_t position, uint32_t crc) {
-  archive::Chunk chunk = builder_->chunk();
-  const Error differs{ErrorCode::kCorrupt, key_ + ": the sink returns other bytes than it was given"};
-  if (position == chunk.object_bytes) {
-    chunk.verified = plan_.read_back;
-    return Finish(crc == (plan_.read_back ? builder_->object_crc() : chunk.index_crc) ? Result(chunk) : differs);
+void ChunkUpload::ReadBack() {
+  const uint64_t end = builder_->chunk().object_bytes;
+  while (requested_end_ < end && requested_end_ - checked_end_ <= loan_bytes_) {
+    const uint64_t bytes = std::min(kReadBackBytes, end - requested_end_);
+    const uint64_t position = std::exchange(requested_end_, requested_end_ + bytes);
+    client_.Get(key_, position, bytes,
+                Guard([=, this](const Result<Bytes>& read) { OnReadBack(position, bytes, read); }));
   }
-  const uint64_t bytes = std::min(kReadBackBytes, chunk.object_bytes - position);
-  client_.Get(key_, position, bytes, Guard([=, this](const Result<Bytes>& read) {
-                if (!read.ok() || read->size() != bytes) return Finish(read.ok() ? differs : read.error());
-                ReadBack(position + bytes, Crc32c(*read, crc));
-              }));
+}
+
+void ChunkUpload::OnReadBack(uint64_t position, uint64_t bytes, const Result<Bytes>& read) {
+  const Error differs{ErrorCode::kCorrupt, key_ + ": the sink returns other bytes than it was given"};
+  if (!read.ok() || read->size() != bytes) return Finish(read.ok() ? differs : read.error());
+  unchecked_[position] = *read;
+  while (const auto next = unchecked_.extract(checked_end_)) {
+    checked_crc_ = Crc32c(next.mapped(), checked_crc_);
+    checked_end_ += next.mapped().size();
+  }
+  archive::Chunk chunk = builder_->chunk();
+  if (checked_end_ < chunk.object_bytes) return ReadBack();
+  chunk.verified = plan_.read_back;
+  Finish(checked_crc_ == (plan_.read_back ? builder_->object_crc() : chunk.index_crc) ? Result(chunk) : differs);
 }
 
 void ChunkUpload::Finish(Result<archive::Chunk> outcome) {

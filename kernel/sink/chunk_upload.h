@@ -2,12 +2,14 @@
 // Writes one chunk to the sink, holding one block in memory at a time, and checks that the sink has it.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "kernel/archive/chunk_builder.h"
 #include "kernel/archive/upload_planner.h"
+#include "kernel/base/shared_budget.h"
 #include "kernel/log/log_store.h"
 #include "kernel/sink/sink_client.h"
 
@@ -24,9 +26,12 @@ class ChunkUpload final : public Cancellable {
     UniqueFunction<void(Callback<Status> done)> confirm;
   };
 
-  // `client` outlives the upload.
-  ChunkUpload(SinkClient& client, std::string key, archive::Upload plan, const archive::ChunkBuilder& builder,
-              Source source);
+  // `client` and `memory` outlive the upload. It borrows what is free of `memory`, to read several ranges back at once.
+  ChunkUpload(SinkClient& client, SharedBudget& memory, std::string key, archive::Upload plan,
+              const archive::ChunkBuilder& builder, Source source);
+  ~ChunkUpload() { memory_.Release(loan_bytes_); }
+  ChunkUpload(const ChunkUpload&) = delete;
+  ChunkUpload& operator=(const ChunkUpload&) = delete;
 
   // `done` may run inside the call, and may destroy the upload.
   void Start(Callback<Result<archive::Chunk>> done);
@@ -39,10 +44,12 @@ class ChunkUpload final : public Cancellable {
   void OnEntries(std::vector<log::Entry> entries);
   void WriteIndex();
   void Commit();
-  void ReadBack(uint64_t position, uint32_t crc);
+  void ReadBack();
+  void OnReadBack(uint64_t position, uint64_t bytes, const Result<Bytes>& read);
   void Finish(Result<archive::Chunk> outcome);
 
   SinkClient& client_;
+  SharedBudget& memory_;
   const std::string key_;
   const archive::Upload plan_;
   const std::shared_ptr<archive::ChunkBuilder> builder_;  // the worker's while it encodes a block
@@ -51,6 +58,11 @@ class ChunkUpload final : public Cancellable {
   LogIndex next_;
   uint64_t log_bytes_ = 0;
   bool complete_ = false;
+  uint64_t loan_bytes_ = 0;
+  uint64_t requested_end_ = 0;
+  uint64_t checked_end_ = 0;
+  uint32_t checked_crc_ = 0;
+  std::map<uint64_t, Bytes> unchecked_;  // ranges that have overtaken an earlier one, by position
   Callback<Result<archive::Chunk>> done_;
 };
 

@@ -54,7 +54,7 @@ inline constexpr chr_option kOptions[] = {
     {"kms_key_id", "string", "", nullptr, "For kms: the id, alias or ARN of the key. Empty: the account's default key.",
      0},
     chronik_sink_common::kReadBytesOption,
-    {"threads", "int", "4", "1..64", "Requests at a time, besides the parts in upload_memory.", 0},
+    {"threads", "int", "16", "1..64", "Requests at a time, besides the parts in upload_memory.", 0},
     chronik_sink_common::kOpenPutsOption,
     chronik_sink_common::kConnectTimeoutOption,
     chronik_sink_common::kStallTimeoutOption,
