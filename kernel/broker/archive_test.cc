@@ -135,7 +135,8 @@ TEST_F(ArchiveTest, DeletedRecordsAndDeletedTopicsLeaveTheSink) {
   EXPECT_EQ(ObjectsOfThePartition(), chunks - 2 + 1);
   At(2).on(ShardId(0)).topics.DeleteTopics({ref_.topic}, seconds(5), [](const model::Errors&) {});
   threads_.Advance(kMaxDelay + 3 * kDeleteDelay);
-  EXPECT_EQ(bucket_.size(), 2U) << "only the metadata's image and the lease";
+  std::erase_if(bucket_, [](const auto& object) { return object.first.find("/lease-") != std::string::npos; });
+  EXPECT_EQ(bucket_.size(), 1U) << "only the metadata's image";
 }
 
 TEST_F(ArchiveTest, ASinkThatIsDownBlocksNothingAndShowsOnEveryNode) {
@@ -431,7 +432,8 @@ class LeaseTest : public ArchiveFixture {
  protected:
   metadata::ImagePtr Image() { return At(1).on(ShardId(0)).cluster.image(); }
   void PutMarker(uint64_t epoch) {
-    bucket_[archive::LeaseKey(Image()->cluster_id(), Term(1), epoch)] = Bytes::Copy(AsBytes("x"));
+    bucket_[archive::LeaseKey(Image()->cluster_id(), Term(1), epoch, highest_version_ > 3 ? 1 : 0)] =
+        Bytes::Copy(AsBytes("x"));
   }
   void SetFreeBytes(int64_t bytes) {
     adjust_ = [bytes, usual = adjust_](model::Settings& settings, BrokerNode::Environment& environment) {
@@ -466,7 +468,8 @@ TEST_F(LeaseTest, ARenewalThatAnElectionInterruptsIsNoFailureOfTheArchive) {
   const Instant overdue = network_thread_.Now() + model::Settings().archive.lease_interval * 3 / 2;
   int renewals = 0;
   fate_ = [&](Call call) {
-    if (call == Call::kList && network_thread_.Now() > overdue) {
+    if (call == Call::kList && network_thread_.Now() > overdue &&
+        requests_.back().find("/renewals/") != std::string::npos) {
       hold_leader(true);
       ++renewals;
     }
@@ -501,6 +504,7 @@ TEST_F(LeaseTest, RenewalsSpareTheLastFreeSpace) {
 }
 
 TEST_F(LeaseTest, MarkersThatCannotBeRemovedDoNotPileUp) {
+  highest_version_ = 3;
   StartAll();
   threads_.Advance(seconds(15));
   fate_ = [](Call call) { return sink::TestSink::Fate{.fails = call == Call::kRemove, .lost = call == Call::kRemove}; };

@@ -2,7 +2,7 @@
 chronik_library(chronik_controller
   SOURCES balancer.cc client_settings.cc cluster_guard.cc cluster_log.cc cluster_state.cc controller.cc
           datacenter_failover.cc datacenters.cc decommissioner.cc floor_exchange.cc forced_recovery.cc lag_exchange.cc
-          leader_returner.cc leader_tracker.cc leader_waiters.cc leadership_transfers.cc lease_keeper.cc membership.cc
+          leader_returner.cc leader_tracker.cc leader_waiters.cc leadership_transfers.cc lease_keeper.cc lease_markers.cc membership.cc
           metadata_archiver.cc metadata_client.cc metadata_group.cc
           metadata_log.cc node_identity.cc peer_directory.cc producer_id_allocator.cc pulse_exchange.cc reassignments.cc
           reconciler.cc reporter.cc self_tests.cc stamp_exchange.cc startup.cc status_exchange.cc store_monitor.cc store_mover.cc

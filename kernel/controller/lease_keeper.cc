@@ -13,7 +13,6 @@
 namespace chronik::controller {
 namespace {
 
-constexpr size_t kMarkersMax = 500;  // keeps the listings short in a sink that refuses deletions
 constexpr std::chrono::seconds kRenewalTimeout{5};
 constexpr std::chrono::seconds kLeaseRetry{2};
 constexpr std::chrono::seconds kLeaseCheckTimeMax{12};
@@ -49,25 +48,12 @@ void LeaseKeeper::Wake() {
   if (image.cluster_version() < metadata::kArchiveVersion) return;
   if (!access_) Check();
   const archive::Access access{watch_.MayUpload(Own()), watch_.MayDelete(Own()),
-                               image.cluster_version() >= metadata::kArchiveLeaseVersion, image.archive_lease().floor};
+                               image.cluster_version() >= metadata::kArchiveLeaseVersion, image.archive_lease().floor,
+                               image.cluster_version() >= metadata::kAgedArchiveVersion};
   if (std::exchange(access_, access) != access) on_access_(access);
 }
 
-void LeaseKeeper::List(const std::string& prefix, Callback<Result<Listing>> done) {
-  const auto listing = std::make_shared<Listing>();
-  const auto add = [listing](const archive::Object& object) {
-    const std::optional<archive::ParsedKey> key = archive::ParseKey(object.key);
-    if (!key) return;
-    listing->floor = {std::max(listing->floor.term, key->term + archive::kTermsBetweenBranches),
-                      std::max(listing->floor.next_group, key->group + 1)};
-    if (key->kind != archive::ParsedKey::Kind::kLease) return;
-    if (key->number > listing->newest.epoch) listing->newest = {key->term, key->number};
-    if (listing->markers.size() < archive::kGarbageMax) listing->markers.push_back(object.key);
-  };
-  client_->List(prefix, add, Guard([listing, done = std::move(done)](const Status& listed) mutable {
-                  listed.ok() ? done(std::move(*listing)) : done(listed.error());
-                }));
-}
+bool LeaseKeeper::HasPages() const { return metadata_.image()->cluster_version() >= metadata::kAgedArchiveVersion; }
 
 // Renewals would use up the space that a full disk has reserved for the commands that free it. Without producers no
 // replica notices a full disk, so its free space counts too.
@@ -91,30 +77,27 @@ void LeaseKeeper::Check() {
                                     {.error = "the lease: the snapshot sink leaves a call unanswered"});
   });
   auto on_listed = [this, term = Own().term, needs_marker = watch_.NeedsMarker(Own()), seen = ExpectedEpoch(),
-                    begun = context_.executor.Now()](Result<Listing> listing) {
-    if (needs_marker && listing.ok() && (listing->markers.empty() || listing->newest.epoch < seen)) {
-      const std::string fault = listing->markers.empty() ? "lacks it" : "is an old copy";
+                    begun = context_.executor.Now()](Result<archive::LeaseMark> listing) {
+    if (needs_marker && listing.ok() && (markers_.empty() || listing->epoch < seen)) {
+      const std::string fault = markers_.empty() ? "lacks it" : "is an old copy";
       listing = Error{ErrorCode::kNotFound,
                       "this node's sink " + fault +
                           ", so nothing is archived. Mount or configure the cluster's sink and "
                           "restart the node; to fill this one instead, run `chronikctl archive take-over`"};
     }
-    listing.ok() ? watch_.OnListed(listing->newest, term, begun) : watch_.OnListFailed();
-    if (listing.ok()) RememberMarker(listing->newest.epoch);
+    listing.ok() ? watch_.OnListed(*listing, term, begun) : watch_.OnListFailed();
+    if (listing.ok()) RememberMarker(listing->epoch);
     Wake();
-    if (!listing.ok() || !ShouldRenew(listing->newest)) return EndCheck(StatusOf(listing));
-    if (listing->markers.size() > kMarkersMax) {
-      listing->markers.pop_back();
-      return client_->Remove(std::move(listing->markers), Guard([this](const Status& removed) { EndCheck(removed); }));
-    }
-    listing->floor = {};
+    if (!listing.ok() || !ShouldRenew(*listing)) return EndCheck(StatusOf(listing));
+    if (markers_.crowded() && !HasPages())
+      return markers_.RemoveOld([this](const Status& removed) { EndCheck(removed); });
     // A renewal that an election has interrupted says nothing about the archive.
-    MarkAndRenew(*std::move(listing), [this, term](const Status& renewed) {
+    MarkAndRenew(*listing, {}, [this, term](const Status& renewed) {
       const bool led_throughout = metadata_.leads() && Own().term == term;
       EndCheck(renewed.ok() || !led_throughout || renewed.error().code == ErrorCode::kOverloaded ? Status() : renewed);
     });
   };
-  List(archive::LeasePrefix(metadata_.image()->cluster_id()), on_listed);
+  markers_.Read(metadata_.image()->cluster_id(), on_listed);
 }
 
 // A node that has joined a running cluster has seen no marker yet, but the others store one at each renewal.
@@ -135,36 +118,31 @@ void LeaseKeeper::RememberMarker(uint64_t epoch) {
 }
 
 // A marker of epoch 0 precedes the first renewal, so that no crash leaves a cluster with an epoch and an unmarked sink.
-void LeaseKeeper::MarkAndRenew(Listing listing, Callback<Status> done) {
-  if (Own().epoch > 0 || !listing.markers.empty()) return Renew(std::move(listing), std::move(done));
-  const std::string key = archive::LeaseKey(metadata_.image()->cluster_id(), Own().term, 0);
-  listing.markers.push_back(key);
-  auto renew = [this, listing = std::move(listing), done = std::move(done)](const Status& stored) mutable {
-    stored.ok() ? Renew(std::move(listing), std::move(done)) : done(stored);
-  };
-  client_->Store(key, Bytes::Copy(AsBytes(key)), Guard(std::move(renew)));
+void LeaseKeeper::MarkAndRenew(archive::LeaseMark found, metadata::TermFloor floor, Callback<Status> done) {
+  if (Own().epoch > 0 || !markers_.empty()) return Renew(found, floor, std::move(done));
+  markers_.Write({Own().term, 0}, LeaseMarkers::Place::kAsBefore,
+                 [=, this, done = std::move(done)](const Status& stored) mutable {
+                   stored.ok() ? Renew(found, floor, std::move(done)) : done(stored);
+                 });
 }
 
-// The epoch is committed first, so that no crash leaves a marker which this branch has not reached. Old markers that
-// cannot be removed come up again in the next listing.
-void LeaseKeeper::Renew(Listing listing, Callback<Status> done) {
+// The epoch is committed first, so that no crash leaves a marker which this branch has not reached.
+void LeaseKeeper::Renew(archive::LeaseMark found, metadata::TermFloor floor, Callback<Status> done) {
+  using enum LeaseMarkers::Place;
   const auto now = static_cast<uint64_t>(std::max<int64_t>(context_.executor.WallNow().time_since_epoch().count(), 0));
-  const metadata::RenewArchiveLease command{
-      std::max({now, Own().epoch, identity_.life().sink_epoch, watch_.newest().epoch, listing.newest.epoch}) + 1,
-      listing.floor};
-  const std::string key =
-      archive::LeaseKey(metadata_.image()->cluster_id(), std::max(Own().term, command.floor.term), command.epoch);
-  auto finish = [this, epoch = command.epoch, old = std::move(listing.markers),
-                 done = std::move(done)](const Status& stored) mutable {
-    if (stored.ok()) RememberMarker(epoch);
-    if (stored.ok() && client_->queued_removals() == 0) client_->Remove(std::move(old), [](const Status&) {});
+  const archive::LeaseMark mark{
+      std::max(Own().term, floor.term),
+      std::max({now, Own().epoch, identity_.life().sink_epoch, watch_.newest().epoch, found.epoch}) + 1};
+  auto finish = [this, mark, done = std::move(done)](const Status& stored) mutable {
+    if (stored.ok()) RememberMarker(mark.epoch);
     done(stored);
   };
-  auto store = [this, key, finish = std::move(finish)](const Result<metadata::Effect>& committed) mutable {
+  auto store = [this, mark, floor, finish = std::move(finish)](const Result<metadata::Effect>& committed) mutable {
     if (!committed.ok()) return finish(committed.error());
-    client_->Store(key, Bytes::Copy(AsBytes(key)), Guard(std::move(finish)));
+    const LeaseMarkers::Place paged = floor == metadata::TermFloor{} ? kPage : kPageAndRoot;
+    markers_.Write(mark, HasPages() ? paged : kAsBefore, std::move(finish));
   };
-  metadata_.Propose(command, kRenewalTimeout, Guard(std::move(store)));
+  metadata_.Propose(metadata::RenewArchiveLease{mark.epoch, floor}, kRenewalTimeout, Guard(std::move(store)));
 }
 
 // A node whose metadata lags is behind the markers too, so it catches up before it blames a copy.
@@ -188,14 +166,22 @@ void LeaseKeeper::Report(const Status& status, bool lost) {
                [this] { Check(); });
 }
 
+// An owner that still runs would upload and delete until its next check, and might renew past the take-over.
 void LeaseKeeper::TakeOver(Callback<Status> done) {
-  List(archive::ClusterPrefix(metadata_.image()->cluster_id()),
-       [this, done = std::move(done)](Result<Listing> listing) mutable {
-         if (!listing.ok()) return done(listing.error());
-         CHRONIK_LOG(kWarn) << "archive: an operator takes it over; the groups continue in term "
-                            << listing->floor.term;
-         MarkAndRenew(*std::move(listing), std::move(done));
-       });
+  const std::string cluster_id = metadata_.image()->cluster_id();
+  auto take = [this, done = std::move(done)](const Result<LeaseMarkers::Listing>& all) mutable {
+    if (!all.ok()) return done(all.error());
+    if (watch_.IsRenewedByOther(all->newest, Own(), context_.executor.WallNow())) {
+      return done(Error{ErrorCode::kOverloaded, "another copy of this cluster has renewed the lease at " +
+                                                    FormatUtc(static_cast<int64_t>(all->newest.epoch)) +
+                                                    "; stop that copy, and try again"});
+    }
+    CHRONIK_LOG(kWarn) << "archive: an operator takes it over; the groups continue in term " << all->floor.term;
+    MarkAndRenew(all->newest, all->floor, std::move(done));
+  };
+  markers_.Read(cluster_id, [this, cluster_id, take = std::move(take)](const Result<archive::LeaseMark>& read) mutable {
+    read.ok() ? markers_.List(archive::ClusterPrefix(cluster_id), std::move(take)) : take(read.error());
+  });
 }
 
 }  // namespace chronik::controller

@@ -11,6 +11,7 @@
 #include "kernel/archive/access.h"
 #include "kernel/archive/lease_watch.h"
 #include "kernel/base/timer.h"
+#include "kernel/controller/lease_markers.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/controller/node_identity.h"
 #include "kernel/controller/status_exchange.h"
@@ -27,25 +28,20 @@ class LeaseKeeper final : public Cancellable {
   // The image may have changed. The node must be serving.
   void Wake();
   // Takes the lease from the branch that holds it, and has all groups set that branch's chunks aside.
+  // kOverloaded while that branch may still renew it.
   void TakeOver(Callback<Status> done);
   void Stop();
 
  private:
-  struct Listing {
-    archive::LeaseMark newest;
-    std::vector<std::string> markers;
-    metadata::TermFloor floor;  // beyond all objects
-  };
-
   archive::LeaseMark Own() const;
-  void List(const std::string& prefix, Callback<Result<Listing>> done);
+  bool HasPages() const;
   bool HasRoom() const;
   bool ShouldRenew(archive::LeaseMark found) const;
   void Check();
   uint64_t ExpectedEpoch() const;
   void RememberMarker(uint64_t epoch);
-  void MarkAndRenew(Listing listing, Callback<Status> done);
-  void Renew(Listing listing, Callback<Status> done);
+  void MarkAndRenew(archive::LeaseMark found, metadata::TermFloor floor, Callback<Status> done);
+  void Renew(archive::LeaseMark found, metadata::TermFloor floor, Callback<Status> done);
   void EndCheck(const Status& status);
   void Report(const Status& status, bool lost);
 
@@ -55,6 +51,7 @@ class LeaseKeeper final : public Cancellable {
   const StatusExchange& statuses_;
   Callback<const archive::Access&> on_access_;
   const std::shared_ptr<sink::SinkClient> client_;
+  LeaseMarkers markers_{*client_, context_.settings.archive.lease_page_markers};
   archive::LeaseWatch watch_;
   std::optional<archive::Access> access_;
   Timer timer_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iostream>
+#include <thread>
 #include <utility>
 
 #include "kernel/base/printable.h"
@@ -57,6 +58,13 @@ std::vector<ArchivedPartition> ReadManifests(restore::Catalog& catalog, const me
       partitions.push_back({topic->name, i, group, catalog.ReadManifest(image.cluster_id(), group)});
     }
   });
+  image.kept_topics().ForEach([&](const TopicId&, const metadata::KeptTopicPtr& topic) {
+    if (!options.topic.empty() || !topic->origin.empty()) return;
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      const GroupId group = topic->partitions[i].group;
+      partitions.push_back({topic->name + " (deleted)", i, group, catalog.ReadManifest(image.cluster_id(), group)});
+    }
+  });
   return partitions;
 }
 
@@ -104,6 +112,13 @@ Status VerifyChunk(restore::Catalog& catalog, const std::string& cluster_id, Gro
     }
     return {};
   });
+}
+
+// A running cluster merges chunks and lets them expire while they are verified.
+bool IsStillNamed(restore::Catalog& catalog, const std::string& cluster_id, GroupId group,
+                  const archive::Chunk& chunk) {
+  const auto manifest = catalog.ReadManifest(cluster_id, group);
+  return !manifest.ok() || manifest->version == 0 || std::ranges::count(manifest->chunks, chunk) != 0;
 }
 
 void Export(const Globals& globals, restore::Catalog& catalog, const archive::Object& chunk) {
@@ -155,7 +170,17 @@ int ArchiveStatus(const Globals& globals, const ArchiveOptions& options) {
 }
 
 int ArchiveTakeOver(const Globals& globals) {
-  return PrintOutcome(globals, PostAdmin(globals, "/v1/archive/take-over"),
+  // The lease of a copy that has just stopped looks renewed for a little longer.
+  constexpr int kAttempts = 5;
+  constexpr std::chrono::seconds kPause{4};
+  AdminAnswer answer = AskAdmin(globals, "POST", "/v1/archive/take-over");
+  for (int attempt = 1; answer.status == 503 && attempt < kAttempts; ++attempt) {
+    if (attempt == 1) std::cerr << "chronikctl: waiting for the lease to become free\n";
+    std::this_thread::sleep_for(kPause);
+    answer = AskAdmin(globals, "POST", "/v1/archive/take-over");
+  }
+  if (answer.status != 200) ThrowRefused(answer);
+  return PrintOutcome(globals, answer.body,
                       "this cluster archives from now on; the chunks of its other copies are being set aside");
 }
 
@@ -247,7 +272,8 @@ int ArchiveVerify(const Globals& globals, const ArchiveOptions& options) {
       catalog.Expect(image->cluster_id(), partition.group, chunk);
     for (const archive::Chunk& chunk : partition.manifest->chunks) {
       const Status sound = VerifyChunk(catalog, image->cluster_id(), partition.group, chunk);
-      if (!sound.ok()) NoteDamage(partition, sound.error(), out);
+      if (!sound.ok() && IsStillNamed(catalog, image->cluster_id(), partition.group, chunk))
+        NoteDamage(partition, sound.error(), out);
       bytes += chunk.object_bytes;
       ++chunks;
       if (std::chrono::steady_clock::now() - reported < kVerifyProgressInterval) continue;

@@ -5,11 +5,21 @@
 #include <utility>
 
 #include "kernel/archive/block.h"
+#include "kernel/archive/manifest_keys.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/snapshot.h"
 
 namespace chronik::sim::brokers {
 namespace {
+
+constexpr size_t kLeasePageMarkers = 6;
+
+archive::ManifestKeys KeysBelow(const sink::TestSink::Bucket& bucket, const std::string& prefix) {
+  archive::ManifestKeys keys;
+  for (auto at = bucket.lower_bound(prefix + "manifest-"); at != bucket.end() && at->first.starts_with(prefix); ++at)
+    keys.Add(at->first);
+  return keys;
+}
 
 bool IsSound(const Bytes& object, const archive::Chunk& chunk) {
   if (object.size() != chunk.object_bytes) return false;
@@ -20,6 +30,13 @@ bool IsSound(const Bytes& object, const archive::Chunk& chunk) {
 }
 
 }  // namespace
+
+std::optional<archive::Manifest> PublishedManifest(const sink::TestSink::Bucket& bucket, const std::string& prefix) {
+  const archive::ManifestKeys keys = KeysBelow(bucket, prefix);
+  auto manifest = keys.whole.empty() ? archive::Manifest{} : archive::DecodeManifest(bucket.at(keys.whole));
+  if (manifest.ok() && !keys.tail.empty()) manifest = archive::DecodeTail(bucket.at(keys.tail), *manifest);
+  return manifest.ok() ? std::optional(*manifest) : std::nullopt;
+}
 
 bool HoldsImage(const Bytes& object, const metadata::MetadataImage& image) {
   const auto archived = metadata::DecodeImage(object);
@@ -41,7 +58,10 @@ void Archive::Adjust(model::Settings& settings) {
                       .check_interval = std::chrono::seconds(4),
                       .full_sweep_interval = std::chrono::seconds(8),
                       .lease_interval = std::chrono::milliseconds(1500),
-                      .cache_bytes = 48 << 10};
+                      .cache_bytes = 48 << 10,
+                      .lease_page_markers = kLeasePageMarkers,
+                      .merged_chunks_min = 4,
+                      .whole_manifest_chunks = 3};
   settings.retention_check_interval = std::chrono::milliseconds(700);
 }
 
@@ -131,10 +151,9 @@ void Archive::Check() {
   std::erase_if(committed_, [this](const auto& known) { return image_->IsDeleted(known.first); });
   for (const auto& [group, manifest] : committed_) {
     CheckChunksExist(group, manifest, "the state");
-    const std::string prefix = archive::PartitionPrefix(image_->cluster_id(), group) + "manifest";
-    const auto behind = bucket_.lower_bound(prefix + "~");
-    if (behind == bucket_.begin() || !std::prev(behind)->first.starts_with(prefix)) continue;
-    CheckChunksExist(group, *archive::DecodeManifest(std::prev(behind)->second), "the published manifest");
+    const auto published = PublishedManifest(bucket_, archive::PartitionPrefix(image_->cluster_id(), group));
+    published ? CheckChunksExist(group, *published, "the published manifest")
+              : c_.Violate("archive: the manifest of group " + std::to_string(group.value) + " cannot be read");
   }
 }
 
@@ -148,8 +167,10 @@ std::string Archive::WhyIncomplete(GroupId group, std::set<std::string>& named) 
       return name + " is not archived to its end";
   }
   if (manifest.version == 0) return {};
-  const std::string key = *named.insert(archive::ManifestKey(image_->cluster_id(), group, manifest)).first;
-  if (!bucket_.contains(key) || bucket_.at(key) != archive::EncodeManifest(manifest)) return name + " is not published";
+  const std::string prefix = archive::PartitionPrefix(image_->cluster_id(), group);
+  if (PublishedManifest(bucket_, prefix) != manifest) return name + " is not published";
+  const archive::ManifestKeys keys = KeysBelow(bucket_, prefix);
+  named.insert({keys.whole, keys.tail});
   for (const archive::Chunk& chunk : manifest.chunks)
     named.insert(archive::ChunkKey(image_->cluster_id(), group, chunk));
   return {};
@@ -167,7 +188,7 @@ std::string Archive::WhyNotSettled() {
   size_t leases = 0;
   for (const auto& [key, object] : bucket_) {
     if (!key.starts_with(archive::ClusterPrefix(image_->cluster_id())) || named.contains(key)) continue;
-    if (key.starts_with(archive::LeasePrefix(image_->cluster_id())) && ++leases == 1) continue;
+    if (key.find("/lease-") != std::string::npos && ++leases <= kLeasePageMarkers + 2) continue;
     const bool current = key.starts_with(archive::MetadataPrefix(image_->cluster_id())) && HoldsImage(object, *image_);
     if (!current || ++images > 1) return "nothing names " + key;
   }

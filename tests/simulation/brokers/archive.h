@@ -20,6 +20,9 @@ namespace chronik::sim::brokers {
 // Whether the object has all of the image but the latest renewals of the lease.
 bool HoldsImage(const Bytes& object, const metadata::MetadataImage& image);
 
+// Of the partition with that prefix. Empty if its objects do not fit together.
+std::optional<archive::Manifest> PublishedManifest(const sink::TestSink::Bucket& bucket, const std::string& prefix);
+
 class Archive {
  public:
   explicit Archive(Cluster& cluster) : c_(cluster), s_(cluster.scheduler()), operator_(cluster) {}

@@ -155,8 +155,7 @@ void Audit(World& world) {
 }
 
 archive::Manifest PublishedManifest(const Bucket& bucket, const std::string& cluster_id, GroupId group) {
-  const Bytes* const object = NewestObject(bucket, archive::PartitionPrefix(cluster_id, group) + "manifest-");
-  return object != nullptr ? *archive::DecodeManifest(*object) : archive::Manifest{};
+  return brokers::PublishedManifest(bucket, archive::PartitionPrefix(cluster_id, group)).value_or(archive::Manifest{});
 }
 
 void AwaitArchived(World& world) {
