@@ -23,7 +23,7 @@ chronik_folders(
   kernel/txn kernel/security
   kernel/archive kernel/model kernel/health kernel/planner kernel/membership kernel/link
   kernel/host kernel/log kernel/stores kernel/sink kernel/replica kernel/cluster kernel/restore
-  kernel/partition kernel/controller kernel/queues kernel/linking
+  kernel/partition kernel/controller kernel/queues kernel/linking kernel/undelete
   kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
   kernel/admin kernel/main
   plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp plugins/transport_common plugins/discovery_static)

@@ -10,7 +10,8 @@ set(_chronik_lower_folders kernel/metadata kernel/security kernel/archive kernel
   kernel/link kernel/auth)
 set(_chronik_lower_headers [["kernel/metadata/command.h"]] [["kernel/metadata/image.h"]] [["kernel/model/settings.h"]])
 set(_chronik_upper_folders kernel/stores kernel/sink kernel/replica kernel/cluster kernel/restore kernel/partition
-  kernel/controller kernel/queues kernel/linking kernel/coordinator kernel/broker kernel/api kernel/server kernel/admin
+  kernel/controller kernel/queues kernel/linking kernel/undelete
+  kernel/coordinator kernel/broker kernel/api kernel/server kernel/admin
   kernel/main tests/simulation)
 set(_chronik_upper_headers [["kernel/broker/broker_node.h"]] [["kernel/controller/controller.h"]]
   [["kernel/partition/partition_manager.h"]] [["cmake/precompiled_templates.h"]])

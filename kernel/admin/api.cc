@@ -9,6 +9,7 @@
 #include "kernel/admin/acl_routes.h"
 #include "kernel/admin/audit.h"
 #include "kernel/admin/datacenter_routes.h"
+#include "kernel/admin/deleted_topic_routes.h"
 #include "kernel/admin/errors.h"
 #include "kernel/admin/health.h"
 #include "kernel/admin/link_routes.h"
@@ -104,6 +105,9 @@ const std::vector<Api::Route>& Api::Routes() {
       {"GET", "/v1/queues", &Api::Queues},
       {"GET", "/v1/archive", &Api::Archive},
       {"POST", "/v1/archive/take-over", &Api::TakeOverArchive},
+      {"GET", "/v1/deleted-topics", &Api::Forward<&ListDeletedTopics>},
+      {"POST", "/v1/deleted-topics/restore", &Api::Forward<&RestoreDeletedTopic>},
+      {"POST", "/v1/deleted-topics/purge", &Api::Forward<&PurgeDeletedTopic>},
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
       {"GET", "/v1/plugins", &Api::Plugins},
       {"GET", "/v1/config", &Api::Config},

@@ -8,12 +8,15 @@ namespace {
 
 unsigned HttpStatusOf(ErrorCode code) {
   switch (code) {
+    case ErrorCode::kInvalidConfig:
+    case ErrorCode::kInvalidTopicName:
     case ErrorCode::kInvalidArgument: return 400;
     case ErrorCode::kUnknownTopic:
     case ErrorCode::kUnknownPartition:
     case ErrorCode::kNotFound: return 404;
     case ErrorCode::kInvalidReplicationFactor:
     case ErrorCode::kUnsupportedVersion:
+    case ErrorCode::kTopicExists:
     case ErrorCode::kPolicyViolation:
     case ErrorCode::kElectionNotNeeded:
     case ErrorCode::kEligibleLeadersNotAvailable:

@@ -2,13 +2,12 @@
 #include "kernel/admin/link_routes.h"
 
 #include <algorithm>
-#include <functional>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "kernel/admin/errors.h"
 #include "kernel/admin/json.h"
+#include "kernel/admin/named_body.h"
 #include "kernel/link/planner.h"
 #include "kernel/metadata/topic_config.h"
 
@@ -89,31 +88,14 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
   return out;
 }
 
-using LinkFields = std::map<std::string, Json::ValueType>;
-
-// Numbers must not be negative, and arrays hold strings.
-Result<Json::Value> ParseLinkBody(const Request& request, LinkFields fields) {
-  const Json::Value body = ParseObject(request.body);
-  if (!body["name"].isString())
-    return Error{ErrorCode::kInvalidArgument, R"(the body must be an object with the link's "name")"};
-  fields["name"] = Json::stringValue;
-  for (const std::string& key : body.getMemberNames()) {
-    const Json::Value& value = body[key];
-    if (!fields.contains(key) || fields[key] != value.type() || (value.isInt64() && value.asInt64() < 0) ||
-        !std::all_of(value.begin(), value.end(), std::mem_fn(&Json::Value::isString)))
-      return Error{ErrorCode::kInvalidArgument, "\"" + key + "\" is unknown here, or has a wrong value"};
-  }
-  return body;
-}
-
 void SurveyLink(broker::Admin& broker, const Request& request, Respond respond, bool only_check) {
-  const auto parsed = ParseLinkBody(request, {{"source", Json::stringValue},
-                                              {"source_config", Json::stringValue},
-                                              {"topics", Json::stringValue},
-                                              {"exclude", Json::stringValue},
-                                              {"groups", Json::stringValue},
-                                              {"acls", Json::booleanValue},
-                                              {"rate", Json::intValue}});
+  const auto parsed = ParseNamedBody(request, {{"source", Json::stringValue},
+                                               {"source_config", Json::stringValue},
+                                               {"topics", Json::stringValue},
+                                               {"exclude", Json::stringValue},
+                                               {"groups", Json::stringValue},
+                                               {"acls", Json::booleanValue},
+                                               {"rate", Json::intValue}});
   if (!parsed.ok()) return respond(BadRequest(parsed.error().message));
   const Json::Value& body = *parsed;
   const metadata::Link link{.name = body["name"].asString(),
@@ -141,8 +123,8 @@ void SurveyLink(broker::Admin& broker, const Request& request, Respond respond, 
 
 // A change is answered with the list of links.
 void OperateLink(broker::Admin& broker, const Request& request, Respond respond, link::Operation::Kind kind,
-                 LinkFields fields = {}) {
-  const auto parsed = ParseLinkBody(request, std::move(fields));
+                 BodyFields fields = {}) {
+  const auto parsed = ParseNamedBody(request, std::move(fields));
   if (!parsed.ok()) return respond(BadRequest(parsed.error().message));
   const Json::Value& body = *parsed;
   link::Operation operation{kind, body["name"].asString(), {}, body["accept_loss"].asBool()};

@@ -21,6 +21,7 @@
 #include "kernel/model/balance.h"
 #include "kernel/model/reports.h"
 #include "kernel/model/stores.h"
+#include "kernel/undelete/admin.h"
 
 namespace chronik::broker {
 
@@ -92,6 +93,7 @@ class Admin {
   // Deletes the logs that a replacement has set aside. kPolicyViolation without `accept_loss` if there are any.
   virtual void PurgeStore(const std::string& name, bool accept_loss, Callback<Status> done) = 0;
   virtual link::Admin& links() = 0;
+  virtual undelete::Admin& deleted_topics() = 0;
 
   // The metadata with everything that was committed before the call.
   virtual void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) = 0;

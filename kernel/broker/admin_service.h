@@ -15,11 +15,13 @@ class AdminService final : public Admin {
   using LeaderCallback = Callback<Result<model::LeaderInfo>>;
 
   // `groups` is the router of shard 0.
-  AdminService(controller::Controller& controller, GroupRouter& groups, link::Admin& links)
+  AdminService(controller::Controller& controller, GroupRouter& groups, link::Admin& links,
+               undelete::Admin& deleted_topics)
       : controller_(controller),
         executor_(controller.context().executor),
         groups_(controller.context(), groups),
-        links_(links) {}
+        links_(links),
+        deleted_topics_(deleted_topics) {}
 
   void DescribeCluster(Callback<model::ClusterReport> done) override;
   void DescribeConfirmedCluster(Callback<model::ClusterReport> done) override;
@@ -50,6 +52,7 @@ class AdminService final : public Admin {
   void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
   void PurgeStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
   link::Admin& links() override { return links_; }
+  undelete::Admin& deleted_topics() override { return deleted_topics_; }
   void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override;
   void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override;
 
@@ -58,6 +61,7 @@ class AdminService final : public Admin {
   Executor& executor_;
   GroupReporter groups_;
   link::Admin& links_;
+  undelete::Admin& deleted_topics_;
 };
 
 }  // namespace chronik::broker

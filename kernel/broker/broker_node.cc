@@ -12,6 +12,7 @@
 #include "kernel/partition/partition_listeners.h"
 #include "kernel/queues/order_channel.h"
 #include "kernel/queues/queues.h"
+#include "kernel/undelete/service.h"
 
 namespace chronik::broker {
 namespace {
@@ -76,6 +77,7 @@ struct BrokerNode::Parts {
   coordinator::Coordinators coordinators;
   std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
   std::unique_ptr<linking::LinkService> links;
+  undelete::Service deleted_topics{controller};
   std::unique_ptr<AdminService> admin;
   Executor& home = *environment.shards.front();
 };
@@ -119,7 +121,8 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
   GroupRouter& groups = p.interfaces.front()->coordinators;
   p.links = std::make_unique<linking::LinkService>(p.controller, CoordinatorsOf(groups));
   p.listeners.Add(*p.links);
-  p.admin = std::make_unique<AdminService>(p.controller, groups, *p.links);
+  p.listeners.Add(p.deleted_topics.partition_events());
+  p.admin = std::make_unique<AdminService>(p.controller, groups, *p.links, p.deleted_topics);
 }
 
 BrokerNode::~BrokerNode() = default;
@@ -181,6 +184,7 @@ void BrokerNode::Stop(Task done) {
         p.shards.size() + 1,
         [&p, done = std::move(done)](const auto&) mutable { p.environment.control->Post(std::move(done)); });
     p.links->Stop();
+    p.deleted_topics.Stop();
     p.controller.Stop([slot = stopped->Slot(p.shards.size())]() mutable { slot(true); });
     for (size_t i = 0; i < p.shards.size(); ++i) {
       CallOn(p.shards[i]->executor, p.home, stopped->Slot(i), [&p, i](auto answer) {

@@ -33,6 +33,7 @@ class ArchiveFixture : public ClusterTest {
                           .max_delay = kMaxDelay,
                           .delete_delay = kDeleteDelay,
                           .cache_bytes = 40'000};
+      if (adjust_archive_) adjust_archive_(settings.archive);
       environment.random_seed = [this](GroupId) { return ++last_random_; };
       auto& sink = sinks_[settings.node_id.value] = std::make_unique<sink::TestSink>(
           bucket_, [this](Duration delay, Task task) { network_thread_.Schedule(delay, std::move(task)); },
@@ -119,6 +120,7 @@ class ArchiveFixture : public ClusterTest {
   std::map<uint64_t, std::unique_ptr<sink::TestSink>> sinks_;
   std::set<uint64_t> without_sink_;
   std::function<sink::TestSink::Fate(Call)> fate_;
+  std::function<void(archive::Options&)> adjust_archive_;
   std::vector<std::string> requests_;
   metadata::ClusterVersion highest_version_ = metadata::kNewestClusterVersion;
   uint64_t last_random_ = 0;

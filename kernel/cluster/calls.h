@@ -45,6 +45,7 @@ enum class Method : uint8_t {
   kLinkReports = 18,       // to any node, for the linked partitions that it leads
   kLinkOffsets = 19,       // to the coordinator of a group whose offsets a link copies
   kReplicaSizes = 20,      // to the holders of partitions, by a node that is to copy them
+  kUndelete = 21,          // to the leaders of a topic that is being deleted or restored
 };
 
 enum class Topic : uint8_t {

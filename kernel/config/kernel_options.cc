@@ -275,6 +275,9 @@ Specs ArchiveOptions() {
       {.section = "archive", .key = "delete_delay", .type = kDuration, .default_text = "5m", .range = "100ms..24h",
        .doc = "How long after a change unused objects are looked for and deleted. It should exceed the time for which the "
               "sink plugin retries a request."},
+      {.section = "archive", .key = "keep_deleted", .type = kDuration, .default_text = "0s", .range = "0s..36500d",
+       .doc = "How long the archive of a deleted topic is kept for `chronikctl topic restore`, such as \"7d\". With 0 it is "
+              "deleted with the topic. Needs a sink and cluster version 4."},
   };
 }
 

@@ -150,7 +150,8 @@ Settings MakeSettings(const Config& config) {
   settings.broker = MakeBrokerSettings(config);
   settings.balancer = MakeBalancerSettings(config);
   settings.archive = {Duration(config.Get<int64_t>("archive.max_delay")),
-                      Duration(config.Get<int64_t>("archive.delete_delay"))};
+                      Duration(config.Get<int64_t>("archive.delete_delay")),
+                      Duration(config.Get<int64_t>("archive.keep_deleted"))};
   settings.groups = MakeGroupSettings(config);
   settings.transactions = MakeTransactionSettings(config);
   settings.raft.election_timeout = Milliseconds(config, "raft.election_timeout_ms");

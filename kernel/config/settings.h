@@ -99,6 +99,7 @@ struct BalancerSettings {
 struct ArchiveSettings {
   Duration max_delay{};
   Duration delete_delay{};
+  Duration keep_deleted{};
 };
 
 // [groups]: consumer groups.

@@ -57,7 +57,7 @@ struct Context {
   std::vector<ClusterState> states;  // by shard
   stores::StoreSet stores;
   Phase phase = Phase::kStarting;
-  Callback<const metadata::MetadataImage&> on_image = nullptr;  // a layer above listens, while the node serves
+  std::vector<Callback<const metadata::MetadataImage&>> on_image = {};  // layers above listen, while the node serves
 };
 
 }  // namespace chronik::controller

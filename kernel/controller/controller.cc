@@ -212,11 +212,12 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
     on_topic_deleted_(*topic);
     if (archiver_) archiver_->OnTopicDeleted();
   }
+  if (archiver_ && image->kept_topics().size() < before->kept_topics().size()) archiver_->OnTopicDeleted();
   if (archiver_) archiver_->Wake();
   peers_.OnImage(*before, *image);
   decommissioner_.OnImage(*before, *image);
   stores_.OnImage();
-  if (context_.on_image) context_.on_image(*image);
+  for (auto& listener : context_.on_image) listener(*image);
   throttles_.OnImage(effect);
   balancer_.OnImage(effect);
   lags_.OnImage();

@@ -147,6 +147,7 @@ Status TopicService::CheckMessageBytes(const metadata::ConfigMap& configs) const
 
 void TopicService::DeleteTopics(const std::vector<TopicId>& topics, Duration timeout, Callback<model::Errors> done) {
   GatherAll(topics.size(), std::move(done), [&](size_t i, ErrorCallback slot) {
+    if (deleter_) return deleter_(topics[i], timeout, ToError<metadata::Effect>(std::move(slot)));
     metadata_.Propose(metadata::DeleteTopic{topics[i]}, timeout, ToError<metadata::Effect>(std::move(slot)));
   });
 }

@@ -3,6 +3,7 @@
 // callbacks may run inside the calls.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -27,6 +28,9 @@ class TopicService {
 
   void CreateTopics(const std::vector<model::NewTopic>& topics, bool validate_only, Duration timeout,
                     Callback<std::vector<model::CreateTopicOutcome>> done);
+  // Lets a layer above carry out each deletion.
+  using Deleter = std::function<void(const TopicId&, Duration timeout, Callback<Result<metadata::Effect>>)>;
+  void SetDeleter(Deleter deleter) { deleter_ = std::move(deleter); }
   void DeleteTopics(const std::vector<TopicId>& topics, Duration timeout, Callback<model::Errors> done);
   void CreatePartitions(std::vector<model::NewPartitions> topics, bool validate_only, Duration timeout,
                         Callback<model::Errors> done);
@@ -55,6 +59,7 @@ class TopicService {
   LeaderTracker& leaders_;
   const Balancer& balancer_;
   planner::ReplicaLimit replica_limit_;
+  Deleter deleter_;
   uint64_t groups_planned_ = 0;  // counts proposals too, so that the leaders of concurrent topics go round robin
   std::map<std::string, std::vector<Callback<Status>>> internal_topic_waiters_;
 };

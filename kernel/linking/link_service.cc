@@ -24,10 +24,10 @@ LinkService::LinkService(controller::Controller& controller, Coordinators coordi
       context_(controller.context()),
       exchange_(context_, std::move(coordinators), [this] { return OwnReports(); }),
       timer_(context_.executor) {
-  context_.on_image = [this](const metadata::MetadataImage& image) {
+  context_.on_image.emplace_back([this](const metadata::MetadataImage& image) {
     outdated_ = true;
     if (image.clients().links.size() > 0 && !timer_.pending()) timer_.Start(Duration(0), [this] { Tick(); });
-  };
+  });
 }
 
 void LinkService::Stop() {

@@ -75,6 +75,7 @@ archive::Options ArchiveOptionsOf(const config::Settings& settings, const Resour
   options.max_delay = settings.archive.max_delay;
   options.check_interval = std::clamp<Duration>(4 * options.max_delay, std::chrono::seconds(10), std::chrono::hours(1));
   options.delete_delay = settings.archive.delete_delay;
+  options.keep_deleted = settings.archive.keep_deleted;
   options.cache_bytes = resources.archive_bytes;
   return options;
 }

@@ -151,6 +151,9 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
     return Error{ErrorCode::kConfig, "plugins.discovery.plugin: this cluster.discovery.mode needs a discovery"};
   if (const auto mapper = security::PrincipalMapper::Parse(settings.security.principal_mapping_rules); !mapper.ok())
     return Error{ErrorCode::kConfig, "security.principal_mapping_rules: " + mapper.error().message};
+  if (settings.archive.keep_deleted > Duration(0) && !plugins.contains("snapshot_sink"))
+    return Error{ErrorCode::kConfig,
+                 "archive.keep_deleted needs an archive, and plugins.snapshot_sink.plugin is not set"};
   if (command_line.restore_skips_damage && !command_line.restore)
     return Error{ErrorCode::kConfig, "--restore-skip-damaged needs --restore or --restore-from"};
   if (command_line.restore && !plugins.contains("snapshot_sink"))

@@ -35,10 +35,16 @@ replica::Proposal ToProposal(link::Entry entry, PartitionContext& partition) {
   return proposal;
 }
 
+Status CheckNotFrozen(const PartitionContext& partition) {
+  if (partition.frozen_until == Instant::min() || partition.executor.Now() >= partition.frozen_until) return {};
+  return Error{ErrorCode::kNotLeader, "the topic is being deleted"};
+}
+
 }  // namespace
 
 Result<link::LocalLog> DescribeLinked(const PartitionContext& partition) {
   CHRONIK_RETURN_IF_ERROR(partition.replica.writable());
+  CHRONIK_RETURN_IF_ERROR(CheckNotFrozen(partition));
   const Offset end = partition.replica.high_watermark();
   if (partition.replica.log_end_offset() != end)
     return Error{ErrorCode::kNotEnoughReplicas, "its last records are not committed"};
@@ -75,24 +81,31 @@ void SealIfDue(PartitionContext& partition, Callback<Status> done) {
   if (!log.ok() || log->sealed() ||
       (log->settings.link != kSealing && (log->settings.link != kPromoted || !log->state)))
     return done(StatusOf(log));
+  Seal(partition, std::move(done));
+}
+
+void Seal(PartitionContext& partition, Callback<Status> done) {
   std::vector<link::Entry> entries;
   for (const auto& producer : partition.state.producers().Describe()) {
     if (producer.open_since)
       entries.emplace_back(
           records::BuildEndMarker(producer.producer_id, producer.epoch, {}, partition.executor.WallNow()));
   }
-  entries.emplace_back(link::SealAt(log->end + std::ssize(entries)));
+  entries.emplace_back(link::SealAt(partition.replica.high_watermark() + std::ssize(entries)));
   AppendLinked(partition, std::move(entries), std::move(done));
 }
 
 Status CheckOpenToClients(const PartitionContext& partition) {
   const std::optional<link::CopyState>& copy = partition.state.copy();
+  if (partition.settings.restoring && !(copy && copy->sealed))
+    return Error{ErrorCode::kPolicyViolation,
+                 "topic '" + partition.topic + "' is read-only until its restore has ended"};
   if (IsCopied(partition.settings.link) && !(copy && copy->sealed))
     return Error{ErrorCode::kPolicyViolation,
                  "a link copies topic '" + partition.topic + "'; it is read-only until `chronikctl link promote`"};
   if (IsReadOnly(partition.settings.link) || HasOnlyCopies(partition))
     return Error{ErrorCode::kNotLeader, "the topic is being promoted"};
-  return {};
+  return CheckNotFrozen(partition);
 }
 
 bool HasOnlyCopies(const PartitionContext& partition) {

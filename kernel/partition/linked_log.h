@@ -20,6 +20,8 @@ void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries,
 
 // Aborts the open transactions and seals the log, if the topic's phase calls for that.
 void SealIfDue(PartitionContext& partition, Callback<Status> done);
+// Likewise, in any phase. DescribeLinked must just have succeeded.
+void Seal(PartitionContext& partition, Callback<Status> done);
 
 Status CheckOpenToClients(const PartitionContext& partition);
 // Whether it is certain that no client has written to the log.

@@ -35,6 +35,7 @@ struct PartitionContext {
   uint64_t client_bytes = 0;  // written and read at this leader since the balancer's last sample
   uint64_t produced_bytes = 0;
   uint64_t fetched_bytes = 0;
+  Instant frozen_until = Instant::min();  // it takes no records while it is archived for its deletion
 };
 
 }  // namespace chronik::partition

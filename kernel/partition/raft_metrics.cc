@@ -36,6 +36,7 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kLinkReports: return "link_reports";
     case cluster::Method::kLinkOffsets: return "link_offsets";
     case cluster::Method::kReplicaSizes: return "replica_sizes";
+    case cluster::Method::kUndelete: return "undelete";
   }
   return "unknown";
 }

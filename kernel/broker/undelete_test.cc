@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: a deleted topic comes back whole, or the operator hears what is missing. (B26)
+#include <gtest/gtest.h>
+
+#include <optional>
+
+#include "kernel/broker/test_archive.h"
+
+namespace chronik::broker {
+namespace {
+
+class UndeleteTest : public ArchiveFixture {
+ protected:
+  static constexpr std::chrono::seconds kKept{150};
+
+  UndeleteTest() {
+    adjust_archive_ = [](archive::Options& options) {
+      options.max_delay = std::chrono::minutes(15);
+      options.keep_deleted = kKept;
+    };
+  }
+  template <class T, class Start>
+  T Await(Start start) {
+    std::optional<T> outcome;
+    start([&outcome](T value) { outcome = std::move(value); });
+    Until([&] { return outcome.has_value(); });
+    return outcome.value();
+  }
+  std::optional<Error> Delete() {
+    return Await<model::Errors>([&](auto done) {
+             At(2).on(ShardId(0)).topics.DeleteTopics({ref_.topic}, std::chrono::seconds(9), done);
+           })
+        .front();
+  }
+  Result<metadata::KeptTopicPtr> Restore(const std::string& as) {
+    return Await<Result<metadata::KeptTopicPtr>>(
+        [&](auto done) { At(2).admin().deleted_topics().Restore({{"t"}, as}, done); });
+  }
+  Result<metadata::KeptTopicPtr> Purge() {
+    return Await<Result<metadata::KeptTopicPtr>>([&](auto done) { At(2).admin().deleted_topics().Purge({"t"}, done); });
+  }
+  bool IsRestoring(const std::string& name) {
+    return metadata::SettingsOf(At(2).on(ShardId(0)).cluster.image()->FindTopic(name)->configs).restoring;
+  }
+  void ExpectRestored(const std::string& name, int64_t from = 0) {
+    Until([&] { return !IsRestoring(name); });
+    threads_.Advance(std::chrono::seconds(2));
+    ref_ = Ref(2, name, 0);
+    const uint64_t leader = Leader(2, name, 0);
+    EXPECT_EQ(ReplicaAt(leader).high_watermark(), Offset(end_));
+    EXPECT_EQ(Fetch(leader, ref_, Offset(from)).log_start_offset, Offset(from));
+    ExpectWhole(leader, from);
+  }
+};
+
+TEST_F(UndeleteTest, ARestoreGoesOnAfterItsLeaderStopsAtAnyRequest) {
+  StartAll();
+  Create();
+  Write(20);
+  DeleteRecords(1, ref_, Offset(3));
+  ASSERT_FALSE(Delete());
+  fate_ = [](Call) { return sink::TestSink::Fate{.delay = std::chrono::milliseconds(20)}; };
+  for (size_t step = 1; step <= 10; ++step) {
+    const std::string name = "r" + std::to_string(step);
+    ASSERT_TRUE(Restore(name).ok());
+    Until([&, before = requests_.size()] { return requests_.size() >= before + step; });
+    const uint64_t leader = Leader(2, name, 0);
+    Stop(leader);
+    Start(leader);
+    Until([&] { return Started(leader); });
+    ExpectRestored(name, 3);
+  }
+}
+
+TEST_F(UndeleteTest, AStuckRestoreIsReportedAndOutlastsTheExpiry) {
+  StartAll();
+  Create(Tiered());
+  Write(30);
+  const model::PartitionRef deleted = ref_;
+  const std::string key = KeyOf(ManifestAt(1).chunks.back());
+  ASSERT_FALSE(Delete());
+  auto chunk = bucket_.extract(key);
+  ASSERT_TRUE(Restore("").ok());
+  EXPECT_TRUE(Restore("").ok());
+  threads_.Advance(kKept + kDeleteDelay);
+  EXPECT_NE(Health(1).find("archive_failing"), std::string::npos);
+  EXPECT_EQ(Purge().error().code, ErrorCode::kPolicyViolation);
+  EXPECT_TRUE(Produce(Leader(2, "t", 0), Ref(2, "t", 0), "early").error);
+  bucket_.insert(std::move(chunk));
+  ExpectRestored("t");
+  Write(1, Leader(2, "t", 0));
+  ref_ = deleted;
+  Until([&] { return ObjectsOfThePartition() == 0; });
+}
+
+TEST_F(UndeleteTest, AVanishedArchiveIsNotRestoredAsAnEmptyTopic) {
+  StartAll();
+  Create();
+  Write(3);
+  ASSERT_FALSE(Delete());
+  std::erase_if(bucket_, [this](const auto& object) { return archive::ParseKey(object.first)->group == ref_.group; });
+  ASSERT_TRUE(Restore("").ok());
+  Until([&] { return Health(1).find("ends at offset 0 instead of 3") != std::string::npos; });
+  ref_ = Ref(2, "t", 0);
+  ASSERT_FALSE(Delete());
+  EXPECT_TRUE(Purge().ok()) << "the unfinished restore is not kept beside its source";
+}
+
+TEST_F(UndeleteTest, ADeletionDuringAnOutageIsMarkedIncomplete) {
+  StartAll();
+  Create();
+  Write(15);
+  threads_.Advance(std::chrono::seconds(1));
+  end_ = ManifestAt(1).end.offset.value;
+  SinkIsDown();
+  ASSERT_FALSE(Delete());
+  fate_ = nullptr;
+  EXPECT_FALSE((*Restore(""))->partitions.front().archived.complete);
+  ExpectRestored("t");
+}
+
+TEST_F(UndeleteTest, ClusterVersion3RefusesADeletionThatItCannotKeep) {
+  highest_version_ = 3;
+  StartAll();
+  Create();
+  EXPECT_NE(Delete().value().message.find("cluster version 4"), std::string::npos);
+  Write(1);
+}
+
+}  // namespace
+
+}  // namespace chronik::broker

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends an Order to the leaders of a topic, and carries out those for the partitions that this node leads.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "kernel/controller/context.h"
+#include "kernel/partition/partition_events.h"
+#include "kernel/undelete/messages.h"
+#include "kernel/undelete/partition_refill.h"
+
+namespace chronik::undelete {
+
+class LeaderAgent final : public partition::PartitionEvents {
+ public:
+  explicit LeaderAgent(controller::Context& context);
+
+  // Shard 0. The reports lack the partitions whose leaders do not answer.
+  void AskLeaders(const Order& order, Callback<Reports> done);
+
+  void OnClosing(GroupId group) override { RefillsBeside(group).erase(group); }
+
+ private:
+  using Refills = std::map<GroupId, std::shared_ptr<PartitionRefill>>;
+
+  void AskShards(const Order& order, Callback<Reports> done);
+  // These run on the partitions' shard.
+  Reports CarryOut(const Order& order, const partition::ShardState& shard, const metadata::MetadataImage& image);
+  void Refill(partition::Partition& target, PartitionRefill::Source source);
+  Refills& RefillsBeside(GroupId group) { return refills_[context_.shards.of(group).id.value]; }
+
+  controller::Context& context_;
+  std::vector<Refills> refills_;  // by shard
+};
+
+}  // namespace chronik::undelete

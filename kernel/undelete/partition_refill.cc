@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/undelete/partition_refill.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "kernel/base/async.h"
+#include "kernel/partition/linked_log.h"
+#include "kernel/sink/manifest_fetch.h"
+#include "kernel/undelete/messages.h"
+#include "kernel/undelete/refill_entries.h"
+
+namespace chronik::undelete {
+namespace {
+
+constexpr uint64_t kBlocksPerAppend = 2;
+constexpr uint64_t kPendingChunksMax = 2;
+constexpr std::chrono::milliseconds kUploadWait{50};
+
+}  // namespace
+
+// Without the lease, the sink may be a bare mount point, in which the partition would look empty.
+void PartitionRefill::Run() {
+  if (std::exchange(ordered_at_, target_.executor.Now())) return;
+  if (!archive_.enabled() || !archive_.shard()->access().uploads)
+    return End(Error{ErrorCode::kStorage, "its leader has no sink, or lacks the lease on the archive"});
+  sink::FetchManifest(archive_.shard()->client(), archive::PartitionPrefix(source_.cluster_id, source_.partition.group),
+                      source_.floor,
+                      Guard([this](Result<archive::Manifest> manifest) { OnManifest(std::move(manifest)); }));
+}
+
+void PartitionRefill::OnManifest(Result<archive::Manifest> manifest) {
+  if (!manifest.ok()) return End(manifest.error());
+  const metadata::ArchivedRange& expected = source_.partition.archived;
+  if (expected.complete && manifest->end.offset < expected.end) {
+    return End(Error{ErrorCode::kNotFound, "its archive ends at offset " + std::to_string(manifest->end.offset.value) +
+                                               " instead of " + std::to_string(expected.end.value)});
+  }
+  for (archive::Chunk& chunk : manifest->chunks) {
+    if (chunk.origin.empty()) chunk.origin = source_.cluster_id;
+  }
+  term_ = target_.replica.soft_state().term;
+  start_ = manifest->start;
+  // The block of the last record may end with internal entries that the log lacks.
+  scan_ =
+      std::make_shared<partition::ChunkScan>(*archive_.shard(), source_.partition.group, std::move(manifest->chunks),
+                                             std::max(start_, target_.replica.high_watermark() - 1));
+  Read();
+}
+
+// A tiered topic may be larger than the disk, so it is not written faster than it is uploaded.
+void PartitionRefill::Read() {
+  if (target_.executor.Now() - *ordered_at_ > kOrderLifetime) return End({});
+  const archive::Options& options = archive_.shard()->options();
+  if (archive_.tiered() && archive_.pending_bytes() > kPendingChunksMax * options.chunk_bytes)
+    return timer_.Start(kUploadWait, [this] { Read(); });
+  scan_->Next(kBlocksPerAppend * options.block_bytes, Guard([this](const Result<std::vector<log::Entry>>& archived) {
+                archived.ok() ? Append(*archived) : End(archived.error());
+              }));
+}
+
+// Within one term the log does not lose what the scan has passed.
+void PartitionRefill::Append(const std::vector<log::Entry>& archived) {
+  const auto log = partition::DescribeLinked(target_);
+  if (!log.ok() || log->sealed() || target_.replica.soft_state().term != term_) return End(StatusOf(log));
+  auto entries = RefillEntries(*log, start_, archived);
+  if (!entries.ok()) return End(entries.error());
+  if (archived.empty() && entries->empty())
+    return partition::Seal(target_, Guard([this](const Status& sealed) { End(sealed); }));
+  if (const Status room = target_.replica.CheckRoom(); !room.ok()) return End(room);
+  auto go_on = Guard([this, advances = !entries->empty()](const Status& committed) {
+    if (advances) problem_.clear();
+    committed.ok() ? Read() : End(committed);
+  });
+  partition::AppendLinked(target_, *std::move(entries), AnswerOn<Status>(target_.executor, std::move(go_on)));
+}
+
+void PartitionRefill::End(const Status& status) {
+  problem_ = status.ok() ? "" : status.error().message;
+  ended_at_ = target_.executor.Now();
+  scan_.reset();
+}
+
+}  // namespace chronik::undelete

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// The decisions about a whole deleted topic. Pure.
+#pragma once
+
+#include "kernel/model/settings.h"
+#include "kernel/model/topic_requests.h"
+#include "kernel/planner/node_disks.h"
+#include "kernel/undelete/admin.h"
+#include "kernel/undelete/messages.h"
+
+namespace chronik::undelete {
+
+// A name that several deleted topics have is refused, because a client may have created the topic again by accident.
+Result<metadata::KeptTopicPtr> FindKept(const metadata::MetadataImage& image, const Selection& selection);
+
+model::NewTopic PlanRestore(const metadata::MetadataImage& image, const metadata::KeptTopic& kept,
+                            const RestoreRequest& request);
+
+// A restore has room if the rest of it fits on the disks of all replicas.
+RestoreProgress JudgeRestore(const metadata::Topic& topic, const metadata::KeptTopic& source, const Reports& reports,
+                             const planner::ClusterCondition& condition, const model::Settings& settings);
+
+}  // namespace chronik::undelete

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/undelete/restore_supervisor.h"
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "kernel/base/gather.h"
+#include "kernel/base/log.h"
+#include "kernel/metadata/link.h"
+#include "kernel/metadata/topic_restore.h"
+#include "kernel/undelete/plan.h"
+
+namespace chronik::undelete {
+namespace {
+
+constexpr std::chrono::milliseconds kRestoreInterval{100};
+constexpr std::chrono::seconds kExpiryInterval{1};
+constexpr std::chrono::seconds kCommandTimeout{3};
+constexpr std::chrono::seconds kRestoreStuckAfter{10};  // longer than an election
+constexpr size_t kCommandsPerRound = 100;
+
+}  // namespace
+
+RestoreSupervisor::RestoreSupervisor(controller::Controller& controller, LeaderAgent& agent)
+    : controller_(controller), context_(controller.context()), agent_(agent) {
+  context_.on_image.emplace_back([this](const metadata::MetadataImage& image) {
+    if (image.kept_topics().size() == 0 || std::exchange(running_, true)) return;
+    sound_at_ = context_.executor.Now();
+    timer_.Start(Duration(0), [this] { Tick(); });
+  });
+}
+
+void RestoreSupervisor::Survey(bool refills, Callback<std::vector<RestoreProgress>> done) {
+  const metadata::ImagePtr image = context_.state().image;
+  const std::vector<metadata::TopicPtr> topics = metadata::TopicsBeingRestored(*image);
+  const std::set<TopicId> allowed = refills ? std::exchange(with_room_, {}) : std::set<TopicId>();
+  GatherAll<RestoreProgress>(topics.size(), std::move(done), [&](size_t i, Callback<RestoreProgress> slot) {
+    auto judge = [this, refills, image, topic = topics[i], slot = std::move(slot)](const Reports& reports) mutable {
+      if (!context_.serving()) return slot({topic->name, {}});
+      const metadata::KeptTopicPtr source = metadata::RestoreSourceOf(*image, topic->configs);
+      CHRONIK_CHECK(source) << "topic " << topic->name << " is restored from one that was purged";
+      RestoreProgress progress =
+          JudgeRestore(*topic, *source, reports, controller_.balancer().ConditionForCreation(), context_.settings);
+      if (refills && progress.has_room) with_room_.insert(topic->id);
+      if (refills && progress.done)
+        commands_.emplace_back(metadata::SetLinkPhase(topic->id, metadata::LinkPhase::kPromoted));
+      slot(std::move(progress));
+    };
+    agent_.AskLeaders({allowed.contains(topics[i]->id) ? Order::Kind::kRefill : Order::Kind::kReport, topics[i]->id},
+                      std::move(judge));
+  });
+}
+
+void RestoreSupervisor::Tick() {
+  const metadata::MetadataImage& image = *context_.state().image;
+  running_ = image.kept_topics().size() > 0;
+  if (!running_) return Report("");
+  if (!controller_.metadata().leads()) return OnSurveyed({});
+  image.kept_topics().ForEach([&](const TopicId& id, const metadata::KeptTopicPtr& kept) {
+    if (kept->expires_at > context_.executor.WallNow() || commands_.size() >= kCommandsPerRound ||
+        !metadata::CheckPurge(image, {id}).ok())
+      return;
+    CHRONIK_LOG(kInfo) << "the archive of the deleted topic '" << kept->name << "' has expired";
+    commands_.emplace_back(metadata::PurgeTopic{id});
+  });
+  Survey(true, [this](const std::vector<RestoreProgress>& restores) { OnSurveyed(restores); });
+}
+
+// A command that fails comes up again in the next round.
+void RestoreSupervisor::OnSurveyed(const std::vector<RestoreProgress>& restores) {
+  if (!context_.serving()) return;
+  std::string problem;
+  for (const RestoreProgress& restore : restores) {
+    if (restore.done) CHRONIK_LOG(kInfo) << "topic '" << restore.topic << "' is restored";
+    if (!restore.problem.empty()) problem = "the restore of topic '" + restore.topic + "': " + restore.problem;
+  }
+  Report(problem);
+  const std::vector<metadata::Command> commands = std::exchange(commands_, {});
+  const auto rest = [this, idle = restores.empty()](const model::Errors&) {
+    if (context_.serving()) timer_.Start(idle ? kExpiryInterval : kRestoreInterval, [this] { Tick(); });
+  };
+  GatherAll<std::optional<Error>>(commands.size(), rest, [&](size_t i, auto slot) {
+    controller_.metadata().Propose(commands[i], kCommandTimeout, ToError<metadata::Effect>(std::move(slot)));
+  });
+}
+
+void RestoreSupervisor::Report(const std::string& problem) {
+  if (problem.empty()) sound_at_ = context_.executor.Now();
+  const bool stuck = context_.executor.Now() - sound_at_ >= kRestoreStuckAfter;
+  context_.archive_monitor.Report(sink::ArchiveMonitor::kRestoreSource, {.error = stuck ? problem : ""});
+}
+
+}  // namespace chronik::undelete
