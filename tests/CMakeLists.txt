@@ -151,6 +151,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(queues_test FILE clients/queues_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(storage_test FILE cluster/storage_test.py TIMEOUT 900 LABEL cluster TESTS OneNode Faults Transports)
   chronik_python_test(returning_node_test FILE cluster/returning_node_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(undelete_test FILE cluster/undelete_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(lost_partition_test FILE cluster/lost_partition_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(directories_test FILE cluster/directories_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(old_copy_test FILE cluster/old_copy_test.py TIMEOUT 600 LABEL cluster)
@@ -242,7 +243,7 @@ endif()
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cluster_gaps_test
-                      cold_read_test lost_partition_test returning_node_test
+                      cold_read_test lost_partition_test undelete_test returning_node_test
                       groups_test large_requests_test link_operations_test links_test queues_test
                       storage_test store_moves_test transactions_test)
   if(TEST ${test})

@@ -32,7 +32,7 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
           "quota set --user v producer_byte_rate=1MiB", "quota list", "quota delete --user v producer_byte_rate"]
 # A single node declines most of these, and must give the reason that its socket gives.
 AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store drain default", "store replace default",
-                    "store purge default",
+                    "store purge default", "topic deleted", "topic restore t", "topic purge t",
                     "cluster add 2 --addr 127.0.0.1:1", "cluster decommission 1", "cluster recommission 1",
                     "cluster maintenance begin 2", "cluster recover-metadata", "partitions recover", "datacenter status",
                     "datacenter switch b", "datacenter failover", "archive take-over", "topic add-replicas t",

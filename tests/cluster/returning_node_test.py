@@ -62,6 +62,28 @@ class ReturningNode(ClusterTest):
             one.kill()
             self.assertEqual({topic: read_all(three.address, topic) for topic in acked}, acked)
 
+    def test_the_only_log_of_a_partition_that_has_gone_on_without_it_needs_accept_loss(self):
+        one, _, three = self.nodes
+        with self.cluster:
+            await_healthy(self.nodes)
+            client = AdminClient({"bootstrap.servers": one.address, "log_level": 0})
+            client.create_topics([NewTopic("moved", 1, replica_assignment=[[3]])])["moved"].result()
+            write(one, "moved")
+            three.terminate()
+            three.data_dir.rename(three.root / "disk")
+            three.start()
+            recover = ("partitions", "recover", "--topic", "moved", "--partition", 0, "--accept-loss")
+            three.await_event(lambda: ctl(three, *recover).returncode == 0, 30, "recovery")
+            self.run_ctl(one, "partitions", "move", "--topic", "moved", "--replicas", 1, "--wait")
+            three.terminate()
+            shutil.rmtree(three.data_dir)
+            (three.root / "disk").rename(three.data_dir)
+            for flags in [], ["--accept-loss"]:
+                outcome = ctl(three, "--config", three.root / "stores.toml", "cluster", "rejoin", "--keep-logs", *flags)
+                self.assertIn("moved-0", outcome.stderr)
+                self.assertEqual(outcome.returncode == 0, bool(flags))
+                self.assertEqual((three.data_dir / "identity.json.former").exists(), bool(flags))
+
     def test_a_catch_up_that_does_not_fit_waits(self):
         one, _, three = self.nodes
         disk = three.root / "a"

@@ -11,11 +11,11 @@ chronik_executable(chronikctl
           group.cc group_client.cc kafka.cc kafka_cluster.cc kafka_request.cc log.cc log_entry.cc
           link.cc link_verify.cc log_comparison.cc loss.cc
           main.cc manual.cc membership.cc messages.cc offline_sink.cc offline_store.cc output.cc placement.cc plugin.cc position.cc profile.cc quota.cc
-          recover.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
+          deleted_topics.cc recover.cc rejoin_loss.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
   LIBS chronik_link chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_share chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
-chronik_unit(link.cc store.cc)
-chronik_alone(manual.cc recover.cc)
+chronik_unit(deleted_topics.cc link.cc store.cc)
+chronik_alone(manual.cc recover.cc rejoin_loss.cc)
 target_compile_options(chronikctl PRIVATE $<${CHRONIK_CLANG}:-Wno-gnu-statement-expression>)  # macros of librdkafka
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc log_comparison_test.cc log_comparison.cc
   LIBS chronik_security jsoncpp_lib)

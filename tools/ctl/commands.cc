@@ -175,13 +175,16 @@ void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
       "For a stopped node that was found to be an old copy, decommissioned, or given up by a failover: sets "
       "its data aside, so "
       "that it joins as a new generation",
-      line, [](Line& l) { return l.recover.keep_logs ? RejoinWithLogs(l.globals) : Rejoin(l.globals, l.recover); });
+      line, [](Line& l) {
+        if (!l.recover.keep_logs) return Rejoin(l.globals, l.recover);
+        l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+        return RejoinWithLogs(l.globals, l.recover.accept_loss);
+      });
   rejoin->add_flag("--accept-loss", line->recover.accept_loss,
-                   "Keeps the copy in use instead; acknowledged records can be lost");
-  rejoin
-      ->add_flag("--keep-logs", line->recover.keep_logs,
-                 "For a data directory that another one has replaced: the new generation begins with its logs")
-      ->excludes("--accept-loss");
+                   "Keeps the copy in use instead; acknowledged records can be lost. With --keep-logs: gives up the "
+                   "logs of partitions that were recovered without them");
+  rejoin->add_flag("--keep-logs", line->recover.keep_logs,
+                   "For a data directory that another one has replaced: the new generation begins with its logs");
 }
 
 void AddPlacement(CLI::App* partitions, const LinePtr& line) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "tools/ctl/command_kinds.h"
+#include "tools/ctl/deleted_topics.h"
 
 namespace chronik::ctl {
 namespace {
@@ -123,6 +124,7 @@ void AddTopics(CLI::App* app, const LinePtr& line) {
   create->add_flag("--if-not-exists", line->new_topic.if_not_exists,
                    "Succeeds if the topic exists, whatever its settings");
   remove->add_flag("--if-exists", line->if_exists, "Succeeds if there is no such topic");
+  AddDeletedTopics(topics, line);
   AddTopicData(topics, line);
   AddTopicConfigs(topics, line);
 }

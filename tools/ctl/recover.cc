@@ -15,6 +15,7 @@
 #include "tools/ctl/loss.h"
 #include "tools/ctl/offline_store.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/rejoin_loss.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
@@ -144,7 +145,7 @@ int Rejoin(const Globals& globals, const RecoverOptions& options) {
 
 // The broker copies a log anew if its group has a leader (partition::JudgeFoundLog). A sole replica skips the terms of
 // recoveries that have gone on without it, so that no leader replaces it and no client sees its epoch fall.
-int RejoinWithLogs(const Globals& globals) {
+int RejoinWithLogs(const Globals& globals, bool accept_loss) {
   constexpr uint64_t kTermsSkipped = 1 << 19;
   OfflineStore store(globals);  // keeps a broker away
   const std::filesystem::path data_dir = DataDirectory(globals);
@@ -159,6 +160,13 @@ int RejoinWithLogs(const Globals& globals) {
     throw Failure(kFailed, data_dir.string() + " knows no other node that it could join; nothing was changed");
   const std::filesystem::path former = data_dir / "identity.json.former";
   if (life.generation) {
+    if (const std::string loss = LossOfRejoin(globals, store, **image, identity->node); !loss.empty()) {
+      if (!accept_loss)
+        throw Failure(
+            kFailed,
+            loss + ". Nothing was changed. Export them with `chronikctl log dump --records`, then add --accept-loss");
+      AnnounceLoss(loss);
+    }
     (*image)->ForEachTopic([&](const metadata::TopicPtr& topic) {
       for (const metadata::Partition& partition : topic->partitions) {
         if (partition.Holders() == std::vector{identity->node}) store.SkipTerms(partition.group, kTermsSkipped);
@@ -172,7 +180,8 @@ int RejoinWithLogs(const Globals& globals) {
             .founders = {},
             .established = true,
             .cluster_id = life.cluster_id,
-            .cluster_version = life.cluster_version};
+            .cluster_version = life.cluster_version,
+            .sink_epoch = life.sink_epoch};
     const Status written = main::WriteIdentity(data_dir, *identity);
     if (!written.ok()) throw Failure(kFailed, written.error().message);
   }

@@ -21,7 +21,7 @@ int RecoverPartitions(const Globals& globals, const RecoverOptions& options);
 // For a data directory that was found to be an old copy. With accept_loss it is kept, else set aside.
 int Rejoin(const Globals& globals, const RecoverOptions& options);
 // For a data directory that another one has replaced.
-int RejoinWithLogs(const Globals& globals);
+int RejoinWithLogs(const Globals& globals, bool accept_loss);
 int RecoverMetadata(const Globals& globals, const RecoverOptions& options);
 
 }  // namespace chronik::ctl

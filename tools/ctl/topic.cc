@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "kernel/protocol/generated/create_partitions.h"
+#include "kernel/protocol/generated/delete_topics.h"
 #include "tools/ctl/kafka.h"
 #include "tools/ctl/kafka_cluster.h"
 #include "tools/ctl/output.h"
@@ -14,8 +15,6 @@ namespace {
 using AdminOptions =
     std::unique_ptr<rd_kafka_AdminOptions_t, Destroyer<rd_kafka_AdminOptions_t, rd_kafka_AdminOptions_destroy>>;
 using NewTopic = std::unique_ptr<rd_kafka_NewTopic_t, Destroyer<rd_kafka_NewTopic_t, rd_kafka_NewTopic_destroy>>;
-using OldTopic =
-    std::unique_ptr<rd_kafka_DeleteTopic_t, Destroyer<rd_kafka_DeleteTopic_t, rd_kafka_DeleteTopic_destroy>>;
 using ConfigResource =
     std::unique_ptr<rd_kafka_ConfigResource_t, Destroyer<rd_kafka_ConfigResource_t, rd_kafka_ConfigResource_destroy>>;
 
@@ -160,15 +159,12 @@ int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options) {
 int TopicDelete(const Globals& globals, const std::string& name, bool if_exists) try {
   const Client client = MakeClient(globals, RD_KAFKA_PRODUCER);
   FindTopic(globals, ReadMetadata(globals, client), name);
-  const OldTopic topic(rd_kafka_DeleteTopic_new(name.c_str()));
-  const Queue queue(rd_kafka_queue_new(client.get()));
-  rd_kafka_DeleteTopic_t* asked[] = {topic.get()};
-  const AdminOptions patience = Patience(globals, client, RD_KAFKA_ADMIN_OP_DELETETOPICS);
-  rd_kafka_DeleteTopics(client.get(), asked, 1, patience.get(), queue.get());
-  const Event event = Await(globals, queue);
-  size_t count = 0;
-  const auto** results = rd_kafka_DeleteTopics_result_topics(rd_kafka_event_DeleteTopics_result(event.get()), &count);
-  CheckOne(results, count);
+  // librdkafka's version of the request does not get the reason of a refusal.
+  protocol::DeleteTopicsRequest request;
+  request.topics.emplace_back().name = name;
+  request.timeout_ms = globals.timeout_s * 900;
+  for (const auto& result : Ask<protocol::DeleteTopicsResponse>(globals, request).responses)
+    CheckKafka(result.error_code, "topic '" + name + "'", result.error_message);
   Done(globals, name, "deleted");
   return kOk;
 } catch (const Failure& failure) {

@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: a deleted topic comes back with equal records, also after kills and after a restore of its cluster. (B26)
+
+Method: a real broker that uploads only when a deletion makes it. kernel/broker/undelete_test.cc has the failures.
+"""
+
+import json
+import unittest
+
+from archive_sinks import chosen_sink
+from chronik_process import Chronikd
+from cluster.archive_test import create, new_producer, settings
+from cluster.lost_partition_test import TOPICS, read_topics, write_transactions
+from cluster_nodes import ClusterTest, await_healthy, ctl, read_records
+
+
+class Undelete(ClusterTest):
+    def setUp(self):
+        sink = self.enterContext(chosen_sink())
+        self.config = settings(sink, "1h").replace("[archive]", "[archive]\nkeep_deleted = '7d'")
+        self.node = self.enterContext(Chronikd(config=self.config))
+        self.file = self.node.root / "sink.toml"
+        self.file.write_text(self.config)
+
+    def deleted(self):
+        return json.loads(ctl(self.node, "--format", "json", "topic", "deleted").stdout)["topics"]
+
+    def assert_refused(self, text, *command):
+        outcome = ctl(self.node, "topic", *command)
+        self.assertNotEqual(outcome.returncode, 0)
+        self.assertIn(text, outcome.stderr)
+
+    def crash(self):
+        self.node.kill()
+        self.node.start()
+
+    def test_delete_create_the_same_name_and_restore_under_another(self):
+        node = self.node
+        for topic, configs in TOPICS.items():
+            create(node.address, topic, 2, configs)
+        for name in "abcd":
+            write_transactions(node, name)
+
+        def read(address, topic):
+            return [read_records(address, topic, partition) for partition in range(2)]
+        node.await_event(lambda: all(sum(map(len, read(node.address, topic))) == 8 for topic in TOPICS), 30, "commits")
+        expected = {topic: read(node.address, topic) for topic in TOPICS}
+        for topic in TOPICS:
+            self.run_ctl(node, "topic", "delete", topic)
+            create(node.address, topic)
+        self.crash()
+        self.assertEqual([topic["incomplete"] for topic in self.deleted()], [[]] * 3)
+        self.assert_refused("--as", "restore", "plain")
+        for topic in TOPICS:
+            self.run_ctl(node, "topic", "restore", topic, "--as", f"{topic}-back")
+        self.crash()
+        node.await_event(lambda: "restoring" not in ctl(node, "topic", "deleted").stdout, 30, "the restores")
+        self.assertEqual({topic: read(node.address, f"{topic}-back") for topic in TOPICS}, expected)
+        self.assertEqual(read_topics(node), {topic: [] for topic in TOPICS})
+        self.assertIn("cleanup.policy=compact", ctl(node, "topic", "describe", "compacted-back").stdout)
+        await_healthy([node])
+
+        node.await_event(lambda: "(deleted)" in ctl(node, "--config", self.file, "archive", "list").stdout, 30, "an image")
+        node.terminate()
+        with Chronikd(["--restore", "--restore-skip-damaged"], self.config) as restored:
+            self.run_ctl(restored, "topic", "restore", "tiered", "--as", "again", "--wait")
+            self.assertEqual(read(restored.address, "again"), expected["tiered"])
+
+    def test_a_name_that_was_deleted_twice_needs_its_id(self):
+        for value in b"first", b"second":
+            create(self.node.address, "t", config={"deletion.protection": "true"})
+            producer = new_producer(self.node.address)
+            producer.produce("t", value)
+            producer.flush()
+            self.assert_refused("deletion.protection=true", "delete", "t")
+            self.run_ctl(self.node, "topic", "config", "delete", "t", "deletion.protection")
+            self.run_ctl(self.node, "topic", "delete", "t")
+        for command in "restore", "purge":
+            self.assert_refused("--id", command, "t")
+        self.run_ctl(self.node, "topic", "purge", "t", f"--id={self.deleted()[1]['id']}")
+        self.assert_refused("retention.ms", "restore", "t", "--topic-config", "retention.ms=soon")
+        self.run_ctl(self.node, "topic", "restore", "t", "--topic-config", "retention.ms=-1", "--wait")
+        self.assertEqual([value for _, _, value in read_records(self.node.address, "t")], [b"first"])
+        self.assertIn("retention.ms=-1", ctl(self.node, "topic", "describe", "t").stdout)
+
+
+if __name__ == "__main__":
+    unittest.main()

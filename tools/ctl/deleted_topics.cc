@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/deleted_topics.h"
+
+#include <chrono>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "kernel/base/size_text.h"
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/output.h"
+#include "tools/ctl/waiting.h"
+
+namespace chronik::ctl {
+namespace {
+
+struct DeletedTopicOptions {
+  std::string name;
+  std::string id;
+  std::string as;
+  int replication_factor = 0;
+  std::vector<std::string> configs;
+  Waiting waiting;
+
+  Json::Value Selection() const {
+    Json::Value body;
+    body["name"] = name;
+    body["id"] = id;
+    return body;
+  }
+};
+
+std::string RestoreLine(const Json::Value& restore) {
+  return "restoring " + Text(restore["topic"]) + ": " + Text(restore["offsets_left"]) + " of " +
+         Text(restore["offsets"]) + " offsets are left" +
+         (restore["problem"].isNull() ? "" : "; " + Text(restore["problem"]));
+}
+
+int ListDeleted(const Globals& globals) {
+  const Json::Value all = GetAdmin(globals, "/v1/deleted-topics");
+  if (globals.json()) return PrintOutcome(globals, all, "");
+  Table table({"TOPIC", "ID", "PARTITIONS", "SIZE", "DELETED", "EXPIRES", "INCOMPLETE"});
+  for (const Json::Value& topic : all["topics"]) {
+    table.Add({Text(topic["name"]), Text(topic["id"]), Text(topic["partitions"]), SizeText(topic["bytes"].asUInt64()),
+               Text(topic["deleted_at"]), Text(topic["expires_at"]), Text(topic["incomplete"])});
+  }
+  table.Print();
+  for (const Json::Value& restore : all["restores"]) std::cout << RestoreLine(restore) << "\n";
+  return kOk;
+}
+
+Json::Value TopicIdOf(const Globals& globals, const std::string& name) {
+  return GetAdmin(globals, "/v1/partitions?topic=" + Escape(name))["partitions"][0]["topic_id"];
+}
+
+// A restore also leaves the list if its topic is deleted, and a client may then create the name again.
+void AwaitRestore(const Globals& globals, const std::string& name, const Waiting& waiting) {
+  constexpr std::chrono::seconds kProgressInterval{2};
+  const Json::Value id = TopicIdOf(globals, name);
+  auto reported = std::chrono::steady_clock::now();
+  std::string state;
+  const bool ended = WaitUntil(waiting, [&] {
+    const AdminAnswer answer = AskAdmin(globals, "GET", "/v1/deleted-topics");
+    if (answer.status != 200 && answer.status < 500) ThrowRefused(answer);
+    state = answer.status == 200 ? "" : Text(answer.body["message"]);
+    for (const Json::Value& restore : answer.body["restores"]) {
+      if (restore["topic"] == name) state = RestoreLine(restore);
+    }
+    if (state.empty() && TopicIdOf(globals, name) != id)
+      throw Failure(kFailed, "topic " + name + " was deleted meanwhile");
+    if (!state.empty() && std::chrono::steady_clock::now() - reported >= kProgressInterval) {
+      std::cerr << state << "\n";
+      reported = std::chrono::steady_clock::now();
+    }
+    return state.empty();
+  });
+  if (!ended) throw Failure(kNotInTime, "the restore goes on; " + state);
+}
+
+int RestoreDeleted(const Globals& globals, const DeletedTopicOptions& options) {
+  const std::string name = options.as.empty() ? options.name : options.as;
+  Json::Value body = options.Selection();
+  body["as"] = name;
+  body["replication_factor"] = options.replication_factor;
+  for (const std::string& config : options.configs) {
+    const size_t equals = config.find('=');
+    if (equals == std::string::npos) throw Failure(kUsage, "--topic-config " + config + " is not KEY=VALUE");
+    body["configs"][config.substr(0, equals)] = config.substr(equals + 1);
+  }
+  Json::Value out;
+  out["topic"] = name;
+  out["source"] = PostAdminJson(globals, "/v1/deleted-topics/restore", body);
+  if (const Json::Value& incomplete = out["source"]["incomplete"]; !incomplete.empty())
+    std::cerr << "chronikctl: warning: the archive may lack the last records of partitions " << Text(incomplete)
+              << "\n";
+  if (options.waiting.wait) AwaitRestore(globals, name, options.waiting);
+  out["restored"] = options.waiting.wait;
+  return PrintOutcome(
+      globals, out,
+      "topic " + name + (options.waiting.wait ? " restored" : " is being restored; see `chronikctl topic deleted`"));
+}
+
+int PurgeDeleted(const Globals& globals, const DeletedTopicOptions& options) {
+  const Json::Value topic = PostAdminJson(globals, "/v1/deleted-topics/purge", options.Selection());
+  return PrintOutcome(globals, topic,
+                      "topic " + options.name + " purged; its objects " +
+                          (topic["origin"].isNull() ? "leave the sink after archive.delete_delay"
+                                                    : "belong to cluster " + Text(topic["origin"]) + ", and stay"));
+}
+
+}  // namespace
+
+void AddDeletedTopics(CLI::App* topics, const LinePtr& line) {
+  const auto options = std::make_shared<DeletedTopicOptions>();
+  AdminCommand(topics, "deleted", "The deleted topics that archive.keep_deleted keeps, and the restores in progress",
+               line, [](Line& l) { return ListDeleted(l.globals); });
+  CLI::App* const restore =
+      AdminCommand(topics, "restore", "Brings a deleted topic back from the archive, at the same offsets", line,
+                   [options](Line& l) { return RestoreDeleted(l.globals, *options); });
+  CLI::App* const purge = AdminCommand(topics, "purge", "Deletes the archive of a deleted topic for good", line,
+                                       [options](Line& l) { return PurgeDeleted(l.globals, *options); });
+  for (CLI::App* const command : {restore, purge}) {
+    command->add_option("name", options->name, "The deleted topic")->required()->type_name("NAME");
+    command->add_option("--id", options->id, "Its id, if the name was deleted several times")->type_name("ID");
+  }
+  restore->add_option("--as", options->as, "The name of the new topic; else the former one")->type_name("NAME");
+  restore->add_option("--replication-factor", options->replication_factor, "Replicas of each partition; else as before")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  restore->add_option("--topic-config", options->configs, "Replaces a former configuration; may be repeated")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+  AddWaiting(restore, &options->waiting, "the topic has all records and takes new ones");
+}
+
+}  // namespace chronik::ctl
