@@ -56,6 +56,8 @@ enum class Feature : uint8_t {
   kFailover,
   kBackup,  // all nodes go back to one
   kRestore,
+  kUndelete,       // a deleted topic comes back from the archive
+  kLostPartition,  // and so does one that has lost its only replica
   // Operators' mistakes
   kOldCopy,      // of one node's disk is put back
   kRashReplace,  // of a store whose logs are needed

@@ -34,10 +34,10 @@ void Adopt(World& world, const std::string& name) {
   }
 }
 
-bool CreateTopic(World& world, const std::string& name, int32_t partitions) {
+bool CreateTopic(World& world, const std::string& name, int32_t partitions, int16_t replicas = -1) {
   const auto outcomes = world.client.Call<std::vector<model::CreateTopicOutcome>>(
-      world.client.AnySlot(), [name, partitions](broker::Broker& broker, auto answer) {
-        broker.topics.CreateTopics({{name, partitions, -1, {}, {}}}, false, 2s, answer);
+      world.client.AnySlot(), [=](broker::Broker& broker, auto answer) {
+        broker.topics.CreateTopics({{name, partitions, replicas, {}, {}}}, false, 2s, answer);
       });
   Adopt(world, name);
   return outcomes && (!outcomes->front().error || outcomes->front().error->code == ErrorCode::kTopicExists);
@@ -167,6 +167,14 @@ void CreateTopics(World& world) {
   if (!world.Has(Feature::kTiering)) return;
   create(kTieredTopic, 2, {});
   EnableTiering(world, kTieredTopic);
+}
+
+metadata::TopicPtr CreateExtraTopic(World& world, int32_t partitions, int16_t replicas) {
+  const std::string name = "extra" + std::to_string(++world.last_number);
+  world.client.Await("topic " + name + " is not created", [&] {
+    return CreateTopic(world, name, partitions, replicas) && ChangeConfigs(world, {{}, name});
+  });
+  return world.cluster.NewestImage()->FindTopic(name);
 }
 
 bool SetStorageClass(World& world, const std::string& topic, const std::string& name) {

@@ -12,6 +12,8 @@ inline constexpr const char* kTieredTopic = "tiered";
 
 // Creates a topic for each of the run's features.
 void CreateTopics(World& world);
+// Creates a topic with some of the run's features, and returns it. -1 replicas are the default.
+metadata::TopicPtr CreateExtraTopic(World& world, int32_t partitions, int16_t replicas);
 // This needs cluster version 2. One attempt; returns whether it has succeeded, as the next two do.
 bool EnableTiering(World& world, const std::string& topic);
 bool DeleteRecords(World& world, const model::PartitionRef& ref, Offset before);

@@ -28,6 +28,8 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kMissingSink, &MissingSink},
                                {Feature::kOtherSink, &OtherSink},
                                {Feature::kEmptiedSink, &EmptiedSink},
+                               {Feature::kUndelete, &Undelete},
+                               {Feature::kLostPartition, &LostPartition},
                                {Feature::kSecondCopy, &SecondCopy},
                                {Feature::kBackup, &BackToBackup},
                                {Feature::kForcedRecovery, &ForcedRecovery},

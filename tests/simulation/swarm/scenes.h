@@ -34,6 +34,10 @@ void OtherSink(World& world, Traffic& traffic);
 void EmptiedSink(World& world, Traffic& traffic);
 void Restore(World& world, Traffic& traffic);
 
+// backup_scenes.cc
+void Undelete(World& world, Traffic& traffic);
+void LostPartition(World& world, Traffic& traffic);
+
 // fork_scenes.cc
 void SecondCopy(World& world, Traffic& traffic);
 void BackToBackup(World& world, Traffic& traffic);

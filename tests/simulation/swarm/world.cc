@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/simulation/swarm/world.h"
 
+#include <bit>
 #include <memory>
 
 #include "tests/simulation/brokers/archive.h"
@@ -83,6 +84,9 @@ void World::Adjust(model::Settings& settings) const {
   settings.cleaner_backoff = 300ms;
   settings.archive.delete_delay = 2s;
   settings.archive.lease_interval = 500ms;
+  if (keeps_deleted && settings.archive.enabled) settings.archive.keep_deleted = 1h;
+  // Chunks are then small for their limit, and so are merged.
+  if (std::popcount(features) % 2 == 0) settings.archive.chunk_bytes = 256 << 10;
   // A chunk costs three frames of the journal, and has to free more than that.
   if (Has(Feature::kSinkOutage)) settings.archive.chunk_bytes = 4 << 20;
   settings.balancer = {.mode = Has(Feature::kBalancer) ? Mode::kFull : Mode::kLeaders,

@@ -54,6 +54,7 @@ class World {
   // This applies to a node from its next start on.
   std::vector<Bucket*> sinks;  // by slot; null: none
 
+  bool keeps_deleted = Has(Feature::kUndelete) && !Has(Feature::kVersions);  // likewise
   Source source{scheduler};
   bool has_link = false;
   std::optional<std::vector<SourceLog>> promoted;  // the contents of the linked topic from then on

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+// Scenes in which one topic comes back from the archive.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "kernel/metadata/topic_config.h"
+#include "tests/simulation/swarm/audit.h"
+#include "tests/simulation/swarm/operations.h"
+#include "tests/simulation/swarm/scenes.h"
+
+namespace chronik::sim::swarm {
+namespace {
+
+void CrashSoon(World& world, Duration within) {
+  world.scheduler.After(world.random().Between(0ms, within), [&world, slot = world.client.AnySlot()] {
+    if (world.cluster.serving(slot) != nullptr) world.cluster.Kill(slot, brokers::Cluster::Loss::kPower, 100ms);
+  });
+}
+
+metadata::KeptTopicPtr DeleteAndKeep(World& world, const metadata::Topic& topic) {
+  if (world.random().OneIn(2)) CrashSoon(world, 100ms);
+  metadata::KeptTopicPtr kept;
+  world.client.Await("the deleted topic is not kept", [&] {
+    DeleteTopic(world.client, topic.id);
+    const metadata::ImagePtr image = world.cluster.NewestImage();
+    if (const auto* const found = image ? image->kept_topics().Find(topic.id) : nullptr) kept = *found;
+    return kept != nullptr;
+  });
+  for (const metadata::KeptPartition& partition : kept->partitions) {
+    if (!partition.archived.complete) throw Violated{"the deletion has not waited for the last records"};
+  }
+  return kept;
+}
+
+// The sink is slow, so that the crashes meet the restore at any step.
+metadata::TopicPtr RestoreAmidCrashes(World& world, const undelete::RestoreRequest& request) {
+  world.weather = brokers::DrawWeather(world.random());
+  world.scheduler.After(2s, [&world] { world.weather = brokers::Weather::kFine; });
+  for (uint64_t crashes = world.random().Below(4); crashes > 0; --crashes) CrashSoon(world, 2s);
+  const Instant calm = world.client.Now() + 2s;
+  metadata::TopicPtr topic;
+  world.client.Await("the topic is not restored", [&] {
+    const metadata::ImagePtr image = world.cluster.NewestImage();
+    topic = image ? image->FindTopic(request.as) : nullptr;
+    if (topic) return !metadata::SettingsOf(topic->configs).restoring && world.client.Now() > calm;
+    std::ignore = world.client.Administer<metadata::KeptTopicPtr>(
+        world.client.AnySlot(),
+        [&](broker::Admin& admin, auto answer) { admin.deleted_topics().Restore(request, answer); });
+    return false;
+  });
+  return topic;
+}
+
+void Purge(World& world, const metadata::KeptTopic& kept) {
+  const std::string prefix = archive::PartitionPrefix(world.cluster.life(0).cluster_id, kept.partitions.front().group);
+  world.client.Await("a purged topic stays in the sink", [&] {
+    std::ignore = world.client.Administer<metadata::KeptTopicPtr>(
+        world.client.AnySlot(),
+        [&](broker::Admin& admin, auto answer) { admin.deleted_topics().Purge({kept.name}, answer); });
+    return world.client.Poll(
+        kSweepTime, [&] { return world.bucket.lower_bound(prefix) == world.bucket.lower_bound(prefix + "~"); });
+  });
+}
+
+}  // namespace
+
+void Undelete(World& world, Traffic& traffic) {
+  if (!std::exchange(world.keeps_deleted, true)) {
+    for (size_t slot = 0; slot < world.cluster.size(); ++slot) Restart(world, slot);
+    FinishUpgrade(world);
+  }
+  const metadata::TopicPtr topic = CreateExtraTopic(world, 2, -1);
+  traffic.RunFor(world.random().Between(500ms, 3s));
+  const model::PartitionRef first = world.ledger.partitions.at(topic->partitions.front().group).ref;
+  if (world.Has(Feature::kDeleteRecords))
+    DeleteRecords(world, first, Offset(world.ledger.AckedEnd(first.group).value / 2));
+  const metadata::KeptTopicPtr kept = DeleteAndKeep(world, *topic);
+  world.client.Sleep(kSweepTime);
+
+  const metadata::TopicPtr restored = RestoreAmidCrashes(world, {{topic->name}, topic->name + "-restored"});
+  for (size_t i = 0; i < topic->partitions.size(); ++i) {
+    Ledger::Partition known = std::move(world.ledger.partitions.extract(topic->partitions[i].group).mapped());
+    known.ref = {restored->id, known.ref.partition, restored->partitions[i].group};
+    known.topic = restored->name;
+    known.settled.clear();
+    world.ledger.partitions.emplace(restored->partitions[i].group, std::move(known));
+  }
+  Purge(world, *kept);
+  traffic.RunFor(500ms);
+  Audit(world);
+  ForgetTopic(world, restored->id);
+}
+
+void LostPartition(World& world, Traffic& traffic) {
+  const metadata::TopicPtr topic = CreateExtraTopic(world, 1, 1);
+  traffic.RunFor(world.random().Between(500ms, 3s));
+  Audit(world);
+  AwaitArchived(world);
+  world.client.AwaitSettled();
+  const metadata::Partition lost = world.cluster.NewestImage()->FindTopic(topic->id)->partitions.front();
+  const size_t slot = lost.replicas.front().value - 1;
+  world.cluster.Kill(slot, brokers::Cluster::Loss::kPower, brokers::Cluster::kUntilStarted);
+  world.cluster.Renew(slot);
+  world.cluster.StartLater(slot, 10ms);
+  world.client.Await("the partition is not recovered", [&] {
+    const auto recovered = world.client.Administer<model::LeaderInfo>(slot, [&](broker::Admin& admin, auto answer) {
+      admin.RecoverPartition(topic->name, PartitionId(0), true, answer);
+    });
+    const replica::Replica* const replica = world.client.ReplicaAt(slot, lost.group);
+    return recovered.ok() || (replica != nullptr && replica->is_ready());
+  });
+  if (world.random().OneIn(2)) Restart(world, slot);
+  world.ledger.partitions.at(lost.group).settled.clear();
+  traffic.RunFor(500ms);
+  AwaitArchived(world);
+  Audit(world);
+  ForgetTopic(world, topic->id);
+}
+
+}  // namespace chronik::sim::swarm
