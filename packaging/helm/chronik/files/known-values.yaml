@@ -1,38 +1,52 @@
-# The keys of values.yaml, which templates cannot read. Any other draws a warning. Those without a list are not looked into.
-image: [repository, tag, pullPolicy]
-imagePullSecrets:
-replicas:
-allowFounding:
-clusterDomain:
-ipFamily:
-rackLabel:
-service: [annotations]
-external: [addresses, type, annotations, tlsSecret]
-certManager: [issuerRef]
-http: [tls, authSecret]
-monitoring: [podMonitor, alerts, labels]
-chronikctl: [user, passwordSecret]
-plugins:
-restore: [enabled, from, skipDamaged]
-security: [tlsSecret, clusterSecret, nodeTls, authorization, superUsers, plaintext]
-config:
-env:
-envFrom:
-extraArgs:
-persistence: [size, storageClass]
-resources:
-podSecurityContext:
-antiAffinity:
-nodeSelector:
-tolerations:
-topologySpreadConstraints:
-priorityClassName:
-podAnnotations:
-podLabels:
-initContainers:
-serviceAccountName:
-extraVolumes:
-extraVolumeMounts:
+# The type of each value, for templates/_values.tpl. Any other key draws a warning.
+# [TYPE] is a list, and "*" stands for all other keys of a map. Kubernetes checks the values of type `any`.
+# A `string` that is false or 0 counts as not set; a `text` takes them literally.
+image: {repository: string, tag: tag, pullPolicy: string}
+imagePullSecrets: [{name: string}]
+replicas: count
+allowFounding: boolean
+clusterDomain: string
+ipFamily: string
+rackLabel: string
+service: {annotations: {"*": text}}
+external:
+  addresses: [text]
+  type: string
+  annotations: {"*": text}
+  tlsSecret: string
+certManager: {issuerRef: {"*": text}}
+http: {tls: boolean, authSecret: string}
+monitoring: {podMonitor: boolean, alerts: boolean, labels: {"*": text}}
+chronikctl: {user: string, passwordSecret: string}
+plugins: [{image: string, path: string}]
+restore: {enabled: boolean, from: string, skipDamaged: boolean}
+security:
+  tlsSecret: string
+  clusterSecret: string
+  nodeTls: string
+  authorization: boolean
+  superUsers: [text]
+  plaintext: boolean
+config: string
+env: [{name: string, value: text, valueFrom: any}]
+envFrom: [any]
+extraArgs: [text]
+persistence:
+  size: string
+  storageClass: string
+resources: {"*": any}
+podSecurityContext: {"*": any}
+antiAffinity: string
+nodeSelector: {"*": text}
+tolerations: [any]
+topologySpreadConstraints: [any]
+priorityClassName: string
+podAnnotations: {"*": text}
+podLabels: {"*": text}
+initContainers: [any]
+serviceAccountName: string
+extraVolumes: [any]
+extraVolumeMounts: [any]
 # Set by a parent chart.
-enabled:
-global:
+enabled: any
+global: any

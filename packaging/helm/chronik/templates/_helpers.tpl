@@ -58,18 +58,3 @@ securityContext:
 {{- define "chronik.serviceAccount" -}}
 {{- .Values.serviceAccountName | default (empty .Values.rackLabel | ternary "" (include "chronik.name" .)) -}}
 {{- end -}}
-
-{{- define "chronik.unknownValues" -}}
-{{- $known := .Files.Get "files/known-values.yaml" | fromYaml }}
-{{- $unknown := list }}
-{{- range $key, $value := .Values }}
-  {{- if not (hasKey $known $key) }}
-    {{- $unknown = append $unknown $key }}
-  {{- else if and (get $known $key) (kindIs "map" $value) }}
-    {{- range keys $value }}
-      {{- if not (has . (get $known $key)) }}{{ $unknown = append $unknown (printf "%s.%s" $key .) }}{{ end }}
-    {{- end }}
-  {{- end }}
-{{- end }}
-{{- sortAlpha $unknown | join ", " }}
-{{- end -}}

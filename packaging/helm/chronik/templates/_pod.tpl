@@ -22,12 +22,12 @@
 {{- with (.Values.http).authSecret }}
 - {name: CHRONIK_PLUGINS_METRICS_EXPORTER_PASSWORD_FILE, value: /etc/chronik-http/password}
 - name: CHRONIK_PLUGINS_METRICS_EXPORTER_USERNAME
-  valueFrom: {secretKeyRef: {name: {{ . }}, key: username}}
+  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: username}}
 {{- end }}
 {{- with (.Values.chronikctl).passwordSecret }}
 - {name: CHRONIKCTL_PROFILE, value: pod}
 - name: CHRONIKCTL_PASSWORD
-  valueFrom: {secretKeyRef: {name: {{ . }}, key: password}}
+  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: password}}
 {{- end }}
 {{- with .Values.env }}{{ toYaml . | nindent 0 }}{{ end }}
 {{- end -}}
@@ -83,16 +83,16 @@
 - name: config
   configMap: {name: {{ include "chronik.name" . }}}
 - name: tls
-  secret: {secretName: {{ include "chronik.tlsSecret" . }}}
+  secret: {secretName: {{ include "chronik.tlsSecret" . | quote }}}
 - name: cluster
-  secret: {secretName: {{ .Values.security.clusterSecret | default (printf "%s-cluster" (include "chronik.name" .)) }}}
+  secret: {secretName: {{ .Values.security.clusterSecret | default (printf "%s-cluster" (include "chronik.name" .)) | quote }}}
 {{- if (.Values.external).addresses }}
 - name: chronik-external-tls
-  secret: {secretName: {{ .Values.external.tlsSecret | default (include "chronik.tlsSecret" .) }}}
+  secret: {secretName: {{ .Values.external.tlsSecret | default (include "chronik.tlsSecret" .) | quote }}}
 {{- end }}
 {{- with (.Values.http).authSecret }}
 - name: chronik-http
-  secret: {secretName: {{ . }}}
+  secret: {secretName: {{ quote . }}}
 {{- end }}
 {{- if .Values.rackLabel }}
 - {name: chronik-rack, emptyDir: {}}

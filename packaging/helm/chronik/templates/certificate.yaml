@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 {{- with (.Values.certManager).issuerRef }}
 {{- $hosts := include "chronik.hosts" $ | fromJsonArray }}
 {{- $ips := list }}
@@ -12,7 +13,7 @@ metadata:
   namespace: {{ $.Release.Namespace }}
   labels: {{- include "chronik.labels" $ | nindent 4 }}
 spec:
-  secretName: {{ include "chronik.tlsSecret" $ }}
+  secretName: {{ include "chronik.tlsSecret" $ | quote }}
   issuerRef: {{ toJson . }}
   commonName: {{ first $hosts }}
   dnsNames: {{ uniq $hosts | toJson }}

@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -35,7 +36,7 @@ data:
     [cluster.discovery]
     mode = "dns"
     dns_service = "_rpc._tcp.{{ include "chronik.domain" . }}"
-    founders = {{ ternary .Values.replicas 0 (and .Values.allowFounding (not (.Values.restore).enabled)) }}
+    founders = {{ ternary .Values.replicas 0 (and (not (empty .Values.allowFounding)) (not (.Values.restore).enabled)) }}
   extra.toml: {{ .Values.config | quote }}
   {{- (.Files.Glob "files/*.sh").AsConfig | nindent 2 }}
   {{- if (.Values.chronikctl).passwordSecret }}

@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 {{- /* A Kafka client connects to each broker, so each pod needs an address of its own. */ -}}
 {{- with (.Values.external).addresses }}
 {{- if lt (len .) (int $.Values.replicas) }}

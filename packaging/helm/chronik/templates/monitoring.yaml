@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 {{- if (.Values.monitoring).podMonitor }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -16,12 +17,12 @@ spec:
       scheme: https
       tlsConfig:
         serverName: {{ include "chronik.name" . }}.{{ .Release.Namespace }}.svc
-        ca: {secret: {name: {{ include "chronik.tlsSecret" . }}, key: ca.crt}}
+        ca: {secret: {name: {{ include "chronik.tlsSecret" . | quote }}, key: ca.crt}}
       {{- end }}
       {{- with (.Values.http).authSecret }}
       basicAuth:
-        username: {name: {{ . }}, key: username}
-        password: {name: {{ . }}, key: password}
+        username: {name: {{ quote . }}, key: username}
+        password: {name: {{ quote . }}, key: password}
       {{- end }}
 {{- end }}
 {{- if (.Values.monitoring).alerts }}

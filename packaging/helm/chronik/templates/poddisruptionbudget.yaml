@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 # With three replicas, a partition survives the absence of one node.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

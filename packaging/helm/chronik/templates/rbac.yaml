@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 {{- /* Lets files/rack.sh read the labels of its node. */ -}}
 {{- if .Values.rackLabel }}
 {{- $role := printf "%s:%s" .Release.Namespace (include "chronik.name" .) | quote }}

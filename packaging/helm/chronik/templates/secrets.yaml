@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 {{- /* The Secrets that the values do not name. An upgrade keeps their content. */ -}}
 {{- $name := include "chronik.name" . }}
 {{- if not .Values.security.clusterSecret }}

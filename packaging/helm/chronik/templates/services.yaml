@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 # Names each pod. A node is ready only once it has found the others, so pods that are not ready must be published.
 apiVersion: v1
 kind: Service

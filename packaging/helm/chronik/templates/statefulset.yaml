@@ -1,3 +1,4 @@
+{{- include "chronik.readValues" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -38,7 +39,7 @@ spec:
           {{- else if eq .Values.antiAffinity "preferred" }}
           preferredDuringSchedulingIgnoredDuringExecution: {{ list (dict "weight" 100 "podAffinityTerm" $term) | toJson }}
           {{- else }}
-          {{- fail "antiAffinity is required or preferred" }}
+          {{- fail (printf "antiAffinity is required or preferred, not %v" .Values.antiAffinity) }}
           {{- end }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
@@ -47,7 +48,7 @@ spec:
       topologySpreadConstraints: {{- toYaml .Values.topologySpreadConstraints | nindent 8 }}
       {{- else if .Values.rackLabel }}
       topologySpreadConstraints:
-        - topologyKey: {{ .Values.rackLabel }}
+        - topologyKey: {{ quote .Values.rackLabel }}
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: {{ toJson $term.labelSelector }}
@@ -95,7 +96,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ quote . }}
         {{- end }}
         resources:
           requests: {storage: {{ .Values.persistence.size }}}
