@@ -71,6 +71,7 @@ security:
   tlsSecret: ""
   # Names a Secret whose key `secret` holds the random text that admits nodes. Empty: the chart makes one.
   # Name both Secrets if you deploy with `helm template`, as Argo CD does: it would make new ones each time.
+  # You may name the chart's own, NAME-tls and NAME-cluster. Like the volumes, they outlive the release.
   clusterSecret: ""
   # The `tls` mode between nodes. To secure a running cluster, go through accept and prefer to required.
   nodeTls: required

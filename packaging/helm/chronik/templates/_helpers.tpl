@@ -58,3 +58,10 @@ securityContext:
 {{- define "chronik.serviceAccount" -}}
 {{- .Values.serviceAccountName | default (empty .Values.rackLabel | ternary "" (include "chronik.name" .)) -}}
 {{- end -}}
+
+{{/* Takes (list ROOT OBJECT). Not empty if this chart has made the live object for this release. */}}
+{{- define "chronik.owns" -}}
+{{- $release := dig "metadata" "annotations" "meta.helm.sh/release-name" "" (last .) }}
+{{- $chart := dig "metadata" "labels" "app.kubernetes.io/name" "" (last .) }}
+{{- if and (eq $release (first .).Release.Name) (eq $chart "chronik") }}true{{ end }}
+{{- end -}}

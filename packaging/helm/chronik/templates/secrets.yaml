@@ -1,21 +1,28 @@
 {{- include "chronik.readValues" . -}}
-{{- /* The Secrets that the values do not name. An upgrade keeps their content. */ -}}
+{{- /*
+The Secrets that the values do not name. An upgrade keeps their content. One that the release has made stays in it even when the
+values name a Secret: that may be the same one, and the pods mount it until the rollout reaches them.
+*/ -}}
 {{- $name := include "chronik.name" . }}
-{{- if not .Values.security.clusterSecret }}
+{{- $cluster := lookup "v1" "Secret" .Release.Namespace (printf "%s-cluster" $name) }}
+{{- $tls := lookup "v1" "Secret" .Release.Namespace (printf "%s-tls" $name) }}
+{{- $keep := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false" }}
+{{- if or (not .Values.security.clusterSecret) (include "chronik.owns" (list . $cluster)) }}
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $name }}-cluster
   namespace: {{ .Release.Namespace }}
   labels: {{- include "chronik.labels" . | nindent 4 }}
+  annotations: {{ toJson $keep }}
 data:
-  {{- with lookup "v1" "Secret" .Release.Namespace (printf "%s-cluster" $name) }}
+  {{- with $cluster }}
   {{- toYaml .data | nindent 2 }}
   {{- else }}
   secret: {{ randAlphaNum 44 | b64enc }}
   {{- end }}
 {{- end }}
-{{- if not (or .Values.security.tlsSecret (.Values.certManager).issuerRef) }}
+{{- if or (not (or .Values.security.tlsSecret (.Values.certManager).issuerRef)) (include "chronik.owns" (list . $tls)) }}
 ---
 apiVersion: v1
 kind: Secret
@@ -24,8 +31,9 @@ metadata:
   name: {{ $name }}-tls
   namespace: {{ .Release.Namespace }}
   labels: {{- include "chronik.labels" . | nindent 4 }}
+  annotations: {{ toJson $keep }}
 data:
-  {{- with lookup "v1" "Secret" .Release.Namespace (printf "%s-tls" $name) }}
+  {{- with $tls }}
   {{- toYaml .data | nindent 2 }}
   {{- else }}
   {{- $authority := genCA (printf "%s-ca" $name) 3650 }}
