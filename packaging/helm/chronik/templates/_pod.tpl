@@ -81,7 +81,7 @@
 
 {{- define "chronik.volumes" -}}
 - name: config
-  configMap: {name: {{ include "chronik.name" . }}}
+  configMap: {name: {{ include "chronik.configMap" . }}}
 - name: tls
   secret: {secretName: {{ include "chronik.tlsSecret" . | quote }}}
 - name: cluster

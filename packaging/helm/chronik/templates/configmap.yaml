@@ -2,47 +2,30 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "chronik.name" . }}
+  name: {{ include "chronik.configMap" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "chronik.labels" . | nindent 4 }}
-  {{- with include "chronik.unknownValues" . }}
   annotations:
+    # Makes Argo CD delete a replaced ConfigMap only after the rollout.
+    argocd.argoproj.io/sync-options: PruneLast=true
+    {{- with include "chronik.unknownValues" . }}
     chronik/warning: {{ printf "unknown values: %s" . | quote }}
-  {{- end }}
-data:
-  chronik.toml: |
-    [broker]
-    data_dir = "/var/lib/chronik"
-    rpc_listen = "{{ include "chronik.anyAddress" . }}:19092"
-    http_listen = "{{ include "chronik.anyAddress" . }}:9644"
-
-    [security]
-    authorization = {{ .Values.security.authorization }}
-    {{- if .Values.security.authorization }}
-    super_users = {{ toJson .Values.security.superUsers }}
     {{- end }}
-    {{- if ne .Values.security.nodeTls "off" }}
+data: {{- include "chronik.files" (list . .Values.replicas) | nindent 2 }}
 
-    [plugins.transport]
-    tls = {{ quote .Values.security.nodeTls }}
-    secret_file = "/etc/chronik-cluster/secret"
-    {{- end }}
-
-    [cluster]
-    enabled = true
-    replication_factor = {{ min 3 .Values.replicas }}
-    min_insync_replicas = {{ min 2 .Values.replicas }}
-
-    [cluster.discovery]
-    mode = "dns"
-    dns_service = "_rpc._tcp.{{ include "chronik.domain" . }}"
-    founders = {{ ternary .Values.replicas 0 (and (not (empty .Values.allowFounding)) (not (.Values.restore).enabled)) }}
-  extra.toml: {{ .Values.config | quote }}
-  {{- (.Files.Glob "files/*.sh").AsConfig | nindent 2 }}
-  {{- if (.Values.chronikctl).passwordSecret }}
-  pod.properties: |
-    security.protocol=sasl_ssl
-    ssl.ca.location=/etc/chronik-tls/ca.crt
-    sasl.mechanism=SCRAM-SHA-512
-    sasl.username={{ .Values.chronikctl.user | default "admin" }}
-  {{- end }}
+{{- /* Earlier ConfigMaps stay in the release, unchanged, while a pod mounts them. */}}
+{{- $mounted := dict }}
+{{- range include "chronik.livePods" . | fromJson }}{{ $_ := set $mounted .configMap true }}{{ end }}
+{{- range omit $mounted "" (include "chronik.configMap" .) | keys | sortAlpha }}
+{{- $earlier := lookup "v1" "ConfigMap" $.Release.Namespace . }}
+{{- if include "chronik.owns" (list $ $earlier) }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ . }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "chronik.labels" $ | nindent 4 }}
+data: {{ toJson $earlier.data }}
+{{- end }}
+{{- end }}
