@@ -11,6 +11,12 @@ replicas: 3
 # found a second cluster.
 allowFounding: true
 
+rollout:
+  # The longest time that a deleted pod keeps serving while another node is down or catches up. Applies from three replicas.
+  maxWaitSeconds: 3600
+  # The one revision of the release that may stop a second pod, or remove a member. The refusal gives the number.
+  forceRevision: 0
+
 clusterDomain: cluster.local
 # IPv4 or IPv6.
 ipFamily: IPv4

@@ -5,6 +5,7 @@ image: {repository: string, tag: tag, pullPolicy: string}
 imagePullSecrets: [{name: string}]
 replicas: count
 allowFounding: boolean
+rollout: {maxWaitSeconds: count, forceRevision: count}
 clusterDomain: string
 ipFamily: string
 rackLabel: string

@@ -29,6 +29,7 @@ chronik.toml: |
   mode = "dns"
   dns_service = "_rpc._tcp.{{ include "chronik.domain" . }}"
   founders = {{ ternary $replicas 0 (and (not (empty .Values.allowFounding)) (not (.Values.restore).enabled)) }}
+replicas: {{ quote $replicas }}
 extra.toml: {{ .Values.config | default "" | quote }}
 {{- (.Files.Glob "files/*.sh").AsConfig | nindent 0 }}
 {{- if (.Values.chronikctl).passwordSecret }}

@@ -1,4 +1,84 @@
-{{/* The variables, init containers and volumes of a broker's pod. */}}
+{{/* A broker's pod, with its variables, init containers and volumes. */}}
+
+{{- define "chronik.pod" -}}
+{{- if eq (toJson (.Values.rollout).maxWaitSeconds) "0" }}{{ fail "rollout.maxWaitSeconds must be at least 1, not 0" }}{{ end }}
+{{- $maxWait := (.Values.rollout).maxWaitSeconds | default 3600 -}}
+metadata:
+  labels: {{- include "chronik.labels" . | nindent 4 }}
+    {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}
+  annotations: {{ .Values.podAnnotations | default dict | toJson }}
+spec:
+  {{- with include "chronik.serviceAccount" . }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  terminationGracePeriodSeconds: {{ add $maxWait 90 }}
+  securityContext: {{- toYaml (.Values.podSecurityContext | default dict) | nindent 4 }}
+  imagePullSecrets: {{- toYaml .Values.imagePullSecrets | nindent 4 }}
+  nodeSelector: {{- toYaml .Values.nodeSelector | nindent 4 }}
+  tolerations: {{- toYaml .Values.tolerations | nindent 4 }}
+  affinity:
+    podAntiAffinity:
+      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "chronik.selector" . | fromYaml)) }}
+      {{- if eq .Values.antiAffinity "required" }}
+      requiredDuringSchedulingIgnoredDuringExecution: {{ list $term | toJson }}
+      {{- else if eq .Values.antiAffinity "preferred" }}
+      preferredDuringSchedulingIgnoredDuringExecution: {{ list (dict "weight" 100 "podAffinityTerm" $term) | toJson }}
+      {{- else }}
+      {{- fail (printf "antiAffinity is required or preferred, not %v" .Values.antiAffinity) }}
+      {{- end }}
+  {{- with .Values.priorityClassName }}
+  priorityClassName: {{ quote . }}
+  {{- end }}
+  {{- if .Values.topologySpreadConstraints }}
+  topologySpreadConstraints: {{- toYaml .Values.topologySpreadConstraints | nindent 4 }}
+  {{- else if .Values.rackLabel }}
+  topologySpreadConstraints:
+    - topologyKey: {{ quote .Values.rackLabel }}
+      maxSkew: 1
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector: {{ toJson $term.labelSelector }}
+  {{- end }}
+  {{- with include "chronik.initContainers" . | trim }}
+  initContainers: {{- nindent 4 . }}
+  {{- end }}
+  containers:
+    - name: chronik
+      {{- include "chronik.image" . | nindent 6 }}
+      command: {{ concat (list "/bin/sh" "/etc/chronik/start.sh") (.Values.extraArgs | default list | toStrings) | toJson }}
+      env: {{- include "chronik.env" . | nindent 8 }}
+      envFrom: {{ .Values.envFrom | default list | toJson }}
+      ports:
+        - {name: kafka-tls, containerPort: 9093}
+        {{- if .Values.security.plaintext }}
+        - {name: kafka, containerPort: 9092}
+        {{- end }}
+        {{- if (.Values.external).addresses }}
+        - {name: external, containerPort: 9094}
+        {{- end }}
+        - {name: rpc, containerPort: 19092}
+        - {name: http, containerPort: 9644}
+      # /livez succeeds during a recovery of any length, so no startup probe is needed.
+      livenessProbe:
+        httpGet: {path: /livez, port: http, scheme: {{ empty (.Values.http).tls | ternary "HTTP" "HTTPS" }}}
+        timeoutSeconds: 5
+        failureThreshold: 6
+      readinessProbe:
+        httpGet: {path: /readyz, port: http, scheme: {{ empty (.Values.http).tls | ternary "HTTP" "HTTPS" }}}
+        periodSeconds: 5
+        timeoutSeconds: 5
+      {{- if ge (int .Values.replicas) 3 }}
+      # A restarted node is ready before its replicas are in sync, and another may fail during the rollout.
+      lifecycle:
+        preStop:
+          exec:
+            command: [timeout, {{ quote $maxWait }}, /bin/sh, /etc/chronik/stop.sh, "90"]
+      {{- end }}
+      {{- include "chronik.confined" . | nindent 6 }}
+      volumeMounts: {{- include "chronik.mounts" . | nindent 8 }}
+  volumes: {{- include "chronik.volumes" . | nindent 4 }}
+{{- end -}}
 
 {{- define "chronik.env" -}}
 - name: POD_NAME

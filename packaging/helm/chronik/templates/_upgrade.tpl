@@ -24,3 +24,50 @@
 {{- end }}
 {{- toJson $pods }}
 {{- end -}}
+
+{{/* Takes (list ROOT MESSAGE). The override names one revision, so that --reuse-values does not carry it into the next upgrade. */}}
+{{- define "chronik.failUnlessForced" -}}
+{{- $root := first . }}
+{{- if ne (int ($root.Values.rollout).forceRevision) (int $root.Release.Revision) }}
+  {{- fail (printf "%s To upgrade anyway, add --set rollout.forceRevision=%d" (last .) $root.Release.Revision) }}
+{{- end }}
+{{- end -}}
+
+{{/* Kubernetes replaces pods from the highest down, and does not look at the lower ones before it deletes one. */}}
+{{- define "chronik.checkRollout" -}}
+{{- $name := include "chronik.name" .root }}
+{{- $down := "" }}
+{{- range until .root.Values.replicas }}
+  {{- $pod := get $.pods (toString .) | default (dict "state" "missing") }}
+  {{- if ne $pod.state "ready" }}
+    {{- $down = printf "%s-%d is %s" $name . $pod.state }}
+  {{- else if and $down (ne $pod.checksum $.checksum) }}
+    {{- include "chronik.failUnlessForced" (list $.root (printf "pod %s, and this upgrade would also stop %s-%d. Wait until all pods are ready." $down $name .)) }}
+  {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* A decommissioned node runs, but fails its readiness probe. Scaling to 0 only pauses the cluster. */}}
+{{- define "chronik.checkScale" -}}
+{{- $name := include "chronik.name" .root }}
+{{- $replicas := .root.Values.replicas }}
+{{- $before := (.installed.spec).replicas | default (len .pods) | int }}
+{{- range untilStep $replicas $before 1 }}
+  {{- $pod := get $.pods (toString .) | default (dict "state" "missing") }}
+  {{- if and $replicas (ne $pod.state "not serving") }}
+    {{- include "chronik.failUnlessForced" (list $.root (printf "replicas=%d would remove pod %s-%d, which is %s and may still be a member. Run `chronikctl cluster decommission %d --wait`, and wait until the pod runs without being ready." $replicas $name . $pod.state (add1 .))) }}
+  {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* The API server would reject the services, after Helm has changed other objects. */}}
+{{- define "chronik.checkIpFamily" -}}
+{{- $wanted := .root.Values.ipFamily | default "IPv4" }}
+{{- $service := lookup "v1" "Service" .root.Release.Namespace (include "chronik.name" .root) }}
+{{- $listensOnIpv6 := contains "\"POD_ANY_ADDRESS\",\"value\":\"[::]\"" (toJson .installed.spec) }}
+{{- with ($service.spec).ipFamilies }}
+  {{- if and (ne (first .) $wanted) (ne $listensOnIpv6 (eq $wanted "IPv6")) }}
+    {{- fail (printf "ipFamily cannot change to %s: the service %s is %s, and Kubernetes cannot change that" $wanted $service.metadata.name (first .)) }}
+  {{- end }}
+{{- end }}
+{{- end -}}
