@@ -93,9 +93,13 @@ env: []
 envFrom: []
 extraArgs: []
 
+# To change these in an installed release, follow "Volumes" in docs/kubernetes.md.
 persistence:
   size: 20Gi
   storageClass: ""  # empty: the cluster's default
+  # Further volumes of each pod, each with a store, such as {disk2: {size: 100Gi}}. Optional keys: `storageClass`, `class` (the
+  # `storage.class` of its topics), and `config` (its plugin and that plugin's settings, as TOML).
+  stores: {}
 
 # The broker derives its memory budget from the limit.
 resources:

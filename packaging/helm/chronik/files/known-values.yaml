@@ -35,6 +35,7 @@ extraArgs: [text]
 persistence:
   size: string
   storageClass: string
+  stores: {"*": {size: string, storageClass: string, class: string, config: string}}
 resources: {"*": any}
 podSecurityContext: {"*": any}
 antiAffinity: string

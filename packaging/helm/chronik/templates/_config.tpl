@@ -29,6 +29,13 @@ chronik.toml: |
   mode = "dns"
   dns_service = "_rpc._tcp.{{ include "chronik.domain" . }}"
   founders = {{ ternary $replicas 0 (and (not (empty .Values.allowFounding)) (not (.Values.restore).enabled)) }}
+  {{- range include "chronik.claims" . | fromJsonArray | rest }}
+
+  [stores.{{ trimPrefix "store-" .name }}]
+  directory = "/var/lib/chronik-{{ .name }}"
+  class = {{ .class | default "default" | quote }}
+  {{- with .config }}{{ nindent 2 . }}{{ end }}
+  {{- end }}
 replicas: {{ quote $replicas }}
 extra.toml: {{ .Values.config | default "" | quote }}
 {{- (.Files.Glob "files/*.sh").AsConfig | nindent 0 }}

@@ -143,6 +143,9 @@ spec:
 - {name: tls, mountPath: /etc/chronik-tls, readOnly: true}
 - {name: cluster, mountPath: /etc/chronik-cluster, readOnly: true}
 - {name: data, mountPath: /var/lib/chronik}
+{{- range include "chronik.claims" . | fromJsonArray | rest }}
+- {name: {{ .name }}, mountPath: /var/lib/chronik-{{ .name }}}
+{{- end }}
 {{- if (.Values.external).addresses }}
 - {name: chronik-external-tls, mountPath: /etc/chronik-external-tls, readOnly: true}
 {{- end }}

@@ -10,6 +10,7 @@
   {{- include "chronik.checkIpFamily" $change }}
   {{- include "chronik.checkScale" $change }}
   {{- include "chronik.checkRollout" $change }}
+  {{- include "chronik.checkVolumes" $change }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -26,11 +27,13 @@ spec:
     matchLabels: {{- include "chronik.selector" . | nindent 6 }}
   template: {{- toYaml $pod | nindent 4 }}
   volumeClaimTemplates:
-    - metadata: {name: data}
+    {{- range include "chronik.claims" . | fromJsonArray }}
+    - metadata: {name: {{ .name }}}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with .Values.persistence.storageClass }}
+        {{- with .storageClass }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
-          requests: {storage: {{ .Values.persistence.size }}}
+          requests: {storage: {{ quote .size }}}
+    {{- end }}
