@@ -35,6 +35,10 @@ external:
   addresses: []
   # LoadBalancer, NodePort (PORT is the node port), or ClusterIP behind a proxy of your own.
   type: LoadBalancer
+  # The networks that a LoadBalancer admits, such as [203.0.113.0/24]. Empty: all.
+  loadBalancerSourceRanges: []
+  # Local keeps the clients' addresses, for ACLs and the audit log. Empty: Cluster.
+  externalTrafficPolicy: ""
   annotations: {}
   # A kubernetes.io/tls Secret that covers the hosts. Empty: that of `security.tlsSecret` or `certManager`.
   tlsSecret: ""

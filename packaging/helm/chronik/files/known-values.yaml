@@ -13,6 +13,8 @@ service: {annotations: {"*": text}}
 external:
   addresses: [text]
   type: string
+  loadBalancerSourceRanges: [text]
+  externalTrafficPolicy: string
   annotations: {"*": text}
   tlsSecret: string
 certManager: {issuerRef: {"*": text}}

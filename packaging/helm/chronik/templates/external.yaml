@@ -23,6 +23,25 @@ metadata:
   annotations: {{ $.Values.external.annotations | default dict | toJson }}
 spec:
   type: {{ $type }}
+  {{- with $.Values.external.loadBalancerSourceRanges }}
+  {{- if ne $type "LoadBalancer" }}
+  {{- fail (printf "external.loadBalancerSourceRanges needs external.type LoadBalancer, not %s" $type) }}
+  {{- end }}
+  {{- range . }}
+  {{- if not (regexMatch "^([0-9]+([.][0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)/[0-9]+$" (toString .)) }}
+  {{- fail (printf "external.loadBalancerSourceRanges: %v is not ADDRESS/BITS" .) }}
+  {{- end }}
+  {{- end }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  {{- with $.Values.external.externalTrafficPolicy }}
+  {{- if not (has . (list "Cluster" "Local")) }}
+  {{- fail (printf "external.externalTrafficPolicy is Cluster or Local, not %s" .) }}
+  {{- else if eq $type "ClusterIP" }}
+  {{- fail "external.externalTrafficPolicy needs external.type LoadBalancer or NodePort, not ClusterIP" }}
+  {{- end }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   {{- include "chronik.ipFamilies" $ | nindent 2 }}
   selector:
     statefulset.kubernetes.io/pod-name: {{ include "chronik.name" $ }}-{{ $ordinal }}
