@@ -1,5 +1,5 @@
 # `.ci/run packaging`: the contents of packaging/, with the real tools that read them.
-foreach(file IN ITEMS helm_test.py monitoring_test.py packages_test.py)
+foreach(file IN ITEMS helm_test.py helm_upgrade_test.py helm_values_test.py monitoring_test.py packages_test.py)
   get_filename_component(name ${file} NAME_WE)
   chronik_python_test(${name} FILE ${file} TIMEOUT 2400 LABEL packaging CONFIGURATION packaging)
 endforeach()

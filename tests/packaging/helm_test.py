@@ -11,6 +11,7 @@ import json
 import os
 import pathlib
 import socket
+import subprocess
 import tempfile
 import unittest
 
@@ -74,9 +75,9 @@ class Chart(unittest.TestCase):
         self.volumes = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def test_unknown_values_draw_a_warning_and_wrong_ones_fail(self):
-        self.assertNotIn("annotations", render()["ConfigMap"][0]["metadata"])
+        self.assertNotIn("chronik/warning", render()["ConfigMap"][0]["metadata"]["annotations"])
         warned = render("--set", "replicaCount=5,security.tls=true,podLabels.any=x")["ConfigMap"][0]["metadata"]
-        self.assertEqual(warned["annotations"], {"chronik/warning": "unknown values: replicaCount, security.tls"})
+        self.assertEqual(warned["annotations"]["chronik/warning"], "unknown values: replicaCount, security.tls")
         for value, message in (("ipFamily=6", "IPv4 or IPv6, not 6"), ("external.addresses={a:1}", "1 addresses for 3"),
                                ("external.addresses={a:1,a:1,b:1}", "another address"),
                                ("external.addresses={a:1,b:1,c:1}", "needs a certificate"),
@@ -90,7 +91,7 @@ class Chart(unittest.TestCase):
             new = set(yaml.safe_load((CHART / "values.yaml").read_text())) - set(yaml.safe_load(values.read_text()))
             objects = render("--values", values, *(f"--set={key}=null" for key in new))
             self.assertEqual(objects["StatefulSet"], render()["StatefulSet"], values)
-            self.assertNotIn("annotations", objects["ConfigMap"][0]["metadata"], values)
+            self.assertNotIn("chronik/warning", objects["ConfigMap"][0]["metadata"]["annotations"], values)
 
     def test_lint(self):
         helm("lint", "--strict", CHART)
@@ -236,6 +237,50 @@ class Chart(unittest.TestCase):
         with self.pods(self.volumes, 110, *OPEN, "--set", "replicas=4") as pods:
             self.assertEqual(members(pods[3]), [1, 2, 3, 4])
             self.assertEqual(run("kcat", "-b", pods[3].address, "-C", "-t", "t", "-e", "-q"), "kept\n")
+
+    def test_an_added_volume_takes_topics(self) -> None:
+        with self.pods(self.volumes, 150, *OPEN, "--set", "replicas=1") as [pod]:
+            run("kcat", "-b", pod.address, "-P", "-t", "t", input="kept\n")
+        (pod.root / "store-nvme-1/lost+found").mkdir(parents=True)
+        values = setting(persistence={"stores": {"nvme-1": {"size": "1Gi", "class": "fast", "config": 'segment_size = "48MiB"'}}})
+        with self.pods(self.volumes, 151, *OPEN, "--set", "replicas=1", *values) as [pod]:
+            self.assertIn("48MiB", pod.execute("chronikctl", "config", "show"))
+            pod.execute("chronikctl", "topic", "create", "quick", "--topic-config", "storage.class=fast")
+            run("kcat", "-b", pod.address, "-P", "-t", "quick", input="on the new volume\n")
+            self.assertTrue(run("grep", "-rl", "on the new volume", pod.volumes["store-nvme-1"]))
+            self.assertEqual(pod.execute("chronikctl", "consume", "t"), "kept\n")
+
+    def test_a_deleted_pod_waits_only_for_a_node_that_can_return(self) -> None:
+        def gives_up(*prefix: str) -> None:
+            self.assertRaisesRegex(AssertionError, "although it is not safe", pod.execute, *prefix, *hook, "0")
+
+        def await_reason(kind: str) -> None:
+            wait_until(lambda: kind in pod.execute("sh", "-c", "chronikctl --format json cluster health || true"), 60, kind)
+
+        with self.pods(self.volumes, 160, *OPEN) as (first, pod, last):
+            *hook, _ = pod.container["lifecycle"]["preStop"]["exec"]["command"]
+            last.process.terminate()
+            last.process.wait()
+            await_reason("dead_broker")
+            gives_up("env", "POD_DOMAIN=uninstalled.cluster.local")
+            (pod.volumes["config"] / "replicas").write_text("0")
+            gives_up()
+            (pod.volumes["config"] / "replicas").write_text("3")
+            # Each round of the hook sleeps for a second, so 14 rounds outlast its limit of 10 s.
+            with subprocess.Popen(pod.inside(pod.container, [*hook[:-1], "-x", hook[-1], "10"]), text=True,
+                                  env=pod.environment(pod.container), stdout=subprocess.DEVNULL,
+                                  stderr=subprocess.PIPE) as waiter:
+                for _ in range(14):
+                    self.assertIn("+ sleep 1\n", waiter.stderr)
+                last.start()
+                trace = waiter.communicate()[1]
+            self.assertEqual(waiter.returncode, 0, trace)
+            pod.execute("chronikctl", "topic", "create", "single", "--partitions", 3, "--replication-factor", 1)
+            gives_up()
+            for other in (first, last):
+                other.process.kill()
+            await_reason("no_metadata_leader")
+            gives_up()
 
     def test_a_restore_happens_once(self):
         values = [*OPEN, *setting(

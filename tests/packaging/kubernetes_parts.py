@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The parts of Kubernetes that the chart's tests need: a real API server, the DNS, and a stand-in for the kubelet."""
+"""The parts of Kubernetes that the chart's tests need: a real control plane, the DNS, and a stand-in for the kubelet."""
 
 import base64
 import contextlib
@@ -51,9 +51,10 @@ class ApiServer(Server):
                 "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key",
                 "--authorization-mode=RBAC", "--service-account-issuer=test", "--service-cluster-ip-range=10.96.0.0/24"]
 
-    def ask(self, path, body=None):
+    def ask(self, path, body=None, method=None):
+        kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
         request = urllib.request.Request(f"https://{GATEWAY}:{self.port}{path}", body and json.dumps(body).encode(),
-                                         {"Authorization": "Bearer test-token", "Content-Type": "application/json"})
+                                         {"Authorization": "Bearer test-token", "Content-Type": kind}, method=method)
         trust = ssl.create_default_context(cafile=self.root / "apiserver.crt")
         with urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=trust)).open(
                 request, timeout=100) as response:
@@ -67,6 +68,21 @@ class ApiServer(Server):
         with contextlib.suppress(OSError):
             return self.ask("/readyz")
         return False
+
+
+class Controllers(Server):
+    """Creates and replaces the pods of a StatefulSet. Nothing schedules or runs them."""
+
+    def __init__(self, api_server: ApiServer) -> None:
+        self.program, self.api_server = program("kube-controller-manager"), api_server
+        super().__init__()
+
+    def command(self) -> list[str]:
+        return [self.program, f"--kubeconfig={self.api_server.kubeconfig}", "--secure-port=0", "--leader-elect=false",
+                "--controllers=statefulset,serviceaccount,garbagecollector"]
+
+    def ready(self) -> bool:
+        return bool(json.loads(self.api_server.ask("/api/v1/serviceaccounts"))["items"])
 
 
 class ClusterDns(Server):
@@ -116,7 +132,7 @@ class Pod:
         self.host = f"[{address}]" if ":" in address else address
         self.root = volumes / self.name
         self.volumes = {}
-        for volume in [*self.spec["volumes"], {"name": "data"}]:
+        for volume in [*self.spec["volumes"], *(claim["metadata"] for claim in stateful_set["spec"]["volumeClaimTemplates"])]:
             path = self.volumes[volume["name"]] = pathlib.Path(volume.get("hostPath", {}).get("path", self.root / volume["name"]))
             path.mkdir(parents=True, exist_ok=True)
             if "emptyDir" in volume:
@@ -135,7 +151,8 @@ class Pod:
                     "ca.crt": (self.api_server.root / "apiserver.crt").read_text()}
         if "secret" in volume:
             return self.secret(volume["secret"]["secretName"])
-        return self.objects["ConfigMap"][0]["data"] if "configMap" in volume else {}
+        config_maps = {found["metadata"]["name"]: found["data"] for found in self.objects["ConfigMap"]}
+        return config_maps[volume["configMap"]["name"]] if "configMap" in volume else {}
 
     def environment(self, container):
         env = {"PATH": "/usr/sbin:/usr/bin"}
@@ -172,10 +189,13 @@ class Pod:
             ip -n {self.name} link set lo up""")
         for init in self.spec.get("initContainers", []):
             run(*self.inside(init, init["command"]), env=self.environment(init))
+        self.start()
+        return self
+
+    def start(self) -> None:
         with open(self.root / "log", "ab") as log:
             self.process = subprocess.Popen(self.inside(self.container, self.container["command"]),
                                             env=self.environment(self.container), stdout=log, stderr=log)
-        return self
 
     def __exit__(self, failure, *_):
         self.process.terminate()
