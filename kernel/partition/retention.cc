@@ -17,6 +17,7 @@ namespace {
 // A truncation may have to wait for another one, or for a follower.
 constexpr std::chrono::seconds kLocalRetentionRetry{1};
 constexpr std::chrono::milliseconds kMarkerCheck{20};
+constexpr uint64_t kRetentionReadBytes = 1 << 20;
 
 }  // namespace
 
@@ -86,9 +87,10 @@ void Retention::OnSettings() {
 }
 
 void Retention::OnApplied(const log::Entry& entry) {
+  internal_.Add(entry.meta);
   if (context_.settings.compact || context_.settings.retention_bytes < 0) return;
   hints_.OnApplied(entry.meta.index, entry.meta.base_offset, entry.body.size(),
-                   static_cast<uint64_t>(context_.settings.retention_bytes));
+                   entry.meta.kind == raft::EntryKind::kData, static_cast<uint64_t>(context_.settings.retention_bytes));
 }
 
 void Retention::Retain() {
@@ -97,6 +99,7 @@ void Retention::Retain() {
   // A restart would bring them back, and no entry may come that causes a checkpoint.
   if (expired > 0 && !replica_.closing() && !replica_.writes_refused()) replica_.SaveCheckpoint([](const Status&) {});
   LimitProducers();
+  internal_.DropBefore(replica_.first_index());
   CutOff();
   CutOffArchived();
   archive_.Wake();
@@ -126,13 +129,55 @@ void Retention::RetainByAge(int64_t oldest) {
   });
 }
 
-// Kafka keeps at least so much: the oldest entries go while what is left is no less.
 void Retention::RetainBySize(Offset start) {
+  NeedsCount() ? CountInternal(replica_.first_index(), {}, start) : DropBySize(start);
+}
+
+// Entries before the checkpoint were not applied by this process. Only share groups write enough to justify a scan.
+bool Retention::NeedsCount() const {
+  const int64_t limit = context_.settings.retention_bytes;
+  if (limit < 0 || replica_.closing() || context_.state.shares().size() == 0) return false;
+  return internal_.begin() > replica_.first_index() &&
+         (archive_.has_tier() || std::cmp_greater(replica_.log_bytes(), limit));
+}
+
+void Retention::CountInternal(LogIndex next, InternalBytes counted, Offset start) {
+  if (next >= internal_.begin() || replica_.closing()) {
+    internal_.Prepend(counted);
+    return DropBySize(start);
+  }
+  replica_.ReadEntries(next, kRetentionReadBytes,
+                       [this, next, start, counted = std::move(counted)](const auto& entries) mutable {
+                         if (!entries.ok() && entries.error().code == ErrorCode::kCorrupt) {
+                           raft::EntryMeta corrupt;  // counts as records, so that retention can get past it
+                           corrupt.index = next;
+                           counted.Add(corrupt);
+                           return CountInternal(next + 1, std::move(counted), start);
+                         }
+                         if (!entries.ok() || entries->empty()) return RetainFrom(start);
+                         for (const log::Entry& entry : *entries) {
+                           if (entry.meta.first_index() < internal_.begin()) counted.Add(entry.meta);
+                         }
+                         CountInternal(entries->back().meta.index + 1, std::move(counted), start);
+                       });
+}
+
+// The bytes of the record batches from `next` on, if the log has `dropped` bytes before that entry.
+uint64_t Retention::RecordBytes(LogIndex next, uint64_t dropped) const {
+  const uint64_t all = replica_.log_bytes();
+  return all - std::min(all, dropped + internal_.From(next));
+}
+
+// Kafka keeps at least so much: the oldest entries go while what is left is no less.
+void Retention::DropBySize(Offset start) {
   start = std::max(start, context_.log_start_offset());
   if (context_.settings.retention_bytes < 0 || replica_.closing()) return RetainFrom(start);
   const auto bytes = static_cast<uint64_t>(context_.settings.retention_bytes);
-  if (const auto remote = archive_.RemoteChunks(start); !remote.empty())
-    start = std::max(start, archive::RetainedStart(remote, local_log(), bytes));
+  if (const auto remote = archive_.RemoteChunks(start); !remote.empty()) {
+    archive::LocalLog local = local_log();
+    local.bytes = RecordBytes(local.first_index, 0);
+    start = std::max(start, archive::RetainedStart(remote, local, bytes));
+  }
   const auto kept = hints_.SuffixOf(bytes);
   const uint64_t all = replica_.log_bytes();
   if (!kept || kept->index <= replica_.first_index() || kept->bytes > all)
@@ -142,24 +187,29 @@ void Retention::RetainBySize(Offset start) {
 
 // `dropped`: bytes before `next`. The log may shrink meanwhile, as it is compacted: its size is asked for each time.
 void Retention::DropOldest(LogIndex next, uint64_t dropped, Offset start) {
-  constexpr uint64_t kBytesAtATime = 1 << 20;
-  const uint64_t kept = dropped + static_cast<uint64_t>(context_.settings.retention_bytes);
-  if (next > replica_.applied().index || replica_.closing() || replica_.log_bytes() <= kept) return RetainFrom(start);
-  replica_.ReadEntries(next, std::min(kBytesAtATime, replica_.log_bytes() - kept), [=, this](const auto& entries) {
-    // Unlimited since the walk began: nothing goes, and the next look begins anew.
-    if (context_.settings.retention_bytes < 0) return RetainFrom(context_.log_start_offset());
-    if (!entries.ok() && entries.error().code == ErrorCode::kCorrupt) return DropDamaged(next, start);
-    if (!entries.ok() || entries->empty()) return RetainFrom(start);
-    const uint64_t all = replica_.log_bytes();
-    uint64_t size = 0;
-    Offset before = start;
-    for (const log::Entry& entry : *entries) {
-      size += entry.body.size();
-      if (kept + size > all) return RetainFrom(std::max(before, entry.meta.base_offset));
-      before = std::max(before, entry.meta.next_offset());
-    }
-    DropOldest(entries->back().meta.index + 1, dropped + size, before);
-  });
+  if (next > replica_.applied().index || replica_.closing()) return RetainFrom(start);
+  const auto kept = static_cast<uint64_t>(context_.settings.retention_bytes);
+  if (RecordBytes(next, dropped) <= kept) return RetainFrom(start);
+  replica_.ReadEntries(next, std::min(kRetentionReadBytes, replica_.log_bytes() - dropped - kept),
+                       [=, this](const auto& entries) {
+                         // Unlimited since the walk began: nothing goes, and the next look begins anew.
+                         if (context_.settings.retention_bytes < 0) return RetainFrom(context_.log_start_offset());
+                         if (!entries.ok() && entries.error().code == ErrorCode::kCorrupt)
+                           return DropDamaged(next, start);
+                         if (!entries.ok() || entries->empty()) return RetainFrom(start);
+                         const uint64_t all = RecordBytes(next, dropped);
+                         uint64_t size = 0;
+                         uint64_t of_records = 0;
+                         Offset before = start;
+                         for (const log::Entry& entry : *entries) {
+                           size += entry.body.size();
+                           if (entry.meta.kind == raft::EntryKind::kData || entry.meta.index < internal_.begin())
+                             of_records += entry.body.size();
+                           if (kept + of_records > all) return RetainFrom(std::max(before, entry.meta.base_offset));
+                           before = std::max(before, entry.meta.next_offset());
+                         }
+                         DropOldest(entries->back().meta.index + 1, dropped + size, before);
+                       });
 }
 
 // Nobody knows the size of one that is damaged: it goes, and what follows is for the next look.

@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include <vector>
+#include "kernel/partition/internal_bytes.h"
 #include "kernel/partition/partition_archive.h"
 #include "kernel/partition/replica_set.h"
 #include "kernel/partition/retention_hints.h"
@@ -59,6 +60,10 @@ class Retention {
   void MoveLogStart(Offset to, log::DoneCallback done);
   void RetainByAge(int64_t oldest);
   void RetainBySize(Offset start);
+  bool NeedsCount() const;
+  void CountInternal(LogIndex next, InternalBytes counted, Offset start);
+  uint64_t RecordBytes(LogIndex next, uint64_t dropped) const;
+  void DropBySize(Offset start);
   void DropOldest(LogIndex next, uint64_t dropped, Offset start);
   void DropDamaged(LogIndex damaged, Offset start);
   void RetainFrom(Offset start);
@@ -73,6 +78,7 @@ class Retention {
   PartitionArchive& archive_;
   records::ProducerShare producer_share_;
   RetentionHints hints_;
+  InternalBytes internal_;
   Offset cut_off_{0};  // the log begins as late as this allows
   bool cutting_off_ = false;
   bool retaining_ = false;

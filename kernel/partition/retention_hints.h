@@ -21,17 +21,18 @@ class RetentionHints {
   };
 
   // `retained` is retention.bytes. A gap between two indexes discards what was known before it.
-  void OnApplied(LogIndex index, Offset offset, uint64_t bytes, uint64_t retained) {
+  void OnApplied(LogIndex index, Offset offset, uint64_t bytes, bool is_batch, uint64_t retained) {
     if (index != next_index_) marks_.clear();
-    if (marks_.empty() || position_ - marks_.back().position >= std::max(kSpacingMin, retained / kMarksMax))
-      marks_.push_back({index, offset, position_});
+    if (marks_.empty() || batch_bytes_ - marks_.back().batch_bytes >= std::max(kSpacingMin, retained / kMarksMax))
+      marks_.push_back({index, offset, position_, batch_bytes_});
     next_index_ = index + 1;
     position_ += bytes;
-    while (marks_.size() > 1 && position_ - marks_[1].position >= retained) marks_.erase(marks_.begin());
+    if (is_batch) batch_bytes_ += bytes;
+    while (marks_.size() > 1 && batch_bytes_ - marks_[1].batch_bytes >= retained) marks_.erase(marks_.begin());
   }
-  // A suffix of the applied entries that has at least `retained` bytes, and not many more.
+  // A suffix of the applied entries that has at least `retained` bytes of record batches, and not many more.
   std::optional<Suffix> SuffixOf(uint64_t retained) const {
-    if (marks_.empty() || position_ - marks_.front().position < retained) return std::nullopt;
+    if (marks_.empty() || batch_bytes_ - marks_.front().batch_bytes < retained) return std::nullopt;
     return Suffix{marks_.front().index, marks_.front().offset, position_ - marks_.front().position};
   }
 
@@ -49,6 +50,7 @@ class RetentionHints {
     LogIndex index;
     Offset offset;
     uint64_t position = 0;
+    uint64_t batch_bytes = 0;
   };
   struct Batch {
     Offset begin{0};
@@ -58,7 +60,8 @@ class RetentionHints {
 
   std::vector<Mark> marks_;
   LogIndex next_index_{0};
-  uint64_t position_ = 0;  // bytes applied so far
+  uint64_t position_ = 0;     // bytes applied so far
+  uint64_t batch_bytes_ = 0;  // of those, in record batches
   Batch batch_;
 };
 
