@@ -22,7 +22,7 @@ struct CompactionProgress {
   LogIndex compacted;  // the first entry that no pass has seen; 0: unknown
   Offset compacted_offset{0};
   bool cleared = false;                 // the batches before it have lost their transactional flags
-  uint64_t dirty_bytes = 0;             // of record batches from there on, about
+  uint64_t dirty_bytes = 0;             // of record batches and share entries from there on, about
   std::optional<WallTime> dirty_since;  // when the first of them came; none: not looked up yet
   std::optional<Expiry> tombstones;     // the batch whose tombstones may go first
   std::optional<Expiry> markers;        // the next value of markers_expired

@@ -25,7 +25,12 @@ ProducerId ForgottenIn(const log::Entry& gap) {
 
 bool GapPlanner::CanRemove(const log::Entry& entry) {
   if (entry.meta.is_gap()) return entry.meta.index < limits_.batches_before;
-  if (entry.meta.kind != raft::EntryKind::kData || entry.meta.next_offset() >= limits_.log_end) return false;
+  if (entry.meta.next_offset() >= limits_.log_end) return false;
+  if (entry.meta.kind == raft::EntryKind::kShare && shares_.Differs(entry.body)) {
+    if (entry.meta.index < limits_.batches_before) return true;
+    ++leftovers_.empty_batches;
+  }
+  if (entry.meta.kind != raft::EntryKind::kData) return false;
   const auto batch = records::BatchView::Parse(entry.body);
   if (!batch.ok() || (batch->record_count() > 0 && !batch->is_control())) return false;
   if (producers_.Remembers(batch->producer_id(), entry.meta.base_offset)) {

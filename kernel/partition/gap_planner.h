@@ -15,12 +15,13 @@
 
 #include "kernel/log/entry.h"
 #include "kernel/records/producer_state.h"
+#include "kernel/share/progress_table.h"
 
 namespace chronik::partition {
 
 // Counts the entries without records that a pass had to keep.
 struct Leftovers {
-  uint64_t empty_batches = 0;
+  uint64_t empty_batches = 0;  // and replaced updates of share groups
   uint64_t markers = 0;
   uint64_t remembered = 0;  // of either kind, until their producers are forgotten
   friend bool operator==(const Leftovers&, const Leftovers&) = default;
@@ -37,7 +38,8 @@ class GapPlanner {
     Offset log_end;  // the last batch stays, because some clients cannot end with an empty response
   };
 
-  GapPlanner(Limits limits, const records::ProducerStateTable& producers) : limits_(limits), producers_(producers) {}
+  GapPlanner(Limits limits, const records::ProducerStateTable& producers, const share::ProgressTable& shares)
+      : limits_(limits), producers_(producers), shares_(shares) {}
 
   // Takes every entry of the pass in order, as compaction has left it. Returns whether it becomes part of a gap. The
   // gap before it, if that is complete and new, is appended to `out`.
@@ -53,6 +55,7 @@ class GapPlanner {
 
   const Limits limits_;
   const records::ProducerStateTable& producers_;
+  const share::ProgressTable& shares_;
   std::optional<raft::EntryMeta> gap_;
   bool is_new_ = false;  // gap_ is more than one stored gap
   ProducerId forgotten_ = records::kNoProducerId;

@@ -18,7 +18,8 @@ namespace {
 // Returns the indexes of the new gaps.
 std::string PlannedGaps(const std::string& log, uint64_t batches_before, uint64_t markers_before,
                         const records::ProducerStateTable& producers = records::ProducerStateTable()) {
-  GapPlanner planner({LogIndex(batches_before), LogIndex(markers_before), Offset(std::ssize(log))}, producers);
+  const share::ProgressTable shares;
+  GapPlanner planner({LogIndex(batches_before), LogIndex(markers_before), Offset(std::ssize(log))}, producers, shares);
   std::vector<log::Entry> gaps;
   raft::EntryMeta meta{LogIndex(0), Term(1), Offset(-1), 1};
   for (const char letter : log) {
@@ -50,6 +51,25 @@ TEST(GapPlanner, MergesWhatNobodyNeeds) {
   EXPECT_EQ(PlannedGaps("grggr", 99, 99), "3-4 ");
   EXPECT_EQ(PlannedGaps("emem", 99, 99), "1-3 ");
   EXPECT_EQ(PlannedGaps(std::string(log::kGapSpanMax + 2, 'e'), 1 << 20, 0), "1-65536 65537-65537 ");
+}
+
+TEST(GapPlanner, KeepsTheStartAndTheLastUpdateOfAShareGroup) {
+  share::ProgressTable shares;
+  std::vector<log::Entry> entries;
+  for (LogIndex index(1); index <= LogIndex(5); ++index) {
+    const share::Progress progress{Offset(std::ssize(entries))};
+    const Bytes body = entries.empty() ? share::ProgressTable::StartEntry("g", 1, progress)
+                                       : share::ProgressTable::UpdateEntry(LogIndex(1), progress);
+    ASSERT_TRUE(shares.Apply(index, body).ok());
+    entries.push_back({{index, Term(1), Offset(9), 0, 0, raft::EntryKind::kShare}, -1, body});
+  }
+  const records::ProducerStateTable producers;
+  GapPlanner planner({LogIndex(99), LogIndex(99), Offset(10)}, producers, shares);
+  std::vector<log::Entry> gaps;
+  for (const log::Entry& entry : entries) planner.Add(entry, gaps);
+  ASSERT_EQ(gaps.size(), 1U);
+  EXPECT_EQ(gaps.front().meta.first_index(), LogIndex(2));
+  EXPECT_EQ(gaps.front().meta.index, LogIndex(4));
 }
 
 TEST(GapPlanner, KeepsTheLastMarkerOfAKnownProducer) {

@@ -33,6 +33,7 @@ LogCompaction::LogCompaction(PartitionContext& context, const PartitionArchive& 
       name_(context.name()),
       replica_(context.replica),
       producers_(context.state.mutable_producers()),
+      shares_(context.state.shares()),
       settings_(context.settings),
       archive_(archive),
       internal_(metadata::IsInternalTopic(context.topic)) {}
@@ -60,10 +61,11 @@ void LogCompaction::SaveProgress() {
 }
 
 void LogCompaction::Applied(const Entry& entry) {
-  if (entry.meta.kind != raft::EntryKind::kData) return;
+  const bool is_batch = entry.meta.kind == raft::EntryKind::kData;
+  if (!is_batch && entry.meta.kind != raft::EntryKind::kShare) return;
   const bool known = progress_.compacted != LogIndex{};
   if (known && progress_.dirty_bytes == 0) progress_.dirty_since = executor_.WallNow();
-  if (!known && entry.meta.base_offset == replica_.first_offset()) BeginWith(entry);
+  if (!known && is_batch && entry.meta.base_offset == replica_.first_offset()) BeginWith(entry);
   progress_.dirty_bytes += entry.meta.bytes;
 }
 
@@ -254,12 +256,17 @@ bool LogCompaction::BeginRewriting() {
   if (pass_->new_bytes == 0 && !tombstones_go && pass_->clears == progress_.cleared && !LeftoversCanGo()) return false;
   const LogIndex settled = SettledEverywhere();
   pass_->gaps.emplace(
-      GapPlanner::Limits{settled, std::min(settled, progress_.markers_expired), replica_.high_watermark()}, producers_);
+      GapPlanner::Limits{settled, std::min(settled, progress_.markers_expired), replica_.high_watermark()}, producers_,
+      shares_);
   return true;
 }
 
 // False: what is compacted ends before it.
 bool LogCompaction::AddKeysOf(const Entry& entry) {
+  if (entry.meta.kind == raft::EntryKind::kShare) {
+    if (entry.meta.index > archive_.last_compactable()) return false;
+    pass_->new_bytes += entry.meta.bytes;
+  }
   if (entry.meta.kind != raft::EntryKind::kData) return true;
   const Offset stable = producers_.transactions().LastStableOffset(replica_.high_watermark());
   const int64_t lag_ms = settings_.min_compaction_lag_ms;

@@ -115,6 +115,7 @@ class LogCompaction {
   const std::string name_;
   replica::Replica& replica_;
   records::ProducerStateTable& producers_;
+  const share::ProgressTable& shares_;
   const metadata::TopicSettings& settings_;
   const PartitionArchive& archive_;
   const bool internal_;

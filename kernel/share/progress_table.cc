@@ -60,6 +60,13 @@ Status ProgressTable::Apply(LogIndex index, ByteView entry) {
   return {};
 }
 
+bool ProgressTable::Differs(ByteView entry) const {
+  WireReader in(entry);
+  if (in.Take<uint8_t>() != kUpdateEntry) return false;
+  const auto row = std::ranges::find(rows_, LogIndex(in.TakeVarint()), &Row::id);
+  return row == rows_.end() || row->encoded != AsText(in.TakeRaw(in.left()));
+}
+
 void ProgressTable::Rewind(Offset next) {
   for (Row& row : rows_) row.encoded = EncodeProgress({std::min(row.progress().start, next)});
 }

@@ -34,6 +34,9 @@ class ProgressTable {
   static Bytes UpdateEntry(LogIndex id, const Progress& progress);
   static Bytes DeleteEntry(const std::string& group, uint64_t epoch);
   Status Apply(LogIndex index, ByteView entry);
+  // Whether the entry is an update with other progress than its group has now. If it is applied, a later one has
+  // replaced it.
+  bool Differs(ByteView entry) const;
 
   // For a log that is applied again from `next` on, and whose later offsets may get other records.
   void Rewind(Offset next);
