@@ -4,7 +4,7 @@ chronik_library(chronik_groups
   SOURCES assignor.cc classic_group.cc classic_join.cc classic_rebalance.cc classic_requests.cc
     consumer_classic_members.cc consumer_group.cc consumer_members.cc consumer_protocol.cc consumer_subscriptions.cc
     coordinator.cc core.cc failed.cc migration.cc offset_requests.cc offsets.cc reconcile.cc record.cc renew.cc subscription.cc
-    share_group.cc share_orders.cc share_protocol.cc
+    share_assignor.cc share_group.cc share_load.cc share_orders.cc share_protocol.cc
   PUBLIC chronik_base)
 chronik_test(groups_record_test SOURCES record_test.cc LIBS chronik_groups)
 chronik_test(groups_classic_test SOURCES classic_members_test.cc classic_test.cc LIBS chronik_groups)

@@ -23,27 +23,22 @@ bool ShareGroup::IsSubscribedTo(const std::string& topic) const {
       members, [&](const auto& member) { return std::ranges::binary_search(member.second.topics, topic); });
 }
 
-std::vector<TopicPartitions> ShareGroup::AssignmentOf(const std::string& member) const {
-  constexpr size_t kPartitionsMin = 16;
-  std::vector<TopicPartitions> assignment;
-  for (const std::string& name : members.at(member).topics) {
-    const auto topic = topics.find(name);
-    if (topic == topics.end() || topic->second.started.empty()) continue;
-    size_t subscribers = 1;
-    size_t rank = 0;
-    for (const auto& [id, other] : members) {
-      if (id == member || !std::ranges::binary_search(other.topics, name)) continue;
-      ++subscribers;
-      rank += id < member ? 1 : 0;
-    }
-    const std::vector<int32_t>& all = topic->second.started;
-    const size_t count = std::min(all.size(), std::max(kPartitionsMin, (all.size() + subscribers - 1) / subscribers));
-    std::vector<int32_t> own(count);
-    for (size_t i = 0; i < count; ++i) own[i] = all[(rank * all.size() / subscribers + i) % all.size()];
-    std::ranges::sort(own);
-    assignment.push_back({topic->second.id, std::move(own)});
+// A member that has crashed stays until its session ends. Its partitions do not wait for that if others can take them.
+void ShareGroup::Place() {
+  std::map<std::vector<std::string>, std::vector<std::string>> by_subscription;
+  for (const auto& [id, member] : members) by_subscription[member.topics].push_back(id);
+  const auto is_silent = [this](const std::string& id) { return sessions.contains(id) && !sessions.at(id).overdue; };
+  const SharePlacements before = std::exchange(placements, {});
+  for (auto& [subscription, ids] : by_subscription) {
+    if (!std::ranges::all_of(ids, is_silent)) std::erase_if(ids, is_silent);
+    placements.merge(PlaceShareMembers(topics, subscription, ids, before));
   }
-  return assignment;
+}
+
+std::vector<TopicPartitions> ShareGroup::AssignmentOf(const std::string& member) const {
+  const auto placement = placements.find(member);
+  if (placement == placements.end()) return {};
+  return PartitionsAt(topics, members.at(member).topics, placement->second);
 }
 
 }  // namespace chronik::groups

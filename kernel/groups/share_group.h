@@ -7,30 +7,35 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "kernel/groups/record.h"
+#include "kernel/groups/share_assignor.h"
+#include "kernel/groups/share_load.h"
 
 namespace chronik::groups {
 
 size_t BytesOf(const std::string& id, const ShareMemberValue& member);
 
 struct ShareGroup {
-  struct Topic {
-    TopicId id;
-    std::vector<int32_t> started;  // the partitions that can be assigned
+  struct Session {
+    Instant end;
+    std::optional<Instant> overdue;  // when its partitions go to other members; none: they have
   };
 
   ShareGroupValue value;
   std::map<std::string, ShareMemberValue> members;
   size_t bytes = 0;  // of what the members sent
 
-  std::map<std::string, Instant> sessions;  // when they end
+  std::map<std::string, Session> sessions;
   std::optional<Instant> next_orders;
   std::map<std::string, std::string> refusals;  // by topic: why a partition does not take the group
   bool starting = false;                        // new orders have had no report yet
-  std::map<std::string, Topic> topics;          // those with subscribers
+  ShareTopics topics;                           // those with subscribers
   std::optional<int64_t> topics_version;        // nullopt: `topics` is outdated
+  std::map<std::pair<TopicId, int32_t>, ShareLoad> loads;
+  SharePlacements placements;
 
   void Apply(const ShareGroupRecord& record) { value = record.value.value_or(ShareGroupValue()); }
   void Apply(const ShareMemberRecord& record);
@@ -38,8 +43,8 @@ struct ShareGroup {
   bool deleted() const { return value.epoch == 0; }
   bool IsSubscribedTo(const std::string& topic) const;
   std::string_view StateName() const { return members.empty() ? "Empty" : "Stable"; }
-  // Each subscriber gets 16 partitions of a topic, or its equal share if that is more. The overlap keeps a slow member
-  // from holding up a partition.
+  // Brings `placements` up to date with the members and `topics`.
+  void Place();
   std::vector<TopicPartitions> AssignmentOf(const std::string& member) const;
 };
 

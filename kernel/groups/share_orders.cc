@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 #include <string_view>
+#include <utility>
 
 namespace chronik::groups {
 namespace {
@@ -28,6 +29,16 @@ share::Order OrderOf(const CommittedOffset& stored) {
     std::from_chars(text.data() + kOrderNames[i].size(), text.data() + text.size(), order.epoch);
   }
   return order;
+}
+
+// A report covers all partitions of the group, so the loads of others are dropped.
+void NoteLoads(ShareGroup& state, const SharesReported& reported, Instant now) {
+  auto before = std::exchange(state.loads, {});
+  for (const ShareOffsetsReply::Partition& one : reported.partitions) {
+    const std::pair key(one.topic_id, one.partition);
+    ShareLoad& load = state.loads[key] = before[key];
+    if (load.Note(one.report, now)) state.topics_version.reset();
+  }
 }
 
 }  // namespace
@@ -152,6 +163,7 @@ void ShareOrders::OnReported(const SharesReported& reported) {
   ShareGroup& state = *group->share();
   state.starting = false;
   state.refusals.clear();
+  NoteLoads(state, reported, core_.now.mono);
   bool settled = true;
   for (const ShareOffsetsReply::Partition& partition : reported.partitions) settled &= TakeReport(*group, partition);
   const bool locked = std::ranges::any_of(reported.partitions, [](const auto& one) { return one.report.locks > 0; });
@@ -161,7 +173,7 @@ void ShareOrders::OnReported(const SharesReported& reported) {
   } else if (!settled || state.deleted()) {
     SendIn(*group, kOrdersRetry);
   } else if (group->HasMembers() || locked || !state.refusals.empty()) {
-    SendIn(*group, kOrdersInterval);
+    SendIn(*group, state.members.size() > 1 ? kShareLoadInterval : kOrdersInterval);
   }
   core_.End(group);
 }

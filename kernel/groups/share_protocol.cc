@@ -12,6 +12,8 @@ namespace {
 
 // Members hear of started partitions at their next heartbeat, so that comes early.
 constexpr Milliseconds kIntervalWhileStarting{100};
+// A member is overdue after two heartbeat intervals and this time.
+constexpr Milliseconds kHeartbeatGrace{1000};
 
 ConsumerGroupHeartbeatReply ShareRefusal(GroupError error, std::string why) {
   ConsumerGroupHeartbeatReply reply;
@@ -29,6 +31,31 @@ int64_t HashOfPartitions(const std::vector<TopicPartitions>& topics) {
     std::ranges::for_each(topic.partitions, add);
   }
   return static_cast<int64_t>(hash);
+}
+
+// Adds all that an assignment depends on, so that the epoch rises when one may have changed. A sole member has every
+// partition in any case.
+void AddPlacements(const ShareGroup& state, std::vector<TopicPartitions>& hashed) {
+  if (state.members.size() < 2 || state.placements.empty()) return;
+  std::vector<int32_t>& values = hashed.emplace_back().partitions;
+  for (const auto& [name, topic] : state.topics) {
+    for (const ShareTopic::Partition& partition : topic.started)
+      values.insert(values.end(), {static_cast<int32_t>(partition.leader.value), partition.backlog ? 1 : 0});
+  }
+  for (const auto& [id, placement] : state.placements) {
+    values.insert(values.end(), id.begin(), id.end());
+    for (const NodeId leader : placement.leaders) values.push_back(static_cast<int32_t>(leader.value));
+  }
+}
+
+ShareTopic WithLoads(const ShareGroup& state, const TopicId& id, const std::vector<int32_t>& started) {
+  ShareTopic topic{id, {}};
+  for (const int32_t index : started) {
+    const auto known = state.loads.find({id, index});
+    const ShareLoad load = known != state.loads.end() ? known->second : ShareLoad();
+    topic.started.push_back({index, load.leader(), load.busy(), load.backlog()});
+  }
+  return topic;
 }
 
 ShareMemberValue Updated(ShareMemberValue member, const ShareGroupHeartbeat& request) {
@@ -56,15 +83,20 @@ const char* MistakeOf(const ShareGroupHeartbeat& request) {
 
 void ShareProtocol::Start(Group& group) {
   ShareGroup& state = *group.share();
-  for (const auto& [id, member] : state.members)
-    state.sessions[id] = core_.now.mono + core_.options.share_session_timeout;
+  const Instant end = core_.now.mono + core_.options.share_session_timeout;
+  for (const auto& [id, member] : state.members) state.sessions[id] = {end, end};
   orders_.SendIn(group, Duration(0));
 }
 
 void ShareProtocol::Wake(Group& group, Output& output) {
   ShareGroup& state = *group.share();
-  for (const auto& [id, end] : std::map(state.sessions)) {
-    if (end <= core_.now.mono) Remove(group, id);
+  for (const auto& [id, session] : std::map(state.sessions)) {
+    if (session.end <= core_.now.mono) {
+      Remove(group, id);
+    } else if (session.overdue && *session.overdue <= core_.now.mono) {
+      state.sessions[id].overdue.reset();
+      state.topics_version.reset();
+    }
   }
   Refresh(group, false);
   if (state.next_orders && *state.next_orders <= core_.now.mono) {
@@ -72,7 +104,7 @@ void ShareProtocol::Wake(Group& group, Output& output) {
     output.orders_due.push_back(group.name);
   }
   core_.SetWake(group, state.next_orders);
-  for (const auto& [id, end] : state.sessions) core_.WakeBy(group, end);
+  for (const auto& [id, session] : state.sessions) core_.WakeBy(group, session.overdue.value_or(session.end));
   core_.End(&group);
 }
 
@@ -129,7 +161,13 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
       state.members.contains(request.member) ? state.members.at(request.member) : ShareMemberValue();
   ShareMemberValue member = Updated(before, request);
   if (member != before) core_.Emit(ShareMemberRecord{group.name, request.member, member});
-  core_.WakeBy(group, state.sessions[request.member] = core_.now.mono + request.session_timeout);
+  ShareGroup::Session& session = state.sessions[request.member];
+  if (!session.overdue) state.topics_version.reset();
+  const Instant overdue =
+      core_.now.mono + std::min(request.session_timeout, 2 * request.heartbeat_interval + kHeartbeatGrace);
+  session = {core_.now.mono + request.session_timeout, overdue};
+  core_.WakeBy(group, overdue);
+  if (before.epoch == 0 && state.members.size() > 1) orders_.SendIn(group, kShareLoadInterval);
 
   BeatReply reply{GroupError::kNone, "", request.member, request.epoch, request.heartbeat_interval, std::nullopt};
   if (!core_.takes_records) return reply;
@@ -154,7 +192,7 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
   return reply;
 }
 
-// Brings ShareGroup::topics and the epoch up to date. False: a topic could not be started.
+// Brings ShareGroup::topics, the placements and the epoch up to date. False: a topic could not be started.
 bool ShareProtocol::Refresh(Group& group, bool members_changed) {
   ShareGroup& state = *group.share();
   if (!members_changed && (state.members.empty() || state.topics_version == topics_.Version())) return true;
@@ -169,12 +207,14 @@ bool ShareProtocol::Refresh(Group& group, bool members_changed) {
     const auto started = orders_.StartTopic(group, *topic);
     complete &= started.has_value();
     if (!started) continue;
-    state.topics[name] = {topic->id, *started};
+    state.topics[name] = WithLoads(state, topic->id, *started);
     // As in Kafka, the epoch rises when a partition appears, and again when it has started.
     hashed.push_back({topic->id, *started});
     hashed.back().partitions.push_back(topic->partitions);
   }
   state.topics_version = complete ? std::optional(topics_.Version()) : std::nullopt;
+  state.Place();
+  AddPlacements(state, hashed);
   const int64_t hash = HashOfPartitions(hashed);
   if (members_changed || hash != state.value.metadata_hash)
     core_.Emit(ShareGroupRecord{group.name, ShareGroupValue{state.value.epoch % INT32_MAX + 1, hash}});

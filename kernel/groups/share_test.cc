@@ -127,21 +127,67 @@ TEST_F(ShareGroupTest, ConsumerGroupsCannotTouchItsOrders) {
   EXPECT_EQ(c.Ask<JoinGroupReply>(JoinOf("")).error, GroupError::kInconsistentGroupProtocol);
 }
 
-TEST(ShareAssignment, EveryPartitionAndEveryMemberIsUsed) {
+TEST_F(ShareGroupTest, ALastingBacklogIsSharedAndASilentMemberLosesItsPartitions) {
+  Start();
+  const auto other = [this] { c.Ask<ConsumerGroupHeartbeatReply>(ShareGroupHeartbeat{"g", "other", 0, {{"t"}}}); };
+  const auto report = [&](uint64_t lag) {
+    other();
+    c.Advance(8s);
+    Report(Orders(), {.start = Offset(7), .lag = lag});
+    return Assigned();
+  };
+  EXPECT_EQ(report(50), 1U);
+  const int32_t epoch = Beat().epoch;
+  EXPECT_EQ(report(50), 2U);
+  EXPECT_GT(Beat().epoch, epoch);
+  EXPECT_EQ(report(0), 2U);
+  EXPECT_EQ(report(0), 1U);
+  c.Advance(4s);
+  EXPECT_EQ(Assigned(), 2U);
+  other();
+  EXPECT_EQ(Assigned(), 1U);
+}
+
+// Partition p has the leader p % 3.
+ShareGroup GroupOnThreeLeaders(int members, int32_t partitions) {
   ShareGroup group;
+  for (int i = 0; i < members; ++i) group.members[std::to_string(i)].topics = {"t"};
+  for (int32_t p = 0; p < partitions; ++p)
+    group.topics["t"].started.push_back({p, NodeId(static_cast<uint32_t>(p % 3))});
+  group.Place();
+  return group;
+}
+
+TEST(ShareAssignment, EveryPartitionIsUsedAndAMemberHasAsFewLeadersAsPossible) {
   for (int members = 1; members < 25; ++members) {
-    group.members[std::to_string(members)].topics = {"t"};
-    group.topics.clear();
-    for (int32_t partitions = 1; partitions < 200; ++partitions) {
-      group.topics["t"].started.push_back(partitions - 1);
+    for (int32_t partitions = 1; partitions < 100; ++partitions) {
+      const ShareGroup group = GroupOnThreeLeaders(members, partitions);
       std::set<int32_t> used;
       for (const auto& [id, member] : group.members) {
         const std::vector<int32_t> own = group.AssignmentOf(id).at(0).partitions;
         used.insert(own.begin(), own.end());
+        std::set<int32_t> leaders;
+        for (const int32_t partition : own) leaders.insert(partition % 3);
+        ASSERT_LE(std::ssize(leaders), (members + 2) / members);
       }
       ASSERT_EQ(std::ssize(used), partitions) << members;
     }
   }
+}
+
+TEST(ShareAssignment, SpareMembersMoveToTheBacklogAndTheOthersStay) {
+  ShareGroup group = GroupOnThreeLeaders(9, 3);
+  const SharePlacements before = group.placements;
+  group.topics["t"].started[1] = {1, NodeId(1), true, true};
+  group.Place();
+  std::vector<int> members(3);
+  int moved = 0;
+  for (const auto& [id, placement] : group.placements) {
+    ++members.at(placement.leaders.at(0).value);
+    moved += placement.leaders != before.at(id).leaders ? 1 : 0;
+  }
+  EXPECT_EQ(members, (std::vector{1, 7, 1}));
+  EXPECT_EQ(moved, 4);
 }
 
 }  // namespace

@@ -66,8 +66,10 @@ void OrderChannel::SendToLeaders(const OrdersRequest& request, Duration patience
                done = std::move(done)](const std::vector<OrdersResponse>& responses) mutable {
     auto response = responses.begin();
     for (const auto& [leader, indexes] : by_leader) {
-      for (size_t i = 0; i < std::min(indexes.size(), response->reports.size()); ++i)
+      for (size_t i = 0; i < std::min(indexes.size(), response->reports.size()); ++i) {
         reports[indexes[i]] = response->reports[i];
+        reports[indexes[i]].leader = leader;
+      }
       ++response;
     }
     done(std::move(reports));

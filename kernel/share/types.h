@@ -63,6 +63,7 @@ struct Report {
   uint64_t locks = 0;
   uint64_t redelivered = 0;
   uint64_t given_up = 0;
+  NodeId leader = {};  // not sent: the node that asked fills it in
 };
 
 }  // namespace chronik::share

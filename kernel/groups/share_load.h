@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// The leader of one partition of a share group and the work there, as its reports show them. Pure, and not stored.
+#pragma once
+
+#include <chrono>
+#include <optional>
+
+#include "kernel/base/clock.h"
+#include "kernel/share/types.h"
+
+namespace chronik::groups {
+
+inline constexpr std::chrono::seconds kShareLoadInterval{2};  // between reports, while members can be moved
+
+class ShareLoad {
+ public:
+  // Returns whether one of the values below has changed.
+  bool Note(const share::Report& report, Instant now);
+
+  NodeId leader() const { return leader_; }
+  // Records were in progress lately.
+  bool busy() const { return busy_until_.has_value(); }
+  // Records have waited for a member from one report to the next, lately.
+  bool backlog() const { return backlog_until_.has_value(); }
+
+ private:
+  NodeId leader_;
+  std::optional<Offset> start_;
+  std::optional<Instant> waiting_since_;
+  std::optional<Instant> busy_until_;
+  std::optional<Instant> backlog_until_;
+};
+
+}  // namespace chronik::groups
