@@ -21,8 +21,9 @@ constexpr size_t kLettersBytes = 256 << 10;
 constexpr std::chrono::milliseconds kLettersRetry{500};
 constexpr int kFailuresToReport = 4;  // more than a change of leader causes
 
+// A compacted topic rejects a record without a key, so such a letter gets the place of its record as one.
 void AddLetter(records::BatchBuilder& batch, const QueueContext& queue, const share::Run& run, Offset offset,
-               const records::RecordView& original) {
+               const records::RecordView& original, bool needs_key) {
   const partition::PartitionContext& source = queue.partition.context();
   const std::array<std::pair<std::string_view, std::string>, 6> facts = {{
       {"__dlq.errors.topic", source.topic},
@@ -35,7 +36,9 @@ void AddLetter(records::BatchBuilder& batch, const QueueContext& queue, const sh
   }};
   std::vector<records::RecordHeader> headers = original.Headers();
   for (const auto& [name, value] : facts) headers.push_back({name, AsBytes(value)});
-  batch.Add(source.executor.WallNow(), original.key, original.value, headers);
+  const std::string place = source.name() + "@" + std::to_string(offset.value);
+  batch.Add(source.executor.WallNow(), needs_key ? original.key.value_or(AsBytes(place)) : original.key, original.value,
+            headers);
 }
 
 // Calls `visit(offset, record)` for the records of these batches, in order.
@@ -60,7 +63,7 @@ void DeadLetterWriter::OnCommitted(const share::Progress& progress) {
   };
   if (!pending_.empty() || std::ranges::any_of(progress.runs, is_written)) return;
   std::ranges::copy_if(progress.runs, std::back_inserter(pending_), &share::Run::is_dead);
-  batch_bytes_ = kLettersBytes;
+  form_ = {};
   if (!pending_.empty()) timer_.Start(Duration(0), [this] { Attempt(); });
 }
 
@@ -70,14 +73,17 @@ void DeadLetterWriter::Stop() {
   if (failures_ > 0) Report("");
 }
 
+// A batch ends with the letter that reaches this size.
+size_t DeadLetterWriter::BatchBytes() const { return form_.single() ? 1 : kLettersBytes; }
+
 void DeadLetterWriter::Attempt() {
   settings_ = metadata::ShareSettingsOf(*queue_.image, queue_.group);
   const Offset first = pending_.front().first;
   const Offset log_start = queue_.partition.context().log_start_offset();
   if (settings_.dead_letter_topic.empty()) return OnSent({}, pending_.back().end);
-  if (!settings_.copies_dead_records) return Send({}, pending_.back().end);
+  if (!settings_.copies_dead_records || !form_.copies()) return Send({}, pending_.back().end);
   if (first < log_start) return Send({}, log_start);
-  ReadBatches(queue_, first, batch_bytes_, [weak = weak_from_this()](const Result<std::vector<Bytes>>& read) {
+  ReadBatches(queue_, first, BatchBytes(), [weak = weak_from_this()](const Result<std::vector<Bytes>>& read) {
     const auto self = weak.lock();
     if (!self || self->stopped_) return;
     if (read.ok() && !read->empty()) return self->Send(*read, records::BatchView::Parse(read->back())->next_offset());
@@ -92,12 +98,13 @@ void DeadLetterWriter::Send(const std::vector<Bytes>& originals, Offset end) {
   if (!metadata::TakesDeadLetters(*topic))
     return OnSent(Error{ErrorCode::kPolicyViolation, "the topic lacks errors.deadletterqueue.group.enable=true"}, {});
 
-  records::BatchBuilder batch;
+  const bool needs_key = metadata::SettingsOf(topic->configs).compact;
+  records::BatchBuilder batch({.codec = form_.compressed() ? records::Codec::kZstd : records::Codec::kNone});
   auto run = pending_.begin();
   Offset next = run->first;
   const auto add_before = [&](Offset limit, const records::RecordView& original) {
-    while (run != pending_.end() && next < limit && batch.plain_bytes() < batch_bytes_) {
-      AddLetter(batch, queue_, *run, next, original);
+    while (run != pending_.end() && next < limit && batch.plain_bytes() < BatchBytes()) {
+      AddLetter(batch, queue_, *run, next, original, needs_key);
       if (++next < run->end) continue;
       if (++run != pending_.end()) next = run->first;
     }
@@ -118,7 +125,7 @@ void DeadLetterWriter::Send(const std::vector<Bytes>& originals, Offset end) {
 
 void DeadLetterWriter::OnSent(const Status& status, Offset end) {
   if (!status.ok() && !CHRONIK_MUTANT(dead_letters_are_sent_once)) {
-    if (status.error().code == ErrorCode::kRecordTooLarge) batch_bytes_ = 1;
+    if (form_.OnFailed(status.error().code)) return timer_.Start(Duration(0), [this] { Attempt(); });
     failures_ = std::min(failures_ + 1, kFailuresToReport);
     if (failures_ == kFailuresToReport)
       Report("share group '" + Printable(queue_.group) + "' cannot write the dead letters of " +
@@ -126,6 +133,7 @@ void DeadLetterWriter::OnSent(const Status& status, Offset end) {
              "': " + status.error().message);
     return timer_.Start(kLettersRetry, [this] { Attempt(); });
   }
+  form_.OnWritten();
   if (std::exchange(failures_, 0) > 0) Report("");
   for (share::Run& run : pending_) {
     if (run.first >= end) break;

@@ -11,6 +11,7 @@
 
 #include "kernel/base/timer.h"
 #include "kernel/queues/queue_context.h"
+#include "kernel/share/letter_form.h"
 #include "kernel/share/progress.h"
 
 namespace chronik::queues {
@@ -26,6 +27,7 @@ class DeadLetterWriter : public std::enable_shared_from_this<DeadLetterWriter> {
   void Stop();
 
  private:
+  size_t BatchBytes() const;
   void Attempt();
   void Send(const std::vector<Bytes>& originals, Offset end);
   void OnSent(const Status& status, Offset end);
@@ -37,8 +39,8 @@ class DeadLetterWriter : public std::enable_shared_from_this<DeadLetterWriter> {
   metadata::ShareSettings settings_;  // of this attempt
   std::vector<share::Run> pending_;
   std::optional<Offset> last_written_;  // until the committed progress shows it
-  size_t batch_bytes_ = 0;              // a batch ends with the letter that reaches this
-  int failures_ = 0;                    // in a row
+  share::LetterForm form_;
+  int failures_ = 0;  // in a row
   bool stopped_ = false;
 };
 
