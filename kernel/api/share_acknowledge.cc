@@ -26,7 +26,7 @@ void HandleShareAcknowledge(CallPtr call) {
     protocol::ShareAcknowledgeResponse response;
     response.acquisition_lock_timeout_ms = static_cast<int32_t>(work->lock_duration().count());
     for (const auto& [partition, outcome] : outcomes) {
-      auto& out = work->AddPartition(response, partition, outcome.code == ToCode(ErrorCode::kNotLeader));
+      auto& out = work->AddPartition(response, partition, {outcome.code});
       out.error_code = outcome.code;
       out.error_message = outcome.message;
     }

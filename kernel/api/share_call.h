@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <initializer_list>
 #include <map>
 #include <optional>
 #include <string>
@@ -78,16 +79,17 @@ class ShareCall {
   static Outcome ToOutcome(const std::optional<Error>& error);
 
   // Adds a partition to the response; one that has moved names its leader. Call it in ascending order.
+  // franz-go follows the leader that comes with any error, so the default of 0 must not go with one.
   template <class Response>
-  auto& AddPartition(Response& response, const Partition& partition, bool moved) const {
+  auto& AddPartition(Response& response, const Partition& partition, std::initializer_list<int16_t> codes) const {
     if (response.responses.empty() || response.responses.back().topic_id != partition.first)
       response.responses.emplace_back().topic_id = partition.first;
     auto& out = response.responses.back().partitions.emplace_back();
     out.partition_index = partition.second;
-    if (!moved) return out;
+    if (std::ranges::any_of(codes, [](int16_t code) { return code != 0; })) out.current_leader = {-1, -1};
+    if (std::ranges::count(codes, ToCode(ErrorCode::kNotLeader)) == 0) return out;
     const model::LeaderInfo leader = call_->broker.cluster.leader(Find(partition).ref.group);
     const metadata::Broker* const broker = call_->broker.cluster.image()->FindBroker(leader.leader);
-    out.current_leader = {-1, -1};
     if (broker == nullptr || broker->id == call_->broker.cluster.settings().node_id) return out;
     out.current_leader = {static_cast<int32_t>(broker->id.value), leader.epoch};
     constexpr auto kId = &Response::NodeEndpoint::node_id;

@@ -62,7 +62,7 @@ model::ShareFetchRequest LimitsOf(const protocol::ShareFetchRequest& request, co
   ask.min_bytes = static_cast<uint64_t>(std::clamp(request.min_bytes, 0, kHeldWhileWaitingMax));
   const int64_t largest = std::min<int64_t>(kUsualResponse, call.broker.cluster.settings().fetch_max_bytes);
   ask.max_bytes = WithinQuota(call, static_cast<uint32_t>(std::clamp<int64_t>(request.max_bytes, 1, largest)));
-  ask.max_records = request.max_records;
+  ask.max_records = request.max_bytes > 0 ? request.max_records : 0;
   ask.exact = request.share_acquire_mode == 1;
   ask.range_size = ask.exact ? INT64_MAX : request.batch_size;
   ask.followed = call.origin.followed;
@@ -106,12 +106,11 @@ void FinishShareFetch(ShareFetchWork& work, std::vector<model::ShareFetchOutcome
 
   protocol::ShareFetchResponse response;
   response.acquisition_lock_timeout_ms = static_cast<int32_t>(work.share.lock_duration().count());
-  const int16_t not_leader = ToCode(ErrorCode::kNotLeader);
   const auto& acknowledged = work.share.acknowledged();
   size_t bytes = 0;
   for (auto& [partition, row] : work.rows) {
     const ShareCall::Outcome ack = acknowledged.contains(partition) ? acknowledged.at(partition) : ShareCall::Outcome();
-    auto& out = work.share.AddPartition(response, partition, row.outcome.code == not_leader || ack.code == not_leader);
+    auto& out = work.share.AddPartition(response, partition, {row.outcome.code, ack.code});
     out.error_code = row.outcome.code;
     out.error_message = row.outcome.message;
     out.acknowledge_error_code = ack.code;

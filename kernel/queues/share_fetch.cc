@@ -24,12 +24,15 @@ void ShareFetch::Start() {
     visit != visits_.end() ? visit->items.push_back(i) : visits_.push_back({shard, {i}});
   }
   if (visits_.empty()) return AnswerOn(home_, std::move(done_))({});
+  // A request without room for a record only waits, so that its client does not spin.
+  const bool takes_records = request_.max_records > 0;
+  lining_up_ = takes_records;
   timer_ = home_.Schedule(request_.max_wait, [self = shared_from_this()] { self->EndWait(); });
   if (request_.followed)
     request_.followed->OnEnd([weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->EndWait();
     });
-  visits_.front().shard->Post([self = shared_from_this()] { self->LineUp(0); });
+  if (takes_records) visits_.front().shard->Post([self = shared_from_this()] { self->LineUp(0); });
 }
 
 // A partition on which the group has not started has no records for it.

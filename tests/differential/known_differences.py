@@ -215,6 +215,12 @@ KNOWN = [
         lambda d: d.kafka and d.chronik and all(node in d.chronik for node in d.kafka),
     ),
     Known(
+        "Leader in a share error",
+        r"Share(Fetch|Acknowledge) .*current_leader.leader_(id|epoch)",
+        codes((0, -1), ("set", -1)),
+        access=True,
+    ),
+    Known(
         "Start offset of a share group",
         r"DescribeShareGroupOffsets .*start_offset",
         lambda d: 0 <= d.kafka < d.chronik and "DeleteGroups" not in d.earlier,
