@@ -41,8 +41,18 @@ constexpr ConfigKey kRenewKey =
     ShareOption("share.renew.acknowledge.enable", ConfigType::kBoolean, "true", "Whether consumers may renew locks.");
 constexpr ConfigKey kTimeoutKey =
     ShareNumber(kShareSessionTimeout, "45000", 500, 1800000, "Session timeout of share consumers, in ms.");
+// Each change of leader starts a pause again, so a longer one might never end.
+constexpr double kBackoffMsMax = 900000;
+constexpr ConfigKey kBackoffKey =
+    ShareNumber("share.retry.backoff.ms", "0", 0, kBackoffMsMax,
+                "Pause before a record's second delivery, in ms. It doubles for each later one.");
+constexpr ConfigKey kBackoffMaxKey = ShareNumber("share.retry.backoff.max.ms", "900000", 1, kBackoffMsMax,
+                                                 "Longest pause between two deliveries, in ms.");
+constexpr ConfigKey kDelayKey = ShareNumber("share.delivery.delay.ms", "0", 0, INT32_MAX,
+                                            "Age that a record must reach before it is delivered, in ms.");
 constexpr std::array kShareKeys = {kCopyKey,      kDeadLetterKey, kResetKey, kDeliveriesKey, kIntervalKey,
-                                   kIsolationKey, kLocksKey,      kLockKey,  kRenewKey,      kTimeoutKey};
+                                   kIsolationKey, kLocksKey,      kLockKey,  kRenewKey,      kTimeoutKey,
+                                   kBackoffKey,   kBackoffMaxKey, kDelayKey};
 
 // "earliest", or "by_duration:" and an ISO 8601 duration as Java reads it.
 std::optional<std::chrono::milliseconds> ParseStartAge(std::string_view text) {
@@ -76,6 +86,9 @@ ShareSettings ParseShareSettings(const ConfigMap& configs) {
   return {.heartbeat_interval = std::chrono::milliseconds(number(kIntervalKey)),
           .session_timeout = std::chrono::milliseconds(number(kTimeoutKey)),
           .lock_duration = std::chrono::milliseconds(number(kLockKey)),
+          .backoff = std::chrono::milliseconds(number(kBackoffKey)),
+          .backoff_max = std::chrono::milliseconds(number(kBackoffMaxKey)),
+          .delay = std::chrono::milliseconds(number(kDelayKey)),
           .deliveries_max = number(kDeliveriesKey),
           .locks_max = number(kLocksKey),
           .start_age = ParseStartAge(text(kResetKey)),
@@ -91,11 +104,16 @@ std::span<const ConfigKey> ShareConfigKeys() { return kShareKeys; }
 
 bool IsShareConfig(std::string_view name) { return std::ranges::count(kShareKeys, name, &ConfigKey::name) != 0; }
 
+ClusterVersion VersionOfShareConfig(std::string_view name) {
+  const bool pauses = name == kBackoffKey.name || name == kBackoffMaxKey.name || name == kDelayKey.name;
+  return pauses ? kGapVersion : kShareVersion;
+}
+
 Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVersion version) {
   const auto refuse = [&](const char* why) {
     return Error{ErrorCode::kInvalidConfig, std::string(name) + " cannot be '" + std::string(value) + "': " + why};
   };
-  if (const Status allowed = RequireVersion(version, kShareVersion, name); !allowed.ok())
+  if (const Status allowed = RequireVersion(version, VersionOfShareConfig(name), name); !allowed.ok())
     return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   if (name == kResetKey.name && value != "latest" && !ParseStartAge(value))
     return refuse("it is latest, earliest, or an age such as by_duration:P1DT12H");

@@ -23,6 +23,9 @@ struct ShareSettings {
   Milliseconds heartbeat_interval{};
   Milliseconds session_timeout{};
   Milliseconds lock_duration{};
+  Milliseconds backoff{};
+  Milliseconds backoff_max{};
+  Milliseconds delay{};
   int64_t deliveries_max = 0;
   int64_t locks_max = 0;
   std::optional<Milliseconds> start_age;  // of the first record for a new group; max(): the earliest; none: the end
@@ -34,6 +37,8 @@ struct ShareSettings {
 
 std::span<const ConfigKey> ShareConfigKeys();
 bool IsShareConfig(std::string_view name);
+// The cluster version from which a share config can be set.
+ClusterVersion VersionOfShareConfig(std::string_view name);
 // The checks that go beyond the key's type and range.
 Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVersion version);
 ShareSettings ShareSettingsOf(const MetadataImage& image, std::string_view group);

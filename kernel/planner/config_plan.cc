@@ -187,7 +187,8 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
     entry->second = *value;
   }
   for (const metadata::ConfigKey& key : keys) {
-    if (metadata::IsShareConfig(key.name) && image.cluster_version() < metadata::kShareVersion) continue;
+    if (metadata::IsShareConfig(key.name) && image.cluster_version() < metadata::VersionOfShareConfig(key.name))
+      continue;
     if (replace) command.configs.try_emplace(std::string(key.name));
   }
   CHRONIK_RETURN_IF_ERROR(

@@ -30,6 +30,7 @@ void Queue::Start() {
     OnData();
   });
   dead_letters_->OnCommitted(delivery_.progress());
+  if (Refresh()) delivery_.RestartPauses(context_.shard.executor.Now());
   Advance();
 }
 
@@ -52,7 +53,8 @@ bool Queue::Refresh() {
   context_.memory.Recount(std::exchange(counted_bytes_, delivery_.bytes()), delivery_.bytes());
   const int64_t affordable = context_.memory.exceeded() ? kLocksWhenMemoryIsShort : INT64_MAX;
   delivery_.SetRules({settings.lock_duration, settings.deliveries_max, std::min(settings.locks_max, affordable),
-                      !settings.dead_letter_topic.empty()});
+                      !settings.dead_letter_topic.empty(), settings.backoff, settings.backoff_max});
+  delay_.SetDelay(settings.delay);
   delivery_.OnLogStart(partition.log_start_offset());
   return true;
 }
@@ -91,14 +93,22 @@ void Queue::Advance() {
   partition::PartitionReader& reader = context_.partition.reader();
   const bool committed_only = context_.settings.read_committed;
   if (!waiters_.empty()) reader.Watch(reader.EndFor(committed_only), committed_only, self);
-  if (const auto expiry = delivery_.next_expiry(); expiry && (!expiry_timer_.pending() || *expiry < expiry_)) {
-    expiry_ = *expiry;
-    expiry_timer_.Start(std::max(Duration(0), expiry_ - context_.shard.executor.Now()), [this] {
-      if (Refresh()) delivery_.Expire(context_.shard.executor.Now());
-      Advance();
-    });
-  }
+  ScheduleExpiry();
   if (!committing_ && (delivery_.TakeChanged() || !gathered_.empty())) Commit();
+}
+
+// One timer serves locks, pauses and the delay.
+void Queue::ScheduleExpiry() {
+  const Instant next =
+      std::min(delivery_.next_expiry().value_or(Instant::max()), delay_.opens().value_or(Instant::max()));
+  if (next == Instant::max() || (expiry_timer_.pending() && expiry_ <= next)) return;
+  expiry_ = next;
+  expiry_timer_.Start(std::max(Duration(0), expiry_ - context_.shard.executor.Now()), [this] {
+    if (!Refresh()) return;
+    delivery_.Expire(context_.shard.executor.Now());
+    delay_.Expire(context_.shard.executor.Now());
+    Advance();
+  });
 }
 
 // --- fetches
@@ -116,7 +126,7 @@ void Queue::Dequeue(const ShareFetch& fetch) {
 // Begins a read for the first waiter that can get records. False if there is none.
 bool Queue::ServeNext() {
   constexpr share::Holder kNewcomer = UINT64_MAX;
-  const Offset end = context_.partition.reader().EndFor(context_.settings.read_committed);
+  const Offset end = delay_.Limit(context_.partition.reader().EndFor(context_.settings.read_committed));
   if (waiters_.empty() || !delivery_.Next(kNewcomer, Offset(0), end)) return false;
   for (auto at = waiters_.begin(); at != waiters_.end(); ++at) {
     const model::ShareFetchRequest& request = at->fetch->request();
@@ -148,6 +158,8 @@ bool Queue::ServeNext() {
 
 void Queue::OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read) {
   const records::TransactionIndex& transactions = context_.partition.context().state.producers().transactions();
+  const share::DelayGate::Moment now{context_.shard.executor.Now(), context_.shard.executor.WallNow(),
+                                     context_.partition.replica().high_watermark()};
   std::vector<share::Batch> batches;
   uint64_t bytes = 0;
   uint64_t offsets = 0;
@@ -155,15 +167,17 @@ void Queue::OnRead(Waiter waiter, const share::Demand& demand, const std::vector
     const records::BatchView batch = *records::BatchView::Parse(one);
     const bool hidden = context_.settings.read_committed && transactions.IsAborted(batch) &&
                         !CHRONIK_MUTANT(queues_deliver_aborted_records);
-    batches.push_back(
-        {batch.base_offset(), batch.next_offset(), !hidden && !batch.is_control() && batch.record_count() > 0});
     bytes += one.size();
     offsets += static_cast<uint64_t>(batch.next_offset() - batch.base_offset());
+    const bool deliverable = !hidden && !batch.is_control() && batch.record_count() > 0;
+    const Offset from = batches.empty() ? demand.offer.from : batches.back().end;
+    if (deliverable && !delay_.Admit(from, batch.next_offset(), batch.max_timestamp(), now)) break;
+    batches.push_back({batch.base_offset(), batch.next_offset(), deliverable});
   }
   record_bytes_ = bytes / std::max<uint64_t>(offsets, 1) + 1;
 
   model::ShareFetchOutcome outcome;
-  outcome.acquired = delivery_.Acquire(demand, batches, context_.shard.executor.Now(), [&](size_t i) {
+  outcome.acquired = delivery_.Acquire(demand, batches, now.mono, [&](size_t i) {
     if (!waiter.fetch->TakeBytes(read[i].size())) return false;
     outcome.records.Append(read[i]);
     waiter.floor = batches[i].end;
@@ -190,34 +204,38 @@ void Queue::HandOut(Waiter waiter, int64_t reserved, model::ShareFetchOutcome ou
 
 // --- acknowledgements
 
-// Even one that changes nothing waits for an entry: it may repeat one that is not committed yet.
+// Even one that changes nothing waits for a commit: it may repeat one that is not committed yet.
 void Queue::Acknowledge(const model::ShareAcknowledgeItem& item, Callback<Status> done) {
   if (closed_) return done(*closed_);
   const bool refused = !context_.settings.renewable &&
                        std::ranges::count(item.ranges, share::Verdict::kRenew, &share::Acknowledgement::verdict) != 0;
   const Status status = refused ? Error{ErrorCode::kInvalidRecordState, "share.renew.acknowledge.enable is false"}
                                 : delivery_.Acknowledge(item.holder, item.ranges, context_.shard.executor.Now());
-  if (item.releases_rest) delivery_.ReleaseAll(item.holder);
+  if (item.releases_rest) delivery_.ReleaseAll(item.holder, context_.shard.executor.Now());
   const bool waits = status.ok() && !item.ranges.empty() && !CHRONIK_MUTANT(share_acks_before_commit);
   waits ? gathered_.push_back(std::move(done)) : done(status);
   Advance();
 }
 
+// Unchanged progress needs only a proof of leadership. Otherwise renewals would grow the log without end.
 void Queue::Commit() {
   committing_ = true;
   in_flight_ = std::exchange(gathered_, {});
   share::Progress progress = delivery_.progress();
   Bytes entry = share::ProgressTable::UpdateEntry(id_, progress);
-  CommitShareEntry(context_.partition, std::move(entry),
-                   [weak = weak_from_this(), progress = std::move(progress)](const Status& status) {
-                     if (const auto self = weak.lock()) self->OnCommitted(status, progress);
-                   });
+  const bool changed = !has_committed_ || context_.partition.context().state.shares().Differs(entry);
+  auto done = [weak = weak_from_this(), progress = std::move(progress)](const Status& status) {
+    if (const auto self = weak.lock()) self->OnCommitted(status, progress);
+  };
+  if (!changed) return context_.partition.reader().ConfirmRead(std::move(done));
+  CommitShareEntry(context_.partition, std::move(entry), std::move(done));
 }
 
 void Queue::OnCommitted(const Status& status, const share::Progress& progress) {
   if (!status.ok()) Close(status.error());
   if (!Refresh()) return;
   committing_ = false;
+  has_committed_ = true;
   for (Callback<Status>& done : std::exchange(in_flight_, {})) done({});
   dead_letters_->OnCommitted(progress);
   OnData();

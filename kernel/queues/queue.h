@@ -14,6 +14,7 @@
 #include "kernel/model/share_requests.h"
 #include "kernel/queues/dead_letter_writer.h"
 #include "kernel/queues/queue_context.h"
+#include "kernel/share/delay_gate.h"
 #include "kernel/share/delivery.h"
 
 namespace chronik::queues {
@@ -45,6 +46,7 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
  private:
   void OnData() override;
   void Advance();
+  void ScheduleExpiry();
   bool ServeNext();
   void OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read);
   void HandOut(Waiter waiter, int64_t reserved, model::ShareFetchOutcome outcome);
@@ -55,6 +57,7 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   const LogIndex id_;
   const Term term_;
   share::Delivery delivery_;
+  share::DelayGate delay_;
   std::shared_ptr<DeadLetterWriter> dead_letters_;
   std::optional<uint64_t> image_version_;  // of the settings
   std::optional<Error> closed_;
@@ -68,6 +71,7 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   std::vector<Callback<Status>> gathered_;  // wait for the next entry
   std::vector<Callback<Status>> in_flight_;
   bool committing_ = false;
+  bool has_committed_ = false;  // so no entry of an earlier queue is in flight
 
   Timer expiry_timer_{context_.shard.executor};
   Instant expiry_;

@@ -161,33 +161,51 @@ Status Delivery::Acknowledge(Holder holder, std::span<const Acknowledgement> ack
   for (const Acknowledgement& range : acknowledgements) {
     for (Span& span : Cut(std::max(range.first, log_start_), range.end)) {
       span.until = now + rules_.lock_duration;
-      if (range.verdict != Verdict::kRenew) Unlock(span, range.verdict);
+      if (range.verdict != Verdict::kRenew) Unlock(span, range.verdict, now);
     }
   }
   Tidy();
   return {};
 }
 
-void Delivery::Unlock(Span& span, Verdict verdict) {
+void Delivery::Unlock(Span& span, Verdict verdict, Instant now) {
   changed_ = true;
   span.holder = 0;
-  span.until = {};
+  span.until.reset();
   if (verdict == Verdict::kUnsent && --span.deliveries > 0) redelivered_ -= static_cast<uint64_t>(span.size());
   if (verdict == Verdict::kRelease && span.deliveries >= rules_.deliveries_max) span.state = State::kExhausted;
   if (verdict == Verdict::kReject) span.state = State::kRejected;
   if (verdict == Verdict::kAccept || verdict == Verdict::kGap || (span.is_dead() && !rules_.dead_letters)) Finish(span);
+  if (verdict == Verdict::kRelease) Pause(span, now);
 }
 
-void Delivery::ReleaseAll(Holder holder) {
+// The end is rounded up by at most an eighth of the pause, so that neighbours merge and come back together.
+void Delivery::Pause(Span& span, Instant now) const {
+  if (!span.is_free() || span.deliveries == 0 || rules_.backoff == Duration(0)) return;
+  Duration pause = rules_.backoff;
+  for (int delivery = 1; delivery < span.deliveries && pause < rules_.backoff_max; ++delivery) pause *= 2;
+  pause = std::min(pause, rules_.backoff_max);
+  const Duration step = std::max(pause / 8, Duration(1));
+  const Instant latest = now + pause + step - Duration(1);
+  span.until = latest - latest.time_since_epoch() % step;
+}
+
+void Delivery::RestartPauses(Instant now) {
+  for (Span& span : spans_) Pause(span, now);
+}
+
+void Delivery::ReleaseAll(Holder holder, Instant now) {
   for (Span& span : spans_) {
-    if (span.holder == holder) Unlock(span, Verdict::kRelease);
+    if (span.holder == holder) Unlock(span, Verdict::kRelease, now);
   }
   Tidy();
 }
 
 void Delivery::Expire(Instant now) {
   for (Span& span : spans_) {
-    if (span.holder != 0 && span.until <= now) Unlock(span, Verdict::kRelease);
+    if (!span.until || *span.until > now) continue;
+    span.until.reset();
+    if (span.holder != 0) Unlock(span, Verdict::kRelease, now);
   }
   Tidy();
 }
@@ -231,7 +249,7 @@ Progress Delivery::progress() const {
 std::optional<Instant> Delivery::next_expiry() const {
   std::optional<Instant> next;
   for (const Span& span : spans_) {
-    if (span.holder != 0) next = std::min(next.value_or(span.until), span.until);
+    if (span.until && (!next || span.until < next)) next = span.until;
   }
   return next;
 }

@@ -3,7 +3,7 @@
 //
 //   available --Acquire--> locked --accept--------------------------------> done
 //       ^                    |  `--reject, or its last delivery--> dead --Bury--^
-//       `--release, timeout--'
+//       `--resting <---------' release, timeout
 //
 // The driver reads the log where Next says, and passes the batches to Acquire. It commits progress() before it answers
 // an acknowledgement. Locks are never stored: the next leader delivers those records again.
@@ -29,6 +29,8 @@ struct Rules {
   int64_t deliveries_max = 5;
   int64_t locks_max = 2000;   // records that have been delivered and are not done
   bool dead_letters = false;  // otherwise a dead record is done at once
+  Duration backoff{};         // the pause after the first delivery; it doubles with each further one
+  Duration backoff_max{};
 };
 
 struct Offer {
@@ -55,6 +57,8 @@ class Delivery {
   explicit Delivery(const Progress& progress);
 
   void SetRules(const Rules& rules) { rules_ = rules; }
+  // Pauses are not stored, so a new leader starts them again from the delivery counts.
+  void RestartPauses(Instant now);
 
   // The first records that the holder can get from `floor` to `end`.
   std::optional<Offer> Next(Holder holder, Offset floor, Offset end) const;
@@ -63,7 +67,8 @@ class Delivery {
                                 const std::function<bool(size_t)>& send);
   // All or nothing. The ranges ascend and do not overlap. As in Kafka, offsets below the start are ignored.
   Status Acknowledge(Holder holder, std::span<const Acknowledgement> acknowledgements, Instant now);
-  void ReleaseAll(Holder holder);
+  void ReleaseAll(Holder holder, Instant now);
+  // Ends the locks and pauses that are due.
   void Expire(Instant now);
   // The dead letters of these records are committed.
   void Bury(Offset first, Offset end);
@@ -78,10 +83,10 @@ class Delivery {
 
  private:
   struct Span : Run {
-    Holder holder = 0;  // not 0: available records are locked
-    Instant until = {};
+    Holder holder = 0;                  // not 0: available records are locked
+    std::optional<Instant> until = {};  // the end of the lock or, without a holder, of the pause
 
-    bool is_free() const { return state == State::kAvailable && holder == 0; }
+    bool is_free() const { return state == State::kAvailable && !until; }
   };
 
   Offset frontier() const { return spans_.empty() ? start_ : spans_.back().end; }
@@ -91,7 +96,8 @@ class Delivery {
   std::span<Span> Cut(Offset first, Offset end);
   void Skip(Offset first, Offset end);
   Status CheckHeld(Holder holder, const Acknowledgement& range) const;
-  void Unlock(Span& span, Verdict verdict);
+  void Unlock(Span& span, Verdict verdict, Instant now);
+  void Pause(Span& span, Instant now) const;
   void Finish(Span& span);
   void Tidy();
 

@@ -42,7 +42,9 @@ struct Rig {
   void ChangeLeader() {
     delivery = Delivery(*DecodeProgress(AsBytes(EncodeProgress(delivery.progress()))));
     delivery.SetRules(rules);
+    delivery.RestartPauses(now);
   }
+  void Wait(Duration time) { delivery.Expire(now += time); }
 
   Rules rules;
   Delivery delivery{Progress{}};
@@ -72,6 +74,44 @@ TEST(Delivery, ASlowRecordTakesOneLockAndBlocksNoOther) {
   EXPECT_EQ(rig.delivery.progress().Lag(Offset(0), Offset(20)), 17U);
 }
 
+TEST(Delivery, ThePauseDoublesUpToItsLimitHoweverALockEnds) {
+  Rig rig({.deliveries_max = 9, .backoff = 1s, .backoff_max = 4s});
+  uint8_t deliveries = 1;
+  const auto expect_pause = [&](Duration pause) {
+    EXPECT_EQ(rig.delivery.next_expiry(), rig.now + pause);
+    rig.Wait(pause - 1ms);
+    EXPECT_TRUE(rig.Fetch(1).empty());
+    rig.Wait(1ms);
+    EXPECT_EQ(rig.Fetch(1), Got(0, 20, ++deliveries));
+  };
+  rig.Fetch(1);
+  rig.Ack(1, 0, 20, kRelease);
+  expect_pause(1s);
+  rig.delivery.ReleaseAll(1, rig.now);
+  expect_pause(2s);
+  rig.Wait(30s);
+  expect_pause(4s);
+  rig.Ack(1, 0, 20, kRelease);
+  rig.Wait(3s);
+  rig.ChangeLeader();
+  expect_pause(4s);
+  rig.Ack(1, 0, 20, kUnsent);
+  EXPECT_EQ(rig.Fetch(1), Got(0, 20, deliveries));
+}
+
+TEST(Delivery, RestingRecordsUseUpLocksAndComeBackTogether) {
+  Rig rig({.locks_max = 7, .backoff = 8s, .backoff_max = 8s});
+  rig.Fetch(1, 5);
+  for (int64_t offset = 0; offset < 5; ++offset) {
+    rig.Wait(1ms);
+    rig.Ack(1, offset, offset + 1, kRelease);
+  }
+  EXPECT_EQ(rig.Fetch(2), Got(5, 7));
+  EXPECT_EQ(rig.delivery.next_expiry(), Instant(9s));
+  rig.delivery.Expire(Instant(9s));
+  EXPECT_EQ(rig.Fetch(1), Got(0, 5, 2));
+}
+
 TEST(Delivery, ARenewedLockOutlastsTheOthers) {
   Rig rig;
   rig.Fetch(1);
@@ -90,7 +130,7 @@ TEST(Delivery, ARecordThatKillsItsConsumersIsGivenUpAlone) {
       rig.Fetch(1);  // a client that fetches ahead
       if (Offset(7) < got[0].first || got[0].end <= Offset(7))
         rig.Ack(1, got[0].first.value, got[0].end.value, kAccept);
-      rig.delivery.ReleaseAll(1);
+      rig.delivery.ReleaseAll(1, rig.now);
     }
     EXPECT_EQ(rig.delivery.progress(), (Progress{Offset(20), {}, static_cast<uint64_t>(20 * (limit - 1)), 1}));
   }
@@ -127,7 +167,7 @@ class Model {
     } else if (choice < 38) {
       Acknowledge(holder);
     } else {
-      choice == 38 ? rig_.ChangeLeader() : rig_.delivery.ReleaseAll(holder);
+      choice == 38 ? rig_.ChangeLeader() : rig_.delivery.ReleaseAll(holder, rig_.now);
       for (Record& record : records_) {
         if (record.holder != 0 && (choice == 38 || record.holder == holder))
           End(record, choice == 38 ? kUnsent : kRelease);
