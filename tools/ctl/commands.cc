@@ -10,6 +10,7 @@
 #include "tools/ctl/command_kinds.h"
 #include "tools/ctl/link.h"
 #include "tools/ctl/plugin.h"
+#include "tools/ctl/queue_commands.h"
 #include "tools/ctl/store.h"
 #include "tools/ctl/support.h"
 #include "tools/ctl/upgrade.h"
@@ -410,6 +411,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddLinks(app.get(), line);
   AddArchive(app.get(), line);
   AddDataCommands(app.get(), line);
+  AddQueues(app.get(), line);
   AddUsers(app.get(), line);
   AddAcls(app.get(), line);
   AddSupport(app.get(), line);

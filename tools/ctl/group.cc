@@ -12,6 +12,7 @@
 #include "tools/ctl/group_client.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/position.h"
+#include "tools/ctl/queue_config.h"
 
 namespace chronik::ctl {
 namespace {
@@ -162,6 +163,7 @@ struct OffsetReset {
   OffsetMap committed;
   OffsetMap targets;
   bool of_share_group = false;
+  bool is_new = false;
 };
 
 OffsetReset PlanReset(const GroupOptions& options, const KafkaCluster& cluster) {
@@ -186,7 +188,7 @@ OffsetReset PlanReset(const GroupOptions& options, const KafkaCluster& cluster) 
       throw StaleMetadata(kFailed, p.first + "-" + std::to_string(p.second) + " has no leader; nothing was changed");
     targets[p] = std::min(std::max(targets[p], starts.at(p)), ends.at(p));
   }
-  return {committed, targets, group != groups.end() && group->type == "share"};
+  return {committed, targets, group != groups.end() && group->type == "share", group == groups.end()};
 }
 
 void DeleteAtCoordinator(const Globals& coordinator, const std::string& id) {
@@ -224,6 +226,7 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
     reset = PlanReset(options, cluster);
     return kOk;
   });
+  if (reset.is_new) reset.of_share_group = HasQueueConfigs(globals, options.id);
   // A commit without a response may have succeeded, so a second plan could shift twice.
   if (options.execute) (reset.of_share_group ? AlterStartOffsets : CommitOffsets)(globals, options.id, reset.targets);
 
@@ -238,6 +241,8 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
     table.Add({partition.first, Text(row["partition"]), Text(row["committed_offset"]), Text(row["new_offset"])});
   }
   if (!globals.json()) table.Print();
+  if (!globals.json() && reset.is_new && !reset.of_share_group)
+    std::cerr << "chronikctl: this is a new consumer group; for share consumers, use `queue create` instead\n";
   return PrintOutcome(globals, out,
                       options.execute ? "the offsets are committed" : "nothing was changed; --execute does it");
 }

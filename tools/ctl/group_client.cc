@@ -140,11 +140,17 @@ void ConfirmAbsence(const KafkaCluster& cluster, const std::string& id) {
     throw StaleMetadata(kFailed, "the coordinator of " + Subject(id) + " is changing");
 }
 
-ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id) {
+std::optional<ListedGroup> FindGroupIfAny(const KafkaCluster& cluster, const std::string& id) {
   const std::vector<ListedGroup> groups = ListGroups(cluster);
   const auto found = std::ranges::find(groups, id, &ListedGroup::id);
-  if (found == groups.end()) ConfirmAbsence(cluster, id);
-  if (found == groups.end())
+  if (found != groups.end()) return *found;
+  ConfirmAbsence(cluster, id);
+  return std::nullopt;
+}
+
+ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id) {
+  const std::optional<ListedGroup> found = FindGroupIfAny(cluster, id);
+  if (!found)
     throw Failure(kNotFound, "no live broker coordinates a " + Subject(id) + " that this client may describe");
   return *found;
 }

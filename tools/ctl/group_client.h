@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,7 @@ class ShareOffsetsUnknown : public StaleMetadata {
 std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster);
 // For a group that is not listed: throws StaleMetadata unless it is absent.
 void ConfirmAbsence(const KafkaCluster& cluster, const std::string& id);
+std::optional<ListedGroup> FindGroupIfAny(const KafkaCluster& cluster, const std::string& id);
 // Failure(kNotFound) if there is no such group.
 ListedGroup FindGroup(const KafkaCluster& cluster, const std::string& id);
 std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGroup& group);

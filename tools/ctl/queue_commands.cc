@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/queue_commands.h"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tools/ctl/dead_letters.h"
+#include "tools/ctl/queue.h"
+#include "tools/ctl/queue_config.h"
+
+namespace chronik::ctl {
+namespace {
+
+CLI::App* QueueCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
+                       const Action& run) {
+  CLI::App* command = Command(parent, name, what, line, run);
+  command->add_option("name", line->group.id, "The queue, which is the group.id of its workers")
+      ->required()
+      ->type_name("NAME");
+  return command;
+}
+
+void AddQueueCreation(CLI::App* queues, const LinePtr& line) {
+  const auto options = std::make_shared<NewQueueOptions>();
+  CLI::App* create = QueueCommand(queues, "create", "Creates a share group, and its topics if they are missing", line,
+                                  [options](Line& l) { return QueueCreate(l.globals, l.group.id, *options); });
+  create->add_option("--topic", options->topic, "The topic of the jobs")->required()->type_name("NAME");
+  create->add_option("--partitions", options->partitions, "Partitions of a new topic; else the broker's default")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  create->add_option("--from", options->from, "The first job: beginning, end, an offset, a time, or an age such as 10m")
+      ->default_val("beginning")
+      ->type_name("WHERE");
+  create->add_option("--dead-letters", options->dead_letter_topic, "The topic for copies of the jobs that are given up")
+      ->type_name("NAME");
+  create->add_option("--set", options->configs, "A config of the queue; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("KEY=VALUE");
+}
+
+void AddQueueConfigs(CLI::App* queues, const LinePtr& line) {
+  const auto words = std::make_shared<std::vector<std::string>>();
+  CLI::App* configs = Group(queues, "config", "Configs of a queue");
+  QueueCommand(configs, "get", "All configs of a queue", line,
+               [](Line& l) { return QueueConfigGet(l.globals, l.group.id); });
+  CLI::App* set =
+      QueueCommand(configs, "set", "Sets configs of a queue, all of those named or none", line,
+                   [words](Line& l) { return QueueConfigChange(l.globals, l.group.id, ParseQueueConfigs(*words)); });
+  set->add_option("configs", *words, "One or more")->required()->type_name("KEY=VALUE");
+  CLI::App* remove =
+      QueueCommand(configs, "delete", "Resets configs of a queue to their defaults", line, [words](Line& l) {
+        QueueConfigChanges changes;
+        for (const std::string& key : *words) changes[key] = std::nullopt;
+        return QueueConfigChange(l.globals, l.group.id, changes);
+      });
+  remove->add_option("configs", *words, "One or more")->required()->type_name("KEY");
+}
+
+}  // namespace
+
+void AddQueues(CLI::App* app, const LinePtr& line) {
+  CLI::App* queues = Group(app, "queue", "Share groups as job queues");
+  AddQueueCreation(queues, line);
+  AdminCommand(queues, "list", "The same as `group queues`", line, [](Line& l) { return GroupQueues(l.globals); });
+  QueueCommand(queues, "describe", "The lag of each partition, and the partitions of each worker", line,
+               [](Line& l) { return QueueDescribe(l.globals, l.group.id); });
+  AddQueueConfigs(queues, line);
+  CLI::App* letters = QueueCommand(queues, "dead-letters", "The jobs that were given up, in JSON one object a line",
+                                   line, [](Line& l) { return QueueDeadLetters(l.globals, l.group.id, l.all); });
+  letters->add_flag("--all", line->all, "Also those that have been sent back");
+  CLI::App* redrive = QueueCommand(queues, "redrive", "Sends the jobs that were given up back to their topic", line,
+                                   [](Line& l) { return QueueRedrive(l.globals, l.group.id, l.group.execute); });
+  redrive->add_flag("--execute", line->group.execute, "Sends them; without it they are only counted");
+}
+
+}  // namespace chronik::ctl

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// The configs of a share group: Kafka's requests for them, and `chronikctl queue config`.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/ctl/command.h"
+
+namespace chronik::ctl {
+
+inline constexpr const char* kDeadLetterTopicConfig = "errors.deadletterqueue.topic.name";
+
+using QueueConfigChanges = std::map<std::string, std::optional<std::string>>;  // no value: back to the default
+
+// Only those that are set for the group.
+std::map<std::string, std::string> ReadQueueConfigs(const Globals& globals, const std::string& group);
+void AlterQueueConfigs(const Globals& globals, const std::string& group, const QueueConfigChanges& changes,
+                       bool validate_only = false);
+QueueConfigChanges ParseQueueConfigs(const std::vector<std::string>& pairs);
+// False also if the client may not read the configs.
+bool HasQueueConfigs(const Globals& globals, const std::string& group);
+
+int QueueConfigGet(const Globals& globals, const std::string& group);
+int QueueConfigChange(const Globals& globals, const std::string& group, const QueueConfigChanges& changes);
+
+}  // namespace chronik::ctl

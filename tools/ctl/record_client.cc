@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/record_client.h"
+
+#include <chrono>
+
+#include "kernel/protocol/errors.h"
+#include "kernel/protocol/generated/fetch.h"
+#include "kernel/protocol/generated/produce.h"
+#include "kernel/records/builder.h"
+#include "kernel/records/validate.h"
+
+namespace chronik::ctl {
+namespace {
+
+constexpr int16_t kLastVersionWithNames = 12;  // of Fetch and Produce
+
+std::string PartitionText(const TopicPartition& partition) {
+  return partition.first + "-" + std::to_string(partition.second);
+}
+
+template <class T>
+T Decoded(Result<T> result) {
+  if (!result.ok()) throw Failure(kFailed, "a record batch cannot be read: " + result.error().message);
+  return *std::move(result);
+}
+
+std::optional<std::string> CopyOfBytes(std::optional<ByteView> bytes) {
+  return bytes ? std::optional(std::string(AsText(*bytes))) : std::nullopt;
+}
+
+std::optional<ByteView> ViewOfText(const std::optional<std::string>& text) {
+  return text ? std::optional(AsBytes(*text)) : std::nullopt;
+}
+
+RecordPage DecodePage(ByteView bytes, int64_t from) {
+  RecordPage page{{}, from};
+  while (!bytes.empty()) {
+    const records::BatchView batch = Decoded(records::BatchView::Parse(bytes));
+    bytes = bytes.subspan(batch.size());
+    page.next = batch.next_offset().value;
+    auto at = Decoded(records::RecordIterator::Open(batch, records::kStoredDecompressedBytesMax));
+    while (!batch.is_control() && Decoded(at.Next())) {
+      if (at.offset().value < from) continue;
+      page.records.push_back({at.offset().value, CopyOfBytes(at.record().key), CopyOfBytes(at.record().value), {}});
+      for (const auto& [name, value] : at.record().Headers())
+        page.records.back().headers.emplace_back(name, CopyOfBytes(value));
+    }
+  }
+  return page;
+}
+
+// A record may fit into its topic only when compressed, and every client reads gzip.
+Bytes EncodeRecords(std::span<const OwnedRecord> all) {
+  const auto now = std::chrono::time_point_cast<std::chrono::milliseconds>(std::chrono::system_clock::now());
+  records::BatchBuilder batch({.codec = records::Codec::kGzip});
+  for (const OwnedRecord& record : all) {
+    std::vector<records::RecordHeader> headers;
+    headers.reserve(record.headers.size());
+    for (const auto& [name, value] : record.headers) headers.push_back({name, ViewOfText(value)});
+    batch.Add(WallTime(now.time_since_epoch()), ViewOfText(record.key), ViewOfText(record.value), headers);
+  }
+  return batch.Build();
+}
+
+}  // namespace
+
+RecordPage FetchRecords(const Globals& globals, const KafkaCluster& cluster, const TopicPartition& partition,
+                        int64_t offset, int32_t max_bytes) {
+  protocol::FetchRequest request;
+  request.min_bytes = 1;
+  request.max_wait_ms = globals.timeout_s * 500;  // for a read from the archive
+  request.topics.emplace_back().topic = partition.first;
+  auto& wanted = request.topics.back().partitions.emplace_back();
+  wanted.partition = partition.second;
+  wanted.fetch_offset = offset;
+  wanted.partition_max_bytes = max_bytes;
+  RecordPage page{{}, offset};
+  WithCurrentLeaders(globals, cluster, [&](const KafkaCluster& current) {
+    const auto response = Ask<protocol::FetchResponse>(current.AtLeader(partition), request, kLastVersionWithNames);
+    CheckKafka(response.error_code, PartitionText(partition));
+    if (response.responses.empty())
+      throw StaleMetadata(kFailed, PartitionText(partition) + ": the client is throttled");
+    const auto& result = response.responses.front().partitions.at(0);
+    if (result.error_code == protocol::ToInt16(protocol::KafkaError::kOffsetOutOfRange)) return kOk;
+    CheckKafka(result.error_code, PartitionText(partition));
+    if (result.records) page = DecodePage(result.records->Flatten(), offset);
+    if (page.next == offset && offset < result.high_watermark)
+      throw StaleMetadata(kFailed,
+                          PartitionText(partition) + ": offset " + std::to_string(offset) + " cannot be read now");
+    return kOk;
+  });
+  return page;
+}
+
+void AppendRecords(const Globals& globals, const KafkaCluster& cluster, const TopicPartition& partition,
+                   std::span<const OwnedRecord> all) {
+  protocol::ProduceRequest request;
+  request.acks = -1;
+  request.timeout_ms = globals.timeout_s * 900;
+  request.topic_data.push_back({partition.first, {}, {{partition.second, EncodeRecords(all)}}});
+  bool splits = false;
+  WithCurrentLeaders(globals, cluster, [&](const KafkaCluster& current) {
+    const auto response = Ask<protocol::ProduceResponse>(current.AtLeader(partition), request, kLastVersionWithNames);
+    const auto& result = response.responses.at(0).partition_responses.at(0);
+    splits = all.size() > 1 && result.error_code == protocol::ToInt16(protocol::KafkaError::kMessageTooLarge);
+    if (!splits) CheckKafka(result.error_code, PartitionText(partition), result.error_message);
+    return kOk;
+  });
+  if (!splits) return;
+  AppendRecords(globals, cluster, partition, all.first(all.size() / 2));
+  AppendRecords(globals, cluster, partition, all.subspan(all.size() / 2));
+}
+
+}  // namespace chronik::ctl
