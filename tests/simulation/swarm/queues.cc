@@ -142,6 +142,21 @@ void CheckStartOffsets(World& world, StartOffsets starts, const std::set<std::st
 
 }  // namespace
 
+metadata::TopicPtr CreateWithGroupConfigs(World& world, const model::NewTopic& topic,
+                                          const metadata::ChangeGroupConfigs& configs) {
+  world.client.Await("the share group is not configured", [&] {
+    const auto changed =
+        world.client.Call<Status>(world.client.AnySlot(), [topic, configs](broker::Broker& broker, auto answer) {
+          broker.topics.CreateTopics({topic}, false, 2s, [&broker, configs, answer](const auto&) {
+            broker.admin.ChangeClients({configs}, answer);
+          });
+        });
+    return changed && changed->ok() && world.cluster.NewestImage()->FindTopic(topic.name);
+  });
+  world.client.AwaitSettled();
+  return world.cluster.NewestImage()->FindTopic(topic.name);
+}
+
 void CreateQueues(World& world) {
   if (!world.Has(Feature::kQueues) || world.ledger.has_queues ||
       world.cluster.NewestImage()->cluster_version() < metadata::kShareVersion)
@@ -161,16 +176,7 @@ void CreateQueues(World& world) {
        {"share.partition.max.record.locks", world.random().OneIn(2) ? "50" : "2000"},
        {"errors.deadletterqueue.topic.name", kLettersTopic},
        {"errors.deadletterqueue.copy.record.enable", world.random().OneIn(2) ? "true" : "false"}}};
-  world.client.Await("the share group is not configured", [&] {
-    const auto changed =
-        world.client.Call<Status>(world.client.AnySlot(), [topic, configs](broker::Broker& broker, auto answer) {
-          broker.topics.CreateTopics({topic}, false, 2s, [&broker, configs, answer](const auto&) {
-            broker.admin.ChangeClients({configs}, answer);
-          });
-        });
-    return changed && changed->ok() && world.cluster.NewestImage()->FindTopic(kLettersTopic);
-  });
-  world.client.AwaitSettled();
+  CreateWithGroupConfigs(world, topic, configs);
   world.ledger.has_queues = true;
 }
 

@@ -6,6 +6,9 @@
 
 namespace chronik::sim::swarm {
 
+// Returns once all nodes know both.
+metadata::TopicPtr CreateWithGroupConfigs(World& world, const model::NewTopic& topic,
+                                          const metadata::ChangeGroupConfigs& configs);
 // Does nothing before the cluster version that has share groups.
 void CreateQueues(World& world);
 // One member's heartbeat, fetch and acknowledgement. Any of them may fail.

@@ -11,6 +11,7 @@
 #include "tests/simulation/swarm/links.h"
 #include "tests/simulation/swarm/operations.h"
 #include "tests/simulation/swarm/queues.h"
+#include "tests/simulation/swarm/retry_queue.h"
 #include "tests/simulation/swarm/scenes.h"
 
 namespace chronik::sim::swarm {
@@ -89,7 +90,12 @@ class Swarm {
     CreateTopics(world_);
     CreateQueues(world_);
     CreateLink(world_);
+    if (world_.ledger.has_queues) {
+      retries_.Create();
+      traffic_.Repeat(50ms, [this] { retries_.Step(); });
+    }
     chaos_.Run(options_.safety / 2);
+    if (world_.ledger.has_queues) retries_.Audit();
     if (world_.cluster.NewestImage()->cluster_version() < metadata::kArchiveVersion) FinishUpgrade(world_);
     if (world_.Has(Feature::kTiering) && world_.Has(Feature::kVersions)) EnableTiering(world_, kTieredTopic);
     Check();
@@ -119,6 +125,7 @@ class Swarm {
 
   const RunOptions options_;
   World world_;
+  RetryQueue retries_{world_};
   Traffic traffic_{world_};
   Chaos chaos_{world_, traffic_};
   std::string part_ = "chaos";
