@@ -12,8 +12,8 @@ import unittest
 from kafka.record import MemoryRecords
 from kafka.record.default_records import DefaultRecordBatchBuilder
 
-from chronik_process import Chronikd, deadline_for
-from cluster_nodes import ClusterTest, admin, await_healthy, ctl
+from chronik_process import Chronikd, deadline_for, wait_until
+from cluster_nodes import Cluster, ClusterTest, admin, await_healthy, ctl
 from cluster.storage_test import give_stores
 from differential.wire import Connection
 from share_members import ACCEPT, REJECT, RELEASE, RENEW, ShareMember, configure, partitions_of
@@ -41,10 +41,10 @@ class Queues(ClusterTest):
         self.addCleanup(member.close)
         return member
 
-    def produce(self, count, size=1, age_s=0):
-        batch = DefaultRecordBatchBuilder(2, 0, False, -1, -1, -1, 1 << 20)
+    def produce(self, count, size=1, age_s=0, codec=0, keyed=True):
+        batch = DefaultRecordBatchBuilder(2, codec, False, -1, -1, -1, 1 << 20)
         for i in range(count):
-            batch.append(i, int(time.time() - age_s) * 1000, b"%d" % i, bytes(size), [("own", b"header")])
+            batch.append(i, int(time.time() - age_s) * 1000, b"%d" % i if keyed else None, bytes(size), [("own", b"header")])
         data = [{"name": "t", "partition_data": [{"records": bytes(batch.build())}]}]
         response = self.ask("Produce", 9, acks=-1, timeout_ms=60000, topic_data=data)
         self.assertEqual(response["responses"][0]["partition_responses"][0]["error_code"], 0)
@@ -53,6 +53,168 @@ class Queues(ClusterTest):
         self.node.await_event(
             lambda: any(figures.items() <= row.items() for row in admin(self.node, "GET", "/v1/queues")[1]["queues"]),
             30, figures)
+
+    def queue(self, *arguments):
+        return self.run_ctl(self.node, "queue", *arguments)
+
+    def letters(self, *options):
+        return [json.loads(line) for line in self.queue("dead-letters", "g", "--format", "json", *options).splitlines()]
+
+    def log_start(self):
+        response = self.ask("ListOffsets", 5, replica_id=-1, topics=[{"name": "t", "partitions": [{"timestamp": -2}]}])
+        return response["topics"][0]["partitions"][0]["offset"]
+
+    def share_entries(self):
+        """Stops the node, and counts them in its log."""
+        self.assertEqual(self.node.terminate(), 0)
+        dump = self.run_ctl(self.node, "log", "dump", "--topic", "t", "--partition", 0, "--format", "json")
+        return dump.count('"kind":"share"')
+
+    def test_retention_counts_only_records_also_after_a_restart(self):
+        self.start(more='[broker]\nlog_retention_check_interval = "1s"\n')
+        member = self.member().join()
+        for _ in range(4):
+            self.produce(50)  # about 1050 bytes
+        member.fetch()
+        for offset in range(0, 200, 2):
+            self.assertEqual(member.acknowledge((offset, offset, ACCEPT)), 0)
+        for limit, start in ((2700, 50), (1700, 100)):
+            self.run_ctl(self.node, "topic", "config", "set", "t", f"retention.bytes={limit}")
+            self.node.await_event(lambda start=start: self.log_start() >= start, 30, "retention")
+            self.assertEqual(self.log_start(), start)
+            self.node.restart()
+
+    def test_renewals_do_not_grow_the_log(self):
+        self.start()
+        member = self.member().join()
+        self.produce(1)
+        member.fetch()
+        for _ in range(20):
+            self.assertEqual(member.acknowledge((0, 0, RENEW)), 0)
+        self.assertIn(self.share_entries(), range(2, 10))
+
+    def test_compaction_removes_replaced_acknowledgements(self):
+        self.start(more='[broker]\nlog_cleaner_backoff = "100ms"\n')
+        member = self.member().join()
+        self.produce(40)
+        member.fetch()
+        for offset in range(39):
+            self.assertEqual(member.acknowledge((offset, offset, ACCEPT)), 0)
+        self.produce(1)
+        self.run_ctl(self.node, "topic", "config", "set", "t", "cleanup.policy=compact", "max.compaction.lag.ms=1")
+
+        def only_start_and_last_update():
+            time.sleep(0.5)  # the log can be counted only between runs, and each needs a turn of the cleaner
+            entries = self.share_entries()
+            self.node.start()
+            return entries == 2
+
+        wait_until(only_start_and_last_update, 60, "compaction")
+        self.await_figures(lag=2)
+
+    def test_a_released_job_rests_also_after_a_restart_and_holds_up_no_other(self):
+        self.start(configs={"share.retry.backoff.ms": 50})
+        member = self.member().join()
+        self.produce(1)
+        member.fetch()
+        self.assertEqual(member.fetch((0, 0, RELEASE)), [(0, 0, 2)])
+        self.queue("config", "set", "g", "share.retry.backoff.ms=900000")
+        self.produce(1)
+        self.assertEqual(member.fetch((0, 0, RELEASE)), [(1, 1, 1)])
+        self.node.kill()
+        self.node.start()
+        self.await_figures(lag=2)
+        self.assertEqual(self.member().fetch(), [(1, 1, 1)])
+
+    def test_a_job_waits_for_its_delay(self):
+        self.start(configs={"share.delivery.delay.ms": 3600000})
+        member = self.member().join()
+        for age_s in (7200, -1800):
+            self.produce(1, age_s=age_s)
+        self.assertEqual(member.fetch(), [(0, 0, 1)])
+        self.assertEqual(member.fetch((0, 0, ACCEPT), max_wait_ms=0), [])
+        self.queue("config", "set", "g", "share.delivery.delay.ms=300")
+        self.assertEqual(member.fetch(), [(1, 1, 1)])
+
+    def test_pauses_wait_for_the_upgrade(self):
+        self.start("--version-compat=3")
+        for name in ("share.retry.backoff.ms", "share.retry.backoff.max.ms", "share.delivery.delay.ms"):
+            self.assertIn("needs cluster version 4", configure(self.ask, "g", {name: 1})["error_message"])
+
+    def test_an_error_names_no_leader_and_no_bytes_means_no_records(self):
+        self.start()
+        member = self.member().join()
+        self.produce(1)
+        self.assertEqual(member.fetch(max_bytes=0, max_wait_ms=10), [])
+        for api in ("ShareAcknowledge", "ShareFetch"):
+            response = member.ask(api, 2, **member.request([(0, 0, ACCEPT)]))
+            self.assertEqual(partitions_of(response)[0]["current_leader"], {"leader_id": -1, "leader_epoch": -1})
+
+    def test_a_letter_that_its_topic_rejects_is_made_to_fit(self):
+        self.start()
+        self.create("dlq", "--config", "max.message.bytes=500", "--config", "cleanup.policy=compact")
+        self.queue("create", "g", "--topic", "t", "--dead-letters", "dlq")
+        for size in (2000, 20_000_000, 1):
+            self.produce(1, size, codec=1, keyed=False)
+        member = self.member().join()
+        for offset in range(3):
+            member.fetch(max_records=1)
+            self.assertEqual(member.acknowledge((offset, offset, REJECT)), 0)
+        self.await_figures(lag=0, given_up=3)
+        self.assertEqual([(letter["key"], len(letter["value"] or "")) for letter in self.letters()],
+                         [("t-0@0", 2000), ("t-0@1", 0), ("t-0@2", 1)])
+
+    def test_chronikctl_creates_a_queue_and_sends_its_dead_letters_back(self):
+        self.start()
+        self.produce(3)
+        create = ("create", "g", "--topic", "t", "--dead-letters", "dlq", "--set", "share.delivery.count.limit=3")
+        self.assertIn("created", self.queue(*create))
+        self.assertRegex(self.queue("config", "get", "g"), "share.delivery.count.limit +3 +group")
+        member = self.member().join()
+        self.assertEqual(member.fetch(), [(0, 2, 1)])
+        member.acknowledge((0, 0, REJECT))
+        self.await_figures(given_up=1)
+        self.assertIn("keeps its progress", self.queue(*create))
+        self.assertRegex(self.queue("describe", "g"), r"\nt +0 +1 +2\n[^$]*\nm .* t-0")
+        self.queue("config", "delete", "g", "errors.deadletterqueue.copy.record.enable")
+        member.acknowledge((1, 2, REJECT, REJECT))
+        self.await_figures(given_up=3)
+        self.run_ctl(self.node, "topic", "delete-records", "t", "--before", 2, "--execute")
+        self.assertEqual([(letter["offset"], letter["key"]) for letter in self.letters()], [(0, "0"), (1, None), (2, None)])
+        self.assertIn("skipping t-0@1", ctl(self.node, "queue", "redrive", "g").stderr)
+        for count in (2, 0):
+            self.assertEqual(self.queue("redrive", "g", "--execute"), f"{count} jobs sent back\n")
+        self.assertEqual((len(self.letters()), len(self.letters("--all"))), (0, 3))
+        self.assertEqual(member.fetch(), [(3, 4, 1)])
+        jobs = MemoryRecords(partitions_of(member.response)[0]["records"]).next_batch()
+        self.assertEqual([(job.key, job.headers) for job in jobs], [(key, [("own", b"header")]) for key in (b"0", b"2")])
+
+    def test_chronikctl_keeps_queues_and_consumer_groups_apart(self):
+        self.start(configs={"share.delivery.count.limit": 3})
+        self.produce(1)
+        for group in ("g", "plain"):
+            self.run_ctl(self.node, "group", "reset-offsets", group, "--topic", "t", "--to", "earliest", "--execute")
+        self.assertEqual(self.member().join().fetch(), [(0, 0, 1)])
+        self.assertIn("is a consumer group", ctl(self.node, "queue", "create", "plain", "--topic", "new").stderr)
+        self.assertIn("unknown group config", ctl(self.node, "queue", "create", "q", "--topic", "new", "--set", "a=b").stderr)
+        self.assertNotIn("new", self.run_ctl(self.node, "topic", "list"))
+
+    def test_each_member_gets_the_partitions_of_one_leader(self):
+        cluster = self.enterContext(Cluster(more='[groups]\noffsets_topic_partitions = 1\n[balancer]\nmode = "off"\n'))
+        await_healthy(cluster.nodes.values())
+        self.node = cluster.nodes[1]
+        self.queue("create", "g", "--topic", "t", "--partitions", 6)
+        members = [ShareMember(node.address, "t", "g", name) for node in cluster.nodes.values() for name in "abc"]
+        for member in members:
+            self.addCleanup(member.close)
+
+        def each_has_one_leader():
+            leaders = cluster.leaders("t", 1)
+            own = [topic["partitions"] for member in members
+                   for topic in (member.beat()["assignment"] or {}).get("topic_partitions", [])]
+            return sum(map(len, own)) == 6 and [len({leaders[p] for p in some}) for some in own] == [1, 1, 1]
+
+        self.node.await_event(each_has_one_leader, 60, "the assignment")
 
     def test_acknowledgements_survive_a_crash_and_a_checkpoint_and_locks_do_not(self):
         self.start()
