@@ -50,6 +50,10 @@ std::map<NodeId, LeaderMembers> Apportion(const std::vector<OfferedPartition>& o
 
 }  // namespace
 
+size_t CountLeaders(const ShareTopics& topics, const std::vector<std::string>& subscription) {
+  return Apportion(Offered(topics, subscription), 0).size();
+}
+
 SharePlacements PlaceShareMembers(const ShareTopics& topics, const std::vector<std::string>& subscription,
                                   const std::vector<std::string>& members, const SharePlacements& before) {
   std::map<NodeId, LeaderMembers> leaders = Apportion(Offered(topics, subscription), members.size());

@@ -38,7 +38,10 @@ struct SharePlacement {
 using ShareTopics = std::map<std::string, ShareTopic>;
 using SharePlacements = std::map<std::string, SharePlacement>;  // by member
 
-// Places members that all subscribe to `subscription`. As many as possible keep their leader of `before`.
+size_t CountLeaders(const ShareTopics& topics, const std::vector<std::string>& subscription);
+
+// Places members that all subscribe to `subscription`. As many as possible keep their leader of `before`, the first
+// ones first.
 SharePlacements PlaceShareMembers(const ShareTopics& topics, const std::vector<std::string>& subscription,
                                   const std::vector<std::string>& members, const SharePlacements& before);
 

@@ -23,14 +23,16 @@ bool ShareGroup::IsSubscribedTo(const std::string& topic) const {
       members, [&](const auto& member) { return std::ranges::binary_search(member.second.topics, topic); });
 }
 
-// A member that has crashed stays until its session ends. Its partitions do not wait for that if others can take them.
+// A member that has crashed stays until its session ends. Its partitions do not wait for that, unless another member
+// would get a second leader: the record that caused the crash would then fail the records of both.
 void ShareGroup::Place() {
   std::map<std::vector<std::string>, std::vector<std::string>> by_subscription;
   for (const auto& [id, member] : members) by_subscription[member.topics].push_back(id);
-  const auto is_silent = [this](const std::string& id) { return sessions.contains(id) && !sessions.at(id).overdue; };
+  const auto is_live = [this](const std::string& id) { return !sessions.contains(id) || sessions.at(id).overdue; };
   const SharePlacements before = std::exchange(placements, {});
   for (auto& [subscription, ids] : by_subscription) {
-    if (!std::ranges::all_of(ids, is_silent)) std::erase_if(ids, is_silent);
+    const size_t live = ids.size() - std::ranges::stable_partition(ids, is_live).size();
+    ids.resize(std::clamp(CountLeaders(topics, subscription), live, ids.size()));
     placements.merge(PlaceShareMembers(topics, subscription, ids, before));
   }
 }

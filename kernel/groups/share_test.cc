@@ -175,6 +175,17 @@ TEST(ShareAssignment, EveryPartitionIsUsedAndAMemberHasAsFewLeadersAsPossible) {
   }
 }
 
+TEST(ShareAssignment, TheLeaderOfASilentMemberGoesOnlyToASpareOne) {
+  ShareGroup group = GroupOnThreeLeaders(3, 3);
+  const SharePlacements before = group.placements;
+  group.sessions["0"].overdue.reset();
+  group.Place();
+  for (const char* id : {"1", "2"}) EXPECT_EQ(group.placements.at(id).leaders, before.at(id).leaders);
+  group.members["new"].topics = {"t"};
+  group.Place();
+  EXPECT_EQ(group.placements.at("new").leaders, before.at("0").leaders);
+}
+
 TEST(ShareAssignment, SpareMembersMoveToTheBacklogAndTheOthersStay) {
   ShareGroup group = GroupOnThreeLeaders(9, 3);
   const SharePlacements before = group.placements;
