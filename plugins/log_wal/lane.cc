@@ -305,12 +305,12 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round) {
 }
 
 // Once deletions have made its entries obsolete, the lane's file may hold all the space there is, and only a successor
-// can free it. Half of the reserve becomes that successor, and the flusher gets the other half.
+// can free it. Half of the reserve becomes that successor, and the flusher gets the rest of the unused space.
 void Lane::RetireIntoReserve() {
   constexpr uint64_t kReserveBytesMin = 16 * kFrameAlign;
   const uint64_t left = std::min(file_.ready - position_, ReserveBytes());
-  if (left < kReserveBytesMin || position_ < 2 * ReserveBytes() || store_.tail_bytes() > static_cast<int64_t>(left / 4))
-    return;
+  const auto for_flusher = static_cast<int64_t>(file_.ready - position_ - left / 2);
+  if (left < kReserveBytesMin || position_ < 2 * ReserveBytes() || store_.tail_bytes() > for_flusher / 2) return;
   if (file_.file->Truncate(position_) != 0) return;
   const uint64_t size = std::exchange(file_.size, position_);
   file_.ready = position_;
