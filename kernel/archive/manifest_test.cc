@@ -227,5 +227,20 @@ TEST(Tiering, ACompactableChunkThatReachesIntoTheTierHoldsNothingUp) {
   EXPECT_EQ(FirstLocalIndex(manifest, {LogIndex(5), Offset(4), 1600, true}, 0, INT64_MIN), LogIndex(21));
 }
 
+TEST(InheritedChunksTest, OneThatItsOriginHasMergedIsMissingAndNothingThereIsGarbage) {
+  Manifest manifest = ManifestOf(3);
+  for (Chunk& chunk : manifest.chunks) chunk.origin = "old";
+  Chunk merged = ChunkOf(11, 30);
+  merged.nonce = kMergedNonceBits;
+  PartitionSweep sweep("c", kGroup, manifest, {.term = Term(1), .lists_origins = true});
+  for (const Chunk& chunk : {manifest.chunks[0], merged})
+    sweep.Add({ChunkKey("old", kGroup, chunk), chunk.object_bytes});
+  for (const char* const cluster : {"c", "old"}) sweep.Add({ManifestKey(cluster, kGroup, manifest)});
+  const Sweep swept = sweep.Finish();
+  EXPECT_EQ(swept.missing, (std::vector{LogIndex(11), LogIndex(21)}));
+  EXPECT_EQ(swept.first_unnamed, LogIndex(11));
+  EXPECT_TRUE(swept.garbage.empty());
+}
+
 }  // namespace
 }  // namespace chronik::archive

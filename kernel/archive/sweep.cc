@@ -16,7 +16,8 @@ PartitionSweep::PartitionSweep(std::string cluster_id, GroupId group, const Mani
   sweep_.unpublished = manifest.version > 0;
   if (!manifest.chunks.empty()) front_ = manifest.chunks.front();
   for (const Chunk& chunk : manifest.chunks) {
-    if (chunk.origin.empty()) unseen_.emplace(ChunkKey(cluster_id_, group, chunk), chunk.object_bytes);
+    if (chunk.origin.empty() || leader_.lists_origins)
+      unseen_.emplace(ChunkKey(cluster_id_, group, chunk), chunk.object_bytes);
   }
 }
 
@@ -35,8 +36,9 @@ bool PartitionSweep::IsOfThisBranch(const ParsedKey& chunk) const {
 
 void PartitionSweep::Add(const Object& object) {
   const std::optional<ParsedKey> key = ParseKey(object.key);
-  if (!key || key->cluster_id != cluster_id_ || key->group != group_) return;
-  sweep_.outdated = manifest_is_old_;
+  if (!key || key->group != group_) return;
+  const bool own = key->cluster_id == cluster_id_;
+  if (own) sweep_.outdated = manifest_is_old_;
   const bool is_chunk = key->kind == ParsedKey::Kind::kChunk;
   const bool is_own_tail = !is_chunk && object.key == manifest_key_ + kTailSuffix;
   if (is_chunk && !unseen_.contains(object.key))
@@ -44,6 +46,8 @@ void PartitionSweep::Add(const Object& object) {
   const bool unreached = !is_chunk && !is_own_tail && (key->number >= version_ || object.key > manifest_key_);
   if (const auto named = unseen_.find(object.key); named != unseen_.end()) {
     if (named->second == object.bytes) unseen_.erase(named);
+  } else if (!own) {
+    return;
   } else if (object.key == leader_.manifest_base) {
     has_base_ = true;
   } else if (object.key == manifest_key_ || (is_own_tail && has_base_)) {

@@ -55,6 +55,7 @@ class PartitionSweep {
     LogIndex lagging_end{UINT64_MAX};
     std::set<uint64_t> unknown_to_lagging = {};
     std::string manifest_base = {};  // its key, if the manifest was published as a tail
+    bool lists_origins = false;      // the listing includes the clusters whose chunks a restore has inherited
   };
 
   PartitionSweep(std::string cluster_id, GroupId group, const Manifest& manifest, Leader leader);

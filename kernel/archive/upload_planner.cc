@@ -272,7 +272,8 @@ void UploadPlanner::OnSwept(const Sweep& sweep, bool deletes, Instant begun) {
   check_at_ = begun + std::max(options_.check_interval, kRestPerCheck * sweep.took);
   if (sweeps_.due() && *sweeps_.due() <= begun) sweeps_.OnSwept(begun);
   const bool garbage_is_left = sweep.garbage.size() >= (deletes ? kGarbageMax : 1);
-  if (forked_ || unpublished_ || outdated_ || !missing_.empty() || garbage_is_left) sweeps_.Request(begun);
+  if (forked_ || unpublished_ || outdated_ || !missing_.empty() || garbage_is_left)
+    sweeps_.Request(begun + sweep.took);  // or slow sweeps would leave no time for repairs
 }
 
 // Uploads go on meanwhile: a bucket may refuse nothing but deletions.

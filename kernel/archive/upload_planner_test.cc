@@ -221,5 +221,13 @@ TEST_F(UploadPlannerTest, OnAFullDiskSmallChunksAreReplacedTogether) {
   EXPECT_EQ(RunUpload().last, LogIndex(60));
 }
 
+TEST_F(UploadPlannerTest, ASlowSweepLeavesTimeForTheRepair) {
+  Inherit(3, false);
+  const Instant begun = now_ + options_.delete_delay;
+  now_ = begun + 2 * options_.delete_delay;
+  planner_->OnSwept({.took = now_ - begun, .missing = {LogIndex(11)}}, true, begun);
+  EXPECT_TRUE(NextIs<Upload>());
+}
+
 }  // namespace
 }  // namespace chronik::archive

@@ -129,6 +129,27 @@ TEST_F(AgedArchiveTest, ATakeOverWaitsUntilTheOwnerHasStoppedRenewing) {
   EXPECT_EQ(outcomes, (std::vector{false, true}));
 }
 
+TEST_F(AgedArchiveTest, TheNextChunkOfABacklogIsSentWhileOneIsReadBack) {
+  adjust_archive_ = nullptr;
+  StartAll();
+  Create(Tiered());
+  SinkIsDown();
+  Write(100);
+  std::set<std::string> begun;
+  std::vector<size_t> begun_at_read;
+  fate_ = [&](Call call) {
+    const bool of_chunk = requests_.back().find("/chunk-") != std::string::npos;
+    if (of_chunk && call == Call::kWrite) begun.insert(requests_.back());
+    if (of_chunk && call == Call::kGet) begun_at_read.push_back(begun.size());
+    return sink::TestSink::Fate{.delay = std::chrono::milliseconds(30)};
+  };
+  AwaitArchived();
+  fate_ = nullptr;
+  EXPECT_EQ(begun_at_read.front(), 2U);
+  EXPECT_EQ(begun.size(), ManifestAt(1).chunks.size());
+  ExpectWhole(1);
+}
+
 // 200 ms stand for the default max_delay of 15 minutes. `.ci/run age` runs a year.
 class QuietPartitionTest : public ArchiveFixture {
  protected:

@@ -106,6 +106,7 @@ void Archiver::Stop() {
   timer_.Cancel();
   probe_timer_.Cancel();
   upload_.reset();
+  prepared_.reset();
   shard_.SetListed(group_, nullptr);
   if (state_ == State::kRunning) shard_.turns().Release(1);
 }
@@ -154,6 +155,7 @@ void Archiver::Plan() {
 }
 
 void Archiver::Rest(const archive::UploadPlanner::Idle& idle) {
+  prepared_.reset();
   if (!planner_.backing_off(Now())) error_.clear();  // the job that failed is not needed any more
   shard_.SetListed(group_, condition() != model::ArchiveCondition{} || planner_.pending_since() ? this : nullptr);
   if (idle.until) timer_.Start(std::max(Duration(0), *idle.until - Now()), Guard([this] { Plan(); }));
@@ -176,15 +178,32 @@ void Archiver::OnTurn() {
 }
 
 void Archiver::Upload(archive::Upload upload) {
-  log_starts_.clear();
-  read_compacted_ = false;
-  auto read = [this, last = upload.last](LogIndex from, log::ReadCallback done) {
-    ReadEntries(from, last, std::move(done));
-  };
-  auto commit = [this, start = upload.start](const Result<archive::Chunk>& chunk) {
+  std::shared_ptr<sink::ChunkUpload> job = std::move(prepared_);
+  if (!job || job->plan().first != upload.first) {
+    job = NewUploadFromLog(upload);
+    read_compacted_ = false;
+    log_starts_.clear();
+  }
+  std::erase_if(log_starts_, [&](const auto& moved) { return moved.first < upload.first; });
+  Run(job, [this, start = upload.start](const Result<archive::Chunk>& chunk) {
     chunk.ok() ? OnUploaded(start, *chunk) : Fail(chunk.error());
-  };
-  WriteChunk(std::move(upload), shard_.NewNonce(group_), read, commit);
+  });
+}
+
+// With a backlog, the next chunk is sent while this one is read back. It becomes visible only once the planner has
+// chosen it, so no sweep can take it for an orphan.
+void Archiver::PrepareNext() {
+  archive::Upload next = upload_->plan();
+  const bool appends = next.first > manifest().end.index;
+  next.first = upload_->next_index();
+  next.last = replica_.applied().index;
+  if (!appends || !next.read_back || !archive_.tiered() || next.first > next.last ||
+      planner_.pending_bytes() < upload_->log_bytes() + shard_.options().chunk_bytes)
+    return;
+  if (const auto other = shard_.prepared_upload().lock(); other && !other->started()) return;
+  prepared_ = NewUploadFromLog(next);
+  shard_.prepared_upload() = prepared_;
+  prepared_->Prepare();
 }
 
 // The entries come from the sink even if the log has them, because compaction may have changed them there.
@@ -201,25 +220,36 @@ void Archiver::Merge(const std::vector<archive::Chunk>& chunks) {
     merged->compactable = last.compactable;
     Commit({manifest().version, manifest().start, manifest().end, *std::move(merged)});
   };
-  WriteChunk({.first = chunks.front().first, .last = chunks.back().last, .start = manifest().start, .read_back = true},
-             shard_.NewNonce(group_) | (chunks.size() > 1 ? archive::kMergedNonceBits : 0), read, commit);
+  Run(NewUpload(
+          {.first = chunks.front().first, .last = chunks.back().last, .start = manifest().start, .read_back = true},
+          shard_.NewNonce(group_) | (chunks.size() > 1 ? archive::kMergedNonceBits : 0), read),
+      commit);
 }
 
-void Archiver::WriteChunk(archive::Upload upload, uint64_t nonce, decltype(sink::ChunkUpload::Source::read) read,
-                          Callback<Result<archive::Chunk>> done) {
+std::shared_ptr<sink::ChunkUpload> Archiver::NewUploadFromLog(const archive::Upload& upload) {
+  return NewUpload(upload, shard_.NewNonce(group_), [this, last = upload.last](LogIndex from, log::ReadCallback done) {
+    ReadEntries(from, last, std::move(done));
+  });
+}
+
+std::shared_ptr<sink::ChunkUpload> Archiver::NewUpload(archive::Upload upload, uint64_t nonce, ReadFunction read) {
   const archive::ChunkBuilder builder(shard_.options().codec, term_, nonce);
   archive::Chunk name = builder.chunk();
   name.first = upload.first;
   const auto confirm = [this](Callback<Status> confirmed) {
+    PrepareNext();
     replica_.ReadBarrier([confirmed = std::move(confirmed)](const Status& leads) mutable {
       confirmed(leads.ok() ? leads : Error{ErrorCode::kNotLeader, leads.error().message});
     });
   };
-  const auto job =
-      std::make_shared<sink::ChunkUpload>(client_, shard_.memory(), shard_.Locate(group_, name).key, std::move(upload),
-                                          builder, sink::ChunkUpload::Source{std::move(read), confirm});
-  upload_ = job;
-  job->Start(Guard([this, done = std::move(done)](const Result<archive::Chunk>& chunk) mutable {
+  return std::make_shared<sink::ChunkUpload>(client_, shard_.memory(), shard_.Locate(group_, name).key,
+                                             std::move(upload), builder,
+                                             sink::ChunkUpload::Source{std::move(read), confirm});
+}
+
+void Archiver::Run(const std::shared_ptr<sink::ChunkUpload>& upload, Callback<Result<archive::Chunk>> done) {
+  upload_ = upload;
+  upload->Start(Guard([this, done = std::move(done)](const Result<archive::Chunk>& chunk) mutable {
     upload_.reset();
     done(chunk);
   }));
@@ -294,6 +324,7 @@ archive::PartitionSweep::Leader Archiver::DescribeLeader() {
   archive::PartitionSweep::Leader leader{term_, context_.settings.compact, archive_.dropped(),
                                          replica_.applied().index};
   leader.manifest_base = publisher_.needed_base();
+  leader.lists_origins = true;
   leader.lagging_end = elected_at_;
   const LogIndex replaced_at = replacements_.empty() ? elected_at_ : replacements_.rbegin()->first;
   for (const raft::PeerStatus& peer : replica_.raft()->peers()) {
@@ -317,12 +348,24 @@ void Archiver::Sweep(bool deletes) {
     AskOthers(sweep->Finish(), deletes && shard_.access().deletes && client_.queued_removals() < archive::kGarbageMax,
               begun);
   };
+  std::set<std::string> clusters = {shard_.cluster_id()};
+  for (const archive::Chunk& chunk : manifest().chunks) {
+    if (!chunk.origin.empty()) clusters.insert(chunk.origin);
+  }
+  List(std::move(clusters), sweep, [this, on_confirmed](const Status& listed) {
+    if (listed.ok()) return replica_.ReadBarrier(Guard(on_confirmed));
+    OnSweepFailed({listed.error().code, "listing its objects: " + listed.error().message});
+    EndJob();
+  });
+}
+
+void Archiver::List(std::set<std::string> clusters, const std::shared_ptr<archive::PartitionSweep>& sweep,
+                    Callback<Status> done) {
+  const std::string prefix = archive::PartitionPrefix(clusters.extract(clusters.begin()).value(), group_);
   client_.List(
-      archive::PartitionPrefix(shard_.cluster_id(), group_),
-      [sweep](const archive::Object& object) { sweep->Add(object); }, Guard([this, on_confirmed](const Status& listed) {
-        if (listed.ok()) return replica_.ReadBarrier(Guard(on_confirmed));
-        OnSweepFailed({listed.error().code, "listing its objects: " + listed.error().message});
-        EndJob();
+      prefix, [sweep](const archive::Object& object) { sweep->Add(object); },
+      Guard([this, clusters, sweep, done = std::move(done)](const Status& listed) mutable {
+        listed.ok() && !clusters.empty() ? List(clusters, sweep, std::move(done)) : done(listed);
       }));
 }
 

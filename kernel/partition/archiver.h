@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 
 #include "kernel/archive/manifest_publisher.h"
@@ -51,13 +52,18 @@ class Archiver final : public Cancellable {
   void OnTurn();
   void Upload(archive::Upload upload);
   void Merge(const std::vector<archive::Chunk>& chunks);
-  void WriteChunk(archive::Upload upload, uint64_t nonce, decltype(sink::ChunkUpload::Source::read) read,
-                  Callback<Result<archive::Chunk>> done);
+  using ReadFunction = decltype(sink::ChunkUpload::Source::read);
+  std::shared_ptr<sink::ChunkUpload> NewUpload(archive::Upload upload, uint64_t nonce, ReadFunction read);
+  std::shared_ptr<sink::ChunkUpload> NewUploadFromLog(const archive::Upload& upload);
+  void Run(const std::shared_ptr<sink::ChunkUpload>& upload, Callback<Result<archive::Chunk>> done);
+  void PrepareNext();
   void ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done);
   void OnUploaded(Offset start, archive::Chunk chunk);
   void Commit(const archive::Change& change);
   void Publish();
   void Sweep(bool deletes);
+  void List(std::set<std::string> clusters, const std::shared_ptr<archive::PartitionSweep>& sweep,
+            Callback<Status> done);
   void AskOthers(archive::Sweep sweep, bool deletes, Instant begun);
   void EndPoll();
   void OnSwept(archive::Sweep sweep, bool deletes, Instant begun);
@@ -82,6 +88,7 @@ class Archiver final : public Cancellable {
   Timer timer_;
   enum class State : uint8_t { kIdle, kQueued, kRunning } state_ = State::kIdle;
   std::shared_ptr<sink::ChunkUpload> upload_;
+  std::shared_ptr<sink::ChunkUpload> prepared_;          // the append that probably follows
   std::vector<std::pair<LogIndex, Offset>> log_starts_;  // the kLogStart entries that the upload has read
   archive::ManifestPublisher publisher_;
   std::string error_;  // of the latest job but a sweep

@@ -75,7 +75,8 @@ Status PartitionArchive::Flush() {
   if (!archiver_) return Error{ErrorCode::kStorage, "its leader does not archive"};
   if (archiver_->Flush()) return {};
   const std::string error = archiver_->condition().error;
-  return Error{ErrorCode::kTimedOut, error.empty() ? "its last records are not uploaded" : error};
+  return error.empty() ? Error{ErrorCode::kTimedOut, "its last records are not uploaded"}
+                       : Error{ErrorCode::kStorage, error};
 }
 
 void PartitionArchive::Close() {

@@ -14,6 +14,7 @@
 #include "kernel/base/timer.h"
 #include "kernel/partition/read_quota.h"
 #include "kernel/sink/chunk_reader.h"
+#include "kernel/sink/chunk_upload.h"
 #include "kernel/sink/substitutes.h"
 
 namespace chronik::partition {
@@ -51,6 +52,8 @@ class ShardArchive {
     substitutes_->Read(std::move(request), std::move(done));
   }
   SharedBudget& memory() const { return with_.memory; }
+  // One upload at a time is prepared without a turn.
+  std::weak_ptr<sink::ChunkUpload>& prepared_upload() { return prepared_upload_; }
   ReadQuota& turns() { return turns_; }  // one unit for each job that runs
   uint64_t NewNonce(GroupId group) const { return with_.random(group); }
   sink::StoredChunk Locate(GroupId group, const archive::Chunk& chunk) const;
@@ -74,6 +77,7 @@ class ShardArchive {
   const std::shared_ptr<sink::ChunkReader> reader_;
   const std::shared_ptr<sink::Substitutes> substitutes_ = std::make_shared<sink::Substitutes>(*client_, *reader_);
   ReadQuota turns_{kConcurrentJobs};
+  std::weak_ptr<sink::ChunkUpload> prepared_upload_;
   std::string cluster_id_;
   archive::Access access_;
   std::map<GroupId, const Archiver*> listed_;

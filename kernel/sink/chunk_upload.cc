@@ -11,7 +11,7 @@ namespace chronik::sink {
 namespace {
 
 constexpr uint64_t kReadBackBytes = 4 << 20;
-constexpr uint64_t kReadBackLoanMax = 7 * kReadBackBytes;
+constexpr uint64_t kReadBackLoanMax = 8 * kReadBackBytes;
 
 }  // namespace
 
@@ -31,9 +31,14 @@ Callback<Status> ChunkUpload::Then(Next next) {
 }
 
 void ChunkUpload::Start(Callback<Result<archive::Chunk>> done) {
+  if (early_failure_) return done(*early_failure_);
   done_ = std::move(done);
+  put_ ? ConfirmIfStarted() : Prepare();
+}
+
+void ChunkUpload::Prepare() {
   auto begun = client_.BeginPut(key_);
-  if (!begun.ok()) return Finish(begun.error());
+  if (!begun.ok()) return started() ? Finish(begun.error()) : void();  // Start tries again
   put_ = *std::move(begun);
   ReadBlock();
 }
@@ -63,7 +68,14 @@ void ChunkUpload::OnEntries(std::vector<log::Entry> entries) {
 }
 
 void ChunkUpload::WriteIndex() {
-  client_.Write(key_, *put_, builder_->Finish(), Then([this] { source_.confirm(Then([this] { Commit(); })); }));
+  client_.Write(key_, *put_, builder_->Finish(), Then([this] {
+                  written_ = true;
+                  ConfirmIfStarted();
+                }));
+}
+
+void ChunkUpload::ConfirmIfStarted() {
+  if (written_ && started()) source_.confirm(Then([this] { Commit(); }));
 }
 
 // Reading the index shows that the object exists and has its size.
@@ -105,7 +117,8 @@ void ChunkUpload::OnReadBack(uint64_t position, uint64_t bytes, const Result<Byt
 void ChunkUpload::Finish(Result<archive::Chunk> outcome) {
   Cancel();
   put_.reset();
-  std::exchange(done_, nullptr)(std::move(outcome));
+  if (started()) return std::exchange(done_, nullptr)(std::move(outcome));
+  early_failure_ = outcome.error();
 }
 
 }  // namespace chronik::sink

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,8 +34,16 @@ class ChunkUpload final : public Cancellable {
   ChunkUpload(const ChunkUpload&) = delete;
   ChunkUpload& operator=(const ChunkUpload&) = delete;
 
+  // Optional: sends the blocks ahead of Start, without making the object visible.
+  void Prepare();
   // `done` may run inside the call, and may destroy the upload.
   void Start(Callback<Result<archive::Chunk>> done);
+
+  const archive::Upload& plan() const { return plan_; }
+  bool started() const { return static_cast<bool>(done_); }
+  // Of the entries that it has read.
+  LogIndex next_index() const { return next_; }
+  uint64_t log_bytes() const { return log_bytes_; }
 
  private:
   // Returns a callback that ends the upload on a failure, and else calls `next`.
@@ -43,6 +52,7 @@ class ChunkUpload final : public Cancellable {
   void ReadBlock();
   void OnEntries(std::vector<log::Entry> entries);
   void WriteIndex();
+  void ConfirmIfStarted();
   void Commit();
   void ReadBack();
   void OnReadBack(uint64_t position, uint64_t bytes, const Result<Bytes>& read);
@@ -58,6 +68,8 @@ class ChunkUpload final : public Cancellable {
   LogIndex next_;
   uint64_t log_bytes_ = 0;
   bool complete_ = false;
+  bool written_ = false;
+  std::optional<Error> early_failure_;  // from before Start
   uint64_t loan_bytes_ = 0;
   uint64_t requested_end_ = 0;
   uint64_t checked_end_ = 0;
