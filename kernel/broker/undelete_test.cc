@@ -32,9 +32,9 @@ class UndeleteTest : public ArchiveFixture {
            })
         .front();
   }
-  Result<metadata::KeptTopicPtr> Restore(const std::string& as) {
+  Result<metadata::KeptTopicPtr> Restore(const std::string& as, const metadata::ConfigMap& configs = {}) {
     return Await<Result<metadata::KeptTopicPtr>>(
-        [&](auto done) { At(2).admin().deleted_topics().Restore({{"t"}, as}, done); });
+        [&](auto done) { At(2).admin().deleted_topics().Restore({{"t"}, as, 0, configs}, done); });
   }
   Result<metadata::KeptTopicPtr> Purge() {
     return Await<Result<metadata::KeptTopicPtr>>([&](auto done) { At(2).admin().deleted_topics().Purge({"t"}, done); });
@@ -49,6 +49,7 @@ class UndeleteTest : public ArchiveFixture {
     const uint64_t leader = Leader(2, name, 0);
     EXPECT_EQ(ReplicaAt(leader).high_watermark(), Offset(end_));
     EXPECT_EQ(Fetch(leader, ref_, Offset(from)).log_start_offset, Offset(from));
+    EXPECT_EQ(ManifestAt(leader).end.offset, Offset(end_));
     ExpectWhole(leader, from);
   }
 };
@@ -78,6 +79,7 @@ TEST_F(UndeleteTest, AStuckRestoreIsReportedAndOutlastsTheExpiry) {
   Write(30);
   const model::PartitionRef deleted = ref_;
   const std::string key = KeyOf(ManifestAt(1).chunks.back());
+  const int64_t behind = ManifestAt(1).end.offset.value;
   ASSERT_FALSE(Delete());
   auto chunk = bucket_.extract(key);
   ASSERT_TRUE(Restore("").ok());
@@ -86,6 +88,9 @@ TEST_F(UndeleteTest, AStuckRestoreIsReportedAndOutlastsTheExpiry) {
   EXPECT_NE(Health(1).find("archive_failing"), std::string::npos);
   EXPECT_EQ(Purge().error().code, ErrorCode::kPolicyViolation);
   EXPECT_TRUE(Produce(Leader(2, "t", 0), Ref(2, "t", 0), "early").error);
+  EXPECT_FALSE(Restore("rest", {{"restore.start.0", "31"}}).ok());
+  ASSERT_TRUE(Restore("rest", {{"restore.start.0", std::to_string(behind)}}).ok());
+  ExpectRestored("rest", behind);
   bucket_.insert(std::move(chunk));
   ExpectRestored("t");
   Write(1, Leader(2, "t", 0));
@@ -125,6 +130,23 @@ TEST_F(UndeleteTest, ClusterVersion3RefusesADeletionThatItCannotKeep) {
   Create();
   EXPECT_NE(Delete().value().message.find("cluster version 4"), std::string::npos);
   Write(1);
+}
+
+TEST_F(UndeleteTest, ARestoreWaitsForRoom) {
+  const auto free_bytes = std::make_shared<int64_t>(12'000);
+  adjust_ = [free_bytes, usual = adjust_](model::Settings& settings, BrokerNode::Environment& environment) {
+    usual(settings, environment);
+    settings.disk_space = [free_bytes] { return model::DiskSpace{40'000, *free_bytes}; };
+  };
+  StartAll();
+  Create();
+  Write(30);
+  ASSERT_FALSE(Delete());
+  ASSERT_TRUE(Restore("").ok());
+  Until([&] { return Health(1).find("waits for room") != std::string::npos; });
+  EXPECT_EQ(At(1).replica(Ref(1, "t", 0).group)->high_watermark(), Offset(0));
+  *free_bytes = 30'000;
+  ExpectRestored("t");
 }
 
 }  // namespace

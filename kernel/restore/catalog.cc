@@ -108,8 +108,10 @@ Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, G
     for (auto at = objects_.lower_bound({prefix}); at != objects_.end() && at->key.starts_with(prefix); ++at)
       keys.Add(at->key);
     if (keys.any.empty()) return archive::Manifest{};
-    if (keys.whole.empty()) return Error{ErrorCode::kNotFound, prefix + " has chunks, but its manifest is missing"};
-    auto manifest = GetManifest(sink_, keys);
+    // A listing can miss a manifest that is being replaced.
+    auto manifest = keys.whole.empty()
+                        ? Error{ErrorCode::kNotFound, prefix + " has chunks, but its manifest is missing"}
+                        : GetManifest(sink_, keys);
     if (manifest.ok()) return manifest;
     if (manifest.error().code != ErrorCode::kNotFound || attempt == kNewestAttempts)
       return Naming(prefix, manifest.error());
@@ -175,6 +177,9 @@ Result<std::vector<UnnamedChunks>> Catalog::FindUnnamed(const metadata::Metadata
         (!image.IsDeleted(key.group) || image.archive_lease().IsContested(key.group, key.term)))
       groups.insert(key.group);
   }
+  image.kept_topics().ForEach([&groups](const TopicId&, const metadata::KeptTopicPtr& topic) {
+    for (const metadata::KeptPartition& partition : topic->partitions) groups.erase(partition.group);
+  });
   std::vector<UnnamedChunks> all;
   for (const GroupId group : groups) {
     const std::string prefix = archive::PartitionPrefix(image.cluster_id(), group) + "chunk-";

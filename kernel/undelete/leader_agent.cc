@@ -9,6 +9,7 @@
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/metadata/topic_restore.h"
+#include "kernel/undelete/plan.h"
 
 namespace chronik::undelete {
 namespace {
@@ -45,12 +46,24 @@ Report FreezeAndArchive(partition::Partition& leader) {
   return report;
 }
 
-PartitionRefill::Source SourceOf(const metadata::MetadataImage& image, const metadata::KeptTopic& kept, size_t index) {
+// The source may be purged as soon as the restore has ended, so the new topic needs its own archive by then.
+Report ArchiveRestored(partition::Partition& leader) {
+  const Offset end = leader.replica().high_watermark();
+  const Status flushed = end > Offset(0) ? leader.archive().Flush() : Status();
+  return {{},
+          end,
+          flushed.ok(),
+          flushed.ok() || flushed.error().code == ErrorCode::kTimedOut ? "" : flushed.error().message};
+}
+
+PartitionRefill::Source SourceOf(const metadata::MetadataImage& image, const metadata::KeptTopic& kept, size_t index,
+                                 const metadata::ConfigMap& configs) {
   const metadata::KeptPartition& partition = kept.partitions.at(index);
-  if (!kept.origin.empty()) return {kept.origin, partition, {}};
+  if (!kept.origin.empty()) return {kept.origin, partition, {}, StartOf(configs, index)};
   // Unless its leader knew of objects, those from before a take-over may be the other branch's.
   const bool contested = partition.archived.end == Offset(0) && image.archive_lease().IsContested(partition.group, {});
-  return {image.cluster_id(), partition, contested ? image.archive_lease().floor.term : Term{}};
+  return {image.cluster_id(), partition, contested ? image.archive_lease().floor.term : Term{},
+          StartOf(configs, index)};
 }
 
 }  // namespace
@@ -106,12 +119,13 @@ Reports LeaderAgent::CarryOut(const Order& order, const partition::ShardState& s
       refills.erase(group);
     } else if (order.kind == Order::Kind::kFreezeAndArchive) {
       reports.by_group[group] = FreezeAndArchive(*leader);
+    } else if (leader->context().state.copy().value_or(link::CopyState()).sealed) {
+      refills.erase(group);
+      reports.by_group[group] = ArchiveRestored(*leader);
     } else {
-      const bool sealed = leader->context().state.copy().value_or(link::CopyState()).sealed;
-      if (sealed) refills.erase(group);
-      if (!sealed && source && order.kind == Order::Kind::kRefill) Refill(*leader, SourceOf(image, *source, i));
+      if (source && order.kind == Order::Kind::kRefill) Refill(*leader, SourceOf(image, *source, i, topic->configs));
       reports.by_group[group] = {
-          {}, leader->replica().high_watermark(), sealed, refills.contains(group) ? refills.at(group)->problem() : ""};
+          {}, leader->replica().high_watermark(), false, refills.contains(group) ? refills.at(group)->problem() : ""};
     }
   }
   return reports;

@@ -19,7 +19,7 @@ void Write(WireWriter& out, const Reports& message) {
     out.Put(group);
     metadata::PutArchivedRange(&out, report.archived);
     out.Put(report.end);
-    out.Put(static_cast<uint8_t>(report.sealed));
+    out.Put(static_cast<uint8_t>(report.restored));
     out.Put(report.problem);
   }
 }

@@ -24,7 +24,7 @@ inline constexpr std::chrono::seconds kOrderLifetime{4};
 struct Report {
   metadata::ArchivedRange archived = {};  // for kFreezeAndArchive
   Offset end{0};
-  bool sealed = false;
+  bool restored = false;  // sealed, and archived again
   std::string problem = {};
 };
 

@@ -30,9 +30,14 @@ void PartitionRefill::Run() {
 }
 
 void PartitionRefill::OnManifest(Result<archive::Manifest> manifest) {
-  if (!manifest.ok()) return End(manifest.error());
   const metadata::ArchivedRange& expected = source_.partition.archived;
-  if (expected.complete && manifest->end.offset < expected.end) {
+  const bool damaged =
+      !manifest.ok() && (manifest.error().code == ErrorCode::kNotFound || manifest.error().code == ErrorCode::kCorrupt);
+  if (damaged && source_.start > Offset(0) && source_.start >= expected.end) manifest = archive::Manifest{};
+  if (!manifest.ok())
+    return End(Error{manifest.error().code,
+                     "the offsets before " + std::to_string(expected.end.value) + ": " + manifest.error().message});
+  if (expected.complete && std::max(manifest->end.offset, source_.start) < expected.end) {
     return End(Error{ErrorCode::kNotFound, "its archive ends at offset " + std::to_string(manifest->end.offset.value) +
                                                " instead of " + std::to_string(expected.end.value)});
   }
@@ -40,7 +45,7 @@ void PartitionRefill::OnManifest(Result<archive::Manifest> manifest) {
     if (chunk.origin.empty()) chunk.origin = source_.cluster_id;
   }
   term_ = target_.replica.soft_state().term;
-  start_ = manifest->start;
+  start_ = std::max(manifest->start, source_.start);
   // The block of the last record may end with internal entries that the log lacks.
   scan_ =
       std::make_shared<partition::ChunkScan>(*archive_.shard(), source_.partition.group, std::move(manifest->chunks),

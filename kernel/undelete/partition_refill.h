@@ -23,7 +23,8 @@ class PartitionRefill final : public Cancellable {
   struct Source {
     std::string cluster_id;
     metadata::KeptPartition partition;
-    Term floor;  // objects of earlier terms may belong to another topic
+    Term floor;    // objects of earlier terms may belong to another topic
+    Offset start;  // earlier records are left out
   };
 
   // `problem` is that of the attempt before, and stands until this one has advanced.

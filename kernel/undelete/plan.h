@@ -13,8 +13,11 @@ namespace chronik::undelete {
 // A name that several deleted topics have is refused, because a client may have created the topic again by accident.
 Result<metadata::KeptTopicPtr> FindKept(const metadata::MetadataImage& image, const Selection& selection);
 
-model::NewTopic PlanRestore(const metadata::MetadataImage& image, const metadata::KeptTopic& kept,
-                            const RestoreRequest& request);
+// Among the configs of a request, "restore.start.<partition>" leaves out the records before an offset.
+Offset StartOf(const metadata::ConfigMap& configs, size_t partition);
+
+Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const metadata::KeptTopic& kept,
+                                    const RestoreRequest& request);
 
 // A restore has room if the rest of it fits on the disks of all replicas.
 RestoreProgress JudgeRestore(const metadata::Topic& topic, const metadata::KeptTopic& source, const Reports& reports,

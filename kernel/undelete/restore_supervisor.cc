@@ -20,6 +20,19 @@ constexpr std::chrono::seconds kCommandTimeout{3};
 constexpr std::chrono::seconds kRestoreStuckAfter{10};  // longer than an election
 constexpr size_t kCommandsPerRound = 100;
 
+// A standalone node reports no usage.
+planner::ClusterCondition ConditionOf(controller::Controller& controller) {
+  const controller::Context& context = controller.context();
+  planner::ClusterCondition condition = controller.balancer().ConditionForCreation();
+  if (context.settings.clustered()) return condition;
+  for (auto& store : context.stores.Candidates()) {
+    if (context.stores.plain() && context.settings.disk_space) store.space = context.settings.disk_space();
+    condition.usages[context.self()].storage.stores.push_back(
+        {store.storage_class, stores::RoomOf(store.space), model::IsReadable(store.state), {}});
+  }
+  return condition;
+}
+
 }  // namespace
 
 RestoreSupervisor::RestoreSupervisor(controller::Controller& controller, LeaderAgent& agent)
@@ -40,8 +53,7 @@ void RestoreSupervisor::Survey(bool refills, Callback<std::vector<RestoreProgres
       if (!context_.serving()) return slot({topic->name, {}});
       const metadata::KeptTopicPtr source = metadata::RestoreSourceOf(*image, topic->configs);
       CHRONIK_CHECK(source) << "topic " << topic->name << " is restored from one that was purged";
-      RestoreProgress progress =
-          JudgeRestore(*topic, *source, reports, controller_.balancer().ConditionForCreation(), context_.settings);
+      RestoreProgress progress = JudgeRestore(*topic, *source, reports, ConditionOf(controller_), context_.settings);
       if (refills && progress.has_room) with_room_.insert(topic->id);
       if (refills && progress.done)
         commands_.emplace_back(metadata::SetLinkPhase(topic->id, metadata::LinkPhase::kPromoted));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// On the metadata's leader: keeps the restores going, opens each topic to producers once all its partitions are sealed,
-// and purges the kept topics that have expired. It has no timer while no topic is kept. Shard 0 only.
+// On the metadata's leader: keeps the restores going, opens each topic to producers once all its partitions are
+// restored, and purges the kept topics that have expired. It has no timer while no topic is kept. Shard 0 only.
 #pragma once
 
 #include <set>

@@ -96,7 +96,9 @@ void Service::Restore(RestoreRequest request, Callback<Result<metadata::KeptTopi
       [this, request = std::move(request), done = std::move(done)](const Result<metadata::ImagePtr>& image) mutable {
         const auto kept = image.ok() ? FindKept(**image, request.topic) : image.error();
         if (!kept.ok()) return done(kept);
-        const model::NewTopic topic = PlanRestore(**image, **kept, request);
+        const auto planned = PlanRestore(**image, **kept, request);
+        if (!planned.ok()) return done(planned.error());
+        const model::NewTopic& topic = *planned;
         if (metadata::IsInternalTopic(topic.name))
           return done(Error{ErrorCode::kInvalidTopicName, "'" + topic.name + "' is an internal topic"});
         if (const metadata::TopicPtr existing = (*image)->FindTopic(topic.name)) {

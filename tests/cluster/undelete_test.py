@@ -66,6 +66,19 @@ class Undelete(ClusterTest):
             self.run_ctl(restored, "topic", "restore", "tiered", "--as", "again", "--wait")
             self.assertEqual(read(restored.address, "again"), expected["tiered"])
 
+    def test_dropping_abandoned_chunks_spares_a_kept_topic(self):
+        for topic in TOPICS:
+            create(self.node.address, topic)
+        write_transactions(self.node, "a")
+        self.run_ctl(self.node, "topic", "delete", "plain")
+        self.run_ctl(self.node, "archive", "take-over")
+        archive = ("--config", self.file, "archive")
+        self.node.await_event(lambda: "(deleted)" in ctl(self.node, *archive, "list").stdout, 30, "an image")
+        self.run_ctl(self.node, *archive, "set-aside", "--drop")
+        self.run_ctl(self.node, *archive, "verify", "--topic", "plain")
+        self.run_ctl(self.node, "topic", "restore", "plain", "--wait")
+        self.assertEqual(len(read_records(self.node.address, "plain")), 2)
+
     def test_a_name_that_was_deleted_twice_needs_its_id(self):
         for value in b"first", b"second":
             create(self.node.address, "t", config={"deletion.protection": "true"})

@@ -43,8 +43,10 @@ restore::Catalog LoadCatalog(OfflineSink& sink) {
 metadata::ImagePtr ArchivedImage(restore::Catalog& catalog, const ArchiveOptions& options) {
   auto image = catalog.ReadImage(options.cluster);
   if (!image.ok()) FailWith(image.error());
-  if (!options.topic.empty() && !(*image)->FindTopic(options.topic))
-    throw Failure(kNotFound, "the archive has no topic '" + options.topic + "'");
+  bool known = options.topic.empty() || (*image)->FindTopic(options.topic);
+  (*image)->kept_topics().ForEach(
+      [&](const TopicId&, const auto& kept) { known = known || kept->name == options.topic; });
+  if (!known) throw Failure(kNotFound, "the archive has no topic '" + options.topic + "'");
   return *std::move(image);
 }
 
@@ -59,10 +61,14 @@ std::vector<ArchivedPartition> ReadManifests(restore::Catalog& catalog, const me
     }
   });
   image.kept_topics().ForEach([&](const TopicId&, const metadata::KeptTopicPtr& topic) {
-    if (!options.topic.empty() || !topic->origin.empty()) return;
+    if ((!options.topic.empty() && topic->name != options.topic) || !topic->origin.empty()) return;
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const GroupId group = topic->partitions[i].group;
-      partitions.push_back({topic->name + " (deleted)", i, group, catalog.ReadManifest(image.cluster_id(), group)});
+      auto manifest = catalog.ReadManifest(image.cluster_id(), group);
+      if (const auto& kept = topic->partitions[i].archived;
+          manifest.ok() && kept.complete && manifest->end.offset < kept.end)
+        manifest = Error{ErrorCode::kNotFound, "the archive of the deleted topic '" + topic->name + "' is gone"};
+      partitions.push_back({topic->name + " (deleted)", i, group, std::move(manifest)});
     }
   });
   return partitions;

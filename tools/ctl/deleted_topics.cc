@@ -43,7 +43,8 @@ int ListDeleted(const Globals& globals) {
   Table table({"TOPIC", "ID", "PARTITIONS", "SIZE", "DELETED", "EXPIRES", "INCOMPLETE"});
   for (const Json::Value& topic : all["topics"]) {
     table.Add({Text(topic["name"]), Text(topic["id"]), Text(topic["partitions"]), SizeText(topic["bytes"].asUInt64()),
-               Text(topic["deleted_at"]), Text(topic["expires_at"]), Text(topic["incomplete"])});
+               Text(topic["deleted_at"]), Text(topic["expires_at"]),
+               (topic["incomplete"].empty() ? "" : "partition ") + Text(topic["incomplete"])});
   }
   table.Print();
   for (const Json::Value& restore : all["restores"]) std::cout << RestoreLine(restore) << "\n";

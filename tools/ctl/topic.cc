@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/topic.h"
 
+#include <chrono>
 #include <iostream>
 
 #include "kernel/protocol/generated/create_partitions.h"
@@ -162,9 +163,14 @@ int TopicDelete(const Globals& globals, const std::string& name, bool if_exists)
   // librdkafka's version of the request does not get the reason of a refusal.
   protocol::DeleteTopicsRequest request;
   request.topics.emplace_back().name = name;
+  const auto begun = std::chrono::steady_clock::now();
   request.timeout_ms = globals.timeout_s * 900;
   for (const auto& result : Ask<protocol::DeleteTopicsResponse>(globals, request).responses)
     CheckKafka(result.error_code, "topic '" + name + "'", result.error_message);
+  // The response cannot say that the broker has given up waiting for the archive.
+  if (std::chrono::steady_clock::now() - begun >= std::chrono::milliseconds(request.timeout_ms * 2 / 3))
+    std::cerr << "chronikctl: warning: that took long; if deleted topics are kept, see `chronikctl topic deleted` for "
+                 "missing records\n";
   Done(globals, name, "deleted");
   return kOk;
 } catch (const Failure& failure) {

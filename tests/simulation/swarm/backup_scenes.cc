@@ -94,6 +94,13 @@ void Undelete(World& world, Traffic& traffic) {
 
 void LostPartition(World& world, Traffic& traffic) {
   const metadata::TopicPtr topic = CreateExtraTopic(world, 1, 1);
+  // A move that began just before the loss would need the procedure for several replicas.
+  const model::PartitionMove pin{topic->id, PartitionId(0), topic->partitions.front().replicas};
+  world.client.Await("the partition is not pinned", [&] {
+    const auto errors = world.client.Call<model::Errors>(
+        0, [pin](broker::Broker& broker, auto answer) { broker.topics.ReassignPartitions({pin}, 1s, answer); });
+    return errors && !errors->front();
+  });
   traffic.RunFor(world.random().Between(500ms, 3s));
   Audit(world);
   AwaitArchived(world);
