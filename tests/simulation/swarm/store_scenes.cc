@@ -223,7 +223,9 @@ void StoreFaults(World& world, Traffic& traffic) {
     client.Await(why, [&] {
       const Status replaced = Replace(world, slot, name);
       why = replaced.ok() ? "" : replaced.error().message;
-      return replaced.ok() || why.ends_with("drain it instead");  // after a success that came too late
+      if (!why.ends_with("drain it instead")) return replaced.ok();
+      // Either a success came too late, or health named an earlier stall, and this one is still to be noticed.
+      return expected != StoreState::kHung || !client.Poll(15s, is_named);
     });
     traffic.Finish();
     client.AwaitSettled();  // without a restart
