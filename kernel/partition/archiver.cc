@@ -16,6 +16,14 @@ constexpr std::chrono::minutes kLagTolerance{1};
 constexpr std::chrono::seconds kPollTimeout{2};
 constexpr std::chrono::seconds kProbeRetry{10};
 
+// A quiet partition turns to tails sooner: whole copies of its manifest would be most of what it uploads.
+size_t WholeManifestChunks(const archive::Manifest& manifest, const archive::Options& options) {
+  constexpr uint64_t kQuietChunkBytes = 4096;
+  constexpr size_t kWholeWhileQuiet = 24;
+  const bool quiet = !manifest.chunks.empty() && manifest.chunks.back().object_bytes < kQuietChunkBytes;
+  return quiet ? std::min(options.whole_manifest_chunks, kWholeWhileQuiet) : options.whole_manifest_chunks;
+}
+
 bool IsCompacted(const log::Entry& entry) {
   if (entry.meta.kind != raft::EntryKind::kData) return entry.meta.is_gap();
   const auto batch = records::BatchView::Parse(entry.body);
@@ -308,7 +316,7 @@ void Archiver::Commit(const archive::Change& change) {
 void Archiver::Publish() {
   const archive::ManifestPublisher::Copy copy =
       publisher_.Next(manifest(), archive::ManifestKey(shard_.cluster_id(), group_, manifest()),
-                      shard_.access().merges ? shard_.options().whole_manifest_chunks : SIZE_MAX);
+                      shard_.access().merges ? WholeManifestChunks(manifest(), shard_.options()) : SIZE_MAX);
   client_.Store(copy.key, copy.bytes, Guard([this, key = copy.key](const Status& stored) {
                   if (!stored.ok()) return Fail(stored.error());
                   planner_.OnPublished();
