@@ -6,6 +6,7 @@
 
 #include "kernel/archive/block.h"
 #include "kernel/archive/manifest_keys.h"
+#include "kernel/archive/sweep.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/snapshot.h"
 
@@ -118,8 +119,10 @@ void Archive::Observe() {
       for (const metadata::Partition& partition : topic->partitions) {
         const archive::Manifest* const manifest = node->broker().manifest(partition.group);
         if (forked_ && manifest != nullptr) {
-          for (const archive::Chunk& chunk : manifest->chunks)
-            chunks_of_branches_[archive::ChunkKey(image->cluster_id(), partition.group, chunk)] = chunk.next_offset;
+          for (const archive::Chunk& chunk : manifest->chunks) {
+            BranchChunk& seen = chunks_of_branches_[archive::ChunkKey(image->cluster_id(), partition.group, chunk)];
+            seen = {partition.group, chunk, std::max(seen.named_in, manifest->term)};
+          }
           if (topic->configs.contains("retention.bytes"))
             expired_before_[partition.group] = std::max(expired_before_[partition.group], manifest->start);
           continue;
@@ -142,10 +145,20 @@ void Archive::CheckChunksExist(GroupId group, const archive::Manifest& manifest,
   }
 }
 
+// A chunk that covers the same indexes has the same entries, unless it belongs to a branch that never named them.
+bool Archive::HasReplacement(const BranchChunk& gone) const {
+  return std::ranges::any_of(chunks_of_branches_, [&](const auto& other) {
+    const archive::Chunk& chunk = other.second.chunk;
+    return other.second.group == gone.group && chunk.first <= gone.chunk.first && chunk.last >= gone.chunk.last &&
+           chunk.last_term >= gone.chunk.last_term && !archive::IsRecoveryBetween(gone.named_in, chunk.last_term) &&
+           bucket_.contains(other.first);
+  });
+}
+
 void Archive::Check() {
   Observe();
-  for (const auto& [key, end] : chunks_of_branches_) {
-    if (!bucket_.contains(key) && end > expired_before_[archive::ParseKey(key)->group])
+  for (const auto& [key, seen] : chunks_of_branches_) {
+    if (!bucket_.contains(key) && seen.chunk.next_offset > expired_before_[seen.group] && !HasReplacement(seen))
       c_.Violate("archive: the failover has cost " + key);
   }
   std::erase_if(committed_, [this](const auto& known) { return image_->IsDeleted(known.first); });

@@ -37,12 +37,19 @@ class Archive {
   // Now and then.
   void Check();
   // A failover abandons committed entries, and the manifests among them. From now on the chunks of every branch have to
-  // stay, so the clients must have stopped deleting.
+  // stay unless they are merged, so the clients must have stopped deleting.
   void OnFork() { forked_ = true; }
   // Empty once the archive is complete and clean.
   std::string WhyNotSettled();
 
  private:
+  struct BranchChunk {
+    GroupId group;
+    archive::Chunk chunk;
+    Term named_in;  // of the latest manifest that has named it
+  };
+
+  bool HasReplacement(const BranchChunk& gone) const;
   void ChangeWeather();
   void EnableTiering();
   sink::TestSink::Fate Decide(sink::TestSink::Call call);
@@ -56,8 +63,8 @@ class Archive {
   sink::TestSink::Bucket bucket_;
   bool faulty_ = false;
   bool forked_ = false;
-  std::map<std::string, Offset> chunks_of_branches_;  // with their ends
-  std::map<GroupId, Offset> expired_before_;          // retention goes on after the fork
+  std::map<std::string, BranchChunk> chunks_of_branches_;  // by key
+  std::map<GroupId, Offset> expired_before_;               // retention goes on after the fork
   Weather weather_ = Weather::kFine;
   metadata::ImagePtr image_ = metadata::MetadataImage::Empty();  // the newest that was seen
   std::map<GroupId, archive::Manifest> committed_;               // likewise
