@@ -29,10 +29,13 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
           "topic delete-records t --before end --execute", "group reset-offsets g --topic t --to latest --execute",
           "group describe g", "group delete g", "user create v --password-stdin", "user set-password v --password-stdin",
           "user delete v", "acl create --allow-principal User:v --producer --topic t", "acl delete --principal User:v",
-          "quota set --user v producer_byte_rate=1MiB", "quota list", "quota delete --user v producer_byte_rate"]
+          "quota set --user v producer_byte_rate=1MiB", "quota list", "quota delete --user v producer_byte_rate",
+          "queue create q --topic t --dead-letters dlq.t", "queue describe q", "queue config set q share.delivery.count.limit=3",
+          "queue config get q", "queue config delete q share.delivery.count.limit", "queue dead-letters q",
+          "queue redrive q --execute"]
 # A single node declines most of these, and must give the reason that its socket gives.
 AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store drain default", "store replace default",
-                    "store purge default", "topic deleted", "topic restore t", "topic purge t",
+                    "store purge default", "topic deleted", "topic restore t", "topic purge t", "queue list",
                     "cluster add 2 --addr 127.0.0.1:1", "cluster decommission 1", "cluster recommission 1",
                     "cluster maintenance begin 2", "cluster recover-metadata", "partitions recover", "datacenter status",
                     "datacenter switch b", "datacenter failover", "archive take-over", "topic add-replicas t",
@@ -70,7 +73,7 @@ class Locked(CtlTest):
     def refused(self, user, command):
         answer = self.run_as(user, command)
         # A group is found by a listing, which leaves it out unless the user may describe the cluster.
-        hidden = user == "nobody" and command.startswith("group de")
+        hidden = user == "nobody" and command.startswith(("group de", "queue describe", "queue redrive"))
         self.assertEqual(answer.code, 4 if hidden else 1, f"{command}: {answer.err}")
         self.assertRegex(answer.err, "that this client may describe" if hidden else "(?i)authorization.failed", command)
 

@@ -15,7 +15,7 @@ add_layout() {
   fi
   if has tier && ! grep -q snapshot_local "$1"; then
     printf '[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "%s"\n' "$BASE/archive" >> "$1"
-    printf '[archive]\nmax_delay = "1s"\n' >> "$1"
+    printf '[archive]\nmax_delay = "1s"\nkeep_deleted = "7d"\n' >> "$1"
   fi
   if has stretched && ! grep -q replication_mode "$1"; then
     for name in a b c; do sed -i "s/rack = \"$name\"/&, datacenter = \"$name\"/" "$1"; done

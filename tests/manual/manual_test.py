@@ -121,6 +121,8 @@ ARCHIVE = [
     "if ! has tier; then", *section("archive", "Enable it"), "fi",
     *section("archive", "Tiered topics"),
     "await_archived events 0; await_archived orders 1000",
+    *section("archive", "Restore a deleted topic"),
+    '[ "$(ctl 2 consume invoices-back)" = "invoice 1" ]',
     *section("archive", "When the sink fails"),
     *section("archive", "Chunks that are set aside"),
     *section("archive", "A backup or a copy of a node"),
