@@ -41,7 +41,7 @@ class ChunkUpload final : public Cancellable {
 
   const archive::Upload& plan() const { return plan_; }
   bool started() const { return static_cast<bool>(done_); }
-  // Of the entries that it has read.
+  // The end and the size of the entries that the upload has read.
   LogIndex next_index() const { return next_; }
   uint64_t log_bytes() const { return log_bytes_; }
 

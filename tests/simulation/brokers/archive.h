@@ -20,7 +20,7 @@ namespace chronik::sim::brokers {
 // Whether the object has all of the image but the latest renewals of the lease.
 bool HoldsImage(const Bytes& object, const metadata::MetadataImage& image);
 
-// Of the partition with that prefix. Empty if its objects do not fit together.
+// The manifest that the bucket holds below `prefix`. Empty if its objects do not fit together.
 std::optional<archive::Manifest> PublishedManifest(const sink::TestSink::Bucket& bucket, const std::string& prefix);
 
 class Archive {
