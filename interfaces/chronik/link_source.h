@@ -12,12 +12,20 @@ CHR_C_BEGIN
 
 typedef struct chr_link_session chr_link_session;
 
+#if CHR_TARGET_MINOR >= 3
+/* The address comes from a remote administrator. No secret may be sent unless credentials_file names that address. */
+#define CHR_LINK_UNTRUSTED_ADDRESS 1u
+#endif
+
 typedef struct chr_link_settings {
   uint32_t struct_size;
   uint32_t reserved;
   chr_str address;          /* HOST:PORT[,HOST:PORT...] */
   chr_str credentials_file; /* in the plugin's own format; may be empty */
   chr_str cluster_id;       /* a source with another id is refused; empty: any */
+#if CHR_TARGET_MINOR >= 3
+  uint64_t flags; /* CHR_LINK_UNTRUSTED_ADDRESS */
+#endif
 } chr_link_settings;
 
 /* A route is the plugin's number for the broker that serves a partition. The host keeps a session for each. */
@@ -45,6 +53,12 @@ typedef struct chr_link_fetch {
   size_t count;
 } chr_link_fetch;
 
+#if CHR_TARGET_MINOR >= 3
+/* With CHR_E_BUSY and the same route: the position was not read this time, and its offsets say nothing. Nothing has
+ * failed and the connection stands. The host asks again at once; the plugin does the waiting. */
+#define CHR_LINK_THROTTLED 1u
+#endif
+
 /* The outcome for one position. For an offset below start_offset it is CHR_OK, without batches. */
 typedef struct chr_link_records {
   uint32_t struct_size;
@@ -55,6 +69,9 @@ typedef struct chr_link_records {
   int64_t start_offset;
   int64_t end_offset; /* the high watermark */
   chr_buf batches;    /* Kafka's record batches as stored, with markers and aborted ones; the last may be cut short */
+#if CHR_TARGET_MINOR >= 3
+  uint64_t flags; /* CHR_LINK_THROTTLED */
+#endif
 } chr_link_records;
 
 /* With the numbers of Kafka's protocol. frozen */
@@ -70,6 +87,10 @@ typedef struct chr_link_acl {
 
 #define CHR_LINK_GROUPS 1u
 #define CHR_LINK_ACLS 2u
+#if CHR_TARGET_MINOR >= 3
+#define CHR_LINK_SHARE_GROUPS 4u /* the start offsets of share groups, through `share_offset` */
+#define CHR_LINK_ORIGINS 8u      /* the configs "link.*" of a chronik source, which say where a topic was copied from */
+#endif
 
 /* Takes the results of a call, during that call and on its thread. All arguments are borrowed. */
 typedef struct chr_link_listener {
@@ -85,8 +106,13 @@ typedef struct chr_link_listener {
   void (*config)(void* ctx, chr_str topic, chr_str name, chr_str value, int32_t is_default) CHR_NX;
   void (*offset)(void* ctx, chr_str group, chr_str topic, int32_t partition, int64_t offset, chr_str metadata) CHR_NX;
   void (*acl)(void* ctx, const chr_link_acl* acl) CHR_NX;
-  /* With is_problem, a part could not be read this time, and a promotion waits. Otherwise it can never be copied. */
+  /* With is_problem, a part could not be read this time, and a promotion waits. Otherwise nothing waits for it. A topic
+   * that cannot be described is told without configs, and its remark is no problem, so that it holds up no other. */
   void (*remark)(void* ctx, chr_str text, int32_t is_problem) CHR_NX;
+#if CHR_TARGET_MINOR >= 3
+  /* Follows `group`, as `offset` does. Not NULL if the host asks for CHR_LINK_SHARE_GROUPS. */
+  void (*share_offset)(void* ctx, chr_str group, chr_str topic, int32_t partition, int64_t start) CHR_NX;
+#endif
 } chr_link_listener;
 
 /* The calls of one session do not overlap, but for interrupt. A session stays usable after an error. No message may
@@ -96,7 +122,7 @@ typedef struct chr_link_source {
   uint32_t reserved;
   /* Does not connect yet. */
   chr_status (*open)(void* self, const chr_link_settings* settings, chr_link_session** session, chr_error* err) CHR_NX;
-  /* Tells the cluster, then its topics, and then what `parts` (CHR_LINK_GROUPS, CHR_LINK_ACLS) asks for. */
+  /* Tells the cluster, then its topics, and then what `parts` asks for. Ignores bits that it does not know. */
   chr_status (*describe)(chr_link_session* session, uint32_t parts, const chr_link_listener* listener,
                          chr_error* err) CHR_NX;
   /* Calls `records` once for each position, unless it fails. */

@@ -19,7 +19,7 @@ class KafkaSession {
     size_t position = 0;
     for (const Outcome& one : fetcher_.Fetch(fetch)) {
       const chr_link_records records{sizeof records, one.status, sdk::ToStr(one.message), one.route, 0,
-                                     one.start,      one.end,    one.batches.abi()};
+                                     one.start,      one.end,    one.batches.abi(),       0};
       listener.records(listener.ctx, position++, &records);
     }
   }

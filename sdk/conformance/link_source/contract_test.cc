@@ -61,6 +61,7 @@ struct Heard {
             [](void* ctx, chr_str topic, auto...) noexcept { ++Of(ctx).configs[std::string(sdk::ToView(topic))]; },
             ignore,
             ignore,
+            ignore,
             ignore};
   }
 
@@ -77,8 +78,8 @@ class Session {
  public:
   explicit Session(const SinklessInstance& instance, const std::string& cluster = "",
                    const std::string& address = Flags().at("--source")) {
-    const chr_link_settings settings{sizeof settings, 0, sdk::ToStr(address), sdk::ToStr(Flags().at("--credentials")),
-                                     sdk::ToStr(cluster)};
+    const chr_link_settings settings{
+        sizeof settings, 0, sdk::ToStr(address), sdk::ToStr(Flags().at("--credentials")), sdk::ToStr(cluster), 0};
     if (Table().open(instance.self(), &settings, &handle_, &error_) != CHR_OK)
       throw sdk::Error(CHR_E_IO, std::string("LK-1: open failed: ") + error_.message);
   }
