@@ -7,6 +7,7 @@ namespace {
 constexpr uint8_t kTransactionalFlag = 1;
 constexpr uint8_t kVerifiedFlag = 2;
 constexpr uint8_t kCompactableFlag = 4;
+constexpr uint8_t kInternalBytesFlag = 8;
 constexpr size_t kOriginBytesMax = 255;
 
 }  // namespace
@@ -32,8 +33,10 @@ void PutChunk(WireWriter& out, const Chunk& chunk) {
   out.Put(chunk.index_crc);
   out.Put(chunk.nonce);
   out.Put(static_cast<uint8_t>((chunk.transactional ? kTransactionalFlag : 0) | (chunk.verified ? kVerifiedFlag : 0) |
-                               (chunk.compactable ? kCompactableFlag : 0)));
+                               (chunk.compactable ? kCompactableFlag : 0) |
+                               (chunk.internal_bytes > 0 ? kInternalBytesFlag : 0)));
   out.Put(chunk.origin);
+  if (chunk.internal_bytes > 0) out.PutVarint(chunk.internal_bytes);
 }
 
 Chunk TakeChunk(WireReader& in) {
@@ -52,6 +55,8 @@ Chunk TakeChunk(WireReader& in) {
   chunk.verified = (flags & kVerifiedFlag) != 0;
   chunk.compactable = (flags & kCompactableFlag) != 0;
   chunk.origin = in.TakeString(kOriginBytesMax);
+  if ((flags & kInternalBytesFlag) != 0) chunk.internal_bytes = in.TakeVarint();
+  if (chunk.internal_bytes > chunk.log_bytes) in.Fail();
   const bool ordered = LogIndex{} < chunk.first && chunk.first <= chunk.last && chunk.last.value < INT64_MAX &&
                        chunk.first_term <= chunk.last_term && chunk.base_offset <= chunk.next_offset;
   if (!ordered || chunk.index_bytes == 0 || chunk.index_bytes >= chunk.object_bytes) in.Fail();

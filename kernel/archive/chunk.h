@@ -30,7 +30,8 @@ struct Chunk {
   // The topic was compacted at its upload. Local logs may then lack tombstones whose values this chunk or an earlier
   // one still has, so no reader may begin in those chunks and continue in a log.
   bool compactable = false;
-  std::string origin;  // the cluster that owns the object, after a restore; empty: this cluster
+  std::string origin;           // the cluster that owns the object, after a restore; empty: this cluster
+  uint64_t internal_bytes = 0;  // the part of log_bytes that is not record batches; 0 before cluster version 4
   friend bool operator==(const Chunk&, const Chunk&) = default;
 };
 

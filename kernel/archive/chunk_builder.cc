@@ -36,7 +36,10 @@ Bytes ChunkBuilder::AddBlock(std::span<const log::Entry> entries) {
   chunk_.last_term = entries.back().meta.term;
   chunk_.next_offset = block.next_offset;
   chunk_.max_timestamp = std::max(chunk_.max_timestamp, block.max_timestamp);
-  for (const log::Entry& entry : entries) chunk_.log_bytes += entry.body.size();
+  for (const log::Entry& entry : entries) {
+    chunk_.log_bytes += entry.body.size();
+    if (entry.meta.kind != raft::EntryKind::kData) chunk_.internal_bytes += entry.body.size();
+  }
   chunk_.transactional = chunk_.transactional || std::ranges::any_of(entries, IsTransactional);
   return Emit(std::move(stored));
 }

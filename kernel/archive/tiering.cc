@@ -39,7 +39,8 @@ Offset RetainedStart(std::span<const Chunk> remote, const LocalLog& log, uint64_
   for (const Chunk& chunk : std::views::reverse(remote)) {
     if (kept >= bytes) break;
     start = chunk.base_offset;
-    if (chunk.last < log.first_index) kept += chunk.log_bytes;  // else a part of it is counted already
+    // A chunk that reaches into the local log is partly counted already.
+    if (chunk.last < log.first_index) kept += chunk.log_bytes - chunk.internal_bytes;
   }
   return start;
 }
