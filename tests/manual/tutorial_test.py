@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: docs/getting-started.md and its examples work as they are written, and print what the page shows.
+
+Method: the page's `sh` blocks run as one script on free ports, without the commands that build or download. Debian's Python
+client has no share consumer, so the queue and Java run only with the clients of `.ci/run interop`.
+"""
+
+import pathlib
+import re
+import signal
+import tempfile
+import unittest
+
+from chronik_process import BUILD, free_ports
+from cluster_nodes import default_directory
+from manual.manual_test import read_blocks, run
+
+SOURCE = pathlib.Path(__file__).resolve().parents[2]
+PEERS = SOURCE / "build/peers"
+PAGE = (SOURCE / "docs/getting-started.md").read_text()
+PORTS = ("9092", "9093", "9094", "19092", "19093", "19094", "9644")
+BUILDS_OR_DOWNLOADS = re.compile(r"(?m)^(tools/dev|python3 -m venv|mvn) .*")
+DEPENDS_ON_TIMING = re.compile(r"(voter|leader)$|^group billing:")
+# On a busy machine, a needless change of leader could fail a consumer's last commit, and so change the output.
+PRELUDE = """set -eo pipefail
+export CHRONIK_RAFT_ELECTION_TIMEOUT_MS=5000 CHRONIK_BALANCER_MODE=off CHRONIK_GROUPS_OFFSETS_TOPIC_PARTITIONS=3
+chronikctl() { command chronikctl --timeout 200 "$@"; }
+"""
+
+
+def shown_lines(kind, text):
+    return [line.strip() for block in re.findall(rf"(?s)```{kind}\n(.*?)```", text) for line in block.splitlines()]
+
+
+class TutorialTest(unittest.TestCase):
+    def follow(self, without=(), prelude=""):
+        home = pathlib.Path(self.enterContext(
+            tempfile.TemporaryDirectory(prefix="chronik-tutorial-", dir=default_directory(), ignore_cleanup_errors=True)))
+        ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
+
+        def on_free_ports(text):
+            return re.sub(rf"(?<=:)({'|'.join(PORTS)})\b", lambda port: str(ports[port[0]]), text)
+
+        for folder in ("build", "configs"):
+            (home / folder).mkdir()
+        (home / "build/release").symlink_to(BUILD.resolve())
+        (home / "examples").symlink_to(SOURCE / "examples")
+        (home / "configs/three-nodes.toml").write_text(on_free_ports((SOURCE / "configs/three-nodes.toml").read_text()))
+        commands = "\n".join(block.script() for block in read_blocks("getting-started") if block.heading not in without)
+        code = run(PRELUDE + prelude + on_free_ports(BUILDS_OR_DOWNLOADS.sub("", commands)), home)
+        output = (home / "output").read_text(errors="replace")
+        self.assertEqual(code, 0, output + "".join(log.read_text()[-3000:] for log in home.glob("shop/*.log")))
+        followed = "".join(section for section in PAGE.split("\n## ") if not section.startswith(without))
+        printed = [line.split() for line in output.splitlines()]
+        self.assertEqual([line for line in shown_lines("text", followed)
+                          if line.split() not in printed and not DEPENDS_ON_TIMING.search(line)], [], output)
+
+
+class DebianClient(TutorialTest):
+    def test_up_to_the_queue(self):
+        self.follow(without=("Work off a queue", "The same in Java"))
+
+    def test_the_excerpts_are_from_the_examples(self):
+        lines = {line.strip() for path in SOURCE.glob("examples/python/*.py") for line in path.read_text().splitlines()}
+        self.assertEqual(set(shown_lines("python", PAGE)) - lines, set())
+
+
+class CurrentClients(TutorialTest):
+    @unittest.skipUnless((PEERS / "python/requirements.txt").exists() and any(PEERS.glob("java/lib/kafka-clients-*")),
+                         "the Python and Java clients are not installed; see tests/peers")
+    def test_the_whole_page(self):
+        self.follow(prelude=f'PATH="{PEERS}/python/bin:$PATH"\n'
+                            f'java() {{ ln -sfn "{PEERS}/java/lib" java/lib; command java "$@"; }}\n')
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that run() ends the brokers
+    unittest.main(verbosity=2)
