@@ -29,10 +29,8 @@ install_everything() {
   /usr/bin/python3 -B "$source/packaging/manuals.py" "$root/usr"
   install -D -m 644 -t "$root/etc/chronik" "$source/packaging/systemd/chronik.toml"
   install -D -m 644 -t "$root/lib/systemd/system" "$source/packaging/systemd/chronik.service"
-  mkdir -p "$root/usr/share/chronik" "$root/usr/share/chronik-sdk/examples"
-  cp -r "$source"/packaging/{grafana,prometheus} "$source/configs" "$root/usr/share/chronik"
-  mkdir -p "$root/usr/share/doc/chronik"
-  (cd "$source" && cp -r --parents README.md CHANGELOG.md docs interfaces/*.md plugins/*/*.md "$root/usr/share/doc/chronik")
+  /usr/bin/python3 -B "$source/packaging/install_manual.py" "$root/usr"
+  mkdir -p "$root/usr/share/chronik-sdk/examples"
   cp -r "$source"/sdk/examples/store_{c,rust} "$root/usr/share/chronik-sdk/examples"
   rm "$root"/usr/share/chronik-sdk/examples/*/CMakeLists.txt  # they need the checkout; each README has the command
 }

@@ -6,3 +6,4 @@ if(TARGET chronikctl AND TARGET transport_tcp AND TARGET discovery_dns AND NOT C
   chronik_python_test(tutorial_test FILE tutorial_test.py TIMEOUT 900 LABEL cluster TESTS DebianClient)
   chronik_python_test(interop_tutorial_test FILE tutorial_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop TESTS CurrentClients)
 endif()
+chronik_python_test(installed_manual_test FILE installed_manual_test.py TIMEOUT 120 LABEL sdk)
