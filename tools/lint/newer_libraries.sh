@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Compiles the sources that use glog and c-ares against the versions of Debian 13, with -Werror, and runs their unit tests.
+# Compiles the sources that use glog and c-ares against newer versions than Debian 12 has, with -Werror, and runs their unit tests.
 # The libraries are installed once from conda-forge into $CHRONIK_PEERS (~/.cache/chronik-peers).
 # Exit status 77 and one line if they cannot be installed.
 set -euo pipefail
