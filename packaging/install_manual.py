@@ -12,7 +12,8 @@ import sys
 
 SOURCE = pathlib.Path(__file__).resolve().parents[1]
 MANUAL = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*", "examples/*", "examples/*/*",
-          "interfaces/*.md", "plugins/*/*.md", "kernel/archive/FORMAT.md")
+          "interfaces/*.md", "plugins/*/*.md", "kernel/archive/FORMAT.md", "tests/differential/README.md",
+          "tests/kafka_suite/README.md")
 SHARED_FOLDERS = ("configs", "packaging/grafana", "packaging/prometheus")
 LINK = re.compile(r"\[(?P<text>[^\[\]]+)\]\((?P<path>[^):#\s]+)(?P<fragment>#[^)]*)?\)")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The differences from Apache Kafka that are intended. Each names its row of "Differences" in docs/compatibility.md, which
+"""The differences from Apache Kafka that are intended. Each names its row in README.md or docs/compatibility.md, which
 gives the reason."""
 
 import dataclasses

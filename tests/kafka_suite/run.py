@@ -67,7 +67,8 @@ def main():
         print("skipped: Kafka's tests need a network namespace")
         return 77
     differences, tolerated = dict(rows_of("differences.tsv")), dict(rows_of("tolerated.tsv"))
-    manual = (ROOT / "docs/compatibility.md").read_text()
+    pages = ("docs/compatibility.md", "tests/differential/README.md", "tests/kafka_suite/README.md")
+    manual = "".join((ROOT / page).read_text() for page in pages)
     problems = [f"the manual lacks the reason '{reason}'" for reason in set(differences.values()) if reason not in manual]
     selections = options.tests or [row[0] for row in rows_of("classes.txt")]
     jobs = [run_job(i, selections[i::options.jobs], options) for i in range(min(options.jobs, len(selections)))]
