@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes topics so that their archives stay (archive.keep_deleted), and takes the operators' requests about them.
 //
-//   delete   the leaders stop taking records and upload their tails; then one command deletes the topic and keeps its
-//   entry restore  creates a read-only topic, whose leaders copy the archive into their logs at the same offsets purge
-//   removes the entry, so that the sweep of the archive deletes the objects
+//   delete   the leaders stop taking records and upload their tails; one command deletes the topic and keeps its entry
+//   restore  creates a read-only topic, whose leaders copy the archive into their logs at the same offsets
+//   purge    removes the entry, so that the sweep of the archive deletes the objects
 //
 // A restore copies, so the new topic is an ordinary one: it is compacted, and does not depend on the deleted one.
 // Reader's order: metadata/kept_topic.h, messages.h, leader_agent.h, refill_entries.h, restore_supervisor.h.
