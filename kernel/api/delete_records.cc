@@ -20,6 +20,8 @@ constexpr std::chrono::milliseconds kMarkerPatienceMax{5000};
 Result<metadata::TopicPtr> RemovesOld(Result<metadata::TopicPtr> found) {
   if (!found.ok()) return found;
   CHRONIK_RETURN_IF_ERROR(metadata::CheckUnprotected(**found));
+  if (IsReadOnly(metadata::SettingsOf((*found)->configs).link))
+    return Error{ErrorCode::kPolicyViolation, "topic '" + (*found)->name + "' is a read-only copy"};
   const auto policy = (*found)->configs.find("cleanup.policy");
   if (policy == (*found)->configs.end() || policy->second.find("delete") != std::string::npos) return found;
   return Error{ErrorCode::kPolicyViolation, "cleanup.policy of '" + (*found)->name + "' is not delete"};

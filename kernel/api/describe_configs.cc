@@ -13,6 +13,8 @@
 #include "kernel/base/log.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/dynamic_config.h"
+#include "kernel/metadata/link.h"
+#include "kernel/metadata/link_cut.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::api {
@@ -52,6 +54,17 @@ struct ConfigDescriber {
     }
   }
 
+  void AddOrigin(const metadata::Topic& topic) const {
+    for (const auto& [name, value] : topic.configs) {
+      if (!metadata::IsLinkConfig(name)) continue;
+      auto& config = out.configs.emplace_back();
+      config.name = name;
+      config.value = value;
+      config.read_only = true;
+      config.config_source = static_cast<int8_t>(ConfigSource::kDefault);
+    }
+  }
+
   Status OfTopic() const {
     const metadata::TopicPtr topic = image.FindTopic(resource.resource_name);
     if (!topic) {
@@ -61,6 +74,8 @@ struct ConfigDescriber {
     for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
       if (IsShown(image, key)) Add(key, TopicConfigValues(settings, image, *topic, key));
     }
+    if (resource.configuration_keys && std::ranges::count(*resource.configuration_keys, metadata::kOriginConfig) > 0)
+      AddOrigin(*topic);
     return {};
   }
 

@@ -51,6 +51,19 @@ size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store
   return settings.clustered() ? std::min(stored, cluster::Links::entry_bytes_max()) : stored;
 }
 
+// Returns them with their former names.
+std::vector<metadata::TopicPtr> RenamedTopics(const metadata::MetadataImage& before,
+                                              const metadata::MetadataImage& after, const metadata::Effect* effect) {
+  std::vector<metadata::TopicPtr> renamed;
+  const auto compare = [&](const metadata::TopicPtr& topic) {
+    if (const metadata::TopicPtr old = before.FindTopic(topic->id); old && old->name != topic->name)
+      renamed.push_back(old);
+  };
+  if (effect == nullptr) after.ForEachTopic(compare);
+  if (const auto* const changed = std::get_if<metadata::TopicConfigsChanged>(effect)) compare(changed->topic);
+  return renamed;
+}
+
 }  // namespace
 
 Controller::Controller(const model::Settings& settings, Environment& environment, partition::ShardMap shards,
@@ -212,6 +225,8 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
     on_topic_deleted_(*topic);
     if (archiver_) archiver_->OnTopicDeleted();
   }
+  // Groups commit by a topic's name, which a failback gives to another topic.
+  for (const metadata::TopicPtr& topic : RenamedTopics(*before, *image, effect)) on_topic_deleted_(*topic);
   if (archiver_ && image->kept_topics().size() < before->kept_topics().size()) archiver_->OnTopicDeleted();
   if (archiver_) archiver_->Wake();
   peers_.OnImage(*before, *image);

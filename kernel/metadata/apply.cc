@@ -12,6 +12,7 @@
 #include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/image_editor.h"
+#include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/metadata/topic_restore.h"
@@ -280,6 +281,7 @@ struct Applier {
     }
     CHRONIK_RETURN_IF_ERROR(CheckConfigBounds(c.configs));
     CHRONIK_RETURN_IF_ERROR(CheckRestoreSource(image, c));
+    CHRONIK_RETURN_IF_ERROR(CheckNameUnclaimed(image, c));
     Result<std::vector<Partition>> partitions = PlacePartitions(image, 0, c.partitions);
     if (!partitions) return partitions.error();
     auto topic = std::make_shared<const Topic>(Topic{c.id, c.name, *std::move(partitions), c.configs, c.created_by});
@@ -293,6 +295,7 @@ struct Applier {
     CHRONIK_RETURN_IF_ERROR(CheckUnprotected(*topic));
     ImageEditor editor(image);
     editor.DropTopic(*topic);
+    ClaimDeletedName(editor, *topic);
     return Done(&editor, TopicDeleted{std::move(topic)});
   }
 
@@ -309,6 +312,14 @@ struct Applier {
     ImageEditor editor(image);
     editor.DropKeptTopic(c.id);
     return Done(&editor, ClusterSettingsChanged{});
+  }
+
+  Result<Applied> operator()(const LeaveTopicBehind& c) const {
+    if (image.FindTopic(c.id) == nullptr) return UnknownTopic(c.id);
+    ImageEditor editor(image);
+    CHRONIK_RETURN_IF_ERROR(LeaveBehind(editor, c));
+    CHRONIK_RETURN_IF_ERROR(CheckConfigBounds(editor.image().FindTopic(c.id)->configs));
+    return Done(&editor, TopicConfigsChanged{editor.image().FindTopic(c.id)});
   }
 
   Result<Applied> operator()(const AddPartitions& c) const {
@@ -545,6 +556,7 @@ struct Applier {
   }
 
   Result<Applied> operator()(const ChangeClients& c) const {
+    CHRONIK_RETURN_IF_ERROR(CheckAclsUnclaimed(image, c));
     ClientState state = image.clients();
     for (const ClientCommand& command : c.commands) CHRONIK_RETURN_IF_ERROR(state.Apply(command));
     ImageEditor editor(image);

@@ -78,6 +78,15 @@ struct ChangeLink {
   friend bool operator==(const ChangeLink&, const ChangeLink&) = default;
 };
 
-using ClientCommand = std::variant<ChangeAcls, ChangeUser, ChangeQuotas, ChangeGroupConfigs, ChangeLink>;
+// See link_claims.h.
+enum class Owner : uint8_t { kNone, kLink, kCluster };
+struct ChangeClaims {
+  std::string link;
+  std::map<std::string, Owner> topics = {};
+  ChangeAcls acls = {};
+  friend bool operator==(const ChangeClaims&, const ChangeClaims&) = default;
+};
+
+using ClientCommand = std::variant<ChangeAcls, ChangeUser, ChangeQuotas, ChangeGroupConfigs, ChangeLink, ChangeClaims>;
 
 }  // namespace chronik::metadata

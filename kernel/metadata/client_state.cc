@@ -56,7 +56,20 @@ struct ClientApplier {
   }
   Status operator()(const ChangeLink& c) const {
     CHRONIK_RETURN_IF_ERROR(CheckLinkChange(state.links.Find(c.name), c));
-    return ChangeEntry(state.links, c.name, c.values, "links");
+    CHRONIK_RETURN_IF_ERROR(ChangeEntry(state.links, c.name, c.values, "links"));
+    if (state.links.Find(c.name) == nullptr) state.claims.Erase(c.name);
+    return {};
+  }
+  Status operator()(const ChangeClaims& c) const {
+    if (state.links.Find(c.link) == nullptr) return Error{ErrorCode::kNotFound, "there is no link '" + c.link + "'"};
+    const ClientState::Claims* const before = state.claims.Find(c.link);
+    ClientState::Claims claims = before != nullptr ? *before : ClientState::Claims();
+    for (const auto& [name, owner] : c.topics) claims.topics[name] = owner;
+    std::erase_if(claims.topics, [](const auto& topic) { return topic.second == Owner::kNone; });
+    claims.acls.insert(c.acls.add.begin(), c.acls.add.end());
+    for (const Acl& acl : c.acls.remove) claims.acls.erase(acl);
+    state.claims.Put(c.link, std::move(claims));
+    return {};
   }
 };
 
@@ -82,6 +95,9 @@ std::vector<ClientCommand> ClientState::AsCommands() const {
   AddCommands<ChangeQuotas>(quotas, commands);
   AddCommands<ChangeGroupConfigs>(group_configs, commands);
   AddCommands<ChangeLink>(links, commands);
+  claims.ForEach([&](const std::string& link, const Claims& own) {
+    commands.emplace_back(ChangeClaims{link, own.topics, {{own.acls.begin(), own.acls.end()}, {}}});
+  });
   return commands;
 }
 

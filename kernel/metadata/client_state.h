@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,10 @@ inline constexpr size_t kMaxClientEntries = 100000;  // users; likewise quota en
 struct ClientState {
   using Credentials = std::map<ScramMechanism, ScramCredential>;
   using Quotas = std::map<QuotaKind, double>;
+  struct Claims {
+    std::map<std::string, Owner> topics;
+    std::set<Acl> acls;
+  };
 
   // The state is of no further use after an error: kInvalidArgument if a value cannot be stored, kPolicyViolation if
   // there would be too many entries.
@@ -34,6 +39,7 @@ struct ClientState {
   SortedMap<QuotaEntity, Quotas> quotas;
   SortedMap<std::string, std::map<std::string, std::string>> group_configs;
   SortedMap<std::string, std::map<std::string, std::string>> links;
+  SortedMap<std::string, Claims> claims;  // by link; see link_claims.h
 };
 
 }  // namespace chronik::metadata

@@ -12,7 +12,7 @@ namespace chronik::metadata {
 namespace {
 
 // Stored: numbers are never reused.
-enum class ClientCommandType : uint8_t { kAcls = 1, kUser = 2, kQuotas = 3, kGroupConfigs = 4, kLink = 5 };
+enum class ClientCommandType : uint8_t { kAcls = 1, kUser = 2, kQuotas = 3, kGroupConfigs = 4, kLink = 5, kClaims = 6 };
 
 constexpr size_t kMinAclBytes = 3 * sizeof(uint32_t) + 4;
 
@@ -54,6 +54,12 @@ struct ClientWriter {
   }
   void operator()(const ChangeGroupConfigs& c) const { PutAll(ClientCommandType::kGroupConfigs, c.group, c.configs); }
   void operator()(const ChangeLink& c) const { PutAll(ClientCommandType::kLink, c.name, c.values); }
+  void operator()(const ChangeClaims& c) const {
+    PutAll(ClientCommandType::kClaims, c.link);
+    out->PutCount(c.topics.size());
+    for (const auto& [name, owner] : c.topics) PutAll(name, owner);
+    PutAll(c.acls.add, c.acls.remove);
+  }
 };
 
 template <class Enum>
@@ -117,6 +123,16 @@ std::map<Name, std::optional<Value>> TakeChanges(WireReader* in, Name (*take_nam
   return changes;
 }
 
+std::map<std::string, Owner> TakeOwners(WireReader* in) {
+  std::map<std::string, Owner> owners;
+  for (size_t left = in->TakeCount(in->left(), sizeof(uint32_t)); left > 0 && in->ok(); --left) {
+    std::string name = TakeName(in);
+    if (!owners.empty() && name <= owners.rbegin()->first) in->Fail();
+    owners.emplace(std::move(name), TakeEnum(in, Owner::kNone, Owner::kCluster));
+  }
+  return owners;
+}
+
 }  // namespace
 
 void PutClientCommand(WireWriter* out, const ClientCommand& command) { std::visit(ClientWriter{out}, command); }
@@ -130,6 +146,7 @@ ClientCommand TakeClientCommand(WireReader* in) {
                           TakeChanges(in, TakeQuotaKind, TakeRate)};
     case ClientCommandType::kGroupConfigs: return ChangeGroupConfigs{TakeName(in), TakeChanges(in, TakeName, TakeName)};
     case ClientCommandType::kLink: return ChangeLink{TakeName(in), TakeChanges(in, TakeName, TakeName)};
+    case ClientCommandType::kClaims: return ChangeClaims{TakeName(in), TakeOwners(in), {TakeAcls(in), TakeAcls(in)}};
   }
   in->Fail();
   return {};

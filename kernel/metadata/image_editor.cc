@@ -32,6 +32,10 @@ void ImageEditor::PutTopic(const TopicPtr& topic) {
     image_->by_group_.Put(topic->partitions[i].group, {topic->id, PartitionId(static_cast<int32_t>(i))});
     RaiseNextGroupId(topic->partitions[i].group + 1);
   }
+  if (before != nullptr && (*before)->name != topic->name) {
+    image_->by_name_.Erase((*before)->name);
+    image_->collision_keys_.Erase(TopicCollisionKey((*before)->name));
+  }
   image_->by_id_.Put(topic->id, topic);
   image_->by_name_.Put(topic->name, topic);
   image_->collision_keys_.Put(TopicCollisionKey(topic->name), topic->name);

@@ -33,7 +33,7 @@ class ImageEditor {
   void SetBrokerConfigs(NodeId node, ConfigMap configs);
   void SetClients(ClientState state) { image_->clients_ = std::make_shared<const ClientState>(std::move(state)); }
   void PutRetired(NodeId node, uint32_t generation);
-  // Adds a topic or replaces the one of its id; a topic's name never changes, its partitions only grow.
+  // Adds a topic or replaces the one of its id; its partitions only grow.
   void PutTopic(const TopicPtr& topic);
   void DropTopic(const Topic& topic);  // leaves tombstones of its groups
   void PutKeptTopic(const KeptTopicPtr& topic) { image_->kept_topics_.Put(topic->id, topic); }

@@ -45,7 +45,10 @@ Link LinkOf(const std::string& name, const ConfigMap& values) {
   Link link{.name = name,
             .acls = TextAt(values, "acls") == "true",
             .bytes_per_second = ParseConfigInteger(TextAt(values, "rate")).value_or(0),
-            .state = EnumNamed(kLinkStates, TextAt(values, "state"), LinkState::kPaused)};
+            .state = EnumNamed(kLinkStates, TextAt(values, "state"), LinkState::kPaused),
+            .failback = TextAt(values, "failback") == "true",
+            .marks_since = ParseConfigInteger(TextAt(values, "marks.since")).value_or(-1),
+            .releases = ParseConfigInteger(TextAt(values, "releases")).value_or(0)};
   for (const auto& [key, member] : kLinkTexts) link.*member = TextAt(values, key);
   return link;
 }
@@ -55,11 +58,27 @@ ChangeLink CreateLink(const Link& link) {
   change.values["state"] = NameOf(link.state);
   change.values["acls"] = link.acls ? "true" : "false";
   for (const auto& [key, member] : kLinkTexts) change.values[key] = link.*member;
+  // Earlier releases would not delete these values with the link.
+  if (link.marks_since < 0) return change;
+  change.values["failback"] = link.failback ? "true" : "false";
+  change.values["marks.since"] = std::to_string(link.marks_since);
+  change.values["releases"] = std::to_string(link.releases);
+  return change;
+}
+
+ChangeLink UpdateLink(const Link& before, const Link& after) {
+  ChangeLink old = CreateLink(before);
+  if (before.source != after.source || before.credentials_file != after.credentials_file) {
+    old.values.erase("source");
+    old.values.erase("credentials.file");
+  }
+  ChangeLink change = CreateLink(after);
+  std::erase_if(change.values, [&old](const auto& value) { return old.values[value.first] == value.second; });
   return change;
 }
 
 ChangeLink DeleteLink(const std::string& name) {
-  ChangeLink change = CreateLink({name});
+  ChangeLink change = CreateLink({.name = name, .marks_since = 0});
   for (auto& [key, value] : change.values) value.reset();
   return change;
 }
@@ -72,9 +91,10 @@ ChangeLink SetLinkRate(const std::string& name, int64_t bytes_per_second) {
 
 Status CheckLinkChange(const ConfigMap* before, const ChangeLink& change) {
   const auto sets = [&](const char* key) { return change.values.contains(key) && change.values.at(key); };
+  const bool creates = sets("source.cluster");
   if (before == nullptr)
-    return sets("source") ? Status() : Error{ErrorCode::kNotFound, "there is no link '" + change.name + "'"};
-  if (sets("source")) return Error{ErrorCode::kPolicyViolation, "link '" + change.name + "' exists"};
+    return creates ? Status() : Error{ErrorCode::kNotFound, "there is no link '" + change.name + "'"};
+  if (creates) return Error{ErrorCode::kPolicyViolation, "link '" + change.name + "' exists"};
   const char* const ended = NameOf(LinkState::kEnded);
   if (sets("state") && change.values.at("state") != ended && TextAt(*before, "state") == ended)
     return Error{ErrorCode::kPolicyViolation, "link '" + change.name + "' has been promoted"};
@@ -96,9 +116,10 @@ SetTopicConfigs SetLinkPhase(TopicId topic, LinkPhase phase) {
 
 void KeepTopicLink(const ConfigMap& before, ConfigMap& after) {
   const TopicLink link = TopicLinkOf(before);
-  if (link.phase == LinkPhase::kNone) return;
   if (!IsCopied(link.phase) && TopicLinkOf(after).phase < link.phase) after.erase(kLinkPhaseConfig);
-  after.merge(ConfigsOf(link));
+  for (const auto& config : before) {
+    if (IsLinkConfig(config.first)) after.insert(config);
+  }
 }
 
 }  // namespace chronik::metadata

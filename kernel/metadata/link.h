@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "kernel/base/result.h"
 #include "kernel/metadata/command.h"
@@ -24,6 +25,11 @@ struct Link {
   bool acls = false;
   int64_t bytes_per_second = 0;  // for each node; 0: no limit
   LinkState state = LinkState::kActive;
+  bool failback = false;  // see link_cut.h
+  // In milliseconds since the epoch; see groups::CopyOffsets. Negative before kLinkOwnersVersion.
+  int64_t marks_since = -1;
+  int64_t releases = 0;            // how often an operator has given up the records that it keeps; see link::Kept
+  bool untrusted_address = false;  // not stored: a remote administrator has just given `source`
 
   bool copies() const { return state == LinkState::kActive || state == LinkState::kPromoting; }
   friend bool operator==(const Link&, const Link&) = default;
@@ -48,9 +54,12 @@ ChangeLink CreateLink(const Link& link);
 ChangeLink DeleteLink(const std::string& name);
 ChangeLink SetLinkState(const std::string& name, LinkState state);
 ChangeLink SetLinkRate(const std::string& name, int64_t bytes_per_second);
+// Sets the values that differ. The address and the credentials are checked together, so they also change together.
+ChangeLink UpdateLink(const Link& before, const Link& after);
 // Decides races between operators. `before` is null if there is no such link.
 Status CheckLinkChange(const ConfigMap* before, const ChangeLink& change);
 
+inline bool IsLinkConfig(std::string_view name) { return name.starts_with("link."); }
 TopicLink TopicLinkOf(const ConfigMap& configs);
 ConfigMap ConfigsOf(const TopicLink& link);
 SetTopicConfigs SetLinkPhase(TopicId topic, LinkPhase phase);

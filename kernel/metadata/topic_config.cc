@@ -6,6 +6,7 @@
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
+#include "kernel/metadata/link_cut.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/share_config.h"
 
@@ -172,8 +173,9 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   ReadInteger(configs, "compression.zstd.level", &settings.zstd_level);
   settings.link = TopicLinkOf(configs).phase;
   settings.restoring = TopicLinkOf(configs).restores();
-  // The log start follows that of the source.
-  if (IsReadOnly(settings.link)) settings.retention_ms = settings.retention_bytes = -1;
+  settings.left_behind = configs.contains(kLeftBehindConfig);
+  // The link moves the log start.
+  if (IsReadOnly(settings.link) || settings.left_behind) settings.retention_ms = settings.retention_bytes = -1;
   return settings;
 }
 

@@ -92,7 +92,8 @@ struct TopicSettings {
   int32_t lz4_level = 9;
   int32_t zstd_level = 3;
   LinkPhase link = LinkPhase::kNone;
-  bool restoring = false;  // see topic_restore.h
+  bool restoring = false;    // see topic_restore.h
+  bool left_behind = false;  // see link_cut.h
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 

@@ -10,6 +10,7 @@
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/dynamic_config.h"
+#include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/share_config.h"
 #include "kernel/metadata/topic_config.h"
@@ -117,6 +118,7 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
     if (value != after.end())
       CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second, image.cluster_version()));
   }
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckConfigsUnclaimed(*topic, after));
   if (names.contains("min.compaction.lag.ms") || names.contains("max.compaction.lag.ms"))
     CHRONIK_RETURN_IF_ERROR(metadata::CheckCompactionLags(after));
   CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.set));

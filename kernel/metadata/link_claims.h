@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who owns a topic's name, its configs and an ACL: a link, or this cluster. Clients cannot change what a link owns, and
+// a link does not touch what has passed to the cluster. For group offsets see groups/copied_offset.h.
+//
+// The phase of a topic tells its owner. A claim does so for a name without a topic, and goes with its link.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "kernel/metadata/image_editor.h"
+#include "kernel/metadata/link.h"
+
+namespace chronik::metadata {
+
+const ClientState::Claims& ClaimsOf(const MetadataImage& image, const std::string& link);
+Owner OwnerOfName(const MetadataImage& image, const std::string& link, const std::string& topic);
+// Whether a link that has not ended owns the name.
+bool IsNameClaimed(const MetadataImage& image, const std::string& topic);
+
+// The topics that have passed from the link to the cluster, deleted ones included. Their ACLs pass with them.
+std::set<std::string> MovedTopics(const MetadataImage& image, const std::string& link);
+bool CoversAny(const Acl& acl, const std::set<std::string>& topics);
+
+// Whether a topic config describes a cluster rather than the topic's data. No link copies these.
+bool IsClusterConfig(std::string_view name);
+
+// These refuse a client's change with kPolicyViolation.
+Status CheckNameUnclaimed(const MetadataImage& image, const CreateTopic& command);
+Status CheckAclsUnclaimed(const MetadataImage& image, const ChangeClients& command);
+Status CheckConfigsUnclaimed(const Topic& topic, const ConfigMap& after);
+
+// Parts of Apply. The topics exist.
+void ClaimDeletedName(ImageEditor& editor, const Topic& topic);
+Status LeaveBehind(ImageEditor& editor, const LeaveTopicBehind& command);
+
+}  // namespace chronik::metadata
