@@ -6,6 +6,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/api/delete_topics.cc
   kernel/archive/lease_watch.cc kernel/archive/sweep.cc kernel/archive/upload_planner.cc
   kernel/controller/cluster_state.cc kernel/controller/controller.cc kernel/controller/leader_tracker.cc
+  kernel/groups/copied_offset.cc
   kernel/health/lane_watch.cc
   kernel/link/copy.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc

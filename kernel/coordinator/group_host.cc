@@ -123,6 +123,7 @@ bool GroupHost::Writes(const groups::Request& request) const {
          std::holds_alternative<groups::TxnOffsetCommit>(request) ||
          std::holds_alternative<groups::OffsetDelete>(request) ||
          std::holds_alternative<groups::DeleteGroups>(request) ||
+         std::holds_alternative<groups::CopyOffsets>(request) ||
          std::holds_alternative<groups::AlterShareOffsets>(request) ||
          std::holds_alternative<groups::DeleteShareOffsets>(request);
 }

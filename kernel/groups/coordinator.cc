@@ -122,6 +122,9 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
     void operator()(const SharesReported& r) const { self.shares_->orders().OnReported(r); }
     void operator()(const AlterShareOffsets& r) const { self.shares_->orders().Alter(token, r); }
     void operator()(const DeleteShareOffsets& r) const { self.shares_->orders().Delete(token, r); }
+    void operator()(const CopyOffsets& r) const {
+      r.share ? self.shares_->orders().Copy(token, r) : self.offsets_->Copy(token, r);
+    }
     void operator()(const TopicDeleted& r) const { self.offsets_->Forget(r); }
     void operator()(const DropOrphans&) const { self.offsets_->DropOrphans(); }
     void operator()(const Renew& r) const { self.RenewPortion(r.begins, output); }

@@ -38,6 +38,7 @@ struct Failer {
   Response operator()(const OffsetFetchReply&) const {
     return OffsetFetchReply{error == GroupError::kCoordinatorNotAvailable ? GroupError::kNotCoordinator : error, {}};
   }
+  Response operator()(const CopyOffsetsReply&) const { return CopyOffsetsReply{error}; }
   Response operator()(const OffsetDeleteReply&) const { return OffsetDeleteReply{error, {}}; }
   Response operator()(const DeleteGroupsReply& reply) const {
     DeleteGroupsReply failed = reply;
@@ -124,6 +125,7 @@ struct Outline {
   Response operator()(const AlterShareOffsets&) const { return OffsetDeleteReply{}; }
   Response operator()(const DeleteShareOffsets&) const { return OffsetDeleteReply{}; }
   Response operator()(const SharesReported&) const { return HeartbeatReply{}; }
+  Response operator()(const CopyOffsets&) const { return CopyOffsetsReply{}; }
   Response operator()(const Tick&) const { return HeartbeatReply{}; }
   Response operator()(const TopicDeleted&) const { return HeartbeatReply{}; }
   Response operator()(const DropOrphans&) const { return HeartbeatReply{}; }

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "kernel/groups/copied_offset.h"
+
 namespace chronik::groups {
 namespace {
 
@@ -90,6 +92,7 @@ GroupError OffsetRequests::PutOne(const OffsetCommit& request, const OffsetCommi
   if (!core_.HasRoomFor(request.group.size() + topic.name.size() + metadata.size() + kNumbersBytes))
     return GroupError::kInvalidCommitOffsetSize;
   CommittedOffset offset{partition.offset, partition.leader_epoch, metadata, core_.now.wall, std::nullopt, topic.id};
+  offset.copied = request.copied;
   if (request.retention) {
     offset.expire_time = core_.now.wall + *request.retention;
     offset.leader_epoch = -1;  // its record's version has none, and no topic id
@@ -127,6 +130,29 @@ void OffsetRequests::Commit(uint64_t token, const OffsetCommit& request) { Put(t
 
 void OffsetRequests::CommitInTransaction(uint64_t token, const TxnOffsetCommit& request) {
   Put(token, request.commit, &request);
+}
+
+void OffsetRequests::Copy(uint64_t token, const CopyOffsets& request) {
+  OffsetCommit commit;
+  commit.group = request.group;
+  commit.copied = true;
+  Group* group = core_.Find(request.group);
+  CopyOffsetsReply reply{group == nullptr ? Check(commit, false, nullptr) : GroupError::kNone};
+  if (group != nullptr && group->share() != nullptr) {
+    reply = AllOwn(request);
+  } else if (reply.error == GroupError::kNone) {
+    group = &core_.FindOrMake(request.group);
+    for (const CopyOffsets::Partition& one : request.partitions) {
+      if (!TakesCopy(group->offsets, request, one, IsSubscribedTo(*group, one.topic), core_.now.wall, reply)) continue;
+      // The source's leader epochs mean nothing here.
+      const GroupError error =
+          PutOne(commit, {one.topic, {}, one.topic_id}, {one.partition, one.offset, -1, one.metadata}, *group, nullptr);
+      if (error != GroupError::kNone) reply.error = error;
+      core_.Split(*group);
+    }
+  }
+  core_.Answer(token, reply);
+  core_.End(group);
 }
 
 void OffsetRequests::End(uint64_t token, const EndTransaction& request) {

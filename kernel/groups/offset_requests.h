@@ -21,6 +21,7 @@ class OffsetRequests {
 
   void Commit(uint64_t token, const OffsetCommit& request);
   void CommitInTransaction(uint64_t token, const TxnOffsetCommit& request);
+  void Copy(uint64_t token, const CopyOffsets& request);
   void End(uint64_t token, const EndTransaction& request);
   void Fetch(uint64_t token, const OffsetFetch& request);
   void Delete(uint64_t token, const OffsetDelete& request);

@@ -32,6 +32,7 @@ constexpr uint32_t kMetadataHashTag = 0;     // of a consumer group
 constexpr uint32_t kTopicIdTag = 0;          // of an offset
 constexpr uint32_t kClassicMemberTag = 0;    // of a member of a consumer group
 constexpr uint32_t kShareEpochsTag = 10000;  // far from those that Kafka will use
+constexpr uint32_t kCopiedTag = 10000;       // of an offset
 constexpr uint32_t kHashBytes = sizeof(int64_t);
 
 int64_t ToInt(WallTime time) { return time.time_since_epoch().count(); }
@@ -72,9 +73,10 @@ std::string Value(const CommittedOffset& v) {
   } else if (!v.topic) {
     out.PutNoTags();
   } else {
-    out.PutVarint(1);
+    out.PutVarint(v.copied ? 2 : 1);
     out.PutTag(kTopicIdTag, static_cast<uint32_t>(v.topic->bytes.size()));
     out.Put(*v.topic);
+    if (v.copied) out.PutTag(kCopiedTag, 0);
   }
   return out.Take();
 }
@@ -264,6 +266,7 @@ void Take(RecordReader& in, int16_t version, CommittedOffset& v) {
   }
   in.TakeTags([&](uint32_t tag, RecordReader& field) {
     if (tag == kTopicIdTag) v.topic = field.TakeTopicId();
+    if (tag == kCopiedTag) v.copied = v.topic.has_value();
   });
 }
 

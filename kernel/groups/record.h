@@ -43,6 +43,7 @@ struct CommittedOffset {
   WallTime commit_time;
   std::optional<WallTime> expire_time;  // only of clients that asked for a retention of their own (OffsetCommit 2-4)
   std::optional<TopicId> topic = {};    // that it was committed for: one of the same name may come later
+  bool copied = false;  // a link owns it (copied_offset.h); stored in a tagged field of ours, and only with `topic`
   friend bool operator==(const CommittedOffset&, const CommittedOffset&) = default;
 };
 

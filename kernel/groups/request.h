@@ -128,6 +128,7 @@ struct OffsetCommit {
     std::optional<TopicId> id = {};  // what has this name now
   };
   std::vector<Topic> topics;
+  bool copied = false;  // by a link
 };
 // Part of a transaction: stays pending until its end (EndTransaction).
 struct TxnOffsetCommit {
@@ -377,6 +378,28 @@ struct DeleteShareOffsets {
 
 // ---- what the broker itself tells ----
 
+// The offsets that a link has read at its source; see copied_offset.h.
+struct CopyOffsets {
+  std::string group;
+  bool share = false;
+  WallTime marks_since = {};  // an earlier commit may be the link's, though it lacks CommittedOffset::copied
+  struct Partition {
+    std::string topic;
+    TopicId topic_id;
+    int32_t partition = 0;
+    int64_t offset = 0;
+    std::string metadata = {};
+    bool capped = false;  // the source's offset is higher, but beyond the copy's end
+    friend bool operator==(const Partition&, const Partition&) = default;
+  };
+  std::vector<Partition> partitions = {};
+};
+struct CopyOffsetsReply {
+  GroupError error = GroupError::kNone;
+  uint32_t own = 0;     // partitions whose offset has passed to this cluster
+  uint32_t behind = 0;  // those of them that the source is ahead of
+};
+
 // What was committed for the topic goes.
 struct TopicDeleted {
   std::string name;
@@ -401,12 +424,12 @@ using Request =
     std::variant<Tick, JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit, TxnOffsetCommit, EndTransaction,
                  OffsetFetch, OffsetDelete, DeleteGroups, ListGroups, DescribeGroups, ConsumerGroupHeartbeat,
                  ConsumerGroupDescribe, TopicDeleted, DropOrphans, Renew, ShareGroupHeartbeat, ShareGroupDescribe,
-                 ShareOffsets, SharesReported, AlterShareOffsets, DeleteShareOffsets>;
+                 ShareOffsets, SharesReported, AlterShareOffsets, DeleteShareOffsets, CopyOffsets>;
 
-using Response =
-    std::variant<JoinGroupReply, SyncGroupReply, HeartbeatReply, LeaveGroupReply, OffsetCommitReply,
-                 EndTransactionReply, OffsetFetchReply, OffsetDeleteReply, DeleteGroupsReply, ListGroupsReply,
-                 DescribeGroupsReply, ConsumerGroupHeartbeatReply, ConsumerGroupDescribeReply, ShareOffsetsReply>;
+using Response = std::variant<JoinGroupReply, SyncGroupReply, HeartbeatReply, LeaveGroupReply, OffsetCommitReply,
+                              EndTransactionReply, OffsetFetchReply, OffsetDeleteReply, DeleteGroupsReply,
+                              ListGroupsReply, DescribeGroupsReply, ConsumerGroupHeartbeatReply,
+                              ConsumerGroupDescribeReply, ShareOffsetsReply, CopyOffsetsReply>;
 
 // The same kind of answer, saying that it failed: for a response whose records were not committed.
 Response Failed(const Response& response, GroupError error);

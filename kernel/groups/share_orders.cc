@@ -10,6 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include "kernel/groups/copied_offset.h"
+
 namespace chronik::groups {
 namespace {
 
@@ -74,19 +76,19 @@ bool ShareOrders::HasRoom(const Group& group, size_t orders) const {
 }
 
 void ShareOrders::Store(Group& group, const PartitionName& partition, std::optional<TopicId> topic,
-                        const share::Order& order) {
+                        const share::Order& order, bool copied) {
   const std::string metadata =
       std::string(kOrderNames.at(static_cast<size_t>(order.kind))) + std::to_string(order.epoch);
   core_.Emit(OffsetRecord{
       {group.name, partition.first, partition.second},
-      CommittedOffset{order.start.value, order.leader_epoch, metadata, core_.now.wall, std::nullopt, topic}});
+      CommittedOffset{order.start.value, order.leader_epoch, metadata, core_.now.wall, std::nullopt, topic, copied}});
   core_.Split(group);
   group.share()->topics_version.reset();
 }
 
 void ShareOrders::Give(Group& group, const PartitionName& partition, std::optional<TopicId> topic, OrderKind kind,
-                       Offset start) {
-  Store(group, partition, topic, {kind, ++*core_.options.order_epoch, start});
+                       Offset start, bool copied) {
+  Store(group, partition, topic, {kind, ++*core_.options.order_epoch, start}, copied);
   group.share()->starting = true;
   SendIn(group, Duration(0));
 }
@@ -103,6 +105,8 @@ std::optional<std::vector<int32_t>> ShareOrders::StartTopic(Group& group, const 
         entry != nullptr && entry->value.topic == topic.id ? OrderOf(entry->value).kind : OrderKind::kDelete;
     if (kind == OrderKind::kKeep) started.push_back(partition);
     if (kind == OrderKind::kDelete) missing.push_back(partition);
+    if (kind != OrderKind::kDelete && entry->value.copied)
+      Store(group, {topic.name, partition}, topic.id, OrderOf(entry->value));
   }
   if (!HasRoom(group, missing.size())) return std::nullopt;
   const Offset start(std::ssize(missing) < topic.partitions ? 0 : -1);
@@ -152,7 +156,8 @@ bool ShareOrders::TakeReport(Group& group, const ShareOffsetsReply::Partition& r
     core_.Emit(OffsetRecord{{group.name, name.first, name.second}, std::nullopt});
     core_.Split(group);
   } else if (order.starts() || report.start < order.start || (report.start > order.start && due)) {
-    Store(group, name, reported.topic_id, {OrderKind::kKeep, order.epoch, report.start, -1, report.leader_epoch});
+    Store(group, name, reported.topic_id, {OrderKind::kKeep, order.epoch, report.start, -1, report.leader_epoch},
+          entry->value.copied);
   }
   return true;
 }
@@ -199,6 +204,25 @@ void ShareOrders::Alter(uint64_t token, const AlterShareOffsets& request) {
     if (error == GroupError::kNone) Give(*group, partition, known.at(partition.first), OrderKind::kStart, start);
   }
   core_.Answer(token, OffsetDeleteReply{error, {}});
+  core_.End(group);
+}
+
+void ShareOrders::Copy(uint64_t token, const CopyOffsets& request) {
+  CopyOffsetsReply reply{CheckName(request.group)};
+  Group* const group = reply.error == GroupError::kNone ? &FindOrCreate(request.group) : nullptr;
+  if (reply.error == GroupError::kGroupIdNotFound) reply = AllOwn(request);
+  for (size_t i = 0; group != nullptr && i < request.partitions.size(); ++i) {
+    const CopyOffsets::Partition& one = request.partitions[i];
+    const PartitionName name{one.topic, one.partition};
+    const bool in_use = group->share()->IsSubscribedTo(one.topic);
+    if (!TakesCopy(group->offsets, request, one, in_use, core_.now.wall, reply)) continue;
+    if (group->offsets.Find(name) != nullptr || HasRoom(*group, 1)) {
+      Give(*group, name, one.topic_id, OrderKind::kStart, Offset(one.offset), !in_use);
+    } else {
+      reply.error = GroupError::kGroupMaxSizeReached;
+    }
+  }
+  core_.Answer(token, reply);
   core_.End(group);
 }
 

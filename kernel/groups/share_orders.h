@@ -25,21 +25,24 @@ class ShareOrders {
   Group& FindOrCreate(const std::string& name);
 
   // Orders the other partitions of the topic to start, and returns those that have. None: a limit is reached.
+  // Offsets that a link has copied pass to this cluster.
   std::optional<std::vector<int32_t>> StartTopic(Group& group, const Topics::Topic& topic);
   void DeleteGroup(Group& group);
 
   void List(uint64_t token, const ShareOffsets& request);
   void OnReported(const SharesReported& reported);
   void Alter(uint64_t token, const AlterShareOffsets& request);
+  void Copy(uint64_t token, const CopyOffsets& request);
   void Delete(uint64_t token, const DeleteShareOffsets& request);
 
   void SendIn(Group& group, Duration delay);
 
  private:
   bool HasRoom(const Group& group, size_t orders) const;
-  void Store(Group& group, const PartitionName& partition, std::optional<TopicId> topic, const share::Order& order);
+  void Store(Group& group, const PartitionName& partition, std::optional<TopicId> topic, const share::Order& order,
+             bool copied = false);
   void Give(Group& group, const PartitionName& partition, std::optional<TopicId> topic, share::Order::Kind kind,
-            Offset start);
+            Offset start, bool copied = false);
   bool TakeReport(Group& group, const ShareOffsetsReply::Partition& reported);
 
   Core& core_;

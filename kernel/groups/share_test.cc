@@ -201,5 +201,21 @@ TEST(ShareAssignment, SpareMembersMoveToTheBacklogAndTheOthersStay) {
   EXPECT_EQ(moved, 4);
 }
 
+TEST_F(ShareGroupTest, ALinkMovesTheStartUntilAWorkerSubscribes) {
+  const TopicId id = c.topics.Find("t").value_or(Topics::Topic()).id;
+  const auto copy = [&](int64_t start) {
+    c.Ask<CopyOffsetsReply>(CopyOffsets{"g", true, {}, {{"t", id, 0, start}}});
+    const Offset ordered = Orders().front().order.start;
+    Report(Orders(), {.start = ordered});
+    c.Fail();
+    return ordered.value;
+  };
+  EXPECT_EQ(copy(10), 10);
+  EXPECT_EQ(copy(20), 20);
+  Beat();
+  Beat(-1);
+  EXPECT_EQ(copy(30), 20);
+}
+
 }  // namespace
 }  // namespace chronik::groups
