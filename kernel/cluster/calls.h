@@ -46,6 +46,8 @@ enum class Method : uint8_t {
   kLinkOffsets = 19,       // to the coordinator of a group whose offsets a link copies
   kReplicaSizes = 20,      // to the holders of partitions, by a node that is to copy them
   kUndelete = 21,          // to the leaders of a topic that is being deleted or restored
+  kFullLinkReports = 22,   // replaces kLinkReports from cluster version 4 on
+  kCopyOffsets = 23,       // replaces kLinkOffsets likewise
 };
 
 enum class Topic : uint8_t {

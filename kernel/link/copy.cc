@@ -6,16 +6,17 @@
 
 #include "kernel/base/mutation.h"
 #include "kernel/link/batches.h"
+#include "kernel/records/control.h"
 
 namespace chronik::link {
 namespace {
 
 using std::chrono::milliseconds;
 
-constexpr size_t kBatchesPerFetch = 2000;  // each entry costs memory beyond its bytes
-constexpr uint32_t kConfirmBytes = 64 << 10;
+constexpr size_t kBatchesPerFetch = 2000;      // each entry costs memory beyond its bytes
 constexpr int64_t kLagMax = int64_t{1} << 46;  // bounds the batches of a gap
 constexpr std::chrono::seconds kGainWindow{3};
+constexpr std::chrono::seconds kNoLagHoldsFor{5};  // after that, the source may well have more
 
 records::BatchView ViewOf(const Bytes& batch) { return *records::BatchView::Parse(batch); }
 
@@ -29,8 +30,16 @@ milliseconds TombstoneLife(const metadata::TopicSettings& settings) {
 
 }  // namespace
 
+std::vector<Entry> AbortMarkers(const LocalLog& log, WallTime now) {
+  std::vector<Entry> markers;
+  markers.reserve(log.open_transactions.size());
+  for (const auto& [producer, epoch] : log.open_transactions)
+    markers.emplace_back(records::BuildEndMarker(producer, epoch, {}, now));
+  return markers;
+}
+
 void Copy::OnLog(LocalLog log, WallTime now) {
-  log_ = log;
+  log_ = std::move(log);
   if (goal_ && log_.end.value >= goal_->value) {
     reached_ = goal_->time;
     goal_.reset();
@@ -43,19 +52,20 @@ void Copy::OnLog(LocalLog log, WallTime now) {
 
 Position Copy::Next(WallTime now) {
   asked_at_ = now;
-  asked_.offset = std::max(log_.end, source_start_);
+  asked_.offset = next_offset();
   const bool follows = asked_.offset == log_.end && !CHRONIK_MUTANT(link_trusts_the_source);
   asked_.epoch = follows && log_.state ? log_.state->epoch : -1;
   confirmed_ |= !follows || !log_.state || log_.state->last_batch == 0;
   confirming_ = !confirmed_;
   if (confirming_) asked_.offset = log_.end - 1;
-  asked_.max_bytes = confirmed_ ? max_bytes_ : kConfirmBytes;
+  asked_.max_bytes = confirmed_ ? max_bytes_ : confirm_bytes_;
   asked_.exact_end = source_behind_ || log_.settings.link == metadata::LinkPhase::kDraining;
   return asked_;
 }
 
 Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& fetched, WallTime now) {
-  if (log.end != log_.end || log.state != log_.state || log.sealed() || !IsCopied(log.settings.link))
+  if (log.end != log_.end || log.state != log_.state || log.sealed() || (log.state && log.state->cut) ||
+      !IsCopied(log.settings.link))
     return std::vector<Entry>();
   log_ = log;
   if (fetched.error) return *fetched.error;
@@ -65,11 +75,14 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
     return Truncated("the copy has neither a leader epoch nor a whole last batch to compare");
   if (!log.state && log.end > Offset(0))
     return Error{ErrorCode::kPolicyViolation, "the log was restored without its position at the source"};
+  if (fetched.seeded) return OnSeeded(fetched, now);
   CHRONIK_RETURN_IF_ERROR(CheckSourceRange(fetched));
+  if (const auto state = KeepUnproven(fetched, now)) return std::vector<Entry>{*state};
   if (confirming_) {
     CHRONIK_RETURN_IF_ERROR(Confirm(fetched));
     return std::vector<Entry>();
   }
+  watched_ = true;
   const Offset known_end = source_end_;
   source_start_ = fetched.start;
   NoteSourceEnd(fetched.end);
@@ -90,14 +103,53 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
   // The source's start may lie inside a batch, so only a batch or the source's end tells where the copy goes on.
   Offset first = asked_.offset == fetched.end ? fetched.end : log.end;
   if (!batches->empty()) first = std::clamp(ViewOf(batches->front()).base_offset(), log.end, asked_.offset);
+  if (Keeps(now) && first > log.end && first - log.end < std::ssize(log.open_transactions))
+    return Error{ErrorCode::kPolicyViolation,
+                 "the records that it keeps have transactions that the source no longer ends"};
   return PlanEntries(*std::move(batches), first, now);
+}
+
+// The seed has been compared with the source's cut, so it needs no confirmation.
+Result<std::vector<Entry>> Copy::OnSeeded(const Fetched& fetched, WallTime now) {
+  auto batches = CheckBatches(fetched.batches, log_.end, fetched.end, kBatchesPerFetch,
+                              static_cast<size_t>(log_.settings.max_decompressed_bytes));
+  if (!batches.ok()) return batches.error();
+  if (batches->empty()) return Error{ErrorCode::kTimedOut, "the topic that was left behind cannot be read"};
+  confirmed_ = watched_ = true;
+  confirming_ = false;
+  asked_at_ = now;
+  const Offset first = std::clamp(ViewOf(batches->front()).base_offset(), log_.end, next_offset());
+  return PlanEntries(*std::move(batches), first, now);
+}
+
+// Returns the state to store if no record is left by which the source could be compared with the copy.
+std::optional<CopyState> Copy::KeepUnproven(const Fetched& fetched, WallTime now) const {
+  const bool unproven = !watched_ && fetched.start >= log_.end && source_start_ < log_.end && log_.start < log_.end;
+  if (CHRONIK_MUTANT(link_deletes_without_proof)) return std::nullopt;
+  if (!unproven || !keep_rules_ || !log_.state || log_.state->kept.value_or(Kept()).before == log_.end)
+    return std::nullopt;
+  return CopyState{.offset = log_.end,
+                   .epoch = log_.state->epoch,
+                   .complete_at = log_.state->complete_at,
+                   .kept = Kept{log_.end, now, keep_rules_->releases}};
+}
+
+bool Copy::Keeps(WallTime now) const {
+  if (!log_.state || !log_.state->kept) return false;
+  const Kept& kept = *log_.state->kept;
+  const KeepRules rules = keep_rules_.value_or(KeepRules());
+  const bool expired = rules.retention_ms >= 0 && (now - kept.since).count() > rules.retention_ms;
+  return log_.start < kept.before && rules.releases <= kept.release && !expired;
 }
 
 std::vector<Entry> Copy::OnRefused(const Error& error) const {
   if (error.code != ErrorCode::kOffsetOutOfRange || !log_.state || log_.state->diverged || log_.start == log_.end)
     return {};
-  return {CopyState{
-      .offset = log_.end, .epoch = log_.state->epoch, .complete_at = log_.state->complete_at, .diverged = true}};
+  return {CopyState{.offset = log_.end,
+                    .epoch = log_.state->epoch,
+                    .complete_at = log_.state->complete_at,
+                    .diverged = true,
+                    .kept = log_.state->kept}};
 }
 
 // A new leader's high watermark may lag, so only an exact end proves a truncation. The next fetch asks for one.
@@ -126,7 +178,8 @@ Status Copy::Confirm(const Fetched& fetched) {
   const bool answered = batch.ok() || fetched.comes_first || fetched.start >= log_.end;
   if (answered && found == 0 && log_.state && log_.state->diverged)
     return Truncated("has since compacted offset " + std::to_string(asked_.offset.value));
-  confirmed_ = answered;
+  confirmed_ = watched_ = answered;
+  if (!answered) confirm_bytes_ = std::min(4 * confirm_bytes_, kFetchBytesMax);
   quiet_ = false;
   return {};
 }
@@ -161,7 +214,11 @@ std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, W
   Offset end = log_.end;
   const auto store_state = [&](int32_t epoch, bool forgets_producers) {
     const WallTime complete_at = source_start_ >= log_.end ? asked_at_ : reached_.value_or(state.complete_at);
-    entries.emplace_back(state = {end, epoch, complete_at, forgets_producers});
+    entries.emplace_back(state = {.offset = end,
+                                  .epoch = epoch,
+                                  .complete_at = complete_at,
+                                  .forgets_producers = forgets_producers,
+                                  .kept = state.kept});
   };
   const auto skip_to = [&](Offset offset) {
     for (; end < offset; end = end + std::min<int64_t>(offset - end, INT32_MAX))
@@ -172,12 +229,16 @@ std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, W
   const bool overtaken = first > end;
   const bool outdated =
       log_.settings.compact && reached_ && *reached_ - state.complete_at > TombstoneLife(log_.settings) / 4;
+  if (overtaken && Keeps(now)) {
+    entries = AbortMarkers(log_, now);
+    end = end + std::ssize(entries);
+  }
   if (overtaken || !log_.state)
     store_state(-1, overtaken);
   else if (outdated || state.diverged)
     store_state(state.epoch, false);
   skip_to(first);
-  if (const Offset start = std::min(source_start_, overtaken ? end : log_.stable); start > log_.start) {
+  if (const Offset start = std::min(source_start_, overtaken ? end : log_.stable); start > log_.start && !Keeps(now)) {
     entries.emplace_back(LogStart{start});
     // A restore has no checkpoint, and finds the state only in what is left of the log.
     store_state(state.epoch, false);
@@ -197,13 +258,16 @@ std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, W
 }
 
 CopyReport Copy::Report(WallTime now) const {
-  if (log_.sealed()) return {.end = log_.end, .lag = 0, .lag_ms = 0, .sealed = true};
+  const CopyState state = log_.state.value_or(CopyState());
+  if (state.sealed) return {.end = log_.end, .lag = 0, .lag_ms = 0, .sealed = true, .cut = state.cut};
   const std::optional<WallTime> as_of = std::max(reached_, newest_record_);
+  const bool outdated = source_end_ == log_.end && as_of && now - *as_of > kNoLagHoldsFor;
   return {.end = log_.end,
-          .lag = std::max<int64_t>(source_end_ - log_.end, -1),
+          .lag = outdated ? -1 : std::max<int64_t>(source_end_ - log_.end, -1),
           .lag_ms = as_of ? std::max<int64_t>((now - *as_of).count(), 0) : -1,
           .gain_per_second = gain_per_second_,
-          .drained = (quiet_ && log_.stable == source_end_) || CHRONIK_MUTANT(promotion_does_not_drain)};
+          .drained = (quiet_ && log_.stable == source_end_) || CHRONIK_MUTANT(promotion_does_not_drain),
+          .kept_before = Keeps(now) ? state.kept.value_or(Kept()).before : Offset(-1)};
 }
 
 }  // namespace chronik::link

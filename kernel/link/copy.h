@@ -6,8 +6,10 @@
 // is never truncated: a fetch that does not fit fails, and is tried again.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -25,6 +27,7 @@ struct LocalLog {
   Offset end{0};
   std::optional<CopyState> state = {};
   metadata::TopicSettings settings = {};
+  std::vector<std::pair<ProducerId, int16_t>> open_transactions = {};  // with their producers' epochs
 
   bool sealed() const { return state && state->sealed; }
 };
@@ -34,6 +37,15 @@ struct LogStart {
 };
 using Entry = std::variant<Bytes, CopyState, LogStart>;  // Bytes: a batch
 
+// The markers that abort the log's open transactions.
+std::vector<Entry> AbortMarkers(const LocalLog& log, WallTime now);
+
+// When a copy gives up what it has kept; see Kept.
+struct KeepRules {
+  int64_t releases = 0;
+  int64_t retention_ms = -1;
+};
+
 class Copy {
  public:
   // A partition is drained once its source has had no new record for so long.
@@ -41,6 +53,8 @@ class Copy {
   // A shorter delete.retention.ms is treated as this one.
   static constexpr std::chrono::minutes kTombstoneLifeMin{1};
 
+  // Without rules, as before cluster version 4, nothing is kept.
+  void SetKeepRules(std::optional<KeepRules> rules) { keep_rules_ = rules; }
   void OnLog(LocalLog log, WallTime now);
   // Fills in all but the partition's name.
   Position Next(WallTime now);
@@ -52,11 +66,12 @@ class Copy {
 
   // A source that comes back from a backup may use a leader epoch twice. So after a failure or a pause, as at the
   // beginning, the last batch is fetched again and compared.
-  void OnInterruption() { confirmed_ = false; }
+  void OnInterruption() { confirmed_ = watched_ = false; }
   // Whether the last fetch was for that only.
   bool confirming() const { return confirming_; }
 
   const LocalLog& log() const { return log_; }
+  Offset next_offset() const { return std::max(log_.end, source_start_); }
   CopyReport Report(WallTime now) const;
 
  private:
@@ -66,6 +81,9 @@ class Copy {
     WallTime time;
   };
 
+  Result<std::vector<Entry>> OnSeeded(const Fetched& fetched, WallTime now);
+  std::optional<CopyState> KeepUnproven(const Fetched& fetched, WallTime now) const;
+  bool Keeps(WallTime now) const;
   Status CheckSourceRange(const Fetched& fetched);
   Status Confirm(const Fetched& fetched);
   Status CheckTombstones(const std::vector<Bytes>& batches, WallTime now) const;
@@ -73,9 +91,11 @@ class Copy {
   void NoteSourceEnd(Offset end);
 
   LocalLog log_;
+  std::optional<KeepRules> keep_rules_;
   Position asked_;
   WallTime asked_at_;
   uint32_t max_bytes_ = kFetchBytesMax;
+  uint32_t confirm_bytes_ = 64 << 10;  // grows until the last batch fits
   Offset source_start_{0};
   Offset source_end_{-1};
   std::optional<Sample> goal_;       // an end of the source that the copy has yet to reach
@@ -85,6 +105,7 @@ class Copy {
   bool source_behind_ = false;  // its last response ended before the copy
   bool quiet_ = false;
   bool confirmed_ = false;
+  bool watched_ = false;  // the source has been checked since the last interruption
   bool confirming_ = false;
   std::optional<Sample> last_lag_;
   int64_t gain_per_second_ = 0;

@@ -9,34 +9,53 @@ namespace chronik::link {
 namespace {
 
 constexpr uint8_t kCopyStateVersion = 1;
+constexpr uint8_t kLongCopyStateVersion = 2;
 constexpr uint8_t kForgetsFlag = 1;
 constexpr uint8_t kSealedFlag = 2;
 constexpr uint8_t kDivergedFlag = 4;
+constexpr uint8_t kKeptFlag = 8;
+constexpr uint8_t kCutFlag = 16;
+
+WallTime TakeCopyTime(WireReader& in) { return WallTime(std::chrono::milliseconds(in.Take<int64_t>())); }
 
 }  // namespace
 
 Bytes EncodeCopyState(const CopyState& state) {
   WireWriter out;
-  out.Put(kCopyStateVersion);
+  out.Put(state.kept || state.cut ? kLongCopyStateVersion : kCopyStateVersion);
   out.Put(static_cast<uint8_t>((state.forgets_producers ? kForgetsFlag : 0) | (state.sealed ? kSealedFlag : 0) |
-                               (state.diverged ? kDivergedFlag : 0)));
+                               (state.diverged ? kDivergedFlag : 0) | (state.kept ? kKeptFlag : 0) |
+                               (state.cut ? kCutFlag : 0)));
   out.Put(state.offset);
   out.Put(state.epoch);
   out.Put(state.complete_at.time_since_epoch().count());
   out.Put(state.last_batch);
+  if (state.kept) {
+    out.Put(state.kept->before);
+    out.Put(state.kept->since.time_since_epoch().count());
+    out.Put(state.kept->release);
+  }
+  if (state.cut) metadata::PutCut(&out, *state.cut);
   return Bytes::Copy(out.bytes());
 }
 
 Result<CopyState> DecodeCopyState(ByteView bytes) {
   WireReader in(bytes);
-  if (const auto version = in.Take<uint8_t>(); version != kCopyStateVersion)
+  auto state = TakeCopyState(in);
+  if (state.ok() && !in.done()) return Error{ErrorCode::kCorrupt, "a link entry is too long"};
+  return state;
+}
+
+Result<CopyState> TakeCopyState(WireReader& in) {
+  if (const auto version = in.Take<uint8_t>(); version != kCopyStateVersion && version != kLongCopyStateVersion)
     return Error{ErrorCode::kUnsupportedVersion, "a link entry has the unknown version " + std::to_string(version)};
   const auto flags = in.Take<uint8_t>();
-  const CopyState state{
-      in.TakeId<Offset>(),         in.Take<int32_t>(),         WallTime(std::chrono::milliseconds(in.Take<int64_t>())),
-      (flags & kForgetsFlag) != 0, (flags & kSealedFlag) != 0, in.Take<uint32_t>(),
-      (flags & kDivergedFlag) != 0};
-  if (!in.done()) return Error{ErrorCode::kCorrupt, "a link entry is malformed"};
+  CopyState state{in.TakeId<Offset>(),         in.Take<int32_t>(),         TakeCopyTime(in),
+                  (flags & kForgetsFlag) != 0, (flags & kSealedFlag) != 0, in.Take<uint32_t>(),
+                  (flags & kDivergedFlag) != 0};
+  if ((flags & kKeptFlag) != 0) state.kept = Kept{in.TakeId<Offset>(), TakeCopyTime(in), in.Take<int64_t>()};
+  if ((flags & kCutFlag) != 0) state.cut = metadata::TakeCut(&in);
+  if (!in.ok()) return Error{ErrorCode::kCorrupt, "a link entry is malformed"};
   return state;
 }
 

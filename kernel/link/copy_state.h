@@ -1,17 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // The replicated state of a linked partition. Each kLink entry holds all of it; the position is the log's own end.
 //
-// entry := version:u8 = 1, flags:u8, offset:i64, epoch:i32, complete_at:i64, last_batch:u32
+// entry := version:u8, flags:u8, offset:i64, epoch:i32, complete_at:i64, last_batch:u32 [kept] [cut]
+// kept  := before:i64, since:i64, release:i64
+// cut   := stable:i64, end:i64, last_batch:u32
+// The version is 2 if there is one of these two parts, which needs cluster version 4, and otherwise 1.
 #pragma once
+
+#include <optional>
 
 #include "kernel/base/bytes.h"
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
+#include "kernel/metadata/link_cut.h"
 
 namespace chronik::link {
 
-inline constexpr size_t kCopyStateBytes = 26;
+// The source has deleted these offsets while the link was not watching. It may have lost the records before that, so
+// the log start does not follow the source's until an operator or retention.ms releases them.
+struct Kept {
+  Offset before{0};
+  WallTime since = {};
+  int64_t release = 0;  // Link::releases at that time
+  friend bool operator==(const Kept&, const Kept&) = default;
+};
 
 struct CopyState {
   Offset offset{0};           // of the entry
@@ -21,6 +34,8 @@ struct CopyState {
   bool sealed = false;      // the copy has ended for good
   uint32_t last_batch = 0;  // its Fingerprint. Replicas take it from the batches, so entries have 0
   bool diverged = false;    // the source has lost records that the copy has
+  std::optional<Kept> kept = {};
+  std::optional<metadata::Cut> cut = {};  // nothing more is copied, though the seal may still be missing
   friend bool operator==(const CopyState&, const CopyState&) = default;
 };
 
@@ -29,5 +44,6 @@ inline CopyState SealAt(Offset offset) { return {.offset = offset, .forgets_prod
 
 Bytes EncodeCopyState(const CopyState& state);
 Result<CopyState> DecodeCopyState(ByteView bytes);
+Result<CopyState> TakeCopyState(WireReader& in);
 
 }  // namespace chronik::link

@@ -217,5 +217,33 @@ TEST_F(CopyTest, ItIsDrainedWhenTheSourceRestsWithoutOpenTransactions) {
   }
 }
 
+TEST_F(CopyTest, RecordsThatWereDeletedUnseenStayUntilTheyAreReleased) {
+  const LocalLog original = log;
+  for (const KeepRules releasing : {KeepRules{.releases = 1}, KeepRules{.retention_ms = 1000}}) {
+    log = original;
+    copy = Copy();
+    copy.SetKeepRules(KeepRules());
+    EXPECT_EQ(Fetch("", 30), "epoch3 ");
+    Fetch("", 30);
+    EXPECT_EQ(Fetch(At(30), 30), "forget gap@10 epoch3 data@30 ");
+    now += 1h;
+    EXPECT_EQ(copy.Report(now).kept_before, Offset(10));
+    copy.SetKeepRules(releasing);
+    EXPECT_EQ(Fetch("", 30, 32), "start30 epoch3 ");
+  }
+}
+
+TEST_F(CopyTest, ADeletionThatWasWatchedIsFollowed) {
+  copy.SetKeepRules(KeepRules());
+  Fetch("", 0, 10);
+  EXPECT_EQ(Fetch("", 10, 10), "start10 epoch3 ");
+}
+
+TEST_F(CopyTest, NoLagIsUnknownAfterAWhile) {
+  Fetch("", 0, 10);
+  EXPECT_EQ(copy.Report(now).lag, 0);
+  EXPECT_EQ(copy.Report(now + 1min).lag, -1);
+}
+
 }  // namespace
 }  // namespace chronik::link

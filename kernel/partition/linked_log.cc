@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "kernel/partition/log_start.h"
-#include "kernel/records/control.h"
 
 namespace chronik::partition {
 namespace {
@@ -35,6 +35,14 @@ replica::Proposal ToProposal(link::Entry entry, PartitionContext& partition) {
   return proposal;
 }
 
+std::vector<std::pair<ProducerId, int16_t>> OpenTransactionsOf(const PartitionContext& partition) {
+  std::vector<std::pair<ProducerId, int16_t>> open;
+  for (const auto& producer : partition.state.producers().Describe()) {
+    if (producer.open_since) open.emplace_back(producer.producer_id, producer.epoch);
+  }
+  return open;
+}
+
 Status CheckNotFrozen(const PartitionContext& partition) {
   if (partition.frozen_until == Instant::min() || partition.executor.Now() >= partition.frozen_until) return {};
   return Error{ErrorCode::kNotLeader, "the topic is being deleted"};
@@ -48,15 +56,18 @@ Result<link::LocalLog> DescribeLinked(const PartitionContext& partition) {
   const Offset end = partition.replica.high_watermark();
   if (partition.replica.log_end_offset() != end)
     return Error{ErrorCode::kNotEnoughReplicas, "its last records are not committed"};
-  return link::LocalLog{partition.log_start_offset(), partition.last_stable_offset(), end, partition.state.copy(),
-                        partition.settings};
+  link::LocalLog log{partition.log_start_offset(), partition.last_stable_offset(), end, partition.state.copy(),
+                     partition.settings};
+  // Listing all producers is too costly for each fetch.
+  if (log.stable < end && log.state && log.state->kept) log.open_transactions = OpenTransactionsOf(partition);
+  return log;
 }
 
 void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries, Callback<Status> done) {
   if (entries.empty()) return done({});
   // A full disk takes what ends the copying, and the source's log start, which frees space.
   const auto* const state = std::get_if<link::CopyState>(&entries.front());
-  const bool ends = state != nullptr && (state->sealed || state->diverged);
+  const bool ends = state != nullptr && (state->sealed || state->diverged || (state->kept && entries.size() == 1));
   if (const Status room = partition.replica.CheckRoom(); !room.ok() && !ends) {
     std::erase_if(entries, [&](const link::Entry& entry) { return !std::holds_alternative<link::LogStart>(entry); });
     const Offset start =
@@ -75,28 +86,42 @@ void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries,
 }
 
 // A promoted topic lacks a seal only if a forced recovery has lost it.
-void SealIfDue(PartitionContext& partition, Callback<Status> done) {
+void SealIfDue(PartitionContext& partition, Callback<Status> done, bool stores_cut) {
   using enum metadata::LinkPhase;
   const auto log = DescribeLinked(partition);
   if (!log.ok() || log->sealed() ||
       (log->settings.link != kSealing && (log->settings.link != kPromoted || !log->state)))
     return done(StatusOf(log));
-  Seal(partition, std::move(done));
+  Seal(partition, std::move(done), stores_cut);
 }
 
-void Seal(PartitionContext& partition, Callback<Status> done) {
-  std::vector<link::Entry> entries;
-  for (const auto& producer : partition.state.producers().Describe()) {
-    if (producer.open_since)
-      entries.emplace_back(
-          records::BuildEndMarker(producer.producer_id, producer.epoch, {}, partition.executor.WallNow()));
-  }
-  entries.emplace_back(link::SealAt(partition.replica.high_watermark() + std::ssize(entries)));
+void Seal(PartitionContext& partition, Callback<Status> done, bool stores_cut) {
+  const Offset end = partition.replica.high_watermark();
+  link::CopyState before = partition.state.copy().value_or(link::CopyState());
+  before.offset = end;
+  before.forgets_producers = false;
+  const uint32_t last_batch = std::exchange(before.last_batch, 0);
+  if (stores_cut && !before.cut) before.cut = metadata::Cut{partition.last_stable_offset(), end, last_batch};
+
+  std::vector<link::Entry> entries =
+      link::AbortMarkers({.open_transactions = OpenTransactionsOf(partition)}, partition.executor.WallNow());
+  link::CopyState seal = link::SealAt(end + std::ssize(entries));
+  seal.cut = before.cut;
+  // The next leader must not take the markers for the source's.
+  if (seal.cut && !entries.empty()) entries.emplace(entries.begin(), before);
+  entries.emplace_back(seal);
   AppendLinked(partition, std::move(entries), std::move(done));
+}
+
+void ReplaceLostSeal(PartitionContext& partition) {
+  if (partition.settings.link == metadata::LinkPhase::kPromoted) SealIfDue(partition, [](const Status&) {}, false);
 }
 
 Status CheckOpenToClients(const PartitionContext& partition) {
   const std::optional<link::CopyState>& copy = partition.state.copy();
+  if (partition.settings.left_behind)
+    return Error{ErrorCode::kPolicyViolation,
+                 "topic '" + partition.topic + "' is read-only, because a failback has left it behind"};
   if (partition.settings.restoring && !(copy && copy->sealed))
     return Error{ErrorCode::kPolicyViolation,
                  "topic '" + partition.topic + "' is read-only until its restore has ended"};

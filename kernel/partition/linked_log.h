@@ -18,10 +18,12 @@ Result<link::LocalLog> DescribeLinked(const PartitionContext& partition);
 // Changes nothing in a batch but its leader epoch. After an error, a prefix of the entries may still be committed.
 void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries, Callback<Status> done);
 
-// Aborts the open transactions and seals the log, if the topic's phase calls for that.
-void SealIfDue(PartitionContext& partition, Callback<Status> done);
+// Aborts the open transactions and seals the log, if the topic's phase calls for that. A cut needs cluster version 4.
+void SealIfDue(PartitionContext& partition, Callback<Status> done, bool stores_cut);
 // Likewise, in any phase. DescribeLinked must just have succeeded.
-void Seal(PartitionContext& partition, Callback<Status> done);
+void Seal(PartitionContext& partition, Callback<Status> done, bool stores_cut = false);
+// Only for a topic that is promoted already, so that no seal without a cut comes before the link's own.
+void ReplaceLostSeal(PartitionContext& partition);
 
 Status CheckOpenToClients(const PartitionContext& partition);
 // Whether it is certain that no client has written to the log.

@@ -148,4 +148,10 @@ void Partition::OnTicked() {
   replicas_.AdvanceMove();
 }
 
+void Partition::SetTopicName(const std::string& name) {
+  if (std::exchange(context_.topic, name) == name) return;
+  context_.topic_traffic.reset();
+  replicas_.OnRenamed();
+}
+
 }  // namespace chronik::partition

@@ -44,6 +44,8 @@ class Partition final : public replica::StateMachine {
   Status RecoverFromArchive(const PartitionState& archived);
   // What is waited for counts from now on by these, too.
   void SetSettings(const metadata::TopicSettings& settings);
+  // Only a failback renames a topic.
+  void SetTopicName(const std::string& name);
   // Calls back once nothing is in flight; then the partition may be destroyed and its group closed.
   void Close(Task done);
 

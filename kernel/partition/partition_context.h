@@ -27,7 +27,7 @@ struct PartitionContext {
   RaftMetrics& metrics;
   replica::Replica& replica;  // constructed after the parts
   const model::PartitionRef ref;
-  const std::string topic;
+  std::string topic;
   metadata::TopicSettings settings;
   PartitionState state;
   std::shared_ptr<TopicTraffic> topic_traffic =

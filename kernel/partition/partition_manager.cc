@@ -243,6 +243,7 @@ void PartitionManager::Step(GroupId group, Input input) {
       const auto& assignment = slot.assignment;
       if (in_doubt_.contains(group)) in_doubt_[group] = *assignment;
       shard_.Find(group)->replicas().SetMembers(*assignment);
+      shard_.Find(group)->SetTopicName(assignment->topic);
       shard_.Find(group)->SetSettings(assignment->settings);
       if (with_.stores.plain()) slot.assignment.reset();
       return;

@@ -44,7 +44,7 @@ Bytes PartitionState::Encode() const {
 Result<PartitionState> PartitionState::Decode(ByteView checkpoint) {
   PartitionState state(Offset(0));
   if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithCopy) {
-    const auto copy = link::DecodeCopyState(head.TakeRaw(link::kCopyStateBytes));
+    const auto copy = link::TakeCopyState(head);
     if (!copy.ok()) return copy.error();
     state.copy_ = *copy;
     checkpoint = checkpoint.last(head.left());
@@ -159,7 +159,7 @@ PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optio
   state.shares_.Rewind(next);
   state.copy_ = copy_;
   if (copy_ && copy_->offset > next)
-    state.copy_ = {.offset = next, .complete_at = copy_->complete_at, .diverged = copy_->diverged};
+    state.copy_ = {.offset = next, .complete_at = copy_->complete_at, .diverged = copy_->diverged, .kept = copy_->kept};
   if (state.copy_) state.copy_->last_batch = 0;
   return state;
 }

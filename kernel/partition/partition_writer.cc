@@ -96,7 +96,7 @@ void PartitionWriter::Produce(Bytes records, model::Acks acks, bool zstd_allowed
                               const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done) {
   if (Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
   if (const Status open = CheckOpenToClients(context_); !open.ok()) {
-    SealIfDue(context_, [](const Status&) {});
+    ReplaceLostSeal(context_);
     return done(Refusal(open.error()));
   }
   // An awaited follower counts here only: the response still waits for enough copies.

@@ -33,7 +33,9 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kPing: return "ping";
     case cluster::Method::kSyncShares: return "sync_shares";
     case cluster::Method::kWriteDeadLetters: return "write_dead_letters";
+    case cluster::Method::kFullLinkReports:
     case cluster::Method::kLinkReports: return "link_reports";
+    case cluster::Method::kCopyOffsets:
     case cluster::Method::kLinkOffsets: return "link_offsets";
     case cluster::Method::kReplicaSizes: return "replica_sizes";
     case cluster::Method::kUndelete: return "undelete";

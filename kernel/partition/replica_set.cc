@@ -231,4 +231,9 @@ LogIndex ReplicaSet::FirstNeeded(LogIndex first) const {
   return needed;
 }
 
+void ReplicaSet::OnRenamed() {
+  if (led_metrics_)
+    led_metrics_ = std::make_unique<LedPartitionMetrics>(context_.metrics, context_.topic, context_.ref.partition);
+}
+
 }  // namespace chronik::partition

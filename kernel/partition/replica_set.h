@@ -61,6 +61,7 @@ class ReplicaSet {
   void OnHeardFrom(ReplicaId from);
   void LookWhoIsInSync();
   bool MayQuiesce() const;
+  void OnRenamed();
   void OnReadOnly();
   void OnSoftState(const raft::SoftState& state);
   void OnReady();
