@@ -92,6 +92,7 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/links/check", &Api::Forward<&CheckLink>},
       {"POST", "/v1/links/create", &Api::Forward<&CreateLink>},
       {"POST", "/v1/links/pause", &Api::Forward<&PauseLink>},
+      {"POST", "/v1/links/update", &Api::Forward<&UpdateLink>},
       {"POST", "/v1/links/resume", &Api::Forward<&ResumeLink>},
       {"POST", "/v1/links/promote", &Api::Forward<&PromoteLink>},
       {"POST", "/v1/links/delete", &Api::Forward<&DeleteLink>},

@@ -14,7 +14,7 @@
 namespace chronik::admin {
 namespace {
 
-Json::Value TextList(const std::vector<std::string>& texts) {
+Json::Value TextList(const auto& texts) {
   Json::Value out(Json::arrayValue);
   for (const std::string& text : texts) out.append(text);
   return out;
@@ -33,6 +33,7 @@ struct LinkProgress {
     out["offsets"] = Json::Int64{offset};
     out["lag"] = lag < 0 ? Json::Value() : Json::Int64{lag};
     out["lag_seconds"] = lag_ms < 0 ? Json::Value() : Json::Int64{lag_ms / 1000};
+    out["lag_ms"] = lag_ms < 0 ? Json::Value() : Json::Int64{lag_ms};
     out["seconds_left"] = lag == 0                          ? 0
                           : lag < 0 || gain_per_second <= 0 ? Json::Value()
                                                             : Json::Int64{lag / gain_per_second + 1};
@@ -44,7 +45,8 @@ struct LinkProgress {
   int64_t gain_per_second = 0;
 };
 
-Json::Value RenderLinkedTopic(const metadata::Topic& topic, const link::Reports& reports, LinkProgress& total) {
+Json::Value RenderLinkedTopic(const metadata::Topic& topic, const link::Reports& reports, bool stuck,
+                              LinkProgress& total) {
   const metadata::TopicSettings settings = metadata::SettingsOf(topic.configs);
   Json::Value out;
   out["name"] = topic.name;
@@ -52,11 +54,19 @@ Json::Value RenderLinkedTopic(const metadata::Topic& topic, const link::Reports&
   out["partitions"] = Json::UInt64{topic.partitions.size()};
   out["compacted"] = settings.compact;
   out["problems"] = Json::arrayValue;
+  out["notes"] = Json::arrayValue;
+  out["stuck"] = stuck && IsCopied(settings.link);
+  for (const metadata::Cut& cut : metadata::CutsOf(topic.configs)) out["cuts"].append(Json::Int64{cut.stable.value});
   LinkProgress progress;
   for (size_t i = 0; i < topic.partitions.size() && IsReadOnly(settings.link); ++i) {
     const link::CopyReport report = reports.Of(topic.partitions[i].group);
     progress.Add(report);
     total.Add(report);
+    if (report.stuck) out["stuck"] = true;
+    if (report.kept_before >= Offset(0))
+      out["notes"].append("partition " + std::to_string(i) + ": keeps the records before offset " +
+                          std::to_string(report.kept_before.value) +
+                          ", which the source has deleted or lost while the link was not watching");
     std::string problem = report.problem;
     if (problem.empty() && settings.link == metadata::LinkPhase::kDraining && !report.drained && report.lag == 0)
       problem = "waits until the source has no new records and no open transaction";
@@ -80,32 +90,55 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
   out["rate"] = Json::Int64{link.bytes_per_second};
   out["problems"] = TextList(overview.reports.remarks[link.name].problems);
   out["notes"] = TextList(overview.reports.remarks[link.name].notes);
+  const link::RoundReport& round = overview.reports.rounds[link.name];
+  out["failback"] = link.failback;
+  out["moved_groups"] = TextList(round.moved_groups);
+  if (overview.image->cluster_version() >= metadata::kLinkOwnersVersion)
+    out["offsets_lag_ms"] = round.lag_ms < 0 ? Json::Value() : Json::Int64{round.lag_ms};
   out["topics"] = Json::arrayValue;
   LinkProgress total;
   for (const metadata::TopicPtr& topic : link::TopicsOf(*overview.image, link.name))
-    out["topics"].append(RenderLinkedTopic(*topic, overview.reports, total));
+    out["topics"].append(RenderLinkedTopic(*topic, overview.reports, round.stuck_topics.contains(topic->name), total));
   total.Render(out);
   return out;
 }
 
+Result<Json::Value> ParseLinkSettings(const Request& request) {
+  return ParseNamedBody(request, {{"source", Json::stringValue},
+                                  {"source_config", Json::stringValue},
+                                  {"topics", Json::stringValue},
+                                  {"exclude", Json::stringValue},
+                                  {"groups", Json::stringValue},
+                                  {"acls", Json::booleanValue},
+                                  {"failback", Json::booleanValue},
+                                  {"rate", Json::intValue}});
+}
+
+// Only a caller on the Unix socket can read the node's files anyway.
+void TakeLinkSettings(const Json::Value& body, const std::string& caller_address, metadata::Link& link) {
+  link.source = body.get("source", link.source).asString();
+  link.credentials_file = body.get("source_config", link.credentials_file).asString();
+  link.topics = body.get("topics", link.topics).asString();
+  link.exclude = body.get("exclude", link.exclude).asString();
+  link.groups = body.get("groups", link.groups).asString();
+  link.acls = body.get("acls", link.acls).asBool();
+  link.failback = body.get("failback", link.failback).asBool();
+  link.bytes_per_second = body.get("rate", Json::Int64{link.bytes_per_second}).asInt64();
+  link.untrusted_address = caller_address != "unix";
+}
+
+// A change is answered with the list of links.
+Callback<Status> ThenListLinks(broker::Admin& broker, Respond respond) {
+  return [&broker, respond = std::move(respond)](const Status& status) mutable {
+    status.ok() ? ListLinks(broker, {}, std::move(respond)) : respond(Failed(status.error()));
+  };
+}
+
 void SurveyLink(broker::Admin& broker, const Request& request, Respond respond, bool only_check) {
-  const auto parsed = ParseNamedBody(request, {{"source", Json::stringValue},
-                                               {"source_config", Json::stringValue},
-                                               {"topics", Json::stringValue},
-                                               {"exclude", Json::stringValue},
-                                               {"groups", Json::stringValue},
-                                               {"acls", Json::booleanValue},
-                                               {"rate", Json::intValue}});
-  if (!parsed.ok()) return respond(BadRequest(parsed.error().message));
-  const Json::Value& body = *parsed;
-  const metadata::Link link{.name = body["name"].asString(),
-                            .source = body["source"].asString(),
-                            .credentials_file = body["source_config"].asString(),
-                            .topics = body["topics"].asString(),
-                            .exclude = body["exclude"].asString(),
-                            .groups = body["groups"].asString(),
-                            .acls = body["acls"].asBool(),
-                            .bytes_per_second = body["rate"].asInt64()};
+  const auto body = ParseLinkSettings(request);
+  if (!body.ok()) return respond(BadRequest(body.error().message));
+  metadata::Link link{(*body)["name"].asString()};
+  TakeLinkSettings(*body, request.address, link);
   broker.links().Create(link, only_check,
                         [only_check, respond = std::move(respond)](const Result<link::Survey>& survey) mutable {
                           if (!survey.ok()) return respond(Failed(survey.error()));
@@ -121,7 +154,6 @@ void SurveyLink(broker::Admin& broker, const Request& request, Respond respond, 
                         });
 }
 
-// A change is answered with the list of links.
 void OperateLink(broker::Admin& broker, const Request& request, Respond respond, link::Operation::Kind kind,
                  BodyFields fields = {}) {
   const auto parsed = ParseNamedBody(request, std::move(fields));
@@ -130,9 +162,7 @@ void OperateLink(broker::Admin& broker, const Request& request, Respond respond,
   link::Operation operation{kind, body["name"].asString(), {}, body["accept_loss"].asBool()};
   for (const Json::Value& topic : body["topics"]) operation.topics.push_back(topic.asString());
   if (body.isMember("rate")) operation.bytes_per_second = body["rate"].asInt64();
-  broker.links().Operate(std::move(operation), [&broker, respond = std::move(respond)](const Status& status) mutable {
-    status.ok() ? ListLinks(broker, {}, std::move(respond)) : respond(Failed(status.error()));
-  });
+  broker.links().Operate(std::move(operation), ThenListLinks(broker, std::move(respond)));
 }
 
 }  // namespace
@@ -157,12 +187,22 @@ void CreateLink(broker::Admin& broker, const Request& request, Respond respond) 
   SurveyLink(broker, request, std::move(respond), false);
 }
 
+void UpdateLink(broker::Admin& broker, const Request& request, Respond respond) {
+  const auto parsed = ParseLinkSettings(request);
+  if (!parsed.ok()) return respond(BadRequest(parsed.error().message));
+  const auto edit = [body = *parsed, caller = request.address](metadata::Link& link) {
+    TakeLinkSettings(body, caller, link);
+  };
+  broker.links().Update((*parsed)["name"].asString(), edit, ThenListLinks(broker, std::move(respond)));
+}
+
 void PauseLink(broker::Admin& broker, const Request& request, Respond respond) {
   OperateLink(broker, request, std::move(respond), link::Operation::Kind::kPause);
 }
 
 void ResumeLink(broker::Admin& broker, const Request& request, Respond respond) {
-  OperateLink(broker, request, std::move(respond), link::Operation::Kind::kResume, {{"rate", Json::intValue}});
+  OperateLink(broker, request, std::move(respond), link::Operation::Kind::kResume,
+              {{"rate", Json::intValue}, {"topics", Json::arrayValue}, {"accept_loss", Json::booleanValue}});
 }
 
 void PromoteLink(broker::Admin& broker, const Request& request, Respond respond) {

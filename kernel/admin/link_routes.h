@@ -10,6 +10,7 @@ namespace chronik::admin {
 void ListLinks(broker::Admin& broker, const Request& request, Respond respond);
 void CheckLink(broker::Admin& broker, const Request& request, Respond respond);
 void CreateLink(broker::Admin& broker, const Request& request, Respond respond);
+void UpdateLink(broker::Admin& broker, const Request& request, Respond respond);
 void PauseLink(broker::Admin& broker, const Request& request, Respond respond);
 void ResumeLink(broker::Admin& broker, const Request& request, Respond respond);
 void PromoteLink(broker::Admin& broker, const Request& request, Respond respond);

@@ -213,6 +213,14 @@ TEST(Tiering, RetentionBySizeCountsBothTiers) {
   EXPECT_THAT(RemoteChunks(manifest, Offset(0), Offset(41)), IsEmpty());
 }
 
+TEST(Tiering, InternalEntriesPushNoChunkOut) {
+  Manifest manifest = ManifestOf(4);
+  manifest.chunks[2].internal_bytes = 950;
+  manifest = *DecodeManifest(EncodeManifest(manifest));
+  const LocalLog log{LogIndex(31), Offset(30), 1500};
+  EXPECT_EQ(RetainedStart(RemoteChunks(manifest, Offset(0), log.first_offset), log, 2600), Offset(0));
+}
+
 TEST(Tiering, EntriesWithoutRecordsBeforeTheFirstChunkDoNotHoldTheLog) {
   Manifest manifest = ManifestOf(3);
   ASSERT_TRUE(manifest.Apply({manifest.version, Offset(10), manifest.end, std::nullopt}, Term(1)));

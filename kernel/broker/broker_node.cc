@@ -33,8 +33,8 @@ ShardStates MakeShards(const model::Settings& settings, const std::vector<Execut
 linking::Coordinators CoordinatorsOf(GroupRouter& router) {
   return {[&router](auto done) { router.PrepareGroups(std::move(done)); },
           [&router](const std::string& group) { return router.CoordinatorOf(group); },
-          [&router](const groups::OffsetCommit& commit, auto done) {
-            router.AskGroup(commit.group, commit, std::move(done));
+          [&router](const std::string& group, groups::Request request, auto done) {
+            router.AskGroup(group, std::move(request), std::move(done));
           }};
 }
 

@@ -4,6 +4,7 @@
 #include "kernel/base/regular_expression.h"
 #include "kernel/link/planner.h"
 #include "kernel/metadata/client_wire.h"
+#include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::link {
@@ -37,11 +38,29 @@ Result<Commands> PlanPromotion(const metadata::Link& link, const Operation& oper
   return commands;
 }
 
+// The parts of a resumption that hand topic names back to the link, and release the records that it keeps.
+Status PlanReturns(const metadata::Link& link, const Operation& operation, const metadata::MetadataImage& image,
+                   Commands& commands) {
+  if (operation.topics.empty() && !operation.accept_loss) return {};
+  CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), metadata::kLinkOwnersVersion,
+                                                   "resuming with topics or accept_loss"));
+  metadata::ChangeClaims claims{link.name};
+  for (const std::string& name : operation.topics) {
+    if (image.FindTopic(name)) return NotNow(link, "copies topic '" + name + "' anew only once it is deleted here");
+    if (OwnerOfName(image, link.name, name) == metadata::Owner::kNone)
+      return Error{ErrorCode::kUnknownTopic, "link '" + link.name + "' had no topic '" + name + "'"};
+    claims.topics[name] = metadata::Owner::kLink;
+  }
+  metadata::Link released = link;
+  released.releases += operation.accept_loss ? 1 : 0;
+  commands.emplace_back(metadata::ChangeClients{{claims, metadata::UpdateLink(link, released)}});
+  return {};
+}
+
 }  // namespace
 
-Status CheckNewLink(const metadata::Link& link, const metadata::MetadataImage& image) {
+Status CheckLinkSettings(const metadata::Link& link) {
   const auto invalid = [](std::string why) { return Error{ErrorCode::kInvalidArgument, std::move(why)}; };
-  CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), metadata::kLinkVersion, "a link"));
   if (!metadata::ValidateTopicName(link.name).ok())
     return invalid("'" + link.name + "' cannot name a link: use letters, digits, '.', '_' and '-'");
   // The value is not repeated, because it may have a password in it.
@@ -54,10 +73,28 @@ Status CheckNewLink(const metadata::Link& link, const metadata::MetadataImage& i
     if (const auto compiled = CompileExpression(pattern); !compiled.ok())
       return invalid("pattern '" + pattern + "': " + compiled.error().message);
   }
+  return metadata::CheckStorable(metadata::CreateLink(link));
+}
+
+Status CheckNewLink(const metadata::Link& link, const metadata::MetadataImage& image) {
+  CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), metadata::kLinkVersion, "a link"));
+  if (link.failback)
+    CHRONIK_RETURN_IF_ERROR(
+        metadata::RequireVersion(image.cluster_version(), metadata::kLinkOwnersVersion, "a failback"));
+  CHRONIK_RETURN_IF_ERROR(CheckLinkSettings(link));
   if (image.clients().links.size() >= kLinksMax)
     return NotNow(link, "is one too many: a cluster has at most " + std::to_string(kLinksMax));
-  CHRONIK_RETURN_IF_ERROR(metadata::CheckStorable(metadata::CreateLink(link)));
   return metadata::CheckLinkChange(image.clients().links.Find(link.name), metadata::CreateLink(link));
+}
+
+Result<metadata::Link> LinkToUpdate(const std::string& name, const metadata::MetadataImage& image) {
+  CHRONIK_RETURN_IF_ERROR(
+      metadata::RequireVersion(image.cluster_version(), metadata::kLinkOwnersVersion, "updating a link"));
+  const metadata::ConfigMap* const values = image.clients().links.Find(name);
+  if (values == nullptr) return Error{ErrorCode::kNotFound, "there is no link '" + name + "'"};
+  metadata::Link link = metadata::LinkOf(name, *values);
+  if (link.marks_since < 0) return Error{ErrorCode::kOverloaded, "link '" + name + "' is being upgraded; try again"};
+  return link;
 }
 
 Result<Commands> PlanOperation(const Operation& operation, const metadata::MetadataImage& image) {
@@ -69,6 +106,7 @@ Result<Commands> PlanOperation(const Operation& operation, const metadata::Metad
 
   Commands commands{
       ToState(link, operation.kind == kPause ? metadata::LinkState::kPaused : metadata::LinkState::kActive)};
+  CHRONIK_RETURN_IF_ERROR(PlanReturns(link, operation, image, commands));
   if (operation.bytes_per_second)
     commands.emplace_back(metadata::ChangeClients{{metadata::SetLinkRate(link.name, *operation.bytes_per_second)}});
   for (const metadata::TopicPtr& topic : TopicsOf(image, link.name)) {

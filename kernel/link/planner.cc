@@ -2,11 +2,13 @@
 #include "kernel/link/planner.h"
 
 #include <algorithm>
-#include <chrono>
 #include <set>
 #include <utility>
 
+#include "kernel/link/acl_plan.h"
+#include "kernel/link/failback.h"
 #include "kernel/link/topic_configs.h"
+#include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 
@@ -15,10 +17,6 @@ namespace {
 
 using metadata::LinkPhase;
 using metadata::LinkState;
-
-// Offsets are committed again even if they have not changed, so that they do not expire.
-constexpr std::chrono::minutes kRenewalInterval{10};
-constexpr size_t kAclsPerCommand = 200;
 
 LinkPhase PhaseOf(const metadata::Topic& topic) { return metadata::TopicLinkOf(topic.configs).phase; }
 
@@ -29,51 +27,121 @@ bool AllAre(bool CopyReport::* flag, const metadata::Topic& topic, const Reports
   });
 }
 
-// Returns whether `local` is being copied from `source`.
-bool PlanTopic(const metadata::Link& link, const std::string& name, const Catalog::Topic& source,
-               const metadata::TopicPtr& local, Plan& plan) {
-  if (!local) {
-    const metadata::ConfigMap configs = FollowConfigs(name, source, {}, plan.remarks.notes).set;
-    plan.topics.push_back({name,
-                           source.partitions,
-                           -1,
-                           {},
-                           {configs.begin(), configs.end()},
-                           metadata::ConfigsOf({link.name, source.id, LinkPhase::kCopying})});
-    return false;
-  }
-  const metadata::TopicLink own = metadata::TopicLinkOf(local->configs);
-  if (own.link != link.name)
-    plan.remarks.problems.push_back("topic '" + name + "' exists here already; delete or exclude it");
-  if (own.link != link.name || !IsCopied(own.phase) || own.source_id != source.id) return false;
-  if (source.partitions > std::ssize(local->partitions)) plan.partitions.push_back({name, source.partitions, {}, true});
-  metadata::SetTopicConfigs change = FollowConfigs(name, source, local->configs, plan.remarks.notes);
-  change.id = local->id;
-  if (const Status fits = metadata::CheckTiering(metadata::ChangedConfigs(local->configs, change), true); !fits.ok()) {
-    plan.remarks.problems.push_back("topic '" + name + "': " + fits.error().message);
-  } else if (!change.set.empty() || !change.remove.empty()) {
-    plan.commands.emplace_back(std::move(change));
-  }
-  return true;
+// The topics of one round.
+struct TopicSurvey {
+  CopiedTopics copied;
+  std::set<std::string> unsettled;  // they differ from the catalog in more than records and offsets
+};
+
+model::NewTopic NewCopy(const Round& round, const std::string& name, const Catalog::Topic& source, Plan& plan) {
+  const metadata::ConfigMap configs = FollowConfigs(name, source, {}, round.defaults, plan.remarks.notes).set;
+  return {name,
+          source.partitions,
+          -1,
+          {},
+          {configs.begin(), configs.end()},
+          metadata::ConfigsOf({round.link.name, source.id, LinkPhase::kCopying})};
 }
 
-// No ACL is removed, because one that the source lacks may be this cluster's own.
-void PlanAcls(const metadata::MetadataImage& image, std::set<metadata::Acl> missing, Plan& plan) {
-  const auto is_about_cluster = [](const metadata::Acl& acl) {
-    return acl.resource.type == metadata::ResourceType::kCluster;
-  };
-  if (const size_t count = std::erase_if(missing, is_about_cluster))
-    plan.remarks.notes.push_back(std::to_string(count) + " ACLs on the cluster itself are not copied");
-  image.clients().acls.ForEach([&](const metadata::Acl& acl) {
-    if (missing.erase(acl) == 0 && !is_about_cluster(acl))
-      plan.remarks.notes.push_back("an ACL of " + acl.principal + " on '" + acl.resource.name + "' exists only here");
-  });
-  while (!missing.empty()) {
-    metadata::ChangeAcls change;
-    while (!missing.empty() && change.add.size() < kAclsPerCommand)
-      change.add.push_back(missing.extract(missing.begin()).value());
-    plan.commands.emplace_back(metadata::ChangeClients{{std::move(change)}});
+// Returns whether the copy needs no change.
+bool FollowTopic(const Round& round, const metadata::Topic& local, const Catalog::Topic& source, Plan& plan) {
+  const bool grows = source.partitions > std::ssize(local.partitions);
+  if (grows) plan.partitions.push_back({local.name, source.partitions, {}, true});
+  metadata::SetTopicConfigs change =
+      FollowConfigs(local.name, source, local.configs, round.defaults, plan.remarks.notes);
+  if (change.set.empty() && change.remove.empty()) return !grows;
+  change.id = local.id;
+  if (const Status fits = metadata::CheckTiering(metadata::ChangedConfigs(local.configs, change), true); fits.ok()) {
+    plan.commands.emplace_back(std::move(change));
+  } else {
+    plan.remarks.problems.push_back("topic '" + local.name + "': " + fits.error().message);
   }
+  return false;
+}
+
+TopicSurvey PlanTopics(const Round& round, Plan& plan) {
+  const LeftBehind left = LeftBehindBy(round.image, round.link.name);
+  TopicSurvey survey;
+  for (const auto& [name, source] : round.catalog.topics) {
+    const metadata::TopicPtr local = round.image.FindTopic(name);
+    const metadata::TopicLink own = local ? metadata::TopicLinkOf(local->configs) : metadata::TopicLink();
+    if (metadata::IsInternalTopic(name) ||
+        (source.origin.contains(metadata::kLeftBehindConfig) && own.link != round.link.name))
+      continue;
+    if (OwnerOfName(round.image, round.link.name, name) == metadata::Owner::kCluster) continue;
+    if (!local) {
+      Succeed(round, left, source, plan.topics.emplace_back(NewCopy(round, name, source, plan)));
+      plan.arriving.insert(name);
+    } else if (round.link.failback && IsOriginOf(*local, source)) {
+      PlanLeaving(round, *local, source, plan);
+      plan.arriving.insert(name);
+    } else if (own.link != round.link.name) {
+      plan.remarks.problems.push_back(
+          "topic '" + name + "' exists here already" +
+          (round.link.failback ? ", and the source's is no promoted copy of it; delete or exclude it"
+                               : "; delete or exclude it, or if the source took it over from here, say --failback"));
+      plan.stuck.insert(name);
+    } else if (IsCopied(own.phase) && own.source_id == source.id) {
+      survey.copied[name] = local;
+      if (!FollowTopic(round, *local, source, plan)) survey.unsettled.insert(name);
+    }
+  }
+  survey.unsettled.insert(plan.arriving.begin(), plan.arriving.end());
+  PlanLeftBehind(round, left, plan);
+  return survey;
+}
+
+// Names the topics that the catalog lacks, and frees the names that the link no longer needs.
+void PlanMissing(const Round& round, TopicSurvey& survey, Plan& plan) {
+  const Catalog& catalog = round.catalog;
+  const std::set<std::string> moved = metadata::MovedTopics(round.image, round.link.name);
+  for (const std::string& name : catalog.unread_topics) {
+    if (moved.contains(name)) continue;
+    plan.remarks.problems.push_back("topic '" + name + "' cannot be described at the source");
+    survey.unsettled.insert(name);
+  }
+  for (const metadata::TopicPtr& topic : TopicsOf(round.image, round.link.name)) {
+    if (moved.contains(topic->name) || survey.copied.contains(topic->name) ||
+        !survey.unsettled.insert(topic->name).second)
+      continue;
+    plan.remarks.problems.push_back("topic '" + topic->name +
+                                    "' is gone or replaced at the source, or no longer selected; delete it here, or "
+                                    "promote it with --topic and --accept-loss");
+  }
+  metadata::ChangeClaims freed{round.link.name};
+  for (const auto& [name, owner] : metadata::ClaimsOf(round.image, round.link.name).topics) {
+    if (owner == metadata::Owner::kLink && !catalog.topics.contains(name) && !catalog.unread_topics.contains(name) &&
+        !round.image.FindTopic(name))
+      freed.topics[name] = metadata::Owner::kNone;
+  }
+  if (!freed.topics.empty()) plan.commands.emplace_back(metadata::ChangeClients{{std::move(freed)}});
+}
+
+// All draining topics that are not stuck are sealed together, which keeps transactions among them whole.
+void PlanSeals(const Round& round, const std::set<std::string>& unsettled, Plan& plan) {
+  const bool whole = round.link.state == LinkState::kPromoting;
+  if (whole && !std::ranges::includes(plan.stuck, unsettled)) return;
+  std::vector<metadata::Command> seals;
+  for (const metadata::TopicPtr& topic : TopicsOf(round.image, round.link.name)) {
+    const LinkPhase phase = PhaseOf(*topic);
+    if (whole && phase == LinkPhase::kCopying) return;
+    if (phase != LinkPhase::kDraining || plan.stuck.contains(topic->name)) continue;
+    if (unsettled.contains(topic->name) || !AllAre(&CopyReport::drained, *topic, round.reports)) return;
+    seals.emplace_back(metadata::SetLinkPhase(topic->id, LinkPhase::kSealing));
+  }
+  if (whole && plan.stuck.empty())
+    seals = {metadata::ChangeClients{{metadata::SetLinkState(round.link.name, LinkState::kEnded)}}};
+  plan.commands.insert(plan.commands.end(), seals.begin(), seals.end());
+}
+
+metadata::ConfigMap ReportedCuts(const metadata::Topic& topic, const Reports& reports) {
+  std::vector<metadata::Cut> cuts;
+  for (const metadata::Partition& partition : topic.partitions) {
+    const std::optional<metadata::Cut> cut = reports.Of(partition.group).cut;
+    if (!cut) return {};
+    cuts.push_back(*cut);
+  }
+  return ConfigsOfCuts(cuts);
 }
 
 }  // namespace
@@ -95,73 +163,42 @@ std::vector<metadata::Command> PlanPhases(const metadata::Link& link, const meta
     if (phase == LinkPhase::kCopying && link.state == LinkState::kPromoting) next = LinkPhase::kDraining;
     if (IsCopied(phase) && link.state == LinkState::kEnded) next = LinkPhase::kSealing;
     if (phase == LinkPhase::kSealing && AllAre(&CopyReport::sealed, *topic, reports)) next = LinkPhase::kPromoted;
-    if (next != phase) commands.emplace_back(metadata::SetLinkPhase(topic->id, next));
+    if (next == phase) continue;
+    metadata::SetTopicConfigs change = metadata::SetLinkPhase(topic->id, next);
+    if (next == LinkPhase::kPromoted) change.set.merge(ReportedCuts(*topic, reports));
+    commands.emplace_back(std::move(change));
   }
   return commands;
 }
 
-Plan Planner::OnCatalog(const metadata::Link& link, const metadata::MetadataImage& image, const Catalog& catalog,
-                        const Reports& reports, Instant now) {
+Plan Planner::OnCatalog(const Round& round) {
   Plan plan;
-  plan.remarks = {catalog.problems, catalog.notes};
-  std::map<std::string, metadata::TopicPtr> copied;
-  for (const auto& [name, source] : catalog.topics) {
-    if (!metadata::IsInternalTopic(name) && PlanTopic(link, name, source, image.FindTopic(name), plan))
-      copied[name] = image.FindTopic(name);
-  }
-  if (link.acls) PlanAcls(image, catalog.acls, plan);
+  plan.remarks = {round.catalog.problems, round.catalog.notes};
+  TopicSurvey survey = PlanTopics(round, plan);
+  PlanMissing(round, survey, plan);
+  FindStuck(round, survey.unsettled, plan);
+  plan.whole = survey.unsettled.empty();
+  const bool adds_acls = round.link.acls && PlanAcls(round, plan);
 
-  // All draining topics are promoted together, which keeps transactions among them whole.
-  const bool whole = link.state == LinkState::kPromoting;
-  bool ready = catalog.problems.empty() && plan.partitions.empty() && plan.commands.empty() &&
-               (!whole || (plan.topics.empty() && plan.remarks.problems.empty()));
+  // A promotion needs a catalog that was read after the topics began to drain.
   std::map<TopicId, LinkPhase> phases;
-  for (const metadata::TopicPtr& topic : TopicsOf(image, link.name)) {
-    const LinkPhase phase = phases[topic->id] = PhaseOf(*topic);
-    if (phase == LinkPhase::kDraining)
-      ready &= copied.contains(topic->name) && AllAre(&CopyReport::drained, *topic, reports);
-    ready &= !whole || phase != LinkPhase::kCopying;
-  }
-  if (std::exchange(phases_, phases) != phases || now >= renewal_) {
-    committed_.clear();
-    renewal_ = now + kRenewalInterval;
-    ready = false;
-  }
-  if (!PlanOffsets(copied, catalog, reports, plan) || !ready) return plan;
-
-  if (whole)
-    plan.commands.emplace_back(metadata::ChangeClients{{metadata::SetLinkState(link.name, LinkState::kEnded)}});
-  for (const auto& [topic, phase] : phases) {
-    if (!whole && phase == LinkPhase::kDraining)
-      plan.commands.emplace_back(metadata::SetLinkPhase(topic, LinkPhase::kSealing));
-  }
+  for (const metadata::TopicPtr& topic : TopicsOf(round.image, round.link.name)) phases[topic->id] = PhaseOf(*topic);
+  const bool same_phases = std::exchange(phases_, phases) == phases;
+  if (!same_phases) offsets_.SendAllAgain();
+  survey.unsettled.merge(offsets_.OnCatalog(round, survey.copied, plan));
+  if (same_phases && !adds_acls && round.catalog.problems.empty()) PlanSeals(round, survey.unsettled, plan);
   return plan;
 }
 
-// No offset passes the local end, or its group would skip new records after a forced promotion. Returns whether those
-// of the draining topics are all committed.
-bool Planner::PlanOffsets(const std::map<std::string, metadata::TopicPtr>& copied, const Catalog& catalog,
-                          const Reports& reports, Plan& plan) {
-  bool at_rest = true;
-  for (const auto& [group, offsets] : catalog.groups) {
-    for (auto [name, committed] : offsets) {
-      const auto topic = copied.find(name.first);
-      const auto index = static_cast<size_t>(name.second);
-      if (topic == copied.end() || index >= topic->second->partitions.size()) continue;
-      const CopyReport report = reports.Of(topic->second->partitions[index].group);
-      committed.offset = std::min(committed.offset, report.end);
-      const Catalog::Offsets& known = committed_[group];
-      if (report.sealed || committed.offset < Offset(0) || (known.contains(name) && known.at(name) == committed))
-        continue;
-      plan.offsets[group][name] = committed;
-      at_rest &= PhaseOf(*topic->second) != LinkPhase::kDraining;
-    }
+void Planner::FindStuck(const Round& round, const std::set<std::string>& unsettled, Plan& plan) {
+  std::erase_if(unsettled_since_, [&](const auto& topic) { return !unsettled.contains(topic.first); });
+  for (const std::string& name : unsettled) {
+    if (round.now - unsettled_since_.try_emplace(name, round.now).first->second >= kStuckAfter) plan.stuck.insert(name);
   }
-  return at_rest;
-}
-
-void Planner::OnCommitted(const std::string& group, const Catalog::Offsets& offsets) {
-  for (const auto& [name, committed] : offsets) committed_[group][name] = committed;
+  const auto is_stuck = [&](const metadata::Partition& partition) { return round.reports.Of(partition.group).stuck; };
+  for (const metadata::TopicPtr& topic : TopicsOf(round.image, round.link.name)) {
+    if (IsCopied(PhaseOf(*topic)) && std::ranges::any_of(topic->partitions, is_stuck)) plan.stuck.insert(topic->name);
+  }
 }
 
 }  // namespace chronik::link

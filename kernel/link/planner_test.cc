@@ -13,6 +13,7 @@
 #include "kernel/link/topic_configs.h"
 #include "kernel/metadata/apply.h"
 #include "kernel/metadata/image_editor.h"
+#include "kernel/metadata/link_claims.h"
 
 namespace chronik::link {
 namespace {
@@ -22,7 +23,7 @@ using metadata::LinkPhase;
 struct PlannerTest : testing::Test {
   PlannerTest() {
     metadata::ImageEditor editor(*image);
-    editor.SetClusterVersion(metadata::kLinkVersion);
+    editor.SetClusterVersion(metadata::kLinkOwnersVersion);
     editor.PutTopic(
         std::make_shared<metadata::Topic>(metadata::Topic{TopicId{{1}},
                                                           "t",
@@ -51,9 +52,9 @@ struct PlannerTest : testing::Test {
 
   Plan Round() {
     EXPECT_TRUE(Apply(PlanPhases(link(), *image, reports)).ok());
-    Plan plan = planner.OnCatalog(link(), *image, source, reports, {});
+    Plan plan = planner.OnCatalog({link(), *image, source, reports, {}, now});
     EXPECT_TRUE(Apply(plan.commands).ok());
-    for (const auto& [group, offsets] : plan.offsets) planner.OnCommitted(group, offsets);
+    for (const auto& request : plan.offsets) planner.offsets().OnCopied(request, {});
     return plan;
   }
   LinkPhase Settle() {
@@ -67,14 +68,15 @@ struct PlannerTest : testing::Test {
   CopyReport& report = reports.copies[GroupId(2)] = {.end = Offset(50), .drained = true};
   Offset& committed = source.groups["g"][{"t", 0}].offset;
   Planner planner;
+  Instant now;
 };
 
 TEST_F(PlannerTest, OffsetsAreCommittedWhenTheyChangeAndNeverPassTheCopy) {
   committed = Offset(70);
-  EXPECT_EQ(Round().offsets.at("g").begin()->second.offset, Offset(50));
+  EXPECT_EQ(Round().offsets.at(0).partitions.at(0).offset, 50);
   EXPECT_TRUE(Round().offsets.empty());
   committed = Offset(5);
-  EXPECT_EQ(Round().offsets.at("g").begin()->second.offset, Offset(5));
+  EXPECT_EQ(Round().offsets.at(0).partitions.at(0).offset, 5);
 }
 
 TEST_F(PlannerTest, APromotionWaitsForEverything) {
@@ -121,10 +123,56 @@ TEST(FollowConfigs, CopiesWhatConcernsTheData) {
                                {"segment.ms", {"5000"}},
                                {"min.insync.replicas", {"3"}},
                                {"link.phase", {"promoted"}}}};
-  const auto change = FollowConfigs("t", source, {{"compression.type", "lz4"}, {"storage.class", "fast"}}, notes);
+  const auto change = FollowConfigs("t", source, {{"compression.type", "lz4"}, {"storage.class", "fast"}}, {}, notes);
   EXPECT_EQ(change.set, (metadata::ConfigMap{{"retention.ms", "604800000"}, {"segment.ms", "5000"}}));
   EXPECT_EQ(change.remove, std::vector<std::string>{"compression.type"});
   EXPECT_EQ(notes.size(), 2U);
+}
+
+TEST(FollowConfigs, CopiesADefaultThatDiffersHere) {
+  std::vector<std::string> notes;
+  const Catalog::Topic source{"id", 1, {{"message.timestamp.difference.max.ms", {"9223372036854775807", true}}}};
+  EXPECT_EQ(FollowConfigs("t", source, {}, {}, notes).set,
+            (metadata::ConfigMap{{"message.timestamp.after.max.ms", "9223372036854775807"}}));
+}
+
+TEST_F(PlannerTest, ABadTopicHoldsUpNoOther) {
+  source.topics["never-created"] = {"new", 1};
+  source.unread_topics = {"forbidden"};
+  ASSERT_TRUE(Operate(Operation::Kind::kPromote));
+  EXPECT_EQ(Settle(), LinkPhase::kDraining);
+  now += kStuckAfter;
+  EXPECT_EQ(Settle(), LinkPhase::kSealing);
+  EXPECT_EQ(link().state, metadata::LinkState::kPromoting);
+  EXPECT_FALSE(Round().whole);
+}
+
+TEST_F(PlannerTest, TheNameOfADeletedCopyIsTheLinksWhileTheSourceHasIt) {
+  ASSERT_TRUE(Apply({metadata::DeleteTopic{TopicId{{1}}}}).ok());
+  EXPECT_EQ(Round().topics.size(), 1U);
+  EXPECT_TRUE(IsNameClaimed(*image, "t"));
+  source.topics.clear();
+  Round();
+  EXPECT_FALSE(IsNameClaimed(*image, "t"));
+}
+
+TEST_F(PlannerTest, APromotedTopicStaysDeletedUntilItIsHandedBack) {
+  ASSERT_TRUE(
+      Apply({metadata::SetLinkPhase(TopicId{{1}}, LinkPhase::kPromoted), metadata::DeleteTopic{TopicId{{1}}}}).ok());
+  metadata::ClientState from_snapshot;
+  for (const auto& command : image->clients().AsCommands()) ASSERT_TRUE(from_snapshot.Apply(command).ok());
+  EXPECT_EQ(from_snapshot.claims.Find("l")->topics.at("t"), metadata::Owner::kCluster);
+  EXPECT_TRUE(Round().topics.empty());
+  ASSERT_TRUE(Apply(*PlanOperation({Operation::Kind::kResume, "l", {"t"}}, *image)).ok());
+  EXPECT_EQ(Round().topics.size(), 1U);
+}
+
+TEST(Cuts, ManyFitIntoConfigs) {
+  const std::vector cuts(1234, metadata::Cut{Offset(INT64_MAX - 1), Offset(INT64_MAX), UINT32_MAX});
+  const metadata::ConfigMap configs = ConfigsOfCuts(cuts);
+  EXPECT_EQ(metadata::CutsOf(configs), cuts);
+  EXPECT_LE(configs.begin()->second.size(), metadata::kMaxConfigValueBytes);
+  EXPECT_TRUE(metadata::CutsOf({{"link.cut.0", "1:2:3,4:x"}}).empty());
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 
 namespace chronik::link {
@@ -14,26 +15,32 @@ namespace {
 constexpr auto kAlwaysCopied = std::to_array<std::string_view>(
     {"cleanup.policy", "delete.retention.ms", "max.message.bytes", "retention.bytes", "retention.ms"});
 
-// Prefixes of the configs that describe a cluster rather than a topic's data. Operators set them here.
-constexpr auto kNeverCopied =
-    std::to_array<std::string_view>({"deletion.", "follower.", "home.", "leader.", "local.", "max.decompressed.",
-                                     "min.insync.", "remote.", "storage."});
-
 constexpr int64_t kShortTombstoneLifeMs = 3'600'000;
+
+// Kafka before 3.6 has one limit for both directions.
+std::map<std::string, Catalog::Config> InTodaysTerms(std::map<std::string, Catalog::Config> configs) {
+  const auto both = configs.extract("message.timestamp.difference.max.ms");
+  if (!both) return configs;
+  for (const char* const name : {"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"}) {
+    if (!configs.contains(name) || configs.at(name).is_default) configs[name] = both.mapped();
+  }
+  return configs;
+}
 
 }  // namespace
 
 metadata::SetTopicConfigs FollowConfigs(const std::string& name, const Catalog::Topic& source,
-                                        const metadata::ConfigMap& local, std::vector<std::string>& notes) {
+                                        const metadata::ConfigMap& local, const metadata::TopicSettings& defaults,
+                                        std::vector<std::string>& notes) {
   metadata::SetTopicConfigs change;
-  for (const auto& [key, config] : source.configs) {
-    const bool own = std::ranges::any_of(kNeverCopied, [&key](auto prefix) { return key.starts_with(prefix); });
+  for (const auto& [key, config] : InTodaysTerms(source.configs)) {
     const metadata::ConfigKey* const known = metadata::FindTopicConfig(key);
-    if (own || !metadata::CheckTopicConfig(key, config.value).ok()) {
+    if (metadata::IsClusterConfig(key) || !metadata::CheckTopicConfig(key, config.value).ok()) {
       if (!config.is_default &&
           (known == nullptr || !metadata::SameConfigValue(*known, config.value, known->default_value)))
         notes.push_back("topic '" + name + "': " + key + "=" + config.value + " is not copied");
-    } else if (config.is_default && std::ranges::count(kAlwaysCopied, key) == 0) {
+    } else if (config.is_default && std::ranges::count(kAlwaysCopied, key) == 0 &&
+               metadata::SettingsOf({{key, config.value}}, defaults) == defaults) {
       if (local.contains(key)) change.remove.push_back(key);
     } else if (!local.contains(key) || local.at(key) != config.value) {
       change.set[key] = config.value;

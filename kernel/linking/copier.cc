@@ -7,6 +7,7 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/base/printable.h"
+#include "kernel/linking/exchange.h"
 #include "kernel/partition/linked_log.h"
 
 namespace chronik::linking {
@@ -17,6 +18,14 @@ constexpr std::chrono::milliseconds kCommitPatience{500};  // after this, a sess
 constexpr std::chrono::milliseconds kCopyRetry{200};
 constexpr std::chrono::seconds kStuckRetry{2};
 constexpr size_t kLanesMax = 256;
+constexpr size_t kSeedReadsMax = 4;
+constexpr std::chrono::seconds kSeedPatience{8};
+
+// SettingsOf has no retention for a copy.
+link::KeepRules KeepRulesOf(const metadata::Link& link, metadata::ConfigMap configs) {
+  std::erase_if(configs, [](const auto& config) { return metadata::IsLinkConfig(config.first); });
+  return {link.releases, metadata::SettingsOf(configs, {.retention_ms = -1}).retention_ms};
+}
 
 Result<link::LocalLog> LogOf(const partition::ShardState& shard, GroupId group) {
   const partition::Partition* const local = shard.Find(group);
@@ -31,7 +40,7 @@ struct Stepped {
 
 // Runs on the partition's shard. Without a fetch it reads the log, and seals it if that is due.
 void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy copy,
-                 const std::optional<link::Fetched>& fetched, Callback<Stepped> done) {
+                 const std::optional<link::Fetched>& fetched, bool stores_cut, Callback<Stepped> done) {
   const auto before = LogOf(shard, group);
   if (!before.ok()) return done({copy, before.error()});
   Result<std::vector<link::Entry>> entries = std::vector<link::Entry>();
@@ -47,18 +56,19 @@ void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy c
                                  });
   partition::PartitionContext& partition = shard.Find(group)->context();
   fetched ? partition::AppendLinked(partition, *std::move(entries), std::move(finish))
-          : partition::SealIfDue(partition, std::move(finish));
+          : partition::SealIfDue(partition, std::move(finish), stores_cut);
 }
 
 }  // namespace
 
-void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicPtr>& topics, uint64_t bytes_max) {
+void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicPtr>& topics, const Seeds& seeds,
+                  uint64_t bytes_max) {
   const Instant now = context_.executor.Now();
   if (link_.bytes_per_second != link.bytes_per_second) {
     timer_.Cancel();
     paid_until_ = now;
   }
-  link_ = link;
+  const bool released = std::exchange(link_, link).releases != link.releases;
   bytes_max_ = bytes_max;
   for (auto& [group, slot] : slots_) slot.wanted = false;
   for (const metadata::TopicPtr& topic : topics) {
@@ -70,6 +80,9 @@ void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicP
       const bool sealed = slot.copy && slot.copy->log().sealed();
       const bool waits = IsCopied(phase) && (!link.copies() || (timer_.pending() && slot.problem.empty()));
       if (!slot.topic || sealed || waits) slot.sound_at = now;
+      if (!slot.topic && seeds.contains(group)) slot.seed = seeds.at(group);
+      if (StoresOwners(context_) && (released || slot.topic != topic || !slot.keep_rules))
+        slot.keep_rules = KeepRulesOf(link, topic->configs);
       slot.topic = topic;
       slot.partition = static_cast<int32_t>(i);
       slot.wanted = true;
@@ -93,10 +106,17 @@ bool Copier::IsDue(const Slot& slot) const {
 }
 
 void Copier::FetchAll() {
-  if (!link_.copies() || timer_.pending() || appending_bytes_ > bytes_max_ / 2) return;
+  if (!link_.copies() || appending_bytes_ > bytes_max_ / 2) return;
+  for (auto& [group, slot] : slots_) {
+    if (!slot.seed || !IsSeeding(slot) || !IsDue(slot)) continue;
+    if (slot.problem.empty()) slot.sound_at = context_.executor.Now();  // it may wait long for its turn
+    if (seed_reads_ < kSeedReadsMax) ReadFromSeed(group, *slot.seed);
+  }
+  if (timer_.pending()) return;
   std::map<link::Route, std::vector<GroupId>> due;
   for (const auto& [group, slot] : slots_) {
-    if ((lanes_.size() < kLanesMax || lanes_.contains(slot.route)) && !lanes_[slot.route].busy && IsDue(slot))
+    if ((lanes_.size() < kLanesMax || lanes_.contains(slot.route)) && !lanes_[slot.route].busy && IsDue(slot) &&
+        !IsSeeding(slot))
       due[slot.route].push_back(group);
   }
   // The plugin's response and the kernel's copy of it exist at the same time.
@@ -136,7 +156,7 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
                                      }));
   committed->SetDeadline(context_.executor, kCommitPatience);
   // A lost connection also concerns the partitions that were not in this fetch.
-  if (std::ranges::all_of(fetched, [](const link::Fetched& one) { return one.error.has_value(); })) {
+  if (std::ranges::all_of(fetched, [](const link::Fetched& one) { return one.error && !one.throttled; })) {
     for (auto& [group, slot] : slots_) slot.interrupted |= slot.route == route;
   }
   size_t bytes = 0;
@@ -147,7 +167,8 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
     slot.route = fetched[i].route;
     bytes += fetched[i].batches.size();
     const std::optional<Error>& error = fetched[i].error;
-    if (error && (route != link::kNoRoute || slot.route == route)) Fail(slot, *error);
+    if (fetched[i].throttled && slot.problem.empty()) slot.sound_at = now;
+    if (error && !fetched[i].throttled && (route != link::kNoRoute || slot.route == route)) Fail(slot, *error);
     const bool usable = (!error || error->code == ErrorCode::kOffsetOutOfRange) && !slot.appending && link_.copies();
     usable ? Step(groups[i], std::move(fetched[i]), committed->Slot(i)) : committed->Put(i, false);
   }
@@ -173,22 +194,68 @@ void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<
       Fail(slot, stepped.status.error());
     } else if (slot.problem.empty() || !stepped.copy.confirming()) {
       slot.problem.clear();
-      slot.sound_at = context_.executor.Now();
+      slot.stepped_at = slot.sound_at = context_.executor.Now();
     }
     done(true);
   });
   const partition::ShardState& shard = context_.shards.of(group);
+  link::Copy copy = slot.copy.value_or(link::Copy());
+  copy.SetKeepRules(slot.keep_rules);
   CallOn<Stepped>(shard.executor, context_.executor, std::move(finish),
-                  [&shard, group, copy = slot.copy.value_or(link::Copy()), fetched = std::move(fetched)](auto answer) {
-                    StepOnShard(shard, group, copy, fetched, std::move(answer));
-                  });
+                  [&shard, group, copy, stores_cut = StoresOwners(context_), fetched = std::move(fetched)](
+                      auto answer) { StepOnShard(shard, group, copy, fetched, stores_cut, std::move(answer)); });
+}
+
+bool Copier::IsSeeding(const Slot& slot) {
+  return slot.seed && slot.copy && slot.copy->next_offset() < slot.seed->cut.end &&
+         slot.copy->next_offset() != slot.seed_lacks;
+}
+
+void Copier::ReadFromSeed(GroupId group, const Seed& seed) {
+  Slot& slot = slots_.at(group);
+  slot.fetching = true;
+  ++seed_reads_;
+  const Offset from = slot.copy->next_offset();
+  const partition::ShardState& shard = context_.shards.of(seed.group);
+  auto read = [&shard, seed, from, compared = slot.seed_matches](Callback<Result<Bytes>> answer) {
+    if (compared) return ReadSeed(shard, seed, from, std::move(answer));
+    CompareSeed(shard, seed, [&shard, seed, from, answer = std::move(answer)](const Result<bool>& matches) mutable {
+      if (matches.ok() && *matches) return ReadSeed(shard, seed, from, std::move(answer));
+      answer(matches.ok() ? Error{ErrorCode::kPolicyViolation, "the seed has other records"} : matches.error());
+    });
+  };
+  CallOn<Result<Bytes>>(shard.executor, context_.executor,
+                        Guard([this, group, from, cut = seed.cut.end](const Result<Bytes>& batches) {
+                          OnSeedRead(group, from, cut, batches);
+                        }),
+                        std::move(read));
+}
+
+void Copier::OnSeedRead(GroupId group, Offset from, Offset cut, const Result<Bytes>& batches) {
+  Slot& slot = slots_.at(group);
+  slot.fetching = false;
+  --seed_reads_;
+  if (batches.ok()) {
+    slot.seed_matches = true;
+    slot.interrupted = false;
+    if (!slot.appending)
+      Step(group, link::Fetched{.end = cut, .batches = *batches, .seeded = true}, [this](bool) { FetchAll(); });
+  } else if (batches.error().code == ErrorCode::kOffsetOutOfRange) {
+    slot.seed_lacks = from;
+  } else if (batches.error().code == ErrorCode::kPolicyViolation) {
+    slot.seed.reset();
+  } else {
+    Fail(slot, batches.error());
+  }
+  FetchAll();
 }
 
 void Copier::Fail(Slot& slot, const Error& error) const {
   const Instant now = context_.executor.Now();
   slot.problem = Printable(error.message);
   slot.interrupted = true;
-  slot.rests_until = now + (now - slot.sound_at < kStuckAfter ? kCopyRetry : kStuckRetry);
+  if (IsSeeding(slot) && now - slot.sound_at >= kSeedPatience) slot.seed.reset();
+  slot.rests_until = now + (now - slot.sound_at < link::kStuckAfter ? kCopyRetry : kStuckRetry);
 }
 
 void Copier::Report(link::Reports& reports) const {
@@ -198,9 +265,13 @@ void Copier::Report(link::Reports& reports) const {
     if (slot.copy) report = slot.copy->Report(context_.executor.WallNow());
     const Duration silence = context_.executor.Now() - slot.sound_at;
     if (!report.sealed) report.problem = slot.problem;
-    if (report.problem.empty() && silence >= kStuckAfter)
+    if (report.problem.empty() && silence >= link::kStuckAfter)
       report.problem = slot.fetching ? "the source does not respond" : "records are not committed here";
-    report.drained &= report.problem.empty() && !slot.appending && silence < link::Copy::kQuietTime;
+    report.stuck = silence >= link::kStuckAfter;
+    if (report.lag == 0 && !report.problem.empty()) report.lag = -1;
+    // A throttled fetch counts as sound, but says nothing of the source's end.
+    const Duration age = context_.executor.Now() - slot.stepped_at;
+    report.drained &= report.problem.empty() && !slot.appending && age < link::Copy::kQuietTime;
   }
 }
 
@@ -210,8 +281,7 @@ std::vector<std::string> Copier::Stuck() const {
   std::vector<std::string> lines;
   for (const auto& [group, report] : reports.copies) {
     const Slot& slot = slots_.at(group);
-    if (context_.executor.Now() - slot.sound_at >= kStuckAfter)
-      lines.push_back(slot.topic->name + "-" + std::to_string(slot.partition) + ": " + report.problem);
+    if (report.stuck) lines.push_back(slot.topic->name + "-" + std::to_string(slot.partition) + ": " + report.problem);
   }
   return lines;
 }

@@ -17,18 +17,17 @@
 #include "kernel/base/timer.h"
 #include "kernel/controller/context.h"
 #include "kernel/link/copy.h"
+#include "kernel/linking/seed.h"
 
 namespace chronik::linking {
-
-// A failure that lasts so long is more than an election on either side.
-inline constexpr std::chrono::seconds kStuckAfter{10};
 
 class Copier : public Cancellable {
  public:
   explicit Copier(controller::Context& context) : context_(context), timer_(context.executor) {}
 
   // Call it periodically. `bytes_max` bounds the records that are fetched and not committed.
-  void Tick(const metadata::Link& link, const std::vector<metadata::TopicPtr>& topics, uint64_t bytes_max);
+  void Tick(const metadata::Link& link, const std::vector<metadata::TopicPtr>& topics, const Seeds& seeds,
+            uint64_t bytes_max);
   void Report(link::Reports& reports) const;
   // A line for each partition that is stuck.
   std::vector<std::string> Stuck() const;
@@ -44,9 +43,14 @@ class Copier : public Cancellable {
     bool appending = false;
     bool interrupted = false;  // the source may have been replaced unseen since the last fetch
     Instant rests_until;
-    Instant served_at;  // when it last got records
-    Instant sound_at;   // when it last advanced, or had nothing to do
+    Instant served_at;   // when it last got records
+    Instant stepped_at;  // when it last took a response without a problem
+    Instant sound_at;    // when it last advanced, or had nothing to do
     std::string problem;
+    std::optional<link::KeepRules> keep_rules;
+    std::optional<Seed> seed;  // dropped if it is of no use
+    bool seed_matches = false;
+    Offset seed_lacks{-1};  // the source is asked for this offset
   };
   struct Lane {
     std::unique_ptr<link::Session> session;
@@ -58,6 +62,9 @@ class Copier : public Cancellable {
   void Fetch(link::Route route, std::vector<GroupId> groups, uint64_t max_bytes);
   void OnFetched(link::Route route, const std::vector<GroupId>& groups, std::vector<link::Fetched> fetched);
   void Step(GroupId group, std::optional<link::Fetched> fetched, Callback<bool> done);
+  static bool IsSeeding(const Slot& slot);
+  void ReadFromSeed(GroupId group, const Seed& seed);
+  void OnSeedRead(GroupId group, Offset from, Offset cut, const Result<Bytes>& batches);
   void Fail(Slot& slot, const Error& error) const;
 
   controller::Context& context_;
@@ -67,6 +74,7 @@ class Copier : public Cancellable {
   std::map<link::Route, Lane> lanes_;
   uint64_t bytes_max_ = 0;
   uint64_t appending_bytes_ = 0;
+  size_t seed_reads_ = 0;
   Instant paid_until_;
 };
 

@@ -11,6 +11,19 @@ namespace {
 
 constexpr std::chrono::seconds kExchangeTimeout{3};
 
+Error RefusedBy(groups::GroupError error) {
+  return {ErrorCode::kCoordinatorNotAvailable,
+          "its coordinator responds with error " + std::to_string(static_cast<int>(error))};
+}
+
+template <class Response>
+void AskForReports(cluster::Calls& calls, NodeId peer, cluster::Method method, Callback<link::Reports> done) {
+  cluster::Call<Response>(calls, peer, method, cluster::Empty{}, kExchangeTimeout,
+                          [done = std::move(done)](Result<Response> response) mutable {
+                            done(response.ok() ? std::move(response->reports) : link::Reports());
+                          });
+}
+
 }  // namespace
 
 Exchange::Exchange(controller::Context& context, Coordinators coordinators, std::function<link::Reports()> own_reports)
@@ -21,6 +34,12 @@ Exchange::Exchange(controller::Context& context, Coordinators coordinators, std:
   cluster::Serve<OffsetsRequest, cluster::Empty>(
       context.calls, cluster::Method::kLinkOffsets,
       [this](NodeId, const OffsetsRequest& request, auto respond) { CommitHere(request, std::move(respond)); });
+  cluster::Serve<cluster::Empty, FullReportsResponse>(
+      context.calls, cluster::Method::kFullLinkReports,
+      [this](NodeId, cluster::Empty, auto respond) { respond(FullReportsResponse{{own_reports_()}}); });
+  cluster::Serve<CopyRequest, CopyResponse>(
+      context.calls, cluster::Method::kCopyOffsets,
+      [this](NodeId, const CopyRequest& request, auto respond) { CopyHere(request, std::move(respond)); });
 }
 
 void Exchange::GatherReports(Callback<link::Reports> done) {
@@ -29,50 +48,78 @@ void Exchange::GatherReports(Callback<link::Reports> done) {
     for (link::Reports& part : parts) {
       all.copies.merge(part.copies);
       all.remarks.merge(part.remarks);
+      all.rounds.merge(part.rounds);
     }
     done(std::move(all));
   };
   const std::vector<NodeId> peers(context_.state().connected.begin(), context_.state().connected.end());
   GatherAll<link::Reports>(peers.size(), std::move(join), [&](size_t i, Callback<link::Reports> slot) {
-    cluster::Call<ReportsResponse>(context_.calls, peers[i], cluster::Method::kLinkReports, cluster::Empty{},
-                                   kExchangeTimeout,
-                                   [slot = std::move(slot)](Result<ReportsResponse> response) mutable {
-                                     slot(response.ok() ? std::move(response->reports) : link::Reports());
-                                   });
+    if (StoresOwners(context_))
+      return AskForReports<FullReportsResponse>(context_.calls, peers[i], cluster::Method::kFullLinkReports,
+                                                std::move(slot));
+    AskForReports<ReportsResponse>(context_.calls, peers[i], cluster::Method::kLinkReports, std::move(slot));
   });
 }
 
-void Exchange::CommitOffsets(OffsetsRequest request, Callback<Status> done) {
+void Exchange::CopyOffsets(CopyRequest request, Callback<Result<CopyResponse>> done) {
   coordinators_.prepare([this, request = std::move(request), done = std::move(done)](const Status& prepared) mutable {
-    if (!prepared.ok()) return done(prepared);
+    if (!prepared.ok()) return done(prepared.error());
     const auto place = coordinators_.locate(request.group);
     if (!place || !context_.serving() || !context_.state().HasLiveLeader(place->group))
       return done(Error{ErrorCode::kCoordinatorNotAvailable, "it has no coordinator"});
-    auto take = [done = std::move(done)](const Result<cluster::Empty>& outcome) mutable { done(StatusOf(outcome)); };
     const NodeId leader = context_.state().leader(place->group).leader;
-    if (leader == context_.self()) return CommitHere(request, std::move(take));
-    cluster::Call<cluster::Empty>(context_.calls, leader, cluster::Method::kLinkOffsets, request, kExchangeTimeout,
-                                  std::move(take));
+    if (request.marks_since < WallTime()) return CommitAt(leader, request, std::move(done));
+    if (leader == context_.self()) return CopyHere(request, std::move(done));
+    cluster::Call<CopyResponse>(context_.calls, leader, cluster::Method::kCopyOffsets, request, kExchangeTimeout,
+                                std::move(done));
   });
+}
+
+Status Exchange::CheckCopied(const std::string& topic, std::optional<TopicId> id) const {
+  const metadata::TopicPtr found = context_.state().image->FindTopic(topic);
+  if (found && id.value_or(found->id) == found->id && IsCopied(metadata::TopicLinkOf(found->configs).phase)) return {};
+  return Error{ErrorCode::kUnknownTopic, "topic '" + topic + "' is not being copied"};
+}
+
+void Exchange::CopyHere(const CopyRequest& request, Callback<Result<CopyResponse>> done) const {
+  for (const groups::CopyOffsets::Partition& one : request.partitions) {
+    if (const Status copied = CheckCopied(one.topic, one.topic_id); !copied.ok()) return done(copied.error());
+  }
+  coordinators_.ask(request.group, request, [done = std::move(done)](const groups::Response& response) mutable {
+    const auto& reply = std::get<groups::CopyOffsetsReply>(response);
+    reply.error == groups::GroupError::kNone ? done(CopyResponse{reply}) : done(RefusedBy(reply.error));
+  });
+}
+
+void Exchange::CommitAt(NodeId coordinator, const CopyRequest& request, Callback<Result<CopyResponse>> done) const {
+  OffsetsRequest commit{request.group, {}};
+  for (const groups::CopyOffsets::Partition& one : request.partitions)
+    commit.offsets[{one.topic, one.partition}] = {Offset(one.offset), one.metadata};
+  auto take = [done = std::move(done)](const Result<cluster::Empty>& outcome) mutable {
+    outcome.ok() ? done(CopyResponse{}) : done(outcome.error());
+  };
+  if (coordinator == context_.self()) return CommitHere(commit, std::move(take));
+  cluster::Call<cluster::Empty>(context_.calls, coordinator, cluster::Method::kLinkOffsets, commit, kExchangeTimeout,
+                                std::move(take));
 }
 
 // The source's leader epochs mean nothing here, so the offsets have none.
 void Exchange::CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done) const {
+  if (StoresOwners(context_))
+    return done(Error{ErrorCode::kUnsupportedVersion, "the cluster version has just been raised"});
   groups::OffsetCommit commit;
   commit.group = request.group;
   for (const auto& [name, committed] : request.offsets) {
+    if (const Status copied = CheckCopied(name.first, std::nullopt); !copied.ok()) return done(copied.error());
     const metadata::TopicPtr topic = context_.state().image->FindTopic(name.first);
-    if (!topic || !IsCopied(metadata::TopicLinkOf(topic->configs).phase))
-      return done(Error{ErrorCode::kUnknownTopic, "topic '" + name.first + "' is not being copied"});
     if (commit.topics.empty() || commit.topics.back().id != topic->id)
       commit.topics.push_back({topic->name, {}, topic->id});
     commit.topics.back().partitions.push_back({name.second, committed.offset.value, -1, committed.metadata});
   }
-  coordinators_.commit(commit, [done = std::move(done)](const groups::Response& response) mutable {
+  coordinators_.ask(commit.group, commit, [done = std::move(done)](const groups::Response& response) mutable {
     for (const groups::PartitionResult& one : std::get<groups::OffsetCommitReply>(response).partitions) {
       if (one.error != groups::GroupError::kNone && one.error != groups::GroupError::kUnknownMemberId)
-        return done(Error{ErrorCode::kCoordinatorNotAvailable,
-                          "its coordinator responds with error " + std::to_string(static_cast<int>(one.error))});
+        return done(RefusedBy(one.error));
     }
     done(cluster::Empty{});
   });

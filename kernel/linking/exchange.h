@@ -17,8 +17,12 @@ namespace chronik::linking {
 struct Coordinators {
   std::function<void(Callback<Status>)> prepare;
   std::function<std::optional<model::PartitionRef>(const std::string& group)> locate;
-  std::function<void(const groups::OffsetCommit&, Callback<groups::Response>)> commit;
+  std::function<void(const std::string& group, groups::Request, Callback<groups::Response>)> ask;
 };
+
+inline bool StoresOwners(const controller::Context& context) {
+  return context.state().image->cluster_version() >= metadata::kLinkOwnersVersion;
+}
 
 class Exchange {
  public:
@@ -26,10 +30,13 @@ class Exchange {
 
   // Nodes that do not respond are left out.
   void GatherReports(Callback<link::Reports> done);
-  // A group that has members here keeps its own offsets, and that is no error.
-  void CommitOffsets(OffsetsRequest request, Callback<Status> done);
+  void CopyOffsets(CopyRequest request, Callback<Result<CopyResponse>> done);
 
  private:
+  Status CheckCopied(const std::string& topic, std::optional<TopicId> id) const;
+  void CopyHere(const CopyRequest& request, Callback<Result<CopyResponse>> done) const;
+  // Before cluster version 4, an offset is committed as an operator would.
+  void CommitAt(NodeId coordinator, const CopyRequest& request, Callback<Result<CopyResponse>> done) const;
   void CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done) const;
 
   controller::Context& context_;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/linking/link_service.h"
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <utility>
 
 #include "kernel/base/gather.h"
+#include "kernel/base/printable.h"
 #include "kernel/health/conditions.h"
 #include "kernel/partition/linked_log.h"
 
@@ -16,6 +18,11 @@ constexpr std::chrono::milliseconds kLinkTick{200};
 constexpr std::chrono::seconds kOperationTimeout{10};
 constexpr std::chrono::minutes kRoundTimeMax{1};
 constexpr size_t kSurveyRemarks = 1000;
+constexpr size_t kFirstClaimsMax = 1000;  // keeps the command small
+
+bool HaveSameSource(const metadata::Link& a, const metadata::Link& b) {
+  return a.source == b.source && a.credentials_file == b.credentials_file && a.source_cluster == b.source_cluster;
+}
 
 }  // namespace
 
@@ -42,11 +49,17 @@ void LinkService::FollowImage() {
   image.clients().links.ForEach([&](const std::string& name, const metadata::ConfigMap& values) {
     const metadata::Link link = metadata::LinkOf(name, values);
     Running& running = links_[name];
+    if (!HaveSameSource(running.link, link)) {
+      running.copier = std::make_shared<Copier>(context_);
+      running.trimmer = std::make_shared<SeedTrimmer>(context_);
+    }
     running.link.state = link.state;
     running.link.bytes_per_second = link.bytes_per_second;
-    if (running.link != link)
-      running = {link, {}, std::make_shared<Copier>(context_), nullptr, std::move(running.gauges)};
+    running.link.releases = link.releases;
+    if (std::exchange(running.link, link) != link) running.supervisor.reset();
     running.topics = link::TopicsOf(image, name);
+    running.left_behind = link::LeftBehindBy(image, name);
+    running.seeds = SeedsOf(running.topics, running.left_behind);
     if (!running.gauges && context_.environment.metrics != nullptr)
       running.gauges = std::make_unique<LinkGauges>(*context_.environment.metrics, name);
   });
@@ -56,7 +69,8 @@ void LinkService::Tick() {
   if (std::exchange(outdated_, false)) FollowImage();
   if (!links_.empty()) timer_.Start(kLinkTick, [this] { Tick(); });
   for (auto& [name, running] : links_) {
-    running.copier->Tick(running.link, running.topics, context_.environment.link_bytes / links_.size());
+    running.trimmer->Tick(running.left_behind, running.seeds);
+    running.copier->Tick(running.link, running.topics, running.seeds, context_.environment.link_bytes / links_.size());
     if (controller_.metadata().leads()) {
       if (!running.supervisor) running.supervisor = std::make_shared<Supervisor>(controller_, exchange_);
       running.supervisor->Tick(running.link, running.topics);
@@ -66,7 +80,7 @@ void LinkService::Tick() {
     if (!running.gauges) continue;
     link::Reports reports;
     running.copier->Report(reports);
-    running.gauges->Set(reports, Stuck(running).size());
+    running.gauges->Set(reports, running.supervisor ? running.supervisor->lag_ms() : 0, Stuck(running).size());
   }
 }
 
@@ -75,8 +89,7 @@ void LinkService::OnReady(GroupId group) {
   const partition::ShardState& shard = context_.shards.of(group);
   if (shard.Find(group) == nullptr || !partition::HasOnlyCopies(shard.Find(group)->context())) return;
   shard.executor.Post([&shard, group] {
-    if (partition::Partition* const local = shard.Find(group))
-      partition::SealIfDue(local->context(), [](const Status&) {});
+    if (partition::Partition* const local = shard.Find(group)) partition::ReplaceLostSeal(local->context());
   });
 }
 
@@ -87,7 +100,7 @@ std::vector<std::string> LinkService::Stuck(const Running& running) const {
   if (!running.supervisor) return lines;
   const Duration failing = context_.executor.Now() - running.supervisor->sound_at();
   const std::vector<std::string>& problems = running.supervisor->remarks().problems;
-  if (failing >= kStuckAfter) lines.insert(lines.end(), problems.begin(), problems.end());
+  if (failing >= link::kStuckAfter) lines.insert(lines.end(), problems.begin(), problems.end());
   if (failing >= kRoundTimeMax && problems.empty())
     lines.emplace_back("its topics and groups have not been read for a minute");
   return lines;
@@ -100,6 +113,13 @@ std::vector<model::Finding> LinkService::Findings() const {
       findings.push_back(health::Found("link_stuck", "link '" + name + "': " + lines.front()));
     if (running.supervisor && running.link.state == metadata::LinkState::kPaused)
       findings.push_back(health::Found("link_paused", "link '" + name + "' is paused"));
+    link::Reports reports;
+    running.copier->Report(reports);
+    const auto keeping =
+        std::ranges::count_if(reports.copies, [](const auto& copy) { return copy.second.kept_before >= Offset(0); });
+    if (keeping > 0)
+      findings.push_back(health::Found(
+          "link_keeps_records", "link '" + name + "' keeps old records in " + std::to_string(keeping) + " partitions"));
   }
   return findings;
 }
@@ -108,7 +128,10 @@ link::Reports LinkService::OwnReports() const {
   link::Reports reports;
   for (const auto& [name, running] : links_) {
     running.copier->Report(reports);
-    if (running.supervisor) reports.remarks[name] = running.supervisor->remarks();
+    running.trimmer->Report(reports);
+    if (!running.supervisor) continue;
+    reports.remarks[name] = running.supervisor->remarks();
+    reports.rounds[name] = running.supervisor->Report();
   }
   return reports;
 }
@@ -146,40 +169,79 @@ void LinkService::Operate(link::Operation operation, Callback<Status> done) {
   });
 }
 
+void LinkService::ReadSource(const metadata::Link& link, Callback<Result<link::Catalog>> done) {
+  if (surveys_.size() >= link::kLinksMax)
+    return done(Error{ErrorCode::kOverloaded, "too many sources are being checked"});
+  // Credentials that already go to this address are trusted.
+  metadata::Link tried = link;
+  tried.untrusted_address &= std::ranges::none_of(links_, [&link](const auto& other) {
+    return other.second.link.source == link.source && other.second.link.credentials_file == link.credentials_file;
+  });
+  const auto session = surveys_.insert(surveys_.end(), context_.environment.open_source(tried));
+  (*session)->Describe([this, session, done = std::move(done)](Result<link::Catalog> catalog) mutable {
+    surveys_.erase(session);
+    done(std::move(catalog));
+  });
+}
+
 void LinkService::Create(metadata::Link link, bool only_check, Callback<Result<link::Survey>> done) {
-  auto create = [this, link, only_check, done = std::move(done)](const Result<link::Survey>& survey) mutable {
-    if (!survey.ok() || only_check || !survey->remarks.problems.empty()) return done(survey);
-    link.source_cluster = survey->source_cluster;
-    controller_.clients().Change({metadata::CreateLink(link)},
-                                 [survey, done = std::move(done)](const Status& created) mutable {
-                                   created.ok() ? done(survey) : done(created.error());
-                                 });
-  };
-  WithCurrentImage([this, link = std::move(link), create = std::move(create)](Status usable) mutable {
+  WithCurrentImage([this, link = std::move(link), only_check, done = std::move(done)](Status usable) mutable {
     if (usable.ok())
       usable = context_.serving() ? link::CheckNewLink(link, *context_.state().image) : controller::ShuttingDown();
-    if (usable.ok() && surveys_.size() >= link::kLinksMax)
-      usable = Error{ErrorCode::kOverloaded, "too many sources are being checked"};
-    if (!usable.ok()) return create(usable.error());
-    const auto session = surveys_.insert(surveys_.end(), context_.environment.open_source(link));
-    (*session)->Describe(
-        [this, session, link, create = std::move(create)](const Result<link::Catalog>& catalog) mutable {
-          surveys_.erase(session);
-          if (catalog.ok()) return Survey(link, *catalog, std::move(create));
-          create(link::Survey{"", {}, {}, Abridged({{catalog.error().message}, {}}, 1)});
-        });
+    if (!usable.ok()) return done(usable.error());
+    link.marks_since = StoresOwners(context_) ? 0 : -1;
+    auto create = [this, link, only_check, done = std::move(done)](const Result<link::Survey>& survey) mutable {
+      if (!survey.ok() || only_check || !survey->remarks.problems.empty()) return done(survey);
+      link.source_cluster = survey->source_cluster;
+      Store(link, *survey, [survey, done = std::move(done)](const Status& stored) mutable {
+        stored.ok() ? done(survey) : done(stored.error());
+      });
+    };
+    ReadSource(link, [this, link, create = std::move(create)](const Result<link::Catalog>& catalog) mutable {
+      if (catalog.ok()) return Survey(link, *catalog, std::move(create));
+      if (catalog.error().code == ErrorCode::kOverloaded) return create(catalog.error());
+      create(link::Survey{"", {}, {}, Abridged({{catalog.error().message}, {}}, 1)});
+    });
   });
+}
+
+// The names are claimed with the link, so that no client can create them before its first round.
+void LinkService::Store(const metadata::Link& link, const link::Survey& survey, Callback<Status> done) {
+  std::vector<metadata::ClientCommand> commands{metadata::CreateLink(link)};
+  metadata::ChangeClaims claims{link.name};
+  for (const std::string& topic : survey.topics) {
+    if (claims.topics.size() < kFirstClaimsMax) claims.topics[topic] = metadata::Owner::kLink;
+  }
+  if (StoresOwners(context_)) commands.emplace_back(std::move(claims));
+  controller_.clients().Change(std::move(commands), std::move(done));
+}
+
+void LinkService::Update(std::string name, std::function<void(metadata::Link&)> edit, Callback<Status> done) {
+  WithCurrentImage(
+      [this, name = std::move(name), edit = std::move(edit), done = std::move(done)](const Status& current) mutable {
+        if (!current.ok() || !context_.serving()) return done(current.ok() ? controller::ShuttingDown() : current);
+        const Result<metadata::Link> before = link::LinkToUpdate(name, *context_.state().image);
+        if (!before.ok()) return done(before.error());
+        metadata::Link after = *before;
+        edit(after);
+        if (const Status valid = link::CheckLinkSettings(after); !valid.ok()) return done(valid);
+        const metadata::ChangeLink change = metadata::UpdateLink(*before, after);
+        if (HaveSameSource(*before, after)) return controller_.clients().Change({change}, std::move(done));
+        ReadSource(after, [this, change, done = std::move(done)](const Result<link::Catalog>& catalog) mutable {
+          if (!catalog.ok()) return done(Error{ErrorCode::kPolicyViolation, Printable(catalog.error().message)});
+          controller_.clients().Change({change}, std::move(done));
+        });
+      });
 }
 
 void LinkService::Survey(const metadata::Link& link, const link::Catalog& catalog,
                          Callback<Result<link::Survey>> done) {
   const metadata::MetadataImage& image = *context_.state().image;
-  const link::Plan plan = link::Planner().OnCatalog(link, image, catalog, {}, context_.executor.Now());
-  link::Survey survey{catalog.cluster_id, {}, {}, plan.remarks};
-  for (const model::NewTopic& topic : plan.topics) survey.topics.push_back(topic.name);
+  const link::Plan plan = link::Planner().OnCatalog({link, image, catalog, {}, DefaultsOf(context_)});
+  link::Survey survey{catalog.cluster_id, {plan.arriving.begin(), plan.arriving.end()}, {}, plan.remarks};
   for (const auto& [group, offsets] : catalog.groups) survey.groups.push_back(group);
   for (const metadata::TopicPtr& topic : link::TopicsOf(image, link.name)) {
-    if (catalog.topics.contains(topic->name))
+    if (catalog.topics.contains(topic->name) && !plan.arriving.contains(topic->name))
       survey.remarks.problems.push_back("topic '" + topic->name +
                                         "' is left from an earlier link; delete or exclude it");
   }

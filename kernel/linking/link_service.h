@@ -13,6 +13,7 @@
 #include "kernel/link/admin.h"
 #include "kernel/linking/copier.h"
 #include "kernel/linking/link_gauges.h"
+#include "kernel/linking/seed_trimmer.h"
 #include "kernel/linking/supervisor.h"
 #include "kernel/partition/partition_events.h"
 
@@ -26,6 +27,7 @@ class LinkService final : public link::Admin, public partition::PartitionEvents 
   std::vector<model::Finding> Findings() const;
 
   void Create(metadata::Link link, bool only_check, Callback<Result<link::Survey>> done) override;
+  void Update(std::string name, std::function<void(metadata::Link&)> edit, Callback<Status> done) override;
   void Operate(link::Operation operation, Callback<Status> done) override;
   void Describe(Callback<Result<link::Overview>> done) override;
 
@@ -35,6 +37,9 @@ class LinkService final : public link::Admin, public partition::PartitionEvents 
   struct Running {
     metadata::Link link;
     std::vector<metadata::TopicPtr> topics;
+    link::LeftBehind left_behind;
+    Seeds seeds;
+    std::shared_ptr<SeedTrimmer> trimmer;
     std::shared_ptr<Copier> copier;
     std::shared_ptr<Supervisor> supervisor;  // null unless this node leads the metadata
     std::unique_ptr<LinkGauges> gauges;
@@ -45,6 +50,8 @@ class LinkService final : public link::Admin, public partition::PartitionEvents 
   std::vector<std::string> Stuck(const Running& running) const;
   link::Reports OwnReports() const;
   void WithCurrentImage(Callback<Status> work);
+  void ReadSource(const metadata::Link& link, Callback<Result<link::Catalog>> done);
+  void Store(const metadata::Link& link, const link::Survey& survey, Callback<Status> done);
   void Survey(const metadata::Link& link, const link::Catalog& catalog, Callback<Result<link::Survey>> done);
 
   controller::Controller& controller_;

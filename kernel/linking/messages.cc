@@ -59,4 +59,75 @@ void Read(WireReader& in, OffsetsRequest& message) {
   }
 }
 
+void Write(WireWriter& out, const FullReportsResponse& message) {
+  Write(out, static_cast<const ReportsResponse&>(message));
+  for (const auto& [group, copy] : message.reports.copies) {
+    out.Put(static_cast<uint8_t>(copy.stuck));
+    out.Put(copy.kept_before);
+    out.Put(static_cast<uint8_t>(copy.cut.has_value()));
+    if (copy.cut) metadata::PutCut(&out, *copy.cut);
+  }
+  out.PutCount(message.reports.rounds.size());
+  for (const auto& [link, round] : message.reports.rounds) {
+    out.Put(link);
+    out.Put(round.lag_ms);
+    for (const auto* const names : {&round.moved_groups, &round.stuck_topics}) {
+      out.PutCount(names->size());
+      for (const std::string& name : *names) out.Put(name);
+    }
+  }
+}
+
+void Read(WireReader& in, FullReportsResponse& message) {
+  Read(in, static_cast<ReportsResponse&>(message));
+  for (auto& [group, copy] : message.reports.copies) {
+    copy.stuck = in.Take<uint8_t>() != 0;
+    copy.kept_before = in.TakeId<Offset>();
+    if (in.Take<uint8_t>() != 0) copy.cut = metadata::TakeCut(&in);
+  }
+  for (size_t left = in.TakeCount(in.left(), sizeof(uint64_t)); left > 0; --left) {
+    link::RoundReport& round = message.reports.rounds[in.TakeString(in.left())];
+    round.lag_ms = in.Take<int64_t>();
+    for (auto* const names : {&round.moved_groups, &round.stuck_topics}) {
+      for (size_t count = in.TakeCount(in.left(), sizeof(uint32_t)); count > 0; --count)
+        names->insert(in.TakeString(in.left()));
+    }
+  }
+}
+
+void Write(WireWriter& out, const CopyRequest& message) {
+  out.Put(message.group);
+  out.Put(static_cast<uint8_t>(message.share));
+  out.Put(message.marks_since.time_since_epoch().count());
+  out.PutCount(message.partitions.size());
+  for (const groups::CopyOffsets::Partition& one : message.partitions) {
+    out.Put(one.topic);
+    out.Put(one.topic_id);
+    out.Put(one.partition);
+    out.Put(one.offset);
+    out.Put(one.metadata);
+    out.Put(static_cast<uint8_t>(one.capped));
+  }
+}
+
+void Read(WireReader& in, CopyRequest& message) {
+  message.group = in.TakeString(in.left());
+  message.share = in.Take<uint8_t>() != 0;
+  message.marks_since = WallTime(std::chrono::milliseconds(in.Take<int64_t>()));
+  message.partitions.resize(in.TakeCount(in.left(), sizeof(TopicId)));
+  for (groups::CopyOffsets::Partition& one : message.partitions)
+    one = {in.TakeString(in.left()), in.TakeTopicId(),         in.Take<int32_t>(),
+           in.Take<int64_t>(),       in.TakeString(in.left()), in.Take<uint8_t>() != 0};
+}
+
+void Write(WireWriter& out, const CopyResponse& message) {
+  out.Put(message.own);
+  out.Put(message.behind);
+}
+
+void Read(WireReader& in, CopyResponse& message) {
+  message.own = in.Take<uint32_t>();
+  message.behind = in.Take<uint32_t>();
+}
+
 }  // namespace chronik::linking

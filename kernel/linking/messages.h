@@ -5,6 +5,7 @@
 #include <string>
 
 #include "kernel/base/wire.h"
+#include "kernel/groups/request.h"
 #include "kernel/link/reports.h"
 #include "kernel/link/source.h"
 
@@ -19,6 +20,17 @@ struct OffsetsRequest {
   link::Catalog::Offsets offsets;
 };
 
+// From cluster version 4 on, these replace the two above.
+struct FullReportsResponse : ReportsResponse {};
+struct CopyRequest : groups::CopyOffsets {};
+struct CopyResponse : groups::CopyOffsetsReply {};
+
+void Write(WireWriter& out, const FullReportsResponse& message);
+void Read(WireReader& in, FullReportsResponse& message);
+void Write(WireWriter& out, const CopyRequest& message);
+void Read(WireReader& in, CopyRequest& message);
+void Write(WireWriter& out, const CopyResponse& message);
+void Read(WireReader& in, CopyResponse& message);
 void Write(WireWriter& out, const ReportsResponse& message);
 void Read(WireReader& in, ReportsResponse& message);
 void Write(WireWriter& out, const OffsetsRequest& message);

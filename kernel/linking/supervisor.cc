@@ -15,6 +15,7 @@ constexpr std::chrono::seconds kRoundInterval{3};
 constexpr std::chrono::milliseconds kDrainingInterval{500};
 constexpr std::chrono::seconds kChangeTimeout{10};
 constexpr size_t kRemarksKept = 20;
+constexpr std::chrono::minutes kClockSkewMax{1};
 
 std::string FailureLine(const std::string& subject, const std::optional<Error>& error) {
   return error ? subject + ": " + error->message : "";
@@ -32,6 +33,10 @@ link::Remarks Abridged(link::Remarks remarks, size_t lines_max) {
     for (std::string& line : *lines) line = Printable(line);
   }
   return remarks;
+}
+
+metadata::TopicSettings DefaultsOf(const controller::Context& context) {
+  return context.topic_defaults.For({}, *context.state().image);
 }
 
 void CreateTopics(controller::Controller& controller, const link::Plan& plan, bool validate_only,
@@ -56,16 +61,20 @@ void Supervisor::Tick(const metadata::Link& link, const std::vector<metadata::To
     exchange_.GatherReports(Guard([this](const link::Reports& reports) { AdvancePhases(reports); }));
 
   const Instant now = controller_.context().executor.Now();
+  ended_ = link.state == metadata::LinkState::kEnded;
+  if (link.marks_since < 0 && StoresOwners(controller_.context())) return BeginMarking(link);
   if (!link.copies()) {
     session_.reset();
-    remarks_ = {};
+    remarks_ = Abridged({{}, planner_.offsets().Notes()}, kRemarksKept);
+    stuck_topics_.clear();
     sound_at_ = now;
     return;
   }
-  if (in_round_ ||
-      (round_ended_ && now - *round_ended_ < (phases.contains(kDraining) ? kDrainingInterval : kRoundInterval)))
+  if (in_round_ || (round_ended_ && now - *round_ended_ <
+                                        (phases.contains(kDraining) || hurries_ ? kDrainingInterval : kRoundInterval)))
     return;
   in_round_ = true;
+  round_began_ = now;
   if (!session_) session_ = controller_.context().environment.open_source(link);
   session_->Describe(Guard([this](Result<link::Catalog> catalog) {
     if (!catalog.ok()) return EndRound({{catalog.error().message}, {}});
@@ -73,6 +82,23 @@ void Supervisor::Tick(const metadata::Link& link, const std::vector<metadata::To
         Guard([this, catalog = *std::move(catalog)](const link::Reports& reports) { OnCatalog(catalog, reports); }));
   }));
 }
+
+// For a link from before cluster version 4. Its supervisor is replaced once the change is applied.
+void Supervisor::BeginMarking(const metadata::Link& link) {
+  if (std::exchange(in_round_, true)) return;
+  metadata::Link marking = link;
+  marking.marks_since = (controller_.context().executor.WallNow() + kClockSkewMax).time_since_epoch().count();
+  controller_.clients().Change({metadata::UpdateLink(link, marking)},
+                               Guard([this](const Status&) { in_round_ = false; }));
+}
+
+int64_t Supervisor::lag_ms() const {
+  if (ended_) return 0;
+  if (!applied_as_of_) return -1;
+  return std::chrono::ceil<std::chrono::milliseconds>(controller_.context().executor.Now() - *applied_as_of_).count();
+}
+
+link::RoundReport Supervisor::Report() const { return {lag_ms(), planner_.offsets().MovedGroups(), stuck_topics_}; }
 
 std::optional<metadata::Link> Supervisor::CurrentLink() const {
   const metadata::ConfigMap* const values = controller_.metadata().image()->clients().links.Find(name_);
@@ -94,7 +120,10 @@ void Supervisor::OnCatalog(const link::Catalog& catalog, const link::Reports& re
   const auto current = CurrentLink();
   if (!current || !current->copies()) return EndRound({});
   const controller::Context& context = controller_.context();
-  link::Plan plan = planner_.OnCatalog(*current, *context.state().image, catalog, reports, context.executor.Now());
+  link::Plan plan = planner_.OnCatalog(
+      {*current, *context.state().image, catalog, reports, DefaultsOf(context), context.executor.Now()});
+  stuck_topics_ = plan.stuck;
+  hurries_ = !plan.arriving.empty() || !plan.partitions.empty();
   // During a forced recovery, a new partition would be founded on nodes that never come back.
   if (2 * context.AliveNodes().size() <= context.state().image->broker_count() &&
       plan.topics.size() + plan.partitions.size() > 0) {
@@ -108,9 +137,9 @@ void Supervisor::OnCatalog(const link::Catalog& catalog, const link::Reports& re
 void Supervisor::CarryOut(const link::Plan& plan) {
   using Lines = std::vector<std::string>;
   const auto parts = std::make_shared<Gather<Lines>>(
-      4, Guard([this, remarks = plan.remarks](const std::vector<Lines>& failures) mutable {
+      4, Guard([this, remarks = plan.remarks, whole = plan.whole](const std::vector<Lines>& failures) mutable {
         for (const Lines& lines : failures) remarks.problems.insert(remarks.problems.end(), lines.begin(), lines.end());
-        EndRound(std::move(remarks));
+        EndRound(std::move(remarks), whole);
       }));
   CreateTopics(controller_, plan, false, parts->Slot(0));
   GatherAll<std::string>(plan.partitions.size(), parts->Slot(1), [&](size_t i, Callback<std::string> slot) {
@@ -126,22 +155,26 @@ void Supervisor::CarryOut(const link::Plan& plan) {
                                      slot(FailureLine("the metadata", ErrorOf(effect)));
                                    });
   });
-  auto next = plan.offsets.begin();
-  GatherAll<std::string>(plan.offsets.size(), parts->Slot(3), [&](size_t, Callback<std::string> slot) {
-    const OffsetsRequest request{next->first, next->second};
-    ++next;
-    exchange_.CommitOffsets(request, Guard([this, request, slot = std::move(slot)](const Status& status) mutable {
-                              if (status.ok()) planner_.OnCommitted(request.group, request.offsets);
-                              slot(FailureLine("group '" + request.group + "'", ErrorOf(status)));
-                            }));
+  GatherAll<std::string>(plan.offsets.size(), parts->Slot(3), [&](size_t i, Callback<std::string> slot) {
+    const CopyRequest request{plan.offsets[i]};
+    exchange_.CopyOffsets(request,
+                          Guard([this, request, slot = std::move(slot)](const Result<CopyResponse>& reply) mutable {
+                            if (reply.ok()) planner_.offsets().OnCopied(request, *reply);
+                            slot(FailureLine("group '" + request.group + "'", ErrorOf(reply)));
+                          }));
   });
 }
 
-void Supervisor::EndRound(link::Remarks remarks) {
+void Supervisor::EndRound(link::Remarks remarks, bool whole) {
+  const std::vector<std::string> of_groups = planner_.offsets().Notes();
+  remarks.notes.insert(remarks.notes.begin(), of_groups.begin(), of_groups.end());
   in_round_ = false;
   round_ended_ = controller_.context().executor.Now();
   remarks_ = Abridged(std::move(remarks), kRemarksKept);
-  if (remarks_.problems.empty()) sound_at_ = *round_ended_;
+  hurries_ &= remarks_.problems.empty();
+  if (!remarks_.problems.empty()) return;
+  sound_at_ = *round_ended_;
+  if (whole) applied_as_of_ = round_began_;
 }
 
 }  // namespace chronik::linking

@@ -40,7 +40,8 @@ chr_link_listener LinkListener::table() {
           kListenerSlot<&LinkListener::OnConfig>,
           kListenerSlot<&LinkListener::OnOffset>,
           kListenerSlot<&LinkListener::OnAcl>,
-          kListenerSlot<&LinkListener::OnRemark>};
+          kListenerSlot<&LinkListener::OnRemark>,
+          kListenerSlot<&LinkListener::OnShareOffset>};
 }
 
 // A topic that is created without its configs could lose records to this cluster's defaults.
@@ -50,8 +51,7 @@ Result<link::Catalog> LinkListener::TakeCatalog() {
   std::erase_if(catalog_.topics, [this](const auto& named) {
     const link::Catalog::Topic& topic = named.second;
     const bool unread = topic.configs.empty() || topic.partitions < 1 || topic.id.size() > kSourceIdBytesMax;
-    if (unread && catalog_.problems.empty())
-      catalog_.problems.push_back("topic '" + named.first + "' cannot be described");
+    if (unread) catalog_.unread_topics.insert(named.first);
     return unread;
   });
   return std::move(catalog_);
@@ -65,6 +65,7 @@ void LinkListener::OnRecords(size_t position, const chr_link_records* given) {
   if (records.status < 0) {
     out.error = Error{records.status == CHR_E_RANGE ? ErrorCode::kOffsetOutOfRange : ErrorCode::kPlugin,
                       Copied(records.message)};
+    out.throttled = records.status == CHR_E_BUSY && (records.flags & CHR_LINK_THROTTLED) != 0;
   } else if (records.batches.size > 0) {
     out.batches = Bytes::Copy(ByteView(static_cast<const uint8_t*>(records.batches.data), records.batches.size));
   }
@@ -82,13 +83,22 @@ int32_t LinkListener::OnGroup(chr_str name) const { return Selects(groups_, name
 
 void LinkListener::OnConfig(chr_str topic, chr_str name, chr_str value, int32_t is_default) {
   const auto found = catalog_.topics.find(Copied(topic));
-  if (found != catalog_.topics.end() && value.size <= metadata::kMaxNameBytes)
+  if (found == catalog_.topics.end() || value.size > metadata::kMaxConfigValueBytes) return;
+  if (metadata::IsLinkConfig(sdk::ToView(name))) {
+    found->second.origin[Copied(name)] = Copied(value);
+  } else if (value.size <= metadata::kMaxNameBytes) {
     found->second.configs[Copied(name)] = {Copied(value), is_default != 0};
+  }
 }
 
 void LinkListener::OnOffset(chr_str group, chr_str topic, int32_t partition, int64_t offset, chr_str metadata) {
   if (catalog_.topics.contains(Copied(topic)) && Selects(groups_, group))
     catalog_.groups[Copied(group)][{Copied(topic), partition}] = {Offset(offset), Copied(metadata)};
+}
+
+void LinkListener::OnShareOffset(chr_str group, chr_str topic, int32_t partition, int64_t start) {
+  catalog_.share_groups.insert(Copied(group));
+  OnOffset(group, topic, partition, start, sdk::ToStr(""));
 }
 
 // An ACL that is left out may be one that denies, so that is a problem.

@@ -18,6 +18,15 @@ Status CallSource(const std::function<chr_status(chr_error*)>& call) {
   return Error{ErrorCode::kPlugin, {error.message, ::strnlen(error.message, sizeof error.message)}};
 }
 
+uint32_t PartsOf(const metadata::Link& link) {
+  uint32_t parts = 0;
+  if (!link.groups.empty()) parts |= CHR_LINK_GROUPS;
+  if (!link.groups.empty() && link.marks_since >= 0) parts |= CHR_LINK_SHARE_GROUPS;
+  if (link.acls) parts |= CHR_LINK_ACLS;
+  if (link.failback) parts |= CHR_LINK_ORIGINS;
+  return parts;
+}
+
 }  // namespace
 
 struct LinkSession::Worker {
@@ -29,8 +38,12 @@ struct LinkSession::Worker {
     if (!instance.ok()) return instance.error();
     if (handle == nullptr) {
       table = *(*instance)->plugin().link_source();
-      const chr_link_settings settings{sizeof settings, 0, sdk::ToStr(link.source), sdk::ToStr(link.credentials_file),
-                                       sdk::ToStr(link.source_cluster)};
+      const chr_link_settings settings{sizeof settings,
+                                       0,
+                                       sdk::ToStr(link.source),
+                                       sdk::ToStr(link.credentials_file),
+                                       sdk::ToStr(link.source_cluster),
+                                       link.untrusted_address ? CHR_LINK_UNTRUSTED_ADDRESS : 0U};
       chr_link_session* opened = nullptr;
       CHRONIK_RETURN_IF_ERROR(
           CallSource([&](chr_error* error) { return table.open((*instance)->self(), &settings, &opened, error); }));
@@ -80,7 +93,7 @@ void LinkSession::Fetch(link::FetchRequest request, Callback<std::vector<link::F
 
 void LinkSession::Describe(Callback<Result<link::Catalog>> done) {
   CallOn(worker_->thread, home_, std::move(done), [&worker = *worker_](auto answer) {
-    const uint32_t parts = (worker.link.groups.empty() ? 0 : CHR_LINK_GROUPS) | (worker.link.acls ? CHR_LINK_ACLS : 0);
+    const uint32_t parts = PartsOf(worker.link);
     LinkListener listener(worker.link);
     const chr_link_listener table = listener.table();
     const Status status =

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps of a failback in the metadata; see metadata/link_cut.h. Pure.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "kernel/link/plan.h"
+
+namespace chronik::link {
+
+using LeftBehind = std::map<std::string, metadata::TopicPtr>;  // by id
+
+LeftBehind LeftBehindBy(const metadata::MetadataImage& image, const std::string& link);
+// Null if the copy has no seed, or no longer.
+metadata::TopicPtr SeedOf(const metadata::Topic& copy, const LeftBehind& left);
+
+// Whether `source` was copied from `local`, and then promoted.
+bool IsOriginOf(const metadata::Topic& local, const Catalog::Topic& source);
+void PlanLeaving(const Round& round, const metadata::Topic& local, const Catalog::Topic& source, Plan& plan);
+// If the new copy replaces a topic, it gets that one's nodes and own configs.
+void Succeed(const Round& round, const LeftBehind& left, const Catalog::Topic& source, model::NewTopic& copy);
+// Deletes the topics in which no record is left, and names the others.
+void PlanLeftBehind(const Round& round, const LeftBehind& left, Plan& plan);
+
+}  // namespace chronik::link

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/link/offset_planner.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace chronik::link {
+namespace {
+
+// Unchanged offsets are sent again, because they may have been deleted here. Coordinators before cluster version 4
+// write each one anew.
+constexpr std::chrono::seconds kOffsetRenewal{15};
+constexpr std::chrono::seconds kUnmarkedOffsetRenewal{600};
+
+// No offset passes the local end, or its group would skip new records after a forced promotion.
+std::vector<groups::CopyOffsets::Partition> OffsetsToCopy(const Round& round, const CopiedTopics& topics,
+                                                          const Catalog::Offsets& offsets, Plan& plan) {
+  std::vector<groups::CopyOffsets::Partition> partitions;
+  for (const auto& [name, committed] : offsets) {
+    const auto topic = topics.find(name.first);
+    const auto index = static_cast<size_t>(name.second);
+    if (topic == topics.end() || index >= topic->second->partitions.size() || committed.offset < Offset(0)) continue;
+    const CopyReport report = round.reports.Of(topic->second->partitions[index].group);
+    const bool capped = committed.offset > report.end;
+    // A stuck copy may have other records at the source's offsets.
+    const bool usable = report.end >= Offset(0) && !report.stuck;
+    plan.whole &= usable && (!capped || report.lag == 0);
+    if (usable && !report.sealed)
+      partitions.push_back({name.first, topic->second->id, name.second, std::min(committed.offset, report.end).value,
+                            committed.metadata, capped});
+  }
+  return partitions;
+}
+
+}  // namespace
+
+std::set<std::string> OffsetPlanner::OnCatalog(const Round& round, const CopiedTopics& topics, Plan& plan) {
+  const bool renews = round.now >= renewal_;
+  if (renews) renewal_ = round.now + (round.link.marks_since >= 0 ? kOffsetRenewal : kUnmarkedOffsetRenewal);
+  std::set<std::string> changed;
+  std::map<std::string, Known> before = std::exchange(groups_, {});
+  for (const auto& [group, offsets] : round.catalog.groups) {
+    groups::CopyOffsets request{group, round.catalog.share_groups.contains(group),
+                                WallTime(std::chrono::milliseconds(round.link.marks_since)),
+                                OffsetsToCopy(round, topics, offsets, plan)};
+    if (request.partitions.empty()) continue;
+    Known& known = groups_[group] = std::move(before[group]);
+    bool due = renews;
+    for (const groups::CopyOffsets::Partition& one : request.partitions) {
+      groups::CopyOffsets::Partition& sent = known.sent[{one.topic_id, one.partition}];
+      if (sent == one) continue;
+      sent = {};  // a request that fails may still be carried out
+      due = true;
+      changed.insert(one.topic);
+    }
+    if (due) plan.offsets.push_back(std::move(request));
+  }
+  return changed;
+}
+
+void OffsetPlanner::OnCopied(const groups::CopyOffsets& request, const groups::CopyOffsetsReply& reply) {
+  Known& known = groups_[request.group] = {{}, reply};
+  for (const groups::CopyOffsets::Partition& one : request.partitions) known.sent[{one.topic_id, one.partition}] = one;
+}
+
+void OffsetPlanner::SendAllAgain() {
+  for (auto& [name, known] : groups_) known.sent.clear();
+}
+
+std::set<std::string> OffsetPlanner::MovedGroups() const {
+  std::set<std::string> moved;
+  for (const auto& [name, known] : groups_) {
+    if (known.reply.own > 0) moved.insert(name);
+  }
+  return moved;
+}
+
+std::vector<std::string> OffsetPlanner::Notes() const {
+  std::vector<std::string> notes;
+  for (const auto& [name, known] : groups_) {
+    if (known.reply.behind == 0) continue;
+    notes.push_back("group '" + name + "' has offsets of its own here, which are behind the source's in " +
+                    std::to_string(known.reply.behind) + " partitions; to copy them again, delete them here");
+  }
+  return notes;
+}
+
+}  // namespace chronik::link

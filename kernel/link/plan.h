@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// What one round of a link starts from, and what it is to do.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "kernel/groups/request.h"
+#include "kernel/link/reports.h"
+#include "kernel/link/source.h"
+#include "kernel/metadata/image.h"
+#include "kernel/metadata/topic_config.h"
+#include "kernel/model/topic_requests.h"
+
+namespace chronik::link {
+
+struct Round {
+  const metadata::Link& link;
+  const metadata::MetadataImage& image;
+  const Catalog& catalog;
+  const Reports& reports;  // newer than the catalog
+  metadata::TopicSettings defaults = {};
+  Instant now = {};
+};
+
+struct Plan {
+  std::vector<model::NewTopic> topics;
+  std::vector<model::NewPartitions> partitions;
+  std::vector<metadata::Command> commands;
+  std::vector<groups::CopyOffsets> offsets;
+  Remarks remarks;
+  std::set<std::string> arriving;  // topics that are not here yet
+  std::set<std::string> stuck;     // topics that a promotion passes over
+  bool whole = true;               // it leaves nothing of the catalog for a later round
+};
+
+}  // namespace chronik::link

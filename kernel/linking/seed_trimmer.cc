@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/linking/seed_trimmer.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/partition/linked_log.h"
+
+namespace chronik::linking {
+namespace {
+
+constexpr size_t kComparisonsMax = 16;  // at a time; each holds a batch
+
+// The offset before which this replica has only committed copies.
+Offset CopiedEnd(const partition::ShardState& shard, GroupId group) {
+  const partition::Partition* const local = shard.Find(group);
+  if (local == nullptr) return Offset(0);
+  const link::CopyState state = local->context().state.copy().value_or(link::CopyState());
+  if (state.cut) return state.cut->stable;
+  return state.sealed ? Offset(0) : local->context().last_stable_offset();
+}
+
+// Begins the deletion, and returns how many offsets the log has until then; -1 if that is not known.
+int64_t TrimOnShard(const partition::ShardState& shard, GroupId group, Offset before) {
+  partition::Partition* const local = shard.Find(group);
+  if (local == nullptr) return -1;
+  const auto log = partition::DescribeLinked(local->context());
+  if (!log.ok() || !log->settings.left_behind) return -1;
+  if (before > log->start)
+    local->retention().DeleteRecords(before, Duration(0), [](const model::DeleteRecordsOutcome&) {});
+  return log->end - log->start;
+}
+
+}  // namespace
+
+void SeedTrimmer::Tick(const link::LeftBehind& left, const Seeds& seeds) {
+  std::map<GroupId, Slot> before = std::exchange(slots_, {});
+  for (const auto& [id, topic] : left) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      if (context_.state().leader(partition.group).leader == context_.self())
+        slots_[partition.group] = before[partition.group];
+    }
+  }
+  for (const auto& [successor, seed] : seeds) {
+    const auto slot = slots_.find(seed.group);
+    if (slot == slots_.end() || slot->second.busy) continue;
+    if (slot->second.matches == true) {
+      TrimFor(successor, seed);
+    } else if (!slot->second.matches && comparing_ < kComparisonsMax) {
+      Compare(seed);
+    }
+  }
+  for (const auto& [group, slot] : slots_) {
+    if (!slot.busy) Trim(group, Offset(0));
+  }
+}
+
+void SeedTrimmer::Compare(const Seed& seed) {
+  slots_[seed.group].busy = true;
+  ++comparing_;
+  auto finish = Guard([this, group = seed.group](const Result<bool>& matches) {
+    --comparing_;
+    if (matches.ok()) slots_[group].matches = *matches;
+    Trim(group, Offset(0));
+  });
+  const partition::ShardState& shard = context_.shards.of(seed.group);
+  CallOn<Result<bool>>(shard.executor, context_.executor, std::move(finish),
+                       [&shard, seed](auto answer) { CompareSeed(shard, seed, std::move(answer)); });
+}
+
+void SeedTrimmer::TrimFor(GroupId successor, const Seed& seed) {
+  slots_[seed.group].busy = true;
+  const partition::ShardState& shard = context_.shards.of(successor);
+  CallOn<Offset>(shard.executor, context_.executor,
+                 Guard([this, seed](Offset copied) { Trim(seed.group, std::min(copied, seed.cut.stable)); }),
+                 [&shard, successor](auto answer) { answer(CopiedEnd(shard, successor)); });
+}
+
+void SeedTrimmer::Trim(GroupId group, Offset before) {
+  slots_[group].busy = true;
+  auto finish = Guard([this, group](int64_t offsets) {
+    slots_[group].busy = false;
+    slots_[group].offsets_left = offsets;
+  });
+  const partition::ShardState& shard = context_.shards.of(group);
+  CallOn<int64_t>(shard.executor, context_.executor, std::move(finish),
+                  [&shard, group, before](auto answer) { answer(TrimOnShard(shard, group, before)); });
+}
+
+void SeedTrimmer::Report(link::Reports& reports) const {
+  for (const auto& [group, slot] : slots_) reports.copies[group].lag = slot.offsets_left;
+}
+
+}  // namespace chronik::linking

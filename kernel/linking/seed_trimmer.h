@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Deletes from the partitions that a failback has left behind what their successors have committed, so that the disks
+// need not hold both. The records from the cut on always stay. Shard 0 only; it acts for the partitions that it leads.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "kernel/base/cancellable.h"
+#include "kernel/controller/context.h"
+#include "kernel/linking/seed.h"
+
+namespace chronik::linking {
+
+class SeedTrimmer : public Cancellable {
+ public:
+  explicit SeedTrimmer(controller::Context& context) : context_(context) {}
+
+  // Call it periodically.
+  void Tick(const link::LeftBehind& left, const Seeds& seeds);
+  void Report(link::Reports& reports) const;
+
+ private:
+  struct Slot {
+    bool busy = false;
+    std::optional<bool> matches;  // see CompareSeed
+    int64_t offsets_left = -1;
+  };
+
+  void Compare(const Seed& seed);
+  void TrimFor(GroupId successor, const Seed& seed);
+  void Trim(GroupId group, Offset before);
+
+  controller::Context& context_;
+  std::map<GroupId, Slot> slots_;
+  size_t comparing_ = 0;
+};
+
+}  // namespace chronik::linking
