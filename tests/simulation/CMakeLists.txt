@@ -48,12 +48,14 @@ chronik_library(chronik_simulated_cluster
           brokers/transport.cc brokers/workload.cc
           swarm/audit.cc swarm/backup_scenes.cc
           swarm/chaos.cc swarm/client.cc swarm/fault_scenes.cc swarm/features.cc swarm/fork_scenes.cc
-          swarm/health_oracle.cc swarm/health_scenes.cc swarm/links.cc swarm/queues.cc swarm/source.cc swarm/store_scenes.cc
+          swarm/health_oracle.cc swarm/health_scenes.cc swarm/copy_oracle.cc swarm/failback.cc swarm/teams.cc
+          swarm/links.cc swarm/queues.cc swarm/source.cc swarm/store_scenes.cc
           swarm/ledger.cc swarm/operations.cc swarm/retry_queue.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc
           swarm/world.cc
   PUBLIC chronik_restore
          chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
-chronik_unit(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/links.cc swarm/queues.cc swarm/source.cc
+chronik_unit(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/copy_oracle.cc swarm/failback.cc swarm/teams.cc
+          swarm/links.cc swarm/queues.cc swarm/source.cc
   swarm/retry_queue.cc)
 chronik_unit(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/health_scenes.cc swarm/run.cc swarm/sink_scenes.cc
   swarm/backup_scenes.cc swarm/store_scenes.cc)

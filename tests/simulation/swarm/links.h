@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A link among the swarm's faults, and its oracle: an offset holds the source's batch or none.
+// A link among the swarm's faults.
 #pragma once
 
 #include "tests/simulation/swarm/traffic.h"

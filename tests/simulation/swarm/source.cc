@@ -24,6 +24,9 @@ class SourceSession final : public link::Session {
 
   void Fetch(link::FetchRequest request, Callback<std::vector<link::Fetched>> done) override {
     std::vector<link::Fetched> fetched = source_.Fetch(request);
+    if (random_.OneIn(20))
+      fetched.assign(fetched.size(),
+                     {.error = Error{ErrorCode::kPlugin, "throttled"}, .route = request.route, .throttled = true});
     if (std::exchange(restores_, source_.restores) != source_.restores)
       fetched.assign(fetched.size(), {Error{ErrorCode::kPlugin, "the connection is lost"}});
     const bool idle =
@@ -72,6 +75,9 @@ link::Catalog Source::Describe() const {
   catalog.cluster_id = "source";
   catalog.topics[kLinkedTopic] = {"id", static_cast<int32_t>(logs.size()), {{"retention.ms", {"-1"}}}};
   for (size_t i = 0; i < logs.size(); ++i) catalog.groups[kLinkedGroup][{kLinkedTopic, i}] = {logs[i].committed, ""};
+  for (const auto& [group, offset] : teams) catalog.groups[group][{kLinkedTopic, 0}] = {offset, ""};
+  if (!returning.origin.empty())
+    catalog.topics[kReturningTopic] = {"other id", 1, {{"retention.ms", {"-1"}}}, returning.origin};
   return catalog;
 }
 
@@ -79,11 +85,12 @@ std::vector<link::Fetched> Source::Fetch(const link::FetchRequest& request) cons
   Random& random = scheduler_.random();
   std::vector<link::Fetched> all;
   for (const link::Position& at : request.positions) {
-    const SourceLog& log = logs.at(static_cast<size_t>(at.partition));
+    const SourceLog& log = at.topic == kReturningTopic ? returning.log : logs.at(static_cast<size_t>(at.partition));
     link::Fetched& out = all.emplace_back(link::Fetched{{}, log.leader, log.start, log.end});
     if (request.route != log.leader) out.error = Error{ErrorCode::kPlugin, "another leader"};
     if (at.offset >= log.start && Diverges(log, at)) out.error = Error{ErrorCode::kOffsetOutOfRange, "truncated"};
     if (out.error || at.offset < log.start) continue;
+    if (at.topic == kReturningTopic) returning.lowest_fetched = std::min(returning.lowest_fetched, at.offset);
     std::string bytes;
     for (auto batch = log.batches.lower_bound(at.offset); batch != log.batches.end(); ++batch) {
       const bool cut = !bytes.empty() && random.OneIn(10);
@@ -127,7 +134,7 @@ void Source::Change() {
     case 0: log.start = recent; return;
     case 1: log.leader = ++log.epoch % 2; return;
     case 2:
-    case 3: log.committed = recent; return;
+    case 3: log.committed = resets_offsets ? recent : std::max(log.committed, recent); return;
     case 4: return AddToSource(log, records::BuildEmptyBatch(3));
     case 5: log.end = log.end + (random.OneIn(10) ? 5'000'000'000 : 5); break;
     default: break;

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "kernel/link/source.h"
@@ -13,6 +14,8 @@
 namespace chronik::sim::swarm {
 
 inline constexpr const char* kLinkedTopic = "linked";
+inline constexpr const char* kReturningTopic = "returning";
+inline constexpr const char* kLinkName = "move";
 inline constexpr const char* kLinkedGroup = "migrants";
 
 struct SourceLog {
@@ -43,7 +46,17 @@ class Source {
   void Truncate(SourceLog& log);
 
   std::vector<SourceLog> logs{1};
-  int restores = 0;  // each breaks the connections
+  int restores = 0;                     // each breaks the connections
+  bool resets_offsets = true;           // kLinkedGroup also goes back
+  std::map<std::string, Offset> teams;  // further groups, on the first partition
+
+  // kReturningTopic, which the source has taken over from the cluster.
+  struct Returning {
+    SourceLog log;
+    metadata::ConfigMap origin;
+    mutable Offset lowest_fetched{INT64_MAX};
+  };
+  Returning returning;  // the topic exists while it has an origin
 
  private:
   void EndTransaction(SourceLog& log);
