@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include "kernel/config/text.h"
 #include "tools/client/failure.h"
 #include "tools/client/properties.h"
+#include "tools/client/token_source.h"
 
 namespace chronik::client {
 namespace {
@@ -103,8 +105,9 @@ void SetClientProperty(const Property& property, const std::string& where, Clien
   } else if (key == "ssl.keystore.location") {
     client.certificate_location = client.key_location = property.java;
   } else if (key == "sasl.jaas.config") {
-    client.username = JaasOption(property.java, "username");
-    client.password = JaasOption(property.java, "password");
+    auto options = JaasOptions(property.java);
+    client.username = options["username"];
+    client.password = options["password"];
   } else if (key == "ssl.endpoint.identification.algorithm") {
     client.checks_host_name = !property.java.empty() && property.java != "none";
   } else {
@@ -149,13 +152,49 @@ void CheckClientConfig(const ClientConfig& client, const std::string& path) {
   }
   require(client.certificate_location.empty() == client.key_location.empty(),
           "ssl.certificate.location and ssl.key.location must be set together");
-  if (!client.sasl()) return;
+  if (!client.sasl() || client.mechanism == "OAUTHBEARER") return;
   require(client.mechanism == "PLAIN" || client.mechanism == "SCRAM-SHA-256" || client.mechanism == "SCRAM-SHA-512",
-          "sasl.mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, not '" + client.mechanism + "'");
+          "sasl.mechanism must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, not '" + client.mechanism + "'");
   require(!client.username.empty() && !client.password.empty(), protocol + " needs sasl.username and sasl.password");
 }
 
+// Returns the settings of OAuth, and puts all others into `client`.
+OAuthSettings SetClientProperties(const std::vector<Property>& properties, const std::string& path,
+                                  ClientConfig& client) {
+  OAuthSettings oauth;
+  std::string oauth_key;
+  std::string jaas;
+  for (const Property& property : properties) {
+    const std::string where = path + ":" + std::to_string(property.line);
+    if (property.key == "sasl.jaas.config") jaas = property.java;
+    if (!oauth.Set(property, where)) {
+      SetClientProperty(property, where, client);
+    } else if (property.key.starts_with("sasl.")) {
+      oauth_key = property.key;
+    }
+  }
+  if (client.mechanism == "OAUTHBEARER") {
+    oauth.SetFromJaas(jaas, path);
+    if (!client.username.empty() || !client.password.empty())
+      throw Failure(kUsage, path + ": sasl.username and sasl.password have no effect with sasl.mechanism=OAUTHBEARER");
+  } else if (!oauth_key.empty()) {
+    throw Failure(kUsage, path + ": " + oauth_key + " has no effect without sasl.mechanism=OAUTHBEARER");
+  }
+  return oauth;
+}
+
 }  // namespace
+
+bool ClientConfig::NamesServer(const std::string& address) const {
+  constexpr std::string_view kAfterProtocol = "://";
+  std::istringstream list(bootstrap_servers);
+  for (std::string server; std::getline(list, server, ',');) {
+    if (const size_t at = server.find(kAfterProtocol); at != std::string::npos)
+      server.erase(0, at + kAfterProtocol.size());
+    if (config::ToLower(config::Trim(server)) == config::ToLower(address)) return true;
+  }
+  return false;
+}
 
 std::map<std::string, std::string> ClientConfig::Properties() const {
   std::map<std::string, std::string> properties;
@@ -170,14 +209,19 @@ ClientConfig ReadClientConfig(const std::string& path) {
   ClientConfig client;
   std::string failure = "cannot read ";
   try {
-    for (const Property& property :
-         ParseProperties(sdk::PlainText(sdk::ReadCredentialFile("--client-config", path, 1 << 20))))
-      SetClientProperty(property, path + ":" + std::to_string(property.line), client);
+    OAuthSettings oauth = SetClientProperties(
+        ParseProperties(sdk::PlainText(sdk::ReadCredentialFile("--client-config", path, 1 << 20))), path, client);
     client.protocol = config::ToLower(client.protocol);
     if (const char* const password = std::getenv("CHRONIKCTL_PASSWORD");
         password != nullptr && client.sasl() && client.password.empty())
       client.password.assign(password, std::strcspn(password, "\r\n"));
     CheckClientConfig(client, path);
+    if (client.mechanism == "OAUTHBEARER") {
+      if (oauth.client_secret.empty()) oauth.client_secret = client.password;  // from the environment
+      oauth.CheckComplete(path);
+      client.username = oauth.client_id;
+      client.tokens = std::make_shared<TokenSource>(std::move(oauth));
+    }
     failure = "a TLS file of --client-config cannot be used: ";
     ConvertTlsFiles(client);
   } catch (const sdk::Error& error) {

@@ -9,11 +9,15 @@
 
 namespace chronik::client {
 
+class TokenSource;
+
 struct ClientConfig {
   bool tls() const { return protocol.ends_with("ssl"); }
   bool sasl() const { return protocol.starts_with("sasl"); }
   // The security settings, for librdkafka.
   std::map<std::string, std::string> Properties() const;
+  // Whether bootstrap.servers has this HOST:PORT. Names are not resolved.
+  bool NamesServer(const std::string& address) const;
 
   std::string protocol = "plaintext";  // in lower case, as a listener's
   std::string ca_location;             // empty: the system's authorities
@@ -26,6 +30,7 @@ struct ClientConfig {
   std::string mechanism;
   std::string username;
   std::string password;
+  std::shared_ptr<TokenSource> tokens;  // only with OAUTHBEARER, whose client id is the username
   std::string bootstrap_servers;
   std::vector<std::shared_ptr<const int>> memory_files;  // the descriptors behind the locations above
 };

@@ -16,6 +16,7 @@
 
 #include "kernel/base/endian.h"
 #include "kernel/base/invariant.h"
+#include "tools/client/interruption.h"
 
 namespace chronik::client {
 
@@ -30,14 +31,7 @@ KafkaConnection::KafkaConnection(std::string server, const ClientConfig& client,
   curl_.Set(CURLOPT_CONNECT_ONLY, 1L);
   curl_.Set(CURLOPT_CONNECTTIMEOUT_MS, std::max(MillisecondsLeft(), 1L));
   if (client.tls()) ConfigureTls(client);
-  if (patience.interrupted != nullptr) {
-    const curl_xferinfo_callback give_up = [](void* flag, auto...) {
-      return *static_cast<const std::atomic<bool>*>(flag) ? 1 : 0;
-    };
-    curl_.Set(CURLOPT_XFERINFOFUNCTION, give_up);
-    curl_.Set(CURLOPT_XFERINFODATA, patience.interrupted);
-    curl_.Set(CURLOPT_NOPROGRESS, 0L);
-  }
+  AbortWhen(patience.interrupted, curl_);
   CheckConnected(curl_easy_perform(curl_.get()));
   curl_easy_getinfo(curl_.get(), CURLINFO_ACTIVESOCKET, &socket_);
 }

@@ -42,6 +42,9 @@ class KafkaConnection {
   KafkaConnection& operator=(const KafkaConnection&) = delete;
 
   const std::string& server() const { return server_; }
+  // These two also limit other work that the connection waits for.
+  long MillisecondsLeft() const;
+  const std::atomic<bool>* interrupted() const { return patience_.interrupted; }
 
   template <class Response, class Request>
   Response Call(const Request& request, int16_t version = Request::kHighestVersion) {
@@ -84,7 +87,6 @@ class KafkaConnection {
   size_t MovedByTls(CURLcode code, size_t bytes, short events) const;
   void Await(short events) const;
   [[noreturn]] void Reject(const std::string& what) const;
-  long MillisecondsLeft() const;
 
   const std::string server_;
   const std::optional<Deadline> deadline_;

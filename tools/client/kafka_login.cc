@@ -3,10 +3,14 @@
 
 #include <sys/random.h>
 
+#include <algorithm>
+
+#include "kernel/base/printable.h"
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/sasl_authenticate.h"
 #include "kernel/protocol/generated/sasl_handshake.h"
 #include "tools/client/scram_client.h"
+#include "tools/client/token_source.h"
 
 namespace chronik::client {
 namespace {
@@ -22,14 +26,16 @@ bool ListenerHasSasl(const protocol::SaslHandshakeResponse& response) {
 
 [[noreturn]] void ThrowLoginFailed(const KafkaConnection& connection, const ClientConfig& client,
                                    const std::string& why) {
+  if (client.tokens) client.tokens->Forget();
   throw SecurityFailure("authentication of user '" + client.username + "' with " + client.mechanism + " at " +
                         connection.server() + " failed: " + why);
 }
 
-std::string SendSaslMessage(KafkaConnection& connection, const ClientConfig& client, const std::string& message) {
+protocol::SaslAuthenticateResponse SendSaslMessage(KafkaConnection& connection, const ClientConfig& client,
+                                                   const std::string& message) {
   const protocol::SaslAuthenticateRequest request{Bytes::Copy(std::string_view(message))};
-  const auto response = connection.Call<protocol::SaslAuthenticateResponse>(request);
-  if (response.error_code == 0) return std::string(response.auth_bytes.text());
+  auto response = connection.Call<protocol::SaslAuthenticateResponse>(request);
+  if (response.error_code == 0) return response;
   const std::string name(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(response.error_code)));
   ThrowLoginFailed(connection, client, response.error_message.value_or(name));
 }
@@ -42,13 +48,35 @@ std::string RandomNonce() {
   return security::EncodeBase64(bytes);
 }
 
-void LogInWithScram(KafkaConnection& connection, const ClientConfig& client) {
+protocol::SaslAuthenticateResponse LogInWithScram(KafkaConnection& connection, const ClientConfig& client) {
   const auto digest = client.mechanism == "SCRAM-SHA-256" ? security::Digest::kSha256 : security::Digest::kSha512;
   ScramClient scram(digest, client.username, RandomNonce());
-  const Result<std::string> proof = scram.Prove(SendSaslMessage(connection, client, scram.First()), client.password);
+  const std::string challenge(SendSaslMessage(connection, client, scram.First()).auth_bytes.text());
+  const Result<std::string> proof = scram.Prove(challenge, client.password);
   if (!proof.ok()) ThrowLoginFailed(connection, client, proof.error().message);
-  if (!scram.Verifies(SendSaslMessage(connection, client, *proof)))
+  auto last = SendSaslMessage(connection, client, *proof);
+  if (!scram.Verifies(std::string(last.auth_bytes.text())))
     ThrowLoginFailed(connection, client, "the broker's SCRAM signature is wrong");
+  return last;
+}
+
+// A broker rejects a token with a challenge that holds the reason (RFC 7628).
+protocol::SaslAuthenticateResponse LogInWithToken(KafkaConnection& connection, const ClientConfig& client) {
+  const auto token =
+      client.tokens->Get(std::chrono::milliseconds(connection.MillisecondsLeft()), connection.interrupted());
+  std::string message = "n,,\1auth=Bearer " + token.value + '\1';
+  for (const auto& [name, value] : client.tokens->settings().extensions) message += name + '=' + value + '\1';
+  auto response = SendSaslMessage(connection, client, message + '\1');
+  if (!response.auth_bytes.empty())
+    ThrowLoginFailed(connection, client, "the broker rejects the token: " + Printable(response.auth_bytes.text()));
+  return response;
+}
+
+// Returns the broker's last response.
+protocol::SaslAuthenticateResponse Authenticate(KafkaConnection& connection, const ClientConfig& client) {
+  if (client.tokens) return LogInWithToken(connection, client);
+  if (client.mechanism != "PLAIN") return LogInWithScram(connection, client);
+  return SendSaslMessage(connection, client, '\0' + client.username + '\0' + client.password);
 }
 
 bool ListenerHasTls(const std::string& server, KafkaConnection::Deadline deadline) {
@@ -66,7 +94,7 @@ bool ListenerHasTls(const std::string& server, KafkaConnection::Deadline deadlin
 
 }  // namespace
 
-void LogIn(KafkaConnection& connection, const ClientConfig& client) {
+KafkaConnection::Deadline LogIn(KafkaConnection& connection, const ClientConfig& client) {
   const protocol::SaslHandshakeResponse response = Handshake(connection, client.mechanism);
   if (!ListenerHasSasl(response))
     ThrowLoginFailed(connection, client, "the listener has no SASL; check security.protocol in --client-config");
@@ -75,8 +103,10 @@ void LogIn(KafkaConnection& connection, const ClientConfig& client) {
     for (const std::string& mechanism : response.mechanisms) offered += (offered.empty() ? "" : ", ") + mechanism;
     ThrowLoginFailed(connection, client, "the listener offers only " + offered);
   }
-  if (client.mechanism != "PLAIN") return LogInWithScram(connection, client);
-  SendSaslMessage(connection, client, '\0' + client.username + '\0' + client.password);
+  constexpr std::chrono::milliseconds kLifetimeMax = std::chrono::days(365);  // keeps the sum below in range
+  const auto began = std::chrono::steady_clock::now();
+  const std::chrono::milliseconds lifetime(Authenticate(connection, client).session_lifetime_ms);
+  return lifetime.count() > 0 ? began + std::min(lifetime, kLifetimeMax) * 2 / 3 : KafkaConnection::Deadline::max();
 }
 
 void DiagnoseDrop(const std::string& server, const ClientConfig& client, KafkaConnection::Deadline deadline) {

@@ -8,8 +8,9 @@
 
 namespace chronik::client {
 
-// Authenticates with PLAIN or SCRAM. Throws SecurityFailure if either side rejects the other.
-void LogIn(KafkaConnection& connection, const ClientConfig& client);
+// Authenticates with PLAIN, SCRAM or OAUTHBEARER. Throws SecurityFailure if either side rejects the other. From the
+// time that it returns, the caller has to log in again before the next request (KIP-368).
+KafkaConnection::Deadline LogIn(KafkaConnection& connection, const ClientConfig& client);
 
 // Finds out whether `server` dropped a connection because it needs TLS, SASL or a client certificate, and throws
 // SecurityFailure if so. A broker closes such connections without giving a reason. Sends no password.

@@ -46,26 +46,28 @@ std::vector<Property> ParseProperties(const std::string& text) {
     property.key = config::Trim(std::string_view(line).substr(0, separator));
     std::string value = property.literal = line.substr(separator + 1);
     // A password of librdkafka's may end in a backslash.
-    while (!property.key.ends_with(".password") && IsContinued(value) && NextPropertyLine(in, line, number))
+    const bool is_literal = property.key.ends_with(".password") || property.key == "sasl.oauthbearer.client.secret";
+    while (!is_literal && IsContinued(value) && NextPropertyLine(in, line, number))
       value.replace(value.size() - 1, 1, config::Trim(line));
     property.java = WithoutJavaEscapes(config::Trim(value));
   }
   return properties;
 }
 
-std::string JaasOption(const std::string& config, std::string_view name) {
+std::map<std::string, std::string> JaasOptions(const std::string& config) {
+  std::map<std::string, std::string> options;
   std::istringstream in(config);
   std::string login_module;
   std::string flag;
   in >> login_module >> flag;
-  for (std::string key; std::getline(in, key, '=');) {
+  for (std::string key; std::getline(in, key, '=') && !in.eof();) {
     const int first = (in >> std::ws).peek();
     std::string value;
     in >> std::quoted(value, first == '\'' ? '\'' : '"');
     if (first != '"' && first != '\'' && value.ends_with(';')) value.pop_back();
-    if (config::Trim(key) == name) return value;
+    options.emplace(config::Trim(key), value);
   }
-  return "";
+  return options;
 }
 
 }  // namespace chronik::client

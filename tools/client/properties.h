@@ -2,8 +2,8 @@
 // Parses the properties files of Java's and librdkafka's clients.
 #pragma once
 
+#include <map>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace chronik::client {
@@ -18,7 +18,7 @@ struct Property {
 // A line without '=' or ':' has an empty key.
 std::vector<Property> ParseProperties(const std::string& text);
 
-// The value of an option in sasl.jaas.config, or an empty string.
-std::string JaasOption(const std::string& config, std::string_view name);
+// The options in the value of sasl.jaas.config, by name.
+std::map<std::string, std::string> JaasOptions(const std::string& config);
 
 }  // namespace chronik::client

@@ -61,9 +61,10 @@ AdminAnswer AskRemotely(const Globals& globals, const protocol::ChronikAdminRequ
   });
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_s);
   client::KafkaConnection connection(server, globals.client, deadline);
-  if (globals.client.sasl()) LogIn(connection, globals.client);
+  auto login_due = globals.client.sasl() ? LogIn(connection, globals.client) : client::KafkaConnection::Deadline::max();
   try {
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+      if (std::chrono::steady_clock::now() >= login_due) login_due = LogIn(connection, globals.client);
       const auto response = connection.Call<protocol::ChronikAdminResponse>(request);
       const AdminAnswer answer{response.status, Parse(std::string(response.body.text()), server)};
       if (answer.status == 403) ThrowRefused(answer);

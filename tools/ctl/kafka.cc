@@ -3,7 +3,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
+#include <vector>
 
+#include "tools/client/token_source.h"
 #include "tools/ctl/kafka_cluster.h"
 #include "tools/ctl/where.h"
 
@@ -23,6 +26,50 @@ void ProbeSecurity(const Globals& globals) {
   }
 }
 
+// librdkafka has one pointer for all callbacks of a client.
+struct ClientCallbacks {
+  static void Delivered(rd_kafka_t* kafka, const rd_kafka_message_t* message, void* callbacks) {
+    const auto& self = *static_cast<ClientCallbacks*>(callbacks);
+    self.on_delivery(kafka, message, self.opaque);
+  }
+
+  static void RefreshToken(rd_kafka_t* kafka, const char* /*config*/, void* callbacks) {
+    try {
+      static_cast<ClientCallbacks*>(callbacks)->SetToken(kafka);
+    } catch (const std::exception& failure) {
+      std::fprintf(stderr, "chronikctl: %s; trying again\n", failure.what());
+      rd_kafka_oauthbearer_set_token_failure(kafka, failure.what());
+    }
+  }
+
+  void SetToken(rd_kafka_t* kafka) const {
+    const auto token = tokens->Get(timeout);
+    const auto expires = std::chrono::ceil<std::chrono::milliseconds>(token.expires.time_since_epoch());
+    std::vector<const char*> extensions;
+    for (const auto& [name, value] : tokens->settings().extensions)
+      extensions.insert(extensions.end(), {name.c_str(), value.c_str()});
+    char error[512] = "";
+    if (rd_kafka_oauthbearer_set_token(kafka, token.value.c_str(), expires.count(),
+                                       tokens->settings().client_id.c_str(), extensions.data(), extensions.size(),
+                                       error, sizeof error) != RD_KAFKA_RESP_ERR_NO_ERROR)
+      throw SecurityFailure(std::string("the token cannot be used: ") + error);
+  }
+
+  void* opaque;
+  OnDelivery on_delivery;
+  std::shared_ptr<client::TokenSource> tokens;
+  std::chrono::seconds timeout;
+};
+
+// The first token is set here, so that a failure ends the command. Not every command polls, so a thread of librdkafka
+// gets the later ones.
+void StartTokenRefresh(rd_kafka_t* kafka, const ClientCallbacks& callbacks) {
+  callbacks.SetToken(kafka);
+  const std::unique_ptr<rd_kafka_error_t, Destroyer<rd_kafka_error_t, rd_kafka_error_destroy>> error(
+      rd_kafka_sasl_background_callbacks_enable(kafka));
+  if (error) throw Failure(kFailed, rd_kafka_error_string(error.get()));
+}
+
 }  // namespace
 
 Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::string, std::string> config, void* opaque,
@@ -37,11 +84,18 @@ Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::st
     if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), error, sizeof error) != RD_KAFKA_CONF_OK)
       throw Failure(kUsage, error);
   }
-  rd_kafka_conf_set_opaque(conf, opaque);
-  if (on_delivery != nullptr) rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
-  rd_kafka_t* const client = rd_kafka_new(type, conf, error, sizeof error);
+  const auto callbacks = std::make_shared<ClientCallbacks>(
+      ClientCallbacks{opaque, on_delivery, globals.client.tokens, std::chrono::seconds(globals.timeout_s)});
+  rd_kafka_conf_set_opaque(conf, callbacks.get());
+  if (on_delivery != nullptr) rd_kafka_conf_set_dr_msg_cb(conf, &ClientCallbacks::Delivered);
+  if (callbacks->tokens) {
+    rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf, &ClientCallbacks::RefreshToken);
+    rd_kafka_conf_enable_sasl_queue(conf, 1);
+  }
+  Client client(rd_kafka_new(type, conf, error, sizeof error), {callbacks});
   if (client == nullptr) throw Failure(kFailed, error);
-  return Client(client);
+  if (callbacks->tokens) StartTokenRefresh(client.get(), *callbacks);
+  return client;
 }
 
 Metadata ReadMetadata(const Globals& globals, const Client& client) {

@@ -16,7 +16,11 @@ template <class T, void (*kDestroy)(T*)>
 struct Destroyer {
   void operator()(T* object) const { kDestroy(object); }
 };
-using Client = std::unique_ptr<rd_kafka_t, Destroyer<rd_kafka_t, rd_kafka_destroy>>;
+struct ClientDestroyer {
+  void operator()(rd_kafka_t* client) const { rd_kafka_destroy(client); }
+  std::shared_ptr<void> callbacks;  // librdkafka uses it until the client is destroyed
+};
+using Client = std::unique_ptr<rd_kafka_t, ClientDestroyer>;
 using Queue = std::unique_ptr<rd_kafka_queue_t, Destroyer<rd_kafka_queue_t, rd_kafka_queue_destroy>>;
 using Event = std::unique_ptr<rd_kafka_event_t, Destroyer<rd_kafka_event_t, rd_kafka_event_destroy>>;
 
