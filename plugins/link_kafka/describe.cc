@@ -2,101 +2,83 @@
 #include "plugins/link_kafka/describe.h"
 
 #include <chronik/sdk/guard.h>
-#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
 #include <string>
-#include <utility>
+#include <string_view>
+#include <vector>
 
 #include "kernel/protocol/generated/describe_acls.h"
 #include "kernel/protocol/generated/describe_configs.h"
-#include "kernel/protocol/generated/list_groups.h"
-#include "kernel/protocol/generated/offset_fetch.h"
+#include "plugins/link_kafka/group_reader.h"
+#include "plugins/link_kafka/remarks.h"
 
 namespace chronik::link_kafka {
 namespace {
 
 using sdk::ToStr;
 
-void Remark(const chr_link_listener& to, const std::string& text, bool is_problem) {
-  to.remark(to.ctx, ToStr(text), is_problem ? 1 : 0);
-}
+using ConfigsResult = protocol::DescribeConfigsResponse::DescribeConfigsResult;
 
-bool Readable(const chr_link_listener& to, int16_t code, const std::string& subject) {
-  if (code != 0) Remark(to, "the source responds with " + ErrorName(code) + " for " + subject, true);
-  return code == 0;
-}
-
-void TellConfigs(SourceCluster& source, const protocol::DescribeConfigsRequest& request, const chr_link_listener& to) {
-  constexpr int8_t kDefaultConfig = 5;
-  const auto response = source.Call<protocol::DescribeConfigsResponse>(source.contact(), request, 1, 4);
-  for (const auto& result : response.results) {
-    if (!Readable(to, result.error_code, "the configs of topic '" + result.resource_name + "'")) continue;
-    for (const auto& config : result.configs) {
-      if (config.value && !config.is_sensitive)
-        to.config(to.ctx, ToStr(result.resource_name), ToStr(config.name), ToStr(*config.value),
-                  config.config_source == kDefaultConfig ? 1 : 0);
-    }
-  }
-}
-
-void TellTopics(SourceCluster& source, const chr_link_listener& to) {
+// Calls `take` for each of the topics whose configs can be read. Without `keys`, it reads all configs.
+void ReadConfigs(SourceCluster& source, const std::set<std::string>& topics,
+                 const std::optional<std::vector<std::string>>& keys, const chr_link_listener& to,
+                 const std::function<void(const ConfigsResult&)>& take) {
   constexpr int8_t kTopicResource = 2;
   constexpr size_t kTopicsPerRequest = 100;
-  protocol::DescribeConfigsRequest request;
-  for (const auto& [name, topic] : source.topology().topics) {
+  std::vector<protocol::DescribeConfigsRequest> requests;
+  for (const std::string& name : topics) {
+    if (requests.empty() || requests.back().resources.size() == kTopicsPerRequest) requests.emplace_back();
+    requests.back().resources.push_back({kTopicResource, name, keys});
+  }
+  source.Pipeline<protocol::DescribeConfigsResponse>(
+      source.contact(), requests, 1, 4, [&](const auto&, const auto& response) {
+        for (const ConfigsResult& result : response.results) {
+          if (topics.contains(result.resource_name) &&
+              Readable(to, result.error_code, "the configs of topic '" + result.resource_name + "'", Severity::kNote))
+            take(result);
+        }
+      });
+}
+
+void TellConfigs(const ConfigsResult& result, std::string_view prefix, const chr_link_listener& to) {
+  constexpr int8_t kDefaultConfig = 5;
+  for (const auto& config : result.configs) {
+    if (config.value && !config.is_sensitive && config.name.starts_with(prefix))
+      to.config(to.ctx, ToStr(result.resource_name), ToStr(config.name), ToStr(*config.value),
+                config.config_source == kDefaultConfig ? 1 : 0);
+  }
+}
+
+// A topic whose origin cannot be read gets no configs, or the host would conclude that it has no origin.
+void TellAllConfigs(SourceCluster& source, std::set<std::string> topics, bool with_origins,
+                    const chr_link_listener& to) {
+  std::map<std::string, ConfigsResult> origins;
+  if (with_origins) {
+    ReadConfigs(source, topics, std::vector<std::string>{"link.origin"}, to,
+                [&](const ConfigsResult& result) { origins[result.resource_name] = result; });
+    std::erase_if(topics, [&](const std::string& name) { return !origins.contains(name); });
+  }
+  ReadConfigs(source, topics, std::nullopt, to, [&](const ConfigsResult& result) {
+    TellConfigs(result, "", to);
+    if (with_origins) TellConfigs(origins.at(result.resource_name), "link.", to);
+  });
+}
+
+// Returns the topics that the link copies.
+std::set<std::string> TellTopics(const Topology& topology, const chr_link_listener& to) {
+  std::set<std::string> chosen;
+  for (const auto& [name, topic] : topology.topics) {
     if (topic.internal ||
         to.topic(to.ctx, ToStr(name), ToStr(topic.id.ToString()), static_cast<int32_t>(topic.leaders.size())) == 0 ||
-        !Readable(to, topic.error, "topic '" + name + "'"))
+        !Readable(to, topic.error, "topic '" + name + "'", Severity::kNote))
       continue;
-    if (topic.id.IsZero()) Remark(to, "topic '" + name + "' has no id, so its replacement may go unnoticed", false);
-    request.resources.push_back({kTopicResource, name, std::nullopt});
-    if (request.resources.size() == kTopicsPerRequest) TellConfigs(source, std::exchange(request, {}), to);
+    if (topic.id.IsZero())
+      Remark(to, "topic '" + name + "' has no id, so its replacement may go unnoticed", Severity::kNote);
+    chosen.insert(name);
   }
-  if (!request.resources.empty()) TellConfigs(source, request, to);
-}
-
-void TellOffsets(SourceCluster& source, const std::string& coordinator, const std::string& group,
-                 const chr_link_listener& to) {
-  protocol::OffsetFetchRequest request;
-  request.group_id = group;
-  const auto response = source.Call<protocol::OffsetFetchResponse>(coordinator, request, 3, 7);
-  const std::string subject = "the offsets of group '" + group + "'";
-  if (!Readable(to, response.error_code, subject)) return;
-  for (const auto& topic : response.topics) {
-    for (const auto& at : topic.partitions) {
-      if (Readable(to, at.error_code, subject) && at.committed_offset >= 0)
-        to.offset(to.ctx, ToStr(group), ToStr(topic.name), at.partition_index, at.committed_offset,
-                  ToStr(at.metadata.value_or("")));
-    }
-  }
-}
-
-// A broker lists the groups that it coordinates.
-void TellGroups(SourceCluster& source, const std::string& broker, const chr_link_listener& to) {
-  const auto listed = source.Call<protocol::ListGroupsResponse>(broker, protocol::ListGroupsRequest(), 1, 5);
-  if (!Readable(to, listed.error_code, "the groups of " + broker)) return;
-  for (const auto& group : listed.groups) {
-    if (to.group(to.ctx, ToStr(group.group_id)) == 0) continue;
-    if (group.protocol_type == "share") {
-      Remark(to, "share group '" + group.group_id + "' is not copied; reset its offsets here", false);
-    } else {
-      TellOffsets(source, broker, group.group_id, to);
-    }
-  }
-}
-
-void TellAllGroups(SourceCluster& source, const chr_link_listener& to) {
-  const Topology& topology = source.topology();
-  const auto offsets = topology.topics.find("__consumer_offsets");
-  const auto is_led = [&](const auto& partition) { return topology.brokers.contains(partition.second.broker); };
-  if (offsets != topology.topics.end() && !std::ranges::all_of(offsets->second.leaders, is_led))
-    Remark(to, "some groups of the source have no coordinator", true);
-  for (const auto& [id, address] : topology.brokers) {
-    try {
-      TellGroups(source, address, to);
-    } catch (const sdk::Error& error) {
-      Remark(to, error.what(), true);
-    }
-  }
+  return chosen;
 }
 
 void TellAcls(SourceCluster& source, const chr_link_listener& to) {
@@ -119,8 +101,9 @@ void TellAcls(SourceCluster& source, const chr_link_listener& to) {
 void DescribeSource(SourceCluster& source, uint32_t parts, const chr_link_listener& listener) {
   source.Refresh(std::nullopt);
   listener.cluster(listener.ctx, ToStr(source.topology().cluster_id));
-  TellTopics(source, listener);
-  if ((parts & CHR_LINK_GROUPS) != 0) TellAllGroups(source, listener);
+  const std::set<std::string> topics = TellTopics(source.topology(), listener);
+  TellAllConfigs(source, topics, (parts & CHR_LINK_ORIGINS) != 0, listener);
+  if ((parts & (CHR_LINK_GROUPS | CHR_LINK_SHARE_GROUPS)) != 0) GroupReader(source, topics, listener).Read(parts);
   if ((parts & CHR_LINK_ACLS) != 0) TellAcls(source, listener);
 }
 

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "plugins/link_kafka/fetch_session.h"
+#include "plugins/link_kafka/pacer.h"
 #include "plugins/link_kafka/source_cluster.h"
 
 namespace chronik::link_kafka {
@@ -21,15 +23,26 @@ class Fetcher {
   struct Item {
     const chr_link_position* position;
     std::string topic;
+    TopicId topic_id;
     int32_t leader_epoch;
     Outcome* outcome;
   };
 
+  void RefreshTopology(const chr_link_fetch& fetch);
   void ReadRecords(const chr_link_fetch& fetch, const std::vector<Item>& items);
+  static std::vector<Item> PassedOver(const std::vector<Item>& items);
+  void ServeInHostOrder(int32_t route, const std::vector<Item>& items);
+  static protocol::FetchRequest RequestFor(const std::vector<Item>& items, uint32_t max_bytes, uint32_t max_wait_ms);
+  protocol::FetchResponse Send(int32_t route, const protocol::FetchRequest& request, const std::vector<Item>& items);
+  void TakeResponse(int32_t route, const protocol::FetchResponse& response, const std::vector<Item>& items);
   void ListOffsets(int32_t route, const std::vector<Item>& items, int64_t timestamp, int64_t Outcome::* bound);
 
   SourceCluster& source_;
-  bool stale_ = true;  // an error has cast doubt on the topology
+  int32_t route_ = CHR_LINK_NO_ROUTE;  // of the session and the pacer
+  FetchSession session_;
+  Pacer pacer_;
+  std::string connected_to_;  // empty once the host has been told of a lost connection
+  bool stale_ = true;         // an error has cast doubt on the topology
 };
 
 }  // namespace chronik::link_kafka

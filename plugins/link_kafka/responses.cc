@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "kernel/base/endian.h"
 #include "kernel/protocol/errors.h"
 
 namespace chronik::link_kafka {
@@ -51,8 +52,7 @@ Outcome OutcomeOf(const protocol::FetchResponse::PartitionData& data, const chr_
                   int32_t route) {
   if (data.error_code == ToInt16(protocol::KafkaError::kOffsetOutOfRange)) return {CHR_OK, "", route};
   if (data.error_code != 0) return Refused(data.error_code);
-  if (data.diverging_epoch.epoch >= 0 || data.diverging_epoch.end_offset >= 0)
-    return Truncated(data.diverging_epoch.end_offset, position);
+  if (Diverges(data)) return Truncated(data.diverging_epoch.end_offset, position);
   if (data.preferred_read_replica >= 0)
     return {CHR_E_BUSY, "the source's leader refers to a follower; see its replica.selector.class"};
   return {
@@ -66,5 +66,25 @@ Outcome Truncated(int64_t end, const chr_link_position& position) {
 }
 
 Outcome Refused(int16_t code) { return {CHR_E_IO, "the source responds with " + ErrorName(code)}; }
+
+Outcome Throttled(int32_t route) {
+  return {.status = CHR_E_BUSY, .message = "the source throttles the link", .route = route, .throttled = true};
+}
+
+bool Diverges(const protocol::FetchResponse::PartitionData& data) {
+  return data.diverging_epoch.epoch >= 0 || data.diverging_epoch.end_offset >= 0;
+}
+
+bool IsWithheld(const protocol::FetchResponse& response) {
+  return response.throttle_time_ms > 0 && response.responses.empty();
+}
+
+size_t FirstBatchBytes(const Bytes& batches) {
+  constexpr size_t kLengthAt = 8;
+  constexpr size_t kLengthEnd = 12;
+  if (batches.size() < kLengthEnd) return 0;
+  const size_t size = kLengthEnd + LoadBig<uint32_t>(batches.data() + kLengthAt);
+  return size <= batches.size() ? size : 0;
+}
 
 }  // namespace chronik::link_kafka

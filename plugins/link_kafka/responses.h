@@ -21,6 +21,7 @@ struct Outcome {
   int64_t start = -1;
   int64_t end = -1;
   Bytes batches = {};
+  bool throttled = false;
 };
 
 struct Topology {
@@ -49,5 +50,12 @@ struct Topology {
 Outcome OutcomeOf(const protocol::FetchResponse::PartitionData& data, const chr_link_position& position, int32_t route);
 Outcome Truncated(int64_t end, const chr_link_position& position);
 Outcome Refused(int16_t code);
+Outcome Throttled(int32_t route);
+
+bool Diverges(const protocol::FetchResponse::PartitionData& data);
+// Whether the source has sent an empty response in the place of one that exceeds a quota.
+bool IsWithheld(const protocol::FetchResponse& response);
+// Returns 0 unless the first batch is whole.
+size_t FirstBatchBytes(const Bytes& batches);
 
 }  // namespace chronik::link_kafka

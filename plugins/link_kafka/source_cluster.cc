@@ -11,14 +11,21 @@
 
 #include "tools/client/failure.h"
 #include "tools/client/kafka_login.h"
+#include "tools/client/token_source.h"
 
 namespace chronik::link_kafka {
 namespace {
 
 constexpr std::chrono::seconds kSilenceMax{8};
 constexpr std::chrono::milliseconds kThrottleStep{10};
+constexpr std::chrono::seconds kThrottleWaitMax{1};
 constexpr int16_t kMetadataWithTopicIds = 10;
 constexpr int16_t kMetadataHighest = 12;
+
+// Concerns the link as a whole, so the message gets no address of a broker.
+struct UnnamedAddress : sdk::Error {
+  using sdk::Error::Error;
+};
 
 // The shared client names the option of the other commands.
 std::string ForLinks(std::string message) {
@@ -40,7 +47,9 @@ protocol::MetadataRequest MetadataOf(const std::optional<std::set<std::string>>&
 }  // namespace
 
 SourceCluster::SourceCluster(const chr_link_settings& settings)
-    : credentials_file_(sdk::ToView(settings.credentials_file)), cluster_id_(sdk::ToView(settings.cluster_id)) {
+    : credentials_file_(sdk::ToView(settings.credentials_file)),
+      cluster_id_(sdk::ToView(settings.cluster_id)),
+      untrusted_address_((settings.flags & CHR_LINK_UNTRUSTED_ADDRESS) != 0) {
   std::istringstream addresses{std::string(sdk::ToView(settings.address))};
   for (std::string address; std::getline(addresses, address, ',');) bootstrap_.push_back(address);
   if (bootstrap_.empty()) throw sdk::Error(CHR_E_CONFIG, "the source has no address");
@@ -76,25 +85,80 @@ void SourceCluster::Use(const std::string& address, const std::function<void(Bro
   try {
     if (!brokers_.contains(address)) Connect(address);
     Broker& broker = brokers_.at(address);
-    while (Clock::now() < broker.throttled_until && !interrupted_) std::this_thread::sleep_for(kThrottleStep);
+    SleepUntil(broker.throttled_until);
+    if (Clock::now() >= broker.login_due) LogInAgain(broker);
     call(broker);
+  } catch (const UnnamedAddress&) {
+    brokers_.erase(address);
+    throw;
   } catch (const std::exception& failure) {
     brokers_.erase(address);
     throw sdk::Error(CHR_E_IO, "source " + address + ": " + ForLinks(failure.what()));
   }
 }
 
-// The file is read for each connection, so credentials can be renewed.
-void SourceCluster::Connect(const std::string& address) {
+bool SourceCluster::Supports(const std::string& address, int16_t key, int16_t version) {
+  Use(address, [](Broker&) {});
+  return std::ranges::any_of(brokers_.at(address).versions.api_keys, [&](const auto& api) {
+    return api.api_key == key && api.min_version <= version && version <= api.max_version;
+  });
+}
+
+std::string SourceCluster::ConnectedAddress(int32_t broker) const {
+  const auto found = topology_.brokers.find(broker);
+  return found != topology_.brokers.end() && brokers_.contains(found->second) ? found->second : "";
+}
+
+bool SourceCluster::AwaitThrottle(int32_t broker, Clock::time_point not_before) const {
+  if (const auto found = brokers_.find(ConnectedAddress(broker)); found != brokers_.end())
+    not_before = std::max(not_before, found->second.throttled_until);
+  SleepUntil(std::min(not_before, Clock::now() + kThrottleWaitMax));
+  return Clock::now() >= not_before;
+}
+
+void SourceCluster::SleepUntil(Clock::time_point time) const {
+  while (Clock::now() < time && !interrupted_)
+    std::this_thread::sleep_until(std::min(time, Clock::now() + kThrottleStep));
+  if (interrupted_) throw sdk::Error(CHR_E_CANCELLED, "the session was interrupted");
+}
+
+// The file is read for each login, so credentials can be renewed. The brokers that a named address advertises are
+// trusted as it is.
+client::ClientConfig SourceCluster::ReadCredentials() {
+  if (credentials_file_.empty()) return {};
   std::error_code ignored;
   if (std::filesystem::is_other(credentials_file_, ignored))
     throw std::runtime_error(credentials_file_ + " is not a regular file");
-  const auto config = credentials_file_.empty() ? client::ClientConfig() : client::ReadClientConfig(credentials_file_);
+  client::ClientConfig config = client::ReadClientConfig(credentials_file_);
+  const auto is_named = [&](const std::string& address) { return config.NamesServer(address); };
+  if (untrusted_address_ && config.sasl() && !std::ranges::all_of(bootstrap_, is_named)) {
+    std::string list;
+    for (const std::string& address : bootstrap_) list += (list.empty() ? "" : ",") + address;
+    throw UnnamedAddress(
+        CHR_E_CONFIG,
+        "--source-config does not name this source; for a remote command, add to it the line bootstrap.servers=" +
+            list);
+  }
+  if (config.tokens && tokens_ && config.tokens->settings() == tokens_->settings()) config.tokens = tokens_;
+  tokens_ = config.tokens;
+  return config;
+}
+
+void SourceCluster::LogInAgain(Broker& broker) {
+  const client::ClientConfig config = ReadCredentials();
+  // A secret that is meant for TLS must not go over an older connection without it.
+  if (config.protocol != broker.security_protocol)
+    throw std::runtime_error("security.protocol has changed to " + config.protocol + "; connecting again");
+  broker.login_due = client::LogIn(broker.connection, config);
+}
+
+void SourceCluster::Connect(const std::string& address) {
+  const client::ClientConfig config = ReadCredentials();
   Broker& broker =
       brokers_.try_emplace(address, address, config, client::Patience{kSilenceMax, &interrupted_}).first->second;
   try {
     broker.versions = broker.connection.Call<protocol::ApiVersionsResponse>(protocol::ApiVersionsRequest(), 0);
-    if (config.sasl()) client::LogIn(broker.connection, config);
+    if (config.sasl()) broker.login_due = client::LogIn(broker.connection, config);
     const int16_t version =
         ChooseVersion(broker, protocol::MetadataRequest::kApiKey, kMetadataWithTopicIds, kMetadataHighest);
     const auto id =

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +21,8 @@ namespace chronik::link_kafka {
 
 class SourceCluster {
  public:
+  using Clock = std::chrono::steady_clock;
+
   explicit SourceCluster(const chr_link_settings& settings);
 
   // Any thread.
@@ -42,22 +45,56 @@ class SourceCluster {
     return response;
   }
 
+  // As Call, but sends many requests in one round trip. Calls `take` with each request and its response, in order.
+  template <class Response, class Request, class Take>
+  void Pipeline(const std::string& address, const std::vector<Request>& requests, int16_t lowest, int16_t highest,
+                const Take& take) {
+    // Nothing is read while requests are written, so they have to fit into the sockets' buffers.
+    constexpr size_t kBytesInFlight = 16 << 10;
+    for (size_t done = 0; done < requests.size();) {
+      Use(address, [&](Broker& broker) {
+        const int16_t version = ChooseVersion(broker, Request::kApiKey, lowest, highest);
+        std::string frames;
+        for (size_t next = done; next < requests.size() && frames.size() < kBytesInFlight; ++next)
+          frames += client::EncodeRequest(requests[next], version, broker.connection.NextCorrelationId()).text();
+        broker.connection.Write(Bytes::Copy(frames));
+        while (broker.connection.in_flight() > 0) {
+          const auto response = broker.connection.Receive<Response>(version);
+          broker.throttled_until = Clock::now() + std::chrono::milliseconds(response.throttle_time_ms);
+          take(requests[done++], response);
+        }
+      });
+    }
+  }
+
+  bool Supports(const std::string& address, int16_t key, int16_t version);
+  // Returns an empty string unless the connection to that broker is open.
+  std::string ConnectedAddress(int32_t broker) const;
+  // Waits for the end of a broker's throttle, and for `not_before`. Gives up after a second, and returns false.
+  bool AwaitThrottle(int32_t broker, Clock::time_point not_before) const;
+
  private:
-  using Clock = std::chrono::steady_clock;
   struct Broker {
     Broker(const std::string& address, const client::ClientConfig& config, client::Patience patience)
-        : connection(address, config, std::nullopt, patience) {}
+        : connection(address, config, std::nullopt, patience), security_protocol(config.protocol) {}
     client::KafkaConnection connection;
+    const std::string security_protocol;
     protocol::ApiVersionsResponse versions;
     Clock::time_point throttled_until;
+    Clock::time_point login_due = Clock::time_point::max();
   };
 
   static int16_t ChooseVersion(const Broker& broker, int16_t key, int16_t lowest, int16_t highest);
   void Use(const std::string& address, const std::function<void(Broker&)>& call);
+  void SleepUntil(Clock::time_point time) const;
+  client::ClientConfig ReadCredentials();
   void Connect(const std::string& address);
+  void LogInAgain(Broker& broker);
 
   const std::string credentials_file_;
   const std::string cluster_id_;
+  const bool untrusted_address_;
+  std::shared_ptr<client::TokenSource> tokens_;
   std::vector<std::string> bootstrap_;
   std::atomic<bool> interrupted_{false};
   std::map<std::string, Broker> brokers_;  // by address

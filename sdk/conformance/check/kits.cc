@@ -71,7 +71,7 @@ Kit LinkSourceKit() {
           "link source",
           "",
           false,
-          {{"Reading", "LK-2 LK-3 LK-4 LK-5"}, {"Sessions", "LK-1 LK-6"}}};
+          {{"Reading", "LK-2 LK-3 LK-4 LK-5 LK-9"}, {"Sessions", "LK-1 LK-6"}}};
 }
 
 Kit AuthorizerKit() {

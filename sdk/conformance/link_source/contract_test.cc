@@ -89,10 +89,10 @@ class Session {
 
   void Interrupt() { Table().interrupt(handle_); }
 
-  Heard Describe() {
+  Heard Describe(uint32_t parts = 0) {
     Heard heard;
     const chr_link_listener listener = heard.Listener();
-    heard.status = Table().describe(handle_, 0, &listener, &error_);
+    heard.status = Table().describe(handle_, parts, &listener, &error_);
     return heard;
   }
 
@@ -107,6 +107,11 @@ class Session {
       if (heard.status < 0) return heard;
       EXPECT_EQ(heard.outcomes, 1) << "LK-3";
       heard.status = heard.records.status;
+      if ((heard.records.flags & CHR_LINK_THROTTLED) != 0) {
+        const bool fits = heard.status == CHR_E_BUSY && heard.records.route == fetch.route && heard.batches.empty();
+        EXPECT_TRUE(fits) << "LK-9";
+        if (fits) continue;
+      }
       if (heard.status != CHR_E_BUSY || fetch.route != CHR_LINK_NO_ROUTE || heard.records.route == fetch.route)
         return heard;
       fetch.route = heard.records.route;
@@ -145,6 +150,13 @@ TEST_F(Reading, OnlyWantedTopicsAreDescribed) {
   EXPECT_NE(told.cluster, "") << "LK-2";
   EXPECT_EQ(told.configs.size(), 1U) << "LK-2";
   EXPECT_GT(told.configs[Flags().at("--topic")], 0) << "LK-2";
+}
+
+TEST_F(Reading, OriginsAndUnknownPartsTakeNoConfigAway) {
+  Heard heard = Session(instance).Describe(CHR_LINK_ORIGINS | 1U << 31);
+  EXPECT_EQ(heard.status, CHR_OK) << "LK-2";
+  EXPECT_EQ(heard.configs.size(), 1U) << "LK-2";
+  EXPECT_GE(heard.configs[Flags().at("--topic")], told.configs[Flags().at("--topic")]) << "LK-2";
 }
 
 TEST_F(Reading, WholeBatchesLeadToTheEndInTwoSessionsAtOnce) {
