@@ -104,7 +104,8 @@ class LinkTest(ClusterTest):
     def verify(self, node, *topics, exit_code=0):
         if UNDER_TSAN:  # the command reads with librdkafka, whose threads crash there
             return
-        result = ctl(node, "link", "verify", "move", *(word for topic in topics for word in ("--topic", topic)))
+        chosen = [word for topic in topics for word in ("--topic", topic)]
+        result = ctl(node, "link", "verify", "move", "--within", int(deadline_for(30)), *chosen)
         self.assertEqual(result.returncode, exit_code, result.stdout + result.stderr)
 
     def await_problem(self, node, text):
@@ -150,5 +151,7 @@ class LinkTest(ClusterTest):
         moved.stop()
         everything = transactions.acked + moved.acked
         self.assertEqual(read + consume(cluster.addresses, "events", len(everything) - len(read)), everything)
+        self.verify(node, "events")
+        send(source, "events", [b"late"])
         self.verify(node, "events", exit_code=11)
         self.link(node, "delete")

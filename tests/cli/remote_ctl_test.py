@@ -40,7 +40,8 @@ AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store
                     "cluster maintenance begin 2", "cluster recover-metadata", "partitions recover", "datacenter status",
                     "datacenter switch b", "datacenter failover", "archive take-over", "topic add-replicas t",
                     "link check l --source nowhere --topics t", "link create l --source nowhere --topics t", "link status",
-                    "link pause l", "link resume l", "link verify l", "link promote l", "link delete l"]
+                    "link pause l", "link resume l", "link verify l", "link promote l", "link delete l",
+                    "link update l --rate 1", "link export l"]
 # As in Kafka, these list only what the client may see.
 FILTERED = ["topic list", "group list"]
 

@@ -143,7 +143,7 @@ class Operations(TwoNodes):
         node.await_event(lambda: "t-0: the source was truncated" in json.dumps(admin(node, "GET", "/v1/cluster/health")),
                          60, "health")
         node.await_event(lambda: 'chronik_link_stuck{link="move"} 1' in node.http("/metrics")[1], 30, "the gauge")
-        self.assertIn("the records at offset 2 differ", ctl(node, "link", "verify", "move").stdout)
+        self.assertIn("the records at offset 2 differ", ctl(node, "link", "verify", "move", "--within", 0).stdout)
         self.run_ctl(source, "topic", "delete", "t")
         self.await_problem(node, "no longer has the topic")
         create(source.address, "t")

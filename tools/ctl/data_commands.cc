@@ -142,6 +142,8 @@ void AddMessages(CLI::App* app, const LinePtr& line) {
       ->default_val("all");
   produce->add_option("--key-separator", p.key_separator, "What stands before it in a line is the key")
       ->type_name("TEXT");
+  produce->add_flag("--json", p.json, "Lines are records from `link export` or `consume`; skips those of other topics")
+      ->excludes("--key-separator");
 
   ConsumeOptions& c = line->consume;
   CLI::App* consume = Command(app, "consume", "Prints messages, in JSON one object a line; joins no group", line,

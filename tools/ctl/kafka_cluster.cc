@@ -42,10 +42,10 @@ void ThrowMissingTopic(const Globals& globals, const std::string& name) {
   throw Failure(kNotFound, "there is no topic '" + name + "'");
 }
 
-KafkaCluster::KafkaCluster(const Globals& globals) : globals_(globals) {
+KafkaCluster::KafkaCluster(const Globals& globals, int16_t version) : globals_(globals) {
   protocol::MetadataRequest request;
   request.allow_auto_topic_creation = false;
-  metadata_ = Ask<MetadataResponse>(globals, request);
+  metadata_ = Ask<MetadataResponse>(globals, request, version);
 }
 
 std::vector<int32_t> KafkaCluster::Brokers() const {
@@ -111,8 +111,8 @@ std::set<TopicPartition> KafkaCluster::Partitions(const std::string& topic, cons
 }
 
 std::map<TopicPartition, int64_t> KafkaCluster::Offsets(const std::set<TopicPartition>& partitions,
-                                                        int64_t timestamp_ms) const {
-  constexpr int16_t kListOffsetsVersion = 7;
+                                                        int64_t timestamp_ms, bool read_committed) const {
+  constexpr int16_t kListOffsetsVersion = 6;  // a link's source may be Kafka 2.8
   std::map<int32_t, protocol::ListOffsetsRequest> by_leader;
   for (const auto& topic : metadata_.topics) {
     for (const auto& partition : topic.partitions) {
@@ -125,6 +125,7 @@ std::map<TopicPartition, int64_t> KafkaCluster::Offsets(const std::set<TopicPart
   std::map<TopicPartition, int64_t> offsets;
   for (auto& [leader, request] : by_leader) {
     request.replica_id = -1;
+    request.isolation_level = read_committed ? 1 : 0;
     try {
       for (const auto& topic : Ask<protocol::ListOffsetsResponse>(At(leader), request, kListOffsetsVersion).topics) {
         for (const auto& partition : topic.partitions) {

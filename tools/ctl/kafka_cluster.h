@@ -38,8 +38,9 @@ void CheckKafka(int16_t code, const std::string& subject, const std::optional<st
 class KafkaCluster {
  public:
   // Reads the metadata of all topics from a bootstrap server.
-  explicit KafkaCluster(const Globals& globals);
+  explicit KafkaCluster(const Globals& globals, int16_t version = protocol::MetadataRequest::kHighestVersion);
 
+  const protocol::MetadataResponse& metadata() const { return metadata_; }
   std::vector<int32_t> Brokers() const;
   // False if a partition of __consumer_offsets has no leader, so that no broker lists its groups.
   bool HasAllCoordinators() const;
@@ -55,7 +56,8 @@ class KafkaCluster {
   std::set<TopicPartition> Partitions(const std::string& topic, const std::vector<int32_t>& numbers = {}) const;
   // The first offset at or after `timestamp_ms`, which may be kEarliest or kLatest; -1 if there is no such record.
   // Partitions whose leader does not answer are left out.
-  std::map<TopicPartition, int64_t> Offsets(const std::set<TopicPartition>& partitions, int64_t timestamp_ms) const;
+  std::map<TopicPartition, int64_t> Offsets(const std::set<TopicPartition>& partitions, int64_t timestamp_ms,
+                                            bool read_committed = false) const;
 
  private:
   const Globals globals_;

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/link.h"
 
-#include <algorithm>
-#include <iostream>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/command_kinds.h"
+#include "tools/ctl/link_export.h"
+#include "tools/ctl/link_status.h"
 #include "tools/ctl/link_verify.h"
 #include "tools/ctl/loss.h"
 #include "tools/ctl/output.h"
@@ -19,39 +18,32 @@
 namespace chronik::ctl {
 namespace {
 
-struct LinkCommand {
-  std::string name;
-  std::map<std::string, std::string> texts;  // by their keys in the request
-  std::vector<std::string> topics;
+struct LinkCommand : LinkSelection {
+  // The options that were given, by their keys in the request.
+  std::map<std::string, std::string> texts;
+  std::map<std::string, bool> switches;
   std::optional<int64_t> rate;
-  bool acls = false;
   bool accept_loss = false;
   Waiting waiting;
+  int verify_within_s = 30;
 };
 
 Json::Value PostLink(const Globals& globals, const std::string& action, const LinkCommand& command) {
+  if (command.texts.contains("source") && command.texts.at("source").find('@') != std::string::npos)
+    throw Failure(kUsage, "--source takes no user or password; put them into --source-config");
   Json::Value body;
   body["name"] = command.name;
   for (const auto& [key, text] : command.texts) {
-    if (!text.empty()) body[key] = text;
+    if (!text.empty() || action == "update") body[key] = text;
   }
+  for (const auto& [key, on] : command.switches) body[key] = on;
   for (const std::string& topic : command.topics) body["topics"].append(topic);
   if (command.rate) body["rate"] = Json::Int64{*command.rate};
-  if (command.acls) body["acls"] = true;
   if (command.accept_loss) body["accept_loss"] = true;
   return PostAdminJson(globals, "/v1/links/" + action, body);
 }
 
-std::string RemarkLines(const Json::Value& subject, const std::string& prefix = "") {
-  std::string lines;
-  for (const Json::Value& text : subject["problems"]) lines += "problem: " + prefix + Text(text) + "\n";
-  for (const Json::Value& text : subject["notes"]) lines += "note: " + prefix + Text(text) + "\n";
-  return lines;
-}
-
 int SurveySource(const Globals& globals, const std::string& action, const LinkCommand& command) {
-  if (command.texts.at("source").find('@') != std::string::npos)
-    throw Failure(kUsage, "--source takes no user or password; put them into --source-config");
   const Json::Value survey = PostLink(globals, action, command);
   const bool fine = survey["problems"].empty();
   const std::string verdict = action == "create" ? "is created" : fine ? "can be created" : "cannot be created";
@@ -61,77 +53,41 @@ int SurveySource(const Globals& globals, const std::string& action, const LinkCo
   return fine ? kOk : kFailed;
 }
 
-// The named link, or all.
-Json::Value GetLinks(const Globals& globals, const std::string& name) {
-  const Json::Value all = GetAdmin(globals, "/v1/links");
-  Json::Value chosen;
-  chosen["links"] = Json::arrayValue;
-  for (const Json::Value& link : all["links"]) {
-    if (name.empty() || link["name"] == name) chosen["links"].append(link);
-  }
-  if (!name.empty() && chosen["links"].empty()) throw Failure(kNotFound, "there is no link '" + name + "'");
-  return chosen;
-}
-
 // The route has no preview, because without accept_loss it begins an orderly promotion.
 void AnnounceUncopied(const Globals& globals, const LinkCommand& command) {
   Json::Value link;
   try {
-    link = GetLinks(globals, command.name)["links"][0];
+    link = GetLink(globals, command.name);
   } catch (const Failure&) {
     link = Json::objectValue;  // a promotion in an emergency must not depend on the status
   }
   AnnounceLoss("the records and group offsets that link '" + command.name + "' has not copied, and open transactions");
   for (const Json::Value& topic : link["topics"]) {
-    const bool chosen = command.topics.empty() || std::ranges::count(command.topics, topic["name"].asString()) > 0;
-    if (!chosen || topic["phase"] == "promoted") continue;
+    if (!IsChosenTopic(command.topics, topic) || topic["phase"] == "promoted") continue;
     AnnounceLoss(Text(topic["name"]) + ": " + (topic["lag"].isNull() ? "an unknown number of" : Text(topic["lag"])) +
                  " offsets, and what the source has taken since it last answered");
   }
 }
 
-void PrintLinks(const Globals& globals, const Json::Value& answer) {
-  Table table({"LINK", "TOPIC", "STATE", "OFFSETS", "LAG", "SECONDS BEHIND", "SECONDS LEFT"});
-  std::string remarks;
-  for (const Json::Value& link : answer["links"]) {
-    const auto add = [&](const Json::Value& row, const std::string& topic, const char* state) {
-      table.Add({Text(link["name"]), topic, Text(row[state]), Text(row["offsets"]), Text(row["lag"]),
-                 Text(row["lag_seconds"]), Text(row["seconds_left"])});
-      remarks += RemarkLines(row, Text(row["name"]) + ": ");
-    };
-    add(link, "*", "state");
-    for (const Json::Value& topic : link["topics"]) add(topic, Text(topic["name"]), "phase");
-  }
-  PrintOutcome(globals, answer, table);
-  if (!globals.json()) std::cout << remarks;
-}
-
-// The topics that --wait still waits for. At least 1 while it waits for the link itself.
-size_t CountAwaited(const Json::Value& link, const LinkCommand& command, bool promotion) {
-  constexpr int64_t kCloseSeconds = 2;
-  const bool link_waits = promotion ? command.topics.empty() && link["state"] != "ended"
-                                    : link["topics"].empty() || !link["problems"].empty();
-  size_t awaited = 0;
+void AnnounceKeptRecords(const Globals& globals, const LinkCommand& command) {
+  const Json::Value link = GetLink(globals, command.name);
+  AnnounceLoss("the records that link '" + command.name + "' keeps although the source has deleted them");
   for (const Json::Value& topic : link["topics"]) {
-    if (!command.topics.empty() && std::ranges::count(command.topics, topic["name"].asString()) == 0) continue;
-    const bool close = topic["problems"].empty() && topic["lag"] == 0 && topic["lag_seconds"].asInt64() < kCloseSeconds;
-    awaited += (promotion ? topic["phase"] == "promoted" : close) ? 0 : 1;
+    for (const Json::Value& note : topic["notes"]) AnnounceLoss(topic["name"].asString() + ": " + note.asString());
   }
-  return std::max<size_t>(awaited, link_waits ? 1 : 0);
 }
 
-int ShowLinks(const Globals& globals, const LinkCommand& command, bool promotion = false) {
-  Json::Value answer = GetLinks(globals, command.name);
-  size_t told = 0;
-  const bool in_time = !command.waiting.wait || WaitUntil(command.waiting, [&] {
-    answer = GetLinks(globals, command.name);
-    size_t left = 0;
-    for (const Json::Value& link : answer["links"]) left += CountAwaited(link, command, promotion);
-    if (left > 0 && std::exchange(told, left) != left) std::cerr << "topics to wait for: " << left << "\n";
-    return left == 0;
-  });
-  PrintLinks(globals, answer);
-  return in_time ? kOk : kNotInTime;
+int ChangeLink(const Globals& globals, const std::string& action, const LinkCommand& command) {
+  if (action == "update" && command.texts.empty() && command.switches.empty() && !command.rate)
+    throw Failure(kUsage, "no option says what to change; see `chronikctl link update --help`");
+  if (command.accept_loss) (action == "promote" ? AnnounceUncopied : AnnounceKeptRecords)(globals, command);
+  PostLink(globals, action, command);
+  return action == "promote" ? ShowPromotion(globals, command.name, command.topics, command.waiting)
+                             : ShowLinkStatus(globals, command.name, {});
+}
+
+void AddLinkTopics(CLI::App* to, LinkCommand& command, const std::string& what = "Only this topic") {
+  to->add_option("--topic", command.topics, what + "; may be repeated")->allow_extra_args(false)->type_name("NAME");
 }
 
 void AddLinkRate(CLI::App* to, LinkCommand& command) {
@@ -140,19 +96,24 @@ void AddLinkRate(CLI::App* to, LinkCommand& command) {
 }
 
 void AddSourceOptions(CLI::App* to, LinkCommand& command) {
-  to->add_option("--source", command.texts["source"], "Brokers of the source, with commas between them")
-      ->required()
-      ->type_name("HOST:PORT");
-  to->add_option("--source-config", command.texts["source_config"],
-                 "TLS and SASL for the source, as in --client-config; an absolute path on every node")
-      ->type_name("FILE");
-  to->add_option("--topics", command.texts["topics"], "The topics to copy, also those that are created later")
-      ->required()
-      ->type_name("REGEX");
-  to->add_option("--exclude", command.texts["exclude"], "Topics to leave out")->type_name("REGEX");
-  to->add_option("--groups", command.texts["groups"], "The consumer groups whose offsets are copied")
-      ->type_name("REGEX");
-  to->add_flag("--acls", command.acls, "Adds the source's ACLs, but for those on the cluster");
+  const bool update = to->get_name() == "update";
+  const auto add_text = [&](const char* option, const char* key, const char* type, const char* what) {
+    const auto store = [&command, key](const std::string& text) { command.texts[key] = text; };
+    return to->add_option_function<std::string>(option, store, what)->type_name(type);
+  };
+  const auto add_switch = [&](const std::string& key, const std::string& what) {
+    const auto set = [&command, key](bool on) { return [&command, key, on] { command.switches[key] = on; }; };
+    CLI::Option* const on = to->add_flag_callback("--" + key, set(true), what);
+    if (update) to->add_flag_callback("--no-" + key, set(false), "Turns --" + key + " off")->excludes(on);
+  };
+  add_text("--source", "source", "HOST:PORT", "Brokers of the source, with commas between them")->required(!update);
+  add_text("--source-config", "source_config", "FILE",
+           "TLS and SASL for the source, as in --client-config; an absolute path on every node");
+  add_text("--topics", "topics", "REGEX", "The topics to copy, also those that are created later")->required(!update);
+  add_text("--exclude", "exclude", "REGEX", "Topics to leave out");
+  add_text("--groups", "groups", "REGEX", "The consumer and share groups whose offsets are copied");
+  add_switch("acls", "Adds the source's ACLs, but for those on the cluster");
+  add_switch("failback", "Replaces the topics that the source once copied from here, and fetches only what is new");
   AddLinkRate(to, command);
 }
 
@@ -170,37 +131,40 @@ void AddLinks(CLI::App* app, const LinePtr& line) {
     AddSourceOptions(add(name, what, [=](Line& l) { return SurveySource(l.globals, name, *command); }), *command);
   };
   const auto add_change = [&](const std::string& name, const std::string& what) {
-    return add(name, what, [=](Line& l) {
-      if (command->accept_loss) AnnounceUncopied(l.globals, *command);
-      PostLink(l.globals, name, *command);
-      return ShowLinks(l.globals, *command, true);
-    });
+    return add(name, what, [=](Line& l) { return ChangeLink(l.globals, name, *command); });
   };
 
   add_survey("check", "Tells what a link would copy and what it could not, and changes nothing");
   add_survey("create", "Begins to copy topics, which are read-only until they are promoted");
   AddWaiting(add("status", "Progress, lag and problems of each topic",
-                 [command](Line& l) { return ShowLinks(l.globals, *command); }),
-             &command->waiting, "every topic has caught up");
+                 [command](Line& l) { return ShowLinkStatus(l.globals, command->name, command->waiting); }),
+             &command->waiting, "records and group offsets are as new as this command");
+  AddSourceOptions(add_change("update", "Changes the given settings of a link; an empty value clears one"), *command);
   add_change("pause", "Stops reading the source");
-  AddLinkRate(add_change("resume", "Goes on after a pause, changes the rate, or cancels a promotion that still waits"),
-              *command);
-  CLI::App* verify = add("verify", "Reads both clusters, and compares their committed records", [command](Line& l) {
-    return VerifyLink(l.globals, GetLinks(l.globals, command->name)["links"][0], command->topics,
-                      command->texts["source_config"]);
-  });
-  verify
-      ->add_option("--source-config", command->texts["source_config"], "If the link's own file is not on this machine")
-      ->type_name("FILE");
+  CLI::App* resume =
+      add_change("resume", "Goes on after a pause, changes the rate, or cancels a promotion that still waits");
+  AddLinkRate(resume, *command);
+  AddLinkTopics(resume, *command, "Copies this topic again, which was promoted and then deleted");
+  resume->add_flag("--accept-loss", command->accept_loss,
+                   "Deletes the records that the link keeps below the source's log start");
+  CLI::App* verify =
+      add("verify", "Reads both clusters, and compares their topics, committed records and group offsets",
+          [command](Line& l) { return VerifyLink(l.globals, *command, command->verify_within_s); });
+  verify->add_option("--within", command->verify_within_s, "How long a running link may take to catch up")
+      ->check(CLI::NonNegativeNumber)
+      ->capture_default_str()
+      ->type_name("SECONDS");
   CLI::App* promote =
       add_change("promote", "Ends the copy once the source is at rest, and opens the topics to producers");
   promote->add_flag("--accept-loss", command->accept_loss,
                     "At once, without the records and offsets that are not copied yet");
   AddWaiting(promote, &command->waiting, "the topics take records");
-  for (CLI::App* each : {verify, promote})
-    each->add_option("--topic", command->topics, "Only this topic; may be repeated")
-        ->allow_extra_args(false)
-        ->type_name("NAME");
+  CLI::App* exporting = add("export", "Prints the records that a promotion left at the source, for `produce --json`",
+                            [command](Line& l) { return ExportLink(l.globals, *command); });
+  for (CLI::App* each : {verify, exporting})
+    each->add_option("--source-config", command->source_config, "If the link's own file is not on this machine")
+        ->type_name("FILE");
+  for (CLI::App* each : {verify, promote, exporting}) AddLinkTopics(each, *command);
   add("delete", "Forgets a link whose topics are promoted or deleted", [command](Line& l) {
     return PrintOutcome(l.globals, PostLink(l.globals, "delete", *command), "link '" + command->name + "' is deleted");
   });

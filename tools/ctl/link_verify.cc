@@ -1,141 +1,194 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/link_verify.h"
 
-#include <cstring>
-#include <memory>
-#include <optional>
+#include <algorithm>
+#include <iostream>
+#include <map>
 #include <set>
-#include <utility>
 
-#include "tools/ctl/kafka.h"
-#include "tools/ctl/log_comparison.h"
+#include "tools/ctl/link_cursor.h"
+#include "tools/ctl/link_export.h"
+#include "tools/ctl/link_offsets.h"
+#include "tools/ctl/link_status.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
 namespace {
 
-std::string WithLength(const void* data, size_t size) {
-  return data == nullptr ? "-" : std::to_string(size) + ":" + std::string(static_cast<const char*>(data), size);
+using StableEnds = std::map<TopicPartition, int64_t>;
+
+StableEnds ReadStableEnds(const KafkaCluster& cluster, const std::set<std::string>& topics) {
+  std::set<TopicPartition> partitions;
+  for (const std::string& name : topics) {
+    if (cluster.HasTopic(name)) partitions.merge(cluster.Partitions(name));
+  }
+  return cluster.Offsets(partitions, kLatest, /*read_committed=*/true);
 }
 
-ComparedRecord ToCompared(const rd_kafka_message_t& message) {
-  ComparedRecord record{
-      message.offset, WithLength(message.key, message.key_len), message.payload == nullptr,
-      std::to_string(rd_kafka_message_timestamp(&message, nullptr)) + " " + WithLength(message.payload, message.len)};
-  rd_kafka_headers_t* headers = nullptr;
-  if (rd_kafka_message_headers(&message, &headers) != RD_KAFKA_RESP_ERR_NO_ERROR) return record;
-  const char* name = nullptr;
-  const void* value = nullptr;
-  size_t size = 0;
-  for (size_t i = 0; rd_kafka_header_get_all(headers, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR; ++i)
-    record.content += WithLength(name, std::strlen(name)) + WithLength(value, size);
-  return record;
+// Waits for the partitions that the link can still bring up to `goals`, and returns its status.
+Json::Value AwaitEnds(const Globals& globals, const std::string& name, const std::set<std::string>& topics,
+                      const StableEnds& goals, int within_s) {
+  Json::Value link;
+  WaitUntil({true, within_s}, [&] {
+    const KafkaCluster here(globals);
+    link = GetLink(globals, name);
+    if (link["state"] == "paused" || link["state"] == "ended") return true;
+    const StableEnds ends = ReadStableEnds(here, topics);
+    return std::ranges::all_of(goals, [&](const auto& goal) {
+      const auto& [partition, end] = goal;
+      const Json::Value& topic = LinkedTopic(link, partition.first);
+      if (topic.isNull()) return here.HasTopic(partition.first);
+      return topic["phase"] == "promoted" || topic["stuck"].asBool() ||
+             (ends.contains(partition) && ends.at(partition) >= end);
+    });
+  });
+  return link;
 }
 
-// Reads one partition from its beginning.
-class Cursor {
+class LinkVerifier {
  public:
-  Cursor(const Client& client, std::string topic, int32_t partition, int timeout_s)
-      : client_(client),
-        name_(std::move(topic)),
-        partition_(partition),
-        timeout_ms_(timeout_s * 1000),
-        topic_(rd_kafka_topic_new(client.get(), name_.c_str(), nullptr)) {
-    if (!topic_) Check(rd_kafka_last_error());
-  }
-  ~Cursor() { rd_kafka_consume_stop(topic_.get(), partition_); }
-  Cursor(const Cursor&) = delete;
-  Cursor& operator=(const Cursor&) = delete;
-
-  // The log start and the last stable offset.
-  std::pair<int64_t, int64_t> Bounds() const {
-    std::pair<int64_t, int64_t> bounds;
-    Check(rd_kafka_query_watermark_offsets(client_.get(), name_.c_str(), partition_, &bounds.first, &bounds.second,
-                                           timeout_ms_));
-    return bounds;
+  LinkVerifier(const LinkSide& source, const Globals& here, const StableEnds& source_ends)
+      : source_(source), here_(here), source_ends_(source_ends) {
+    for (const char* list : {"partitions", "problems", "notes"}) answer_[list] = Json::arrayValue;
   }
 
-  ComparedLog Start() const {
-    if (rd_kafka_consume_start(topic_.get(), partition_, RD_KAFKA_OFFSET_BEGINNING) != 0) Check(rd_kafka_last_error());
-    return {[this] { return Next(); }, [this] { return Bounds().first; }};
+  // `topic` is from the link's status, or null.
+  void VerifyTopic(const std::string& name, const Json::Value& topic, bool named) {
+    const bool promoted = topic["phase"] == "promoted";
+    const int32_t theirs = source_.PartitionCount(name);
+    if (promoted && !named && (theirs == 0 || topic["cuts"].empty())) {
+      answer_["notes"].append("promoted topic '" + name + "' is not compared: " +
+                              (theirs == 0 ? "the source does not have it" : "its cuts are unknown"));
+      return;
+    }
+    // A promoted topic may have got further partitions here.
+    const int32_t ours =
+        topic["cuts"].empty() ? topic["partitions"].asInt() : static_cast<int32_t>(topic["cuts"].size());
+    for (int32_t number = 0; number < std::max(theirs, ours); ++number) {
+      Json::Value& row = answer_["partitions"].append({});
+      row["topic"] = name;
+      row["partition"] = number;
+      row["end"] = row["equal_records"] = 0;
+      row["difference"] = Json::Value();
+      if (number < std::min(theirs, ours)) {
+        VerifyPartition({name, number}, topic, row);
+      } else {
+        NoteDifference(row, std::string(number < theirs ? "the link has not copied" : "the source lacks") +
+                                (std::min(theirs, ours) == 0 ? " the topic" : " the partition"));
+      }
+    }
+  }
+
+  void VerifyGroups(const Json::Value& link, int within_s) {
+    StableEnds copied = source_ends_;
+    std::erase_if(copied, [&link](const auto& end) {
+      const Json::Value& phase = LinkedTopic(link, end.first.first)["phase"];
+      return phase != "copying" && phase != "draining";
+    });
+    if (copied.empty() || link["patterns"]["groups"] == "") return;
+    try {
+      answer_["groups"] = CompareGroupOffsets(source_.globals, here_.globals, link, copied, within_s);
+      if (!answer_["groups"]["differences"].empty()) code_ = kDamaged;
+    } catch (const Failure& failure) {
+      answer_["problems"].append("group offsets are " + NoteFailure(failure));
+    }
+  }
+
+  int Report() {
+    if (answer_["partitions"].empty())
+      throw Failure(kNotFound, "the link copies no topic; name a promoted one with --topic");
+    answer_["equal"] = code_ == kOk;
+    Table table({"TOPIC", "PARTITION", "UP TO", "EQUAL RECORDS", "DIFFERENCE"});
+    for (const Json::Value& row : answer_["partitions"])
+      table.Add({Text(row["topic"]), Text(row["partition"]), Text(row["end"]), Text(row["equal_records"]),
+                 Text(row["difference"])});
+    PrintOutcome(here_.globals, answer_, table);
+    if (here_.globals.json()) return code_;
+    if (answer_.isMember("groups")) PrintGroups(answer_["groups"]);
+    std::cout << RemarkLines(answer_);
+    return code_;
   }
 
  private:
-  std::optional<ComparedRecord> Next() const {
-    const std::unique_ptr<rd_kafka_message_t, Destroyer<rd_kafka_message_t, rd_kafka_message_destroy>> message(
-        rd_kafka_consume(topic_.get(), partition_, timeout_ms_));
-    if (!message) ThrowKafka(RD_KAFKA_RESP_ERR__TIMED_OUT, name_ + ": no record came in time");
-    if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return std::nullopt;
-    Check(message->err);
-    return ToCompared(*message);
+  static void PrintGroups(const Json::Value& groups) {
+    std::cout << "group offsets: " << Text(groups["equal_offsets"]) << " equal, " << groups["differences"].size()
+              << " different\n";
+    for (const Json::Value& row : groups["differences"])
+      std::cout << "group '" << Text(row["group"]) << "', " << Text(row["topic"]) << "-" << Text(row["partition"])
+                << ": " << Text(row["source_offset"]) << " at the source, "
+                << (row["offset"].isNull() ? "none" : Text(row["offset"])) << " here\n";
+    if (!groups["moved"].empty()) std::cout << "moved groups, not compared: " << Text(groups["moved"]) << "\n";
   }
 
-  void Check(rd_kafka_resp_err_t error) const {
-    if (error != RD_KAFKA_RESP_ERR_NO_ERROR)
-      ThrowKafka(error, name_ + "-" + std::to_string(partition_) + ": " + rd_kafka_err2str(error));
+  void VerifyPartition(const TopicPartition& partition, const Json::Value& topic, Json::Value& row) {
+    try {
+      CompareRecords(partition, topic, row);
+      const Json::Value& cut = topic["cuts"][partition.second];
+      if (cut.isNull()) return;
+      const LeftBehind left = VisitLeftBehind(source_, here_, partition, cut.asInt64(), [](const auto&) {});
+      row["left_behind"] = Json::UInt64{left.records};
+      if (left.records > 0)
+        NoteDifference(row, "the cut at offset " + Text(cut) + " left " + Text(row["left_behind"]) + " records behind");
+      NoteDifference(row, left.unread);
+    } catch (const Failure& failure) {
+      AddText(row, NoteFailure(failure));
+    }
   }
 
-  const Client& client_;
-  const std::string name_;
-  const int32_t partition_;
-  const int timeout_ms_;
-  const std::unique_ptr<rd_kafka_topic_t, Destroyer<rd_kafka_topic_t, rd_kafka_topic_destroy>> topic_;
+  void CompareRecords(const TopicPartition& partition, const Json::Value& topic, Json::Value& row) {
+    LinkCursor source(source_.reader, partition, source_.globals.timeout_s);
+    LinkCursor copy(here_.reader, partition, here_.globals.timeout_s);
+    // The ends are taken before either side is read, so that both get at least this far.
+    const int64_t goal = source_ends_.contains(partition) ? source_ends_.at(partition) : source.Bounds().second;
+    const int64_t copy_end = copy.Bounds().second;
+    const Json::Value& cut = topic["cuts"][partition.second];
+    const int64_t end = cut.isNull() ? copy_end : cut.asInt64();
+    const Comparison result = CompareLogs(source.Start(), copy.Start(),
+                                          {.end = end,
+                                           .compacted = topic["compacted"].asBool(),
+                                           .promoted = topic["phase"] == "promoted",
+                                           .written_since = copy_end > end});
+    row["end"] = Json::Int64{end};
+    row["equal_records"] = Json::UInt64{result.equal};
+    NoteDifference(row, result.difference);
+    if (cut.isNull() && end < goal)
+      NoteDifference(row, "the copy ends at offset " + std::to_string(end) + ", the source at " + std::to_string(goal));
+  }
+
+  static void AddText(Json::Value& row, const std::string& text) {
+    row["difference"] = row["difference"].isNull() ? text : row["difference"].asString() + "; " + text;
+  }
+
+  void NoteDifference(Json::Value& row, const std::string& difference) {
+    if (difference.empty()) return;
+    AddText(row, difference);
+    code_ = kDamaged;
+  }
+
+  std::string NoteFailure(const Failure& failure) {
+    if (code_ == kOk) code_ = failure.code;
+    return std::string("not compared: ") + failure.what();
+  }
+
+  const LinkSide& source_;
+  const LinkSide here_;
+  const StableEnds& source_ends_;
+  Json::Value answer_;
+  ExitCode code_ = kOk;
 };
-
-Client MakeVerifier(const Globals& globals) {
-  Client client = MakeClient(globals, RD_KAFKA_CONSUMER,
-                             {{"isolation.level", "read_committed"},
-                              {"enable.partition.eof", "true"},
-                              {"auto.offset.reset", "earliest"},
-                              {"check.crcs", "true"},
-                              {"fetch.wait.max.ms", "10"}});
-  ReadMetadata(globals, client);
-  return client;
-}
 
 }  // namespace
 
-int VerifyLink(const Globals& globals, const Json::Value& link, const std::vector<std::string>& topics,
-               const std::string& source_config) {
-  std::set<std::string> unknown(topics.begin(), topics.end());
-  std::vector<Json::Value> chosen;
-  for (const Json::Value& topic : link["topics"]) {
-    if (topics.empty() ? topic["phase"] != "promoted" : unknown.erase(topic["name"].asString()) != 0)
-      chosen.push_back(topic);
-  }
-  if (!unknown.empty()) throw Failure(kNotFound, "the link has no topic '" + *unknown.begin() + "'");
-  if (chosen.empty()) throw Failure(kNotFound, "the link copies no topic; name a promoted one with --topic");
-
-  Globals at_source;
-  at_source.bootstrap = link["source"].asString();
-  at_source.timeout_s = globals.timeout_s;
-  if (const std::string file = source_config.empty() ? link["source_config"].asString() : source_config; !file.empty())
-    at_source.client = client::ReadClientConfig(file);
-  const Client there = MakeVerifier(at_source);
-  const Client here = MakeVerifier(globals);
-  Json::Value answer;
-  answer["equal"] = true;
-  Table table({"TOPIC", "PARTITION", "UP TO", "EQUAL RECORDS", "DIFFERENCE"});
-  for (const Json::Value& topic : chosen) {
-    for (int32_t partition = 0; partition < topic["partitions"].asInt(); ++partition) {
-      const std::string name = topic["name"].asString();
-      const Cursor copy(here, name, partition, globals.timeout_s);
-      const Cursor source(there, name, partition, globals.timeout_s);
-      // The end is taken before either side is read, so that both get at least this far.
-      const int64_t end = copy.Bounds().second;
-      const Comparison result = CompareLogs(source.Start(), copy.Start(), end, topic["compacted"].asBool());
-      Json::Value& row = answer["partitions"].append({});
-      row["topic"] = name;
-      row["partition"] = partition;
-      row["end"] = Json::Int64{end};
-      row["equal_records"] = Json::UInt64{result.equal};
-      row["difference"] = result.difference.empty() ? Json::Value() : result.difference;
-      if (!result.difference.empty()) answer["equal"] = false;
-      table.Add({name, Text(row["partition"]), Text(row["end"]), Text(row["equal_records"]), Text(row["difference"])});
-    }
-  }
-  PrintOutcome(globals, answer, table);
-  return answer["equal"].asBool() ? kOk : kDamaged;
+int VerifyLink(const Globals& globals, const LinkSelection& selection, int within_s) {
+  const Json::Value before = GetLink(globals, selection.name);
+  const LinkSide source(SourceOptions(globals, before, selection));
+  const std::set<std::string> topics = SelectedTopics(before, source.cluster, selection);
+  const StableEnds ends = ReadStableEnds(source.cluster, topics);
+  const Json::Value link = AwaitEnds(globals, selection.name, topics, ends, within_s);
+  LinkVerifier verifier(source, globals, ends);
+  verifier.VerifyGroups(link, within_s);
+  for (const std::string& name : topics) verifier.VerifyTopic(name, LinkedTopic(link, name), !selection.topics.empty());
+  return verifier.Report();
 }
 
 }  // namespace chronik::ctl

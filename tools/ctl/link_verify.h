@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// `chronikctl link verify`. It reads with librdkafka, so it shares no code with the copy.
+// `chronikctl link verify`.
 #pragma once
 
-#include <json/json.h>
-#include <string>
-#include <vector>
-
-#include "tools/ctl/command.h"
+#include "tools/ctl/link_sides.h"
 
 namespace chronik::ctl {
 
-// `link` is an element of /v1/links. Without `topics`, it compares all that are not promoted. kDamaged if one differs.
-int VerifyLink(const Globals& globals, const Json::Value& link, const std::vector<std::string>& topics,
-               const std::string& source_config);
+// Compares topics, records and group offsets. A running link has `within_s` seconds to reach the source's ends, and as
+// long again for the offsets. kDamaged if something differs; otherwise the code of a failure to read, if there was one.
+int VerifyLink(const Globals& globals, const LinkSelection& selection, int within_s);
 
 }  // namespace chronik::ctl

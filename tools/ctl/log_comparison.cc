@@ -22,10 +22,10 @@ void NoteValue(LastValues& values, size_t side, const ComparedRecord& record) {
 
 }  // namespace
 
-Comparison CompareLogs(const ComparedLog& source, const ComparedLog& copy, int64_t copy_end, bool compacted) {
+Comparison CompareLogs(const ComparedLog& source, const ComparedLog& copy, const ComparedRange& range) {
   int64_t start = 0;
   const auto is_deleted = [&](int64_t offset) {
-    if (offset >= start) start = std::max(source.start(), copy.start());
+    if (offset >= start) start = std::max(source.start(), range.promoted ? copy.start() : 0);
     return offset < start;
   };
   const auto offset_of = [](const std::optional<ComparedRecord>& record) {
@@ -34,15 +34,15 @@ Comparison CompareLogs(const ComparedLog& source, const ComparedLog& copy, int64
   uint64_t equal = 0;
   LastValues values;
   std::array records = {source.next(), copy.next()};
-  for (int64_t at = 0; (at = std::min(offset_of(records[0]), offset_of(records[1]))) < copy_end;) {
+  for (int64_t at = 0; (at = std::min(offset_of(records[0]), offset_of(records[1]))) < range.end;) {
     const bool in_both = offset_of(records[0]) == offset_of(records[1]);
     if (in_both && records[0] != records[1]) return {equal, "the records at offset " + std::to_string(at) + " differ"};
-    if (!in_both && !compacted && !is_deleted(at)) return {equal, Lacks(offset_of(records[0]) == at, at)};
+    if (!in_both && !range.compacted && !is_deleted(at)) return {equal, Lacks(offset_of(records[0]) == at, at)};
     equal += in_both ? 1 : 0;
     for (const size_t side : {0U, 1U}) {
       std::optional<ComparedRecord>& record = records.at(side);
       if (!record || record->offset != at) continue;
-      if (compacted) NoteValue(values, side, *record);
+      if (range.compacted && !range.written_since) NoteValue(values, side, *record);
       record = (side == 0 ? source : copy).next();
     }
   }

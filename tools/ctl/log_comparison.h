@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares the committed records of a partition with those of its copy. Either side may be deleted from and compacted
-// at its own pace, and the source may be ahead.
+// Compares the committed records of a partition with those of its copy. Either side may be compacted at its own pace,
+// and the source may be ahead. The copy may have records that the source has deleted.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,14 @@ struct Comparison {
   std::string difference;  // the first one
 };
 
-// The copy has to have the source's records below `copy_end`. For a compacted log it keeps the keys in memory.
-Comparison CompareLogs(const ComparedLog& source, const ComparedLog& copy, int64_t copy_end, bool compacted);
+struct ComparedRange {
+  int64_t end = 0;  // the copy has to have the source's records below this offset
+  bool compacted = false;
+  bool promoted = false;       // the copy has its own retention
+  bool written_since = false;  // after the promotion, so compaction may have removed any key from the copy
+};
+
+// For a compacted log it keeps the keys in memory.
+Comparison CompareLogs(const ComparedLog& source, const ComparedLog& copy, const ComparedRange& range);
 
 }  // namespace chronik::ctl

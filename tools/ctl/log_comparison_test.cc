@@ -33,6 +33,9 @@ TEST(CompareLogs, FindsWhatIsNotExplained) {
   for (const Row& row : std::vector<Row>{
            {"abc", "ab", false, ""},
            {"__c", "abc", false, ""},
+           {"____e", "ab..e", false, ""},
+           {"abc", "___", false, "the copy lacks the record at offset 0"},
+           {"abc", "_bc", true, "the copy lacks the record at offset 0"},
            {"abc", "axc", false, "the records at offset 1 differ"},
            {"aba", ".ba", false, "the copy lacks the record at offset 0"},
            {"ab", "abc", false, "the source lacks the record at offset 2"},
@@ -42,10 +45,17 @@ TEST(CompareLogs, FindsWhatIsNotExplained) {
            {"aba", "ab.", true, "the copy lacks the record at offset 2"},
            {".b.c", "ab.c", true, "the source lacks the record at offset 0"},
        }) {
-    EXPECT_EQ(CompareLogs(LogOf(row.source), LogOf(row.copy), std::ssize(row.copy), row.compacted).difference,
+    EXPECT_EQ(CompareLogs(LogOf(row.source), LogOf(row.copy), {std::ssize(row.copy), row.compacted}).difference,
               row.difference)
         << row.source << " " << row.copy;
   }
+}
+
+TEST(CompareLogs, LeavesDeletionToAPromotedTopic) {
+  EXPECT_EQ(CompareLogs(LogOf("abcd"), LogOf("__cx"), {.end = 3, .promoted = true}).difference, "");
+  const ComparedRange written{.end = 2, .compacted = true, .promoted = true, .written_since = true};
+  EXPECT_EQ(CompareLogs(LogOf("ab"), LogOf(".b.c"), written).difference, "");
+  EXPECT_EQ(CompareLogs(LogOf("ab"), LogOf(".x.c"), written).difference, "the records at offset 1 differ");
 }
 
 }  // namespace

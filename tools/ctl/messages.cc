@@ -9,8 +9,8 @@
 #include <set>
 
 #include "kernel/base/printable.h"
-#include "tools/ctl/bytes_text.h"
 #include "tools/ctl/kafka.h"
+#include "tools/ctl/message_json.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/position.h"
 
@@ -51,6 +51,29 @@ void Send(const Client& client, const ProduceOptions& options, const std::string
         RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_VALUE(const_cast<char*>(value.data()), value.size()),
         RD_KAFKA_V_KEY(key_data, key.size()), RD_KAFKA_V_END);
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return;
+    if (error != RD_KAFKA_RESP_ERR__QUEUE_FULL) ThrowKafka(error, rd_kafka_err2str(error));
+    rd_kafka_poll(client.get(), 100);
+  }
+}
+
+// Returns false, and sends nothing, if the message is of another topic.
+bool SendWhole(const Client& client, const ProduceOptions& options, InputMessage message) {
+  if (message.topic.value_or(options.topic) != options.topic) return false;
+  const auto data = [](std::optional<std::string>& bytes) { return bytes ? bytes->data() : nullptr; };
+  const auto size = [](const std::optional<std::string>& bytes) { return bytes ? bytes->size() : 0; };
+  OwnedRecord& record = message.record;
+  const int32_t partition = options.partition >= 0 ? options.partition : message.partition;
+  for (;;) {
+    rd_kafka_headers_t* const headers = rd_kafka_headers_new(record.headers.size());
+    for (auto& [name, value] : record.headers)
+      rd_kafka_header_add(headers, name.data(), std::ssize(name), data(value), static_cast<ssize_t>(size(value)));
+    const auto error = rd_kafka_producev(
+        client.get(), RD_KAFKA_V_TOPIC(options.topic.c_str()), RD_KAFKA_V_PARTITION(partition),
+        RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_VALUE(data(record.value), size(record.value)),
+        RD_KAFKA_V_KEY(data(record.key), size(record.key)), RD_KAFKA_V_TIMESTAMP(message.timestamp_ms),
+        RD_KAFKA_V_HEADERS(headers), RD_KAFKA_V_END);
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return true;  // librdkafka owns the headers now
+    rd_kafka_headers_destroy(headers);
     if (error != RD_KAFKA_RESP_ERR__QUEUE_FULL) ThrowKafka(error, rd_kafka_err2str(error));
     rd_kafka_poll(client.get(), 100);
   }
@@ -171,22 +194,17 @@ bool IsBeyondFirstEnd(const Client& client, const rd_kafka_message_t& message, s
 }
 
 void Print(const Globals& globals, const ConsumeOptions& options, const rd_kafka_message_t& message) {
+  if (globals.json()) return PrintJsonLine(MessageToJson(message));
   const auto text = [](const void* data, size_t size) {
     return data == nullptr ? std::optional<std::string_view>() : std::string_view(static_cast<const char*>(data), size);
   };
   const auto key = text(message.key, message.key_len);
   const auto value = text(message.payload, message.len);
-  if (!globals.json() && !options.full) {
+  if (!options.full) {
     if (options.keys) std::cout << key.value_or("") << "\t";
     std::cout << value.value_or("") << "\n";
     return;
   }
-  Json::Value out;
-  out["partition"] = message.partition;
-  out["offset"] = Json::Int64(message.offset);
-  out["timestamp_ms"] = Json::Int64(rd_kafka_message_timestamp(&message, nullptr));
-  PutBytes(&out, "key", key);
-  PutBytes(&out, "value", value);
   const auto shown = [](std::optional<std::string_view> bytes) { return bytes ? Printable(*bytes) : "(null)"; };
   std::string header_lines;
   rd_kafka_headers_t* headers = nullptr;
@@ -195,14 +213,10 @@ void Print(const Globals& globals, const ConsumeOptions& options, const rd_kafka
   const void* data = nullptr;
   for (size_t i = 0, size = 0; headers != nullptr && rd_kafka_header_get_all(headers, i, &name, &data, &size) == 0;
        ++i) {
-    Json::Value& header = out["headers"].append(Json::Value());
-    PutBytes(&header, "key", name);
-    PutBytes(&header, "value", text(data, size));
     header_lines += "  header  " + shown(name) + "=" + shown(text(data, size)) + "\n";
   }
-  if (globals.json()) return PrintJsonLine(out);
   std::cout << "partition " << message.partition << ", offset " << message.offset << ", "
-            << TimestampText(out["timestamp_ms"].asInt64()) << "\n"
+            << TimestampText(rd_kafka_message_timestamp(&message, nullptr)) << "\n"
             << header_lines << "  key     " << shown(key) << "\n  value   " << shown(value) << "\n";
 }
 
@@ -213,6 +227,7 @@ int Produce(const Globals& globals, const ProduceOptions& options) {
   std::map<std::string, std::string> config = {{"acks", options.acks},
                                                {"message.timeout.ms", std::to_string(globals.timeout_s * 1000)}};
   if (options.acks == "all") config["enable.idempotence"] = "true";
+  if (options.json) config["message.max.bytes"] = "1000000000";  // leaves the limit to the topic
   const Client client = MakeClient(globals, RD_KAFKA_PRODUCER, std::move(config), &delivered, &OnDelivered);
   const Metadata metadata = ReadMetadata(globals, client);
   if (options.partition >= FindTopic(globals, metadata, options.topic).partition_cnt)
@@ -220,10 +235,16 @@ int Produce(const Globals& globals, const ProduceOptions& options) {
   std::optional<Failure> refused;  // a line; those before it are delivered
   try {
     std::string line;
+    int64_t skipped = 0;
     for (int64_t number = 1; delivered.failed == 0 && std::getline(std::cin, line); ++number) {
-      Send(client, options, line, number);
+      if (!options.json) {
+        Send(client, options, line, number);
+      } else if (!SendWhole(client, options, MessageFromJson(line, number))) {
+        ++skipped;
+      }
       rd_kafka_poll(client.get(), 0);
     }
+    if (skipped > 0) std::cerr << skipped << " records of other topics are skipped\n";
   } catch (const Failure& failure) {
     refused.emplace(failure);
   }

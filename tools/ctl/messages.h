@@ -15,6 +15,7 @@ struct ProduceOptions {
   int32_t partition = -1;  // -1: by the key, else any
   std::string acks = "all";
   std::string key_separator;  // empty: lines have no key
+  bool json = false;          // see MessageFromJson
 };
 // A message for each line of standard input.
 int Produce(const Globals& globals, const ProduceOptions& options);

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/message_json.h"
+
+#include <json/reader.h>
+
+#include <memory>
+#include <string_view>
+
+#include "kernel/security/crypto.h"
+#include "tools/ctl/bytes_text.h"
+
+namespace chronik::ctl {
+namespace {
+
+std::optional<std::string_view> NullableBytes(const void* data, size_t size) {
+  if (data == nullptr) return std::nullopt;
+  return std::string_view(static_cast<const char*>(data), size);
+}
+
+const Json::Value& TypedField(const Json::Value& object, const std::string& name, bool (Json::Value::*fits)() const,
+                              const std::string& type) {
+  const Json::Value& field = object[name];
+  if (!field.isNull() && !(field.*fits)()) throw Failure(kUsage, "\"" + name + "\" is not " + type);
+  return field;
+}
+
+std::optional<std::string> BytesField(const Json::Value& object, const std::string& name) {
+  const Json::Value& text = TypedField(object, name, &Json::Value::isString, "a string");
+  const Json::Value& encoded = TypedField(object, name + "_base64", &Json::Value::isString, "a string");
+  if (encoded.isNull()) return text.isNull() ? std::nullopt : std::optional(text.asString());
+  std::optional<std::string> bytes = security::DecodeBase64(encoded.asString());
+  if (!bytes) throw Failure(kUsage, "\"" + name + "_base64\" is not Base64");
+  return bytes;
+}
+
+InputMessage ReadMessageFields(const Json::Value& object) {
+  // Any other JSON would be sent as a tombstone.
+  if (!object.isMember("value") && !object.isMember("value_base64")) throw Failure(kUsage, "\"value\" is missing");
+  InputMessage message;
+  message.topic = BytesField(object, "topic");
+  if (const auto& partition = TypedField(object, "partition", &Json::Value::isInt, "an integer"); !partition.isNull())
+    message.partition = partition.asInt();
+  message.timestamp_ms = TypedField(object, "timestamp_ms", &Json::Value::isInt64, "an integer").asInt64();
+  message.record.key = BytesField(object, "key");
+  message.record.value = BytesField(object, "value");
+  for (const Json::Value& header : TypedField(object, "headers", &Json::Value::isArray, "an array")) {
+    const std::optional<std::string> name = header.isObject() ? BytesField(header, "key") : std::nullopt;
+    if (!name) throw Failure(kUsage, "a header has no \"key\"");
+    message.record.headers.emplace_back(*name, BytesField(header, "value"));
+  }
+  return message;
+}
+
+}  // namespace
+
+Json::Value MessageToJson(const rd_kafka_message_t& message) {
+  Json::Value out;
+  out["partition"] = message.partition;
+  out["offset"] = Json::Int64{message.offset};
+  out["timestamp_ms"] = Json::Int64{rd_kafka_message_timestamp(&message, nullptr)};
+  PutBytes(&out, "key", NullableBytes(message.key, message.key_len));
+  PutBytes(&out, "value", NullableBytes(message.payload, message.len));
+  rd_kafka_headers_t* headers = nullptr;
+  if (rd_kafka_message_headers(&message, &headers) != RD_KAFKA_RESP_ERR_NO_ERROR) return out;
+  const char* name = nullptr;
+  const void* data = nullptr;
+  for (size_t i = 0, size = 0; rd_kafka_header_get_all(headers, i, &name, &data, &size) == 0; ++i) {
+    Json::Value& header = out["headers"].append(Json::Value());
+    PutBytes(&header, "key", name);
+    PutBytes(&header, "value", NullableBytes(data, size));
+  }
+  return out;
+}
+
+InputMessage MessageFromJson(const std::string& line, int64_t number) {
+  Json::CharReaderBuilder builder;
+  builder["failIfExtra"] = true;
+  const std::unique_ptr<Json::CharReader> reader(builder.newCharReader());
+  try {
+    Json::Value object;
+    if (!reader->parse(line.data(), line.data() + line.size(), &object, nullptr) || !object.isObject())
+      throw Failure(kUsage, "not a JSON object");
+    return ReadMessageFields(object);
+  } catch (const std::exception& error) {
+    throw Failure(kUsage, "line " + std::to_string(number) + ": " + error.what());
+  }
+}
+
+}  // namespace chronik::ctl

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// A record as one JSON object, as `consume` and `link export` print it and `produce --json` reads it.
+#pragma once
+
+#include <json/value.h>
+#include <librdkafka/rdkafka.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "tools/ctl/record_client.h"
+
+namespace chronik::ctl {
+
+struct InputMessage {
+  std::optional<std::string> topic;
+  int32_t partition = -1;    // -1: by the key, else any
+  int64_t timestamp_ms = 0;  // 0: now
+  OwnedRecord record;
+};
+
+Json::Value MessageToJson(const rd_kafka_message_t& message);
+// Failure(kUsage), which names the line by `number`, if it is no such object.
+InputMessage MessageFromJson(const std::string& line, int64_t number);
+
+}  // namespace chronik::ctl
