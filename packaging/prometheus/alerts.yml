@@ -119,6 +119,13 @@ groups:
         annotations:
           summary: 'A link of {{ $labels.job }} cannot copy'
           runbook: docs/troubleshooting.md#chroniklinkstuck
+      - alert: ChronikLinkLagging
+        expr: max by (job, link) (chronik_link_lag_seconds > 60 or chronik_link_group_lag_seconds > 60)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Link {{ $labels.link }} lacks records or group offsets that are over a minute old'
+          runbook: docs/troubleshooting.md#chroniklinklagging
       - alert: ChronikCertificateExpiring
         expr: chronik_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         for: 15m

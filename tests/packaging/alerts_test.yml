@@ -181,6 +181,27 @@ tests:
             exp_annotations: {summary: 'A link of chronik cannot copy', runbook: 'docs/troubleshooting.md#chroniklinkstuck'}
   - interval: 1m
     input_series:
+      - {series: 'chronik_link_lag_seconds{job="chronik",instance="n1",link="records"}', values: 0x19 90x60}
+      - {series: 'chronik_link_group_lag_seconds{job="chronik",instance="n1",link="records"}', values: 3x80}
+      - {series: 'chronik_link_lag_seconds{job="chronik",instance="n1",link="offsets"}', values: 0x80}
+      - {series: 'chronik_link_group_lag_seconds{job="chronik",instance="n1",link="offsets"}', values: 3x19 90x60}
+      - {series: 'chronik_link_lag_seconds{job="chronik",instance="n1",link="unknown"}', values: 0x19 +Inf +Inf +Inf +Inf +Inf +Inf +Inf +Inf}
+      - {series: 'chronik_link_group_lag_seconds{job="chronik",instance="n1",link="unknown"}', values: 3x80}
+      - {series: 'chronik_link_lag_seconds{job="chronik",instance="n1",link="current"}', values: 1x80}
+      - {series: 'chronik_link_group_lag_seconds{job="chronik",instance="n1",link="current"}', values: 3x80}
+    alert_rule_test:
+      - {alertname: ChronikLinkLagging, eval_time: 24m, exp_alerts: []}
+      - alertname: ChronikLinkLagging
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: chronik, link: records}
+            exp_annotations: {summary: 'Link records lacks records or group offsets that are over a minute old', runbook: 'docs/troubleshooting.md#chroniklinklagging'}
+          - exp_labels: {severity: warning, job: chronik, link: offsets}
+            exp_annotations: {summary: 'Link offsets lacks records or group offsets that are over a minute old', runbook: 'docs/troubleshooting.md#chroniklinklagging'}
+          - exp_labels: {severity: warning, job: chronik, link: unknown}
+            exp_annotations: {summary: 'Link unknown lacks records or group offsets that are over a minute old', runbook: 'docs/troubleshooting.md#chroniklinklagging'}
+  - interval: 1m
+    input_series:
       - {series: 'chronik_tls_certificate_expiry_timestamp_seconds{listener="SSL",job="chronik",instance="n1"}', values: 606600x80}
     alert_rule_test:
       - {alertname: ChronikCertificateExpiring, eval_time: 19m, exp_alerts: []}

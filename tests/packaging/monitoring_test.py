@@ -16,7 +16,7 @@ import urllib.parse
 import confluent_kafka.admin
 
 from archive_sinks import DirectorySink
-from chronik_process import deadline_for, free_ports, wait_until
+from chronik_process import Chronikd, deadline_for, free_ports, wait_until
 from cluster.observed_cluster import ObservedCluster
 from cluster_nodes import Writer, admin, read_all
 from peer_programs import SOURCE, Server, call, program
@@ -100,6 +100,8 @@ class Queries(unittest.TestCase):
             wait_until(lambda: any(member.beat()["error_code"] == 0 for member in members), 30, "a share group")
             for member in members:
                 member.close()
+            link = {"name": "l", "source": self.enterContext(Chronikd()).address, "topics": "copied", "groups": "copied"}
+            self.assertEqual(admin(cluster.nodes[1], "POST", "/v1/links/create", link)[0], 200)
             writer = Writer(cluster.addresses, "t")
             self.addCleanup(writer.stop)
             panels = json.loads((SOURCE / "packaging/grafana/chronik_raft_dashboard.json").read_text())["panels"]
