@@ -177,18 +177,32 @@ ALONE = [
     "fi",
     "await_healthy 1; expect_records 1 orders 1000",
 ]
-STANDBY = section("migration", "A standby cluster")
+MOVE = section("migration", "From Apache Kafka")
+FAIL_OVER = section("migration", "Fail over")
 LINKS = [
     *CLUSTER,
-    "KAFKA=127.0.0.9:9092; PRIMARY=$KAFKA; TMPDIR=$BASE CHRONIK_BROKER_LISTEN=$KAFKA chronikd --dev & source_pid=$!",
-    "fill() { chronikctl --bootstrap $KAFKA topic create $1; seq 100 | chronikctl --bootstrap $KAFKA produce $1; }",
-    "fill clicks",
-    *section("migration", "From Apache Kafka"),
-    "seq 101 110 | ctl 1 produce clicks; expect_records 2 clicks 110; fill billing",
-    STANDBY[0],
-    "kill -9 $source_pid",
-    STANDBY[1],
-    "seq 101 110 | ctl 1 produce billing; expect_records 2 billing 110",
+    "KAFKA=127.0.0.9:9092; PRIMARY=$KAFKA; STANDBY=127.0.0.1:9092",
+    'standby() { ctl 1 "$@"; }; primary() { chronikctl --data-dir $BASE/primary "$@"; }',
+    """start_primary() {
+      chronikd --data-dir $BASE/primary --listen $PRIMARY --http-listen 127.0.0.9:9644 & source_pid=$!
+      await_ready 9
+    }""",
+    "fill() { primary topic create $1; seq 100 | primary produce $1; }",
+    "start_primary; fill clicks",
+    *MOVE[:2],
+    *section("migration", "Consumers first"),
+    *section("migration", "Team by team"),
+    "seq 101 110 | ctl 1 produce clicks; expect_records 2 clicks 110",
+    *MOVE[2:],
+    *section("migration", "The way back to Kafka"),
+    "primary consume clicks | diff - <(seq 110); fill billing",
+    *section("migration", "A standby cluster"),
+    "kill -9 $source_pid; wait $source_pid || true",
+    FAIL_OVER[0],
+    "seq 101 110 | standby produce billing; start_primary; seq 111 115 | primary produce billing",
+    FAIL_OVER[1],
+    *section("migration", "Fail back"),
+    "expect_records 2 billing 115; primary consume billing | diff - <(seq 115)",
 ]
 LOST_DISK = [
     *CLUSTER,
