@@ -9,6 +9,7 @@
 #include "kernel/admin/json.h"
 #include "kernel/admin/named_body.h"
 #include "kernel/link/planner.h"
+#include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 
 namespace chronik::admin {
@@ -92,6 +93,10 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
   out["notes"] = TextList(overview.reports.remarks[link.name].notes);
   const link::RoundReport& round = overview.reports.rounds[link.name];
   out["failback"] = link.failback;
+  out["deleted_topics"] = Json::arrayValue;
+  for (const auto& [name, owner] : metadata::ClaimsOf(*overview.image, link.name).topics) {
+    if (owner == metadata::Owner::kCluster) out["deleted_topics"].append(name);
+  }
   out["moved_groups"] = TextList(round.moved_groups);
   if (overview.image->cluster_version() >= metadata::kLinkOwnersVersion)
     out["offsets_lag_ms"] = round.lag_ms < 0 ? Json::Value() : Json::Int64{round.lag_ms};

@@ -156,7 +156,8 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
                                      }));
   committed->SetDeadline(context_.executor, kCommitPatience);
   // A lost connection also concerns the partitions that were not in this fetch.
-  if (std::ranges::all_of(fetched, [](const link::Fetched& one) { return one.error && !one.throttled; })) {
+  if (route != link::kNoRoute &&
+      std::ranges::all_of(fetched, [](const link::Fetched& one) { return one.error && !one.throttled; })) {
     for (auto& [group, slot] : slots_) slot.interrupted |= slot.route == route;
   }
   size_t bytes = 0;
