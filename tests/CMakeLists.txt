@@ -149,6 +149,8 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(link_operations_test FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Operations)
   chronik_python_test(link_kafka_conformance FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Kit)
   chronik_python_test(queues_test FILE clients/queues_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(link_source_test FILE cluster/link_source_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(oauth_login_test FILE cli/oauth_login_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(storage_test FILE cluster/storage_test.py TIMEOUT 900 LABEL cluster TESTS OneNode Faults Transports)
   chronik_python_test(returning_node_test FILE cluster/returning_node_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(undelete_test FILE cluster/undelete_test.py TIMEOUT 600 LABEL cluster)

@@ -304,3 +304,4 @@ chronik_executable(chronik-link-source-conformance
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
   INSTALL sdk GTEST)
 add_dependencies(chronik-plugin-check chronik-link-source-conformance)
+chronik_executable(link-probe SOURCES ${_auth_common} test/link_probe.cc LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS} GTEST)
