@@ -69,6 +69,7 @@ class Copy {
   void OnInterruption() { confirmed_ = watched_ = false; }
   // Whether the last fetch was for that only.
   bool confirming() const { return confirming_; }
+  bool confirmed() const { return confirmed_; }
 
   const LocalLog& log() const { return log_; }
   Offset next_offset() const { return std::max(log_.end, source_start_); }

@@ -193,6 +193,9 @@ void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<
     if (slot.copy || stepped.status.ok()) slot.copy = stepped.copy;
     if (!stepped.status.ok()) {
       Fail(slot, stepped.status.error());
+    } else if (stepped.copy.confirming() && !stepped.copy.confirmed()) {
+      slot.sound_at = context_.executor.Now();  // the source answers, and the last batch waits for its turn
+      slot.problem.clear();
     } else if (slot.problem.empty() || !stepped.copy.confirming()) {
       slot.problem.clear();
       slot.stepped_at = slot.sound_at = context_.executor.Now();

@@ -169,15 +169,18 @@ void LinkService::Operate(link::Operation operation, Callback<Status> done) {
   });
 }
 
+// Whether a local administrator has already sent these credentials to this address.
+bool LinkService::IsVouchedFor(const metadata::Link& link) const {
+  return std::ranges::any_of(links_, [&link](const auto& running) {
+    const metadata::Link& other = running.second.link;
+    return !other.untrusted_address && other.source == link.source && other.credentials_file == link.credentials_file;
+  });
+}
+
 void LinkService::ReadSource(const metadata::Link& link, Callback<Result<link::Catalog>> done) {
   if (surveys_.size() >= link::kLinksMax)
     return done(Error{ErrorCode::kOverloaded, "too many sources are being checked"});
-  // Credentials that already go to this address are trusted.
-  metadata::Link tried = link;
-  tried.untrusted_address &= std::ranges::none_of(links_, [&link](const auto& other) {
-    return other.second.link.source == link.source && other.second.link.credentials_file == link.credentials_file;
-  });
-  const auto session = surveys_.insert(surveys_.end(), context_.environment.open_source(tried));
+  const auto session = surveys_.insert(surveys_.end(), context_.environment.open_source(link));
   (*session)->Describe([this, session, done = std::move(done)](Result<link::Catalog> catalog) mutable {
     surveys_.erase(session);
     done(std::move(catalog));
@@ -190,6 +193,7 @@ void LinkService::Create(metadata::Link link, bool only_check, Callback<Result<l
       usable = context_.serving() ? link::CheckNewLink(link, *context_.state().image) : controller::ShuttingDown();
     if (!usable.ok()) return done(usable.error());
     link.marks_since = StoresOwners(context_) ? 0 : -1;
+    link.untrusted_address &= !IsVouchedFor(link);
     auto create = [this, link, only_check, done = std::move(done)](const Result<link::Survey>& survey) mutable {
       if (!survey.ok() || only_check || !survey->remarks.problems.empty()) return done(survey);
       link.source_cluster = survey->source_cluster;
@@ -224,6 +228,8 @@ void LinkService::Update(std::string name, std::function<void(metadata::Link&)> 
         if (!before.ok()) return done(before.error());
         metadata::Link after = *before;
         edit(after);
+        after.untrusted_address &= !IsVouchedFor(after);
+        if (HaveSameSource(*before, after)) after.untrusted_address = before->untrusted_address;
         if (const Status valid = link::CheckLinkSettings(after); !valid.ok()) return done(valid);
         const metadata::ChangeLink change = metadata::UpdateLink(*before, after);
         if (HaveSameSource(*before, after)) return controller_.clients().Change({change}, std::move(done));

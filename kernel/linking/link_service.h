@@ -50,6 +50,7 @@ class LinkService final : public link::Admin, public partition::PartitionEvents 
   std::vector<std::string> Stuck(const Running& running) const;
   link::Reports OwnReports() const;
   void WithCurrentImage(Callback<Status> work);
+  bool IsVouchedFor(const metadata::Link& link) const;
   void ReadSource(const metadata::Link& link, Callback<Result<link::Catalog>> done);
   void Store(const metadata::Link& link, const link::Survey& survey, Callback<Status> done);
   void Survey(const metadata::Link& link, const link::Catalog& catalog, Callback<Result<link::Survey>> done);

@@ -48,7 +48,8 @@ Link LinkOf(const std::string& name, const ConfigMap& values) {
             .state = EnumNamed(kLinkStates, TextAt(values, "state"), LinkState::kPaused),
             .failback = TextAt(values, "failback") == "true",
             .marks_since = ParseConfigInteger(TextAt(values, "marks.since")).value_or(-1),
-            .releases = ParseConfigInteger(TextAt(values, "releases")).value_or(0)};
+            .releases = ParseConfigInteger(TextAt(values, "releases")).value_or(0),
+            .untrusted_address = TextAt(values, "source.untrusted") == "true"};
   for (const auto& [key, member] : kLinkTexts) link.*member = TextAt(values, key);
   return link;
 }
@@ -62,6 +63,7 @@ ChangeLink CreateLink(const Link& link) {
   if (link.marks_since < 0) return change;
   change.values["failback"] = link.failback ? "true" : "false";
   change.values["marks.since"] = std::to_string(link.marks_since);
+  change.values["source.untrusted"] = link.untrusted_address ? "true" : "false";
   change.values["releases"] = std::to_string(link.releases);
   return change;
 }
@@ -70,6 +72,7 @@ ChangeLink UpdateLink(const Link& before, const Link& after) {
   ChangeLink old = CreateLink(before);
   if (before.source != after.source || before.credentials_file != after.credentials_file) {
     old.values.erase("source");
+    old.values.erase("source.untrusted");
     old.values.erase("credentials.file");
   }
   ChangeLink change = CreateLink(after);

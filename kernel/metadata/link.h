@@ -29,7 +29,7 @@ struct Link {
   // In milliseconds since the epoch; see groups::CopyOffsets. Negative before kLinkOwnersVersion.
   int64_t marks_since = -1;
   int64_t releases = 0;            // how often an operator has given up the records that it keeps; see link::Kept
-  bool untrusted_address = false;  // not stored: a remote administrator has just given `source`
+  bool untrusted_address = false;  // a remote administrator has given `source`
 
   bool copies() const { return state == LinkState::kActive || state == LinkState::kPromoting; }
   friend bool operator==(const Link&, const Link&) = default;
