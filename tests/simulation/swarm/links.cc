@@ -48,6 +48,17 @@ void ReleaseKept(Client& client, GroupId group, const SourceLog& log) {
   });
 }
 
+// A topic that is promoted while it keeps records still has them.
+void DeleteKept(Client& client, const model::PartitionRef& ref, Offset before) {
+  const auto ask = [ref, before](broker::Broker& broker, auto answer) {
+    broker.data.DeleteRecords({{ref, before}}, answer);
+  };
+  client.Await("a promoted topic refuses DeleteRecords", [&] {
+    const auto outcomes = client.Call<std::vector<model::DeleteRecordsOutcome>>(client.LeaderOf(ref.group), ask);
+    return outcomes && !outcomes->front().error;
+  });
+}
+
 void AwaitCopy(const World& world, Client& client) {
   const std::vector<SourceLog> logs = world.promoted.value_or(world.source.logs);
   std::vector<model::PartitionRef> refs;
@@ -172,6 +183,7 @@ void Promotion(World& world, Traffic& /*traffic*/) {
     });
     SourceLog& log = world.promoted->at(i);
     if (offset < log.end) throw Violated{"a new batch has an offset of the source"};
+    if (!promote.accept_loss) DeleteKept(world.client, LinkedPartitions(world.client).at(i), log.start);
     log.batches[offset.value_or(log.end) + 1] = CollidingBatch();
   }
   teams.Check();
