@@ -53,6 +53,7 @@ std::set<std::string> SelectedTopics(const Json::Value& link, const KafkaCluster
   for (const auto& topic : source.metadata().topics) {
     const std::string name = topic.name.value_or("");
     if (topic.is_internal || metadata::IsInternalTopic(name) || ListsName(link["deleted_topics"], name)) continue;
+    if (MatchesLinkPattern(R"(.*\.left-behind(-\d+)?)", name)) continue;  // no link copies what a failback has kept
     if (MatchesLinkPattern(link["patterns"]["topics"], name) && !MatchesLinkPattern(link["patterns"]["exclude"], name))
       all.insert(name);
   }

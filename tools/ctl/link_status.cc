@@ -145,6 +145,7 @@ int ShowPromotion(const Globals& globals, const std::string& name, const std::ve
   constexpr std::chrono::seconds kStuckTimeout{5};
   Json::Value answer = GetLinks(globals, name);
   Json::Value stuck;
+  bool gave_up = false;
   std::string told;
   auto progressed = steady_clock::now();
   const bool in_time = !waiting.wait || WaitUntil(waiting, [&] {
@@ -160,15 +161,18 @@ int ShowPromotion(const Globals& globals, const std::string& name, const std::ve
     }
     if (left == 0 && (ended || !topics.empty())) return true;
     TellAwaited(left, told);
-    if (stuck.empty() || stuck.size() < left) {
+    // A topic that could not be created here shows only in the link's problems.
+    if (stuck.size() < left || (left == 0 && link["problems"].empty())) {
       progressed = steady_clock::now();
       return false;
     }
-    return steady_clock::now() - progressed >= kStuckTimeout;
+    gave_up = steady_clock::now() - progressed >= kStuckTimeout;
+    return gave_up;
   });
   PrintLinks(globals, answer);
   if (!in_time) return kNotInTime;
-  if (stuck.empty()) return kOk;
+  if (!gave_up) return kOk;
+  if (stuck.empty()) throw Failure(kFailed, "the promotion is stuck: " + Text(answer["links"][0]["problems"]));
   throw Failure(kFailed, "these topics are stuck and not promoted: " + Text(stuck) +
                              ". Repair or delete them, or promote them with --accept-loss; `link resume` cancels");
 }
