@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: a failover and back loses no record, carries the groups along, and sends only what is new. (B23, B27)
+
+Method: real brokers follow the manual. The standby advertises a relay, which counts the bytes.
+"""
+
+import json
+import random
+import unittest
+
+import confluent_kafka
+
+from chronik_process import Chronikd, deadline_for, wait_until
+from cluster_nodes import ClusterTest, SteadyCluster, await_healthy, ctl, read_all
+from counting_relay import CountingRelay
+from link_pair import CONFIG, bound, committed
+from links import QUICK, create, delete_records, send
+
+PARTITIONS, RECORD_BYTES = 3, 20000
+
+
+class FailbackTest(ClusterTest):
+    def setUp(self):
+        self.random = random.Random(1)
+        self.standby = Chronikd(config=CONFIG)
+        self.relay = self.enterContext(CountingRelay(self.standby.port))
+        self.standby.args += ["--advertised-listener", self.relay.address]
+        self.enterContext(self.standby)
+
+    def write(self, node, records):
+        """Sends the same values to each partition, and returns them."""
+        values = [self.random.randbytes(RECORD_BYTES) for _ in range(records)]
+        # A failback also fetches the last batch before each cut, so its size must not depend on timing.
+        producer = confluent_kafka.Producer({"bootstrap.servers": node.address, "enable.idempotence": True,
+                                             "batch.num.messages": 1, **QUICK})
+        for partition in range(PARTITIONS):
+            for value in values:
+                producer.produce("t", value, value[:8], partition)
+        self.assertEqual(producer.flush(deadline_for(60)), 0)
+        return values
+
+    def holds(self, node, topic, values):
+        return all(read_all(node.address, topic, partition, {"fetch.wait.max.ms": 10}) == values
+                   for partition in range(PARTITIONS))
+
+    def topics(self, node):
+        listed = json.loads(self.run_ctl(node, "--format", "json", "topic", "list"))["topics"]
+        return sorted(topic["name"] for topic in listed if not topic["name"].startswith("__"))
+
+    def set_group(self, node):
+        self.run_ctl(node, "group", "reset-offsets", "g", "--topic", "t", "--to", "latest", "--execute")
+
+    def follow(self, node, source, *options):
+        self.run_ctl(node, "link", "create", "l", "--source", source, "--topics", ".*", "--groups", ".*", *options)
+        self.run_ctl(node, "link", "status", "l", "--wait", "--within", int(deadline_for(60)))
+
+    def take_over(self, node, *options):
+        self.run_ctl(node, "link", "promote", "l", "--wait", "--within", int(deadline_for(60)), *options)
+        self.run_ctl(node, "link", "delete", "l")
+
+    def verify(self, node):
+        self.assertIn(f"group offsets: {PARTITIONS} equal", self.run_ctl(node, "link", "verify", "l"))
+
+    def begin(self, primary, addresses, records, config=()):
+        create(addresses, "t", PARTITIONS, config)
+        self.values = self.write(primary, records)
+        self.set_group(primary)
+        self.follow(self.standby, addresses)
+
+    def fail_over_and_back(self, primary, left_behind):
+        self.take_over(self.standby, "--accept-loss")
+        lost, new = self.write(primary, 3), self.write(self.standby, 40)
+        for node in (primary, self.standby):
+            self.set_group(node)
+        check = ("link", "check", "l", "--source", self.relay.address, "--topics", ".*")
+        self.assertEqual(ctl(primary, *check).returncode, 1)
+        self.assertIn("t.left-behind", self.run_ctl(primary, *check, "--failback"))
+        before = self.relay.bytes
+        self.follow(primary, self.relay.address, "--failback")
+        ratio = (self.relay.bytes - before) / (len(new) * PARTITIONS * RECORD_BYTES)
+        self.assertTrue(1 <= ratio <= 1.2, ratio)
+        self.verify(primary)
+        self.take_over(primary)
+        self.values += new + self.write(primary, 2)
+        self.assertTrue(self.holds(primary, "t", self.values))
+        wait_until(lambda: self.holds(primary, left_behind, lost), 30, f"{left_behind} has only the records behind the cut")
+
+        self.set_group(primary)
+        self.follow(self.standby, primary.address, "--failback")
+        self.verify(self.standby)
+        self.assertTrue(self.holds(self.standby, "t", self.values))
+        wait_until(lambda: self.topics(self.standby) == ["t"], 30, "the standby has left nothing behind")
+
+
+class OneNode(FailbackTest):
+    def test_twice(self):
+        primary = self.enterContext(Chronikd(config=CONFIG))
+        self.begin(primary, primary.address, 60)
+        self.fail_over_and_back(primary, "t.left-behind")
+        for node in (primary, self.standby):
+            node.restart()
+        self.fail_over_and_back(primary, "t.left-behind-2")
+        self.assertEqual(send(primary.address, "t.left-behind", [b"x"]), ["POLICY_VIOLATION"])
+
+    def test_a_compacted_topic_is_fetched_whole_and_its_old_records_stay(self):
+        primary = self.enterContext(Chronikd(config=CONFIG))
+        self.begin(primary, primary.address, 2, {"cleanup.policy": "compact"})
+        self.take_over(self.standby, "--accept-loss")
+        lost, new = self.write(primary, 1), self.write(self.standby, 2)
+        self.follow(primary, self.relay.address, "--failback")
+        self.assertTrue(self.holds(primary, "t", self.values + new))
+        self.assertTrue(self.holds(primary, "t.left-behind", self.values + lost))
+
+    def test_a_transaction_that_only_the_primary_committed_is_left_behind_whole(self):
+        primary = self.enterContext(Chronikd(config=CONFIG))
+        create(primary.address, "t")
+        send(primary.address, "t", [b"deleted", b"common"])
+        delete_records(primary.address, "t", 1)
+        producer = confluent_kafka.Producer({"bootstrap.servers": primary.address, "transactional.id": "t",
+                                             "transaction.timeout.ms": 600000, **QUICK})
+        producer.init_transactions()
+        producer.begin_transaction()
+        producer.produce("t", b"before")
+        producer.flush()
+        self.follow(self.standby, primary.address)
+        self.take_over(self.standby, "--accept-loss")
+        producer.produce("t", b"after")
+        producer.commit_transaction()
+        primary.await_event(lambda: bound(primary, "t") == 5, 30, "the marker")
+        self.set_group(primary)
+        send(self.standby.address, "t", [b"new", b"newer"])
+        self.run_ctl(self.standby, "topic", "add-partitions", "t", "--partitions", 2)
+        self.follow(primary, self.relay.address, "--failback")
+        self.assertEqual(read_all(primary.address, "t"), [b"common", b"new", b"newer"])
+        self.assertLessEqual(committed(primary, "g", "t"), 4, "the group would skip a record of the standby")
+        wait_until(lambda: read_all(primary.address, "t.left-behind") == [b"before", b"after"], 30, "the transaction")
+        self.run_ctl(primary, "link", "verify", "l")
+
+
+class ThreeNodes(FailbackTest):
+    def test_once(self):
+        cluster = self.enterContext(SteadyCluster(more=CONFIG))
+        await_healthy(cluster.nodes.values())
+        self.begin(cluster.nodes[1], cluster.addresses, 60)
+        self.fail_over_and_back(cluster.nodes[1], "t.left-behind")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
