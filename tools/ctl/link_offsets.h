@@ -2,7 +2,7 @@
 // Compares the group offsets of a link's source with those here.
 #pragma once
 
-#include <json/value.h>
+#include <json/json.h>
 
 #include <cstdint>
 #include <map>

@@ -2,7 +2,7 @@
 // The two clusters of a link, for the commands that read both.
 #pragma once
 
-#include <json/value.h>
+#include <json/json.h>
 
 #include <cstdint>
 #include <set>

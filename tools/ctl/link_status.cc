@@ -156,7 +156,7 @@ int ShowPromotion(const Globals& globals, const std::string& name, const std::ve
     stuck.clear();
     for (const Json::Value& topic : link["topics"]) {
       if (!IsChosenTopic(topics, topic) || topic["phase"] == "promoted") continue;
-      ++left;
+      left += 1;
       if (topic["stuck"].asBool() && !ended && topic["phase"] != "sealing") stuck.append(topic["name"]);
     }
     if (left == 0 && (ended || !topics.empty())) return true;

@@ -2,7 +2,7 @@
 // Reads, prints and waits for the status of links.
 #pragma once
 
-#include <json/value.h>
+#include <json/json.h>
 
 #include <string>
 #include <vector>

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/message_json.h"
 
-#include <json/reader.h>
-
 #include <memory>
 #include <string_view>
 

@@ -2,7 +2,7 @@
 // A record as one JSON object, as `consume` and `link export` print it and `produce --json` reads it.
 #pragma once
 
-#include <json/value.h>
+#include <json/json.h>
 #include <librdkafka/rdkafka.h>
 
 #include <cstdint>
