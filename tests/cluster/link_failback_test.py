@@ -13,7 +13,7 @@ import confluent_kafka
 from chronik_process import Chronikd, deadline_for, wait_until
 from cluster_nodes import ClusterTest, SteadyCluster, await_healthy, ctl, read_all
 from counting_relay import CountingRelay
-from link_pair import CONFIG, bound, committed
+from link_pair import CONFIG, EARLIEST, bound, committed
 from links import QUICK, create, delete_records, send
 
 PARTITIONS, RECORD_BYTES = 3, 20000
@@ -30,9 +30,7 @@ class FailbackTest(ClusterTest):
     def write(self, node, records):
         """Sends the same values to each partition, and returns them."""
         values = [self.random.randbytes(RECORD_BYTES) for _ in range(records)]
-        # A failback also fetches the last batch before each cut, so its size must not depend on timing.
-        producer = confluent_kafka.Producer({"bootstrap.servers": node.address, "enable.idempotence": True,
-                                             "batch.num.messages": 1, **QUICK})
+        producer = confluent_kafka.Producer({"bootstrap.servers": node.address, "enable.idempotence": True, **QUICK})
         for partition in range(PARTITIONS):
             for value in values:
                 producer.produce("t", value, value[:8], partition)
@@ -123,6 +121,8 @@ class OneNode(FailbackTest):
         producer.produce("t", b"before")
         producer.flush()
         self.follow(self.standby, primary.address)
+        # A log start inside a batch is copied after the records.
+        self.standby.await_event(lambda: bound(self.standby, "t", EARLIEST) == 1, 30, "the log start")
         self.take_over(self.standby, "--accept-loss")
         producer.produce("t", b"after")
         producer.commit_transaction()
@@ -131,6 +131,7 @@ class OneNode(FailbackTest):
         send(self.standby.address, "t", [b"new", b"newer"])
         self.run_ctl(self.standby, "topic", "add-partitions", "t", "--partitions", 2)
         self.follow(primary, self.relay.address, "--failback")
+        primary.await_event(lambda: bound(primary, "t", EARLIEST) == 1, 30, "the log start")
         self.assertEqual(read_all(primary.address, "t"), [b"common", b"new", b"newer"])
         self.assertLessEqual(committed(primary, "g", "t"), 4, "the group would skip a record of the standby")
         wait_until(lambda: read_all(primary.address, "t.left-behind") == [b"before", b"after"], 30, "the transaction")
