@@ -8,6 +8,7 @@
 #include "kernel/admin/errors.h"
 #include "kernel/admin/json.h"
 #include "kernel/admin/named_body.h"
+#include "kernel/link/failback.h"
 #include "kernel/link/planner.h"
 #include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
@@ -91,6 +92,14 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
   out["rate"] = Json::Int64{link.bytes_per_second};
   out["problems"] = TextList(overview.reports.remarks[link.name].problems);
   out["notes"] = TextList(overview.reports.remarks[link.name].notes);
+  for (const auto& [id, left] : link::LeftBehindBy(*overview.image, link.name)) {
+    const int64_t offsets = link::OffsetsLeftIn(*left, overview.reports);
+    out["notes"].append("topic '" + left->name + "' has " + (offsets < 0 ? "the" : std::to_string(offsets)) +
+                        " offsets that the failback has not taken over");
+  }
+  if (overview.image->cluster_version() < metadata::kLinkOwnersVersion && !link.groups.empty())
+    out["notes"].append(
+        "until `chronikctl cluster upgrade finalize`, the link overwrites offsets that are committed here");
   const link::RoundReport& round = overview.reports.rounds[link.name];
   out["failback"] = link.failback;
   out["deleted_topics"] = Json::arrayValue;

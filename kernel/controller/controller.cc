@@ -51,16 +51,16 @@ size_t EntryBytesMax(const model::Settings& settings, const log::LogStore& store
   return settings.clustered() ? std::min(stored, cluster::Links::entry_bytes_max()) : stored;
 }
 
-// Returns them with their former names.
+// The topics that a failback has left behind, with their former names.
 std::vector<metadata::TopicPtr> RenamedTopics(const metadata::MetadataImage& before,
                                               const metadata::MetadataImage& after, const metadata::Effect* effect) {
   std::vector<metadata::TopicPtr> renamed;
   const auto compare = [&](const metadata::TopicPtr& topic) {
-    if (const metadata::TopicPtr old = before.FindTopic(topic->id); old && old->name != topic->name)
-      renamed.push_back(old);
+    const metadata::TopicPtr old = before.FindTopic(topic->name);
+    if (old && old->id != topic->id && after.FindTopic(old->id)) renamed.push_back(old);
   };
   if (effect == nullptr) after.ForEachTopic(compare);
-  if (const auto* const changed = std::get_if<metadata::TopicConfigsChanged>(effect)) compare(changed->topic);
+  if (const auto* const created = std::get_if<metadata::TopicCreated>(effect)) compare(created->topic);
   return renamed;
 }
 

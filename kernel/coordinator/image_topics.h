@@ -8,6 +8,7 @@
 
 #include "kernel/groups/coordinator.h"
 #include "kernel/metadata/image.h"
+#include "kernel/metadata/link_claims.h"
 
 namespace chronik::coordinator {
 
@@ -24,6 +25,16 @@ class ImageTopics final : public groups::Topics {
     std::vector<std::string> names;
     image_->ForEachTopic([&names](const metadata::TopicPtr& topic) { names.push_back(topic->name); });
     return names;
+  }
+
+  std::vector<Offset> CommonEnds(const std::string& name, const TopicId& old) const override {
+    const metadata::TopicPtr topic = image_->FindTopic(name);
+    const metadata::TopicPtr predecessor = topic ? metadata::PredecessorOf(*image_, *topic) : nullptr;
+    if (!predecessor || predecessor->id != old) return {};
+    std::vector<Offset> ends;
+    for (const metadata::Cut& cut : metadata::CutsOf(predecessor->configs)) ends.push_back(cut.stable);
+    ends.resize(topic->partitions.size(), Offset(0));
+    return ends;
   }
 
  private:

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/cluster/rpc.h"
+#include "kernel/metadata/link_claims.h"
 
 namespace chronik::coordinator {
 namespace {
@@ -49,28 +50,34 @@ void MarkerChannel::Write(ShardId here, const txn::Markers& markers, int32_t coo
   Outcome outcome;
   std::map<NodeId, cluster::WriteMarkersRequest> requests;
   std::map<NodeId, std::vector<txn::PartitionName>> names;
+  std::map<txn::PartitionName, int> unwritten;
   for (const txn::PartitionName& name : markers.partitions) {
     const metadata::TopicPtr topic = state.image->FindTopic(name.first);
     if (!topic || static_cast<size_t>(name.second) >= topic->partitions.size()) {
       outcome.unknown.insert(name);
       continue;
     }
-    const model::PartitionRef partition{topic->id, PartitionId(name.second), topic->partitions[name.second].group};
-    const NodeId leader = state.leader(partition.group).leader;
-    if (leader == NodeId(0)) continue;
-    requests[leader].markers.push_back({partition, markers.producer.id, markers.producer.epoch, coordinator_epoch,
-                                        markers.commit, markers.epoch_is_new});
-    names[leader].push_back(name);
+    // The transaction may have begun before a failback gave the name to another topic.
+    for (const metadata::TopicPtr& target : {topic, metadata::PredecessorOf(*state.image, *topic)}) {
+      if (!target || static_cast<size_t>(name.second) >= target->partitions.size()) continue;
+      ++unwritten[name];
+      const model::PartitionRef partition{target->id, PartitionId(name.second), target->partitions[name.second].group};
+      const NodeId leader = state.leader(partition.group).leader;
+      if (leader == NodeId(0)) continue;
+      requests[leader].markers.push_back({partition, markers.producer.id, markers.producer.epoch, coordinator_epoch,
+                                          markers.commit, markers.epoch_is_new});
+      names[leader].push_back(name);
+    }
   }
   // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the callback frees its heap storage
-  auto collect = [outcome = std::move(outcome), names = std::move(names),
+  auto collect = [outcome = std::move(outcome), names = std::move(names), unwritten = std::move(unwritten),
                   done = AnswerOn(controller_.context().shards.at(here).executor, std::move(done))](
                      const std::vector<model::Errors>& responses) mutable {
     auto response = responses.begin();
     for (const auto& [leader, partitions] : names) {
       const model::Errors& errors = *response++;
       for (size_t i = 0; i < partitions.size() && i < errors.size(); ++i) {
-        if (HasEnded(errors[i])) outcome.written.insert(partitions[i]);
+        if (HasEnded(errors[i]) && --unwritten[partitions[i]] == 0) outcome.written.insert(partitions[i]);
       }
     }
     done(std::move(outcome));

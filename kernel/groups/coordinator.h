@@ -108,6 +108,9 @@ class Topics {
   virtual std::optional<Topic> Find(const TopicId& id) const = 0;
   virtual std::vector<std::string> Names() const = 0;  // those that a pattern may match: not the internal ones
   virtual int64_t Version() const = 0;                 // grows with every change of topics
+  // If a failback has replaced topic `old` by the one that is now called `name`: up to where the partitions of both
+  // agree.
+  virtual std::vector<Offset> CommonEnds(const std::string& /*name*/, const TopicId& /*old*/) const { return {}; }
 };
 
 class Core;

@@ -280,13 +280,28 @@ std::set<PartitionName> OffsetRequests::Gone(const GroupOffsets& offsets, const 
   return gone;
 }
 
+// After a failback, a group goes on from the cut at the latest, unless the link brings another offset.
+std::optional<CommittedOffset> OffsetRequests::CarriedOver(const PartitionName& partition,
+                                                           const GroupOffsets::Entry* entry) const {
+  const std::optional<Topics::Topic> topic = topics_.Find(partition.first);
+  if (entry == nullptr || !topic) return std::nullopt;
+  const CommittedOffset& old = entry->value;
+  const std::vector<Offset> ends = topics_.CommonEnds(partition.first, old.topic.value_or(TopicId()));
+  const auto index = static_cast<size_t>(partition.second);
+  if (index >= ends.size()) return std::nullopt;
+  return CommittedOffset{
+      std::min(old.offset, ends[index].value), -1, old.metadata, core_.now.wall, std::nullopt, topic->id, true};
+}
+
 void OffsetRequests::EraseGone(const IsGone& is_gone, const std::string* of_topic) {
   std::vector<std::string> names;
   for (const auto& [name, group] : core_.groups()) names.push_back(name);
   for (const std::string& name : names) {
     Group& group = *core_.Find(name);
     for (const auto& [topic, partition] : Gone(group.offsets, is_gone, of_topic)) {
+      const auto carried = CarriedOver({topic, partition}, group.offsets.Find({topic, partition}));
       core_.Emit(OffsetRecord{{name, topic, partition}, std::nullopt});
+      if (carried) core_.Emit(OffsetRecord{{name, topic, partition}, carried});
       core_.Split(group);
     }
     core_.End(&group);

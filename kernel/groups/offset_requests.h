@@ -42,6 +42,7 @@ class OffsetRequests {
   static std::set<PartitionName> Gone(const GroupOffsets& offsets, const IsGone& is_gone,
                                       const std::string* topic = nullptr);
   void EraseGone(const IsGone& is_gone, const std::string* topic = nullptr);
+  std::optional<CommittedOffset> CarriedOver(const PartitionName& partition, const GroupOffsets::Entry* entry) const;
   bool IsOrphan(const std::string& topic, const GroupOffsets::Entry& entry) const;
   GroupError Check(const OffsetCommit& request, bool transactional, Group* group);
   GroupError CheckClassic(const OffsetCommit& request, bool transactional, Group& group);

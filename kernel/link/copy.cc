@@ -65,7 +65,7 @@ Position Copy::Next(WallTime now) {
 
 Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& fetched, WallTime now) {
   if (log.end != log_.end || log.state != log_.state || log.sealed() || (log.state && log.state->cut) ||
-      !IsCopied(log.settings.link))
+      (!IsCopied(log.settings.link) && !fetched.seeded))
     return std::vector<Entry>();
   log_ = log;
   if (fetched.error) return *fetched.error;

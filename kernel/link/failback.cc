@@ -26,6 +26,17 @@ bool CanSeed(const metadata::Topic& local, const Catalog::Topic& source) {
          (policy == source.configs.end() || policy->second.value.find("compact") == std::string::npos);
 }
 
+void AddCuts(const metadata::Topic& old, const Catalog::Topic& source, model::NewTopic& copy, Plan& plan) {
+  std::vector<metadata::Cut> cuts = metadata::CutsOf(source.origin);
+  const bool seeds = CanSeed(old, source) && !cuts.empty();
+  for (metadata::Cut& cut : cuts) cut.last_batch = seeds ? cut.last_batch : 0;
+  copy.link_configs.merge(ConfigsOfCuts(cuts));
+  plan.remarks.notes.push_back("topic '" + old.name + "' fails back: " +
+                               (seeds ? "only new records are fetched, and those behind the cut go to '"
+                                      : "it is fetched whole, and its present records go to '") +
+                               copy.link_configs.at(metadata::kSeedNameConfig) + "'");
+}
+
 bool CanTakeReplicas(const metadata::MetadataImage& image, const std::vector<NodeId>& nodes) {
   return std::ranges::all_of(nodes, [&image](NodeId node) {
     const metadata::Broker* const broker = image.FindBroker(node);
@@ -54,25 +65,18 @@ bool IsOriginOf(const metadata::Topic& local, const Catalog::Topic& source) {
   return origin.phase == metadata::LinkPhase::kPromoted && origin.source_id == local.id.ToString();
 }
 
-void PlanLeaving(const Round& round, const metadata::Topic& local, const Catalog::Topic& source, Plan& plan) {
-  const std::string name = FreeName(round.image, local.name);
-  const std::vector<metadata::Cut> cuts = metadata::CutsOf(source.origin);
-  plan.commands.emplace_back(metadata::LeaveTopicBehind{local.id, name, round.link.name, ConfigsOfCuts(cuts)});
-  plan.remarks.notes.push_back(
-      "topic '" + local.name + "' fails back, and its group offsets are replaced by the source's; " +
-      (CanSeed(local, source) && !cuts.empty() ? "only new records are fetched, and those behind the cut go to '"
-                                               : "it is fetched whole, and its present records go to '") +
-      name + "'");
-}
-
-void Succeed(const Round& round, const LeftBehind& left, const Catalog::Topic& source, model::NewTopic& copy) {
-  const auto found = left.find(metadata::TopicLinkOf(source.origin).source_id);
-  if (found == left.end()) return;
-  const metadata::Topic& old = *found->second;
+void Succeed(const Round& round, const LeftBehind& left, const Catalog::Topic& source, model::NewTopic& copy,
+             Plan& plan) {
+  const std::string id = metadata::TopicLinkOf(source.origin).source_id;
+  const metadata::TopicPtr present = round.image.FindTopic(copy.name);
+  if (!present && !left.contains(id)) return;
+  const metadata::Topic& old = present ? *present : *left.at(id);
+  copy.link_configs[metadata::kSeedConfig] = id;
+  copy.link_configs[metadata::kSeedNameConfig] = present ? FreeName(round.image, old.name) : old.name;
+  if (present) AddCuts(old, source, copy, plan);
   for (const auto& [name, value] : old.configs) {
     if (metadata::IsClusterConfig(name)) copy.configs.emplace_back(name, value);
   }
-  if (CanSeed(old, source)) copy.link_configs[metadata::kSeedConfig] = found->first;
   const size_t replicas = old.partitions.front().replicas.size();
   const auto is_usable = [&](const metadata::Partition& partition) {
     return partition.replicas.size() == replicas && CanTakeReplicas(round.image, partition.replicas);
@@ -83,23 +87,20 @@ void Succeed(const Round& round, const LeftBehind& left, const Catalog::Topic& s
     copy.assignment.push_back(old.partitions[i % old.partitions.size()].replicas);
 }
 
+int64_t OffsetsLeftIn(const metadata::Topic& left, const Reports& reports) {
+  int64_t offsets = 0;
+  for (const metadata::Partition& partition : left.partitions) {
+    const int64_t count = reports.Of(partition.group).lag;
+    if (count < 0) return -1;
+    offsets += count;
+  }
+  return offsets;
+}
+
 void PlanLeftBehind(const Round& round, const LeftBehind& left, Plan& plan) {
   for (const auto& [id, topic] : left) {
-    bool known = true;
-    int64_t offsets = 0;
-    for (const metadata::Partition& partition : topic->partitions) {
-      const int64_t count = round.reports.Of(partition.group).lag;
-      known &= count >= 0;
-      offsets += count;
-    }
-    // A topic that is still arriving needs its predecessor's configs.
-    if (known && offsets == 0 && plan.arriving.empty() && CheckUnprotected(*topic).ok() &&
-        MayDeleteTopics(round.image)) {
+    if (OffsetsLeftIn(*topic, round.reports) == 0 && CheckUnprotected(*topic).ok() && MayDeleteTopics(round.image))
       plan.commands.emplace_back(metadata::DeleteTopic{topic->id});
-    } else {
-      plan.remarks.notes.push_back("topic '" + topic->name + "' has " + (known ? std::to_string(offsets) : "the") +
-                                   " offsets that the failback has not taken over");
-    }
   }
 }
 

@@ -17,10 +17,12 @@ metadata::TopicPtr SeedOf(const metadata::Topic& copy, const LeftBehind& left);
 
 // Whether `source` was copied from `local`, and then promoted.
 bool IsOriginOf(const metadata::Topic& local, const Catalog::Topic& source);
-void PlanLeaving(const Round& round, const metadata::Topic& local, const Catalog::Topic& source, Plan& plan);
-// If the new copy replaces a topic, it gets that one's nodes and own configs.
-void Succeed(const Round& round, const LeftBehind& left, const Catalog::Topic& source, model::NewTopic& copy);
-// Deletes the topics in which no record is left, and names the others.
+// If the new copy replaces a topic, now or earlier, it gets that one's nodes and own configs.
+void Succeed(const Round& round, const LeftBehind& left, const Catalog::Topic& source, model::NewTopic& copy,
+             Plan& plan);
+// Negative if unknown.
+int64_t OffsetsLeftIn(const metadata::Topic& left, const Reports& reports);
+// Deletes the topics in which no record is left.
 void PlanLeftBehind(const Round& round, const LeftBehind& left, Plan& plan);
 
 }  // namespace chronik::link

@@ -8,9 +8,8 @@
 namespace chronik::link {
 namespace {
 
-// Unchanged offsets are sent again, because they may have been deleted here. Coordinators before cluster version 4
-// write each one anew.
-constexpr std::chrono::seconds kOffsetRenewal{15};
+// Unchanged offsets are sent in every round, because they may have been deleted here. Coordinators before cluster
+// version 4 would write each one anew.
 constexpr std::chrono::seconds kUnmarkedOffsetRenewal{600};
 
 // No offset passes the local end, or its group would skip new records after a forced promotion.
@@ -23,8 +22,8 @@ std::vector<groups::CopyOffsets::Partition> OffsetsToCopy(const Round& round, co
     if (topic == topics.end() || index >= topic->second->partitions.size() || committed.offset < Offset(0)) continue;
     const CopyReport report = round.reports.Of(topic->second->partitions[index].group);
     const bool capped = committed.offset > report.end;
-    // A stuck copy may have other records at the source's offsets.
-    const bool usable = report.end >= Offset(0) && !report.stuck;
+    // The lag is unknown until the copy has been compared with its source, which may have other records by now.
+    const bool usable = report.lag >= 0 && !report.stuck;
     plan.whole &= usable && (!capped || report.lag == 0);
     if (usable && !report.sealed)
       partitions.push_back({name.first, topic->second->id, name.second, std::min(committed.offset, report.end).value,
@@ -36,8 +35,8 @@ std::vector<groups::CopyOffsets::Partition> OffsetsToCopy(const Round& round, co
 }  // namespace
 
 std::set<std::string> OffsetPlanner::OnCatalog(const Round& round, const CopiedTopics& topics, Plan& plan) {
-  const bool renews = round.now >= renewal_;
-  if (renews) renewal_ = round.now + (round.link.marks_since >= 0 ? kOffsetRenewal : kUnmarkedOffsetRenewal);
+  const bool renews = round.link.marks_since >= 0 || round.now >= renewal_;
+  if (renews) renewal_ = round.now + kUnmarkedOffsetRenewal;
   std::set<std::string> changed;
   std::map<std::string, Known> before = std::exchange(groups_, {});
   for (const auto& [group, offsets] : round.catalog.groups) {

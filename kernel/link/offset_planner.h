@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the group offsets that a link sends to their coordinators, which decide whether it may write them
-// (groups/copied_offset.h). Pure. It remembers the responses only to save requests.
+// (groups/copied_offset.h). Pure. It remembers the responses, to tell when the offsets are at rest.
 #pragma once
 
 #include <map>

@@ -69,11 +69,8 @@ TopicSurvey PlanTopics(const Round& round, Plan& plan) {
         (source.origin.contains(metadata::kLeftBehindConfig) && own.link != round.link.name))
       continue;
     if (OwnerOfName(round.image, round.link.name, name) == metadata::Owner::kCluster) continue;
-    if (!local) {
-      Succeed(round, left, source, plan.topics.emplace_back(NewCopy(round, name, source, plan)));
-      plan.arriving.insert(name);
-    } else if (round.link.failback && IsOriginOf(*local, source)) {
-      PlanLeaving(round, *local, source, plan);
+    if (!local || (round.link.failback && IsOriginOf(*local, source))) {
+      Succeed(round, left, source, plan.topics.emplace_back(NewCopy(round, name, source, plan)), plan);
       plan.arriving.insert(name);
     } else if (own.link != round.link.name) {
       plan.remarks.problems.push_back(

@@ -65,7 +65,7 @@ struct PlannerTest : testing::Test {
   metadata::ImagePtr image = metadata::MetadataImage::Empty();
   Catalog source;
   Reports reports;
-  CopyReport& report = reports.copies[GroupId(2)] = {.end = Offset(50), .drained = true};
+  CopyReport& report = reports.copies[GroupId(2)] = {.end = Offset(50), .lag = 0, .drained = true};
   Offset& committed = source.groups["g"][{"t", 0}].offset;
   Planner planner;
   Instant now;
@@ -77,6 +77,12 @@ TEST_F(PlannerTest, OffsetsAreCommittedWhenTheyChangeAndNeverPassTheCopy) {
   EXPECT_TRUE(Round().offsets.empty());
   committed = Offset(5);
   EXPECT_EQ(Round().offsets.at(0).partitions.at(0).offset, 5);
+}
+
+TEST_F(PlannerTest, NoOffsetComesFromASourceThatIsNotCompared) {
+  report.lag = -1;
+  EXPECT_TRUE(Round().offsets.empty());
+  EXPECT_FALSE(Round().whole);
 }
 
 TEST_F(PlannerTest, APromotionWaitsForEverything) {

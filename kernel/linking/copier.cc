@@ -33,6 +33,8 @@ Result<link::LocalLog> LogOf(const partition::ShardState& shard, GroupId group) 
   return partition::DescribeLinked(local->context());
 }
 
+enum class Sealing : uint8_t { kNotYet, kPlain, kWithCut };
+
 struct Stepped {
   link::Copy copy;
   Status status;
@@ -40,7 +42,7 @@ struct Stepped {
 
 // Runs on the partition's shard. Without a fetch it reads the log, and seals it if that is due.
 void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy copy,
-                 const std::optional<link::Fetched>& fetched, bool stores_cut, Callback<Stepped> done) {
+                 const std::optional<link::Fetched>& fetched, Sealing sealing, Callback<Stepped> done) {
   const auto before = LogOf(shard, group);
   if (!before.ok()) return done({copy, before.error()});
   Result<std::vector<link::Entry>> entries = std::vector<link::Entry>();
@@ -55,8 +57,9 @@ void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy c
                                    done({copy, appended.ok() ? StatusOf(after) : appended});
                                  });
   partition::PartitionContext& partition = shard.Find(group)->context();
-  fetched ? partition::AppendLinked(partition, *std::move(entries), std::move(finish))
-          : partition::SealIfDue(partition, std::move(finish), stores_cut);
+  fetched || sealing == Sealing::kNotYet
+      ? partition::AppendLinked(partition, *std::move(entries), std::move(finish))
+      : partition::SealIfDue(partition, std::move(finish), sealing == Sealing::kWithCut);
 }
 
 }  // namespace
@@ -87,8 +90,10 @@ void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicP
       slot.partition = static_cast<int32_t>(i);
       slot.wanted = true;
       slot.interrupted |= !link.copies();
-      // A seal does not wait for a fetch, which may hang.
-      if (!slot.appending && !sealed && (!slot.copy || !IsCopied(phase))) Step(group, std::nullopt, [](bool) {});
+      if (!IsCopied(phase)) slot.seed_lacks = Offset(-1);
+      // A seal does not wait for a fetch, which may hang, but for the records that this node has itself.
+      if (!slot.appending && !sealed && (!slot.copy || (!IsCopied(phase) && !IsSeeding(slot))))
+        Step(group, std::nullopt, [](bool) {});
     }
   }
   std::erase_if(slots_,
@@ -106,13 +111,13 @@ bool Copier::IsDue(const Slot& slot) const {
 }
 
 void Copier::FetchAll() {
-  if (!link_.copies() || appending_bytes_ > bytes_max_ / 2) return;
+  if (appending_bytes_ > bytes_max_ / 2) return;
   for (auto& [group, slot] : slots_) {
     if (!slot.seed || !IsSeeding(slot) || !IsDue(slot)) continue;
     if (slot.problem.empty()) slot.sound_at = context_.executor.Now();  // it may wait long for its turn
     if (seed_reads_ < kSeedReadsMax) ReadFromSeed(group, *slot.seed);
   }
-  if (timer_.pending()) return;
+  if (!link_.copies() || timer_.pending()) return;
   std::map<link::Route, std::vector<GroupId>> due;
   for (const auto& [group, slot] : slots_) {
     if ((lanes_.size() < kLanesMax || lanes_.contains(slot.route)) && !lanes_[slot.route].busy && IsDue(slot) &&
@@ -204,15 +209,18 @@ void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<
   });
   const partition::ShardState& shard = context_.shards.of(group);
   link::Copy copy = slot.copy.value_or(link::Copy());
+  Sealing sealing = StoresOwners(context_) ? Sealing::kWithCut : Sealing::kPlain;
+  if (slot.seed && !slot.copy) sealing = Sealing::kNotYet;
   copy.SetKeepRules(slot.keep_rules);
   CallOn<Stepped>(shard.executor, context_.executor, std::move(finish),
-                  [&shard, group, copy, stores_cut = StoresOwners(context_), fetched = std::move(fetched)](
-                      auto answer) { StepOnShard(shard, group, copy, fetched, stores_cut, std::move(answer)); });
+                  [&shard, group, copy, sealing, fetched = std::move(fetched)](auto answer) {
+                    StepOnShard(shard, group, copy, fetched, sealing, std::move(answer));
+                  });
 }
 
 bool Copier::IsSeeding(const Slot& slot) {
-  return slot.seed && slot.copy && slot.copy->next_offset() < slot.seed->cut.end &&
-         slot.copy->next_offset() != slot.seed_lacks;
+  if (!slot.seed || !slot.copy || slot.copy->log().state.value_or(link::CopyState()).cut) return false;
+  return slot.copy->next_offset() < slot.seed->cut.end && slot.copy->next_offset() != slot.seed_lacks;
 }
 
 void Copier::ReadFromSeed(GroupId group, const Seed& seed) {
@@ -221,10 +229,12 @@ void Copier::ReadFromSeed(GroupId group, const Seed& seed) {
   ++seed_reads_;
   const Offset from = slot.copy->next_offset();
   const partition::ShardState& shard = context_.shards.of(seed.group);
-  auto read = [&shard, seed, from, compared = slot.seed_matches](Callback<Result<Bytes>> answer) {
-    if (compared) return ReadSeed(shard, seed, from, std::move(answer));
-    CompareSeed(shard, seed, [&shard, seed, from, answer = std::move(answer)](const Result<bool>& matches) mutable {
-      if (matches.ok() && *matches) return ReadSeed(shard, seed, from, std::move(answer));
+  // A promotion no longer asks the source for what the seed lacks.
+  const bool may_skip = !IsCopied(metadata::TopicLinkOf(slot.topic->configs).phase);
+  auto read = [=, &shard, compared = slot.seed_matches](Callback<Result<Bytes>> answer) {
+    if (compared) return ReadSeed(shard, seed, from, may_skip, std::move(answer));
+    CompareSeed(shard, seed, [=, &shard, answer = std::move(answer)](const Result<bool>& matches) mutable {
+      if (matches.ok() && *matches) return ReadSeed(shard, seed, from, may_skip, std::move(answer));
       answer(matches.ok() ? Error{ErrorCode::kPolicyViolation, "the seed has other records"} : matches.error());
     });
   };
@@ -272,10 +282,11 @@ void Copier::Report(link::Reports& reports) const {
     if (report.problem.empty() && silence >= link::kStuckAfter)
       report.problem = slot.fetching ? "the source does not respond" : "records are not committed here";
     report.stuck = silence >= link::kStuckAfter;
-    if (report.lag == 0 && !report.problem.empty()) report.lag = -1;
+    const bool compared = slot.copy && slot.copy->confirmed() && !slot.interrupted && report.problem.empty();
+    if (!compared && !report.sealed) report.lag = -1;
     // A throttled fetch counts as sound, but says nothing of the source's end.
     const Duration age = context_.executor.Now() - slot.stepped_at;
-    report.drained &= report.problem.empty() && !slot.appending && age < link::Copy::kQuietTime;
+    report.drained &= report.lag >= 0 && !slot.appending && age < link::Copy::kQuietTime;
   }
 }
 

@@ -44,18 +44,22 @@ Seeds SeedsOf(const std::vector<metadata::TopicPtr>& copies, const link::LeftBeh
 }
 
 void CompareSeed(const partition::ShardState& shard, const Seed& seed, Callback<Result<bool>> done) {
-  ReadSeed(shard, seed, seed.cut.end - 1, [cut = seed.cut, done = std::move(done)](const Result<Bytes>& read) mutable {
-    if (!read.ok()) return read.error().code == ErrorCode::kOffsetOutOfRange ? done(false) : done(read.error());
-    const auto batch = records::BatchView::Parse(*read);
-    batch.ok() ? done(batch->next_offset() == cut.end && link::HasFingerprint(*batch, cut.last_batch))
-               : done(batch.error());
-  });
+  ReadSeed(shard, seed, seed.cut.end - 1, false,
+           [cut = seed.cut, done = std::move(done)](const Result<Bytes>& read) mutable {
+             if (!read.ok())
+               return read.error().code == ErrorCode::kOffsetOutOfRange ? done(false) : done(read.error());
+             const auto batch = records::BatchView::Parse(*read);
+             batch.ok() ? done(batch->next_offset() == cut.end && link::HasFingerprint(*batch, cut.last_batch))
+                        : done(batch.error());
+           });
 }
 
-void ReadSeed(const partition::ShardState& shard, const Seed& seed, Offset from, Callback<Result<Bytes>> done) {
+void ReadSeed(const partition::ShardState& shard, const Seed& seed, Offset from, bool may_skip,
+              Callback<Result<Bytes>> done) {
   partition::Partition* const local = shard.Find(seed.group);
   if (local == nullptr || local->replica().high_watermark() < seed.cut.end)
     return done(Error{ErrorCode::kNotLeader, "this node lacks the records that were left behind"});
+  if (may_skip) from = std::max(from, local->context().log_start_offset());
   if (from < local->context().log_start_offset())
     return done(Error{ErrorCode::kOffsetOutOfRange, "the seed starts later"});
   partition::PartitionReader& reader = local->reader();

@@ -21,7 +21,9 @@ Seeds SeedsOf(const std::vector<metadata::TopicPtr>& copies, const link::LeftBeh
 // These two run on the seed's shard.
 // Whether the log still is the one that the source copied. A restore may have given it other records since.
 void CompareSeed(const partition::ShardState& shard, const Seed& seed, Callback<Result<bool>> done);
-// Batches before the cut, without their leader epochs. kOffsetOutOfRange: the log starts after `from`.
-void ReadSeed(const partition::ShardState& shard, const Seed& seed, Offset from, Callback<Result<Bytes>> done);
+// Batches before the cut, without their leader epochs. kOffsetOutOfRange: the log starts after `from`, unless
+// `may_skip`.
+void ReadSeed(const partition::ShardState& shard, const Seed& seed, Offset from, bool may_skip,
+              Callback<Result<Bytes>> done);
 
 }  // namespace chronik::linking

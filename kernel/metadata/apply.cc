@@ -265,6 +265,13 @@ struct Applier {
 
   Result<Applied> operator()(const CreateTopic& c) const {
     CHRONIK_RETURN_IF_ERROR(ValidateTopicName(c.name));
+    if (ReplacesTopic(image, c.name, c.configs)) {
+      ImageEditor editor(image);
+      const Result<CreateTopic> rest = LeaveBehind(editor, c);
+      if (!rest.ok()) return rest.error();
+      CHRONIK_RETURN_IF_ERROR(CheckConfigBounds(editor.image().FindTopic(c.configs.at(kSeedNameConfig))->configs));
+      return Apply(*editor.Publish(), *rest);
+    }
     if (image.FindTopic(c.name) != nullptr) {
       return Refuse(ErrorCode::kTopicExists, "topic '" + c.name + "' already exists");
     }
@@ -312,14 +319,6 @@ struct Applier {
     ImageEditor editor(image);
     editor.DropKeptTopic(c.id);
     return Done(&editor, ClusterSettingsChanged{});
-  }
-
-  Result<Applied> operator()(const LeaveTopicBehind& c) const {
-    if (image.FindTopic(c.id) == nullptr) return UnknownTopic(c.id);
-    ImageEditor editor(image);
-    CHRONIK_RETURN_IF_ERROR(LeaveBehind(editor, c));
-    CHRONIK_RETURN_IF_ERROR(CheckConfigBounds(editor.image().FindTopic(c.id)->configs));
-    return Done(&editor, TopicConfigsChanged{editor.image().FindTopic(c.id)});
   }
 
   Result<Applied> operator()(const AddPartitions& c) const {

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include "kernel/metadata/client_wire.h"
 #include "kernel/metadata/command_wire.h"
-#include "kernel/metadata/link_cut.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::metadata {
@@ -46,7 +45,6 @@ enum class CommandType : uint16_t {
   kRenewReplicas = 27,
   kDeleteAndKeepTopic = 28,
   kPurgeTopic = 29,
-  kLeaveTopicBehind = 30,
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -261,10 +259,6 @@ struct FieldWriter {
   void operator()(const PurgeTopic& c) const {
     Head(CommandType::kPurgeTopic);
     out->Put(c.id);
-  }
-  void operator()(const LeaveTopicBehind& c) const {
-    Head(CommandType::kLeaveTopicBehind);
-    PutLeaveTopicBehind(out, c);
   }
   void Put(const Reassignment& reassignment) const {
     out->Put(reassignment.partition);
@@ -521,8 +515,6 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
     return RequireVersion(current, kArchiveLeaseVersion, "taking over the archive");
   if (std::holds_alternative<DeleteAndKeepTopic>(command) || std::holds_alternative<PurgeTopic>(command))
     return RequireVersion(current, kKeptTopicVersion, "archive.keep_deleted");
-  if (std::holds_alternative<LeaveTopicBehind>(command))
-    return RequireVersion(current, kLinkOwnersVersion, "a failback");
   return {};
 }
 
@@ -580,7 +572,6 @@ Result<Command> DecodeCommand(ByteView bytes) {
     case CommandType::kRenewReplicas: command = TakeRenewReplicas(&in); break;
     case CommandType::kDeleteAndKeepTopic: command = TakeDeleteAndKeepTopic(&in); break;
     case CommandType::kPurgeTopic: command = PurgeTopic{in.TakeTopicId()}; break;
-    case CommandType::kLeaveTopicBehind: command = TakeLeaveTopicBehind(&in); break;
     default:
       if (!in.ok()) break;
       return Error{ErrorCode::kUnsupportedVersion, "metadata command of type " + std::to_string(type)};

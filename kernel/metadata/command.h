@@ -282,22 +282,13 @@ struct RenewReplicas {
   friend bool operator==(const RenewReplicas&, const RenewReplicas&) = default;
 };
 
-// Renames a topic and closes it, so that a link can fail back under its name; see link_cut.h.
-struct LeaveTopicBehind {
-  TopicId id;
-  std::string name;
-  std::string link;
-  ConfigMap cuts;
-  friend bool operator==(const LeaveTopicBehind&, const LeaveTopicBehind&) = default;
-};
-
 using Command =
     std::variant<RegisterBroker, CreateTopic, DeleteTopic, AddPartitions, SetTopicConfigs, AllocateProducerIds,
                  SetClusterId, ReassignPartitions, FinishReassignment, SetBrokerLeaving, RetireBroker, SkipIds,
                  SetClusterVersion, SetBrokerConfigs, MovePartitions, UnpinTopic, SetBrokerMaintenance,
                  SetBalancerPaused, SetBrokerListeners, ChangeClients, SetBrokerDatacenter, StretchCluster,
                  SetPrimaryDatacenter, SetMetadataVoters, RenewArchiveLease, SetBrokerStorage, RenewReplicas,
-                 DeleteAndKeepTopic, PurgeTopic, LeaveTopicBehind>;
+                 DeleteAndKeepTopic, PurgeTopic>;
 
 // Whether the command may be proposed at this cluster version. See RequireVersion.
 Status CheckVersion(const Command& command, ClusterVersion current);

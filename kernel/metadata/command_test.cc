@@ -18,7 +18,6 @@ std::vector<Command> OneOfEach() {
       DeleteTopic{MakeTopicId(3, 4)},
       DeleteAndKeepTopic{MakeTopicId(3), WallTime(), WallTime::max(), {{Offset(1), Offset(2), 3, true}}},
       PurgeTopic{MakeTopicId(3)},
-      LeaveTopicBehind{MakeTopicId(3), "t.left-behind", "back", {{"link.cut.0", "1:2:3"}}},
       ChangeClients{{ChangeClaims{"back", {{"t", Owner::kLink}, {"u", Owner::kNone}}}}},
       AddPartitions{MakeTopicId(5, 6), OnBroker1(2, 1)},
       SetTopicConfigs{MakeTopicId(7, 8), {{"c", ""}, {"d", "e"}}, {"f", "g"}},

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/metadata/link_cut.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::metadata {
@@ -133,24 +132,42 @@ void ClaimDeletedName(ImageEditor& editor, const Topic& topic) {
   CHRONIK_CHECK(claimed.ok());
 }
 
-Status LeaveBehind(ImageEditor& editor, const LeaveTopicBehind& command) {
-  Topic topic = *editor.image().FindTopic(command.id);
+bool ReplacesTopic(const MetadataImage& image, const std::string& name, const ConfigMap& configs) {
+  if (!configs.contains(kSeedNameConfig) || !configs.contains(kSeedConfig)) return false;
+  const TopicPtr old = image.FindTopic(name);
+  return old && old->id.ToString() == configs.at(kSeedConfig);
+}
+
+TopicPtr PredecessorOf(const MetadataImage& image, const Topic& topic) {
+  const auto name = topic.configs.find(kSeedNameConfig);
+  return name != topic.configs.end() && ReplacesTopic(image, name->second, topic.configs)
+             ? image.FindTopic(name->second)
+             : nullptr;
+}
+
+Result<CreateTopic> LeaveBehind(ImageEditor& editor, CreateTopic command) {
+  const std::string name = command.configs.at(kSeedNameConfig);
+  const std::string link = TopicLinkOf(command.configs).link;
+  Topic topic = *editor.image().FindTopic(command.name);
   const LinkPhase phase = TopicLinkOf(topic.configs).phase;
   if (IsReadOnly(phase) || topic.configs.contains(kLeftBehindConfig) || IsInternalTopic(topic.name))
     return Error{ErrorCode::kPolicyViolation, "topic '" + topic.name + "' is read-only"};
-  CHRONIK_RETURN_IF_ERROR(ValidateTopicName(command.name));
-  if (editor.collides(TopicCollisionKey(command.name)))
-    return Error{ErrorCode::kTopicExists, "topic '" + command.name + "' already exists"};
+  CHRONIK_RETURN_IF_ERROR(ValidateTopicName(name));
+  if (editor.collides(TopicCollisionKey(name)))
+    return Error{ErrorCode::kTopicExists, "topic '" + name + "' already exists"};
   ClaimDeletedName(editor, topic);
-  CHRONIK_RETURN_IF_ERROR(ClaimName(editor, command.link, topic.name, Owner::kLink));
-  topic.name = command.name;
+  // `link check` tries the command before the link exists.
+  if (editor.image().clients().links.Find(link) != nullptr)
+    CHRONIK_RETURN_IF_ERROR(ClaimName(editor, link, topic.name, Owner::kLink));
+  topic.name = name;
   // The phase stays, because the log of a promoted topic has a seal.
   std::erase_if(topic.configs, [](const auto& config) { return IsLinkConfig(config.first); });
   if (phase != LinkPhase::kNone) topic.configs.merge(ConfigsOf({"", "", phase}));
-  topic.configs.insert(command.cuts.begin(), command.cuts.end());
-  topic.configs[kLeftBehindConfig] = command.link;
+  for (const auto& [key, value] : ConfigsOfCuts(CutsOf(command.configs)))
+    topic.configs.insert(command.configs.extract(key));
+  topic.configs[kLeftBehindConfig] = link;
   editor.PutTopic(std::make_shared<const Topic>(std::move(topic)));
-  return {};
+  return command;
 }
 
 }  // namespace chronik::metadata

@@ -11,6 +11,7 @@
 
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link.h"
+#include "kernel/metadata/link_cut.h"
 
 namespace chronik::metadata {
 
@@ -31,8 +32,14 @@ Status CheckNameUnclaimed(const MetadataImage& image, const CreateTopic& command
 Status CheckAclsUnclaimed(const MetadataImage& image, const ChangeClients& command);
 Status CheckConfigsUnclaimed(const Topic& topic, const ConfigMap& after);
 
+// Whether a new topic with these configs takes the name over in a failback.
+bool ReplacesTopic(const MetadataImage& image, const std::string& name, const ConfigMap& configs);
+// The topic that `topic` has replaced, or null.
+TopicPtr PredecessorOf(const MetadataImage& image, const Topic& topic);
+
 // Parts of Apply. The topics exist.
 void ClaimDeletedName(ImageEditor& editor, const Topic& topic);
-Status LeaveBehind(ImageEditor& editor, const LeaveTopicBehind& command);
+// Returns what is left of the command.
+Result<CreateTopic> LeaveBehind(ImageEditor& editor, CreateTopic command);
 
 }  // namespace chronik::metadata

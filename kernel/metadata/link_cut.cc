@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/metadata/link_cut.h"
 
+#include <algorithm>
 #include <charconv>
 #include <string>
 #include <string_view>
 #include <system_error>
-
-#include "kernel/metadata/command_wire.h"
-#include "kernel/metadata/topic_name.h"
 
 namespace chronik::metadata {
 namespace {
@@ -56,16 +54,5 @@ void PutCut(WireWriter* out, const Cut& cut) {
 }
 
 Cut TakeCut(WireReader* in) { return {in->TakeId<Offset>(), in->TakeId<Offset>(), in->Take<uint32_t>()}; }
-
-void PutLeaveTopicBehind(WireWriter* out, const LeaveTopicBehind& command) {
-  out->Put(command.id);
-  out->Put(command.name);
-  out->Put(command.link);
-  PutConfigs(out, command.cuts);
-}
-
-LeaveTopicBehind TakeLeaveTopicBehind(WireReader* in) {
-  return {in->TakeTopicId(), in->TakeString(kMaxTopicNameBytes), in->TakeString(kMaxTopicNameBytes), TakeConfigs(in)};
-}
 
 }  // namespace chronik::metadata

@@ -16,12 +16,15 @@ namespace chronik::metadata {
 // DescribeConfigs for this name returns a topic's hidden link configs.
 inline constexpr const char* kOriginConfig = "link.origin";
 inline constexpr const char* kLeftBehindConfig = "link.left.by";  // the link
-inline constexpr const char* kSeedConfig = "link.seed";           // the id of the topic that was left behind
+// The id and the new name of the topic that a copy replaces. A CreateTopic with these configs and the cuts does both
+// steps at once, so that the name is never without a topic.
+inline constexpr const char* kSeedConfig = "link.seed";
+inline constexpr const char* kSeedNameConfig = "link.seed.name";
 
 struct Cut {
   Offset stable{0};         // from here on, the copy lacks records or the outcome of their transactions
   Offset end{0};            // both logs have the same batches before it
-  uint32_t last_batch = 0;  // the link::Fingerprint of the last of them
+  uint32_t last_batch = 0;  // the link::Fingerprint of the last of them; 0: no seed
   friend bool operator==(const Cut&, const Cut&) = default;
 };
 
@@ -31,7 +34,5 @@ ConfigMap ConfigsOfCuts(const std::vector<Cut>& cuts);
 
 void PutCut(WireWriter* out, const Cut& cut);
 Cut TakeCut(WireReader* in);
-void PutLeaveTopicBehind(WireWriter* out, const LeaveTopicBehind& command);
-LeaveTopicBehind TakeLeaveTopicBehind(WireReader* in);
 
 }  // namespace chronik::metadata

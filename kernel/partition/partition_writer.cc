@@ -275,8 +275,10 @@ Result<records::SequenceCheck> PartitionWriter::CheckMarker(const model::Transac
 void PartitionWriter::WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done) {
   auto answer = [done = std::move(done)](model::ProduceOutcome outcome) mutable { done(std::move(outcome.error)); };
   if (const Status writable = replica_.writable(); !writable.ok()) return answer(Refusal(writable.error()));
-  // The transaction has no record here, and its marker would take an offset of the source.
-  if (HasOnlyCopies(context_))
+  // The transaction has no record here, and its marker would take an offset of the source. A topic that was left behind
+  // also gets the markers of its successor.
+  if (HasOnlyCopies(context_) ||
+      (context_.settings.left_behind && context_.last_stable_offset() == replica_.log_end_offset()))
     return replica_.ReadBarrier([this, answer = std::move(answer)](const Status& leads) mutable {
       answer(leads.ok() ? Accepted(Offset(-1), -1) : Refusal({ErrorCode::kNotLeader, "this broker was deposed"}));
     });

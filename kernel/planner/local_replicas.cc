@@ -158,6 +158,11 @@ ReplicaPlan PlanLocalReplicas(const metadata::MetadataImage& before, const metad
   ReplicaPlan plan;
   if (effect != nullptr && planner.same_defaults() && !std::holds_alternative<metadata::DatacentersChanged>(*effect)) {
     if (const auto topic = TopicOf(*effect)) planner.Compare(*topic, plan);
+    if (const auto* const created = std::get_if<metadata::TopicCreated>(effect)) {
+      if (const metadata::TopicPtr replaced = before.FindTopic(created->topic->name);
+          replaced && replaced->id != created->topic->id)
+        planner.Compare(replaced->id, plan);
+    }
     const auto* const registered = std::get_if<metadata::BrokerRegistered>(effect);
     if (registered == nullptr || !registered->another_life) return plan;
   }

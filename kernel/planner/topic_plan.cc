@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/assignment.h"
@@ -153,7 +154,8 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
                                         const model::Settings& settings, const model::NewTopic& topic, TopicId id,
                                         uint64_t start) {
   CHRONIK_RETURN_IF_ERROR(metadata::ValidateTopicName(topic.name));
-  if (image.FindTopic(topic.name)) return Error{ErrorCode::kTopicExists, "topic '" + topic.name + "' exists"};
+  if (image.FindTopic(topic.name) && !metadata::ReplacesTopic(image, topic.name, topic.link_configs))
+    return Error{ErrorCode::kTopicExists, "topic '" + topic.name + "' exists"};
   if (!topic.assignment.empty() && (topic.partition_count != -1 || topic.replication_factor != -1)) {
     return Error{ErrorCode::kInvalidArgument, "give either an assignment or counts, not both"};
   }

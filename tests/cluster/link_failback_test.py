@@ -138,6 +138,52 @@ class OneNode(FailbackTest):
         self.run_ctl(primary, "link", "verify", "l")
 
 
+class Disorder(FailbackTest):
+    def setUp(self):
+        super().setUp()
+        self.primary = self.enterContext(Chronikd(config=CONFIG))
+        self.begin(self.primary, self.primary.address, 4)
+
+    def test_clients_that_were_forgotten_on_the_primary_lose_nothing(self):
+        primary, client = self.primary, {"bootstrap.servers": self.primary.address, **QUICK}
+        self.take_over(self.standby, "--accept-loss")
+        lost = self.write(primary, 2)
+        self.run_ctl(primary, "group", "reset-offsets", "only-here", "--topic", "t", "--to", "latest", "--execute")
+        consumer = confluent_kafka.Consumer({"group.id": "running", "auto.offset.reset": "earliest", **client})
+        consumer.subscribe(["t"])
+        self.assertIsNone(consumer.poll(deadline_for(60)).error())
+        refused = ctl(primary, "link", "create", "l", "--source", self.relay.address, "--topics", "t", "--failback")
+        self.assertIn("group 'running' still reads topic 't'", refused.stderr)
+        consumer.close()
+        producer = confluent_kafka.Producer({"transactional.id": "t", "transaction.timeout.ms": 600000, **client})
+        producer.init_transactions()
+        producer.begin_transaction()
+        producer.produce("t", b"open", partition=0)
+        producer.flush()
+        self.follow(primary, self.relay.address, "--failback")
+        producer.commit_transaction()
+        wait_until(lambda: read_all(primary.address, "t.left-behind") == [*lost, b"open"], 30, "the transaction ends")
+        self.assertEqual(committed(primary, "only-here", "t"), len(self.values))
+
+    def test_the_records_up_to_the_cut_return_without_the_standby(self):
+        self.take_over(self.standby, "--accept-loss")
+        self.write(self.primary, 1)
+        self.run_ctl(self.primary, "link", "create", "l", "--source", self.relay.address, "--topics", "t", "--failback")
+        wait_until(lambda: "t.left-behind" in self.topics(self.primary), 30, "the failback begins")
+        self.standby.kill()
+        self.take_over(self.primary, "--accept-loss")
+        self.assertTrue(self.holds(self.primary, "t", self.values))
+
+    def test_an_export_notices_a_replaced_topic(self):
+        self.run_ctl(self.standby, "link", "promote", "l", "--wait", "--accept-loss")
+        self.run_ctl(self.primary, "topic", "delete", "t")
+        create(self.primary.address, "t", PARTITIONS)
+        for records in (3, 6):
+            self.write(self.primary, 3)
+            exported = ctl(self.standby, "link", "export", "l")
+            self.assertEqual((exported.returncode, len(exported.stdout.splitlines())), (1, records * PARTITIONS))
+
+
 class ThreeNodes(FailbackTest):
     def test_once(self):
         cluster = self.enterContext(SteadyCluster(more=CONFIG))

@@ -9,6 +9,7 @@
 
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/command_kinds.h"
+#include "tools/ctl/group_client.h"
 #include "tools/ctl/link_export.h"
 #include "tools/ctl/link_status.h"
 #include "tools/ctl/link_verify.h"
@@ -43,7 +44,32 @@ Json::Value PostLink(const Globals& globals, const std::string& action, const Li
   return PostAdminJson(globals, "/v1/links/" + action, body);
 }
 
+// A consumer that runs on keeps its position, which names other records behind the cut.
+void RefuseRunningConsumers(const Globals& globals, const std::string& action, LinkCommand command) {
+  if (!command.switches["failback"]) return;
+  if (action == "update") {
+    const Json::Value link = GetLink(globals, command.name);
+    for (const char* key : {"source", "source_config"}) command.texts.emplace(key, link[key].asString());
+    for (const char* key : {"topics", "exclude"}) command.texts.emplace(key, link["patterns"][key].asString());
+    command.name += "-check";
+  }
+  const Json::Value topics = PostLink(globals, "check", command)["topics"];
+  WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
+    for (const ListedGroup& group : ListGroups(cluster)) {
+      for (const GroupMember& member : MembersOf(cluster, group)) {
+        const auto read =
+            std::ranges::find_if(member.assigned, [&](const auto& one) { return ListsName(topics, one.first); });
+        if (read == member.assigned.end()) continue;
+        throw Failure(kFailed, "group '" + Text(group.id) + "' still reads topic '" + read->first +
+                                   "' here, and would skip records after the failback; stop its consumers");
+      }
+    }
+    return kOk;
+  });
+}
+
 int SurveySource(const Globals& globals, const std::string& action, const LinkCommand& command) {
+  RefuseRunningConsumers(globals, action, command);
   const Json::Value survey = PostLink(globals, action, command);
   const bool fine = survey["problems"].empty();
   const std::string verdict = action == "create" ? "is created" : fine ? "can be created" : "cannot be created";
@@ -81,6 +107,7 @@ int ChangeLink(const Globals& globals, const std::string& action, const LinkComm
   if (action == "update" && command.texts.empty() && command.switches.empty() && !command.rate)
     throw Failure(kUsage, "no option says what to change; see `chronikctl link update --help`");
   if (command.accept_loss) (action == "promote" ? AnnounceUncopied : AnnounceKeptRecords)(globals, command);
+  RefuseRunningConsumers(globals, action, command);
   PostLink(globals, action, command);
   return action == "promote" ? ShowPromotion(globals, command.name, command.topics, command.waiting)
                              : ShowLinkStatus(globals, command.name, {});

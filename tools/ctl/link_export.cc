@@ -23,6 +23,25 @@ int64_t HighWatermarkAt(const LinkSide& source, const TopicPartition& partition)
   return ends.begin()->second;
 }
 
+// Compares the last records before the cut that both sides still have.
+bool HasDiverged(const LinkSide& source, const LinkSide& here, const TopicPartition& partition, int64_t cut) {
+  constexpr int64_t kComparedOffsets = 100;
+  if (HighWatermarkAt(source, partition) < cut) return true;
+  if (cut == 0 || partition.second >= here.PartitionCount(partition.first)) return false;
+  LinkCursor theirs(source.reader, partition, source.globals.timeout_s);
+  LinkCursor ours(here.reader, partition, here.globals.timeout_s);
+  const int64_t from = std::max({cut - kComparedOffsets, theirs.Bounds().first, ours.Bounds().first});
+  if (from >= cut) return false;
+  const ComparedLog log = theirs.Start(from);
+  const ComparedLog copy = ours.Start(from);
+  std::optional<ComparedRecord> own = copy.next();
+  for (auto record = log.next(); record && record->offset < cut; record = log.next()) {
+    while (own && own->offset < record->offset) own = copy.next();
+    if (own && own->offset == record->offset && own != record) return true;
+  }
+  return false;
+}
+
 // Returns whether the export of the topic is complete.
 bool ExportTopic(const LinkSide& source, const LinkSide& here, const std::string& name, const Json::Value& topic) {
   bool complete = true;
@@ -44,8 +63,11 @@ bool ExportTopic(const LinkSide& source, const LinkSide& here, const std::string
   for (const TopicPartition& partition : source.cluster.Partitions(name)) {
     const std::string subject = name + "-" + std::to_string(partition.second);
     try {
-      const LeftBehind left =
-          VisitLeftBehind(source, here, partition, topic["cuts"][partition.second].asInt64(), print);
+      const int64_t cut = topic["cuts"][partition.second].asInt64();
+      const bool diverged = HasDiverged(source, here, partition, cut);
+      if (diverged)
+        complain(subject, "the source was truncated or replaced before the cut; exporting all that differs");
+      const LeftBehind left = VisitLeftBehind(source, here, partition, diverged ? 0 : cut, print);
       records += left.records;
       if (!left.unread.empty()) complain(subject, left.unread);
     } catch (const Failure& failure) {
@@ -101,6 +123,8 @@ int ExportLink(const Globals& globals, const LinkSelection& selection) {
   if (selection.topics.empty() && link["state"] != "ended")
     std::erase_if(names, [&link](const std::string& name) { return LinkedTopic(link, name)["phase"] != "promoted"; });
   if (names.empty()) throw Failure(kNotFound, "link '" + selection.name + "' has no promoted topic");
+  for (const Json::Value& name : link["deleted_topics"])
+    std::cerr << "note: topic '" << Text(name) << "' was deleted here with its cuts, and is not exported\n";
   Json::Value incomplete;
   for (const std::string& name : names) {
     if (!ExportTopic(source, here, name, LinkedTopic(link, name))) incomplete.append(name);

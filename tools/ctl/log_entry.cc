@@ -51,7 +51,6 @@ const char* CommandName(const metadata::Command& command) {
     const char* operator()(const metadata::RenewReplicas&) const { return "renew_replicas"; }
     const char* operator()(const metadata::DeleteAndKeepTopic&) const { return "delete_and_keep_topic"; }
     const char* operator()(const metadata::PurgeTopic&) const { return "purge_topic"; }
-    const char* operator()(const metadata::LeaveTopicBehind&) const { return "leave_topic_behind"; }
     const char* operator()(const metadata::SkipIds&) const { return "skip_ids"; }
     const char* operator()(const metadata::SetClusterVersion&) const { return "set_cluster_version"; }
     const char* operator()(const metadata::SetBrokerConfigs&) const { return "set_broker_configs"; }

@@ -97,8 +97,10 @@ std::vector<SourceLog> TruncateSource(World& world) {
     world.client.Sleep(2s);
   }
   world.source.Truncate(log);
+  if (world.random().OneIn(2) && paused) log.committed = log.end;  // names another record than in the copy
   const bool unseen = paused && world.random().OneIn(2);
   if (unseen) log.start = log.end;
+  if (unseen) log.committed = copied.front().committed;
   if (paused) OperateLink(world.client, {link::Operation::Kind::kResume, kLinkName});
   if (unseen) {
     world.client.Await("the link does not go on behind the records that it keeps",
