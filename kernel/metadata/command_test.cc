@@ -18,7 +18,6 @@ std::vector<Command> OneOfEach() {
       DeleteTopic{MakeTopicId(3, 4)},
       DeleteAndKeepTopic{MakeTopicId(3), WallTime(), WallTime::max(), {{Offset(1), Offset(2), 3, true}}},
       PurgeTopic{MakeTopicId(3)},
-      ChangeClients{{ChangeClaims{"back", {{"t", Owner::kLink}, {"u", Owner::kNone}}}}},
       AddPartitions{MakeTopicId(5, 6), OnBroker1(2, 1)},
       SetTopicConfigs{MakeTopicId(7, 8), {{"c", ""}, {"d", "e"}}, {"f", "g"}},
       SetTopicConfigs{MakeTopicId(7, 8), {}, {}, {{"l", "a,b", false, "z"}, {"m", "c", true, ""}}, true},
@@ -50,6 +49,11 @@ TEST(Command, RoundTrips) {
     ASSERT_TRUE(again.ok()) << again.error();
     EXPECT_EQ(*again, command);
   }
+}
+
+TEST(Command, ClaimsRoundTrip) {
+  const Command claims = ChangeClients{{ChangeClaims{"back", {{"t", Owner::kLink}, {"u", Owner::kNone}}}}};
+  EXPECT_EQ(*DecodeCommand(EncodeCommand(claims)), claims);
 }
 
 TEST(Command, ALeavingBrokerMayNameItsSuccessorAndOnceCouldNot) {
