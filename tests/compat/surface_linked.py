@@ -37,6 +37,8 @@ def observe_links(observer, stored, first):
     for name in ("routed", "commanded") if observer.with_tools else ("routed",):
         await_copied(stored, name)
     observer.command(first, "link verify", "commanded")
+    # Around a pause the lag of a copy is null, and only that of a promoted topic is a number.
+    observer.command(first, "link promote", "commanded", "--topic", "commanded", "--wait")
     for step in ("pause", "resume", "promote", "delete"):
         observer.route(first, "POST", f"/v1/links/{step}", body={"name": "routed"})
         observer.command(first, f"link {step}", "commanded")
