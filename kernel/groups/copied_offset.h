@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who owns a group's offset on a linked partition. It is the link's until anyone commits it here, or until a worker of
-// a share group subscribes here. Deleting the offset hands it back. The coordinator decides, so no commit can come
-// between the decision and the write.
+// The ownership of a group's offset on a linked partition. The link owns the offset until anyone commits it here, or
+// until a worker of a share group subscribes here. Deleting the offset hands it back. The coordinator decides, so no
+// commit can come between the decision and the write.
 #pragma once
 
 #include "kernel/groups/offsets.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one round of a link starts from, and what it is to do.
+// The input and the output of one round of a link's planner.
 #pragma once
 
 #include <set>

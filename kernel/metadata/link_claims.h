@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who owns a topic's name, its configs and an ACL: a link, or this cluster. Clients cannot change what a link owns, and
-// a link does not touch what has passed to the cluster. For group offsets see groups/copied_offset.h.
+// The ownership of topic names, configs and ACLs, by a link or by this cluster. Clients cannot change what a link owns,
+// and a link does not touch what has passed to the cluster. For group offsets see groups/copied_offset.h.
 //
 // The phase of a topic tells its owner. A claim does so for a name without a topic, and goes with its link.
 #pragma once
