@@ -249,7 +249,8 @@ add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cluster_gaps_test
                       cold_read_test lost_partition_test undelete_test returning_node_test
-                      groups_test large_requests_test link_operations_test links_test queues_test
+                      groups_test large_requests_test link_failback_test link_operations_test link_owners_test links_test
+                      queues_test
                       storage_test store_moves_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
