@@ -26,7 +26,7 @@ Bytes PartitionState::Encode() const {
     out.Put(kVersionWithCopy);
     out.PutRaw(link::EncodeCopyState(*copy_));
   }
-  if (shares_.size() > 0) {
+  if (shares_.used()) {
     out.Put(kVersionWithShares);
     shares_.Encode(out);
   }

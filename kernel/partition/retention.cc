@@ -136,7 +136,7 @@ void Retention::RetainBySize(Offset start) {
 // Entries before the checkpoint were not applied by this process. Only share groups write enough to justify a scan.
 bool Retention::NeedsCount() const {
   const int64_t limit = context_.settings.retention_bytes;
-  if (limit < 0 || replica_.closing() || context_.state.shares().size() == 0) return false;
+  if (limit < 0 || replica_.closing() || !context_.state.shares().used()) return false;
   return internal_.begin() > replica_.first_index() &&
          (archive_.has_tier() || std::cmp_greater(replica_.log_bytes(), limit));
 }

@@ -47,6 +47,7 @@ Status ProgressTable::Apply(LogIndex index, ByteView entry) {
   if (!in.ok() || (type != kDeleteEntry && !DecodeProgress(AsBytes(row.encoded)).ok()))
     return Error{ErrorCode::kCorrupt, "a share entry is malformed"};
 
+  used_ = true;
   if (type == kUpdateEntry) {
     if (const auto known = std::ranges::find(rows_, row.id, &Row::id); known != rows_.end())
       known->encoded = std::move(row.encoded);
@@ -87,6 +88,7 @@ void ProgressTable::Encode(WireWriter& out) const {
 }
 
 Status ProgressTable::Decode(WireReader& in) {
+  used_ = true;
   rows_.resize(in.TakeCount(kGroupsPerPartitionMax, 1));
   for (Row& row : rows_) {
     row = {in.TakeString(in.left()), in.Take<uint64_t>(), in.TakeId<LogIndex>(), in.TakeString(in.left())};

@@ -44,12 +44,15 @@ class ProgressTable {
   const Row* Find(const std::string& group) const;
   const std::vector<Row>& rows() const { return rows_; }
   size_t size() const { return rows_.size(); }
+  // Whether the log has had a kShare entry. Such entries outlive their groups, so an empty table is stored too.
+  bool used() const { return used_; }
 
   void Encode(WireWriter& out) const;
   Status Decode(WireReader& in);
 
  private:
   std::vector<Row> rows_;
+  bool used_ = false;
 };
 
 }  // namespace chronik::share

@@ -70,18 +70,21 @@ class Queues(ClusterTest):
         dump = self.run_ctl(self.node, "log", "dump", "--topic", "t", "--partition", 0, "--format", "json")
         return dump.count('"kind":"share"')
 
-    def test_retention_counts_only_records_also_after_a_restart(self):
+    def test_retention_counts_only_records_also_after_a_restart_and_without_the_group(self):
         self.start(more='[broker]\nlog_retention_check_interval = "1s"\n')
         member = self.member().join()
-        for _ in range(4):
+        for _ in range(5):
             self.produce(50)  # about 1050 bytes
         member.fetch()
         for offset in range(0, 200, 2):
             self.assertEqual(member.acknowledge((offset, offset, ACCEPT)), 0)
-        for limit, start in ((2700, 50), (1700, 100)):
+        for limit, start in ((3700, 50), (2700, 100), (1700, 150)):
             self.run_ctl(self.node, "topic", "config", "set", "t", f"retention.bytes={limit}")
             self.node.await_event(lambda start=start: self.log_start() >= start, 30, "retention")
             self.assertEqual(self.log_start(), start)
+            if start == 100:
+                self.member().join().beat(-1)
+                self.run_ctl(self.node, "group", "delete", "g")
             self.node.restart()
 
     def test_renewals_do_not_grow_the_log(self):
