@@ -27,6 +27,7 @@ class ClassicProtocol {
   void Start(Group& group);
   // Whatever is due in the group.
   void Wake(Group& group);
+  void RemoveAll(Group& group);
   void Abandon(Group& group, GroupError error);
   DescribeGroupsReply::Group Describe(const std::string& name);
 

@@ -164,6 +164,13 @@ void ClassicProtocol::Leave(uint64_t token, const LeaveGroup& request) {
   core_.End(group);
 }
 
+void ClassicProtocol::RemoveAll(Group& group) {
+  const auto& members = group.classic()->members;
+  while (!members.empty()) RemoveMember(group, std::string(members.begin()->first));
+  AfterRemoval(group);
+  MaybeComplete(group);
+}
+
 // ---- DescribeGroups ----
 
 DescribeGroupsReply::Group ClassicProtocol::Describe(const std::string& name) {

@@ -18,7 +18,7 @@ Coordinator::Coordinator(const Options& options, const Topics& topics, MakeUuid 
       classic_(std::make_unique<ClassicProtocol>(*core_)),
       consumer_(std::make_unique<ConsumerProtocol>(*core_, topics, *classic_)),
       classic_members_(std::make_unique<ConsumerClassicMembers>(*core_, topics, *classic_, *consumer_)),
-      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_)),
+      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_, *consumer_)),
       shares_(std::make_unique<ShareProtocol>(*core_, topics)) {
   CHRONIK_CHECK(options.max_offset_metadata_bytes <= kMaxNameBytes) << "offset metadata does not fit its record";
 }

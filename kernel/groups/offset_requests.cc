@@ -293,13 +293,27 @@ std::optional<CommittedOffset> OffsetRequests::CarriedOver(const PartitionName& 
       std::min(old.offset, ends[index].value), -1, old.metadata, core_.now.wall, std::nullopt, topic->id, true};
 }
 
-void OffsetRequests::EraseGone(const IsGone& is_gone, const std::string* of_topic) {
+// After a failback, a member's position may name other records. A removed member cannot commit that position, and
+// reads the group's offsets when it joins again.
+void OffsetRequests::RestartReaders(Group& group, const std::string& topic) {
+  if (!group.HasMembers() || !IsSubscribedTo(group, topic)) return;
+  if (group.classic() != nullptr) return classic_.RemoveAll(group);
+  if (group.consumer() == nullptr) return;
+  while (group.HasMembers()) consumer_.RemoveMember(group, group.consumer()->members.begin()->first);
+  consumer_.AfterRemoval(group);
+}
+
+void OffsetRequests::EraseGone(const IsGone& is_gone, const TopicDeleted* deleted) {
+  const std::string* const of_topic = deleted != nullptr ? &deleted->name : nullptr;
+  const bool fails_back = deleted != nullptr && !topics_.CommonEnds(deleted->name, deleted->id).empty();
   std::vector<std::string> names;
   for (const auto& [name, group] : core_.groups()) names.push_back(name);
   for (const std::string& name : names) {
     Group& group = *core_.Find(name);
+    if (fails_back) RestartReaders(group, deleted->name);
     for (const auto& [topic, partition] : Gone(group.offsets, is_gone, of_topic)) {
       const auto carried = CarriedOver({topic, partition}, group.offsets.Find({topic, partition}));
+      if (carried) RestartReaders(group, topic);
       core_.Emit(OffsetRecord{{name, topic, partition}, std::nullopt});
       if (carried) core_.Emit(OffsetRecord{{name, topic, partition}, carried});
       core_.Split(group);
@@ -311,7 +325,7 @@ void OffsetRequests::EraseGone(const IsGone& is_gone, const std::string* of_topi
 void OffsetRequests::Forget(const TopicDeleted& deleted) {
   EraseGone([&](const std::string&,
                 const GroupOffsets::Entry& entry) { return entry.value.topic.value_or(deleted.id) == deleted.id; },
-            &deleted.name);
+            &deleted);
 }
 
 bool OffsetRequests::IsOrphan(const std::string& topic, const GroupOffsets::Entry& entry) const {

@@ -10,14 +10,15 @@
 #include <vector>
 
 #include "kernel/groups/classic_protocol.h"
+#include "kernel/groups/consumer_protocol.h"
 #include "kernel/groups/core.h"
 
 namespace chronik::groups {
 
 class OffsetRequests {
  public:
-  OffsetRequests(Core& core, const Topics& topics, ClassicProtocol& classic)
-      : core_(core), topics_(topics), classic_(classic) {}
+  OffsetRequests(Core& core, const Topics& topics, ClassicProtocol& classic, ConsumerProtocol& consumer)
+      : core_(core), topics_(topics), classic_(classic), consumer_(consumer) {}
 
   void Commit(uint64_t token, const OffsetCommit& request);
   void CommitInTransaction(uint64_t token, const TxnOffsetCommit& request);
@@ -41,7 +42,8 @@ class OffsetRequests {
   // `topic`: only of that one.
   static std::set<PartitionName> Gone(const GroupOffsets& offsets, const IsGone& is_gone,
                                       const std::string* topic = nullptr);
-  void EraseGone(const IsGone& is_gone, const std::string* topic = nullptr);
+  void EraseGone(const IsGone& is_gone, const TopicDeleted* deleted = nullptr);
+  void RestartReaders(Group& group, const std::string& topic);
   std::optional<CommittedOffset> CarriedOver(const PartitionName& partition, const GroupOffsets::Entry* entry) const;
   bool IsOrphan(const std::string& topic, const GroupOffsets::Entry& entry) const;
   GroupError Check(const OffsetCommit& request, bool transactional, Group* group);
@@ -54,6 +56,7 @@ class OffsetRequests {
   Core& core_;
   const Topics& topics_;
   ClassicProtocol& classic_;
+  ConsumerProtocol& consumer_;
 };
 
 }  // namespace chronik::groups

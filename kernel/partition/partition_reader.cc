@@ -41,6 +41,12 @@ void DropUnmarked(const ByteChain& batches, Offset end, std::vector<records::Abo
   });
 }
 
+// A copy has no epoch before the first batch from its source, as while a failback fills it from the local disk. Its
+// consumers must wait for their offsets instead of resetting them.
+bool IsBeingFilled(const PartitionContext& partition) {
+  return IsCopied(partition.settings.link) && partition.state.copy().value_or(link::CopyState()).epoch < 0;
+}
+
 }  // namespace
 
 Status PartitionReader::CheckEpoch(int32_t current_leader_epoch) const {
@@ -138,6 +144,10 @@ bool PartitionReader::Fetch(const model::FetchItem& item, replica::DataLimit lim
   }
   if (item.offset > replica_.log_end_offset() && item.offset <= out.high_watermark) {
     out.error = Error{ErrorCode::kOffsetNotAvailable, "this replica has a snapshot, and its log is still being filled"};
+    return true;
+  }
+  if (item.offset > replica_.log_end_offset() && IsBeingFilled(context_)) {
+    out.error = Error{ErrorCode::kOffsetNotAvailable, "this partition is still being filled"};
     return true;
   }
   if (item.offset < context_.log_start_offset() || item.offset > replica_.log_end_offset()) {
