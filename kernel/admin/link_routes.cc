@@ -99,7 +99,7 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
   }
   if (overview.image->cluster_version() < metadata::kLinkOwnersVersion && !link.groups.empty())
     out["notes"].append(
-        "until `chronikctl cluster upgrade finalize`, the link overwrites offsets that are committed here");
+        "until `chronikctl cluster upgrade finalize`, the link also advances offsets that are committed here");
   const link::RoundReport& round = overview.reports.rounds[link.name];
   out["failback"] = link.failback;
   out["deleted_topics"] = Json::arrayValue;

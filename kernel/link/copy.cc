@@ -40,7 +40,8 @@ std::vector<Entry> AbortMarkers(const LocalLog& log, WallTime now) {
 
 void Copy::OnLog(LocalLog log, WallTime now) {
   log_ = std::move(log);
-  if (goal_ && log_.end.value >= goal_->value) {
+  const bool has_start = log_.start >= std::min(source_start_, log_.stable) || Keeps(now);
+  if (goal_ && log_.end.value >= goal_->value && has_start) {
     reached_ = goal_->time;
     goal_.reset();
   }

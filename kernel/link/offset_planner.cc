@@ -11,6 +11,7 @@ namespace {
 // Unchanged offsets are sent in every round, because they may have been deleted here. Coordinators before cluster
 // version 4 would write each one anew.
 constexpr std::chrono::seconds kUnmarkedOffsetRenewal{600};
+constexpr size_t kUnlistedGroupsMax = 5;
 
 // No offset passes the local end, or its group would skip new records after a forced promotion.
 std::vector<groups::CopyOffsets::Partition> OffsetsToCopy(const Round& round, const CopiedTopics& topics,
@@ -55,6 +56,11 @@ std::set<std::string> OffsetPlanner::OnCatalog(const Round& round, const CopiedT
     }
     if (due) plan.offsets.push_back(std::move(request));
   }
+  std::erase_if(unlisted_, [&](const std::string& group) { return round.catalog.groups.contains(group); });
+  for (const auto& [group, known] : before) {
+    if (!round.catalog.groups.contains(group) && round.catalog.problems.empty()) unlisted_.push_back(group);
+    if (unlisted_.size() > kUnlistedGroupsMax) unlisted_.erase(unlisted_.begin());
+  }
   return changed;
 }
 
@@ -82,6 +88,9 @@ std::vector<std::string> OffsetPlanner::Notes() const {
     notes.push_back("group '" + name + "' has offsets of its own here, which are behind the source's in " +
                     std::to_string(known.reply.behind) + " partitions; to copy them again, delete them here");
   }
+  for (const std::string& name : unlisted_)
+    notes.push_back("the source has deleted group '" + name +
+                    "', or hides it from this user; its offsets here stay as they are");
   return notes;
 }
 

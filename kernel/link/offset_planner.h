@@ -32,6 +32,7 @@ class OffsetPlanner {
   };
 
   std::map<std::string, Known> groups_;
+  std::vector<std::string> unlisted_;  // the last few groups that have left the catalog
   Instant renewal_;
 };
 

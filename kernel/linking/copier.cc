@@ -19,6 +19,7 @@ constexpr std::chrono::milliseconds kCopyRetry{200};
 constexpr std::chrono::seconds kStuckRetry{2};
 constexpr size_t kLanesMax = 256;
 constexpr size_t kSeedReadsMax = 4;
+constexpr uint64_t kBeforeSeedBytes = 32 << 10;
 constexpr std::chrono::seconds kSeedPatience{8};
 
 // SettingsOf has no retention for a copy.
@@ -142,6 +143,10 @@ void Copier::Fetch(link::Route route, std::vector<GroupId> groups, uint64_t max_
     position.topic = slot.topic->name;
     position.source_id = metadata::TopicLinkOf(slot.topic->configs).source_id;
     position.partition = slot.partition;
+    // The seed may begin soon, and the rest of a large response would then be sent in vain.
+    if (slot.seed && position.offset == slot.seed_lacks)
+      position.max_bytes =
+          static_cast<uint32_t>(std::min<uint64_t>(position.max_bytes, kBeforeSeedBytes + slot.fetched_bytes / 8));
   }
   Lane& lane = lanes_.at(route);
   if (!lane.session) lane.session = context_.environment.open_source(link_);
@@ -172,6 +177,7 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
     slot.fetching = false;
     slot.route = fetched[i].route;
     bytes += fetched[i].batches.size();
+    slot.fetched_bytes += fetched[i].batches.size();
     const std::optional<Error>& error = fetched[i].error;
     if (fetched[i].throttled && slot.problem.empty()) slot.sound_at = now;
     if (error && !fetched[i].throttled && (route != link::kNoRoute || slot.route == route)) Fail(slot, *error);

@@ -51,6 +51,7 @@ class Copier : public Cancellable {
     std::optional<Seed> seed;  // dropped if it is of no use
     bool seed_matches = false;
     Offset seed_lacks{-1};  // the source is asked for this offset
+    uint64_t fetched_bytes = 0;
   };
   struct Lane {
     std::unique_ptr<link::Session> session;

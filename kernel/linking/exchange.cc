@@ -91,7 +91,7 @@ void Exchange::CopyHere(const CopyRequest& request, Callback<Result<CopyResponse
   });
 }
 
-void Exchange::CommitAt(NodeId coordinator, const CopyRequest& request, Callback<Result<CopyResponse>> done) const {
+void Exchange::CommitAt(NodeId coordinator, const CopyRequest& request, Callback<Result<CopyResponse>> done) {
   OffsetsRequest commit{request.group, {}};
   for (const groups::CopyOffsets::Partition& one : request.partitions)
     commit.offsets[{one.topic, one.partition}] = {Offset(one.offset), one.metadata};
@@ -103,8 +103,27 @@ void Exchange::CommitAt(NodeId coordinator, const CopyRequest& request, Callback
                                 std::move(take));
 }
 
+// No owner is stored, so an offset goes back only if this node remembers that the link wrote it.
+void Exchange::CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done) {
+  groups::OffsetFetch fetch;
+  fetch.group = request.group;
+  coordinators_.ask(request.group, fetch,
+                    [this, rest = request, done = std::move(done)](const groups::Response& response) mutable {
+                      const auto& reply = std::get<groups::OffsetFetchReply>(response);
+                      if (reply.error != groups::GroupError::kNone) return done(RefusedBy(reply.error));
+                      const link::Catalog::Offsets& written = unmarked_[rest.group];
+                      for (const groups::OffsetFetchReply::Partition& here : reply.partitions) {
+                        const std::pair name(here.topic, here.partition);
+                        const bool copied = written.contains(name) && written.at(name).offset.value == here.offset;
+                        if (!copied && rest.offsets.contains(name) && rest.offsets.at(name).offset.value < here.offset)
+                          rest.offsets.erase(name);
+                      }
+                      rest.offsets.empty() ? done(cluster::Empty{}) : CommitUnmarked(rest, std::move(done));
+                    });
+}
+
 // The source's leader epochs mean nothing here, so the offsets have none.
-void Exchange::CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done) const {
+void Exchange::CommitUnmarked(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done) {
   if (StoresOwners(context_))
     return done(Error{ErrorCode::kUnsupportedVersion, "the cluster version has just been raised"});
   groups::OffsetCommit commit;
@@ -116,13 +135,16 @@ void Exchange::CommitHere(const OffsetsRequest& request, Callback<Result<cluster
       commit.topics.push_back({topic->name, {}, topic->id});
     commit.topics.back().partitions.push_back({name.second, committed.offset.value, -1, committed.metadata});
   }
-  coordinators_.ask(commit.group, commit, [done = std::move(done)](const groups::Response& response) mutable {
-    for (const groups::PartitionResult& one : std::get<groups::OffsetCommitReply>(response).partitions) {
-      if (one.error != groups::GroupError::kNone && one.error != groups::GroupError::kUnknownMemberId)
-        return done(RefusedBy(one.error));
-    }
-    done(cluster::Empty{});
-  });
+  coordinators_.ask(
+      commit.group, commit, [this, request, done = std::move(done)](const groups::Response& response) mutable {
+        for (const groups::PartitionResult& one : std::get<groups::OffsetCommitReply>(response).partitions) {
+          if (one.error != groups::GroupError::kNone && one.error != groups::GroupError::kUnknownMemberId)
+            return done(RefusedBy(one.error));
+          const std::pair name(one.topic, one.partition);
+          if (one.error == groups::GroupError::kNone) unmarked_[request.group][name] = request.offsets.at(name);
+        }
+        done(cluster::Empty{});
+      });
 }
 
 }  // namespace chronik::linking

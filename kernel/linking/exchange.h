@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -36,12 +37,14 @@ class Exchange {
   Status CheckCopied(const std::string& topic, std::optional<TopicId> id) const;
   void CopyHere(const CopyRequest& request, Callback<Result<CopyResponse>> done) const;
   // Before cluster version 4, an offset is committed as an operator would.
-  void CommitAt(NodeId coordinator, const CopyRequest& request, Callback<Result<CopyResponse>> done) const;
-  void CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done) const;
+  void CommitAt(NodeId coordinator, const CopyRequest& request, Callback<Result<CopyResponse>> done);
+  void CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done);
+  void CommitUnmarked(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done);
 
   controller::Context& context_;
   const Coordinators coordinators_;
   const std::function<link::Reports()> own_reports_;
+  std::map<std::string, link::Catalog::Offsets> unmarked_;  // what CommitUnmarked has written, by group
 };
 
 }  // namespace chronik::linking

@@ -17,6 +17,7 @@ namespace {
 constexpr std::chrono::milliseconds kLinkTick{200};
 constexpr std::chrono::seconds kOperationTimeout{10};
 constexpr std::chrono::minutes kRoundTimeMax{1};
+constexpr int kStoreAttempts = 2;
 constexpr size_t kSurveyRemarks = 1000;
 constexpr size_t kFirstClaimsMax = 1000;  // keeps the command small
 
@@ -197,7 +198,7 @@ void LinkService::Create(metadata::Link link, bool only_check, Callback<Result<l
     auto create = [this, link, only_check, done = std::move(done)](const Result<link::Survey>& survey) mutable {
       if (!survey.ok() || only_check || !survey->remarks.problems.empty()) return done(survey);
       link.source_cluster = survey->source_cluster;
-      Store(link, *survey, [survey, done = std::move(done)](const Status& stored) mutable {
+      Store(link, *survey, kStoreAttempts, [survey, done = std::move(done)](const Status& stored) mutable {
         stored.ok() ? done(survey) : done(stored.error());
       });
     };
@@ -210,14 +211,22 @@ void LinkService::Create(metadata::Link link, bool only_check, Callback<Result<l
 }
 
 // The names are claimed with the link, so that no client can create them before its first round.
-void LinkService::Store(const metadata::Link& link, const link::Survey& survey, Callback<Status> done) {
+void LinkService::Store(const metadata::Link& link, const link::Survey& survey, int attempts, Callback<Status> done) {
   std::vector<metadata::ClientCommand> commands{metadata::CreateLink(link)};
   metadata::ChangeClaims claims{link.name};
   for (const std::string& topic : survey.topics) {
     if (claims.topics.size() < kFirstClaimsMax) claims.topics[topic] = metadata::Owner::kLink;
   }
   if (StoresOwners(context_)) commands.emplace_back(std::move(claims));
-  controller_.clients().Change(std::move(commands), std::move(done));
+  controller_.clients().Change(std::move(commands), [=, this, done = std::move(done)](const Status& stored) mutable {
+    if (stored.ok() || stored.error().code != ErrorCode::kTimedOut) return done(stored);
+    // The outcome is unknown, as after an election, and the new leader's metadata tells it.
+    WithCurrentImage([=, this, done = std::move(done)](const Status& current) mutable {
+      const metadata::ConfigMap* const values = context_.state().image->clients().links.Find(link.name);
+      if (values != nullptr && metadata::LinkOf(link.name, *values) == link) return done({});
+      current.ok() && attempts > 1 ? Store(link, survey, attempts - 1, std::move(done)) : done(stored);
+    });
+  });
 }
 
 void LinkService::Update(std::string name, std::function<void(metadata::Link&)> edit, Callback<Status> done) {

@@ -52,7 +52,7 @@ class LinkService final : public link::Admin, public partition::PartitionEvents 
   void WithCurrentImage(Callback<Status> work);
   bool IsVouchedFor(const metadata::Link& link) const;
   void ReadSource(const metadata::Link& link, Callback<Result<link::Catalog>> done);
-  void Store(const metadata::Link& link, const link::Survey& survey, Callback<Status> done);
+  void Store(const metadata::Link& link, const link::Survey& survey, int attempts, Callback<Status> done);
   void Survey(const metadata::Link& link, const link::Catalog& catalog, Callback<Result<link::Survey>> done);
 
   controller::Controller& controller_;

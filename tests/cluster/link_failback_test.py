@@ -4,6 +4,7 @@
 Method: real brokers follow the manual. The standby advertises a relay, which counts the bytes.
 """
 
+import itertools
 import json
 import random
 import unittest
@@ -11,7 +12,7 @@ import unittest
 import confluent_kafka
 
 from chronik_process import Chronikd, deadline_for, wait_until
-from cluster_nodes import ClusterTest, SteadyCluster, await_healthy, ctl, read_all
+from cluster_nodes import ClusterTest, SteadyCluster, admin, await_healthy, ctl, read_all
 from counting_relay import CountingRelay
 from link_pair import CONFIG, EARLIEST, bound, committed
 from links import QUICK, create, delete_records, send
@@ -100,6 +101,18 @@ class OneNode(FailbackTest):
         self.fail_over_and_back(primary, "t.left-behind-2")
         self.assertEqual(send(primary.address, "t.left-behind", [b"x"]), ["POLICY_VIOLATION"])
 
+    def test_little_more_is_fetched_than_the_primary_has_deleted(self):
+        primary = self.enterContext(Chronikd(config=CONFIG))
+        self.begin(primary, primary.address, 1)
+        for _ in range(30):
+            self.values += self.write(primary, 1)
+        self.take_over(self.standby)
+        delete_records(primary.address, "t", 2)
+        before = self.relay.bytes
+        self.follow(primary, self.relay.address, "--failback")
+        self.assertLess(self.relay.bytes - before, 15 * RECORD_BYTES)
+        self.assertTrue(self.holds(primary, "t", self.values))
+
     def test_a_compacted_topic_is_fetched_whole_and_its_old_records_stay(self):
         primary = self.enterContext(Chronikd(config=CONFIG))
         self.begin(primary, primary.address, 2, {"cleanup.policy": "compact"})
@@ -121,8 +134,7 @@ class OneNode(FailbackTest):
         producer.produce("t", b"before")
         producer.flush()
         self.follow(self.standby, primary.address)
-        # A log start inside a batch is copied after the records.
-        self.standby.await_event(lambda: bound(self.standby, "t", EARLIEST) == 1, 30, "the log start")
+        self.assertEqual(bound(self.standby, "t", EARLIEST), 1)
         self.take_over(self.standby, "--accept-loss")
         producer.produce("t", b"after")
         producer.commit_transaction()
@@ -164,6 +176,30 @@ class Disorder(FailbackTest):
         producer.commit_transaction()
         wait_until(lambda: read_all(primary.address, "t.left-behind") == [*lost, b"open"], 30, "the transaction ends")
         self.assertEqual(committed(primary, "only-here", "t"), len(self.values))
+
+    def test_members_that_run_through_a_failback_skip_no_record(self):
+        self.take_over(self.standby, "--accept-loss")
+        lost, new = self.write(self.primary, 2), self.write(self.standby, 4)
+        seen = {}
+        for name, more in (("eager", {"heartbeat.interval.ms": 100}), ("kip848", {"group.protocol": "consumer"}),
+                           ("cooperative", {"partition.assignment.strategy": "cooperative-sticky"})):
+            consumer = confluent_kafka.Consumer({"bootstrap.servers": self.primary.address, "group.id": name,
+                                                 "auto.offset.reset": "earliest", "topic.metadata.refresh.interval.ms": 500,
+                                                 **QUICK, **more})
+            self.addCleanup(consumer.close)
+            consumer.subscribe(["t"])
+            seen[consumer] = set()
+
+        def all_have(values):
+            for consumer, records in seen.items():
+                records.update((one.partition(), one.value()) for one in consumer.consume(100, 0.1))
+            return all(records.issuperset(itertools.product(range(PARTITIONS), values)) for records in seen.values())
+        wait_until(lambda: all_have(lost), 60, "the records behind the cut")
+        for consumer in seen:
+            consumer.commit(offsets=consumer.position(consumer.assignment()), asynchronous=False)
+        link = {"name": "l", "source": self.relay.address, "topics": "t", "failback": True}
+        self.assertEqual(admin(self.primary, "POST", "/v1/links/create", link)[0], 200)
+        wait_until(lambda: all_have(new), 60, "the standby's records")
 
     def test_the_records_up_to_the_cut_return_without_the_standby(self):
         self.take_over(self.standby, "--accept-loss")

@@ -9,9 +9,9 @@ import unittest
 
 import confluent_kafka
 
-from chronik_process import deadline_for
+from chronik_process import Chronikd, deadline_for
 from cluster_nodes import admin
-from link_pair import EARLIEST, PairTest, ask, bound, commit, committed
+from link_pair import CONFIG, EARLIEST, PairTest, ask, bound, commit, committed
 from links import QUICK, create
 from secure_nodes import SecureNode
 from share_members import ACCEPT, ShareMember
@@ -85,6 +85,14 @@ class Offsets(PairTest):
         self.promote()
         self.assertEqual([committed(self.node, group, topic) for group in (moved, trial)], [10, 5])
 
+    def test_a_group_that_leaves_the_source_is_named(self):
+        topic = self.topic("t")
+        commit(self.source, self.group, topic, 1)
+        self.start_link()
+        self.run_ctl(self.source, "group", "delete", self.group)
+        self.assertIn(f"deleted group '{self.group}', or hides it", self.catch_up())
+        self.assertEqual(committed(self.node, self.group, topic), 1)
+
     def test_a_group_moves_one_topic_at_a_time(self):
         first, second = self.topic("first"), self.topic("second")
         for topic in (first, second):
@@ -126,6 +134,23 @@ class Offsets(PairTest):
         reset_at_source(8)
         self.promote()
         self.assertEqual(start_here()["start_offset"], 5)
+
+
+class BeforeTheUpgrade(PairTest):
+    @staticmethod
+    def make_node():
+        return Chronikd(["--version-compat=3"], config=CONFIG)
+
+    def test_only_the_links_own_offsets_go_back(self):
+        topic, moved, reset = self.topic("t"), self.group, f"{self.name}-reset"
+        for group in (moved, reset):
+            commit(self.source, group, topic, 5)
+        self.start_link()
+        self.node.await_event(lambda: [committed(self.node, group, topic) for group in (moved, reset)] == [5, 5], 30, "offsets")
+        commit(self.node, moved, topic, 10)
+        commit(self.source, reset, topic, 2)
+        self.promote()
+        self.assertEqual([committed(self.node, group, topic) for group in (moved, reset)], [10, 2])
 
 
 class Acls(PairTest):
