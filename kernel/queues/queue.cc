@@ -48,12 +48,13 @@ bool Queue::Refresh() {
   }
 
   metadata::ShareSettings& settings = context_.settings;
-  if (std::exchange(image_version_, context_.image->version()) != context_.image->version())
-    settings = metadata::ShareSettingsOf(*context_.image, context_.group);
+  const bool outdated = std::exchange(image_version_, context_.image->version()) != context_.image->version();
+  if (outdated) settings = metadata::ShareSettingsOf(*context_.image, context_.group);
   context_.memory.Recount(std::exchange(counted_bytes_, delivery_.bytes()), delivery_.bytes());
   const int64_t affordable = context_.memory.exceeded() ? kLocksWhenMemoryIsShort : INT64_MAX;
   delivery_.SetRules({settings.lock_duration, settings.deliveries_max, std::min(settings.locks_max, affordable),
                       !settings.dead_letter_topic.empty(), settings.backoff, settings.backoff_max});
+  if (outdated) delivery_.ShortenPauses(context_.shard.executor.Now());
   delay_.SetDelay(settings.delay);
   delivery_.OnLogStart(partition.log_start_offset());
   return true;

@@ -194,6 +194,15 @@ void Delivery::RestartPauses(Instant now) {
   for (Span& span : spans_) Pause(span, now);
 }
 
+void Delivery::ShortenPauses(Instant now) {
+  for (Span& span : spans_) {
+    if (span.holder != 0 || !span.until) continue;
+    const std::optional<Instant> before = std::exchange(span.until, std::nullopt);
+    Pause(span, now);
+    span.until = std::min(span.until, before);
+  }
+}
+
 void Delivery::ReleaseAll(Holder holder, Instant now) {
   for (Span& span : spans_) {
     if (span.holder == holder) Unlock(span, Verdict::kRelease, now);

@@ -59,6 +59,8 @@ class Delivery {
   void SetRules(const Rules& rules) { rules_ = rules; }
   // Pauses are not stored, so a new leader starts them again from the delivery counts.
   void RestartPauses(Instant now);
+  // Call it when the rules may have changed. No pause then ends later than one that begins now.
+  void ShortenPauses(Instant now);
 
   // The first records that the holder can get from `floor` to `end`.
   std::optional<Offer> Next(Holder holder, Offset floor, Offset end) const;

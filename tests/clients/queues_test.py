@@ -129,6 +129,15 @@ class Queues(ClusterTest):
         self.await_figures(lag=2)
         self.assertEqual(self.member().fetch(), [(1, 1, 1)])
 
+    def test_a_lower_backoff_shortens_the_pauses_under_way(self):
+        self.start(configs={"share.retry.backoff.ms": 900000})
+        member = self.member().join()
+        self.produce(1)
+        member.fetch()
+        self.assertEqual(member.acknowledge((0, 0, RELEASE)), 0)
+        self.queue("config", "set", "g", "share.retry.backoff.ms=1")
+        self.assertEqual(wait_until(member.fetch, 30, "the second delivery"), [(0, 0, 2)])
+
     def test_a_job_waits_for_its_delay(self):
         self.start(configs={"share.delivery.delay.ms": 3600000})
         member = self.member().join()
