@@ -22,7 +22,7 @@ chronik_folders(
   kernel/share kernel/groups
   kernel/txn kernel/security
   kernel/archive kernel/model kernel/health kernel/planner kernel/membership kernel/link
-  kernel/host kernel/log kernel/stores kernel/sink kernel/replica kernel/cluster kernel/restore
+  kernel/host kernel/log kernel/stores kernel/archive/sink kernel/replica kernel/cluster kernel/restore
   kernel/partition kernel/controller kernel/queues kernel/linking kernel/undelete
   kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
   kernel/admin kernel/main

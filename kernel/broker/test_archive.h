@@ -7,9 +7,9 @@
 #include <algorithm>
 
 #include "kernel/admin/health.h"
+#include "kernel/archive/sink/test_sink.h"
 #include "kernel/broker/test_cluster.h"
 #include "kernel/records/record.h"
-#include "kernel/sink/test_sink.h"
 
 namespace chronik::broker {
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "kernel/archive/sink/archive_monitor.h"
 #include "kernel/base/async.h"
 #include "kernel/cluster/calls.h"
 #include "kernel/cluster/links.h"
@@ -13,7 +14,6 @@
 #include "kernel/model/settings.h"
 #include "kernel/partition/shard_map.h"
 #include "kernel/planner/local_replicas.h"
-#include "kernel/sink/archive_monitor.h"
 #include "kernel/stores/store_set.h"
 
 namespace chronik::controller {

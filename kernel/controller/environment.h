@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "kernel/archive/sink/sink.h"
 #include "kernel/base/clock.h"
 #include "kernel/host/metrics.h"
 #include "kernel/link/source.h"
 #include "kernel/log/log_store.h"
 #include "kernel/model/life.h"
 #include "kernel/model/node_status.h"
-#include "kernel/sink/sink.h"
 #include "kernel/stores/store.h"
 
 namespace chronik::controller {

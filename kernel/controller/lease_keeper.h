@@ -10,12 +10,12 @@
 
 #include "kernel/archive/access.h"
 #include "kernel/archive/lease_watch.h"
+#include "kernel/archive/sink/sink_client.h"
 #include "kernel/base/timer.h"
 #include "kernel/controller/lease_markers.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/controller/node_identity.h"
 #include "kernel/controller/status_exchange.h"
-#include "kernel/sink/sink_client.h"
 
 namespace chronik::controller {
 

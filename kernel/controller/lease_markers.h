@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "kernel/archive/lease_watch.h"
+#include "kernel/archive/sink/sink_client.h"
 #include "kernel/metadata/archive_lease.h"
-#include "kernel/sink/sink_client.h"
 
 namespace chronik::controller {
 

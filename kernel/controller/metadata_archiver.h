@@ -13,11 +13,11 @@
 #include "kernel/archive/access.h"
 #include "kernel/archive/backoff.h"
 #include "kernel/archive/cluster_sweep.h"
+#include "kernel/archive/sink/sink_client.h"
 #include "kernel/archive/sweep_schedule.h"
 #include "kernel/base/timer.h"
 #include "kernel/controller/context.h"
 #include "kernel/controller/metadata_client.h"
-#include "kernel/sink/sink_client.h"
 
 namespace chronik::controller {
 

@@ -18,6 +18,7 @@
 #include "kernel/admin/api.h"
 #include "kernel/admin/endpoint.h"
 #include "kernel/api/services.h"
+#include "kernel/archive/sink/plugin_sink.h"
 #include "kernel/base/log.h"
 #include "kernel/broker/broker_node.h"
 #include "kernel/cluster/discovery.h"
@@ -47,7 +48,6 @@
 #include "kernel/server/api_dispatcher.h"
 #include "kernel/server/server.h"
 #include "kernel/server/shard.h"
-#include "kernel/sink/plugin_sink.h"
 
 namespace chronik::main {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "kernel/archive/sink/manifest_fetch.h"
 #include "kernel/partition/log_start.h"
-#include "kernel/sink/manifest_fetch.h"
 
 namespace chronik::partition {
 

@@ -7,11 +7,11 @@
 #include <string>
 
 #include "kernel/archive/manifest_publisher.h"
+#include "kernel/archive/sink/chunk_upload.h"
 #include "kernel/archive/upload_planner.h"
 #include "kernel/base/timer.h"
 #include "kernel/partition/partition_archive.h"
 #include "kernel/partition/shard_archive.h"
-#include "kernel/sink/chunk_upload.h"
 
 namespace chronik::partition {
 

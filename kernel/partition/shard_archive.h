@@ -11,11 +11,11 @@
 
 #include "kernel/archive/access.h"
 #include "kernel/archive/options.h"
+#include "kernel/archive/sink/chunk_reader.h"
+#include "kernel/archive/sink/chunk_upload.h"
+#include "kernel/archive/sink/substitutes.h"
 #include "kernel/base/timer.h"
 #include "kernel/partition/read_quota.h"
-#include "kernel/sink/chunk_reader.h"
-#include "kernel/sink/chunk_upload.h"
-#include "kernel/sink/substitutes.h"
 
 namespace chronik::partition {
 

@@ -12,9 +12,9 @@
 
 #include <set>
 #include "kernel/archive/keys.h"
+#include "kernel/archive/sink/sink.h"
 #include "kernel/log/entry.h"
 #include "kernel/metadata/image.h"
-#include "kernel/sink/sink.h"
 
 namespace chronik::restore {
 

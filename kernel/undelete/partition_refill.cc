@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "kernel/archive/sink/manifest_fetch.h"
 #include "kernel/base/async.h"
 #include "kernel/partition/linked_log.h"
-#include "kernel/sink/manifest_fetch.h"
 #include "kernel/undelete/messages.h"
 #include "kernel/undelete/refill_entries.h"
 

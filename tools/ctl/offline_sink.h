@@ -4,11 +4,11 @@
 
 #include <memory>
 
+#include "kernel/archive/sink/plugin_sink.h"
 #include "kernel/host/metrics.h"
 #include "kernel/host/plugin_instance.h"
 #include "kernel/host/tasks.h"
 #include "kernel/server/shard.h"
-#include "kernel/sink/plugin_sink.h"
 #include "tools/ctl/command.h"
 
 namespace chronik::ctl {

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "kernel/archive/manifest.h"
-#include "kernel/sink/test_sink.h"
+#include "kernel/archive/sink/test_sink.h"
 #include "tests/simulation/brokers/caller.h"
 #include "tests/simulation/brokers/sink_weather.h"
 

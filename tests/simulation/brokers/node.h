@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "kernel/archive/sink/test_sink.h"
 #include "kernel/broker/broker_node.h"
-#include "kernel/sink/test_sink.h"
 #include "tests/simulation/brokers/other_store.h"
 #include "tests/simulation/brokers/transport.h"
 #include "tests/simulation/executor.h"

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "kernel/sink/test_sink.h"
+#include "kernel/archive/sink/test_sink.h"
 #include "tests/simulation/random.h"
 
 namespace chronik::sim::brokers {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "kernel/archive/manifest.h"
-#include "kernel/sink/sink_client.h"
+#include "kernel/archive/sink/sink_client.h"
 
 namespace chronik::sink {
 

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "kernel/archive/chunk_builder.h"
+#include "kernel/archive/sink/sink_client.h"
 #include "kernel/archive/upload_planner.h"
 #include "kernel/base/shared_budget.h"
 #include "kernel/log/log_store.h"
-#include "kernel/sink/sink_client.h"
 
 namespace chronik::sink {
 

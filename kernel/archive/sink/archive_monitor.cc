@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/sink/archive_monitor.h"
+#include "kernel/archive/sink/archive_monitor.h"
 
 #include <utility>
 

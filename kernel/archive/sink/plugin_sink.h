@@ -4,7 +4,7 @@
 
 #include <chronik/snapshot_sink.h>
 
-#include "kernel/sink/sink.h"
+#include "kernel/archive/sink/sink.h"
 
 namespace chronik::sink {
 

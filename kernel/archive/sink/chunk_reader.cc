@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/sink/chunk_reader.h"
+#include "kernel/archive/sink/chunk_reader.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/sink/manifest_fetch.h"
+#include "kernel/archive/sink/manifest_fetch.h"
 
 #include <memory>
 #include <utility>

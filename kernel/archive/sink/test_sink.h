@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "kernel/archive/sink/sink.h"
 #include "kernel/base/crc32c.h"
-#include "kernel/sink/sink.h"
 
 namespace chronik::sink {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/sink/substitutes.h"
+#include "kernel/archive/sink/substitutes.h"
 
 #include <algorithm>
 #include <chrono>

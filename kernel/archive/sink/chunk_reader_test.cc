@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: cold readers share loads, are read ahead of, and stay within their memory. Method: a sink on a virtual clock.
-#include "kernel/sink/chunk_reader.h"
+#include "kernel/archive/sink/chunk_reader.h"
 
 #include <gmock/gmock.h>
 
 #include "kernel/archive/chunk_builder.h"
+#include "kernel/archive/sink/test_sink.h"
 #include "kernel/base/test_executor.h"
-#include "kernel/sink/test_sink.h"
 
 namespace chronik::sink {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/sink/chunk_upload.h"
+#include "kernel/archive/sink/chunk_upload.h"
 
 #include <algorithm>
 #include <utility>

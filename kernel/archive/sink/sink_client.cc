@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/sink/sink_client.h"
+#include "kernel/archive/sink/sink_client.h"
 
 #include <algorithm>
 #include <utility>

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/sink/chunk_reader.h"
+#include "kernel/archive/sink/chunk_reader.h"
 
 namespace chronik::sink {
 

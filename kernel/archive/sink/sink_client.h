@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "kernel/archive/sink/archive_monitor.h"
+#include "kernel/archive/sink/sink.h"
 #include "kernel/base/cancellable.h"
-#include "kernel/sink/archive_monitor.h"
-#include "kernel/sink/sink.h"
 
 namespace chronik::sink {
 

@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "kernel/archive/block.h"
+#include "kernel/archive/sink/sink_client.h"
 #include "kernel/base/shared_budget.h"
-#include "kernel/sink/sink_client.h"
 
 namespace chronik::sink {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/sink/plugin_sink.h"
+#include "kernel/archive/sink/plugin_sink.h"
 
 #include <mutex>
 #include <utility>
