@@ -22,9 +22,9 @@ chronik_folders(
   kernel/share kernel/groups
   kernel/txn kernel/security
   kernel/archive kernel/model kernel/health kernel/planner kernel/membership kernel/link
-  kernel/host kernel/log kernel/stores kernel/archive/sink kernel/replica kernel/cluster kernel/restore
+  kernel/host kernel/log kernel/stores kernel/archive/sink kernel/replica kernel/cluster kernel/archive/restore
   kernel/partition kernel/controller kernel/queues kernel/linking kernel/undelete
-  kernel/coordinator kernel/broker kernel/api kernel/server kernel/auth
+  kernel/coordinator kernel/broker kernel/api kernel/server kernel/security/auth
   kernel/admin kernel/main
   plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp plugins/transport_common plugins/discovery_static)
 if(NOT CHRONIK_EXTRAS)

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "kernel/auth/download.h"
+#include "kernel/security/auth/download.h"
 
 namespace chronik::main {
 

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "kernel/api/services.h"
-#include "kernel/auth/audit_log.h"
-#include "kernel/auth/authenticator.h"
-#include "kernel/auth/plugin_policy.h"
 #include "kernel/main/setup.h"
+#include "kernel/security/auth/audit_log.h"
+#include "kernel/security/auth/authenticator.h"
+#include "kernel/security/auth/plugin_policy.h"
 #include "kernel/server/shard.h"
 
 namespace chronik::main {

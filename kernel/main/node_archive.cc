@@ -8,9 +8,9 @@
 #include <future>
 #include <iostream>
 
+#include "kernel/archive/restore/restore.h"
 #include "kernel/base/utc_time.h"
 #include "kernel/main/node_impl.h"
-#include "kernel/restore/restore.h"
 
 namespace chronik::main {
 namespace {

@@ -7,10 +7,10 @@
 #include <thread>
 #include <utility>
 
+#include "kernel/archive/restore/blocking.h"
+#include "kernel/archive/restore/catalog.h"
 #include "kernel/base/printable.h"
 #include "kernel/base/utc_time.h"
-#include "kernel/restore/blocking.h"
-#include "kernel/restore/catalog.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/log_entry.h"
 #include "tools/ctl/offline_sink.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include <numeric>
-#include "kernel/restore/restore.h"
+#include "kernel/archive/restore/restore.h"
 #include "tests/simulation/brokers/identity.h"
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/links.h"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/restore/log_writer.h"
+#include "kernel/archive/restore/log_writer.h"
 
 #include <utility>
 
+#include "kernel/archive/restore/blocking.h"
 #include "kernel/replica/checkpoint.h"
-#include "kernel/restore/blocking.h"
 
 namespace chronik::restore {
 namespace {

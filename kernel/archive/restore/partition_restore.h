@@ -4,10 +4,10 @@
 
 #include <string>
 
+#include "kernel/archive/restore/group_offsets.h"
+#include "kernel/archive/restore/log_writer.h"
+#include "kernel/archive/restore/restore.h"
 #include "kernel/metadata/link_phase.h"
-#include "kernel/restore/group_offsets.h"
-#include "kernel/restore/log_writer.h"
-#include "kernel/restore/restore.h"
 
 namespace chronik::restore {
 

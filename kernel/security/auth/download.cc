@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/auth/download.h"
+#include "kernel/security/auth/download.h"
 
 #include <chronik/sdk/curl_tls.h>
 #include <chronik/sdk/curl_transfer.h>

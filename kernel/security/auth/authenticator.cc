@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/auth/authenticator.h"
+#include "kernel/security/auth/authenticator.h"
 
 namespace chronik::auth {
 namespace {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/auth/plugin_authenticator.h"
+#include "kernel/security/auth/plugin_authenticator.h"
 
 #include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
 
-#include "kernel/auth/abi_text.h"
+#include "kernel/security/auth/abi_text.h"
 
 namespace chronik::auth {
 namespace {

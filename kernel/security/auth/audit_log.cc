@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/auth/audit_log.h"
+#include "kernel/security/auth/audit_log.h"
 
 #include <fcntl.h>
 #include <unistd.h>

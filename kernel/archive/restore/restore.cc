@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/restore/restore.h"
+#include "kernel/archive/restore/restore.h"
 
 #include <algorithm>
 #include <utility>
 
+#include "kernel/archive/restore/partition_restore.h"
 #include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/replication_throttle.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/metadata/topic_config.h"
-#include "kernel/restore/partition_restore.h"
 
 namespace chronik::restore {
 namespace {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: credentials reach the right checker, and whatever fails, nobody is admitted. Method: virtual threads, a fetch
 // function and a plugin table in the test's hand.
-#include "kernel/auth/authenticator.h"
+#include "kernel/security/auth/authenticator.h"
 
 #include <gtest/gtest.h>
 
 #include <optional>
 
-#include "kernel/auth/abi_text.h"
 #include "kernel/base/log.h"
 #include "kernel/base/test_executor.h"
+#include "kernel/security/auth/abi_text.h"
 #include "kernel/security/scram.h"
 
 namespace chronik::auth {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/restore/catalog.h"
+#include "kernel/archive/restore/catalog.h"
 
 #include <algorithm>
 #include <deque>
@@ -8,9 +8,9 @@
 
 #include "kernel/archive/block.h"
 #include "kernel/archive/manifest_keys.h"
+#include "kernel/archive/restore/blocking.h"
 #include "kernel/archive/sweep.h"
 #include "kernel/metadata/snapshot.h"
-#include "kernel/restore/blocking.h"
 
 namespace chronik::restore {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/auth/plugin_policy.h"
+#include "kernel/security/auth/plugin_policy.h"
 
-#include "kernel/auth/abi_text.h"
+#include "kernel/security/auth/abi_text.h"
 
 namespace chronik::auth {
 

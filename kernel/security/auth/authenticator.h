@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/auth/key_cache.h"
-#include "kernel/auth/password_cache.h"
-#include "kernel/auth/plugin_authenticator.h"
+#include "kernel/security/auth/key_cache.h"
+#include "kernel/security/auth/password_cache.h"
+#include "kernel/security/auth/plugin_authenticator.h"
 #include "kernel/security/jwt.h"
 #include "kernel/security/sasl.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/auth/key_cache.h"
+#include "kernel/security/auth/key_cache.h"
 
 #include <algorithm>
 #include <utility>

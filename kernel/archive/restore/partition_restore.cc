@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/restore/partition_restore.h"
+#include "kernel/archive/restore/partition_restore.h"
 
 #include <algorithm>
 #include <utility>

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "kernel/archive/manifest.h"
+#include "kernel/archive/restore/restore.h"
 #include "kernel/log/log_store.h"
-#include "kernel/restore/restore.h"
 
 namespace chronik::restore {
 

@@ -10,10 +10,10 @@
 #include <functional>
 #include <string>
 
+#include "kernel/archive/restore/catalog.h"
 #include "kernel/base/clock.h"
 #include "kernel/log/log_store.h"
 #include "kernel/metadata/image.h"
-#include "kernel/restore/catalog.h"
 
 namespace chronik::restore {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/auth/password_cache.h"
+#include "kernel/security/auth/password_cache.h"
 
 #include <random>
 
