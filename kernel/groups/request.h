@@ -19,7 +19,7 @@
 #include "kernel/base/ids.h"
 #include "kernel/groups/error.h"
 #include "kernel/groups/record.h"
-#include "kernel/share/types.h"
+#include "kernel/groups/share_types.h"
 
 namespace chronik::groups {
 

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "kernel/base/clock.h"
-#include "kernel/share/types.h"
+#include "kernel/groups/share_types.h"
 
 namespace chronik::groups {
 

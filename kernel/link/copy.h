@@ -13,10 +13,10 @@
 #include <variant>
 #include <vector>
 
-#include "kernel/link/copy_state.h"
 #include "kernel/link/reports.h"
 #include "kernel/link/source.h"
 #include "kernel/metadata/topic_config.h"
+#include "kernel/partition/entries/copy_state.h"
 
 namespace chronik::link {
 

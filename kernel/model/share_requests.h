@@ -10,8 +10,8 @@
 
 #include "kernel/base/bytes.h"
 #include "kernel/base/wait_signal.h"
+#include "kernel/groups/share_types.h"
 #include "kernel/model/partition_ref.h"
-#include "kernel/share/types.h"
 
 namespace chronik::model {
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "kernel/log/entry.h"
+#include "kernel/partition/entries/progress_table.h"
 #include "kernel/records/producer_state.h"
-#include "kernel/share/progress_table.h"
 
 namespace chronik::partition {
 

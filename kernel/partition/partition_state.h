@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "kernel/archive/manifest.h"
-#include "kernel/link/copy_state.h"
 #include "kernel/log/entry.h"
+#include "kernel/partition/entries/copy_state.h"
+#include "kernel/partition/entries/progress_table.h"
 #include "kernel/records/producer_state.h"
-#include "kernel/share/progress_table.h"
 
 namespace chronik::partition {
 

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "kernel/base/timer.h"
+#include "kernel/partition/entries/progress.h"
 #include "kernel/queues/queue_context.h"
 #include "kernel/share/letter_form.h"
-#include "kernel/share/progress.h"
 
 namespace chronik::queues {
 

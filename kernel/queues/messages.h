@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "kernel/base/wire.h"
+#include "kernel/groups/share_types.h"
 #include "kernel/model/partition_ref.h"
-#include "kernel/share/types.h"
 
 namespace chronik::queues {
 

@@ -4,9 +4,9 @@
 #include <string>
 
 #include "kernel/base/log.h"
+#include "kernel/partition/entries/progress_table.h"
 #include "kernel/queues/messages.h"
 #include "kernel/share/delivery.h"
-#include "kernel/share/progress_table.h"
 
 namespace chronik::queues {
 namespace {

@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "kernel/base/clock.h"
-#include "kernel/share/progress.h"
+#include "kernel/partition/entries/progress.h"
 
 namespace chronik::share {
 

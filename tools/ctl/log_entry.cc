@@ -6,11 +6,11 @@
 
 #include "kernel/archive/manifest.h"
 #include "kernel/base/printable.h"
-#include "kernel/link/copy_state.h"
 #include "kernel/metadata/command.h"
+#include "kernel/partition/entries/copy_state.h"
+#include "kernel/partition/entries/progress_table.h"
 #include "kernel/raft/configuration.h"
 #include "kernel/records/record.h"
-#include "kernel/share/progress_table.h"
 #include "tools/ctl/bytes_text.h"
 
 namespace chronik::ctl {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/copy_state.h"
+#include "kernel/partition/entries/copy_state.h"
 
 #include <chrono>
 

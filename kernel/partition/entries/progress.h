@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "kernel/base/bytes.h"
-#include "kernel/share/types.h"
+#include "kernel/groups/share_types.h"
 
 namespace chronik::share {
 

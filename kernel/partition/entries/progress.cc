@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/share/progress.h"
+#include "kernel/partition/entries/progress.h"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "kernel/share/progress_table.h"
+#include "kernel/partition/entries/progress_table.h"
 
 namespace chronik::share {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/share/progress_table.h"
+#include "kernel/partition/entries/progress_table.h"
 
 #include <algorithm>
 #include <string_view>

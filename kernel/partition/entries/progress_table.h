@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "kernel/base/wire.h"
-#include "kernel/share/progress.h"
+#include "kernel/partition/entries/progress.h"
 
 namespace chronik::share {
 
