@@ -8,7 +8,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/controller/cluster_state.cc kernel/controller/controller.cc kernel/controller/leader_tracker.cc
   kernel/groups/copied_offset.cc
   kernel/health/lane_watch.cc
-  kernel/link/copy.cc
+  features/links/pure/copy.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc
   kernel/metadata/apply.cc kernel/metadata/datacenters.cc
   kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc kernel/partition/log_move.cc

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/failback.h"
+#include "features/links/pure/planner.h"
 #include "kernel/admin/errors.h"
 #include "kernel/admin/json.h"
 #include "kernel/admin/named_body.h"
-#include "kernel/link/failback.h"
-#include "kernel/link/planner.h"
 #include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/admin.h"
 #include "kernel/base/async.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
-#include "kernel/link/admin.h"
 #include "kernel/metadata/image.h"
 #include "kernel/model/balance.h"
 #include "kernel/model/reports.h"

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/source.h"
 #include "kernel/archive/sink/sink.h"
 #include "kernel/base/clock.h"
 #include "kernel/host/metrics.h"
-#include "kernel/link/source.h"
 #include "kernel/log/log_store.h"
 #include "kernel/model/life.h"
 #include "kernel/model/node_status.h"

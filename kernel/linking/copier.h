@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/copy.h"
 #include "kernel/base/cancellable.h"
 #include "kernel/base/timer.h"
 #include "kernel/controller/context.h"
-#include "kernel/link/copy.h"
 #include "kernel/linking/seed.h"
 
 namespace chronik::linking {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/reports.h"
 #include "kernel/host/metrics.h"
-#include "kernel/link/reports.h"
 
 namespace chronik::linking {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/admin.h"
+#include "features/links/pure/admin.h"
 #include "kernel/linking/copier.h"
 #include "kernel/linking/link_gauges.h"
 #include "kernel/linking/seed_trimmer.h"

@@ -4,10 +4,10 @@
 
 #include <string>
 
+#include "features/links/pure/reports.h"
+#include "features/links/pure/source.h"
 #include "kernel/base/wire.h"
 #include "kernel/groups/request.h"
-#include "kernel/link/reports.h"
-#include "kernel/link/source.h"
 
 namespace chronik::linking {
 

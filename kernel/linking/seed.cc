@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "kernel/link/batches.h"
+#include "features/links/pure/batches.h"
 #include "kernel/partition/partition.h"
 #include "kernel/records/assign.h"
 

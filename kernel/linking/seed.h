@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "kernel/link/failback.h"
+#include "features/links/pure/failback.h"
 #include "kernel/partition/shard_state.h"
 
 namespace chronik::linking {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/planner.h"
 #include "kernel/base/cancellable.h"
 #include "kernel/controller/controller.h"
-#include "kernel/link/planner.h"
 #include "kernel/linking/exchange.h"
 
 namespace chronik::linking {

@@ -5,8 +5,8 @@
 #include <chronik/link_source.h>
 #include <vector>
 
+#include "features/links/pure/source.h"
 #include "kernel/base/regular_expression.h"
-#include "kernel/link/source.h"
 
 namespace chronik::main {
 

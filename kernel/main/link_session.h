@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "kernel/link/source.h"
+#include "features/links/pure/source.h"
 #include "kernel/main/link_plugin.h"
 
 namespace chronik::main {

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "kernel/link/copy.h"
+#include "features/links/pure/copy.h"
 #include "kernel/partition/partition_context.h"
 
 namespace chronik::partition {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/link/copy.h"
+#include "features/links/pure/copy.h"
 #include "kernel/metadata/kept_topic.h"
 #include "kernel/partition/chunk_scan.h"
 #include "kernel/partition/partition.h"

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "kernel/link/copy.h"
+#include "features/links/pure/copy.h"
 #include "kernel/log/log_store.h"
 
 namespace chronik::undelete {

@@ -2,8 +2,8 @@
 // Goal: no response of a source crashes a broker, or yields an entry that a replica cannot apply or that moves a
 // record. Method: the input as a response to Metadata and to Fetch, and as batches with their checksums made right.
 
+#include "features/links/pure/copy.h"
 #include "kernel/base/crc32c.h"
-#include "kernel/link/copy.h"
 #include "kernel/partition/partition_state.h"
 #include "kernel/protocol/reader.h"
 #include "kernel/records/compaction.h"

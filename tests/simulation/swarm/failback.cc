@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/admin.h"
-#include "kernel/link/batches.h"
+#include "features/links/pure/admin.h"
+#include "features/links/pure/batches.h"
 #include "kernel/records/assign.h"
 #include "kernel/records/builder.h"
 #include "tests/simulation/swarm/copy_oracle.h"

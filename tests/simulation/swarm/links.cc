@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/admin.h"
+#include "features/links/pure/admin.h"
 #include "kernel/records/builder.h"
 #include "tests/simulation/swarm/copy_oracle.h"
 #include "tests/simulation/swarm/failback.h"

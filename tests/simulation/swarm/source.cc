@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "kernel/link/batches.h"
+#include "features/links/pure/batches.h"
 #include "kernel/records/assign.h"
 #include "kernel/records/builder.h"
 #include "kernel/records/control.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/source.h"
+#include "features/links/pure/source.h"
 #include "tests/simulation/scheduler.h"
 
 namespace chronik::sim::swarm {

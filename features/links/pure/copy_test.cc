@@ -9,9 +9,9 @@
 #include <string>
 #include <utility>
 
+#include "features/links/pure/batches.h"
+#include "features/links/pure/copy.h"
 #include "kernel/base/crc32c.h"
-#include "kernel/link/batches.h"
-#include "kernel/link/copy.h"
 #include "kernel/records/assign.h"
 #include "kernel/records/builder.h"
 #include "kernel/records/control.h"

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/offset_planner.h"
+#include "features/links/pure/offset_planner.h"
 
 namespace chronik::link {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/plan.h"
+#include "features/links/pure/plan.h"
 
 namespace chronik::link {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/reports.h"
+#include "features/links/pure/source.h"
 #include "kernel/groups/request.h"
-#include "kernel/link/reports.h"
-#include "kernel/link/source.h"
 #include "kernel/metadata/image.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/model/topic_requests.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/batches.h"
+#include "features/links/pure/batches.h"
 
 #include <string>
 

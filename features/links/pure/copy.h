@@ -13,8 +13,8 @@
 #include <variant>
 #include <vector>
 
-#include "kernel/link/reports.h"
-#include "kernel/link/source.h"
+#include "features/links/pure/reports.h"
+#include "features/links/pure/source.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/partition/entries/copy_state.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/offset_planner.h"
+#include "features/links/pure/offset_planner.h"
 
 #include <algorithm>
 #include <chrono>

@@ -2,7 +2,7 @@
 // Follows the ACLs of a link's source. Pure.
 #pragma once
 
-#include "kernel/link/plan.h"
+#include "features/links/pure/plan.h"
 
 namespace chronik::link {
 

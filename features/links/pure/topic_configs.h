@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/source.h"
+#include "features/links/pure/source.h"
 #include "kernel/metadata/topic_config.h"
 
 namespace chronik::link {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/copy.h"
+#include "features/links/pure/copy.h"
 
 #include <algorithm>
 #include <utility>
 
+#include "features/links/pure/batches.h"
 #include "kernel/base/mutation.h"
-#include "kernel/link/batches.h"
 #include "kernel/records/control.h"
 
 namespace chronik::link {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "kernel/link/operations.h"
-#include "kernel/link/planner.h"
-#include "kernel/link/topic_configs.h"
+#include "features/links/pure/operations.h"
+#include "features/links/pure/planner.h"
+#include "features/links/pure/topic_configs.h"
 #include "kernel/metadata/apply.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link_claims.h"

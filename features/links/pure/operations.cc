@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/operations.h"
+#include "features/links/pure/operations.h"
 
+#include "features/links/pure/planner.h"
 #include "kernel/base/regular_expression.h"
-#include "kernel/link/planner.h"
 #include "kernel/metadata/client_wire.h"
 #include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_name.h"

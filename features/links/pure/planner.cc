@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/planner.h"
+#include "features/links/pure/planner.h"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
-#include "kernel/link/acl_plan.h"
-#include "kernel/link/failback.h"
-#include "kernel/link/topic_configs.h"
+#include "features/links/pure/acl_plan.h"
+#include "features/links/pure/failback.h"
+#include "features/links/pure/topic_configs.h"
 #include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"

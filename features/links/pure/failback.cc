@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/failback.h"
+#include "features/links/pure/failback.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/topic_configs.h"
+#include "features/links/pure/topic_configs.h"
 
 #include <algorithm>
 #include <string_view>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/link/acl_plan.h"
+#include "features/links/pure/acl_plan.h"
 
 #include <utility>
 

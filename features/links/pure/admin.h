@@ -5,9 +5,9 @@
 #include <functional>
 #include <string>
 
+#include "features/links/pure/operations.h"
+#include "features/links/pure/reports.h"
 #include "kernel/base/async.h"
-#include "kernel/link/operations.h"
-#include "kernel/link/reports.h"
 
 namespace chronik::link {
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "kernel/link/plan.h"
+#include "features/links/pure/plan.h"
 
 namespace chronik::link {
 
