@@ -6,13 +6,13 @@
 #include <optional>
 #include <utility>
 
+#include "features/links/node/link_routes.h"
 #include "kernel/admin/acl_routes.h"
 #include "kernel/admin/audit.h"
 #include "kernel/admin/datacenter_routes.h"
 #include "kernel/admin/deleted_topic_routes.h"
 #include "kernel/admin/errors.h"
 #include "kernel/admin/health.h"
-#include "kernel/admin/link_routes.h"
 #include "kernel/admin/render.h"
 #include "kernel/admin/store_routes.h"
 #include "kernel/admin/uri.h"

@@ -9,13 +9,13 @@
 #include <cerrno>
 #include <future>
 
+#include "features/links/node/link_session.h"
 #include "kernel/base/version.h"
 #include "kernel/config/scope.h"
 #include "kernel/controller/stamp_exchange.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
 #include "kernel/main/glog_sink.h"
-#include "kernel/main/link_session.h"
 #include "kernel/main/node_impl.h"
 #include "kernel/server/stall_meter.h"
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <mutex>
+#include "features/links/node/link_plugin.h"
 #include "kernel/admin/api.h"
 #include "kernel/admin/endpoint.h"
 #include "kernel/api/services.h"
@@ -37,7 +38,6 @@
 #include "kernel/main/credential_files.h"
 #include "kernel/main/heartbeat.h"
 #include "kernel/main/identity.h"
-#include "kernel/main/link_plugin.h"
 #include "kernel/main/named_listeners.h"
 #include "kernel/main/node.h"
 #include "kernel/main/other_store.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/admin/link_routes.h"
+#include "features/links/node/link_routes.h"
 
 #include <algorithm>
 #include <string>

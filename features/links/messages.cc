@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/linking/messages.h"
+#include "features/links/messages.h"
 
 #include <utility>
 

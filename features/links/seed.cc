@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/linking/seed.h"
+#include "features/links/seed.h"
 
 #include <algorithm>
 #include <chrono>

@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "features/links/pure/copy.h"
+#include "features/links/seed.h"
 #include "kernel/base/cancellable.h"
 #include "kernel/base/timer.h"
 #include "kernel/controller/context.h"
-#include "kernel/linking/seed.h"
 
 namespace chronik::linking {
 

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "features/links/copier.h"
+#include "features/links/link_gauges.h"
 #include "features/links/pure/admin.h"
-#include "kernel/linking/copier.h"
-#include "kernel/linking/link_gauges.h"
-#include "kernel/linking/seed_trimmer.h"
-#include "kernel/linking/supervisor.h"
+#include "features/links/seed_trimmer.h"
+#include "features/links/supervisor.h"
 #include "kernel/partition/partition_events.h"
 
 namespace chronik::linking {

@@ -5,8 +5,8 @@
 #include <memory>
 #include <vector>
 
+#include "features/links/node/link_plugin.h"
 #include "features/links/pure/source.h"
-#include "kernel/main/link_plugin.h"
 
 namespace chronik::main {
 

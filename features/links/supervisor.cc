@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/linking/supervisor.h"
+#include "features/links/supervisor.h"
 
 #include <chrono>
 #include <set>

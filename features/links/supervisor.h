@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "features/links/exchange.h"
 #include "features/links/pure/planner.h"
 #include "kernel/base/cancellable.h"
 #include "kernel/controller/controller.h"
-#include "kernel/linking/exchange.h"
 
 namespace chronik::linking {
 

@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
+#include "features/links/messages.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/controller/context.h"
 #include "kernel/groups/request.h"
-#include "kernel/linking/messages.h"
 
 namespace chronik::linking {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/linking/exchange.h"
+#include "features/links/exchange.h"
 
 #include <chrono>
 #include <vector>

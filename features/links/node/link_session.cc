@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/main/link_session.h"
+#include "features/links/node/link_session.h"
 
 #include <chronik/sdk/guard.h>
 #include <atomic>
 #include <cstring>
 #include <functional>
 
-#include "kernel/main/link_listener.h"
+#include "features/links/node/link_listener.h"
 
 namespace chronik::main {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/linking/link_service.h"
+#include "features/links/link_service.h"
 
 #include <algorithm>
 #include <chrono>

@@ -6,9 +6,9 @@
 #include <map>
 #include <optional>
 
+#include "features/links/seed.h"
 #include "kernel/base/cancellable.h"
 #include "kernel/controller/context.h"
-#include "kernel/linking/seed.h"
 
 namespace chronik::linking {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/main/link_plugin.h"
+#include "features/links/node/link_plugin.h"
 
 #include <string>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/main/link_listener.h"
+#include "features/links/node/link_listener.h"
 
 #include <chronik/sdk/guard.h>
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/linking/seed_trimmer.h"
+#include "features/links/seed_trimmer.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/linking/copier.h"
+#include "features/links/copier.h"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
+#include "features/links/exchange.h"
 #include "kernel/base/gather.h"
 #include "kernel/base/printable.h"
-#include "kernel/linking/exchange.h"
 #include "kernel/partition/linked_log.h"
 
 namespace chronik::linking {
