@@ -3,8 +3,8 @@
 
 #include <utility>
 
+#include "features/queues/pure/share_config.h"
 #include "kernel/api/lookup.h"
-#include "kernel/metadata/share_config.h"
 #include "kernel/protocol/generated/share_fetch.h"
 
 namespace chronik::api {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/model/share_requests.h"
+#include "features/queues/pure/share_requests.h"
 #include "kernel/protocol/errors.h"
 
 namespace chronik::api {

@@ -4,10 +4,10 @@
 
 #include <vector>
 
+#include "features/queues/pure/share_requests.h"
 #include "kernel/base/async.h"
 #include "kernel/model/data_requests.h"
 #include "kernel/model/reports.h"
-#include "kernel/model/share_requests.h"
 
 namespace chronik::broker {
 

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 
+#include "features/queues/pure/share_protocol.h"
 #include "kernel/base/invariant.h"
 #include "kernel/groups/classic_protocol.h"
 #include "kernel/groups/consumer_classic_members.h"
 #include "kernel/groups/consumer_protocol.h"
 #include "kernel/groups/core.h"
 #include "kernel/groups/offset_requests.h"
-#include "kernel/groups/share_protocol.h"
 
 namespace chronik::groups {
 

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "features/queues/pure/share_assignor.h"
+#include "features/queues/pure/share_load.h"
 #include "kernel/groups/record.h"
-#include "kernel/groups/share_assignor.h"
-#include "kernel/groups/share_load.h"
 
 namespace chronik::groups {
 

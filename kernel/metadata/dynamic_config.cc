@@ -4,10 +4,10 @@
 #include <array>
 #include <vector>
 
+#include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/replication_throttle.h"
-#include "kernel/metadata/share_config.h"
 
 namespace chronik::metadata {
 namespace {

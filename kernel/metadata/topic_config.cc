@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
+#include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/link_cut.h"
 #include "kernel/metadata/replication_throttle.h"
-#include "kernel/metadata/share_config.h"
 
 namespace chronik::metadata {
 namespace {

@@ -7,12 +7,12 @@
 #include <string>
 #include <utility>
 
+#include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/replication_throttle.h"
-#include "kernel/metadata/share_config.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/datacenter_rule.h"

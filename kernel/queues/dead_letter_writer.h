@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/pure/letter_form.h"
 #include "kernel/base/timer.h"
 #include "kernel/partition/entries/progress.h"
 #include "kernel/queues/queue_context.h"
-#include "kernel/share/letter_form.h"
 
 namespace chronik::queues {
 

@@ -5,8 +5,8 @@
 #include <functional>
 #include <string>
 
+#include "features/queues/pure/share_config.h"
 #include "kernel/base/shared_budget.h"
-#include "kernel/metadata/share_config.h"
 #include "kernel/partition/shard_state.h"
 
 namespace chronik::queues {

@@ -7,9 +7,9 @@
 #include <mutex>
 #include <vector>
 
+#include "features/queues/pure/share_requests.h"
 #include "kernel/base/async.h"
 #include "kernel/base/clock.h"
-#include "kernel/model/share_requests.h"
 
 namespace chronik::queues {
 

@@ -6,7 +6,7 @@
 #include <iostream>
 #include <map>
 
-#include "kernel/metadata/share_config.h"
+#include "features/queues/pure/share_config.h"
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/create_topics.h"
 #include "kernel/protocol/generated/describe_share_group_offsets.h"

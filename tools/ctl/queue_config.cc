@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/queue_config.h"
 
-#include "kernel/metadata/share_config.h"
+#include "features/queues/pure/share_config.h"
 #include "kernel/protocol/generated/describe_configs.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 #include "tools/ctl/kafka_cluster.h"

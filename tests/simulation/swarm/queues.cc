@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/metadata/share_config.h"
+#include "features/queues/pure/share_config.h"
 #include "kernel/records/record.h"
 #include "tests/simulation/swarm/operations.h"
 

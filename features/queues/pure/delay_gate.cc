@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/share/delay_gate.h"
+#include "features/queues/pure/delay_gate.h"
 
 #include <utility>
 

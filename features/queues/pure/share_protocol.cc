@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/groups/share_protocol.h"
+#include "features/queues/pure/share_protocol.h"
 
 #include <algorithm>
 #include <map>

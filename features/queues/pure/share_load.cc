@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/groups/share_load.h"
+#include "features/queues/pure/share_load.h"
 
 #include <tuple>
 

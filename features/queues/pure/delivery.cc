@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/share/delivery.h"
+#include "features/queues/pure/delivery.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/groups/share_orders.h"
+#include "features/queues/pure/share_orders.h"
 
 #include <algorithm>
 #include <array>

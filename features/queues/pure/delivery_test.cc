@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/share/delivery.h"
+#include "features/queues/pure/delivery.h"
 
 namespace chronik::share {
 namespace {

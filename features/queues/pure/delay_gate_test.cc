@@ -2,7 +2,7 @@
 // Goal: no batch passes before its delay, and no timestamp holds one for longer. Method: examples on a given clock.
 #include <gtest/gtest.h>
 
-#include "kernel/share/delay_gate.h"
+#include "features/queues/pure/delay_gate.h"
 
 namespace chronik::share {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "features/queues/pure/share_orders.h"
 #include "kernel/groups/core.h"
-#include "kernel/groups/share_orders.h"
 
 namespace chronik::groups {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/metadata/share_config.h"
+#include "features/queues/pure/share_config.h"
 
 #include <algorithm>
 #include <array>
