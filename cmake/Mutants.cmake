@@ -15,7 +15,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/partition/partition_archive.cc kernel/partition/partition_state.cc kernel/partition/partition_writer.cc
   kernel/partition/remote_replicas.cc kernel/partition/replica_set.cc
   kernel/planner/failover.cc kernel/planner/surviving_majority.cc
-  kernel/queues/dead_letter_writer.cc kernel/queues/queue.cc
+  features/queues/dead_letter_writer.cc features/queues/queue.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc kernel/raft/replication.cc
   kernel/replica/apply.cc kernel/replica/full_followers.cc kernel/replica/in_sync.cc kernel/replica/replica.cc

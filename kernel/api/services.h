@@ -11,10 +11,10 @@
 #include <memory>
 #include <vector>
 
+#include "features/queues/node/share_sessions.h"
 #include "kernel/api/connection_gate.h"
 #include "kernel/api/fetch_session.h"
 #include "kernel/api/quota_tracker.h"
-#include "kernel/api/share_sessions.h"
 #include "kernel/base/clock.h"
 #include "kernel/base/scan_queue.h"
 #include "kernel/broker/broker.h"

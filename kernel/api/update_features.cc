@@ -9,9 +9,9 @@
 #include <string>
 #include <utility>
 
+#include "features/queues/node/share_call.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/features.h"
-#include "kernel/api/share_call.h"
 #include "kernel/api/table.h"
 #include "kernel/protocol/errors.h"
 

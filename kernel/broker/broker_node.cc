@@ -4,14 +4,14 @@
 #include <utility>
 
 #include "features/links/link_service.h"
+#include "features/queues/order_channel.h"
+#include "features/queues/queues.h"
 #include "kernel/base/gather.h"
 #include "kernel/broker/admin_service.h"
 #include "kernel/broker/shard_control_plane.h"
 #include "kernel/broker/shard_coordinators.h"
 #include "kernel/broker/shard_data_plane.h"
 #include "kernel/partition/partition_listeners.h"
-#include "kernel/queues/order_channel.h"
-#include "kernel/queues/queues.h"
 #include "kernel/undelete/service.h"
 
 namespace chronik::broker {

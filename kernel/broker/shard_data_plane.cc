@@ -6,12 +6,12 @@
 #include <memory>
 #include <utility>
 
+#include "features/queues/queues.h"
+#include "features/queues/share_fetch.h"
 #include "kernel/base/gather.h"
 #include "kernel/base/scan.h"
 #include "kernel/partition/fetch_operation.h"
 #include "kernel/partition/produce_operation.h"
-#include "kernel/queues/queues.h"
-#include "kernel/queues/share_fetch.h"
 
 namespace chronik::broker {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "kernel/queues/order_channel.h"
+#include "features/queues/order_channel.h"
 #include "kernel/records/batch.h"
 #include "kernel/records/builder.h"
 

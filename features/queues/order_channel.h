@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/messages.h"
 #include "kernel/base/async.h"
 #include "kernel/base/clock.h"
-#include "kernel/queues/messages.h"
 
 namespace chronik::queues {
 

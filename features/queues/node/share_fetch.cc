@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/node/share_call.h"
 #include "kernel/api/fetch_limits.h"
-#include "kernel/api/share_call.h"
 #include "kernel/api/table.h"
 #include "kernel/protocol/generated/share_fetch.h"
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/share_fetch.h"
+#include "features/queues/share_fetch.h"
 
 #include <algorithm>
 #include <span>
 #include <utility>
 
-#include "kernel/queues/queues.h"
+#include "features/queues/queues.h"
 
 namespace chronik::queues {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
+#include "features/queues/messages.h"
 #include "kernel/controller/context.h"
-#include "kernel/queues/messages.h"
 
 namespace chronik::queues {
 

@@ -3,7 +3,7 @@
 #include <memory>
 #include <vector>
 
-#include "kernel/api/share_call.h"
+#include "features/queues/node/share_call.h"
 #include "kernel/api/table.h"
 #include "kernel/protocol/generated/share_acknowledge.h"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/order_channel.h"
+#include "features/queues/order_channel.h"
 
 #include <algorithm>
 #include <map>
 #include <memory>
 
+#include "features/queues/queues.h"
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
-#include "kernel/queues/queues.h"
 
 namespace chronik::queues {
 namespace {

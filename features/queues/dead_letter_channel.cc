@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/dead_letter_channel.h"
+#include "features/queues/dead_letter_channel.h"
 
 #include <chrono>
 #include <memory>

@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/dead_letter_channel.h"
+#include "features/queues/queue.h"
 #include "kernel/controller/context.h"
 #include "kernel/partition/partition_events.h"
-#include "kernel/queues/dead_letter_channel.h"
-#include "kernel/queues/queue.h"
 
 namespace chronik::queues {
 

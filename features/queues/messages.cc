@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/messages.h"
+#include "features/queues/messages.h"
 
 namespace chronik::queues {
 

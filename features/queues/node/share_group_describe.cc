@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/node/share_call.h"
 #include "kernel/api/distinct.h"
 #include "kernel/api/group_call.h"
-#include "kernel/api/share_call.h"
 #include "kernel/api/table.h"
 #include "kernel/protocol/generated/share_group_describe.h"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/queue.h"
+#include "features/queues/queue.h"
 
 #include <algorithm>
 #include <utility>
 
+#include "features/queues/batch_read.h"
+#include "features/queues/queues.h"
+#include "features/queues/share_fetch.h"
 #include "kernel/base/mutation.h"
-#include "kernel/queues/batch_read.h"
-#include "kernel/queues/queues.h"
-#include "kernel/queues/share_fetch.h"
 #include "kernel/records/batch.h"
 
 namespace chronik::queues {

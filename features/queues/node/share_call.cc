@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/api/share_call.h"
+#include "features/queues/node/share_call.h"
 
 #include <utility>
 

@@ -2,8 +2,8 @@
 // DeleteShareGroupOffsets (key 92, KIP-932): a share group without members forgets its progress in topics.
 #include <algorithm>
 
+#include "features/queues/node/share_call.h"
 #include "kernel/api/group_call.h"
-#include "kernel/api/share_call.h"
 #include "kernel/api/table.h"
 #include "kernel/protocol/generated/delete_share_group_offsets.h"
 

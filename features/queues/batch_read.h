@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "kernel/queues/queue_context.h"
+#include "features/queues/queue_context.h"
 
 namespace chronik::queues {
 

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "features/queues/pure/letter_form.h"
+#include "features/queues/queue_context.h"
 #include "kernel/base/timer.h"
 #include "kernel/partition/entries/progress.h"
-#include "kernel/queues/queue_context.h"
 
 namespace chronik::queues {
 

@@ -10,12 +10,12 @@
 #include <optional>
 #include <vector>
 
+#include "features/queues/dead_letter_writer.h"
 #include "features/queues/pure/delay_gate.h"
 #include "features/queues/pure/delivery.h"
 #include "features/queues/pure/share_requests.h"
+#include "features/queues/queue_context.h"
 #include "kernel/base/timer.h"
-#include "kernel/queues/dead_letter_writer.h"
-#include "kernel/queues/queue_context.h"
 
 namespace chronik::queues {
 

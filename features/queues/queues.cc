@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/queues.h"
+#include "features/queues/queues.h"
 #include <algorithm>
 
 namespace chronik::queues {

@@ -3,10 +3,10 @@
 // Method: the first byte chooses a decoder for the rest.
 #include <string>
 
+#include "features/queues/messages.h"
 #include "features/queues/pure/delivery.h"
 #include "kernel/base/log.h"
 #include "kernel/partition/entries/progress_table.h"
-#include "kernel/queues/messages.h"
 
 namespace chronik::queues {
 namespace {

@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/node/share_sessions.h"
 #include "kernel/api/call.h"
 #include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
-#include "kernel/api/share_sessions.h"
 
 namespace chronik::api {
 

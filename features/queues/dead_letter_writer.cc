@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/dead_letter_writer.h"
+#include "features/queues/dead_letter_writer.h"
 
 #include <algorithm>
 #include <array>
@@ -7,10 +7,10 @@
 #include <string_view>
 #include <utility>
 
+#include "features/queues/batch_read.h"
+#include "features/queues/dead_letter_channel.h"
 #include "kernel/base/mutation.h"
 #include "kernel/base/printable.h"
-#include "kernel/queues/batch_read.h"
-#include "kernel/queues/dead_letter_channel.h"
 #include "kernel/records/builder.h"
 #include "kernel/records/compression.h"
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "kernel/queues/batch_read.h"
+#include "features/queues/batch_read.h"
 
 #include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
 
-#include "kernel/queues/queues.h"
+#include "features/queues/queues.h"
 #include "kernel/records/batch.h"
 
 namespace chronik::queues {
