@@ -11,6 +11,7 @@
 #include "kernel/cluster/links.h"
 #include "kernel/controller/cluster_state.h"
 #include "kernel/controller/environment.h"
+#include "kernel/model/condition.h"
 #include "kernel/model/settings.h"
 #include "kernel/partition/shard_map.h"
 #include "kernel/planner/local_replicas.h"
@@ -58,6 +59,7 @@ struct Context {
   stores::StoreSet stores;
   Phase phase = Phase::kStarting;
   std::vector<Callback<const metadata::MetadataImage&>> on_image = {};  // layers above listen, while the node serves
+  std::vector<health::Condition> feature_conditions = {};
 };
 
 }  // namespace chronik::controller

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "features/links/pure/source.h"
 #include "kernel/archive/sink/sink.h"
 #include "kernel/base/clock.h"
 #include "kernel/host/metrics.h"
@@ -30,8 +29,6 @@ struct Environment {
   std::vector<stores::StoreOptions> other_stores;
   sink::Sink* sink = nullptr;                    // started; null: nothing is archived
   std::vector<Executor*> archive_workers;        // threads that compress chunks; none: `control` does
-  link::OpenSession open_source;                 // called on shard 0, for links only
-  uint64_t link_bytes = 32 << 20;                // that links may have fetched and not committed
   UniqueFunction<TopicId()> random_id;           // called on shard 0
   std::function<uint64_t(GroupId)> random_seed;  // called on any shard
   UniqueFunction<void(const Error&)> on_fatal;   // the node must stop; called on shard 0

@@ -51,6 +51,7 @@ void Reporter::DescribeCluster(Callback<model::ClusterReport> done) const {
 model::ClusterReport Reporter::ClusterReportWith(size_t drain_blocked) const {
   const metadata::MetadataImage& image = *from_.metadata.image();
   model::ClusterReport out;
+  out.feature_conditions = context_.feature_conditions;
   out.cluster_id = image.cluster_id();
   out.self = context_.self();
   out.serving = context_.serving();

@@ -5,10 +5,8 @@
 
 namespace chronik::coordinator {
 
-Coordinators::Coordinators(controller::Controller& controller, queues::OrderChannel& orders,
-                           partition::TransactionMarkers* marker_writer)
+Coordinators::Coordinators(controller::Controller& controller, partition::TransactionMarkers* marker_writer)
     : controller_(controller),
-      orders_(orders),
       groups_(controller, controller.context().settings.offsets_topic_partitions),
       transactions_(controller, controller.context().settings.transactions_topic_partitions),
       markers_(controller, groups_, marker_writer),
@@ -20,7 +18,7 @@ void Coordinators::OnOpening(partition::Partition& partition) {
   const GroupId group = partition.context().ref.group;
   const partition::ShardState& shard = controller_.context().shards.of(group);
   if (partition.context().topic == kOffsetsTopic)
-    groups_.Add(group, std::make_shared<GroupHost>(controller_, orders_, shard, PartitionLog(partition)));
+    groups_.Add(group, std::make_shared<GroupHost>(controller_, shares_, shard, PartitionLog(partition)));
   if (partition.context().topic == kTransactionsTopic)
     transactions_.Add(group, std::make_shared<TxnHost>(controller_, markers_, shard, PartitionLog(partition)));
 }

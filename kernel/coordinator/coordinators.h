@@ -15,8 +15,10 @@ namespace chronik::coordinator {
 class Coordinators final : public partition::PartitionEvents {
  public:
   // See MarkerChannel for `marker_writer`.
-  Coordinators(controller::Controller& controller, queues::OrderChannel& orders,
-               partition::TransactionMarkers* marker_writer);
+  Coordinators(controller::Controller& controller, partition::TransactionMarkers* marker_writer);
+
+  // Before the node starts. Without it, requests about share groups fail.
+  void ServeShareGroups(ShareDriver driver) { shares_ = std::move(driver); }
 
   // On the partition's shard.
   void OnOpening(partition::Partition& partition) override;
@@ -36,7 +38,7 @@ class Coordinators final : public partition::PartitionEvents {
   void OnTopicDeleted(const metadata::Topic& topic);
 
   controller::Controller& controller_;
-  queues::OrderChannel& orders_;
+  ShareDriver shares_;
   Router<GroupHost> groups_;
   Router<TxnHost> transactions_;
   MarkerChannel markers_;

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "features/queues/order_channel.h"
 #include "kernel/records/batch.h"
 #include "kernel/records/builder.h"
 
@@ -61,11 +60,11 @@ Error MarkerError(GroupError error) {
 
 }  // namespace
 
-GroupHost::GroupHost(controller::Controller& controller, queues::OrderChannel& orders,
-                     const partition::ShardState& shard, PartitionLog partition)
+GroupHost::GroupHost(controller::Controller& controller, const ShareDriver& shares, const partition::ShardState& shard,
+                     PartitionLog partition)
     : CoordinatorRuntime(shard.executor, partition),
       controller_(controller),
-      orders_(orders),
+      shares_(shares),
       shard_(shard.id),
       topics_(controller.state(shard.id).image),
       seed_(controller.context().environment.random_seed(partition.ref().group)) {}
@@ -78,7 +77,8 @@ CoordinatorReplay GroupHost::CreateCoordinator() {
   options.max_group_bytes = std::min(options.max_group_bytes, options.max_append_bytes);
   *order_epoch_ = std::max(*order_epoch_, partition_->term().value << 32);
   options.order_epoch = order_epoch_;
-  coordinator_ = std::make_unique<groups::Coordinator>(options, topics_, [this] { return MakeUuid(); });
+  coordinator_ =
+      std::make_unique<groups::Coordinator>(options, topics_, [this] { return MakeUuid(); }, shares_.make_type);
   groups::Coordinator* const coordinator = coordinator_.get();
   CoordinatorReplay replay;
   replay.on_record = [coordinator](const records::BatchView& from, const records::RecordView& record) {
@@ -174,12 +174,13 @@ void GroupHost::Hold(groups::Output& output) {
 
 // The orders are committed. A deposed coordinator sends none, because it might start a group that has been deleted.
 void GroupHost::SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Response> done) {
-  queues::OrdersRequest request{reply.request.group, {}};
+  std::string group = reply.request.group;
+  ShareDriver::Orders orders;
   for (const auto& one : reply.partitions) {
     const metadata::TopicPtr topic = controller_.state(shard_).image->FindTopic(one.topic_id);
     const auto index = static_cast<size_t>(one.partition);
-    request.orders.emplace_back(topic && index < topic->partitions.size() ? topic->partitions[index].group : GroupId(),
-                                one.order);
+    orders.emplace_back(topic && index < topic->partitions.size() ? topic->partitions[index].group : GroupId(),
+                        one.order);
   }
   const Duration patience = reply.request.patience;
   auto finish = [this, loaded = StillLoaded(), reply = std::move(reply),
@@ -190,12 +191,13 @@ void GroupHost::SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Res
     std::erase_if(reply.partitions, [](const auto& one) { return one.order.kind == share::Order::Kind::kDelete; });
     done(std::move(reply));
   };
-  const bool reads_config = std::ranges::any_of(
-      request.orders, [](const auto& one) { return one.second.starts() && one.second.start < Offset(0); });
-  auto send = [this, loaded = StillLoaded(), request = std::move(request), patience,
+  const bool reads_config =
+      std::ranges::any_of(orders, [](const auto& one) { return one.second.starts() && one.second.start < Offset(0); });
+  auto send = [this, loaded = StillLoaded(), group = std::move(group), orders = std::move(orders), patience,
                finish = std::move(finish)](const Status& current) mutable {
-    if (current.ok() && loaded()) return orders_.Send(shard_, std::move(request), patience, std::move(finish));
-    finish(std::vector<share::Report>(request.orders.size(), {ErrorOf(current)}));
+    if (current.ok() && loaded())
+      return shares_.send(shard_, std::move(group), std::move(orders), patience, std::move(finish));
+    finish(std::vector<share::Report>(orders.size(), {ErrorOf(current)}));
   };
   auto confirm = [this, loaded = StillLoaded(), send = std::move(send)](const Status& caught_up) mutable {
     caught_up.ok() && loaded() ? partition_->ConfirmRead(AnswerOn<Status>(executor_, std::move(send)))

@@ -9,12 +9,9 @@
 #include "kernel/controller/controller.h"
 #include "kernel/coordinator/image_topics.h"
 #include "kernel/coordinator/runtime.h"
+#include "kernel/coordinator/share_driver.h"
 #include "kernel/groups/coordinator.h"
 #include "kernel/model/transaction_requests.h"
-
-namespace chronik::queues {
-class OrderChannel;
-}
 
 namespace chronik::coordinator {
 
@@ -37,7 +34,7 @@ struct GroupTraits {
 
 class GroupHost final : public CoordinatorRuntime<GroupTraits> {
  public:
-  GroupHost(controller::Controller& controller, queues::OrderChannel& orders, const partition::ShardState& shard,
+  GroupHost(controller::Controller& controller, const ShareDriver& shares, const partition::ShardState& shard,
             PartitionLog partition);
 
   void OnTopicDeleted(const std::string& name, const TopicId& id);
@@ -60,7 +57,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   std::string MakeUuid();
 
   controller::Controller& controller_;
-  queues::OrderChannel& orders_;
+  const ShareDriver& shares_;
   const std::shared_ptr<uint64_t> order_epoch_ = std::make_shared<uint64_t>(0);
   const ShardId shard_;
   const ImageTopics topics_;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "features/queues/pure/share_protocol.h"
 #include "kernel/base/invariant.h"
 #include "kernel/groups/classic_protocol.h"
 #include "kernel/groups/consumer_classic_members.h"
@@ -13,13 +12,14 @@
 
 namespace chronik::groups {
 
-Coordinator::Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid)
+Coordinator::Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid,
+                         const MakeGroupType& share_type)
     : core_(std::make_unique<Core>(options, std::move(make_uuid))),
       classic_(std::make_unique<ClassicProtocol>(*core_)),
       consumer_(std::make_unique<ConsumerProtocol>(*core_, topics, *classic_)),
       classic_members_(std::make_unique<ConsumerClassicMembers>(*core_, topics, *classic_, *consumer_)),
       offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_, *consumer_)),
-      shares_(std::make_unique<ShareProtocol>(*core_, topics)) {
+      shares_(share_type ? share_type(*core_, topics) : nullptr) {
   CHRONIK_CHECK(options.max_offset_metadata_bytes <= kMaxNameBytes) << "offset metadata does not fit its record";
 }
 
@@ -63,7 +63,7 @@ void Coordinator::Start(Now now) {
     if (group->classic() != nullptr) {
       classic_->Start(*group);
     } else if (group->share() != nullptr) {
-      shares_->Start(*group);
+      if (shares_) shares_->Start(*group);
     } else {
       consumer_->Start(*group);
     }
@@ -116,21 +116,20 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
     void operator()(const DescribeGroups& r) const { self.Describe(token, r); }
     void operator()(const ConsumerGroupHeartbeat& r) const { self.consumer_->Beat(token, r); }
     void operator()(const ConsumerGroupDescribe& r) const { self.DescribeConsumers(token, r); }
-    void operator()(const ShareGroupHeartbeat& r) const { self.shares_->Beat(token, r); }
-    void operator()(const ShareGroupDescribe& r) const { self.shares_->Describe(token, r); }
-    void operator()(const ShareOffsets& r) const { self.shares_->orders().List(token, r); }
-    void operator()(const SharesReported& r) const { self.shares_->orders().OnReported(r); }
-    void operator()(const AlterShareOffsets& r) const { self.shares_->orders().Alter(token, r); }
-    void operator()(const DeleteShareOffsets& r) const { self.shares_->orders().Delete(token, r); }
-    void operator()(const CopyOffsets& r) const {
-      r.share ? self.shares_->orders().Copy(token, r) : self.offsets_->Copy(token, r);
-    }
+    void operator()(const CopyOffsets& r) const { r.share ? self.PassOn(token, r) : self.offsets_->Copy(token, r); }
+    void operator()(const Request& other) const { self.PassOn(token, other); }
     void operator()(const TopicDeleted& r) const { self.offsets_->Forget(r); }
     void operator()(const DropOrphans&) const { self.offsets_->DropOrphans(); }
     void operator()(const Renew& r) const { self.RenewPortion(r.begins, output); }
   };
   std::visit(Visitor{*this, token, output}, request);
   core_->Begin(nullptr);
+}
+
+void Coordinator::PassOn(uint64_t token, const Request& request) {
+  if (shares_) return shares_->Step(token, request);
+  core_->Answer(token, Refused(request, GroupError::kUnsupportedVersion));
+  core_->End(nullptr);
 }
 
 Group* Coordinator::FindConsumers(const std::string& name) const {
@@ -229,8 +228,10 @@ void Coordinator::Delete(uint64_t token, const DeleteGroups& request) {
       error = GroupError::kGroupIdNotFound;
     } else if (group->HasMembers()) {
       error = GroupError::kNonEmptyGroup;
+    } else if (group->share() != nullptr && !shares_) {
+      error = GroupError::kUnsupportedVersion;
     } else if (group->share() != nullptr) {
-      shares_->orders().DeleteGroup(*group);
+      shares_->Delete(*group);
       core_->End(group);
     } else {
       offsets_->EraseAll(*group);

@@ -46,6 +46,7 @@
 
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
+#include "kernel/groups/group_type.h"
 #include "kernel/groups/options.h"
 #include "kernel/groups/record.h"
 #include "kernel/groups/request.h"
@@ -119,12 +120,11 @@ class ConsumerClassicMembers;
 class ConsumerProtocol;
 struct Group;
 class OffsetRequests;
-class ShareProtocol;
 
 class Coordinator {
  public:
   // `topics` must outlive the coordinator.
-  Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid);
+  Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid, const MakeGroupType& share_type = {});
   ~Coordinator();
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
@@ -159,7 +159,7 @@ class Coordinator {
   std::unique_ptr<ConsumerProtocol> consumer_;
   std::unique_ptr<ConsumerClassicMembers> classic_members_;
   std::unique_ptr<OffsetRequests> offsets_;
-  std::unique_ptr<ShareProtocol> shares_;
+  std::unique_ptr<GroupType> shares_;  // null: share groups are kept, but not served
   std::optional<Instant> next_expiry_;
   struct Renewal {
     uint64_t begin = 0;     // records of this order or a later one come after its begin
@@ -170,6 +170,7 @@ class Coordinator {
 
   // The group if it is a consumer group with members, which classic ones may join.
   Group* FindConsumers(const std::string& name) const;
+  void PassOn(uint64_t token, const Request& request);
   void ExpireOffsets();
   void WakeGroups(Output& output);
   void RenewPortion(bool begins, Output* output);

@@ -33,9 +33,6 @@ struct Options {
   bool downgrades = true;         // likewise, in the other direction
   bool filter_patterns = false;   // a pattern matches only topics that its members may describe
 
-  size_t max_share_group_size = 1000;                         // group.share.max.size
-  Duration share_session_timeout = std::chrono::seconds(45);  // until a member's first heartbeat to this coordinator
-  size_t share_bytes = 64 << 20;  // of a node, half for share sessions and half for record locks
   // The epoch of the last share::Order. It must exceed those of all earlier coordinators of the partition.
   std::shared_ptr<uint64_t> order_epoch = std::make_shared<uint64_t>(0);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The values that the parts of share groups (KIP-932) exchange. Ranges of offsets exclude their end.
+// The values that the coordinator of a share group (KIP-932) exchanges with its partitions.
 #pragma once
 
 #include <optional>
@@ -8,34 +8,6 @@
 #include "kernel/base/result.h"
 
 namespace chronik::share {
-
-inline constexpr size_t kGroupsPerPartitionMax = 100;  // with 10,000 locks each, a checkpoint stays below 16 MiB
-
-// Identifies a member on one broker, for the life of its share session. Never 0.
-using Holder = uint64_t;
-
-// The values are Kafka's, except the last.
-enum class Verdict : int8_t {
-  kGap = 0,  // compaction has removed the record
-  kAccept = 1,
-  kRelease = 2,
-  kReject = 3,
-  kRenew = 4,
-  kUnsent = 100,  // the broker did not send the record after all, so the delivery does not count
-};
-
-struct Acknowledgement {
-  Offset first;
-  Offset end;
-  Verdict verdict = Verdict::kAccept;
-};
-
-struct Acquired {
-  Offset first;
-  Offset end;
-  uint8_t deliveries = 0;
-  friend bool operator==(const Acquired&, const Acquired&) = default;
-};
 
 // A coordinator's order to one partition of its group. It is repeated until the partition has carried it out.
 struct Order {

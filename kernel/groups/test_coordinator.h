@@ -59,7 +59,10 @@ class TestTopics : public Topics {
 
 class TestCoordinator {
  public:
-  explicit TestCoordinator(Options options = {}) : options_(options) { Begin(); }
+  explicit TestCoordinator(Options options = {}, MakeGroupType share_type = {})
+      : options_(options), share_type_(std::move(share_type)) {
+    Begin();
+  }
 
   // ---- requests ----
   // The answer, which must come at once.
@@ -156,7 +159,8 @@ class TestCoordinator {
 
  private:
   std::unique_ptr<Coordinator> Make() {
-    return std::make_unique<Coordinator>(options_, topics, [this] { return "u" + std::to_string(++last_uuid_); });
+    return std::make_unique<Coordinator>(
+        options_, topics, [this] { return "u" + std::to_string(++last_uuid_); }, share_type_);
   }
 
   static void Replay(Coordinator& to, const Append& append) {
@@ -295,6 +299,7 @@ class TestCoordinator {
   }
 
   const Options options_;
+  const MakeGroupType share_type_;
   Now now_{Instant(1h), WallTime(Milliseconds(1700000000000))};
   Duration wall_rest_{0};
   std::unique_ptr<Coordinator> coordinator_;

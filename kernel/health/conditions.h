@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of all that health and safe-to-stop can report. It decides what is a fault and what a warning, and yields
+// The kernel's table of what health and safe-to-stop report. It decides what is a fault and what a warning, and yields
 // the series of the metrics and the index in docs/troubleshooting.md (tools/lint/docs.py). A test holds the alerts
 // against it.
 #pragma once
@@ -9,26 +9,13 @@
 #include <string>
 #include <string_view>
 
+#include <span>
 #include <utility>
 
+#include "kernel/model/condition.h"
 #include "kernel/model/node_status.h"
 
 namespace chronik::health {
-
-enum class Level : uint8_t {
-  kFault,    // the cluster is unhealthy
-  kWarning,  // it may be intended
-  kStop,     // only safe-to-stop reports it
-};
-
-struct Condition {
-  const char* kind;
-  Level level;
-  std::string_view plugin;  // the kind of plugin that it watches, if any
-  std::string_view alert;
-  const char* meaning;
-  const char* action;
-};
 
 inline constexpr auto kConditions = std::to_array<Condition>({
     {"not_serving", Level::kFault, "", "ChronikUnhealthy",
@@ -145,21 +132,10 @@ inline constexpr auto kConditions = std::to_array<Condition>({
     {"not_compacted", Level::kWarning, "log_store", "ChronikHealthWarning",
      "A compacted topic is in a store that cannot rewrite entries, so it only grows.",
      "Give it a `storage.class` whose plugin can, such as `log_wal`."},
-    {"dead_letters_failing", Level::kWarning, "", "ChronikHealthWarning",
-     "A share group cannot write to its dead-letter topic. The records wait, and use up its record locks.",
-     "The message has the cause; see [dead letters](queues.md#dead-letters)."},
     {"hanging_transaction", Level::kWarning, "", "ChronikHealthWarning",
      "A transaction has been open for a minute longer than `transactions.max_timeout`. It blocks `read_committed` "
      "consumers, retention and compaction.",
      "Repair `__transaction_state` if it is offline. Otherwise use `kafka-transactions.sh find-hanging` and `abort`."},
-    {"link_stuck", Level::kWarning, "link_source", "ChronikHealthWarning",
-     "A link has failed for ten seconds to copy a partition, a topic, offsets or ACLs.",
-     "The message has the cause; see [links](links.md#a-link-is-stuck)."},
-    {"link_paused", Level::kWarning, "", "ChronikHealthWarning",
-     "An operator or a restore has paused a link, so its topics fall behind.", "Resume or promote it."},
-    {"link_keeps_records", Level::kWarning, "", "ChronikHealthWarning",
-     "A link keeps old records, because its source may have lost them while the link was not watching. The copy grows.",
-     "If the source has lost nothing, run `link resume --accept-loss`; see [links](links.md)."},
     {"loses_majority", Level::kStop, "", "", "A partition would have no leader until this node is back.",
      "Repair its other replicas, and the links between them."},
     {"below_min_isr", Level::kStop, "", "", "`acks=all` would be rejected.", "Likewise."},
@@ -172,7 +148,9 @@ inline constexpr auto kConditions = std::to_array<Condition>({
 });
 
 // A kind of a later release counts as "unknown".
-constexpr const Condition& ConditionOf(std::string_view kind) {
+constexpr const Condition& ConditionOf(std::string_view kind, std::span<const Condition> of_features) {
+  if (const auto added = std::ranges::find(of_features, kind, &Condition::kind); added != of_features.end())
+    return *added;
   const auto* const found = std::ranges::find(kConditions, kind, &Condition::kind);
   return found != kConditions.end() ? *found
                                     : *std::ranges::find(kConditions, std::string_view("unknown"), &Condition::kind);

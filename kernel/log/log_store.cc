@@ -391,8 +391,8 @@ bool LogStore::SubmitHead(Lane& l) {
     chr_log_op abi{};
     abi.opcode = op.opcode;
     if (op.append.follower && (caps_.flags & CHR_LOG_CAP_HINTS) != 0) abi.flags = CHR_LOG_HINT_FOLLOWER;
-    const auto is_share = [](const Entry& entry) { return entry.meta.kind == raft::EntryKind::kShare; };
-    if ((caps_.flags & CHR_LOG_CAP_HINTS) != 0 && std::ranges::any_of(op.append.entries, is_share))
+    const auto is_awaited = [](const Entry& entry) { return IsClientState(entry.meta.kind); };
+    if ((caps_.flags & CHR_LOG_CAP_HINTS) != 0 && std::ranges::any_of(op.append.entries, is_awaited))
       abi.flags |= CHR_LOG_HINT_CLIENT;
     abi.group = op.group;
     abi.tag = reinterpret_cast<uintptr_t>(&op);

@@ -4,7 +4,6 @@
 #include <array>
 #include <vector>
 
-#include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/replication_throttle.h"
@@ -67,19 +66,14 @@ std::span<const ConfigKey> DynamicBrokerConfigKeys() {
   return kKeys;
 }
 
-std::span<const ConfigKey> GroupConfigKeys() {
+GroupConfigs ConsumerGroupConfigs() {
   // A new coordinator applies the default timeout until a member's first heartbeat, so the interval stays below it.
   static constexpr std::array kKeys = {
       ConfigKey{kGroupHeartbeatInterval, ConfigType::kInt, "5000", "group.consumer.heartbeat.interval.ms",
                 ConfigUse::kHonoured, "Heartbeat interval of the group's KIP-848 consumers, in ms.", "", 100, 30000},
       ConfigKey{kGroupSessionTimeout, ConfigType::kInt, "45000", "group.consumer.session.timeout.ms",
                 ConfigUse::kHonoured, "Session timeout of the group's KIP-848 consumers, in ms.", "", 1000, 1800000}};
-  static const std::vector<ConfigKey> kAll = [] {
-    std::vector<ConfigKey> all(kKeys.begin(), kKeys.end());
-    all.insert(all.end(), ShareConfigKeys().begin(), ShareConfigKeys().end());
-    return all;
-  }();
-  return kAll;
+  return {kKeys, kGroupHeartbeatInterval, kGroupSessionTimeout};
 }
 
 std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name) {

@@ -20,7 +20,16 @@ inline constexpr const char* kGroupHeartbeatInterval = "consumer.heartbeat.inter
 inline constexpr const char* kGroupSessionTimeout = "consumer.session.timeout.ms";
 
 std::span<const ConfigKey> DynamicBrokerConfigKeys();
-std::span<const ConfigKey> GroupConfigKeys();
+
+// The configs of one type of group.
+struct GroupConfigs {
+  std::span<const ConfigKey> keys;
+  const char* heartbeat_interval;  // the name of a config whose value must be below that of `session_timeout`
+  const char* session_timeout;
+  // Checks more than the type and the range, such as the cluster version. May be null.
+  Status (*check)(std::string_view name, std::string_view value, ClusterVersion version) = nullptr;
+};
+GroupConfigs ConsumerGroupConfigs();
 
 // The broker's own value, else the default of all brokers.
 std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name);

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
@@ -84,8 +83,10 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
     if (const Status allowed = RequireVersion(version, kArchiveVersion, name); !allowed.ok())
       return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   }
-  if (name == kDeadLetterOptIn && !SameConfigValue(*key, value, key->default_value))
-    return CheckShareConfig(name, value, version);
+  if (name == kDeadLetterOptIn && !SameConfigValue(*key, value, key->default_value)) {
+    if (const Status allowed = RequireVersion(version, kShareVersion, name); !allowed.ok())
+      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  }
   if (name == "storage.class" && !SameConfigValue(*key, value, key->default_value)) {
     if (const Status allowed = RequireVersion(version, kStoresVersion, name); !allowed.ok())
       return Error{ErrorCode::kInvalidConfig, allowed.error().message};

@@ -15,6 +15,8 @@
 
 namespace chronik::metadata {
 
+inline constexpr const char* kDeadLetterOptIn = "errors.deadletterqueue.group.enable";
+
 // The values are those of DescribeConfigs (KIP-226).
 enum class ConfigType : int8_t {
   kBoolean = 1,

@@ -10,6 +10,7 @@
 
 #include "kernel/base/ids.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/model/condition.h"
 #include "kernel/model/datacenters.h"
 #include "kernel/model/node_status.h"
 #include "kernel/model/partition_ref.h"
@@ -88,6 +89,8 @@ struct ClusterReport {
   size_t default_replication_factor = 1;
   bool has_sink = false;  // this broker has a snapshot sink
   DatacentersReport datacenters;
+
+  std::vector<health::Condition> feature_conditions;  // the rows that the features of this node add
 };
 
 // A follower as the leader of its partition sees it.

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "kernel/metadata/link.h"
 #include "kernel/partition/log_start.h"
 
 namespace chronik::partition {

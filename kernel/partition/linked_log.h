@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "features/links/pure/copy.h"
+#include "kernel/partition/entries/copied_log.h"
 #include "kernel/partition/partition_context.h"
 
 namespace chronik::partition {

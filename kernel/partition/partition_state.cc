@@ -3,11 +3,11 @@
 
 #include <set>
 
-#include "features/links/pure/batches.h"
 #include "kernel/archive/sweep.h"
 #include "kernel/base/async.h"
 #include "kernel/base/mutation.h"
 #include "kernel/base/wire.h"
+#include "kernel/partition/entries/copied_log.h"
 #include "kernel/partition/gap_planner.h"
 #include "kernel/partition/log_start.h"
 

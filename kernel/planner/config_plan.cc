@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/dynamic_config.h"
@@ -74,21 +73,27 @@ Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
   return value;
 }
 
+const metadata::ConfigKey* FindKey(std::span<const metadata::ConfigKey> keys, std::string_view name) {
+  const auto key = std::ranges::find(keys, name, &metadata::ConfigKey::name);
+  return key != keys.end() ? &*key : nullptr;
+}
+
 Status CheckGroupTiming(const metadata::MetadataImage& image, const metadata::ChangeGroupConfigs& command,
-                        const char* interval_name, const char* timeout_name) {
+                        const metadata::GroupConfigs& type) {
   const auto after = [&](const char* name) {
-    const auto key = std::ranges::find(metadata::GroupConfigKeys(), name, &metadata::ConfigKey::name);
+    const auto key = FindKey(type.keys, name);
     const int64_t standard = metadata::ParseConfigInteger(key->default_value).value_or(0);
     const auto changed = command.configs.find(name);
     if (changed == command.configs.end())
       return metadata::GroupConfigInteger(image, command.group, name).value_or(standard);
     return metadata::ParseConfigInteger(changed->second.value_or("")).value_or(standard);
   };
-  const int64_t interval = after(interval_name);
-  const int64_t timeout = after(timeout_name);
+  const int64_t interval = after(type.heartbeat_interval);
+  const int64_t timeout = after(type.session_timeout);
   if (interval < timeout) return {};
-  return Error{ErrorCode::kInvalidConfig, std::string(timeout_name) + ", " + std::to_string(timeout) +
-                                              ", must exceed " + interval_name + ", " + std::to_string(interval)};
+  return Error{ErrorCode::kInvalidConfig, std::string(type.session_timeout) + ", " + std::to_string(timeout) +
+                                              ", must exceed " + type.heartbeat_interval + ", " +
+                                              std::to_string(interval)};
 }
 
 }  // namespace
@@ -171,32 +176,32 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
   return std::optional(std::move(command));
 }
 
-Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image, const std::string& group,
+Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image,
+                                                      std::span<const metadata::GroupConfigs> types,
+                                                      const std::string& group,
                                                       const std::vector<model::ConfigChange>& changes, bool replace) {
   if (group.empty()) return Error{ErrorCode::kInvalidArgument, "configs are of one group, not of all"};
-  const auto keys = metadata::GroupConfigKeys();
   metadata::ChangeGroupConfigs command{group, {}};
   for (const model::ConfigChange& one : changes) {
-    const auto key = std::ranges::find(keys, one.name, &metadata::ConfigKey::name);
-    if (key == keys.end()) return Error{ErrorCode::kInvalidConfig, "unknown group config '" + one.name + "'"};
+    const auto type = std::ranges::find_if(types, [&](const auto& t) { return FindKey(t.keys, one.name) != nullptr; });
+    if (type == types.end()) return Error{ErrorCode::kInvalidConfig, "unknown group config '" + one.name + "'"};
+    const metadata::ConfigKey* const key = FindKey(type->keys, one.name);
     const auto [entry, added] = command.configs.try_emplace(one.name);
     if (!added) return Error{ErrorCode::kInvalidArgument, "config '" + one.name + "' is named twice"};
     if (one.how == How::kDelete) continue;
     const auto value = ScalarValue(*key, one);
     if (!value.ok()) return value.error();
-    if (metadata::IsShareConfig(one.name))
-      CHRONIK_RETURN_IF_ERROR(metadata::CheckShareConfig(one.name, *value, image.cluster_version()));
+    if (type->check != nullptr) CHRONIK_RETURN_IF_ERROR(type->check(one.name, *value, image.cluster_version()));
     entry->second = *value;
   }
-  for (const metadata::ConfigKey& key : keys) {
-    if (metadata::IsShareConfig(key.name) && image.cluster_version() < metadata::VersionOfShareConfig(key.name))
-      continue;
-    if (replace) command.configs.try_emplace(std::string(key.name));
+  for (const metadata::GroupConfigs& type : types) {
+    for (const metadata::ConfigKey& key : type.keys) {
+      const bool settable =
+          type.check == nullptr || type.check(key.name, key.default_value, image.cluster_version()).ok();
+      if (replace && settable) command.configs.try_emplace(std::string(key.name));
+    }
+    CHRONIK_RETURN_IF_ERROR(CheckGroupTiming(image, command, type));
   }
-  CHRONIK_RETURN_IF_ERROR(
-      CheckGroupTiming(image, command, metadata::kGroupHeartbeatInterval, metadata::kGroupSessionTimeout));
-  CHRONIK_RETURN_IF_ERROR(
-      CheckGroupTiming(image, command, metadata::kShareHeartbeatInterval, metadata::kShareSessionTimeout));
   return command;
 }
 

@@ -6,6 +6,7 @@
 
 #include "kernel/base/result.h"
 #include "kernel/metadata/command.h"
+#include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/image.h"
 #include "kernel/model/topic_requests.h"
 
@@ -22,7 +23,9 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
                                                                     const model::BrokerConfigChange& change);
 
 // `replace`: configs that are not named go back to their defaults. kInvalidArgument or kInvalidConfig.
-Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image, const std::string& group,
+Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image,
+                                                      std::span<const metadata::GroupConfigs> types,
+                                                      const std::string& group,
                                                       const std::vector<model::ConfigChange>& changes, bool replace);
 
 }  // namespace chronik::planner

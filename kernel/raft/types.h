@@ -17,10 +17,14 @@ enum class EntryKind : uint32_t {
   kCommand = 4,        // one command of a state machine above (metadata)
   kLogStart = 5,       // a new log start offset: retention and DeleteRecords are replicated decisions
   kArchive = 6,        // a change of the partition's archive (archive/manifest.h); from cluster version 2 on
-  kShare = 7,          // the progress of a share group (share/progress_table.h); from cluster version 3 on
-  kLink = 8,           // the state of a copy from another cluster (link/copy_state.h); likewise
+  kShare = 7,          // the progress of a share group (progress_table.h); from cluster version 3 on
+  kLink = 8,           // the state of a copy from another cluster (copy_state.h); likewise
   kGap = 9,  // in the place of committed entries that compaction has removed (log/gap.h); from cluster version 4 on
 };
+
+// Whether clients cause entries of this kind at their own rate, although these have no offsets. Such an entry is
+// treated like a record batch: it needs free disk space, and a client waits for it.
+constexpr bool IsClientState(EntryKind kind) { return kind == EntryKind::kShare; }
 
 struct EntryId {
   LogIndex index;

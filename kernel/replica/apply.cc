@@ -42,8 +42,8 @@ void Replica::ApplyOne(const Entry& entry) {
       << " cannot follow entry " << applied_.index << " and offset " << high_watermark_;
   applied_ = entry.meta.id();
   high_watermark_ = entry.meta.next_offset();
-  // A share entry is tiny, and takes as long to replay as a small batch.
-  checkpoints_.OnApplied(entry.meta.bytes + (entry.meta.kind == raft::EntryKind::kShare ? sizeof entry : 0));
+  // An entry with a client's state is tiny, and takes as long to replay as a small batch.
+  checkpoints_.OnApplied(entry.meta.bytes + (IsClientState(entry.meta.kind) ? sizeof entry : 0));
   machine_.Apply(entry);
 }
 

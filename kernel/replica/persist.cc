@@ -27,7 +27,7 @@ bool HasRecords(const raft::Persist& persist) {
   return std::any_of(persist.entries.begin(), persist.entries.end(), from_client);
 }
 
-bool NeedsRoom(const raft::EntryMeta& entry) { return entry.offset_count > 0 || entry.kind == EntryKind::kShare; }
+bool NeedsRoom(const raft::EntryMeta& entry) { return entry.offset_count > 0 || IsClientState(entry.kind); }
 
 }  // namespace
 

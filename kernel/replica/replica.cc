@@ -232,7 +232,7 @@ Status Replica::CheckRoom() const {
 Result<raft::Proposed> Replica::Propose(Proposal proposal, WaitFor wait, log::DoneCallback done) {
   CatchUpWithTicks();
   CHRONIK_RETURN_IF_ERROR(writable());
-  if (proposal.offset_count > 0 || proposal.kind == EntryKind::kShare) CHRONIK_RETURN_IF_ERROR(CheckRoom());
+  if (proposal.offset_count > 0 || IsClientState(proposal.kind)) CHRONIK_RETURN_IF_ERROR(CheckRoom());
   if (proposal.body.size() > options_.entry_bytes_max) {
     return Error{ErrorCode::kRecordTooLarge, std::to_string(proposal.body.size()) +
                                                  " bytes; the log store and the transport take " +

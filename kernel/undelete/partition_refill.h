@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "features/links/pure/copy.h"
 #include "kernel/metadata/kept_topic.h"
 #include "kernel/partition/chunk_scan.h"
+#include "kernel/partition/entries/copied_log.h"
 #include "kernel/partition/partition.h"
 
 namespace chronik::undelete {

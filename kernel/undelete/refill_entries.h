@@ -5,8 +5,8 @@
 #include <span>
 #include <vector>
 
-#include "features/links/pure/copy.h"
 #include "kernel/log/log_store.h"
+#include "kernel/partition/entries/copied_log.h"
 
 namespace chronik::undelete {
 

@@ -9,7 +9,8 @@
 #include <vector>
 
 #include "kernel/base/bytes.h"
-#include "kernel/groups/share_types.h"
+#include "kernel/base/ids.h"
+#include "kernel/base/result.h"
 
 namespace chronik::share {
 

@@ -18,6 +18,8 @@
 
 namespace chronik::share {
 
+inline constexpr size_t kGroupsPerPartitionMax = 100;  // with 10,000 locks each, a checkpoint stays below 16 MiB
+
 class ProgressTable {
  public:
   struct Row {
