@@ -6,7 +6,6 @@
 #include <optional>
 #include <utility>
 
-#include "features/links/node/link_routes.h"
 #include "kernel/admin/acl_routes.h"
 #include "kernel/admin/audit.h"
 #include "kernel/admin/datacenter_routes.h"
@@ -88,14 +87,6 @@ const std::vector<Api::Route>& Api::Routes() {
       {"POST", "/v1/stores/drain", &Api::Forward<&DrainStore>},
       {"POST", "/v1/stores/replace", &Api::Forward<&ReplaceStore>},
       {"POST", "/v1/stores/purge", &Api::Forward<&PurgeStore>},
-      {"GET", "/v1/links", &Api::Forward<&ListLinks>},
-      {"POST", "/v1/links/check", &Api::Forward<&CheckLink>},
-      {"POST", "/v1/links/create", &Api::Forward<&CreateLink>},
-      {"POST", "/v1/links/pause", &Api::Forward<&PauseLink>},
-      {"POST", "/v1/links/update", &Api::Forward<&UpdateLink>},
-      {"POST", "/v1/links/resume", &Api::Forward<&ResumeLink>},
-      {"POST", "/v1/links/promote", &Api::Forward<&PromoteLink>},
-      {"POST", "/v1/links/delete", &Api::Forward<&DeleteLink>},
       {"GET", "/v1/users", &Api::Forward<&ListUsers>},
       {"POST", "/v1/users/create", &Api::Forward<&CreateUser>, kSecretBody},
       {"POST", "/v1/users/set-password", &Api::Forward<&SetPassword>, kSecretBody},
@@ -103,7 +94,6 @@ const std::vector<Api::Route>& Api::Routes() {
       {"GET", "/v1/acls", &Api::Forward<&ListAcls>},
       {"POST", "/v1/acls/create", &Api::Forward<&CreateAcls>},
       {"POST", "/v1/acls/delete", &Api::Forward<&DeleteAcls>},
-      {"GET", "/v1/queues", &Api::Queues},
       {"GET", "/v1/archive", &Api::Archive},
       {"POST", "/v1/archive/take-over", &Api::TakeOverArchive},
       {"GET", "/v1/deleted-topics", &Api::Forward<&ListDeletedTopics>},
@@ -117,6 +107,11 @@ const std::vector<Api::Route>& Api::Routes() {
   return routes;
 }
 
+void Api::Add(const FeatureRoute& route) {
+  routes_.push_back({route.method, route.path,
+                     [handle = route.handle](Api&, Call call) { handle(call.request, std::move(call.respond)); }});
+}
+
 void Api::Handle(Request request, Respond respond) {
   const std::vector<std::string> path = Segments(request.path);
   const auto audited = [&](std::string arguments) {
@@ -124,13 +119,13 @@ void Api::Handle(Request request, Respond respond) {
     return Audited(*audit_, request, std::move(arguments), std::move(respond));
   };
   std::string allowed;
-  for (const Route& route : Routes()) {
+  for (const Route& route : routes_) {
     auto names = Match(Segments(route.pattern), path);
     if (!names) continue;
     if (request.method == route.method) {
       NameActivity(route.pattern);
       Respond done = audited(route.secret_body ? "" : ArgumentsOf(request));
-      return (this->*route.handler)({std::move(request), *std::move(names), std::move(done)});
+      return route.handler(*this, {std::move(request), *std::move(names), std::move(done)});
     }
     allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
   }
@@ -235,12 +230,6 @@ void Api::Archive(Call call) {
   broker_.DescribeCluster(JudgeWithPartitions(std::move(call.respond), [](const auto& cluster, const auto& partitions) {
     return Response{200, RenderArchive(cluster, partitions)};
   }));
-}
-
-void Api::Queues(Call call) {
-  broker_.DescribeGroups(true, [respond = std::move(call.respond)](const model::GroupsReport& report) mutable {
-    respond({200, RenderQueues(report)});
-  });
 }
 
 void Api::Balance(Call call) {

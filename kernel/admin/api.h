@@ -21,6 +21,8 @@ class Api {
   Api(broker::Admin& broker, ProgramFacts facts, security::AuditSink* audit = nullptr, Executor* thread = nullptr)
       : broker_(broker), facts_(std::move(facts)), audit_(audit), partitions_(broker, thread) {}
 
+  // Before the first request.
+  void Add(const FeatureRoute& route);
   // On the endpoint's thread.
   void Handle(Request request, Respond respond);
 
@@ -33,7 +35,7 @@ class Api {
   struct Route {
     const char* method;
     const char* pattern;
-    void (Api::*handler)(Call call);
+    std::function<void(Api&, Call)> handler;
     bool secret_body = false;  // keeps the body out of the audit log
   };
   static const std::vector<Route>& Routes();
@@ -56,7 +58,6 @@ class Api {
   void Finalize(Call call);
   void Archive(Call call);
   void TakeOverArchive(Call call);
-  void Queues(Call call);
   void Balance(Call call);
   void Explain(Call call);
   template <bool kPaused>
@@ -76,6 +77,7 @@ class Api {
   const ProgramFacts facts_;
   security::AuditSink* const audit_;
   PartitionRounds partitions_;
+  std::vector<Route> routes_ = Routes();
 };
 
 }  // namespace chronik::admin

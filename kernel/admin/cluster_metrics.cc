@@ -50,13 +50,15 @@ host::GaugeFamily SizeOfTopics(const char* name, const char* help, const Cluster
   return family;
 }
 
-host::GaugeFamily Conditions(const std::vector<Reason>& reasons, const std::vector<Reason>& warnings) {
+host::GaugeFamily Conditions(std::vector<health::Condition> table, const std::vector<Reason>& reasons,
+                             const std::vector<Reason>& warnings) {
   std::map<std::string_view, double> counts;
   for (const auto* list : {&reasons, &warnings}) {
     for (const Reason& reason : *list) ++counts[reason.kind];
   }
   host::GaugeFamily family{"chronik_cluster_health_conditions", "Reasons and warnings of the health report", {}};
-  for (const health::Condition& condition : health::kConditions) {
+  table.insert(table.begin(), health::kConditions.begin(), health::kConditions.end());
+  for (const health::Condition& condition : table) {
     if (condition.level != health::Level::kStop)
       family.series.push_back(
           {{{"alert", std::string(condition.alert)}, {"kind", condition.kind}}, counts[condition.kind]});
@@ -122,7 +124,7 @@ std::vector<host::GaugeFamily> ClusterMetrics(const ClusterStatus& status) {
              std::ranges::count_if(status.partitions, [](const auto& p) { return !p.previous.empty(); })),
       Single("chronik_cluster_health_warnings", "Warnings of the health report, which leave the cluster healthy",
              warnings.size()),
-      Conditions(status.reasons, warnings),
+      Conditions(status.cluster.feature_conditions, status.reasons, warnings),
       Single("chronik_consumer_groups", "Groups that this node coordinates", status.groups.groups.size()),
       OfGroups("chronik_consumer_group_lag", "Records between the group's committed offsets and the high watermarks",
                status.groups, &model::TopicLag::records),

@@ -76,7 +76,7 @@ Reason Of(health::Kind kind, std::string message, std::string topic = "") {
 void AddFindings(const ClusterReport& cluster, health::Level level, std::vector<Reason>* out) {
   for (const MemberReport& member : cluster.members) {
     for (const model::Finding& finding : member.findings) {
-      const health::Condition& condition = health::ConditionOf(finding.kind);
+      const health::Condition& condition = health::ConditionOf(finding.kind, cluster.feature_conditions);
       if (condition.level == level)
         out->push_back({condition.kind, Name(member.id) + ": " + Printable(finding.message), "", -1, member.id});
     }

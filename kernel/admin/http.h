@@ -2,6 +2,7 @@
 // A request and its answer as handlers of the admin endpoint see them: no sockets, no parsing.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 
@@ -30,6 +31,13 @@ struct Response {
 using Respond = UniqueFunction<void(Response)>;
 // Called on the endpoint's thread; must not block.
 using Handler = UniqueFunction<void(Request, Respond)>;
+
+// A path that a feature serves. Like those of the kernel, it is audited unless it is a GET.
+struct FeatureRoute {
+  const char* method;
+  const char* path;
+  std::function<void(const Request&, Respond)> handle;  // called as a Handler is
+};
 
 // {"error": code, "message": ...}
 Response ErrorResponse(unsigned status, const std::string& code, const std::string& message);

@@ -192,26 +192,6 @@ std::string RenderUpgrade(const model::ClusterReport& report) {
   return Text(out);
 }
 
-std::string RenderQueues(const model::GroupsReport& report) {
-  Json::Value out;
-  out["complete"] = report.complete;
-  out["queues"] = Json::Value(Json::arrayValue);
-  for (const model::GroupReport& group : report.groups) {
-    if (group.type != "share") continue;
-    for (const model::TopicLag& sum : group.topics) {
-      Json::Value& one = out["queues"].append(Json::Value());
-      one["group"] = group.id;
-      one["topic"] = sum.topic;
-      for (const auto& [name, count] : {std::pair("lag", sum.records),
-                                        {"locks", sum.locks},
-                                        {"redelivered", sum.redelivered},
-                                        {"given_up", sum.given_up}})
-        one[name] = sum.complete ? Json::Value(Json::UInt64{count}) : Json::Value();
-    }
-  }
-  return Text(out);
-}
-
 std::string RenderFlag(const char* name, bool value) {
   Json::Value out;
   out[name] = value;

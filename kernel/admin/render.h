@@ -66,7 +66,6 @@ std::string RenderUpgrade(const model::ClusterReport& report);
 std::string RenderArchive(const model::ClusterReport& cluster, const std::vector<model::PartitionReport>& partitions);
 std::string RenderBalance(const model::BalanceReport& report);
 std::string RenderPlacement(const model::PlacementReport& report);
-std::string RenderQueues(const model::GroupsReport& report);
 std::string RenderFlag(const char* name, bool value);
 std::string RenderLeader(const model::LeaderInfo& leader);
 std::string RenderPlugins(const ProgramFacts& facts);

@@ -49,7 +49,6 @@ class TestBrokerAdmin final : public broker::Admin {
   void ReplaceStore(const std::string&, bool, Callback<Status> done) override { done(left); }
   void PurgeStore(const std::string&, bool, Callback<Status> done) override { done(left); }
   undelete::Admin& deleted_topics() override { throw std::logic_error("they are tested with real brokers"); }
-  link::Admin& links() override { throw std::logic_error("links are tested with real brokers"); }
   void FinalizeUpgrade(std::chrono::milliseconds, Callback<Status> done) override {
     asked = "finalize";
     done(left);

@@ -59,7 +59,7 @@ class AccessTest : public ApiTest {
   void AskEverything(
       const std::function<void(const ApiEntry&, const Answer&)>& check, const std::function<void()>& before = [] {}) {
     protocol::ForEachRequest([&]<class Request>(std::type_identity<Request>) {
-      const ApiEntry& api = *std::ranges::find(Apis(), Request::kApiKey, &ApiEntry::key);
+      const ApiEntry& api = *rows().Find(Request::kApiKey);
       for (int16_t v = std::max(api.min_version, Request::kLowestVersion); v <= api.max_version; ++v) {
         SCOPED_TRACE(std::string(api.name) + " version " + std::to_string(v));
         Request request;

@@ -109,8 +109,8 @@ struct ConfigChanges {
   Status Add(const Call& call, int8_t type, model::TopicConfigChange change, size_t place, bool validate_only) {
     if (type == kLoggerResource) return ChangeLogLevel(call, change, validate_only);
     if (type == kGroupResource) {
-      auto command =
-          planner::PlanGroupConfigs(*call.broker.cluster.image(), change.topic, change.changes, change.replace);
+      auto command = planner::PlanGroupConfigs(*call.broker.cluster.image(), call.services.rows().group_configs,
+                                               change.topic, change.changes, change.replace);
       if (!command.ok() || validate_only) return StatusOf(command);
       groups.changes.emplace_back(*std::move(command));
       groups.places.push_back(place);

@@ -25,7 +25,7 @@ bool IsSoftwareName(std::string_view name) {
          std::ranges::all_of(name, [](char c) { return IsAlphanumeric(c) || c == '-' || c == '.'; });
 }
 
-void AddFeatures(const broker::ClusterView& cluster, protocol::ApiVersionsResponse& response) {
+void AddFeatures(const Rows& rows, const broker::ClusterView& cluster, protocol::ApiVersionsResponse& response) {
   const metadata::ImagePtr image = cluster.image();
   const std::string name(metadata::kClusterVersionFeature);
   const auto version = static_cast<int16_t>(image->cluster_version());
@@ -33,10 +33,10 @@ void AddFeatures(const broker::ClusterView& cluster, protocol::ApiVersionsRespon
   response.supported_features.push_back({name, 1, static_cast<int16_t>(cluster.settings().highest_cluster_version)});
   response.finalized_features.push_back({kTransactionFeature, kTransactionFeatureLevel, kTransactionFeatureLevel});
   response.finalized_features.push_back({name, version, version});
-  if (cluster.settings().highest_cluster_version >= metadata::kShareVersion)
-    response.supported_features.push_back({kShareFeature, 1, kShareFeatureLevel});
-  if (version >= metadata::kShareVersion)
-    response.finalized_features.push_back({kShareFeature, kShareFeatureLevel, kShareFeatureLevel});
+  for (const auto& [feature, level, since] : rows.features) {
+    if (cluster.settings().highest_cluster_version >= since) response.supported_features.push_back({feature, 1, level});
+    if (version >= since) response.finalized_features.push_back({feature, level, level});
+  }
   response.finalized_features_epoch = static_cast<int64_t>(image->version());
 }
 
@@ -62,10 +62,10 @@ void HandleApiVersions(CallPtr call) {
   }
   // Where SASL is not advertised, clients that expect it say more clearly what is missing.
   const bool sasl = call->session.state() != security::Session::State::kFixed;
-  for (const ApiEntry& api : Apis()) {
+  for (const ApiEntry& api : call->services.rows().apis) {
     if (sasl || !api.name.starts_with("Sasl")) response.api_keys.push_back({api.key, api.min_version, api.max_version});
   }
-  AddFeatures(cluster, response);
+  AddFeatures(call->services.rows(), cluster, response);
   call->Reply(response);
 }
 

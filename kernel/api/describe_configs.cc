@@ -81,8 +81,9 @@ struct ConfigDescriber {
 
   Status OfGroup() const {
     if (resource.resource_name.empty()) return Error{ErrorCode::kInvalidArgument, "a group has a name"};
-    for (const metadata::ConfigKey& key : metadata::GroupConfigKeys())
-      Add(key, GroupConfigValues(image, resource.resource_name, key));
+    for (const metadata::GroupConfigs& type : rows.group_configs) {
+      for (const metadata::ConfigKey& key : type.keys) Add(key, GroupConfigValues(image, resource.resource_name, key));
+    }
     return {};
   }
 
@@ -136,6 +137,7 @@ struct ConfigDescriber {
     return UnknownConfigResource(type);
   }
 
+  const Rows& rows;
   const model::Settings& settings;
   const metadata::MetadataImage& image;
   const DescribeConfigsRequest& request;
@@ -157,7 +159,8 @@ class ConfigScan final : public CallScan {
     out.resource_type = resource.resource_type;
     out.resource_name = resource.resource_name;
     const metadata::ImagePtr image = call().broker.cluster.image();
-    const ConfigDescriber describer{call().broker.cluster.settings(), *image, request_, resource, out};
+    const ConfigDescriber describer{
+        call().services.rows(), call().broker.cluster.settings(), *image, request_, resource, out};
     if (const Status described = describer.Describe(call().access); !described.ok()) SetError(out, described.error());
     return 0;
   }

@@ -12,8 +12,4 @@ namespace chronik::api {
 inline constexpr const char* kTransactionFeature = "transaction.version";
 inline constexpr int16_t kTransactionFeatureLevel = 2;
 
-// Share groups with dead letters (KIP-932, KIP-1191). It is finalized with the cluster version.
-inline constexpr const char* kShareFeature = "share.version";
-inline constexpr int16_t kShareFeatureLevel = 2;
-
 }  // namespace chronik::api

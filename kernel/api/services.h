@@ -11,10 +11,10 @@
 #include <memory>
 #include <vector>
 
-#include "features/queues/node/share_sessions.h"
 #include "kernel/api/connection_gate.h"
 #include "kernel/api/fetch_session.h"
 #include "kernel/api/quota_tracker.h"
+#include "kernel/api/rows.h"
 #include "kernel/base/clock.h"
 #include "kernel/base/scan_queue.h"
 #include "kernel/broker/broker.h"
@@ -43,11 +43,12 @@ class Services {
 
   // `brokers` and `executors` are by shard.
   Services(std::vector<broker::Broker> brokers, const std::vector<Executor*>& executors, const RandomNumber& random,
-           SecurityServices security = {})
+           SecurityServices security = {}, Rows rows = {})
       : brokers_(std::move(brokers)),
         clocks_(executors.begin(), executors.end()),
         random_(random),
-        security_(std::move(security)) {
+        security_(std::move(security)),
+        rows_(std::move(rows)) {
     for (Executor* const executor : executors) scans_.emplace_back(*executor);
     const size_t shards = clocks_.size();
     for (size_t i = 0; i < shards; ++i)
@@ -72,7 +73,7 @@ class Services {
   Instant Now(ShardId shard) const { return clocks_[shard.value]->Now(); }
   uint32_t Random() const { return random_(); }
   const SecurityServices& security() const { return security_; }
-  ShareSessions& share_sessions() { return share_sessions_; }
+  const Rows& rows() const { return rows_; }
   QuotaTracker& quotas() { return quotas_; }
   // On `shard`, for a new connection.
   Result<Admission> Admit(ShardId shard, const std::string& address) {
@@ -85,10 +86,10 @@ class Services {
   const std::vector<const Clock*> clocks_;
   const RandomNumber random_;
   const SecurityServices security_;
+  const Rows rows_;
   std::vector<ScanQueue> scans_;
   QuotaTracker quotas_;
   ConnectionGate gate_;
-  ShareSessions share_sessions_{brokers_.front().cluster.settings().groups.share_bytes / 2};
   std::atomic<int64_t> next_complaint_ns_{INT64_MIN};
   FetchSessionLimits session_limits_{kFetchSessions, brokers_.front().cluster.settings().fetch_session_bytes};
   std::vector<std::unique_ptr<FetchSessionCache>> sessions_;

@@ -20,11 +20,11 @@ constexpr Cost kKeptByGroup{.held_until_answer = false};
 
 // An API is here only with a handler for every version of its range. Its rule lists the permissions that the
 // handler checks, which are those of Apache Kafka. An open API is served before authentication, too.
-constexpr std::array kApis = {
+const std::array kApis = {
     // Versions 0 to 2 of Produce are advertised, but a request that uses one ends the connection: librdkafka compresses
     // only for brokers that claim version 0, and Apache Kafka 4 does the same for its sake (KAFKA-18659).
     ApiEntry{0, "Produce", 0, 13, &HandleProduce, Rule(kWriteTopic, kWriteTransactionalId)},
-    ApiEntry{1, "Fetch", 4, 18, &HandleFetch, Rule(kReadTopic)},
+    ApiEntry{1, "Fetch", 4, 18, &HandleFetch, Rule(kReadTopic), {.large_answer = true}},
     ApiEntry{2, "ListOffsets", 1, 11, &HandleListOffsets, Rule(kDescribeTopic)},
     ApiEntry{3, "Metadata", 0, 13, &HandleMetadata,
              Rule(kDescribeTopic, kCreateTopic, kCreateCluster, kDescribeCluster)},
@@ -87,32 +87,21 @@ constexpr std::array kApis = {
     ApiEntry{69, "ConsumerGroupDescribe", 0, 1, &HandleConsumerGroupDescribe, Rule(kDescribeGroup, kDescribeTopic)},
     ApiEntry{74, "ListConfigResources", 0, 1, &HandleListConfigResources, Rule(kDescribeConfigsCluster)},
     ApiEntry{75, "DescribeTopicPartitions", 0, 0, &HandleDescribeTopicPartitions, Rule(kDescribeTopic)},
-    ApiEntry{76, "ShareGroupHeartbeat", 1, 1, &HandleShareGroupHeartbeat, Rule(kReadGroup, kDescribeTopic)},
-    ApiEntry{77, "ShareGroupDescribe", 1, 1, &HandleShareGroupDescribe, Rule(kDescribeGroup, kDescribeTopic)},
-    ApiEntry{78, "ShareFetch", 1, 2, &HandleShareFetch, Rule(kReadGroup, kReadTopic)},
-    ApiEntry{79, "ShareAcknowledge", 1, 2, &HandleShareAcknowledge, Rule(kReadGroup, kReadTopic)},
-    ApiEntry{90, "DescribeShareGroupOffsets", 0, 1, &HandleDescribeShareGroupOffsets,
-             Rule(kDescribeGroup, kDescribeTopic)},
-    ApiEntry{91, "AlterShareGroupOffsets", 0, 0, &HandleAlterShareGroupOffsets, Rule(kReadGroup, kReadTopic)},
-    ApiEntry{92, "DeleteShareGroupOffsets", 0, 0, &HandleDeleteShareGroupOffsets, Rule(kDeleteGroup, kReadTopic)},
 };
-static_assert(std::ranges::is_sorted(kApis, {}, &ApiEntry::key));
 
-constexpr ApiEntry kChronikAdmin{protocol::ChronikAdminRequest::kApiKey,
-                                 "ChronikAdmin",
-                                 0,
-                                 0,
-                                 [](CallPtr call) {
-                                   const auto& serve = call->services.security().admin;
-                                   serve(std::move(call));
-                                 },
-                                 Rule(kDescribeCluster, kDescribeConfigsCluster, kAlterCluster)};
+const ApiEntry kChronikAdmin{protocol::ChronikAdminRequest::kApiKey,
+                             "ChronikAdmin",
+                             0,
+                             0,
+                             [](CallPtr call) {
+                               const auto& serve = call->services.security().admin;
+                               serve(std::move(call));
+                             },
+                             Rule(kDescribeCluster, kDescribeConfigsCluster, kAlterCluster)};
 
 constexpr int16_t kProduceKey = 0;
-constexpr int16_t kFetchKey = 1;
 constexpr int16_t kOffsetCommitKey = 8;
 constexpr int16_t kApiVersionsKey = 18;
-constexpr int16_t kShareFetchKey = 78;
 
 // Only the time that the handler takes at once or in a CallScan is charged: decoding, checking and routing, but not
 // the partitions' work.
@@ -139,12 +128,15 @@ void Serve(const ApiEntry& api, CallPtr call) {
 
 }  // namespace
 
-std::span<const ApiEntry> Apis() { return kApis; }
+std::span<const ApiEntry> Apis() {
+  CHRONIK_CHECK(std::ranges::is_sorted(kApis, {}, &ApiEntry::key)) << "the APIs are not in the order of their keys";
+  return kApis;
+}
 
-bool AnswerMayBeLarge(ByteView frame) {
+bool AnswerMayBeLarge(const Rows& rows, ByteView frame) {
   if (frame.size() < sizeof(int16_t)) return false;
-  const auto key = LoadBig<int16_t>(frame.data());
-  return key == kFetchKey || key == kShareFetchKey;
+  const ApiEntry* const api = rows.Find(LoadBig<int16_t>(frame.data()));
+  return api != nullptr && api->cost.large_answer;
 }
 
 std::optional<int> PipelineOf(ByteView frame) {
@@ -164,8 +156,8 @@ void Dispatch(Services& services, ShardId shard, Bytes frame, Call::AnswerSink s
   const int16_t key = call->header.api_key;
   if (key == kChronikAdmin.key && call->version() == 0 && services.security().admin)
     return Serve(kChronikAdmin, std::move(call));
-  const auto api = std::ranges::lower_bound(kApis, key, {}, &ApiEntry::key);
-  if (api == kApis.end() || api->key != key) return call->Close("unknown API key " + std::to_string(key));
+  const ApiEntry* const api = services.rows().Find(key);
+  if (api == nullptr) return call->Close("unknown API key " + std::to_string(key));
   const int16_t version = call->version();
   if (version >= api->min_version && version <= api->max_version) return Serve(*api, std::move(call));
   if (key == kApiVersionsKey) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every API this broker answers: one table, which ApiVersions replies with and Dispatch looks up.
+// The kernel's APIs: one table, which ApiVersions replies with and Dispatch looks up. Features add to it (rows.h).
 #pragma once
 
 #include <cstdint>
@@ -13,26 +13,8 @@
 
 namespace chronik::api {
 
-// The memory for serving a request; see weight.h.
-struct Cost {
-  uint32_t element_bytes = protocol::Reader::kElementWeight;  // for each element of its outermost lists
-  bool held_until_answer = true;
-};
-
-struct ApiEntry {
-  int16_t key;
-  std::string_view name;
-  int16_t min_version;
-  int16_t max_version;
-  void (*handle)(CallPtr call);
-  Rule rule;
-  Cost cost = {};
-};
-
-std::span<const ApiEntry> Apis();  // ascending by key
-
-// Whether the answer to a request may be far larger than the request: true for Fetch and ShareFetch.
-bool AnswerMayBeLarge(ByteView frame);
+// Whether the answer to a request may be far larger than the request: see Cost.
+bool AnswerMayBeLarge(const Rows& rows, ByteView frame);
 
 // See server::Dispatcher. Produce and OffsetCommit each have a pipeline, so that the requests of one connection can
 // share a sync.
@@ -104,13 +86,6 @@ void HandleDescribeClientQuotas(CallPtr call);
 void HandleAlterClientQuotas(CallPtr call);
 void HandleDescribeUserScramCredentials(CallPtr call);
 void HandleAlterUserScramCredentials(CallPtr call);
-void HandleShareGroupHeartbeat(CallPtr call);
-void HandleShareGroupDescribe(CallPtr call);
-void HandleShareFetch(CallPtr call);
-void HandleShareAcknowledge(CallPtr call);
-void HandleDescribeShareGroupOffsets(CallPtr call);
-void HandleAlterShareGroupOffsets(CallPtr call);
-void HandleDeleteShareGroupOffsets(CallPtr call);
 // After SaslHandshake v0 a frame is a SASL message, without a request header.
 void HandleBareSaslMessage(CallPtr call, std::string_view message);
 

@@ -19,13 +19,6 @@ using protocol::ApiVersionsResponse;
 
 constexpr int16_t kProduceServedFrom = 3;
 
-const ApiEntry* FindApi(int16_t key) {
-  for (const ApiEntry& api : Apis()) {
-    if (api.key == key) return &api;
-  }
-  return nullptr;
-}
-
 // Nobody is a member of the group, or has the transactional id: those who say they are or have hear that.
 KafkaError ExpectedOf(int16_t key, int16_t version) {
   switch (key) {
@@ -63,7 +56,7 @@ class TableTest : public ApiTest {
 TEST_F(TableTest, EveryAdvertisedVersionAnswersASensibleRequest) {
   std::set<int16_t> seen;
   protocol::ForEachRequest([&]<class Request>(std::type_identity<Request>) {
-    const ApiEntry* api = FindApi(Request::kApiKey);
+    const ApiEntry* api = rows().Find(Request::kApiKey);
     ASSERT_NE(api, nullptr) << Request::kName << " has a codec and no row";
     seen.insert(api->key);
     for (int16_t v = std::max(api->min_version, Request::kLowestVersion); v <= api->max_version; ++v) {
@@ -82,7 +75,7 @@ TEST_F(TableTest, EveryAdvertisedVersionAnswersASensibleRequest) {
       }
     }
   });
-  EXPECT_EQ(seen.size(), Apis().size()) << "a row without a codec";
+  EXPECT_EQ(seen.size(), rows().apis.size()) << "a row without a codec";
 }
 
 // Ten minutes of timers cost far more than a request. They follow a request that waits and every tenth other one; with
@@ -90,7 +83,7 @@ TEST_F(TableTest, EveryAdvertisedVersionAnswersASensibleRequest) {
 TEST_F(TableTest, EveryWellFormedRequestIsAnswered) {
   const bool at_length = std::getenv("CHRONIK_TEST_LONG") != nullptr;
   protocol::ForEachRequest([&]<class Request>(std::type_identity<Request>) {
-    const ApiEntry* api = FindApi(Request::kApiKey);
+    const ApiEntry* api = rows().Find(Request::kApiKey);
     for (int16_t v = std::max(api->min_version, Request::kLowestVersion); v <= api->max_version; ++v) {
       for (uint64_t seed = 0; seed < 40; ++seed) {
         SCOPED_TRACE(std::string(api->name) + " version " + std::to_string(v) + " seed " + std::to_string(seed));
@@ -114,7 +107,7 @@ TEST_F(TableTest, EveryWellFormedRequestIsAnswered) {
 // librdkafka compresses only if Produce 0 is advertised, and never sends it. Apache Kafka 4 does the same: the versions
 // are in ApiVersions, and a request that uses one ends the connection (KAFKA-18659).
 TEST_F(TableTest, ProduceIsAdvertisedFromZeroAndClosesTheConnectionBelowThree) {
-  ASSERT_EQ(FindApi(0)->min_version, 0);
+  ASSERT_EQ(rows().Find(0)->min_version, 0);
   for (int16_t v = 0; v < kProduceServedFrom; ++v) {
     protocol::FrameWriter frame;
     const protocol::RequestHeader header{0, v, 1, "old"};
@@ -130,33 +123,34 @@ TEST_F(TableTest, ProduceIsAdvertisedFromZeroAndClosesTheConnectionBelowThree) {
 }
 
 TEST_F(TableTest, FetchesAloneMayAnswerFarMoreThanTheyAreAsked) {
-  for (const ApiEntry& api : Apis()) {
+  for (const ApiEntry& api : rows().apis) {
     protocol::FrameWriter frame;
     const protocol::RequestHeader header{api.key, api.max_version, 1, "client"};
     header.Encode(frame.writer());
     const Bytes bytes = std::move(frame).Finish().Flatten();
-    EXPECT_EQ(AnswerMayBeLarge(bytes.Slice(4, bytes.size() - 4)), api.name == "Fetch" || api.name == "ShareFetch")
+    EXPECT_EQ(AnswerMayBeLarge(rows(), bytes.Slice(4, bytes.size() - 4)),
+              api.name == "Fetch" || api.name == "ShareFetch")
         << api.name;
     EXPECT_EQ(PipelineOf(bytes.Slice(4, bytes.size() - 4)).has_value(),
               api.name == "Produce" || api.name == "OffsetCommit")
         << api.name;
   }
-  EXPECT_FALSE(AnswerMayBeLarge(ByteView()));
+  EXPECT_FALSE(AnswerMayBeLarge(rows(), ByteView()));
 }
 
 TEST_F(TableTest, ApiVersionsRepeatsTheTable) {
   ApiVersionsRequest request;
   request.client_software_name = "librdkafka";
   request.client_software_version = "2.0.2";
-  EXPECT_EQ(Reply(request, 4).api_keys.size(), Apis().size() - 2) << "only SASL listeners advertise SASL";
+  EXPECT_EQ(Reply(request, 4).api_keys.size(), rows().apis.size() - 2) << "only SASL listeners advertise SASL";
   session_ = std::make_shared<security::Session>("SASL_SSL", "::1", true);
   const auto response = Reply(request, 4);
   EXPECT_EQ(response.error_code, 0);
-  ASSERT_EQ(response.api_keys.size(), Apis().size());
-  for (size_t i = 0; i < Apis().size(); ++i) {
-    EXPECT_EQ(response.api_keys[i].api_key, Apis()[i].key);
-    EXPECT_EQ(response.api_keys[i].min_version, Apis()[i].min_version);
-    EXPECT_EQ(response.api_keys[i].max_version, Apis()[i].max_version);
+  ASSERT_EQ(response.api_keys.size(), rows().apis.size());
+  for (size_t i = 0; i < rows().apis.size(); ++i) {
+    EXPECT_EQ(response.api_keys[i].api_key, rows().apis[i].key);
+    EXPECT_EQ(response.api_keys[i].min_version, rows().apis[i].min_version);
+    EXPECT_EQ(response.api_keys[i].max_version, rows().apis[i].max_version);
   }
 }
 
@@ -201,7 +195,7 @@ TEST_F(TableTest, ANewerApiVersionsIsToldInVersionZeroWhatIsSpoken) {
     EXPECT_EQ(response.error_code, Code(KafkaError::kUnsupportedVersion));
     ASSERT_EQ(response.api_keys.size(), 1u);
     EXPECT_EQ(response.api_keys[0].api_key, ApiVersionsRequest::kApiKey);
-    EXPECT_EQ(response.api_keys[0].max_version, FindApi(ApiVersionsRequest::kApiKey)->max_version);
+    EXPECT_EQ(response.api_keys[0].max_version, rows().Find(ApiVersionsRequest::kApiKey)->max_version);
   }
 }
 

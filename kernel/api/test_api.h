@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "features/queues/node/apis.h"
 #include "kernel/api/services.h"
 #include "kernel/api/table.h"
 #include "kernel/base/log.h"
@@ -176,11 +177,15 @@ class ApiTest : public ::testing::Test {
     ServeAgain();
   }
   void ServeAgain() {
-    const auto started = broker_->Start();
+    Rows added;
+    const auto started = broker_->Start([&added](broker::BrokerNode& node) {
+      AddShareApis(node.AddService<queues::QueueService>(size_t{64} << 20), added);
+    });
     ASSERT_TRUE(started && started->ok());
     const std::vector<Executor*> shards(broker_->shards.begin(), broker_->shards.end());
-    services_ = std::make_unique<Services>(broker_->broker->on_each_shard(), shards, CountFrom(1), security_);
+    services_ = std::make_unique<Services>(broker_->broker->on_each_shard(), shards, CountFrom(1), security_, added);
   }
+  const Rows& rows() const { return services_->rows(); }
 
   // Dispatches; runs nothing but the handler itself.
   template <class Request, class Response = typename ResponseOf<Request>::type>

@@ -125,9 +125,6 @@ class FakeBroker final : public broker::ClusterView,
   void ListTransactions(txn::ListTransactions, Callback<txn::ListTransactionsReply>) override {}
   void AskTransactionCoordinator(const std::string&, txn::Request, Callback<txn::Response>) override {}
   void DescribeProducers(std::vector<model::PartitionRef>, Callback<std::vector<model::ProducersOutcome>>) override {}
-  void ShareFetch(model::ShareFetchRequest, Callback<std::vector<model::ShareFetchOutcome>>) override {}
-  void ShareAcknowledge(std::vector<model::ShareAcknowledgeItem>,
-                        Callback<std::vector<model::ShareAcknowledgeOutcome>>) override {}
   void AllocateProducerId(Callback<Result<model::NewProducerId>> done) override {
     done(Error{ErrorCode::kTimedOut, "the metadata group has no leader"});
   }

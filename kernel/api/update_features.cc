@@ -9,7 +9,6 @@
 #include <string>
 #include <utility>
 
-#include "features/queues/node/share_call.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/features.h"
 #include "kernel/api/table.h"
@@ -24,6 +23,7 @@ using protocol::UpdateFeaturesRequest;
 Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeaturesRequest& request) {
   std::optional<int16_t> version;
   std::set<std::string> names;
+  const std::vector<KafkaFeature>& rows = call.services.rows().features;
   for (const auto& update : request.feature_updates) {
     const auto refuse = [&update](const std::string& why) {
       return Error{ErrorCode::kInvalidArgument, "feature '" + update.feature + "' " + why};
@@ -31,9 +31,10 @@ Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeatu
     if (!names.insert(update.feature).second) return refuse("is named twice");
     if (update.feature == metadata::kClusterVersionFeature) {
       version = update.max_version_level;
-    } else if (update.feature == kShareFeature) {
-      if (update.max_version_level != kShareFeatureLevel || !CheckShareVersion(call).ok())
-        return refuse("is at level 2 from cluster version 3 on, and off before");
+    } else if (const auto row = std::ranges::find(rows, update.feature, &KafkaFeature::name); row != rows.end()) {
+      if (update.max_version_level != row->level || call.broker.cluster.image()->cluster_version() < row->since)
+        return refuse("is at level " + std::to_string(row->level) + " from cluster version " +
+                      std::to_string(row->since) + " on, and off before");
     } else if (update.feature != kTransactionFeature) {
       return refuse("does not exist; there is " + std::string(metadata::kClusterVersionFeature));
     } else if (update.max_version_level != kTransactionFeatureLevel) {

@@ -10,13 +10,12 @@
 
 namespace chronik::api {
 
-Result<size_t> WeightOf(const Bytes& frame, size_t weight_max) {
+Result<size_t> WeightOf(const Rows& rows, const Bytes& frame, size_t weight_max) {
   protocol::Reader reader(frame);
   protocol::RequestHeader header;
   if (!header.Decode(reader).ok()) return size_t{0};
-  const std::span<const ApiEntry> apis = Apis();
-  const auto api = std::ranges::find(apis, header.api_key, &ApiEntry::key);
-  if (api == apis.end()) return size_t{0};
+  const ApiEntry* const api = rows.Find(header.api_key);
+  if (api == nullptr) return size_t{0};
   reader.OnlyWeigh(api->cost.element_bytes, weight_max);
   protocol::ForEachRequest([&]<class Request>(std::type_identity<Request>) {
     if (Request::kApiKey == header.api_key) (void)Request().Decode(reader, header.api_version);

@@ -3,12 +3,13 @@
 // element of a list, which costs hundreds.
 #pragma once
 
+#include "kernel/api/rows.h"
 #include "kernel/base/bytes.h"
 #include "kernel/base/result.h"
 
 namespace chronik::api {
 
 // kPolicyViolation above `weight_max`. A malformed request weighs what precedes the mistake; Dispatch refuses it.
-Result<size_t> WeightOf(const Bytes& frame, size_t weight_max);
+Result<size_t> WeightOf(const Rows& rows, const Bytes& frame, size_t weight_max);
 
 }  // namespace chronik::api

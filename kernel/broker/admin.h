@@ -13,7 +13,6 @@
 #include <string>
 #include <vector>
 
-#include "features/links/pure/admin.h"
 #include "kernel/base/async.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
@@ -92,7 +91,6 @@ class Admin {
   virtual void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) = 0;
   // Deletes the logs that a replacement has set aside. kPolicyViolation without `accept_loss` if there are any.
   virtual void PurgeStore(const std::string& name, bool accept_loss, Callback<Status> done) = 0;
-  virtual link::Admin& links() = 0;
   virtual undelete::Admin& deleted_topics() = 0;
 
   // The metadata with everything that was committed before the call.

@@ -15,12 +15,10 @@ class AdminService final : public Admin {
   using LeaderCallback = Callback<Result<model::LeaderInfo>>;
 
   // `groups` is the router of shard 0.
-  AdminService(controller::Controller& controller, GroupRouter& groups, link::Admin& links,
-               undelete::Admin& deleted_topics)
+  AdminService(controller::Controller& controller, GroupRouter& groups, undelete::Admin& deleted_topics)
       : controller_(controller),
         executor_(controller.context().executor),
         groups_(controller.context(), groups),
-        links_(links),
         deleted_topics_(deleted_topics) {}
 
   void DescribeCluster(Callback<model::ClusterReport> done) override;
@@ -51,7 +49,6 @@ class AdminService final : public Admin {
   void SetStoreDraining(const std::string& name, bool draining, Callback<Status> done) override;
   void ReplaceStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
   void PurgeStore(const std::string& name, bool accept_loss, Callback<Status> done) override;
-  link::Admin& links() override { return links_; }
   undelete::Admin& deleted_topics() override { return deleted_topics_; }
   void ReadMetadata(Callback<Result<metadata::ImagePtr>> done) override;
   void ChangeClients(metadata::ClientCommand command, Callback<Status> done) override;
@@ -60,7 +57,6 @@ class AdminService final : public Admin {
   controller::Controller& controller_;
   Executor& executor_;
   GroupReporter groups_;
-  link::Admin& links_;
   undelete::Admin& deleted_topics_;
 };
 

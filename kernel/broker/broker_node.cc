@@ -3,11 +3,9 @@
 
 #include <utility>
 
-#include "features/links/link_service.h"
-#include "features/queues/order_channel.h"
-#include "features/queues/queues.h"
 #include "kernel/base/gather.h"
 #include "kernel/broker/admin_service.h"
+#include "kernel/broker/missing_features.h"
 #include "kernel/broker/shard_control_plane.h"
 #include "kernel/broker/shard_coordinators.h"
 #include "kernel/broker/shard_data_plane.h"
@@ -30,20 +28,11 @@ ShardStates MakeShards(const model::Settings& settings, const std::vector<Execut
   return shards;
 }
 
-linking::Coordinators CoordinatorsOf(GroupRouter& router) {
-  return {[&router](auto done) { router.PrepareGroups(std::move(done)); },
-          [&router](const std::string& group) { return router.CoordinatorOf(group); },
-          [&router](const std::string& group, groups::Request request, auto done) {
-            router.AskGroup(group, std::move(request), std::move(done));
-          }};
-}
-
 }  // namespace
 
 struct ShardInterfaces {
-  ShardInterfaces(controller::Controller& controller, coordinator::Coordinators& all, queues::Queues& queues,
-                  ShardId id)
-      : control(controller, id), data(controller.context().shards, id, queues), coordinators(controller, all, id) {}
+  ShardInterfaces(controller::Controller& controller, coordinator::Coordinators& all, ShardId id)
+      : control(controller, id), data(controller.context().shards, id), coordinators(controller, all, id) {}
 
   ShardControlPlane control;
   ShardDataPlane data;
@@ -54,9 +43,7 @@ struct ShardInterfaces {
 // In the order of construction.
 struct BrokerNode::Parts {
   Parts(model::Settings given, Environment process, partition::TransactionMarkers* marker_writer)
-      : settings(std::move(given)),
-        environment(std::move(process)),
-        coordinators(controller, share_orders, marker_writer) {}
+      : settings(std::move(given)), environment(std::move(process)), coordinators(controller, marker_writer) {}
 
   const model::Settings settings;
   Environment environment;
@@ -72,11 +59,10 @@ struct BrokerNode::Parts {
   partition::PartitionManagers managers;
   controller::Controller controller{settings,        environment,    partition::ShardMap(shards), managers, metrics,
                                     recovery_limits, archive_monitor};
-  queues::Queues queues{controller.context()};
-  queues::OrderChannel share_orders{queues};
   coordinator::Coordinators coordinators;
   std::vector<std::unique_ptr<ShardInterfaces>> interfaces;
-  std::unique_ptr<linking::LinkService> links;
+  std::vector<std::unique_ptr<Service>> services;
+  MissingFeatures missing_features{controller.context()};
   undelete::Service deleted_topics{controller};
   std::unique_ptr<AdminService> admin;
   Executor& home = *environment.shards.front();
@@ -87,11 +73,9 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
   Parts& p = *parts_;
   p.environment.findings = [&p, of_process = std::move(p.environment.findings)] {
     std::vector<model::Finding> all = of_process ? of_process() : std::vector<model::Finding>();
-    if (auto finding = p.queues.letters().finding()) all.push_back(*std::move(finding));
-    std::ranges::move(p.links->Findings(), std::back_inserter(all));
+    for (const auto& service : p.services) std::ranges::move(service->Findings(), std::back_inserter(all));
     return all;
   };
-  p.listeners.Add(p.queues);
   p.listeners.Add(p.coordinators);
   p.listeners.Add(p.controller.leaders());
   p.listeners.Add(p.controller.reassignments());
@@ -116,13 +100,12 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
                     .archive_memory = p.archive_memory,
                     // Half, so that a second shard can begin to read without waiting for the first.
                     .archive_loan_bytes_max = p.settings.archive.cache_bytes / std::min<size_t>(p.shards.size(), 2)}));
-    p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, p.queues, shard->id));
+    p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, shard->id));
   }
   GroupRouter& groups = p.interfaces.front()->coordinators;
-  p.links = std::make_unique<linking::LinkService>(p.controller, CoordinatorsOf(groups));
-  p.listeners.Add(*p.links);
+  p.listeners.Add(p.missing_features);
   p.listeners.Add(p.deleted_topics.partition_events());
-  p.admin = std::make_unique<AdminService>(p.controller, groups, *p.links, p.deleted_topics);
+  p.admin = std::make_unique<AdminService>(p.controller, groups, p.deleted_topics);
 }
 
 BrokerNode::~BrokerNode() = default;
@@ -134,6 +117,18 @@ cluster::Links* BrokerNode::links() const {
 const model::Settings& BrokerNode::settings() const { return parts_->settings; }
 Broker& BrokerNode::on(ShardId shard) const { return parts_->interfaces[shard.value]->broker; }
 Admin& BrokerNode::admin() const { return *parts_->admin; }
+
+controller::Controller& BrokerNode::controller() const { return parts_->controller; }
+coordinator::Coordinators& BrokerNode::coordinators() const { return parts_->coordinators; }
+
+Service& BrokerNode::Keep(std::unique_ptr<Service> service) {
+  controller::Context& context = parts_->controller.context();
+  CHRONIK_CHECK(!context.serving()) << "the feature " << service->name() << " is added after the start";
+  std::ranges::copy(service->conditions(), std::back_inserter(context.feature_conditions));
+  parts_->missing_features.NotePresent(service->name());
+  parts_->listeners.Add(*service);
+  return *parts_->services.emplace_back(std::move(service));
+}
 
 std::vector<Broker> BrokerNode::on_each_shard() const {
   std::vector<Broker> all;
@@ -183,7 +178,7 @@ void BrokerNode::Stop(Task done) {
     const auto stopped = std::make_shared<Gather<bool>>(
         p.shards.size() + 1,
         [&p, done = std::move(done)](const auto&) mutable { p.environment.control->Post(std::move(done)); });
-    p.links->Stop();
+    for (const auto& service : p.services) service->Stop();
     p.deleted_topics.Stop();
     p.controller.Stop([slot = stopped->Slot(p.shards.size())]() mutable { slot(true); });
     for (size_t i = 0; i < p.shards.size(); ++i) {

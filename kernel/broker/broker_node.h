@@ -9,11 +9,19 @@
 #include "kernel/archive/manifest.h"
 #include "kernel/broker/admin.h"
 #include "kernel/broker/broker.h"
+#include "kernel/broker/service.h"
 #include "kernel/cluster/discovery.h"
 #include "kernel/cluster/links.h"
 #include "kernel/controller/environment.h"
 #include "kernel/partition/transactions.h"
 #include "kernel/replica/replica.h"
+
+namespace chronik::controller {
+class Controller;
+}
+namespace chronik::coordinator {
+class Coordinators;
+}
 
 namespace chronik::broker {
 
@@ -38,6 +46,14 @@ class BrokerNode {
   std::vector<Broker> on_each_shard() const;
   Admin& admin() const;
 
+  // For features, before Start. Constructs a Service from this node and `arguments`, and keeps it.
+  template <class Kind, class... Arguments>
+  Kind& AddService(Arguments&&... arguments) {
+    return static_cast<Kind&>(Keep(std::make_unique<Kind>(*this, std::forward<Arguments>(arguments)...)));
+  }
+  controller::Controller& controller() const;
+  coordinator::Coordinators& coordinators() const;
+
   // Any thread, once. Calls back on shard 0 when the node can serve clients, or with what prevents that.
   void Start(Callback<Status> done);
   // Shard 0, before or after Start.
@@ -59,6 +75,7 @@ class BrokerNode {
  private:
   struct Parts;
 
+  Service& Keep(std::unique_ptr<Service> service);
   void HandOverShard(ShardId shard, Instant deadline, Callback<bool> done);
 
   const std::unique_ptr<Parts> parts_;

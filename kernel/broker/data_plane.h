@@ -4,7 +4,6 @@
 
 #include <vector>
 
-#include "features/queues/pure/share_requests.h"
 #include "kernel/base/async.h"
 #include "kernel/model/data_requests.h"
 #include "kernel/model/reports.h"
@@ -31,12 +30,6 @@ class DataPlane {
                              Callback<std::vector<model::DeleteRecordsOutcome>> done) = 0;
   virtual void DescribeProducers(std::vector<model::PartitionRef> partitions,
                                  Callback<std::vector<model::ProducersOutcome>> done) = 0;
-
-  // Locks records for a member of a share group. Waits as Fetch does, and in turn with the other members.
-  virtual void ShareFetch(model::ShareFetchRequest request, Callback<std::vector<model::ShareFetchOutcome>> done) = 0;
-  // Calls back once the acknowledgements are committed.
-  virtual void ShareAcknowledge(std::vector<model::ShareAcknowledgeItem> items,
-                                Callback<std::vector<model::ShareAcknowledgeOutcome>> done) = 0;
 };
 
 }  // namespace chronik::broker

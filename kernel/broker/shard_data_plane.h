@@ -7,16 +7,11 @@
 #include "kernel/broker/data_plane.h"
 #include "kernel/partition/shard_map.h"
 
-namespace chronik::queues {
-class Queues;
-}
-
 namespace chronik::broker {
 
 class ShardDataPlane final : public DataPlane {
  public:
-  ShardDataPlane(partition::ShardMap shards, ShardId here, queues::Queues& queues)
-      : shards_(shards), here_(shards.at(here)), queues_(queues) {}
+  ShardDataPlane(partition::ShardMap shards, ShardId here) : shards_(shards), here_(shards.at(here)) {}
 
   void Produce(model::ProduceRequest request, Callback<std::vector<model::ProduceOutcome>> done) override;
   void Fetch(model::FetchRequest request, Callback<std::vector<model::FetchOutcome>> done) override;
@@ -28,17 +23,10 @@ class ShardDataPlane final : public DataPlane {
                      Callback<std::vector<model::DeleteRecordsOutcome>> done) override;
   void DescribeProducers(std::vector<model::PartitionRef> partitions,
                          Callback<std::vector<model::ProducersOutcome>> done) override;
-  void ShareFetch(model::ShareFetchRequest request, Callback<std::vector<model::ShareFetchOutcome>> done) override;
-  void ShareAcknowledge(std::vector<model::ShareAcknowledgeItem> items,
-                        Callback<std::vector<model::ShareAcknowledgeOutcome>> done) override;
 
  private:
-  template <class Item, class Outcome, class Ask>
-  void Scatter(std::vector<Item> items, Callback<std::vector<Outcome>> done, Ask ask);
-
   const partition::ShardMap shards_;
   partition::ShardState& here_;
-  queues::Queues& queues_;
 };
 
 }  // namespace chronik::broker

@@ -24,7 +24,7 @@ class TestBroker {
   ~TestBroker() { Stop(); }
 
   // Runs until the broker serves, or says why not; nullopt: neither, something is held.
-  std::optional<Status> Start() {
+  std::optional<Status> Start(const std::function<void(BrokerNode&)>& add_features = {}) {
     BrokerNode::Environment environment;
     for (TestThreads::Thread* shard : shards) environment.shards.push_back(shard);
     store = std::make_unique<log::LogStore>(environment.shards);
@@ -47,6 +47,7 @@ class TestBroker {
     environment.on_fatal = [](const Error& error) { CHRONIK_CHECK(false) << error; };
     broker =
         std::make_unique<BrokerNode>(settings_, std::move(environment), TransactionOverrides{markers, coordinators});
+    if (add_features) add_features(*broker);
     started_.reset();
     broker->Start([this](Status status) { started_ = std::move(status); });
     threads.Run();

@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <future>
 
-#include "features/links/node/link_session.h"
 #include "kernel/base/version.h"
 #include "kernel/config/scope.h"
 #include "kernel/controller/stamp_exchange.h"
@@ -113,7 +112,6 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.max_partitions_per_node = resources.partitions;
   const auto part = [&](int32_t partitions) { return (resources.groups - 1) / static_cast<uint64_t>(partitions) + 1; };
   settings.groups.max_total_bytes = resources.group_bytes;
-  settings.groups.share_bytes = resources.share_bytes;
   settings.groups.max_groups = part(settings.offsets_topic_partitions);
   settings.transactions.max_ids = part(settings.transactions_topic_partitions);
 }
@@ -265,10 +263,6 @@ Status Node::Impl::MakeBroker() {
     settings.shown["log.dirs"] += "," + environment.other_stores.emplace_back(other->options(identity.life)).directory;
   environment.sink = sink.get();
   for (const auto& worker : archive_workers) environment.archive_workers.push_back(worker.get());
-  environment.open_source = [this](const metadata::Link& link) {
-    return std::make_unique<LinkSession>(*link_plugin, *shards.front(), link);
-  };
-  environment.link_bytes = resources.link_bytes;
   environment.random_id = &RandomTopicId;
   environment.random_seed = [](GroupId) { return RandomValue<uint64_t>() | 1; };
   environment.on_fatal = [this](const Error& error) {
@@ -312,6 +306,7 @@ Status Node::Impl::StartAdmin() {
   }
   admin_api =
       std::make_unique<admin::Api>(broker->admin(), std::move(facts), security->services().audit, admin_thread.get());
+  for (const admin::FeatureRoute& route : features.routes) admin_api->Add(route);
   admin = std::make_unique<admin::Endpoint>(*admin_thread, admin::Limits{},
                                             [api = admin_api.get()](admin::Request request, admin::Respond respond) {
                                               api->Handle(std::move(request), std::move(respond));
@@ -439,6 +434,7 @@ Status Node::Start() {
   CHRONIK_RETURN_IF_ERROR(n.Listen());
   CHRONIK_RETURN_IF_ERROR(n.StartDiscovery());
   CHRONIK_RETURN_IF_ERROR(n.MakeBroker());
+  CHRONIK_RETURN_IF_ERROR(AddFeatures({n.setup, n.resources, n.services, *n.broker, n.features}));
   CHRONIK_RETURN_IF_ERROR(n.OnControlThread([&n] { return n.StartTransport(); }));
   n.Announce();
   n.FollowDiscovery();
@@ -449,8 +445,8 @@ Status Node::Start() {
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
-  n.api =
-      std::make_unique<api::Services>(n.broker->on_each_shard(), executors, &RandomValue<uint32_t>, n.ClientServices());
+  n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), executors, &RandomValue<uint32_t>,
+                                          n.ClientServices(), n.features.rows);
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);
   n.server->Accept(*n.dispatcher);
   n.phase.store(Impl::Phase::kServing);
@@ -501,7 +497,7 @@ bool Node::Stop() {
   }
   if (n.transport) n.broker->links()->Detach();
   n.transport.Stop();
-  n.link_plugin.reset();
+  n.features.plugins.clear();
   n.sink_plugin.Stop(kSinkStop);
   for (const auto& worker : n.archive_workers) worker->Stop();
   for (const auto& other : n.other_stores) other->BeginStop();

@@ -15,7 +15,6 @@
 #include <vector>
 
 #include <mutex>
-#include "features/links/node/link_plugin.h"
 #include "kernel/admin/api.h"
 #include "kernel/admin/endpoint.h"
 #include "kernel/api/services.h"
@@ -36,6 +35,7 @@
 #include "kernel/log/log_store.h"
 #include "kernel/main/client_security.h"
 #include "kernel/main/credential_files.h"
+#include "kernel/main/feature_host.h"
 #include "kernel/main/heartbeat.h"
 #include "kernel/main/identity.h"
 #include "kernel/main/named_listeners.h"
@@ -105,7 +105,7 @@ struct Node::Impl {
   std::vector<std::unique_ptr<OtherStore>> other_stores;
   std::unique_ptr<sink::PluginSink> sink;
   std::vector<std::unique_ptr<server::Shard>> archive_workers;
-  std::unique_ptr<LinkPlugin> link_plugin = std::make_unique<LinkPlugin>(setup, services);
+  FeatureParts features;
   std::unique_ptr<ClientSecurity> security;
   NamedListeners listeners;
   uint64_t dependency_timer = 0;

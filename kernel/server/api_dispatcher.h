@@ -16,13 +16,15 @@ class ApiDispatcher final : public Dispatcher {
  public:
   ApiDispatcher(api::Services& services, host::MetricsRegistry& metrics)
       : services_(services),
-        metrics_(metrics),
+        metrics_(services.rows(), metrics),
         throttled_(metrics.Counter("chronik_quota_throttle_seconds_total",
                                    "Throttle time of the responses to clients over their quotas")) {}
 
-  bool AnswerMayBeLarge(ByteView frame) const override { return api::AnswerMayBeLarge(frame); }
+  bool AnswerMayBeLarge(ByteView frame) const override { return api::AnswerMayBeLarge(services_.rows(), frame); }
   std::optional<int> PipelineOf(ByteView frame) const override { return api::PipelineOf(frame); }
-  Result<size_t> WeightOf(const Bytes& frame, size_t max) const override { return api::WeightOf(frame, max); }
+  Result<size_t> WeightOf(const Bytes& frame, size_t max) const override {
+    return api::WeightOf(services_.rows(), frame, max);
+  }
   void Dispatch(Request request, Responder responder) override {
     const bool bare = request.origin.session && request.origin.session->expects_bare_message();
     const int16_t key =

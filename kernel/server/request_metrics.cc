@@ -9,9 +9,8 @@
 namespace chronik::server {
 
 void RequestMetrics::OnAnswered(int16_t api_key, Duration took, std::span<const int16_t> errors) {
-  const auto apis = api::Apis();
-  const auto api = std::ranges::lower_bound(apis, api_key, {}, &api::ApiEntry::key);
-  if (api == apis.end() || api->key != api_key) return;
+  const api::ApiEntry* const api = rows_.Find(api_key);
+  if (api == nullptr) return;
   std::atomic<host::Metric*>& latency = latencies_.at(static_cast<size_t>(api_key));
   if (latency == nullptr) {
     latency = &registry_.Histogram("chronik_request_seconds", "seconds",

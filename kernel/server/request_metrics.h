@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <span>
 
+#include "kernel/api/rows.h"
 #include "kernel/base/clock.h"
 #include "kernel/host/metrics.h"
 
@@ -14,7 +15,7 @@ namespace chronik::server {
 
 class RequestMetrics {
  public:
-  explicit RequestMetrics(host::MetricsRegistry& registry) : registry_(registry) {}
+  RequestMetrics(const api::Rows& rows, host::MetricsRegistry& registry) : rows_(rows), registry_(registry) {}
 
   // Any thread. Keys that the broker does not serve are ignored, so clients cannot create series.
   void OnAnswered(int16_t api_key, Duration took, std::span<const int16_t> errors);
@@ -22,6 +23,7 @@ class RequestMetrics {
  private:
   static constexpr size_t kApiKeys = 128;
 
+  const api::Rows& rows_;
   host::MetricsRegistry& registry_;
   std::array<std::atomic<host::Metric*>, kApiKeys> latencies_{};
 };

@@ -9,5 +9,5 @@ chronik_plugin(link_kafka
 target_link_options(link_kafka PRIVATE -Wl,--as-needed)
 chronik_test(link_kafka_test SOURCES fetch_session_test.cc pacer_test.cc fetch_session.cc pacer.cc responses.cc
   LIBS chronik_protocol chronik_sdk)
-chronik_fuzzer(link_fuzz SOURCES link_fuzz.cc responses.cc LIBS chronik_partition chronik_protocol chronik_sdk
+chronik_fuzzer(link_fuzz SOURCES link_fuzz.cc responses.cc LIBS chronik_links_pure chronik_partition chronik_protocol chronik_sdk
   CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

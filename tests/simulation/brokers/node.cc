@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "features/links/link_service.h"
 #include "kernel/base/invariant.h"
 #include "tests/simulation/brokers/identity.h"
 
@@ -87,6 +88,9 @@ Status Node::OpenParts() {
   CHRONIK_RETURN_IF_ERROR(store_->Start(log_->sink()));
   if (context_.before_start) context_.before_start(*log_, *shards_.front(), life_);
   broker_ = std::make_unique<broker::BrokerNode>(MakeSettings(), MakeEnvironment());
+  const auto open_source = [this](const metadata::Link&) { return context_.open_source(*shards_.front()); };
+  links_ = &broker_->AddService<link::LinkService>(open_source, uint64_t{32} << 20);
+  queues_ = &broker_->AddService<queues::QueueService>(size_t{64} << 20);
   return broker_->links() != nullptr ? broker_->links()->Attach(Endpoint::table(), &endpoint_) : Status();
 }
 
@@ -138,7 +142,6 @@ broker::BrokerNode::Environment Node::MakeEnvironment() {
   for (auto& [name, store] : other_stores_)
     environment.other_stores.push_back(store.options(name, context_.other_stores.at(name)));
   environment.sink = sink_.get();
-  environment.open_source = [this](const metadata::Link&) { return context_.open_source(*shards_.front()); };
   environment.random_id = [this] {
     TopicId id;
     for (size_t i = 0; i < id.bytes.size(); ++i) id.bytes[i] = static_cast<uint8_t>(context_.scheduler.random().Next());

@@ -12,6 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "features/links/pure/admin.h"
+#include "features/links/pure/source.h"
+#include "features/queues/queue_service.h"
 #include "kernel/archive/sink/test_sink.h"
 #include "kernel/broker/broker_node.h"
 #include "tests/simulation/brokers/other_store.h"
@@ -65,6 +68,8 @@ class Node {
   bool serving() const { return serving_ && !dead_; }
   bool has_broker() const { return broker_ != nullptr; }
   broker::BrokerNode& broker() { return *broker_; }
+  link::Admin& links() { return *links_; }
+  queues::QueueService& queues() { return *queues_; }
   // It has learned that it was decommissioned.
   bool retired() const { return retired_; }
   SimExecutor& shard(ShardId id) { return *shards_[id.value]; }
@@ -97,6 +102,8 @@ class Node {
   std::map<std::string, OtherStore> other_stores_;
   std::unique_ptr<sink::TestSink> sink_;
   std::unique_ptr<broker::BrokerNode> broker_;
+  link::Admin* links_ = nullptr;  // the broker owns both
+  queues::QueueService* queues_ = nullptr;
   bool retired_ = false;
   model::Life life_;  // as it is on the disk
   bool opening_ = true;

@@ -39,15 +39,18 @@ class Client {
   // Runs `ask(broker, answer)` on a shard of that node. Empty if there is no response, and the outcome is unknown.
   template <class T, class Ask>
   std::optional<T> Call(size_t slot, Ask ask) {
+    return CallNode<T>(slot,
+                       [ask](brokers::Node& node, ShardId here, auto answer) { ask(node.broker().on(here), answer); });
+  }
+  // Likewise, but runs `ask(node, shard, answer)`.
+  template <class T, class Ask>
+  std::optional<T> CallNode(size_t slot, Ask ask) {
     std::optional<T> response;
     Wait([&](const std::function<void()>& wake) {
-      caller_.Call<T>(
-          slot, caller_.AnyShard(), 3s,
-          [ask](brokers::Node& node, ShardId here, auto answer) { ask(node.broker().on(here), answer); },
-          [&response, wake](const T* value) {
-            if (value != nullptr) response = *value;
-            wake();
-          });
+      caller_.Call<T>(slot, caller_.AnyShard(), 3s, ask, [&response, wake](const T* value) {
+        if (value != nullptr) response = *value;
+        wake();
+      });
     });
     return response;
   }
@@ -55,9 +58,13 @@ class Client {
   // The admin API also responds on a node that does not serve clients.
   template <class T, class Ask>
   Result<T> Administer(size_t slot, Ask ask) {
+    return AdministerNode<T>(slot, [&ask](brokers::Node& node, auto answer) { ask(node.broker().admin(), answer); });
+  }
+  template <class T, class Ask>
+  Result<T> AdministerNode(size_t slot, Ask ask) {
     const auto response = std::make_shared<std::optional<Result<T>>>();
     if (brokers::Node* const node = cluster_.node(slot); node != nullptr && node->has_broker()) {
-      ask(node->broker().admin(), [response](Result<T> result) { *response = std::move(result); });
+      ask(*node, [response](Result<T> result) { *response = std::move(result); });
       Poll(3s, [&] { return response->has_value(); });
     }
     return response->value_or(Error{ErrorCode::kTimedOut, "no response"});

@@ -84,10 +84,10 @@ void FailBack(World& world) {
   const Offset cut = left.end - static_cast<int64_t>(random.Below(4));
   const bool same_history = !random.OneIn(4);
   TakeOver(world.source, original, left, cut, same_history);
-  const auto update = [](broker::Admin& admin, auto answer) {
-    admin.links().Update(kLinkName, [](metadata::Link& link) { link.failback = true; }, answer);
+  const auto update = [](brokers::Node& node, auto answer) {
+    node.links().Update(kLinkName, [](metadata::Link& link) { link.failback = true; }, answer);
   };
-  client.Await("the link is not updated", [&] { return client.Administer<void>(client.AnySlot(), update).ok(); });
+  client.Await("the link is not updated", [&] { return client.AdministerNode<void>(client.AnySlot(), update).ok(); });
   for (int i = 0; i < 2 && world.Has(Feature::kCrashes); ++i) {
     client.Sleep(random.Between(0s, 1500ms));
     Restart(world, client.AnySlot());

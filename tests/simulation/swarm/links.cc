@@ -27,15 +27,15 @@ std::vector<model::PartitionRef> LinkedPartitions(Client& client) {
 void OperateLink(Client& client, const link::Operation& operation) {
   client.Await("an operation on the link fails", [&] {
     return client
-        .Administer<void>(client.AnySlot(),
-                          [&](broker::Admin& admin, auto answer) { admin.links().Operate(operation, answer); })
+        .AdministerNode<void>(client.AnySlot(),
+                              [&](brokers::Node& node, auto answer) { node.links().Operate(operation, answer); })
         .ok();
   });
 }
 
 link::CopyReport ReportOf(Client& client, GroupId group) {
-  const auto overview = client.Administer<link::Overview>(
-      client.AnySlot(), [](broker::Admin& admin, auto answer) { admin.links().Describe(answer); });
+  const auto overview = client.AdministerNode<link::Overview>(
+      client.AnySlot(), [](brokers::Node& node, auto answer) { node.links().Describe(answer); });
   return overview.ok() ? overview->reports.Of(group) : link::CopyReport();
 }
 
@@ -127,8 +127,8 @@ void CreateLink(World& world) {
   for (uint64_t left = world.random().Below(100); left > 0; --left) world.source.Change();
   const metadata::Link link{.name = kLinkName, .source = "source:1", .topics = ".*", .groups = ".*"};
   world.client.Await("the link is not created", [&] {
-    static_cast<void>(world.client.Administer<link::Survey>(
-        world.client.AnySlot(), [&](broker::Admin& admin, auto answer) { admin.links().Create(link, false, answer); }));
+    static_cast<void>(world.client.AdministerNode<link::Survey>(
+        world.client.AnySlot(), [&](brokers::Node& node, auto answer) { node.links().Create(link, false, answer); }));
     return !LinkedPartitions(world.client).empty();
   });
   world.has_link = true;

@@ -65,8 +65,9 @@ std::vector<share::Acknowledgement> DrawVerdicts(World& world, GroupId group, co
 }
 
 void SendVerdicts(World& world, size_t slot, const model::ShareAcknowledgeItem& item) {
-  const auto outcomes = world.client.Call<std::vector<model::ShareAcknowledgeOutcome>>(
-      slot, [item](broker::Broker& broker, auto answer) { broker.data.ShareAcknowledge({item}, answer); });
+  const auto outcomes = world.client.CallNode<std::vector<model::ShareAcknowledgeOutcome>>(
+      slot,
+      [item](brokers::Node& node, ShardId here, auto answer) { node.queues().Acknowledge(here, {item}, answer); });
   const auto partition = world.ledger.partitions.find(item.partition.group);
   if (!outcomes || outcomes->front().error || partition == world.ledger.partitions.end()) return;
   world.Exercised(Feature::kQueues);
@@ -79,8 +80,8 @@ void SendVerdicts(World& world, size_t slot, const model::ShareAcknowledgeItem& 
 void ConsumeShare(World& world, const model::ShareFetchRequest& request, bool careless) {
   const size_t slot = world.client.LeaderOf(request.items.front().partition.group);
   const Instant asked = world.client.Now();
-  const auto outcomes = world.client.Call<std::vector<model::ShareFetchOutcome>>(
-      slot, [request](broker::Broker& broker, auto answer) { broker.data.ShareFetch(request, answer); });
+  const auto outcomes = world.client.CallNode<std::vector<model::ShareFetchOutcome>>(
+      slot, [request](brokers::Node& node, ShardId here, auto answer) { node.queues().Fetch(here, request, answer); });
   for (size_t i = 0; outcomes && i < outcomes->size(); ++i) {
     const model::PartitionRef& ref = request.items[i].partition;
     if ((*outcomes)[i].acquired.empty() || !world.ledger.partitions.contains(ref.group)) continue;

@@ -84,9 +84,9 @@ void RetryQueue::Heartbeat(int32_t epoch) {
 // The worker fails a job by releasing it, or by closing its share session.
 void RetryQueue::Work() {
   const size_t slot = client_.LeaderOf(ref_.group);
-  const auto fetched =
-      client_.Call<std::vector<model::ShareFetchOutcome>>(slot, [ref = ref_](broker::Broker& broker, auto answer) {
-        broker.data.ShareFetch({kRetries, kRetryHolder, {{ref}}, 150ms}, answer);
+  const auto fetched = client_.CallNode<std::vector<model::ShareFetchOutcome>>(
+      slot, [ref = ref_](brokers::Node& node, ShardId here, auto answer) {
+        node.queues().Fetch(here, {kRetries, kRetryHolder, {{ref}}, 150ms}, answer);
       });
   if (!fetched || fetched->front().acquired.empty()) return EndRoundIfDone();
 
@@ -106,8 +106,9 @@ void RetryQueue::Work() {
     }
   }
   const Instant sent = client_.Now();
-  const auto outcomes = client_.Call<std::vector<model::ShareAcknowledgeOutcome>>(
-      slot, [item](broker::Broker& broker, auto answer) { broker.data.ShareAcknowledge({item}, answer); });
+  const auto outcomes = client_.CallNode<std::vector<model::ShareAcknowledgeOutcome>>(
+      slot,
+      [item](brokers::Node& node, ShardId here, auto answer) { node.queues().Acknowledge(here, {item}, answer); });
   if (!outcomes || outcomes->front().error) return;
   for (const auto& [offset, delivery] : failed) released_[offset] = {delivery, sent};
 }

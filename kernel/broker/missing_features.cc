@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/broker/missing_features.h"
+
+#include <string>
+
+#include "kernel/partition/partition.h"
+
+namespace chronik::broker {
+
+MissingFeatures::MissingFeatures(controller::Context& context) : context_(context) {
+  context.on_image.emplace_back([this](const metadata::MetadataImage& image) {
+    if (present_.contains("links")) return;
+    image.clients().links.ForEach(
+        [this](const std::string& name, const auto&) { Refuse("link '" + name + "'", "links"); });
+  });
+}
+
+void MissingFeatures::OnReady(GroupId group) {
+  if (present_.contains("queues")) return;
+  const partition::Partition* const local = context_.shards.of(group).Find(group);
+  if (local != nullptr && local->context().state.shares().size() > 0)
+    Refuse("a queue on topic '" + local->context().topic + "'", "queues");
+}
+
+void MissingFeatures::Refuse(const std::string& subject, std::string_view feature) const {
+  const Error error{
+      ErrorCode::kConfig,
+      "the data has " + subject + ", but this program was built without the feature '" + std::string(feature) + "'"};
+  context_.executor.Post([this, error] { context_.environment.on_fatal(error); });
+}
+
+}  // namespace chronik::broker

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// The extension points of the kernel, as a feature sees them while the node is assembled. A feature can add
+//   - a service to the broker (broker/service.h), with health conditions;
+//   - rows to the tables of the Kafka API (api/rows.h), and admin routes;
+//   - the protocol of a type of group (groups/group_type.h).
+// Stored formats are no extension point. Every replica, the restore and the offline tools must read all of them.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "kernel/admin/http.h"
+#include "kernel/api/rows.h"
+#include "kernel/broker/broker_node.h"
+#include "kernel/main/resources.h"
+#include "kernel/main/setup.h"
+
+namespace chronik::main {
+
+struct FeatureParts {
+  api::Rows rows;
+  std::vector<admin::FeatureRoute> routes;
+  // Released after the broker has stopped, while the shards still run. The release may block.
+  std::vector<std::shared_ptr<void>> plugins;
+};
+
+// Its members outlive the feature's service.
+struct FeatureHost {
+  const Setup& setup;
+  const Resources& resources;
+  host::HostServices& plugin_services;
+  broker::BrokerNode& broker;  // not started yet
+  FeatureParts& parts;
+};
+
+// Each program defines this, and so chooses its features. An error ends the start.
+Status AddFeatures(const FeatureHost& host);
+
+}  // namespace chronik::main
