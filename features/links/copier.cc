@@ -10,7 +10,7 @@
 #include "kernel/base/printable.h"
 #include "kernel/partition/linked_log.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 namespace {
 
 constexpr std::chrono::milliseconds kSourceWait{400};
@@ -23,12 +23,12 @@ constexpr uint64_t kBeforeSeedBytes = 32 << 10;
 constexpr std::chrono::seconds kSeedPatience{8};
 
 // SettingsOf has no retention for a copy.
-link::KeepRules KeepRulesOf(const metadata::Link& link, metadata::ConfigMap configs) {
+KeepRules KeepRulesOf(const metadata::Link& link, metadata::ConfigMap configs) {
   std::erase_if(configs, [](const auto& config) { return metadata::IsLinkConfig(config.first); });
   return {link.releases, metadata::SettingsOf(configs, {.retention_ms = -1}).retention_ms};
 }
 
-Result<link::LocalLog> LogOf(const partition::ShardState& shard, GroupId group) {
+Result<LocalLog> LogOf(const partition::ShardState& shard, GroupId group) {
   const partition::Partition* const local = shard.Find(group);
   if (local == nullptr) return Error{ErrorCode::kNotLeader, "the partition is not open on its leader"};
   return partition::DescribeLinked(local->context());
@@ -37,16 +37,16 @@ Result<link::LocalLog> LogOf(const partition::ShardState& shard, GroupId group) 
 enum class Sealing : uint8_t { kNotYet, kPlain, kWithCut };
 
 struct Stepped {
-  link::Copy copy;
+  Copy copy;
   Status status;
 };
 
 // Runs on the partition's shard. Without a fetch it reads the log, and seals it if that is due.
-void StepOnShard(const partition::ShardState& shard, GroupId group, link::Copy copy,
-                 const std::optional<link::Fetched>& fetched, Sealing sealing, Callback<Stepped> done) {
+void StepOnShard(const partition::ShardState& shard, GroupId group, Copy copy, const std::optional<Fetched>& fetched,
+                 Sealing sealing, Callback<Stepped> done) {
   const auto before = LogOf(shard, group);
   if (!before.ok()) return done({copy, before.error()});
-  Result<std::vector<link::Entry>> entries = std::vector<link::Entry>();
+  Result<std::vector<Entry>> entries = std::vector<Entry>();
   if (fetched) entries = copy.OnFetched(*before, *fetched, shard.executor.WallNow());
   const Status fits = StatusOf(entries);
   if (!fits.ok()) entries = copy.OnRefused(fits.error());
@@ -99,7 +99,7 @@ void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicP
   }
   std::erase_if(slots_,
                 [](const auto& one) { return !one.second.wanted && !one.second.fetching && !one.second.appending; });
-  std::set<link::Route> used;
+  std::set<Route> used;
   for (const auto& [group, slot] : slots_) used.insert(slot.route);
   std::erase_if(lanes_,
                 [&](const auto& lane) { return !lane.second.busy && !(link.copies() && used.contains(lane.first)); });
@@ -119,7 +119,7 @@ void Copier::FetchAll() {
     if (seed_reads_ < kSeedReadsMax) ReadFromSeed(group, *slot.seed);
   }
   if (!link_.copies() || timer_.pending()) return;
-  std::map<link::Route, std::vector<GroupId>> due;
+  std::map<Route, std::vector<GroupId>> due;
   for (const auto& [group, slot] : slots_) {
     if ((lanes_.size() < kLanesMax || lanes_.contains(slot.route)) && !lanes_[slot.route].busy && IsDue(slot) &&
         !IsSeeding(slot))
@@ -132,14 +132,14 @@ void Copier::FetchAll() {
 }
 
 // The source fills a response from the front, so the partitions that have waited longest come first.
-void Copier::Fetch(link::Route route, std::vector<GroupId> groups, uint64_t max_bytes) {
+void Copier::Fetch(Route route, std::vector<GroupId> groups, uint64_t max_bytes) {
   std::ranges::stable_sort(groups, {}, [this](GroupId group) { return slots_.at(group).served_at; });
-  link::FetchRequest request{route, static_cast<uint32_t>(max_bytes), kSourceWait};
+  FetchRequest request{route, static_cast<uint32_t>(max_bytes), kSourceWait};
   for (const GroupId group : groups) {
     Slot& slot = slots_.at(group);
     slot.fetching = true;
     if (std::exchange(slot.interrupted, false)) slot.copy->OnInterruption();
-    link::Position& position = request.positions.emplace_back(slot.copy->Next(context_.executor.WallNow()));
+    Position& position = request.positions.emplace_back(slot.copy->Next(context_.executor.WallNow()));
     position.topic = slot.topic->name;
     position.source_id = metadata::TopicLinkOf(slot.topic->configs).source_id;
     position.partition = slot.partition;
@@ -149,15 +149,15 @@ void Copier::Fetch(link::Route route, std::vector<GroupId> groups, uint64_t max_
           static_cast<uint32_t>(std::min<uint64_t>(position.max_bytes, kBeforeSeedBytes + slot.fetched_bytes / 8));
   }
   Lane& lane = lanes_.at(route);
-  if (!lane.session) lane.session = context_.environment.open_source(link_);
+  if (!lane.session) lane.session = open_source_(link_);
   lane.busy = true;
   lane.session->Fetch(std::move(request),
-                      Guard([this, route, groups = std::move(groups)](std::vector<link::Fetched> fetched) {
+                      Guard([this, route, groups = std::move(groups)](std::vector<Fetched> fetched) {
                         OnFetched(route, groups, std::move(fetched));
                       }));
 }
 
-void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, std::vector<link::Fetched> fetched) {
+void Copier::OnFetched(Route route, const std::vector<GroupId>& groups, std::vector<Fetched> fetched) {
   const Instant now = context_.executor.Now();
   const auto committed =
       std::make_shared<Gather<bool>>(groups.size() + 1, Guard([this, route](const std::vector<bool>&) {
@@ -166,8 +166,8 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
                                      }));
   committed->SetDeadline(context_.executor, kCommitPatience);
   // A lost connection also concerns the partitions that were not in this fetch.
-  if (route != link::kNoRoute &&
-      std::ranges::all_of(fetched, [](const link::Fetched& one) { return one.error && !one.throttled; })) {
+  if (route != kNoRoute &&
+      std::ranges::all_of(fetched, [](const Fetched& one) { return one.error && !one.throttled; })) {
     for (auto& [group, slot] : slots_) slot.interrupted |= slot.route == route;
   }
   size_t bytes = 0;
@@ -180,7 +180,7 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
     slot.fetched_bytes += fetched[i].batches.size();
     const std::optional<Error>& error = fetched[i].error;
     if (fetched[i].throttled && slot.problem.empty()) slot.sound_at = now;
-    if (error && !fetched[i].throttled && (route != link::kNoRoute || slot.route == route)) Fail(slot, *error);
+    if (error && !fetched[i].throttled && (route != kNoRoute || slot.route == route)) Fail(slot, *error);
     const bool usable = (!error || error->code == ErrorCode::kOffsetOutOfRange) && !slot.appending && link_.copies();
     usable ? Step(groups[i], std::move(fetched[i]), committed->Slot(i)) : committed->Put(i, false);
   }
@@ -192,7 +192,7 @@ void Copier::OnFetched(link::Route route, const std::vector<GroupId>& groups, st
   committed->Put(groups.size(), true);
 }
 
-void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<bool> done) {
+void Copier::Step(GroupId group, std::optional<Fetched> fetched, Callback<bool> done) {
   Slot& slot = slots_.at(group);
   const size_t bytes = fetched ? fetched->batches.size() : 0;
   slot.appending = true;
@@ -214,7 +214,7 @@ void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<
     done(true);
   });
   const partition::ShardState& shard = context_.shards.of(group);
-  link::Copy copy = slot.copy.value_or(link::Copy());
+  Copy copy = slot.copy.value_or(Copy());
   Sealing sealing = StoresOwners(context_) ? Sealing::kWithCut : Sealing::kPlain;
   if (slot.seed && !slot.copy) sealing = Sealing::kNotYet;
   copy.SetKeepRules(slot.keep_rules);
@@ -225,7 +225,7 @@ void Copier::Step(GroupId group, std::optional<link::Fetched> fetched, Callback<
 }
 
 bool Copier::IsSeeding(const Slot& slot) {
-  if (!slot.seed || !slot.copy || slot.copy->log().state.value_or(link::CopyState()).cut) return false;
+  if (!slot.seed || !slot.copy || slot.copy->log().state.value_or(CopyState()).cut) return false;
   return slot.copy->next_offset() < slot.seed->cut.end && slot.copy->next_offset() != slot.seed_lacks;
 }
 
@@ -259,7 +259,7 @@ void Copier::OnSeedRead(GroupId group, Offset from, Offset cut, const Result<Byt
     slot.seed_matches = true;
     slot.interrupted = false;
     if (!slot.appending)
-      Step(group, link::Fetched{.end = cut, .batches = *batches, .seeded = true}, [this](bool) { FetchAll(); });
+      Step(group, Fetched{.end = cut, .batches = *batches, .seeded = true}, [this](bool) { FetchAll(); });
   } else if (batches.error().code == ErrorCode::kOffsetOutOfRange) {
     slot.seed_lacks = from;
   } else if (batches.error().code == ErrorCode::kPolicyViolation) {
@@ -275,29 +275,29 @@ void Copier::Fail(Slot& slot, const Error& error) const {
   slot.problem = Printable(error.message);
   slot.interrupted = true;
   if (IsSeeding(slot) && now - slot.sound_at >= kSeedPatience) slot.seed.reset();
-  slot.rests_until = now + (now - slot.sound_at < link::kStuckAfter ? kCopyRetry : kStuckRetry);
+  slot.rests_until = now + (now - slot.sound_at < kStuckAfter ? kCopyRetry : kStuckRetry);
 }
 
-void Copier::Report(link::Reports& reports) const {
+void Copier::Report(Reports& reports) const {
   for (const auto& [group, slot] : slots_) {
     if (!slot.wanted) continue;
-    link::CopyReport& report = reports.copies[group];
+    CopyReport& report = reports.copies[group];
     if (slot.copy) report = slot.copy->Report(context_.executor.WallNow());
     const Duration silence = context_.executor.Now() - slot.sound_at;
     if (!report.sealed) report.problem = slot.problem;
-    if (report.problem.empty() && silence >= link::kStuckAfter)
+    if (report.problem.empty() && silence >= kStuckAfter)
       report.problem = slot.fetching ? "the source does not respond" : "records are not committed here";
-    report.stuck = silence >= link::kStuckAfter;
+    report.stuck = silence >= kStuckAfter;
     const bool compared = slot.copy && slot.copy->confirmed() && !slot.interrupted && report.problem.empty();
     if (!compared && !report.sealed) report.lag = -1;
     // A throttled fetch counts as sound, but says nothing of the source's end.
     const Duration age = context_.executor.Now() - slot.stepped_at;
-    report.drained &= report.lag >= 0 && !slot.appending && age < link::Copy::kQuietTime;
+    report.drained &= report.lag >= 0 && !slot.appending && age < Copy::kQuietTime;
   }
 }
 
 std::vector<std::string> Copier::Stuck() const {
-  link::Reports reports;
+  Reports reports;
   Report(reports);
   std::vector<std::string> lines;
   for (const auto& [group, report] : reports.copies) {
@@ -307,4 +307,4 @@ std::vector<std::string> Copier::Stuck() const {
   return lines;
 }
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

@@ -6,7 +6,7 @@
 
 #include "kernel/base/gather.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 namespace {
 
 constexpr std::chrono::seconds kExchangeTimeout{3};
@@ -17,17 +17,17 @@ Error RefusedBy(groups::GroupError error) {
 }
 
 template <class Response>
-void AskForReports(cluster::Calls& calls, NodeId peer, cluster::Method method, Callback<link::Reports> done) {
+void AskForReports(cluster::Calls& calls, NodeId peer, cluster::Method method, Callback<Reports> done) {
   cluster::Call<Response>(calls, peer, method, cluster::Empty{}, kExchangeTimeout,
                           [done = std::move(done)](Result<Response> response) mutable {
-                            done(response.ok() ? std::move(response->reports) : link::Reports());
+                            done(response.ok() ? std::move(response->reports) : Reports());
                           });
 }
 
 }  // namespace
 
-Exchange::Exchange(controller::Context& context, Coordinators coordinators, std::function<link::Reports()> own_reports)
-    : context_(context), coordinators_(std::move(coordinators)), own_reports_(std::move(own_reports)) {
+Exchange::Exchange(controller::Context& context, broker::GroupRouter& router, std::function<Reports()> own_reports)
+    : context_(context), router_(router), own_reports_(std::move(own_reports)) {
   cluster::Serve<cluster::Empty, ReportsResponse>(
       context.calls, cluster::Method::kLinkReports,
       [this](NodeId, cluster::Empty, auto respond) { respond(ReportsResponse{own_reports_()}); });
@@ -42,10 +42,10 @@ Exchange::Exchange(controller::Context& context, Coordinators coordinators, std:
       [this](NodeId, const CopyRequest& request, auto respond) { CopyHere(request, std::move(respond)); });
 }
 
-void Exchange::GatherReports(Callback<link::Reports> done) {
-  auto join = [this, done = std::move(done)](std::vector<link::Reports> parts) mutable {
-    link::Reports all = own_reports_();
-    for (link::Reports& part : parts) {
+void Exchange::GatherReports(Callback<Reports> done) {
+  auto join = [this, done = std::move(done)](std::vector<Reports> parts) mutable {
+    Reports all = own_reports_();
+    for (Reports& part : parts) {
       all.copies.merge(part.copies);
       all.remarks.merge(part.remarks);
       all.rounds.merge(part.rounds);
@@ -53,7 +53,7 @@ void Exchange::GatherReports(Callback<link::Reports> done) {
     done(std::move(all));
   };
   const std::vector<NodeId> peers(context_.state().connected.begin(), context_.state().connected.end());
-  GatherAll<link::Reports>(peers.size(), std::move(join), [&](size_t i, Callback<link::Reports> slot) {
+  GatherAll<Reports>(peers.size(), std::move(join), [&](size_t i, Callback<Reports> slot) {
     if (StoresOwners(context_))
       return AskForReports<FullReportsResponse>(context_.calls, peers[i], cluster::Method::kFullLinkReports,
                                                 std::move(slot));
@@ -62,9 +62,9 @@ void Exchange::GatherReports(Callback<link::Reports> done) {
 }
 
 void Exchange::CopyOffsets(CopyRequest request, Callback<Result<CopyResponse>> done) {
-  coordinators_.prepare([this, request = std::move(request), done = std::move(done)](const Status& prepared) mutable {
+  router_.PrepareGroups([this, request = std::move(request), done = std::move(done)](const Status& prepared) mutable {
     if (!prepared.ok()) return done(prepared.error());
-    const auto place = coordinators_.locate(request.group);
+    const auto place = router_.CoordinatorOf(request.group);
     if (!place || !context_.serving() || !context_.state().HasLiveLeader(place->group))
       return done(Error{ErrorCode::kCoordinatorNotAvailable, "it has no coordinator"});
     const NodeId leader = context_.state().leader(place->group).leader;
@@ -85,7 +85,7 @@ void Exchange::CopyHere(const CopyRequest& request, Callback<Result<CopyResponse
   for (const groups::CopyOffsets::Partition& one : request.partitions) {
     if (const Status copied = CheckCopied(one.topic, one.topic_id); !copied.ok()) return done(copied.error());
   }
-  coordinators_.ask(request.group, request, [done = std::move(done)](const groups::Response& response) mutable {
+  router_.AskGroup(request.group, request, [done = std::move(done)](const groups::Response& response) mutable {
     const auto& reply = std::get<groups::CopyOffsetsReply>(response);
     reply.error == groups::GroupError::kNone ? done(CopyResponse{reply}) : done(RefusedBy(reply.error));
   });
@@ -107,19 +107,19 @@ void Exchange::CommitAt(NodeId coordinator, const CopyRequest& request, Callback
 void Exchange::CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done) {
   groups::OffsetFetch fetch;
   fetch.group = request.group;
-  coordinators_.ask(request.group, fetch,
-                    [this, rest = request, done = std::move(done)](const groups::Response& response) mutable {
-                      const auto& reply = std::get<groups::OffsetFetchReply>(response);
-                      if (reply.error != groups::GroupError::kNone) return done(RefusedBy(reply.error));
-                      const link::Catalog::Offsets& written = unmarked_[rest.group];
-                      for (const groups::OffsetFetchReply::Partition& here : reply.partitions) {
-                        const std::pair name(here.topic, here.partition);
-                        const bool copied = written.contains(name) && written.at(name).offset.value == here.offset;
-                        if (!copied && rest.offsets.contains(name) && rest.offsets.at(name).offset.value < here.offset)
-                          rest.offsets.erase(name);
-                      }
-                      rest.offsets.empty() ? done(cluster::Empty{}) : CommitUnmarked(rest, std::move(done));
-                    });
+  router_.AskGroup(request.group, fetch,
+                   [this, rest = request, done = std::move(done)](const groups::Response& response) mutable {
+                     const auto& reply = std::get<groups::OffsetFetchReply>(response);
+                     if (reply.error != groups::GroupError::kNone) return done(RefusedBy(reply.error));
+                     const Catalog::Offsets& written = unmarked_[rest.group];
+                     for (const groups::OffsetFetchReply::Partition& here : reply.partitions) {
+                       const std::pair name(here.topic, here.partition);
+                       const bool copied = written.contains(name) && written.at(name).offset.value == here.offset;
+                       if (!copied && rest.offsets.contains(name) && rest.offsets.at(name).offset.value < here.offset)
+                         rest.offsets.erase(name);
+                     }
+                     rest.offsets.empty() ? done(cluster::Empty{}) : CommitUnmarked(rest, std::move(done));
+                   });
 }
 
 // The source's leader epochs mean nothing here, so the offsets have none.
@@ -135,7 +135,7 @@ void Exchange::CommitUnmarked(const OffsetsRequest& request, Callback<Result<clu
       commit.topics.push_back({topic->name, {}, topic->id});
     commit.topics.back().partitions.push_back({name.second, committed.offset.value, -1, committed.metadata});
   }
-  coordinators_.ask(
+  router_.AskGroup(
       commit.group, commit, [this, request, done = std::move(done)](const groups::Response& response) mutable {
         for (const groups::PartitionResult& one : std::get<groups::OffsetCommitReply>(response).partitions) {
           if (one.error != groups::GroupError::kNone && one.error != groups::GroupError::kUnknownMemberId)
@@ -147,4 +147,4 @@ void Exchange::CommitUnmarked(const OffsetsRequest& request, Callback<Result<clu
       });
 }
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

@@ -8,18 +8,12 @@
 #include <string>
 
 #include "features/links/messages.h"
+#include "kernel/broker/group_router.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/controller/context.h"
 #include "kernel/groups/request.h"
 
-namespace chronik::linking {
-
-// The parts of broker::GroupRouter that links need.
-struct Coordinators {
-  std::function<void(Callback<Status>)> prepare;
-  std::function<std::optional<model::PartitionRef>(const std::string& group)> locate;
-  std::function<void(const std::string& group, groups::Request, Callback<groups::Response>)> ask;
-};
+namespace chronik::link {
 
 inline bool StoresOwners(const controller::Context& context) {
   return context.state().image->cluster_version() >= metadata::kLinkOwnersVersion;
@@ -27,10 +21,10 @@ inline bool StoresOwners(const controller::Context& context) {
 
 class Exchange {
  public:
-  Exchange(controller::Context& context, Coordinators coordinators, std::function<link::Reports()> own_reports);
+  Exchange(controller::Context& context, broker::GroupRouter& router, std::function<Reports()> own_reports);
 
   // Nodes that do not respond are left out.
-  void GatherReports(Callback<link::Reports> done);
+  void GatherReports(Callback<Reports> done);
   void CopyOffsets(CopyRequest request, Callback<Result<CopyResponse>> done);
 
  private:
@@ -42,9 +36,9 @@ class Exchange {
   void CommitUnmarked(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done);
 
   controller::Context& context_;
-  const Coordinators coordinators_;
-  const std::function<link::Reports()> own_reports_;
-  std::map<std::string, link::Catalog::Offsets> unmarked_;  // what CommitUnmarked has written, by group
+  broker::GroupRouter& router_;
+  const std::function<Reports()> own_reports_;
+  std::map<std::string, Catalog::Offsets> unmarked_;  // what CommitUnmarked has written, by group
 };
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

@@ -11,7 +11,7 @@
 #include "features/links/pure/reports.h"
 #include "kernel/host/metrics.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 
 class LinkGauges {
  public:
@@ -28,7 +28,7 @@ class LinkGauges {
     add("chronik_link_stuck", "Partitions and other parts of a link that have failed for ten seconds.", stuck_);
   }
 
-  void Set(const link::Reports& reports, int64_t group_lag_ms, size_t stuck) {
+  void Set(const Reports& reports, int64_t group_lag_ms, size_t stuck) {
     double offsets = 0;
     double ms = 0;
     for (const auto& [group, copy] : reports.copies) {
@@ -52,4 +52,4 @@ class LinkGauges {
   std::vector<host::ComputedGauge> gauges_;
 };
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

@@ -8,10 +8,9 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/base/printable.h"
-#include "kernel/health/conditions.h"
 #include "kernel/partition/linked_log.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 namespace {
 
 constexpr std::chrono::milliseconds kLinkTick{200};
@@ -27,10 +26,12 @@ bool HaveSameSource(const metadata::Link& a, const metadata::Link& b) {
 
 }  // namespace
 
-LinkService::LinkService(controller::Controller& controller, Coordinators coordinators)
-    : controller_(controller),
-      context_(controller.context()),
-      exchange_(context_, std::move(coordinators), [this] { return OwnReports(); }),
+LinkService::LinkService(broker::BrokerNode& node, OpenSession open_source, uint64_t bytes_max)
+    : controller_(node.controller()),
+      context_(controller_.context()),
+      open_source_(std::move(open_source)),
+      bytes_max_(bytes_max),
+      exchange_(context_, node.on(ShardId(0)).groups, [this] { return OwnReports(); }),
       timer_(context_.executor) {
   context_.on_image.emplace_back([this](const metadata::MetadataImage& image) {
     outdated_ = true;
@@ -41,7 +42,7 @@ LinkService::LinkService(controller::Controller& controller, Coordinators coordi
 void LinkService::Stop() {
   timer_.Cancel();
   links_.clear();
-  for (std::unique_ptr<link::Session>& session : surveys_) session.reset();
+  for (std::unique_ptr<Session>& session : surveys_) session.reset();
 }
 
 void LinkService::FollowImage() {
@@ -51,15 +52,15 @@ void LinkService::FollowImage() {
     const metadata::Link link = metadata::LinkOf(name, values);
     Running& running = links_[name];
     if (!HaveSameSource(running.link, link)) {
-      running.copier = std::make_shared<Copier>(context_);
+      running.copier = std::make_shared<Copier>(context_, open_source_);
       running.trimmer = std::make_shared<SeedTrimmer>(context_);
     }
     running.link.state = link.state;
     running.link.bytes_per_second = link.bytes_per_second;
     running.link.releases = link.releases;
     if (std::exchange(running.link, link) != link) running.supervisor.reset();
-    running.topics = link::TopicsOf(image, name);
-    running.left_behind = link::LeftBehindBy(image, name);
+    running.topics = TopicsOf(image, name);
+    running.left_behind = LeftBehindBy(image, name);
     running.seeds = SeedsOf(running.topics, running.left_behind);
     if (!running.gauges && context_.environment.metrics != nullptr)
       running.gauges = std::make_unique<LinkGauges>(*context_.environment.metrics, name);
@@ -71,15 +72,15 @@ void LinkService::Tick() {
   if (!links_.empty()) timer_.Start(kLinkTick, [this] { Tick(); });
   for (auto& [name, running] : links_) {
     running.trimmer->Tick(running.left_behind, running.seeds);
-    running.copier->Tick(running.link, running.topics, running.seeds, context_.environment.link_bytes / links_.size());
+    running.copier->Tick(running.link, running.topics, running.seeds, bytes_max_ / links_.size());
     if (controller_.metadata().leads()) {
-      if (!running.supervisor) running.supervisor = std::make_shared<Supervisor>(controller_, exchange_);
+      if (!running.supervisor) running.supervisor = std::make_shared<Supervisor>(controller_, exchange_, open_source_);
       running.supervisor->Tick(running.link, running.topics);
     } else {
       running.supervisor.reset();
     }
     if (!running.gauges) continue;
-    link::Reports reports;
+    Reports reports;
     running.copier->Report(reports);
     running.gauges->Set(reports, running.supervisor ? running.supervisor->lag_ms() : 0, Stuck(running).size());
   }
@@ -101,7 +102,7 @@ std::vector<std::string> LinkService::Stuck(const Running& running) const {
   if (!running.supervisor) return lines;
   const Duration failing = context_.executor.Now() - running.supervisor->sound_at();
   const std::vector<std::string>& problems = running.supervisor->remarks().problems;
-  if (failing >= link::kStuckAfter) lines.insert(lines.end(), problems.begin(), problems.end());
+  if (failing >= kStuckAfter) lines.insert(lines.end(), problems.begin(), problems.end());
   if (failing >= kRoundTimeMax && problems.empty())
     lines.emplace_back("its topics and groups have not been read for a minute");
   return lines;
@@ -111,22 +112,22 @@ std::vector<model::Finding> LinkService::Findings() const {
   std::vector<model::Finding> findings;
   for (const auto& [name, running] : links_) {
     if (const auto lines = Stuck(running); !lines.empty())
-      findings.push_back(health::Found("link_stuck", "link '" + name + "': " + lines.front()));
+      findings.push_back({kLinkStuck.kind, "link '" + name + "': " + lines.front()});
     if (running.supervisor && running.link.state == metadata::LinkState::kPaused)
-      findings.push_back(health::Found("link_paused", "link '" + name + "' is paused"));
-    link::Reports reports;
+      findings.push_back({kLinkPaused.kind, "link '" + name + "' is paused"});
+    Reports reports;
     running.copier->Report(reports);
     const auto keeping =
         std::ranges::count_if(reports.copies, [](const auto& copy) { return copy.second.kept_before >= Offset(0); });
     if (keeping > 0)
-      findings.push_back(health::Found(
-          "link_keeps_records", "link '" + name + "' keeps old records in " + std::to_string(keeping) + " partitions"));
+      findings.push_back({kLinkKeepsRecords.kind,
+                          "link '" + name + "' keeps old records in " + std::to_string(keeping) + " partitions"});
   }
   return findings;
 }
 
-link::Reports LinkService::OwnReports() const {
-  link::Reports reports;
+Reports LinkService::OwnReports() const {
+  Reports reports;
   for (const auto& [name, running] : links_) {
     running.copier->Report(reports);
     running.trimmer->Report(reports);
@@ -139,11 +140,11 @@ link::Reports LinkService::OwnReports() const {
 
 // --- operators
 
-void LinkService::Describe(Callback<Result<link::Overview>> done) {
+void LinkService::Describe(Callback<Result<Overview>> done) {
   context_.executor.Post([this, done = std::move(done)]() mutable {
     if (!context_.serving()) return done(controller::ShuttingDown());
-    exchange_.GatherReports([this, done = std::move(done)](link::Reports reports) mutable {
-      done(link::Overview{context_.state().image, std::move(reports)});
+    exchange_.GatherReports([this, done = std::move(done)](Reports reports) mutable {
+      done(Overview{context_.state().image, std::move(reports)});
     });
   });
 }
@@ -154,9 +155,9 @@ void LinkService::WithCurrentImage(Callback<Status> work) {
   });
 }
 
-void LinkService::Operate(link::Operation operation, Callback<Status> done) {
+void LinkService::Operate(Operation operation, Callback<Status> done) {
   WithCurrentImage([this, operation = std::move(operation), done = std::move(done)](const Status& current) mutable {
-    const auto commands = link::PlanOperation(operation, *context_.state().image);
+    const auto commands = PlanOperation(operation, *context_.state().image);
     if (!current.ok() || !commands.ok()) return done(current.ok() ? commands.error() : current);
     auto finish = [done = std::move(done)](const model::Errors& errors) mutable {
       for (const std::optional<Error>& error : errors) {
@@ -178,40 +179,39 @@ bool LinkService::IsVouchedFor(const metadata::Link& link) const {
   });
 }
 
-void LinkService::ReadSource(const metadata::Link& link, Callback<Result<link::Catalog>> done) {
-  if (surveys_.size() >= link::kLinksMax)
-    return done(Error{ErrorCode::kOverloaded, "too many sources are being checked"});
-  const auto session = surveys_.insert(surveys_.end(), context_.environment.open_source(link));
-  (*session)->Describe([this, session, done = std::move(done)](Result<link::Catalog> catalog) mutable {
+void LinkService::ReadSource(const metadata::Link& link, Callback<Result<Catalog>> done) {
+  if (surveys_.size() >= kLinksMax) return done(Error{ErrorCode::kOverloaded, "too many sources are being checked"});
+  const auto session = surveys_.insert(surveys_.end(), open_source_(link));
+  (*session)->Describe([this, session, done = std::move(done)](Result<Catalog> catalog) mutable {
     surveys_.erase(session);
     done(std::move(catalog));
   });
 }
 
-void LinkService::Create(metadata::Link link, bool only_check, Callback<Result<link::Survey>> done) {
+void LinkService::Create(metadata::Link link, bool only_check, Callback<Result<Survey>> done) {
   WithCurrentImage([this, link = std::move(link), only_check, done = std::move(done)](Status usable) mutable {
     if (usable.ok())
-      usable = context_.serving() ? link::CheckNewLink(link, *context_.state().image) : controller::ShuttingDown();
+      usable = context_.serving() ? CheckNewLink(link, *context_.state().image) : controller::ShuttingDown();
     if (!usable.ok()) return done(usable.error());
     link.marks_since = StoresOwners(context_) ? 0 : -1;
     link.untrusted_address &= !IsVouchedFor(link);
-    auto create = [this, link, only_check, done = std::move(done)](const Result<link::Survey>& survey) mutable {
+    auto create = [this, link, only_check, done = std::move(done)](const Result<Survey>& survey) mutable {
       if (!survey.ok() || only_check || !survey->remarks.problems.empty()) return done(survey);
       link.source_cluster = survey->source_cluster;
       Store(link, *survey, kStoreAttempts, [survey, done = std::move(done)](const Status& stored) mutable {
         stored.ok() ? done(survey) : done(stored.error());
       });
     };
-    ReadSource(link, [this, link, create = std::move(create)](const Result<link::Catalog>& catalog) mutable {
-      if (catalog.ok()) return Survey(link, *catalog, std::move(create));
+    ReadSource(link, [this, link, create = std::move(create)](const Result<Catalog>& catalog) mutable {
+      if (catalog.ok()) return Examine(link, *catalog, std::move(create));
       if (catalog.error().code == ErrorCode::kOverloaded) return create(catalog.error());
-      create(link::Survey{"", {}, {}, Abridged({{catalog.error().message}, {}}, 1)});
+      create(Survey{"", {}, {}, Abridged({{catalog.error().message}, {}}, 1)});
     });
   });
 }
 
 // The names are claimed with the link, so that no client can create them before its first round.
-void LinkService::Store(const metadata::Link& link, const link::Survey& survey, int attempts, Callback<Status> done) {
+void LinkService::Store(const metadata::Link& link, const Survey& survey, int attempts, Callback<Status> done) {
   std::vector<metadata::ClientCommand> commands{metadata::CreateLink(link)};
   metadata::ChangeClaims claims{link.name};
   for (const std::string& topic : survey.topics) {
@@ -233,29 +233,28 @@ void LinkService::Update(std::string name, std::function<void(metadata::Link&)> 
   WithCurrentImage(
       [this, name = std::move(name), edit = std::move(edit), done = std::move(done)](const Status& current) mutable {
         if (!current.ok() || !context_.serving()) return done(current.ok() ? controller::ShuttingDown() : current);
-        const Result<metadata::Link> before = link::LinkToUpdate(name, *context_.state().image);
+        const Result<metadata::Link> before = LinkToUpdate(name, *context_.state().image);
         if (!before.ok()) return done(before.error());
         metadata::Link after = *before;
         edit(after);
         after.untrusted_address &= !IsVouchedFor(after);
         if (HaveSameSource(*before, after)) after.untrusted_address = before->untrusted_address;
-        if (const Status valid = link::CheckLinkSettings(after); !valid.ok()) return done(valid);
+        if (const Status valid = CheckLinkSettings(after); !valid.ok()) return done(valid);
         const metadata::ChangeLink change = metadata::UpdateLink(*before, after);
         if (HaveSameSource(*before, after)) return controller_.clients().Change({change}, std::move(done));
-        ReadSource(after, [this, change, done = std::move(done)](const Result<link::Catalog>& catalog) mutable {
+        ReadSource(after, [this, change, done = std::move(done)](const Result<Catalog>& catalog) mutable {
           if (!catalog.ok()) return done(Error{ErrorCode::kPolicyViolation, Printable(catalog.error().message)});
           controller_.clients().Change({change}, std::move(done));
         });
       });
 }
 
-void LinkService::Survey(const metadata::Link& link, const link::Catalog& catalog,
-                         Callback<Result<link::Survey>> done) {
+void LinkService::Examine(const metadata::Link& link, const Catalog& catalog, Callback<Result<Survey>> done) {
   const metadata::MetadataImage& image = *context_.state().image;
-  const link::Plan plan = link::Planner().OnCatalog({link, image, catalog, {}, DefaultsOf(context_)});
-  link::Survey survey{catalog.cluster_id, {plan.arriving.begin(), plan.arriving.end()}, {}, plan.remarks};
+  const Plan plan = Planner().OnCatalog({link, image, catalog, {}, DefaultsOf(context_)});
+  Survey survey{catalog.cluster_id, {plan.arriving.begin(), plan.arriving.end()}, {}, plan.remarks};
   for (const auto& [group, offsets] : catalog.groups) survey.groups.push_back(group);
-  for (const metadata::TopicPtr& topic : link::TopicsOf(image, link.name)) {
+  for (const metadata::TopicPtr& topic : TopicsOf(image, link.name)) {
     if (catalog.topics.contains(topic->name) && !plan.arriving.contains(topic->name))
       survey.remarks.problems.push_back("topic '" + topic->name +
                                         "' is left from an earlier link; delete or exclude it");
@@ -271,4 +270,4 @@ void LinkService::Survey(const metadata::Link& link, const link::Catalog& catalo
                });
 }
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The links of a node. Without a link it has no timer, thread or plugin. Shard 0 only, but for its two interfaces.
 //
-// Reader's order: link/copy.h, partition/linked_log.h, copier.h, link/planner.h, supervisor.h.
+// Reader's order: pure/copy.h, kernel/partition/linked_log.h, copier.h, pure/planner.h, supervisor.h.
 #pragma once
 
 #include <list>
@@ -10,26 +10,30 @@
 #include <string>
 #include <vector>
 
+#include "features/links/conditions.h"
 #include "features/links/copier.h"
 #include "features/links/link_gauges.h"
 #include "features/links/pure/admin.h"
 #include "features/links/seed_trimmer.h"
 #include "features/links/supervisor.h"
-#include "kernel/partition/partition_events.h"
+#include "kernel/broker/broker_node.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 
-class LinkService final : public link::Admin, public partition::PartitionEvents {
+class LinkService final : public Admin, public broker::Service {
  public:
-  LinkService(controller::Controller& controller, Coordinators coordinators);
+  // `bytes_max` bounds the records that all links have fetched and not committed.
+  LinkService(broker::BrokerNode& node, OpenSession open_source, uint64_t bytes_max);
 
-  void Stop();
-  std::vector<model::Finding> Findings() const;
+  std::string_view name() const override { return "links"; }
+  std::span<const health::Condition> conditions() const override { return kConditions; }
+  void Stop() override;
+  std::vector<model::Finding> Findings() const override;
 
-  void Create(metadata::Link link, bool only_check, Callback<Result<link::Survey>> done) override;
+  void Create(metadata::Link link, bool only_check, Callback<Result<Survey>> done) override;
   void Update(std::string name, std::function<void(metadata::Link&)> edit, Callback<Status> done) override;
-  void Operate(link::Operation operation, Callback<Status> done) override;
-  void Describe(Callback<Result<link::Overview>> done) override;
+  void Operate(Operation operation, Callback<Status> done) override;
+  void Describe(Callback<Result<Overview>> done) override;
 
   void OnReady(GroupId group) override;
 
@@ -37,7 +41,7 @@ class LinkService final : public link::Admin, public partition::PartitionEvents 
   struct Running {
     metadata::Link link;
     std::vector<metadata::TopicPtr> topics;
-    link::LeftBehind left_behind;
+    LeftBehind left_behind;
     Seeds seeds;
     std::shared_ptr<SeedTrimmer> trimmer;
     std::shared_ptr<Copier> copier;
@@ -48,20 +52,22 @@ class LinkService final : public link::Admin, public partition::PartitionEvents 
   void FollowImage();
   void Tick();
   std::vector<std::string> Stuck(const Running& running) const;
-  link::Reports OwnReports() const;
+  Reports OwnReports() const;
   void WithCurrentImage(Callback<Status> work);
   bool IsVouchedFor(const metadata::Link& link) const;
-  void ReadSource(const metadata::Link& link, Callback<Result<link::Catalog>> done);
-  void Store(const metadata::Link& link, const link::Survey& survey, int attempts, Callback<Status> done);
-  void Survey(const metadata::Link& link, const link::Catalog& catalog, Callback<Result<link::Survey>> done);
+  void ReadSource(const metadata::Link& link, Callback<Result<Catalog>> done);
+  void Store(const metadata::Link& link, const Survey& survey, int attempts, Callback<Status> done);
+  void Examine(const metadata::Link& link, const Catalog& catalog, Callback<Result<Survey>> done);
 
   controller::Controller& controller_;
   controller::Context& context_;
+  const OpenSession open_source_;
+  const uint64_t bytes_max_;
   Exchange exchange_;
   Timer timer_;
   bool outdated_ = false;
   std::map<std::string, Running> links_;
-  std::list<std::unique_ptr<link::Session>> surveys_;
+  std::list<std::unique_ptr<Session>> surveys_;
 };
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

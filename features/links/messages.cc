@@ -3,7 +3,7 @@
 
 #include <utility>
 
-namespace chronik::linking {
+namespace chronik::link {
 
 void Write(WireWriter& out, const ReportsResponse& message) {
   out.PutCount(message.reports.copies.size());
@@ -25,14 +25,14 @@ void Write(WireWriter& out, const ReportsResponse& message) {
 
 void Read(WireReader& in, ReportsResponse& message) {
   for (size_t left = in.TakeCount(in.left(), sizeof(uint64_t)); left > 0; --left) {
-    link::CopyReport& copy = message.reports.copies[in.TakeId<GroupId>()];
+    CopyReport& copy = message.reports.copies[in.TakeId<GroupId>()];
     for (int64_t* const figure : {&copy.end.value, &copy.lag, &copy.lag_ms, &copy.gain_per_second})
       *figure = in.Take<int64_t>();
     for (bool* const flag : {&copy.drained, &copy.sealed}) *flag = in.Take<uint8_t>() != 0;
     copy.problem = in.TakeString(in.left());
   }
   for (size_t left = in.TakeCount(in.left(), sizeof(uint64_t)); left > 0; --left) {
-    link::Remarks& remarks = message.reports.remarks[in.TakeString(in.left())];
+    Remarks& remarks = message.reports.remarks[in.TakeString(in.left())];
     for (auto* const texts : {&remarks.problems, &remarks.notes}) {
       texts->resize(in.TakeCount(in.left(), sizeof(uint32_t)));
       for (std::string& text : *texts) text = in.TakeString(in.left());
@@ -86,7 +86,7 @@ void Read(WireReader& in, FullReportsResponse& message) {
     if (in.Take<uint8_t>() != 0) copy.cut = metadata::TakeCut(&in);
   }
   for (size_t left = in.TakeCount(in.left(), sizeof(uint64_t)); left > 0; --left) {
-    link::RoundReport& round = message.reports.rounds[in.TakeString(in.left())];
+    RoundReport& round = message.reports.rounds[in.TakeString(in.left())];
     round.lag_ms = in.Take<int64_t>();
     for (auto* const names : {&round.moved_groups, &round.stuck_topics}) {
       for (size_t count = in.TakeCount(in.left(), sizeof(uint32_t)); count > 0; --count)
@@ -130,4 +130,4 @@ void Read(WireReader& in, CopyResponse& message) {
   message.behind = in.Take<uint32_t>();
 }
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

@@ -9,15 +9,15 @@
 #include "kernel/base/wire.h"
 #include "kernel/groups/request.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 
 struct ReportsResponse {
-  link::Reports reports;
+  Reports reports;
 };
 
 struct OffsetsRequest {
   std::string group;
-  link::Catalog::Offsets offsets;
+  Catalog::Offsets offsets;
 };
 
 // From cluster version 4 on, these replace the two above.
@@ -36,4 +36,4 @@ void Read(WireReader& in, ReportsResponse& message);
 void Write(WireWriter& out, const OffsetsRequest& message);
 void Read(WireReader& in, OffsetsRequest& message);
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

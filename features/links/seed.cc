@@ -9,7 +9,7 @@
 #include "kernel/partition/partition.h"
 #include "kernel/records/assign.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 namespace {
 
 constexpr uint64_t kSeedReadBytes = 1 << 20;
@@ -30,10 +30,10 @@ Result<Bytes> WithoutEpochs(const model::FetchOutcome& outcome) {
 
 }  // namespace
 
-Seeds SeedsOf(const std::vector<metadata::TopicPtr>& copies, const link::LeftBehind& left) {
+Seeds SeedsOf(const std::vector<metadata::TopicPtr>& copies, const LeftBehind& left) {
   Seeds seeds;
   for (const metadata::TopicPtr& copy : copies) {
-    const metadata::TopicPtr seed = link::SeedOf(*copy, left);
+    const metadata::TopicPtr seed = SeedOf(*copy, left);
     if (!seed) continue;
     const std::vector<metadata::Cut> cuts = metadata::CutsOf(seed->configs);
     for (size_t i = 0; i < std::min({cuts.size(), seed->partitions.size(), copy->partitions.size()}); ++i) {
@@ -49,7 +49,7 @@ void CompareSeed(const partition::ShardState& shard, const Seed& seed, Callback<
              if (!read.ok())
                return read.error().code == ErrorCode::kOffsetOutOfRange ? done(false) : done(read.error());
              const auto batch = records::BatchView::Parse(*read);
-             batch.ok() ? done(batch->next_offset() == cut.end && link::HasFingerprint(*batch, cut.last_batch))
+             batch.ok() ? done(batch->next_offset() == cut.end && HasFingerprint(*batch, cut.last_batch))
                         : done(batch.error());
            });
 }
@@ -72,4 +72,4 @@ void ReadSeed(const partition::ShardState& shard, const Seed& seed, Offset from,
                    [done = std::move(done)](const model::FetchOutcome& cold) mutable { done(WithoutEpochs(cold)); });
 }
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

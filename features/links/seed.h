@@ -8,7 +8,7 @@
 #include "features/links/pure/failback.h"
 #include "kernel/partition/shard_state.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 
 struct Seed {
   GroupId group;
@@ -16,7 +16,7 @@ struct Seed {
 };
 using Seeds = std::map<GroupId, Seed>;  // by the partition that is filled
 
-Seeds SeedsOf(const std::vector<metadata::TopicPtr>& copies, const link::LeftBehind& left);
+Seeds SeedsOf(const std::vector<metadata::TopicPtr>& copies, const LeftBehind& left);
 
 // These two run on the seed's shard.
 // Whether the log still is the one that the source copied. A restore may have given it other records since.
@@ -26,4 +26,4 @@ void CompareSeed(const partition::ShardState& shard, const Seed& seed, Callback<
 void ReadSeed(const partition::ShardState& shard, const Seed& seed, Offset from, bool may_skip,
               Callback<Result<Bytes>> done);
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

@@ -6,7 +6,7 @@
 
 #include "kernel/partition/linked_log.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 namespace {
 
 constexpr size_t kComparisonsMax = 16;  // at a time; each holds a batch
@@ -15,7 +15,7 @@ constexpr size_t kComparisonsMax = 16;  // at a time; each holds a batch
 Offset CopiedEnd(const partition::ShardState& shard, GroupId group) {
   const partition::Partition* const local = shard.Find(group);
   if (local == nullptr) return Offset(0);
-  const link::CopyState state = local->context().state.copy().value_or(link::CopyState());
+  const CopyState state = local->context().state.copy().value_or(CopyState());
   if (state.cut) return state.cut->stable;
   return state.sealed ? Offset(0) : local->context().last_stable_offset();
 }
@@ -33,7 +33,7 @@ int64_t TrimOnShard(const partition::ShardState& shard, GroupId group, Offset be
 
 }  // namespace
 
-void SeedTrimmer::Tick(const link::LeftBehind& left, const Seeds& seeds) {
+void SeedTrimmer::Tick(const LeftBehind& left, const Seeds& seeds) {
   std::map<GroupId, Slot> before = std::exchange(slots_, {});
   for (const auto& [id, topic] : left) {
     for (const metadata::Partition& partition : topic->partitions) {
@@ -87,8 +87,8 @@ void SeedTrimmer::Trim(GroupId group, Offset before) {
                   [&shard, group, before](auto answer) { answer(TrimOnShard(shard, group, before)); });
 }
 
-void SeedTrimmer::Report(link::Reports& reports) const {
+void SeedTrimmer::Report(Reports& reports) const {
   for (const auto& [group, slot] : slots_) reports.copies[group].lag = slot.offsets_left;
 }
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

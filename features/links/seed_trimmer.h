@@ -10,15 +10,15 @@
 #include "kernel/base/cancellable.h"
 #include "kernel/controller/context.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 
 class SeedTrimmer : public Cancellable {
  public:
   explicit SeedTrimmer(controller::Context& context) : context_(context) {}
 
   // Call it periodically.
-  void Tick(const link::LeftBehind& left, const Seeds& seeds);
-  void Report(link::Reports& reports) const;
+  void Tick(const LeftBehind& left, const Seeds& seeds);
+  void Report(Reports& reports) const;
 
  private:
   struct Slot {
@@ -36,4 +36,4 @@ class SeedTrimmer : public Cancellable {
   size_t comparing_ = 0;
 };
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

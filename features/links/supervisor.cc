@@ -8,7 +8,7 @@
 #include "kernel/base/gather.h"
 #include "kernel/base/printable.h"
 
-namespace chronik::linking {
+namespace chronik::link {
 namespace {
 
 constexpr std::chrono::seconds kRoundInterval{3};
@@ -23,7 +23,7 @@ std::string FailureLine(const std::string& subject, const std::optional<Error>& 
 
 }  // namespace
 
-link::Remarks Abridged(link::Remarks remarks, size_t lines_max) {
+Remarks Abridged(Remarks remarks, size_t lines_max) {
   for (std::vector<std::string>* const lines : {&remarks.problems, &remarks.notes}) {
     std::erase(*lines, "");
     if (const size_t count = lines->size(); count > lines_max) {
@@ -39,7 +39,7 @@ metadata::TopicSettings DefaultsOf(const controller::Context& context) {
   return context.topic_defaults.For({}, *context.state().image);
 }
 
-void CreateTopics(controller::Controller& controller, const link::Plan& plan, bool validate_only,
+void CreateTopics(controller::Controller& controller, const Plan& plan, bool validate_only,
                   Callback<std::vector<std::string>> done) {
   GatherAll<std::string>(plan.topics.size(), std::move(done), [&](size_t i, Callback<std::string> slot) {
     controller.topics().CreateTopics(
@@ -58,7 +58,7 @@ void Supervisor::Tick(const metadata::Link& link, const std::vector<metadata::To
   phases.erase(kPromoted);
   const bool promotes = phases.contains(kSealing) || (link.state >= metadata::LinkState::kPromoting && !phases.empty());
   if (promotes && !std::exchange(advancing_, true))
-    exchange_.GatherReports(Guard([this](const link::Reports& reports) { AdvancePhases(reports); }));
+    exchange_.GatherReports(Guard([this](const Reports& reports) { AdvancePhases(reports); }));
 
   const Instant now = controller_.context().executor.Now();
   ended_ = link.state == metadata::LinkState::kEnded;
@@ -75,11 +75,11 @@ void Supervisor::Tick(const metadata::Link& link, const std::vector<metadata::To
     return;
   in_round_ = true;
   round_began_ = now;
-  if (!session_) session_ = controller_.context().environment.open_source(link);
-  session_->Describe(Guard([this](Result<link::Catalog> catalog) {
+  if (!session_) session_ = open_source_(link);
+  session_->Describe(Guard([this](Result<Catalog> catalog) {
     if (!catalog.ok()) return EndRound({{catalog.error().message}, {}});
     exchange_.GatherReports(
-        Guard([this, catalog = *std::move(catalog)](const link::Reports& reports) { OnCatalog(catalog, reports); }));
+        Guard([this, catalog = *std::move(catalog)](const Reports& reports) { OnCatalog(catalog, reports); }));
   }));
 }
 
@@ -98,7 +98,7 @@ int64_t Supervisor::lag_ms() const {
   return std::chrono::ceil<std::chrono::milliseconds>(controller_.context().executor.Now() - *applied_as_of_).count();
 }
 
-link::RoundReport Supervisor::Report() const { return {lag_ms(), planner_.offsets().MovedGroups(), stuck_topics_}; }
+RoundReport Supervisor::Report() const { return {lag_ms(), planner_.offsets().MovedGroups(), stuck_topics_}; }
 
 std::optional<metadata::Link> Supervisor::CurrentLink() const {
   const metadata::ConfigMap* const values = controller_.metadata().image()->clients().links.Find(name_);
@@ -106,21 +106,20 @@ std::optional<metadata::Link> Supervisor::CurrentLink() const {
   return metadata::LinkOf(name_, *values);
 }
 
-void Supervisor::AdvancePhases(const link::Reports& reports) {
+void Supervisor::AdvancePhases(const Reports& reports) {
   std::vector<metadata::Command> commands;
-  if (const auto current = CurrentLink())
-    commands = link::PlanPhases(*current, *controller_.metadata().image(), reports);
+  if (const auto current = CurrentLink()) commands = PlanPhases(*current, *controller_.metadata().image(), reports);
   GatherAll<std::optional<Error>>(
       commands.size(), Guard([this](const model::Errors&) { advancing_ = false; }), [&](size_t i, auto slot) {
         controller_.metadata().Propose(commands[i], kChangeTimeout, ToError<metadata::Effect>(std::move(slot)));
       });
 }
 
-void Supervisor::OnCatalog(const link::Catalog& catalog, const link::Reports& reports) {
+void Supervisor::OnCatalog(const Catalog& catalog, const Reports& reports) {
   const auto current = CurrentLink();
   if (!current || !current->copies()) return EndRound({});
   const controller::Context& context = controller_.context();
-  link::Plan plan = planner_.OnCatalog(
+  Plan plan = planner_.OnCatalog(
       {*current, *context.state().image, catalog, reports, DefaultsOf(context), context.executor.Now()});
   stuck_topics_ = plan.stuck;
   hurries_ = !plan.arriving.empty() || !plan.partitions.empty();
@@ -134,7 +133,7 @@ void Supervisor::OnCatalog(const link::Catalog& catalog, const link::Reports& re
   CarryOut(plan);
 }
 
-void Supervisor::CarryOut(const link::Plan& plan) {
+void Supervisor::CarryOut(const Plan& plan) {
   using Lines = std::vector<std::string>;
   const auto parts = std::make_shared<Gather<Lines>>(
       4, Guard([this, remarks = plan.remarks, whole = plan.whole](const std::vector<Lines>& failures) mutable {
@@ -165,7 +164,7 @@ void Supervisor::CarryOut(const link::Plan& plan) {
   });
 }
 
-void Supervisor::EndRound(link::Remarks remarks, bool whole) {
+void Supervisor::EndRound(Remarks remarks, bool whole) {
   const std::vector<std::string> of_groups = planner_.offsets().Notes();
   remarks.notes.insert(remarks.notes.begin(), of_groups.begin(), of_groups.end());
   in_round_ = false;
@@ -177,4 +176,4 @@ void Supervisor::EndRound(link::Remarks remarks, bool whole) {
   if (whole) applied_as_of_ = round_began_;
 }
 
-}  // namespace chronik::linking
+}  // namespace chronik::link

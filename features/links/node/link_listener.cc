@@ -6,7 +6,7 @@
 
 #include "kernel/metadata/client_wire.h"
 
-namespace chronik::main {
+namespace chronik::link {
 namespace {
 
 constexpr size_t kSourceIdBytesMax = 255;
@@ -45,11 +45,11 @@ chr_link_listener LinkListener::table() {
 }
 
 // A topic that is created without its configs could lose records to this cluster's defaults.
-Result<link::Catalog> LinkListener::TakeCatalog() {
+Result<Catalog> LinkListener::TakeCatalog() {
   if (catalog_.cluster_id.empty() || catalog_.cluster_id.size() > kSourceIdBytesMax)
     return Error{ErrorCode::kPlugin, "the source has no usable cluster id"};
   std::erase_if(catalog_.topics, [this](const auto& named) {
-    const link::Catalog::Topic& topic = named.second;
+    const Catalog::Topic& topic = named.second;
     const bool unread = topic.configs.empty() || topic.partitions < 1 || topic.id.size() > kSourceIdBytesMax;
     if (unread) catalog_.unread_topics.insert(named.first);
     return unread;
@@ -60,7 +60,7 @@ Result<link::Catalog> LinkListener::TakeCatalog() {
 void LinkListener::OnRecords(size_t position, const chr_link_records* given) {
   if (position >= fetched_.size()) return;
   const chr_link_records records = sdk::CopyIn(*given);
-  link::Fetched& out =
+  Fetched& out =
       fetched_[position] = {std::nullopt, records.route, Offset(records.start_offset), Offset(records.end_offset)};
   if (records.status < 0) {
     out.error = Error{records.status == CHR_E_RANGE ? ErrorCode::kOffsetOutOfRange : ErrorCode::kPlugin,
@@ -119,4 +119,4 @@ void LinkListener::OnRemark(chr_str text, int32_t is_problem) {
   (is_problem != 0 ? catalog_.problems : catalog_.notes).push_back(Copied(text));
 }
 
-}  // namespace chronik::main
+}  // namespace chronik::link

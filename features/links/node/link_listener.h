@@ -8,7 +8,7 @@
 #include "features/links/pure/source.h"
 #include "kernel/base/regular_expression.h"
 
-namespace chronik::main {
+namespace chronik::link {
 
 class LinkListener {
  public:
@@ -17,8 +17,8 @@ class LinkListener {
   explicit LinkListener(const metadata::Link& link);
 
   chr_link_listener table();
-  std::vector<link::Fetched> TakeFetched() { return std::move(fetched_); }
-  Result<link::Catalog> TakeCatalog();
+  std::vector<Fetched> TakeFetched() { return std::move(fetched_); }
+  Result<Catalog> TakeCatalog();
 
  private:
   void OnRecords(size_t position, const chr_link_records* given);
@@ -34,8 +34,8 @@ class LinkListener {
   RegularExpression topics_;  // null matches nothing
   RegularExpression exclude_;
   RegularExpression groups_;
-  std::vector<link::Fetched> fetched_;
-  link::Catalog catalog_;
+  std::vector<Fetched> fetched_;
+  Catalog catalog_;
 };
 
-}  // namespace chronik::main
+}  // namespace chronik::link

@@ -9,11 +9,11 @@
 #include "kernel/main/setup.h"
 #include "kernel/server/shard.h"
 
-namespace chronik::main {
+namespace chronik::link {
 
 class LinkPlugin {
  public:
-  LinkPlugin(const Setup& setup, host::HostServices& services) : setup_(setup), services_(services) {}
+  LinkPlugin(const main::Setup& setup, host::HostServices& services) : setup_(setup), services_(services) {}
   // Waits for the sessions to close, and stops the plugin.
   ~LinkPlugin() { closer_.reset(); }
   LinkPlugin(const LinkPlugin&) = delete;
@@ -25,11 +25,11 @@ class LinkPlugin {
   void Close(Task task);
 
  private:
-  const Setup& setup_;
+  const main::Setup& setup_;
   host::HostServices& services_;
   std::mutex mutex_;
   std::unique_ptr<host::PluginInstance> instance_;
   std::unique_ptr<server::Shard> closer_;
 };
 
-}  // namespace chronik::main
+}  // namespace chronik::link

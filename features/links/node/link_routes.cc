@@ -142,33 +142,33 @@ void TakeLinkSettings(const Json::Value& body, const std::string& caller_address
 }
 
 // A change is answered with the list of links.
-Callback<Status> ThenListLinks(broker::Admin& broker, Respond respond) {
-  return [&broker, respond = std::move(respond)](const Status& status) mutable {
-    status.ok() ? ListLinks(broker, {}, std::move(respond)) : respond(Failed(status.error()));
+Callback<Status> ThenListLinks(link::Admin& links, Respond respond) {
+  return [&links, respond = std::move(respond)](const Status& status) mutable {
+    status.ok() ? ListLinks(links, {}, std::move(respond)) : respond(Failed(status.error()));
   };
 }
 
-void SurveyLink(broker::Admin& broker, const Request& request, Respond respond, bool only_check) {
+void SurveyLink(link::Admin& links, const Request& request, Respond respond, bool only_check) {
   const auto body = ParseLinkSettings(request);
   if (!body.ok()) return respond(BadRequest(body.error().message));
   metadata::Link link{(*body)["name"].asString()};
   TakeLinkSettings(*body, request.address, link);
-  broker.links().Create(link, only_check,
-                        [only_check, respond = std::move(respond)](const Result<link::Survey>& survey) mutable {
-                          if (!survey.ok()) return respond(Failed(survey.error()));
-                          if (!only_check && !survey->remarks.problems.empty())
-                            return respond(Failed({ErrorCode::kPolicyViolation, survey->remarks.problems.front()}));
-                          Json::Value out;
-                          out["source_cluster"] = survey->source_cluster;
-                          out["topics"] = TextList(survey->topics);
-                          out["groups"] = TextList(survey->groups);
-                          out["problems"] = TextList(survey->remarks.problems);
-                          out["notes"] = TextList(survey->remarks.notes);
-                          respond({200, Text(out)});
-                        });
+  links.Create(link, only_check,
+               [only_check, respond = std::move(respond)](const Result<link::Survey>& survey) mutable {
+                 if (!survey.ok()) return respond(Failed(survey.error()));
+                 if (!only_check && !survey->remarks.problems.empty())
+                   return respond(Failed({ErrorCode::kPolicyViolation, survey->remarks.problems.front()}));
+                 Json::Value out;
+                 out["source_cluster"] = survey->source_cluster;
+                 out["topics"] = TextList(survey->topics);
+                 out["groups"] = TextList(survey->groups);
+                 out["problems"] = TextList(survey->remarks.problems);
+                 out["notes"] = TextList(survey->remarks.notes);
+                 respond({200, Text(out)});
+               });
 }
 
-void OperateLink(broker::Admin& broker, const Request& request, Respond respond, link::Operation::Kind kind,
+void OperateLink(link::Admin& links, const Request& request, Respond respond, link::Operation::Kind kind,
                  BodyFields fields = {}) {
   const auto parsed = ParseNamedBody(request, std::move(fields));
   if (!parsed.ok()) return respond(BadRequest(parsed.error().message));
@@ -176,13 +176,13 @@ void OperateLink(broker::Admin& broker, const Request& request, Respond respond,
   link::Operation operation{kind, body["name"].asString(), {}, body["accept_loss"].asBool()};
   for (const Json::Value& topic : body["topics"]) operation.topics.push_back(topic.asString());
   if (body.isMember("rate")) operation.bytes_per_second = body["rate"].asInt64();
-  broker.links().Operate(std::move(operation), ThenListLinks(broker, std::move(respond)));
+  links.Operate(std::move(operation), ThenListLinks(links, std::move(respond)));
 }
 
 }  // namespace
 
-void ListLinks(broker::Admin& broker, const Request& /*request*/, Respond respond) {
-  broker.links().Describe([respond = std::move(respond)](Result<link::Overview> overview) mutable {
+void ListLinks(link::Admin& links, const Request& /*request*/, Respond respond) {
+  links.Describe([respond = std::move(respond)](Result<link::Overview> overview) mutable {
     if (!overview.ok()) return respond(Failed(overview.error()));
     Json::Value out;
     out["links"] = Json::arrayValue;
@@ -193,39 +193,39 @@ void ListLinks(broker::Admin& broker, const Request& /*request*/, Respond respon
   });
 }
 
-void CheckLink(broker::Admin& broker, const Request& request, Respond respond) {
-  SurveyLink(broker, request, std::move(respond), true);
+void CheckLink(link::Admin& links, const Request& request, Respond respond) {
+  SurveyLink(links, request, std::move(respond), true);
 }
 
-void CreateLink(broker::Admin& broker, const Request& request, Respond respond) {
-  SurveyLink(broker, request, std::move(respond), false);
+void CreateLink(link::Admin& links, const Request& request, Respond respond) {
+  SurveyLink(links, request, std::move(respond), false);
 }
 
-void UpdateLink(broker::Admin& broker, const Request& request, Respond respond) {
+void UpdateLink(link::Admin& links, const Request& request, Respond respond) {
   const auto parsed = ParseLinkSettings(request);
   if (!parsed.ok()) return respond(BadRequest(parsed.error().message));
   const auto edit = [body = *parsed, caller = request.address](metadata::Link& link) {
     TakeLinkSettings(body, caller, link);
   };
-  broker.links().Update((*parsed)["name"].asString(), edit, ThenListLinks(broker, std::move(respond)));
+  links.Update((*parsed)["name"].asString(), edit, ThenListLinks(links, std::move(respond)));
 }
 
-void PauseLink(broker::Admin& broker, const Request& request, Respond respond) {
-  OperateLink(broker, request, std::move(respond), link::Operation::Kind::kPause);
+void PauseLink(link::Admin& links, const Request& request, Respond respond) {
+  OperateLink(links, request, std::move(respond), link::Operation::Kind::kPause);
 }
 
-void ResumeLink(broker::Admin& broker, const Request& request, Respond respond) {
-  OperateLink(broker, request, std::move(respond), link::Operation::Kind::kResume,
+void ResumeLink(link::Admin& links, const Request& request, Respond respond) {
+  OperateLink(links, request, std::move(respond), link::Operation::Kind::kResume,
               {{"rate", Json::intValue}, {"topics", Json::arrayValue}, {"accept_loss", Json::booleanValue}});
 }
 
-void PromoteLink(broker::Admin& broker, const Request& request, Respond respond) {
-  OperateLink(broker, request, std::move(respond), link::Operation::Kind::kPromote,
+void PromoteLink(link::Admin& links, const Request& request, Respond respond) {
+  OperateLink(links, request, std::move(respond), link::Operation::Kind::kPromote,
               {{"topics", Json::arrayValue}, {"accept_loss", Json::booleanValue}});
 }
 
-void DeleteLink(broker::Admin& broker, const Request& request, Respond respond) {
-  OperateLink(broker, request, std::move(respond), link::Operation::Kind::kDelete);
+void DeleteLink(link::Admin& links, const Request& request, Respond respond) {
+  OperateLink(links, request, std::move(respond), link::Operation::Kind::kDelete);
 }
 
 }  // namespace chronik::admin

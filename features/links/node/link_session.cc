@@ -8,7 +8,7 @@
 
 #include "features/links/node/link_listener.h"
 
-namespace chronik::main {
+namespace chronik::link {
 namespace {
 
 Status CallSource(const std::function<chr_status(chr_error*)>& call) {
@@ -73,11 +73,11 @@ LinkSession::~LinkSession() {
   });
 }
 
-void LinkSession::Fetch(link::FetchRequest request, Callback<std::vector<link::Fetched>> done) {
+void LinkSession::Fetch(FetchRequest request, Callback<std::vector<Fetched>> done) {
   CallOn(worker_->thread, home_, std::move(done), [&worker = *worker_, request = std::move(request)](auto answer) {
     std::vector<chr_link_position> positions;
     positions.reserve(request.positions.size());
-    for (const link::Position& at : request.positions)
+    for (const Position& at : request.positions)
       positions.push_back({sdk::ToStr(at.topic), sdk::ToStr(at.source_id), at.offset.value, at.partition, at.epoch,
                            at.max_bytes, at.exact_end ? CHR_LINK_EXACT_END : 0});
     const chr_link_fetch fetch{sizeof fetch,      request.route,
@@ -87,11 +87,11 @@ void LinkSession::Fetch(link::FetchRequest request, Callback<std::vector<link::F
     const chr_link_listener table = listener.table();
     const Status status =
         worker.Call([&](chr_error* error) { return worker.table.fetch(worker.handle, &fetch, &table, error); });
-    answer(status.ok() ? listener.TakeFetched() : std::vector<link::Fetched>(positions.size(), {status.error()}));
+    answer(status.ok() ? listener.TakeFetched() : std::vector<Fetched>(positions.size(), {status.error()}));
   });
 }
 
-void LinkSession::Describe(Callback<Result<link::Catalog>> done) {
+void LinkSession::Describe(Callback<Result<Catalog>> done) {
   CallOn(worker_->thread, home_, std::move(done), [&worker = *worker_](auto answer) {
     const uint32_t parts = PartsOf(worker.link);
     LinkListener listener(worker.link);
@@ -102,4 +102,4 @@ void LinkSession::Describe(Callback<Result<link::Catalog>> done) {
   });
 }
 
-}  // namespace chronik::main
+}  // namespace chronik::link

@@ -8,17 +8,17 @@
 #include "features/links/node/link_plugin.h"
 #include "features/links/pure/source.h"
 
-namespace chronik::main {
+namespace chronik::link {
 
-class LinkSession final : public link::Session {
+class LinkSession final : public Session {
  public:
   LinkSession(LinkPlugin& plugin, Executor& home, const metadata::Link& link);
   ~LinkSession() override;
   LinkSession(const LinkSession&) = delete;
   LinkSession& operator=(const LinkSession&) = delete;
 
-  void Fetch(link::FetchRequest request, Callback<std::vector<link::Fetched>> done) override;
-  void Describe(Callback<Result<link::Catalog>> done) override;
+  void Fetch(FetchRequest request, Callback<std::vector<Fetched>> done) override;
+  void Describe(Callback<Result<Catalog>> done) override;
 
  private:
   struct Worker;
@@ -27,4 +27,4 @@ class LinkSession final : public link::Session {
   std::unique_ptr<Worker> worker_;  // outlives this until its call has returned
 };
 
-}  // namespace chronik::main
+}  // namespace chronik::link

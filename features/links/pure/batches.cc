@@ -64,16 +64,4 @@ Result<std::vector<Bytes>> CheckBatches(const Bytes& fetched, Offset from, Offse
   return batches;
 }
 
-uint32_t Fingerprint(const records::BatchView& batch) {
-  const bool whole = batch.record_count() == int64_t{batch.last_offset_delta()} + 1 &&
-                     (batch.attributes() & records::kDeleteHorizonBit) == 0;
-  return whole ? batch.crc() : 0;
-}
-
-bool HasFingerprint(const records::BatchView& batch, uint32_t fingerprint) {
-  if (Fingerprint(batch) == fingerprint) return true;
-  const Bytes other = records::WithTransactional(batch, !batch.is_transactional());
-  return Fingerprint(*records::BatchView::Parse(other)) == fingerprint;
-}
-
 }  // namespace chronik::link

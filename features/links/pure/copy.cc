@@ -30,14 +30,6 @@ milliseconds TombstoneLife(const metadata::TopicSettings& settings) {
 
 }  // namespace
 
-std::vector<Entry> AbortMarkers(const LocalLog& log, WallTime now) {
-  std::vector<Entry> markers;
-  markers.reserve(log.open_transactions.size());
-  for (const auto& [producer, epoch] : log.open_transactions)
-    markers.emplace_back(records::BuildEndMarker(producer, epoch, {}, now));
-  return markers;
-}
-
 void Copy::OnLog(LocalLog log, WallTime now) {
   log_ = std::move(log);
   const bool has_start = log_.start >= std::min(source_start_, log_.stable) || Keeps(now);

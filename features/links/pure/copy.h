@@ -16,29 +16,9 @@
 #include "features/links/pure/reports.h"
 #include "features/links/pure/source.h"
 #include "kernel/metadata/topic_config.h"
-#include "kernel/partition/entries/copy_state.h"
+#include "kernel/partition/entries/copied_log.h"
 
 namespace chronik::link {
-
-// A partition without uncommitted records.
-struct LocalLog {
-  Offset start{0};
-  Offset stable{0};
-  Offset end{0};
-  std::optional<CopyState> state = {};
-  metadata::TopicSettings settings = {};
-  std::vector<std::pair<ProducerId, int16_t>> open_transactions = {};  // with their producers' epochs
-
-  bool sealed() const { return state && state->sealed; }
-};
-
-struct LogStart {
-  Offset offset;
-};
-using Entry = std::variant<Bytes, CopyState, LogStart>;  // Bytes: a batch
-
-// The markers that abort the log's open transactions.
-std::vector<Entry> AbortMarkers(const LocalLog& log, WallTime now);
 
 // When a copy gives up what it has kept; see Kept.
 struct KeepRules {

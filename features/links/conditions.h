@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// The health conditions of links.
+#pragma once
+
+#include <array>
+
+#include "kernel/model/condition.h"
+
+namespace chronik::link {
+
+inline constexpr health::Condition kLinkStuck{
+    "link_stuck",
+    health::Level::kWarning,
+    "link_source",
+    "ChronikHealthWarning",
+    "A link has failed for ten seconds to copy a partition, a topic, offsets or ACLs.",
+    "The message has the cause; see [links](links.md#a-link-is-stuck)."};
+inline constexpr health::Condition kLinkPaused{"link_paused",
+                                               health::Level::kWarning,
+                                               "",
+                                               "ChronikHealthWarning",
+                                               "An operator or a restore has paused a link, so its topics fall behind.",
+                                               "Resume or promote it."};
+inline constexpr health::Condition kLinkKeepsRecords{
+    "link_keeps_records",
+    health::Level::kWarning,
+    "",
+    "ChronikHealthWarning",
+    "A link keeps old records, because its source may have lost them while the link was not watching. The copy grows.",
+    "If the source has lost nothing, run `link resume --accept-loss`; see [links](links.md)."};
+
+inline constexpr std::array kConditions = {kLinkStuck, kLinkPaused, kLinkKeepsRecords};
+
+}  // namespace chronik::link
