@@ -19,13 +19,13 @@ chronik_folders(
   interfaces
   sdk
   kernel/base kernel/config kernel/records kernel/protocol kernel/raft kernel/metadata
-  kernel/share kernel/groups
-  kernel/txn kernel/security
-  kernel/archive kernel/model kernel/health kernel/planner kernel/membership kernel/link
+  kernel/groups kernel/txn kernel/security
+  kernel/archive kernel/model kernel/health kernel/planner kernel/membership kernel/partition/entries
   kernel/host kernel/log kernel/stores kernel/archive/sink kernel/replica kernel/cluster kernel/archive/restore
-  kernel/partition kernel/controller kernel/queues kernel/linking kernel/undelete
+  kernel/partition kernel/controller kernel/undelete
   kernel/coordinator kernel/broker kernel/api kernel/server kernel/security/auth
   kernel/admin kernel/main
+  features
   plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp plugins/transport_common plugins/discovery_static)
 if(NOT CHRONIK_EXTRAS)
   return()

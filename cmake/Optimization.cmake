@@ -4,12 +4,13 @@
 # The paths of requests other than Produce and Fetch, and the simulator.
 set(_chronik_targets_Os
   chronik_api chronik_broker chronik_coordinator chronik_groups chronik_host chronik_queues chronik_security chronik_txn
-  chronik_mutants chronik_simulation log_wal_rig)
+  chronik_queues_node chronik_queues_pure chronik_mutants chronik_simulation log_wal_rig)
 # The control plane. No part of chronikd gets less: the linker keeps one copy of each inline function, and the data path might
 # call an unoptimized one.
 set(_chronik_targets_Oz
   chronikd chronik_admin chronik_auth chronik_catalog chronik_config chronik_controller chronik_evidence chronik_health
-  chronik_identity chronik_link chronik_linking chronik_membership chronik_metadata chronik_planner chronik_protocol
+  chronik_identity chronik_links chronik_links_node chronik_links_pure
+  chronik_membership chronik_metadata chronik_planner chronik_protocol
   chronik_restore chronik_setup chronik_stores chronik_undelete chronik_simulated_cluster chronik_store_workload)
 # Programs and plugins that mostly wait.
 set(_chronik_targets_O0

@@ -7,12 +7,16 @@ set(_chronik_test_headers <gtest/gtest.h> <gmock/gmock.h> <fstream> <future> <ra
 
 # With clang, two layers of the kernel also precompile the headers that nearly all of their units include.
 set(_chronik_lower_folders kernel/metadata kernel/security kernel/archive kernel/health kernel/planner kernel/membership
-  kernel/link kernel/security/auth)
+  kernel/partition/entries kernel/security/auth)
 set(_chronik_lower_headers [["kernel/metadata/command.h"]] [["kernel/metadata/image.h"]] [["kernel/model/settings.h"]])
 set(_chronik_upper_folders kernel/stores kernel/archive/sink kernel/replica kernel/cluster kernel/archive/restore kernel/partition
-  kernel/controller kernel/queues kernel/linking kernel/undelete
+  kernel/controller kernel/undelete
   kernel/coordinator kernel/broker kernel/api kernel/server kernel/admin
-  kernel/main tests/simulation)
+  kernel/main features tests/bare tests/simulation)
+foreach(feature IN LISTS CHRONIK_FEATURES)
+  list(APPEND _chronik_lower_folders features/${feature}/pure)
+  list(APPEND _chronik_upper_folders features/${feature} features/${feature}/node)
+endforeach()
 set(_chronik_upper_headers [["kernel/broker/broker_node.h"]] [["kernel/controller/controller.h"]]
   [["kernel/partition/partition_manager.h"]] [["cmake/precompiled_templates.h"]])
 

@@ -5,8 +5,8 @@
 #include <memory>
 #include <vector>
 
+#include "features/queues/conditions.h"
 #include "kernel/cluster/rpc.h"
-#include "kernel/health/conditions.h"
 #include "kernel/partition/produce_operation.h"
 
 namespace chronik::queues {
@@ -62,7 +62,7 @@ void DeadLetterChannel::SetFailure(GroupId source, const std::string& group, con
 std::optional<model::Finding> DeadLetterChannel::finding() const {
   const std::scoped_lock lock(mutex_);
   if (failures_.empty()) return std::nullopt;
-  return health::Found("dead_letters_failing", failures_.begin()->second);
+  return model::Finding{kLettersFailing.kind, failures_.begin()->second};
 }
 
 }  // namespace chronik::queues

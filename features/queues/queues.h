@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The queues of a node. A queue is one share group on one partition that the node leads. It exists from its first use
 // until the leadership ends, so other partitions pay nothing.
-//
-// Reader's order: share/delivery.h, queue.h, share_fetch.h, order_channel.h, dead_letter_writer.h.
 #pragma once
 
 #include <map>
@@ -13,7 +11,6 @@
 #include "features/queues/dead_letter_channel.h"
 #include "features/queues/queue.h"
 #include "kernel/controller/context.h"
-#include "kernel/partition/partition_events.h"
 
 namespace chronik::queues {
 
@@ -23,10 +20,11 @@ Status CheckLeads(const partition::Partition* partition);
 void CommitShareEntry(partition::Partition& partition, Bytes entry, Callback<Status> done);
 
 // Methods run on the partition's shard.
-class Queues final : public partition::PartitionEvents {
+class Queues {
  public:
-  explicit Queues(controller::Context& context)
-      : context_(context), letters_(context), shards_(context.shards.size()) {}
+  // `bytes_max` bounds the memory of all locks.
+  Queues(controller::Context& context, size_t bytes_max)
+      : context_(context), letters_(context), memory_(bytes_max), shards_(context.shards.size()) {}
 
   // kInvalidRecordState: the coordinator has not started the group on this partition.
   Result<std::shared_ptr<Queue>> Open(GroupId partition, const std::string& group);
@@ -34,12 +32,11 @@ class Queues final : public partition::PartitionEvents {
   void DropIfStale(GroupId partition, const std::string& group);
 
   // Resumes the dead letters of earlier leaders, also for groups without consumers.
-  void OnReady(GroupId partition) override;
-  void OnLeadershipLost(GroupId partition) override;
-  void OnClosing(GroupId partition) override { OnLeadershipLost(partition); }
+  void OnReady(GroupId partition);
+  void OnLeadershipLost(GroupId partition);
 
   controller::Context& context() const { return context_; }
-  DeadLetterChannel& letters() { return letters_; }
+  const DeadLetterChannel& letters() const { return letters_; }
 
  private:
   struct Shard {
@@ -53,7 +50,7 @@ class Queues final : public partition::PartitionEvents {
 
   controller::Context& context_;
   DeadLetterChannel letters_;
-  SharedBudget memory_{context_.settings.groups.share_bytes / 2};  // the other half is for share sessions
+  SharedBudget memory_;
   std::vector<Shard> shards_;
 };
 

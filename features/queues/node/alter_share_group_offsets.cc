@@ -2,10 +2,10 @@
 // AlterShareGroupOffsets (key 91, KIP-932): sets the start offsets of a share group without members, which may be new.
 
 #include "kernel/protocol/generated/alter_share_group_offsets.h"
+#include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
 #include "kernel/api/group_call.h"
 #include "kernel/api/lookup.h"
-#include "kernel/api/table.h"
 
 namespace chronik::api {
 

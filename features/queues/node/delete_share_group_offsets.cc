@@ -2,9 +2,9 @@
 // DeleteShareGroupOffsets (key 92, KIP-932): a share group without members forgets its progress in topics.
 #include <algorithm>
 
+#include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
 #include "kernel/api/group_call.h"
-#include "kernel/api/table.h"
 #include "kernel/protocol/generated/delete_share_group_offsets.h"
 
 namespace chronik::api {

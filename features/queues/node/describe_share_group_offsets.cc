@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
 #include "kernel/api/group_call.h"
-#include "kernel/api/table.h"
 #include "kernel/protocol/generated/describe_share_group_offsets.h"
 
 namespace chronik::api {

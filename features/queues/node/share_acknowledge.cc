@@ -3,16 +3,16 @@
 #include <memory>
 #include <vector>
 
+#include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
-#include "kernel/api/table.h"
 #include "kernel/protocol/generated/share_acknowledge.h"
 
 namespace chronik::api {
 
-void HandleShareAcknowledge(CallPtr call) {
+void HandleShareAcknowledge(queues::QueueService& service, CallPtr call) {
   protocol::ShareAcknowledgeRequest request;
   if (!call->Decode(&request)) return;
-  const auto work = std::make_shared<ShareCall>(std::move(call));
+  const auto work = std::make_shared<ShareCall>(service, std::move(call));
   if (!work->Begin<protocol::ShareAcknowledgeResponse>(request, {})) return;
   std::vector<ShareCall::Partition> named;
   for (const auto& topic : request.topics) {

@@ -14,10 +14,6 @@ Status CheckShareVersion(const Call& call) {
                                   "a share group");
 }
 
-void ReleaseLocks(broker::Broker& broker, ShareSessions::Releases releases) {
-  if (!releases.empty()) broker.data.ShareAcknowledge(std::move(releases), [](const auto&) {});
-}
-
 void ShareCall::AddBatch(const Partition& partition, int64_t first, int64_t last, const std::vector<int8_t>& types,
                          bool may_renew) {
   std::vector<share::Acknowledgement>& ranges = ranges_[partition];
@@ -52,17 +48,16 @@ ShareCall::Outcome ShareCall::EnterSession(ShareSessions::Request request, const
   if (opens && !may_open)
     return {protocol::ToInt16(protocol::KafkaError::kInvalidShareSessionEpoch), "only ShareFetch opens a session"};
 
-  ShareSessions& sessions = call_->services.share_sessions();
   request.connection = &call_->session;
-  turn_ = sessions.Begin(request);
+  turn_ = service_.sessions().Begin(request);
   if (turn_.error == protocol::KafkaError::kShareSessionLimitReached) {
-    ReleaseLocks(call_->broker, std::move(turn_.releases));
+    service_.Release(call_->shard, std::move(turn_.releases));
     return {protocol::ToInt16(turn_.error),
             "the share sessions of this broker have used up their part of broker.memory_budget"};
   }
   if (opens)
-    call_->session.closed.OnEnd([&sessions, &broker = call_->broker, connection = request.connection] {
-      ReleaseLocks(broker, sessions.OnClosed(connection));
+    call_->session.closed.OnEnd([&service = service_, shard = call_->shard, connection = request.connection] {
+      service.Release(shard, service.sessions().OnClosed(connection));
     });
   return {protocol::ToInt16(turn_.error)};
 }
@@ -79,12 +74,11 @@ void ShareCall::Acknowledge(Task done) {
   }
   std::ranges::move(turn_.releases, std::back_inserter(items));
   if (items.empty()) return done();
-  call_->broker.data.ShareAcknowledge(std::move(items),
-                                      [slots = std::move(slots), done = std::move(done)](const auto& outcomes) mutable {
-                                        for (size_t i = 0; i < slots.size(); ++i)
-                                          *slots[i] = ToOutcome(outcomes[i].error);
-                                        done();
-                                      });
+  service_.Acknowledge(call_->shard, std::move(items),
+                       [slots = std::move(slots), done = std::move(done)](const auto& outcomes) mutable {
+                         for (size_t i = 0; i < slots.size(); ++i) *slots[i] = ToOutcome(outcomes[i].error);
+                         done();
+                       });
 }
 
 ShareCall::Target ShareCall::Find(const Partition& partition) const {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "features/queues/node/share_sessions.h"
+#include "features/queues/queue_service.h"
 #include "kernel/api/call.h"
 #include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
@@ -46,7 +46,7 @@ class ShareCall {
     model::PartitionRef ref = {};
   };
 
-  explicit ShareCall(CallPtr call) : call_(std::move(call)) {}
+  ShareCall(queues::QueueService& service, CallPtr call) : service_(service), call_(std::move(call)) {}
 
   // False: `Response` was sent with an error.
   template <class Response, class Request>
@@ -98,6 +98,7 @@ class ShareCall {
     return out;
   }
 
+  queues::QueueService& service() const { return service_; }
   Call& call() const { return *call_; }
   const ShareSessions::Key& key() const { return key_; }
   const ShareSessions::Turn& turn() const { return turn_; }
@@ -109,15 +110,13 @@ class ShareCall {
                 bool may_renew);
   Outcome EnterSession(ShareSessions::Request request, const char* mistake);
 
+  queues::QueueService& service_;
   const CallPtr call_;
   ShareSessions::Key key_;
   ShareSessions::Turn turn_;
   std::map<Partition, std::vector<share::Acknowledgement>> ranges_;
   std::map<Partition, Outcome> acknowledged_;
 };
-
-// For releases, whose outcome nobody needs: a lock that stays expires.
-void ReleaseLocks(broker::Broker& broker, ShareSessions::Releases releases);
 
 // For a response with an entry for each group. False: it was sent with the error of CheckShareVersion.
 template <class Response>

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
 #include "kernel/api/fetch_limits.h"
-#include "kernel/api/table.h"
 #include "kernel/protocol/generated/share_fetch.h"
 
 namespace chronik::api {
@@ -24,7 +24,7 @@ struct ShareFetchWork {
     model::ShareFetchOutcome fetched;
   };
 
-  explicit ShareFetchWork(CallPtr call) : share(std::move(call)) {}
+  ShareFetchWork(queues::QueueService& service, CallPtr call) : share(service, std::move(call)) {}
 
   ShareCall share;
   // The partitions of the response. After a session's first, only those with acknowledgements, records or errors.
@@ -78,7 +78,7 @@ void TakeOutcomes(ShareFetchWork& work, std::vector<model::ShareFetchOutcome> ou
     if (!outcomes[i].acquired.empty()) locked.push_back(work.asked[i]);
   }
   entitled = entitled && MayHaveRecords(call) && call.access.Allows(kReadGroup, group) &&
-             call.services.share_sessions().NoteLocks(work.share.key(), work.share.turn().holder, locked);
+             work.share.service().sessions().NoteLocks(work.share.key(), work.share.turn().holder, locked);
 
   ShareSessions::Releases unsent;
   for (size_t i = 0; i < outcomes.size(); ++i) {
@@ -95,7 +95,7 @@ void TakeOutcomes(ShareFetchWork& work, std::vector<model::ShareFetchOutcome> ou
     for (const share::Acquired& range : outcomes[i].acquired)
       unsent.back().ranges.push_back({range.first, range.end, share::Verdict::kUnsent});
   }
-  ReleaseLocks(call.broker, std::move(unsent));
+  work.share.service().Release(call.shard, std::move(unsent));
 }
 
 void FinishShareFetch(ShareFetchWork& work, std::vector<model::ShareFetchOutcome> outcomes) {
@@ -137,17 +137,17 @@ void AcquireRecords(const std::shared_ptr<ShareFetchWork>& work, model::ShareFet
     work->asked.push_back(target.ref);
     ask.items.push_back({target.ref, acknowledged.contains(partition) && acknowledged.at(partition).code == 0});
   }
-  work->share.call().broker.data.ShareFetch(std::move(ask), [work](std::vector<model::ShareFetchOutcome> outcomes) {
-    FinishShareFetch(*work, std::move(outcomes));
-  });
+  work->share.service().Fetch(
+      work->share.call().shard, std::move(ask),
+      [work](std::vector<model::ShareFetchOutcome> outcomes) { FinishShareFetch(*work, std::move(outcomes)); });
 }
 
 }  // namespace
 
-void HandleShareFetch(CallPtr call) {
+void HandleShareFetch(queues::QueueService& service, CallPtr call) {
   protocol::ShareFetchRequest request;
   if (!call->Decode(&request)) return;
-  const auto work = std::make_shared<ShareFetchWork>(std::move(call));
+  const auto work = std::make_shared<ShareFetchWork>(service, std::move(call));
   const ShareSessions::Request changes = ChangesOf(request);
   if (!work->share.Begin<protocol::ShareFetchResponse>(request, changes, MistakeOf(request))) return;
   if (request.share_session_epoch == ShareSessions::kOpeningEpoch) {

@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
 #include "kernel/api/distinct.h"
 #include "kernel/api/group_call.h"
-#include "kernel/api/table.h"
 #include "kernel/protocol/generated/share_group_describe.h"
 
 namespace chronik::api {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <string>
 
+#include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
 #include "features/queues/pure/share_config.h"
 #include "kernel/api/group_call.h"
-#include "kernel/api/table.h"
 #include "kernel/protocol/generated/share_group_heartbeat.h"
 
 namespace chronik::api {

@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "features/queues/pure/types.h"
 #include "kernel/base/clock.h"
 #include "kernel/partition/entries/progress.h"
 

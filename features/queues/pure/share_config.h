@@ -15,7 +15,6 @@ namespace chronik::metadata {
 
 inline constexpr const char* kShareHeartbeatInterval = "share.heartbeat.interval.ms";
 inline constexpr const char* kShareSessionTimeout = "share.session.timeout.ms";
-inline constexpr const char* kDeadLetterOptIn = "errors.deadletterqueue.group.enable";  // a topic config
 
 struct ShareSettings {
   using Milliseconds = std::chrono::milliseconds;

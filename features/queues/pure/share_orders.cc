@@ -35,10 +35,10 @@ share::Order OrderOf(const CommittedOffset& stored) {
 
 // A report covers all partitions of the group, so the loads of others are dropped.
 void NoteLoads(ShareGroup& state, const SharesReported& reported, Instant now) {
-  auto before = std::exchange(state.loads, {});
+  auto before = std::exchange(RuntimeOf(state).loads, {});
   for (const ShareOffsetsReply::Partition& one : reported.partitions) {
     const std::pair key(one.topic_id, one.partition);
-    ShareLoad& load = state.loads[key] = before[key];
+    ShareLoad& load = RuntimeOf(state).loads[key] = before[key];
     if (load.Note(one.report, now)) state.topics_version.reset();
   }
 }
@@ -63,7 +63,7 @@ Group& ShareOrders::FindOrCreate(const std::string& name) {
 }
 
 void ShareOrders::SendIn(Group& group, Duration delay) {
-  std::optional<Instant>& next = group.share()->next_orders;
+  std::optional<Instant>& next = RuntimeOf(*group.share()).next_orders;
   next = std::min(next.value_or(Instant::max()), core_.now.mono + delay);
   core_.WakeBy(group, *next);
 }
@@ -89,7 +89,7 @@ void ShareOrders::Store(Group& group, const PartitionName& partition, std::optio
 void ShareOrders::Give(Group& group, const PartitionName& partition, std::optional<TopicId> topic, OrderKind kind,
                        Offset start, bool copied) {
   Store(group, partition, topic, {kind, ++*core_.options.order_epoch, start}, copied);
-  group.share()->starting = true;
+  RuntimeOf(*group.share()).starting = true;
   SendIn(group, Duration(0));
 }
 
@@ -145,7 +145,7 @@ bool ShareOrders::TakeReport(Group& group, const ShareOffsetsReply::Partition& r
   const share::Order order = OrderOf(entry->value);
   const share::Report& report = reported.report;
   if (report.error && report.error->code == ErrorCode::kPolicyViolation) {
-    group.share()->refusals[reported.topic] = report.error->message;
+    RuntimeOf(*group.share()).refusals[reported.topic] = report.error->message;
     return true;
   }
   if (report.error || order.epoch != reported.order.epoch || !core_.takes_records) return false;
@@ -166,8 +166,8 @@ void ShareOrders::OnReported(const SharesReported& reported) {
   Group* const group = core_.Find(reported.group);
   if (group == nullptr || group->share() == nullptr) return;
   ShareGroup& state = *group->share();
-  state.starting = false;
-  state.refusals.clear();
+  RuntimeOf(state).starting = false;
+  RuntimeOf(state).refusals.clear();
   NoteLoads(state, reported, core_.now.mono);
   bool settled = true;
   for (const ShareOffsetsReply::Partition& partition : reported.partitions) settled &= TakeReport(*group, partition);
@@ -177,7 +177,7 @@ void ShareOrders::OnReported(const SharesReported& reported) {
     core_.EmitTombstones(*group);
   } else if (!settled || state.deleted()) {
     SendIn(*group, kOrdersRetry);
-  } else if (group->HasMembers() || locked || !state.refusals.empty()) {
+  } else if (group->HasMembers() || locked || !RuntimeOf(state).refusals.empty()) {
     SendIn(*group, state.members.size() > 1 ? kShareLoadInterval : kOrdersInterval);
   }
   core_.End(group);

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/pure/share_runtime.h"
 #include "kernel/groups/core.h"
 
 namespace chronik::groups {

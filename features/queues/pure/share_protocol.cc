@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/pure/share_protocol.h"
+#include "kernel/base/invariant.h"
 
 #include <algorithm>
 #include <map>
@@ -14,6 +15,9 @@ namespace {
 constexpr Milliseconds kIntervalWhileStarting{100};
 // A member is overdue after two heartbeat intervals and this time.
 constexpr Milliseconds kHeartbeatGrace{1000};
+// This applies until a member's first heartbeat to a new coordinator.
+constexpr Milliseconds kFirstSessionTimeout{45000};
+constexpr size_t kShareMembersMax = 1000;  // Kafka's group.share.max.size
 
 ConsumerGroupHeartbeatReply ShareRefusal(GroupError error, std::string why) {
   ConsumerGroupHeartbeatReply reply;
@@ -35,24 +39,24 @@ int64_t HashOfPartitions(const std::vector<TopicPartitions>& topics) {
 
 // Adds all that an assignment depends on, so that the epoch rises when one may have changed. A sole member has every
 // partition in any case.
-void AddPlacements(const ShareGroup& state, std::vector<TopicPartitions>& hashed) {
-  if (state.members.size() < 2 || state.placements.empty()) return;
+void AddPlacements(const ShareRuntime& runtime, std::vector<TopicPartitions>& hashed) {
+  if (runtime.placements.empty()) return;
   std::vector<int32_t>& values = hashed.emplace_back().partitions;
-  for (const auto& [name, topic] : state.topics) {
+  for (const auto& [name, topic] : runtime.topics) {
     for (const ShareTopic::Partition& partition : topic.started)
       values.insert(values.end(), {static_cast<int32_t>(partition.leader.value), partition.backlog ? 1 : 0});
   }
-  for (const auto& [id, placement] : state.placements) {
+  for (const auto& [id, placement] : runtime.placements) {
     values.insert(values.end(), id.begin(), id.end());
     for (const NodeId leader : placement.leaders) values.push_back(static_cast<int32_t>(leader.value));
   }
 }
 
-ShareTopic WithLoads(const ShareGroup& state, const TopicId& id, const std::vector<int32_t>& started) {
+ShareTopic WithLoads(const ShareRuntime& runtime, const TopicId& id, const std::vector<int32_t>& started) {
   ShareTopic topic{id, {}};
   for (const int32_t index : started) {
-    const auto known = state.loads.find({id, index});
-    const ShareLoad load = known != state.loads.end() ? known->second : ShareLoad();
+    const auto known = runtime.loads.find({id, index});
+    const ShareLoad load = known != runtime.loads.end() ? known->second : ShareLoad();
     topic.started.push_back({index, load.leader(), load.busy(), load.backlog()});
   }
   return topic;
@@ -83,28 +87,42 @@ const char* MistakeOf(const ShareGroupHeartbeat& request) {
 
 void ShareProtocol::Start(Group& group) {
   ShareGroup& state = *group.share();
-  const Instant end = core_.now.mono + core_.options.share_session_timeout;
-  for (const auto& [id, member] : state.members) state.sessions[id] = {end, end};
+  ShareRuntime& runtime = RuntimeOf(state);
+  const Instant end = core_.now.mono + kFirstSessionTimeout;
+  for (const auto& [id, member] : state.members) runtime.sessions[id] = {end, end};
   orders_.SendIn(group, Duration(0));
+}
+
+void ShareProtocol::Step(uint64_t token, const Request& request) {
+  if (const auto* const beat = std::get_if<ShareGroupHeartbeat>(&request)) return Beat(token, *beat);
+  if (const auto* const describe = std::get_if<ShareGroupDescribe>(&request)) return Describe(token, *describe);
+  if (const auto* const list = std::get_if<ShareOffsets>(&request)) return orders_.List(token, *list);
+  if (const auto* const reported = std::get_if<SharesReported>(&request)) return orders_.OnReported(*reported);
+  if (const auto* const alter = std::get_if<AlterShareOffsets>(&request)) return orders_.Alter(token, *alter);
+  if (const auto* const copy = std::get_if<CopyOffsets>(&request)) return orders_.Copy(token, *copy);
+  const auto* const deletion = std::get_if<DeleteShareOffsets>(&request);
+  CHRONIK_CHECK(deletion != nullptr) << "request " << request.index() << " does not concern share groups";
+  orders_.Delete(token, *deletion);
 }
 
 void ShareProtocol::Wake(Group& group, Output& output) {
   ShareGroup& state = *group.share();
-  for (const auto& [id, session] : std::map(state.sessions)) {
+  ShareRuntime& runtime = RuntimeOf(state);
+  for (const auto& [id, session] : std::map(runtime.sessions)) {
     if (session.end <= core_.now.mono) {
       Remove(group, id);
     } else if (session.overdue && *session.overdue <= core_.now.mono) {
-      state.sessions[id].overdue.reset();
+      runtime.sessions[id].overdue.reset();
       state.topics_version.reset();
     }
   }
   Refresh(group, false);
-  if (state.next_orders && *state.next_orders <= core_.now.mono) {
-    state.next_orders.reset();
+  if (runtime.next_orders && *runtime.next_orders <= core_.now.mono) {
+    runtime.next_orders.reset();
     output.orders_due.push_back(group.name);
   }
-  core_.SetWake(group, state.next_orders);
-  for (const auto& [id, session] : state.sessions) core_.WakeBy(group, session.overdue.value_or(session.end));
+  core_.SetWake(group, runtime.next_orders);
+  for (const auto& [id, session] : runtime.sessions) core_.WakeBy(group, session.overdue.value_or(session.end));
   core_.End(&group);
 }
 
@@ -130,7 +148,7 @@ std::optional<ShareProtocol::BeatReply> ShareProtocol::Refusal(const ShareGroupH
   const ShareMemberValue after = Updated(before, request);
   if (!core_.takes_records && (request.epoch <= 0 || after != before))
     return ShareRefusal(kCoordinatorNotAvailable, "nothing can be written now");
-  if (!known && state.members.size() >= core_.options.max_share_group_size)
+  if (!known && state.members.size() >= kShareMembersMax)
     return ShareRefusal(kGroupMaxSizeReached,
                         "a share group has at most " + std::to_string(state.members.size()) + " members");
   const size_t bytes = state.bytes + BytesOf(request.member, after) - (known ? BytesOf(request.member, before) : 0);
@@ -156,12 +174,13 @@ void ShareProtocol::Beat(uint64_t token, const ShareGroupHeartbeat& request) {
 
 ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& request, Group& group) {
   ShareGroup& state = *group.share();
+  ShareRuntime& runtime = RuntimeOf(state);
   if (state.members.empty()) orders_.SendIn(group, Duration(0));
   const ShareMemberValue before =
       state.members.contains(request.member) ? state.members.at(request.member) : ShareMemberValue();
   ShareMemberValue member = Updated(before, request);
   if (member != before) core_.Emit(ShareMemberRecord{group.name, request.member, member});
-  ShareGroup::Session& session = state.sessions[request.member];
+  ShareRuntime::Session& session = runtime.sessions[request.member];
   if (!session.overdue) state.topics_version.reset();
   const Instant overdue =
       core_.now.mono + std::min(request.session_timeout, 2 * request.heartbeat_interval + kHeartbeatGrace);
@@ -174,13 +193,13 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
   if (!Refresh(group, member.topics != before.topics))
     return ShareRefusal(GroupError::kGroupMaxSizeReached, "the group has too many partitions (broker.memory_budget)");
   const auto refused =
-      std::ranges::find_if(member.topics, [&](const std::string& topic) { return state.refusals.contains(topic); });
+      std::ranges::find_if(member.topics, [&](const std::string& topic) { return runtime.refusals.contains(topic); });
   if (refused != member.topics.end())
-    return ShareRefusal(GroupError::kGroupMaxSizeReached, "topic '" + *refused + "': " + state.refusals.at(*refused));
-  if (state.starting) reply.heartbeat_interval = kIntervalWhileStarting;
+    return ShareRefusal(GroupError::kGroupMaxSizeReached, "topic '" + *refused + "': " + runtime.refusals.at(*refused));
+  if (runtime.starting) reply.heartbeat_interval = kIntervalWhileStarting;
   if (request.epoch == state.value.epoch && !request.topics) return reply;
 
-  std::vector<TopicPartitions> assignment = state.AssignmentOf(request.member);
+  std::vector<TopicPartitions> assignment = AssignmentOf(state, request.member);
   if (member.epoch != state.value.epoch) {
     member.previous_epoch = std::exchange(member.epoch, state.value.epoch);
     member.assignment_hash = HashOfPartitions(assignment);
@@ -192,13 +211,14 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
   return reply;
 }
 
-// Brings ShareGroup::topics, the placements and the epoch up to date. False: a topic could not be started.
+// Brings ShareRuntime::topics, the placements and the epoch up to date. False: a topic could not be started.
 bool ShareProtocol::Refresh(Group& group, bool members_changed) {
   ShareGroup& state = *group.share();
+  ShareRuntime& runtime = RuntimeOf(state);
   if (!members_changed && (state.members.empty() || state.topics_version == topics_.Version())) return true;
   std::set<std::string> names;
   for (const auto& [id, member] : state.members) names.insert(member.topics.begin(), member.topics.end());
-  state.topics.clear();
+  runtime.topics.clear();
   bool complete = true;
   std::vector<TopicPartitions> hashed;
   for (const std::string& name : names) {
@@ -207,14 +227,14 @@ bool ShareProtocol::Refresh(Group& group, bool members_changed) {
     const auto started = orders_.StartTopic(group, *topic);
     complete &= started.has_value();
     if (!started) continue;
-    state.topics[name] = WithLoads(state, topic->id, *started);
+    runtime.topics[name] = WithLoads(runtime, topic->id, *started);
     // As in Kafka, the epoch rises when a partition appears, and again when it has started.
     hashed.push_back({topic->id, *started});
     hashed.back().partitions.push_back(topic->partitions);
   }
   state.topics_version = complete ? std::optional(topics_.Version()) : std::nullopt;
-  state.Place();
-  AddPlacements(state, hashed);
+  PlaceMembers(state);
+  if (state.members.size() > 1) AddPlacements(runtime, hashed);
   const int64_t hash = HashOfPartitions(hashed);
   if (members_changed || hash != state.value.metadata_hash)
     core_.Emit(ShareGroupRecord{group.name, ShareGroupValue{state.value.epoch % INT32_MAX + 1, hash}});
@@ -224,6 +244,7 @@ bool ShareProtocol::Refresh(Group& group, bool members_changed) {
 // The start offsets are saved when the last member goes.
 void ShareProtocol::Remove(Group& group, const std::string& member) {
   core_.Emit(ShareMemberRecord{group.name, member, std::nullopt});
+  RuntimeOf(*group.share()).sessions.erase(member);
   Refresh(group, true);
   core_.Split(group);
   if (!group.HasMembers()) orders_.SendIn(group, Duration(0));
@@ -236,7 +257,7 @@ void ShareProtocol::Describe(uint64_t token, const ShareGroupDescribe& request) 
   out.id = request.group;
   out.error = request.group.empty() ? GroupError::kInvalidGroupId : GroupError::kGroupIdNotFound;
   if (group != nullptr) {
-    const ShareGroup& state = *group->share();
+    ShareGroup& state = *group->share();
     out = {GroupError::kNone, group->name, std::string(state.StateName()), state.value.epoch, state.value.epoch,
            "simple",          {}};
     for (const auto& [id, member] : state.members) {
@@ -250,7 +271,7 @@ void ShareProtocol::Describe(uint64_t token, const ShareGroupDescribe& request) 
                              std::nullopt,
                              {},
                              {}});
-      for (const auto& [topic_id, partitions] : state.AssignmentOf(id)) {
+      for (const auto& [topic_id, partitions] : AssignmentOf(state, id)) {
         if (const auto topic = topics_.Find(topic_id))
           out.members.back().assignment.push_back({topic_id, topic->name, partitions});
       }

@@ -10,20 +10,24 @@
 
 namespace chronik::groups {
 
-class ShareProtocol {
+class ShareProtocol final : public GroupType {
  public:
   ShareProtocol(Core& core, const Topics& topics) : core_(core), topics_(topics), orders_(core, topics) {}
 
-  void Start(Group& group);
-  void Wake(Group& group, Output& output);
-  void Beat(uint64_t token, const ShareGroupHeartbeat& request);
-  void Describe(uint64_t token, const ShareGroupDescribe& request);
+  static std::unique_ptr<GroupType> Make(Core& core, const Topics& topics) {
+    return std::make_unique<ShareProtocol>(core, topics);
+  }
 
-  ShareOrders& orders() { return orders_; }
+  void Start(Group& group) override;
+  void Step(uint64_t token, const Request& request) override;
+  void Wake(Group& group, Output& output) override;
+  void Delete(Group& group) override { orders_.DeleteGroup(group); }
 
  private:
   using BeatReply = ConsumerGroupHeartbeatReply;
 
+  void Beat(uint64_t token, const ShareGroupHeartbeat& request);
+  void Describe(uint64_t token, const ShareGroupDescribe& request);
   std::optional<BeatReply> Refusal(const ShareGroupHeartbeat& request) const;
   BeatReply KeepAlive(const ShareGroupHeartbeat& request, Group& group);
   bool Refresh(Group& group, bool members_changed);

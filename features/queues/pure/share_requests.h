@@ -8,9 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "features/queues/pure/types.h"
 #include "kernel/base/bytes.h"
+#include "kernel/base/result.h"
 #include "kernel/base/wait_signal.h"
-#include "kernel/groups/share_types.h"
 #include "kernel/model/partition_ref.h"
 
 namespace chronik::model {

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "kernel/groups/share_group.h"
+#include "features/queues/pure/share_protocol.h"
 #include "kernel/groups/test_coordinator.h"
 
 namespace chronik::groups {
@@ -32,7 +32,7 @@ struct ShareGroupTest : testing::Test {
     Report(Orders());
   }
 
-  TestCoordinator c;
+  TestCoordinator c{{}, &ShareProtocol::Make};
 };
 
 TEST_F(ShareGroupTest, APartitionIsAssignedOnceItHasStarted) {
@@ -153,18 +153,18 @@ ShareGroup GroupOnThreeLeaders(int members, int32_t partitions) {
   ShareGroup group;
   for (int i = 0; i < members; ++i) group.members[std::to_string(i)].topics = {"t"};
   for (int32_t p = 0; p < partitions; ++p)
-    group.topics["t"].started.push_back({p, NodeId(static_cast<uint32_t>(p % 3))});
-  group.Place();
+    RuntimeOf(group).topics["t"].started.push_back({p, NodeId(static_cast<uint32_t>(p % 3))});
+  PlaceMembers(group);
   return group;
 }
 
 TEST(ShareAssignment, EveryPartitionIsUsedAndAMemberHasAsFewLeadersAsPossible) {
   for (int members = 1; members < 25; ++members) {
     for (int32_t partitions = 1; partitions < 100; ++partitions) {
-      const ShareGroup group = GroupOnThreeLeaders(members, partitions);
+      ShareGroup group = GroupOnThreeLeaders(members, partitions);
       std::set<int32_t> used;
       for (const auto& [id, member] : group.members) {
-        const std::vector<int32_t> own = group.AssignmentOf(id).at(0).partitions;
+        const std::vector<int32_t> own = AssignmentOf(group, id).at(0).partitions;
         used.insert(own.begin(), own.end());
         std::set<int32_t> leaders;
         for (const int32_t partition : own) leaders.insert(partition % 3);
@@ -177,23 +177,23 @@ TEST(ShareAssignment, EveryPartitionIsUsedAndAMemberHasAsFewLeadersAsPossible) {
 
 TEST(ShareAssignment, TheLeaderOfASilentMemberGoesOnlyToASpareOne) {
   ShareGroup group = GroupOnThreeLeaders(3, 3);
-  const SharePlacements before = group.placements;
-  group.sessions["0"].overdue.reset();
-  group.Place();
-  for (const char* id : {"1", "2"}) EXPECT_EQ(group.placements.at(id).leaders, before.at(id).leaders);
+  const SharePlacements before = RuntimeOf(group).placements;
+  RuntimeOf(group).sessions["0"].overdue.reset();
+  PlaceMembers(group);
+  for (const char* id : {"1", "2"}) EXPECT_EQ(RuntimeOf(group).placements.at(id).leaders, before.at(id).leaders);
   group.members["new"].topics = {"t"};
-  group.Place();
-  EXPECT_EQ(group.placements.at("new").leaders, before.at("0").leaders);
+  PlaceMembers(group);
+  EXPECT_EQ(RuntimeOf(group).placements.at("new").leaders, before.at("0").leaders);
 }
 
 TEST(ShareAssignment, SpareMembersMoveToTheBacklogAndTheOthersStay) {
   ShareGroup group = GroupOnThreeLeaders(9, 3);
-  const SharePlacements before = group.placements;
-  group.topics["t"].started[1] = {1, NodeId(1), true, true};
-  group.Place();
+  const SharePlacements before = RuntimeOf(group).placements;
+  RuntimeOf(group).topics["t"].started[1] = {1, NodeId(1), true, true};
+  PlaceMembers(group);
   std::vector<int> members(3);
   int moved = 0;
-  for (const auto& [id, placement] : group.placements) {
+  for (const auto& [id, placement] : RuntimeOf(group).placements) {
     ++members.at(placement.leaders.at(0).value);
     moved += placement.leaders != before.at(id).leaders ? 1 : 0;
   }

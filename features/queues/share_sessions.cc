@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "features/queues/node/share_sessions.h"
+#include "features/queues/share_sessions.h"
 
 #include <algorithm>
 

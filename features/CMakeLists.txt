@@ -1,0 +1,7 @@
+# The features of all.h. Each folder defines the library chronik_NAME_node, which chronikd links.
+chronik_library(chronik_features SOURCES node.cc)
+foreach(feature IN LISTS CHRONIK_FEATURES)
+  add_subdirectory(${feature})
+  target_link_libraries(chronik_features PRIVATE chronik_${feature}_node)
+endforeach()
+target_link_libraries(chronikd PRIVATE chronik_features)

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// Declares the function that each feature defines in its node/feature.cc, such as AddLinks.
+#pragma once
+
+#include "features/all.h"
+#include "kernel/main/feature_host.h"
+
+namespace chronik::main {
+
+#define CHRONIK_DECLARE(name) Status Add##name(const FeatureHost& host);
+CHRONIK_FEATURES(CHRONIK_DECLARE)
+#undef CHRONIK_DECLARE
+
+}  // namespace chronik::main

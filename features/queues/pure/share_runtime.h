@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// The deadlines, loads and assignments of one share group. Members hold no partition exclusively, so an assignment
+// takes effect at once, and is computed instead of stored.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "features/queues/pure/share_assignor.h"
+#include "features/queues/pure/share_load.h"
+#include "kernel/groups/share_group.h"
+
+namespace chronik::groups {
+
+struct ShareRuntime {
+  struct Session {
+    Instant end;
+    std::optional<Instant> overdue;  // when its partitions go to other members; none: they have
+  };
+
+  std::map<std::string, Session> sessions;
+  std::optional<Instant> next_orders;
+  std::map<std::string, std::string> refusals;  // by topic: why a partition does not take the group
+  bool starting = false;                        // new orders have had no report yet
+  ShareTopics topics;                           // those with subscribers
+  std::map<std::pair<TopicId, int32_t>, ShareLoad> loads;
+  SharePlacements placements;
+};
+
+// Creates it at the first call.
+ShareRuntime& RuntimeOf(ShareGroup& group);
+// Brings the placements up to date with the members and the topics.
+void PlaceMembers(ShareGroup& group);
+std::vector<TopicPartitions> AssignmentOf(ShareGroup& group, const std::string& member);
+
+}  // namespace chronik::groups

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The values that the members of a share group exchange with a partition. Ranges of offsets exclude their end.
+#pragma once
+
+#include <cstdint>
+
+#include "kernel/base/ids.h"
+
+namespace chronik::share {
+
+// Identifies a member on one broker, for the life of its share session. Never 0.
+using Holder = uint64_t;
+
+// The values are Kafka's, except the last.
+enum class Verdict : int8_t {
+  kGap = 0,  // compaction has removed the record
+  kAccept = 1,
+  kRelease = 2,
+  kReject = 3,
+  kRenew = 4,
+  kUnsent = 100,  // the broker did not send the record after all, so the delivery does not count
+};
+
+struct Acknowledgement {
+  Offset first;
+  Offset end;
+  Verdict verdict = Verdict::kAccept;
+};
+
+struct Acquired {
+  Offset first;
+  Offset end;
+  uint8_t deliveries = 0;
+  friend bool operator==(const Acquired&, const Acquired&) = default;
+};
+
+}  // namespace chronik::share
