@@ -103,6 +103,7 @@ if(CHRONIK_TESTS)
   include(GoogleTest)
 endif()
 
+include(Features)
 include(Mutants)
 include(Optimization)
 include(PrecompiledHeaders)

@@ -14,6 +14,7 @@ chronik_executable(chronikctl
           log_comparison.cc loss.cc message_json.cc
           main.cc manual.cc membership.cc messages.cc offline_sink.cc offline_store.cc output.cc placement.cc plugin.cc position.cc profile.cc quota.cc
           deleted_topics.cc recover.cc rejoin_loss.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
+          ${PROJECT_SOURCE_DIR}/features/commands.cc
   LIBS chronik_link chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_share chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
 chronik_unit(deleted_topics.cc link.cc queue_commands.cc store.cc)

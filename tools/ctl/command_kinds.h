@@ -80,5 +80,7 @@ inline void AddPartitionFilter(CLI::App* command, CLI::Option* topic, std::vecto
 
 // Topics, groups, messages and quotas.
 void AddDataCommands(CLI::App* app, const LinePtr& line);
+// Defined in features/commands.cc.
+void AddFeatureCommands(CLI::App* app, const LinePtr& line);
 
 }  // namespace chronik::ctl

@@ -8,9 +8,7 @@
 #include "kernel/base/version.h"
 #include "kernel/config/nearest.h"
 #include "tools/ctl/command_kinds.h"
-#include "tools/ctl/link.h"
 #include "tools/ctl/plugin.h"
-#include "tools/ctl/queue_commands.h"
 #include "tools/ctl/store.h"
 #include "tools/ctl/support.h"
 #include "tools/ctl/upgrade.h"
@@ -408,10 +406,9 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddBalance(app.get(), line);
   AddDatacenters(app.get(), line);
   AddStores(app.get(), line);
-  AddLinks(app.get(), line);
   AddArchive(app.get(), line);
   AddDataCommands(app.get(), line);
-  AddQueues(app.get(), line);
+  AddFeatureCommands(app.get(), line);
   AddUsers(app.get(), line);
   AddAcls(app.get(), line);
   AddSupport(app.get(), line);

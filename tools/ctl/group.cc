@@ -8,11 +8,11 @@
 
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/delete_groups.h"
+#include "kernel/protocol/generated/describe_configs.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/group_client.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/position.h"
-#include "tools/ctl/queue_config.h"
 
 namespace chronik::ctl {
 namespace {
@@ -191,6 +191,17 @@ OffsetReset PlanReset(const GroupOptions& options, const KafkaCluster& cluster) 
   return {committed, targets, group != groups.end() && group->type == "share", group == groups.end()};
 }
 
+// False also if the client may not read the configs.
+bool HasShareConfigs(const Globals& globals, const std::string& id) {
+  protocol::DescribeConfigsRequest request;
+  request.resources.push_back({kGroupResource, id, std::nullopt});
+  const auto result = Ask<protocol::DescribeConfigsResponse>(globals, request).results.at(0);
+  return std::ranges::any_of(result.configs, [](const auto& config) {
+    return config.config_source == kGroupSource &&
+           (config.name.starts_with("share.") || config.name.starts_with("errors.deadletterqueue."));
+  });
+}
+
 void DeleteAtCoordinator(const Globals& coordinator, const std::string& id) {
   const std::string subject = "group '" + id + "'";
   for (const auto& result :
@@ -226,7 +237,7 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
     reset = PlanReset(options, cluster);
     return kOk;
   });
-  if (reset.is_new) reset.of_share_group = HasQueueConfigs(globals, options.id);
+  if (reset.is_new) reset.of_share_group = HasShareConfigs(globals, options.id);
   // A commit without a response may have succeeded, so a second plan could shift twice.
   if (options.execute) (reset.of_share_group ? AlterStartOffsets : CommitOffsets)(globals, options.id, reset.targets);
 

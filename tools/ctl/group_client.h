@@ -11,6 +11,10 @@
 
 namespace chronik::ctl {
 
+// Kafka's resource type and config source for the configs of a group.
+inline constexpr int8_t kGroupResource = 32;
+inline constexpr int8_t kGroupSource = 8;
+
 struct ListedGroup {
   std::string id;
   std::string type;  // "classic", "consumer" or "share"

@@ -16,7 +16,6 @@
 #include "tools/ctl/membership.h"
 #include "tools/ctl/messages.h"
 #include "tools/ctl/placement.h"
-#include "tools/ctl/queue.h"
 #include "tools/ctl/quota.h"
 #include "tools/ctl/recover.h"
 #include "tools/ctl/topic.h"
@@ -46,7 +45,6 @@ struct Line {
   ArchiveOptions archive;
   std::string user;
   AclOptions acl;
-  NewQueueOptions queue;
   QuotaOptions quota;
   DeleteRecordsOptions delete_records;
   std::string client_config;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/queue_commands.h"
 
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "tools/ctl/dead_letters.h"
 #include "tools/ctl/queue.h"
@@ -20,40 +22,39 @@ CLI::App* QueueCommand(CLI::App* parent, const std::string& name, const std::str
 }
 
 void AddQueueCreation(CLI::App* queues, const LinePtr& line) {
+  const auto options = std::make_shared<NewQueueOptions>();
   CLI::App* create = QueueCommand(queues, "create", "Creates a share group, and its topics if they are missing", line,
-                                  [](Line& l) { return QueueCreate(l.globals, l.group.id, l.queue); });
-  create->add_option("--topic", line->queue.topic, "The topic of the jobs")->required()->type_name("NAME");
-  create->add_option("--partitions", line->queue.partitions, "Partitions of a new topic; else the broker's default")
+                                  [options](Line& l) { return QueueCreate(l.globals, l.group.id, *options); });
+  create->add_option("--topic", options->topic, "The topic of the jobs")->required()->type_name("NAME");
+  create->add_option("--partitions", options->partitions, "Partitions of a new topic; else the broker's default")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
-  create
-      ->add_option("--from", line->queue.from,
-                   "The first job: beginning, end, an offset, a time, or an age such as 10m")
+  create->add_option("--from", options->from, "The first job: beginning, end, an offset, a time, or an age such as 10m")
       ->default_val("beginning")
       ->type_name("WHERE");
-  create
-      ->add_option("--dead-letters", line->queue.dead_letter_topic,
-                   "The topic for copies of the jobs that are given up")
+  create->add_option("--dead-letters", options->dead_letter_topic, "The topic for copies of the jobs that are given up")
       ->type_name("NAME");
-  create->add_option("--set", line->queue.configs, "A config of the queue; may be repeated")
+  create->add_option("--set", options->configs, "A config of the queue; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY=VALUE");
 }
 
 void AddQueueConfigs(CLI::App* queues, const LinePtr& line) {
+  const auto words = std::make_shared<std::vector<std::string>>();
   CLI::App* configs = Group(queues, "config", "Configs of a queue");
   QueueCommand(configs, "get", "All configs of a queue", line,
                [](Line& l) { return QueueConfigGet(l.globals, l.group.id); });
-  CLI::App* set = QueueCommand(
-      configs, "set", "Sets configs of a queue, all of those named or none", line,
-      [](Line& l) { return QueueConfigChange(l.globals, l.group.id, ParseQueueConfigs(l.queue.configs)); });
-  set->add_option("configs", line->queue.configs, "One or more")->required()->type_name("KEY=VALUE");
-  CLI::App* remove = QueueCommand(configs, "delete", "Resets configs of a queue to their defaults", line, [](Line& l) {
-    QueueConfigChanges changes;
-    for (const std::string& key : l.queue.configs) changes[key] = std::nullopt;
-    return QueueConfigChange(l.globals, l.group.id, changes);
-  });
-  remove->add_option("configs", line->queue.configs, "One or more")->required()->type_name("KEY");
+  CLI::App* set =
+      QueueCommand(configs, "set", "Sets configs of a queue, all of those named or none", line,
+                   [words](Line& l) { return QueueConfigChange(l.globals, l.group.id, ParseQueueConfigs(*words)); });
+  set->add_option("configs", *words, "One or more")->required()->type_name("KEY=VALUE");
+  CLI::App* remove =
+      QueueCommand(configs, "delete", "Resets configs of a queue to their defaults", line, [words](Line& l) {
+        QueueConfigChanges changes;
+        for (const std::string& key : *words) changes[key] = std::nullopt;
+        return QueueConfigChange(l.globals, l.group.id, changes);
+      });
+  remove->add_option("configs", *words, "One or more")->required()->type_name("KEY");
 }
 
 }  // namespace

@@ -4,14 +4,11 @@
 #include "features/queues/pure/share_config.h"
 #include "kernel/protocol/generated/describe_configs.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
-#include "tools/ctl/kafka_cluster.h"
+#include "tools/ctl/group_client.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
 namespace {
-
-constexpr int8_t kGroupResource = 32;
-constexpr int8_t kGroupSource = 8;
 
 auto DescribeQueueConfigs(const Globals& globals, const std::string& group) {
   protocol::DescribeConfigsRequest request;
@@ -53,15 +50,6 @@ QueueConfigChanges ParseQueueConfigs(const std::vector<std::string>& pairs) {
     changes[pair.substr(0, equals)] = pair.substr(equals + 1);
   }
   return changes;
-}
-
-bool HasQueueConfigs(const Globals& globals, const std::string& group) {
-  try {
-    return !ReadQueueConfigs(globals, group).empty();
-  } catch (const Failure& failure) {
-    if (failure.code != kFailed) throw;
-    return false;
-  }
 }
 
 int QueueConfigGet(const Globals& globals, const std::string& group) {

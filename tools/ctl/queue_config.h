@@ -20,8 +20,6 @@ std::map<std::string, std::string> ReadQueueConfigs(const Globals& globals, cons
 void AlterQueueConfigs(const Globals& globals, const std::string& group, const QueueConfigChanges& changes,
                        bool validate_only = false);
 QueueConfigChanges ParseQueueConfigs(const std::vector<std::string>& pairs);
-// False also if the client may not read the configs.
-bool HasQueueConfigs(const Globals& globals, const std::string& group);
 
 int QueueConfigGet(const Globals& globals, const std::string& group);
 int QueueConfigChange(const Globals& globals, const std::string& group, const QueueConfigChanges& changes);

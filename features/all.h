@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+// The one list of features. chronikd, chronikctl and the build read it; the folder of each is its name in lower case.
+#pragma once
+
+#define CHRONIK_FEATURES(X) X(Links) X(Queues)
