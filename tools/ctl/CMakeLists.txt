@@ -9,17 +9,19 @@ pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 chronik_executable(chronikctl
   SOURCES acl.cc admin_client.cc archive.cc balance.cc bytes_text.cc cluster.cc commands.cc data_commands.cc datacenter.cc
           group.cc group_client.cc kafka.cc kafka_cluster.cc kafka_request.cc log.cc log_entry.cc
-          dead_letters.cc queue.cc queue_commands.cc queue_config.cc record_client.cc
-          link.cc link_cursor.cc link_export.cc link_offsets.cc link_sides.cc link_status.cc link_verify.cc
-          log_comparison.cc loss.cc message_json.cc
+          record_client.cc log_comparison.cc loss.cc message_json.cc
           main.cc manual.cc membership.cc messages.cc offline_sink.cc offline_store.cc output.cc placement.cc plugin.cc position.cc profile.cc quota.cc
           deleted_topics.cc recover.cc rejoin_loss.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
           ${PROJECT_SOURCE_DIR}/features/commands.cc
-  LIBS chronik_link chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_share chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
+  LIBS chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_entries chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
-chronik_unit(deleted_topics.cc link.cc queue_commands.cc store.cc)
-chronik_unit(dead_letters.cc queue.cc queue_config.cc record_client.cc)
-chronik_unit(link_cursor.cc link_export.cc link_offsets.cc link_sides.cc link_status.cc link_verify.cc message_json.cc)
+foreach(feature IN LISTS CHRONIK_FEATURES)
+  include(${PROJECT_SOURCE_DIR}/features/${feature}/ctl/sources.cmake)
+  list(TRANSFORM feature_sources PREPEND ${PROJECT_SOURCE_DIR}/features/${feature}/ctl/)
+  target_sources(chronikctl PRIVATE ${feature_sources})
+  chronik_unit(${feature_sources})
+endforeach()
+chronik_unit(deleted_topics.cc message_json.cc record_client.cc store.cc)
 chronik_alone(manual.cc recover.cc rejoin_loss.cc)
 target_compile_options(chronikctl PRIVATE $<${CHRONIK_CLANG}:-Wno-gnu-statement-expression>)  # macros of librdkafka
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc log_comparison_test.cc log_comparison.cc

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "tools/ctl/link_sides.h"
+#include "features/links/ctl/link_sides.h"
 
 namespace chronik::ctl {
 

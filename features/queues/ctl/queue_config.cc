@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/queue_config.h"
+#include "features/queues/ctl/queue_config.h"
 
 #include "features/queues/pure/share_config.h"
 #include "kernel/protocol/generated/describe_configs.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/dead_letters.h"
+#include "features/queues/ctl/dead_letters.h"
 
 #include <algorithm>
 #include <functional>
@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "features/queues/ctl/queue.h"
+#include "features/queues/ctl/queue_config.h"
 #include "kernel/base/printable.h"
 #include "kernel/metadata/config_value.h"
 #include "tools/ctl/bytes_text.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/position.h"
-#include "tools/ctl/queue.h"
-#include "tools/ctl/queue_config.h"
 #include "tools/ctl/record_client.h"
 
 namespace chronik::ctl {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/link_status.h"
+#include "features/links/ctl/link_status.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/link.h"
+#include "features/links/ctl/link.h"
 
 #include <map>
 #include <memory>
@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "features/links/ctl/link_export.h"
+#include "features/links/ctl/link_status.h"
+#include "features/links/ctl/link_verify.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/command_kinds.h"
 #include "tools/ctl/group_client.h"
-#include "tools/ctl/link_export.h"
-#include "tools/ctl/link_status.h"
-#include "tools/ctl/link_verify.h"
 #include "tools/ctl/loss.h"
 #include "tools/ctl/output.h"
 

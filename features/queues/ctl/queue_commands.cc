@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/queue_commands.h"
+#include "features/queues/ctl/queue_commands.h"
 
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "tools/ctl/dead_letters.h"
-#include "tools/ctl/queue.h"
-#include "tools/ctl/queue_config.h"
+#include "features/queues/ctl/dead_letters.h"
+#include "features/queues/ctl/queue.h"
+#include "features/queues/ctl/queue_config.h"
 
 namespace chronik::ctl {
 namespace {

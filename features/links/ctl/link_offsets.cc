@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/link_offsets.h"
+#include "features/links/ctl/link_offsets.h"
 
 #include <algorithm>
 #include <exception>
@@ -7,11 +7,11 @@
 #include <string>
 #include <utility>
 
+#include "features/links/ctl/link_sides.h"
+#include "features/links/ctl/link_status.h"
 #include "kernel/protocol/generated/describe_share_group_offsets.h"
 #include "kernel/protocol/generated/list_groups.h"
 #include "kernel/protocol/generated/offset_fetch.h"
-#include "tools/ctl/link_sides.h"
-#include "tools/ctl/link_status.h"
 
 namespace chronik::ctl {
 namespace {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/queue.h"
+#include "features/queues/ctl/queue.h"
 
 #include <algorithm>
 #include <functional>
 #include <iostream>
 #include <map>
 
+#include "features/queues/ctl/queue_config.h"
 #include "features/queues/pure/share_config.h"
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/create_topics.h"
@@ -13,7 +14,6 @@
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/position.h"
-#include "tools/ctl/queue_config.h"
 
 namespace chronik::ctl {
 namespace {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/link_sides.h"
+#include "features/links/ctl/link_sides.h"
 
+#include "features/links/ctl/link_cursor.h"
+#include "features/links/ctl/link_status.h"
 #include "kernel/base/regular_expression.h"
 #include "kernel/metadata/topic_name.h"
-#include "tools/ctl/link_cursor.h"
-#include "tools/ctl/link_status.h"
 
 namespace chronik::ctl {
 

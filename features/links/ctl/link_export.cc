@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/link_export.h"
+#include "features/links/ctl/link_export.h"
 
 #include <algorithm>
 #include <iostream>
 #include <optional>
 
-#include "tools/ctl/link_cursor.h"
-#include "tools/ctl/link_status.h"
+#include "features/links/ctl/link_cursor.h"
+#include "features/links/ctl/link_status.h"
 #include "tools/ctl/message_json.h"
 #include "tools/ctl/output.h"
 

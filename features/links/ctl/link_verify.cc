@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/ctl/link_verify.h"
+#include "features/links/ctl/link_verify.h"
 
 #include <algorithm>
 #include <iostream>
 #include <map>
 #include <set>
 
-#include "tools/ctl/link_cursor.h"
-#include "tools/ctl/link_export.h"
-#include "tools/ctl/link_offsets.h"
-#include "tools/ctl/link_status.h"
+#include "features/links/ctl/link_cursor.h"
+#include "features/links/ctl/link_export.h"
+#include "features/links/ctl/link_offsets.h"
+#include "features/links/ctl/link_status.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {

@@ -2,7 +2,7 @@
 // `chronikctl link verify`.
 #pragma once
 
-#include "tools/ctl/link_sides.h"
+#include "features/links/ctl/link_sides.h"
 
 namespace chronik::ctl {
 
