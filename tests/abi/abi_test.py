@@ -200,7 +200,7 @@ class Rules(unittest.TestCase):
 
     def test_whatever_is_cited_exists(self):
         known = {f"{area}-{number}" for area, number, _ in self.rules}
-        for folder in ("interfaces", "sdk", "kernel", "plugins", "tests", "docs"):
+        for folder in ("interfaces", "sdk", "kernel", "features", "plugins", "tests", "docs"):
             for path in (SOURCE / folder).rglob("*"):
                 if path.is_file() and path.suffix in (".h", ".cc", ".c", ".rs", ".md", ".py") and "peers" not in path.parts:
                     unknown = set(self.CITED.findall(path.read_text(errors="replace"))) - known

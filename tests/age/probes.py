@@ -85,6 +85,8 @@ def route_probes(node, topic):
     table = ROUTE_TABLE.read_text().split("routes = {")[1].split("};")[0]
     routes = re.findall(r'\{"([A-Z]+)",\s+"([^"]+)"', table)
     assert len(routes) == table.count("&Api::") > 0, f"cannot read the routes of {ROUTE_TABLE}"
+    for feature in sorted(ROUTE_TABLE.parents[2].glob("features/*/node/feature.cc")):
+        routes += re.findall(r'\{"([A-Z]+)",\s+"([^"]+)"', feature.read_text())
     for method, pattern in routes:
         path = pattern.format(1) if "/brokers/" in pattern else pattern.format(topic.name, 0)
         yield Probe(f"{method} {pattern}", pattern, functools.partial(send, method, path))

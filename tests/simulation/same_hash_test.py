@@ -19,7 +19,8 @@ SKIPPED = 77
 
 
 def newest_source():
-    return max(path.stat().st_mtime for folder in ("interfaces", "kernel", "plugins/log_wal", "sdk/include", "tests/simulation")
+    return max(path.stat().st_mtime for folder in ("interfaces", "kernel", "features",
+                                                   "plugins/log_wal", "sdk/include", "tests/simulation")
                for path in (ROOT / folder).rglob("*") if path.suffix in (".cc", ".h"))
 
 

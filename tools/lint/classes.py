@@ -15,7 +15,7 @@ import tree
 
 MEMBERS_MAX = 30
 EXCEPTIONS = pathlib.Path("tools/lint/large_classes.txt")
-PRODUCT = ("kernel", "plugins", "tools")
+PRODUCT = ("kernel", "features", "plugins", "tools")
 CLASS = re.compile(r"^(?:class|struct) ([\w:]+)[^;{]*\{\n(.*?)^\};", re.DOTALL | re.MULTILINE)
 METHOD = re.compile(r"^(?:\S[^(\n=]*?[ *&])?([A-Z][\w:]*)::~?\w+\(", re.MULTILINE)
 NO_MEMBER = re.compile(r"\b(using|friend|static|struct|class|enum|operator)\b|\(")

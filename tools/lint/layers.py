@@ -7,6 +7,7 @@ usage: layers.py [ROOT]
 
 import fnmatch
 import pathlib
+import posixpath
 import re
 import sys
 
@@ -65,7 +66,7 @@ class Layers:
     def _rules(table, folder):
         for pattern, rules in table.items():
             if fnmatch.fnmatchcase(folder, pattern) and pattern.count("/") == folder.count("/"):
-                yield from rules
+                yield from (posixpath.normpath(f"{folder}/{rule}") if rule.startswith(".") else rule for rule in rules)
 
     def cycle(self):
         """A folder that may include itself by way of others, as the list of the way, or None."""
@@ -79,7 +80,7 @@ class Layers:
             for rule in self._rules(self.allowed, folder):
                 for other in self.allowed:
                     # A `*` of a rule means the others on that level, not the folder itself.
-                    if other != folder and fnmatch.fnmatchcase(other, rule):
+                    if other != folder and fnmatch.fnmatchcase(other, rule) and (rule not in self.allowed or other == rule):
                         found = visit(other, way + [folder])
                         if found:
                             return found
@@ -106,7 +107,8 @@ def check_file(layers, root, path):
     folder = layers.owner(path)
     text = (root / path).read_text(errors="replace")
     is_test = bool(TEST_FILE.search(path.name)) or "test" in path.parts[1:-1]
-    pure = not is_test and folder in layers.pure and path.name not in layers.pure[folder]
+    pure = not is_test and any(fnmatch.fnmatchcase(folder or "", pattern) and path.name not in exceptions
+                               for pattern, exceptions in layers.pure.items())
     for number, line in enumerate(text.splitlines(), 1):
         include = INCLUDE.match(line)
         if include:
@@ -123,7 +125,7 @@ def check_file(layers, root, path):
             call = IMPURE_CALL.search(COMMENT_OR_STRING.sub("", line))
             if call:
                 yield f"{path}:{number}: {folder} is pure and may not use {call.group().rstrip('( ')}"
-    if folder is None and path.parts[0] in ("kernel", "plugins", "sdk", "interfaces"):
+    if folder is None and path.parts[0] in ("kernel", "features", "plugins", "sdk", "interfaces"):
         yield f"{path}:1: this folder is not in LAYERS"
 
 

@@ -45,7 +45,7 @@ def check(root: pathlib.Path) -> Iterator[str]:
     keys = config_keys((root / "docs/configuration.md").read_text())
     commands = {"generate-docs", *re.findall(r"^## ([a-z].*)", (root / "docs/chronikctl.md").read_text(), re.MULTILINE)}
     literals = {word for path in tree.files(".cc", ".h", root=root)
-                if path.parts[0] in ("kernel", "plugins", "interfaces") and "test" not in path.stem
+                if path.parts[0] in ("kernel", "features", "plugins", "interfaces") and "test" not in path.stem
                 for word in re.findall(r'"(\w+)"', (root / path).read_text())}
     for rules in root.glob("packaging/**/*.yml"):
         literals |= set(re.findall(r"record: (\w+)", rules.read_text()))

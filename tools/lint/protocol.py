@@ -10,7 +10,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/protocol.md"
-ROW = re.compile(r'ApiEntry\{(\d+), "(\w+)", (\d+), (\d+), &\w+,\s+Rule(?:::Open)?\(([^)]*)\)[,}]')
+ROW = re.compile(r'ApiEntry\{(\d+), "(\w+)", (\d+), (\d+), &?\w+,\s+Rule(?:::Open)?\(([^)]*)\)[,}]')
 PERMISSION = re.compile(r"k(\w+?)(Topic|Group|Cluster|TransactionalId)\b")
 INTRO = """# Supported Kafka APIs
 
@@ -37,7 +37,8 @@ def page():
         schema = json.loads(path.read_text())
         schemata[schema["api_key"]] = schema
     rows = []
-    for key, name, lowest, highest, rule in ROW.findall((ROOT / "kernel/api/table.cc").read_text()):
+    tables = "".join(path.read_text() for path in [ROOT / "kernel/api/table.cc", *ROOT.glob("features/*/node/apis.cc")])
+    for key, name, lowest, highest, rule in sorted(ROW.findall(tables), key=lambda row: int(row[0])):
         schema = schemata[int(key)]
         flexible = schema["flexible"].rstrip("+") if schema["flexible"] != "none" else "-"
         acls = ", ".join(f"{operation} {resource}" for operation, resource in PERMISSION.findall(rule)) or "-"
