@@ -245,6 +245,7 @@ endif()
 if(TARGET transport_tcp AND TARGET transport_thrift)
   chronik_python_test(toxiproxy_test FILE transports/toxiproxy_test.py TIMEOUT 900 LABEL wide CONFIGURATION wide)
 endif()
+add_subdirectory(bare)
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cluster_gaps_test

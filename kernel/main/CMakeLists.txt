@@ -11,7 +11,7 @@ chronik_executable(chronikd
           named_listeners.cc node.cc node_archive.cc node_clients.cc node_cluster.cc node_discovery.cc node_health.cc
           node_status.cc other_store.cc path_guard.cc process_metrics.cc remote_admin.cc scratch_directory.cc service_notifier.cc
   LIBS chronik_identity chronik_setup chronik_admin chronik_server chronik_api chronik_auth chronik_broker chronik_restore chronik_log
-       chronik_sdk chronik_version glog::glog jsoncpp_lib OpenSSL::SSL
+       chronik_features chronik_sdk chronik_version glog::glog jsoncpp_lib OpenSSL::SSL
   INSTALL broker)
 add_dependencies(broker chronikd)
 # plugins.checks = "auto" means full there.

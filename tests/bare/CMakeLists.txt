@@ -1,0 +1,12 @@
+# chronikd without any feature. That it links shows that the kernel needs none.
+if(NOT TARGET chronikd OR NOT TARGET chronikctl OR CHRONIK_SANITIZE)
+  return()
+endif()
+find_package(glog REQUIRED)
+find_package(jsoncpp REQUIRED)
+find_package(OpenSSL REQUIRED)
+get_target_property(libraries chronikd LINK_LIBRARIES)
+list(REMOVE_ITEM libraries chronik_features)
+chronik_executable(chronikd_bare SOURCES no_features.cc $<TARGET_OBJECTS:chronikd> LIBS ${libraries})
+set_target_properties(chronikd_bare PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CHRONIK_TEST_DIR})
+chronik_python_test(bare_broker_test FILE bare_broker_test.py TIMEOUT 600 LABEL cluster)
