@@ -19,6 +19,7 @@ struct OrdersRequest {
 
 struct OrdersResponse {
   std::vector<share::Report> reports;
+  bool with_flags = false;  // Report::exhausted is sent, which earlier releases cannot read
 };
 
 struct LettersRequest {

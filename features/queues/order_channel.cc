@@ -92,8 +92,9 @@ void OrderChannel::SendToLeaders(const OrdersRequest& request, Duration patience
 }
 
 void OrderChannel::Receive(const OrdersRequest& request, Callback<Result<OrdersResponse>> done) {
-  auto respond = [done = std::move(done)](std::vector<share::Report> reports) mutable {
-    done(OrdersResponse{std::move(reports)});
+  const bool with_flags = queues_.context().state().image->cluster_version() >= metadata::kQueueReportsVersion;
+  auto respond = [with_flags, done = std::move(done)](std::vector<share::Report> reports) mutable {
+    done(OrdersResponse{std::move(reports), with_flags});
   };
   GatherAll<share::Report>(request.orders.size(), std::move(respond), [&](size_t i, Callback<share::Report> slot) {
     const GroupId partition = request.orders[i].first;
@@ -161,7 +162,8 @@ share::Report OrderChannel::ReportOn(GroupId partition, const std::string& group
           .lag = progress.Lag(log_start, local->replica().high_watermark()),
           .locks = queue != nullptr ? queue->locks() : 0,
           .redelivered = progress.redelivered,
-          .given_up = progress.given_up};
+          .given_up = progress.given_up,
+          .exhausted = queue != nullptr && !queue->HasOffer()};
 }
 
 }  // namespace chronik::queues

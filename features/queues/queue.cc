@@ -124,11 +124,17 @@ void Queue::Dequeue(const ShareFetch& fetch) {
   waiters_.remove_if([&fetch](const Waiter& waiter) { return waiter.fetch.get() == &fetch; });
 }
 
+Offset Queue::ReadableEnd() const { return context_.partition.reader().EndFor(context_.settings.read_committed); }
+
+bool Queue::HasOffer() const {
+  constexpr share::Holder kNewcomer = UINT64_MAX;
+  return !closed_ && delivery_.Next(kNewcomer, Offset(0), delay_.Limit(ReadableEnd()));
+}
+
 // Begins a read for the first waiter that can get records. False if there is none.
 bool Queue::ServeNext() {
-  constexpr share::Holder kNewcomer = UINT64_MAX;
-  const Offset end = delay_.Limit(context_.partition.reader().EndFor(context_.settings.read_committed));
-  if (waiters_.empty() || !delivery_.Next(kNewcomer, Offset(0), end)) return false;
+  if (waiters_.empty() || !HasOffer()) return false;
+  const Offset end = delay_.Limit(ReadableEnd());
   for (auto at = waiters_.begin(); at != waiters_.end(); ++at) {
     const model::ShareFetchRequest& request = at->fetch->request();
     const auto offer = delivery_.Next(request.holder, at->floor, end);

@@ -42,11 +42,14 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   void Dequeue(const ShareFetch& fetch);
   void Acknowledge(const model::ShareAcknowledgeItem& item, Callback<Status> done);
   uint64_t locks() const { return delivery_.locks(); }
+  // Whether a new member would get a record now.
+  bool HasOffer() const;
 
  private:
   void OnData() override;
   void Advance();
   void ScheduleExpiry();
+  Offset ReadableEnd() const;
   bool ServeNext();
   void OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read);
   void HandOut(Waiter waiter, int64_t reserved, model::ShareFetchOutcome outcome);

@@ -35,7 +35,8 @@ struct Report {
   uint64_t locks = 0;
   uint64_t redelivered = 0;
   uint64_t given_up = 0;
-  NodeId leader = {};  // not sent: the node that asked fills it in
+  bool exhausted = false;  // all of the lag is locked, rests or is delayed; sent from cluster version 4 on
+  NodeId leader = {};      // not sent: the node that asked fills it in
 };
 
 }  // namespace chronik::share

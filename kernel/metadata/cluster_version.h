@@ -30,6 +30,7 @@ inline constexpr ClusterVersion kLinkVersion = 3;            // links to other c
 inline constexpr ClusterVersion kGapVersion = 4;             // gaps in compacted logs, local state in checkpoints
 inline constexpr ClusterVersion kAgedArchiveVersion = 4;     // merged chunks, manifest tails, lease pages
 inline constexpr ClusterVersion kKeptTopicVersion = 4;       // archive.keep_deleted
+inline constexpr ClusterVersion kQueueReportsVersion = 4;    // held records, and whether more can be delivered
 inline constexpr ClusterVersion kLinkOwnersVersion = 4;      // claims, copied offsets, cuts, updates, failback
 inline constexpr ClusterVersion kNewestClusterVersion = 4;
 

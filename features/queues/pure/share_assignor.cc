@@ -84,14 +84,20 @@ SharePlacements PlaceShareMembers(const ShareTopics& topics, const std::vector<s
 
 std::vector<TopicPartitions> PartitionsAt(const ShareTopics& topics, const std::vector<std::string>& subscription,
                                           const SharePlacement& placement) {
-  std::vector<OfferedPartition> offered = Offered(topics, subscription);
-  std::erase_if(offered,
-                [&](const auto& one) { return !std::ranges::binary_search(placement.leaders, one.partition.leader); });
-  const size_t first = placement.rank * offered.size() / placement.members;
-  const size_t own = std::max<size_t>(1, (placement.rank + 1) * offered.size() / placement.members - first);
+  const std::vector<OfferedPartition> offered = Offered(topics, subscription);
+  std::vector<size_t> near;  // at the member's leaders
   std::vector<size_t> chosen;
-  for (size_t i = 0; i < offered.size() && chosen.size() < own + kSharedBacklogsMax; ++i) {
-    const size_t at = (first + i) % offered.size();
+  for (size_t at = 0; at < offered.size(); ++at) {
+    if (std::ranges::binary_search(placement.leaders, offered[at].partition.leader)) {
+      near.push_back(at);
+    } else if (offered[at].partition.neglected && chosen.size() < kSharedBacklogsMax) {
+      chosen.push_back(at);
+    }
+  }
+  const size_t first = placement.rank * near.size() / placement.members;
+  const size_t own = std::max<size_t>(1, (placement.rank + 1) * near.size() / placement.members - first);
+  for (size_t i = 0; i < near.size() && chosen.size() < own + kSharedBacklogsMax; ++i) {
+    const size_t at = near[(first + i) % near.size()];
     if (i < own || offered[at].partition.backlog) chosen.push_back(at);
   }
   std::ranges::sort(chosen);

@@ -4,7 +4,8 @@
 // A client with several leaders either waits at the idle ones in turn, or buffers records of all of them, which one
 // crash then fails together. So a member gets a single leader unless there are fewer members than leaders. Every leader
 // has a member, and the spare members go to the backlog. The members of a leader divide its partitions, and share those
-// that have a backlog. Members with different subscriptions are placed independently.
+// that have a backlog. All members share a partition that its own ones neglect. Members with different subscriptions
+// are placed independently.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +23,7 @@ struct ShareTopic {
     NodeId leader = {};
     bool busy = false;
     bool backlog = false;
+    bool neglected = false;
   };
 
   TopicId id;

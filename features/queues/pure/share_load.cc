@@ -8,9 +8,12 @@ namespace {
 
 // A move takes a heartbeat, so a shorter memory would have members chase every burst.
 constexpr std::chrono::seconds kLoadMemory{15};
+// Longer than a restart of a crashed member usually takes.
+constexpr std::chrono::seconds kNeglectedAfter{20};
+constexpr std::chrono::seconds kNeglectMemory{60};
 
-void Remember(bool holds, Instant now, std::optional<Instant>& until) {
-  if (holds) until = now + kLoadMemory;
+void Remember(bool holds, Instant now, std::optional<Instant>& until, Duration memory = kLoadMemory) {
+  if (holds) until = now + memory;
   if (until && *until <= now) until.reset();
 }
 
@@ -18,13 +21,17 @@ void Remember(bool holds, Instant now, std::optional<Instant>& until) {
 
 bool ShareLoad::Note(const share::Report& report, Instant now) {
   if (report.error) return false;
-  const std::tuple before(leader(), busy(), backlog());
-  waiting_since_ = report.lag > report.locks ? std::optional(waiting_since_.value_or(now)) : std::nullopt;
+  const std::tuple before(leader(), busy(), backlog(), neglected());
+  const bool waiting = report.lag > report.locks && !report.exhausted;
+  const bool untouched = waiting && report.locks == 0 && report.start == start_;
+  untouched_since_ = untouched ? std::optional(untouched_since_.value_or(now)) : std::nullopt;
+  Remember(now - untouched_since_.value_or(now) >= kNeglectedAfter, now, neglected_until_, kNeglectMemory);
+  waiting_since_ = waiting ? std::optional(waiting_since_.value_or(now)) : std::nullopt;
   Remember(now - waiting_since_.value_or(now) >= kShareLoadInterval, now, backlog_until_);
-  Remember(report.lag > 0 || report.start != start_.value_or(report.start), now, busy_until_);
+  Remember(waiting || report.locks > 0 || report.start != start_.value_or(report.start), now, busy_until_);
   leader_ = report.leader;
   start_ = report.start;
-  return before != std::tuple(leader(), busy(), backlog());
+  return before != std::tuple(leader(), busy(), backlog(), neglected());
 }
 
 }  // namespace chronik::groups

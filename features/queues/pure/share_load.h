@@ -22,6 +22,8 @@ class ShareLoad {
   bool busy() const { return busy_until_.has_value(); }
   // Records have waited for a member from one report to the next, lately.
   bool backlog() const { return backlog_until_.has_value(); }
+  // Records have waited for long while no member took any, lately. A member that hangs still sends heartbeats.
+  bool neglected() const { return neglected_until_.has_value(); }
 
  private:
   NodeId leader_;
@@ -29,6 +31,8 @@ class ShareLoad {
   std::optional<Instant> waiting_since_;
   std::optional<Instant> busy_until_;
   std::optional<Instant> backlog_until_;
+  std::optional<Instant> untouched_since_;
+  std::optional<Instant> neglected_until_;
 };
 
 }  // namespace chronik::groups

@@ -44,7 +44,8 @@ void AddPlacements(const ShareRuntime& runtime, std::vector<TopicPartitions>& ha
   std::vector<int32_t>& values = hashed.emplace_back().partitions;
   for (const auto& [name, topic] : runtime.topics) {
     for (const ShareTopic::Partition& partition : topic.started)
-      values.insert(values.end(), {static_cast<int32_t>(partition.leader.value), partition.backlog ? 1 : 0});
+      values.insert(values.end(), {static_cast<int32_t>(partition.leader.value), partition.backlog ? 1 : 0,
+                                   partition.neglected ? 1 : 0});
   }
   for (const auto& [id, placement] : runtime.placements) {
     values.insert(values.end(), id.begin(), id.end());
@@ -57,7 +58,7 @@ ShareTopic WithLoads(const ShareRuntime& runtime, const TopicId& id, const std::
   for (const int32_t index : started) {
     const auto known = runtime.loads.find({id, index});
     const ShareLoad load = known != runtime.loads.end() ? known->second : ShareLoad();
-    topic.started.push_back({index, load.leader(), load.busy(), load.backlog()});
+    topic.started.push_back({index, load.leader(), load.busy(), load.backlog(), load.neglected()});
   }
   return topic;
 }

@@ -217,5 +217,26 @@ TEST_F(ShareGroupTest, ALinkMovesTheStartUntilAWorkerSubscribes) {
   EXPECT_EQ(copy(30), 20);
 }
 
+TEST(ShareAssignment, AllMembersGetANeglectedPartition) {
+  ShareGroup group = GroupOnThreeLeaders(3, 3);
+  RuntimeOf(group).topics["t"].started[1].neglected = true;
+  for (const auto& [id, member] : group.members)
+    EXPECT_EQ(std::ranges::count(AssignmentOf(group, id).at(0).partitions, 1), 1);
+}
+
+TEST(ShareLoad, OnlyRecordsThatCanBeDeliveredDrawMembers) {
+  struct Row {
+    share::Report report;
+    bool backlog;
+    bool neglected;
+  };
+  for (const Row& row : {Row{{.lag = 9}, true, true}, Row{{.lag = 9, .locks = 1}, true, false},
+                         Row{{.lag = 9, .exhausted = true}, false, false}}) {
+    ShareLoad load;
+    for (int i = 0; i < 15; ++i) load.Note(row.report, Instant() + i * kShareLoadInterval);
+    EXPECT_EQ(std::pair(load.backlog(), load.neglected()), std::pair(row.backlog, row.neglected));
+  }
+}
+
 }  // namespace
 }  // namespace chronik::groups
