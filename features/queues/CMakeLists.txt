@@ -2,7 +2,7 @@
 add_subdirectory(pure)
 chronik_library(chronik_queues
   SOURCES batch_read.cc dead_letter_channel.cc dead_letter_writer.cc messages.cc order_channel.cc queue.cc queue_service.cc
-          queues.cc share_fetch.cc share_sessions.cc
+          queues.cc share_fetch.cc share_sessions.cc held_survey.cc
   PUBLIC chronik_broker chronik_queues_pure)
 add_subdirectory(node)
 chronik_fuzzer(queues_fuzz SOURCES queues_fuzz.cc LIBS chronik_queues CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

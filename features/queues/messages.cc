@@ -64,4 +64,37 @@ void Read(WireReader& in, LettersRequest& message) {
   message.batch = Bytes::Copy(in.TakeRaw(in.left()));
 }
 
+void Write(WireWriter& out, const HeldRequest& message) { out.Put(message.group); }
+
+void Read(WireReader& in, HeldRequest& message) { message.group = in.TakeString(in.left()); }
+
+void Write(WireWriter& out, const HeldResponse& message) {
+  out.Put(static_cast<uint8_t>(message.complete));
+  out.PutCount(message.rows.size());
+  for (const auto& [topic, partition, member, held] : message.rows) {
+    out.Put(topic);
+    out.Put(partition);
+    out.Put(member);
+    out.Put(held.range.first);
+    out.Put(held.range.end);
+    out.Put(held.range.deliveries);
+    out.Put(static_cast<uint8_t>(held.why));
+    out.Put(int64_t{held.remaining.count()});
+  }
+}
+
+void Read(WireReader& in, HeldResponse& message) {
+  message.complete = in.Take<uint8_t>() != 0;
+  message.rows.resize(in.TakeCount(HeldResponse::kRowsMax, 3 * sizeof(int64_t)));
+  for (auto& [topic, partition, member, held] : message.rows) {
+    topic = in.TakeString(in.left());
+    partition = in.Take<int32_t>();
+    member = in.TakeString(in.left());
+    held.range = {in.TakeId<Offset>(), in.TakeId<Offset>(), in.Take<uint8_t>()};
+    held.why = static_cast<share::Held::Why>(in.Take<uint8_t>());
+    held.remaining = Duration(in.Take<int64_t>());
+    if (held.why > share::Held::Why::kDead || held.range.end <= held.range.first) in.Fail();
+  }
+}
+
 }  // namespace chronik::queues

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "features/queues/pure/types.h"
 #include "kernel/base/wire.h"
 #include "kernel/groups/share_types.h"
 #include "kernel/model/partition_ref.h"
@@ -27,6 +28,27 @@ struct LettersRequest {
   Bytes batch;
 };
 
+struct HeldRequest {
+  std::string group;
+};
+
+struct HeldResponse {
+  static constexpr size_t kRowsMax = 1000;
+  struct Row {
+    std::string topic;
+    int32_t partition = 0;
+    std::string member;  // in the place of Held::holder, which means nothing to other nodes
+    share::Held held;
+  };
+
+  std::vector<Row> rows;
+  bool complete = true;
+};
+
+void Write(WireWriter& out, const HeldRequest& message);
+void Read(WireReader& in, HeldRequest& message);
+void Write(WireWriter& out, const HeldResponse& message);
+void Read(WireReader& in, HeldResponse& message);
 void Write(WireWriter& out, const OrdersRequest& message);
 void Read(WireReader& in, OrdersRequest& message);
 void Write(WireWriter& out, const OrdersResponse& message);

@@ -131,6 +131,16 @@ bool Queue::HasOffer() const {
   return !closed_ && delivery_.Next(kNewcomer, Offset(0), delay_.Limit(ReadableEnd()));
 }
 
+std::vector<share::Held> Queue::ListHeld() const {
+  if (closed_) return {};
+  const Instant now = context_.shard.executor.Now();
+  std::vector<share::Held> held = delivery_.ListHeld(now);
+  const share::Acquired delayed{delay_.Limit(ReadableEnd()), ReadableEnd()};
+  if (delayed.first < delayed.end)
+    held.push_back({delayed, share::Held::Why::kDelayed, delay_.opens().value_or(now) - now});
+  return held;
+}
+
 // Begins a read for the first waiter that can get records. False if there is none.
 bool Queue::ServeNext() {
   if (waiters_.empty() || !HasOffer()) return false;

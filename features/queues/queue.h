@@ -44,6 +44,7 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   uint64_t locks() const { return delivery_.locks(); }
   // Whether a new member would get a record now.
   bool HasOffer() const;
+  std::vector<share::Held> ListHeld() const;
 
  private:
   void OnData() override;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "features/queues/conditions.h"
+#include "features/queues/held_survey.h"
 #include "features/queues/order_channel.h"
 #include "features/queues/queues.h"
 #include "features/queues/share_sessions.h"
@@ -29,6 +30,7 @@ class QueueService final : public broker::Service {
   void Release(ShardId here, api::ShareSessions::Releases releases);
 
   api::ShareSessions& sessions() { return sessions_; }
+  HeldSurvey& held() { return held_; }
 
   std::string_view name() const override { return "queues"; }
   std::span<const health::Condition> conditions() const override { return kConditions; }
@@ -41,6 +43,7 @@ class QueueService final : public broker::Service {
   Queues queues_;
   OrderChannel orders_{queues_};
   api::ShareSessions sessions_;
+  HeldSurvey held_{queues_, sessions_};
 };
 
 }  // namespace chronik::queues

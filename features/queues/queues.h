@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,8 @@ class Queues {
   // kInvalidRecordState: the coordinator has not started the group on this partition.
   Result<std::shared_ptr<Queue>> Open(GroupId partition, const std::string& group);
   Queue* Find(GroupId partition, const std::string& group);
+  // The partitions of the shard that have an open queue.
+  auto PartitionsOn(ShardId shard) const { return std::views::keys(shards_[shard.value].queues); }
   void DropIfStale(GroupId partition, const std::string& group);
 
   // Resumes the dead letters of earlier leaders, also for groups without consumers.

@@ -34,11 +34,12 @@ void TryTable(ByteView input, bool as_entry) {
 }
 
 void Try(uint8_t choice, ByteView input) {
-  switch (choice % 5) {
+  switch (choice % 6) {
     case 0: return TryMessage<OrdersRequest>(WireReader(input));
     case 1: return TryMessage<OrdersResponse>(WireReader(input));
     case 2: return TryMessage<LettersRequest>(WireReader(input));
-    default: return TryTable(input, choice % 5 == 3);
+    case 5: return TryMessage<HeldResponse>(WireReader(input));
+    default: return TryTable(input, choice % 6 == 3);
   }
 }
 

@@ -56,6 +56,14 @@ ShareSessions::Releases ShareSessions::OnClosed(const void* connection) {
   return releases;
 }
 
+std::map<share::Holder, std::string> ShareSessions::MembersOf(const std::string& group) {
+  const std::scoped_lock lock(mutex_);
+  std::map<share::Holder, std::string> members;
+  for (auto at = sessions_.lower_bound({group, ""}); at != sessions_.end() && at->first.first == group; ++at)
+    members[at->second.holder] = at->first.second;
+  return members;
+}
+
 // The figures include a fetch that waits.
 void ShareSessions::Count(Table::iterator session) {
   constexpr size_t kSessionBytes = 2048;

@@ -46,6 +46,7 @@ class ShareSessions {
   // The member is about to get records from these partitions. False if its session has ended.
   bool NoteLocks(const Key& key, share::Holder holder, const std::vector<model::PartitionRef>& partitions);
   Releases OnClosed(const void* connection);
+  std::map<share::Holder, std::string> MembersOf(const std::string& group);
 
  private:
   struct Session {

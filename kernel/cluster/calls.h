@@ -48,6 +48,7 @@ enum class Method : uint8_t {
   kUndelete = 21,          // to the leaders of a topic that is being deleted or restored
   kFullLinkReports = 22,   // replaces kLinkReports from cluster version 4 on
   kCopyOffsets = 23,       // replaces kLinkOffsets likewise
+  kHeldRecords = 24,       // to any node, for the records of a share group that are locked or wait
 };
 
 enum class Topic : uint8_t {

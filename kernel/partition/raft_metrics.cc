@@ -31,6 +31,7 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kLogEnds: return "log_ends";
     case cluster::Method::kSelfTest: return "self_test";
     case cluster::Method::kPing: return "ping";
+    case cluster::Method::kHeldRecords: return "held_records";
     case cluster::Method::kSyncShares: return "sync_shares";
     case cluster::Method::kWriteDeadLetters: return "write_dead_letters";
     case cluster::Method::kFullLinkReports:

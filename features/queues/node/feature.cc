@@ -12,6 +12,8 @@ Status AddQueues(const FeatureHost& host) {
   auto& service = host.broker.AddService<queues::QueueService>(host.resources.share_bytes);
   api::AddShareApis(service, host.parts.rows);
   host.parts.routes.push_back({"GET", "/v1/queues", std::bind_front(admin::ListQueues, std::ref(host.broker.admin()))});
+  host.parts.routes.push_back(
+      {"GET", "/v1/queues/held", std::bind_front(admin::ListHeldRecords, std::ref(service.held()))});
   return {};
 }
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/node/queue_routes.h"
 
+#include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
+#include "kernel/admin/errors.h"
 #include "kernel/admin/json.h"
 
 namespace chronik::admin {
@@ -29,12 +32,41 @@ std::string RenderQueues(const model::GroupsReport& report) {
   return Text(out);
 }
 
+std::string RenderHeld(const queues::HeldResponse& response) {
+  constexpr std::array kStates = {"locked", "resting", "delayed", "dead"};
+  Json::Value out;
+  out["complete"] = response.complete;
+  out["held"] = Json::arrayValue;
+  for (const auto& [topic, partition, member, held] : response.rows) {
+    const auto remaining = std::chrono::ceil<std::chrono::milliseconds>(std::max(held.remaining, Duration(0)));
+    Json::Value& one = out["held"].append(Json::Value());
+    one["topic"] = topic;
+    one["partition"] = partition;
+    one["first_offset"] = Json::Int64{held.range.first.value};
+    one["last_offset"] = Json::Int64{held.range.end.value - 1};
+    one["state"] = kStates.at(static_cast<size_t>(held.why));
+    one["deliveries"] = held.range.deliveries;
+    one["member_id"] = member.empty() ? Json::Value() : member;
+    one["remaining_ms"] = held.why == share::Held::Why::kDead ? Json::Value() : Json::Int64{remaining.count()};
+  }
+  return Text(out);
+}
+
 }  // namespace
 
 void ListQueues(broker::Admin& broker, const Request& /*request*/, Respond respond) {
   broker.DescribeGroups(true, [respond = std::move(respond)](const model::GroupsReport& report) mutable {
     respond({200, RenderQueues(report)});
   });
+}
+
+void ListHeldRecords(queues::HeldSurvey& survey, const Request& request, Respond respond) {
+  if (request.query.size() != 1 || !request.query.contains("group"))
+    return respond(BadRequest("this path needs one parameter, group=NAME"));
+  survey.Ask(request.query.at("group"),
+             [respond = std::move(respond)](const Result<queues::HeldResponse>& held) mutable {
+               respond(held.ok() ? Response{200, RenderHeld(*held)} : Failed(held.error()));
+             });
 }
 
 }  // namespace chronik::admin

@@ -269,4 +269,16 @@ uint64_t Delivery::locks() const {
   return locks;
 }
 
+std::vector<Held> Delivery::ListHeld(Instant now) const {
+  std::vector<Held> held;
+  for (const Span& span : spans_) {
+    const Acquired range{span.first, span.end, span.deliveries};
+    if (span.is_dead()) held.push_back({range, Held::Why::kDead});
+    if (span.until)
+      held.push_back(
+          {range, span.holder != 0 ? Held::Why::kLocked : Held::Why::kResting, *span.until - now, span.holder});
+  }
+  return held;
+}
+
 }  // namespace chronik::share

@@ -82,6 +82,7 @@ class Delivery {
   bool TakeChanged() { return std::exchange(changed_, false); }
   std::optional<Instant> next_expiry() const;
   uint64_t locks() const;
+  std::vector<Held> ListHeld(Instant now) const;  // ascending
   size_t bytes() const { return spans_.capacity() * sizeof(Span); }
 
  private:

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 
 namespace chronik::share {
@@ -32,6 +33,16 @@ struct Acquired {
   Offset end;
   uint8_t deliveries = 0;
   friend bool operator==(const Acquired&, const Acquired&) = default;
+};
+
+// Records that no member can get now.
+struct Held {
+  enum class Why : uint8_t { kLocked, kResting, kDelayed, kDead };
+
+  Acquired range;
+  Why why = Why::kLocked;
+  Duration remaining{};  // a dead record waits for its letter instead
+  Holder holder = 0;
 };
 
 }  // namespace chronik::share
