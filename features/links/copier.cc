@@ -7,6 +7,7 @@
 
 #include "features/links/exchange.h"
 #include "kernel/base/gather.h"
+#include "kernel/base/invariant.h"
 #include "kernel/base/printable.h"
 #include "kernel/partition/linked_log.h"
 
@@ -149,6 +150,7 @@ void Copier::Fetch(Route route, std::vector<GroupId> groups, uint64_t max_bytes)
           static_cast<uint32_t>(std::min<uint64_t>(position.max_bytes, kBeforeSeedBytes + slot.fetched_bytes / 8));
   }
   Lane& lane = lanes_.at(route);
+  CHRONIK_CHECK(!lane.busy) << "a session takes one call at a time";
   if (!lane.session) lane.session = open_source_(link_);
   lane.busy = true;
   lane.session->Fetch(std::move(request),
@@ -159,6 +161,7 @@ void Copier::Fetch(Route route, std::vector<GroupId> groups, uint64_t max_bytes)
 
 void Copier::OnFetched(Route route, const std::vector<GroupId>& groups, std::vector<Fetched> fetched) {
   const Instant now = context_.executor.Now();
+  CHRONIK_CHECK(fetched.size() == groups.size()) << "a session owes one response for each position";
   const auto committed =
       std::make_shared<Gather<bool>>(groups.size() + 1, Guard([this, route](const std::vector<bool>&) {
                                        lanes_.at(route).busy = false;
@@ -195,6 +198,7 @@ void Copier::OnFetched(Route route, const std::vector<GroupId>& groups, std::vec
 void Copier::Step(GroupId group, std::optional<Fetched> fetched, Callback<bool> done) {
   Slot& slot = slots_.at(group);
   const size_t bytes = fetched ? fetched->batches.size() : 0;
+  CHRONIK_CHECK(!slot.appending) << "two steps append to one copy";
   slot.appending = true;
   appending_bytes_ += bytes;
   auto finish = Guard([this, &slot, bytes, done = std::move(done)](const Stepped& stepped) mutable {
@@ -253,6 +257,7 @@ void Copier::ReadFromSeed(GroupId group, const Seed& seed) {
 
 void Copier::OnSeedRead(GroupId group, Offset from, Offset cut, const Result<Bytes>& batches) {
   Slot& slot = slots_.at(group);
+  CHRONIK_CHECK(slot.fetching && seed_reads_ > 0) << "no read of this seed is under way";
   slot.fetching = false;
   --seed_reads_;
   if (batches.ok()) {

@@ -7,6 +7,7 @@
 #include "features/queues/batch_read.h"
 #include "features/queues/queues.h"
 #include "features/queues/share_fetch.h"
+#include "kernel/base/invariant.h"
 #include "kernel/base/mutation.h"
 #include "kernel/records/batch.h"
 
@@ -174,6 +175,7 @@ bool Queue::ServeNext() {
 }
 
 void Queue::OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read) {
+  CHRONIK_CHECK(reading_ && !closed_) << "a queue gets batches that it is not reading";
   const records::TransactionIndex& transactions = context_.partition.context().state.producers().transactions();
   const share::DelayGate::Moment now{context_.shard.executor.Now(), context_.shard.executor.WallNow(),
                                      context_.partition.replica().high_watermark()};
@@ -236,6 +238,7 @@ void Queue::Acknowledge(const model::ShareAcknowledgeItem& item, Callback<Status
 
 // Unchanged progress needs only a proof of leadership. Otherwise renewals would grow the log without end.
 void Queue::Commit() {
+  CHRONIK_CHECK(!committing_ && in_flight_.empty()) << "a queue has two entries in flight";
   committing_ = true;
   in_flight_ = std::exchange(gathered_, {});
   share::Progress progress = delivery_.progress();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/share_sessions.h"
+#include "kernel/base/invariant.h"
 
 #include <algorithm>
 
@@ -78,6 +79,7 @@ ShareSessions::Table::iterator ShareSessions::End(Table::iterator session, Relea
   const auto& [key, state] = *session;
   for (const auto& [group, partition] : state.locked)
     releases.push_back({partition, key.first, state.holder, {}, true});
+  CHRONIK_CHECK(state.bytes <= bytes_) << "a share session was not counted";
   bytes_ -= state.bytes;
   return sessions_.erase(session);
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "features/links/pure/batches.h"
+#include "kernel/base/invariant.h"
 #include "kernel/base/mutation.h"
 #include "kernel/records/control.h"
 
@@ -202,6 +203,7 @@ Status Copy::CheckTombstones(const std::vector<Bytes>& batches, WallTime now) co
 
 // The source has deleted the records between the log's end and `first`.
 std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, WallTime now) {
+  CHRONIK_CHECK(first >= log_.end && !log_.sealed()) << "a copy is only appended to, and only before its seal";
   std::vector<Entry> entries;
   CopyState state = log_.state.value_or(CopyState());
   Offset end = log_.end;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "kernel/base/invariant.h"
 #include "kernel/base/mutation.h"
 
 namespace chronik::share {
@@ -50,6 +51,8 @@ void Delivery::Tidy() {
   std::vector<Span> kept;
   const auto key = [](const Span& s) { return std::tie(s.state, s.deliveries, s.holder, s.until); };
   for (const Span& span : spans_) {
+    CHRONIK_CHECK(span.first == (kept.empty() ? start_ : kept.back().end))
+        << "the spans have a gap at offset " << span.first;
     if (kept.empty() && span.state == State::kDone) {
       start_ = span.end;
     } else if (!kept.empty() && key(kept.back()) == key(span)) {
@@ -104,6 +107,7 @@ void Delivery::Skip(Offset first, Offset end) {
 
 std::vector<Acquired> Delivery::Acquire(const Demand& demand, std::span<const Batch> batches, Instant now,
                                         const std::function<bool(size_t)>& send) {
+  CHRONIK_CHECK(demand.holder != 0) << "a lock needs a holder";
   std::vector<Acquired> acquired;
   const Offset first_new = frontier();
   const bool exact = demand.exact || demand.offer.alone;
@@ -169,6 +173,7 @@ Status Delivery::Acknowledge(Holder holder, std::span<const Acknowledgement> ack
 }
 
 void Delivery::Unlock(Span& span, Verdict verdict, Instant now) {
+  CHRONIK_CHECK(span.holder != 0 && span.deliveries > 0) << "offset " << span.first << " is not locked";
   changed_ = true;
   span.holder = 0;
   span.until.reset();

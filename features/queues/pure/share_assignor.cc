@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/pure/share_assignor.h"
+#include "kernel/base/invariant.h"
 
 #include <algorithm>
 
@@ -84,6 +85,7 @@ SharePlacements PlaceShareMembers(const ShareTopics& topics, const std::vector<s
 
 std::vector<TopicPartitions> PartitionsAt(const ShareTopics& topics, const std::vector<std::string>& subscription,
                                           const SharePlacement& placement) {
+  CHRONIK_CHECK(placement.rank < placement.members) << "a member has no place among those of its leader";
   const std::vector<OfferedPartition> offered = Offered(topics, subscription);
   std::vector<size_t> near;  // at the member's leaders
   std::vector<size_t> chosen;
