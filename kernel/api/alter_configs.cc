@@ -93,8 +93,10 @@ Status ChangeLogLevel(const Call& call, const model::TopicConfigChange& change, 
 }
 
 // Only the names: a value that is refused may be a password that was meant for Kafka.
-std::string DescribeConfigChange(int8_t type, const model::TopicConfigChange& change) {
-  const char* const kind = type == kTopicResource    ? "topic"
+std::string DescribeConfigChange(int8_t type, const metadata::ConfigResource* row,
+                                 const model::TopicConfigChange& change) {
+  const char* const kind = row != nullptr            ? row->noun
+                           : type == kTopicResource  ? "topic"
                            : type == kGroupResource  ? "group"
                            : type == kBrokerResource ? "broker"
                                                      : "logger of broker";
@@ -114,6 +116,12 @@ struct ConfigChanges {
       if (!command.ok() || validate_only) return StatusOf(command);
       groups.changes.emplace_back(*std::move(command));
       groups.places.push_back(place);
+    } else if (const metadata::ConfigResource* const row = call.services.rows().FindResource(type)) {
+      auto command = planner::PlanResourceConfigs(*call.broker.cluster.image(), *row, change.topic, change.changes,
+                                                  change.replace);
+      if (!command.ok() || validate_only) return StatusOf(command);
+      groups.changes.emplace_back(*std::move(command));
+      groups.places.push_back(place);
     } else if (type == kBrokerResource) {
       brokers.changes.push_back({std::move(change.topic), change.replace, std::move(change.changes)});
       brokers.places.push_back(place);
@@ -126,7 +134,7 @@ struct ConfigChanges {
 
   ConfigBatch<model::TopicConfigChange> topics;
   ConfigBatch<model::BrokerConfigChange> brokers;
-  ConfigBatch<metadata::ClientCommand> groups;
+  ConfigBatch<metadata::ClientCommand> groups;  // and the resources of features
 };
 
 template <class Request, class Response>
@@ -141,7 +149,8 @@ void Alter(CallPtr call) {
     auto& out = response.responses.emplace_back();
     const int8_t type = out.resource_type = resource.resource_type;
     out.resource_name = resource.resource_name;
-    Status known = CheckResource(type, resource.resource_name);
+    const metadata::ConfigResource* const row = call->services.rows().FindResource(type);
+    Status known = row != nullptr ? Status() : CheckResource(type, resource.resource_name);
     if (known.ok() && named[{type, resource.resource_name}] > 1)
       known = Refusal("the resource is named more than once");
     auto change = known.ok() ? Read(resource) : Result<model::TopicConfigChange>(known.error());
@@ -151,7 +160,7 @@ void Alter(CallPtr call) {
     }
     if (IsDenied(out, CheckConfigResource(call->access, AclOperation::kAlterConfigs, type, out.resource_name)))
       continue;
-    if (!request.validate_only) call->access.NoteChange(DescribeConfigChange(type, *change));
+    if (!request.validate_only) call->access.NoteChange(DescribeConfigChange(type, row, *change));
     const Status added = all.Add(*call, type, *std::move(change), response.responses.size() - 1, request.validate_only);
     if (!added.ok()) SetError(out, added.error());
   }

@@ -87,6 +87,21 @@ struct ConfigDescriber {
     return {};
   }
 
+  Status OfAdded(const metadata::ConfigResource& type) const {
+    if (resource.resource_name.empty())
+      return Error{ErrorCode::kInvalidArgument, std::string("a ") + type.noun + " has a name"};
+    const metadata::ConfigMap* const configs =
+        image.clients().resource_configs.Find(metadata::ResourceName(type.type, resource.resource_name));
+    for (const metadata::ConfigKey& key : type.keys) {
+      ConfigValues values;
+      if (const std::string name(key.name); configs != nullptr && configs->contains(name))
+        values.push_back({key.name, configs->at(name), static_cast<ConfigSource>(type.source)});
+      values.push_back({"", std::string(key.default_value)});
+      Add(key, values);
+    }
+    return {};
+  }
+
   Status CheckOwnId() const {
     if (resource.resource_name == std::to_string(settings.node_id.value)) return {};
     return Error{ErrorCode::kInvalidArgument, "ask broker " + resource.resource_name + " itself"};
@@ -134,6 +149,7 @@ struct ConfigDescriber {
     if (type == kGroupResource) return OfGroup();
     if (type == kBrokerResource) return OfBroker();
     if (type == kLoggerResource) return OfLogger();
+    if (const metadata::ConfigResource* const row = rows.FindResource(type)) return OfAdded(*row);
     return UnknownConfigResource(type);
   }
 

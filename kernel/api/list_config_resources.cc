@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// ListConfigResources (key 74): what DescribeConfigs can be asked about (KIP-1142). Client metrics, which version 0
-// asks for, have no configs here.
+// ListConfigResources (key 74): what DescribeConfigs can be asked about (KIP-1142). Version 0 asks for client
+// metrics.
 #include "kernel/protocol/generated/list_config_resources.h"
 
 #include <algorithm>
@@ -27,7 +27,7 @@ void HandleListConfigResources(CallPtr call) {
   if (!call->Decode(&request)) return;
   if (!call->Authorize(ListConfigResourcesResponse(), kDescribeConfigsCluster)) return;
   ListConfigResourcesResponse response;
-  if (call->version() == 0) return call->Reply(response);
+  if (call->version() == 0) request.resource_types = {kClientMetricsResource};
   const auto& asked = request.resource_types;
   const bool known =
       std::ranges::all_of(asked, [](int8_t type) { return std::ranges::find(kKnown, type) != kKnown.end(); });
@@ -50,6 +50,9 @@ void HandleListConfigResources(CallPtr call) {
     image->clients().group_configs.ForEach(
         [&](const std::string& group, const auto&) { response.config_resources.push_back({group, kGroupResource}); });
   }
+  image->clients().resource_configs.ForEach([&](const metadata::ResourceName& resource, const auto&) {
+    if (wants(resource.first)) response.config_resources.push_back({resource.second, resource.first});
+  });
   call->Reply(response);
 }
 

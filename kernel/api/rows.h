@@ -51,6 +51,10 @@ struct Rows {
     const auto api = std::ranges::lower_bound(apis, key, {}, &ApiEntry::key);
     return api != apis.end() && api->key == key ? &*api : nullptr;
   }
+  const metadata::ConfigResource* FindResource(int8_t type) const {
+    const auto resource = std::ranges::find(config_resources, type, &metadata::ConfigResource::type);
+    return resource != config_resources.end() ? &*resource : nullptr;
+  }
   void Add(const ApiEntry& api) {
     CHRONIK_CHECK(Find(api.key) == nullptr) << "API key " << api.key << " has two handlers";
     apis.insert(std::ranges::lower_bound(apis, api.key, {}, &ApiEntry::key), api);
@@ -59,6 +63,7 @@ struct Rows {
   std::vector<ApiEntry> apis{Apis().begin(), Apis().end()};  // ascending by key
   std::vector<KafkaFeature> features;
   std::vector<metadata::GroupConfigs> group_configs{metadata::ConsumerGroupConfigs()};
+  std::vector<metadata::ConfigResource> config_resources;  // they need the rights on the cluster's configs
 };
 
 }  // namespace chronik::api

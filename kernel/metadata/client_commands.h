@@ -71,6 +71,14 @@ struct ChangeGroupConfigs {
   friend bool operator==(const ChangeGroupConfigs&, const ChangeGroupConfigs&) = default;
 };
 
+// The configs of a resource whose type a feature has added; see ConfigResource.
+using ResourceName = std::pair<int8_t, std::string>;  // with Kafka's number for the type
+struct ChangeResourceConfigs {
+  ResourceName resource;
+  std::map<std::string, std::optional<std::string>> configs;
+  friend bool operator==(const ChangeResourceConfigs&, const ChangeResourceConfigs&) = default;
+};
+
 // See link.h.
 struct ChangeLink {
   std::string name;
@@ -87,6 +95,7 @@ struct ChangeClaims {
   friend bool operator==(const ChangeClaims&, const ChangeClaims&) = default;
 };
 
-using ClientCommand = std::variant<ChangeAcls, ChangeUser, ChangeQuotas, ChangeGroupConfigs, ChangeLink, ChangeClaims>;
+using ClientCommand = std::variant<ChangeAcls, ChangeUser, ChangeQuotas, ChangeGroupConfigs, ChangeLink, ChangeClaims,
+                                   ChangeResourceConfigs>;
 
 }  // namespace chronik::metadata

@@ -54,6 +54,9 @@ struct ClientApplier {
   Status operator()(const ChangeGroupConfigs& c) const {
     return ChangeEntry(state.group_configs, c.group, c.configs, "groups with configs");
   }
+  Status operator()(const ChangeResourceConfigs& c) const {
+    return ChangeEntry(state.resource_configs, c.resource, c.configs, "resources with configs");
+  }
   Status operator()(const ChangeLink& c) const {
     CHRONIK_RETURN_IF_ERROR(CheckLinkChange(state.links.Find(c.name), c));
     CHRONIK_RETURN_IF_ERROR(ChangeEntry(state.links, c.name, c.values, "links"));
@@ -94,6 +97,7 @@ std::vector<ClientCommand> ClientState::AsCommands() const {
   AddCommands<ChangeUser>(users, commands);
   AddCommands<ChangeQuotas>(quotas, commands);
   AddCommands<ChangeGroupConfigs>(group_configs, commands);
+  AddCommands<ChangeResourceConfigs>(resource_configs, commands);
   AddCommands<ChangeLink>(links, commands);
   claims.ForEach([&](const std::string& link, const Claims& own) {
     commands.emplace_back(ChangeClaims{link, own.topics, {{own.acls.begin(), own.acls.end()}, {}}});

@@ -38,6 +38,7 @@ struct ClientState {
   SortedMap<std::string, std::string> user_origins;
   SortedMap<QuotaEntity, Quotas> quotas;
   SortedMap<std::string, std::map<std::string, std::string>> group_configs;
+  SortedMap<ResourceName, std::map<std::string, std::string>> resource_configs;
   SortedMap<std::string, std::map<std::string, std::string>> links;
   SortedMap<std::string, Claims> claims;  // by link; see link_claims.h
 };

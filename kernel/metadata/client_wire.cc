@@ -12,7 +12,15 @@ namespace chronik::metadata {
 namespace {
 
 // Stored: numbers are never reused.
-enum class ClientCommandType : uint8_t { kAcls = 1, kUser = 2, kQuotas = 3, kGroupConfigs = 4, kLink = 5, kClaims = 6 };
+enum class ClientCommandType : uint8_t {
+  kAcls = 1,
+  kUser = 2,
+  kQuotas = 3,
+  kGroupConfigs = 4,
+  kLink = 5,
+  kClaims = 6,
+  kResourceConfigs = 7,
+};
 
 constexpr size_t kMinAclBytes = 3 * sizeof(uint32_t) + 4;
 
@@ -53,6 +61,11 @@ struct ClientWriter {
     PutAll(ClientCommandType::kQuotas, c.entity.user, c.entity.client, c.entity.ip, c.rates);
   }
   void operator()(const ChangeGroupConfigs& c) const { PutAll(ClientCommandType::kGroupConfigs, c.group, c.configs); }
+  void operator()(const ChangeResourceConfigs& c) const {
+    Put(ClientCommandType::kResourceConfigs);
+    out->Put(c.resource.first);
+    PutAll(c.resource.second, c.configs);
+  }
   void operator()(const ChangeLink& c) const { PutAll(ClientCommandType::kLink, c.name, c.values); }
   void operator()(const ChangeClaims& c) const {
     PutAll(ClientCommandType::kClaims, c.link);
@@ -145,6 +158,8 @@ ClientCommand TakeClientCommand(WireReader* in) {
       return ChangeQuotas{{TakeQuotaName(in), TakeQuotaName(in), TakeQuotaName(in)},
                           TakeChanges(in, TakeQuotaKind, TakeRate)};
     case ClientCommandType::kGroupConfigs: return ChangeGroupConfigs{TakeName(in), TakeChanges(in, TakeName, TakeName)};
+    case ClientCommandType::kResourceConfigs:
+      return ChangeResourceConfigs{{in->Take<int8_t>(), TakeName(in)}, TakeChanges(in, TakeName, TakeName)};
     case ClientCommandType::kLink: return ChangeLink{TakeName(in), TakeChanges(in, TakeName, TakeName)};
     case ClientCommandType::kClaims: return ChangeClaims{TakeName(in), TakeOwners(in), {TakeAcls(in), TakeAcls(in)}};
   }

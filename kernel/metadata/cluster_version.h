@@ -23,15 +23,16 @@ inline constexpr ClusterVersion kDatacenterVersion = 2;    // datacenters of bro
 inline constexpr ClusterVersion kWriteOnceVersion = 2;     // log_wal format 3; the store checks it (LS-33)
 inline constexpr ClusterVersion kArchiveLeaseVersion = 3;  // also compactable chunks, replica counts of a restore
 inline constexpr ClusterVersion kPlacementVersion = 3;     // leaders by traffic; the metadata's voters follow the racks
-inline constexpr ClusterVersion kCleanerBackoffVersion = 3;  // older nodes would ignore the dynamic config
-inline constexpr ClusterVersion kStoresVersion = 3;          // several log stores on a node
-inline constexpr ClusterVersion kShareVersion = 3;           // share groups
-inline constexpr ClusterVersion kLinkVersion = 3;            // links to other clusters
-inline constexpr ClusterVersion kGapVersion = 4;             // gaps in compacted logs, local state in checkpoints
-inline constexpr ClusterVersion kAgedArchiveVersion = 4;     // merged chunks, manifest tails, lease pages
-inline constexpr ClusterVersion kKeptTopicVersion = 4;       // archive.keep_deleted
-inline constexpr ClusterVersion kQueueReportsVersion = 4;    // held records, and whether more can be delivered
-inline constexpr ClusterVersion kLinkOwnersVersion = 4;      // claims, copied offsets, cuts, updates, failback
+inline constexpr ClusterVersion kCleanerBackoffVersion = 3;   // older nodes would ignore the dynamic config
+inline constexpr ClusterVersion kStoresVersion = 3;           // several log stores on a node
+inline constexpr ClusterVersion kShareVersion = 3;            // share groups
+inline constexpr ClusterVersion kLinkVersion = 3;             // links to other clusters
+inline constexpr ClusterVersion kGapVersion = 4;              // gaps in compacted logs, local state in checkpoints
+inline constexpr ClusterVersion kAgedArchiveVersion = 4;      // merged chunks, manifest tails, lease pages
+inline constexpr ClusterVersion kKeptTopicVersion = 4;        // archive.keep_deleted
+inline constexpr ClusterVersion kQueueReportsVersion = 4;     // held records, and whether more can be delivered
+inline constexpr ClusterVersion kResourceConfigsVersion = 4;  // ChangeResourceConfigs
+inline constexpr ClusterVersion kLinkOwnersVersion = 4;       // claims, copied offsets, cuts, updates, failback
 inline constexpr ClusterVersion kNewestClusterVersion = 4;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

@@ -31,6 +31,16 @@ struct GroupConfigs {
 };
 GroupConfigs ConsumerGroupConfigs();
 
+// A type of config resource that a feature adds. Such a resource exists while it has a config.
+struct ConfigResource {
+  int8_t type;       // Kafka's ConfigResource.Type
+  int8_t source;     // Kafka's ConfigSource of a value that is set
+  const char* noun;  // for messages and the audit log
+  std::span<const ConfigKey> keys;
+  // Checks all configs that the resource would have, beyond their types and ranges.
+  Status (*check)(const MetadataImage& image, const std::string& name, const ConfigMap& configs);
+};
+
 // The broker's own value, else the default of all brokers.
 std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name);
 // The dynamic broker configs that are defaults of topic configs, under the names of the topic configs.

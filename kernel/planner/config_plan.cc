@@ -205,4 +205,39 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
   return command;
 }
 
+Result<metadata::ChangeResourceConfigs> PlanResourceConfigs(const metadata::MetadataImage& image,
+                                                            const metadata::ConfigResource& type,
+                                                            const std::string& name,
+                                                            const std::vector<model::ConfigChange>& changes,
+                                                            bool replace) {
+  const std::string noun = type.noun;
+  if (name.empty()) return Error{ErrorCode::kInvalidArgument, "a " + noun + " needs a name"};
+  const Status allowed =
+      metadata::RequireVersion(image.cluster_version(), metadata::kResourceConfigsVersion, "a " + noun);
+  if (!allowed.ok()) return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  metadata::ChangeResourceConfigs command{{type.type, name}, {}};
+  const metadata::ConfigMap* const before = image.clients().resource_configs.Find(command.resource);
+  metadata::ConfigMap after = before != nullptr && !replace ? *before : metadata::ConfigMap();
+  for (model::ConfigChange one : changes) {
+    const metadata::ConfigKey* const key = FindKey(type.keys, one.name);
+    if (key == nullptr) return Error{ErrorCode::kInvalidArgument, "a " + noun + " has no config '" + one.name + "'"};
+    const auto [entry, added] = command.configs.try_emplace(one.name);
+    if (!added) return Error{ErrorCode::kInvalidArgument, "config '" + one.name + "' is named twice"};
+    if (one.how == How::kDelete) {
+      after.erase(one.name);
+      continue;
+    }
+    if (one.how != How::kSet && one.value && key->type == metadata::ConfigType::kList)
+      one = {one.name, How::kSet, metadata::ChangeConfigList(after[one.name], *one.value, one.how == How::kSubtract)};
+    const auto value = ScalarValue(*key, one);
+    if (!value.ok()) return value.error();
+    entry->second = after[one.name] = *value;
+  }
+  for (const metadata::ConfigKey& key : type.keys) {
+    if (replace) command.configs.try_emplace(std::string(key.name));
+  }
+  CHRONIK_RETURN_IF_ERROR(type.check(image, name, after));
+  return command;
+}
+
 }  // namespace chronik::planner

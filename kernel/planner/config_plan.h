@@ -28,4 +28,11 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
                                                       const std::string& group,
                                                       const std::vector<model::ConfigChange>& changes, bool replace);
 
+// Likewise, for a type of resource that a feature has added.
+Result<metadata::ChangeResourceConfigs> PlanResourceConfigs(const metadata::MetadataImage& image,
+                                                            const metadata::ConfigResource& type,
+                                                            const std::string& name,
+                                                            const std::vector<model::ConfigChange>& changes,
+                                                            bool replace);
+
 }  // namespace chronik::planner
