@@ -133,10 +133,12 @@ void Retention::RetainBySize(Offset start) {
   NeedsCount() ? CountInternal(replica_.first_index(), {}, start) : DropBySize(start);
 }
 
-// Entries before the checkpoint were not applied by this process. Only share groups write enough to justify a scan.
+// Entries before the checkpoint were not applied by this process. Only share groups write enough to justify a long
+// scan.
 bool Retention::NeedsCount() const {
   const int64_t limit = context_.settings.retention_bytes;
-  if (limit < 0 || replica_.closing() || !context_.state.shares().used()) return false;
+  if (limit < 0 || replica_.closing()) return false;
+  if (!context_.state.shares().used() && replica_.log_bytes() > kRetentionReadBytes) return false;
   return internal_.begin() > replica_.first_index() &&
          (archive_.has_tier() || std::cmp_greater(replica_.log_bytes(), limit));
 }
