@@ -53,6 +53,8 @@ void HandleApiVersions(CallPtr call) {
     response.error_code = protocol::ToInt16(protocol::KafkaError::kInvalidRequest);
     return call->Reply(response);
   }
+  call->session.software_name = request.client_software_name.substr(0, UINT8_MAX);
+  call->session.software_version = request.client_software_version.substr(0, UINT8_MAX);
   // The address now belongs to another broker than the client's metadata says (KIP-1242).
   const broker::ClusterView& cluster = call->broker.cluster;
   if (request.cluster_id && (request.cluster_id != cluster.image()->cluster_id() ||

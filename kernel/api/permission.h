@@ -49,6 +49,8 @@ class Rule {
   template <class... More>
   constexpr explicit Rule(Permission first, More... more) : bits_((BitOf(first) | ... | BitOf(more))) {}
   static constexpr Rule Open() { return Rule(uint64_t{0}); }
+  // For an API that needs authentication, but no permission. No operation has the number of this bit.
+  static constexpr Rule Authenticated() { return Rule(uint64_t{1}); }
 
   constexpr bool Has(Permission permission) const { return (bits_ & BitOf(permission)) != 0; }
   constexpr bool open() const { return bits_ == 0; }

@@ -84,6 +84,9 @@ class Session {
 
   // The connection takes no request before this time (KIP-219).
   std::optional<Instant> muted_until;
+  // As the client named them in ApiVersions (KIP-511), cut to 255 bytes; empty before.
+  std::string software_name;
+  std::string software_version;
   // Ends when the connection closes.
   WaitSignal closed;
   // Most connections ask for the same permission in request after request. It holds until the metadata changes.

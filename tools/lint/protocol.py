@@ -10,7 +10,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/protocol.md"
-ROW = re.compile(r'ApiEntry\{(\d+), "(\w+)", (\d+), (\d+), &?\w+,\s+Rule(?:::Open)?\(([^)]*)\)[,}]')
+ROW = re.compile(r'ApiEntry\{(\d+), "(\w+)", (\d+), (\d+), &?\w+,\s+Rule(?:::Open|::Authenticated)?\(([^)]*)\)[,}]')
 PERMISSION = re.compile(r"k(\w+?)(Topic|Group|Cluster|TransactionalId)\b")
 INTRO = """# Supported Kafka APIs
 
