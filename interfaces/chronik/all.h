@@ -3,6 +3,7 @@
 #ifndef CHRONIK_ALL_H
 #define CHRONIK_ALL_H
 
+#include "client_metrics.h"
 #include "discovery.h"
 #include "log_store.h"
 #include "metrics_exporter.h"

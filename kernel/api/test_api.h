@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "features/queues/node/apis.h"
+#include "features/telemetry/node/apis.h"
 #include "kernel/api/services.h"
 #include "kernel/api/table.h"
 #include "kernel/base/log.h"
@@ -136,6 +137,8 @@ CHRONIK_API_PAIR(DescribeClientQuotas);
 CHRONIK_API_PAIR(AlterClientQuotas);
 CHRONIK_API_PAIR(DescribeUserScramCredentials);
 CHRONIK_API_PAIR(AlterUserScramCredentials);
+CHRONIK_API_PAIR(GetTelemetrySubscriptions);
+CHRONIK_API_PAIR(PushTelemetry);
 #undef CHRONIK_API_PAIR
 
 inline Bytes Batch(const std::vector<std::string>& values, records::BatchOptions options = {},
@@ -178,8 +181,11 @@ class ApiTest : public ::testing::Test {
   }
   void ServeAgain() {
     Rows added;
-    const auto started = broker_->Start([&added](broker::BrokerNode& node) {
+    const auto started = broker_->Start([&](broker::BrokerNode& node) {
       AddShareApis(node.AddService<queues::QueueService>(size_t{64} << 20), added);
+      const auto discard = [](const telemetry::Labels&, ByteView) { return Status(); };
+      const auto forwarder = std::make_shared<telemetry::Forwarder>(broker_->control, discard, 1 << 20, metrics_);
+      telemetry::AddApis(node.AddService<telemetry::TelemetryService>(forwarder, size_t{1} << 20), added);
     });
     ASSERT_TRUE(started && started->ok());
     const std::vector<Executor*> shards(broker_->shards.begin(), broker_->shards.end());
@@ -270,6 +276,7 @@ class ApiTest : public ::testing::Test {
   partition::TransactionCoordinators* coordinators_ = nullptr;  // set it before the broker starts
   SecurityServices security_;                                   // likewise
   std::shared_ptr<security::Session> session_;                  // of the requests; null: anonymous
+  host::MetricsRegistry metrics_;
   std::unique_ptr<broker::TestBroker> broker_;
   std::unique_ptr<Services> services_;
   std::chrono::microseconds round_trip_{0};  // to the client

@@ -82,6 +82,8 @@ class Sensible {
     r.topic_partitions.emplace();
   }
   void Fill(protocol::ConsumerGroupDescribeRequest& r) const { r.group_ids = {"consumers", "missing"}; }
+  void Fill(protocol::GetTelemetrySubscriptionsRequest& r) const { r.client_instance_id = topic_.id; }
+  void Fill(protocol::PushTelemetryRequest& r) const { r = {topic_.id, telemetry::Request().id(), false, 0, {}}; }
   void Fill(protocol::ShareGroupHeartbeatRequest& r) const {
     r = {"workers", "m", 0, std::nullopt, std::vector{topic_.name}};
   }

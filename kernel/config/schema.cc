@@ -8,8 +8,9 @@
 namespace chronik::config {
 
 const std::vector<std::string>& Schema::PluginKinds() {
-  static const std::vector<std::string> kinds = {"log_store",     "metrics_exporter", "transport",  "discovery",
-                                                 "snapshot_sink", "authenticator",    "authorizer", "link_source"};
+  static const std::vector<std::string> kinds = {"log_store",  "metrics_exporter", "transport",
+                                                 "discovery",  "snapshot_sink",    "authenticator",
+                                                 "authorizer", "link_source",      "client_metrics"};
   return kinds;
 }
 

@@ -191,6 +191,7 @@ Settings MakeSettings(const Config& config) {
   settings.authenticator = MakePluginSettings(config, "authenticator");
   settings.authorizer = MakePluginSettings(config, "authorizer");
   settings.link_source = MakePluginSettings(config, "link_source");
+  settings.client_metrics = MakePluginSettings(config, "client_metrics");
   settings.security = MakeSecuritySettings(config);
   settings.allow_volatile_log_store = config.Get<bool>("plugins.allow_volatile_log_store");
   settings.allow_ld_env = config.Get<bool>("plugins.allow_ld_env");

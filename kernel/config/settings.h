@@ -176,6 +176,7 @@ struct Settings {
   PluginSettings authenticator;
   PluginSettings authorizer;
   PluginSettings link_source;
+  PluginSettings client_metrics;
   bool allow_volatile_log_store = false;
   bool allow_ld_env = false;
   std::string plugin_checks;  // "auto", "off", "report" or "full"

@@ -143,6 +143,7 @@ Status ReadKnownTable(LoadedPlugin& out, const chr_iface& iface, PluginInterface
   CHRONIK_RETURN_IF_ERROR(read(CHR_AUTHENTICATOR_1, CHR_AUTHENTICATOR_1_1_SIZE, out.authenticator_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, out.authorizer_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_LINK_SOURCE_1, CHR_LINK_SOURCE_1_2_SIZE, out.link_source_table));
+  CHRONIK_RETURN_IF_ERROR(read(CHR_CLIENT_METRICS_1, CHR_CLIENT_METRICS_1_3_SIZE, out.client_metrics_table));
   return read(CHR_METRICS_EXPORTER_1, CHR_METRICS_EXPORTER_1_0_SIZE, out.metrics_exporter_table);
 }
 
@@ -193,7 +194,8 @@ Status ReadInterfaces(LoadedPlugin& out) {
 
 std::string SpokenInterfaces() {
   return CHR_LOG_STORE_1 ", " CHR_TRANSPORT_1 ", " CHR_DISCOVERY_1 ", " CHR_SNAPSHOT_SINK_1 ", " CHR_METRICS_EXPORTER_1
-                         ", " CHR_AUTHENTICATOR_1 ", " CHR_AUTHORIZER_1 ", " CHR_LINK_SOURCE_1;
+                         ", " CHR_AUTHENTICATOR_1 ", " CHR_AUTHORIZER_1 ", " CHR_LINK_SOURCE_1
+                         ", " CHR_CLIENT_METRICS_1;
 }
 
 Result<LoadedPluginPtr> ReadDescriptor(const fs::path& file, const chr_plugin* raw) {
@@ -264,6 +266,10 @@ Result<chr_authorizer> LoadedPlugin::authorizer() const {
 
 Result<chr_link_source> LoadedPlugin::link_source() const {
   return Offer(link_source_table, CHR_LINK_SOURCE_1, "link source", "link_source");
+}
+
+Result<chr_client_metrics> LoadedPlugin::client_metrics() const {
+  return Offer(client_metrics_table, CHR_CLIENT_METRICS_1, "client metrics receiver", "client_metrics");
 }
 
 }  // namespace chronik::host

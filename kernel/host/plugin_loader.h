@@ -58,6 +58,7 @@ struct LoadedPlugin {
   std::optional<chr_authenticator> authenticator_table;
   std::optional<chr_authorizer> authorizer_table;
   std::optional<chr_link_source> link_source_table;
+  std::optional<chr_client_metrics> client_metrics_table;
 
   // The same with an error that says what the plugin is instead.
   Result<chr_log_store> log_store() const;
@@ -68,6 +69,7 @@ struct LoadedPlugin {
   Result<chr_authenticator> authenticator() const;
   Result<chr_authorizer> authorizer() const;
   Result<chr_link_source> link_source() const;
+  Result<chr_client_metrics> client_metrics() const;
 
  private:
   template <class T>

@@ -99,4 +99,8 @@ const char* MissingSlot(const chr_link_source& t) {
   });
 }
 
+const char* MissingSlot(const chr_client_metrics& t) {
+  return FirstMissing({{t.deliver != nullptr, "deliver"}, {t.interrupt != nullptr, "interrupt"}});
+}
+
 }  // namespace chronik::host

@@ -16,5 +16,6 @@ const char* MissingSlot(const chr_metrics_exporter& table);
 const char* MissingSlot(const chr_authenticator& table);
 const char* MissingSlot(const chr_authorizer& table);
 const char* MissingSlot(const chr_link_source& table);
+const char* MissingSlot(const chr_client_metrics& table);
 
 }  // namespace chronik::host

@@ -45,6 +45,8 @@ inline constexpr auto kPluginKinds = std::to_array<PluginKind>({
      EX_SOFTWARE},
     {"link_source", CHR_LINK_SOURCE_1, &config::Settings::link_source, Offers<&host::LoadedPlugin::link_source>, false,
      0},
+    {"client_metrics", CHR_CLIENT_METRICS_1, &config::Settings::client_metrics,
+     Offers<&host::LoadedPlugin::client_metrics>, false, 0},
 });
 
 inline const PluginKind& KindNamed(std::string_view name) {

@@ -1,0 +1,4 @@
+# Client telemetry: clients push their metrics, and a plugin passes them on; see docs/telemetry.md.
+add_subdirectory(pure)
+chronik_library(chronik_telemetry SOURCES forwarder.cc PUBLIC chronik_host chronik_telemetry_pure)
+add_subdirectory(node)

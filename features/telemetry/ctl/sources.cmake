@@ -1,0 +1,2 @@
+# The sources of `chronikctl telemetry`.
+set(feature_sources telemetry.cc)

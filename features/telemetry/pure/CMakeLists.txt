@@ -1,0 +1,3 @@
+# The decisions of client telemetry. Pure.
+chronik_library(chronik_telemetry_pure SOURCES instances.cc payload.cc subscriptions.cc
+  PUBLIC chronik_metadata chronik_protocol chronik_records)
