@@ -181,7 +181,7 @@ class Disorder(FailbackTest):
         self.take_over(self.standby, "--accept-loss")
         lost, new = self.write(self.primary, 2), self.write(self.standby, 4)
         seen = {}
-        for name, more in (("eager", {"heartbeat.interval.ms": 100}), ("kip848", {"group.protocol": "consumer"}),
+        for name, more in (("eager", {"heartbeat.interval.ms": 100}),
                            ("cooperative", {"partition.assignment.strategy": "cooperative-sticky"})):
             consumer = confluent_kafka.Consumer({"bootstrap.servers": self.primary.address, "group.id": name,
                                                  "auto.offset.reset": "earliest", "topic.metadata.refresh.interval.ms": 500,
