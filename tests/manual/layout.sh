@@ -7,7 +7,6 @@ has() { [[ $LAYOUT == *$1* ]]; }
 # add_layout CONFIG DATA_DIR: adds what the file lacks. Each rack becomes a datacenter.
 add_layout() {
   local name
-  touch "$1"
   if has stores && ! grep -qF '[[stores]]' "$1"; then
     for name in a b; do
       printf '[[stores]]\nname = "%s"\nclass = "fast"\ndirectory = "%s"\njournal_file_size = "2MiB"\n' $name "$2-$name" >> "$1"
@@ -23,18 +22,13 @@ add_layout() {
   fi
 }
 
-# A node starts in the background, where exec keeps the process id that the manual notes.
-chronikd() {
-  if [ "$1" = --data-dir ] && [ "$LAYOUT" != plain ]; then
-    mkdir -p "$BASE"
-    set -- --config "$2.toml" "$@"
-  fi
-  if [ "$3" = --data-dir ]; then add_layout "$2" "$4"; fi
-  if [ $BASHPID = $$ ]; then command chronikd "$@"; else exec chronikd "$@"; fi
+# Sets the variable in which the manual expects the directories of the current machine's stores.
+name_stores() {
+  if has stores; then export STORES="$MACHINE/data-a $MACHINE/data-b"; fi
 }
 
 # A loaded machine may need more than the default of 15 seconds.
-chronikctl() {
+chronikctl_in_layout() {
   if [[ $* =~ "topic create "(orders|greetings) ]]; then
     if has stores; then set -- "$@" --config storage.class=fast; fi
     if has tier; then set -- "$@" --config remote.storage.enable=true --config local.retention.bytes=0; fi
@@ -48,14 +42,4 @@ await_tiered() {
   while has tier && [ "$(chronikctl --data-dir "$1" --format json archive status | python3 -c '
 import json, sys
 print(sum(x["local_start_offset"] for x in json.load(sys.stdin)["partitions"] if x["topic"][0] != "_"))')" != "$2" ]; do sleep 1; done
-}
-
-# serves_greeting DATA_DIR ADDRESS HTTP_ADDRESS: the single node starts there, is healthy, and has its record.
-serves_greeting() {
-  chronikd --data-dir "$1" --listen "$2" --http-listen "$3" &
-  until chronikctl --data-dir "$1" cluster health; do sleep 1; done
-  await_tiered "$1" 1
-  [ "$(chronikctl --data-dir "$1" consume greetings)" = hello ]
-  kill -TERM $!
-  wait $!
 }

@@ -2,12 +2,11 @@
 """Goal: the commands of the pages in PAGES work as they are written.
 
 Method: a scenario is a list of the pages' `sh` blocks, with failures and checks in between. It runs as one bash script in an
-empty home directory, with free ports in place of the documented ones. prelude.sh has the stand-ins and the added steps.
+empty home directory, with free ports in place of the documented ones. machines.sh stands in for the packaged nodes.
 Each row of PROCEDURES becomes one test for each of its layouts.
 """
 
 import contextlib
-import dataclasses
 import os
 import pathlib
 import re
@@ -15,60 +14,25 @@ import signal
 import subprocess
 import sys
 import tempfile
-import textwrap
 import unittest
 
 from chronik_process import BUILD, free_ports
 from cluster_nodes import default_directory
 from manual.layouts import Procedure
+from manual.pages import Block, on, read_blocks, section
 
 HERE = pathlib.Path(__file__).resolve().parent
 PAGES = ("deployment", "security", "operations", "balancing", "archive", "datacenters", "recovery", "migration")
 PORTS = ("9092", "9093", "19092", "9644")
 SCENARIO_TIMEOUT_S = 600
-HEADING_OR_BLOCK = re.compile(r"^#+ (?P<heading>[^\n]*)|^ *```(?P<kind>\w*)(?: exit=(?P<exit>\d+))?\n(?P<text>.*?)^ *```$",
-                              re.DOTALL | re.MULTILINE)
-
-
-@dataclasses.dataclass(frozen=True)
-class Block:
-    page: str
-    heading: str
-    line: int
-    text: str
-    exit_code: int
-
-    def script(self):
-        label = f"echo '--- docs/{self.page}.md:{self.line}'\n"
-        if self.exit_code == 0:
-            return label + self.text
-        return f"{label}status=0\n{{\n{self.text}}} || status=$?\n[ $status = {self.exit_code} ]"
-
-
-def read_blocks(page):
-    text = (HERE.parents[1] / f"docs/{page}.md").read_text()
-    heading = ""
-    for match in HEADING_OR_BLOCK.finditer(text):
-        if match["heading"]:
-            heading = match["heading"]
-        elif match["kind"] == "sh":
-            line = text.count("\n", 0, match.start()) + 1
-            yield Block(page, heading, line, textwrap.dedent(match["text"]), int(match["exit"] or 0))
-
-
 BLOCKS = [block for page in PAGES for block in read_blocks(page)]
 
+ALL = (1, 2, 3)
+ONE_NODE = ["export CHRONIK_BROKER_LISTEN=127.0.0.1:9092", *section("deployment", "One node"), "await_healthy 1"]
+CONFIGURE, FOUND, CHECK, CREATE, PRODUCE = section("deployment", "Three nodes")
+RESTART = section("operations", "Restart a node")
+EMPTY = section("recovery", "Empty a node")
 
-def section(page, heading):
-    blocks = [block for block in BLOCKS if (block.page, block.heading) == (page, heading)]
-    assert blocks, f"docs/{page}.md has no commands under '{heading}'"
-    return blocks
-
-
-INSTALL = section("deployment", "Install")
-ONE_NODE = section("deployment", "One node")
-THREE_NODES = section("deployment", "Three nodes")
-FUNCTIONS = THREE_NODES[:2]
 # Creates __consumer_offsets, so that the procedures cover internal topics too.
 AWAIT_OFFSETS_TOPIC = """python3 -c 'from confluent_kafka import Consumer, TopicPartition
 client = Consumer({"bootstrap.servers": "127.0.0.1:9092", "group.id": "manual"})
@@ -78,13 +42,26 @@ for n in 1 2 3; do
   until ctl $n partitions list --topic __consumer_offsets > /dev/null; do sleep 1; done
   await_healthy $n
 done"""
-CLUSTER = [*INSTALL, *THREE_NODES, AWAIT_OFFSETS_TOPIC, "for n in 1 2 3; do await_tiered $BASE/$n/data 1000; done"]
+CLUSTER = [
+    *on(ALL, CONFIGURE, FOUND),
+    "for n in 1 2 3; do await_ready $n; done",
+    CHECK,
+    CREATE,
+    "for n in 1 2 3; do await_healthy $n; done",
+    PRODUCE,
+    AWAIT_OFFSETS_TOPIC,
+    "for n in 1 2 3; do await_tiered $BASE/$n/data 1000; done",
+]
 RESTORE = section("archive", "Restore")
-REPLACE_A_DISK = section("recovery", "Replace a disk")
+STOP, START_EMPTY, AWAIT_COPY = section("recovery", "Replace a disk")
+GENERATE, JOIN, AWAIT_BALANCE = section("operations", "Add a node")
+SIGN, REQUIRE_TLS = section("deployment", "TLS between nodes")
 
 DEPLOYMENT = [
     *CLUSTER,
-    *section("deployment", "TLS between nodes"),
+    SIGN,
+    *on(ALL, REQUIRE_TLS),
+    "for step in stop_node start_node await_healthy; do for n in 1 2 3; do $step $n; done; done",
     "expect_records 3 orders 1000",
     *section("deployment", "DNS discovery"),
     *section("deployment", "etcd and Consul"),
@@ -93,23 +70,29 @@ LOCKING = section("security", "From open to locked")
 SECURITY = [
     *CLUSTER,
     "start_writing 127.0.0.1:9092,127.0.0.2:9092,127.0.0.3:9092 orders 0",
-    *LOCKING[:4],
-    "stop_writing; start_writing 127.0.0.1:9093,127.0.0.2:9093,127.0.0.3:9093 orders 1 $BASE/shop.properties",
-    *LOCKING[4:],
+    LOCKING[0],
+    *on(ALL, LOCKING[1], *RESTART),
+    *LOCKING[2:4],
+    "stop_writing; start_writing 127.0.0.1:9093,127.0.0.2:9093,127.0.0.3:9093 orders 1 ~/.config/chronik/shop.properties",
+    *on(ALL, LOCKING[4], *RESTART),
+    *on(ALL, LOCKING[5], *RESTART),
+    LOCKING[6],
     "stop_writing",
     "if curl -s 127.0.0.1:9092; [ $? != 7 ]; then echo 'the plain port is open'; exit 1; fi",
-    "if ctl 2 --client-config $BASE/shop.properties topic create other; then echo 'it needs no ACL'; exit 1; fi",
+    "if ctl 2 --profile shop topic create other; then echo 'it needs no ACL'; exit 1; fi",
     """until grep '"event":"denied","principal":"User:shop"' $BASE/*/log; do sleep 1; done""",
 ]
 OPERATIONS = [
     *CLUSTER,
     *section("operations", "Check the cluster"),
-    *section("operations", "Restart a node"),
-    *section("operations", "Add a node"),
+    *on(ALL, *RESTART),
+    GENERATE,
+    *on([4], JOIN, AWAIT_BALANCE),
     """await_that 1 'any(4 in x["replicas"] for x in p)'""",
     *section("operations", "Reassign partitions"),
     """await_that 1 'p[0]["replicas"] == [4, 2, 3] and "previous" not in p[0]'""",
     *section("operations", "Decommission a node"),
+    "stop_node 4",
     """holds 1 '[m["id"] for m in c["members"]] == [1, 2, 3]'""",
     *section("operations", "Consumer groups"),
     *section("operations", "Upgrade"),
@@ -118,7 +101,7 @@ OPERATIONS = [
 BALANCING = [*CLUSTER, *(block for block in BLOCKS if block.page == "balancing"), "expect_records 1 orders 1000"]
 ARCHIVE = [
     *CLUSTER,
-    "if ! has tier; then", *section("archive", "Enable it"), "fi",
+    "if ! has tier; then", *on(ALL, *section("archive", "Enable it"), *RESTART), "fi",
     *section("archive", "Tiered topics"),
     "await_archived events 0; await_archived orders 1000",
     *section("archive", "Restore a deleted topic"),
@@ -127,44 +110,56 @@ ARCHIVE = [
     *section("archive", "Chunks that are set aside"),
     *section("archive", "A backup or a copy of a node"),
     "for n in 1 2 3; do lose_disk $n; done",
+    *on(ALL, *EMPTY),
     *RESTORE,
+    *on([2, 3], START_EMPTY),
+    *on(ALL, AWAIT_COPY),
     """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
     "expect_records 3 orders 1000",
 ]
+STRETCH = section("datacenters", "Stretch a running cluster")
 DATACENTERS = [
     *CLUSTER,
-    *section("datacenters", "Stretch a running cluster"),
+    *on(ALL, STRETCH[0], *RESTART),
+    STRETCH[1],
+    *on([4, 5], JOIN),
+    STRETCH[2],
     *section("datacenters", "Switch the primary"),
     """holds 1 'all(x["leader"] in (4, 5) for x in p)'""",
     "kill_node 4; kill_node 5",
     """await_that 1 'sum(m["alive"] for m in c["members"]) == 3'""",
     *section("datacenters", "Fail over"),
     "seq 1001 1100 | ctl 2 produce orders",
-    *section("datacenters", "Fail back"),
+    *on([4, 5], *section("datacenters", "Fail back")),
+    "await_healthy 1",
+    *section("datacenters", "Switch the primary"),
     "expect_records 5 orders 1100",
     "if has stores; then ls $BASE/{4,5}/data-{a,b}/old-copy-1/log_store; fi",
 ]
-SERVES = "serves_greeting {} 127.0.0.1:9092 127.0.0.1:9644"
+BACK_UP, UNPACK = section("operations", "Back up and restore")
+SERVES = 'await_healthy {0}; await_tiered $BASE/{0}/data 1; [ "$(ctl {0} consume greetings)" = hello ]'
 BACKUP_AND_GROWTH = [
-    *INSTALL,
     *ONE_NODE,
-    SERVES.format("$BASE/single"),
-    *section("operations", "Back up and restore"),
-    "if has tier; then cp -a $BASE/archive $BASE/restored; fi",
-    SERVES.format("$BASE/restored/single"),
-    SERVES.format("$BASE/single"),
-    "rm -rf $BASE/single* $BASE/archive; mv $BASE/restored/* $BASE; mkdir $BASE/1",
-    "if has stores; then for name in a b; do mv $BASE/single-$name $BASE/1/data-$name; done; fi",
-    *FUNCTIONS,
+    SERVES.format(1),
+    BACK_UP,
+    # A copy in other directories serves too, while the original exists.
+    "cp -a $BASE/1 $BASE/6; if has tier; then cp -a $BASE/archive $BASE/6; fi",
+    'sed -i "s|$BASE/1/|$BASE/6/|; s|$BASE/archive|$BASE/6/archive|" $BASE/6/etc/chronik.toml; ctl 6 log verify',
+    f"start_node 6; {SERVES.format(6)}; stop_node 6",
+    *EMPTY,
+    UNPACK,
+    SERVES.format(1),
+    "stop_node 1; unset CHRONIK_BROKER_LISTEN",
+    "mv $BASE/1/data $BASE/single; write_config() {", *on(["$1"], CONFIGURE), "}",
     *section("migration", "From one node to a cluster"),
     """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
     '[ "$(ctl 3 consume greetings)" = hello ]',
 ]
 ALONE = [
-    *INSTALL,
-    FUNCTIONS[1],
-    "mkdir -p $BASE/1; export CHRONIK_BROKER_LISTEN=127.0.0.1:9092; start_node 1; await_healthy 1",
-    "ctl 1 topic create orders --partitions 3; seq 1000 | ctl 1 produce orders; await_tiered $BASE/1/data 1000",
+    *ONE_NODE,
+    CREATE,
+    PRODUCE,
+    "await_tiered $BASE/1/data 1001",
     *section("operations", "Check the cluster"),
     *section("operations", "Consumer groups"),
     *section("operations", "Upgrade"),
@@ -173,7 +168,8 @@ ALONE = [
     *section("archive", "When the sink fails"),
     *section("archive", "A backup or a copy of a node"),
     "lose_disk 1",
-    *RESTORE[:2],
+    *EMPTY,
+    *RESTORE,
     "fi",
     "await_healthy 1; expect_records 1 orders 1000",
 ]
@@ -184,7 +180,9 @@ LINKS = [
     "KAFKA=127.0.0.9:9092; PRIMARY=$KAFKA; STANDBY=127.0.0.1:9092",
     'standby() { ctl 1 "$@"; }; primary() { chronikctl --data-dir $BASE/primary "$@"; }',
     """start_primary() {
-      chronikd --data-dir $BASE/primary --listen $PRIMARY --http-listen 127.0.0.9:9644 & source_pid=$!
+      touch $BASE/primary.toml; add_layout $BASE/primary.toml $BASE/primary
+      chronikd --config $BASE/primary.toml --data-dir $BASE/primary --listen $PRIMARY --http-listen 127.0.0.9:9644 &
+      source_pid=$!
       await_ready 9
     }""",
     "fill() { primary topic create $1; seq 100 | primary produce $1; }",
@@ -206,12 +204,12 @@ LINKS = [
 ]
 LOST_DISK = [
     *CLUSTER,
-    *REPLACE_A_DISK,
+    *on([3], STOP, *EMPTY, START_EMPTY, AWAIT_COPY),
     """await_that 3 'sum(x["local"]["log_end_offset"] for x in p) == 1000'""",
-    *section("recovery", "Corrupt data"),
+    *on([3], STOP, *section("recovery", "Corrupt data"), AWAIT_COPY),
     *section("recovery", "Full disk"),
     "restore_old_copy 3 1 2",
-    *section("recovery", "A node was restored from an old copy"),
+    *on([3], *section("recovery", "A node was restored from an old copy"), AWAIT_COPY),
     "expect_records 3 orders 1000",
 ]
 LOST_MAJORITY = [
@@ -222,6 +220,8 @@ LOST_MAJORITY = [
     "lose_disk 2; lose_disk 3",
     """await_that 1 'c["metadata"]["leader"] is None and sum(m["alive"] for m in c["members"]) == 1'""",
     *section("recovery", "Recover a lost majority"),
+    *on([2, 3], *EMPTY, START_EMPTY),
+    *on([2], AWAIT_COPY),
     "seq 1001 1100 | ctl 3 produce orders; expect_records 3 orders 1100",
 ]
 LOST_PARTITION = [
@@ -235,8 +235,7 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
     "seq 100 | ctl 1 produce audit; lose_disk 2",
     """await_that 1 'p[0]["leader"] is None'""",
     *section("recovery", "Recover one partition"),
-    "set_aside 2; start_node 2; await_ready 2",
-    "await_healthy 2",
+    *on([2], *EMPTY, START_EMPTY, AWAIT_COPY),
     "expect_records 2 audit 100",
 ]
 PROCEDURES = [
@@ -257,8 +256,9 @@ PROCEDURES = [
 
 def script_of(steps, layout):
     ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
-    text = "\n".join(step.script() if isinstance(step, Block) else step for step in steps)
-    head = f'LAYOUT={layout}; source "$MANUAL_TEST/prelude.sh"; source "$MANUAL_TEST/layout.sh"\n'
+    text = "\n".join(step.script_on_machine() if isinstance(step, Block) else step for step in steps)
+    head = f"LAYOUT={layout} HTTP_PORT={ports['9644']}\n"
+    head += "".join(f'source "$MANUAL_TEST/{name}.sh"\n' for name in ("prelude", "layout", "machines"))
     return head + re.sub(rf"(?<=:)({'|'.join(PORTS)})\b", lambda port: str(ports[port[0]]), text)
 
 
@@ -282,15 +282,19 @@ def run(script, home):
 
 
 class ProcedureTest(unittest.TestCase):
-    def follow(self, steps, layout):
+    def follow(self, procedure, layout):
         parent = default_directory()
         with tempfile.TemporaryDirectory(prefix="chronik-manual-", dir=parent, ignore_cleanup_errors=True) as directory:
             home = pathlib.Path(directory)
-            code = run(script_of(steps, layout), home)
+            code = run(script_of(procedure.steps, layout), home)
             if code != 0:
                 logs = [*sorted(home.glob("chronik-nodes/*/log")), home / "output"]
                 tails = "".join(f"\n=== {log}\n{log.read_text(errors='replace')[-4000:]}" for log in logs)
                 self.fail(f"{tails}\nthe script {'timed out' if code is None else f'exited with {code}'}")
+            if layout in procedure.by_default:
+                output = (home / "output").read_text(errors="replace")
+                blocks = [step for step in procedure.steps if isinstance(step, Block)]
+                self.assertEqual([block for block in blocks if not block.is_shown_in(output)], [], output)
 
 
 class Manual(ProcedureTest):
@@ -306,7 +310,7 @@ def add_tests():
     for procedure in PROCEDURES:
         for layout in procedure.layouts():
             setattr(Manual if layout in procedure.by_default else OtherLayouts, f"test_{procedure.name}_on_{layout}",
-                    lambda test, steps=procedure.steps, layout=layout: test.follow(steps, layout))
+                    lambda test, procedure=procedure, layout=layout: test.follow(procedure, layout))
 
 
 add_tests()

@@ -1,18 +1,12 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Sourced by manual_test.py before the manual's commands: stand-ins for some programs, and the steps that a scenario adds.
-# The manual itself defines BASE, PREFIX and ctl.
+# Sourced by manual_test.py before the manual's commands: the steps that a scenario adds to them.
 set -eo pipefail
+BASE=$HOME/chronik-nodes
+PATH=$BUILD/bin:$PATH
 
 # The balancer moves nothing to a file system that is nearly full, and the machine's may be full of other things.
 export CHRONIK_BALANCER_DISK_HIGH_PERCENT=100
-
-# Links the build instead of copying it. tests/sdk/guide_test.py runs the real installation.
-cmake() {
-  [ "$*" = "--install build/release --prefix $PREFIX --component broker" ]
-  mkdir -p "$PREFIX"
-  ln -s "$BUILD/bin" "$PREFIX/bin"
-}
 
 # The manual sleeps only between polls. Polls faster, and stops waiting if a node has exited.
 sleep() {
@@ -26,17 +20,17 @@ sleep() {
   command sleep 0.1
 }
 
+await_healthy() { until ctl "$1" cluster health; do sleep 1; done; }
+
 kill_node() {
-  local pid
-  pid=$(cat "$BASE/$1/pid")
-  rm "$BASE/$1/pid"
-  kill -KILL "$pid"
-  wait "$pid" || true
+  kill -KILL "$(cat "$BASE/$1/pid")"
+  await_exit "$1" || true
 }
 
 lose_disk() {
   kill_node "$1"
   rm -r "${BASE:?}/$1/data"
+  mkdir -p "$BASE/$1/data/lost+found"
 }
 
 # has_later_stamp WITNESS NODE: the witness has stored a stamp that the node's copy lacks.
@@ -62,8 +56,7 @@ restore_old_copy() {
   rm -r "${BASE:?}/$1/data"
   mv "$BASE/$1/copy" "$BASE/$1/data"
   start_node "$1"
-  wait "$(cat "$BASE/$1/pid")" || status=$?
-  rm "$BASE/$1/pid"
+  await_exit "$1" || status=$?
   [ "$status" = 78 ]
 }
 
@@ -84,7 +77,7 @@ expect_records() { ctl "$1" consume "$2" | sort -n | diff - <(seq "$3"); }
 
 # await_archived TOPIC COUNT: the sink knows the topic, and has so many of its records.
 await_archived() {
-  until [ "$(chronikctl --config "$BASE/1/chronik.toml" --format json archive list --topic "$1" | python3 -c '
+  until [ "$(ctl 1 --format json archive list --topic "$1" | python3 -c '
 import json, sys
 print(sum(row["end_offset"] for row in json.load(sys.stdin)["partitions"]))' 2> /dev/null)" = "$2" ]; do sleep 1; done
 }

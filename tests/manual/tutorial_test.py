@@ -13,7 +13,8 @@ import unittest
 
 from chronik_process import BUILD, free_ports
 from cluster_nodes import default_directory
-from manual.manual_test import read_blocks, run
+from manual.manual_test import run
+from manual.pages import read_blocks
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 PEERS = SOURCE / "build/peers"
