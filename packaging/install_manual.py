@@ -13,7 +13,7 @@ import sys
 SOURCE = pathlib.Path(__file__).resolve().parents[1]
 MANUAL = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*", "examples/*", "examples/*/*",
           "interfaces/*.md", "plugins/*/*.md", "kernel/archive/FORMAT.md", "tests/differential/README.md",
-          "tests/kafka_suite/README.md")
+          "tests/kafka_suite/README.md", "tests/simulation/README.md", "kernel/README.md")
 SHARED_FOLDERS = ("configs", "packaging/grafana", "packaging/prometheus")
 LINK = re.compile(r"\[(?P<text>[^\[\]]+)\]\((?P<path>[^):#\s]+)(?P<fragment>#[^)]*)?\)")
 
