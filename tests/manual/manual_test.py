@@ -87,7 +87,7 @@ OPERATIONS = [
     *section("operations", "Check the cluster"),
     *on(ALL, *RESTART),
     GENERATE,
-    *on([4], JOIN, AWAIT_BALANCE),
+    *on([4], JOIN, AWAIT_COPY, AWAIT_BALANCE),
     """await_that 1 'any(4 in x["replicas"] for x in p)'""",
     *section("operations", "Reassign partitions"),
     """await_that 1 'p[0]["replicas"] == [4, 2, 3] and "previous" not in p[0]'""",
