@@ -138,6 +138,7 @@ DATACENTERS = [
 ]
 BACK_UP, UNPACK = section("operations", "Back up and restore")
 SERVES = 'await_healthy {0}; await_tiered $BASE/{0}/data 1; [ "$(ctl {0} consume greetings)" = hello ]'
+GROW = section("migration", "From one node to a cluster")
 BACKUP_AND_GROWTH = [
     *ONE_NODE,
     SERVES.format(1),
@@ -150,8 +151,9 @@ BACKUP_AND_GROWTH = [
     UNPACK,
     SERVES.format(1),
     "stop_node 1; unset CHRONIK_BROKER_LISTEN",
-    "mv $BASE/1/data $BASE/single; write_config() {", *on(["$1"], CONFIGURE), "}",
-    *section("migration", "From one node to a cluster"),
+    *on(ALL, CONFIGURE, GROW[0]),
+    *on(ALL, AWAIT_COPY),
+    GROW[1],
     """await_that 3 'p and all(sorted(x["isr"]) == [1, 2, 3] for x in p)'""",
     '[ "$(ctl 3 consume greetings)" = hello ]',
 ]
