@@ -5,4 +5,5 @@ chronik_library(chronik_queues
           queues.cc share_fetch.cc share_sessions.cc held_survey.cc
   PUBLIC chronik_broker chronik_queues_pure)
 add_subdirectory(node)
+chronik_test(queue_service_test SOURCES queue_service_test.cc LIBS chronik_queues chronik_test_log_store)
 chronik_fuzzer(queues_fuzz SOURCES queues_fuzz.cc LIBS chronik_queues CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

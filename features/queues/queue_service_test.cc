@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goal: the drivers of a queue respond only after a commit, wake waiting members, and tell who holds what.
+// Method: the service on test threads, a virtual clock and a log store in memory; no process, socket or Kafka API.
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <vector>
+
+#include "features/queues/queue_service.h"
+#include "kernel/broker/test_broker.h"
+#include "kernel/records/builder.h"
+
+namespace chronik::queues {
+namespace {
+
+using namespace std::chrono_literals;
+using Ranges = std::vector<share::Acquired>;
+
+constexpr ShardId kHere(0);
+
+struct QueueServiceTest : testing::Test {
+  QueueServiceTest() {
+    Start();
+    const metadata::TopicPtr topic = node.CreateTopic("t");
+    ref.topic = topic->id;
+    ref.partition = PartitionId(0);
+    ref.group = topic->partitions.front().group;
+    api().groups.PrepareGroups([](const Status&) {});
+    node.threads.Advance(1s);
+    api().groups.AskGroup("g", groups::AlterShareOffsets{"g", {{{"t", 0}, Offset(0)}}}, [](const auto&) {});
+    node.threads.Advance(1s);
+  }
+
+  broker::Broker& api() const { return node.broker->on(kHere); }
+  void Start() {
+    node.Start([this](broker::BrokerNode& made) { service = &made.AddService<QueueService>(size_t{1} << 20); });
+  }
+  void Produce() {
+    records::BatchBuilder batch({});
+    batch.Add(node.control.WallNow(), std::nullopt, AsBytes("job"));
+    model::ProduceRequest request;
+    request.items.push_back({ref, batch.Build()});
+    api().data.Produce(std::move(request), [](const auto&) {});
+    node.threads.Run();
+  }
+  void Fetch(share::Holder holder) {
+    fetched.reset();
+    service->Fetch(kHere, {"g", holder, {{ref}}, 60s}, [this](const auto& all) { fetched = all.front().acquired; });
+    node.threads.Run();
+  }
+  void AcknowledgeFirst(share::Verdict verdict) {
+    service->Acknowledge(kHere, {{ref, "g", 1, {{Offset(0), Offset(1), verdict}}}},
+                         [this](const auto& all) { acknowledged = !all.front().error; });
+    node.threads.Run();
+  }
+  std::vector<share::Held::Why> Held() {
+    std::vector<share::Held::Why> states;
+    service->held().Ask("g", [&states](const Result<HeldResponse>& response) {
+      for (const HeldResponse::Row& row : response->rows) states.push_back(row.held.why);
+    });
+    node.threads.Run();
+    return states;
+  }
+
+  std::optional<Ranges> fetched;
+  bool acknowledged = false;
+  broker::TestBroker node;
+  QueueService* service = nullptr;
+  model::PartitionRef ref;
+};
+
+TEST_F(QueueServiceTest, AWaitingMemberGetsANewRecordAndAnotherItsExpiredLock) {
+  Fetch(1);
+  EXPECT_FALSE(fetched);
+  Produce();
+  EXPECT_EQ(fetched, (Ranges{{Offset(0), Offset(1), 1}}));
+  Fetch(2);
+  node.threads.Advance(29s);
+  EXPECT_FALSE(fetched);
+  node.threads.Advance(2s);
+  EXPECT_EQ(fetched, (Ranges{{Offset(0), Offset(1), 2}}));
+}
+
+TEST_F(QueueServiceTest, AnAcknowledgementWaitsForTheDiskAndOutlastsARestart) {
+  Produce();
+  Produce();
+  Fetch(1);
+  node.disk_thread.Hold(true);
+  AcknowledgeFirst(share::Verdict::kAccept);
+  EXPECT_FALSE(acknowledged);
+  node.disk_thread.Hold(false);
+  node.threads.Run();
+  EXPECT_TRUE(acknowledged);
+  node.Stop();
+  Start();
+  Fetch(1);
+  EXPECT_EQ(fetched, (Ranges{{Offset(1), Offset(2), 1}}));
+}
+
+TEST_F(QueueServiceTest, EachReasonToWaitIsShown) {
+  using enum share::Held::Why;
+  const metadata::ChangeGroupConfigs configs{"g",
+                                             {{"share.delivery.delay.ms", "5000"},
+                                              {"share.retry.backoff.ms", "5000"},
+                                              {"errors.deadletterqueue.topic.name", "missing"}}};
+  api().admin.ChangeClients({configs}, [](const Status&) {});
+  Produce();
+  Fetch(1);
+  EXPECT_EQ(Held(), std::vector{kDelayed});
+  node.threads.Advance(6s);
+  EXPECT_EQ(Held(), std::vector{kLocked});
+  AcknowledgeFirst(share::Verdict::kRelease);
+  EXPECT_EQ(Held(), std::vector{kResting});
+  Fetch(1);
+  node.threads.Advance(6s);
+  AcknowledgeFirst(share::Verdict::kReject);
+  EXPECT_EQ(Held(), std::vector{kDead});
+}
+
+}  // namespace
+
+}  // namespace chronik::queues
