@@ -218,6 +218,8 @@ endif()
 chronik_python_test(recipes_test FILE recipes/recipes_test.py TIMEOUT 2400 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_links_test FILE clients/interop_links_test.py TIMEOUT 1200 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_queues_test FILE clients/interop_queues_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop)
+chronik_python_test(interop_failing_jobs_test FILE clients/interop_failing_jobs_test.py TIMEOUT 1200
+                    LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_tools_test FILE clients/interop_tools_test.py TIMEOUT 600 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_security_test FILE clients/interop_security_test.py TIMEOUT 1500 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_security_tools_test FILE clients/interop_security_tools_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop)

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A worker of interop_queues_test.py: prints and accepts numbers, rejects other jobs, and first releases or renews some.
+// For interop_failing_jobs_test.py, it dies of a poison job, and releases all jobs while the file $OUTAGE exists.
+import java.io.File;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -9,17 +11,25 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 public class ShareWorker {
-  public static void main(String[] arguments) {
+  private static final int POISONED = 9; // exit status
+
+  public static void main(String[] arguments) throws InterruptedException {
     Map<String, Object> config =
         Map.of("bootstrap.servers", arguments[0], "group.id", "workers", "share.acknowledgement.mode", "explicit");
+    var outage = new File(System.getenv().getOrDefault("OUTAGE", ""));
     var seen = new HashSet<String>();
     try (var consumer = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("jobs"));
       while (true) {
         for (var job : consumer.poll(Duration.ofSeconds(1))) {
+          if (job.value().startsWith("poison")) {
+            Thread.sleep(100); // lets the client fetch ahead, as during a real job
+            Runtime.getRuntime().halt(POISONED);
+          }
           var type = job.value().matches("\\d+") ? AcknowledgeType.ACCEPT : AcknowledgeType.REJECT;
           if (job.value().endsWith("00") && seen.add(job.value())) type = AcknowledgeType.RELEASE;
           if (job.value().endsWith("50") && seen.add(job.value())) type = AcknowledgeType.RENEW;
+          if (outage.isFile()) type = AcknowledgeType.RELEASE;
           if (type == AcknowledgeType.ACCEPT) System.out.println(job.value());
           // This client needs a renewal to be committed by itself; see docs/queues.md.
           if (type == AcknowledgeType.RENEW) consumer.commitSync();
