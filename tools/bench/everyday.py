@@ -38,8 +38,8 @@ CROWDED = [
 ]
 
 
-def start_jvm(stack: contextlib.ExitStack) -> subprocess.Popen[str]:
-    command = ["java", "-cp", f"{kafka_process.JARS}/*", str(pathlib.Path(__file__).with_name("Applications.java"))]
+def start_jvm(stack: contextlib.ExitStack, source: str = "Applications.java") -> subprocess.Popen[str]:
+    command = ["java", "-cp", f"{kafka_process.JARS}/*", str(pathlib.Path(__file__).with_name(source))]
     jvm = stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
     stack.callback(jvm.kill)
     return jvm
