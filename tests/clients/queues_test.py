@@ -193,12 +193,13 @@ class Queues(ClusterTest):
         self.await_figures(given_up=3)
         self.run_ctl(self.node, "topic", "delete-records", "t", "--before", 2, "--execute")
         self.assertEqual([(letter["offset"], letter["key"]) for letter in self.letters()], [(0, "0"), (1, None), (2, None)])
-        self.assertIn("skipping t-0@1", ctl(self.node, "queue", "redrive", "g").stderr)
-        for count in (2, 0):
-            self.assertEqual(self.queue("redrive", "g", "--execute"), f"{count} jobs sent back\n")
+        self.assertIn("t-0@1 cannot be sent back", ctl(self.node, "queue", "redrive", "g").stderr)
+        for outcome in ("2 jobs sent back, 1 skipped\n", "0 jobs sent back\n"):
+            self.assertEqual(self.queue("redrive", "g", "--execute", "--skip-unsendable"), outcome)
         self.assertEqual((len(self.letters()), len(self.letters("--all"))), (0, 3))
         self.assertEqual(member.fetch(), [(3, 4, 1)])
-        jobs = MemoryRecords(partitions_of(member.response)[0]["records"]).next_batch()
+        batches = iter(MemoryRecords(partitions_of(member.response)[0]["records"]).next_batch, None)
+        jobs = [job for batch in batches for job in batch]
         self.assertEqual([(job.key, job.headers) for job in jobs], [(key, [("own", b"header")]) for key in (b"0", b"2")])
 
     def test_chronikctl_keeps_queues_and_consumer_groups_apart(self):

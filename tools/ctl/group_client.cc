@@ -114,6 +114,12 @@ std::map<TopicPartition, int64_t> StartOffsets(const Globals& coordinator, const
 
 }  // namespace
 
+int32_t CoordinatorOf(const Globals& globals, const std::string& id) {
+  const auto found = AskForCoordinator(globals, id);
+  CheckKafka(found.error_code, Subject(id));
+  return found.node_id;
+}
+
 std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster) {
   std::vector<ListedGroup> groups;
   for (const int32_t broker : cluster.Brokers()) {

@@ -30,9 +30,9 @@ struct GroupMember {
 };
 
 // The client may not describe a group. With Describe on the cluster it may still list it.
-class GroupDenied : public Failure {
+class GroupDenied : public AccessDenied {
  public:
-  using Failure::Failure;
+  using AccessDenied::AccessDenied;
 };
 
 // A partition's leader does not tell the start offset of a share group.
@@ -41,6 +41,8 @@ class ShareOffsetsUnknown : public StaleMetadata {
   using StaleMetadata::StaleMetadata;
 };
 
+// The node that coordinates the group, or would if it existed. Throws StaleMetadata while there is none.
+int32_t CoordinatorOf(const Globals& globals, const std::string& id);
 // Asks every live broker; ascending by id. Unlike FindCoordinator, this never creates __consumer_offsets.
 std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster);
 // For a group that is not listed: throws StaleMetadata unless it is absent.

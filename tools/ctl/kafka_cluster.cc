@@ -28,6 +28,8 @@ void CheckKafka(int16_t code, const std::string& subject, const std::optional<st
   const std::string name(protocol::KafkaErrorName(error));
   const std::string text = subject + ": " + (message && !message->empty() ? *message + " (" + name + ")" : name);
   if (CoordinatorIsMoving(code) || error == KafkaError::kNotLeaderOrFollower) throw StaleMetadata(kFailed, text);
+  if (error == KafkaError::kTopicAuthorizationFailed || error == KafkaError::kGroupAuthorizationFailed)
+    throw AccessDenied(kFailed, text);
   throw Failure(missing ? kNotFound : kFailed, text);
 }
 

@@ -26,6 +26,12 @@ class StaleMetadata : public Failure {
   using Failure::Failure;
 };
 
+// No ACL allows the request on its topic or group.
+class AccessDenied : public Failure {
+ public:
+  using Failure::Failure;
+};
+
 bool CoordinatorIsMoving(int16_t code);
 
 // Throws the Failure that fits a Kafka error code, unless that is 0. `subject` is what the request was about.

@@ -41,7 +41,12 @@ RecordPage DecodePage(ByteView bytes, int64_t from) {
     auto at = Decoded(records::RecordIterator::Open(batch, records::kStoredDecompressedBytesMax));
     while (!batch.is_control() && Decoded(at.Next())) {
       if (at.offset().value < from) continue;
-      page.records.push_back({at.offset().value, CopyOfBytes(at.record().key), CopyOfBytes(at.record().value), {}});
+      page.records.push_back({at.offset().value,
+                              CopyOfBytes(at.record().key),
+                              CopyOfBytes(at.record().value),
+                              {},
+                              at.timestamp().time_since_epoch().count(),
+                              batch.timestamp_type() == records::TimestampType::kLogAppendTime});
       for (const auto& [name, value] : at.record().Headers())
         page.records.back().headers.emplace_back(name, CopyOfBytes(value));
     }
@@ -98,17 +103,16 @@ void AppendRecords(const Globals& globals, const KafkaCluster& cluster, const To
   request.acks = -1;
   request.timeout_ms = globals.timeout_s * 900;
   request.topic_data.push_back({partition.first, {}, {{partition.second, EncodeRecords(all)}}});
-  bool splits = false;
   WithCurrentLeaders(globals, cluster, [&](const KafkaCluster& current) {
     const auto response = Ask<protocol::ProduceResponse>(current.AtLeader(partition), request, kLastVersionWithNames);
     const auto& result = response.responses.at(0).partition_responses.at(0);
-    splits = all.size() > 1 && result.error_code == protocol::ToInt16(protocol::KafkaError::kMessageTooLarge);
-    if (!splits) CheckKafka(result.error_code, PartitionText(partition), result.error_message);
+    const auto error = static_cast<protocol::KafkaError>(result.error_code);
+    if (error == protocol::KafkaError::kMessageTooLarge || error == protocol::KafkaError::kInvalidRecord)
+      throw RecordsRefused(kFailed, result.error_message.value_or("the topic refuses it") + " (" +
+                                        std::string(protocol::KafkaErrorName(error)) + ")");
+    CheckKafka(result.error_code, PartitionText(partition), result.error_message);
     return kOk;
   });
-  if (!splits) return;
-  AppendRecords(globals, cluster, partition, all.first(all.size() / 2));
-  AppendRecords(globals, cluster, partition, all.subspan(all.size() / 2));
 }
 
 }  // namespace chronik::ctl

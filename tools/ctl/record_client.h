@@ -18,6 +18,8 @@ struct OwnedRecord {
   std::optional<std::string> key;
   std::optional<std::string> value;
   std::vector<std::pair<std::string, std::optional<std::string>>> headers;
+  int64_t timestamp_ms = -1;  // as fetched; AppendRecords sets a new one
+  bool has_append_time = false;
 };
 
 struct RecordPage {
@@ -25,10 +27,16 @@ struct RecordPage {
   int64_t next = 0;  // the offset that was asked for, if the log does not have it
 };
 
+// The topic does not take a batch because of its size or content. None of its records was appended.
+class RecordsRefused : public Failure {
+ public:
+  using Failure::Failure;
+};
+
 // Reads about `max_bytes` from `offset` on, and at least one batch.
 RecordPage FetchRecords(const Globals& globals, const KafkaCluster& cluster, const TopicPartition& partition,
                         int64_t offset, int32_t max_bytes);
-// Appends the records at least once, with acks=all.
+// Appends the records as one batch, at least once, with acks=all.
 void AppendRecords(const Globals& globals, const KafkaCluster& cluster, const TopicPartition& partition,
                    std::span<const OwnedRecord> all);
 

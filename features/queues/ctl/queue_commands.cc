@@ -8,6 +8,7 @@
 #include "features/queues/ctl/dead_letters.h"
 #include "features/queues/ctl/queue.h"
 #include "features/queues/ctl/queue_config.h"
+#include "features/queues/ctl/redrive.h"
 
 namespace chronik::ctl {
 namespace {
@@ -68,10 +69,13 @@ void AddQueues(CLI::App* app, const LinePtr& line) {
   AddQueueConfigs(queues, line);
   CLI::App* letters = QueueCommand(queues, "dead-letters", "The jobs that were given up, in JSON one object a line",
                                    line, [](Line& l) { return QueueDeadLetters(l.globals, l.group.id, l.all); });
-  letters->add_flag("--all", line->all, "Also those that have been sent back");
+  letters->add_flag("--all", line->all, "Also those that have been sent back or skipped");
+  const auto options = std::make_shared<RedriveOptions>();
   CLI::App* redrive = QueueCommand(queues, "redrive", "Sends the jobs that were given up back to their topic", line,
-                                   [](Line& l) { return QueueRedrive(l.globals, l.group.id, l.group.execute); });
-  redrive->add_flag("--execute", line->group.execute, "Sends them; without it they are only counted");
+                                   [options](Line& l) { return QueueRedrive(l.globals, l.group.id, *options); });
+  redrive->add_flag("--execute", options->execute, "Sends them; without it they are only counted");
+  redrive->add_flag("--skip-unsendable", options->skip_unsendable,
+                    "Passes the jobs that are gone or that their topic refuses, instead of stopping there");
 }
 
 }  // namespace chronik::ctl
