@@ -32,10 +32,10 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
           "quota set --user v producer_byte_rate=1MiB", "quota list", "quota delete --user v producer_byte_rate",
           "queue create q --topic t --dead-letters dlq.t", "queue describe q", "queue config set q share.delivery.count.limit=3",
           "queue config get q", "queue config delete q share.delivery.count.limit", "queue dead-letters q",
-          "queue redrive q --execute"]
+          "queue redrive q --execute", "queue delete q"]
 # A single node declines most of these, and must give the reason that its socket gives.
 AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store drain default", "store replace default",
-                    "store purge default", "topic deleted", "topic restore t", "topic purge t", "queue list",
+                    "store purge default", "topic deleted", "topic restore t", "topic purge t",
                     "cluster add 2 --addr 127.0.0.1:1", "cluster decommission 1", "cluster recommission 1",
                     "cluster maintenance begin 2", "cluster recover-metadata", "partitions recover", "datacenter status",
                     "datacenter switch b", "datacenter failover", "archive take-over", "topic add-replicas t",
@@ -43,7 +43,7 @@ AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store
                     "link pause l", "link resume l", "link verify l", "link promote l", "link delete l",
                     "link update l --rate 1", "link export l"]
 # As in Kafka, these list only what the client may see.
-FILTERED = ["topic list", "group list"]
+FILTERED = ["topic list", "group list", "queue list"]
 
 
 class Locked(CtlTest):
@@ -94,6 +94,7 @@ class Locked(CtlTest):
                 here, there = ctl(*self.local, *command.split()), self.run_as("root", "--broker 1 " + command)
                 self.assertEqual((there.code, there.err), (here.code, here.err))
         self.works("root", "group reset-offsets g --topic t --to latest --execute")
+        self.works("root", "queue create t --topic t")
         for command in FILTERED:
             self.assertRegex(self.works("root", command).out, r"(?m)^[tg] ")
             self.assertNotRegex(self.works("nobody", command).out, r"(?m)^[tg] ")

@@ -258,19 +258,23 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
                       options.execute ? "the offsets are committed" : "nothing was changed; --execute does it");
 }
 
-int GroupDelete(const Globals& globals, const GroupOptions& options) {
+void DeleteGroup(const Globals& globals, const std::string& id) {
   bool sent = false;
   try {
     WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
-      const Globals coordinator = cluster.At(FindGroup(cluster, options.id).coordinator);
+      const Globals coordinator = cluster.At(FindGroup(cluster, id).coordinator);
       sent = true;
-      DeleteAtCoordinator(coordinator, options.id);
+      DeleteAtCoordinator(coordinator, id);
       return kOk;
     });
   } catch (const Failure& failure) {
     // A request whose response was lost may have deleted the group.
     if (!sent || failure.code != kNotFound) throw;
   }
+}
+
+int GroupDelete(const Globals& globals, const GroupOptions& options) {
+  DeleteGroup(globals, options.id);
   Json::Value out;
   out["group"] = options.id;
   out["deleted"] = true;

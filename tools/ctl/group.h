@@ -27,4 +27,7 @@ int GroupDescribe(const Globals& globals, const GroupOptions& options);
 int GroupResetOffsets(const Globals& globals, const GroupOptions& options);
 int GroupDelete(const Globals& globals, const GroupOptions& options);
 
+// As GroupDelete, but prints nothing.
+void DeleteGroup(const Globals& globals, const std::string& id);
+
 }  // namespace chronik::ctl

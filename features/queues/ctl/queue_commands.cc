@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "features/queues/ctl/dead_letters.h"
-#include "features/queues/ctl/queue.h"
 #include "features/queues/ctl/queue_config.h"
+#include "features/queues/ctl/queue_describe.h"
+#include "features/queues/ctl/queue_lifecycle.h"
+#include "features/queues/ctl/queue_list.h"
 #include "features/queues/ctl/redrive.h"
 
 namespace chronik::ctl {
@@ -18,6 +20,7 @@ CLI::App* QueueCommand(CLI::App* parent, const std::string& name, const std::str
   CLI::App* command = Command(parent, name, what, line, run);
   command->add_option("name", line->group.id, "The queue, which is the group.id of its workers")
       ->required()
+      ->check([](const std::string& id) { return id.empty() ? "must not be empty" : ""; })
       ->type_name("NAME");
   return command;
 }
@@ -63,9 +66,12 @@ void AddQueueConfigs(CLI::App* queues, const LinePtr& line) {
 void AddQueues(CLI::App* app, const LinePtr& line) {
   CLI::App* queues = Group(app, "queue", "Share groups as job queues");
   AddQueueCreation(queues, line);
-  AdminCommand(queues, "list", "The same as `group queues`", line, [](Line& l) { return GroupQueues(l.globals); });
+  AdminCommand(queues, "list", "As `group queues`; without access to the admin API, only the lag", line,
+               [](Line& l) { return QueueList(l.globals); });
   QueueCommand(queues, "describe", "The lag of each partition, and the partitions of each worker", line,
                [](Line& l) { return QueueDescribe(l.globals, l.group.id); });
+  QueueCommand(queues, "delete", "Deletes a queue without workers, and its configs; its topics stay", line,
+               [](Line& l) { return QueueDelete(l.globals, l.group.id); });
   AddQueueConfigs(queues, line);
   CLI::App* letters = QueueCommand(queues, "dead-letters", "The jobs that were given up, in JSON one object a line",
                                    line, [](Line& l) { return QueueDeadLetters(l.globals, l.group.id, l.all); });

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/ctl/queue_config.h"
 
+#include "features/queues/ctl/queue.h"
+#include "features/queues/ctl/queue_checks.h"
+#include "features/queues/ctl/rights.h"
 #include "features/queues/pure/share_config.h"
+#include "kernel/metadata/config_value.h"
 #include "kernel/protocol/generated/describe_configs.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 #include "tools/ctl/group_client.h"
@@ -14,15 +18,22 @@ auto DescribeQueueConfigs(const Globals& globals, const std::string& group) {
   protocol::DescribeConfigsRequest request;
   request.resources.push_back({kGroupResource, group, std::nullopt});
   auto result = Ask<protocol::DescribeConfigsResponse>(globals, request).results.at(0);
-  CheckKafka(result.error_code, "queue '" + group + "'", result.error_message);
+  Needing("describe_configs", [&] { CheckKafka(result.error_code, "group '" + group + "'", result.error_message); });
   std::erase_if(result.configs, [](const auto& config) { return !metadata::IsShareConfig(config.name); });
   return result.configs;
 }
 
+// The broker keeps configs for any name, so it would accept a mistyped one.
+std::set<std::string> RequireQueue(const Globals& globals, const std::string& group) {
+  const auto topics = TopicsOfQueue(globals, group);
+  if (!topics) throw Failure(kNotFound, "there is no queue '" + group + "'; `queue create` makes one");
+  return *topics;
+}
+
 }  // namespace
 
-std::map<std::string, std::string> ReadQueueConfigs(const Globals& globals, const std::string& group) {
-  std::map<std::string, std::string> configs;
+ConfigValues ReadQueueConfigs(const Globals& globals, const std::string& group) {
+  ConfigValues configs;
   for (const auto& config : DescribeQueueConfigs(globals, group)) {
     if (config.config_source == kGroupSource) configs[config.name] = config.value.value_or("");
   }
@@ -39,7 +50,7 @@ void AlterQueueConfigs(const Globals& globals, const std::string& group, const Q
   for (const auto& [name, value] : changes)
     request.resources.back().configs.push_back({name, value ? kSetOperation : kDeleteOperation, value});
   const auto result = Ask<protocol::IncrementalAlterConfigsResponse>(globals, request).responses.at(0);
-  CheckKafka(result.error_code, "queue '" + group + "'", result.error_message);
+  Needing("alter_configs", [&] { CheckKafka(result.error_code, "group '" + group + "'", result.error_message); });
 }
 
 QueueConfigChanges ParseQueueConfigs(const std::vector<std::string>& pairs) {
@@ -47,12 +58,22 @@ QueueConfigChanges ParseQueueConfigs(const std::vector<std::string>& pairs) {
   for (const std::string& pair : pairs) {
     const size_t equals = pair.find('=');
     if (equals == std::string::npos) throw Failure(kUsage, pair + " is not KEY=VALUE");
-    changes[pair.substr(0, equals)] = pair.substr(equals + 1);
+    const std::string name = pair.substr(0, equals);
+    if (!changes.emplace(name, pair.substr(equals + 1)).second) throw Failure(kUsage, name + " is given twice");
   }
   return changes;
 }
 
+ConfigValues WithChanges(ConfigValues configs, const QueueConfigChanges& changes) {
+  for (const auto& [name, value] : changes) {
+    configs.erase(name);
+    if (value) configs.emplace(name, metadata::TrimConfigValue(*value));
+  }
+  return configs;
+}
+
 int QueueConfigGet(const Globals& globals, const std::string& group) {
+  RequireQueue(globals, group);
   Json::Value out;
   out["group"] = group;
   Table table({"CONFIG", "VALUE", "FROM"});
@@ -66,7 +87,12 @@ int QueueConfigGet(const Globals& globals, const std::string& group) {
 }
 
 int QueueConfigChange(const Globals& globals, const std::string& group, const QueueConfigChanges& changes) {
+  AlterQueueConfigs(globals, group, changes, /*validate_only=*/true);
+  const std::set<std::string> topics = RequireQueue(globals, group);
+  const ConfigValues configs = WithChanges(ReadQueueConfigs(globals, group), changes);
+  if (changes.contains(kDeadLetterTopicConfig)) RefuseLetterLoop(configs, topics);
   AlterQueueConfigs(globals, group, changes);
+  WarnOfRisks(globals, configs, topics);
   Json::Value out;
   out["group"] = group;
   out["changed"] = true;
