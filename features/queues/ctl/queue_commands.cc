@@ -68,7 +68,8 @@ void AddQueues(CLI::App* app, const LinePtr& line) {
   AddQueueCreation(queues, line);
   AdminCommand(queues, "list", "As `group queues`; without access to the admin API, only the lag", line,
                [](Line& l) { return QueueList(l.globals); });
-  QueueCommand(queues, "describe", "The lag of each partition, and the partitions of each worker", line,
+  QueueCommand(queues, "describe",
+               "The lag of each partition, the partitions of each worker, and the jobs that are held", line,
                [](Line& l) { return QueueDescribe(l.globals, l.group.id); });
   QueueCommand(queues, "delete", "Deletes a queue without workers, and its configs; its topics stay", line,
                [](Line& l) { return QueueDelete(l.globals, l.group.id); });

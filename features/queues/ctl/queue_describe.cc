@@ -6,10 +6,35 @@
 
 #include "features/queues/ctl/queue.h"
 #include "features/queues/ctl/rights.h"
+#include "kernel/base/printable.h"
+#include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/where.h"
 
 namespace chronik::ctl {
 namespace {
+
+// Null if the admin API is closed to this client, or the broker lacks the route.
+Json::Value AskForHeld(Globals globals, const std::string& group) {
+  try {
+    ChooseAdminRoute(globals);
+    Json::Value answer = GetAdmin(globals, "/v1/queues/held?group=" + Escape(group));
+    if (!answer["complete"].asBool())
+      std::cerr << "chronikctl: the list of held jobs is partial, because a node did not answer or it is too long\n";
+    return answer;
+  } catch (const Failure& failure) {
+    std::cerr << "chronikctl: the held jobs are not shown: " << Printable(failure.what()) << "\n";
+    return {};
+  }
+}
+
+Table HeldTable(const Json::Value& held) {
+  Table table({"TOPIC", "PARTITION", "FIRST", "LAST", "STATE", "DELIVERIES", "MEMBER", "REMAINING-MS"});
+  for (const Json::Value& row : held)
+    table.Add({Text(row["topic"]), Text(row["partition"]), Text(row["first_offset"]), Text(row["last_offset"]),
+               Text(row["state"]), Text(row["deliveries"]), Text(row["member_id"]), Text(row["remaining_ms"])});
+  return table;
+}
 
 int TryQueueDescribe(const Globals& globals, const std::string& id, const KafkaCluster& cluster) {
   const ListedGroup group = FindQueue(cluster, id);
@@ -33,11 +58,22 @@ int TryQueueDescribe(const Globals& globals, const std::string& id, const KafkaC
   }
   if (out["partitions"].empty())
     std::cerr << "chronikctl: the queue has no topic on which this client has the operation 'describe'\n";
-  if (!globals.json()) {
-    partitions.Print();
-    std::cout << "\n";
+
+  const Json::Value answer = AskForHeld(globals, id);
+  out["held"] = answer["held"];
+  out["held_complete"] = answer["complete"].asBool();
+  if (globals.json()) {
+    PrintJson(out);
+    return kOk;
   }
-  return PrintOutcome(globals, out, members);
+  partitions.Print();
+  std::cout << "\n";
+  members.Print();
+  if (!out["held"].isNull()) {
+    std::cout << "\n";
+    HeldTable(out["held"]).Print();
+  }
+  return kOk;
 }
 
 }  // namespace
