@@ -2,6 +2,7 @@
 #include "features/queues/ctl/redrive.h"
 
 #include <algorithm>
+#include <chrono>
 #include <iostream>
 #include <map>
 #include <optional>
@@ -21,11 +22,13 @@ namespace {
 class Redrive {
  public:
   Redrive(const Globals& globals, std::string group, RedriveOptions options)
-      : globals_(globals), group_(std::move(group)), options_(options), cluster_(globals) {}
+      : globals_(globals), group_(std::move(group)), options_(options) {}
 
   int Run();
 
  private:
+  // The reference is valid until the next call.
+  const KafkaCluster& RecentCluster();
   void Prepare();
   void TakePage(const LetterPage& page);
   // Makes `letter.job` the record to send, or returns why there is none.
@@ -39,7 +42,8 @@ class Redrive {
   const Globals globals_;
   const std::string group_;
   const RedriveOptions options_;
-  const KafkaCluster cluster_;
+  std::optional<KafkaCluster> cluster_;
+  std::chrono::steady_clock::time_point cluster_read_;
   std::map<TopicPartition, int64_t> consumed_;
   std::optional<RedriveLock> lock_;  // none in a dry run
   TopicPartition reading_;
@@ -51,7 +55,7 @@ class Redrive {
 int Redrive::Run() {
   Prepare();
   const std::string topic = DeadLetterTopicOf(globals_, group_);
-  if (options_.execute) lock_.emplace(globals_, cluster_, RedriveGroup(group_));
+  if (options_.execute) lock_.emplace(globals_, RecentCluster(), RedriveGroup(group_));
   try {
     ReadLetters(globals_, group_, topic, /*all=*/false, [this](const LetterPage& page) { TakePage(page); });
     if (blocked_)
@@ -64,8 +68,17 @@ int Redrive::Run() {
   return kOk;
 }
 
+// With the metadata of the start, each request after a change of leader would fail once and wait for its retry.
+const KafkaCluster& Redrive::RecentCluster() {
+  if (!cluster_ || std::chrono::steady_clock::now() - cluster_read_ > std::chrono::seconds(2)) {
+    cluster_.emplace(globals_);
+    cluster_read_ = std::chrono::steady_clock::now();
+  }
+  return *cluster_;
+}
+
 void Redrive::Prepare() {
-  WithCurrentLeaders(globals_, cluster_, [this](const KafkaCluster& current) {
+  WithCurrentLeaders(globals_, RecentCluster(), [this](const KafkaCluster& current) {
     consumed_ = Needing("describe", [&] { return CommittedOffsets(current, FindQueue(current, group_)); });
     const auto keeper = FindGroupIfAny(current, RedriveGroup(group_));
     if (keeper && keeper->type == "share")
@@ -102,9 +115,9 @@ std::optional<std::string> Redrive::RestoreJob(DeadLetter& letter) {
   if (lock_) lock_->Renew();
   // Any producer to the dead-letter topic can write a letter, so jobs go only to partitions that the queue consumes.
   if (!consumed_.contains(letter.source)) {
-    if (!Needing("write", [&] { return TopicExists(cluster_, letter.source.first); }))
+    if (!Needing("write", [&] { return TopicExists(RecentCluster(), letter.source.first); }))
       return "its topic does not exist";
-    if (!cluster_.Partitions(letter.source.first).contains(letter.source)) return "its partition does not exist";
+    if (!RecentCluster().Partitions(letter.source.first).contains(letter.source)) return "its partition does not exist";
     return "the queue does not consume its partition (`queue create` adds a topic)";
   }
   if (letter.job.value) {
@@ -112,7 +125,7 @@ std::optional<std::string> Redrive::RestoreJob(DeadLetter& letter) {
     return std::nullopt;
   }
   RecordPage page =
-      Needing("read", [&] { return FetchRecords(globals_, cluster_, letter.source, letter.job.offset, 1); });
+      Needing("read", [&] { return FetchRecords(globals_, RecentCluster(), letter.source, letter.job.offset, 1); });
   if (page.records.empty() || page.records.front().offset != letter.job.offset)
     return "its letter has no copy, and its record is deleted";
   OwnedRecord& record = page.records.front();
@@ -129,7 +142,7 @@ void Redrive::Send(std::span<const DeadLetter> letters) {
     std::ranges::transform(letters, jobs.begin(), &DeadLetter::job);
     lock_->Renew();
     try {
-      Needing("write", [&] { AppendRecords(globals_, cluster_, letters.front().source, jobs); });
+      Needing("write", [&] { AppendRecords(globals_, RecentCluster(), letters.front().source, jobs); });
     } catch (const RecordsRefused& refused) {
       if (letters.size() == 1) return OnUnsendable(letters.front(), refused.what());
       Send(letters.first(letters.size() / 2));
