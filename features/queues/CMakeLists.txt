@@ -2,7 +2,7 @@
 add_subdirectory(pure)
 chronik_library(chronik_queues
   SOURCES batch_read.cc dead_letter_channel.cc dead_letter_writer.cc messages.cc order_channel.cc queue.cc queue_service.cc
-          queues.cc share_fetch.cc share_sessions.cc held_survey.cc
+          queues.cc share_fetch.cc share_sessions.cc held_survey.cc holdings.cc
   PUBLIC chronik_broker chronik_queues_pure)
 add_subdirectory(node)
 chronik_test(queue_service_test SOURCES queue_service_test.cc LIBS chronik_queues chronik_test_log_store)

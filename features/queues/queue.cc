@@ -69,6 +69,7 @@ void Queue::Close(const Error& why) {
   context_.on_closed();
   context_.partition.reader().Unwatch(this);
   context_.memory.Release(counted_bytes_);
+  ReportHoldings({});
   for (const Waiter& waiter : std::exchange(waiters_, {})) waiter.fetch->Settle(waiter.item, 0, {why});
   for (auto* const callbacks : {&in_flight_, &gathered_}) {
     for (Callback<Status>& done : std::exchange(*callbacks, {})) done(why);
@@ -86,6 +87,7 @@ void Queue::OnData() {
 void Queue::Advance() {
   if (advancing_ || !Refresh()) return;
   const auto self = shared_from_this();  // a step of the replica may end the leadership
+  ReportHoldings(delivery_.holdings());
   advancing_ = true;
   while (!closed_ && !reading_ && ServeNext()) {
   }
@@ -97,6 +99,11 @@ void Queue::Advance() {
   if (!waiters_.empty()) reader.Watch(reader.EndFor(committed_only), committed_only, self);
   ScheduleExpiry();
   if (!committing_ && (delivery_.TakeChanged() || !gathered_.empty())) Commit();
+}
+
+void Queue::ReportHoldings(std::vector<share::Holding> holdings) {
+  context_.holdings.Update(holdings_, holdings);
+  holdings_ = std::move(holdings);
 }
 
 // One timer serves locks, pauses and the delay.
@@ -202,6 +209,7 @@ void Queue::OnRead(Waiter waiter, const share::Demand& demand, const std::vector
     waiter.floor = batches[i].end;
     return true;
   });
+  ReportHoldings(delivery_.holdings());
   if (!outcome.acquired.empty()) return HandOut(std::move(waiter), demand.offer.records, std::move(outcome));
   if (waiter.fetch->Unreserve(demand.offer.records)) waiters_.push_front(std::move(waiter));
 }

@@ -49,6 +49,7 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
  private:
   void OnData() override;
   void Advance();
+  void ReportHoldings(std::vector<share::Holding> holdings);
   void ScheduleExpiry();
   Offset ReadableEnd() const;
   bool ServeNext();
@@ -66,6 +67,7 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   std::optional<uint64_t> image_version_;  // of the settings
   std::optional<Error> closed_;
   size_t counted_bytes_ = 0;
+  std::vector<share::Holding> holdings_;  // as last reported
 
   std::list<Waiter> waiters_;
   uint64_t record_bytes_ = 1024;  // in the last read; it sizes the next one

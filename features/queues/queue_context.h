@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "features/queues/holdings.h"
 #include "features/queues/pure/share_config.h"
 #include "kernel/base/shared_budget.h"
 #include "kernel/partition/shard_state.h"
@@ -19,6 +20,7 @@ struct QueueContext {
   const metadata::ImagePtr& image;  // follows the shard's metadata
   DeadLetterChannel& letters;
   SharedBudget& memory;  // of all queues on the node
+  Holdings& holdings;
   std::string group;
   std::function<void()> on_closed;
   metadata::ShareSettings settings = {};

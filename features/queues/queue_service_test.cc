@@ -21,19 +21,23 @@ constexpr ShardId kHere(0);
 struct QueueServiceTest : testing::Test {
   QueueServiceTest() {
     Start();
-    const metadata::TopicPtr topic = node.CreateTopic("t");
-    ref.topic = topic->id;
-    ref.partition = PartitionId(0);
-    ref.group = topic->partitions.front().group;
+    topic = node.CreateTopic("t", 2);
+    Choose(0);
     api().groups.PrepareGroups([](const Status&) {});
     node.threads.Advance(1s);
-    api().groups.AskGroup("g", groups::AlterShareOffsets{"g", {{{"t", 0}, Offset(0)}}}, [](const auto&) {});
+    api().groups.AskGroup("g", groups::AlterShareOffsets{"g", {{{"t", 0}, Offset(0)}, {{"t", 1}, Offset(0)}}},
+                          [](const auto&) {});
     node.threads.Advance(1s);
   }
 
   broker::Broker& api() const { return node.broker->on(kHere); }
   void Start() {
     node.Start([this](broker::BrokerNode& made) { service = &made.AddService<QueueService>(size_t{1} << 20); });
+  }
+  void Choose(int32_t partition) {
+    ref.topic = topic->id;
+    ref.partition = PartitionId(partition);
+    ref.group = topic->partitions.at(static_cast<size_t>(partition)).group;
   }
   void Produce() {
     records::BatchBuilder batch({});
@@ -66,6 +70,7 @@ struct QueueServiceTest : testing::Test {
   bool acknowledged = false;
   broker::TestBroker node;
   QueueService* service = nullptr;
+  metadata::TopicPtr topic;
   model::PartitionRef ref;
 };
 
@@ -115,6 +120,28 @@ TEST_F(QueueServiceTest, EachReasonToWaitIsShown) {
   node.threads.Advance(6s);
   AcknowledgeFirst(share::Verdict::kReject);
   EXPECT_EQ(Held(), std::vector{kDead});
+}
+
+TEST_F(QueueServiceTest, ALastDeliveryIsItsMembersOnlyLockOnAllPartitions) {
+  Produce();
+  for (int delivery = 1; delivery < 5; ++delivery) {
+    Fetch(1);
+    AcknowledgeFirst(share::Verdict::kRelease);
+  }
+  // In the first round the member holds an ordinary record, and in the second the last delivery.
+  for (const int32_t held : {1, 0}) {
+    Choose(1);
+    Produce();
+    Choose(held);
+    Fetch(1);
+    EXPECT_EQ(Held().size(), 1U);
+    Choose(1 - held);
+    Fetch(1);
+    EXPECT_FALSE(fetched);
+    Choose(held);
+    AcknowledgeFirst(share::Verdict::kAccept);
+    EXPECT_EQ(fetched, Ranges()) << "the member is to ask again";
+  }
 }
 
 }  // namespace

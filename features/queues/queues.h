@@ -39,6 +39,7 @@ class Queues {
   void OnLeadershipLost(GroupId partition);
 
   controller::Context& context() const { return context_; }
+  Holdings& holdings() { return holdings_; }
   const DeadLetterChannel& letters() const { return letters_; }
 
  private:
@@ -54,6 +55,7 @@ class Queues {
   controller::Context& context_;
   DeadLetterChannel letters_;
   SharedBudget memory_;
+  Holdings holdings_;
   std::vector<Shard> shards_;
 };
 

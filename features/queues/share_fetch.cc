@@ -28,10 +28,7 @@ void ShareFetch::Start() {
   const bool takes_records = request_.max_records > 0;
   lining_up_ = takes_records;
   timer_ = home_.Schedule(request_.max_wait, [self = shared_from_this()] { self->EndWait(); });
-  if (request_.followed)
-    request_.followed->OnEnd([weak = weak_from_this()] {
-      if (const auto self = weak.lock()) self->EndWait();
-    });
+  if (request_.followed) request_.followed->OnEnd(EndWaitTask());
   if (takes_records) visits_.front().shard->Post([self = shared_from_this()] { self->LineUp(0); });
 }
 
@@ -66,6 +63,8 @@ int64_t ShareFetch::Reserve(int64_t records, bool alone) {
     FinishIfDue();
     return 0;
   }
+  held_back_ = held_back_ || !queues_.holdings().MayTake({request_.holder, alone}, EndWaitTask());
+  if (held_back_) return 0;
   alone_ = alone;
   records = std::min(records, request_.max_records - acquired_ - reserved_);
   reserved_ += records;
@@ -107,6 +106,12 @@ void ShareFetch::EndWait() {
   const std::scoped_lock lock(mutex_);
   waits_ = false;
   FinishIfDue();
+}
+
+Task ShareFetch::EndWaitTask() {
+  return [weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->EndWait();
+  };
 }
 
 bool ShareFetch::FinishIfDue() {

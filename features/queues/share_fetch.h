@@ -43,6 +43,7 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
   bool HasRoom() const { return !full_ && !alone_ && acquired_ + reserved_ < request_.max_records; }
   bool FinishIfDue();
   void EndWait();
+  Task EndWaitTask();
   void Finish();
 
   Queues& queues_;
@@ -62,6 +63,7 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
   bool waits_ = true;
   bool full_ = false;
   bool alone_ = false;
+  bool held_back_ = false;  // it takes nothing more, and ends when its member holds no lock
   bool finished_ = false;
 };
 

@@ -31,7 +31,7 @@ ShareSessions::Turn ShareSessions::Begin(const Request& request) {
   if (turn.error != kNone || request.epoch == kClosingEpoch) {
     End(found, turn.releases);
   } else if (request.fetches) {
-    std::ranges::rotate_copy(session.partitions, session.partitions.upper_bound(session.first),
+    std::ranges::rotate_copy(session.partitions, session.partitions.upper_bound(session.served),
                              std::back_inserter(turn.partitions));
     if (!turn.partitions.empty()) session.first = turn.partitions.front();
   }
@@ -44,7 +44,7 @@ bool ShareSessions::NoteLocks(const Key& key, share::Holder holder,
   const auto found = sessions_.find(key);
   if (found == sessions_.end() || found->second.holder != holder) return false;
   for (const model::PartitionRef& partition : partitions) found->second.locked.try_emplace(partition.group, partition);
-
+  if (!partitions.empty()) found->second.served = found->second.first;
   Count(found);
   return true;
 }

@@ -56,6 +56,7 @@ class ShareSessions {
     std::set<Partition> partitions = {};
     std::map<GroupId, model::PartitionRef> locked = {};  // where it may have locks
     Partition first = {};                                // in the last fetch
+    Partition served = {};  // `first` of the last fetch that got records, so that one that is held back keeps its turn
     size_t bytes = 0;
   };
   using Table = std::map<Key, Session>;

@@ -286,4 +286,14 @@ std::vector<Held> Delivery::ListHeld(Instant now) const {
   return held;
 }
 
+std::vector<Holding> Delivery::holdings() const {
+  std::vector<Holding> all;
+  for (const Span& span : spans_) {
+    if (span.holder != 0) all.push_back({span.holder, span.deliveries >= rules_.deliveries_max});
+  }
+  std::ranges::sort(all);
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  return all;
+}
+
 }  // namespace chronik::share

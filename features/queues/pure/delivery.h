@@ -83,6 +83,7 @@ class Delivery {
   std::optional<Instant> next_expiry() const;
   uint64_t locks() const;
   std::vector<Held> ListHeld(Instant now) const;  // ascending
+  std::vector<Holding> holdings() const;          // ascending, each once
   size_t bytes() const { return spans_.capacity() * sizeof(Span); }
 
  private:

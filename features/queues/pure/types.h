@@ -45,4 +45,11 @@ struct Held {
   Holder holder = 0;
 };
 
+// A member's locks on one partition.
+struct Holding {
+  Holder holder = 0;
+  bool last = false;  // it is a last delivery
+  friend auto operator<=>(const Holding&, const Holding&) = default;
+};
+
 }  // namespace chronik::share

@@ -11,8 +11,8 @@
 namespace chronik::sim::swarm {
 namespace {
 
-constexpr const char* kRetries = "retries";  // the group and its topic
-constexpr share::Holder kRetryHolder = 1;
+constexpr const char* kRetries = "retries";   // the group and its topic
+constexpr share::Holder kRetryHolder = 1000;  // unlike those of the other group
 constexpr int kRetryDeliveries = 3;
 constexpr int kJobsPerRound = 4;
 constexpr int32_t kJoins = 0;  // member epochs
