@@ -126,9 +126,6 @@ chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL
 if(TARGET transport_tcp)
   chronik_python_test(store_moves_test FILE cluster/storage_test.py TIMEOUT 600 LABEL cluster TESTS Moves)
 endif()
-if(TARGET transport_tcp AND TARGET chronikctl)
-  chronik_python_test(links_test FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Clusters)
-endif()
 # Some commands of chronikctl use librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
 if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(ctl_test FILE cli/ctl_test.py TIMEOUT 600 LABEL cluster)
@@ -146,13 +143,6 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(datacenters_test FILE cluster/datacenters_test.py TIMEOUT 900 LABEL cluster)
   chronik_python_test(datacenters_test_thrift FILE cluster/datacenters_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults
     TRANSPORT transport_thrift)
-  chronik_python_test(link_operations_test FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Operations)
-  chronik_python_test(link_kafka_conformance FILE cluster/links_test.py TIMEOUT 600 LABEL cluster TESTS Kit)
-  chronik_python_test(link_commands_test FILE cluster/link_commands_test.py TIMEOUT 600 LABEL cluster)
-  chronik_python_test(link_failback_test FILE cluster/link_failback_test.py TIMEOUT 600 LABEL cluster)
-  chronik_python_test(link_owners_test FILE cluster/link_owners_test.py TIMEOUT 600 LABEL cluster)
-  chronik_python_test(queues_test FILE clients/queues_test.py TIMEOUT 600 LABEL cluster)
-  chronik_python_test(link_source_test FILE cluster/link_source_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(oauth_login_test FILE cli/oauth_login_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(storage_test FILE cluster/storage_test.py TIMEOUT 900 LABEL cluster TESTS OneNode Faults Transports)
   chronik_python_test(returning_node_test FILE cluster/returning_node_test.py TIMEOUT 600 LABEL cluster)
@@ -247,14 +237,17 @@ endif()
 if(TARGET transport_tcp AND TARGET transport_thrift)
   chronik_python_test(toxiproxy_test FILE transports/toxiproxy_test.py TIMEOUT 900 LABEL wide CONFIGURATION wide)
 endif()
+foreach(feature IN LISTS CHRONIK_FEATURES)
+  if(TARGET transport_tcp AND TARGET chronikctl AND EXISTS ${PROJECT_SOURCE_DIR}/features/${feature}/tests)
+    add_subdirectory(${PROJECT_SOURCE_DIR}/features/${feature}/tests ${feature})
+  endif()
+endforeach()
 add_subdirectory(bare)
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cluster_gaps_test
                       cold_read_test lost_partition_test undelete_test returning_node_test
-                      groups_test large_requests_test link_failback_test link_operations_test link_owners_test links_test
-                      queues_test
-                      storage_test store_moves_test transactions_test)
+                      groups_test large_requests_test storage_test store_moves_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
   endif()

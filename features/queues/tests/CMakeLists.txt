@@ -1,0 +1,8 @@
+# Queues on real brokers.
+# Some commands of chronikctl use librdkafka, whose threads crash under ThreadSanitizer.
+if(CHRONIK_SANITIZE STREQUAL "thread")
+  return()
+endif()
+chronik_python_test(queues_test FILE queues_test.py TIMEOUT 600 LABEL cluster)
+chronik_python_test(queue_commands_test FILE queue_commands_test.py TIMEOUT 600 LABEL cluster)
+set_property(TEST queues_test queue_commands_test APPEND PROPERTY LABELS sanitize)
