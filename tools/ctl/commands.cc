@@ -211,7 +211,8 @@ void AddSupport(CLI::App* app, const LinePtr& line) {
       ->add_flag("--all", line->all, "The defaults too");
   AdminCommand(
       app, "support-bundle",
-      "One JSON document with a broker's configuration, health, partitions, metrics and machine; no records or secrets",
+      "One JSON document with a broker's configuration, health, partitions and machine; no records or secrets. "
+      "It has the metrics only from a local HTTP port without TLS or a password",
       line, [](Line& l) { return SupportBundle(l.globals, l.out); })
       ->add_option("--out", line->out, "Writes this new file in place of standard output")
       ->type_name("FILE");

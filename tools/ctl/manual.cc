@@ -29,7 +29,7 @@ constexpr const char* kHead =
     "With `--bootstrap` or a profile, every command that reads no local files works through a Kafka listener,\n"
     "[under its TLS, login and ACLs](admin-api.md#through-a-kafka-listener). `--broker` chooses the broker that "
     "answers.\n"
-    "`safe-to-stop`, forced recoveries and a failover require it.\n"
+    "`safe-to-stop`, `store`, forced recoveries and a failover require it.\n"
     "\n"
     "A profile is a client config with `bootstrap.servers`, saved as `NAME.properties` in `~/.config/chronik` or\n"
     "`/etc/chronik`. If it has no SASL password, `CHRONIKCTL_PASSWORD` is used.\n"
