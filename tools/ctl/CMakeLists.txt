@@ -12,12 +12,12 @@ chronik_executable(chronikctl
           record_client.cc log_comparison.cc loss.cc message_json.cc
           main.cc manual.cc membership.cc messages.cc offline_sink.cc offline_store.cc output.cc placement.cc plugin.cc position.cc profile.cc quota.cc
           deleted_topics.cc recover.cc rejoin_loss.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
-          ${PROJECT_SOURCE_DIR}/features/commands.cc
+          ${CHRONIK_FEATURE_COMMANDS}
   LIBS chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_entries chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
 foreach(feature IN LISTS CHRONIK_FEATURES)
   target_link_libraries(chronikctl PRIVATE chronik_${feature}_pure)
-  include(${PROJECT_SOURCE_DIR}/features/${feature}/ctl/sources.cmake)
+  add_subdirectory(${PROJECT_SOURCE_DIR}/features/${feature}/ctl ${feature})
   list(TRANSFORM feature_sources PREPEND ${PROJECT_SOURCE_DIR}/features/${feature}/ctl/)
   target_sources(chronikctl PRIVATE ${feature_sources})
   chronik_unit(${feature_sources})

@@ -41,7 +41,7 @@ Flags = tuple[str, ...]
 
 
 def is_test(path: Path) -> bool:
-    return path.parts[0] == "tests" or path.stem.endswith("_test")
+    return "tests" in path.parts or path.stem.endswith("_test")
 
 
 def may_have_unused_using(text: str) -> bool:

@@ -1,0 +1,3 @@
+# The sources of `chronikctl telemetry`.
+set(feature_sources telemetry.cc
+  PARENT_SCOPE)

@@ -1,2 +1,0 @@
-# The sources of `chronikctl telemetry`.
-set(feature_sources telemetry.cc)
