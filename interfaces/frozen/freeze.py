@@ -16,8 +16,7 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 INTERFACES = HERE.parent
 HEADERS = ("abi", "host", "plugin", "log_store", "transport", "discovery", "snapshot_sink", "metrics_exporter")
-HEADERS_SINCE_1_1 = ("authenticator", "authorizer")
-HEADERS_SINCE_1_2 = ("link_source",)
+SINCE_MINOR = {"authenticator": 1, "authorizer": 1, "link_source": 2, "client_metrics": 3}
 COMMENT = re.compile(r"/\*.*?\*/|//[^\n]*", re.DOTALL)
 STRUCT = re.compile(r"(?:typedef )?struct (\w+) \{(.*?)\}( \w+)?;", re.DOTALL)
 MACRO = re.compile(r"^#define (CHR_\w+)[ \t]+(\S.*)$", re.MULTILINE)
@@ -31,7 +30,7 @@ NOT_FROZEN = {"CHR_C_BEGIN", "CHR_C_END", "CHR_NX", "CHR_EXPORT", "CHR_HAS", "CH
 def declarations(interfaces=INTERFACES, minor="0"):
     """(macros, structs) as that minor version sees them: [(name, text)], {struct: [(field, type or "" for an array)]}."""
     macros, structs = [], {}
-    for header in (*HEADERS, *(HEADERS_SINCE_1_1 if int(minor) >= 1 else ()), *(HEADERS_SINCE_1_2 if int(minor) >= 2 else ())):
+    for header in (*HEADERS, *(name for name, since in SINCE_MINOR.items() if int(minor) >= since)):
         text = COMMENT.sub(" ", (interfaces / f"chronik/{header}.h").read_text()).replace("\\\n", " ")
         text = LATER.sub(lambda part: part[2] if int(part[1]) <= int(minor) else "", text)
         macros += [(name, " ".join(value.split())) for name, value in MACRO.findall(text) if name not in NOT_FROZEN]

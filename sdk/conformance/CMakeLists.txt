@@ -305,3 +305,10 @@ chronik_executable(chronik-link-source-conformance
   INSTALL sdk GTEST)
 add_dependencies(chronik-plugin-check chronik-link-source-conformance)
 chronik_executable(link-probe SOURCES ${_auth_common} test/link_probe.cc LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS} GTEST)
+
+# --- receivers of client metrics: chronik-client-metrics-conformance --plugin my_receiver.so ---
+chronik_executable(chronik-client-metrics-conformance
+  SOURCES ${_auth_common} client_metrics/contract_test.cc
+  LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
+  INSTALL sdk GTEST)
+add_dependencies(chronik-plugin-check chronik-client-metrics-conformance)

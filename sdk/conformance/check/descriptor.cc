@@ -50,6 +50,7 @@ const Interface kInterfaces[] = {
     {CHR_AUTHENTICATOR_1, CHR_AUTHENTICATOR_1_1_SIZE, {}},
     {CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, {}},
     {CHR_LINK_SOURCE_1, CHR_LINK_SOURCE_1_2_SIZE, {}},
+    {CHR_CLIENT_METRICS_1, CHR_CLIENT_METRICS_1_3_SIZE, {}},
 };
 
 constexpr std::string_view kLower = "abcdefghijklmnopqrstuvwxyz0123456789";

@@ -74,6 +74,15 @@ Kit LinkSourceKit() {
           {{"Reading", "LK-2 LK-3 LK-4 LK-5 LK-9"}, {"Sessions", "LK-1 LK-6"}}};
 }
 
+Kit ClientMetricsKit() {
+  return {CHR_CLIENT_METRICS_1,
+          "chronik-client-metrics-conformance",
+          "client metrics receiver",
+          "",
+          false,
+          {{"Pushes", "CM-1 CM-2 CM-3"}, {"Stop", "CM-4"}}};
+}
+
 Kit AuthorizerKit() {
   return {CHR_AUTHORIZER_1,
           "chronik-authorizer-conformance",
@@ -161,6 +170,7 @@ const std::vector<Kit>& Kits() {
       AuthenticatorKit(),
       AuthorizerKit(),
       LinkSourceKit(),
+      ClientMetricsKit(),
   };
   return kits;
 }
@@ -175,7 +185,7 @@ std::string RulesOf(const Kit& kit, const std::string& suite) {
 
 // The rules that a failure names: "LS-17: an operation completed twice".
 std::string RulesIn(const std::string& text) {
-  static const std::regex kRule("\\b(GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ)-[0-9]+");
+  static const std::regex kRule("\\b(GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ|LK|CM)-[0-9]+");
   std::string out;
   for (std::sregex_iterator it(text.begin(), text.end(), kRule), end; it != end; ++it) {
     if (out.find(it->str()) == std::string::npos) out += (out.empty() ? "" : " ") + it->str();
