@@ -185,7 +185,8 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
   if (!session.overdue) state.topics_version.reset();
   const Instant overdue =
       core_.now.mono + std::min(request.session_timeout, 2 * request.heartbeat_interval + kHeartbeatGrace);
-  session = {core_.now.mono + request.session_timeout, overdue};
+  session.end = core_.now.mono + request.session_timeout;
+  session.overdue = overdue;
   core_.WakeBy(group, overdue);
   if (before.epoch == 0 && state.members.size() > 1) orders_.SendIn(group, kShareLoadInterval);
 
@@ -198,14 +199,17 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
   if (refused != member.topics.end())
     return ShareRefusal(GroupError::kGroupMaxSizeReached, "topic '" + *refused + "': " + runtime.refusals.at(*refused));
   if (runtime.starting) reply.heartbeat_interval = kIntervalWhileStarting;
-  if (request.epoch == state.value.epoch && !request.topics) return reply;
+  const auto pause = std::chrono::ceil<Milliseconds>(PauseForMove(state, request.member, core_.now.mono));
+  const bool pauses = pause > Milliseconds(0);
+  if (pauses) reply.heartbeat_interval = std::min(reply.heartbeat_interval, pause);
+  const bool has_partitions = member.assignment_hash != HashOfPartitions({});
+  if (request.epoch == state.value.epoch && !request.topics && has_partitions) return reply;
 
-  std::vector<TopicPartitions> assignment = AssignmentOf(state, request.member);
-  if (member.epoch != state.value.epoch) {
-    member.previous_epoch = std::exchange(member.epoch, state.value.epoch);
-    member.assignment_hash = HashOfPartitions(assignment);
-    core_.Emit(ShareMemberRecord{group.name, request.member, member});
-  }
+  std::vector<TopicPartitions> assignment;
+  if (!pauses) assignment = AssignmentOf(state, request.member);
+  if (member.epoch != state.value.epoch) member.previous_epoch = std::exchange(member.epoch, state.value.epoch);
+  member.assignment_hash = HashOfPartitions(assignment);
+  if (member != state.members.at(request.member)) core_.Emit(ShareMemberRecord{group.name, request.member, member});
   reply.epoch = member.epoch;
   if (request.topics || request.epoch != before.epoch || member.assignment_hash != before.assignment_hash)
     reply.assignment = std::move(assignment);

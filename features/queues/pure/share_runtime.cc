@@ -27,6 +27,21 @@ void PlaceMembers(ShareGroup& group) {
   }
 }
 
+Duration PauseForMove(ShareGroup& group, const std::string& member, Instant now) {
+  constexpr std::chrono::seconds kMovePause{1};  // an acknowledgement may wait behind a fetch, for 500 ms by default
+  ShareRuntime& runtime = RuntimeOf(group);
+  ShareRuntime::Session& session = runtime.sessions.at(member);
+  const auto placed = runtime.placements.find(member);
+  const bool single = placed != runtime.placements.end() && placed->second.leaders.size() == 1;
+  const NodeId before = std::exchange(session.leader, single ? placed->second.leaders.front() : NodeId());
+  const auto is_busy_there = [before](const auto& load) {
+    return load.second.leader() == before && load.second.busy();
+  };
+  if (single && before != session.leader && before != NodeId() && std::ranges::any_of(runtime.loads, is_busy_there))
+    session.paused_until = now + kMovePause;
+  return std::max(session.paused_until - now, Duration(0));
+}
+
 std::vector<TopicPartitions> AssignmentOf(ShareGroup& group, const std::string& member) {
   const ShareRuntime& runtime = RuntimeOf(group);
   const auto placement = runtime.placements.find(member);

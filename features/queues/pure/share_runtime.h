@@ -19,6 +19,8 @@ struct ShareRuntime {
   struct Session {
     Instant end;
     std::optional<Instant> overdue;  // when its partitions go to other members; none: they have
+    NodeId leader = {};              // of its partitions, if it has a single one
+    Instant paused_until = {};
   };
 
   std::map<std::string, Session> sessions;
@@ -34,6 +36,9 @@ struct ShareRuntime {
 ShareRuntime& RuntimeOf(ShareGroup& group);
 // Brings the placements up to date with the members and the topics.
 void PlaceMembers(ShareGroup& group);
+// Call it for each heartbeat. Returns for how long the member is to have no partitions, because it moves to another
+// leader. It finishes its records meanwhile, so that a crash does not fail those of both leaders.
+Duration PauseForMove(ShareGroup& group, const std::string& member, Instant now);
 std::vector<TopicPartitions> AssignmentOf(ShareGroup& group, const std::string& member);
 
 }  // namespace chronik::groups

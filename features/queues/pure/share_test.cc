@@ -238,5 +238,20 @@ TEST(ShareLoad, OnlyRecordsThatCanBeDeliveredDrawMembers) {
   }
 }
 
+TEST(ShareAssignment, AMemberPausesOnlyWhenItLeavesABusyLeader) {
+  ShareGroup group;
+  ShareRuntime& runtime = RuntimeOf(group);
+  runtime.sessions["m"] = {};
+  runtime.loads[{}].Note({.lag = 1, .leader = NodeId(2)}, Instant());
+  const auto pause_at = [&](uint32_t leader, Duration time) {
+    runtime.placements["m"].leaders = {NodeId(leader)};
+    return PauseForMove(group, "m", Instant() + time);
+  };
+  EXPECT_EQ(pause_at(1, 0s), 0s);
+  EXPECT_EQ(pause_at(2, 1s), 0s);
+  EXPECT_EQ(pause_at(1, 2s), 1s);
+  EXPECT_EQ(pause_at(1, 3s), 0s);
+}
+
 }  // namespace
 }  // namespace chronik::groups
