@@ -28,6 +28,7 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
           "topic config delete u retention.ms", "topic delete u", "produce t", "consume t",
           "topic delete-records t --before end --execute", "group reset-offsets g --topic t --to latest --execute",
           "group describe g", "group delete g", "user create v --password-stdin", "user set-password v --password-stdin",
+          "telemetry set s --metrics *", "telemetry list", "telemetry delete s",
           "user delete v", "acl create --allow-principal User:v --producer --topic t", "acl delete --principal User:v",
           "quota set --user v producer_byte_rate=1MiB", "quota list", "quota delete --user v producer_byte_rate",
           "queue create q --topic t --dead-letters dlq.t", "queue describe q", "queue config set q share.delivery.count.limit=3",
