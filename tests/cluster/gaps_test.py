@@ -85,7 +85,7 @@ class Gaps(ClusterTest):
         node.terminate()
         for index in node.data_dir.glob("**/groups/*/*-*-*.rix"):
             rows = bytearray(index.read_bytes())
-            for position in range(0, 10 * 64, 64):
+            for position in range(0, min(len(rows) // 64, 10) * 64, 64):
                 rows[position + 20] ^= 1
             index.write_bytes(rows)
         node.env["CHRONIK_BROKER_LOG_SCRUB_INTERVAL"] = "1s"
