@@ -27,7 +27,10 @@ bool ShareLoad::Note(const share::Report& report, Instant now) {
   untouched_since_ = untouched ? std::optional(untouched_since_.value_or(now)) : std::nullopt;
   Remember(now - untouched_since_.value_or(now) >= kNeglectedAfter, now, neglected_until_, kNeglectMemory);
   waiting_since_ = waiting ? std::optional(waiting_since_.value_or(now)) : std::nullopt;
-  Remember(now - waiting_since_.value_or(now) >= kShareLoadInterval, now, backlog_until_);
+  // At this pace the lag is gone within two more reports, which is before a member could have moved.
+  const bool ends_soon = report.lag < lag_ && report.lag <= 2 * (lag_ - report.lag);
+  lag_ = report.lag;
+  Remember(!ends_soon && now - waiting_since_.value_or(now) >= kShareLoadInterval, now, backlog_until_);
   Remember(waiting || report.locks > 0 || report.start != start_.value_or(report.start), now, busy_until_);
   leader_ = report.leader;
   start_ = report.start;

@@ -20,7 +20,7 @@ class ShareLoad {
   NodeId leader() const { return leader_; }
   // Records were in progress lately.
   bool busy() const { return busy_until_.has_value(); }
-  // Records have waited for a member from one report to the next, lately.
+  // Records have waited for a member from one report to the next, lately, and were not about to be done.
   bool backlog() const { return backlog_until_.has_value(); }
   // Records have waited for long while no member took any, lately. A member that hangs still sends heartbeats.
   bool neglected() const { return neglected_until_.has_value(); }
@@ -28,6 +28,7 @@ class ShareLoad {
  private:
   NodeId leader_;
   std::optional<Offset> start_;
+  uint64_t lag_ = 0;
   std::optional<Instant> waiting_since_;
   std::optional<Instant> busy_until_;
   std::optional<Instant> backlog_until_;

@@ -253,5 +253,14 @@ TEST(ShareAssignment, AMemberPausesOnlyWhenItLeavesABusyLeader) {
   EXPECT_EQ(pause_at(1, 3s), 0s);
 }
 
+TEST(ShareLoad, ALagThatIsAboutToEndMovesNoMember) {
+  for (const uint64_t left : {50U, 90U}) {
+    ShareLoad load;
+    load.Note({.lag = 100}, Instant());
+    load.Note({.lag = left}, Instant() + kShareLoadInterval);
+    EXPECT_EQ(load.backlog(), left == 90);
+  }
+}
+
 }  // namespace
 }  // namespace chronik::groups
