@@ -26,6 +26,7 @@ inline CLI::App* PlainCommand(CLI::App* parent, const std::string& name, const s
 // A command that speaks the Kafka protocol.
 inline CLI::App* Command(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
                          const Action& run) {
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees the copy of `run`
   return PlainCommand(parent, name, what, line, [run](Line& l) {
     if (l.globals.broker != 0) throw Failure(kUsage, "this command finds its brokers itself, and takes no --broker");
     l.globals.client = ChooseClientConfig(l.client_config, l.profile);
