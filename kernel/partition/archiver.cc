@@ -283,6 +283,8 @@ void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done)
 // The archive's log start moves only with the entries that preceded the move, so a restore finds a state that existed.
 void Archiver::OnUploaded(Offset start, archive::Chunk chunk) {
   chunk.compactable = context_.settings.compact && shard_.access().marks_compactable;
+  // Retention takes 0 for unknown.
+  if (chunk.internal_bytes == 0 && chunk.log_bytes > 0) chunk.internal_bytes = 1;
   if (!shard_.access().merges) chunk.internal_bytes = 0;  // both came with cluster version 4
   if (read_compacted_ && !planner_.OnCompactedChunk(chunk, manifest(), DescribeLog()))
     return Fail({ErrorCode::kOverloaded, "the earlier chunks have to be replaced first"});

@@ -19,6 +19,16 @@ constexpr std::chrono::seconds kLocalRetentionRetry{1};
 constexpr std::chrono::milliseconds kMarkerCheck{20};
 constexpr uint64_t kRetentionReadBytes = 1 << 20;
 
+// A chunk from before cluster version 4 may consist of acknowledgements, so it counts as empty. It goes once later
+// records have reached the limit.
+std::vector<archive::Chunk> WithoutUnmeasured(std::span<const archive::Chunk> chunks) {
+  std::vector<archive::Chunk> counted(chunks.begin(), chunks.end());
+  for (archive::Chunk& chunk : counted) {
+    if (chunk.internal_bytes == 0) chunk.log_bytes = 0;
+  }
+  return counted;
+}
+
 }  // namespace
 
 void Retention::DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done) {
@@ -178,7 +188,9 @@ void Retention::DropBySize(Offset start) {
   if (const auto remote = archive_.RemoteChunks(start); !remote.empty()) {
     archive::LocalLog local = local_log();
     local.bytes = RecordBytes(local.first_index, 0);
-    start = std::max(start, archive::RetainedStart(remote, local, bytes));
+    const bool doubtful = context_.state.shares().used() && replica_.store().cluster_version() >= metadata::kGapVersion;
+    start = std::max(start, doubtful ? archive::RetainedStart(WithoutUnmeasured(remote), local, bytes)
+                                     : archive::RetainedStart(remote, local, bytes));
   }
   const auto kept = hints_.SuffixOf(bytes);
   const uint64_t all = replica_.log_bytes();

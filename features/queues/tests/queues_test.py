@@ -6,6 +6,7 @@ Method: single requests to real brokers. The swarm covers faults, and interop_qu
 
 import json
 import shutil
+import tempfile
 import time
 import unittest
 
@@ -16,9 +17,11 @@ from chronik_process import Chronikd, deadline_for, wait_until
 from cluster_nodes import Cluster, ClusterTest, admin, await_healthy, ctl
 from cluster.storage_test import give_stores
 from differential.wire import Connection
+from links import send
 from share_members import ACCEPT, REJECT, RELEASE, RENEW, ShareMember, configure, partitions_of
 
 INVALID_RECORD_STATE = 121
+EARLIEST_LOCAL = -4
 
 
 class Queues(ClusterTest):
@@ -60,8 +63,8 @@ class Queues(ClusterTest):
     def letters(self, *options):
         return [json.loads(line) for line in self.queue("dead-letters", "g", "--format", "json", *options).splitlines()]
 
-    def log_start(self):
-        response = self.ask("ListOffsets", 5, replica_id=-1, topics=[{"name": "t", "partitions": [{"timestamp": -2}]}])
+    def log_start(self, which=-2, topic="t"):
+        response = self.ask("ListOffsets", 8, replica_id=-1, topics=[{"name": topic, "partitions": [{"timestamp": which}]}])
         return response["topics"][0]["partitions"][0]["offset"]
 
     def share_entries(self):
@@ -86,6 +89,32 @@ class Queues(ClusterTest):
                 self.member().join().beat(-1)
                 self.run_ctl(self.node, "group", "delete", "g")
             self.node.restart()
+
+    def test_acknowledgements_that_were_tiered_before_the_upgrade_push_out_no_job(self):
+        sink = self.enterContext(tempfile.TemporaryDirectory())
+        self.start("--version-compat=3", more='[broker]\nlog_retention_check_interval = "1s"\n[archive]\nmax_delay = "1s"\n'
+                   f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{sink}"\n')
+        self.run_ctl(self.node, "topic", "config", "set", "t", "remote.storage.enable=true", "local.retention.bytes=0")
+        member = self.member().join()
+        self.produce(200)  # about 4 kB
+        self.node.await_event(lambda: self.log_start(EARLIEST_LOCAL) == 200, 60, "the jobs are tiered")
+        member.fetch()
+        for offset in range(0, 200, 2):
+            self.assertEqual(member.acknowledge((offset, offset, ACCEPT)), 0)
+        self.produce(1)
+        self.node.await_event(lambda: self.log_start(EARLIEST_LOCAL) == 201, 60, "the acknowledgements are tiered")
+        self.node.args.remove("--version-compat=3")
+        self.node.restart()
+        self.run_ctl(self.node, "cluster", "upgrade", "finalize")
+        self.run_ctl(self.node, "topic", "config", "set", "t", "retention.bytes=6000")
+        self.create("clock")
+        self.run_ctl(self.node, "topic", "config", "set", "clock", "retention.ms=1")
+        for checks in (1, 2):
+            send(self.node.address, "clock", [b"x"])
+            self.node.await_event(lambda checks=checks: self.log_start(topic="clock") == checks, 30, "a retention check")
+        self.assertEqual(self.log_start(), 0)
+        self.produce(400)
+        self.node.await_event(lambda: self.log_start() == 201, 30, "newer records have reached the limit")
 
     def test_renewals_do_not_grow_the_log(self):
         self.start()
