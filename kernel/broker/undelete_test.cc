@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "kernel/broker/test_archive.h"
+#include "kernel/metadata/topic_config.h"
 
 namespace chronik::broker {
 namespace {
