@@ -3,6 +3,7 @@
 // Method: TestCoordinator, which also replays and compacts the records of every step.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 #include <vector>
 
