@@ -16,6 +16,7 @@ Topic = collections.namedtuple("Topic", "name id partitions")
 
 ROUTE_TABLE = pathlib.Path(__file__).parents[2] / "kernel/admin/api.cc"
 GROUP = "readers"
+QUERIES = {"/v1/queues/held": f"?group={GROUP}"}
 # These move records or change what they name, so they get one small topic. Any other API, also a new one, names all.
 NAME_ONE_TOPIC = {"Produce", "Fetch", "ShareFetch", "ShareAcknowledge", "OffsetCommit", "TxnOffsetCommit", "OffsetDelete",
                   "AlterShareGroupOffsets", "DeleteShareGroupOffsets", "AddPartitionsToTxn", "WriteTxnMarkers",
@@ -89,7 +90,7 @@ def route_probes(node, topic):
         routes += re.findall(r'\{"([A-Z]+)",\s+"([^"]+)"', feature.read_text())
     for method, pattern in routes:
         path = pattern.format(1) if "/brokers/" in pattern else pattern.format(topic.name, 0)
-        yield Probe(f"{method} {pattern}", pattern, functools.partial(send, method, path))
+        yield Probe(f"{method} {pattern}", pattern, functools.partial(send, method, path + QUERIES.get(pattern, "")))
 
 
 def page_probes(node, topic):
