@@ -90,7 +90,7 @@ TEST(MutationTest, EveryMutantOfTheSourcesIsLookedFor) {
   ASSERT_NE(source, nullptr) << "run by ctest, or set CHRONIK_SOURCE";
   static const std::regex kUse("CHRONIK_MUTANT\\((\\w+)\\)");
   std::set<std::string> written;
-  for (const char* folder : {"kernel", "plugins"}) {
+  for (const char* folder : {"features", "kernel", "plugins"}) {
     for (const auto& file : std::filesystem::recursive_directory_iterator(std::filesystem::path(source) / folder)) {
       const auto ending = file.path().extension();
       if (file.path().filename() == "mutation.h" || (ending != ".cc" && ending != ".h")) continue;
