@@ -19,4 +19,9 @@
 #include "link_source.h"
 #endif
 
+#if CHR_TARGET_MINOR >= 3
+#include "topic_policy.h"
+#include "validator.h"
+#endif
+
 #endif

@@ -16,7 +16,8 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 INTERFACES = HERE.parent
 HEADERS = ("abi", "host", "plugin", "log_store", "transport", "discovery", "snapshot_sink", "metrics_exporter")
-SINCE_MINOR = {"authenticator": 1, "authorizer": 1, "link_source": 2, "client_metrics": 3}
+SINCE_MINOR = {"authenticator": 1, "authorizer": 1, "link_source": 2, "client_metrics": 3, "validator": 3,
+               "topic_policy": 3}
 COMMENT = re.compile(r"/\*.*?\*/|//[^\n]*", re.DOTALL)
 STRUCT = re.compile(r"(?:typedef )?struct (\w+) \{(.*?)\}( \w+)?;", re.DOTALL)
 MACRO = re.compile(r"^#define (CHR_\w+)[ \t]+(\S.*)$", re.MULTILINE)

@@ -144,6 +144,8 @@ Status ReadKnownTable(LoadedPlugin& out, const chr_iface& iface, PluginInterface
   CHRONIK_RETURN_IF_ERROR(read(CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, out.authorizer_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_LINK_SOURCE_1, CHR_LINK_SOURCE_1_2_SIZE, out.link_source_table));
   CHRONIK_RETURN_IF_ERROR(read(CHR_CLIENT_METRICS_1, CHR_CLIENT_METRICS_1_3_SIZE, out.client_metrics_table));
+  CHRONIK_RETURN_IF_ERROR(read(CHR_VALIDATOR_1, CHR_VALIDATOR_1_3_SIZE, out.validator_table));
+  CHRONIK_RETURN_IF_ERROR(read(CHR_TOPIC_POLICY_1, CHR_TOPIC_POLICY_1_3_SIZE, out.topic_policy_table));
   return read(CHR_METRICS_EXPORTER_1, CHR_METRICS_EXPORTER_1_0_SIZE, out.metrics_exporter_table);
 }
 
@@ -194,8 +196,8 @@ Status ReadInterfaces(LoadedPlugin& out) {
 
 std::string SpokenInterfaces() {
   return CHR_LOG_STORE_1 ", " CHR_TRANSPORT_1 ", " CHR_DISCOVERY_1 ", " CHR_SNAPSHOT_SINK_1 ", " CHR_METRICS_EXPORTER_1
-                         ", " CHR_AUTHENTICATOR_1 ", " CHR_AUTHORIZER_1 ", " CHR_LINK_SOURCE_1
-                         ", " CHR_CLIENT_METRICS_1;
+                         ", " CHR_AUTHENTICATOR_1 ", " CHR_AUTHORIZER_1 ", " CHR_LINK_SOURCE_1 ", " CHR_CLIENT_METRICS_1
+                         ", " CHR_VALIDATOR_1 ", " CHR_TOPIC_POLICY_1;
 }
 
 Result<LoadedPluginPtr> ReadDescriptor(const fs::path& file, const chr_plugin* raw) {
@@ -270,6 +272,14 @@ Result<chr_link_source> LoadedPlugin::link_source() const {
 
 Result<chr_client_metrics> LoadedPlugin::client_metrics() const {
   return Offer(client_metrics_table, CHR_CLIENT_METRICS_1, "client metrics receiver", "client_metrics");
+}
+
+Result<chr_validator> LoadedPlugin::validator() const {
+  return Offer(validator_table, CHR_VALIDATOR_1, "record validator", "validator");
+}
+
+Result<chr_topic_policy> LoadedPlugin::topic_policy() const {
+  return Offer(topic_policy_table, CHR_TOPIC_POLICY_1, "topic policy", "topic_policy");
 }
 
 }  // namespace chronik::host

@@ -59,6 +59,8 @@ struct LoadedPlugin {
   std::optional<chr_authorizer> authorizer_table;
   std::optional<chr_link_source> link_source_table;
   std::optional<chr_client_metrics> client_metrics_table;
+  std::optional<chr_validator> validator_table;
+  std::optional<chr_topic_policy> topic_policy_table;
 
   // The same with an error that says what the plugin is instead.
   Result<chr_log_store> log_store() const;
@@ -70,6 +72,8 @@ struct LoadedPlugin {
   Result<chr_authorizer> authorizer() const;
   Result<chr_link_source> link_source() const;
   Result<chr_client_metrics> client_metrics() const;
+  Result<chr_validator> validator() const;
+  Result<chr_topic_policy> topic_policy() const;
 
  private:
   template <class T>

@@ -103,4 +103,14 @@ const char* MissingSlot(const chr_client_metrics& t) {
   return FirstMissing({{t.deliver != nullptr, "deliver"}, {t.interrupt != nullptr, "interrupt"}});
 }
 
+const char* MissingSlot(const chr_validator& t) {
+  return FirstMissing({{t.validate != nullptr, "validate"},
+                       {t.check_argument != nullptr, "check_argument"},
+                       {t.health != nullptr, "health"}});
+}
+
+const char* MissingSlot(const chr_topic_policy& t) {
+  return FirstMissing({{t.check != nullptr, "check"}, {t.health != nullptr, "health"}});
+}
+
 }  // namespace chronik::host

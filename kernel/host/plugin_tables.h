@@ -17,5 +17,7 @@ const char* MissingSlot(const chr_authenticator& table);
 const char* MissingSlot(const chr_authorizer& table);
 const char* MissingSlot(const chr_link_source& table);
 const char* MissingSlot(const chr_client_metrics& table);
+const char* MissingSlot(const chr_validator& table);
+const char* MissingSlot(const chr_topic_policy& table);
 
 }  // namespace chronik::host

@@ -174,9 +174,10 @@ class Rules(unittest.TestCase):
               "LS": ["chr_log_store", "chr_log_sink"], "TR": ["chr_transport", "chr_transport_sink", "chr_stream_events"],
               "DI": ["chr_discovery", "chr_discovery_sink"], "SS": ["chr_snapshot_sink", "chr_get_events"],
               "ME": ["chr_metrics_exporter", "chr_metrics_source", "chr_metrics_visitor"],
-              "AN": ["chr_authenticator", "chr_identity_done"], "AZ": ["chr_authorizer"], "CM": ["chr_client_metrics"]}
-    RULE = re.compile(r"^- \*\*(GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ|CM)-(\d+)\*\* (.+)$", re.MULTILINE)
-    CITED = re.compile(r"\b(?:GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ|CM)-\d+\b")
+              "AN": ["chr_authenticator", "chr_identity_done"], "AZ": ["chr_authorizer"], "CM": ["chr_client_metrics"],
+              "VA": ["chr_validator", "chr_validation"], "TP": ["chr_topic_policy", "chr_topic_change"]}
+    RULE = re.compile(r"^- \*\*(GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ|CM|VA|TP)-(\d+)\*\* (.+)$", re.MULTILINE)
+    CITED = re.compile(r"\b(?:GEN|PLG|HOST|LS|TR|DI|SS|ME|AN|AZ|CM|VA|TP)-\d+\b")
 
     def setUp(self):
         self.rules = self.RULE.findall((SOURCE / "interfaces/ABI.md").read_text())

@@ -51,6 +51,8 @@ const Interface kInterfaces[] = {
     {CHR_AUTHORIZER_1, CHR_AUTHORIZER_1_1_SIZE, {}},
     {CHR_LINK_SOURCE_1, CHR_LINK_SOURCE_1_2_SIZE, {}},
     {CHR_CLIENT_METRICS_1, CHR_CLIENT_METRICS_1_3_SIZE, {}},
+    {CHR_VALIDATOR_1, CHR_VALIDATOR_1_3_SIZE, {}},
+    {CHR_TOPIC_POLICY_1, CHR_TOPIC_POLICY_1_3_SIZE, {}},
 };
 
 constexpr std::string_view kLower = "abcdefghijklmnopqrstuvwxyz0123456789";
