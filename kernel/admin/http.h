@@ -4,7 +4,9 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "kernel/base/function.h"
 
@@ -32,11 +34,26 @@ using Respond = UniqueFunction<void(Response)>;
 // Called on the endpoint's thread; must not block.
 using Handler = UniqueFunction<void(Request, Respond)>;
 
+// Puts the response of a GET route into the support bundle, and onto the status page as a table unless it has no rows.
+// The page calls the route without parameters, up to once a second, so the route must be cheap and must not write.
+struct Listing {
+  struct Column {
+    const char* title;
+    const char* field;  // of a row; a number is shown as a size if the name ends in "bytes" or "bytes_per_second"
+  };
+  const char* title;
+  const char* rows;  // the response's array of objects, the most important first
+  std::vector<Column> columns;
+  // The page knows no ACLs. On a node with logins or ACLs it shows only the number of rows, unless this is set.
+  bool is_public = false;
+};
+
 // A path that a feature serves. Like those of the kernel, it is audited unless it is a GET.
 struct FeatureRoute {
   const char* method;
   const char* path;
   std::function<void(const Request&, Respond)> handle;  // called as a Handler is
+  std::optional<Listing> listing = {};
 };
 
 // {"error": code, "message": ...}
