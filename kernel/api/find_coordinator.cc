@@ -112,8 +112,13 @@ void HandleFindCoordinator(CallPtr call) {
   const int8_t key_type = request.key_type;
   if (key_type != kGroup && key_type != kTransaction) return RefuseKind(std::move(call), keys, key_type);
   const auto allowed = [&](const std::string& key) { return call->access.Allows(PermissionOf(key_type), key); };
-  if (std::ranges::none_of(keys, allowed) || PartitionOf(*call, keys.front(), key_type))
-    return FindAll(std::move(call), keys, key_type);
+  if (std::ranges::none_of(keys, allowed)) return FindAll(std::move(call), keys, key_type);
+  // Clients that start together all wait for the new topic. A refused one would join its group a second late.
+  const auto has_leader = [&](const std::string& key) {
+    const auto partition = PartitionOf(*call, key, key_type);
+    return partition && call->broker.cluster.leader(partition->group).leader != NodeId(0);
+  };
+  if (std::ranges::all_of(keys, has_leader)) return FindAll(std::move(call), keys, key_type);
   broker::Broker& broker = call->broker;
   auto answer = [call = std::move(call), keys = std::move(keys), key_type](const Status& prepared) mutable {
     if (prepared.ok()) return FindAll(std::move(call), keys, key_type);

@@ -228,8 +228,8 @@ void TopicService::ChangeConfig(const model::TopicConfigChange& change, bool val
 void TopicService::EnsureInternalTopic(const std::string& name, int32_t partitions, Callback<Status> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   const metadata::MetadataImage& image = *metadata_.image();
-  if (image.FindTopic(name)) return done({});
   std::vector<Callback<Status>>& waiters = internal_topic_waiters_[name];
+  if (waiters.empty() && image.FindTopic(name)) return done({});
   waiters.push_back(std::move(done));
   if (waiters.size() > 1) return;
   size_t brokers = 0;
