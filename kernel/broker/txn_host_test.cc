@@ -121,6 +121,28 @@ TEST_F(TxnHostTest, MarkersAreRepeatedUntilAllAreWritten) {
   }
 }
 
+TEST_F(TxnHostTest, TheNextTransactionWaitsForTheMarkersButNotForEver) {
+  const auto producer = Init();
+  Question(producer, 0, true);
+  markers_.holds_next = true;
+  ASSERT_EQ(End(producer, true), TxnError::kNone);
+  std::optional<Status> answer;
+  const auto begin = [&] {
+    answer.reset();
+    broker_.broker->verifier().AskTransaction(kHome, {"x", producer.id, 1, topic_->id, PartitionId(0), true},
+                                              [&answer](Status status) { answer = std::move(status); });
+    broker_.threads.Run();
+    EXPECT_FALSE(answer.has_value());
+  };
+  begin();
+  broker_.threads.Advance(std::chrono::milliseconds(50));
+  EXPECT_EQ(answer.value().error().code, ErrorCode::kConcurrentTransactions);
+  begin();
+  broker_.shards[kHome.value]->Post([this] { markers_.held(model::Errors(1)); });
+  broker_.threads.Run();
+  EXPECT_TRUE(answer.value().ok());
+}
+
 TEST_F(TxnHostTest, ALocalMarkerThatGetsNoResponseIsRepeated) {
   const auto producer = Init();
   Question(producer, 0, true);

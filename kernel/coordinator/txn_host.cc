@@ -54,7 +54,32 @@ bool TxnHost::Writes(const txn::Request& request) const {
 void TxnHost::Serve(txn::Request request, Callback<txn::Response> done) {
   if (const auto* init = std::get_if<txn::InitProducer>(&request)) return ServeWithProducerId(*init, std::move(done));
   if (const auto* end = std::get_if<txn::EndTransaction>(&request)) return ServeWithProducerId(*end, std::move(done));
+  const auto* const add = std::get_if<txn::AddPartitions>(&request);
+  if (add != nullptr && coordinator_->AwaitsMarkers(add->id)) return AwaitMarkers(*add, std::move(done));
   Admit(request, std::move(done));
+}
+
+// Markers take about one sync. After CONCURRENT_TRANSACTIONS the producer would pause for 20 ms.
+void TxnHost::AwaitMarkers(const txn::AddPartitions& request, Callback<txn::Response> done) {
+  constexpr std::chrono::milliseconds kPatience{50};
+  const auto timer = executor_.Schedule(kPatience, [this, loaded = StillLoaded(), id = request.id] {
+    if (loaded()) AdmitEarlyRequests(id);
+  });
+  early_.emplace(request.id, EarlyRequest{request, std::move(done), timer});
+}
+
+void TxnHost::AdmitEarlyRequests(const std::string& id) {
+  while (auto node = early_.extract(id)) {
+    EarlyRequest& early = node.mapped();
+    executor_.Cancel(early.timer);
+    const auto refusal = Refusal(true);
+    refusal ? early.done(txn::Refused(early.request, *refusal)) : Admit(early.request, std::move(early.done));
+  }
+}
+
+void TxnHost::Abandon(TxnError code, txn::Output& /*output*/) {
+  held_markers_.clear();
+  for (auto& [id, early] : std::exchange(early_, {})) early.done(txn::Refused(early.request, code));
 }
 
 template <class Kind>
@@ -113,7 +138,7 @@ void TxnHost::OnMarkersWritten(txn::Markers markers, bool metadata_current, Mark
     deferred_.Run([this, done = txn::MarkerDone{markers.id, markers.after, partition}] { Step(0, done); });
     if (!loaded()) return;
   }
-  if (markers.partitions.empty()) return;
+  if (markers.partitions.empty()) return AdmitEarlyRequests(markers.id);
   const auto retry = [this, loaded, markers = std::move(markers)](bool current, Duration delay) {
     executor_.Schedule(delay, [this, loaded, markers, current] {
       if (loaded()) WriteMarkers(markers, current);

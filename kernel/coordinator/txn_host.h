@@ -45,8 +45,17 @@ class TxnHost final : public CoordinatorRuntime<TxnTraits> {
   void Hold(txn::Output& output) override;
   void OnCommitted() override;
   void Respond(txn::Response response, Callback<txn::Response> done) override;
-  void Abandon(txn::TxnError, txn::Output&) override { held_markers_.clear(); }
+  void Abandon(txn::TxnError code, txn::Output& output) override;
 
+  // The first request of a transaction, while the markers of the previous one are written.
+  struct EarlyRequest {
+    txn::Request request;
+    Callback<txn::Response> done;
+    Executor::TimerId timer;
+  };
+
+  void AwaitMarkers(const txn::AddPartitions& request, Callback<txn::Response> done);
+  void AdmitEarlyRequests(const std::string& id);
   template <class Kind>
   void ServeWithProducerId(const Kind& request, Callback<txn::Response> done);
   // `metadata_current`: a partition that is unknown has been deleted.
@@ -54,6 +63,7 @@ class TxnHost final : public CoordinatorRuntime<TxnTraits> {
   void OnMarkersWritten(txn::Markers markers, bool metadata_current, MarkerChannel::Outcome outcome);
 
   controller::Controller& controller_;
+  std::multimap<std::string, EarlyRequest> early_;  // by transactional id
   MarkerChannel& markers_;
   const ShardId shard_;
   int32_t epoch_ = 0;                                   // the leader epoch in which the coordinator was loaded

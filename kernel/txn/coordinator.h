@@ -88,6 +88,8 @@ class Coordinator {
   // The step needs `new_producer`. If it has become so meanwhile and it is missing: kConcurrentTransactions.
   bool NeedsProducerId(const InitProducer& request) const;
   bool NeedsProducerId(const EndTransaction& request) const;
+  // Whether the id's transaction is decided, and its markers are being written.
+  bool AwaitsMarkers(const std::string& id) const;
   // `token` > 0; 0 for Tick, MarkerDone and Renew, which have no answer. Appends to `*output`.
   void Step(uint64_t token, const Request& request, Now now, Output* output);
   Instant next_deadline() const;

@@ -31,6 +31,11 @@ bool Coordinator::NeedsProducerId(const EndTransaction& request) const {
          CheckProducer(entry, request.producer) == TxnError::kNone;
 }
 
+bool Coordinator::AwaitsMarkers(const std::string& id) const {
+  const Entry* const entry = Find(id);
+  return entry != nullptr && IsEnding(entry->durable.state);
+}
+
 Response Coordinator::End(const EndTransaction& request) {
   const auto refuse = [](TxnError error) { return EndTransactionReply{error, {}}; };
   if (request.id.empty()) return refuse(TxnError::kInvalidRequest);
