@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "kernel/base/gather.h"
+#include "kernel/base/size_text.h"
+#include "kernel/groups/state_memory.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/balance.h"
 #include "kernel/planner/config_plan.h"
@@ -96,7 +98,7 @@ Result<metadata::CreateTopic> TopicService::Plan(const model::NewTopic& topic) {
   if (!command.ok()) return command;
   CHRONIK_RETURN_IF_ERROR(CheckMessageBytes(command->configs));
   // Groups and transactions must work on a full node, too.
-  if (!metadata::IsInternalTopic(topic.name)) CHRONIK_RETURN_IF_ERROR(replica_limit_.Check(image, command->partitions));
+  if (!metadata::IsInternalTopic(topic.name)) CHRONIK_RETURN_IF_ERROR(CheckRoom(command->partitions));
   return command;
 }
 
@@ -134,6 +136,18 @@ void TopicService::AwaitLeaders(const metadata::Topic& topic, PartitionId first,
   for (auto i = static_cast<size_t>(first.value); i < topic.partitions.size(); ++i)
     groups.insert(topic.partitions[i].group);
   leaders_.AwaitReady(std::move(groups), timeout, ToError<void>(std::move(done)));
+}
+
+// Coordinators are spread over all nodes, so the groups of this node stand for those of the others.
+Status TopicService::CheckRoom(std::span<const metadata::PartitionAssignment> added) {
+  CHRONIK_RETURN_IF_ERROR(replica_limit_.Check(*metadata_.image(), added));
+  size_t here = 0;
+  for (const auto& partition : added)
+    here += static_cast<size_t>(std::ranges::count(partition.replicas, context_.self()));
+  if (groups::LeavesRoomForReplicas(context_.settings.groups, here)) return {};
+  return Error{ErrorCode::kPolicyViolation, "groups take " + SizeText(*context_.settings.groups.total_bytes) +
+                                                " on this node, which leaves no memory for " + std::to_string(here) +
+                                                " more replicas (broker.memory_budget)"};
 }
 
 // Applies to new values only. A stored value beyond the limit is capped by TopicDefaults.
@@ -182,7 +196,7 @@ void TopicService::AddPartitions(const model::NewPartitions& request, bool valid
   const auto command =
       planner::PlanPartitions(image, balancer_.ConditionForCreation(), context_.settings.balancer, request);
   if (!command.ok()) return done(command.error());
-  if (const Status fits = replica_limit_.Check(image, command->partitions); !fits.ok()) return done(fits.error());
+  if (const Status fits = CheckRoom(command->partitions); !fits.ok()) return done(fits.error());
   if (validate_only) return done(ErrorOf(metadata::Apply(image, *command)));
   replica_limit_.OnProposed(command->partitions);
   metadata_.Propose(*command, timeout,

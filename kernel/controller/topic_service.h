@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,7 @@ class TopicService {
   void AddPartitions(const model::NewPartitions& request, bool validate_only, Duration timeout, ErrorCallback done);
   void ChangeConfig(const model::TopicConfigChange& change, bool validate_only, Duration timeout, ErrorCallback done);
   void AwaitLeaders(const metadata::Topic& topic, PartitionId first, Duration timeout, ErrorCallback done);
+  Status CheckRoom(std::span<const metadata::PartitionAssignment> added);
   Status CheckMessageBytes(const metadata::ConfigMap& configs) const;
   template <class Item, class Change>
   void ForEachAfterCatchUp(std::vector<Item> items, Callback<model::Errors> done, Change change);

@@ -2,6 +2,7 @@
 #include "kernel/groups/core.h"
 
 #include "kernel/base/invariant.h"
+#include "kernel/groups/state_memory.h"
 
 namespace chronik::groups {
 
@@ -37,7 +38,7 @@ void Core::Count(Group& group, size_t bytes) const {
 // Large groups leave a quarter to small ones, so that a few cannot lock all others out.
 bool Core::MayGrow(size_t before, size_t after) const {
   constexpr size_t kSmallBytes = 64 << 10;
-  const size_t limit = after <= kSmallBytes ? options.max_total_bytes : options.max_total_bytes / 4 * 3;
+  const size_t limit = after <= kSmallBytes ? BytesForGroups(options) : BytesForGroups(options) / 4 * 3;
   return after <= before || options.total_bytes->load() + (after - before) <= limit;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/groups/copied_offset.h"
+#include "kernel/groups/state_memory.h"
 
 namespace chronik::groups {
 namespace {
@@ -32,7 +33,7 @@ bool HasMemoryFor(const Core& core, const GroupOffsets& offsets, const Partition
   const size_t total = core.options.total_bytes->load();
   if (after <= before) return !transactional || total + after <= core.options.max_total_bytes;
   const size_t added = transactional ? after : after - before;  // a pending offset stands beside the committed one
-  return total + added <= core.options.max_total_bytes / 8 * 7 &&
+  return total + added <= BytesForGroups(core.options) / 8 * 7 &&
          core.MayGrow(offsets.bytes(), offsets.bytes() + added);
 }
 

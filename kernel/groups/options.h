@@ -44,6 +44,8 @@ struct Options {
   // grows.
   size_t max_total_bytes = SIZE_MAX;
   std::shared_ptr<std::atomic<size_t>> total_bytes = std::make_shared<std::atomic<size_t>>(0);
+  // The node's replicas take their memory from max_total_bytes too (state_memory.h).
+  std::shared_ptr<std::atomic<size_t>> replicas = std::make_shared<std::atomic<size_t>>(0);
   size_t max_group_offsets = 100000;  // committed and pending ones
   // Of an Append's records: what the partition takes as one batch. At least a record with the largest group.
   size_t max_append_bytes = 18u << 20;

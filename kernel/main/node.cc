@@ -107,11 +107,11 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.producer_bytes = resources.producer_bytes;
   settings.fetch_session_bytes = resources.fetch_session_bytes;
   settings.fetch_max_bytes = resources.fetch_bytes;
-  settings.peer_backlog_bytes = resources.peer_bytes;
+  settings.peer_backlog_bytes = resources.peer_bytes / 2;
   settings.cleaner_memory_bytes = resources.cleaner_bytes;
   settings.max_partitions_per_node = resources.partitions;
   const auto part = [&](int32_t partitions) { return (resources.groups - 1) / static_cast<uint64_t>(partitions) + 1; };
-  settings.groups.max_total_bytes = resources.group_bytes;
+  settings.groups.max_total_bytes = resources.state_bytes;
   settings.groups.max_groups = part(settings.offsets_topic_partitions);
   settings.transactions.max_ids = part(settings.transactions_topic_partitions);
 }
@@ -403,7 +403,7 @@ Status Node::Start() {
   if (identity->life.stamps.exposed_by != NodeId(0)) return controller::WhyRefused(identity->life.stamps);
   n.identity = *identity;
   CHRONIK_RETURN_IF_ERROR(n.data_paths.Add(b.data_dir));
-  KeepFreeHeap(n.resources.free_heap_bytes);
+  KeepFreeHeap(n.resources.free_heap_bytes / n.resources.shards);
   n.StartThreads();
   CHRONIK_RETURN_IF_ERROR(n.StartExporter());
   CHRONIK_RETURN_IF_ERROR(n.StartSecurity());
@@ -423,6 +423,7 @@ Status Node::Start() {
   limits.lobby_bytes_max = n.resources.lobby_bytes;
   limits.request_bytes_max = b.socket_request_bytes_max;
   limits.request_weight_max = n.resources.request_weight;
+  limits.total_weight_max = n.resources.serving_bytes;
   limits.connection_bytes_max = b.connection_request_bytes_max;
   limits.total_bytes_max = n.resources.request_bytes;
   limits.evictable_bytes_max = n.resources.evictable_bytes;

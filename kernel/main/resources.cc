@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/main/resources.h"
+#include "kernel/base/invariant.h"
+#include "kernel/main/memory_shares.h"
 
 #include <algorithm>
 
@@ -12,7 +14,7 @@ constexpr uint64_t kBudgetPerShard = 32 * kMiB;  // a shard has a thread, a jour
 constexpr uint64_t kCachePerShard = 16 * kMiB;
 constexpr uint64_t kReadsPerShard = 32 * kMiB;
 constexpr uint32_t kDefaultShardsMax = 64;
-constexpr uint64_t kBudgetPerPartition = 24 << 10;  // an idle replica takes half of it
+constexpr uint64_t kBudgetPerPartition = 24 << 10;  // an idle replica takes less than half of it
 constexpr uint64_t kBudgetPerGroup = 4 << 10;
 constexpr uint64_t kKafkaFetchMaxBytes = 57671680;
 
@@ -36,6 +38,40 @@ uint64_t ReservedDescriptors(uint64_t open_files, uint64_t shards, uint64_t stor
   return std::max(wanted, indispensable);
 }
 
+// Sets each share to the size beyond which it gains nothing.
+void SetUsefulSizes(const config::BrokerSettings& settings, Resources& resources) {
+  resources.log_store_bytes = resources.budget_bytes / 4;
+  resources.request_bytes = settings.request_bytes_max;
+  resources.serving_bytes = 384 * kMiB;
+  resources.cache_bytes = kCachePerShard * resources.shards;
+  resources.read_bytes = std::max(256 * kMiB, kReadsPerShard * resources.shards);
+  resources.producer_bytes = resources.budget_bytes / 8;
+  resources.peer_bytes = 128 * kMiB;
+  resources.cleaner_bytes = settings.log_cleaner_dedupe_buffer_bytes;
+  resources.archive_bytes = 128 * kMiB;
+  resources.link_bytes = 32 * kMiB;
+  resources.share_bytes = resources.budget_bytes / 16;
+  resources.fetch_session_bytes = resources.budget_bytes / 16;
+  // With thousands of handshakes under way, each step waits behind all others, and all time out together.
+  resources.lobby_bytes = 64 * kMiB * resources.shards;
+  resources.feature_bytes = 128 * kMiB;
+  resources.free_heap_bytes = 64 * kMiB * resources.shards;
+}
+
+// Weighted max-min fairness: a share that needs less than its parts leaves the rest to the others.
+void FitShares(uint64_t available, Resources& resources) {
+  auto shares = kMemoryShares;
+  std::ranges::sort(shares, {}, [&](const MemoryShare& share) { return resources.*share.bytes / share.parts; });
+  uint64_t parts = kBudgetParts / 2;
+  for (const MemoryShare& share : shares) {
+    CHRONIK_CHECK(share.parts <= parts) << "the shares of the memory budget exceed it";
+    uint64_t& bytes = resources.*share.bytes;
+    bytes = std::min(bytes, available / parts * share.parts);
+    available -= bytes;
+    parts -= share.parts;
+  }
+}
+
 }  // namespace
 
 // Each shard may have a rewrite under way, and reads must not wait for those.
@@ -50,25 +86,13 @@ Resources PlanResources(const config::BrokerSettings& settings, const Machine& m
   if (resources.shards == 0)
     resources.shards =
         static_cast<uint32_t>(std::min<uint64_t>({machine.cpus, kDefaultShardsMax, budget / kBudgetPerShard}));
-  resources.cache_bytes = std::min(kCachePerShard * resources.shards, budget / 8);
-  resources.request_bytes = std::min(settings.request_bytes_max, budget / 8);
-  resources.evictable_bytes = resources.request_bytes / 4;
+  resources.state_bytes = budget / 2;
+  SetUsefulSizes(settings, resources);
+  FitShares(budget - resources.state_bytes, resources);
+  resources.evictable_bytes = std::min(settings.request_bytes_max / 4, std::max(resources.request_bytes / 4, 2 * kMiB));
   resources.request_weight = std::min(256 * kMiB, budget / 4);
   resources.fetch_bytes =
       static_cast<uint32_t>(std::clamp(resources.evictable_bytes / 2, 2 * kMiB, kKafkaFetchMaxBytes));
-  resources.read_bytes = std::min(std::max(256 * kMiB, kReadsPerShard * resources.shards), budget / 16);
-  resources.archive_bytes = std::min(128 * kMiB, budget / 16);
-  resources.peer_bytes = std::min(64 * kMiB, budget / 16);
-  // With thousands of handshakes under way, each step waits behind all others, and all time out together.
-  resources.lobby_bytes = std::min(64 * kMiB * resources.shards, budget / 8);
-  resources.producer_bytes = budget / 8;
-  resources.fetch_session_bytes = budget / 16;
-  resources.link_bytes = std::min(32 * kMiB, budget / 16);
-  resources.share_bytes = budget / 16;
-  resources.group_bytes = budget / 2;
-  resources.cleaner_bytes = std::min(settings.log_cleaner_dedupe_buffer_bytes, budget / 8);
-  resources.log_store_bytes = budget / 4 / stores;
-  resources.free_heap_bytes = std::min(64 * kMiB, budget / 16 / resources.shards);
   resources.partitions = settings.max_partitions != 0 ? settings.max_partitions : budget / kBudgetPerPartition;
   resources.groups = settings.max_groups != 0 ? settings.max_groups : budget / kBudgetPerGroup;
   resources.connections = std::min<uint64_t>(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: the shares of the memory budget stay within it on any machine. Method: plans for machines of many sizes.
 #include "kernel/main/resources.h"
+#include "kernel/main/memory_shares.h"
 
 #include <gtest/gtest.h>
 
@@ -48,9 +49,12 @@ TEST(Resources, TheSharesFitTheBudgetWhateverTheNumberOfCpus) {
   for (const uint32_t cpus : {1, 2, 64, 256}) {
     for (uint64_t limit = 32 * kOneMiB; limit < 1024 * kOneGiB; limit *= 2) {
       const Resources r = PlanResources(Defaults(), {cpus, 1024 * kOneGiB, limit});
-      EXPECT_LE(r.cache_bytes + r.request_bytes + r.read_bytes + r.peer_bytes + r.cleaner_bytes + r.log_store_bytes +
-                    r.free_heap_bytes * r.shards,
-                r.budget_bytes);
+      uint64_t sum = r.state_bytes;
+      for (const MemoryShare& share : kMemoryShares) {
+        EXPECT_GE(r.*share.bytes, std::min(r.budget_bytes / kBudgetParts * share.parts, 16 * kOneMiB));
+        sum += r.*share.bytes;
+      }
+      EXPECT_LE(sum, r.budget_bytes);
       EXPECT_LE(r.cache_bytes, r.shards * (16 * kOneMiB));
       EXPECT_LE(r.fetch_bytes, r.evictable_bytes);
       EXPECT_TRUE(r.shards >= 1 && r.shards <= cpus) << r.shards;

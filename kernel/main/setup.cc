@@ -189,7 +189,8 @@ host::InstanceSettings InstanceOf(const config::Settings& all, const config::Plu
   out.options = ToOptionValues(settings);
   out.data_dir = fs::path(all.broker.data_dir) / settings.kind;
   const Resources resources = PlanResources(all.broker, ThisMachine(), 1 + all.stores.size());
-  out.memory_budget_bytes = settings.kind == "log_store" ? resources.log_store_bytes : resources.budget_bytes;
+  out.memory_budget_bytes =
+      settings.kind == "log_store" ? resources.log_store_bytes / (1 + all.stores.size()) : resources.budget_bytes;
   return out;
 }
 

@@ -298,6 +298,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
       replica::InSyncReplicas::Limits{settings.replica_lag_max, settings.replica_lag_max_entries}, std::move(*log),
       archive_.get());
   ++with_.metrics.held();
+  ++*with_.settings.groups.replicas;
   partition->replicas().SetMembers(assignment);
   partition->writer().AskAboutTransactions(shard_.id, with_.transactions);
   if (settings.fetch_from_followers) partition->reader().ServeFollowerReads();
@@ -309,6 +310,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
     slot.log->handle = partition->replica().handle();
     shard_.partitions.erase(group);
     --with_.metrics.held();
+    --*with_.settings.groups.replicas;
     return OnFailed(group, started.error());
   }
   if (const auto held = shard_.floors.find(group); held != shard_.floors.end()) {
@@ -353,6 +355,7 @@ void PartitionManager::Close(GroupId group, Slot& slot) {
       if (!with_.stores.plain()) with_.events.OnLeadershipLost(group);
       shard_.partitions.erase(group);
       --with_.metrics.held();
+      --*with_.settings.groups.replicas;
       CloseLog(group, handle);
     });
   });

@@ -12,6 +12,7 @@ struct Limits {
   size_t connections_max = 10000;
   uint32_t request_bytes_max = 100u << 20;
   size_t request_weight_max = 256u << 20;  // Dispatcher::WeightOf
+  size_t total_weight_max = 384u << 20;    // WeightPool
   // A connection reads no further request while it has this many, or these bytes of them and of unsent responses.
   size_t requests_in_flight_max = 64;
   size_t connection_bytes_max = 8u << 20;

@@ -126,7 +126,7 @@ Server::Server(std::vector<Shard*> shards, host::MetricsRegistry& metrics, Limit
     : impl_(std::make_unique<Impl>(shards.front())) {
   ServerState& s = *impl_->state;
   s.limits = limits;
-  s.weights.SetHeaviest(limits.request_weight_max);
+  s.weights.SetHeaviest(std::min(limits.request_weight_max, limits.total_weight_max / 3 * 2));
   for (size_t i = 0; i < shards.size(); ++i) {
     s.shards.push_back(std::make_unique<ShardState>(ShardState{
         ShardId(static_cast<uint32_t>(i)), shards[i], {}, false, {}, Lobby(limits.lobby_bytes_max / shards.size())}));

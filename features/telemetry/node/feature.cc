@@ -24,7 +24,7 @@ Status AddTelemetry(const FeatureHost& host) {
   CHRONIK_RETURN_IF_ERROR((*instance)->Start(nullptr));
 
   // The queue and the table of clients get this much each.
-  const size_t bytes = std::min<size_t>(host.resources.budget_bytes / 128, size_t{32} << 20);
+  const size_t bytes = host.resources.feature_bytes / 4;
   const auto receiver =
       std::make_shared<telemetry::Receiver>(*std::move(instance), bytes, *host.plugin_services.metrics);
   host.parts.plugins.push_back(receiver);
