@@ -28,6 +28,7 @@ groups::JoinGroup ToRequest(const Call& call, protocol::JoinGroupRequest request
   for (auto& p : request.protocols) join.protocols.push_back({std::move(p.name), std::string(p.metadata.text())});
   join.knows_member_id_required = call.version() >= kFirstWithMemberIdRequired;
   join.knows_skip_assignment = call.version() >= kFirstWithSkipAssignment;
+  join.reason = request.reason.value_or("");
   return join;
 }
 

@@ -35,7 +35,8 @@ void HandleLeaveGroup(CallPtr call) {
   if (call->version() < kFirstWithMembers) {
     leave.members.push_back({request.member_id, std::nullopt});
   } else {
-    for (const auto& member : request.members) leave.members.push_back({member.member_id, member.group_instance_id});
+    for (const auto& member : request.members)
+      leave.members.push_back({member.member_id, member.group_instance_id, member.reason.value_or("")});
   }
   AskGroup<groups::LeaveGroupReply>(std::move(call), request.group_id, std::move(leave), &Respond);
 }

@@ -160,7 +160,8 @@ void BrokerNode::HandOver(Duration timeout, Task done) {
 void BrokerNode::HandOverShard(ShardId shard, Instant deadline, Callback<bool> done) {
   partition::ShardState& state = *parts_->shards[shard.value];
   bool leads = false;
-  for (const auto& [group, partition] : state.partitions) leads |= partition->replicas().HandOver();
+  for (const auto& [group, partition] : state.partitions)
+    leads |= partition->replicas().HandOver("its node is stopping");
   if (shard == ShardId(0) && parts_->controller.metadata().group() != nullptr)
     leads |= parts_->controller.metadata().group()->HandOver();
   if (!leads || state.executor.Now() >= deadline) {

@@ -82,7 +82,8 @@ void LeaderReturner::HandOverUnserved() {
         const model::NodeStatus* const status = statuses_.StatusOf(node);
         return IsFit(group, node) && (hung || status == nullptr || !status->archive || status->archive->error.empty());
       });
-      if (successor != voters.end()) Transfer({group, *successor});
+      if (successor != voters.end())
+        Transfer({group, *successor}, hung ? "its store hangs" : "it cannot read the archive");
     }
   });
 }
@@ -109,12 +110,13 @@ void LeaderReturner::Tick() {
   if (due.empty()) return;
   CHRONIK_LOG(kInfo) << "handing " << due.size() << " partitions "
                      << (in_maintenance ? "over for maintenance" : "back to their preferred leaders");
-  for (const planner::Handover& handover : due) Transfer(handover);
+  for (const planner::Handover& handover : due)
+    Transfer(handover, in_maintenance ? "its node is in maintenance" : "the preferred leader takes over");
 }
 
-void LeaderReturner::Transfer(const planner::Handover& handover) {
-  context_.shards.Post(handover.group, [to = handover.to](partition::Partition* partition) {
-    if (partition != nullptr) partition->replicas().TransferLeadership(to, kReturnPatience);
+void LeaderReturner::Transfer(const planner::Handover& handover, const char* cause) {
+  context_.shards.Post(handover.group, [to = handover.to, cause](partition::Partition* partition) {
+    if (partition != nullptr) partition->replicas().TransferLeadership(to, kReturnPatience, cause);
   });
 }
 

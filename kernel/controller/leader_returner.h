@@ -32,7 +32,7 @@ class LeaderReturner {
   void Tick();
   void FindMisplaced(bool in_maintenance);
   void HandOverUnserved();
-  void Transfer(const planner::Handover& handover);
+  void Transfer(const planner::Handover& handover, const char* cause);
   bool IsFit(GroupId group, NodeId node) const;
   // A voter that can take over the metadata from this node. `to_primary`: only in order to bring it to the primary.
   std::optional<ReplicaId> MetadataSuccessor(bool to_primary) const;

@@ -66,7 +66,8 @@ void LeadershipTransfers::TransferHere(const cluster::TransferRequest& request, 
         done(Error{ErrorCode::kNotLeader, NameOf(elected->leader) + " was elected meanwhile"});
       });
   context_.shards.Post(request.group, [request](partition::Partition* partition) {
-    if (partition != nullptr) partition->replicas().TransferLeadership(request.to, request.timeout);
+    if (partition != nullptr)
+      partition->replicas().TransferLeadership(request.to, request.timeout, "an operator asked for the transfer");
   });
 }
 

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "kernel/base/async.h"
+#include "kernel/base/event.h"
 #include "kernel/base/log.h"
 #include "kernel/base/timer.h"
 #include "kernel/coordinator/append_queue.h"
@@ -116,6 +117,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
       const uint64_t after = reply.after;
       held_.emplace(after, std::move(reply));
     }
+    for (Event& event : output.events) RecordEvent(std::move(event));
     Hold(output);
     const uint64_t load = load_;
     for (const auto& append : output.appends) {

@@ -142,6 +142,11 @@ void ClassicProtocol::Rejoin(uint64_t token, const JoinGroup& request, Group& gr
     const bool to_leader = classic.state == ClassicState::kCompletingRebalance && classic.IsLeader(member.id);
     return core_.Answer(token, Current(classic, member, to_leader));
   }
+  if (classic.state != ClassicState::kPreparingRebalance) {
+    const char* const action =
+        same ? "leads the group and asked for a rebalance" : "changed its subscription or gave up partitions";
+    core_.NoteMember(kMemberRejoined, group, member.id, WithReason(action, request.reason));
+  }
   if (const auto older = classic.Unpark(member)) FailJoin(*older, member.id, GroupError::kRebalanceInProgress);
   classic.Update(member, request);
   classic.Park(member, token);
@@ -164,7 +169,9 @@ void ClassicProtocol::AddMember(uint64_t token, const JoinGroup& request, Group&
   // A client that is gone while its JoinGroup waits is not seen; it has this long.
   member.session_deadline = core_.now.mono + core_.options.new_member_join_timeout;
   core_.WakeBy(group, *member.session_deadline);
-  classic.Park(classic.Add(std::move(member)), token);
+  ClassicMember& added = classic.Add(std::move(member));
+  classic.Park(added, token);
+  core_.NoteMember(kMemberJoined, group, added.id, "joined");
   RebalanceOrComplete(group);
 }
 
@@ -179,6 +186,7 @@ void ClassicProtocol::ReplaceStatic(uint64_t token, const JoinGroup& request, Gr
     core_.Answer(*sync, SyncGroupReply{GroupError::kFencedInstanceId, {}, {}, {}});
   ClassicMember& member = classic.Replace(old_id, new_id);
   classic.Update(member, request);
+  core_.NoteMember(kMemberJoined, group, new_id, "took over the instance id of member " + old_id);
   KeepAlive(group, member);
   if (classic.state != ClassicState::kStable || classic.SelectProtocol() != classic.protocol) {
     classic.Park(member, token);

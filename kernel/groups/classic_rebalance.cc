@@ -60,7 +60,10 @@ void ClassicProtocol::RemoveAbsent(Group& group) {
   for (const auto& [id, member] : classic.members) {
     if (!member.join && !member.instance) absent.push_back(id);
   }
-  for (const std::string& id : absent) classic.Remove(id);
+  for (const std::string& id : absent) {
+    core_.NoteMember(kMemberTimedOut, group, id, "did not join the rebalance in time (max.poll.interval.ms)");
+    classic.Remove(id);
+  }
 }
 
 void ClassicProtocol::CompleteJoin(Group& group) {
@@ -73,6 +76,9 @@ void ClassicProtocol::CompleteJoin(Group& group) {
   }
   classic.BeginGeneration(core_.now.wall);
   if (classic.members.empty()) return core_.EmitClassic(group);
+  core_.Note(
+      kRebalanced, group,
+      "generation " + std::to_string(classic.generation) + ", members: " + std::to_string(classic.members.size()));
   for (auto& [id, member] : classic.members) {
     if (const auto join = classic.Unpark(member)) core_.Answer(*join, Current(classic, member, classic.IsLeader(id)));
     member.is_new = false;
@@ -108,6 +114,9 @@ void ClassicProtocol::ExpireMembers(Group& group) {
     if ((member.join || member.sync) && !member.is_new) {
       member.session_deadline.reset();  // it waits here
     } else {
+      core_.NoteMember(kMemberTimedOut, group, id,
+                       member.is_new ? "waited too long for its first rebalance"
+                                     : "sent no heartbeat for " + TextOf(member.session_timeout));
       expired.push_back(id);
     }
   }
@@ -137,7 +146,10 @@ void ClassicProtocol::ExpireSync(Group& group) {
   for (const auto& [id, member] : classic.members) {
     if (member.sync_due) silent.push_back(id);
   }
-  for (const std::string& id : silent) RemoveMember(group, id);
+  for (const std::string& id : silent) {
+    core_.NoteMember(kMemberTimedOut, group, id, "did not ask for its assignment in time");
+    RemoveMember(group, id);
+  }
   if (!silent.empty()) AfterRemoval(group);
 }
 

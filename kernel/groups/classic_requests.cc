@@ -139,6 +139,7 @@ GroupError ClassicProtocol::LeaveOne(Group& group, const LeaveGroup::Member& who
     const GroupError error = CheckMember(classic, id, who.instance);
     if (error != GroupError::kNone) return error;
   }
+  core_.NoteLeave(group, id, who);
   RemoveMember(group, id);
   *removed = true;
   return GroupError::kNone;

@@ -138,9 +138,10 @@ void ConsumerClassicMembers::Join(uint64_t token, const JoinGroup& request, Grou
     }
   }
   const auto known = consumer.members.find(id);
-  const bool changed = known == consumer.members.end() || known->second.topics != value.topics;
-  if (known == consumer.members.end() || known->second != value)
-    core_.Emit(ConsumerMemberRecord{group.name, id, value});
+  const bool is_new = known == consumer.members.end();
+  const bool changed = is_new || known->second.topics != value.topics;
+  if (is_new || known->second != value) core_.Emit(ConsumerMemberRecord{group.name, id, value});
+  if (changed) core_.NoteSubscription(group, id, is_new);
   const CurrentAssignmentValue current = consumer_.Advance(group, id, changed, ToSet(subscription.owned, topics_));
   KeepAlive(group, id);
   ExpectWithinRebalance(group, id);
@@ -206,6 +207,7 @@ GroupError ConsumerClassicMembers::LeaveOne(const LeaveGroup::Member& who, Group
   }
   const auto member = consumer.members.find(id);
   if (member == consumer.members.end()) return GroupError::kUnknownMemberId;
+  core_.NoteLeave(group, id, who);
   consumer_.RemoveMember(group, id);
   return GroupError::kNone;
 }

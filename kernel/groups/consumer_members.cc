@@ -41,6 +41,8 @@ void ConsumerProtocol::AfterRemoval(Group& group) {
 }
 
 void ConsumerProtocol::Leave(uint64_t token, const ConsumerGroupHeartbeat& request, Group& group) {
+  core_.NoteMember(kMemberLeft, group, request.member,
+                   request.epoch == kStaticLeavingEpoch ? "left, and keeps its partitions for its return" : "left");
   if (request.epoch == kStaticLeavingEpoch) {
     CurrentAssignmentValue current = group.consumer()->Current(request.member);
     if (current.epoch != kStaticLeavingEpoch) current.previous_epoch = current.epoch;
@@ -66,7 +68,11 @@ void ConsumerProtocol::Wake(Group& group) {
   for (const auto& [id, deadlines] : group.consumer()->deadlines) {
     const bool silent = deadlines.session && *deadlines.session <= core_.now.mono;
     const bool slow = deadlines.rebalance && *deadlines.rebalance <= core_.now.mono;
-    if (silent || slow) gone.push_back(id);
+    if (!silent && !slow) continue;
+    core_.NoteMember(kMemberTimedOut, group, id,
+                     silent ? "sent no heartbeat within its session timeout"
+                            : "did not give up its partitions in time (max.poll.interval.ms)");
+    gone.push_back(id);
   }
   for (const std::string& id : gone) RemoveMember(group, id);
   if (!gone.empty()) {

@@ -192,8 +192,10 @@ bool ConsumerProtocol::Register(const ConsumerGroupHeartbeat& request, Group& gr
   const ConsumerMemberValue before = is_new ? ConsumerMemberValue{} : known->second;
   const ConsumerMemberValue value = ValueOf(request, *group.consumer());
   if (is_new || value != before) core_.Emit(ConsumerMemberRecord{group.name, request.member, value});
-  return is_new || value.topics != before.topics || value.topic_pattern != before.topic_pattern ||
-         value.assignor != before.assignor;
+  const bool changed = is_new || value.topics != before.topics || value.topic_pattern != before.topic_pattern ||
+                       value.assignor != before.assignor;
+  if (changed) core_.NoteSubscription(group, request.member, is_new);
+  return changed;
 }
 
 CurrentAssignmentValue ConsumerProtocol::Advance(Group& group, const std::string& member, bool subscriptions_changed,

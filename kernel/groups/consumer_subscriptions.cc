@@ -121,6 +121,8 @@ void ConsumerProtocol::RefreshEpoch(Group& group, bool subscriptions_changed) {
   consumer.checked_version = version;
   const int64_t hash = MetadataHash(consumer);
   if (!subscriptions_changed && hash == consumer.metadata_hash) return;
+  if (!subscriptions_changed)
+    core_.Note(kRebalanced, group, "a subscribed topic was created, deleted or given more partitions");
   core_.Emit(ConsumerGroupRecord{group.name, ConsumerGroupValue{consumer.epoch + 1, hash}});
 }
 

@@ -45,6 +45,7 @@
 #include <vector>
 
 #include "kernel/base/clock.h"
+#include "kernel/base/event.h"
 #include "kernel/base/ids.h"
 #include "kernel/groups/group_type.h"
 #include "kernel/groups/options.h"
@@ -84,8 +85,10 @@ struct Output {
   bool renewed = false;  // see Renew
 
   std::vector<std::string> orders_due;  // share groups for which the driver is to ask ShareOffsets
+  std::vector<Event> events;
 
   void Clear() {
+    events.clear();
     orders_due.clear();
     appends.clear();
     replies.clear();

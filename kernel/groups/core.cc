@@ -42,6 +42,32 @@ bool Core::MayGrow(size_t before, size_t after) const {
   return after <= before || options.total_bytes->load() + (after - before) <= limit;
 }
 
+void Core::Note(EventKind kind, const Group& group, std::string text) {
+  if (output_ != nullptr) output_->events.push_back({kind, group.name, std::move(text)});
+}
+
+void Core::NoteMember(EventKind kind, Group& group, const std::string& member, const std::string& action) {
+  constexpr size_t kNameBytesMax = 100;  // so that a long name does not push the cause out of the event
+  const auto client_of = [](const auto& value) { return Client{value.client_id, value.client_host}; };
+  Client client;
+  if (const ClassicGroup* const classic = group.classic()) client = classic->members.at(member).client;
+  if (const ConsumerGroup* const consumer = group.consumer()) client = client_of(consumer->members.at(member));
+  if (const ShareGroup* const share = group.share()) client = client_of(share->members.at(member));
+  Note(kind, group,
+       "client '" + client.id.substr(0, kNameBytesMax) + "' at " + client.host + " " + action + " (member " + member +
+           ")");
+}
+
+void Core::NoteLeave(Group& group, const std::string& member, const LeaveGroup::Member& who) {
+  if (who.id.empty())
+    return NoteMember(kMemberRemoved, group, member, WithReason("was removed by an administrator", who.reason));
+  NoteMember(kMemberLeft, group, member, WithReason("left", who.reason));
+}
+
+void Core::NoteSubscription(Group& group, const std::string& member, bool is_new) {
+  NoteMember(is_new ? kMemberJoined : kMemberRejoined, group, member, is_new ? "joined" : "changed its subscription");
+}
+
 Group* Core::Find(const std::string& name) {
   const auto found = groups_.find(name);
   return found == groups_.end() ? nullptr : found->second.get();

@@ -17,6 +17,7 @@
 #include "kernel/groups/classic_group.h"
 #include "kernel/groups/consumer_group.h"
 #include "kernel/groups/coordinator.h"
+#include "kernel/groups/member_events.h"
 #include "kernel/groups/offsets.h"
 #include "kernel/groups/share_group.h"
 
@@ -88,6 +89,11 @@ class Core {
   // The group's membership goes; committed offsets stay.
   void EmitTombstones(Group& group);
   void Answer(uint64_t token, Response response);
+  // Events for operators. NoteMember begins the text with the member, which must be in the group.
+  void Note(EventKind kind, const Group& group, std::string text);
+  void NoteSubscription(Group& group, const std::string& member, bool is_new);
+  void NoteLeave(Group& group, const std::string& member, const LeaveGroup::Member& who);
+  void NoteMember(EventKind kind, Group& group, const std::string& member, const std::string& action);
 
   // ---- records ----
   void Apply(const Record& record);

@@ -298,6 +298,8 @@ std::optional<CommittedOffset> OffsetRequests::CarriedOver(const PartitionName& 
 // reads the group's offsets when it joins again.
 void OffsetRequests::RestartReaders(Group& group, const std::string& topic) {
   if (!group.HasMembers() || !IsSubscribedTo(group, topic)) return;
+  if (group.HasMembers())
+    core_.Note(kMemberRemoved, group, "all members must join again, because a topic was replaced");
   if (group.classic() != nullptr) return classic_.RemoveAll(group);
   if (group.consumer() == nullptr) return;
   while (group.HasMembers()) consumer_.RemoveMember(group, group.consumer()->members.begin()->first);

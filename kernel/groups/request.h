@@ -41,6 +41,7 @@ struct JoinGroup {
   std::vector<Protocol> protocols;        // the preferred one first
   bool knows_member_id_required = false;  // version 4 and up: learns its id before it joins (KIP-394)
   bool knows_skip_assignment = false;     // version 9 and up (KIP-814)
+  std::string reason = {};                // KIP-800
 };
 struct JoinedMember {
   std::string id;
@@ -94,6 +95,7 @@ struct LeaveGroup {
   struct Member {
     std::string id;  // empty: whoever has this instance
     std::optional<std::string> instance;
+    std::string reason = {};  // KIP-800
   };
   std::vector<Member> members;  // before version 3: one
 };

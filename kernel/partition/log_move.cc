@@ -70,7 +70,8 @@ void LogMove::CopyCommitted() {
   if (throttled || partition->compaction().running() || replica.raft() == nullptr)
     return Later(&LogMove::CopyCommitted);
   if (std::exchange(caught_up_, false)) {
-    if (++hand_overs_ <= kHandOversMax && partition->replicas().HandOver()) return Later(&LogMove::CopyCommitted);
+    if (++hand_overs_ <= kHandOversMax && partition->replicas().HandOver("it moves to another store"))
+      return Later(&LogMove::CopyCommitted);
     awaits_close_ = true;
     return reopen_();
   }

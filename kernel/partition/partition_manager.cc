@@ -146,7 +146,7 @@ void PartitionManager::OnStoreState(const stores::Store& store, model::StoreStat
   for (auto next = slots_.begin(); next != slots_.end();) {
     const auto& [group, slot] = *next++;
     Partition* const partition = slot.store == &store ? shard_.Find(group) : nullptr;
-    if (partition != nullptr && state == kHung) partition->replicas().HandOver();
+    if (partition != nullptr && state == kHung) partition->replicas().HandOver("its store hangs");
     if (partition != nullptr && state == kFailed)
       partition->replica().FailForGood({ErrorCode::kStorage, "store '" + store.options().name + "' has failed"});
     if (state == kOnline && slot.lifecycle.failed()) Step(group, Input::kRetry);

@@ -134,7 +134,7 @@ TEST_F(PartitionTest, DeletedRecordsLeaveEveryLogAndAreNotFoundByTime) {
 
 TEST_F(PartitionTest, AFormerLeaderServesOnlyFollowerReads) {
   Produce(0);
-  first().replicas().TransferLeadership(NodeId(2), std::chrono::seconds(1));
+  first().replicas().TransferLeadership(NodeId(2), std::chrono::seconds(1), "a test");
   Tick(20);
   model::FetchOutcome refused;
   ASSERT_TRUE(first().reader().Fetch({assignment_.ref, Offset(0)}, {1000}, refused));

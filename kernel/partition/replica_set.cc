@@ -118,6 +118,7 @@ void ReplicaSet::LookWhoIsInSync() {
   std::set<NodeId> nodes;  // one node may be two members while its new generation replaces the old
   for (const ReplicaId member : claim.in_sync) nodes.insert(member.node());
   led_metrics_->SetInSync(nodes.size());
+  events_.OnInSync(nodes);
   context_.events.OnLeading(context_.ref.group, claim);
 }
 
@@ -133,8 +134,9 @@ model::CopyLag ReplicaSet::LagOf(const std::vector<NodeId>& nodes) const {
   return remote_->LagOf(nodes, context_.executor.Now(), *replica_.raft());
 }
 
-void ReplicaSet::TransferLeadership(NodeId to, Duration patience) {
+void ReplicaSet::TransferLeadership(NodeId to, Duration patience, const char* cause) {
   if (!replica_.is_ready()) return;
+  events_.OnTransfer(cause);
   successor_ = to;
   successor_until_ = context_.executor.Now() + patience;
   LookWhoIsInSync();
@@ -183,14 +185,17 @@ void ReplicaSet::OnSoftState(const raft::SoftState& state) {
     if (!leaderless_since_) leaderless_since_ = context_.executor.Now();
   } else if (!self_leads) {
     leaderless_since_.reset();
+    events_.OnFollowing(state.leader.node());
   }
+  if (claimed_) events_.OnLost(state.term);
   if (std::exchange(claimed_, false)) context_.events.OnLeadershipLost(context_.ref.group);
 }
 
 void ReplicaSet::OnReady() {
   const auto since = std::exchange(leaderless_since_, std::nullopt);
-  context_.metrics.OnElected(context_.topic, context_.ref.partition,
-                             since ? std::optional<Duration>(context_.executor.Now() - *since) : std::nullopt);
+  const auto without_leader = since ? std::optional<Duration>(context_.executor.Now() - *since) : std::nullopt;
+  context_.metrics.OnElected(context_.topic, context_.ref.partition, without_leader);
+  events_.OnElected(without_leader);
   if (!led_metrics_)
     led_metrics_ = std::make_unique<LedPartitionMetrics>(context_.metrics, context_.topic, context_.ref.partition);
   in_sync_.Begin(context_.executor.Now(), replica_.raft()->commit_index());

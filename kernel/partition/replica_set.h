@@ -11,6 +11,7 @@
 
 #include "kernel/base/timer.h"
 #include "kernel/model/data_requests.h"
+#include "kernel/partition/leadership_events.h"
 #include "kernel/partition/move_progress.h"
 #include "kernel/partition/partition_context.h"
 #include "kernel/partition/remote_replicas.h"
@@ -33,8 +34,11 @@ class ReplicaSet {
   void ConfirmMembers(Term led);
 
   // Begins once that node's replica has caught up, if that happens within `patience`.
-  void TransferLeadership(NodeId to, Duration patience);
-  bool HandOver() { return remote_ ? replica_.HandOver(remote_->roles().home) : replica_.HandOver(); }
+  void TransferLeadership(NodeId to, Duration patience, const char* cause);
+  bool HandOver(const char* cause) {
+    events_.OnTransfer(cause);
+    return remote_ ? replica_.HandOver(remote_->roles().home) : replica_.HandOver();
+  }
   // The preferred leader of a new partition does not wait for an election timeout. It asks for votes every `pause`,
   // until the others have opened the partition or a leader is elected.
   void CampaignSoon(std::chrono::milliseconds pause, uint32_t attempts);
@@ -94,6 +98,7 @@ class ReplicaSet {
   Timer campaign_timer_;
   std::unique_ptr<LedPartitionMetrics> led_metrics_;  // while it leads
   std::optional<Instant> leaderless_since_;
+  LeadershipEvents events_{context_};
 };
 
 }  // namespace chronik::partition

@@ -164,6 +164,7 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
   const std::vector<raft::TermStart>& term_table() const { return raft_ ? raft_->term_table() : opened_.terms; }
   const raft::RaftGroup* raft() const { return raft_.get(); }  // null while it starts
   raft::EntryId applied() const { return applied_; }
+  bool IsLive(NodeId node) const { return options_.live_nodes == nullptr || options_.live_nodes->Contains(node); }
   LogIndex durable_index() const { return durable_; }
   raft::EntryId log_begin() const { return log_begin_; }  // the entry before the first one
   LogIndex first_index() const { return log_begin_.index + 1; }

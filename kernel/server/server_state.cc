@@ -3,9 +3,11 @@
 
 #include <utility>
 
+#include "kernel/base/event.h"
 #include "kernel/base/log.h"
 #include "kernel/base/printable.h"
 #include "kernel/server/connection.h"
+#include "kernel/server/greeting.h"
 
 namespace chronik::server {
 
@@ -75,6 +77,7 @@ void ServerState::WaitUntilEmpty(SteadyClock::time_point deadline) {
 
 void ServerState::Refused(const std::string& peer, const std::string& why) {
   refused->Increment();
+  RecordEvent({{"client", "refused"}, AddressOf(peer), "connection closed: " + why});
   const int64_t now = std::chrono::duration_cast<std::chrono::seconds>(SteadyClock::now().time_since_epoch()).count();
   int64_t last = last_refusal_logged_s_.load();
   if (now == last || !last_refusal_logged_s_.compare_exchange_strong(last, now)) {

@@ -150,7 +150,12 @@ void Coordinator::AbortTimedOut() {
   next_abort_check_ = now_.mono + options_.abort_interval;
   for (auto& [id, entry] : entries_) {
     const Transaction& t = entry.durable;
-    if (t.state == State::kOngoing && t.started && *t.started + t.timeout <= now_.wall) Fence(id, entry, true);
+    if (t.state != State::kOngoing || !t.started || *t.started + t.timeout > now_.wall) continue;
+    output_->events.push_back({{"transaction", "timed_out"},
+                               id,
+                               "aborted: producer " + std::to_string(t.producer.value) + " did not end it within " +
+                                   std::to_string(t.timeout.count()) + " ms (transaction.timeout.ms)"});
+    Fence(id, entry, true);
   }
 }
 

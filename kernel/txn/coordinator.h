@@ -35,6 +35,7 @@
 #include <vector>
 
 #include "kernel/base/clock.h"
+#include "kernel/base/event.h"
 #include "kernel/txn/options.h"
 #include "kernel/txn/record.h"
 #include "kernel/txn/request.h"
@@ -72,6 +73,7 @@ struct Output {
   std::vector<Reply> replies;
   std::vector<Markers> markers;
   bool renewed = false;  // see Renew
+  std::vector<Event> events = {};
 };
 
 class Coordinator {

@@ -111,6 +111,7 @@ void ShareProtocol::Wake(Group& group, Output& output) {
   ShareRuntime& runtime = RuntimeOf(state);
   for (const auto& [id, session] : std::map(runtime.sessions)) {
     if (session.end <= core_.now.mono) {
+      core_.NoteMember(kMemberTimedOut, group, id, "sent no heartbeat within its session timeout");
       Remove(group, id);
     } else if (session.overdue && *session.overdue <= core_.now.mono) {
       runtime.sessions[id].overdue.reset();
@@ -163,6 +164,7 @@ void ShareProtocol::Beat(uint64_t token, const ShareGroupHeartbeat& request) {
   if (auto refusal = Refusal(request)) {
     reply = *std::move(refusal);
   } else if (request.epoch == kLeavingEpoch) {
+    core_.NoteMember(kMemberLeft, *core_.Find(request.group), request.member, "left");
     Remove(*core_.Find(request.group), request.member);
     reply.member = request.member;
     reply.epoch = kLeavingEpoch;
@@ -181,6 +183,7 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
       state.members.contains(request.member) ? state.members.at(request.member) : ShareMemberValue();
   ShareMemberValue member = Updated(before, request);
   if (member != before) core_.Emit(ShareMemberRecord{group.name, request.member, member});
+  if (member.topics != before.topics) core_.NoteSubscription(group, request.member, before.epoch == 0);
   ShareRuntime::Session& session = runtime.sessions[request.member];
   if (!session.overdue) state.topics_version.reset();
   const Instant overdue =

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "kernel/base/event.h"
 #include "kernel/base/log.h"
 #include "kernel/base/start_errors.h"
 
@@ -51,7 +52,13 @@ Status AuditLog::CheckFile() const { return options_.file.empty() ? Status() : A
 
 void AuditLog::Record(security::AuditEvent event) {
   using Kind = security::AuditEvent::Kind;
-  if (event.kind != Kind::kChange) (event.kind == Kind::kDenied ? denials_ : failures_).Increment();
+  if (event.kind != Kind::kChange) {
+    const bool denied = event.kind == Kind::kDenied;
+    (denied ? denials_ : failures_).Increment();
+    RecordEvent({{"client", denied ? "denied" : "authentication_failed"},
+                 event.address,
+                 "'" + event.principal + "', " + event.request + ": " + event.detail});
+  }
   if (!options_.enabled) return;
   std::unique_lock lock(mutex_);
   if (!limiter_.Admits(event, thread_.Now())) {
