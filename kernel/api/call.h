@@ -64,6 +64,7 @@ class Call {
   Throttle throttle;
   protocol::RequestHeader header;
   protocol::Reader reader;
+  RequestTimes times{services.Now(shard)};
 
   int16_t version() const { return header.api_version; }
 
@@ -128,6 +129,7 @@ class Call {
     access.Finish(errors_);
     answer.errors = std::move(errors_);
     answer.throttled = throttle.delay();
+    if (RequestObserver* const observer = services.rows().observer) observer->OnAnswered(*this, answer);
     sink(std::move(answer));
   }
 

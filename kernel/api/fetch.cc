@@ -244,6 +244,7 @@ void HandleFetch(CallPtr call) {
                          call->version() < kFirstWithRacks});
   }
   if (!work.refused.empty() || !work.elsewhere.empty()) ask.max_wait = std::chrono::milliseconds(0);
+  call->times.long_poll = ask.max_wait;
   ask.max_bytes =
       EnoughBytes(request, ask.items.size(), call->origin.round_trip, call->broker.cluster.settings().fetch_max_bytes);
   ask.max_bytes = WithinQuota(*call, ask.max_bytes);

@@ -28,6 +28,7 @@ constexpr int16_t kLowestServed = 3;  // record batch v2
 struct Place {
   size_t topic;
   size_t partition;
+  model::PartitionRef ref;
 };
 
 struct Work {
@@ -54,12 +55,20 @@ void Fill(ProduceResponse::PartitionProduceResponse& out, const model::ProduceOu
   }
 }
 
+void NoteIfSlowest(const model::PartitionRef& partition, const model::ProduceOutcome& outcome, RequestTimes& times) {
+  if (times.slowest && outcome.disk + outcome.replicas <= times.disk + times.replicas) return;
+  times.slowest = partition;
+  times.disk = outcome.disk;
+  times.replicas = outcome.replicas;
+}
+
 void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   bool failed = false;
   bool moved = false;
   for (size_t i = 0; i < outcomes.size(); ++i) {
     auto& partition = work.response.responses[work.places[i].topic].partition_responses[work.places[i].partition];
     Fill(partition, outcomes[i]);
+    NoteIfSlowest(work.places[i].ref, outcomes[i], work.call->times);
     moved |= partition.current_leader.leader_id >= 0;
   }
   for (const auto& topic : work.response.responses) {
@@ -131,7 +140,7 @@ void HandleProduce(CallPtr call) {
         out.error_message = error.message;
         continue;
       }
-      work.places.push_back({work.response.responses.size() - 1, out_topic.partition_responses.size() - 1});
+      work.places.push_back({work.response.responses.size() - 1, out_topic.partition_responses.size() - 1, *ref});
       ask.items.push_back({*ref, partition.records ? std::move(*partition.records) : Bytes()});
     }
   }

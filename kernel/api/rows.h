@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "kernel/api/permission.h"
+#include "kernel/api/request_observer.h"
 #include "kernel/base/invariant.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/protocol/reader.h"
@@ -64,6 +65,7 @@ struct Rows {
   std::vector<KafkaFeature> features;
   std::vector<metadata::GroupConfigs> group_configs{metadata::ConsumerGroupConfigs()};
   std::vector<metadata::ConfigResource> config_resources;  // they need the rights on the cluster's configs
+  RequestObserver* observer = nullptr;                     // may be null; outlives all requests
 };
 
 }  // namespace chronik::api

@@ -20,6 +20,8 @@ struct Origin {
   // The rest is known of requests whose answer may be large.
   std::shared_ptr<WaitSignal> followed = {};  // null, or ends when the client asks for something behind this
   std::chrono::microseconds round_trip{0};    // the shortest to the client and back; 0: not known
+
+  std::chrono::nanoseconds queued{0};  // of any request: how long its connection had been paused
 };
 
 }  // namespace chronik

@@ -20,6 +20,7 @@ class WaitSignal {
     if (ended_) return on_end();
     on_end_ = std::move(on_end);
   }
+  bool ended() const { return ended_; }
 
  private:
   UniqueFunction<void()> on_end_;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "kernel/base/bytes.h"
+#include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
 #include "kernel/base/result.h"
 #include "kernel/base/wait_signal.h"
@@ -51,6 +52,8 @@ struct ProduceOutcome {
   Offset log_start_offset{-1};
   LeaderInfo leader;                                 // where to go with kNotLeader
   std::vector<records::BadRecord> bad_records = {};  // of the batch, if the error is about such
+  Duration disk{};                                   // from the append until the leader had synced it
+  Duration replicas{};                               // from then until enough replicas had
 };
 
 // --- fetch --------------------------------------------------------------------------------------------------------

@@ -325,20 +325,25 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
 
   const Offset base_offset = replica_.log_end_offset();
   // Shared by the two ways out: refused at once, or answered later.
-  auto shared_done = std::make_shared<Callback<model::ProduceOutcome>>(std::move(done));
+  const auto appended = std::make_shared<Appended>(Appended{std::move(done), context_.executor.Now()});
+  const auto answer = [this, appended](model::ProduceOutcome outcome) {
+    appended->Answer(std::move(outcome), context_.executor.Now());
+  };
   const bool all = acks == model::Acks::kAll && !CHRONIK_MUTANT(acks_before_commit);
   const auto wait = all ? replica::WaitFor::kCommitted : replica::WaitFor::kDurable;
-  const Instant begun = all ? context_.executor.Now() : Instant{};
-  const auto proposed =
-      replica_.Propose(std::move(proposal), wait,
-                       [this, all, shared_done, base_offset, log_append_time_ms, begun](const Status& status) {
-                         if (!status.ok())
-                           return (*shared_done)(Refusal(AfterAppend(status.error(), replica_.Alone())));
-                         if (!all) return (*shared_done)(Accepted(base_offset, log_append_time_ms));
-                         context_.metrics.OnCommitted(context_.executor.Now() - begun);
-                         Acknowledge(Accepted(base_offset, log_append_time_ms), std::move(*shared_done));
-                       });
-  if (!proposed.ok()) return (*shared_done)(Refusal(proposed.error()));
+  const auto proposed = replica_.Propose(
+      std::move(proposal), wait,
+      [this, all, answer, base_offset, log_append_time_ms, begun = appended->begun](const Status& status) {
+        if (!status.ok()) return answer(Refusal(AfterAppend(status.error(), replica_.Alone())));
+        if (!all) return answer(Accepted(base_offset, log_append_time_ms));
+        context_.metrics.OnCommitted(context_.executor.Now() - begun);
+        Acknowledge(Accepted(base_offset, log_append_time_ms), answer);
+      });
+  if (!proposed.ok()) return answer(Refusal(proposed.error()));
+  if (all && !replica_.Alone()) {
+    appended->index = replica_.raft()->last_index();
+    unsynced_.push_back(appended);
+  }
   CHRONIK_CHECK(proposed->base_offset == base_offset)
       << "promised offset " << base_offset << ", got " << proposed->base_offset;
   context_.state.OnAppended(info, base_offset, now);
@@ -347,6 +352,20 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
   context_.produced_bytes += bytes;
   context_.traffic().produced_bytes += bytes;
   context_.traffic().produced_records += static_cast<uint64_t>(info.record_count);
+}
+
+void PartitionWriter::Appended::Answer(model::ProduceOutcome outcome, Instant now) {
+  outcome.disk = std::min(durable, now) - begun;
+  outcome.replicas = now - begun - outcome.disk;
+  std::exchange(done, nullptr)(std::move(outcome));
+}
+
+void PartitionWriter::OnDurable(LogIndex index) {
+  if (unsynced_.empty()) return;
+  const Instant now = context_.executor.Now();
+  for (; !unsynced_.empty() && unsynced_.front()->index <= index; unsynced_.pop_front())
+    unsynced_.front()->durable = now;
+  unsynced_.ReleaseIfEmpty();
 }
 
 // What was appended already, and never is again; that first copy may still be lost.
@@ -388,6 +407,7 @@ void PartitionWriter::OnHighWatermark(Offset high_watermark) {
 
 void PartitionWriter::OnPendingLost() {
   gaps_.Clear();
+  unsynced_ = {};
   writes_.OnUncommittedLost();
   ResumeWrites();
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "leadership changed before the transaction was found right"});

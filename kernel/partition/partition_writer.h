@@ -48,11 +48,22 @@ class PartitionWriter {
   // The replica's events. Call AnswerInSync when followers may have advanced, or min.insync.replicas has changed.
   void AnswerInSync();
   void OnCommitted(const raft::EntryMeta& batch) { writes_.OnCommitted(batch.bytes); }
+  void OnDurable(LogIndex index);
   void OnHighWatermark(Offset high_watermark);
   void OnPendingLost();
   void Close();
 
  private:
+  // An appended batch until it is answered.
+  struct Appended {
+    void Answer(model::ProduceOutcome outcome, Instant now);
+
+    Callback<model::ProduceOutcome> done;
+    Instant begun;
+    Instant durable = Instant::max();
+    LogIndex index = {};
+  };
+
   const records::ProducerStateTable& producers() const { return context_.state.producers(); }
   size_t min_copies() const { return static_cast<size_t>(context_.settings.min_insync_replicas); }
   model::ProduceOutcome Refusal(Error error) const;
@@ -82,6 +93,7 @@ class PartitionWriter {
   Timer resume_timer_;
   AckQueue acks_;
   OpenGaps gaps_;
+  Ring<std::shared_ptr<Appended>> unsynced_;  // those that wait for other replicas, too
 };
 
 }  // namespace chronik::partition

@@ -423,7 +423,8 @@ void Replica::Step(raft::Input input) {
 void Replica::CarryOut() {
   if (out_.disowned || (state_is_ahead_ && StateIsOfAnotherHistory())) return Disown();
   if (out_.lapsed) ReportLapse();
-  durable_ = raft_->durable_index();
+  if (const LogIndex before = std::exchange(durable_, raft_->durable_index()); durable_ > before)
+    machine_.OnDurable(durable_);
   for (const raft::Persist& persist : out_.persist) Persist(persist);
   for (raft::Message& message : out_.messages) SendRaft(std::move(message));
   for (auto& promise : out_.messages_after) after_.push_back(std::move(promise));

@@ -76,6 +76,8 @@ class StateMachine {
   virtual void OnRoundTrip(Duration /*took*/) {}
   // For metrics only: a follower rejected entries, or did not answer the watched request.
   virtual void OnAppendFailed(bool /*rejected*/) {}
+  // The local disk has the log up to `index`. It must not call the replica.
+  virtual void OnDurable(LogIndex /*index*/) {}
 };
 
 }  // namespace chronik::replica

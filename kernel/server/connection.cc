@@ -355,6 +355,7 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
     self->OnAnswer(id, kind, std::move(response), why, std::move(source));
   });
   Origin origin{.peer = peer_, .session = session_};
+  if (paused_since_) origin.queued = SteadyClock::now() - *paused_since_;
   if (large) {
     origin.followed = followed_ = std::make_shared<WaitSignal>();
     origin.round_trip = RoundTrip(stream_.socket().native_handle());

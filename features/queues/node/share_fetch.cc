@@ -147,6 +147,7 @@ void AcquireRecords(const std::shared_ptr<ShareFetchWork>& work, model::ShareFet
 void HandleShareFetch(queues::QueueService& service, CallPtr call) {
   protocol::ShareFetchRequest request;
   if (!call->Decode(&request)) return;
+  call->times.long_poll = std::chrono::milliseconds(std::max(request.max_wait_ms, 0));
   const auto work = std::make_shared<ShareFetchWork>(service, std::move(call));
   const ShareSessions::Request changes = ChangesOf(request);
   if (!work->share.Begin<protocol::ShareFetchResponse>(request, changes, MistakeOf(request))) return;
