@@ -94,7 +94,9 @@ ConfigValues BrokerConfigValues(const model::Settings& settings, const metadata:
   return values;
 }
 
-bool IsShown(const metadata::MetadataImage& image, const metadata::ConfigKey& topic_key) {
+bool IsShown(const metadata::MetadataImage& image, const metadata::Topic& topic, const metadata::ConfigKey& topic_key) {
+  if (topic_key.name.starts_with(metadata::kValidatorConfig))
+    return topic.configs.contains(metadata::kValidatorConfig) || topic.configs.contains(std::string(topic_key.name));
   return image.stretched() || topic_key.name != metadata::kHomeDatacenterConfig;
 }
 

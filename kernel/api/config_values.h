@@ -59,8 +59,8 @@ using ConfigValues = std::vector<ConfigValue>;
 // `node` is this broker, or 0 to leave its own dynamic configs out.
 ConfigValues BrokerConfigValues(const model::Settings& settings, const metadata::MetadataImage& image, NodeId node,
                                 const metadata::ConfigKey& key);
-// Outside of a stretched cluster, topics show exactly Kafka's configs.
-bool IsShown(const metadata::MetadataImage& image, const metadata::ConfigKey& topic_key);
+// The configs of datacenters and of validators are shown only where they are in use.
+bool IsShown(const metadata::MetadataImage& image, const metadata::Topic& topic, const metadata::ConfigKey& topic_key);
 ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::MetadataImage& image,
                                const metadata::Topic& topic, const metadata::ConfigKey& key);
 ConfigValues GroupConfigValues(const metadata::MetadataImage& image, const std::string& group,

@@ -54,7 +54,7 @@ void AddConfigs(const Call& call, const CreateTopicsRequest::CreatableTopic& ask
   for (const auto& config : asked.configs) topic.configs[config.name] = config.value.value_or("");
   out.configs.emplace();
   for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
-    if (!IsShown(*image, key)) continue;
+    if (!IsShown(*image, topic, key)) continue;
     ConfigValue value = TopicConfigValues(call.broker.cluster.settings(), *image, topic, key).front();
     out.configs->push_back(
         {std::string(key.name), std::move(value.value), false, static_cast<int8_t>(value.source), false});

@@ -86,6 +86,17 @@ void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   work.call->Reply(work.response);
 }
 
+std::shared_ptr<const model::Sender> SenderOf(const Call& call) {
+  constexpr size_t kClientIdBytesMax = 100;
+  const std::string_view id =
+      call.header.client_id ? std::string_view(*call.header.client_id).substr(0, kClientIdBytesMax) : "";
+  auto& sender = call.session.sender;
+  if (!sender || sender->client_id != id)
+    sender =
+        std::make_shared<model::Sender>(model::Sender{call.origin.peer, call.session.principal(), std::string(id)});
+  return sender;
+}
+
 // The batches decide whether a request is transactional: a client could leave its transactional id out.
 int16_t CheckTransactionalId(const Call& call, const ProduceRequest& request) {
   if (!call.access.enforced()) return 0;
@@ -148,6 +159,7 @@ void HandleProduce(CallPtr call) {
   for (model::ProduceItem& item : ask.items) DetachIfSmall(item.records, call->reader.position() / ask.items.size());
   work.acks = refused ? model::Acks::kAll : static_cast<model::Acks>(request.acks);
   ask.acks = work.acks;
+  ask.sender = SenderOf(*call);
   ask.timeout = std::chrono::milliseconds(request.timeout_ms);
   ask.zstd_allowed = call->version() >= kFirstWithZstd;
   ask.transaction = {std::move(request.transactional_id), call->version() >= kFirstThatAdds,

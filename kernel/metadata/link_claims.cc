@@ -14,7 +14,7 @@ namespace {
 
 constexpr auto kClusterConfigPrefixes =
     std::to_array<std::string_view>({"deletion.", "follower.", "home.", "leader.", "local.", "max.decompressed.",
-                                     "min.insync.", "remote.", "storage."});
+                                     "min.insync.", "remote.", "storage.", "validator"});
 
 std::vector<Link> ClaimingLinks(const MetadataImage& image) {
   std::vector<Link> links;

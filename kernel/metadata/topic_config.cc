@@ -51,8 +51,14 @@ Status CheckThrottledReplicas(std::string_view name, std::string_view value, Clu
   return Error{ErrorCode::kInvalidConfig, allowed.error().message};
 }
 
-bool IsTieringConfig(std::string_view name) {
-  return name == "remote.storage.enable" || name.starts_with("local.retention.");
+// The cluster version from which all nodes honour a value other than the default.
+std::optional<ClusterVersion> VersionOfTopicConfig(std::string_view name) {
+  if (name == "remote.storage.enable" || name.starts_with("local.retention.")) return kArchiveVersion;
+  if (name == kDeadLetterOptIn) return kShareVersion;
+  if (name == "storage.class") return kStoresVersion;
+  if (name == kDeletionProtection) return kDeletionGuardVersion;
+  if (name.starts_with(kValidatorConfig)) return kValidatorVersion;
+  return std::nullopt;
 }
 
 // As in Kafka, -1 is no limit, and -2 is the value of the total.
@@ -79,20 +85,8 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
     return Error{ErrorCode::kInvalidConfig, "invalid value '0' for compression.gzip.level: must be 1 to 9, or -1"};
   if (name == kLeaderThrottledReplicas || name == kFollowerThrottledReplicas)
     return CheckThrottledReplicas(name, value, version);
-  if (IsTieringConfig(name) && !SameConfigValue(*key, value, key->default_value)) {
-    if (const Status allowed = RequireVersion(version, kArchiveVersion, name); !allowed.ok())
-      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
-  }
-  if (name == kDeadLetterOptIn && !SameConfigValue(*key, value, key->default_value)) {
-    if (const Status allowed = RequireVersion(version, kShareVersion, name); !allowed.ok())
-      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
-  }
-  if (name == "storage.class" && !SameConfigValue(*key, value, key->default_value)) {
-    if (const Status allowed = RequireVersion(version, kStoresVersion, name); !allowed.ok())
-      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
-  }
-  if (name == kDeletionProtection && !SameConfigValue(*key, value, key->default_value)) {
-    if (const Status allowed = RequireVersion(version, kDeletionGuardVersion, name); !allowed.ok())
+  if (const auto needed = VersionOfTopicConfig(name); needed && !SameConfigValue(*key, value, key->default_value)) {
+    if (const Status allowed = RequireVersion(version, *needed, name); !allowed.ok())
       return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   }
   if (key->use != ConfigUse::kRefused || SameConfigValue(*key, value, key->default_value)) return {};
@@ -172,6 +166,8 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   ReadInteger(configs, "compression.gzip.level", &settings.gzip_level);
   ReadInteger(configs, "compression.lz4.level", &settings.lz4_level);
   ReadInteger(configs, "compression.zstd.level", &settings.zstd_level);
+  if (const std::string* name = ValidValue(configs, kValidatorConfig))
+    settings.validated = !TrimConfigValue(*name).empty();
   settings.link = TopicLinkOf(configs).phase;
   settings.restoring = TopicLinkOf(configs).restores();
   settings.left_behind = configs.contains(kLeftBehindConfig);

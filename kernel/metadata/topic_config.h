@@ -16,6 +16,8 @@
 namespace chronik::metadata {
 
 inline constexpr const char* kDeadLetterOptIn = "errors.deadletterqueue.group.enable";
+inline constexpr const char* kValidatorConfig = "validator";  // also the prefix of its other configs
+inline constexpr ClusterVersion kValidatorVersion = 4;
 
 // The values are those of DescribeConfigs (KIP-226).
 enum class ConfigType : int8_t {
@@ -96,6 +98,7 @@ struct TopicSettings {
   LinkPhase link = LinkPhase::kNone;
   bool restoring = false;    // see topic_restore.h
   bool left_behind = false;  // see link_cut.h
+  bool validated = false;    // it names a validator
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 

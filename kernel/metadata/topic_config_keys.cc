@@ -258,6 +258,12 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "The class of log stores that holds the topic. A change moves its replicas while they serve."},
     {"unclean.leader.election.enable", ConfigType::kBoolean, "false", "unclean.leader.election.enable", kNotYet,
      "Whether a replica that may lack records can become leader. Raft never allows it."},
+    {"validator", ConfigType::kString, "", kNoSynonym, kHonoured,
+     "The name of one of [[validators]], which checks the records of clients."},
+    {"validator.argument", ConfigType::kString, "", kNoSynonym, kHonoured,
+     "Text for the validator, whose plugin gives it a meaning."},
+    {"validator.mode", ConfigType::kString, "reject", kNoSynonym, kHonoured,
+     "Whether a batch with an invalid record is refused, or only reported.", "reject|warn"},
 });
 
 }  // namespace

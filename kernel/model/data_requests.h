@@ -37,12 +37,20 @@ struct ProduceTransaction {
   bool knows_abortable = false;  // version >= 11 knows kTransactionAbortable
 };
 
+// The client of a Produce request.
+struct Sender {
+  std::string peer;  // address and port, which tell connections apart
+  std::string principal;
+  std::string client_id;
+};
+
 struct ProduceRequest {
   Acks acks = Acks::kAll;
   std::chrono::milliseconds timeout{30000};
   bool zstd_allowed = true;  // Produce version >= 7
   ProduceTransaction transaction;
   std::vector<ProduceItem> items;
+  std::shared_ptr<const Sender> sender = {};  // null: the broker itself, whose records pass no write rule
 };
 
 struct ProduceOutcome {

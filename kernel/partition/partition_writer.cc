@@ -55,6 +55,20 @@ Error AfterAppend(const Error& error, bool alone) {
   return alone && error.code == ErrorCode::kNoSpace ? error : Error{ErrorCode::kTimedOut, error.message};
 }
 
+records::ValidationLimits LimitsOfTopic(const PartitionContext& context, bool zstd_allowed) {
+  records::ValidationLimits limits;
+  limits.max_message_bytes = static_cast<size_t>(context.settings.max_message_bytes);
+  limits.max_decompressed_bytes = static_cast<size_t>(context.settings.max_decompressed_bytes);
+  limits.allow_zstd = zstd_allowed;
+  limits.require_keys = context.settings.compact;
+  if (!context.settings.log_append_time) {
+    limits.now = context.executor.WallNow();
+    limits.timestamp_before_max_ms = context.settings.timestamp_before_max_ms;
+    limits.timestamp_after_max_ms = context.settings.timestamp_after_max_ms;
+  }
+  return limits;
+}
+
 }  // namespace
 
 PartitionWriter::PartitionWriter(PartitionContext& context, const ReplicaSet& replicas, const RefusedBatches& refused,
@@ -93,39 +107,95 @@ void PartitionWriter::ResumeWrites() {
 }
 
 void PartitionWriter::Produce(Bytes records, model::Acks acks, bool zstd_allowed,
-                              const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done) {
-  if (Status writable = replica_.writable(); !writable.ok()) return done(Refusal(writable.error()));
+                              const model::ProduceTransaction& transaction, Callback<model::ProduceOutcome> done,
+                              const std::shared_ptr<const model::Sender>& sender) {
+  const bool behind_held = held_ && sender && held_->Holds(*sender);
+  ClientBatch batch{std::move(records),
+                    acks,
+                    zstd_allowed,
+                    transaction,
+                    behind_held || context_.settings.validated ? sender : nullptr,
+                    std::move(done)};
+  if (!behind_held && TryProduce(batch, Duration(0))) return;
+  if (!held_)
+    held_ = std::make_unique<HeldBatches>(
+        context_.executor, [this](ClientBatch& again, Duration waited) { return TryProduce(again, waited); });
+  held_->Push(std::move(batch));
+}
+
+// False: the write rule has no verdict yet.
+bool PartitionWriter::TryProduce(ClientBatch& batch, Duration waited) {
+  if (const Status writable = CheckWritable(batch.acks); !writable.ok()) {
+    batch.done(Refusal(writable.error()));
+    return true;
+  }
+  const bool ruled = context_.settings.validated && batch.sender;
+  WriteRule::Verdict verdict;
+  std::optional<records::RecordIterator> unpacked;
+  const Result<records::BatchInfo> info = records::ValidateForProduce(
+      batch.records, LimitsOfTopic(context_, batch.zstd_allowed), &verdict.bad_records, ruled ? &unpacked : nullptr);
+  if ((ruled || !info.ok()) && AnswerIfStored(batch)) return true;
+  if (!info.ok()) {
+    verdict.refusal = info.error();
+  } else if (ruled && rule_ == nullptr) {
+    verdict.refusal = {ErrorCode::kPolicyViolation, "the topic names a validator, and this program has none"};
+  } else if (ruled) {
+    verdict = rule_->Check({context_, *batch.sender, batch.acks, waited, *unpacked});
+  }
+  if (verdict.wait) return false;
+  if (verdict.refusal) {
+    RefuseContents(batch, std::move(verdict));
+  } else if (info->transactional) {
+    ProduceInTransaction(std::move(batch.records), *info, batch.acks, batch.transaction, std::move(batch.done));
+  } else if (!info->has_producer_id() || !AnswerKnown(*info, batch.acks, batch.done)) {
+    Append(std::move(batch.records), *info, batch.acks, std::move(batch.done));
+  }
+  return true;
+}
+
+Status PartitionWriter::CheckWritable(model::Acks acks) {
+  CHRONIK_RETURN_IF_ERROR(replica_.writable());
   if (const Status open = CheckOpenToClients(context_); !open.ok()) {
     ReplaceLostSeal(context_);
-    return done(Refusal(open.error()));
+    return open;
   }
   // An awaited follower counts here only: the response still waits for enough copies.
   const auto in_sync = static_cast<int32_t>(replicas_.presumed_in_sync());
-  if (acks == model::Acks::kAll && in_sync < context_.settings.min_insync_replicas) {
-    return done(Refusal({ErrorCode::kNotEnoughReplicas, std::to_string(in_sync) + " replicas are in sync, " +
-                                                            std::to_string(context_.settings.min_insync_replicas) +
-                                                            " are demanded (min.insync.replicas)"}));
-  }
-  records::ValidationLimits limits;
-  limits.max_message_bytes = static_cast<size_t>(context_.settings.max_message_bytes);
-  limits.max_decompressed_bytes = static_cast<size_t>(context_.settings.max_decompressed_bytes);
-  limits.allow_zstd = zstd_allowed;
-  limits.require_keys = context_.settings.compact;
-  if (!context_.settings.log_append_time) {
-    limits.now = context_.executor.WallNow();
-    limits.timestamp_before_max_ms = context_.settings.timestamp_before_max_ms;
-    limits.timestamp_after_max_ms = context_.settings.timestamp_after_max_ms;
-  }
-  std::vector<records::BadRecord> bad_records;
-  const Result<records::BatchInfo> info = records::ValidateForProduce(records, limits, &bad_records);
-  if (!info.ok()) {
-    model::ProduceOutcome refusal = Refusal(info.error());
-    refusal.bad_records = std::move(bad_records);
-    return done(std::move(refusal));
-  }
-  if (info->transactional) return ProduceInTransaction(std::move(records), *info, acks, transaction, std::move(done));
-  if (info->has_producer_id() && AnswerKnown(*info, acks, done)) return;
-  Append(std::move(records), *info, acks, std::move(done));
+  if (acks != model::Acks::kAll || in_sync >= context_.settings.min_insync_replicas) return {};
+  return Error{ErrorCode::kNotEnoughReplicas, std::to_string(in_sync) + " replicas are in sync, " +
+                                                  std::to_string(context_.settings.min_insync_replicas) +
+                                                  " are demanded (min.insync.replicas)"};
+}
+
+// The topic's limits, its validator or the time may have changed since the first copy was stored. A refusal would tell
+// the producer that it was not.
+bool PartitionWriter::AnswerIfStored(ClientBatch& batch) {
+  const auto view = records::BatchView::Parse(batch.records);
+  if (!view.ok() || !view->has_producer_id() || view->base_sequence() < 0 || view->last_offset_delta() < 0)
+    return false;
+  const auto check = producers().Check(view->producer_id(), view->producer_epoch(), view->base_sequence(),
+                                       view->last_sequence(), view->is_transactional());
+  if (!check.ok() || check->verdict == SequenceVerdict::kAccept) return false;
+  if (view->size() != batch.records.size() || !view->crc_matches()) return false;
+  AnswerWhenCommitted(check->base_offset, view->is_transactional() ? model::Acks::kAll : batch.acks,
+                      std::move(batch.done));
+  return true;
+}
+
+// A deposed leader does not know whether its successor has stored a producer's batch, so it must not refuse for good.
+void PartitionWriter::RefuseContents(ClientBatch& batch, WriteRule::Verdict verdict) {
+  model::ProduceOutcome refusal = Refusal(*std::move(verdict.refusal));
+  refusal.bad_records = std::move(verdict.bad_records);
+  const bool retriable = refusal.error->code == ErrorCode::kNotEnoughReplicas;
+  if (retriable || replica_.Alone() || SentBatch::Of(batch.records).producer < ProducerId(0))
+    return batch.done(std::move(refusal));
+  // One request may have thousands of batches waiting here.
+  constexpr size_t kKeptBadRecords = 16;
+  refusal.bad_records.resize(std::min(refusal.bad_records.size(), kKeptBadRecords));
+  refusal.bad_records.shrink_to_fit();
+  replica_.ReadBarrier([this, refusal = std::move(refusal), done = std::move(batch.done)](const Status& leads) mutable {
+    done(leads.ok() ? std::move(refusal) : Refusal({ErrorCode::kNotLeader, "this broker was deposed"}));
+  });
 }
 
 // Whether a producer's batch is answered without appending it: out of order, or here already.
@@ -422,6 +492,7 @@ void PartitionWriter::FailAcks() {
 
 void PartitionWriter::Close() {
   if (gate_) gate_->FailAll({ErrorCode::kNotLeader, "this partition is closing"});
+  if (held_) held_->FailAll(Refusal({ErrorCode::kNotLeader, "this partition is closing"}));
   resume_timer_.Cancel();
   writes_.Close();
   FailAcks();

@@ -10,11 +10,13 @@
 
 #include "kernel/model/transaction_requests.h"
 #include "kernel/partition/ack_queue.h"
+#include "kernel/partition/held_batches.h"
 #include "kernel/partition/open_gaps.h"
 #include "kernel/partition/refused_batches.h"
 #include "kernel/partition/replica_set.h"
 #include "kernel/partition/transaction_gate.h"
 #include "kernel/partition/write_queue.h"
+#include "kernel/partition/write_rule.h"
 
 namespace chronik::partition {
 
@@ -28,12 +30,15 @@ class PartitionWriter {
     gate_ = std::make_shared<TransactionGate>(context_.executor, here, coordinators);
   }
 
+  // `rule` outlives this. Without one, a topic that names a validator takes no records from clients.
+  void SetRule(WriteRule& rule) { rule_ = &rule; }
+
   // Back-pressure: a client's batch for which MustWait is true goes to WaitForRoom, and is produced from there.
   bool MustWait(size_t bytes) const { return !replica_.closing() && writes_.MustWait(bytes, MemoryIsShort()); }
   void WaitForRoom(size_t bytes, WriteQueue::Write write) { writes_.Push(bytes, std::move(write)); }
   // `done` runs once, possibly inside the call.
   void Produce(Bytes records, model::Acks acks, bool zstd_allowed, const model::ProduceTransaction& transaction,
-               Callback<model::ProduceOutcome> done);
+               Callback<model::ProduceOutcome> done, const std::shared_ptr<const model::Sender>& sender = nullptr);
 
   // `done` once a majority has the marker, also if it had it before.
   void WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done);
@@ -70,6 +75,10 @@ class PartitionWriter {
   model::ProduceOutcome Accepted(Offset base_offset, int64_t log_append_time_ms) const;
   bool MemoryIsShort() const;
   void ResumeWrites();
+  bool TryProduce(ClientBatch& batch, Duration waited);
+  Status CheckWritable(model::Acks acks);
+  bool AnswerIfStored(ClientBatch& batch);
+  void RefuseContents(ClientBatch& batch, WriteRule::Verdict verdict);
   bool AnswerKnown(const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome>& done);
   SequenceGap RefusedBefore(const records::BatchInfo& info) const;
   bool MayHaveOvertaken(const records::BatchInfo& info);
@@ -89,6 +98,8 @@ class PartitionWriter {
   const RefusedBatches& refused_;
   const log::TailCache& cache_;
   std::shared_ptr<TransactionGate> gate_;  // questions under way hold on to it
+  WriteRule* rule_ = nullptr;
+  std::unique_ptr<HeldBatches> held_;  // null until a batch is held
   WriteQueue writes_;
   Timer resume_timer_;
   AckQueue acks_;

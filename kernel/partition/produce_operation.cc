@@ -101,7 +101,7 @@ void ProduceOperation::Append(ShardState& shard, Partition* partition, size_t i)
   };
   if (partition != nullptr) {
     partition->writer().Produce(std::move(item.records), request_.acks, request_.zstd_allowed, request_.transaction,
-                                answer);
+                                answer, request_.sender);
   } else {
     answer({.error = Error{ErrorCode::kNotLeader, "the partition is not open on this broker"},
             .base_offset = Offset(-1),

@@ -47,6 +47,8 @@ class RecordIterator {
   // missing.
   Result<bool> Next();
 
+  size_t bytes_left() const { return rest_.size(); }  // decompressed
+
   // The current record; valid after Next() gave true, until the next call of it.
   const RecordView& record() const { return record_; }
   Offset offset() const { return base_offset_ + record_.offset_delta; }
@@ -54,7 +56,7 @@ class RecordIterator {
 
   RecordIterator(RecordIterator&&) = default;
   RecordIterator& operator=(RecordIterator&&) = default;
-  RecordIterator(const RecordIterator&) = delete;
+  explicit RecordIterator(const RecordIterator&) = default;  // shares the decompressed payload
   RecordIterator& operator=(const RecordIterator&) = delete;
 
  private:

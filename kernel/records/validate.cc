@@ -111,12 +111,14 @@ class Refused {
 
 // Looks at every record; gives the largest timestamp. Flattened, or clang calls Result's accessors for each.
 [[gnu::flatten]] Result<WallTime> WalkRecords(BatchView batch, const ValidationLimits& limits,
-                                              std::vector<BadRecord>* bad_records) {
+                                              std::vector<BadRecord>* bad_records,
+                                              std::optional<RecordIterator>* unpacked) {
   Result<RecordIterator> records = RecordIterator::Open(batch, limits.max_decompressed_bytes);
   // At kRecordTooLarge producers split the batch, which cannot help a single record.
   if (!records && records.error().code == ErrorCode::kRecordTooLarge && batch.record_count() == 1)
     return Error{ErrorCode::kInvalidRecord, "a record of " + records.error().message};
   if (!records) return records.error();
+  if (unpacked != nullptr) unpacked->emplace(*records);
   WallTime max_timestamp = kNoTimestamp;
   Refused refused(bad_records);
   for (int32_t index = 0; index < batch.record_count() && !refused.full(); ++index) {
@@ -143,7 +145,7 @@ class Refused {
 }  // namespace
 
 Result<BatchInfo> ValidateForProduce(ByteView records, const ValidationLimits& limits,
-                                     std::vector<BadRecord>* bad_records) {
+                                     std::vector<BadRecord>* bad_records, std::optional<RecordIterator>* unpacked) {
   std::vector<BadRecord> ignored;
   if (bad_records == nullptr) bad_records = &ignored;
   bad_records->clear();
@@ -166,7 +168,7 @@ Result<BatchInfo> ValidateForProduce(ByteView records, const ValidationLimits& l
     info.base_sequence = batch.base_sequence();
     info.last_sequence = batch.last_sequence();
   }
-  Result<WallTime> max_timestamp = WalkRecords(batch, limits, bad_records);
+  Result<WallTime> max_timestamp = WalkRecords(batch, limits, bad_records, unpacked);
   if (!max_timestamp) return max_timestamp.error();
   info.max_timestamp = *max_timestamp;
   return info;

@@ -13,6 +13,7 @@
 #include "kernel/base/result.h"
 #include "kernel/records/batch.h"
 #include "kernel/records/control.h"
+#include "kernel/records/record.h"
 
 namespace chronik::records {
 
@@ -67,7 +68,9 @@ inline constexpr size_t kBadRecordsMax = 1000;  // more are not told
 //   kUnsupportedCompression codec 5 to 7, or zstd where it is not allowed
 //   kInvalidTimestamp       out of bounds, or the client set the log-append-time bit
 // `bad_records`, if given, is set to those that the error is about: none, if it is about the batch as a whole.
+// `unpacked`, if given, is set to an iterator before the first record, which saves decompressing them again.
 Result<BatchInfo> ValidateForProduce(ByteView records, const ValidationLimits& limits,
-                                     std::vector<BadRecord>* bad_records = nullptr);
+                                     std::vector<BadRecord>* bad_records = nullptr,
+                                     std::optional<RecordIterator>* unpacked = nullptr);
 
 }  // namespace chronik::records

@@ -6,6 +6,7 @@
 // Any error leads to kFailed, and the connection then closes. Without SASL the state is always kFixed.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +19,10 @@
 #include "kernel/security/quota_rules.h"
 #include "kernel/security/sasl.h"
 #include "kernel/security/scram.h"
+
+namespace chronik::model {
+struct Sender;
+}
 
 namespace chronik::security {
 
@@ -87,6 +92,8 @@ class Session {
   // As the client named them in ApiVersions (KIP-511), cut to 255 bytes; empty before.
   std::string software_name;
   std::string software_version;
+  // Of the latest Produce request, so that the next one need not copy it again.
+  std::shared_ptr<const model::Sender> sender;
   // Ends when the connection closes.
   WaitSignal closed;
   // Most connections ask for the same permission in request after request. It holds until the metadata changes.
