@@ -181,8 +181,8 @@ void Loader::ReadTable(const FileText& file, const Node& table, const std::strin
     if (section == kSnapshotsSection && FindKernelOption(std::string(kSnapshotsPrefix) + member.name) != nullptr)
       name = std::string(kSnapshotsPrefix) + member.name;
     const std::string where = file.path + ':' + std::to_string(member.line);
-    if (name == kStoresSection) {
-      ReadStores(file, member);
+    if (const auto* list = std::ranges::find(kPluginLists, name, &PluginList::section); list != kPluginLists.end()) {
+      ReadInstances(file, *list, member);
     } else if (IsSection(name) || name == kSnapshotsSection) {
       if (member.IsTable()) {
         ReadTable(file, member, name);
@@ -205,42 +205,47 @@ void Loader::ReadTable(const FileText& file, const Node& table, const std::strin
 }
 
 // Takes both [[stores]] with `name` and [stores.NAME].
-void Loader::ReadStores(const FileText& file, const Node& stores) {
+void Loader::ReadInstances(const FileText& file, const PluginList& list, const Node& all) {
   const auto where = [&file](const Node& node) { return file.path + ':' + std::to_string(node.line); };
-  if ((!stores.IsTable() && !stores.IsArray()) || !std::ranges::all_of(stores.children, &Node::IsTable))
-    return Refuse(where(stores), kStoresSection, "write [[stores]] above the keys of each store");
-  for (Node store : stores.children) {
-    const auto named = std::ranges::find(store.children, "name", &Node::name);
-    if (stores.IsArray() && named != store.children.end() && std::holds_alternative<std::string>(named->value)) {
-      store.name = std::get<std::string>(named->value);
-      store.children.erase(named);
+  const std::string plural(list.section);
+  if ((!all.IsTable() && !all.IsArray()) || !std::ranges::all_of(all.children, &Node::IsTable))
+    return Refuse(where(all), plural, "write [[" + plural + "]] above the keys of each " + list.noun);
+  for (Node one : all.children) {
+    const auto named = std::ranges::find(one.children, "name", &Node::name);
+    if (all.IsArray() && named != one.children.end() && std::holds_alternative<std::string>(named->value)) {
+      one.name = std::get<std::string>(named->value);
+      one.children.erase(named);
     }
-    std::string problem = store.name.empty() ? "each store needs one, as a string" : StoreNameProblem(store.name);
-    if (store.name == "default") problem = "'default' is the store of [plugins.log_store]";
-    if (std::ranges::count(store_names_, store.name) != 0) problem = "'" + store.name + "' names two stores";
-    if (store_names_.size() == kStoresMax) problem = "a node has at most " + std::to_string(kStoresMax) + " stores";
+    const ListedInstance instance{&list, one.name};
+    std::string problem =
+        one.name.empty() ? std::string("each ") + list.noun + " needs one, as a string" : StoreNameProblem(one.name);
+    if (instance.section() == SectionOfStore("default")) problem = "'default' is the store of [plugins.log_store]";
+    if (std::ranges::count(instances_, instance) != 0) problem = "'" + one.name + "' names two " + plural;
+    if (std::ranges::count(instances_, &list, &ListedInstance::list) == kStoresMax)
+      problem = "a node has at most " + std::to_string(kStoresMax) + " " + plural;
     if (!problem.empty()) {
-      Refuse(where(store), "stores.name", problem);
+      Refuse(where(one), plural + ".name", problem);
       continue;
     }
-    store_names_.push_back(store.name);
-    ReadTable(file, store, SectionOfStore(store.name));
-    for (const OptionSpec& spec : StoreOptions(store.name)) ReadVariables(spec);
+    instances_.push_back(instance);
+    ReadTable(file, one, instance.section());
+    for (const OptionSpec& spec : list.options(one.name, {})) ReadVariables(spec);
   }
 }
 
-std::string Loader::PeekStore(const std::string& store, std::string_view key) {
-  const std::vector<OptionSpec> options = StoreOptions(store);
+std::string Loader::PeekInstance(const ListedInstance& instance, std::string_view key) {
+  const std::vector<OptionSpec> options = instance.list->options(instance.name, {});
   return std::get<std::string>(Peek(*std::ranges::find(options, key, &OptionSpec::key)).value_or(std::string()));
 }
 
-void Loader::RefuseStore(const std::string& store, std::string_view why, const std::vector<std::string>& known) {
-  const std::string name = SectionOfStore(store) + ".plugin";
-  const std::string plugin = PeekStore(store, "plugin");
+void Loader::RefuseInstance(const ListedInstance& instance, std::string_view why,
+                            const std::vector<std::string>& known) {
+  const std::string name = instance.section() + ".plugin";
+  const std::string plugin = PeekInstance(instance, "plugin");
   const auto found = file_values_.find(name);
   Refuse(found == file_values_.end() ? "" : found->second.Where(found->second.node.line), name,
          "'" + plugin + "': " + std::string(why) + Suggestion(plugin, known));
-  refused_stores_.insert(SectionOfStore(store));
+  refused_instances_.insert(instance.section());
 }
 
 void Loader::ReadVariables(const OptionSpec& spec) {
@@ -340,8 +345,8 @@ std::vector<OptionSpec> Loader::ActiveOptions() {
     if (refused_plugins_.contains(kind)) continue;
     for (const OptionSpec& own : schema_.PluginOptions(kind, PluginName(kind))) options.push_back(own);
   }
-  for (const std::string& store : store_names_)
-    std::ranges::move(StoreOptions(store, schema_.PluginOptions("log_store", PeekStore(store, "plugin"))),
+  for (const ListedInstance& one : instances_)
+    std::ranges::move(one.list->options(one.name, schema_.PluginOptions(one.list->kind, PeekInstance(one, "plugin"))),
                       std::back_inserter(options));
   return options;
 }
@@ -350,7 +355,7 @@ void Loader::RefuseUnknownKeys(const std::vector<OptionSpec>& options) {
   std::set<std::string> known;
   for (const OptionSpec& spec : options) known.insert(spec.name());
   for (const auto& [name, value] : file_values_) {
-    if (known.contains(name) || refused_stores_.contains(SectionOf(name))) continue;
+    if (known.contains(name) || refused_instances_.contains(SectionOf(name))) continue;
     const std::string section = SectionOf(name);
     if (section.starts_with(kPluginSectionPrefix) &&
         refused_plugins_.contains(section.substr(kPluginSectionPrefix.size()))) {

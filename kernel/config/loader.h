@@ -18,6 +18,7 @@
 #include "kernel/base/result.h"
 #include "kernel/config/config.h"
 #include "kernel/config/document.h"
+#include "kernel/config/plugin_lists.h"
 #include "kernel/config/schema.h"
 
 namespace chronik::config {
@@ -57,10 +58,11 @@ class Loader {
   // of `known`, what could have been meant. The section's other keys are not checked then.
   void RefusePlugin(std::string_view kind, std::string_view why, const std::vector<std::string>& known = {});
 
-  // Likewise for [[stores]]. PeekStore takes one of a store's own keys, and is empty if its value is refused.
-  const std::vector<std::string>& store_names() const { return store_names_; }
-  std::string PeekStore(const std::string& store, std::string_view key);
-  void RefuseStore(const std::string& store, std::string_view why, const std::vector<std::string>& known);
+  // Likewise for the lists of plugins. PeekInstance takes one of an instance's own keys, and is empty if its value is
+  // refused.
+  const std::vector<ListedInstance>& instances() const { return instances_; }
+  std::string PeekInstance(const ListedInstance& instance, std::string_view key);
+  void RefuseInstance(const ListedInstance& instance, std::string_view why, const std::vector<std::string>& known);
 
   // The configuration; or ErrorCode::kConfig with every problem there is, one a line: "file:line: key: what, and what
   // to do". Call it once.
@@ -81,7 +83,7 @@ class Loader {
 
   void ReadFile(const FileText& file);
   void ReadTable(const FileText& file, const Node& table, const std::string& section);
-  void ReadStores(const FileText& file, const Node& stores);
+  void ReadInstances(const FileText& file, const PluginList& list, const Node& all);
   std::optional<Value> Peek(const OptionSpec& spec);
   void ReadVariables(const OptionSpec& spec);
   void ReadFlags();
@@ -98,8 +100,8 @@ class Loader {
   std::map<std::string, FileValue, std::less<>> file_values_;            // by name, "broker.listen"
   std::map<std::string, std::vector<Override>, std::less<>> overrides_;  // by name; a later one wins
   std::set<std::string, std::less<>> refused_plugins_;                   // kinds
-  std::vector<std::string> store_names_;
-  std::set<std::string> refused_stores_;  // sections
+  std::vector<ListedInstance> instances_;
+  std::set<std::string> refused_instances_;  // sections
   std::vector<std::string> problems_;
   std::vector<std::string> warnings_;
   bool documents_read_ = true;  // false: a file is missing or is no TOML or JSON, so that keys may seem absent

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // docs/configuration.md from the registry.
 #include "kernel/config/explain.h"
+#include "kernel/config/plugin_lists.h"
 #include "kernel/config/scope.h"
-#include "kernel/config/store_options.h"
 
 namespace chronik::config {
 namespace {
@@ -100,6 +100,10 @@ std::string GenerateManual(const Schema& schema) {
       "variables. A plugin's own key `name`, `class` or `directory` is written with the prefix `plugin_`.\n";
   AppendTableHead(&out);
   for (const OptionSpec& spec : StoreOptions("NAME")) AppendRow(spec, &out);
+  out +=
+      "\n## [[validators]]\n\n[Record validators](rules.md), each with a `name`. They are written like the stores.\n";
+  AppendTableHead(&out);
+  for (const OptionSpec& spec : ValidatorOptions("NAME", {})) AppendRow(spec, &out);
   return out;
 }
 

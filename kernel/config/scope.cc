@@ -44,6 +44,8 @@ constexpr auto kScopesByPrefix = std::to_array<std::pair<std::string_view, Scope
     {"plugins.snapshot_sink.", Scope::kCluster},
     {"plugins.authenticator.", Scope::kCluster},
     {"plugins.authorizer.", Scope::kCluster},
+    {"plugins.topic_policy.", Scope::kCluster},
+    {"validators.", Scope::kCopied},
     {"broker.log_", Scope::kCopied},
     {"broker.socket_request_max_bytes", Scope::kCopied},
     {"broker.connections_max_idle", Scope::kCopied},

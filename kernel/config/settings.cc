@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "kernel/config/listeners.h"
-#include "kernel/config/store_options.h"
+#include "kernel/config/plugin_lists.h"
 
 namespace chronik::config {
 namespace {
@@ -91,11 +91,11 @@ TransactionSettings MakeTransactionSettings(const Config& config) {
   return transactions;
 }
 
-PluginSettings MakePluginSettings(const Config& config, const std::string& kind) {
+PluginSettings MakePluginSettings(const Config& config, const std::string& kind, const char* prefix = "plugins.") {
   PluginSettings settings;
   settings.kind = kind;
   for (const Entry& entry : config.entries()) {
-    if (entry.spec.section != "plugins." + kind || entry.spec.key == "sha256") continue;
+    if (entry.spec.section != prefix + kind || entry.spec.key == "sha256") continue;
     if (entry.spec.key != "plugin") {
       settings.options.push_back({entry.spec.key, entry.spec.type, entry.value});
     } else if (const auto& plugin = std::get<std::string>(entry.value); plugin != "none") {
@@ -192,6 +192,11 @@ Settings MakeSettings(const Config& config) {
   settings.authorizer = MakePluginSettings(config, "authorizer");
   settings.link_source = MakePluginSettings(config, "link_source");
   settings.client_metrics = MakePluginSettings(config, "client_metrics");
+  settings.topic_policy = MakePluginSettings(config, "topic_policy");
+  for (const Entry& entry : config.entries()) {
+    if (entry.spec.section.starts_with(kValidatorsSection) && entry.spec.key == "plugin")
+      settings.validators.push_back(MakePluginSettings(config, entry.spec.section, ""));
+  }
   settings.security = MakeSecuritySettings(config);
   settings.allow_volatile_log_store = config.Get<bool>("plugins.allow_volatile_log_store");
   settings.allow_ld_env = config.Get<bool>("plugins.allow_ld_env");

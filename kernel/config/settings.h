@@ -177,6 +177,8 @@ struct Settings {
   PluginSettings authorizer;
   PluginSettings link_source;
   PluginSettings client_metrics;
+  PluginSettings topic_policy;
+  std::vector<PluginSettings> validators;  // the kind of each is its section, validators.NAME
   bool allow_volatile_log_store = false;
   bool allow_ld_env = false;
   std::string plugin_checks;  // "auto", "off", "report" or "full"

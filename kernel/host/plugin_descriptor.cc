@@ -234,8 +234,9 @@ template <class T>
 Result<T> LoadedPlugin::Offer(const std::optional<T>& table, const char* want, const char* what,
                               const char* key) const {
   if (table) return *table;
+  const std::string section = std::string_view(key) == "validator" ? "validators.NAME" : std::string("plugins.") + key;
   return Refuse(path, id + " is no " + what + " (it offers " + Offered(*this) + ", wanted is " + want +
-                          "); name another in plugins." + key + ".plugin");
+                          "); name another in " + section + ".plugin");
 }
 
 Result<chr_log_store> LoadedPlugin::log_store() const {

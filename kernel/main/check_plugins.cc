@@ -44,6 +44,13 @@ Status CheckPlugins(const Setup& setup) {
     const Status status = OtherStore(setup, i, services, {&lane}).Create(std::nullopt);
     if (!status.ok()) problems += (problems.empty() ? "" : "\n") + status.error().message;
   }
+  for (const config::PluginSettings& validator : setup.settings.validators) {
+    host::InstanceSettings settings = InstanceOf(setup.settings, validator);
+    settings.make_data_dir = false;
+    const auto made =
+        host::PluginInstance::Create(setup.plugins.at(validator.kind), CHR_VALIDATOR_1, services, std::move(settings));
+    if (!made.ok()) problems += (problems.empty() ? "" : "\n") + made.error().message;
+  }
   lane.Stop();
   if (problems.empty()) return {};
   return Error{ErrorCode::kConfig, problems};

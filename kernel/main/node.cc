@@ -120,11 +120,13 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
 
 // HOST-4
 void Node::Impl::OnPluginFailed(const std::string& kind, const std::string& plugin, const Error& error) {
+  if (!IsKind(kind)) return;
   if (const int code = KindNamed(kind).exit_code) return Fail(code, "plugin " + plugin + ": " + error.message);
   CHRONIK_LOG(kWarn) << "the broker goes on without plugins." << kind << " until it is started again";
 }
 
 std::string Node::Impl::FailureOf(const std::string& kind) const {
+  if (!IsKind(kind)) return "";
   const host::PluginInstance* const instance = instances[&KindNamed(kind) - kPluginKinds.data()];
   return instance ? instance->failure() : "";
 }

@@ -47,7 +47,12 @@ inline constexpr auto kPluginKinds = std::to_array<PluginKind>({
      0},
     {"client_metrics", CHR_CLIENT_METRICS_1, &config::Settings::client_metrics,
      Offers<&host::LoadedPlugin::client_metrics>, false, 0},
+    {"topic_policy", CHR_TOPIC_POLICY_1, &config::Settings::topic_policy, Offers<&host::LoadedPlugin::topic_policy>,
+     false, 0},
 });
+
+// False for an instance of a list, such as "validators.orders". Its owner watches it.
+inline bool IsKind(std::string_view name) { return std::ranges::count(kPluginKinds, name, &PluginKind::name) != 0; }
 
 inline const PluginKind& KindNamed(std::string_view name) {
   const auto kind = std::ranges::find(kPluginKinds, name, &PluginKind::name);

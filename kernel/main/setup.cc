@@ -88,17 +88,26 @@ Status AddOptions(config::Loader& loader, const std::string& kind, const std::st
   return loader.schema().AddPluginOptions(kind, name, std::move(specs));
 }
 
-std::vector<host::LoadedPluginPtr> LoadStores(config::Loader& loader, const host::LoadRules& rules) {
-  std::vector<host::LoadedPluginPtr> plugins;
-  for (const std::string& store : loader.store_names()) {
-    const std::string name = loader.PeekStore(store, "plugin");
-    const auto loaded = host::LoadPlugin(rules, name, loader.PeekStore(store, "sha256"));
-    Status usable = loaded.ok() ? StatusOf((*loaded)->log_store()) : Status(loaded.error());
-    if (usable.ok()) usable = AddOptions(loader, "log_store", name, **loaded);
-    usable.ok() ? plugins.push_back(*loaded)
-                : loader.RefuseStore(store, usable.error().message, host::PluginNames(rules.directory));
+// Returns the plugins of the stores in their order, and adds those of the validators to `by_section`.
+std::vector<host::LoadedPluginPtr> LoadInstances(config::Loader& loader, const host::LoadRules& rules,
+                                                 std::map<std::string, host::LoadedPluginPtr>& by_section) {
+  std::vector<host::LoadedPluginPtr> stores;
+  for (const config::ListedInstance& instance : loader.instances()) {
+    const bool is_store = instance.list->section == config::kStoresSection;
+    const auto offers = is_store ? Offers<&host::LoadedPlugin::log_store> : Offers<&host::LoadedPlugin::validator>;
+    const std::string name = loader.PeekInstance(instance, "plugin");
+    const auto loaded = host::LoadPlugin(rules, name, loader.PeekInstance(instance, "sha256"));
+    Status usable = loaded.ok() ? offers(**loaded) : Status(loaded.error());
+    if (usable.ok()) usable = AddOptions(loader, instance.list->kind, name, **loaded);
+    if (!usable.ok()) {
+      loader.RefuseInstance(instance, usable.error().message, host::PluginNames(rules.directory));
+    } else if (is_store) {
+      stores.push_back(*loaded);
+    } else {
+      by_section[instance.section()] = *loaded;
+    }
   }
-  return plugins;
+  return stores;
 }
 
 Status CheckDirectories(const config::Settings& settings) {
@@ -132,7 +141,7 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
     }
     plugins[kind] = *loaded;
   }
-  std::vector<host::LoadedPluginPtr> store_plugins = LoadStores(loader, rules);
+  std::vector<host::LoadedPluginPtr> store_plugins = LoadInstances(loader, rules, plugins);
   auto config = loader.Finish();
   if (!config.ok()) return config.error();
   config::Settings settings = config::MakeSettings(*config);
@@ -191,6 +200,8 @@ host::InstanceSettings InstanceOf(const config::Settings& all, const config::Plu
   const Resources resources = PlanResources(all.broker, ThisMachine(), 1 + all.stores.size());
   out.memory_budget_bytes =
       settings.kind == "log_store" ? resources.log_store_bytes / (1 + all.stores.size()) : resources.budget_bytes;
+  if (settings.kind.starts_with(config::kValidatorsSection))
+    out.metric_labels = {{"validator", settings.kind.substr(config::kValidatorsSection.size() + 1)}};
   return out;
 }
 

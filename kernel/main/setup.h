@@ -18,7 +18,7 @@ namespace chronik::main {
 struct Setup {
   config::Config config;
   config::Settings settings;
-  std::map<std::string, host::LoadedPluginPtr> plugins;  // by kind; absent: disabled
+  std::map<std::string, host::LoadedPluginPtr> plugins;  // by kind, or by section; absent: disabled
   std::optional<uint16_t> highest_cluster_version = {};  // --version-compat
   std::optional<std::string> restore = {};               // see CommandLine
   bool restore_skips_damage = false;
