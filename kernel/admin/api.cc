@@ -264,7 +264,9 @@ void Api::Unpin(Call call) {
 void Api::AddReplicas(Call call) {
   const auto replicas = ParseReplicas(call.request.body);
   if (!replicas.ok()) return call.respond(Failed(replicas.error()));
-  broker_.AddReplicas(call.names[0], *replicas, kCommitTimeout, AnswerFlag(std::move(call.respond), "started", true));
+  const std::string principal = call.request.principal.empty() ? "User:ANONYMOUS" : call.request.principal;
+  broker_.AddReplicas(call.names[0], *replicas, principal, kCommitTimeout,
+                      AnswerFlag(std::move(call.respond), "started", true));
 }
 
 void Api::Upgrade(Call call) {

@@ -75,7 +75,7 @@ class TestBrokerAdmin final : public broker::Admin {
     asked = "unpin '" + topic + "'";
     done(left);
   }
-  void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds,
+  void AddReplicas(const std::string& topic, size_t replicas, const std::string&, std::chrono::milliseconds,
                    Callback<Status> done) override {
     asked = topic + " gets " + std::to_string(replicas);
     done(left);

@@ -164,6 +164,7 @@ void Alter(CallPtr call) {
     const Status added = all.Add(*call, type, *std::move(change), response.responses.size() - 1, request.validate_only);
     if (!added.ok()) SetError(out, added.error());
   }
+  for (auto& one : all.topics.changes) one.principal = call->session.principal();
   broker::Broker& broker = call->broker;
   auto outcomes = std::make_shared<Gather<model::Errors>>(3, [call = std::move(call), response = std::move(response),
                                                               all](const std::vector<model::Errors>& errors) mutable {

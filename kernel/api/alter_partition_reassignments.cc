@@ -87,6 +87,7 @@ void HandleAlterPartitionReassignments(CallPtr call) {
       }
     }
   }
+  for (auto& one : moves) one.principal = call->session.principal();
   broker::Broker& broker = call->broker;
   broker.topics.ReassignPartitions(std::move(moves), std::chrono::milliseconds(std::max(request.timeout_ms, 0)),
                                    [call = std::move(call), response = std::move(response),

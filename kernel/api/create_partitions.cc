@@ -59,6 +59,7 @@ void HandleCreatePartitions(CallPtr call) {
     }
     topics.push_back(std::move(wanted));
   }
+  for (auto& one : topics) one.principal = call->session.principal();
   broker::Broker& broker = call->broker;
   broker.topics.CreatePartitions(std::move(topics), request.validate_only,
                                  std::chrono::milliseconds(request.timeout_ms),

@@ -111,6 +111,7 @@ void HandleCreateTopics(CallPtr call) {
     topics.push_back(std::move(wanted));
     places.push_back(response.topics.size() - 1);
   }
+  for (auto& one : topics) one.principal = call->session.principal();
   broker::Broker& broker = call->broker;
   broker.topics.CreateTopics(std::move(topics), request.validate_only, std::chrono::milliseconds(request.timeout_ms),
                              [call = std::move(call), response = std::move(response), asked = std::move(request.topics),

@@ -40,7 +40,7 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
   constexpr int16_t kFirstWithQuotaError = 5;
   constexpr int16_t kFirstWithDisabledError = 3;
   protocol::DeleteTopicsResponse response;
-  std::vector<TopicId> topics;
+  std::vector<model::TopicDeletion> topics;
   std::vector<size_t> places;
   const metadata::ImagePtr image = call->broker.cluster.image();
   const auto key_of = [](const auto& topic) { return std::pair(topic.name, topic.topic_id); };
@@ -71,7 +71,7 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
     call->access.NoteChange("topic '" + (*found)->name + "'");
     out.name = (*found)->name;
     out.topic_id = (*found)->id;
-    topics.push_back((*found)->id);
+    topics.push_back({(*found)->id, call->session.principal()});
     places.push_back(response.responses.size() - 1);
   }
   broker::Broker& broker = call->broker;

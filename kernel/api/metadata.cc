@@ -238,6 +238,7 @@ void HandleMetadata(CallPtr call) {
   std::vector<std::string> names;
   names.reserve(create.size());
   for (const model::NewTopic& topic : create) names.push_back(topic.name);
+  for (auto& one : create) one.principal = call->session.principal();
   broker::Broker& broker = call->broker;
   broker.topics.CreateTopics(std::move(create), false, kAutoCreateTimeout,
                              [call = std::move(call), request = std::move(request), names = std::move(names),

@@ -97,8 +97,10 @@ class FakeBroker final : public broker::ClusterView,
     if (news) std::exchange(news, nullptr)();
     done({});
   }
-  void DeleteTopics(std::vector<TopicId> asked, std::chrono::milliseconds, Callback<Outcomes> done) override {
-    deleted = std::move(asked);
+  void DeleteTopics(std::vector<model::TopicDeletion> asked, std::chrono::milliseconds,
+                    Callback<Outcomes> done) override {
+    deleted.clear();
+    for (const model::TopicDeletion& topic : asked) deleted.push_back(topic.id);
     done(Answer(deleted.size()));
   }
   void CreatePartitions(std::vector<model::NewPartitions>, bool, std::chrono::milliseconds,

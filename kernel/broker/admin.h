@@ -70,8 +70,8 @@ class Admin {
   // Leaves the partitions that operators have moved to the balancer: those of one topic, or of all if it is empty.
   virtual void Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) = 0;
   // Begins to raise the replication factor; 0 is the cluster's default. See planner::PlanMoreReplicas for the errors.
-  virtual void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
-                           Callback<Status> done) = 0;
+  virtual void AddReplicas(const std::string& topic, size_t replicas, const std::string& principal,
+                           std::chrono::milliseconds timeout, Callback<Status> done) = 0;
 
   // Begins to move the primary of a stretched cluster, without loss. See planner::CheckSwitch for the errors.
   virtual void SwitchDatacenter(const std::string& primary, std::chrono::milliseconds timeout,

@@ -93,10 +93,10 @@ void AdminService::Unpin(const std::string& topic, std::chrono::milliseconds tim
       [=, this, done = std::move(done)]() mutable { controller_.balancer().Unpin(topic, timeout, std::move(done)); });
 }
 
-void AdminService::AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
-                               Callback<Status> done) {
+void AdminService::AddReplicas(const std::string& topic, size_t replicas, const std::string& principal,
+                               std::chrono::milliseconds timeout, Callback<Status> done) {
   executor_.Post([=, this, done = std::move(done)]() mutable {
-    controller_.balancer().AddReplicas(topic, replicas, timeout, std::move(done));
+    controller_.balancer().AddReplicas(topic, replicas, principal, timeout, std::move(done));
   });
 }
 

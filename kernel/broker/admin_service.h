@@ -40,8 +40,8 @@ class AdminService final : public Admin {
   void SetBalancerPaused(bool paused, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void SetMaintenance(NodeId node, bool maintenance, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void Unpin(const std::string& topic, std::chrono::milliseconds timeout, Callback<Status> done) override;
-  void AddReplicas(const std::string& topic, size_t replicas, std::chrono::milliseconds timeout,
-                   Callback<Status> done) override;
+  void AddReplicas(const std::string& topic, size_t replicas, const std::string& principal,
+                   std::chrono::milliseconds timeout, Callback<Status> done) override;
   void SwitchDatacenter(const std::string& primary, std::chrono::milliseconds timeout, Callback<Status> done) override;
   void FailOver(bool accept_loss, std::chrono::milliseconds timeout,
                 Callback<Result<model::FailoverReport>> done) override;

@@ -133,7 +133,7 @@ TEST_F(ArchiveTest, DeletedRecordsAndDeletedTopicsLeaveTheSink) {
   EXPECT_EQ(ManifestAt(1).start, Offset(30));
   EXPECT_EQ(ManifestAt(1).chunks.size(), chunks - 2);
   EXPECT_EQ(ObjectsOfThePartition(), chunks - 2 + 1);
-  At(2).on(ShardId(0)).topics.DeleteTopics({ref_.topic}, seconds(5), [](const model::Errors&) {});
+  At(2).on(ShardId(0)).topics.DeleteTopics({{ref_.topic}}, seconds(5), [](const model::Errors&) {});
   threads_.Advance(kMaxDelay + 3 * kDeleteDelay);
   std::erase_if(bucket_, [](const auto& object) { return object.first.find("/lease-") != std::string::npos; });
   EXPECT_EQ(bucket_.size(), 1U) << "only the metadata's image";
@@ -530,7 +530,7 @@ TEST_F(LeaseTest, DeletingATopicOfABackupSparesTheOriginalsChunksOfTheSameGroup)
   threads_.Advance(seconds(5));
   Write(1);
   AwaitArchived();
-  At(1).on(ShardId(0)).topics.DeleteTopics({Image()->FindTopic("t")->id}, seconds(5), [](const model::Errors&) {});
+  At(1).on(ShardId(0)).topics.DeleteTopics({{Image()->FindTopic("t")->id}}, seconds(5), [](const model::Errors&) {});
   threads_.Advance(seconds(60));
   EXPECT_EQ(ObjectsOfThePartition(), 1u);
   EXPECT_TRUE(bucket_.contains(KeyOf(theirs)));

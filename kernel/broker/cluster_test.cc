@@ -427,8 +427,9 @@ TEST_F(ClusterTest, APartitionThatClosesRespondsToWritesThatAwaitMoreCopies) {
   const uint64_t leader = Leader(1, "all", 0);
   ASSERT_FALSE(Produce(leader, partition, "all three have it").error);
   Stop(leader % 3 + 1);
-  nodes_.at(leader)->shards[0]->Schedule(
-      seconds(3), [&] { At(leader).on(kHome).topics.DeleteTopics({partition.topic}, seconds(5), [](const auto&) {}); });
+  nodes_.at(leader)->shards[0]->Schedule(seconds(3), [&] {
+    At(leader).on(kHome).topics.DeleteTopics({{partition.topic}}, seconds(5), [](const auto&) {});
+  });
   const model::ProduceOutcome held = Produce(leader, partition, "committed by two");
   ASSERT_TRUE(held.error);
   EXPECT_EQ(held.error->code, ErrorCode::kNotEnoughReplicasAfterAppend);
@@ -457,7 +458,7 @@ TEST_F(ClusterTest, ANodeCanStopWhileItStillDropsATopic) {
   threads_.Advance(seconds(1));
   nodes_.at(3)->disk_thread.Hold(true);
   nodes_.at(1)->shards[0]->Post([this] {
-    At(1).on(kHome).topics.DeleteTopics({At(1).on(kHome).cluster.image()->FindTopic("t")->id}, seconds(5),
+    At(1).on(kHome).topics.DeleteTopics({{At(1).on(kHome).cluster.image()->FindTopic("t")->id}}, seconds(5),
                                         [](const auto&) {});
   });
   Until([this] { return At(3).on(kHome).cluster.image()->FindTopic("t") == nullptr; });

@@ -40,7 +40,7 @@ class FullDiskTest : public ClusterTest {
   bool Delete(const std::string& topic) {
     std::optional<std::vector<std::optional<Error>>> deleted;
     nodes_.at(1)->shards[0]->Post([&, id = Ref(1, topic, 0).topic] {
-      At(1).on(ShardId(0)).topics.DeleteTopics({id}, seconds(10), [&](auto errors) { deleted = std::move(errors); });
+      At(1).on(ShardId(0)).topics.DeleteTopics({{id}}, seconds(10), [&](auto errors) { deleted = std::move(errors); });
     });
     Until([&] { return deleted.has_value(); });
     return !deleted->front();

@@ -84,7 +84,7 @@ class GroupHostTest : public testing::Test {
   }
   bool Delete(const metadata::Topic& topic) {
     std::optional<std::vector<std::optional<Error>>> deleted;
-    broker_.broker->on(kHome).topics.DeleteTopics({topic.id}, seconds(5),
+    broker_.broker->on(kHome).topics.DeleteTopics({{topic.id}}, seconds(5),
                                                   [&deleted](auto errors) { deleted = std::move(errors); });
     broker_.threads.Run();
     return deleted && !deleted->front();

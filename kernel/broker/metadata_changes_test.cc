@@ -41,7 +41,7 @@ TEST_F(ClusterTest, WhatWasDoneThroughAnotherNodeCountsAtOnce) {
   EXPECT_FALSE(grow(3, 3));
   behind([&] {
     const TopicId id = At(1).on(ShardId(0)).cluster.image()->FindTopic("t")->id;
-    return first_of([&](auto done) { At(1).on(ShardId(0)).topics.DeleteTopics({id}, seconds(5), done); });
+    return first_of([&](auto done) { At(1).on(ShardId(0)).topics.DeleteTopics({{id}}, seconds(5), done); });
   });
   EXPECT_FALSE(CreateTopic(3, "t", 1));
 }

@@ -18,7 +18,7 @@ void ShardControlPlane::CreateTopics(std::vector<model::NewTopic> topics, bool v
   });
 }
 
-void ShardControlPlane::DeleteTopics(std::vector<TopicId> topics, std::chrono::milliseconds timeout,
+void ShardControlPlane::DeleteTopics(std::vector<model::TopicDeletion> topics, std::chrono::milliseconds timeout,
                                      Callback<model::Errors> done) {
   controller_.CallFrom(here_, std::move(done), [=, this, topics = std::move(topics)](auto answer) {
     controller_.topics().DeleteTopics(topics, timeout, std::move(answer));

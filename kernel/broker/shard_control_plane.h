@@ -35,7 +35,7 @@ class ShardControlPlane final : public ClusterView, public TopicAdmin, public Cl
 
   void CreateTopics(std::vector<model::NewTopic> topics, bool validate_only, std::chrono::milliseconds timeout,
                     Callback<std::vector<model::CreateTopicOutcome>> done) override;
-  void DeleteTopics(std::vector<TopicId> topics, std::chrono::milliseconds timeout,
+  void DeleteTopics(std::vector<model::TopicDeletion> topics, std::chrono::milliseconds timeout,
                     Callback<model::Errors> done) override;
   void CreatePartitions(std::vector<model::NewPartitions> topics, bool validate_only, std::chrono::milliseconds timeout,
                         Callback<model::Errors> done) override;

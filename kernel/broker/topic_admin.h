@@ -17,7 +17,7 @@ class TopicAdmin {
   // Calls back once the partitions accept produce requests, or with kTimedOut.
   virtual void CreateTopics(std::vector<model::NewTopic> topics, bool validate_only, std::chrono::milliseconds timeout,
                             Callback<std::vector<model::CreateTopicOutcome>> done) = 0;
-  virtual void DeleteTopics(std::vector<TopicId> topics, std::chrono::milliseconds timeout,
+  virtual void DeleteTopics(std::vector<model::TopicDeletion> topics, std::chrono::milliseconds timeout,
                             Callback<model::Errors> done) = 0;
   virtual void CreatePartitions(std::vector<model::NewPartitions> topics, bool validate_only,
                                 std::chrono::milliseconds timeout, Callback<model::Errors> done) = 0;

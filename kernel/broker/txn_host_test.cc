@@ -216,7 +216,7 @@ TEST_F(TxnHostTest, APartitionThatIsGoneHoldsNothingUp) {
   const auto producer = Init();
   Question(producer, 0, true);
   std::optional<std::vector<std::optional<Error>>> deleted;
-  broker_.broker->on(kHome).topics.DeleteTopics({topic_->id}, seconds(5),
+  broker_.broker->on(kHome).topics.DeleteTopics({{topic_->id}}, seconds(5),
                                                 [&deleted](auto errors) { deleted = std::move(errors); });
   broker_.threads.Run();
   ASSERT_TRUE(deleted && !deleted->front());

@@ -29,7 +29,7 @@ class UndeleteTest : public ArchiveFixture {
   }
   std::optional<Error> Delete() {
     return Await<model::Errors>([&](auto done) {
-             At(2).on(ShardId(0)).topics.DeleteTopics({ref_.topic}, std::chrono::seconds(9), done);
+             At(2).on(ShardId(0)).topics.DeleteTopics({{ref_.topic}}, std::chrono::seconds(9), done);
            })
         .front();
   }

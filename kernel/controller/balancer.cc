@@ -260,14 +260,19 @@ void Balancer::Unpin(const std::string& topic, Duration timeout, Callback<Status
   Change(std::move(plan), timeout, std::move(done));
 }
 
-void Balancer::AddReplicas(const std::string& topic, size_t replicas, Duration timeout, Callback<Status> done) {
-  auto plan = [this, topic, replicas]() -> Commands {
+void Balancer::AddReplicas(const std::string& topic, size_t replicas, const std::string& principal, Duration timeout,
+                           Callback<Status> done) {
+  auto plan = [this, topic, replicas, principal]() -> Commands {
     const metadata::MetadataImage& image = *context_.state().image;
     const auto found = TopicNamed(image, topic);
     if (!found.ok()) return found.error();
     const size_t wanted = replicas != 0 ? replicas : static_cast<size_t>(context_.settings.default_replication_factor);
     const auto moves = planner::PlanMoreReplicas(image, Condition(), options_, **found, wanted);
     if (!moves.ok()) return moves.error();
+    TopicShape after = ShapeOf(**found);
+    after.min_replicas = std::max(after.min_replicas, wanted);
+    after.max_replicas = std::max(after.max_replicas, wanted);
+    CHRONIK_RETURN_IF_ERROR(context_.topic_rules.Check(image, principal, found->get(), after));
     return planner::CommandsFor(image, *moves);
   };
   // After a restore the balancer adds replicas too, and its move may have come between the plan and its commit.

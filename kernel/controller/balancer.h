@@ -33,7 +33,8 @@ class Balancer {
   void SetPaused(bool paused, Duration timeout, Callback<Status> done);
   void SetMaintenance(NodeId node, bool maintenance, Duration timeout, Callback<Status> done);
   void Unpin(const std::string& topic, Duration timeout, Callback<Status> done);
-  void AddReplicas(const std::string& topic, size_t replicas, Duration timeout, Callback<Status> done);
+  void AddReplicas(const std::string& topic, size_t replicas, const std::string& principal, Duration timeout,
+                   Callback<Status> done);
 
   // For other planners, too.
   using Commands = Result<std::vector<metadata::Command>>;

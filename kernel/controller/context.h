@@ -11,6 +11,7 @@
 #include "kernel/cluster/links.h"
 #include "kernel/controller/cluster_state.h"
 #include "kernel/controller/environment.h"
+#include "kernel/controller/topic_rules.h"
 #include "kernel/model/condition.h"
 #include "kernel/model/settings.h"
 #include "kernel/partition/shard_map.h"
@@ -60,6 +61,7 @@ struct Context {
   Phase phase = Phase::kStarting;
   std::vector<Callback<const metadata::MetadataImage&>> on_image = {};  // layers above listen, while the node serves
   std::vector<health::Condition> feature_conditions = {};
+  TopicRules topic_rules = {};
 };
 
 }  // namespace chronik::controller

@@ -14,6 +14,25 @@ namespace {
 constexpr size_t kMovesPerCommand = 1000;
 constexpr std::chrono::seconds kFinishTimeout{10};
 
+// Asks the topic rules once for each topic whose replication factor changes, with all its moves.
+std::map<TopicId, Error> RefusedByRules(TopicRules& rules, const metadata::MetadataImage& image,
+                                        const std::vector<model::PartitionMove>& moves) {
+  std::map<TopicId, metadata::Topic> changed;
+  std::map<TopicId, Error> refused;
+  for (const model::PartitionMove& move : moves) {
+    const metadata::TopicPtr topic = image.FindTopic(move.topic);
+    const auto index = static_cast<size_t>(move.partition.value);
+    if (!topic || !move.replicas || index >= topic->partitions.size()) continue;
+    if (move.replicas->size() != topic->partitions[index].replicas.size())
+      changed.try_emplace(move.topic, *topic).first->second.partitions[index].replicas = *move.replicas;
+  }
+  for (const auto& [id, after] : changed) {
+    const Status allowed = rules.Check(image, moves.front().principal, image.FindTopic(id).get(), ShapeOf(after));
+    if (!allowed.ok()) refused.emplace(id, allowed.error());
+  }
+  return refused;
+}
+
 }  // namespace
 
 // Moves of one topic share a command, because each command costs every node a copy of the topic.
@@ -21,9 +40,11 @@ void Reassignments::Reassign(const std::vector<model::PartitionMove>& moves, Dur
                              Callback<model::Errors> done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   std::map<TopicId, std::vector<Move>> by_topic;
+  const std::map<TopicId, Error> refused = RefusedByRules(context_.topic_rules, *metadata_.image(), moves);
   GatherAll(moves.size(), std::move(done), [&](size_t i, Callback<std::optional<Error>> slot) {
     const model::PartitionMove& move = moves[i];
     if (const Status valid = Check(move); !valid.ok()) return slot(valid.error());
+    if (move.replicas && refused.contains(move.topic)) return slot(refused.at(move.topic));
     std::vector<Move>& batch = by_topic[move.topic];
     batch.push_back({{move.partition, move.replicas.value_or(std::vector<NodeId>{})}, std::move(slot)});
     if (batch.size() == kMovesPerCommand) Propose(move.topic, std::exchange(batch, {}), timeout);

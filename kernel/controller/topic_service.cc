@@ -55,6 +55,10 @@ bool PlanWasOutdated(const Error& error, const metadata::MetadataImage& image, P
   return command.ok() && metadata::Apply(image, *command).ok();
 }
 
+TopicShape ShapeOfNew(const metadata::CreateTopic& command) {
+  return WithPartitions({.name = command.name, .configs = command.configs}, command.partitions);
+}
+
 }  // namespace
 
 void TopicService::CreateTopics(const std::vector<model::NewTopic>& topics, bool validate_only, Duration timeout,
@@ -66,8 +70,35 @@ void TopicService::CreateTopics(const std::vector<model::NewTopic>& topics, bool
     refused.error = allowed.error();
     return done(std::vector(topics.size(), refused));
   }
-  GatherAll(topics.size(), std::move(done),
-            [&](size_t i, auto slot) { CreateTopic(topics[i], validate_only, timeout, std::move(slot)); });
+  auto create = [=, this, done = std::move(done)](const Status& current) mutable {
+    if (!current.ok()) return done(std::vector(topics.size(), model::CreateTopicOutcome{current.error(), {}}));
+    // The topics of one request count towards a sum together, also if they are only validated.
+    const auto validated = std::make_shared<std::vector<std::pair<std::string, size_t>>>();
+    done = [this, validated, answer = std::move(done)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
+      for (const auto& [name, partitions] : *validated) context_.topic_rules.OnDecided(name, partitions);
+      answer(std::move(outcomes));
+    };
+    GatherAll(topics.size(), std::move(done), [&](size_t i, auto slot) {
+      CreateTopic(topics[i], validate_only, timeout,
+                  [this, validate_only, validated, name = topics[i].name,
+                   slot = std::move(slot)](model::CreateTopicOutcome outcome) mutable {
+                    if (validate_only && !outcome.error)
+                      context_.topic_rules.OnProposed(name,
+                                                      validated->emplace_back(name, outcome.partition_count).second);
+                    slot(std::move(outcome));
+                  });
+    });
+  };
+  // Catching up writes to the metadata log, which a client that keeps asking for a forbidden topic must not cause.
+  const auto is_forbidden_anyway = [this](const model::NewTopic& topic) {
+    const auto command = Plan(topic);
+    if (!command.ok()) return !MayBeOutdated(command.error());
+    return !context_.topic_rules
+                .Check(*metadata::MetadataImage::Empty(), topic.principal, nullptr, ShapeOfNew(*command), true)
+                .ok();
+  };
+  const bool catches_up = context_.topic_rules.read_other_topics() && !std::ranges::all_of(topics, is_forbidden_anyway);
+  catches_up ? metadata_.CatchUp(std::move(create)) : create({});
 }
 
 void TopicService::CreateTopic(const model::NewTopic& topic, bool validate_only, Duration timeout,
@@ -79,13 +110,13 @@ void TopicService::CreateTopic(const model::NewTopic& topic, bool validate_only,
   };
   const auto command = Plan(topic);
   if (command.ok() || !MayBeOutdated(command.error()))
-    return CreatePlanned(command, validate_only, timeout, std::move(done));
+    return CreatePlanned(command, topic.principal, validate_only, timeout, std::move(done));
   metadata_.CatchUp([this, topic, validate_only, timeout, done = std::move(done)](const Status& caught_up) mutable {
     auto planned = Plan(topic);
     // A node that cannot catch up may have missed the topic's deletion.
     if (!caught_up.ok() && !planned.ok() && planned.error().code == ErrorCode::kTopicExists)
       planned = caught_up.error();
-    CreatePlanned(planned, validate_only, timeout, std::move(done));
+    CreatePlanned(planned, topic.principal, validate_only, timeout, std::move(done));
   });
 }
 
@@ -102,10 +133,13 @@ Result<metadata::CreateTopic> TopicService::Plan(const model::NewTopic& topic) {
   return command;
 }
 
-void TopicService::CreatePlanned(const Result<metadata::CreateTopic>& command, bool validate_only, Duration timeout,
-                                 Callback<model::CreateTopicOutcome> done) {
+void TopicService::CreatePlanned(const Result<metadata::CreateTopic>& command, const std::string& principal,
+                                 bool validate_only, Duration timeout, Callback<model::CreateTopicOutcome> done) {
   model::CreateTopicOutcome outcome;
   outcome.error = ErrorOf(command);
+  if (outcome.error) return done(std::move(outcome));
+  const TopicShape shape = ShapeOfNew(*command);
+  outcome.error = ErrorOf(context_.topic_rules.Check(*metadata_.image(), principal, nullptr, shape, validate_only));
   if (outcome.error) return done(std::move(outcome));
   outcome.partition_count = static_cast<int32_t>(command->partitions.size());
   outcome.replication_factor = static_cast<int16_t>(command->partitions.front().replicas.size());
@@ -114,11 +148,13 @@ void TopicService::CreatePlanned(const Result<metadata::CreateTopic>& command, b
     return done(std::move(outcome));
   }
   groups_planned_ += command->partitions.size();
+  context_.topic_rules.OnProposed(shape.name, shape.partitions);
   replica_limit_.OnProposed(command->partitions);
   metadata_.Propose(*command, timeout,
-                    [this, added = command->partitions, outcome, timeout,
+                    [this, name = shape.name, added = command->partitions, outcome, timeout,
                      done = std::move(done)](const Result<metadata::Effect>& effect) mutable {
                       replica_limit_.OnDecided(added);
+                      context_.topic_rules.OnDecided(name, added.size());
                       outcome.error = ErrorOf(effect);
                       if (outcome.error) return done(std::move(outcome));
                       const metadata::Topic& topic = *std::get<metadata::TopicCreated>(*effect).topic;
@@ -159,10 +195,16 @@ Status TopicService::CheckMessageBytes(const metadata::ConfigMap& configs) const
                "max.message.bytes can be at most " + std::to_string(limit) + ": the log store allows no more"};
 }
 
-void TopicService::DeleteTopics(const std::vector<TopicId>& topics, Duration timeout, Callback<model::Errors> done) {
+void TopicService::DeleteTopics(const std::vector<model::TopicDeletion>& topics, Duration timeout,
+                                Callback<model::Errors> done) {
   GatherAll(topics.size(), std::move(done), [&](size_t i, ErrorCallback slot) {
-    if (deleter_) return deleter_(topics[i], timeout, ToError<metadata::Effect>(std::move(slot)));
-    metadata_.Propose(metadata::DeleteTopic{topics[i]}, timeout, ToError<metadata::Effect>(std::move(slot)));
+    if (const metadata::TopicPtr topic = metadata_.image()->FindTopic(topics[i].id)) {
+      const Status allowed =
+          context_.topic_rules.Check(*metadata_.image(), topics[i].principal, topic.get(), std::nullopt);
+      if (!allowed.ok()) return slot(allowed.error());
+    }
+    if (deleter_) return deleter_(topics[i].id, timeout, ToError<metadata::Effect>(std::move(slot)));
+    metadata_.Propose(metadata::DeleteTopic{topics[i].id}, timeout, ToError<metadata::Effect>(std::move(slot)));
   });
 }
 
@@ -197,12 +239,18 @@ void TopicService::AddPartitions(const model::NewPartitions& request, bool valid
       planner::PlanPartitions(image, balancer_.ConditionForCreation(), context_.settings.balancer, request);
   if (!command.ok()) return done(command.error());
   if (const Status fits = CheckRoom(command->partitions); !fits.ok()) return done(fits.error());
+  const metadata::TopicPtr before = image.FindTopic(request.topic);
+  const Status allowed = context_.topic_rules.Check(
+      image, request.principal, before.get(), WithPartitions(ShapeOf(*before), command->partitions), validate_only);
+  if (!allowed.ok()) return done(allowed.error());
   if (validate_only) return done(ErrorOf(metadata::Apply(image, *command)));
+  context_.topic_rules.OnProposed(request.topic, command->partitions.size());
   replica_limit_.OnProposed(command->partitions);
   metadata_.Propose(*command, timeout,
                     [this, request, timeout, partitions = command->partitions,
                      done = std::move(done)](const Result<metadata::Effect>& effect) mutable {
                       replica_limit_.OnDecided(partitions);
+                      context_.topic_rules.OnDecided(request.topic, partitions.size());
                       // Another request has added partitions since this one was planned, but perhaps too few.
                       const metadata::TopicPtr topic = metadata_.image()->FindTopic(request.topic);
                       if (!effect.ok() && effect.error().code == ErrorCode::kInvalidPartitionCount &&
@@ -233,6 +281,12 @@ void TopicService::ChangeConfig(const model::TopicConfigChange& change, bool val
   const auto command = planner::PlanConfigs(*metadata_.image(), change, context_.settings.archive.enabled);
   if (!command.ok()) return done(command.error());
   if (const Status bytes = CheckMessageBytes(command->set); !bytes.ok()) return done(bytes.error());
+  const metadata::TopicPtr topic = metadata_.image()->FindTopic(command->id);
+  TopicShape after = ShapeOf(*topic);
+  after.configs = metadata::ChangedConfigs(topic->configs, *command);
+  const Status allowed =
+      context_.topic_rules.Check(*metadata_.image(), change.principal, topic.get(), after, validate_only);
+  if (!allowed.ok()) return done(allowed.error());
   if (validate_only) return done(ErrorOf(metadata::Apply(*metadata_.image(), *command)));
   metadata_.Propose(*command, timeout, ToError<metadata::Effect>(std::move(done)));
 }

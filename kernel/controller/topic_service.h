@@ -32,7 +32,7 @@ class TopicService {
   // Lets a layer above carry out each deletion.
   using Deleter = std::function<void(const TopicId&, Duration timeout, Callback<Result<metadata::Effect>>)>;
   void SetDeleter(Deleter deleter) { deleter_ = std::move(deleter); }
-  void DeleteTopics(const std::vector<TopicId>& topics, Duration timeout, Callback<model::Errors> done);
+  void DeleteTopics(const std::vector<model::TopicDeletion>& topics, Duration timeout, Callback<model::Errors> done);
   void CreatePartitions(std::vector<model::NewPartitions> topics, bool validate_only, Duration timeout,
                         Callback<model::Errors> done);
   void ChangeConfigs(std::vector<model::TopicConfigChange> changes, bool validate_only, Duration timeout,
@@ -46,8 +46,8 @@ class TopicService {
   void CreateTopic(const model::NewTopic& topic, bool validate_only, Duration timeout,
                    Callback<model::CreateTopicOutcome> done);
   Result<metadata::CreateTopic> Plan(const model::NewTopic& topic);
-  void CreatePlanned(const Result<metadata::CreateTopic>& command, bool validate_only, Duration timeout,
-                     Callback<model::CreateTopicOutcome> done);
+  void CreatePlanned(const Result<metadata::CreateTopic>& command, const std::string& principal, bool validate_only,
+                     Duration timeout, Callback<model::CreateTopicOutcome> done);
   void AddPartitions(const model::NewPartitions& request, bool validate_only, Duration timeout, ErrorCallback done);
   void ChangeConfig(const model::TopicConfigChange& change, bool validate_only, Duration timeout, ErrorCallback done);
   void AwaitLeaders(const metadata::Topic& topic, PartitionId first, Duration timeout, ErrorCallback done);

@@ -24,6 +24,12 @@ struct NewTopic {
   std::vector<std::vector<NodeId>> assignment;  // by partition; empty: the broker chooses
   std::vector<std::pair<std::string, std::optional<std::string>>> configs;
   std::map<std::string, std::string> link_configs = {};  // see metadata/link.h
+  std::string principal = {};                            // here and below: who asks; empty: the broker itself
+};
+
+struct TopicDeletion {
+  TopicId id;
+  std::string principal = {};
 };
 
 struct CreateTopicOutcome {
@@ -38,6 +44,7 @@ struct NewPartitions {
   int32_t count = 0;                            // the new total
   std::vector<std::vector<NodeId>> assignment;  // of the new ones; empty: the broker chooses
   bool by_link = false;
+  std::string principal = {};
 };
 
 // The values are those of IncrementalAlterConfigs.
@@ -52,6 +59,7 @@ struct TopicConfigChange {
   std::string topic;
   bool replace = false;  // what is not named goes back to its default
   std::vector<ConfigChange> changes;
+  std::string principal = {};
 };
 
 struct BrokerConfigChange {
@@ -65,6 +73,7 @@ struct PartitionMove {
   TopicId topic;
   PartitionId partition;
   std::optional<std::vector<NodeId>> replicas;  // the preferred leader first; none: a move is called off
+  std::string principal = {};
 };
 
 struct PartitionElection {

@@ -25,7 +25,7 @@ bool Formation::Run(Origin origin) {
   // With its single replica, the topic would keep the old node from ever being safe to stop.
   Node& old = *c_.serving(kOldSlot);
   old.shard(ShardId(0)).Post([&broker = old.broker().on(ShardId(0))] {
-    broker.topics.DeleteTopics({broker.cluster.image()->FindTopic(kOldTopic)->id}, std::chrono::seconds(10),
+    broker.topics.DeleteTopics({{broker.cluster.image()->FindTopic(kOldTopic)->id}}, std::chrono::seconds(10),
                                [](const auto&) {});
   });
   return until_([this](std::string* why) { return c_.Settled(why) && c_.NewestImage()->topic_count() == 0; });

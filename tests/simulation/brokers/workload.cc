@@ -163,7 +163,7 @@ void Workload::DeleteTopic(const TopicState& topic) {
       admin_.AnySlot(), kHome, kPatience,
       [id = topic->made->id](Node& node, ShardId here, auto answer) {
         node.broker().on(here).topics.DeleteTopics(
-            {id}, kTimeout, [&node, here, answer](std::vector<std::optional<Error>> outcomes) mutable {
+            {{id}}, kTimeout, [&node, here, answer](std::vector<std::optional<Error>> outcomes) mutable {
               // A broker that is stopping applies the deletion, but no longer shows it in its metadata.
               if (!node.serving()) return;
               answer({std::move(outcomes[0]), node.broker().on(here).cluster.image(), node.boot()});

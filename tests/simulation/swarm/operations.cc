@@ -199,7 +199,7 @@ bool DeleteRecords(World& world, const model::PartitionRef& ref, Offset before) 
 
 bool DeleteTopic(Client& client, TopicId topic) {
   return Succeeded(client.Call<model::Errors>(client.AnySlot(), [topic](broker::Broker& broker, auto answer) {
-    broker.topics.DeleteTopics({topic}, 2s, answer);
+    broker.topics.DeleteTopics({{topic}}, 2s, answer);
   }));
 }
 
