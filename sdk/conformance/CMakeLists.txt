@@ -312,3 +312,13 @@ chronik_executable(chronik-client-metrics-conformance
   LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
   INSTALL sdk GTEST)
 add_dependencies(chronik-plugin-check chronik-client-metrics-conformance)
+
+# --- record validators and topic policies: chronik-validator-conformance --plugin my_validator.so, and likewise topic-policy ---
+add_library(kit_common OBJECT ${_auth_common})
+_chronik_root(kit_common)
+chronik_precompile(kit_common test)
+target_link_libraries(kit_common PUBLIC chronik_sdk GTest::gtest ${CMAKE_DL_LIBS})
+chronik_executable(chronik-validator-conformance SOURCES validator/contract_test.cc LIBS kit_common INSTALL sdk GTEST)
+chronik_executable(chronik-topic-policy-conformance SOURCES topic_policy/contract_test.cc LIBS kit_common INSTALL sdk GTEST)
+add_dependencies(chronik-plugin-check chronik-validator-conformance chronik-topic-policy-conformance)
+chronik_executable(rules-probe SOURCES test/rules_probe.cc LIBS kit_common jsoncpp_lib crypto GTEST)

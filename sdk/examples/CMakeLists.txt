@@ -7,6 +7,8 @@ add_subdirectory(store_rust)
 # An authenticator and an authorizer in C++.
 add_subdirectory(auth_file)
 
+add_subdirectory(validator_header)
+
 # The examples as they were built for each release (tests/fixtures/frozen). They are not instrumented, so not under ThreadSanitizer.
 if(CHRONIK_TESTS AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   function(_frozen_conformance name kit plugin)

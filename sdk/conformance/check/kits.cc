@@ -83,6 +83,24 @@ Kit ClientMetricsKit() {
           {{"Pushes", "CM-1 CM-2 CM-3"}, {"Stop", "CM-4"}}};
 }
 
+Kit ValidatorKit() {
+  return {CHR_VALIDATOR_1,
+          "chronik-validator-conformance",
+          "record validator",
+          "",
+          false,
+          {{"Arguments", "VA-5"}, {"Batches", "VA-1 VA-2 VA-3 VA-4 PLG-6"}, {"Health", "VA-6"}}};
+}
+
+Kit TopicPolicyKit() {
+  return {CHR_TOPIC_POLICY_1,
+          "chronik-topic-policy-conformance",
+          "topic policy",
+          "",
+          false,
+          {{"Changes", "TP-1 TP-2 TP-3"}, {"Health", "TP-4"}}};
+}
+
 Kit AuthorizerKit() {
   return {CHR_AUTHORIZER_1,
           "chronik-authorizer-conformance",
@@ -171,6 +189,8 @@ const std::vector<Kit>& Kits() {
       AuthorizerKit(),
       LinkSourceKit(),
       ClientMetricsKit(),
+      ValidatorKit(),
+      TopicPolicyKit(),
   };
   return kits;
 }
