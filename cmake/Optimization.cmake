@@ -15,7 +15,8 @@ set(_chronik_targets_Oz
 # Programs and plugins that mostly wait.
 set(_chronik_targets_O0
   chronikctl chronik-plugin-check metrics_prometheus_http discovery_consul discovery_dns_core discovery_etcd registry_core
-  chronik_protocol_random log_rocksdb faulty_auth fixture_gateway fixture_registry fixture_slow_start fixture_throws telemetry_otlp)
+  chronik_protocol_random log_rocksdb faulty_auth fixture_gateway fixture_registry fixture_slow_start fixture_throws telemetry_otlp
+  policy_rules)
 
 # Tests spend their run time in the libraries, so their own sources get the level that compiles fastest.
 set(CHRONIK_TEST_FLAGS $<$<CONFIG:Release>:$<IF:${CHRONIK_CLANG},-O0,-Og>>)

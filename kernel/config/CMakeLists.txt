@@ -10,6 +10,7 @@ chronik_library(chronik_config
   PRIVATE jsoncpp_lib gflags)
 # link_kafka uses these two, and must not get gflags with them.
 chronik_unit(nearest.cc text.cc)
+chronik_alone(toml_document.cc)  # likewise for policy_rules
 chronik_test(config_test
   SOURCES datacenter_options_test.cc document_test.cc explain_test.cc flags_test.cc loader_test.cc option_test.cc
           security_options_test.cc settings_test.cc source_test.cc spellings_test.cc
