@@ -146,6 +146,8 @@ Specs LogOptions() {
               "again: logrotate has nothing to do here."},
       {.section = "log", .key = "retention_days", .type = kInt, .default_text = "30", .range = "0..3650",
        .doc = "Log files in `directory` that were last written to so many days ago are removed; 0: never."},
+      {.section = "log", .key = "slow_request", .type = kDuration, .default_text = "1s", .range = "1ms..1h",
+       .doc = "A request that takes this long becomes an event. The wait of a fetch for records does not count."},
   };
 }
 

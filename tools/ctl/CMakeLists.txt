@@ -15,8 +15,9 @@ chronik_executable(chronikctl
           ${CHRONIK_FEATURE_COMMANDS}
   LIBS chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_entries chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
+target_sources(chronikctl PRIVATE node_listing.cc)
 foreach(feature IN LISTS CHRONIK_FEATURES)
-  target_link_libraries(chronikctl PRIVATE chronik_${feature}_pure)
+  target_link_libraries(chronikctl PRIVATE $<TARGET_NAME_IF_EXISTS:chronik_${feature}_pure>)
   add_subdirectory(${PROJECT_SOURCE_DIR}/features/${feature}/ctl ${feature})
   list(TRANSFORM feature_sources PREPEND ${PROJECT_SOURCE_DIR}/features/${feature}/ctl/)
   target_sources(chronikctl PRIVATE ${feature_sources})

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "features/diagnostics/node/routes.h"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "features/diagnostics/pure/names.h"
+#include "kernel/admin/errors.h"
+#include "kernel/admin/json.h"
+#include "kernel/base/utc_time.h"
+#include "kernel/controller/controller.h"
+#include "kernel/metadata/config_value.h"
+#include "kernel/protocol/errors.h"
+
+namespace chronik::diagnostics {
+namespace {
+
+using Query = std::map<std::string, std::string>;
+
+// Returns the limit, and refuses parameters other than it and `known`.
+Result<size_t> CheckQuery(const Query& query, std::initializer_list<std::string_view> known) {
+  for (const auto& [name, value] : query) {
+    if (name != "limit" && std::ranges::count(known, name) == 0)
+      return Error{ErrorCode::kInvalidArgument, "unknown parameter '" + Printable(name) + "'"};
+  }
+  if (!query.contains("limit")) return EventLog::Filter().limit;
+  const auto limit = static_cast<size_t>(metadata::ParseConfigInteger(query.at("limit")).value_or(0));
+  if (limit >= 1 && limit <= kListedRowsMax) return limit;
+  return Error{ErrorCode::kInvalidArgument,
+               "limit must be 1 to " + std::to_string(kListedRowsMax) + ", not '" + Printable(query.at("limit")) + "'"};
+}
+
+Json::Value RenderEvent(const EventLog::Entry& entry) {
+  Json::Value row;
+  row["time"] = FormatUtc(entry.last.time_since_epoch().count());
+  row["time_ms"] = entry.last.time_since_epoch().count();
+  row["first_time_ms"] = entry.first.time_since_epoch().count();
+  row["count"] = entry.count;
+  row["about"] = entry.event.kind.about;
+  row["event"] = entry.event.kind.name;
+  row["subject"] = Printable(entry.event.subject);
+  row["detail"] = Printable(entry.event.text);
+  return row;
+}
+
+Json::Value RenderClient(const DiagnosticsService& service, const ClientRow& client) {
+  Json::Value row;
+  row["principal"] = Printable(client.name.principal);
+  row["client_id"] = Printable(client.name.client_id);
+  row["address"] = client.name.address;
+  row["listener"] = client.listener;
+  row["software"] = Printable(client.software);
+  row["connections"] = client.connections;
+  for (size_t i = 0; i < kMeasures; ++i) {
+    const std::string name(kMeasureNames[i]);
+    row[name] = client.totals[i];
+    row[name + "_per_second"] = static_cast<uint64_t>(std::ceil(client.rates[i]));
+  }
+  row["throttled_ms"] = client.throttled / std::chrono::milliseconds(1);
+  row["idle_ms"] = client.idle / std::chrono::milliseconds(1);
+  row["last_request"] = service.ApiName(client.last_api);
+  row["last_error"] = client.last_error == 0
+                          ? Json::Value()
+                          : std::string(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(client.last_error)));
+  return row;
+}
+
+// One row for each matching client, the busiest first.
+std::vector<ClientRow> Ranked(const std::vector<std::vector<ClientRow>>& by_shard, const Query& query, size_t measure) {
+  const auto matches = [&query](const char* key, const std::string& value) {
+    return !query.contains(key) || query.at(key).substr(0, ClientTable::kNameBytesMax) == value;
+  };
+  std::vector<ClientRow> rows;
+  std::map<ClientName, size_t> places;
+  for (const std::vector<ClientRow>& of_shard : by_shard) {
+    for (const ClientRow& row : of_shard) {
+      if (!matches("principal", row.name.principal) || !matches("client_id", row.name.client_id)) continue;
+      const auto [place, is_new] = places.try_emplace(row.name, rows.size());
+      is_new ? rows.push_back(row) : rows[place->second].Merge(row);
+    }
+  }
+  std::ranges::sort(rows, std::greater(),
+                    [measure](const ClientRow& row) { return std::pair(row.rates[measure], row.totals[measure]); });
+  return rows;
+}
+
+}  // namespace
+
+void ListEvents(DiagnosticsService& service, const admin::Request& request, admin::Respond respond) {
+  Query query = request.query;
+  const Result<size_t> limit = CheckQuery(query, {"about", "subject"});
+  if (!limit.ok()) return respond(admin::BadRequest(limit.error().message));
+  if (query.contains("about") && std::ranges::count(kSubjectKinds, query["about"]) == 0)
+    return respond(admin::BadRequest("there are no events about '" + Printable(query["about"]) + "'"));
+  Json::Value out;
+  out["node"] = admin::Number(service.node());
+  out["events"] = Json::arrayValue;
+  for (const EventLog::Entry& entry : service.events().List({query["about"], query["subject"], *limit}))
+    out["events"].append(RenderEvent(entry));
+  respond({200, admin::Text(out)});
+}
+
+void ListClients(DiagnosticsService& service, DiagnosticsService::List list, const char* field,
+                 const admin::Request& request, admin::Respond respond) {
+  Query query = request.query;
+  const Result<size_t> limit = CheckQuery(query, {"principal", "client_id", "sort"});
+  if (!limit.ok()) return respond(admin::BadRequest(limit.error().message));
+  query.try_emplace("sort", kMeasureNames[kRequests]);
+  const auto measure = static_cast<size_t>(std::ranges::find(kMeasureNames, query["sort"]) - kMeasureNames.begin());
+  if (measure == kMeasures)
+    return respond(admin::BadRequest("clients cannot be sorted by '" + Printable(query["sort"]) + "'"));
+  service.Collect(
+      list, [=, &service, respond = std::move(respond)](const std::vector<std::vector<ClientRow>>& by_shard) mutable {
+        const std::vector<ClientRow> rows = Ranked(by_shard, query, measure);
+        Json::Value out;
+        out["node"] = admin::Number(service.node());
+        out["total"] = rows.size();
+        out[field] = Json::arrayValue;
+        for (size_t i = 0; i < std::min(rows.size(), *limit); ++i) out[field].append(RenderClient(service, rows[i]));
+        respond({200, admin::Text(out)});
+      });
+}
+
+void ListOpenTransactions(broker::BrokerNode& node, const admin::Request& /*request*/, admin::Respond respond) {
+  const controller::Context& context = node.controller().context();
+  auto render = [respond = std::move(respond)](const txn::ListTransactionsReply& reply) mutable {
+    Json::Value out;
+    out["complete"] = reply.error == txn::TxnError::kNone && reply.transactions.size() <= kListedRowsMax;
+    out["transactions"] = Json::arrayValue;
+    for (size_t i = 0; i < std::min(reply.transactions.size(), kListedRowsMax); ++i) {
+      Json::Value& row = out["transactions"].append(Json::Value());
+      row["id"] = Printable(reply.transactions[i].id);
+      row["producer_id"] = reply.transactions[i].producer.value;
+      row["state"] = std::string(txn::StateName(reply.transactions[i].state));
+    }
+    respond({200, admin::Text(out)});
+  };
+  CallOn(context.executor, *context.environment.reports, Callback<txn::ListTransactionsReply>(std::move(render)),
+         [&node](auto answer) {
+           using enum txn::State;
+           node.on(ShardId(0))
+               .transactions.ListTransactions({std::set{kOngoing, kPrepareCommit, kPrepareAbort}}, std::move(answer));
+         });
+}
+
+}  // namespace chronik::diagnostics
