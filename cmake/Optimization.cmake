@@ -4,7 +4,7 @@
 # The paths of requests other than Produce and Fetch, and the simulator.
 set(_chronik_targets_Os
   chronik_api chronik_broker chronik_coordinator chronik_groups chronik_host chronik_queues chronik_security chronik_txn
-  chronik_diagnostics_node chronik_diagnostics_pure
+  chronik_diagnostics_node chronik_diagnostics_pure chronik_validators chronik_validators_node
   chronik_queues_node chronik_queues_pure chronik_mutants chronik_simulation log_wal_rig)
 # The control plane. No part of chronikd gets less: the linker keeps one copy of each inline function, and the data path might
 # call an unoptimized one.

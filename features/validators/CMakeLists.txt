@@ -1,0 +1,3 @@
+# Record validators.
+chronik_library(chronik_validators SOURCES validator_service.cc PUBLIC chronik_broker)
+add_subdirectory(node)

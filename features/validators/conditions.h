@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// The health conditions of record validators.
+#pragma once
+
+#include <array>
+
+#include "kernel/model/condition.h"
+
+namespace chronik::validators {
+
+inline constexpr health::Condition kValidatorTrouble{
+    "validator_trouble",
+    health::Level::kWarning,
+    "validator",
+    "ChronikHealthWarning",
+    "A validator cannot check some records, or a node lacks one that a topic names. The producers concerned retry.",
+    "The message has the cause. `validator.mode=warn` lets their records pass; see [rules](rules.md)."};
+
+inline constexpr std::array kConditions = {kValidatorTrouble};
+
+}  // namespace chronik::validators

@@ -1,0 +1,2 @@
+# Sources of chronikctl.
+set(feature_sources validators.cc PARENT_SCOPE)

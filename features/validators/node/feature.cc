@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds the record validators of the configuration to a node.
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "features/node.h"
+#include "features/validators/node/plugin_validator.h"
+#include "features/validators/validator_service.h"
+#include "kernel/admin/json.h"
+#include "kernel/controller/controller.h"
+
+namespace chronik::main {
+namespace {
+
+std::string RenderValidators(const validators::ValidatorService& service, NodeId node) {
+  Json::Value out;
+  out["node"] = admin::Number(node);
+  out["validators"] = Json::arrayValue;
+  const auto& users = service.TopicsByValidator();
+  for (const auto& [name, instance] : service.instances()) {
+    Json::Value& row = out["validators"].append(Json::Value());
+    row["name"] = name;
+    row["topics"] = Json::arrayValue;
+    if (users.contains(name)) {
+      for (const std::string& topic : users.at(name)) row["topics"].append(topic);
+    }
+    row["valid"] = instance.valid.load();
+    row["invalid"] = instance.invalid.load();
+    row["unchecked"] = instance.unchecked.load();
+    row["trouble"] = service.TroubleOf(instance);
+  }
+  return admin::Text(out);
+}
+
+}  // namespace
+
+Status AddValidators(const FeatureHost& host) {
+  std::map<std::string, validators::Validator*> by_name;
+  for (const config::PluginSettings& settings : host.setup.settings.validators) {
+    auto instance = host::PluginInstance::Create(host.setup.plugins.at(settings.kind), CHR_VALIDATOR_1,
+                                                 host.plugin_services, InstanceOf(host.setup.settings, settings));
+    if (!instance.ok()) return instance.error();
+    CHRONIK_RETURN_IF_ERROR((*instance)->Start(nullptr));
+    const auto validator = std::make_shared<validators::PluginValidator>(*std::move(instance));
+    host.parts.plugins.push_back(validator);
+    by_name[settings.kind.substr(settings.kind.find('.') + 1)] = validator.get();
+  }
+  const auto& service = host.broker.AddService<validators::ValidatorService>(by_name);
+  const auto list = [&service, &context = host.broker.controller().context()](const admin::Request&,
+                                                                              admin::Respond respond) {
+    context.executor.Post([&service, node = context.self(), respond = std::move(respond)]() mutable {
+      respond({200, RenderValidators(service, node)});
+    });
+  };
+  const admin::Listing listing{.title = "Validators",
+                               .rows = "validators",
+                               .columns = {{"Name", "name"},
+                                           {"Valid batches", "valid"},
+                                           {"Invalid", "invalid"},
+                                           {"Unchecked", "unchecked"},
+                                           {"Topics", "topics"},
+                                           {"Trouble", "trouble"}}};
+  host.parts.routes.push_back({"GET", "/v1/validators", list, listing});
+  return {};
+}
+
+}  // namespace chronik::main

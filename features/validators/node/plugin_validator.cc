@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "features/validators/node/plugin_validator.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "kernel/host/abi_text.h"
+
+namespace chronik::validators {
+namespace {
+
+// A record or a header takes many times its bytes as a struct, so a large batch is passed in slices.
+constexpr size_t kSliceRecords = 4096;
+constexpr size_t kHeadersMax = 10'000;
+constexpr size_t kReasonBytesMax = 400;
+
+chr_str BytesToAbi(const std::optional<ByteView>& bytes) {
+  return bytes ? host::ToAbi({reinterpret_cast<const char*>(bytes->data()), bytes->size()}) : chr_str{nullptr, 0};
+}
+
+struct Slice {
+  // Takes the next records. False at the end, and after a bad record.
+  bool Advance(records::RecordIterator& batch) {
+    first += static_cast<int32_t>(records.size());
+    records.clear();
+    headers.clear();
+    while (records.size() < kSliceRecords && headers.size() < kHeadersMax && *batch.Next()) {
+      const records::RecordView& record = batch.record();
+      const auto count = static_cast<size_t>(record.header_count);
+      if (count > kHeadersMax) {
+        bad_records.push_back({record.offset_delta, "a record may have " + std::to_string(kHeadersMax) + " headers"});
+        return false;
+      }
+      records.push_back({BytesToAbi(record.key), BytesToAbi(record.value), nullptr, count});
+      for (const records::RecordHeader& header : record.Headers())
+        headers.push_back({host::ToAbi(header.key), BytesToAbi(header.value)});
+    }
+    const chr_record_header* next = headers.data();
+    for (chr_record& record : records) record.headers = std::exchange(next, next + record.header_count);
+    return !records.empty();
+  }
+
+  static void Reject(void* context, uint32_t index, chr_str reason) noexcept {
+    Slice& slice = *static_cast<Slice*>(context);
+    if (index >= slice.records.size() || slice.bad_records.size() == records::kBadRecordsMax) return;
+    const size_t size = reason.data == nullptr ? 0 : std::min<size_t>(reason.size, kReasonBytesMax);
+    slice.bad_records.push_back({slice.first + static_cast<int32_t>(index), Printable({reason.data, size})});
+  }
+
+  int32_t first = 0;  // the index of records[0] in the batch
+  std::vector<chr_record> records;
+  std::vector<chr_record_header> headers;
+  std::vector<records::BadRecord> bad_records;
+};
+
+}  // namespace
+
+Judgement PluginValidator::Judge(std::string_view topic, std::string_view argument, records::RecordIterator& records) {
+  if (std::string failure = Failure(); !failure.empty()) return {.undecided = std::move(failure)};
+  Slice slice;
+  while (slice.bad_records.empty() && slice.Advance(records)) {
+    const chr_validation batch{sizeof batch,          static_cast<uint32_t>(slice.records.size()),
+                               slice.records.data(),  host::ToAbi(topic),
+                               host::ToAbi(argument), &slice,
+                               &Slice::Reject};
+    host::AbiError error;
+    const int32_t verdict = table_.validate(instance_->self(), &batch, &error);
+    if (verdict != CHR_VALIDATION_ACCEPT && verdict != CHR_VALIDATION_REJECT) return {.undecided = error.text()};
+    if ((verdict == CHR_VALIDATION_ACCEPT) != slice.bad_records.empty())
+      return {.undecided = "the plugin's verdict contradicts its calls of reject"};
+  }
+  return {std::move(slice.bad_records)};
+}
+
+Status PluginValidator::CheckArgument(std::string_view argument) {
+  if (const std::string failure = Failure(); !failure.empty()) return Error{ErrorCode::kPlugin, failure};
+  host::AbiError error;
+  if (table_.check_argument(instance_->self(), host::ToAbi(argument), &error) == CHR_OK) return {};
+  return Error{ErrorCode::kInvalidConfig, error.text()};
+}
+
+std::string PluginValidator::Trouble() {
+  if (std::string failure = Failure(); !failure.empty()) return failure;
+  host::AbiError error;
+  return table_.health(instance_->self(), &error) == CHR_OK ? "" : error.text();
+}
+
+std::string PluginValidator::Failure() const {
+  const std::string failure = instance_->failure();
+  return failure.empty() ? "" : "the plugin has failed until a restart: " + failure;
+}
+
+}  // namespace chronik::validators

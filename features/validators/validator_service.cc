@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "features/validators/validator_service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/base/event.h"
+#include "kernel/base/invariant.h"
+#include "kernel/base/size_text.h"
+#include "kernel/controller/controller.h"
+#include "kernel/metadata/config_value.h"
+
+namespace chronik::validators {
+namespace {
+
+using Verdict = partition::WriteRule::Verdict;
+using Write = partition::WriteRule::Write;
+
+// A validator runs on the shard, which also sends Raft's heartbeats. A higher max.message.bytes raises this.
+constexpr size_t kValidatedBytesMax = 8 << 20;
+
+// It points into the topic's configs.
+struct Choice {
+  std::string_view name;
+  std::string_view argument;
+  bool only_warns = false;
+};
+
+Choice ChoiceOf(const metadata::ConfigMap& configs) {
+  Choice choice;
+  for (auto at = configs.lower_bound(metadata::kValidatorConfig); at != configs.end(); ++at) {
+    const std::string_view value = metadata::TrimConfigValue(at->second);
+    if (at->first == metadata::kValidatorConfig) choice.name = value;
+    if (at->first == "validator.argument") choice.argument = value;
+    if (at->first == "validator.mode") choice.only_warns = value == "warn";
+  }
+  return choice;
+}
+
+// The event has neither port nor index, so that the repetitions of one mistake take one entry.
+Verdict Object(const Write& write, const Choice& choice, const char* event, const Error& why) {
+  const model::Sender& sender = write.sender;
+  RecordEvent({{"record", event},
+               write.partition.topic,
+               "client '" + sender.client_id + "', " + sender.principal + " at " +
+                   sender.peer.substr(0, sender.peer.rfind(':')) + ": " + why.message});
+  if (choice.only_warns) return {};
+  return {.refusal = Error{why.code, "validator '" + std::string(choice.name) + "': " + why.message}};
+}
+
+// All clients retry after NOT_ENOUGH_REPLICAS, and know that nothing was written.
+Verdict Unchecked(const Write& write, const Choice& choice, const std::string& why) {
+  return Object(write, choice, choice.only_warns ? "unchecked" : "postponed", {ErrorCode::kNotEnoughReplicas, why});
+}
+
+Verdict Invalid(const Write& write, const Choice& choice, std::vector<records::BadRecord> bad_records) {
+  CHRONIK_CHECK(!bad_records.empty()) << "a batch is invalid without a bad record";
+  Verdict verdict = Object(write, choice, choice.only_warns ? "warned" : "refused",
+                           {ErrorCode::kInvalidRecord, bad_records.front().why});
+  if (!verdict.refusal) return verdict;
+  verdict.refusal->message += " (record " + std::to_string(bad_records.front().index) + " of its batch)";
+  verdict.bad_records = std::move(bad_records);
+  return verdict;
+}
+
+}  // namespace
+
+ValidatorService::ValidatorService(broker::BrokerNode& node, const std::map<std::string, Validator*>& validators)
+    : context_(node.controller().context()) {
+  for (const auto& [name, validator] : validators) {
+    instances_[name].validator = validator;
+    instances_[name].patience.resize(context_.shards.size());
+  }
+  context_.topic_rules.Add(*this);
+}
+
+Verdict ValidatorService::Check(const Write& write) {
+  const partition::PartitionContext& partition = write.partition;
+  CHRONIK_CHECK_THREAD(partition.executor);
+  const size_t shard = context_.shards.of(partition.ref.group).id.value;
+  const metadata::TopicPtr topic = context_.states[shard].image->FindTopic(partition.ref.topic);
+  const Choice choice = topic ? ChoiceOf(topic->configs) : Choice();
+  // A shard gets a new image and its partitions' new settings in separate tasks.
+  if (choice.name.empty())
+    return write.waited < Patience::kWait ? Verdict{.wait = true} : Unchecked(write, choice, "the topic is changing");
+  const auto found = instances_.find(choice.name);
+  if (found == instances_.end()) return Unchecked(write, choice, "this node lacks the validator");
+  Instance& instance = found->second;
+
+  const size_t bytes_max = std::max(kValidatedBytesMax, static_cast<size_t>(partition.settings.max_message_bytes));
+  if (write.records.bytes_left() > bytes_max) {
+    ++instance.invalid;
+    return Object(write, choice, choice.only_warns ? "warned" : "refused",
+                  {ErrorCode::kRecordTooLarge, "a decompressed batch may have " + SizeText(bytes_max)});
+  }
+  Judgement judgement = instance.validator->Judge(topic->name, choice.argument, write.records);
+  if (judgement.undecided) {
+    const bool lost_if_refused = write.acks == model::Acks::kNone && !choice.only_warns;
+    if (instance.patience[shard].Waits(write.waited, lost_if_refused, partition.executor.Now())) return {.wait = true};
+    ++instance.unchecked;
+    return Unchecked(write, choice, *judgement.undecided);
+  }
+  ++(judgement.bad_records.empty() ? instance.valid : instance.invalid);
+  return judgement.bad_records.empty() ? Verdict() : Invalid(write, choice, std::move(judgement.bad_records));
+}
+
+Status ValidatorService::Check(const controller::TopicChange& change) {
+  if (change.after == nullptr || change.principal.empty()) return {};
+  const Choice after = ChoiceOf(change.after->configs);
+  const Choice before = change.before != nullptr ? ChoiceOf(change.before->configs) : Choice();
+  if (after.name.empty() || (after.name == before.name && after.argument == before.argument)) return {};
+  if (context_.stopping()) return controller::ShuttingDown();
+  const auto found = instances_.find(after.name);
+  if (found == instances_.end()) {
+    std::string names;
+    for (const auto& [name, instance] : instances_) names += (names.empty() ? "" : ", ") + name;
+    return Error{ErrorCode::kInvalidConfig,
+                 "there is no validator '" + std::string(after.name) + "'; the [[validators]] of node " +
+                     std::to_string(context_.self().value) + " are: " + (names.empty() ? "none" : names)};
+  }
+  const Status valid = found->second.validator->CheckArgument(after.argument);
+  if (valid.ok()) return {};
+  return Error{ErrorCode::kInvalidConfig,
+               "invalid value '" + std::string(after.argument) + "' for validator.argument: " + valid.error().message};
+}
+
+const ValidatorService::Users& ValidatorService::TopicsByValidator() const {
+  const metadata::MetadataImage& image = *context_.state().image;
+  if (std::exchange(users_version_, image.version()) == image.version()) return users_;
+  users_.clear();
+  image.ForEachTopic([this](const metadata::TopicPtr& topic) {
+    if (const Choice choice = ChoiceOf(topic->configs); !choice.name.empty())
+      users_[std::string(choice.name)].push_back(topic->name);
+  });
+  return users_;
+}
+
+std::string ValidatorService::TroubleOf(const Instance& instance) const {
+  return context_.stopping() ? "" : instance.validator->Trouble();
+}
+
+std::vector<model::Finding> ValidatorService::Findings() const {
+  std::vector<model::Finding> findings;
+  for (const auto& [name, instance] : instances_) {
+    if (const std::string trouble = TroubleOf(instance); !trouble.empty())
+      findings.push_back({kValidatorTrouble.kind, "validator '" + name + "': " + trouble});
+  }
+  for (const auto& [name, topics] : TopicsByValidator()) {
+    if (!instances_.contains(name))
+      findings.push_back(
+          {kValidatorTrouble.kind, "it lacks the validator '" + name + "' of topic '" + topics.front() + "'"});
+  }
+  return findings;
+}
+
+}  // namespace chronik::validators

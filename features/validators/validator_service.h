@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Passes the batches of a topic to the validator that it names, and turns the judgement into a verdict and an event.
+//
+// Reader's order: validator.h, pure/patience.h, this file, node/plugin_validator.h.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "features/validators/conditions.h"
+#include "features/validators/pure/patience.h"
+#include "features/validators/validator.h"
+#include "kernel/broker/broker_node.h"
+#include "kernel/controller/context.h"
+#include "kernel/partition/write_rule.h"
+
+namespace chronik::validators {
+
+class ValidatorService final : public broker::Service, public partition::WriteRule, public controller::TopicRule {
+ public:
+  struct Instance {
+    Validator* validator = nullptr;
+    std::vector<Patience> patience;  // by shard
+    // Batches since the start.
+    std::atomic<uint64_t> valid{0};
+    std::atomic<uint64_t> invalid{0};
+    std::atomic<uint64_t> unchecked{0};
+  };
+  using Instances = std::map<std::string, Instance, std::less<>>;
+  using Users = std::map<std::string, std::vector<std::string>>;
+
+  // The validators are by name, and live until the broker has stopped.
+  ValidatorService(broker::BrokerNode& node, const std::map<std::string, Validator*>& validators);
+
+  Verdict Check(const Write& write) override;
+  // A topic can name only a validator that this node has, with an argument that it takes.
+  Status Check(const controller::TopicChange& change) override;
+  bool reads_other_topics() const override { return false; }
+
+  // Shard 0.
+  const Instances& instances() const { return instances_; }
+  const Users& TopicsByValidator() const;
+  std::string TroubleOf(const Instance& instance) const;
+
+  void OnOpening(partition::Partition& partition) override { partition.writer().SetRule(*this); }
+  std::string_view name() const override { return "validators"; }
+  std::span<const health::Condition> conditions() const override { return kConditions; }
+  std::vector<model::Finding> Findings() const override;
+
+ private:
+  controller::Context& context_;
+  Instances instances_;
+  mutable Users users_;  // as of the image with this version
+  mutable uint64_t users_version_ = 0;
+};
+
+}  // namespace chronik::validators
