@@ -35,7 +35,7 @@ typedef struct chr_topic_state {
 typedef struct chr_topic_change {
   uint32_t struct_size;
   uint32_t operation;            /* CHR_TOPIC_* */
-  chr_str principal;             /* "User:alice"; "User:ANONYMOUS" without authentication */
+  chr_str principal;             /* "User:alice"; empty for a link or a restore, where a refusal only warns */
   const chr_topic_state* before; /* NULL with CHR_TOPIC_CREATE */
   const chr_topic_state* after;  /* NULL with CHR_TOPIC_DELETE */
   void* ctx;

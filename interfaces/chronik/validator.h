@@ -42,14 +42,14 @@ typedef struct chr_validation {
 #define CHR_VALIDATION_ACCEPT 1
 #define CHR_VALIDATION_REJECT 2 /* after at least one call of `reject`; the plugin need not report every bad record */
 /* The plugin cannot decide now, and `err` says why. The host ignores the calls of `reject`, and asks again after a
- * short pause. After some seconds the client gets a retriable error. */
+ * short pause. After a while the client gets a retriable error. */
 #define CHR_VALIDATION_NOT_YET 3
 
 typedef struct chr_validator {
   uint32_t struct_size;
   uint32_t reserved;
-  /* Returns a CHR_VALIDATION_* for one batch. It is called from all shards at once, and answers from memory. The
-   * argument may be one that `check_argument` has not seen or would refuse. [io] */
+  /* Returns a CHR_VALIDATION_* for one batch, or for a part of a large one. It is called from all shards at once, and
+   * answers from memory. The argument may be one that `check_argument` has not seen or would refuse. [io] */
   int32_t (*validate)(void* self, const chr_validation* batch, chr_error* err) CHR_NX;
   /* Checks an argument when a topic's config is set: CHR_OK, or CHR_E_INVALID. Any thread. [io] */
   chr_status (*check_argument)(void* self, chr_str argument, chr_error* err) CHR_NX;

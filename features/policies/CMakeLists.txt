@@ -1,0 +1,2 @@
+# Topic policies.
+add_subdirectory(node)

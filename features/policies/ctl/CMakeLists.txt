@@ -1,0 +1,2 @@
+# Sources of chronikctl.
+set(feature_sources policies.cc PARENT_SCOPE)

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds the topic policy of the configuration to a node.
+#include <memory>
+#include <utility>
+
+#include "features/node.h"
+#include "features/policies/node/plugin_policy.h"
+#include "features/policies/policy_service.h"
+#include "kernel/admin/json.h"
+
+namespace chronik::main {
+namespace {
+
+std::string RenderPolicy(const policies::PolicyService& service, const std::string& plugin, NodeId node) {
+  Json::Value out;
+  out["node"] = admin::Number(node);
+  out["policies"] = Json::arrayValue;
+  if (!plugin.empty()) {
+    Json::Value& row = out["policies"].append(Json::Value());
+    row["plugin"] = plugin;
+    row["refused"] = service.refused();
+    row["warned"] = service.warned();
+    row["trouble"] = service.Trouble();
+  }
+  return admin::Text(out);
+}
+
+}  // namespace
+
+Status AddPolicies(const FeatureHost& host) {
+  const config::PluginSettings& settings = host.setup.settings.topic_policy;
+  const controller::Context& context = host.broker.controller().context();
+  std::shared_ptr<policies::PluginPolicy> policy;
+  if (host.setup.plugins.contains(settings.kind)) {
+    auto instance = host::PluginInstance::Create(host.setup.plugins.at(settings.kind), CHR_TOPIC_POLICY_1,
+                                                 host.plugin_services, InstanceOf(host.setup.settings, settings));
+    if (!instance.ok()) return instance.error();
+    CHRONIK_RETURN_IF_ERROR((*instance)->Start(nullptr));
+    policy = std::make_shared<policies::PluginPolicy>(*std::move(instance), context);
+    host.parts.plugins.push_back(policy);
+  }
+  const auto& service = host.broker.AddService<policies::PolicyService>(policy.get());
+  const auto list = [&](const admin::Request&, admin::Respond respond) {
+    context.executor.Post([&, respond = std::move(respond)]() mutable {
+      respond({200, RenderPolicy(service, settings.plugin, context.self())});
+    });
+  };
+  const admin::Listing listing{
+      .title = "Topic policy",
+      .rows = "policies",
+      .columns = {{"Plugin", "plugin"}, {"Refused", "refused"}, {"Warned", "warned"}, {"Trouble", "trouble"}}};
+  host.parts.routes.push_back({"GET", "/v1/policies", list, listing});
+  return {};
+}
+
+}  // namespace chronik::main
