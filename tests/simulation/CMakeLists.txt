@@ -51,8 +51,8 @@ chronik_library(chronik_simulated_cluster
           swarm/health_oracle.cc swarm/health_scenes.cc swarm/copy_oracle.cc swarm/failback.cc swarm/teams.cc
           swarm/links.cc swarm/queues.cc swarm/source.cc swarm/store_scenes.cc
           swarm/ledger.cc swarm/operations.cc swarm/retry_queue.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc
-          swarm/world.cc
-  PUBLIC chronik_links chronik_queues chronik_restore
+          swarm/world.cc swarm/rule_client.cc
+  PUBLIC chronik_validators chronik_links chronik_queues chronik_restore
          chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
 chronik_unit(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/copy_oracle.cc swarm/failback.cc swarm/teams.cc
           swarm/links.cc swarm/queues.cc swarm/source.cc
@@ -88,7 +88,8 @@ if(CHRONIK_TESTS)
   math(EXPR datacenter_seeds "${seeds} / 4")
   add_test(NAME simulation_swarm COMMAND chronik-sim --swarm --seeds 1..${datacenter_seeds} --jobs 1)
   add_test(NAME simulation_move_crashes COMMAND chronik-sim --swarm --features move-crashes,compaction,transactions --seeds 1..3 --jobs 1)
-  set_tests_properties(simulation_swarm simulation_move_crashes PROPERTIES TIMEOUT ${timeout} LABELS simulation)
+  add_test(NAME simulation_rules COMMAND chronik-sim --swarm --features rules,crashes,network,transactions --seeds 1..3 --jobs 1)
+  set_tests_properties(simulation_swarm simulation_rules simulation_move_crashes PROPERTIES TIMEOUT ${timeout} LABELS simulation)
   add_test(NAME simulation_swarm_long CONFIGURATIONS long COMMAND chronik-sim --swarm --seeds 1..${long_seeds} --jobs 2)
   set_tests_properties(simulation_swarm_long PROPERTIES TIMEOUT 3600 LABELS long PROCESSORS 2)
   foreach(mode async sync)

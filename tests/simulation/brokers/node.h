@@ -44,6 +44,7 @@ struct NodeContext {
   std::function<void(log::LogStore&, Executor& lane, model::Life&)> before_start = {};
   std::map<std::string, std::string> other_stores = {};  // their classes, by name
   std::function<std::unique_ptr<link::Session>(Executor& home)> open_source = {};
+  std::function<void(broker::BrokerNode&)> add_services = {};  // besides links and queues
 };
 
 class Node {

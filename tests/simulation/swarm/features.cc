@@ -28,6 +28,7 @@ constexpr auto kFeatureRows = std::to_array<FeatureRow>({
     {.name = "stores"},
     {.name = "queues"},
     {.name = "links"},
+    {.name = "rules", .excludes = Bit(Feature::kVersions)},
     {.name = "one-node"},
     {.name = "crashes"},
     {.name = "network", .excludes = Bit(Feature::kOneNode)},

@@ -29,6 +29,7 @@ enum class Feature : uint8_t {
   kStores,     // three on each node, between which replicas move
   kQueues,     // a share group consumes all topics
   kLinks,      // a link copies a topic, and may be promoted
+  kRules,      // validators, a topic policy and telemetry subscriptions
   kOneNode,
   // Faults
   kCrashes,

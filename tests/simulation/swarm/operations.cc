@@ -160,7 +160,7 @@ void CreateTopics(World& world) {
     world.client.Await("topic " + name + " is not created",
                        [&] { return CreateTopic(world, name, partitions) && Configure(world, name, configs); });
   };
-  create(kPlainTopic, 1, {});
+  create(kPlainTopic, 1, world.Has(Feature::kRules) ? Configs{{"validator", "steady"}} : Configs());
   create("second", 1, world.Has(Feature::kRetention) ? Expiring(world.random()) : Configs());
   if (world.Has(Feature::kCompaction)) create("compacted", 1, Compacted());
   if (world.Has(Feature::kMinInsync)) create(kStrictTopic, 1, {{"min.insync.replicas", world.datacenters ? "2" : "3"}});

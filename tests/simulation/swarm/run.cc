@@ -12,6 +12,7 @@
 #include "tests/simulation/swarm/operations.h"
 #include "tests/simulation/swarm/queues.h"
 #include "tests/simulation/swarm/retry_queue.h"
+#include "tests/simulation/swarm/rule_client.h"
 #include "tests/simulation/swarm/scenes.h"
 
 namespace chronik::sim::swarm {
@@ -94,7 +95,12 @@ class Swarm {
       retries_.Create();
       traffic_.Repeat(50ms, [this] { retries_.Step(); });
     }
+    if (world_.Has(Feature::kRules)) {
+      rules_.Create();
+      traffic_.Repeat(100ms, [this] { rules_.Step(); });
+    }
     chaos_.Run(options_.safety / 2);
+    if (world_.Has(Feature::kRules)) rules_.Audit();
     if (world_.ledger.has_queues) retries_.Audit();
     if (world_.cluster.NewestImage()->cluster_version() < metadata::kArchiveVersion) FinishUpgrade(world_);
     if (world_.Has(Feature::kTiering) && world_.Has(Feature::kVersions)) EnableTiering(world_, kTieredTopic);
@@ -126,6 +132,7 @@ class Swarm {
   const RunOptions options_;
   World world_;
   RetryQueue retries_{world_};
+  RuleClient rules_{world_};
   Traffic traffic_{world_};
   Chaos chaos_{world_, traffic_};
   std::string part_ = "chaos";

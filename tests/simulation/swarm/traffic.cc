@@ -112,6 +112,7 @@ bool Traffic::Send(const Batch& batch) {
       client_.Call<model::ProduceOutcome>(client_.LeaderOf(group), [this, batch](broker::Broker& broker, auto answer) {
         model::ProduceRequest request;
         request.timeout = 200ms;
+        request.sender = std::make_shared<model::Sender>(model::Sender{std::to_string(batch.numbers.front()), {}, {}});
         if (batch.transactional) request.transaction = {kTransactionalId, true, true};
         request.items.push_back({batch.ref, Bytes::Copy(batch.bytes.view())});
         broker.data.Produce(std::move(request), [this, &broker, ref = batch.ref, answer](const auto& outcomes) {

@@ -4,6 +4,8 @@
 #include <bit>
 #include <memory>
 
+#include "features/policies/policy_service.h"
+#include "features/validators/validator_service.h"
 #include "tests/simulation/brokers/archive.h"
 
 namespace chronik::sim::swarm {
@@ -57,6 +59,12 @@ std::string World::DrawShape() {
 }
 
 void World::Configure(brokers::Cluster& machines, const std::function<Bucket*(size_t slot)>& sink_of) {
+  machines.AddServices([this](broker::BrokerNode& node) {
+    if (!Has(Feature::kRules)) return;
+    node.AddService<validators::ValidatorService>(
+        std::map<std::string, validators::Validator*>{{"steady", &rules}, {"moody", &rules}});
+    node.AddService<policies::PolicyService>(&rules);
+  });
   machines.SetStandalone(machines.size() == 1);
   machines.ExpectDisturbances();
   machines.UseSource([this](Executor& home) { return source.Open(home); });

@@ -16,6 +16,7 @@
 #include "tests/simulation/swarm/features.h"
 #include "tests/simulation/swarm/health_oracle.h"
 #include "tests/simulation/swarm/ledger.h"
+#include "tests/simulation/swarm/rule_model.h"
 #include "tests/simulation/swarm/source.h"
 
 namespace chronik::sim::swarm {
@@ -56,6 +57,7 @@ class World {
 
   bool keeps_deleted = Has(Feature::kUndelete) && !Has(Feature::kVersions);  // likewise
   Source source{scheduler};
+  RuleModel rules{scheduler.random()};
   bool has_link = false;
   std::optional<std::vector<SourceLog>> promoted;  // the contents of the linked topic from then on
   brokers::Cluster cluster;
