@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/api/access.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "kernel/protocol/errors.h"
@@ -26,6 +27,15 @@ protocol::KafkaError DenialOf(ResourceType type) {
     case ResourceType::kTransactionalId: return protocol::KafkaError::kTransactionalIdAuthorizationFailed;
     default: return protocol::KafkaError::kClusterAuthorizationFailed;
   }
+}
+
+std::string AuditResult(std::span<const int16_t> codes) {
+  std::string result;
+  for (const int16_t code : codes) {
+    if (code == 0) continue;
+    result.append(result.empty() ? "" : ", ").append(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(code)));
+  }
+  return result.empty() ? "ok" : result;
 }
 
 }  // namespace
@@ -64,15 +74,32 @@ int32_t Access::Operations(ResourceType type, std::string_view name) const {
   return bits;
 }
 
+void Access::NoteResult(int16_t code, size_t count) {
+  for (; count > 0 && results_ < changes_.size(); --count) changes_[results_++].code = code;
+}
+
+void Access::NotePart(std::string_view what, std::string_view part, int16_t code) {
+  constexpr size_t kLineBytes = 3500;  // leaves room for one more part in a field of the audit log
+  constexpr size_t kLinesMax = 256;    // bounds the memory of a request that names millions of parts
+  const auto line =
+      std::find_if(changes_.rbegin(), changes_.rend(), [code](const Change& c) { return c.code == code; });
+  if (line != changes_.rend() && line->what.size() < kLineBytes) {
+    line->what.append(" ").append(part);
+  } else if (line == changes_.rend() || changes_.size() < kLinesMax) {
+    changes_.push_back({std::string(what.substr(0, kLineBytes / 2)).append(": ").append(part), code});
+  } else if (!line->what.ends_with(" and more")) {
+    line->what += " and more";
+  }
+}
+
 void Access::Finish(std::span<const int16_t> errors) {
   if (session_.TakeNewFailure()) RecordFailedAuthentication();
   if (changes_.empty() || security_.audit == nullptr) return;
-  std::string result;
-  for (const int16_t code : errors)
-    result.append(result.empty() ? "" : ", ").append(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(code)));
-  for (std::string& change : std::exchange(changes_, {})) {
+  for (size_t line = 0; auto& [what, code] : std::exchange(changes_, {})) {
     security_.audit->Record({security::AuditEvent::Kind::kChange, session_.principal(), session_.listener(),
-                             session_.address(), std::string(api_), std::move(change), result.empty() ? "ok" : result});
+                             session_.address(), std::string(api_), std::move(what),
+                             code ? AuditResult({&*code, 1}) : AuditResult(errors),
+                             series_.empty() ? "" : std::to_string(line++) + ' ' + series_});
   }
 }
 

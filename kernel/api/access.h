@@ -44,11 +44,23 @@ class Access {
   int32_t Operations(ResourceType type, std::string_view name = metadata::kClusterResource) const;
 
   // Notes an administrative change that the client has asked for. Finish writes the notes to the audit log.
-  void NoteChange(std::string what) { changes_.push_back(std::move(what)); }
+  void NoteChange(std::string what) { changes_.push_back({std::move(what)}); }
+  // Gives the next `count` noted changes their own error code, so that they do not share the errors of the response.
+  void NoteResult(int16_t code, size_t count = 1);
+  void NoteResultOfAll(int16_t code) { NoteResult(code, changes_.size()); }
+  // For a request that makes one change, `what`, to many parts. Parts with the same code share a line.
+  void NotePart(std::string_view what, std::string_view part, int16_t code);
+  // See AuditEvent::series.
+  void NoteSeries(std::string series) { series_ = std::move(series); }
   // `errors` are those of the whole response. Also records it if the request has failed the session.
   void Finish(std::span<const int16_t> errors);
 
  private:
+  struct Change {
+    std::string what;
+    std::optional<int16_t> code = {};
+  };
+
   void RecordFailedAuthentication() const;
   bool Decide(Permission permission, std::optional<std::string_view> name) const;
   int16_t Deny(Permission permission, std::string_view name) const;
@@ -58,10 +70,17 @@ class Access {
   security::Session& session_;
   std::string_view api_;
   Rule rule_ = Rule::Open();
-  std::vector<std::string> changes_;
+  std::vector<Change> changes_;
+  size_t results_ = 0;
+  std::string series_;
 };
 
 inline constexpr const char* kDeniedMessage = "authorization failed";
+
+inline std::string PartitionLabel(const std::string& topic, int32_t partition) {
+  constexpr size_t kTopicNameMax = 249;
+  return topic.substr(0, kTopicNameMax) + "-" + std::to_string(partition);
+}
 
 // Puts the result of Access::Check into an entry of a response, and returns whether it is a denial.
 template <class Entry>

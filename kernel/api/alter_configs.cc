@@ -92,9 +92,9 @@ Status ChangeLogLevel(const Call& call, const model::TopicConfigChange& change, 
   return {};
 }
 
-// Only the names: a value that is refused may be a password that was meant for Kafka.
+// Leaves out the values unless they were accepted: a rejected one may be a password that was meant for Kafka.
 std::string DescribeConfigChange(int8_t type, const metadata::ConfigResource* row,
-                                 const model::TopicConfigChange& change) {
+                                 const model::TopicConfigChange& change, bool accepted) {
   const char* const kind = row != nullptr            ? row->noun
                            : type == kTopicResource  ? "topic"
                            : type == kGroupResource  ? "group"
@@ -102,7 +102,11 @@ std::string DescribeConfigChange(int8_t type, const metadata::ConfigResource* ro
                                                      : "logger of broker";
   std::string text =
       std::string(change.replace ? "all configs of " : "configs of ") + kind + " '" + change.topic + "':";
-  for (const model::ConfigChange& one : change.changes) text += (one.how == How::kDelete ? " -" : " ") + one.name;
+  for (const model::ConfigChange& one : change.changes) {
+    text += (one.how == How::kDelete ? " -" : " ") + one.name;
+    if (accepted && one.value && one.how != How::kDelete)
+      text += (one.how == How::kSet ? "=" : one.how == How::kSubtract ? "-=" : "+=") + *one.value;
+  }
   return text;
 }
 
@@ -145,6 +149,7 @@ void Alter(CallPtr call) {
   std::map<std::pair<int8_t, std::string>, int> named;
   for (const auto& resource : request.resources) ++named[{resource.resource_type, resource.resource_name}];
   ConfigChanges all;
+  std::vector<std::pair<size_t, model::TopicConfigChange>> audited;  // by place in the response
   for (const auto& resource : request.resources) {
     auto& out = response.responses.emplace_back();
     const int8_t type = out.resource_type = resource.resource_type;
@@ -160,19 +165,26 @@ void Alter(CallPtr call) {
     }
     if (IsDenied(out, CheckConfigResource(call->access, AclOperation::kAlterConfigs, type, out.resource_name)))
       continue;
-    if (!request.validate_only) call->access.NoteChange(DescribeConfigChange(type, row, *change));
+    if (!request.validate_only) audited.emplace_back(response.responses.size() - 1, *change);
     const Status added = all.Add(*call, type, *std::move(change), response.responses.size() - 1, request.validate_only);
     if (!added.ok()) SetError(out, added.error());
   }
   for (auto& one : all.topics.changes) one.principal = call->session.principal();
   broker::Broker& broker = call->broker;
-  auto outcomes = std::make_shared<Gather<model::Errors>>(3, [call = std::move(call), response = std::move(response),
-                                                              all](const std::vector<model::Errors>& errors) mutable {
-    all.topics.Fill(errors[0], response);
-    all.brokers.Fill(errors[1], response);
-    all.groups.Fill(errors[2], response);
-    call->Reply(response);
-  });
+  auto outcomes = std::make_shared<Gather<model::Errors>>(
+      3, [call = std::move(call), response = std::move(response), all,
+          audited = std::move(audited)](const std::vector<model::Errors>& errors) mutable {
+        all.topics.Fill(errors[0], response);
+        all.brokers.Fill(errors[1], response);
+        all.groups.Fill(errors[2], response);
+        for (const auto& [place, change] : audited) {
+          const auto& out = response.responses[place];
+          const metadata::ConfigResource* const row = call->services.rows().FindResource(out.resource_type);
+          call->access.NoteChange(DescribeConfigChange(out.resource_type, row, change, out.error_code == 0));
+          call->access.NoteResult(out.error_code);
+        }
+        call->Reply(response);
+      });
   broker.topics.ChangeTopicConfigs(std::move(all.topics.changes), request.validate_only, kPatience, outcomes->Slot(0));
   broker.admin.ChangeBrokerConfigs(std::move(all.brokers.changes), request.validate_only, kPatience, outcomes->Slot(1));
   broker.admin.ChangeClients(std::move(all.groups.changes),

@@ -56,6 +56,13 @@ AlterPartitionReassignmentsResponse DenyMoves(const AlterPartitionReassignmentsR
   return response;
 }
 
+void AuditMoves(Access& access, const AlterPartitionReassignmentsResponse& response) {
+  for (const auto& topic : response.responses) {
+    for (const auto& p : topic.partitions)
+      access.NotePart("replicas of partitions", PartitionLabel(topic.name, p.partition_index), p.error_code);
+  }
+}
+
 }  // namespace
 
 void HandleAlterPartitionReassignments(CallPtr call) {
@@ -71,7 +78,6 @@ void HandleAlterPartitionReassignments(CallPtr call) {
   for (const auto& topic : request.topics) {
     auto& answers = response.responses.emplace_back();
     answers.name = topic.name;
-    call->access.NoteChange(std::to_string(topic.partitions.size()) + " partitions of topic '" + topic.name + "'");
     for (const auto& asked : topic.partitions) {
       auto& answer = answers.partitions.emplace_back();
       answer.partition_index = asked.partition_index;
@@ -97,6 +103,7 @@ void HandleAlterPartitionReassignments(CallPtr call) {
                                        answer.error_code = ToCode(outcomes[i]);
                                        answer.error_message = ToMessage(outcomes[i]);
                                      }
+                                     AuditMoves(call->access, response);
                                      call->Reply(response);
                                    });
 }

@@ -42,12 +42,15 @@ void HandleAlterReplicaLogDirs(CallPtr call) {
     }
   }
   if (denied != 0) return call->Reply(response);
-  call->access.NoteChange("choose the log directories of " + std::to_string(choices.size()) + " replicas");
   broker.admin.ChooseDirectories(std::move(choices), [call = std::move(call), response = std::move(response)](
                                                          const model::Errors& errors) mutable {
     auto error = errors.begin();
     for (auto& topic : response.results) {
-      for (auto& partition : topic.partitions) partition.error_code = CodeOfDirectoryChoice(*error++);
+      for (auto& partition : topic.partitions) {
+        partition.error_code = CodeOfDirectoryChoice(*error++);
+        call->access.NotePart("log directories of replicas",
+                              PartitionLabel(topic.topic_name, partition.partition_index), partition.error_code);
+      }
     }
     call->Reply(response);
   });

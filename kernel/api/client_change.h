@@ -33,6 +33,7 @@ void CommitAndReply(CallPtr call, ClientCommands commands, Response response, st
   admin.ChangeClients(std::move(commands),
                       [call = std::move(call), response = std::move(response), entries](const Status& status) mutable {
                         FailRemaining(response.*entries, status);
+                        call->access.NoteResultOfAll(ToCode(ErrorOf(status)));
                         call->Reply(response);
                       });
 }

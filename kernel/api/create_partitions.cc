@@ -68,6 +68,7 @@ void HandleCreatePartitions(CallPtr call) {
                                    for (size_t i = 0; i < outcomes.size(); ++i) {
                                      response.results[places[i]].error_code = ToCode(outcomes[i]);
                                      response.results[places[i]].error_message = ToMessage(outcomes[i]);
+                                     call->access.NoteResult(ToCode(outcomes[i]));
                                    }
                                    call->Reply(response);
                                  });

@@ -119,6 +119,7 @@ void HandleCreateTopics(CallPtr call) {
                                for (size_t i = 0; i < outcomes.size(); ++i) {
                                  auto& out = response.topics[places[i]];
                                  out.error_code = ToCode(outcomes[i].error);
+                                 call->access.NoteResult(out.error_code);
                                  out.error_message = ToMessage(outcomes[i].error);
                                  if (outcomes[i].error) continue;
                                  out.topic_id = outcomes[i].id;

@@ -24,6 +24,7 @@ void HandleDeleteGroups(CallPtr call) {
         for (const auto& reply : replies) {
           const auto& group = reply.groups.front();
           response.results.push_back({group.id, ToCode(group.error), std::nullopt});
+          asked->access.NoteResult(ToCode(group.error));
         }
         asked->Reply(response);
       });

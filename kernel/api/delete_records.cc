@@ -63,6 +63,7 @@ void HandleDeleteRecords(CallPtr call) {
                               for (size_t i = 0; i < outcomes.size(); ++i) {
                                 auto& out = response.topics[places[i].first].partitions[places[i].second];
                                 out.error_code = ToCode(outcomes[i].error);
+                                call->access.NoteResult(out.error_code);
                                 out.low_watermark = outcomes[i].log_start_offset.value;
                               }
                               call->Reply(response);

@@ -85,6 +85,7 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
                                    outcomes[i]->code = ErrorCode::kUnknownTopic;
                                  response.responses[places[i]].error_code = ToCode(outcomes[i]);
                                  response.responses[places[i]].error_message = ToMessage(outcomes[i]);
+                                 call->access.NoteResult(ToCode(outcomes[i]));
                                }
                                call->Reply(response);
                              });

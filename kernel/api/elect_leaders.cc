@@ -94,7 +94,6 @@ void HandleElectLeaders(CallPtr call) {
   }
   const bool all = !request.topic_partitions;
   Asked asked = Read(*call->broker.cluster.image(), request, request.election_type == kUnclean);
-  call->access.NoteChange("leaders of " + std::to_string(asked.elections.size()) + " partitions");
   broker::Broker& broker = call->broker;
   broker.topics.ElectLeaders(
       std::move(asked.elections), std::chrono::milliseconds(std::max(request.timeout_ms, 0)),
@@ -107,6 +106,10 @@ void HandleElectLeaders(CallPtr call) {
           answer.error_message = ToMessage(outcomes[i]);
         }
         if (all) LeaveOutNotNeeded(response);
+        for (const auto& topic : response.replica_election_results) {
+          for (const auto& p : topic.partition_result)
+            call->access.NotePart("leaders of partitions", PartitionLabel(topic.topic, p.partition_id), p.error_code);
+        }
         call->Reply(response);
       });
 }

@@ -244,6 +244,7 @@ void HandleMetadata(CallPtr call) {
                              [call = std::move(call), request = std::move(request), names = std::move(names),
                               failed = std::move(failed)](std::vector<model::CreateTopicOutcome> outcomes) mutable {
                                for (size_t i = 0; i < outcomes.size(); ++i) {
+                                 call->access.NoteResult(ToCode(outcomes[i].error));
                                  // Another request may have created the topic meanwhile.
                                  if (outcomes[i].error && outcomes[i].error->code != ErrorCode::kTopicExists)
                                    failed.emplace(names[i], ToCode(WhyMissing(outcomes[i].error->code)));

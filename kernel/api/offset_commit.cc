@@ -2,6 +2,7 @@
 // OffsetCommit (key 8): how far a group has come. Of a topic that does not exist nothing is kept, as with Kafka.
 #include "kernel/protocol/generated/offset_commit.h"
 
+#include <memory>
 #include <utility>
 
 #include "kernel/api/errors.h"
@@ -37,6 +38,19 @@ void Respond(CallPtr call, OffsetCommitResponse response, const Places& places,
   call->Reply(response);
 }
 
+// A commit from outside the group is a reset of its offsets, or the progress of a consumer that assigns partitions to
+// itself. The protocol does not tell them apart, so those of one connection are a series.
+void AuditCommit(Call& call, const groups::OffsetCommit& commit, const groups::OffsetCommitReply& reply) {
+  const std::string what = "offsets of group '" + commit.group + "'";
+  call.access.NoteSeries(call.origin.peer + ' ' + commit.group);
+  auto result = reply.partitions.begin();
+  for (const auto& [topic, partitions, id] : commit.topics) {
+    for (const auto& p : partitions)
+      call.access.NotePart(what, PartitionLabel(topic, p.partition) + "=" + std::to_string(p.offset),
+                           ToCode((result++)->error));
+  }
+}
+
 }  // namespace
 
 void HandleOffsetCommit(CallPtr call) {
@@ -66,11 +80,14 @@ void HandleOffsetCommit(CallPtr call) {
     }
   }
   if (some_denied && places.empty()) return call->Reply(response);
-  AskGroup<groups::OffsetCommitReply>(std::move(call), request.group_id, std::move(commit),
-                                      [response = std::move(response), places = std::move(places)](
-                                          CallPtr asked, const groups::OffsetCommitReply& reply) mutable {
-                                        Respond(std::move(asked), std::move(response), places, reply);
-                                      });
+  auto audited = commit.member.empty() ? std::make_shared<const groups::OffsetCommit>(commit) : nullptr;
+  AskGroup<groups::OffsetCommitReply>(
+      std::move(call), request.group_id, std::move(commit),
+      [response = std::move(response), places = std::move(places), audited = std::move(audited)](
+          CallPtr asked, const groups::OffsetCommitReply& reply) mutable {
+        if (audited) AuditCommit(*asked, *audited, reply);
+        Respond(std::move(asked), std::move(response), places, reply);
+      });
 }
 
 }  // namespace chronik::api

@@ -15,15 +15,17 @@ namespace {
 using protocol::OffsetDeleteResponse;
 using Places = std::vector<std::pair<size_t, size_t>>;  // of what was asked of the coordinator, in the response
 
-void Respond(CallPtr call, OffsetDeleteResponse response, const Places& places,
+void Respond(CallPtr call, OffsetDeleteResponse response, const Places& places, const std::string& group,
              const groups::OffsetDeleteReply& reply) {
   response.error_code = ToCode(reply.error);
-  if (reply.error != groups::GroupError::kNone) {
-    response.topics.clear();
-    return call->Reply(response);
+  const std::string what = "offsets of group '" + group + "'";
+  for (size_t i = 0; i < places.size(); ++i) {
+    auto& topic = response.topics[places[i].first];
+    auto& out = topic.partitions[places[i].second];
+    out.error_code = response.error_code != 0 ? response.error_code : ToCode(reply.partitions[i].error);
+    call->access.NotePart(what, PartitionLabel(topic.name, out.partition_index), out.error_code);
   }
-  for (size_t i = 0; i < places.size(); ++i)
-    response.topics[places[i].first].partitions[places[i].second].error_code = ToCode(reply.partitions[i].error);
+  if (response.error_code != 0) response.topics.clear();
   call->Reply(response);
 }
 
@@ -42,10 +44,7 @@ void HandleOffsetDelete(CallPtr call) {
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
     const int16_t denied = call->access.Check(kReadTopic, topic.name);
-    if (found.ok() && denied == 0) {
-      remove.topics.push_back({topic.name, {}});
-      call->access.NoteChange("offsets of group '" + request.group_id + "' in topic '" + topic.name + "'");
-    }
+    if (found.ok() && denied == 0) remove.topics.push_back({topic.name, {}});
     for (const auto& p : topic.partitions) {
       const auto known = found.ok() ? FindPartition(**found, p.partition_index) : found.error();
       out.partitions.push_back({p.partition_index, CodeOfPartition(denied, known)});
@@ -54,11 +53,12 @@ void HandleOffsetDelete(CallPtr call) {
       remove.topics.back().partitions.push_back(p.partition_index);
     }
   }
-  AskGroup<groups::OffsetDeleteReply>(std::move(call), request.group_id, std::move(remove),
-                                      [response = std::move(response), places = std::move(places)](
-                                          CallPtr asked, const groups::OffsetDeleteReply& reply) mutable {
-                                        Respond(std::move(asked), std::move(response), places, reply);
-                                      });
+  AskGroup<groups::OffsetDeleteReply>(
+      std::move(call), request.group_id, std::move(remove),
+      [response = std::move(response), places = std::move(places), group = request.group_id](
+          CallPtr asked, const groups::OffsetDeleteReply& reply) mutable {
+        Respond(std::move(asked), std::move(response), places, group, reply);
+      });
 }
 
 }  // namespace chronik::api

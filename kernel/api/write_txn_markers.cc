@@ -71,6 +71,7 @@ void HandleWriteTxnMarkers(CallPtr call) {
         for (size_t i = 0; i < errors.size(); ++i) {
           const MarkerPlace& at = places[i];
           response.markers[at.marker].topics[at.topic].partitions[at.partition].error_code = ToCode(errors[i]);
+          call->access.NoteResult(ToCode(errors[i]));
         }
         call->Reply(response);
       });

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <string_view>
+#include <utility>
 
 #include "kernel/base/printable.h"
 #include "kernel/base/utc_time.h"
@@ -43,13 +44,20 @@ std::string FormatAuditEvent(const AuditEvent& event, WallTime time, uint64_t sk
   return line + '}';
 }
 
+bool AuditLimiter::BeginsSeries(const AuditEvent& event, Instant now) {
+  const size_t hash = std::hash<std::string>()(event.principal + '\n' + event.result + '\n' + event.series);
+  if (series_ends_.size() >= kSeriesMax && !series_ends_.contains(hash)) return true;
+  return std::exchange(series_ends_[hash], now + kSeriesPause) <= now;
+}
+
 bool AuditLimiter::Admits(const AuditEvent& event, Instant now) {
-  if (event.kind == AuditEvent::Kind::kChange) return true;
   if (now >= window_end_) {
     window_end_ = now + kWindow;
     seen_.clear();
     admitted_ = 0;
+    std::erase_if(series_ends_, [now](const auto& series) { return series.second <= now; });
   }
+  if (event.kind == AuditEvent::Kind::kChange) return event.series.empty() || BeginsSeries(event, now);
   if (admitted_ == kEventsPerWindow) return false;
   std::set<size_t>& seen = seen_[event.address];
   const size_t hash = std::hash<std::string>()(event.principal + '\n' + event.request + '\n' + event.detail);

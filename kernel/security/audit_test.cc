@@ -33,5 +33,16 @@ TEST(Audit, AFloodHidesNeitherOtherClientsNorChanges) {
   EXPECT_TRUE(limiter.Admits(event, now + AuditLimiter::kWindow));
 }
 
+TEST(Audit, ASeriesIsWrittenOnceUntilItPauses) {
+  AuditLimiter limiter;
+  Instant now;
+  AuditEvent event{AuditEvent::Kind::kChange, "User:a", "", "::1", "OffsetCommit", "", "ok", "first"};
+  EXPECT_TRUE(limiter.Admits(event, now));
+  for (int i = 0; i < 5; ++i) EXPECT_FALSE(limiter.Admits(event, now += AuditLimiter::kSeriesPause / 2));
+  EXPECT_TRUE(limiter.Admits(event, now += AuditLimiter::kSeriesPause));
+  event.series = "second";
+  EXPECT_TRUE(limiter.Admits(event, now));
+}
+
 }  // namespace
 }  // namespace chronik::security

@@ -25,9 +25,14 @@ void HandleAlterShareGroupOffsets(CallPtr call) {
       if (code == 0) alter.starts[{name, partition}] = Offset(start);
     }
   }
-  call->access.NoteChange("share group '" + request.group_id + "'");
-  auto respond = [response = std::move(response)](CallPtr asked, const groups::OffsetDeleteReply& reply) mutable {
+  auto respond = [response = std::move(response), what = "share group '" + request.group_id + "'",
+                  starts = alter.starts](CallPtr asked, const groups::OffsetDeleteReply& reply) mutable {
     response.error_code = ToCode(reply.error);
+    for (const auto& [key, start] : starts) {
+      const auto& [topic, partition] = key;
+      asked->access.NotePart(what, PartitionLabel(topic, partition) + "=" + std::to_string(start.value),
+                             response.error_code);
+    }
     if (response.error_code != 0) response.responses.clear();
     asked->Reply(response);
   };

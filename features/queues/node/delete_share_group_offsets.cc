@@ -19,10 +19,13 @@ void HandleDeleteShareGroupOffsets(CallPtr call) {
     response.responses.emplace_back().topic_name = name;
     if (!IsDenied(response.responses.back(), call->access.Check(kReadTopic, name))) deletion.topics.insert(name);
   }
-  call->access.NoteChange("share group '" + request.group_id + "'");
-  auto respond = [response = std::move(response)](CallPtr asked, const groups::OffsetDeleteReply& reply) mutable {
+  auto respond = [response = std::move(response), what = "share group '" + request.group_id + "'"](
+                     CallPtr asked, const groups::OffsetDeleteReply& reply) mutable {
     response.error_code = ToCode(reply.error);
-    if (response.error_code != 0) response.responses.clear();
+    if (response.error_code != 0) {
+      response.responses.clear();
+      asked->access.NoteChange(what);
+    }
     for (auto& out : response.responses) {
       if (out.error_code != 0) continue;
       const metadata::TopicPtr topic = asked->broker.cluster.image()->FindTopic(out.topic_name);
@@ -31,6 +34,7 @@ void HandleDeleteShareGroupOffsets(CallPtr call) {
       } else {
         out.topic_id = topic->id;
       }
+      asked->access.NotePart(what, out.topic_name, out.error_code);
     }
     asked->Reply(response);
   };

@@ -62,7 +62,7 @@ void AuditLog::Record(security::AuditEvent event) {
   if (!options_.enabled) return;
   std::unique_lock lock(mutex_);
   if (!limiter_.Admits(event, thread_.Now())) {
-    ++skipped_;
+    if (event.kind != Kind::kChange) ++skipped_;
     return;
   }
   const std::string line = security::FormatAuditEvent(event, thread_.WallNow(), std::exchange(skipped_, 0)) + '\n';
