@@ -31,6 +31,14 @@ api::Permission PermissionFor(const admin::Request& request) {
                                                                           : api::kDescribeCluster;
 }
 
+// Names the route, since all commands share one Kafka API. The body may hold a password, and is left out.
+void AuditDenial(const api::Call& call, const admin::Request& request, const std::string& lacking) {
+  security::AuditSink* const audit = call.services.security().audit;
+  if (audit == nullptr) return;
+  audit->Record({security::AuditEvent::Kind::kDenied, request.principal, request.listener, request.address,
+                 "ChronikAdmin", lacking + " for " + request.method + " " + request.path});
+}
+
 }  // namespace
 
 // Its timer owns it, so that the call ends on its shard even if no answer comes.
@@ -61,11 +69,15 @@ void RemoteAdmin::Serve(api::CallPtr call) {
 
 std::string RemoteAdmin::Refusal(const api::Call& call, const admin::Request& request) const {
   const api::Permission needed = PermissionFor(request);
-  if (call.access.Check(needed) != 0)
-    return "authorization failed: " + request.principal + " needs the operation '" +
-           std::string(security::NameOf(needed.operation)) + "' on the cluster";
-  if (api_ == nullptr || mode_ == "off") return "admin.remote or admin.listen is off on this broker";
-  if (call.access.enforced() || mode_ == "open") return "";
+  if (!call.access.Allows(needed)) {
+    const std::string operation(security::NameOf(needed.operation));
+    AuditDenial(call, request, operation + " cluster '" + std::string(metadata::kClusterResource) + "'");
+    return "authorization failed: " + request.principal + " needs the operation '" + operation + "' on the cluster";
+  }
+  const bool off = api_ == nullptr || mode_ == "off";
+  if (!off && (call.access.enforced() || mode_ == "open")) return "";
+  if (request.method != "GET") AuditDenial(call, request, "admin.remote");
+  if (off) return "admin.remote or admin.listen is off on this broker";
   return "without security.authorization this command works only on the broker's machine, with --data-dir, --config or "
          "--admin; admin.remote = \"open\" allows it to every client";
 }

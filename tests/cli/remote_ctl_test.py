@@ -108,6 +108,7 @@ class Locked(CtlTest):
         wait_until(lambda: expected <= {(event["event"], event["principal"], event["request"]) for event in self.node.audit()
                                         if event["listener"] == "SASL_SSL"}, 20, "the audit log")
         self.assertNotIn("n3w", self.node.audit_log.read_text())
+        self.assertIn("for POST /v1/balance/pause", self.node.audit_log.read_text())
 
     def status_of(self, port, method, target, body=b""):
         fields = b"".join(struct.pack(size, len(field)) + field for size, field in ((">h", method), (">h", target), (">i", body)))
