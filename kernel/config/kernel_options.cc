@@ -138,6 +138,10 @@ Specs LogOptions() {
   return {
       {.section = "log", .key = "level", .type = kEnum, .default_text = "info", .range = "",
        .choices = {"debug", "info", "warn", "error"}, .doc = "The least severe messages that are written."},
+      {.section = "log", .key = "format", .type = kEnum, .default_text = "text", .range = "",
+       .choices = {"text", "json"},
+       .doc = "`json`: one object a line, with `time`, `level`, `thread`, `source` and `message`. Crash reports, "
+              "errors in the configuration and the header of a file in `directory` stay text."},
       {.section = "log", .key = "directory", .type = kPath, .default_text = "", .range = "",
        .doc = "Log files go here, and reports of crashes into `chronikd.crash`; empty: standard error only.",
        .may_be_empty = true},

@@ -202,6 +202,7 @@ Settings MakeSettings(const Config& config) {
   settings.allow_ld_env = config.Get<bool>("plugins.allow_ld_env");
   settings.plugin_checks = config.Get<std::string>("plugins.checks");
   settings.log.level = LevelOf(config.Get<std::string>("log.level"));
+  settings.log.json = config.Get<std::string>("log.format") == "json";
   settings.log.directory = config.Get<std::string>("log.directory");
   settings.log.file_bytes_max = Whole<uint64_t>(config, "log.max_file_size");
   settings.log.retention_days = Whole<uint32_t>(config, "log.retention_days");

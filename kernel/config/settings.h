@@ -155,6 +155,7 @@ struct LogSettings {
   std::string directory;  // empty: stderr only
   uint64_t file_bytes_max = 100 << 20;
   uint32_t retention_days = 30;  // 0: for ever
+  bool json = false;
 };
 
 struct Settings {

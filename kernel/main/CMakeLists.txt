@@ -19,6 +19,6 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug" OR CHRONIK_SANITIZE)
   target_compile_definitions(chronikd PRIVATE CHRONIK_DEBUG_BUILD)
 endif()
 
-chronik_test(glog_sink_test SOURCES glog_sink_test.cc glog_sink.cc LIBS chronik_base chronik_config glog::glog)
+chronik_test(glog_sink_test SOURCES glog_sink_test.cc glog_sink.cc LIBS chronik_base chronik_config glog::glog jsoncpp_lib)
 chronik_test(resources_test SOURCES machine_test.cc resources_test.cc LIBS chronik_setup)
 chronik_test(main_test SOURCES heartbeat_test.cc heartbeat.cc identity_test.cc LIBS chronik_identity jsoncpp_lib)

@@ -3,32 +3,57 @@
 
 #include <fcntl.h>
 #include <glog/logging.h>
+#include <json/writer.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
 
 #include "kernel/base/invariant.h"
 #include "kernel/base/log.h"
+#include "kernel/base/printable.h"
 #include "kernel/base/start_errors.h"
+#include "kernel/base/utc_time.h"
 
 namespace chronik::main {
 namespace {
 
 constexpr const char* kProgram = "chronikd";
 
+bool g_json_lines = false;
+
+std::string JsonLine(LogLevel level, std::string_view file, int line, std::string_view text) {
+  constexpr std::array kLevels = {"debug", "info", "warn", "error"};
+  constexpr size_t kMessageBytesMax = 29000;  // glog cuts a line at 30,000 bytes, which would leave the object open
+  const auto quoted = [](std::string_view raw) { return Json::valueToQuotedString(Printable(raw, "\n\t").c_str()); };
+  std::string message = quoted(text);
+  while (message.size() > kMessageBytesMax) {
+    text.remove_suffix(text.size() / 2);
+    message = quoted(std::string(text) + "...");
+  }
+  const int64_t now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+  std::string time = FormatUtc(now);
+  time.insert(time.size() - 1, "." + std::to_string(1000 + now % 1000).substr(1));
+  const std::string source = std::string(file.substr(file.rfind('/') + 1)) + ":" + std::to_string(line);
+  return R"({"time":")" + time + R"(","level":")" + kLevels.at(static_cast<size_t>(level)) + R"(","thread":)" +
+         std::to_string(::gettid()) + R"(,"source":)" + quoted(source) + R"(,"message":)" + message + "}";
+}
+
 void WriteToGlog(LogLevel level, const char* file, int line, std::string_view text) {
   const auto severity = level == LogLevel::kError  ? google::GLOG_ERROR
                         : level == LogLevel::kWarn ? google::GLOG_WARNING
                                                    : google::GLOG_INFO;
-  google::LogMessage(file, line, severity).stream() << text;
+  google::LogMessage(file, line, severity).stream()
+      << (g_json_lines ? std::string_view(JsonLine(level, file, line, text)) : text);
 }
 
 // A violated invariant: the line goes to the log and the log to the disk before the process aborts.
 void WriteDyingWords(const char* text) {
-  google::LogMessage(kProgram, 0, google::GLOG_ERROR).stream() << text;
+  WriteToGlog(LogLevel::kError, kProgram, 0, text);
   google::FlushLogFiles(google::GLOG_INFO);
 }
 
@@ -102,6 +127,8 @@ Status StartLogging(const config::LogSettings& settings) {
     RemoveOldLogs(settings);
   }
   FLAGS_logtostderr = settings.directory.empty();
+  g_json_lines = settings.json;
+  if (settings.json) FLAGS_log_prefix = false;
   FLAGS_logbufsecs = 0;
   google::InitGoogleLogging(kProgram);
   google::InstallFailureSignalHandler();
