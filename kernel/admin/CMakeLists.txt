@@ -8,7 +8,8 @@ chronik_library(chronik_health SOURCES health.cc PUBLIC chronik_model)
 chronik_library(chronik_admin
   SOURCES acl_routes.cc api.cc audit.cc boost_impl.cc cluster_metrics.cc datacenter_routes.cc endpoint.cc errors.cc json.cc
           listen_socket.cc render.cc render_archive.cc render_balance.cc session.cc status_page.cc status_source.cc
-          deleted_topic_routes.cc named_body.cc store_routes.cc topic_usage.cc uri.cc user_routes.cc
+          deleted_topic_routes.cc inventory.cc listing_source.cc named_body.cc rate_graph.cc store_routes.cc
+          topic_usage.cc uri.cc user_routes.cc
   PUBLIC chronik_base chronik_config chronik_broker chronik_health chronik_security chronik_server
   PRIVATE Boost::boost jsoncpp_lib)
 target_compile_definitions(chronik_admin PRIVATE BOOST_BEAST_SEPARATE_COMPILATION)

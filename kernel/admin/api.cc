@@ -12,6 +12,8 @@
 #include "kernel/admin/deleted_topic_routes.h"
 #include "kernel/admin/errors.h"
 #include "kernel/admin/health.h"
+#include "kernel/admin/inventory.h"
+#include "kernel/admin/json.h"
 #include "kernel/admin/render.h"
 #include "kernel/admin/store_routes.h"
 #include "kernel/admin/uri.h"
@@ -102,12 +104,16 @@ const std::vector<Api::Route>& Api::Routes() {
       {"GET", "/v1/broker/safe-to-stop", &Api::SafeToStop},
       {"GET", "/v1/plugins", &Api::Plugins},
       {"GET", "/v1/config", &Api::Config},
+      {"GET", "/v1/config/dynamic", &Api::Forward<&ListDynamicConfig>},
+      {"GET", "/v1/groups", &Api::Forward<&ListGroups>},
+      {"GET", "/v1/listings", &Api::Listings},
       {"GET", "/v1/version", &Api::Version},
   };
   return routes;
 }
 
 void Api::Add(const FeatureRoute& route) {
+  if (route.listing) listings_.emplace_back(route.path);
   routes_.push_back({route.method, route.path,
                      [handle = route.handle](Api&, Call call) { handle(call.request, std::move(call.respond)); }});
 }
@@ -285,6 +291,13 @@ void Api::Finalize(Call call) {
 void Api::Plugins(Call call) { call.respond({200, RenderPlugins(facts_)}); }
 
 void Api::Config(Call call) { call.respond({200, RenderConfig(facts_)}); }
+
+void Api::Listings(Call call) {
+  Json::Value out;
+  out["paths"] = Json::arrayValue;
+  for (const std::string& path : listings_) out["paths"].append(path);
+  call.respond({200, Text(out)});
+}
 
 void Api::Version(Call call) { call.respond({200, RenderVersion(facts_)}); }
 

@@ -68,6 +68,7 @@ class Api {
   void AddReplicas(Call call);
   void Plugins(Call call);
   void Config(Call call);
+  void Listings(Call call);
   void Version(Call call);
   // Returns what takes the report of the cluster, asks for those of all partitions, and responds with the judgement.
   using Judge = UniqueFunction<Response(const model::ClusterReport&, const std::vector<model::PartitionReport>&)>;
@@ -78,6 +79,7 @@ class Api {
   security::AuditSink* const audit_;
   PartitionRounds partitions_;
   std::vector<Route> routes_ = Routes();
+  std::vector<std::string> listings_;
 };
 
 }  // namespace chronik::admin

@@ -44,7 +44,7 @@ struct Listing {
   const char* title;
   const char* rows;  // the response's array of objects, the most important first
   std::vector<Column> columns;
-  // The page knows no ACLs. On a node with logins or ACLs it shows only the number of rows, unless this is set.
+  // The page knows no ACLs. On a node with TLS, SASL or ACLs it shows only the number of rows, unless this is set.
   bool is_public = false;
 };
 

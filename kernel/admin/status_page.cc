@@ -38,6 +38,8 @@ section,.tiles div{margin-top:14px;padding:12px 16px;background:var(--card);bord
 table{width:100%;border-collapse:collapse;font-variant-numeric:tabular-nums}
 th{color:var(--dim);font-weight:500}th,td{padding:4px 16px 4px 0;text-align:left;vertical-align:top}
 td{border-top:1px solid var(--line);max-width:480px;overflow-wrap:break-word}
+svg{display:block;width:100%;height:40px;overflow:visible;border-bottom:1px solid var(--line)}
+polyline{fill:none;stroke:var(--link);stroke-width:1.5;stroke-linejoin:round;vector-effect:non-scaling-stroke}
 .good{color:var(--good)}.bad{color:var(--bad);font-weight:600}
 </style>
 )html";
@@ -135,9 +137,10 @@ Html Reasons(const char* title, const std::vector<Reason>& reasons) {
   });
 }
 
-// Only the nodes of a cluster measure their disks by themselves.
+// Prefers the figures that a node reports to its cluster, so that every node's page shows the same size.
 Html Disk(model::MemberReport member, NodeId self, const ProgramFacts& facts) {
-  if (const auto own = member.id == self && facts.disk_space ? facts.disk_space() : model::DiskSpace();
+  if (const auto own =
+          member.id == self && member.disk_bytes == 0 && facts.disk_space ? facts.disk_space() : model::DiskSpace();
       own.total_bytes > 0) {
     member.disk_bytes = static_cast<uint64_t>(own.total_bytes);
     member.disk_used_bytes = static_cast<uint64_t>(own.total_bytes - own.usable_bytes);
@@ -238,24 +241,7 @@ Html Groups(const model::GroupsReport& report) {
                  {"Group", "State", "Type", "Coordinator", "Topics", "Lag"}, by_lag, kRowsMax, row);
 }
 
-Html Queues(const model::GroupsReport& report) {
-  std::vector<std::pair<std::string, model::TopicLag>> queues;
-  for (const model::GroupReport& group : report.groups) {
-    for (const model::TopicLag& topic : group.topics) {
-      if (group.type == "share") queues.emplace_back(group.id, topic);
-    }
-  }
-  if (queues.empty()) return {};
-  return Section("Queues", {"Share group", "Topic", "Lag", "Locks", "Redelivered", "Given up"}, queues, kRowsMax,
-                 [](const auto& queue) {
-                   const auto& [group, sum] = queue;
-                   return Html::Row("td",
-                                    {group, TopicLink(sum.topic), Html(sum.complete ? "" : "at least ") + sum.records,
-                                     sum.locks, sum.redelivered, sum.given_up});
-                 });
-}
-
-Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
+Html Overview(const ClusterStatus& status, const ProgramFacts& facts, const OverviewParts& parts) {
   const Troubles troubles(status.reasons);
   const std::vector<TopicSummary> topics = SummarizeTopics(status.partitions, troubles);
   const auto topic_row = [&status](const TopicSummary& t) {
@@ -273,12 +259,13 @@ Html Overview(const ClusterStatus& status, const ProgramFacts& facts) {
   };
   return Tiles(status, topics.size(), troubles) + Reasons("Why the cluster is unhealthy", status.reasons) +
          Reasons("Warnings", Warnings(status.cluster, status.partitions)) +
+         Html::Element("div class=tiles", parts.graphs) +
          (status.cluster.datacenters.datacenters.empty() ? Html() : Datacenters(status.cluster.datacenters)) +
          Nodes(status, facts) + Moves(status) + Archive(status.cluster) +
          Section("Topics, with the sizes and rates of this node's replicas",
                  {"Topic", "Partitions", "Replicas", "Offline", "Under-replicated", "Local", "Archived", "In", "Out"},
                  topics, kRowsMax, topic_row) +
-         Groups(status.groups) + Queues(status.groups) +
+         Groups(status.groups) + parts.listings +
          Section("Plugins of this node", {"Kind", "Plugin", "Version", "Vendor", "State"}, facts.plugins, kRowsMax,
                  plugin_row);
 }
@@ -320,13 +307,13 @@ Html Subtitle(const ClusterStatus& status, const ProgramFacts& facts) {
 bool IsStatusPath(std::string_view path) { return path == "/" || path.starts_with(kTopicPath); }
 
 std::optional<std::string> RenderStatusPage(std::string_view path, const ClusterStatus* status,
-                                            const ProgramFacts& facts) {
+                                            const ProgramFacts& facts, const OverviewParts& parts) {
   Html body = Html::Element("h1", "chronik");
   if (status == nullptr) {
     body += Html::Element("p", "The broker does not answer yet.");
   } else {
     const std::optional<Html> content =
-        path == "/" ? Overview(*status, facts) : Partitions(*status, path.substr(kTopicPath.size()));
+        path == "/" ? Overview(*status, facts, parts) : Partitions(*status, path.substr(kTopicPath.size()));
     if (!content) return std::nullopt;
     body += Subtitle(*status, facts) + *content;
   }

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "kernel/admin/html.h"
 #include "kernel/admin/render.h"
 #include "kernel/admin/status_source.h"
 
@@ -14,8 +15,14 @@ namespace chronik::admin {
 // True for "/", the overview, and for "/topics/NAME", the partitions of a topic.
 bool IsStatusPath(std::string_view path);
 
+// The parts of the overview that do not come from the ClusterStatus.
+struct OverviewParts {
+  Html graphs;
+  Html listings;
+};
+
 // `status` is null if the broker has not answered yet. Empty if there is no such topic.
 std::optional<std::string> RenderStatusPage(std::string_view path, const ClusterStatus* status,
-                                            const ProgramFacts& facts);
+                                            const ProgramFacts& facts, const OverviewParts& parts = {});
 
 }  // namespace chronik::admin

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "kernel/admin/cluster_metrics.h"
+#include "kernel/admin/rate_graph.h"
 #include "kernel/admin/status_page.h"
 #include "kernel/admin/test_broker_admin.h"
 
@@ -50,6 +51,26 @@ TEST(StatusPage, KeepsNamesAsText) {
   const std::string page = *RenderStatusPage("/", &status, {});
   EXPECT_THAT(page, HasSubstr(R"(&#60;script&#62;&#39;&#34;&#38;\x1b\xff)"));
   EXPECT_THAT(page, Not(HasSubstr("<script")));
+}
+
+TEST(StatusPage, ShowsItsOwnDisksAsOtherNodesDo) {
+  ClusterStatus status = StatusWithTopics(1);
+  ProgramFacts facts;
+  facts.disk_space = [] { return model::DiskSpace{100, 50}; };
+  EXPECT_THAT(*RenderStatusPage("/", &status, facts), HasSubstr("50 % of 100 B"));
+  status.cluster.members[0].disk_bytes = 500;
+  status.cluster.members[0].disk_used_bytes = 50;
+  EXPECT_THAT(*RenderStatusPage("/", &status, facts), HasSubstr("10 % of 500 B"));
+}
+
+TEST(RateGraph, ShowsTheRatesOfTheLastHour) {
+  RateGraph graph("requests", [](double rate) { return std::to_string(static_cast<int>(rate)); });
+  EXPECT_THAT(graph.Render().markup(), HasSubstr("<b>-</b>"));
+  RateGraph::Time time;
+  double total = 0;
+  for (const double rate : {0, 900, 8, 2}) graph.Add(time += std::chrono::minutes(30), total += rate * 1800);
+  for (const char* part : {"<b>2</b>", "points=\"-1800,0 0,75 \"", "peak 8"})
+    EXPECT_THAT(graph.Render().markup(), HasSubstr(part));
 }
 
 TEST(ClusterMetrics, ExportTheGroupsWithTheMostLag) {

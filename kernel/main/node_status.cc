@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the broker's reports to the HTTP listener.
+#include <algorithm>
+#include <cmath>
+#include <ctime>
+
 #include "kernel/admin/cluster_metrics.h"
+#include "kernel/admin/inventory.h"
+#include "kernel/admin/listing_source.h"
+#include "kernel/admin/rate_graph.h"
 #include "kernel/admin/status_page.h"
+#include "kernel/base/size_text.h"
 #include "kernel/base/version.h"
 #include "kernel/config/scope.h"
 #include "kernel/config/warnings.h"
@@ -20,6 +28,34 @@ std::string WithoutUserInfo(std::string text) {
     if (at != text.npos && at >= host) text.replace(host, at - host, "***");
   }
   return text;
+}
+
+// Reads counters that the server has defined.
+struct NodeGraphs {
+  static constexpr std::chrono::seconds kInterval{10};
+  static std::string ByteRate(double rate) { return SizeText(static_cast<uint64_t>(rate)) + "/s"; }
+
+  void Sample(host::MetricsRegistry& metrics) {
+    const auto now = std::chrono::steady_clock::now();
+    received.Add(now, metrics.Counter("chronik_received_bytes_total", "").value());
+    sent.Add(now, metrics.Counter("chronik_sent_bytes_total", "").value());
+    requests.Add(now, metrics.Counter("chronik_requests_total", "").value());
+    cpu.Add(now, static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  }
+  admin::Html Render() const { return received.Render() + sent.Render() + requests.Render() + cpu.Render(); }
+
+  admin::RateGraph received{"from this node's clients", &ByteRate};
+  admin::RateGraph sent{"to this node's clients", &ByteRate};
+  admin::RateGraph requests{"requests", [](double rate) { return std::to_string(std::lround(rate)) + "/s"; }};
+  admin::RateGraph cpu{"of a CPU core", [](double rate) { return std::to_string(std::lround(rate * 100)) + " %"; }};
+};
+
+// Takes the image on the first shard, and calls back on `thread`, where a long rendering delays no client.
+admin::LocalMetadata LocalMetadataOf(broker::BrokerNode& broker, Executor& first_shard, Executor& thread) {
+  return [&broker, &first_shard, &thread](Callback<metadata::ImagePtr> done) {
+    CallOn(first_shard, thread, std::move(done),
+           [&broker](auto answer) { answer(broker.on(ShardId(0)).cluster.image()); });
+  };
 }
 
 }  // namespace
@@ -84,8 +120,20 @@ void Node::Impl::PublishStatus() {
       });
   const auto for_pages = std::make_shared<admin::StatusSource>(
       broker->admin(), admin::StatusSource::Options{.groups_of_all_brokers = true});
-  metrics.SetPages([for_pages, facts = Facts()](std::string_view path) {
-    return admin::IsStatusPath(path) ? admin::RenderStatusPage(path, for_pages->Get().get(), facts) : std::nullopt;
+  const auto graphs = std::make_shared<NodeGraphs>();
+  timers.push_back(tasks.Schedule(Duration(0), NodeGraphs::kInterval, [this, graphs] { graphs->Sample(metrics); }));
+  auto routes = admin::KernelListings(broker->admin(), LocalMetadataOf(*broker, *shards.front(), *admin_thread));
+  routes.insert(routes.begin(), features.routes.begin(), features.routes.end());
+  const bool secured =
+      setup.settings.security.authorization ||
+      std::ranges::any_of(BoundListeners(), [](const auto& one) { return one.protocol != "plaintext"; });
+  const auto listings = std::make_shared<admin::ListingSource>(routes, *admin_thread, secured);
+  metrics.SetPages([for_pages, graphs, listings, facts = Facts()](std::string_view path) -> std::optional<std::string> {
+    if (!admin::IsStatusPath(path)) return std::nullopt;
+    if (path != "/") return admin::RenderStatusPage(path, for_pages->Get().get(), facts);
+    listings->Refresh();  // first, so that the two timeouts overlap
+    const auto status = for_pages->Get();
+    return admin::RenderStatusPage(path, status.get(), facts, {graphs->Render(), listings->Render()});
   });
 }
 

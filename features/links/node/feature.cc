@@ -18,7 +18,16 @@ Status AddLinks(const FeatureHost& host) {
   link::Admin& links = host.broker.AddService<link::LinkService>(open, host.resources.link_bytes);
 
   const auto bound = [&links](auto handler) { return std::bind_front(handler, std::ref(links)); };
-  host.parts.routes.push_back({"GET", "/v1/links", bound(admin::ListLinks)});
+  const admin::Listing listing{.title = "Links",
+                               .rows = "links",
+                               .columns = {{"Link", "name"},
+                                           {"State", "state"},
+                                           {"Source cluster", "source_cluster"},
+                                           {"Read-only topics", "read_only_topics"},
+                                           {"Lag", "lag"},
+                                           {"Seconds behind", "lag_seconds"}},
+                               .is_public = true};
+  host.parts.routes.push_back({"GET", "/v1/links", bound(admin::ListLinks), listing});
   host.parts.routes.push_back({"POST", "/v1/links/check", bound(admin::CheckLink)});
   host.parts.routes.push_back({"POST", "/v1/links/create", bound(admin::CreateLink)});
   host.parts.routes.push_back({"POST", "/v1/links/pause", bound(admin::PauseLink)});

@@ -109,10 +109,12 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
   out["moved_groups"] = TextList(round.moved_groups);
   if (overview.image->cluster_version() >= metadata::kLinkOwnersVersion)
     out["offsets_lag_ms"] = round.lag_ms < 0 ? Json::Value() : Json::Int64{round.lag_ms};
-  out["topics"] = Json::arrayValue;
+  out["topics"] = out["read_only_topics"] = Json::arrayValue;
   LinkProgress total;
-  for (const metadata::TopicPtr& topic : link::TopicsOf(*overview.image, link.name))
+  for (const metadata::TopicPtr& topic : link::TopicsOf(*overview.image, link.name)) {
     out["topics"].append(RenderLinkedTopic(*topic, overview.reports, round.stuck_topics.contains(topic->name), total));
+    if (IsReadOnly(metadata::SettingsOf(topic->configs).link)) out["read_only_topics"].append(topic->name);
+  }
   total.Render(out);
   return out;
 }

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects the responses of the routes that the status page shows as tables. As with StatusSource, nothing runs while
+// no page is requested, and a route that does not respond delays the page only briefly.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "kernel/admin/html.h"
+#include "kernel/admin/http.h"
+#include "kernel/base/clock.h"
+
+namespace chronik::admin {
+
+class ListingSource {
+ public:
+  // Keeps those of `routes` that have a listing, and calls them on `thread`. With `secured`, only public rows are
+  // shown.
+  ListingSource(const std::vector<FeatureRoute>& routes, Executor& thread, bool secured);
+
+  // Both run on any thread but `thread` and the shards. Render waits for the requests that Refresh has started.
+  void Refresh();
+  Html Render();
+
+ private:
+  struct Table {
+    FeatureRoute route;
+    std::optional<std::chrono::steady_clock::time_point> asked = {};
+    bool pending = false;
+    std::shared_ptr<const Response> latest = {};
+  };
+  // Shared with the routes' callbacks, which may run after this object is gone.
+  struct State {
+    std::mutex mutex;
+    std::condition_variable changed;
+    std::vector<Table> tables;  // never resized after construction
+  };
+
+  Executor& thread_;
+  const bool secured_;
+  const std::shared_ptr<State> state_ = std::make_shared<State>();
+};
+
+}  // namespace chronik::admin
