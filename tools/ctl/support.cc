@@ -11,6 +11,7 @@
 #include <fstream>
 #include <iostream>
 #include <sstream>
+#include <vector>
 
 #include "kernel/config/host_port.h"
 #include "tools/ctl/admin_client.h"
@@ -97,8 +98,21 @@ int ConfigShow(const Globals& globals, bool with_defaults) {
 int SupportBundle(const Globals& globals, const std::string& path) {
   Json::Value bundle;
   bundle["version"] = GetAdmin(globals, "/v1/version");
-  for (const std::string route : {"config", "plugins", "cluster", "cluster/health", "partitions", "archive"})
-    bundle[route.substr(route.rfind('/') + 1)] = PartOrError([&] { return GetAdmin(globals, "/v1/" + route); });
+  std::vector<std::string> routes = {"/v1/config",     "/v1/plugins", "/v1/cluster", "/v1/cluster/health",
+                                     "/v1/partitions", "/v1/archive", "/v1/balance", "/v1/datacenters",
+                                     "/v1/stores",     "/v1/groups"};
+  bundle["listings"] = PartOrError([&] { return GetAdmin(globals, "/v1/listings"); });
+  for (const Json::Value& route : bundle["listings"].get("paths", {})) routes.push_back(route.asString());
+  const auto add = [&](const std::string& route) {
+    const Json::Value& part = bundle[route.substr(route.rfind('/') + 1)] =
+        PartOrError([&] { return GetAdmin(globals, route); });
+    return !part.isMember("error");
+  };
+  for (const std::string& route : routes) add(route);
+  // Each of these waits for the metadata's quorum, so one failure ends the attempts.
+  for (const char* route : {"/v1/users", "/v1/acls", "/v1/deleted-topics", "/v1/config/dynamic"}) {
+    if (!add(route)) break;
+  }
   const std::string http_address = bundle["config"].get("http_address", "").asString();
   bundle["metrics"] = PartOrError([&] { return ScrapeMetrics(globals, http_address); });
   if (!globals.remote) bundle["machine"] = DescribeMachine();
@@ -109,7 +123,7 @@ int SupportBundle(const Globals& globals, const std::string& path) {
   WriteNewFile(path, bundle.toStyledString());
   Json::Value out;
   out["file"] = path;
-  std::string outcome = "wrote " + path + "; it names topics, groups and hosts, and has no records or secrets";
+  std::string outcome = "wrote " + path + "; it names topics, groups, users and hosts, and has no records or secrets";
   if (bundle["metrics"].isObject()) outcome += "\nthe metrics are left out: " + bundle["metrics"]["error"].asString();
   return PrintOutcome(globals, out, outcome);
 }
