@@ -133,6 +133,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(node_security_test FILE cluster/node_security_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(client_access_test FILE cluster/client_access_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(daily_work_test FILE cli/daily_work_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(object_kinds_test FILE cli/object_kinds_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(remote_ctl_test FILE cli/remote_ctl_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(data_ctl_test FILE cli/data_ctl_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(lost_responses_test FILE cli/lost_responses_test.py TIMEOUT 600 LABEL cluster)
