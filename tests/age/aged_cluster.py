@@ -71,6 +71,8 @@ class AgedCluster(Cluster):
         node = super().make_node(number, client, config)
         node.args[node.args.index("--check-plugins") + 1] = "off"  # the checks would count as the broker's memory
         node.env |= self.axis.environment
+        if self.axis.equip:
+            self.axis.equip(node)
         if self.axis.replicated:
             node.env["CHRONIK_RAFT_ELECTION_TIMEOUT_MS"] = str(STEADY_ELECTION_TIMEOUT_MS)
         return node

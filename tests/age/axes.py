@@ -4,7 +4,7 @@
 import dataclasses
 from collections.abc import Callable
 
-from age import loads
+from age import loads, visitors
 
 KIB, MIB = 1 << 10, 1 << 20
 
@@ -88,6 +88,7 @@ class Axis:
     archived: bool = False
     replicated: bool = False  # the topic has a follower while it ages
     check: Callable | None = None  # checks live state other than records
+    equip: Callable | None = None  # gives a new node further plugins
     small_steps: int = 0  # N in the small form; 0 leaves the axis out
 
 
@@ -110,5 +111,7 @@ AXES = {
     "chunks-compacted": Axis(loads.chunks, 15, COMPACTED, ENTRY_EACH, environment=MANY_CHUNKS, archived=True),
     "elections": Axis(loads.elections, 100, RETAINED, replicated=True),
     "elections-compacted": Axis(loads.elections, 100, COMPACTED, ENTRY_EACH, replicated=True),
+    "visitors": Axis(visitors.visit, 3000, RETAINED, {"memory": Growth(8 * MIB, 1)}, equip=visitors.equip,
+                     environment={"CHRONIK_BROKER_MEMORY_BUDGET": "256MiB"}),
     "restarts": Axis(loads.restarts, 4, RETAINED),
 }

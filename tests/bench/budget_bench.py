@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares a node's peak resident memory with its budget of 256 MiB, under loads that aim at it. Fails above 1.25 times.
 
-    PYTHONPATH=tests tests/bench/budget_bench.py [requests|groups|sessions|handshakes|producers|restarts|churn]...
+    PYTHONPATH=tests tests/bench/budget_bench.py [requests|groups|sessions|handshakes|producers|restarts|together|churn]...
 
 `churn` runs only if it is named, for CHURN_MINUTES (60).
 """
@@ -158,6 +158,54 @@ def restarts():
             yield f"a start in {took:.1f} s with {shards} shards, on journals of {name}", memory_mib(node)
 
 
+def fill_tables(node, connection, idle_partitions):
+    """Fills the shares that stay full without traffic."""
+    connection.ask("FindCoordinator", 3, key=EXISTING)
+    create(connection, 100)
+    create(connection, idle_partitions, "idle")
+    offsets = [{"partition_index": i, "committed_metadata": "x" * 4000} for i in range(14)]
+    for i in range(2500):
+        last = connection.ask("OffsetCommit", 8, group_id=str(i), topics=[{"name": EXISTING, "partitions": offsets}])
+    assert last["topics"][0]["partitions"][0]["error_code"], "the groups' share is not full"
+    session = encode_request("Fetch", 11, {"replica_id": -1, "session_epoch": 0, "topics": [
+        {"topic": "x" * 249, "partitions": [{"partition": i} for i in range(500)]}]})
+    assert all(exchange(connect(node.address), session) for _ in range(300))
+    template = batch(b"x")
+    frame = encode_request("Produce", 3, produce_request(template, 100))
+    for _ in range(1500):
+        pipeline(connection, [frame.replace(template, batch(b"x", connection.ask("InitProducerId", 0)["producer_id"]))], 100)
+
+
+def together():
+    """One node, so without the shares of peers, links and the archive; nor are queues and compaction loaded."""
+    def repeat(address, frame, until):
+        with contextlib.closing(connect(address)) as connection:
+            connection.ask("ApiVersions", 0)
+            while time.monotonic() < until:
+                connection.socket.sendall(frame)
+                connection.stream.read(struct.unpack(">i", connection.stream.read(4))[0])
+
+    hello = b"\1" + struct.pack(">i", 130100)[1:] + b"\3\3" + b"x" * 16000
+    write = encode_request("Produce", 3, produce_request(batch(os.urandom(100_000)), 10))
+    read = encode_request("Fetch", 11, {"replica_id": -1, "session_epoch": -1, "topics": [
+        {"topic": EXISTING, "partitions": [{"partition": i, "partition_max_bytes": 1 << 20} for i in range(10)]}]})
+    heavy = encode_request("DescribeConfigs", 4, {"resources": [
+        {"resource_type": 2, "resource_name": str(i)} for i in range(5000)]})
+    frames = [write] * 40 + [read] * 8 + [heavy] * 4
+    for idle_partitions in 100, 10_000:
+        with SecureNode(**OPTIONS) as node, contextlib.ExitStack() as stack:
+            fill_tables(node, connect(node.address), idle_partitions)
+            yield f"{idle_partitions} idle partitions, with groups, sessions and producers at their limits", memory_mib(node)
+            pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(len(frames)))
+            busy = pool.map(repeat, itertools.repeat(node.address), frames, itertools.repeat(time.monotonic() + 10))
+            for _ in range(500):
+                stranger = stack.enter_context(socket.create_connection(("127.0.0.1", node.ports["SASL_SSL"])))
+                stranger.send(b"\x16\3\1" + struct.pack(">h", len(hello)) + hello)
+                stack.enter_context(socket.create_connection((node.host, node.port))).sendall(3 * read)
+            list(busy)
+            yield "and producers, lagging and stalled consumers, heavy requests and handshakes", memory_mib(node)
+
+
 def come_and_go(connection, name):
     """A topic, a producer and a group."""
     create(connection, 2, name)
@@ -187,7 +235,7 @@ def churn():
 
 def main():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    loads = {load.__name__: load for load in (requests, groups, sessions, handshakes, producers, restarts, churn)}
+    loads = {load.__name__: load for load in (requests, groups, sessions, handshakes, producers, restarts, together, churn)}
     worst = 0
     for name in sys.argv[1:] or list(loads)[:-1]:
         for what, mib in loads[name]():
