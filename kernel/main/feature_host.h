@@ -2,7 +2,9 @@
 // The extension points of the kernel, as a feature sees them while the node is assembled. A feature can add
 //   - a service to the broker (broker/service.h), with health conditions;
 //   - rows to the tables of the Kafka API (api/rows.h), and admin routes, which may appear on the status page;
-//   - the protocol of a type of group (groups/group_type.h).
+//   - the protocol of a type of group (groups/group_type.h);
+//   - rules for records and for topics (partition/write_rule.h, controller/topic_rule.h);
+//   - an observer of requests, and the sink of events (api/request_observer.h, base/event.h).
 // Stored formats are no extension point. Every replica, the restore and the offline tools must read all of them.
 #pragma once
 
