@@ -86,13 +86,28 @@ void RefuseIfAboutSecurity(const std::string& key, const std::string& where) {
   if (std::ranges::count(kNeedlessProperties, key) != 0) return;
   std::vector<std::string> known;
   for (const auto& [name, member] : kClientProperties) known.emplace_back(name);
-  if (key.starts_with("ssl.") || key.starts_with("sasl.") || key.starts_with("sec"))
+  // Skipping a misspelt security.protocol would connect in clear text.
+  const auto is_meant = [&key](const std::string& name) {
+    return name != "bootstrap.servers" && config::EditDistance(key, name) <= 2;
+  };
+  if (key.starts_with("ssl.") || key.starts_with("sasl.") || key.starts_with("sec") ||
+      std::ranges::any_of(known, is_meant))
     throw Failure(kUsage, where + ": unsupported property '" + key + "'" + config::Suggestion(key, known));
+}
+
+bool ResemblesServersKey(const std::string& key) {
+  const std::string lower = config::ToLower(key);
+  return lower.find("bootstrap") != std::string::npos || lower.ends_with("servers") || lower.ends_with("brokers") ||
+         !config::NearestName(key, {"bootstrap.servers"}).empty() ||
+         config::EditDistance(key, "metadata.broker.list") <= 3;
 }
 
 void SetClientProperty(const Property& property, const std::string& where, ClientConfig& client) {
   const std::string& key = property.key;
   if (key.empty()) throw Failure(kUsage, where + ": the line is not KEY=VALUE");
+  if (ResemblesServersKey(key))
+    client.servers_mistake = where + ": '" + key +
+                             (property.java.empty() ? "' is empty" : "' is unknown; did you mean 'bootstrap.servers'?");
   if (key == "bootstrap.servers") {
     client.bootstrap_servers = property.java;
   } else if (const auto own = MemberNamed(kClientProperties, key)) {
@@ -164,6 +179,7 @@ OAuthSettings SetClientProperties(const std::vector<Property>& properties, const
   OAuthSettings oauth;
   std::string oauth_key;
   std::string jaas;
+  if (properties.empty()) client.servers_mistake = path + " has no settings, and so no bootstrap.servers";
   for (const Property& property : properties) {
     const std::string where = path + ":" + std::to_string(property.line);
     if (property.key == "sasl.jaas.config") jaas = property.java;
@@ -211,6 +227,7 @@ ClientConfig ReadClientConfig(const std::string& path) {
   try {
     OAuthSettings oauth = SetClientProperties(
         ParseProperties(sdk::PlainText(sdk::ReadCredentialFile("--client-config", path, 1 << 20))), path, client);
+    if (!client.bootstrap_servers.empty()) client.servers_mistake.clear();
     client.protocol = config::ToLower(client.protocol);
     if (const char* const password = std::getenv("CHRONIKCTL_PASSWORD");
         password != nullptr && client.sasl() && client.password.empty())

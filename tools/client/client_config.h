@@ -32,6 +32,7 @@ struct ClientConfig {
   std::string password;
   std::shared_ptr<TokenSource> tokens;  // only with OAUTHBEARER, whose client id is the username
   std::string bootstrap_servers;
+  std::string servers_mistake;  // names a line that was probably meant to set bootstrap.servers
   std::vector<std::shared_ptr<const int>> memory_files;  // the descriptors behind the locations above
 };
 

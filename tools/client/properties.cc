@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/client/properties.h"
 
+#include <algorithm>
+#include <charconv>
 #include <iomanip>
 #include <sstream>
 
@@ -18,11 +20,38 @@ bool NextPropertyLine(std::istream& in, std::string& line, int& number) {
 
 bool IsContinued(const std::string& value) { return (value.size() - value.find_last_not_of('\\') - 1) % 2 == 1; }
 
+constexpr size_t kUnicodeEscapeSize = 6;
+
+// The number in a leading \uXXXX, as which Java saves all but ASCII; 0 if there is none.
+unsigned LeadingCodeUnit(std::string_view text) {
+  if (!text.starts_with("\\u") || text.size() < kUnicodeEscapeSize) return 0;
+  unsigned unit = 0;
+  const char* const end = text.data() + kUnicodeEscapeSize;
+  return std::from_chars(text.data() + 2, end, unit, 16).ptr == end ? unit : 0;
+}
+
+// Appends the character of a leading \uXXXX or surrogate pair as UTF-8, and returns the length of its escapes.
+size_t AppendUnicodeEscape(std::string_view text, std::string& out) {
+  unsigned code = LeadingCodeUnit(text);
+  if (code == 0) return 0;
+  const unsigned low = LeadingCodeUnit(text.substr(kUnicodeEscapeSize));
+  const bool pair = (code & 0xFC00) == 0xD800 && (low & 0xFC00) == 0xDC00;
+  if (pair) code = 0x10000 + ((code & 0x3FF) << 10) + (low & 0x3FF);
+  int following = int{code >= 0x80} + int{code >= 0x800} + int{pair};
+  out += static_cast<char>(following == 0 ? code : (0xFF80U >> following) | (code >> (6 * following)));
+  while (following-- > 0) out += static_cast<char>(0x80 | ((code >> (6 * following)) & 0x3F));
+  return pair ? 2 * kUnicodeEscapeSize : kUnicodeEscapeSize;
+}
+
 std::string WithoutJavaEscapes(std::string_view value) {
   constexpr std::string_view kLetters = "tnrf";
   constexpr std::string_view kMeanings = "\t\n\r\f";
   std::string out;
   for (size_t i = 0; i < value.size(); ++i) {
+    if (const size_t length = AppendUnicodeEscape(value.substr(i), out); length > 0) {
+      i += length - 1;
+      continue;
+    }
     const bool escaped = value[i] == '\\' && i + 1 < value.size();
     const size_t letter = escaped ? kLetters.find(value[++i]) : std::string_view::npos;
     out += letter != std::string_view::npos ? kMeanings[letter] : value[i];
@@ -34,7 +63,9 @@ std::string WithoutJavaEscapes(std::string_view value) {
 
 std::vector<Property> ParseProperties(const std::string& text) {
   std::vector<Property> properties;
-  std::istringstream in(text);
+  std::string lines = text;
+  if (lines.find('\n') == std::string::npos) std::ranges::replace(lines, '\r', '\n');
+  std::istringstream in(lines);
   int number = 0;
   for (std::string line; NextPropertyLine(in, line, number);) {
     const std::string_view content = config::Trim(line);
@@ -45,6 +76,9 @@ std::vector<Property> ParseProperties(const std::string& text) {
     if (separator == std::string::npos || line.find('\0') != std::string::npos) continue;
     property.key = config::Trim(std::string_view(line).substr(0, separator));
     std::string value = property.literal = line.substr(separator + 1);
+    // In `key = value` and `key: value`, the blanks belong to the separator.
+    if (line[separator] == ':' || !line.substr(0, separator).ends_with(property.key))
+      property.literal.erase(0, property.literal.find_first_not_of(" \t"));
     // A password of librdkafka's may end in a backslash.
     const bool is_literal = property.key.ends_with(".password") || property.key == "sasl.oauthbearer.client.secret";
     while (!is_literal && IsContinued(value) && NextPropertyLine(in, line, number))
