@@ -102,7 +102,7 @@ class ThreeNodes(unittest.TestCase):
         added = ctl(self.cluster.nodes[1], "cluster", "add", 4, "--addr", "127.0.0.4:9093")
         config = tomllib.loads(added.stdout)
         self.assertEqual(config["security"], {"authorization": True, "super_users": ["User:ANONYMOUS"]})
-        self.assertEqual(config["broker"], {"listeners": [
+        self.assertEqual(config["broker"], {"data_dir": str(self.cluster.nodes[1].data_dir), "listeners": [
             {"name": "SASL_PLAINTEXT", "protocol": "sasl_plaintext", "listen": self.cluster.sasl[1].replace(".1:", ".4:")}]})
 
 

@@ -197,7 +197,7 @@ class Dependencies(ClusterTest):
         config = tomllib.loads(added.stdout)
         self.assertEqual(config["plugins"]["snapshot_sink"]["directory"], str(self.cluster.root / "sink"))
         self.assertNotIn("password", config["plugins"]["discovery"])
-        self.assertNotIn("data_dir", config["broker"])
+        self.assertEqual(config["broker"]["data_dir"], str(self.observer.data_dir))
         self.assertIn("plugins.discovery.password holds a secret", added.stderr)
 
 

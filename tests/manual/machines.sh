@@ -18,6 +18,8 @@ log_in() {
 # Runs the last ExecStart of the unit and its drop-ins.
 start_node() {
   local folder=$BASE/$1 flags
+  # Real machines have the same path, which `cluster add` copies.
+  sed -i "s|^data_dir = \"$BASE/[0-9]*/data\"|data_dir = \"$folder/data\"|" "$folder/etc/chronik.toml"
   add_layout "$folder/etc/chronik.toml" "$folder/data"
   read -ra flags < <(cat "$PACKAGE/chronik.service" "$folder"/units/chronik.service.d/*.conf 2> /dev/null |
     sed -n "s| /etc/chronik| $folder/etc|; s|^ExecStart=/usr/bin/chronikd||p" | tail -n 1)

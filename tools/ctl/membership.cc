@@ -117,6 +117,16 @@ std::string ListenerLine(const Json::Value& cluster, const Json::Value& settings
          listeners + "\n";
 }
 
+// Machines of one cluster are usually laid out alike, and the default is relative to the working directory.
+std::string DataDirectoryLine(const Json::Value& settings) {
+  for (const Json::Value& setting : settings) {
+    if (setting["key"] == "broker.data_dir" && setting["value"].asString().starts_with("\"/"))
+      return "# The path that another node uses; --data-dir overrides it.\ndata_dir = " + setting["value"].asString() +
+             "\n";
+  }
+  return "";
+}
+
 void AddDatacenter(const Json::Value& cluster, const config::Peer& peer, Sections& sections) {
   const bool needed =
       std::ranges::any_of(PeersOf(cluster), [](const auto& other) { return !other.datacenter.empty(); });
@@ -131,7 +141,7 @@ std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, co
   std::string others;
   for (const config::Peer& other : peers) others += (others.empty() ? "" : ", ") + std::to_string(other.id);
   peers.push_back(peer);
-  Sections sections{{"broker", ListenerLine(cluster, settings, peer)},
+  Sections sections{{"broker", ListenerLine(cluster, settings, peer) + DataDirectoryLine(settings)},
                     {"cluster", "enabled = true\nnode_id = " + std::to_string(peer.id) + "\n"},
                     {"cluster.peers", "nodes = " + config::FormatPeers(peers) + "\n"}};
   AddDatacenter(cluster, peer, sections);
