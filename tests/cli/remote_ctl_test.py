@@ -27,15 +27,19 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
           "topic add-partitions u --partitions 2", "topic config set u retention.ms=1", "topic config get u",
           "topic config delete u retention.ms", "topic delete u", "produce t", "consume t",
           "topic delete-records t --before end --execute", "group reset-offsets g --topic t --to latest --execute",
+          "group config set g consumer.session.timeout.ms=50000", "group config get g",
+          "group config delete g consumer.session.timeout.ms", "broker config set max.connections=99", "broker config get",
+          "broker config delete max.connections", "broker log-level info", "export",
           "group describe g", "group delete g", "user create v --password-stdin", "user set-password v --password-stdin",
           "telemetry set s --metrics *", "telemetry list", "telemetry delete s",
           "user delete v", "acl create --allow-principal User:v --producer --topic t", "acl delete --principal User:v",
           "quota set --user v producer_byte_rate=1MiB", "quota list", "quota delete --user v producer_byte_rate",
           "queue create q --topic t --dead-letters dlq.t", "queue describe q", "queue config set q share.delivery.count.limit=3",
           "queue config get q", "queue config delete q share.delivery.count.limit", "queue dead-letters q",
-          "queue redrive q --execute", "queue delete q"]
+          "queue redrive q --execute", "group delete-offsets q --topic t", "queue delete q"]
 # A single node declines most of these, and must give the reason that its socket gives.
 AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store drain default", "store replace default",
+                    "store move absent --topic t --partition 0",
                     "store purge default", "topic deleted", "topic restore t", "topic purge t",
                     "cluster add 2 --addr 127.0.0.1:1", "cluster decommission 1", "cluster recommission 1",
                     "cluster maintenance begin 2", "cluster recover-metadata", "partitions recover", "datacenter status",
@@ -45,6 +49,8 @@ AS_ON_THE_SOCKET = ["cluster safe-to-stop", "group queues", "store list", "store
                     "link update l --rate 1", "link export l"]
 # As in Kafka, these list only what the client may see.
 FILTERED = ["topic list", "group list", "queue list"]
+# These need a file or a transaction; apply_test.py and operator_tasks_test.py run them under ACLs.
+ELSEWHERE = ["apply", "transaction list", "transaction describe", "transaction abort"]
 
 
 class Locked(CtlTest):
@@ -80,7 +86,7 @@ class Locked(CtlTest):
         self.assertRegex(answer.err, "that this client may describe" if hidden else "(?i)authorization.failed", command)
 
     def test_each_command_works_for_a_super_user_and_is_refused_without_rights(self):
-        listed = [*LOCAL, *READS, *OTHERS, *AS_ON_THE_SOCKET, *FILTERED]
+        listed = [*LOCAL, *READS, *OTHERS, *AS_ON_THE_SOCKET, *FILTERED, *ELSEWHERE]
         for name in re.findall(r"(?m)^## ([a-z].*)", self.ok("generate-docs").out):
             self.assertTrue(any(f"{command} ".startswith(f"{name} ") for command in listed), name)
         wait_until(lambda: self.run_as("root", "cluster health").code == 0, 60, "healthy")

@@ -6,13 +6,16 @@ find_package(CURL REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(jsoncpp REQUIRED)
 pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
+set(apply_sources apply/acls.cc apply/apply.cc apply/declared_configs.cc apply/entry.cc apply/plan.cc apply/quotas.cc
+                  apply/topics.cc apply/users.cc)
+set(task_sources config_commands.cc configs.cc offset_deletion.cc transaction_commands.cc transactions.cc)
 chronik_executable(chronikctl
   SOURCES acl.cc admin_client.cc archive.cc balance.cc bytes_text.cc cluster.cc commands.cc data_commands.cc datacenter.cc
           group.cc group_client.cc kafka.cc kafka_cluster.cc kafka_request.cc log.cc log_entry.cc
           record_client.cc log_comparison.cc loss.cc message_json.cc
           main.cc manual.cc membership.cc messages.cc offline_sink.cc offline_store.cc output.cc placement.cc plugin.cc position.cc profile.cc quota.cc
           deleted_topics.cc recover.cc rejoin_loss.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
-          ${CHRONIK_FEATURE_COMMANDS}
+          ${apply_sources} ${task_sources} ${CHRONIK_FEATURE_COMMANDS}
   LIBS chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_entries chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
 target_sources(chronikctl PRIVATE node_listing.cc)
@@ -24,6 +27,7 @@ foreach(feature IN LISTS CHRONIK_FEATURES)
   chronik_unit(${feature_sources})
 endforeach()
 chronik_unit(deleted_topics.cc message_json.cc record_client.cc store.cc)
+chronik_unit(${apply_sources} ${task_sources})
 chronik_alone(manual.cc recover.cc rejoin_loss.cc)
 target_compile_options(chronikctl PRIVATE $<${CHRONIK_CLANG}:-Wno-gnu-statement-expression>)  # macros of librdkafka
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc log_comparison_test.cc log_comparison.cc

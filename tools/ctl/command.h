@@ -22,6 +22,8 @@ struct Globals {
   std::string data_dir;
   std::string plugin_dir;
   std::string bootstrap;  // empty: of the broker that data_dir or admin names, else broker.listen of the configuration
+  // The listener of `chronikd --dev`. It takes all requests, because a container cannot reach its advertised address.
+  std::string dev_broker;
   client::ClientConfig client;
   int32_t broker = 0;   // --broker
   bool remote = false;  // the admin API is asked through `bootstrap`

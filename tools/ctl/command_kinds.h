@@ -23,13 +23,14 @@ inline CLI::App* PlainCommand(CLI::App* parent, const std::string& name, const s
   return parent->add_subcommand(name, what)->callback([line, run] { *line->run = [line, run] { return run(*line); }; });
 }
 
-// A command that speaks the Kafka protocol.
+// A command that speaks the Kafka protocol. `prepare` runs before the global options are read.
 inline CLI::App* Command(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
-                         const Action& run) {
+                         const Action& run, void (*prepare)(Line&) = nullptr) {
   // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees the copy of `run`
-  return PlainCommand(parent, name, what, line, [run](Line& l) {
+  return PlainCommand(parent, name, what, line, [run, prepare](Line& l) {
+    if (prepare != nullptr) prepare(l);
     if (l.globals.broker != 0) throw Failure(kUsage, "this command finds its brokers itself, and takes no --broker");
-    l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+    l.globals.client = ChooseClientConfig(l.globals, l.client_config, l.profile);
     return run(l);
   });
 }
@@ -40,7 +41,7 @@ inline constexpr bool kOneBroker = true;
 inline CLI::App* AdminCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
                               const Action& run, bool one_broker = false) {
   return PlainCommand(parent, name, what, line, [run, one_broker](Line& l) {
-    l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+    l.globals.client = ChooseClientConfig(l.globals, l.client_config, l.profile);
     ChooseAdminRoute(l.globals, one_broker);
     return run(l);
   });

@@ -7,7 +7,9 @@
 
 #include "kernel/base/version.h"
 #include "kernel/config/nearest.h"
+#include "tools/ctl/apply/apply.h"
 #include "tools/ctl/command_kinds.h"
+#include "tools/ctl/config_commands.h"
 #include "tools/ctl/plugin.h"
 #include "tools/ctl/store.h"
 #include "tools/ctl/support.h"
@@ -49,6 +51,9 @@ void AddGlobals(CLI::App* app, Globals* g, std::string* client_config, std::stri
       ->check(CLI::Range(1, 3600))
       ->default_val(15)
       ->type_name("SECONDS");
+  // An unset variable in a script must not lead to this machine's broker.
+  for (const char* name : {"--data-dir", "--admin", "--bootstrap", "--client-config", "--profile"})
+    app->get_option(name)->check([](const std::string& value) { return value.empty() ? "must not be empty" : ""; });
 }
 
 void AddMembership(CLI::App* cluster, const LinePtr& line) {
@@ -176,7 +181,7 @@ void AddRecover(CLI::App* cluster, CLI::App* partitions, const LinePtr& line) {
       "that it joins as a new generation",
       line, [](Line& l) {
         if (!l.recover.keep_logs) return Rejoin(l.globals, l.recover);
-        l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+        l.globals.client = ChooseClientConfig(l.globals, l.client_config, l.profile);
         return RejoinWithLogs(l.globals, l.recover.accept_loss);
       });
   rejoin->add_flag("--accept-loss", line->recover.accept_loss,
@@ -312,7 +317,7 @@ void AddPlugins(CLI::App* app, const LinePtr& line) {
   CLI::App* list =
       PlainCommand(plugins, "list", "The plugins that a broker runs, or those of --dir", line, [](Line& l) {
         if (l.plugin.empty()) {
-          l.globals.client = ChooseClientConfig(l.client_config, l.profile);
+          l.globals.client = ChooseClientConfig(l.globals, l.client_config, l.profile);
           ChooseAdminRoute(l.globals);
         }
         return PluginList(l.globals, l.plugin);
@@ -404,6 +409,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   app->set_version_flag("--version", "chronikctl " + VersionWithCommit());
   AddGlobals(app.get(), &line->globals, &line->client_config, &line->profile);
   AddCluster(app.get(), line);
+  AddBrokerConfigs(app.get(), line);
   AddBalance(app.get(), line);
   AddDatacenters(app.get(), line);
   AddStores(app.get(), line);
@@ -412,6 +418,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddFeatureCommands(app.get(), line);
   AddUsers(app.get(), line);
   AddAcls(app.get(), line);
+  AddApply(app.get(), line);
   AddSupport(app.get(), line);
   AddPlugins(app.get(), line);
   AddLog(app.get(), line);

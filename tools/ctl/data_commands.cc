@@ -5,20 +5,22 @@
 #include <string>
 
 #include "tools/ctl/command_kinds.h"
+#include "tools/ctl/config_commands.h"
 #include "tools/ctl/deleted_topics.h"
+#include "tools/ctl/offset_deletion.h"
+#include "tools/ctl/transaction_commands.h"
 
 namespace chronik::ctl {
 namespace {
 
 // Kafka's tools take a topic's configs as --config KEY=VALUE. Here that option also names the broker's files.
-int CreateWithConfigs(Line& line) {
+void TakeTopicConfigs(Line& line) {
   std::erase_if(line.globals.configs, [&line](const std::string& value) {
     std::error_code ignored;
     const bool of_topic = value.find('=') != std::string::npos && !std::filesystem::exists(value, ignored);
     if (of_topic) line.new_topic.configs.push_back(value);
     return of_topic;
   });
-  return TopicCreate(line.globals, line.new_topic);
 }
 
 void AddGroups(CLI::App* app, const LinePtr& line) {
@@ -43,6 +45,8 @@ void AddGroups(CLI::App* app, const LinePtr& line) {
       ->excludes(to->type_name("WHERE"))
       ->type_name("N");
   reset->add_flag("--execute", g.execute, "Commits the offsets; without it they are only shown");
+  AddOffsetDeletion(groups, line);
+  AddGroupConfigs(groups, line);
 }
 
 void AddTopicConfigs(CLI::App* topics, const LinePtr& line) {
@@ -83,7 +87,9 @@ void AddTopicData(CLI::App* topics, const LinePtr& line) {
 
 void AddTopics(CLI::App* app, const LinePtr& line) {
   CLI::App* topics = Group(app, "topic", "Topics");
-  CLI::App* create = Command(topics, "create", "Creates a topic", line, &CreateWithConfigs);
+  CLI::App* create = Command(
+      topics, "create", "Creates a topic", line, [](Line& l) { return TopicCreate(l.globals, l.new_topic); },
+      &TakeTopicConfigs);
   create->add_option("name", line->new_topic.name, "The topic")->required()->type_name("NAME");
   create->add_option("--partitions", line->new_topic.partitions, "How many; else the broker's default")
       ->check(CLI::PositiveNumber)
@@ -205,6 +211,7 @@ void AddQuotas(CLI::App* app, const LinePtr& line) {
 void AddDataCommands(CLI::App* app, const LinePtr& line) {
   AddTopics(app, line);
   AddGroups(app, line);
+  AddTransactions(app, line);
   AddMessages(app, line);
   AddQuotas(app, line);
 }

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <sstream>
 
+#include "kernel/config/text.h"
 #include "tools/client/kafka_login.h"
 #include "tools/ctl/where.h"
 
@@ -23,7 +24,16 @@ void AskOne(const std::string& server, const client::ClientConfig& client, std::
   } catch (const client::ConnectionDropped&) {
     DiagnoseDrop(server, client, deadline);
     throw;
+  } catch (const SecurityFailure& failure) {
+    if (config::Trim(client.password) == client.password) throw;
+    throw SecurityFailure(std::string(failure.what()) + "; note that the password begins or ends with a space");
   }
+}
+
+// Kafka's clients also take "a:9092, SSL://b:9092".
+std::string BareAddress(std::string_view server) {
+  if (const size_t at = server.find("://"); at != std::string_view::npos) server.remove_prefix(at + 3);
+  return std::string(config::Trim(server));
 }
 
 }  // namespace
@@ -36,7 +46,7 @@ void AskBroker(const Globals& globals, const std::function<void(client::KafkaCon
   std::string why = "no server is named";
   for (std::string server; std::getline(list, server, ',');) {
     try {
-      return AskOne(server, globals.client, timeout / count, ask);
+      return AskOne(BareAddress(server), globals.client, timeout / count, ask);
     } catch (const Failure& failure) {
       if (failure.code != kNotReachable) throw;
       why = failure.what();

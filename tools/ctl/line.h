@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "tools/ctl/acl.h"
 #include "tools/ctl/archive.h"
@@ -23,6 +24,8 @@
 #include "tools/ctl/topic_data.h"
 
 namespace chronik::ctl {
+
+struct ObjectKind;
 
 struct Line {
   Globals globals;
@@ -52,6 +55,7 @@ struct Line {
   bool if_exists = false;
   bool all = false;
   std::string out;
+  std::vector<const ObjectKind*> feature_kinds;  // features add theirs for `export` and `apply`
 };
 using LinePtr = std::shared_ptr<Line>;
 

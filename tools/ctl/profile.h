@@ -9,7 +9,8 @@
 namespace chronik::ctl {
 
 // The settings of --client-config, else of --profile, else of $CHRONIKCTL_PROFILE; the defaults without any.
-client::ClientConfig ChooseClientConfig(const std::string& file, std::string profile);
+// Failure(kUsage) if the command might reach this machine's broker although another cluster is meant.
+client::ClientConfig ChooseClientConfig(const Globals& globals, const std::string& file, const std::string& profile);
 int ProfileList(const Globals& globals);
 
 }  // namespace chronik::ctl

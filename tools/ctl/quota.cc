@@ -12,7 +12,6 @@
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
-namespace {
 
 double QuotaValue(const std::string& quota) {
   const size_t equals = quota.find('=');
@@ -26,8 +25,6 @@ double QuotaValue(const std::string& quota) {
     throw Failure(kUsage, "'" + quota + "' is not KEY=NUMBER");
   return value;
 }
-
-}  // namespace
 
 int QuotaList(const Globals& globals) {
   auto response = Ask<protocol::DescribeClientQuotasResponse>(globals, protocol::DescribeClientQuotasRequest());

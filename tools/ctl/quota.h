@@ -16,6 +16,9 @@ struct QuotaOptions {
   std::vector<std::string> quotas;                           // KEY=VALUE, or KEY to delete it
 };
 
+// The value of KEY=VALUE; a byte rate may have a unit.
+double QuotaValue(const std::string& quota);
+
 int QuotaList(const Globals& globals);
 int QuotaAlter(const Globals& globals, const QuotaOptions& options, bool remove);
 

@@ -4,7 +4,9 @@
 #include <iostream>
 
 #include "kernel/base/size_text.h"
+#include "kernel/protocol/generated/alter_replica_log_dirs.h"
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/kafka_cluster.h"
 #include "tools/ctl/loss.h"
 #include "tools/ctl/output.h"
 
@@ -13,6 +15,8 @@ namespace {
 
 struct StoreCommand {
   std::string name;
+  std::string topic;
+  int32_t partition = 0;
   bool cancel = false;
   bool accept_loss = false;
   Waiting waiting;
@@ -80,6 +84,20 @@ int GiveUpLogs(const Globals& globals, const std::string& action, const StoreCom
   return PrintStores(globals, answer.body);
 }
 
+int MoveReplica(const Globals& globals, const StoreCommand& command) {
+  const Json::Value listed = GetAdmin(globals, "/v1/stores");
+  protocol::AlterReplicaLogDirsRequest request;
+  for (const Json::Value& store : listed["stores"]) {
+    if (store["name"] == command.name)
+      request.dirs.push_back({store["directory"].asString(), {{command.topic, {command.partition}}}});
+  }
+  if (request.dirs.empty()) throw Failure(kNotFound, "there is no store '" + command.name + "'");
+  const Globals there = KafkaCluster(globals).At(GetAdmin(globals, "/v1/cluster")["node_id"].asInt());
+  CheckKafka(Ask<protocol::AlterReplicaLogDirsResponse>(there, request).results.at(0).partitions.at(0).error_code,
+             "moving " + command.topic + "-" + std::to_string(command.partition) + " to store '" + command.name + "'");
+  return PrintStores(globals, GetAdmin(globals, "/v1/stores"));
+}
+
 }  // namespace
 
 void AddStores(CLI::App* app, const LinePtr& line) {
@@ -108,7 +126,12 @@ void AddStores(CLI::App* app, const LinePtr& line) {
   for (CLI::App* each : {replace, purge})
     each->add_flag("--accept-loss", command->accept_loss,
                    "Also if records may be lost; without this option, the possible loss is shown");
-  for (CLI::App* each : {drain, replace, purge})
+  CLI::App* move = AdminCommand(
+      group, "move", "Begins to move one replica to this store, within its class", line,
+      [command](Line& l) { return MoveReplica(l.globals, *command); }, kOneBroker);
+  move->add_option("--topic", command->topic, "The topic")->required()->type_name("NAME");
+  move->add_option("--partition", command->partition, "The partition")->required()->type_name("N");
+  for (CLI::App* each : {drain, replace, purge, move})
     each->add_option("store", command->name, "Its name")->required()->type_name("NAME");
 }
 

@@ -30,10 +30,6 @@ std::string AddressOfNamed(const Globals& globals) {
   throw Failure(kNotReachable, "the broker has not joined its cluster yet: it serves no clients");
 }
 
-bool NamesABroker(const Globals& globals) {
-  return !globals.configs.empty() || !globals.data_dir.empty() || !globals.admin.empty();
-}
-
 // One key of the configuration; the others are not looked at, so that no plugin has to be loaded for it.
 template <class T>
 T Peek(const Globals& globals, const char* key, const char* other_default = nullptr) {
@@ -138,6 +134,10 @@ void CheckBootstrapAgainstAdmin(const Globals& globals) {
 
 }  // namespace
 
+bool NamesABroker(const Globals& globals) {
+  return !globals.configs.empty() || !globals.data_dir.empty() || !globals.admin.empty();
+}
+
 config::CommandLine BrokersCommandLine(const Globals& globals) {
   config::CommandLine out;
   out.config_files = globals.configs;
@@ -185,6 +185,7 @@ void ChooseAdminRoute(Globals& globals, bool one_broker) {
 }
 
 std::string BootstrapServers(const Globals& globals) {
+  if (!globals.dev_broker.empty()) return globals.dev_broker;
   if (!globals.bootstrap.empty()) return globals.bootstrap;
   if (!NamesABroker(globals) && !globals.client.bootstrap_servers.empty()) return globals.client.bootstrap_servers;
   // A packaged broker may have its listeners from variables or flags, as in a container.

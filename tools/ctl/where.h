@@ -9,6 +9,8 @@
 
 namespace chronik::ctl {
 
+// Whether --config, --data-dir or --admin is given.
+bool NamesABroker(const Globals& globals);
 // The command line of a chronikd with this configuration.
 config::CommandLine BrokersCommandLine(const Globals& globals);
 

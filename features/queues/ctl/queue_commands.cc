@@ -8,6 +8,7 @@
 #include "features/queues/ctl/dead_letters.h"
 #include "features/queues/ctl/queue_config.h"
 #include "features/queues/ctl/queue_describe.h"
+#include "features/queues/ctl/queue_kind.h"
 #include "features/queues/ctl/queue_lifecycle.h"
 #include "features/queues/ctl/queue_list.h"
 #include "features/queues/ctl/redrive.h"
@@ -50,7 +51,7 @@ void AddQueueConfigs(CLI::App* queues, const LinePtr& line) {
                [](Line& l) { return QueueConfigGet(l.globals, l.group.id); });
   CLI::App* set =
       QueueCommand(configs, "set", "Sets configs of a queue, all of those named or none", line,
-                   [words](Line& l) { return QueueConfigChange(l.globals, l.group.id, ParseQueueConfigs(*words)); });
+                   [words](Line& l) { return QueueConfigChange(l.globals, l.group.id, ParseConfigChanges(*words)); });
   set->add_option("configs", *words, "One or more")->required()->type_name("KEY=VALUE");
   CLI::App* remove =
       QueueCommand(configs, "delete", "Resets configs of a queue to their defaults", line, [words](Line& l) {
@@ -64,6 +65,7 @@ void AddQueueConfigs(CLI::App* queues, const LinePtr& line) {
 }  // namespace
 
 void AddQueues(CLI::App* app, const LinePtr& line) {
+  line->feature_kinds.push_back(&kQueueKind);
   CLI::App* queues = Group(app, "queue", "Share groups as job queues");
   AddQueueCreation(queues, line);
   AdminCommand(queues, "list", "As `group queues`; without access to the admin API, only the lag", line,

@@ -7,7 +7,6 @@
 #include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/protocol/generated/describe_configs.h"
-#include "kernel/protocol/generated/incremental_alter_configs.h"
 #include "tools/ctl/group_client.h"
 #include "tools/ctl/output.h"
 
@@ -42,26 +41,7 @@ ConfigValues ReadQueueConfigs(const Globals& globals, const std::string& group) 
 
 void AlterQueueConfigs(const Globals& globals, const std::string& group, const QueueConfigChanges& changes,
                        bool validate_only) {
-  constexpr int8_t kSetOperation = 0;
-  constexpr int8_t kDeleteOperation = 1;
-  protocol::IncrementalAlterConfigsRequest request;
-  request.validate_only = validate_only;
-  request.resources.push_back({kGroupResource, group, {}});
-  for (const auto& [name, value] : changes)
-    request.resources.back().configs.push_back({name, value ? kSetOperation : kDeleteOperation, value});
-  const auto result = Ask<protocol::IncrementalAlterConfigsResponse>(globals, request).responses.at(0);
-  Needing("alter_configs", [&] { CheckKafka(result.error_code, "group '" + group + "'", result.error_message); });
-}
-
-QueueConfigChanges ParseQueueConfigs(const std::vector<std::string>& pairs) {
-  QueueConfigChanges changes;
-  for (const std::string& pair : pairs) {
-    const size_t equals = pair.find('=');
-    if (equals == std::string::npos) throw Failure(kUsage, pair + " is not KEY=VALUE");
-    const std::string name = pair.substr(0, equals);
-    if (!changes.emplace(name, pair.substr(equals + 1)).second) throw Failure(kUsage, name + " is given twice");
-  }
-  return changes;
+  Needing("alter_configs", [&] { AlterConfigs(globals, ConfigOwner::kGroup, group, changes, validate_only); });
 }
 
 ConfigValues WithChanges(ConfigValues configs, const QueueConfigChanges& changes) {

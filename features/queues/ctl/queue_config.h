@@ -7,20 +7,18 @@
 #include <string>
 #include <vector>
 
-#include "tools/ctl/command.h"
+#include "tools/ctl/configs.h"
 
 namespace chronik::ctl {
 
 inline constexpr const char* kDeadLetterTopicConfig = "errors.deadletterqueue.topic.name";
 
-using ConfigValues = std::map<std::string, std::string>;
-using QueueConfigChanges = std::map<std::string, std::optional<std::string>>;  // no value: back to the default
+using QueueConfigChanges = ConfigChanges;
 
 // Only those that are set for the group.
 ConfigValues ReadQueueConfigs(const Globals& globals, const std::string& group);
 void AlterQueueConfigs(const Globals& globals, const std::string& group, const QueueConfigChanges& changes,
                        bool validate_only = false);
-QueueConfigChanges ParseQueueConfigs(const std::vector<std::string>& pairs);
 ConfigValues WithChanges(ConfigValues configs, const QueueConfigChanges& changes);
 
 int QueueConfigGet(const Globals& globals, const std::string& group);

@@ -23,7 +23,7 @@ namespace {
 constexpr const char* kOffsetResetConfig = "share.auto.offset.reset";
 
 QueueConfigChanges RequestedConfigs(const NewQueueOptions& options) {
-  QueueConfigChanges changes = ParseQueueConfigs(options.configs);
+  QueueConfigChanges changes = ParseConfigChanges(options.configs);
   if (options.dead_letter_topic.empty()) return changes;
   const auto& topic = changes.try_emplace(kDeadLetterTopicConfig, options.dead_letter_topic).first->second;
   if (topic != options.dead_letter_topic)
@@ -66,6 +66,19 @@ void PrepareTopics(const Globals& globals, const NewQueueOptions& options, bool 
   Needing("alter_configs", [&] { CheckKafka(result.error_code, "topic '" + letters + "'", result.error_message); });
 }
 
+// As in Kafka, configs may be set before their group exists, and they outlive it.
+void WarnOfInherited(const ConfigValues& before, const QueueConfigChanges& changes) {
+  std::string kept;
+  for (const auto& [name, value] : before) {
+    if (!changes.contains(name)) kept.append(" ").append(name).append("=").append(value);
+  }
+  if (!kept.empty())
+    WarnOperator("the queue has configs that were set before it existed:" + kept +
+                 "; `queue config delete` resets them");
+}
+
+}  // namespace
+
 void CheckStart(const Globals& globals, const std::string& group, const NewQueueOptions& options) {
   WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
     if (const auto known = FindQueueIfAny(cluster, group); known && !MembersOf(cluster, *known).empty())
@@ -93,19 +106,6 @@ void StartQueue(const Globals& globals, const std::string& group, const NewQueue
   });
   AlterStartOffsets(globals, group, starts);
 }
-
-// As in Kafka, configs may be set before their group exists, and they outlive it.
-void WarnOfInherited(const ConfigValues& before, const QueueConfigChanges& changes) {
-  std::string kept;
-  for (const auto& [name, value] : before) {
-    if (!changes.contains(name)) kept.append(" ").append(name).append("=").append(value);
-  }
-  if (!kept.empty())
-    WarnOperator("the queue has configs that were set before it existed:" + kept +
-                 "; `queue config delete` resets them");
-}
-
-}  // namespace
 
 int QueueCreate(const Globals& globals, const std::string& group, const NewQueueOptions& options) {
   QueueConfigChanges changes = RequestedConfigs(options);

@@ -18,6 +18,10 @@ struct NewQueueOptions {
   std::vector<std::string> configs;  // key=value
 };
 
+// StartQueue gives the group its start offsets in `options.topic`. CheckStart fails if that would not work.
+void CheckStart(const Globals& globals, const std::string& group, const NewQueueOptions& options);
+void StartQueue(const Globals& globals, const std::string& group, const NewQueueOptions& options);
+
 // Checks all steps before the first change. Keeps the topics and the progress that exist, so it can be repeated.
 int QueueCreate(const Globals& globals, const std::string& group, const NewQueueOptions& options);
 // Keeps the position of the redrive, or a new queue of that name would send the same letters back again.

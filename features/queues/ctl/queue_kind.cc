@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "features/queues/ctl/queue_kind.h"
+
+#include <optional>
+#include <set>
+
+#include "features/queues/ctl/queue.h"
+#include "features/queues/ctl/queue_checks.h"
+#include "features/queues/ctl/queue_lifecycle.h"
+#include "features/queues/ctl/rights.h"
+#include "kernel/protocol/generated/share_group_describe.h"
+#include "tools/ctl/apply/declared_configs.h"
+#include "tools/ctl/group.h"
+#include "tools/ctl/offset_deletion.h"
+
+namespace chronik::ctl {
+namespace {
+
+// Returns the topics by queue. Leaves out a share group without topics, which no entry can create.
+std::map<std::string, std::set<std::string>> ReadQueues(const Globals& globals,
+                                                        const std::function<bool(const std::string&)>& wanted) {
+  std::map<std::string, std::set<std::string>> queues;
+  WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
+    if (!cluster.HasAllCoordinators())
+      throw StaleMetadata(kFailed, "the queues are not known now, because a coordinator is down");
+    for (const ListedGroup& group : ListGroups(cluster)) {
+      if (group.type != "share" || !wanted(group.id)) continue;
+      for (const Json::Value& row : QueuePartitions(cluster, group)) queues[group.id].insert(row["topic"].asString());
+    }
+    return kOk;
+  });
+  return queues;
+}
+
+ConfigValues AllGroupConfigs(const Globals& globals, const std::string& group) {
+  return OwnConfigs(DescribeConfigs(globals, ConfigOwner::kGroup, {group}).at(group));
+}
+
+std::vector<std::string> ExportQueues(const Globals& globals, const NameScope& scope) {
+  std::vector<std::string> entries;
+  for (const auto& [name, topics] :
+       ReadQueues(globals, [&scope](const std::string& each) { return scope.Covers(each); }))
+    entries.push_back(TomlLine("name", name) + TomlLine("topics", std::vector(topics.begin(), topics.end())) +
+                      ExportConfigs(AllGroupConfigs(globals, name)));
+  return entries;
+}
+
+void RequirePlannedTopic(const KafkaCluster& cluster, const std::string& topic, const Plan& plan) {
+  const std::string object = ObjectName("topic", topic);
+  if (plan.Deletes(object)) throw Failure(kUsage, "the queue needs " + object + ", which --prune would delete");
+  if (!plan.Declares(object) && !TopicExists(cluster, topic))
+    throw Failure(kUsage, object + " is neither in the file nor in the cluster");
+}
+
+// The requests that delete a group or its offsets have no validate_only.
+void RequirePrunable(const Globals& globals, const std::string& name) {
+  const std::string subject = "cannot prune " + ObjectName("queue", name);
+  WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
+    const protocol::ShareGroupDescribeRequest request{{name}, /*include_authorized_operations=*/true};
+    const auto group =
+        Ask<protocol::ShareGroupDescribeResponse>(cluster.At(CoordinatorOf(globals, name)), request).groups.at(0);
+    CheckKafka(group.error_code, subject, group.error_message);
+    if (!group.members.empty()) throw Failure(kFailed, subject + ": it has workers");
+    if (!IsAuthorized(group.authorized_operations, metadata::AclOperation::kDelete))
+      throw Failure(kFailed, subject + ": authorization failed: this needs delete on the group");
+    return kOk;
+  });
+}
+
+void PlanQueueTopics(const KafkaCluster& cluster, const std::string& name, const std::set<std::string>& topics,
+                     const ConfigValues& configs, Plan& plan) {
+  const Globals& globals = plan.globals();
+  const std::string object = ObjectName("queue", name);
+  std::set<std::string> current = TopicsOfQueue(globals, name).value_or(std::set<std::string>());
+  const Plan::Verb verb = current.empty() ? Plan::Verb::kCreate : Plan::Verb::kChange;
+  for (const std::string& topic : topics) {
+    RequirePlannedTopic(cluster, topic, plan);
+    if (current.erase(topic) > 0) continue;
+    NewQueueOptions options;
+    options.topic = topic;
+    RequireReadRights(globals, name, topic);
+    CheckStart(globals, name, options);
+    plan.Add(verb, object, ObjectName("topic", topic) + " from its beginning", [&globals, name, options, configs] {
+      StartQueue(globals, name, options);
+      WarnOfRisks(globals, configs, {options.topic});
+    });
+  }
+  for (const std::string& topic : current) {
+    const std::string progress = "the progress of " + object + " in " + ObjectName("topic", topic);
+    if (plan.options().prune) {
+      RequirePrunable(globals, name);
+      plan.Add(Plan::Verb::kDelete, progress, "", [&globals, name, topic] { DeleteOffsets(globals, name, topic); });
+    } else {
+      plan.Note(progress + " is kept; --prune deletes it");
+    }
+  }
+}
+
+void PlanQueue(const KafkaCluster& cluster, const Entry& entry, Plan& plan) {
+  entry.AllowOnly({"name", "topics", "configs"});
+  const std::string name = entry.String("name");
+  const std::string object = ObjectName("queue", name);
+  plan.Declare(object, entry);
+  const std::vector<std::string> listed = entry.Strings("topics");
+  if (listed.empty()) entry.Refuse("topics", object + " has no topics");
+  const std::set<std::string> topics(listed.begin(), listed.end());
+  const ConfigValues configs = DeclaredConfigs(entry);
+  entry.FlatTable("configs").Blame(kDeadLetterTopicConfig, [&] {
+    RefuseLetterLoop(configs, topics);
+    const auto letters = configs.find(kDeadLetterTopicConfig);
+    if (letters != configs.end() && !letters->second.empty()) RequirePlannedTopic(cluster, letters->second, plan);
+  });
+  ConfigValues current;
+  entry.Blame("name", [&] { current = AllGroupConfigs(plan.globals(), name); });
+  entry.Blame("topics", [&] { PlanQueueTopics(cluster, name, topics, configs, plan); });
+  PlanConfigs(entry, ConfigOwner::kGroup, object, current, plan);
+}
+
+void PlanQueueDeletion(const std::string& name, Plan& plan) {
+  RequirePrunable(plan.globals(), name);
+  ConfigChanges resets;
+  for (const auto& [key, value] : ReadQueueConfigs(plan.globals(), name)) resets[key] = std::nullopt;
+  if (!resets.empty()) AlterQueueConfigs(plan.globals(), name, resets, /*validate_only=*/true);
+  // The configs go first, because a second run would not find them without their group.
+  plan.Add(Plan::Verb::kDelete, ObjectName("queue", name), "", [&plan, name, resets] {
+    if (!resets.empty()) AlterQueueConfigs(plan.globals(), name, resets);
+    DeleteGroup(plan.globals(), name);
+  });
+}
+
+void PlanQueues(const std::vector<Entry>& entries, Plan& plan) {
+  const KafkaCluster cluster(plan.globals());
+  for (const Entry& entry : entries) PlanQueue(cluster, entry, plan);
+  if (!plan.options().prune) return;
+  const auto is_surplus = [&plan](const std::string& name) {
+    return plan.Prunes(name) && !plan.Declares(ObjectName("queue", name));
+  };
+  for (const auto& [name, topics] : ReadQueues(plan.globals(), is_surplus)) PlanQueueDeletion(name, plan);
+}
+
+}  // namespace
+
+const ObjectKind kQueueKind{"queues", &ExportQueues, &PlanQueues};
+
+}  // namespace chronik::ctl

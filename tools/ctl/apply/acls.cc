@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// The [[acls]] of a cluster file. An entry has one principal, one resource and several operations.
+#include <algorithm>
+
+#include "kernel/security/acl_filter.h"
+#include "kernel/security/acl_names.h"
+#include "tools/ctl/admin_client.h"
+#include "tools/ctl/apply/object_kind.h"
+
+namespace chronik::ctl {
+namespace {
+
+using metadata::Acl;
+using metadata::AclOperation;
+using metadata::AclPermission;
+using metadata::PatternType;
+using metadata::ResourceType;
+
+template <class Enum>
+Enum AclPart(const std::string& name) {
+  const Result<Enum> part = security::ParseName<Enum>(name);
+  if (!part.ok()) throw Failure(kUsage, part.error().message);
+  return *part;
+}
+
+std::string PartName(auto part) { return std::string(security::NameOf(part)); }
+
+std::set<Acl> ReadAcls(const Globals& globals) {
+  const Json::Value response = GetAdmin(globals, "/v1/acls");
+  std::set<Acl> acls;
+  for (const Json::Value& acl : response["acls"]) {
+    const auto field = [&acl](const char* name) { return acl[name].asString(); };
+    acls.insert(
+        {field("principal"),
+         {AclPart<ResourceType>(field("resource_type")), AclPart<PatternType>(field("pattern_type")),
+          field("resource_name")},
+         {field("host"), AclPart<AclOperation>(field("operation")), AclPart<AclPermission>(field("permission"))}});
+  }
+  return acls;
+}
+
+// The prefix "kafka" must not cover the cluster, whose resource name is kafka-cluster.
+std::string ScopedName(const Acl& acl) { return acl.resource.type == ResourceType::kCluster ? "" : acl.resource.name; }
+
+std::vector<std::string> ExportAcls(const Globals& globals, const NameScope& scope) {
+  std::map<std::string, std::vector<std::string>> operations;  // by the other lines of the entry
+  for (const Acl& acl : ReadAcls(globals)) {
+    if (!scope.Covers(ScopedName(acl))) continue;
+    std::string lines = TomlLine("principal", acl.principal);
+    lines += acl.resource.type == ResourceType::kCluster ? "cluster = true\n"
+                                                         : TomlLine(PartName(acl.resource.type), acl.resource.name);
+    if (acl.resource.pattern == PatternType::kPrefixed) lines += "prefixed = true\n";
+    if (acl.grant.host != metadata::kWildcard) lines += TomlLine("host", acl.grant.host);
+    if (acl.grant.permission == AclPermission::kDeny) lines += "permission = \"deny\"\n";
+    operations[lines].push_back(PartName(acl.grant.operation));
+  }
+  std::vector<std::string> entries;
+  for (const auto& [lines, names] : operations) entries.push_back(lines + TomlLine("operations", names));
+  return entries;
+}
+
+metadata::AclResource DeclaredResource(const Entry& entry) {
+  const PatternType pattern = entry.Flag("prefixed") ? PatternType::kPrefixed : PatternType::kLiteral;
+  std::vector<metadata::AclResource> named;
+  if (entry.Flag("cluster"))
+    named.push_back({ResourceType::kCluster, pattern, std::string(metadata::kClusterResource)});
+  for (const char* type : {"topic", "group", "transactional_id", "delegation_token", "user"}) {
+    if (entry.Has(type)) named.push_back({AclPart<ResourceType>(type), pattern, entry.String(type)});
+  }
+  if (named.size() != 1)
+    entry.Refuse(
+        "", "an ACL needs one of topic, group, transactional_id and cluster, but has " + std::to_string(named.size()));
+  return named.front();
+}
+
+std::vector<Acl> DeclaredAcls(const Entry& entry) {
+  entry.AllowOnly({"principal", "operations", "topic", "group", "transactional_id", "cluster", "delegation_token",
+                   "user", "prefixed", "host", "permission"});
+  Acl acl{entry.String("principal"), DeclaredResource(entry), {entry.Has("host") ? entry.String("host") : "*"}};
+  if (const Status valid = security::CheckPrincipal(acl.principal); !valid.ok())
+    entry.Refuse("principal", valid.error().message);
+  const std::string permission = entry.Has("permission") ? entry.String("permission") : "allow";
+  entry.Blame("permission", [&] { acl.grant.permission = AclPart<AclPermission>(permission); });
+  std::vector<Acl> acls;
+  for (const std::string& operation : entry.Strings("operations")) {
+    entry.Blame("operations", [&] { acl.grant.operation = AclPart<AclOperation>(operation); });
+    if (const Status valid = security::CheckAcl(acl); !valid.ok()) entry.Refuse("", valid.error().message);
+    acls.push_back(acl);
+  }
+  if (acls.empty()) entry.Refuse("operations", "the ACL has no operations");
+  return acls;
+}
+
+// Only the broker knows the principal of a certificate or a token. For such a caller, every ACL on the cluster may be
+// its own; they suffice to restore the others.
+bool MayBeOfCaller(const Acl& acl, const Globals& globals) {
+  const client::ClientConfig& client = globals.client;
+  if (!globals.remote && !client.sasl()) return false;
+  const bool unknown = client.sasl() ? client.tokens != nullptr : !client.certificate_location.empty();
+  return acl.principal == "User:" + (client.sasl() ? client.username : "ANONYMOUS") ||
+         (acl.resource.type == ResourceType::kCluster && (unknown || acl.principal == metadata::kEveryUser));
+}
+
+void AddAclStep(Plan::Verb verb, const Acl& acl, Plan& plan) {
+  const bool creates = verb == Plan::Verb::kCreate;
+  Json::Value body;
+  Json::Value& one = body[creates ? "acls" : "filters"].append(Json::Value());
+  one["principal"] = acl.principal;
+  one["host"] = acl.grant.host;
+  one["permission"] = PartName(acl.grant.permission);
+  one["operation"] = PartName(acl.grant.operation);
+  one["resource_type"] = PartName(acl.resource.type);
+  one["pattern_type"] = PartName(acl.resource.pattern);
+  one["resource_name"] = acl.resource.name;
+  plan.RequireAlterCluster("ACLs");
+  plan.Add(verb, "ACL", security::Describe(acl), [&plan, creates, body] {
+    PostAdminJson(plan.globals(), creates ? "/v1/acls/create" : "/v1/acls/delete", body);
+  });
+}
+
+void PlanAcls(const std::vector<Entry>& entries, Plan& plan) {
+  std::set<Acl> wanted;
+  for (const Entry& entry : entries) {
+    for (const Acl& acl : DeclaredAcls(entry)) {
+      wanted.insert(acl);
+      if (const std::string warning = security::WarningOf(acl); !warning.empty())
+        plan.Note(entry.Place() + ": " + warning);
+    }
+  }
+  const std::set<Acl> live = ReadAcls(plan.globals());
+  // Denials are created first and deleted last, so an interrupted run allows nothing that both states forbid.
+  for (const AclPermission permission : {AclPermission::kDeny, AclPermission::kAllow}) {
+    for (const Acl& acl : wanted) {
+      if (acl.grant.permission == permission && !live.contains(acl)) AddAclStep(Plan::Verb::kCreate, acl, plan);
+    }
+    for (const Acl& acl : live) {
+      if (acl.grant.permission != permission || wanted.contains(acl) || !plan.Prunes(ScopedName(acl))) continue;
+      if (MayBeOfCaller(acl, plan.globals())) {
+        plan.Note("an ACL is kept, because it may apply to this command: " + security::Describe(acl));
+      } else {
+        AddAclStep(Plan::Verb::kDeleteAcl, acl, plan);
+      }
+    }
+  }
+}
+
+}  // namespace
+
+const ObjectKind kAclKind{"acls", &ExportAcls, &PlanAcls};
+
+}  // namespace chronik::ctl

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/ctl/apply/apply.h"
+
+#include <algorithm>
+#include <iostream>
+#include <memory>
+
+#include "kernel/config/nearest.h"
+#include "tools/ctl/apply/object_kind.h"
+#include "tools/ctl/output.h"
+
+namespace chronik::ctl {
+namespace {
+
+struct FileCommand {
+  std::string file;
+  std::vector<std::string> prefixes;
+  std::vector<std::string> only;
+  ApplyOptions options;
+};
+
+// The order of creation. Quotas and ACLs come last, because they may restrict this command.
+std::vector<const ObjectKind*> ObjectKinds(const Line& line) {
+  std::vector<const ObjectKind*> kinds = line.feature_kinds;
+  kinds.insert(kinds.begin(), &kTopicKind);
+  kinds.insert(kinds.end(), {&kUserKind, &kQuotaKind, &kAclKind});
+  return kinds;
+}
+
+std::vector<std::string> SectionNames(const Line& line) {
+  std::vector<std::string> names;
+  for (const ObjectKind* kind : ObjectKinds(line)) names.emplace_back(kind->section);
+  return names;
+}
+
+int ExportFile(const Line& line, const FileCommand& command) {
+  const std::vector<std::string> sections = SectionNames(line);
+  for (const std::string& name : command.only) {
+    if (std::ranges::count(sections, name) == 0)
+      throw Failure(kUsage, "--only: unknown kind '" + name + "'" + config::Suggestion(name, sections));
+  }
+  std::string text = "# For `chronikctl apply`.\n";
+  if (!command.prefixes.empty()) text += TomlLine("prefixes", command.prefixes);
+  const NameScope scope{command.prefixes.empty() ? std::vector<std::string>{""} : command.prefixes};
+  for (const ObjectKind* kind : ObjectKinds(line)) {
+    const std::string section = kind->section;
+    if (!command.only.empty() && std::ranges::count(command.only, section) == 0) continue;
+    try {
+      for (const std::string& lines : kind->export_all(line.globals, scope)) text += "\n[[" + section + "]]\n" + lines;
+    } catch (const Failure& failure) {
+      throw Failure(failure.code, "cannot export " + section + ": " + failure.what());
+    }
+  }
+  Json::Value out;
+  out["toml"] = text;
+  if (line.globals.json()) {
+    PrintJson(out);
+  } else {
+    std::cout << text;
+  }
+  return kOk;
+}
+
+int ApplyFile(Line& line, const FileCommand& command) {
+  const Entry root = Entry::Read(command.file);
+  std::vector<std::string> keys = SectionNames(line);
+  keys.emplace_back("prefixes");
+  root.AllowOnly(keys);
+  const NameScope scope{root.Strings("prefixes")};
+  if (command.options.prune && scope.prefixes.empty())
+    root.Refuse("prefixes", R"(--prune needs prefixes = ["shop."] at the top of the file, or [""] for all names)");
+  // The developer's $CHRONIKCTL_PROFILE is meant for another cluster than a throw-away broker.
+  if (line.globals.dev_broker.empty()) {
+    line.globals.client = ChooseClientConfig(line.globals, line.client_config, line.profile);
+    ChooseAdminRoute(line.globals);
+  }
+  Plan plan(line.globals, command.options, scope);
+  for (const ObjectKind* kind : ObjectKinds(line)) {
+    if (root.Has(kind->section)) kind->plan(root.Tables(kind->section), plan);
+  }
+  return plan.Finish();
+}
+
+}  // namespace
+
+void AddApply(CLI::App* app, const LinePtr& line) {
+  const auto command = std::make_shared<FileCommand>();
+  CLI::App* exports =
+      AdminCommand(app, "export", "Prints the topics, queues, users, quotas and ACLs as a file for `apply`", line,
+                   [command](Line& l) { return ExportFile(l, *command); });
+  exports->add_option("--prefix", command->prefixes, "Only names that begin so; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("TEXT");
+  exports->add_option("--only", command->only, "Only these kinds, such as topics,queues")
+      ->delimiter(',')
+      ->type_name("KINDS");
+  CLI::App* apply = PlainCommand(app, "apply", "Shows the changes that make the cluster match a file", line,
+                                 [command](Line& l) { return ApplyFile(l, *command); });
+  ApplyOptions& options = command->options;
+  apply->add_option("file", command->file, "TOML, as `export` prints it")->required()->type_name("FILE");
+  apply->add_flag("--execute", options.execute, "Makes the changes");
+  apply->add_flag("--prune", options.prune, "Also deletes what the file lacks, within its prefixes");
+  apply->add_flag("--add-partitions", options.add_partitions, "Allows more partitions, which moves keys");
+  apply->add_flag("--set-passwords", options.set_passwords, "Also sets the passwords of existing users");
+  apply->add_option("--dev-broker", line->globals.dev_broker, "Set by `chronikd --dev --apply`: its listener")
+      ->type_name("HOST:PORT");
+}
+
+}  // namespace chronik::ctl

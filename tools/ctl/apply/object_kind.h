@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The extension point of `export` and `apply`. A feature adds its kinds to Line::feature_kinds.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/ctl/apply/plan.h"
+
+namespace chronik::ctl {
+
+struct ObjectKind {
+  const char* section;  // as in [[topics]]
+  // Returns the TOML lines of each object, in a stable order.
+  std::vector<std::string> (*export_all)(const Globals& globals, const NameScope& scope);
+  // Adds the steps for the file's entries. Changes nothing, and throws Failure for all that a broker would refuse.
+  void (*plan)(const std::vector<Entry>& entries, Plan& plan);
+};
+
+extern const ObjectKind kTopicKind;
+extern const ObjectKind kUserKind;
+extern const ObjectKind kQuotaKind;
+extern const ObjectKind kAclKind;
+
+}  // namespace chronik::ctl
