@@ -23,6 +23,7 @@ DEFINE_string(data_dir, "", "Where this node stores everything (broker.data_dir)
 DEFINE_string(check_plugins, "", "How plugins are held to their contract (plugins.checks): off, report or full.");
 DEFINE_string(plugin_dir, "", "Where plugins are looked for (broker.plugin_dir).");
 DEFINE_bool(dev, false, "Run a throw-away broker for tests, and print its address. Its data is deleted when it ends.");
+DEFINE_string(apply, "", "With --dev: create the topics, users, ACLs, quotas and queues of this file first.");
 DEFINE_bool(restore, false, "Found a new cluster in an empty data directory from the archive in the snapshot sink.");
 DEFINE_string(restore_from, "", "The same, if the sink holds several clusters.");
 DEFINE_bool(restore_skip_damaged, false, "With --restore: start each partition behind its last damaged chunk.");
@@ -48,7 +49,7 @@ struct FlagRow {
   bool overrides = false;  // a key of the registry
 };
 
-constexpr std::array<FlagRow, 22> kFlags = {{{"config", "FILE"},
+constexpr std::array<FlagRow, 23> kFlags = {{{"config", "FILE"},
                                              {"cluster-config", "FILE"},
                                              {"node-id", "N", Action::kServe, true},
                                              {"listen", "HOST:PORT", Action::kServe, true},
@@ -59,6 +60,7 @@ constexpr std::array<FlagRow, 22> kFlags = {{{"config", "FILE"},
                                              {"plugin-dir", "DIR", Action::kServe, true},
                                              {"check-plugins", "LEVEL", Action::kServe, true},
                                              {"dev", ""},
+                                             {"apply", "FILE"},
                                              {"restore", ""},
                                              {"restore-from", "CLUSTER_ID"},
                                              {"restore-skip-damaged", ""},
@@ -115,6 +117,7 @@ class Scanner {
     }
     if (out_.dev && values_.contains("data-dir"))
       Refuse("--dev does not go with --data-dir: it makes a directory of its own in $TMPDIR");
+    if (out_.apply && !out_.dev) Refuse("--apply needs --dev; for other brokers, use `chronikctl apply`");
     if (problems_.empty()) return std::move(out_);
     return Error{ErrorCode::kConfig, problems_};
   }
@@ -156,6 +159,7 @@ class Scanner {
     if (row.value.empty() && text != "true") return;  // --check-config=false
     if (row.overrides) out_.overrides.emplace(row.name, text);
     if (row.name == "dev") out_.dev = true;
+    if (row.name == "apply") out_.apply = text;
     if (row.name == "restore-from") out_.restore = text;
     if (row.name == "restore" && !out_.restore) out_.restore = "";
     if (row.name == "restore-skip-damaged") out_.restore_skips_damage = true;

@@ -12,6 +12,7 @@
 #include "kernel/base/version.h"
 #include "kernel/config/scope.h"
 #include "kernel/controller/stamp_exchange.h"
+#include "kernel/main/apply_file.h"
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
 #include "kernel/main/glog_sink.h"
@@ -452,6 +453,7 @@ Status Node::Start() {
                                           n.ClientServices(), n.features.rows);
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);
   n.server->Accept(*n.dispatcher);
+  if (n.setup.apply) CHRONIK_RETURN_IF_ERROR(ApplyFile(*n.setup.apply, n.BoundListeners(), n.admin_address));
   n.phase.store(Impl::Phase::kServing);
   n.Summary();
   n.NotifyReady();

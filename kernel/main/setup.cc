@@ -173,7 +173,7 @@ Result<Setup> SetUp(const config::CommandLine& command_line) {
                std::move(plugins),       command_line.highest_cluster_version,
                command_line.restore,     command_line.restore_skips_damage,
                std::move(store_plugins), rules,
-               std::move(warnings)};
+               std::move(warnings),      command_line.apply};
 }
 
 host::OptionValues ToOptionValues(const config::PluginSettings& settings) {

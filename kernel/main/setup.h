@@ -25,6 +25,7 @@ struct Setup {
   std::vector<host::LoadedPluginPtr> store_plugins = {};  // by settings.stores
   host::LoadRules rules = {};                             // for a plugin that is loaded on demand
   std::vector<std::string> warnings = {};
+  std::optional<std::string> apply = {};  // see CommandLine
 };
 
 // Reads files and environment, loads the plugins they name, checks all of it. The error holds every problem, one a
