@@ -36,7 +36,10 @@ class Proxy(socketserver.ThreadingTCPServer):
                 if int.from_bytes(request[4:6]) == self.loses:
                     self.loses = None
                     return
-                client.sendall(response)
+                client.sendall(self.forwarded(request, response))
+
+    def forwarded(self, _request, response):
+        return response
 
 
 class LostResponses(CtlTest):

@@ -11,6 +11,7 @@ from cluster_nodes import Writer, read_all
 
 def main(addresses, topic, partition, properties=None):
     more = [line.split("=", 1) for line in pathlib.Path(properties).read_text().splitlines()] if properties else []
+    more = [pair for pair in more if pair[0] != "bootstrap.servers"]
     before = read_all(addresses, topic, int(partition), more)
     writer = Writer(addresses, topic, int(partition), more=more)
     wait_until(lambda: writer.acked or writer.failed, 30, "the first record is acknowledged")
