@@ -186,6 +186,22 @@ class Chart(unittest.TestCase):
                 wait_until(lambda: [member["rack"] for member in pods[0].ask("cluster", "members")["members"]] == list("abc"),
                            60, "the racks")
 
+    def test_a_job_applies_a_file_to_a_new_cluster(self):
+        example = (SOURCE / "docs/cluster-file.md").read_text().split("```toml\n")[1].split("```")[0]
+        values = setting(apply={"file": example, "passwordsSecret": "users", "prune": True, "addPartitions": True})
+        self.assertRaisesRegex(AssertionError, "needs chronikctl.passwordSecret", render, *values)
+        values += setting(chronikctl={"passwordSecret": "login"})
+        self.assertEqual(render(*values, "--set", "apply.file=#")["StatefulSet"], render(*values)["StatefulSet"])
+        [job] = render(*values)["Job"]
+        with Etcd() as etcd, ApiServer(etcd) as server:
+            server.ask("/api/v1/namespaces", {"metadata": {"name": "queues"}})
+            server.ask("/apis/batch/v1/namespaces/queues/jobs?fieldValidation=Strict", job)
+        secrets = [secret("login", {"password": b"pass\n"}), secret("users", {"shop": b"word"})]
+        with self.pods(self.volumes, 120, *values, secrets=secrets) as pods:
+            wait_until(lambda: all(pod.ask("user", "list")["users"] for pod in pods), 60, "the first user exists")
+            self.assertIn("create topic 'shop.orders'", pods[1].run_job(job))
+            self.assertIn("no changes", pods[1].run_job(job))
+
     def test_from_outside_with_cert_manager_and_a_protected_scrape(self):
         addresses = [f"{GATEWAY}:{port}" for port in (30001, 30002, 30003)]
         values = setting(external={"addresses": addresses}, certManager={"issuerRef": {"name": "ca"}},

@@ -18,6 +18,7 @@ from peer_programs import program
 TYPES = yaml.safe_load((CHART / "files/known-values.yaml").read_text())
 # Turns on the templates that read the other values, and names the Secrets, which would be random.
 BASE = {"external": {"addresses": ["a:1", "b:1", "c:1"]}, "security": {"tlsSecret": "t", "clusterSecret": "c"},
+        "apply": {"file": "#"}, "chronikctl": {"passwordSecret": "p"},
         "restore": {"enabled": True}, "monitoring": {"podMonitor": True}, "certManager": {"issuerRef": {"name": "i"}}}
 
 

@@ -92,6 +92,7 @@ class ClusterDns(Server):
         super().__init__()
         self.records = []
         domain = f"{service['metadata']['name']}.queues.svc.cluster.local"
+        self.records.append(f"--host-record={domain.replace('-nodes.', '.')},{pods[-1].address}")  # the bootstrap service
         for pod in pods if service["spec"].get("publishNotReadyAddresses") else []:
             self.records.append(f"--host-record={pod.name}.{domain},{pod.address}")
             self.records += [f"--srv-host={name},{pod.name}.{domain},{port['port']}" for port in service["spec"]["ports"]
@@ -216,6 +217,18 @@ class Pod:
 
     def execute(self, *command, **options):
         return run(*self.inside(self.container, command), env=self.environment(self.container), **options)
+
+    def run_job(self, job):
+        """Runs the container of a Job once, in this pod's network, and returns its output."""
+        spec = job["spec"]["template"]["spec"]
+        for volume in spec["volumes"]:
+            path = self.volumes.setdefault(volume["name"], self.root / volume["name"])
+            if not path.exists():
+                path.mkdir()
+                for name, text in self.files_of(volume).items():
+                    (path / name).write_text(text)
+        [container] = spec["containers"]
+        return run(*self.inside(container, container["command"]), env=self.environment(container))
 
     def ask(self, *command):
         return json.loads(self.execute("chronikctl", "--format", "json", *command))

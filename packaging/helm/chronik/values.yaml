@@ -66,6 +66,17 @@ chronikctl:
   # A Secret whose key `password` holds that user's password.
   passwordSecret: ""
 
+# A job runs `chronikctl apply` with that login after each installation and upgrade; see docs/cluster-file.md.
+apply:
+  # Topics, queues, users, quotas and ACLs, as TOML. Users and ACLs need `security.authorization`.
+  file: ""
+  # A Secret whose key NAME the file names as password_file = "passwords/NAME".
+  passwordsSecret: ""
+  # The flags of `chronikctl apply`. Pruning deletes topics with their records.
+  prune: false
+  addPartitions: false
+  setPasswords: false
+
 # Vendors' plugins, each as {image: IMAGE, path: /PATH/NAME.so}. The image needs the program `install`. Choose them in `config`.
 plugins: []
 

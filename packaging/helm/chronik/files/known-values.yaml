@@ -21,6 +21,7 @@ certManager: {issuerRef: {"*": text}}
 http: {tls: boolean, authSecret: string}
 monitoring: {podMonitor: boolean, alerts: boolean, labels: {"*": text}}
 chronikctl: {user: string, passwordSecret: string}
+apply: {file: string, passwordsSecret: string, prune: boolean, addPartitions: boolean, setPasswords: boolean}
 plugins: [{image: string, path: string}]
 restore: {enabled: boolean, from: string, skipDamaged: boolean}
 security:

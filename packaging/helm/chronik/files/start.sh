@@ -30,4 +30,16 @@ elif [ "$ordinal" = 0 ] && ! grep -qs '"established"' "$identity"; then
   for flag in ${POD_RESTORE_FLAGS:-}; do set -- "$flag" "$@"; done
 fi
 
+# The job of `apply.file` needs a login, and only a broker's own socket can create the first.
+ensure_first_user() {
+  users=$(chronikctl --format json user list 2>/dev/null) || return 1
+  case $users in
+    *'"name"'*) ;;
+    *) printenv CHRONIKCTL_PASSWORD | chronikctl user create "$POD_FIRST_USER" --password-stdin ;;
+  esac
+}
+if [ "$ordinal" = 0 ] && [ -n "${POD_FIRST_USER:-}" ]; then
+  while kill -0 $$ && ! ensure_first_user; do sleep 1; done &
+fi
+
 exec chronikd --config /etc/chronik/chronik.toml --cluster-config /etc/chronik/extra.toml --node-id $((ordinal + 1)) "$@"

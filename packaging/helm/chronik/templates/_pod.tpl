@@ -109,6 +109,9 @@ spec:
 - name: CHRONIKCTL_PASSWORD
   valueFrom: {secretKeyRef: {name: {{ quote . }}, key: password}}
 {{- end }}
+{{- if (.Values.apply).file }}
+- {name: POD_FIRST_USER, value: {{ (.Values.chronikctl).user | default "admin" | quote }}}
+{{- end }}
 {{- with .Values.env }}{{ toYaml . | nindent 0 }}{{ end }}
 {{- end -}}
 
