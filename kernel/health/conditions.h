@@ -135,7 +135,7 @@ inline constexpr auto kConditions = std::to_array<Condition>({
     {"hanging_transaction", Level::kWarning, "", "ChronikHealthWarning",
      "A transaction has been open for a minute longer than `transactions.max_timeout`. It blocks `read_committed` "
      "consumers, retention and compaction.",
-     "Repair `__transaction_state` if it is offline. Otherwise use `kafka-transactions.sh find-hanging` and `abort`."},
+     "Repair `__transaction_state` if it is offline. Otherwise use `chronikctl transaction list` and `abort`."},
     {"loses_majority", Level::kStop, "", "", "A partition would have no leader until this node is back.",
      "Repair its other replicas, and the links between them."},
     {"below_min_isr", Level::kStop, "", "", "`acks=all` would be rejected.", "Likewise."},
