@@ -9,11 +9,11 @@ import re
 import typing
 import unittest
 
-from confluent_kafka import Consumer, TopicPartition
+from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
 
 from archive_sinks import DirectorySink
-from chronik_process import Chronikd, wait_until
+from chronik_process import BUILD, Chronikd, plugins_with, wait_until
 from cli.ctl_test import CtlTest, ctl
 from secure_nodes import SecureNode
 
@@ -44,11 +44,18 @@ KINDS = [
     Kind("carol7", "quota set --user carol7 producer_byte_rate=1MiB", "quota list", "Access", "dynamic", counted="Quotas"),
     Kind("probe7", "telemetry set probe7 --metrics *", "telemetry list", "Telemetry", "telemetry"),
     Kind("127.0.0.1", "cluster maintenance end 1", "cluster members", "Nodes", "cluster", audited="/v1/brokers/1/"),
+    Kind("7777", "broker config set max.connections=7777", "broker config get", "Access", "dynamic", counted="Broker configs"),
+    Kind("writer7", "", "client list", "Clients", "clients"),
+    Kind("open7", "", "transaction list", "Open transactions", "transactions"),
+    Kind("orders7", "", "event list", "Events", "events"),
+    Kind("traced7", "topic config set pending validator=traced7 validator.argument=a", "validator list", "Validators",
+         "validators"),
+    Kind("policy_rules", "", "policy status", "Topic policy", "policies"),
     Kind("working", "", "archive status", "Archive", "archive"),
     Kind("chronik.log.", "", "plugin list", "Plugins", "plugins"),
 ]
 # These commands work on records, on files or on the whole cluster.
-NO_OBJECTS = {"produce", "consume", "log", "profile", "support-bundle", "config", "balance"}
+NO_OBJECTS = {"produce", "consume", "log", "profile", "support-bundle", "config", "balance", "apply", "export"}
 NEED_A_CLUSTER = {"datacenter"}
 SMALL = "[groups]\noffsets_topic_partitions = 1\n"
 
@@ -70,7 +77,16 @@ class Everywhere(CtlTest):
         config = f'{SMALL}[security]\naudit_log = "{audit}"\n[archive]\nkeep_deleted = "1d"\n{sink.config}'
         config += f'[[stores]]\nname = "disk7"\ndirectory = "{sink.root}/disk7"\n'
         (sink.root / "disk7").mkdir()
-        with Chronikd(config=config) as node:
+        (sink.root / "rules.toml").write_text('[[rules]]\nprefix = "orders"\nmode = "warn"\npartitions = 9\n')
+        config += f'[plugins.topic_policy]\nplugin = "policy_rules"\nrules_file = "{sink.root}/rules.toml"\n'
+        config += '[validators.traced7]\nplugin = "validator_header"\n[transactions]\nstate_topic_partitions = 1\n'
+        with Chronikd(["--plugin-dir", str(plugins_with(BUILD / "lib/chronik/examples/validator_header.so"))], config) as node:
+            producer = Producer({"bootstrap.servers": node.address, "client.id": "writer7", "transactional.id": "open7",
+                                 "transaction.timeout.ms": 900_000})
+            producer.init_transactions()
+            producer.begin_transaction()
+            producer.produce("pending", b"")
+            producer.flush()
             for kind in KINDS:
                 with self.subTest(kind.command):
                     self.check(node, kind._replace(changes=kind.changes.format(source=source.address)), audit)

@@ -20,7 +20,8 @@ from secure_nodes import SecureNode
 LOCAL = {"log dump", "log verify", "archive list", "archive verify", "archive set-aside", "cluster rejoin", "plugin inspect",
          "profile list"}
 READS = ["cluster status", "cluster health", "cluster members", "cluster upgrade status", "partitions list", "balance status",
-         "balance plan", "balance explain t 0", "archive status", "topic stats", "user list", "acl list", "support-bundle"]
+         "balance plan", "balance explain t 0", "archive status", "topic stats", "user list", "acl list", "support-bundle",
+         "client list", "client connections", "event list", "validator list", "policy status"]
 OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pause", "balance resume", "balance unpin",
           "cluster maintenance end 1", "partitions transfer --topic t --partition 0 --to 1",
           "partitions move --topic t --replicas 1", "partitions elect --topic t", "topic create u", "topic describe u",
