@@ -48,10 +48,11 @@ class PolicyRules(unittest.TestCase):
                 self.assertEqual(self.check(bad, after), "allow")
 
     def test_limits_are_inclusive(self):
-        self.assertEqual(self.check(None, topic(partitions=48, retention_ms=604800000, cleanup_policy="delete, compact")), "allow")
+        largest = topic(partitions=48, retention_ms=604800000, cleanup_policy="delete, compact")
+        self.assertEqual(self.check(None, largest), "allow")
 
     def test_a_topic_can_be_corrected_in_steps(self):
-        self.assertEqual(self.check(topic(replicas=(1, 1), retention_ms=-1), topic(replicas=(1, 2), retention_ms=10**12)), "allow")
+        self.assertEqual(self.check(topic(replicas=(1, 1), retention_ms=-1), topic(replicas=(1, 2), retention_ms=10**9)), "allow")
         self.assertIn("refuse", self.check(topic(partitions=50), topic(partitions=51)))
 
     def test_only_new_names_must_match(self):

@@ -33,7 +33,8 @@ class Probe(subprocess.Popen):
         assert self.returncode == 0, f"exit status {self.returncode}: {output}"
 
     def call(self, slot, **fields):
-        print(json.dumps({"slot": slot, **fields}, default=lambda data: base64.b64encode(data).decode()), file=self.stdin, flush=True)
+        line = json.dumps({"slot": slot, **fields}, default=lambda data: base64.b64encode(data).decode())
+        print(line, file=self.stdin, flush=True)
         return json.loads(self.stdout.readline())
 
     def health(self):

@@ -40,6 +40,7 @@ TEST(Changes, RepeatedAndOverlappingCallsAgree) {
     };
     const auto other = std::async(std::launch::async, repeat);
     repeat();
+    other.wait();
   }
 }
 

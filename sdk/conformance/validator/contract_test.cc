@@ -52,6 +52,7 @@ TEST_F(Batches, OverlappingCallsAgree) {
   };
   const auto other = std::async(std::launch::async, repeat);
   repeat();
+  other.wait();
 }
 
 TEST_F(Batches, AnInstanceOutlivesAnother) {
