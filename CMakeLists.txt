@@ -34,7 +34,7 @@ chronik_folders(
   plugins/log_memory plugins/transport_thrift
   plugins/discovery_dns plugins/registry plugins/discovery_etcd plugins/discovery_consul
   plugins/snapshot_local plugins/sink_common plugins/snapshot_s3 plugins/snapshot_azure plugins/telemetry_otlp
-  plugins/policy_rules
+  plugins/policy_rules plugins/validator_schema/test
   sdk/conformance sdk/examples
   tools plugins/link_kafka tests)
 

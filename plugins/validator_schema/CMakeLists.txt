@@ -1,0 +1,24 @@
+# A project of its own, which needs only the installed SDK and Debian's libraries. README.md has the commands.
+cmake_minimum_required(VERSION 3.25)
+project(validator_schema VERSION 1.0.0 LANGUAGES C CXX)
+
+find_package(chronik-sdk 1.3 REQUIRED)
+include(libraries.cmake)
+
+chronik_add_plugin(validator_schema argument.cc avro_schema.cc batch_check.cc json_documents.cc json_node.cc json_schema.cc
+  plugin.cc protobuf_files.cc protobuf_schema.cc references.cc registry_cache.cc registry_client.cc schemas_file.cc walk.cc)
+target_compile_options(validator_schema PRIVATE -Wall -Wextra)
+target_link_libraries(validator_schema PRIVATE ${schema_libraries})
+install(TARGETS validator_schema LIBRARY DESTINATION lib/chronik/plugins)
+install(FILES README.md DESTINATION share/doc/chronik-validator-schema)
+
+set(CPACK_GENERATOR DEB)
+set(CPACK_PACKAGE_NAME chronik-validator-schema)
+set(CPACK_PACKAGE_CONTACT "The chronik authors <maintainers@chronik.example.org>")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Schema validation of records for the chronik message broker")
+set(CPACK_STRIP_FILES ON)
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_PACKAGE_DEPENDS chronik)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+include(CPack)

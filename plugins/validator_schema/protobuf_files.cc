@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protobuf_files.h"
+
+#include <chronik/sdk/base64.h>
+#include <google/protobuf/compiler/parser.h>
+#include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/io/tokenizer.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+
+#include <utility>
+
+namespace chronik_validator_schema {
+namespace {
+
+// Serializers do not register these imports, and libprotobuf lacks them.
+constexpr std::pair<std::string_view, const char*> kCommonImports[] = {
+    {"confluent/type/decimal.proto",
+     "package confluent.type; message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }"},
+    {"google/type/date.proto", "package google.type; message Date { int32 year = 1; int32 month = 2; int32 day = 3; }"},
+    {"google/type/decimal.proto", "package google.type; message Decimal { string value = 1; }"},
+    {"google/type/latlng.proto", "package google.type; message LatLng { double latitude = 1; double longitude = 2; }"},
+    {"google/type/money.proto",
+     "package google.type; message Money { string currency_code = 1; int64 units = 2; int32 nanos = 3; }"},
+    {"google/type/timeofday.proto",
+     "package google.type; message TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; "
+     "}"},
+};
+
+struct FirstError : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
+  void AddError(int line, int /*column*/, const std::string& message) override {
+    if (text.empty()) text = "line " + std::to_string(line + 1) + ": " + message;
+  }
+  void AddError(const std::string& /*file*/, const std::string& element, const pb::Message* /*descriptor*/,
+                ErrorLocation /*location*/, const std::string& message) override {
+    if (text.empty()) text = element + ": " + message;
+  }
+
+  std::string text;
+};
+
+// libprotobuf's parser recurses without a limit, and asserts on some malformed tokens.
+void CheckTokens(const std::string& text) {
+  FirstError error;
+  pb::io::ArrayInputStream stream(text.data(), static_cast<int>(text.size()));
+  pb::io::Tokenizer tokens(&stream, &error);
+  for (size_t depth = 0; tokens.Next();) {
+    if (tokens.current().text == "{" && ++depth > kNestingMax) throw BadSchema("it is nested too deeply");
+    if (tokens.current().text == "}" && depth > 0) --depth;
+  }
+  if (!error.text.empty()) throw BadSchema(error.text);
+}
+
+// Options do not change which bytes are valid, and libprotobuf would parse their values without a limit on nesting.
+void DropOptions(pb::Message& message) {
+  const pb::Reflection& reflection = *message.GetReflection();
+  std::vector<const pb::FieldDescriptor*> fields;
+  reflection.ListFields(message, &fields);
+  for (const pb::FieldDescriptor* field : fields) {
+    if (field->name() == "options" || field->name() == "source_code_info") {
+      reflection.ClearField(&message, field);
+    } else if (field->is_repeated() && field->message_type() != nullptr) {
+      for (int i = 0; i < reflection.FieldSize(message, field); ++i)
+        DropOptions(*reflection.MutableRepeatedMessage(&message, field, i));
+    }
+  }
+  if (auto* enumeration = dynamic_cast<pb::EnumDescriptorProto*>(&message))
+    enumeration->mutable_options()->set_allow_alias(true);
+}
+
+pb::FileDescriptorProto ParseProto(const std::string& name, const std::string& text) {
+  pb::FileDescriptorProto file;
+  if (const auto bytes = chronik::sdk::DecodeBase64(text)) {
+    if (!file.ParseFromString(*bytes)) throw BadSchema("it is base64, but not of a FileDescriptorProto");
+  } else {
+    CheckTokens(text);
+    FirstError error;
+    pb::io::ArrayInputStream stream(text.data(), static_cast<int>(text.size()));
+    pb::io::Tokenizer tokens(&stream, &error);
+    pb::compiler::Parser parser;
+    parser.RecordErrorsTo(&error);
+    if (!parser.Parse(&tokens, &file)) throw BadSchema(error.text);
+  }
+  DropOptions(file);
+  file.set_name(name.empty() ? "(schema)" : name);
+  return file;
+}
+
+const pb::FileDescriptor* BuildWithImports(const pb::FileDescriptorProto& file, pb::DescriptorPool& pool) {
+  if (const pb::FileDescriptor* built = pool.FindFileByName(file.name())) return built;
+  for (const std::string& name : file.dependency()) {
+    if (pool.FindFileByName(name) != nullptr) continue;
+    const pb::FileDescriptor* standard =
+        name.starts_with("google/protobuf/") ? pb::DescriptorPool::generated_pool()->FindFileByName(name) : nullptr;
+    if (standard != nullptr) {
+      pb::FileDescriptorProto copy;
+      standard->CopyTo(&copy);
+      BuildWithImports(copy, pool);
+    }
+    for (const auto& [common, text] : kCommonImports) {
+      if (name == common) BuildWithImports(ParseProto(name, std::string("syntax = 'proto3'; ") + text), pool);
+    }
+  }
+  FirstError error;
+  const pb::FileDescriptor* built = pool.BuildFileCollectingErrors(file, &error);
+  if (built == nullptr) throw BadSchema(error.text);
+  return built;
+}
+
+}  // namespace
+
+const pb::FileDescriptor* BuildProtoFiles(const SchemaTexts& texts, pb::DescriptorPool& pool) try {
+  const pb::LogSilencer silencer;
+  pool.AllowUnknownDependencies();  // many imports only define options
+  const pb::FileDescriptor* file = nullptr;
+  for (const SchemaText& text : texts) file = BuildWithImports(ParseProto(text.name, text.text), pool);
+  return file;
+} catch (const pb::FatalException& error) {
+  throw BadSchema(error.message());
+}
+
+}  // namespace chronik_validator_schema

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The state of checking one batch: the path to the current field, and the limits on nesting and time.
+#pragma once
+
+#include <chrono>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace chronik_validator_schema {
+
+inline constexpr size_t kNestingMax = 100;
+
+// Its text is the reason that the client gets.
+struct BadRecord : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+class Walk {
+ public:
+  explicit Walk(std::chrono::nanoseconds cpu_time_max) : cpu_time_max_(cpu_time_max) {}
+
+  // Starts a path at "key" or "value".
+  void Begin(std::string_view part) { path_.assign(1, {part, kNoIndex}); }
+  // A name comes from the schema, or is "*": a client's own names are part of the record.
+  void Enter(std::string_view name) { Push({name, kNoIndex}); }
+  void Enter(size_t index) { Push({{}, index}); }
+  void Leave() { path_.pop_back(); }
+
+  // Counts work, roughly in bytes, so that the clock is read rarely. Throws BadRecord when the time is used up.
+  void Spend(size_t work) {
+    unclocked_ += work + kWorkOfAStep;
+    if (unclocked_ > kWorkBetweenClocks) CheckClock();
+  }
+  bool out_of_time() const { return out_of_time_; }
+
+  // Throws BadRecord with the path.
+  [[noreturn]] void Fail(std::string_view fault) const;
+  void Require(bool condition, std::string_view fault) const {
+    if (!condition) Fail(fault);
+  }
+  void RequireUtf8(std::string_view text) const;
+
+ private:
+  static constexpr size_t kNoIndex = std::string_view::npos;
+  static constexpr size_t kWorkOfAStep = 8;
+  static constexpr size_t kWorkBetweenClocks = size_t{128} << 10;
+
+  struct Step {
+    std::string_view name;
+    size_t index;
+  };
+
+  void Push(Step step) {
+    Require(path_.size() <= kNestingMax, "is nested too deeply");
+    Spend(0);
+    path_.push_back(step);
+  }
+  void CheckClock();
+
+  const std::chrono::nanoseconds cpu_time_max_;
+  std::chrono::nanoseconds deadline_{0};  // set at the first reading of the clock
+  size_t unclocked_ = 0;
+  bool out_of_time_ = false;
+  std::vector<Step> path_;
+};
+
+}  // namespace chronik_validator_schema
