@@ -378,14 +378,16 @@ void Connection::OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response,
       << "an answer to a request that is not in flight";
   Slot& slot = slots_[id - slots_.front().id];
   slot.answered = true;
+  // Responses above the limit evict each other and are read many times, which is still better than closing.
+  const bool crowded = !has_turn_ && OthersHoldFarTooMuch();
   const bool evictable = source && response.size() > std::max(kReadAheadBytes, source->kept_bytes()) &&
-                         response.size() <= state_.limits.evictable_bytes_max;
+                         (response.size() <= state_.limits.evictable_bytes_max || crowded);
   size_t kept = evictable ? source->kept_bytes() : response.size();
   if (kind == Responder::Kind::kClose) {
     slot.end = why;
-  } else if (kept > kReadAheadBytes && !has_turn_ && OthersHoldFarTooMuch()) {
-    slot.end =
-        "no memory is left for an answer of " + std::to_string(response.size()) + " bytes (broker.max_request_memory)";
+  } else if (kept > kReadAheadBytes && crowded) {
+    slot.end = "no memory is left for an answer of " + std::to_string(response.size()) +
+               " bytes (broker.memory_budget, broker.max_request_memory)";
     kept = 0;
   } else {
     slot.response = std::move(response);

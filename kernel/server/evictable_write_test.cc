@@ -91,5 +91,21 @@ TEST_F(EvictableWriteTest, ClientsThatGoAwayLeaveNothingBehind) {
   EXPECT_TRUE(Becomes("chronik_request_memory_bytes", 0));
 }
 
+class OversizedResponseTest : public ServerTest {};
+
+TEST_F(OversizedResponseTest, ManyAtOnceAreEvictedInsteadOfClosed) {
+  Start({.total_bytes_max = kResponseBytes / 4, .evictable_bytes_max = kResponseBytes / 8});
+  std::vector<std::unique_ptr<Client>> clients(3);
+  for (auto& client : clients) {
+    client = std::make_unique<Client>(port_, kSmallBuffer);
+    ASSERT_TRUE(client->Ask("large-request"));
+  }
+  ASSERT_TRUE(requests_.Came(clients.size()));
+  for (size_t i = 0; i < clients.size(); ++i)
+    OnShard(i,
+            [&] { requests_.Take(i).Reply(NumberedResponse(), std::make_unique<NumberedSource>(*shards_[0], true)); });
+  for (const auto& client : clients) EXPECT_TRUE(client->Read() == NumberedBytes());
+}
+
 }  // namespace
 }  // namespace chronik::server
