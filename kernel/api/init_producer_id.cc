@@ -21,16 +21,22 @@ void InitTransactional(CallPtr call, const protocol::InitProducerIdRequest& requ
   if (request.producer_id >= 0)
     init.has = txn::ProducerAndEpoch{ProducerId(request.producer_id), request.producer_epoch};
   const std::string id = init.id;
-  AskTransaction<txn::InitProducerReply>(std::move(call), id, std::move(init),
-                                         [](CallPtr asked, const txn::InitProducerReply& reply) {
-                                           protocol::InitProducerIdResponse response;
-                                           response.error_code = ToCode(reply.error, kKnown, asked->version());
-                                           if (reply.error == txn::TxnError::kNone) {
-                                             response.producer_id = reply.producer.id.value;
-                                             response.producer_epoch = reply.producer.epoch;
-                                           }
-                                           asked->Reply(response);
-                                         });
+  AskTransaction<txn::InitProducerReply>(
+      std::move(call), id, std::move(init),
+      [id, is_new = request.producer_id < 0](CallPtr asked, const txn::InitProducerReply& reply) {
+        // Operators abort a transaction in this way.
+        if (is_new && reply.error == txn::TxnError::kConcurrentTransactions) {
+          asked->access.NoteChange("end the transaction of '" + id + "'");
+          asked->access.NoteResult(0);
+        }
+        protocol::InitProducerIdResponse response;
+        response.error_code = ToCode(reply.error, kKnown, asked->version());
+        if (reply.error == txn::TxnError::kNone) {
+          response.producer_id = reply.producer.id.value;
+          response.producer_epoch = reply.producer.epoch;
+        }
+        asked->Reply(response);
+      });
 }
 
 }  // namespace

@@ -58,8 +58,9 @@ Response Coordinator::Init(const InitProducer& request) {
     if (request.has && !IsCurrent(t, *request.has)) return InitProducerReply{TxnError::kProducerFenced, {}};
     output_->events.push_back({{"transaction", "fenced"},
                                request.id,
-                               request.has ? "aborted: its producer asked for a new epoch after an error"
-                                           : "aborted: a new producer took the transactional id"});
+                               request.has
+                                   ? "aborted: its producer asked for a new epoch after an error"
+                                   : "aborted: a new producer or `transaction abort` took the transactional id"});
     // Whoever had it is fenced; the asker comes again once the transaction is ended.
     Fence(request.id, *entry, request.has.has_value());
     return InitProducerReply{TxnError::kConcurrentTransactions, {}};
