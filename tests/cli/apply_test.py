@@ -53,6 +53,11 @@ class OneNode(FileTest):
         super().setUp()
         self.node = self.use(Chronikd(config=SMALL))
 
+    def test_prune_spares_the_topics_of_a_queue_that_stays(self):
+        self.command("queue create w --topic jobs --dead-letters jobs.dead")
+        for kept in "jobs", "jobs.dead":
+            self.refused(f'prefixes = ["jobs"]\n[[topics]]\nname = "{kept}"\n', "queue 'w' uses it", "--prune")
+
     def test_an_export_makes_an_equal_cluster(self):
         for line in ("topic create t --partitions 2 --config cleanup.policy=compact,delete", "user create shop --password-stdin",
                      "queue create q --topic jobs --dead-letters dlq.jobs", "queue create q --topic t",

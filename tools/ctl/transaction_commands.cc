@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 
+#include "tools/ctl/filtered.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/position.h"
 #include "tools/ctl/transactions.h"
@@ -83,6 +84,7 @@ int TransactionList(const Globals& globals, const TransactionCommand& command) {
   for (const Transaction& transaction : VisibleTransactions(globals)) {
     if (command.all || transaction.open()) out["transactions"].append(TransactionJson(transaction, command.idle_s));
   }
+  NoteIfFiltered(globals);
   return PrintOutcome(globals, out, TransactionTable(out["transactions"]));
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/ctl/queue_kind.h"
 
+#include <algorithm>
 #include <optional>
 #include <set>
 
@@ -16,7 +17,8 @@
 namespace chronik::ctl {
 namespace {
 
-// Returns the topics by queue. Leaves out a share group without topics, which no entry can create.
+// Returns the topics by queue. Leaves out a share group without topics, which no entry can create, and the topics of
+// links.
 std::map<std::string, std::set<std::string>> ReadQueues(const Globals& globals,
                                                         const std::function<bool(const std::string&)>& wanted) {
   std::map<std::string, std::set<std::string>> queues;
@@ -29,6 +31,10 @@ std::map<std::string, std::set<std::string>> ReadQueues(const Globals& globals,
     }
     return kOk;
   });
+  for (auto& [name, topics] : queues) {
+    for (const std::string& linked : LinkedTopics(globals, topics)) topics.erase(linked);
+  }
+  std::erase_if(queues, [](const auto& queue) { return queue.second.empty(); });
   return queues;
 }
 
@@ -85,6 +91,7 @@ void PlanQueueTopics(const KafkaCluster& cluster, const std::string& name, const
       WarnOfRisks(globals, configs, {options.topic});
     });
   }
+  for (const std::string& linked : LinkedTopics(globals, current)) current.erase(linked);
   for (const std::string& topic : current) {
     const std::string progress = "the progress of " + object + " in " + ObjectName("topic", topic);
     if (plan.options().prune) {
@@ -138,8 +145,33 @@ void PlanQueues(const std::vector<Entry>& entries, Plan& plan) {
   for (const auto& [name, topics] : ReadQueues(plan.globals(), is_surplus)) PlanQueueDeletion(name, plan);
 }
 
+// PlanQueue has checked the queues of the file. Of the others, only those count that this client may describe.
+void SpareTopicsOfQueues(const Plan& plan) {
+  const auto remains = [&plan](const std::string& name) {
+    return !plan.Declares(ObjectName("queue", name)) && !plan.Deletes(ObjectName("queue", name));
+  };
+  const KafkaCluster cluster(plan.globals());
+  const auto is_deleted = [&plan](const auto& topic) { return plan.Deletes(ObjectName("topic", *topic.name)); };
+  if (std::ranges::none_of(cluster.metadata().topics, is_deleted)) return;
+  for (const ListedGroup& group : ListGroups(cluster)) {
+    if (group.type != "share" || !remains(group.id)) continue;
+    std::set<std::string> topics = TopicsOfQueue(plan.globals(), group.id).value_or(std::set<std::string>());
+    try {
+      topics.insert(AllGroupConfigs(plan.globals(), group.id)[kDeadLetterTopicConfig]);
+    } catch (const AccessDenied&) {
+      WarnOperator("the dead-letter topic of " + ObjectName("queue", group.id) +
+                   " is not checked: this needs describe_configs");
+    }
+    for (const std::string& topic : topics) {
+      if (plan.Deletes(ObjectName("topic", topic)))
+        throw Failure(kFailed, "--prune cannot delete " + ObjectName("topic", topic) + ": " +
+                                   ObjectName("queue", group.id) + " uses it");
+    }
+  }
+}
+
 }  // namespace
 
-const ObjectKind kQueueKind{"queues", &ExportQueues, &PlanQueues};
+const ObjectKind kQueueKind{"queues", &ExportQueues, &PlanQueues, &SpareTopicsOfQueues};
 
 }  // namespace chronik::ctl

@@ -7,6 +7,7 @@
 
 #include "kernel/config/nearest.h"
 #include "tools/ctl/apply/object_kind.h"
+#include "tools/ctl/filtered.h"
 #include "tools/ctl/output.h"
 
 namespace chronik::ctl {
@@ -51,6 +52,7 @@ int ExportFile(const Line& line, const FileCommand& command) {
       throw Failure(failure.code, "cannot export " + section + ": " + failure.what());
     }
   }
+  if (command.only.empty() || std::ranges::count(command.only, kTopicKind.section) != 0) NoteIfFiltered(line.globals);
   Json::Value out;
   out["toml"] = text;
   if (line.globals.json()) {
@@ -77,6 +79,10 @@ int ApplyFile(Line& line, const FileCommand& command) {
   Plan plan(line.globals, command.options, scope);
   for (const ObjectKind* kind : ObjectKinds(line)) {
     if (root.Has(kind->section)) kind->plan(root.Tables(kind->section), plan);
+  }
+  for (const ObjectKind* kind : ObjectKinds(line)) {
+    if (command.options.prune && root.Has(kTopicKind.section) && kind->review_deletions != nullptr)
+      kind->review_deletions(plan);
   }
   return plan.Finish();
 }

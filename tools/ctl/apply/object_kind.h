@@ -15,6 +15,8 @@ struct ObjectKind {
   std::vector<std::string> (*export_all)(const Globals& globals, const NameScope& scope);
   // Adds the steps for the file's entries. Changes nothing, and throws Failure for all that a broker would refuse.
   void (*plan)(const std::vector<Entry>& entries, Plan& plan);
+  // Optional, after all steps of --prune: throws Failure if one deletes what a remaining object of this kind needs.
+  void (*review_deletions)(const Plan& plan) = nullptr;
 };
 
 extern const ObjectKind kTopicKind;

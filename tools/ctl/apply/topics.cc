@@ -27,6 +27,12 @@ struct LiveTopic {
 // Throttles belong to a reassignment, not to the topic.
 bool IsThrottle(const std::string& config) { return config.ends_with(".throttled.replicas"); }
 
+// A throw-away broker has no archive, further stores, datacenters or followers.
+bool NeedsEquipment(const std::string& config) {
+  return config == "remote.storage.enable" || config == "storage.class" || config == "home.datacenter" ||
+         config == "min.insync.replicas";
+}
+
 bool HasConfig(const DescribedConfigs& configs, const std::string& name, const std::string& value) {
   return std::ranges::any_of(configs, [&](const auto& each) {
     return each.name == name && config::ToLower(config::Trim(each.value.value_or(""))) == value;
@@ -82,6 +88,7 @@ protocol::CreateTopicsRequest::CreatableTopic DeclaredTopic(const Entry& entry, 
   for (const auto& [name, value] : DeclaredConfigs(entry)) {
     if (IsThrottle(name))
       entry.FlatTable("configs").Refuse(name, name + " belongs to a reassignment; use `topic config set`");
+    if (!globals.dev_broker.empty() && NeedsEquipment(name)) continue;
     topic.configs.push_back({name, value});
   }
   return topic;
