@@ -85,6 +85,8 @@ class Tasks(CtlTest):
         self.command("broker config set log.retention.ms=7000000")
         self.command("broker config set max.connections=77 --broker 2")
         self.command("broker config delete max.connections --broker 2 --validate-only")
+        self.assertIn("node 2 keeps its own max.connections=77", self.run_line("broker config get").err)
+        self.assertIn("'max.conections'", self.run_line("broker config delete max.conections").err)
         shared = {"log.retention.ms": {"value": "7000000", "from": "cluster"}}
         self.assertEqual(self.command("broker config get")["configs"], shared)
         self.assertEqual(self.command("broker config get --broker 2")["configs"],

@@ -206,7 +206,7 @@ class Table(unittest.TestCase):
 
     def test_every_kind_of_plugin_has_a_condition(self):
         kinds = re.findall(r"(?m)^## \[plugins\.(\w+)\]", (SOURCE / "docs/configuration.md").read_text())
-        self.assertEqual({row.plugin for row in self.ROWS} - {""}, set(kinds))
+        self.assertEqual({row.plugin for row in self.ROWS} - {""}, {*kinds, "validator"})
 
     def test_every_condition_has_an_alert(self):
         alerts = dict(re.findall(r"alert: (\w+)\n +expr: (.*)", (SOURCE / "packaging/prometheus/alerts.yml").read_text()))

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <cctype>
+#include <iostream>
 #include <memory>
 
 #include "kernel/config/text.h"
+#include "kernel/metadata/dynamic_config.h"
 #include "tools/ctl/configs.h"
 #include "tools/ctl/kafka_cluster.h"
 #include "tools/ctl/output.h"
@@ -36,6 +38,24 @@ CLI::App* BrokerCommand(CLI::App* parent, const std::string& name, const std::st
   });
 }
 
+// A node's own value comes before that of all brokers.
+void NoteOwnValues(const Globals& globals, const std::function<bool(const std::string&)>& concerns) {
+  const KafkaCluster cluster(globals);
+  for (const int32_t node : cluster.Brokers()) {
+    const std::string name = std::to_string(node);
+    try {
+      const auto described = DescribeConfigs(cluster.At(node), ConfigOwner::kBroker, {name});
+      for (const auto& config : described.at(name)) {
+        if (ConfigOrigin(config.config_source) == "broker" && concerns(config.name))
+          std::cerr << "chronikctl: note: node " << name << " keeps its own "
+                    << Text(config.name + "=" + config.value.value_or("")) << "\n";
+      }
+    } catch (const Failure& failure) {
+      std::cerr << "chronikctl: note: the own configs of node " << name << " are unknown: " << failure.what() << "\n";
+    }
+  }
+}
+
 int ShowConfigs(const Globals& globals, const ConfigCommand& command) {
   const std::string name = command.OwnerName(globals);
   if (command.all && name.empty())
@@ -52,12 +72,20 @@ int ShowConfigs(const Globals& globals, const ConfigCommand& command) {
     one["from"] = origin;
     table.Add({config.name, Text(one["value"]), origin});
   }
+  if (name.empty()) NoteOwnValues(globals, [](const std::string&) { return true; });
   return PrintOutcome(globals, out, table);
 }
 
 int ChangeConfigs(const Globals& globals, const ConfigCommand& command, const ConfigChanges& changes) {
   const std::string name = command.OwnerName(globals);
+  // As in Kafka, a broker deletes an unknown key without an error.
+  for (const auto& [key, value] : changes) {
+    if (!value && command.owner == ConfigOwner::kBroker &&
+        std::ranges::count(metadata::DynamicBrokerConfigKeys(), key, &metadata::ConfigKey::name) == 0)
+      throw Failure(kUsage, "'" + Text(key) + "' is no broker config that changes while it runs");
+  }
   AlterConfigs(globals, command.owner, name, changes, command.validate_only);
+  if (name.empty()) NoteOwnValues(globals, [&changes](const std::string& key) { return changes.contains(key); });
   Json::Value out;
   out[command.validate_only ? "valid" : "changed"] = true;
   const std::string subject =

@@ -43,7 +43,10 @@ int PrintNodeListing(const Globals& globals, const NodeListing& listing) {
   const bool all = globals.remote && globals.broker == 0;
   if (all) {
     const KafkaCluster cluster(globals);
-    for (const int32_t broker : cluster.Brokers()) {
+    const Json::Value known = GetAdmin(globals, "/v1/cluster");  // Kafka's Metadata leaves out the nodes that are down
+    for (const Json::Value& member : known["members"]) {
+      if (!member["registered"].asBool()) continue;
+      const int32_t broker = member["id"].asInt();
       try {
         AddRowsOfNode(cluster.At(broker), listing, rows, out);
       } catch (const Failure& failure) {
@@ -63,7 +66,7 @@ int PrintNodeListing(const Globals& globals, const NodeListing& listing) {
   PrintOutcome(globals, out, TableOfListing(listing, out[listing.rows]));
   if (!globals.remote && !globals.json())
     std::cerr << "chronikctl: these are of node " << Text(out["nodes"])
-              << " alone; with a --profile, all nodes are asked\n";
+              << " alone; a profile with the cluster's address asks all\n";
   return out["unreachable"].empty() ? kOk : kNotReachable;
 }
 

@@ -23,6 +23,13 @@ std::string_view ClientIdOf(const api::Call& call) {
   return call.header.client_id ? std::string_view(*call.header.client_id).substr(0, ClientTable::kNameBytesMax) : "";
 }
 
+// A client reports a closed connection as NETWORK_EXCEPTION.
+int16_t FirstErrorOf(const api::Answer& answer) {
+  if (!answer.errors.empty()) return answer.errors.front();
+  return answer.kind == api::Answer::Kind::kClose ? protocol::ToInt16(protocol::KafkaError::kNetworkException)
+                                                  : int16_t{0};
+}
+
 // A long poll is the client's choice, so only the time beyond it is slow.
 Duration Polled(const api::Call& call, Duration served) { return std::min(served, call.times.long_poll); }
 
@@ -63,7 +70,7 @@ void DiagnosticsService::OnAnswered(const api::Call& call, const api::Answer& an
                                   .api = call.header.api_key,
                                   .received_bytes = call.reader.position() + call.reader.remaining(),
                                   .sent_bytes = answer.frame.size(),
-                                  .error = answer.errors.empty() ? int16_t{0} : answer.errors.front(),
+                                  .error = FirstErrorOf(answer),
                                   .throttled = answer.throttled},
                                  now);
   CHRONIK_LOG(kDebug) << "client '" << Printable(ClientIdOf(call))

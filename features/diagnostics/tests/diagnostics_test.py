@@ -144,6 +144,7 @@ class Faults(DiagnosticsTest):
         self.await_event(" 1 +partition +orders-0 +stepped_down .* an operator asked")
         cluster.nodes[2].kill()
         self.await_event("orders-0 +elected .* after node 2")
+        self.assertEqual(self.rows("unreachable", "client", "list"), [2])
 
     def test_refused_clients_are_named_only_to_those_who_may_describe_the_cluster(self):
         self.use(self.enterContext(SecureNode(authorization=True)))
