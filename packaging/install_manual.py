@@ -11,7 +11,7 @@ import shutil
 import sys
 
 SOURCE = pathlib.Path(__file__).resolve().parents[1]
-MANUAL = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*", "examples/*", "examples/*/*",
+MANUAL = ("README.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*", "examples/*", "examples/*/*",
           "interfaces/*.md", "plugins/*/*.md", "kernel/archive/FORMAT.md", "tests/differential/README.md",
           "tests/kafka_suite/README.md", "tests/simulation/README.md", "kernel/README.md")
 SHARED_FOLDERS = ("configs", "packaging/grafana", "packaging/prometheus")
@@ -24,6 +24,8 @@ def installed_places(prefix: pathlib.Path) -> Places:
     places = {path: prefix / "share/doc/chronik" / path.relative_to(SOURCE) for names in MANUAL for path in SOURCE.glob(names)}
     places |= {path: prefix / "share/chronik" / path.parent.name / path.name
                for folder in SHARED_FOLDERS for path in (SOURCE / folder).iterdir()}
+    # debhelper would turn CHANGELOG.md into changelog.gz, which breaks the links to it.
+    places[SOURCE / "CHANGELOG.md"] = prefix / "share/doc/chronik/RELEASES.md"
     return {path: place for path, place in places.items() if path.is_file()}
 
 

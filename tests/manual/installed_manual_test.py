@@ -25,6 +25,10 @@ class InstalledManual(unittest.TestCase):
         self.assertLessEqual({"SECURITY.md", "secure.toml", "alerts.yml"}, {target.name for target in targets})
         self.assertEqual([target for target in targets if not target.is_file()], [])
 
+    def test_no_page_has_a_name_that_debhelper_takes_for_the_changelog(self):
+        names = {page.stem.lower() for page in (self.prefix / "share/doc/chronik").iterdir()}
+        self.assertEqual(names & {"changelog", "changes", "history"}, set())
+
     def test_the_files_of_the_tutorial_are_installed(self):
         patterns = re.findall(r" /usr/(\S+)", (SOURCE / "docs/getting-started.md").read_text())
         self.assertTrue(patterns)
