@@ -66,11 +66,8 @@ Verdict Invalid(const Write& write, const Choice& choice, std::vector<records::B
 }  // namespace
 
 ValidatorService::ValidatorService(broker::BrokerNode& node, const std::map<std::string, Validator*>& validators)
-    : context_(node.controller().context()) {
-  for (const auto& [name, validator] : validators) {
-    instances_[name].validator = validator;
-    instances_[name].patience.resize(context_.shards.size());
-  }
+    : context_(node.controller().context()), patience_(context_.shards.size()) {
+  for (const auto& [name, validator] : validators) instances_[name].validator = validator;
   context_.topic_rules.Add(*this);
 }
 
@@ -96,7 +93,8 @@ Verdict ValidatorService::Check(const Write& write) {
   Judgement judgement = instance.validator->Judge(topic->name, choice.argument, write.records);
   if (judgement.undecided) {
     const bool lost_if_refused = write.acks == model::Acks::kNone && !choice.only_warns;
-    if (instance.patience[shard].Waits(write.waited, lost_if_refused, partition.executor.Now())) return {.wait = true};
+    if (patience_[shard].Waits(topic->id, write.waited, lost_if_refused, partition.executor.Now()))
+      return {.wait = true};
     ++instance.unchecked;
     return Unchecked(write, choice, *judgement.undecided);
   }

@@ -22,7 +22,6 @@ class ValidatorService final : public broker::Service, public partition::WriteRu
  public:
   struct Instance {
     Validator* validator = nullptr;
-    std::vector<Patience> patience;  // by shard
     // Batches since the start.
     std::atomic<uint64_t> valid{0};
     std::atomic<uint64_t> invalid{0};
@@ -52,7 +51,8 @@ class ValidatorService final : public broker::Service, public partition::WriteRu
  private:
   controller::Context& context_;
   Instances instances_;
-  mutable Users users_;  // as of the image with this version
+  std::vector<Patience> patience_;  // by shard
+  mutable Users users_;             // as of the image with this version
   mutable uint64_t users_version_ = 0;
 };
 
