@@ -11,6 +11,10 @@ namespace {
 
 class RulesPolicy {
  public:
+  static void Validate(sdk::Host& host) {
+    sdk::WatchedFile<std::vector<Rule>>::Validate(host, "rules_file", &ParseRules);
+  }
+
   explicit RulesPolicy(sdk::Host& host) : host_(host) {}
 
   void Start(sdk::NoSink /*sink*/) {

@@ -48,6 +48,7 @@ class SchemaValidator {
     for (const char* key : {"tls_ca_file", "tls_cert_file"})
       require(!has(key) || url.starts_with("https:"),
               key + (" is set, but registry_url = \"" + url + "\" is not https"));
+    sdk::WatchedFile<NamedSchemas>::Validate(host, "schemas_file", &ParseSchemasFile);
   }
 
   explicit SchemaValidator(sdk::Host& host)

@@ -8,6 +8,7 @@ import contextlib
 import json
 import pathlib
 import re
+import subprocess
 import tempfile
 import unittest
 
@@ -97,6 +98,8 @@ class Policies(ClusterTest):
         save("[[rules")
         wait_until(lambda: "policy_trouble" in json.dumps(admin(self.node, "GET", "/v1/cluster/health")), 30, "health")
         self.assertTrue(refused())
+        checked = subprocess.run([*self.node.command(), "--check-config"], capture_output=True, text=True, check=False)
+        self.assertEqual(checked.returncode, 78, checked.stderr)
         save(more + 'mode = "warn"\n')
         wait_until(lambda: not refused(), 30, "the rule only warns")
         self.assertEqual(create(self.client, new_topic("lab", partitions=2))[0]["error_code"], 0)

@@ -5,6 +5,7 @@
 #include <chronik/sdk/host.h>
 #include <chronik/sdk/secret_file.h>
 #include <chronik/sdk/thread.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <future>
@@ -33,6 +34,12 @@ class WatchedFile {
     thread_.join();
   }
 
+  // For a plugin's Validate, so that --check-config finds a faulty file. The host reports one that cannot be read.
+  static void Validate(const Host& host, const char* option, Parse parse) {
+    const std::string path(host.GetString(option));
+    if (::access(path.c_str(), R_OK) == 0) Parsed(option, path, ReadCredentialFile(option, path, kFileBytesMax), parse);
+  }
+
   // The last content that was not faulty. [any]
   std::shared_ptr<const T> Get() const {
     const std::scoped_lock lock(mutex_);
@@ -45,17 +52,22 @@ class WatchedFile {
   }
 
  private:
+  static constexpr size_t kFileBytesMax = size_t{4} << 20;
+
+  static std::shared_ptr<const T> Parsed(const std::string& option, const std::string& path, const std::string& text,
+                                         Parse parse) {
+    try {
+      return std::make_shared<const T>(parse(PlainText(text)));
+    } catch (const std::exception& error) {
+      throw UnusableFile(option, path, error.what());
+    }
+  }
+
   // Compares the text, because two writes within one clock tick leave the same time stamp. Returns whether it is new.
   bool Load() {
-    constexpr size_t kFileBytesMax = size_t{4} << 20;
     std::string text = ReadCredentialFile(option_, path_, kFileBytesMax);
     if (value_ && text == text_) return false;
-    std::shared_ptr<const T> value;
-    try {
-      value = std::make_shared<const T>(parse_(PlainText(text)));
-    } catch (const std::exception& error) {
-      throw UnusableFile(option_, path_, error.what());
-    }
+    std::shared_ptr<const T> value = Parsed(option_, path_, text, parse_);
     text_ = std::move(text);
     const std::scoped_lock lock(mutex_);
     value_.swap(value);
