@@ -40,6 +40,11 @@ class PolicyService final : public broker::Service, public controller::TopicRule
   }
   bool reads_other_topics() const override { return true; }
 
+  // The ruling alone, without an event.
+  Ruling Review(const controller::TopicChange& change) const {
+    return policy_ != nullptr ? policy_->Judge(change) : Ruling();
+  }
+
   // Since the start.
   uint64_t refused() const { return refused_; }
   uint64_t warned() const { return warned_; }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds the topic policy of the configuration to a node.
+#include <functional>
 #include <memory>
 #include <utility>
 
 #include "features/node.h"
 #include "features/policies/node/plugin_policy.h"
+#include "features/policies/node/review.h"
 #include "features/policies/policy_service.h"
 #include "kernel/admin/json.h"
 
@@ -50,6 +52,8 @@ Status AddPolicies(const FeatureHost& host) {
       .rows = "policies",
       .columns = {{"Plugin", "plugin"}, {"Refused", "refused"}, {"Warned", "warned"}, {"Trouble", "trouble"}}};
   host.parts.routes.push_back({"GET", "/v1/policies", list, listing});
+  host.parts.routes.push_back({"GET", "/v1/policies/violations",
+                               std::bind_front(policies::ReviewTopics, std::cref(service), std::cref(context))});
   return {};
 }
 

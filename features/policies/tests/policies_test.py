@@ -75,6 +75,9 @@ class Policies(ClusterTest):
         events = admin(self.node, "GET", "/v1/events?about=topic&subject=shop")[1]["events"]
         self.assertEqual(sum(event["count"] for event in events), len(VIOLATIONS) + 1)
         self.assertIn("creation by User:ANONYMOUS", events[-1]["detail"])
+        self.assertNotIn("shop", ctl(self.node, "policy", "check").stdout)
+        self.run_ctl(self.node, "broker", "config", "set", "log.retention.ms=-1")
+        self.assertRegex(ctl(self.node, "policy", "check").stdout, "shop +reject .*retention.ms")
 
     def test_a_sum_holds_within_a_request_and_through_other_nodes(self):
         for validate_only in True, False:

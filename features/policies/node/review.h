@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists the topics that the policy would not allow if they were created now. They may be older than a rule, come from a
+// link, or have inherited a new default of the brokers.
+#pragma once
+
+#include "features/policies/policy_service.h"
+#include "kernel/admin/http.h"
+
+namespace chronik::policies {
+
+// Any thread. It runs on shard 0, a few topics at a time.
+void ReviewTopics(const PolicyService& service, const controller::Context& context, const admin::Request& request,
+                  admin::Respond respond);
+
+}  // namespace chronik::policies
