@@ -56,7 +56,7 @@ constexpr KafkaName kKafkaNames[] = {
     {"num.partitions", "broker.default_partitions"},
     {"offsets.retention.minutes", "groups.offsets_retention"},
     {"offsets.topic.num.partitions", "groups.offsets_topic_partitions"},
-    {"offsets.topic.replication.factor", "cluster.replication_factor"},
+    {"offsets.topic.replication.factor", ""},
     {"process.roles", ""},
     {"producer.id.expiration.ms", "broker.producer_id_expiration"},
     {"queued.max.request.bytes", "broker.max_request_memory"},
@@ -74,7 +74,7 @@ constexpr KafkaName kKafkaNames[] = {
     {"super.users", "security.super_users"},
     {"transaction.max.timeout.ms", "transactions.max_timeout"},
     {"transaction.state.log.num.partitions", "transactions.state_topic_partitions"},
-    {"transaction.state.log.replication.factor", "cluster.replication_factor"},
+    {"transaction.state.log.replication.factor", ""},
     {"transactional.id.expiration.ms", "transactions.id_expiration"},
     {"zookeeper.connect", ""},
 };

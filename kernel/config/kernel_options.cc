@@ -86,7 +86,7 @@ Specs BrokerLimits() {
        .range = "1KiB..1TiB",
        .doc = "Memory for the requests and responses of all connections. Beyond it large requests are read one at a "
               "time, unread Fetch responses are freed, and connections that send slowly or do not read are closed. "
-              "At least `max_request_memory_per_connection`. Capped at an eighth of `memory_budget`."},
+              "At least `max_request_memory_per_connection`. Capped by its share of `memory_budget`."},
       {.section = "broker", .key = "message_max_bytes", .type = kBytes, .default_text = "1048588",
        .range = "1KiB..1GiB",
        .doc = "The largest record batch, compressed as it comes. At most `socket_request_max_bytes`, and what the log store takes."},
@@ -96,7 +96,7 @@ Specs BrokerLimits() {
       {.section = "broker", .key = "log_cleaner_dedupe_buffer_size", .type = kBytes, .default_text = "128MiB",
        .range = "1MiB..1TiB",
        .doc = "Memory for keys during compaction, which the shards borrow in turn; a key takes 20 bytes. A partition "
-              "with more new keys than fit is compacted in several passes. Capped at an eighth of `memory_budget`."},
+              "with more new keys than fit is compacted in several passes. Capped by its share of `memory_budget`."},
       {.section = "broker", .key = "log_retention_bytes", .type = kInt, .default_text = "-1",
        .range = "-1..9223372036854775807",
        .doc = "The size beyond which a partition's oldest records are deleted; -1: no limit. A topic's "
