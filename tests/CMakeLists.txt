@@ -52,6 +52,7 @@ chronik_python_test(groups_test FILE clients/groups_test.py TIMEOUT 600 LABEL cl
 chronik_python_test(transactions_test FILE clients/transactions_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(long_poll_test FILE clients/long_poll_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(large_requests_test FILE clients/large_requests_test.py TIMEOUT 600 LABEL clients)
+chronik_python_test(new_groups_test FILE clients/new_groups_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(client_security_test FILE clients/security_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(differential_test FILE differential/replay_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL cluster)
@@ -256,6 +257,7 @@ add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cluster_gaps_test
                       cold_read_test lost_partition_test undelete_test returning_node_test
+                      diagnostics_test policies_test validators_test schema_broker_test telemetry_test
                       groups_test large_requests_test storage_test store_moves_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
