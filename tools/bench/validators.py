@@ -69,8 +69,8 @@ def seconds_in(broker: Chronikd, topic: str, record: bytes, batches: int) -> flo
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--batches", type=int, default=100, help=f"of {BATCH} records, in each round")
-    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--batches", type=int, default=20, help=f"of {BATCH} records, in each round")
+    parser.add_argument("--rounds", type=int, default=25)
     parser.add_argument("--alone", action="store_true", help="start no broker")
     arguments = parser.parse_args()
     batches = arguments.batches
