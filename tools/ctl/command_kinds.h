@@ -20,6 +20,7 @@ using Action = std::function<int(Line&)>;
 // A command that needs no client settings.
 inline CLI::App* PlainCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
                               const Action& run) {
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees the copy of `run`
   return parent->add_subcommand(name, what)->callback([line, run] { *line->run = [line, run] { return run(*line); }; });
 }
 
@@ -40,6 +41,7 @@ inline constexpr bool kOneBroker = true;
 // A command of the admin API.
 inline CLI::App* AdminCommand(CLI::App* parent, const std::string& name, const std::string& what, const LinePtr& line,
                               const Action& run, bool one_broker = false) {
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees the copy of `run`
   return PlainCommand(parent, name, what, line, [run, one_broker](Line& l) {
     l.globals.client = ChooseClientConfig(l.globals, l.client_config, l.profile);
     ChooseAdminRoute(l.globals, one_broker);
