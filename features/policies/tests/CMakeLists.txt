@@ -1,4 +1,5 @@
 # Real brokers with the bundled policy.
 if(TARGET policy_rules)
   chronik_python_test(policies_test FILE policies_test.py TIMEOUT 600 LABEL cluster)
+  set_property(TEST policies_test APPEND PROPERTY LABELS sanitize)
 endif()
