@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: two instances of validator_schema work in a broker, beside its other plugins. Method: kcat and a mock registry."""
 
+import contextlib
 import subprocess
 import unittest
 
-from chronik_process import BUILD, Chronikd, plugins_with
+from chronik_process import Chronikd, plugins_with
 from rules.mock_registry import MockRegistry
 from rules.schema_case import PLUGIN
+from secure_nodes import connect
+from single_requests import create, new_topic
 
 
 def broker_with(*args, **registry_urls):
@@ -17,8 +20,10 @@ def broker_with(*args, **registry_urls):
 
 
 def create_topic(broker, topic, *configs):
-    subprocess.run([BUILD / "bin/chronikctl", "--data-dir", broker.data_dir, "topic", "create", topic, "--partitions", "1",
-                    *(word for config in configs for word in ("--config", config))], check=True, stdout=subprocess.DEVNULL)
+    """Not with chronikctl, whose librdkafka crashes under ThreadSanitizer."""
+    with contextlib.closing(connect(broker.address)) as client:
+        (answer,) = create(client, new_topic(topic, dict(config.split("=", 1) for config in configs)))
+    assert answer["error_code"] == 0, answer
 
 
 class InABroker(unittest.TestCase):
