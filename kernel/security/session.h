@@ -92,7 +92,7 @@ class Session {
   // As the client named them in ApiVersions (KIP-511), cut to 255 bytes; empty before.
   std::string software_name;
   std::string software_version;
-  // Of the latest Produce request, so that the next one need not copy it again.
+  // The sender of the latest Produce request, so that the next one need not copy it again.
   std::shared_ptr<const model::Sender> sender;
   // Ends when the connection closes.
   WaitSignal closed;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the clients of one shard do: by connection, and by principal, client id and address. The latter outlives its
+// The request counts of one shard, by connection and by client (principal, id and address). A client outlives its
 // connections, so a client that connects for each request shows too. Pure.
 #pragma once
 
