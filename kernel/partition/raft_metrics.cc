@@ -65,8 +65,8 @@ RaftMetrics::RaftMetrics(host::MetricsRegistry* registry, NodeId self)
                                             node_)),
       commit_latency_(registry_.Histogram("chronik_raft_commit_latency_ms", "ms",
                                           "From a produce request's append until a majority had it on disk")),
-      snapshots_(registry_.Counter(kSnapshots, "Snapshots pulled from other nodes and installed")),
-      snapshot_bytes_(registry_.Histogram("chronik_raft_snapshot_size_bytes", "bytes", "Their sizes")),
+      snapshots_(registry_.Counter(kSnapshots, "Snapshots taken here, or pulled from other nodes and installed")),
+      snapshot_bytes_(registry_.Histogram("chronik_raft_snapshot_size_bytes", "bytes", "Sizes of installed snapshots")),
       snapshot_latency_(registry_.Histogram("chronik_raft_snapshot_apply_latency_ms", "ms",
                                             "From when one was here until it was durable and in place")),
       append_latency_(registry_.Histogram(kRpcLatency, "ms", kRpcLatencyHelp, {{"rpc", "append_entries"}})),
@@ -105,12 +105,17 @@ void RaftMetrics::OnElected(const std::string& topic, PartitionId partition, std
       .Set(Milliseconds(*without_leader));
 }
 
+void RaftMetrics::CountSnapshot(const std::string& topic, PartitionId partition) {
+  const host::Labels labels = LabelsOf(with_snapshot_, topic, partition);
+  (labels.empty() ? snapshots_ : registry_.Counter(kSnapshots, "", labels)).Increment();
+}
+
 void RaftMetrics::OnSnapshotInstalled(const std::string& topic, PartitionId partition, uint64_t bytes, Duration took) {
+  CountSnapshot(topic, partition);
   snapshot_bytes_.Observe(static_cast<double>(bytes));
   snapshot_latency_.Observe(Milliseconds(took));
   const host::Labels labels = LabelsOf(restored_, topic, partition);
-  if (labels.empty()) return snapshots_.Increment();
-  registry_.Counter(kSnapshots, "", labels).Increment();
+  if (labels.empty()) return;
   registry_.Gauge("chronik_raft_last_snapshot_size_bytes", "Size of the last installed snapshot", labels)
       .Set(static_cast<double>(bytes));
   registry_.Gauge("chronik_raft_last_snapshot_apply_latency_ms", "Time to install the last snapshot", labels)

@@ -40,6 +40,7 @@ class RaftMetrics {
   // This node leads the partition now.
   void OnElected(const std::string& topic, PartitionId partition, std::optional<Duration> without_leader);
   void OnCommitted(Duration took) { commit_latency_.Observe(Milliseconds(took)); }
+  void CountSnapshot(const std::string& topic, PartitionId partition);
   void OnSnapshotInstalled(const std::string& topic, PartitionId partition, uint64_t bytes, Duration took);
   void OnAppendFailed(bool rejected) { (rejected ? appends_rejected_ : appends_lost_).Increment(); }
   void OnProducersForgotten(size_t count) {
@@ -83,6 +84,7 @@ class RaftMetrics {
   TopicTrafficTable traffic_{registry_};
   std::mutex labels_mutex_;
   std::set<host::Labels> elected_;
+  std::set<host::Labels> with_snapshot_;
   std::set<host::Labels> restored_;
   // [lane][the queue was full]: a dead peer drops every frame, so nothing is looked up then.
   std::array<std::array<host::Metric*, 2>, CHR_LANE_COUNT> dropped_{};

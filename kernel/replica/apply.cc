@@ -195,6 +195,7 @@ void Replica::OnCheckpoint(LogIndex applied, const Status& status) {
   checkpoint_in_flight_ = false;
   if (status.ok()) {
     checkpoint_index_ = applied;
+    machine_.OnSnapshotTaken();
   } else {
     CHRONIK_LOG(kWarn) << "group " << options_.group << ": checkpoint: " << status.error();
     OnOtherFailed(status.error());

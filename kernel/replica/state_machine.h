@@ -71,6 +71,8 @@ class StateMachine {
   // A snapshot of that many bytes was pulled from a peer, and took so long to make durable and to restore: it took the
   // place of entries that are not applied any more.
   virtual void OnSnapshotInstalled(uint64_t /*bytes*/, Duration /*took*/) {}
+  // For metrics only: a checkpoint of the own state is durable.
+  virtual void OnSnapshotTaken() {}
   // For metrics only: a follower acknowledged entries so long after they were sent. A sample: one request at a time is
   // watched.
   virtual void OnRoundTrip(Duration /*took*/) {}

@@ -20,9 +20,9 @@ def local(node, topic):
     return answer["partitions"][0].get("local", {}) if status == 200 else {}
 
 
-def snapshots(node):
-    """How many this node has pulled."""
-    lines = [line for line in node.http("/metrics")[1].splitlines() if line.startswith("chronik_raft_snapshot_count")]
+def snapshots(node, series="size_bytes_count"):
+    """By default, how many this node has pulled."""
+    lines = [line for line in node.http("/metrics")[1].splitlines() if line.startswith(f"chronik_raft_snapshot_{series}")]
     return sum(float(line.rsplit(" ", 1)[1]) for line in lines)
 
 
@@ -58,6 +58,7 @@ class Retention(ClusterTest):
             others = [n for i, n in cluster.nodes.items() if i != away]
             for node in others:
                 wait_until(lambda: local(node, "t")["first_index"] > seen_until + 1, 20, "its log is cut off")
+                self.assertGreaterEqual(snapshots(node, 'count{'), 1, "it has taken a snapshot of its own")
             cluster.nodes[away].start()
             wait_until(lambda: local(cluster.nodes[away], "t").get("high_watermark") == last + 1, 30, "it has caught up")
             self.assertGreaterEqual(snapshots(cluster.nodes[away]), 1)
