@@ -59,6 +59,8 @@ class FileSystem {
   // The same with `create`, for a descriptor that is only written, in whole blocks of kFrameAlign. It bypasses the page
   // cache where the filesystem supports that, which saves a copy and the memory for it.
   virtual int OpenUncached(const std::string& path, FilePtr* out) { return Open(path, true, out); }
+  // The inode stays in memory as long as the result lives. Null if that cannot be done.
+  virtual std::shared_ptr<void> Pin(const FilePtr& file) { return file; }
   virtual int SyncDirectory(const std::string& path) = 0;
   // Keeps it open, so that a sync of it needs no descriptor. Before any other thread uses this object.
   virtual int HoldDirectory(const std::string& /*path*/) { return 0; }

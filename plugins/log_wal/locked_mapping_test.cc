@@ -52,7 +52,8 @@ class LockedMappingTest : public ::testing::Test {
     std::ifstream maps("/proc/self/maps");
     const std::string name = std::filesystem::path(directory_).filename();
     for (std::string line; std::getline(maps, line);) {
-      if (line.find(name) != std::string::npos) return true;
+      const bool is_pin = line.find(" ---p ") != std::string::npos;  // of an unsynced segment; it has no pages
+      if (!is_pin && line.find(name) != std::string::npos) return true;
     }
     return false;
   }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The plugin's face: descriptor, options, and the C table over Store. No exception leaves this file.
-#include <sys/resource.h>
 
 #include <chronik/log_store.h>
 
@@ -120,8 +119,8 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     options.tail_bytes_limit = kTailLimitFactor * options.tail_bytes_max;
     options.read_ahead_bytes = std::min(bytes("read_ahead", options.read_ahead_bytes), view.BudgetBytes() / 16);
     options.recovery_bytes_max = view.BudgetBytes() / 2;
-    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0)  // leaves enough to open them again for the sync
-      options.unsynced_segments_open_max = std::min<size_t>(options.unsynced_segments_open_max, files.rlim_cur / 32);
+    // Linux takes about 4 KiB for the two inodes.
+    options.unsynced_segments_open_max = view.BudgetBytes() / (32 << 10);
     options.flush_threads = bytes("flush_threads", options.flush_threads);
     options.sync_always = view.Text("sync", "always") == "always";
     options.sync_interval_ns = bytes("sync_interval", 100'000'000);

@@ -19,6 +19,7 @@
 
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/format.h"
+#include "plugins/log_wal/inode_pin.h"
 #include "plugins/log_wal/locked_mapping.h"
 #include "plugins/log_wal/staging_pool.h"
 
@@ -102,6 +103,7 @@ class PosixFile : public File {
     *out = static_cast<uint64_t>(st.st_size);
     return 0;
   }
+  int fd() const { return fd_; }
 
  protected:
   const int fd_;
@@ -189,6 +191,7 @@ class PosixFileSystem final : public FileSystem {
     *out = std::make_shared<UncachedFile>(fd, staging_);
     return TakesDirectFrames(fd) ? 0 : Open(path, true, out);
   }
+  std::shared_ptr<void> Pin(const FilePtr& file) override { return PinInode(static_cast<PosixFile&>(*file).fd()); }
   int HoldDirectory(const std::string& path) override {
     const int fd = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0) return errno;

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
+#include <fstream>
+#include <iterator>
 #include <string>
 #include <vector>
 
@@ -22,6 +24,22 @@ class PosixFileSystemTest : public ::testing::Test {
   std::string directory_ = ::testing::TempDir() + "chronik-fs-XXXXXX";
   std::unique_ptr<FileSystem> fs_ = MakePosixFileSystem();
 };
+
+TEST_F(PosixFileSystemTest, APinHoldsTheInodeAndNoDescriptor) {
+  const std::string path = directory_ + "/f";
+  const auto is_mapped = [&] {
+    std::ifstream maps("/proc/self/maps");
+    return std::string(std::istreambuf_iterator<char>(maps), {}).find(path) != std::string::npos;
+  };
+  FilePtr file;
+  ASSERT_EQ(fs_->Open(path, true, &file), 0);
+  std::shared_ptr<void> pin = fs_->Pin(file);
+  EXPECT_EQ(file.use_count(), 1);
+  file.reset();
+  EXPECT_TRUE(is_mapped());
+  pin.reset();
+  EXPECT_FALSE(is_mapped());
+}
 
 // Parts of odd sizes at odd addresses, smaller and larger than the memory in which they are gathered.
 TEST_F(PosixFileSystemTest, AnUncachedFileTakesPartsOfAnySizeThatMakeWholeBlocks) {

@@ -22,6 +22,7 @@ uint32_t EncodeTimestampBound(const Segment& segment) {
 }
 
 constexpr uint64_t kRowsAtOnce = 4096;
+constexpr uint64_t kRowsSearchedInMemory = 512;
 
 // What is written behind shares the disk with the journal. A frame that is to be committed waits for what the disk has
 // already taken, so that is never more than this: a sync of 64 MiB at once would cost 100 ms.
@@ -165,7 +166,7 @@ int WriteSegment(FileSystem& fs, UnsyncedFiles& unsynced, const Segment& segment
   if (const int error = CutOffAt(*log, grown->log_bytes)) return error;
   if (const int error = CutOffAt(*rix, grown->rows * kRowBytes)) return error;
   grown->unsynced = true;
-  if (!grown->held_open) grown->held_open = unsynced.Hold(log, rix);
+  if (!grown->held_open) grown->held_open = unsynced.Hold(fs, log, rix);
   if (grown->held_open) return 0;
   for (const FilePtr& file : {log, rix}) {
     if (const int error = file->WriteBack(0, 0)) return SyncError(error);
@@ -261,6 +262,9 @@ int BisectRows(const std::function<int(uint64_t, Row*)>& read, const std::functi
 
 int SegmentReader::Find(const std::function<bool(const EntryMeta&)>& is_before,
                         const std::function<bool(const EntryMeta&)>& covers, uint64_t end, uint64_t* number) {
+  // One read of a few pages costs less than a read for each step.
+  if (Row first; !packed_ && *number < end && end - *number <= kRowsSearchedInMemory)
+    (void)ReadNumbered(*number, end, &first);
   const auto read = [this](uint64_t at, Row* out) { return ReadNumbered(at, at + 1, out); };
   if (const int error = BisectRows(read, is_before, end, number)) return error;
   uint64_t sound = *number;

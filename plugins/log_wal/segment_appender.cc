@@ -37,7 +37,7 @@ int SegmentAppender::Open(FileSystem& fs, UnsyncedFiles& unsynced, bool uncached
   }
   old_log_bytes_ = grown_.log_bytes;
   if (head_.size() > 0) parts_.push_back(PartOf(head_.data(), head_.size()));
-  if (!grown_.held_open) grown_.held_open = unsynced.Hold(log_, rix_);
+  if (!grown_.held_open) grown_.held_open = unsynced.Hold(fs, log_, rix_);
   return 0;
 }
 

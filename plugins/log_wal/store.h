@@ -55,7 +55,7 @@ struct Options {
   uint64_t tail_bytes_limit = kTailLimitFactor * tail_bytes_max;  // beyond it records of clients wait for the flusher
   uint64_t recovery_bytes_max = UINT64_MAX;                       // of entries in memory at a start
   uint64_t read_ahead_bytes = 16ull << 20;                        // of all groups
-  size_t unsynced_segments_open_max = 64;                         // two descriptors each
+  size_t unsynced_segments_open_max = 64;                         // see UnsyncedFiles
   size_t flush_threads = 4;                                       // while the flusher is behind
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;

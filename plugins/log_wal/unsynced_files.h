@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps written segment files open until they are synced. Linux records a write-back error in the inode, and may evict
+// Pins written segment files until they are synced. Linux records a write-back error in the inode, and may evict
 // the inode of a closed file; an fdatasync after reopening would then succeed although data was lost.
 #pragma once
 
@@ -16,20 +16,22 @@ namespace chronik_log_wal {
 class UnsyncedFiles {
  public:
   struct Held {
-    FilePtr log;
-    FilePtr rix;
+    std::shared_ptr<void> log;
+    std::shared_ptr<void> rix;
   };
 
   explicit UnsyncedFiles(size_t segments_max) : segments_max_(segments_max) {}
 
-  // The files stay open as long as the result lives. Null if too many are open: the caller must then write them back
+  // The files are pinned as long as the result lives. Null if too many are: the caller must then write them back
   // before it closes them.
-  std::shared_ptr<const Held> Hold(FilePtr log, FilePtr rix) {
-    if (segments_->fetch_add(1) >= segments_max_) {
+  std::shared_ptr<const Held> Hold(FileSystem& fs, const FilePtr& log, const FilePtr& rix) {
+    Held pins;
+    if (segments_->fetch_add(1) < segments_max_) pins = {fs.Pin(log), fs.Pin(rix)};
+    if (!pins.log || !pins.rix) {
       segments_->fetch_sub(1);
       return nullptr;
     }
-    return {new Held{std::move(log), std::move(rix)}, [segments = segments_](const Held* held) {
+    return {new Held(std::move(pins)), [segments = segments_](const Held* held) {
               delete held;
               segments->fetch_sub(1);
             }};
