@@ -19,7 +19,7 @@ TEST(Crc32c, IsCastagnolis) {
 }
 
 TEST(Crc32c, GoesOnWhereItEnded) {
-  std::string text(1000, '\0');
+  std::string text(36'884, '\0');  // the cuts cross a multiple of three streams
   for (size_t i = 0; i < text.size(); ++i) text[i] = static_cast<char>(i * 7 + i / 13);
   for (size_t cut = 0; cut <= 40; ++cut) {
     const auto bytes = Bytes(text);

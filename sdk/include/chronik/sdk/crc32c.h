@@ -8,6 +8,10 @@
 #include <cstring>
 #include <span>
 
+#if defined(__AARCH64EL__)
+#include <sys/auxv.h>
+#endif
+
 #include <chronik/sdk/version.h>
 
 CHRONIK_SDK_BEGIN
@@ -50,15 +54,58 @@ inline uint32_t Portable(uint32_t state, const unsigned char* data, size_t size)
 }
 
 #if defined(__x86_64__)
-__attribute__((target("sse4.2"))) inline uint32_t Hardware(uint32_t state, const unsigned char* data,
-                                                           size_t size) noexcept {
-  uint64_t wide = state;
-  for (; size >= 8; size -= 8, data += 8) {
-    uint64_t word = 0;
-    std::memcpy(&word, data, 8);
-    wide = __builtin_ia32_crc32di(wide, word);
+inline bool HasInstruction() noexcept { return __builtin_cpu_supports("sse4.2"); }
+inline uint64_t AddWord(uint64_t state, uint64_t word) noexcept {
+  __asm__ volatile("crc32{q %1, %0| %0, %1}" : "+r"(state) : "r"(word));
+  return state;
+}
+#elif defined(__AARCH64EL__)
+inline bool HasInstruction() noexcept { return (::getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
+inline uint64_t AddWord(uint64_t state, uint64_t word) noexcept {
+  __asm__ volatile(".arch_extension crc\ncrc32cx %w0, %w0, %x1" : "+r"(state) : "r"(word));
+  return state;
+}
+#endif
+
+#if defined(__x86_64__) || defined(__AARCH64EL__)
+constexpr size_t kStreamBytes = 4096;
+
+// The state after kStreamBytes more zero bytes. That is linear, so it is the sum of one constant for each bit.
+inline uint64_t SkipStream(uint64_t state) noexcept {
+  static const std::array<uint64_t, 32> kOfBit = [] {
+    std::array<uint64_t, 32> states{};
+    for (size_t bit = 0; bit < states.size(); ++bit) {
+      states[bit] = uint64_t{1} << bit;
+      for (size_t at = 0; at < kStreamBytes; at += 8) states[bit] = AddWord(states[bit], 0);
+    }
+    return states;
+  }();
+  uint64_t sum = 0;
+  for (size_t bit = 0; bit < kOfBit.size(); ++bit) sum ^= kOfBit[bit] * ((state >> bit) & 1);
+  return sum;
+}
+
+inline uint64_t WordAt(const unsigned char* data) noexcept {
+  uint64_t word = 0;
+  std::memcpy(&word, data, sizeof word);
+  return word;
+}
+
+// The instruction takes three cycles and can start in each, so three independent streams keep it busy.
+inline uint32_t Hardware(uint32_t state, const unsigned char* data, size_t size) noexcept {
+  uint64_t first = state;
+  for (; size >= 3 * kStreamBytes; size -= 3 * kStreamBytes, data += 3 * kStreamBytes) {
+    uint64_t second = 0;
+    uint64_t third = 0;
+    for (size_t at = 0; at < kStreamBytes; at += 8) {
+      first = AddWord(first, WordAt(data + at));
+      second = AddWord(second, WordAt(data + kStreamBytes + at));
+      third = AddWord(third, WordAt(data + 2 * kStreamBytes + at));
+    }
+    first = SkipStream(SkipStream(first) ^ second) ^ third;
   }
-  return Portable(static_cast<uint32_t>(wide), data, size);
+  for (; size >= 8; size -= 8, data += 8) first = AddWord(first, WordAt(data));
+  return Portable(static_cast<uint32_t>(first), data, size);
 }
 #endif
 
@@ -67,8 +114,8 @@ __attribute__((target("sse4.2"))) inline uint32_t Hardware(uint32_t state, const
 // Of `bytes` behind what `crc` is the checksum of; 0 to begin with.
 inline uint32_t Crc32c(std::span<const std::byte> bytes, uint32_t crc = 0) noexcept {
   const auto* data = reinterpret_cast<const unsigned char*>(bytes.data());
-#if defined(__x86_64__)
-  if (__builtin_cpu_supports("sse4.2")) return ~crc32c_detail::Hardware(~crc, data, bytes.size());
+#if defined(__x86_64__) || defined(__AARCH64EL__)
+  if (crc32c_detail::HasInstruction()) return ~crc32c_detail::Hardware(~crc, data, bytes.size());
 #endif
   return ~crc32c_detail::Portable(~crc, data, bytes.size());
 }
