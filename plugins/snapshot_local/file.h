@@ -2,6 +2,7 @@
 // A file descriptor with an owner, and system calls that throw sdk::Error with the path in its text.
 #pragma once
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -65,6 +66,11 @@ class File {
       out = out.subspan(static_cast<size_t>(got));
       offset += static_cast<uint64_t>(got);
     }
+  }
+  // Waits for the write-back that is under way, and begins that of the rest. An error is as final as one of Sync.
+  void WriteBehind(const std::string& name) const {
+    if (::sync_file_range(fd_, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) == 0) return;
+    if (errno != EINVAL && errno != ENOSYS) ThrowErrno("sync_file_range " + name);
   }
   void Sync(const std::string& name) const {
     if (::fsync(fd_) != 0) ThrowErrno("fsync " + name);

@@ -14,6 +14,9 @@ using chronik::sdk::ObjectReader;
 using chronik::sdk::ObjectTrailer;
 using chronik::sdk::ObjectWriter;
 
+// The log may be on the same disk, where its commits would wait behind the sync of a whole chunk.
+constexpr uint64_t kWriteBehindBytes = 4 << 20;
+
 class FileWriter final : public ObjectWriter {
  public:
   FileWriter(Tree& tree, std::string key) : tree_(tree), key_(std::move(key)), unfinished_(tree.Begin()) {}
@@ -23,7 +26,9 @@ class FileWriter final : public ObjectWriter {
 
   void Write(std::span<const std::byte> bytes) override {
     unfinished_.file.Append(bytes, Name());
+    const uint64_t before = digest_.size();
     digest_.Add(bytes);
+    if (before / kWriteBehindBytes != digest_.size() / kWriteBehindBytes) unfinished_.file.WriteBehind(Name());
   }
 
   void Commit(uint64_t size, uint32_t crc32c) override {
