@@ -80,7 +80,9 @@ void HandleOffsetCommit(CallPtr call) {
     }
   }
   if (some_denied && places.empty()) return call->Reply(response);
-  auto audited = commit.member.empty() ? std::make_shared<const groups::OffsetCommit>(commit) : nullptr;
+  auto audited = commit.member.empty() && call->services.security().audit != nullptr
+                     ? std::make_shared<const groups::OffsetCommit>(commit)
+                     : nullptr;
   AskGroup<groups::OffsetCommitReply>(
       std::move(call), request.group_id, std::move(commit),
       [response = std::move(response), places = std::move(places), audited = std::move(audited)](
