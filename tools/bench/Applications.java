@@ -125,6 +125,7 @@ public final class Applications {
             steps.add(() -> {
                 producer.beginTransaction();
                 for (int n = 0; n < RECORDS_IN_TRANSACTION; ++n) producer.send(record());
+                producer.flush();  // on a busy machine the client can otherwise send EndTxn before the records
                 producer.commitTransaction();
             });
         }

@@ -20,6 +20,10 @@ DISTINCT_BLOCKS = 16
 LOOPS = {"bare loop": 0, "bare loop, O_DIRECT": os.O_DIRECT}
 # With MSG_TRUNC, TCP drops the bytes without copying them, as it does for the load generator.
 DISCARD = f"import socket\ns, b = socket.socket(fileno=0), bytearray({BLOCK})\nwhile s.recv_into(b, 0, socket.MSG_TRUNC): pass"
+SEND_ON_REQUEST = """import os, socket
+s, b = socket.socket(fileno=0), os.urandom({})
+s.send(b[:1])
+while s.recv(1): s.sendall(b)"""
 
 
 def cpu_seconds_per_gib(directory: str | None, flags: int, blocks: int = 200) -> float:
@@ -74,5 +78,26 @@ def bytes_per_second(directory: str | None, block_bytes: int, blocks: int) -> fl
             start = number % DISTINCT_BLOCKS * block_bytes
             if file.write(pool[start:start + block_bytes]) != block_bytes:
                 raise OSError("the bare loop wrote less than a block")
+            os.fdatasync(file.fileno())
+        return blocks * block_bytes / (time.monotonic() - begin)
+
+
+def acknowledged_bytes_per_second(directory: str | None, block_bytes: int, blocks: int) -> float:
+    """The same with blocks from another process, which sends each one when the one before is on disk."""
+    block = bytearray(block_bytes)
+    with contextlib.ExitStack() as stack:
+        file = stack.enter_context(tempfile.TemporaryFile(dir=directory, buffering=0))
+        listener = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+        with socket.create_connection(listener.getsockname()) as sending:
+            sending.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            stack.enter_context(subprocess.Popen([sys.executable, "-c", SEND_ON_REQUEST.format(block_bytes)],
+                                                 stdin=sending.fileno()))
+        connection = stack.enter_context(listener.accept()[0])
+        connection.recv(1)  # the sender has started
+        begin = time.monotonic()
+        for _ in range(blocks):
+            connection.send(b"!")
+            if connection.recv_into(block, block_bytes, socket.MSG_WAITALL) != block_bytes or file.write(block) != block_bytes:
+                raise OSError("the bare loop got or wrote less than a block")
             os.fdatasync(file.fileno())
         return blocks * block_bytes / (time.monotonic() - begin)

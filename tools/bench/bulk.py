@@ -59,7 +59,7 @@ def warm_up(broker: Any) -> None:
 def workloads(options: argparse.Namespace, replicas: int = 1) -> list[Callable[..., None]]:
     """All replicas together write --bulk-mib in each run."""
     batches = max(1, options.bulk_mib * 2**20 // replicas // BATCH_BYTES)
-    cells = names.ONE_NODE if replicas == 1 else names.THREE_NODES
+    cells = [*names.ONE_NODE, names.ONE_IN_FLIGHT] if replicas == 1 else names.THREE_NODES
     return [functools.partial(pair, cell, batches, options.on) for cell in cells]
 
 
@@ -83,8 +83,9 @@ def pair(cell: names.Cell, batches: int, directory: str, report: Any, found: lis
     if cell.replicas == 1:
         brokers.settle()
         blocks = max(1, batches // BARE_LOOP_DIVISOR)
+        loop = bare.acknowledged_bytes_per_second if cell.in_flight == 1 else bare.bytes_per_second
         for figure, value in {
-            names.PRODUCE: bare.bytes_per_second(directory, BATCH_BYTES, blocks) / 1e6,
+            names.PRODUCE: loop(directory, BATCH_BYTES, blocks) / 1e6,
             names.PRODUCE_CPU: bare.cpu_seconds_per_gib(directory, os.O_DIRECT, blocks),
             names.CONSUME_CPU: bare.cold_send_cpu_seconds_per_gib(directory, blocks),
         }.items():
@@ -92,7 +93,8 @@ def pair(cell: names.Cell, batches: int, directory: str, report: Any, found: lis
 
 
 def send(broker: Any, cell: names.Cell, batches: int) -> dict[str, float]:
-    return generate(broker, "produce", "--topic", "bulk", "--size", cell.size, "--batch_bytes", BATCH_BYTES, "--batches", batches)
+    return generate(broker, "produce", "--topic", "bulk", "--size", cell.size, "--batch_bytes", BATCH_BYTES, "--batches", batches,
+                    "--in_flight", cell.in_flight)
 
 
 def produce(broker: Any, cell: names.Cell, batches: int) -> dict[str, float]:

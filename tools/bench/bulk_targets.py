@@ -32,14 +32,17 @@ class Cell(NamedTuple):
     size: int
     partitions: int
     replicas: int = 1
+    in_flight: int = 5
 
     @property
     def label(self) -> str:
         label = f"{self.size:,} B, {self.partitions} partition{'s' * (self.partitions > 1)}"
+        label += ", one request in flight" * (self.in_flight == 1)
         return label + (f", RF {self.replicas}" if self.replicas > 1 else "")
 
 
 ONE_NODE = [Cell(100, 1), Cell(1024, 1), Cell(1024, 6), Cell(16384, 6)]
+ONE_IN_FLIGHT = Cell(1024, 1, in_flight=1)  # as an idempotent librdkafka sends to one partition
 THREE_NODES = [Cell(1024, 6, 3)]
 
 

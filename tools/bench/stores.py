@@ -13,7 +13,7 @@ import bulk
 import chronik_process
 
 # Partitions, bytes of a batch, batches.
-LOADS = [(6, 1_000_000, 400), (10_000, 8192, 30_000)]
+LOADS = [(6, 1_000_000, 400), (100, 8192, 30_000), (10_000, 8192, 30_000)]
 
 
 def run(plugin: pathlib.Path, partitions: int, batch_bytes: int, batches: int) -> tuple[float, float, float]:
