@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # Makes a bare Debian 12 root from this machine's apt sources, once, as an archive in $CHRONIK_PEERS
 # (~/.cache/chronik-peers), and prints its path. Exit status 77 and one line if it cannot be made.
+# For another root: install_debian_root.sh NAME SUITE [OPTION OF MMDEBSTRAP...]
 set -euo pipefail
 
 readonly skipped=77
 readonly folder=${CHRONIK_PEERS:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-peers}
-readonly archive=$folder/debian-12.tar
+readonly archive=$folder/debian-${1:-12}.tar suite=${2:-bookworm}
 
 mkdir -p "$folder"
 exec 9>"$archive.lock"
@@ -14,9 +15,11 @@ flock 9
 if [[ ! -f $archive ]]; then
   sources=()
   for file in /etc/apt/sources.list /etc/apt/sources.list.d/debian.sources; do
-    [[ ! -s $file ]] || sources+=("$file")
+    [[ -s $file ]] || continue
+    sources+=("$archive.${file##*/}")
+    sed "s/bookworm/$suite/g" "$file" >"${sources[-1]}"
   done
-  if ! mmdebstrap --variant=apt --format=tar --dpkgopt=force-unsafe-io bookworm "$archive.new" "${sources[@]}" \
+  if ! mmdebstrap --variant=apt --format=tar --dpkgopt=force-unsafe-io "${@:3}" "$suite" "$archive.new" "${sources[@]}" \
     >"$archive.log" 2>&1 </dev/null; then
     echo "skipped: a Debian root could not be made (no network?); see $archive.log" >&2
     exit $skipped
