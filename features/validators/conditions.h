@@ -13,7 +13,8 @@ inline constexpr health::Condition kValidatorTrouble{
     health::Level::kWarning,
     "validator",
     "ChronikHealthWarning",
-    "A validator cannot check some records, or a node lacks one that a topic names. The producers concerned retry.",
+    "A validator cannot check some records, or a node lacks one that a topic names. Producers retry, except with "
+    "`acks=0`.",
     "The message has the cause. `validator.mode=warn` lets their records pass; see [rules](rules.md)."};
 
 inline constexpr std::array kConditions = {kValidatorTrouble};

@@ -24,6 +24,7 @@ struct Choice {
   std::string_view name;
   std::string_view argument;
   bool only_warns = false;
+  bool strict = false;
 };
 
 Choice ChoiceOf(const metadata::ConfigMap& configs) {
@@ -33,6 +34,7 @@ Choice ChoiceOf(const metadata::ConfigMap& configs) {
     if (at->first == metadata::kValidatorConfig) choice.name = value;
     if (at->first == "validator.argument") choice.argument = value;
     if (at->first == "validator.mode") choice.only_warns = value == "warn";
+    if (at->first == "validator.mode") choice.strict = value == "strict";
   }
   return choice;
 }
@@ -48,9 +50,13 @@ Verdict Object(const Write& write, const Choice& choice, const char* event, cons
   return {.refusal = Error{why.code, "validator '" + std::string(choice.name) + "': " + why.message}};
 }
 
-// All clients retry after NOT_ENOUGH_REPLICAS, and know that nothing was written.
-Verdict Unchecked(const Write& write, const Choice& choice, const std::string& why) {
-  return Object(write, choice, choice.only_warns ? "unchecked" : "postponed", {ErrorCode::kNotEnoughReplicas, why});
+// All clients retry after NOT_ENOUGH_REPLICAS, and know that nothing was written. With acks=0 a refusal loses the
+// batch, and so does a long wait, because the client times out and abandons its connection.
+Verdict Unchecked(const Write& write, Choice choice, const std::string& why) {
+  const bool retries = write.acks != model::Acks::kNone;
+  choice.only_warns |= !retries && !choice.strict;
+  const char* const refused = retries ? "postponed" : "dropped";
+  return Object(write, choice, choice.only_warns ? "unchecked" : refused, {ErrorCode::kNotEnoughReplicas, why});
 }
 
 Verdict Invalid(const Write& write, const Choice& choice, std::vector<records::BadRecord> bad_records) {
@@ -92,7 +98,7 @@ Verdict ValidatorService::Check(const Write& write) {
   }
   Judgement judgement = instance.validator->Judge(topic->name, choice.argument, write.records);
   if (judgement.undecided) {
-    const bool lost_if_refused = write.acks == model::Acks::kNone && !choice.only_warns;
+    const bool lost_if_refused = write.acks == model::Acks::kNone && choice.strict;
     if (patience_[shard].Waits(topic->id, write.waited, lost_if_refused, partition.executor.Now()))
       return {.wait = true};
     ++instance.unchecked;

@@ -263,7 +263,9 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
     {"validator.argument", ConfigType::kString, "", kNoSynonym, kHonoured,
      "Text for the validator, whose plugin gives it a meaning."},
     {"validator.mode", ConfigType::kString, "reject", kNoSynonym, kHonoured,
-     "Whether a batch with an invalid record is refused, or only reported.", "reject|warn"},
+     "Whether a batch with an invalid record is refused, or only reported. Only `strict` also drops a batch with "
+     "`acks=0` that cannot be checked for now.",
+     "reject|warn|strict"},
 });
 
 }  // namespace

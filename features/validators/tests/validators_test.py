@@ -12,7 +12,7 @@ import unittest
 from chronik_process import BUILD, Chronikd, plugins_with, wait_until
 from cluster_nodes import ClusterTest, admin
 from secure_nodes import connect
-from single_requests import batch_of, configure, create, new_topic, produce
+from single_requests import batch_of, configure, create, new_topic, produce, produce_request
 
 MESSAGE_TOO_LARGE, NOT_ENOUGH_REPLICAS, INVALID_TIMESTAMP, INVALID_CONFIG, INVALID_RECORD = 10, 19, 32, 40, 87
 GZIP = 1
@@ -82,16 +82,40 @@ class Validators(ClusterTest):
     def test_older_nodes_could_not_honour_it(self):
         self.assertIn("cluster version 4", self.start("--version-compat=3")["error_message"])
 
-    def test_a_node_that_lacks_the_validator_lets_nothing_pass(self):
+    def start_without_the_validator(self):
         self.start()
         (config,) = self.node.root.glob("*.toml")
         config.write_text(config.read_text().replace('"traced"', '"other"'))
         self.node.restart()
         self.client.close()
         wait_until(lambda: produce(self.client, "t", batch_of([GOOD]))["error_code"] == NOT_ENOUGH_REPLICAS, 30, "a retry")
+
+    def test_a_node_that_lacks_the_validator_has_producers_retry(self):
+        self.start_without_the_validator()
         wait_until(lambda: "validator_trouble" in json.dumps(admin(self.node, "GET", "/v1/cluster/health")), 30, "health")
         self.assertEqual(configure(self.client, "t", {"validator.mode": "warn"})["error_code"], 0)
         self.assertEqual(produce(self.client, "t", batch_of([BAD]))["base_offset"], 0)
+
+    def is_stored_without_acks(self, headers):
+        """A refusal closes the connection."""
+        self.client.send("Produce", 9, produce_request("t", batch_of([headers])) | {"acks": 0})
+        return self.client.ask("ApiVersions", 0) is not None
+
+    def test_a_verdict_holds_without_acks(self):
+        self.start()
+        for mode in "reject", "strict":
+            self.assertEqual(configure(self.client, "t", {"validator.mode": mode})["error_code"], 0)
+            self.assertTrue(self.is_stored_without_acks(GOOD))
+            self.assertFalse(self.is_stored_without_acks(BAD))
+        self.assertEqual(produce(self.client, "t", batch_of([GOOD]))["base_offset"], 2)
+
+    def test_only_strict_loses_a_batch_without_acks_and_without_a_verdict(self):
+        self.start_without_the_validator()
+        for mode, event in ("reject", "unchecked"), ("strict", "dropped"), ("warn", "unchecked +2"):
+            self.assertEqual(configure(self.client, "t", {"validator.mode": mode})["error_code"], 0)
+            self.assertEqual(self.is_stored_without_acks(GOOD), mode != "strict")
+            self.assertRegex(self.run_ctl(self.node, "event", "list", "--about", "record"), event)
+        self.assertEqual(produce(self.client, "t", batch_of([GOOD]))["base_offset"], 2)
 
     def test_a_faulty_list_does_not_start(self):
         self.start()
