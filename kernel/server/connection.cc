@@ -30,6 +30,7 @@ constexpr uint32_t kShortestRequest = 8;  // api key, version, correlation id
 // A slice keeps its whole block alive, and a record batch stays in memory for long: what is smaller gets bytes of its
 // own.
 constexpr size_t kSliceBytesMin = kReadAheadBytes / 4;
+constexpr size_t kTrustedBytesMax = 2 << 20;
 constexpr size_t kLightRequestBytes = 512;  // shorter requests are not worth weighing
 constexpr auto kTimerStep = std::chrono::seconds(5);
 constexpr auto kLobbyCheck = std::chrono::seconds(1);
@@ -183,7 +184,8 @@ void Connection::Read() {
   if (!MayRead()) return Pause();
   const size_t present = end_ - begin_;
   size_t wanted = kReadAheadBytes;
-  if (present >= kLengthBytes) wanted = std::min(FrameBytes(), std::max(kFirstReadBytes, kGrowth * present));
+  const size_t trusted = state_.bytes.load() < state_.limits.total_bytes_max / 4 ? next_.trusted_bytes : 0;
+  if (present >= kLengthBytes) wanted = std::min(FrameBytes(), std::max({kFirstReadBytes, kGrowth * present, trusted}));
   const bool full = block_.size() - begin_ < wanted || block_.size() == end_;
   const size_t target = full ? std::max(wanted, kReadAheadBytes) : block_.size();
   const size_t more = std::max(target, kReadAheadBytes + block_charged_) - kReadAheadBytes - block_charged_;
@@ -284,11 +286,11 @@ bool Connection::TakeFrames() {
 
 // False: the request is refused.
 bool Connection::Weigh(size_t start, size_t size) {
-  if (next_weight_ != 0 || size < kLightRequestBytes) return true;
+  if (next_.weight != 0 || size < kLightRequestBytes) return true;
   const Result<size_t> weight =
       state_.dispatcher->WeightOf(block_.Slice(start, size), state_.limits.request_weight_max);
   if (!weight.ok()) RefuseInTurn(weight.error().message);
-  next_weight_ = weight.ok() && *weight > kReadAheadBytes ? *weight : 0;
+  next_.weight = weight.ok() && *weight > kReadAheadBytes ? *weight : 0;
   return weight.ok();
 }
 
@@ -301,7 +303,7 @@ bool Connection::MustWait(bool large, std::optional<int> pipeline) {
   // The size of the answer is not known yet. Only answers that cannot be evicted hold a fetch back, so that producers
   // that fill the memory do not starve consumers.
   const bool answer_fits = !large || state_.large_answers.load() == 0 || MayTake(1);
-  if (answer_fits && (next_weight_ == 0 || state_.weights.TryTake(next_weight_, large))) return false;
+  if (answer_fits && (next_.weight == 0 || state_.weights.TryTake(next_.weight, large))) return false;
   WaitForMemory();
   return true;
 }
@@ -344,10 +346,11 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
   const uint64_t id = next_id_++;
   large_in_flight_ |= large;
   half_then_ = 0;
+  next_.trusted_bytes = std::min(2 * frame.size(), kTrustedBytesMax);  // growing the block would copy it
   stalled_checks_ = 0;
   slots_.push_back({id, large, false, {}, frame.size(), std::nullopt, pipeline});
   Charge(frame.size());
-  const size_t weight = std::exchange(next_weight_, 0);
+  const size_t weight = std::exchange(next_.weight, 0);
   Responder responder([self = shared_from_this(), id, weight](Responder::Kind kind, ByteChain response,
                                                               const std::string& why,
                                                               std::unique_ptr<ResponseSource> source) {

@@ -53,6 +53,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::unique_ptr<ResponseSource> source = {};  // set if the response is evictable
   };
 
+  struct NextRequest {         // the one that begins the block
+    size_t weight = 0;         // 0: light, or not weighed yet
+    size_t trusted_bytes = 0;  // so much is allocated before it has arrived, while memory is plentiful
+  };
+
   void Read();
   bool MayTake(size_t bytes);
   bool OthersHoldFarTooMuch() const;
@@ -130,8 +135,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool gives_way_ = false;  // other tasks of the shard run before the next request is taken
   std::optional<std::chrono::steady_clock::time_point> paused_since_;  // not reading, for reasons of ours
   bool waits_for_memory_ = false;
-  bool has_turn_ = false;   // ServerState::TakeTurn
-  size_t next_weight_ = 0;  // of the next request in the block; 0: light, or not weighed yet
+  bool has_turn_ = false;  // ServerState::TakeTurn
+  NextRequest next_;
   uint64_t next_id_ = 0;
   std::deque<Slot> slots_;
   size_t charged_ = 0;
