@@ -5,7 +5,7 @@
 # nodes on a virtual clock and disk. peers/: fetches or builds what is compared and talked with. chronik_process.py starts a broker
 # for the tests in Python. abi/: what the headers promise. sdk/: what is installed is enough to build a plugin. differential/: responses compared with Apache Kafka's. sinks/:
 # snapshot sinks against real servers. transports/: transports through Toxiproxy. cli/: chronikctl. bench/: what the ABI,
-# plugins and hot paths cost. age/: what grows with the history of a node.
+# plugins and hot paths cost. age/: what grows with the history of a node. soak/: all features together, for a long time.
 if(NOT CHRONIK_TESTS)
   return()
 endif()

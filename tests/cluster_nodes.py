@@ -45,6 +45,7 @@ class Cluster:
     """
 
     BALANCER_MODE = "off"
+    NODE_CLASS = Chronikd
 
     def __init__(self, size=3, more="", racks=False, directory=None):
         self.root = pathlib.Path(tempfile.mkdtemp(prefix="chronik-cluster-", dir=directory or default_directory()))
@@ -74,7 +75,7 @@ class Cluster:
 
     def make_node(self, number, client, config):
         (self.root / str(number)).mkdir()
-        node = Chronikd(args=["--cluster-config", str(config), "--node-id", str(number)], data_dir=self.root / str(number))
+        node = self.NODE_CLASS(args=["--cluster-config", str(config), "--node-id", str(number)], data_dir=self.root / str(number))
         node.env["CHRONIK_BALANCER_MODE"] = self.BALANCER_MODE
         node.env["CHRONIK_BALANCER_DISK_HIGH_PERCENT"] = "100"  # the machine's disk may be full of other things
         node.host, port = client.split(":")

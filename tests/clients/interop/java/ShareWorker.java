@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // A worker of interop_queues_test.py: prints and accepts numbers, rejects other jobs, and first releases or renews some.
 // For interop_failing_jobs_test.py, it dies of a poison job, and releases all jobs while the file $OUTAGE exists.
+// An optional second argument names a file with more client properties.
 import java.io.File;
+import java.io.FileReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -13,9 +17,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 public class ShareWorker {
   private static final int POISONED = 9; // exit status
 
-  public static void main(String[] arguments) throws InterruptedException {
-    Map<String, Object> config =
-        Map.of("bootstrap.servers", arguments[0], "group.id", "workers", "share.acknowledgement.mode", "explicit");
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    var config = new Properties();
+    config.putAll(Map.of("bootstrap.servers", arguments[0], "group.id", "workers", "share.acknowledgement.mode", "explicit"));
+    if (arguments.length > 1) {
+      try (var file = new FileReader(arguments[1])) {
+        config.load(file);
+      }
+    }
     var outage = new File(System.getenv().getOrDefault("OUTAGE", ""));
     var seen = new HashSet<String>();
     try (var consumer = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
