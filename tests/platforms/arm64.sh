@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Cross-compiles the broker for arm64 against Debian's libraries, into build/arm64, and runs arm64_test.py under qemu-user.
+# Cross-compiles the broker for arm64 against Debian's libraries, into build/arm64, and runs under_qemu.py under qemu-user.
 # Exit status 77 and one line if the libraries cannot be fetched.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -24,4 +24,4 @@ cmake --preset run -B build/arm64 -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCE
 cmake --build build/arm64 -j "$(nproc)" --target chronikd log_wal metrics_prometheus transport_tcp discovery_static
 clang++-19 --target=aarch64-linux-gnu --sysroot="$root" -std=c++20 -O2 -Isdk/include -Iinterfaces \
   sdk/test/snapshot_sink_test.cc -lgtest_main -lgtest -o build/arm64/sdk_test
-PYTHONPATH=tests /usr/bin/python3 -B tests/platforms/arm64_test.py
+PYTHONPATH=tests /usr/bin/python3 -B tests/platforms/under_qemu.py
