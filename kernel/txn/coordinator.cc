@@ -27,7 +27,7 @@ void Coordinator::Start(Now now, Output* output) {
   now_ = now;
   output_ = output;
   next_abort_check_ = now.mono + options_.abort_interval;
-  next_expiry_ = now.mono + options_.expiry_interval;
+  next_expiry_ = next_abort_check_;  // the partition may move again before a whole interval has passed
   std::vector<std::string> ending;
   for (const auto& [id, entry] : entries_) {
     if (entry.before_recovery) Retire(id, entry.durable);

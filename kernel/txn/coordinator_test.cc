@@ -322,6 +322,18 @@ TEST(Expiry, ForgetsIdsThatRestAndNoOthers) {
   EXPECT_FALSE(c.log().back().value.has_value());
 }
 
+TEST(Expiry, HappensAlthoughTheCoordinatorKeepsMoving) {
+  Options options;
+  options.id_expiration = 1h;
+  TestCoordinator c(options);
+  c.Init("rests");
+  for (int moves = 0; moves < 4; ++moves) {
+    c.Fail();
+    c.Advance(options.expiry_interval / 2);
+  }
+  EXPECT_EQ(c.Ask<DescribeTransactionReply>(DescribeTransaction{"rests"}).error, TxnError::kTransactionalIdNotFound);
+}
+
 TEST(Move, MarkersOfADecidedTransactionAreWrittenByTheNextCoordinator) {
   TestCoordinator c;
   const auto p = c.Init("x").producer;
