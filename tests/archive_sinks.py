@@ -66,7 +66,8 @@ def objects(sink, cluster_id=None):
     if isinstance(sink, Azurite):
         return sink.blobs(cluster_id or "")
     found = {}
-    for path in sink.bucket.rglob("*"):
+    # Unlike rglob, os.walk passes over a folder that a broker removes meanwhile.
+    for path in (pathlib.Path(folder, name) for folder, _, names in os.walk(sink.bucket) for name in names):
         try:
             status = path.stat()
         except FileNotFoundError:
