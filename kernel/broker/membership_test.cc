@@ -79,6 +79,35 @@ TEST_F(MembershipTest, AFounderWhoseQuestionIsStillOpenWaitsForTheAnswer) {
   Until([this] { return Started(3); });
 }
 
+// After `cluster rejoin --keep-logs` the node knows the cluster version, and so stamps before it has a generation.
+TEST_F(MembershipTest, ANodeThatRejoinsWithItsLogsKeepsItsStampsAndSinkEpoch) {
+  StartAll();
+  Stop(3);
+  Until([this] { return !CreateTopic(1, "t", 1, {}, 1); });
+  model::Life& stored = nodes_.at(3)->life;
+  stored = {.incarnation = ++Node::incarnations,
+            .generation = std::nullopt,
+            .founders = {},
+            .established = true,
+            .cluster_id = stored.cluster_id,
+            .cluster_version = stored.cluster_version,
+            .sink_epoch = 7};
+  adjust_ = [&stored](model::Settings&, BrokerNode::Environment& environment) {
+    environment.remember = [&stored](const model::Life& life) {
+      EXPECT_GE(life.stamps.own.count, stored.stamps.own.count) << "a stop now would make it an old copy";
+      stored = life;
+      return Status();
+    };
+  };
+  Start(3);
+  Until([this] { return Started(3); });
+  EXPECT_EQ(stored.generation, 1U);
+  EXPECT_EQ(stored.sink_epoch, 7U);
+  Stop(3);
+  Start(3);
+  Until([this] { return Started(3); });
+}
+
 TEST_F(MembershipTest, WhoLostItsDiskComesBackAsAnotherLifeAndHasEverythingAgain) {
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 3));

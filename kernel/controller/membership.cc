@@ -21,6 +21,15 @@ std::vector<NodeId> NodesIn(const cluster::Discovered& found) {
   return nodes;
 }
 
+// Stamps and the sink's epoch belong to the data directory, whatever its membership. Peers may already know the stamps,
+// and would take the directory for an old copy without them.
+model::Life WithProgressOf(const model::Life& current, model::Life next) {
+  next.incarnation = current.incarnation;
+  next.stamps = current.stamps;
+  next.sink_epoch = current.sink_epoch;
+  return next;
+}
+
 }  // namespace
 
 Membership::Membership(Context& context, NodeIdentity& identity, MetadataClient& metadata, const ClusterGuard& guard)
@@ -120,7 +129,7 @@ void Membership::OnDecided(model::Life life, bool campaign) {
   }
   life.established = identity_.life().established;
   if (life.established) life.cluster_version = identity_.life().cluster_version;
-  identity_.Update(std::move(life), [this, campaign](const Status& stored) {
+  identity_.Update(WithProgressOf(identity_.life(), std::move(life)), [this, campaign](const Status& stored) {
     if (!stored.ok()) return OnLogOpened(stored.error(), campaign);
     if (!context_.stopping()) OpenLog(!identity_.life().established, campaign);
   });
@@ -159,9 +168,7 @@ void Membership::OnLogOpened(Result<MetadataLog> opened, bool campaign) {
 void Membership::Revoke() {
   if (context_.stopping()) return;
   if (founders_.empty()) founders_ = identity_.life().founders;
-  model::Life life;
-  life.incarnation = identity_.life().incarnation;
-  identity_.Update(std::move(life));
+  identity_.Update(WithProgressOf(identity_.life(), {}));
   BeginBootstrap();
 }
 
