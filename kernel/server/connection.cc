@@ -27,9 +27,9 @@ using SteadyClock = std::chrono::steady_clock;
 
 constexpr size_t kLengthBytes = 4;
 constexpr uint32_t kShortestRequest = 8;  // api key, version, correlation id
-// A slice keeps its whole block alive, and a record batch stays in memory for long: what is smaller gets bytes of its
-// own.
-constexpr size_t kSliceBytesMin = kReadAheadBytes / 4;
+// A slice keeps its whole block alive, but the tail cache counts only a batch's own bytes. Smaller requests are
+// therefore copied.
+constexpr size_t kSliceBytesMin = kReadAheadBytes / 8 * 7;
 constexpr size_t kTrustedBytesMax = 2 << 20;
 constexpr size_t kLightRequestBytes = 512;  // shorter requests are not worth weighing
 constexpr auto kTimerStep = std::chrono::seconds(5);

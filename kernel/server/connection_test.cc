@@ -79,6 +79,29 @@ TEST_F(ConnectionTest, ASmallRequestThatIsKeptCostsItsOwnBytesAndNotAWholeBlock)
   for (size_t i = 0; i < kRequests; ++i) Answer(i, "-");
 }
 
+// The tail cache counts a batch's own bytes against its budget.
+TEST_F(ConnectionTest, AKeptRequestOfAnySizeCostsLittleMoreThanItsBytes) {
+  constexpr size_t kRequests = 100;
+  Limits limits;
+  limits.requests_in_flight_max = 100 * kRequests;
+  Start(limits);
+  const Client client(port_);
+  for (const size_t size : {3000U, 4200U, 8300U, 12400U, 15000U, 17000U}) {
+    const std::string text(size, 'x');
+    const size_t first = requests_.count();
+    for (size_t i = 1; i <= kRequests; ++i) {
+      ASSERT_TRUE(client.Ask(text));
+      ASSERT_TRUE(requests_.Came(first + i));
+    }
+    const size_t while_kept = ::mallinfo2().uordblks;
+    for (size_t i = 0; i < kRequests; ++i) {
+      Answer(first + i, "-");
+      ASSERT_EQ(client.Read(), "-");
+    }
+    EXPECT_LT(while_kept, ::mallinfo2().uordblks + kRequests * (size + size / 7 + 1024)) << size;
+  }
+}
+
 TEST_F(ConnectionTest, NoMoreRequestsAreInFlightThanTheLimit) {
   Limits limits;
   limits.requests_in_flight_max = 2;
