@@ -182,7 +182,7 @@ LINKS = [
     "KAFKA=127.0.0.9:9092; PRIMARY=$KAFKA; STANDBY=127.0.0.1:9092",
     'standby() { ctl 1 "$@"; }; primary() { chronikctl --data-dir $BASE/primary "$@"; }',
     """start_primary() {
-      touch $BASE/primary.toml; add_layout $BASE/primary.toml $BASE/primary
+      touch $BASE/primary.toml; LAYOUT=${LAYOUT/stretched} add_layout $BASE/primary.toml $BASE/primary  # a single node
       chronikd --config $BASE/primary.toml --data-dir $BASE/primary --listen $PRIMARY --http-listen 127.0.0.9:9644 &
       source_pid=$!
       await_ready 9
