@@ -3,7 +3,7 @@
 
 import shutil
 
-from chronik_process import wait_until
+from chronik_process import BUILD, wait_until
 from linked_nodes import LinkedNodes
 from share_members import GROUP_RESOURCE
 from write_data import Producer, sample_records
@@ -54,8 +54,9 @@ def observe_stores(observer, stored, first):
     wait_until(lambda: [store["state"] for store in stored.get("stores")].count("empty") == 2, 60, "two stores are empty")
     observer.route(first, "POST", "/v1/stores/replace", body={"name": "second"})
     observer.command(first, "store replace", "fast")
-    observer.route(first, "POST", "/v1/stores/purge", body={"name": "second"})
-    observer.command(first, "store purge", "fast")
+    if observer.programs == BUILD:  # no release has these yet
+        observer.route(first, "POST", "/v1/stores/purge", body={"name": "second"})
+        observer.command(first, "store purge", "fast")
 
 
 def observe_linked(observer, archive):
