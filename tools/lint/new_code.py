@@ -3,7 +3,7 @@
 """Runs the linters on every file that unlinted.txt does not list: clang-tidy on C and C++, shellcheck on shell scripts, ruff on
 Python, and mypy in strict mode on Python that is not a test. One remark fails it, and so does a missing linter.
 
-clang-tidy is slow, so it skips the files that are as they were in the last release, where they passed the same rules.
+clang-tidy is slow, so it skips the files that are as they were in the commit BASELINE, where they passed the same rules.
 
 `.ci/run lint` installs the linters, prepares the compile commands and calls this.
 """
@@ -21,7 +21,7 @@ import tree
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
-LAST_RELEASE = "2722ea8"
+BASELINE = "52d2b009"
 UNLINTED = pathlib.Path("tools/lint/unlinted.txt")
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
@@ -100,7 +100,7 @@ def main() -> None:
     parser.add_argument("--root", type=pathlib.Path, default=tree.ROOT)
     parser.add_argument("--build", type=pathlib.Path, default=tree.ROOT / "build/lint", help="has compile_commands.json")
     parser.add_argument("--alone", action="store_true", help="only compiles each new source by itself, to find missing includes")
-    parser.add_argument("--since", default=LAST_RELEASE, metavar="COMMIT", help="a commit that has passed this check")
+    parser.add_argument("--since", default=BASELINE, metavar="COMMIT", help="a commit that has passed this check")
     parser.add_argument("--all", action="store_true", help="also reads the files that have not changed since then")
     arguments = parser.parse_args()
     root = arguments.root.resolve()
