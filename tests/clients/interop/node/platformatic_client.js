@@ -31,9 +31,12 @@ async function produce (brokers, topic, codec) {
   await producer.close()
 }
 
-async function read (stream) {
+// After a join the stream rewinds to the committed offsets, but still delivers what it has buffered. A new stream repeats nothing.
+async function read (consumer, stream) {
+  const generation = consumer.generationId
   const uncommitted = new Map() // by partition: its last record
   for await (const record of stream) {
+    if (consumer.generationId !== generation) return
     const { partition, offset, key, value, headers } = record
     say('record', partition, offset, key, value, headers.get('h'))
     uncommitted.set(partition, record)
@@ -53,7 +56,7 @@ async function consume (brokers, topic, groupId) {
   untilEnd().then(() => { ended = true; return consumer.close(true) })
   while (!ended) {
     try {
-      await read(await consumer.consume({ topics: [topic], autocommit: false, mode: 'committed', fallbackMode: 'earliest' }))
+      await read(consumer, await consumer.consume({ topics: [topic], autocommit: false, mode: 'committed', fallbackMode: 'earliest' }))
     } catch (error) { // a stream ends with the first that it meets
       console.error(error.message)
     }
