@@ -94,7 +94,7 @@ endif()
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 # Boost 1.81, header-only: Debian also ships 1.74, so the version is pinned.
-find_package(Boost 1.81 REQUIRED)
+find_package(Boost 1.81 CONFIG REQUIRED)
 add_compile_definitions(BOOST_DLL_USE_STD_FS BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 add_compile_definitions(CHRONIK_VERSION="${PROJECT_VERSION}")
 if(CHRONIK_TESTS)

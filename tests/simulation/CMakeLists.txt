@@ -1,6 +1,6 @@
 # The lower half of chronik-sim: a virtual clock, simulated threads and a simulated disk, and on them the log_wal plugin as
 # it is shipped. scheduler.h says how a run works.
-find_package(Boost 1.81 REQUIRED COMPONENTS context)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context)
 
 # chronik_long_test(name [property value ...]): the same test program once more, with CHRONIK_TEST_LONG, for
 # `ctest -C long -L long`.
