@@ -148,6 +148,8 @@ class Directory {
   const std::map<std::string, std::string>& files() const { return files_; }
   // The checksums in references and in packed segments are not set right.
   bool all_mended() const { return mend_ && !has_reference_ && !has_packed_; }
+  // Rows that contradict each other have got valid checksums. A start believes those that it reads (FORMAT.md).
+  bool has_forged_rows() const { return has_forged_rows_; }
 
  private:
   void ReadFile() {
@@ -194,13 +196,24 @@ class Directory {
       has_packed_ = true;
       return;
     }
+    Row previous;
     for (size_t at = 0; at + kRowBytes <= rows.size(); at += kRowBytes) {
       const auto size = Load<uint32_t>(rows, at + kEntryHeaderBytes - 8);
       const auto position = Load<uint64_t>(rows, at + kEntryHeaderBytes);
       if (position <= log.size() && size <= log.size() - position)
         Store32(rows, at + kEntryHeaderBytes - 4, Crc32c(log.data() + position, size));
       Store32(rows, at + kRowBytes - 4, Crc32c(rows.data() + at, kRowBytes - 4));
+      Row row;
+      CHRONIK_CHECK(DecodeRow(reinterpret_cast<const uint8_t*>(rows.data() + at), &row));
+      has_forged_rows_ =
+          has_forged_rows_ || !row.meta.IsPossible() || (at == 0 ? position != 0 : !Follows(row, previous));
+      previous = row;
     }
+  }
+  static bool Follows(const Row& row, const Row& previous) {
+    return row.position == previous.position + previous.meta.size &&
+           row.meta.first_index() == previous.meta.index + 1 && row.meta.base_offset == previous.meta.next_offset() &&
+           row.meta.term >= previous.meta.term;
   }
   static void MendCheckpoint(std::string& content) {
     content.resize(std::max<size_t>(content.size(), 8));
@@ -212,6 +225,7 @@ class Directory {
   const bool mend_;
   bool has_reference_ = false;
   bool has_packed_ = false;
+  bool has_forged_rows_ = false;
   std::map<std::string, std::string> files_;
 };
 
@@ -229,23 +243,25 @@ struct Found {
   bool operator==(const Found&) const = default;
 };
 
-std::map<uint64_t, Found> ReadAll(StoreRig& rig, bool mended) {
+std::map<uint64_t, Found> ReadAll(StoreRig& rig, const Directory& directory) {
   std::map<uint64_t, Found> out;
   for (const uint64_t id : rig.Groups()) {
     Found& found = out[id];
     const Failure opened = rig.Open(id, id % 2, false);  // many a group moves
-    CHRONIK_CHECK(opened.ok()) << opened.message;
-    found.status = rig.ReadImage(id, &found.image);
+    // A group whose terms are lost with a damaged index is refused alone, so that the others still run.
+    CHRONIK_CHECK(opened.ok() || opened.message.find("where their term changes") != std::string::npos)
+        << opened.message;
+    found.status = opened.ok() ? rig.ReadImage(id, &found.image) : opened.status;
     // Payloads in segments are checked when they are read, and so is the version of a checkpoint.
     const bool refused = found.status == CHR_E_CORRUPT || found.status == CHR_E_UNSUPPORTED;
-    CHRONIK_CHECK(found.status == CHR_OK || (refused && !mended))
+    CHRONIK_CHECK(found.status == CHR_OK || (refused && !directory.all_mended()) || directory.has_forged_rows())
         << "group " << id << ": " << found.status << " " << rig.trouble();
   }
   CHRONIK_CHECK(rig.host().fatal_reports().empty()) << rig.host().fatal_reports().front();
   return out;
 }
 
-void Recover(const Directory& directory, bool mended) {
+void Recover(const Directory& directory) {
   auto disk = std::make_shared<FaultyDisk>(1);
   for (const auto& [path, content] : directory.files()) disk->Put("/data/" + path, content);
   const auto before = disk->Snapshot();
@@ -258,7 +274,7 @@ void Recover(const Directory& directory, bool mended) {
       CHRONIK_CHECK(disk->Snapshot() == before) << "a start that failed changed files";
       return;
     }
-    first = ReadAll(rig, mended);
+    first = ReadAll(rig, directory);
     disk->Crash();
   }
   disk->Reboot();
@@ -266,7 +282,7 @@ void Recover(const Directory& directory, bool mended) {
     StoreRig rig(disk, FuzzOptions());
     const Failure started = rig.Start();
     CHRONIK_CHECK(started.ok()) << started.message;
-    const auto again = ReadAll(rig, mended);
+    const auto again = ReadAll(rig, directory);
     CHRONIK_CHECK(again.size() == first.size()) << again.size() << " groups instead of " << first.size();
     for (const auto& [id, found] : again) {
       CHRONIK_CHECK(found == first[id]) << "group " << id << ": " << Difference(found.image, first[id].image);
@@ -280,7 +296,7 @@ void Recover(const Directory& directory, bool mended) {
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const bool mend : {false, true}) {
     const chronik_log_wal::Directory directory(data, size, mend);
-    chronik_log_wal::Recover(directory, directory.all_mended());
+    chronik_log_wal::Recover(directory);
   }
   return 0;
 }
