@@ -70,7 +70,8 @@ Violation CheckRule(const Rule& rule, const chr_topic_change& change) {
     const auto before = change.before ? std::optional<double>(others + change.before->*field) : std::nullopt;
     return CheckRange(name, range, before, static_cast<double>(others + change.after->*field));
   };
-  if (!change.before && rule.name_pattern && !RE2::FullMatch(sdk::ToView(change.after->name), *rule.name_pattern))
+  if (!change.before && rule.name_pattern &&
+      !RE2::FullMatch(std::string(sdk::ToView(change.after->name)), *rule.name_pattern))
     return "the name must match " + rule.name_pattern->pattern();
   if (auto found = count("partitions", rule.partitions, &Topic::partitions)) return found;
   if (auto found = count("replicas", {.min = rule.replicas.min}, &Topic::min_replicas)) return found;

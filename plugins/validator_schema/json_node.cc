@@ -104,7 +104,7 @@ class JsonCheck {
     const size_t work = text.size() * pattern.ProgramSize();
     walk_.Require(work <= kWorkMax, "cannot be checked: the text is too long for its pattern");
     walk_.Spend(work);
-    return RE2::PartialMatch(text, pattern);
+    return RE2::PartialMatch({text.data(), text.size()}, pattern);
   }
 
   bool CheckByType(const JsonNode& node, const Json& value) {
