@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures a node with much data: its time to ready by the number of batches, and its time to compact many keys.
+"""Measures a node with much data: time to ready and throughput by the number of batches, and its time to compact many keys.
 
 start    Loads two nodes, and starts them in turn with their files out of the page cache. A batch takes about 135 bytes of disk.
+         Then both take bulk load in turn, on the same partitions.
 compact  Writes each key twice, turns compaction on, and waits until no old value is served. Memory limits are the defaults.
 """
 
@@ -55,6 +56,20 @@ def timed_start(broker: Any, batches: int, partitions: int) -> tuple[float, floa
     return figures
 
 
+def produce_rate(broker: Any) -> float:
+    brokers.settle()
+    return float(bulk.generate(broker, "produce", "--topic", TOPIC, "--batch_bytes", 16384, "--batches", 20_000)["mb_per_second"])
+
+
+def measure_throughput(loaded: dict[int, Any], rounds: int) -> None:
+    for broker in loaded.values():
+        broker.start()
+    rates = [{batches: produce_rate(broker) for batches, broker in loaded.items()} for _ in range(rounds)]
+    print("\n| batches | produce, MB/s |\n|---|---|")
+    for batches in loaded:
+        print(f"| {batches:,} | {statistics.median(row[batches] for row in rates):.0f} |", flush=True)
+
+
 def measure_starts(options: argparse.Namespace) -> None:
     with contextlib.ExitStack() as stack:
         loaded = {}
@@ -74,6 +89,7 @@ def measure_starts(options: argparse.Namespace) -> None:
             for batches, (seconds, cpu, read) in medians.items():
                 ratio = seconds / medians[options.batches[0]][0]
                 print(f"| {ending} | {batches:,} | {seconds:.2f} | {cpu:.2f} | {read:,.0f} | {ratio:.2f} |", flush=True)
+        measure_throughput(loaded, options.rounds)
 
 
 def load_keys(client: Any, keys: int) -> None:
