@@ -15,6 +15,15 @@
 namespace chronik_bench {
 namespace {
 
+// Null if the run succeeded. Google Benchmark 1.8 has other names for these fields.
+const std::string* ErrorOf(const auto& run) {
+  if constexpr (requires { run.skipped; }) {
+    return run.skipped ? &run.skip_message : nullptr;
+  } else {
+    return run.error_occurred ? &run.error_message : nullptr;
+  }
+}
+
 struct Work {
   std::string name;
   std::vector<std::string> limits;
@@ -51,8 +60,8 @@ class Table final : public benchmark::BenchmarkReporter {
 
   void ReportRuns(const std::vector<Run>& runs) override {
     for (const Run& run : runs) {
-      if (run.error_occurred) {
-        std::fprintf(stderr, "%s: %s\n", run.run_name.function_name.c_str(), run.error_message.c_str());
+      if (const std::string* const error = ErrorOf(run)) {
+        std::fprintf(stderr, "%s: %s\n", run.run_name.function_name.c_str(), error->c_str());
         failed_ = true;
       } else if (run.run_type == Run::RT_Iteration) {
         const auto turns = static_cast<double>(run.iterations);
