@@ -25,7 +25,7 @@ def table(report: Any) -> Iterator[str]:
     yield "|---" * 6 + "|"
     for figure in FIGURES:
         rows = [(workload, found["chronik"]) for workload, found in report.figures.get(figure, {}).items()
-                if found.get("chronik")]
+                if found.get("chronik") and (figure == bulk.PRODUCE or "in flight" not in workload)]
         for number, (workload, values) in enumerate(rows):
             ratios = [ratio_cell(report.ratios(figure, workload, peer)) for peer in (DEFAULT, FSYNC, bulk.BARE_LOOP)]
             yield "| " + " | ".join(["" if number else figure, workload, in_digits(statistics.median(values)), *ratios]) + " |"
