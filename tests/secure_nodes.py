@@ -33,7 +33,8 @@ class Authority:
 
     def __init__(self, directory, name="ca", parent=None):
         self.directory = pathlib.Path(directory)
-        self.cert, self.key = self._request(name, f"/CN={name}", parent, "basicConstraints=critical,CA:TRUE")
+        self.cert, self.key = self._request(name, f"/CN={name}", parent, "basicConstraints=critical,CA:TRUE",
+                                            "keyUsage=critical,keyCertSign,cRLSign")
 
     def _request(self, name, subject, signer, *extensions):
         cert, key = self.directory / f"{name}.pem", self.directory / f"{name}.key"
