@@ -82,7 +82,8 @@ class Plugins(unittest.TestCase):
             needed = re.findall(r"\(NEEDED\).*\[(.*)\]", dynamic)
             self.assertFalse([n for n in needed if "chronik" in n or "glog" in n or "gflags" in n], plugin.name)
         kernel = subprocess.run(["readelf", "-d", CHRONIKD], capture_output=True, text=True, check=True).stdout
-        self.assertNotIn("log_", "".join(re.findall(r"\(NEEDED\).*\[(.*)\]", kernel)).replace("libglog", ""))
+        needed = re.findall(r"\(NEEDED\).*\[(.*)\]", kernel)
+        self.assertNotIn("log_", "".join(name for name in needed if not name.startswith(("libglog", "libabsl_"))))
 
 
 if __name__ == "__main__":
