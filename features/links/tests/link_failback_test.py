@@ -177,6 +177,8 @@ class Disorder(FailbackTest):
         wait_until(lambda: read_all(primary.address, "t.left-behind") == [*lost, b"open"], 30, "the transaction ends")
         self.assertEqual(committed(primary, "only-here", "t"), len(self.values))
 
+    @unittest.skipIf(0x02040000 <= confluent_kafka.libversion()[1] < 0x020A0000,
+                     "librdkafka 2.4 to 2.8 corrupts its metadata cache when a topic's id changes")
     def test_members_that_run_through_a_failback_skip_no_record(self):
         self.take_over(self.standby, "--accept-loss")
         lost, new = self.write(self.primary, 2), self.write(self.standby, 4)
