@@ -51,7 +51,7 @@ class Gates(unittest.TestCase):
         return run("cc", *freeze.compile_flags(interfaces, minor or version[2:]), *STRICT, FROZEN / f"{version}.c")
 
     def abidiff(self, interfaces, version):
-        return run("abidiff", FROZEN / f"{version}.abi", freeze.probe(self.root, interfaces, version[2:]))
+        return run("abidiff", "--harmless", FROZEN / f"{version}.abi", freeze.probe(self.root, interfaces, version[2:]))
 
     def expect_noticed(self, interfaces, by_assertions=True, by_abidiff=True, versions=RELEASED):
         for version in versions:

@@ -56,7 +56,9 @@ class Guide(unittest.TestCase):
         built = self.home / "my_store/build"
         for path in built.rglob("*"):
             if path.is_file():
-                self.assertNotIn(os.fsencode(SOURCE) + b"/", path.read_bytes(), path)
+                # A checkout in /chronik would otherwise match the installed folders.
+                content = re.sub(rb"\b(include|lib|chronik-guide-\w+)/chronik/", b"", path.read_bytes())
+                self.assertNotIn(os.fsencode(SOURCE) + b"/", content, path)
         self.check_plain_build_warns()
 
     def check_plain_build_warns(self):
