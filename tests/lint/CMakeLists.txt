@@ -60,9 +60,9 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
 endif()
 
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/kernel/*.h ${PROJECT_SOURCE_DIR}/plugins/*.h
-  ${PROJECT_SOURCE_DIR}/sdk/include/*.h ${PROJECT_SOURCE_DIR}/sdk/conformance/*.h)
+  ${PROJECT_SOURCE_DIR}/features/*.h ${PROJECT_SOURCE_DIR}/sdk/include/*.h ${PROJECT_SOURCE_DIR}/sdk/conformance/*.h)
 chronik_header_check(chronik_headers cc ${headers})
-set_target_properties(chronik_headers PROPERTIES EXCLUDE_FROM_ALL ON)  # 4 minutes of two cores: `.ci/run headers` builds it
+set_target_properties(chronik_headers PROPERTIES EXCLUDE_FROM_ALL ON)  # tools/lint/alone.py uses its compile commands
 # With what those headers are made of that include generated ones.
 find_package(jsoncpp QUIET)
 foreach(library IN ITEMS chronik_sdk jsoncpp_lib GTest::gtest transport_thrift_rpc)

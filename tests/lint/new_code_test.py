@@ -98,6 +98,15 @@ class NewCode(unittest.TestCase):
         self.assertEqual(code, 1, output)
         self.assertRegex(output, "kernel/b.cc:.*undeclared identifier")
 
+    def test_a_shared_precompiled_header_supplies_no_missing_include(self):
+        common = '#include "kernel/common.h"\n'
+        headers = {"kernel/common.h": "#pragma once\n", "kernel/a.h": f"#pragma once\n{common}struct A {{}};\n"}
+        stubs = {f"build/chronik_headers/{name}.cc": f'#include "kernel/{name}.h"\n' for name in "ab"}
+        for include, status in (('#include "kernel/a.h"\n', 0), ("", 1)):
+            code, output = self.lint(headers | stubs | {"kernel/b.h": f"#pragma once\n{common}{include}A Make();\n"},
+                                     program=["new_code.py", "--alone"])
+            self.assertEqual((code, output.count("unknown type name 'A'")), (status, status), output)
+
     def test_the_cache_serves_another_folder_until_a_header_changes(self):
         files = {"kernel/a.cc": '#include "kernel/a.h"\n', "kernel/a.h": "class Good {};\n"}
         stamps = []

@@ -29,6 +29,7 @@ import tree
 PROGRAM = "clang-tidy-19"
 COMPILER = "clang++-19"
 BATCH_SIZE = 40
+HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"}  # for speed, as in cmake/Chronik.cmake
 INCLUDE = re.compile(r'^#\s*include\s*["<]([^">.][^">]*)[">]', re.MULTILINE)
 ERROR = re.compile(r"^(\S+):\d+:\d+: error: ", re.MULTILINE)
 # This check skips included files, so it needs a run of its own on a source whose text makes it a suspect.
@@ -188,12 +189,6 @@ class ClangTidy:
         with self.as_one(batch) as (source, flags):
             return self.objection([COMPILER, *flags, "-fsyntax-only", "-w", "-ferror-limit=0", source])
 
-    def problems_alone(self) -> list[str]:
-        """Compiles each source by itself, because in a batch it also sees what its predecessors include."""
-        sources = [[path] for path in sorted(self.files) if path.suffix == ".cc" and path in self.flags]
-        with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            return list(filter(None, pool.map(self.compile, sources)))
-
     @contextlib.contextmanager
     def as_one(self, batch: list[Path]) -> Iterator[tuple[str, list[str]]]:
         """Yields one source for the batch, and its flags."""
@@ -206,7 +201,8 @@ class ClangTidy:
             yield unified.name if len(batch) > 1 else str(batch[0]), flags
 
     def objection(self, command: list[str]) -> str:
-        run = subprocess.run(command, cwd=self.root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        run = subprocess.run(command, cwd=self.root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
+                             env=os.environ | HUGE_PAGES)
         return f"{run.stdout}{command[0]} ended with {run.returncode}" if run.returncode else ""
 
 

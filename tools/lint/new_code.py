@@ -17,6 +17,7 @@ import re
 import subprocess
 from collections.abc import Iterable, Iterator
 
+import alone
 import tree
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
@@ -99,7 +100,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--root", type=pathlib.Path, default=tree.ROOT)
     parser.add_argument("--build", type=pathlib.Path, default=tree.ROOT / "build/lint", help="has compile_commands.json")
-    parser.add_argument("--alone", action="store_true", help="only compiles each new source by itself, to find missing includes")
+    parser.add_argument("--alone", action="store_true", help="only compiles each header and each new source by itself")
     parser.add_argument("--since", default=BASELINE, metavar="COMMIT", help="a commit that has passed this check")
     parser.add_argument("--all", action="store_true", help="also reads the files that have not changed since then")
     arguments = parser.parse_args()
@@ -108,7 +109,7 @@ def main() -> None:
     exempt = unlinted((root / UNLINTED).read_text())
     new = [path for path in tree.files("", root=root) if path not in exempt]
     if arguments.alone:
-        tree.finish("new sources alone", ClangTidy(root, build, new).problems_alone())
+        tree.finish("files alone", alone.problems(ClangTidy(root, build, new)))
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         found = pool.map(lambda command: remarks(command, root), commands(root, build, new))
     passed = set() if arguments.all else passed_in(root, arguments.since)
