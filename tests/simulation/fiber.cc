@@ -29,12 +29,6 @@ Fiber::Fiber() : stacks_(kStackBytes), stack_(stacks_.allocate()) {
   // The mapping may lie where an earlier fiber's frames never returned, and AddressSanitizer still has their marks.
   __asan_unpoison_memory_region(static_cast<char*>(stack_.sp) - stack_.size, stack_.size);
 #endif
-  inside_ = boost::context::fiber(std::allocator_arg, boost::context::preallocated(stack_.sp, stack_.size, stack_),
-                                  stacks_, [this](boost::context::fiber&& caller) {
-                                    outside_ = std::move(caller);
-                                    Run();
-                                    return std::move(outside_);
-                                  });
 #ifdef __SANITIZE_THREAD__
   tsan_inside_ = __tsan_create_fiber(0);
 #endif
@@ -64,6 +58,17 @@ void Fiber::SwapExceptions() {
   exceptions_ = other;
 }
 
+// Boost enters the new stack here, so the sanitizers must already know of the switch. AddressSanitizer would otherwise
+// keep the first frame's variables with those of the creating fiber, which may end first.
+void Fiber::CreateContext() {
+  inside_ = boost::context::fiber(std::allocator_arg, boost::context::preallocated(stack_.sp, stack_.size, stack_),
+                                  stacks_, [this](boost::context::fiber&& caller) {
+                                    outside_ = std::move(caller);
+                                    Run();
+                                    return std::move(outside_);
+                                  });
+}
+
 // ThreadSanitizer is told in the very function that switches: it keeps a call stack for each side.
 void Fiber::Resume() {
   SwapExceptions();
@@ -75,6 +80,7 @@ void Fiber::Resume() {
   tsan_outside_ = __tsan_get_current_fiber();
   __tsan_switch_to_fiber(tsan_inside_, 0);
 #endif
+  if (!inside_) CreateContext();
   inside_ = std::move(inside_).resume();
 #ifdef __SANITIZE_THREAD__
   if (ending_) __tsan_switch_to_fiber(tsan_outside_, 0);  // Run could not say so: it still had to return

@@ -28,6 +28,7 @@ class Fiber {
   bool idle() const { return !task_; }
 
  private:
+  void CreateContext();
   void Run();
 
   boost::context::protected_fixedsize_stack stacks_;
