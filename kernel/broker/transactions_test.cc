@@ -291,6 +291,7 @@ TEST_F(ClusterTransactionsTest, ANodeOfTheReleaseBeforeIsToldOfMarkersInItsOwnWo
   Until([&] { return FetchCommitted(old, ref, Offset(0)).last_stable_offset == Offset(2); });
   EXPECT_EQ(FetchCommitted(old, ref, Offset(0)).aborted.size(), 1u) << "it is no commit";
   EXPECT_GT(not_known, 0);
+  network_.tamper = nullptr;
 }
 
 }  // namespace

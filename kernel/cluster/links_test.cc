@@ -187,6 +187,7 @@ TEST_F(LinksTest, PiecesWaitForRoomAndNothingOvertakesThem) {
   network_.tamper = [&](NodeId, uint32_t, uint8_t* frame, size_t size) { pieces.push_back(IsPiece({frame, size})); };
   two_.shards[0]->Post([this] { one_.links->sink()->on_writable(one_.links->sink()->ctx, 2, CHR_LANE_REPLICATION); });
   threads_.Run();
+  network_.tamper = nullptr;
   EXPECT_THAT(pieces, ElementsAre(true, true, true, true, true, false));
   EXPECT_EQ(ReceivedSizes(two_).at(0), 2 * kFrameMax);
   EXPECT_EQ(one_.links->counters().frames_dropped, 1u) << "a lane holds one large frame at a time";
