@@ -9,6 +9,7 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/base/scan.h"
+#include "kernel/partition/shard_map.h"
 #include "kernel/partition/shard_state.h"
 
 namespace chronik::partition {
