@@ -21,6 +21,7 @@ class PartitionRounds {
 
   // Any thread. An empty `topic` means all. The reports are taken after this call, as safe-to-stop requires.
   void Ask(const std::string& topic, Reader reader) {
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the callback frees its heap storage
     if (!topic.empty()) return broker_.DescribePartitions(topic, OnThread<Reports>(std::move(reader)));
     OnThread<Reader>([this](Reader arrived) {
       waiting_.push_back(std::move(arrived));
