@@ -47,9 +47,9 @@ TEST(TaskPool, ShortTasksRunInOrder) {
 }
 
 TEST(TaskPool, BlockingTasksRunSideBySideAndDoNotHoldUpShortOnes) {
-  TaskPool pool(3);
   std::latch all_blocking(3);
   std::latch go_on(1);
+  TaskPool pool(3);  // joins its threads before the latches end
   for (int i = 0; i < 3; ++i) {
     ASSERT_TRUE(pool.PostBlocking([&] {
       all_blocking.count_down();
@@ -105,9 +105,9 @@ TEST(TaskPool, ATaskThatHangsDoesNotHoldUpTheEnd) {
 }
 
 TEST(TaskPool, RefusesBeyondItsBound) {
-  TaskPool pool;
   std::latch running(1);
   std::latch go_on(1);
+  TaskPool pool;
   ASSERT_TRUE(pool.Post([&] {
     running.count_down();
     go_on.wait();
