@@ -79,12 +79,15 @@ elseif(CHRONIK_SANITIZE STREQUAL "thread")
 elseif(CHRONIK_SANITIZE)
   message(FATAL_ERROR "CHRONIK_SANITIZE is address, thread or empty, not '${CHRONIK_SANITIZE}'")
 endif()
-# Unlike g++, clang 19 defines no macro for its sanitizers. Its operator new for ThreadSanitizer collides with those of tests.
+# Unlike g++, clang 19 defines no macro for its sanitizers.
 if(CHRONIK_CLANG AND CHRONIK_SANITIZE STREQUAL "address")
   add_compile_options(-D__SANITIZE_ADDRESS__)
+  # The ABI's callbacks are noexcept in C++ only, so the check of function types would reject calls between C and C++.
+  add_compile_options($<$<COMPILE_LANGUAGE:C>:-fno-sanitize=function>)
 elseif(CHRONIK_CLANG AND CHRONIK_SANITIZE STREQUAL "thread")
   add_compile_options(-D__SANITIZE_THREAD__)
-  add_link_options(-fno-sanitize-link-c++-runtime)
+  # The C++ driver always links ThreadSanitizer's operator new, which collides with those of tests.
+  add_link_options(--driver-mode=gcc -lstdc++ -lm)
 endif()
 # How many times longer a test may take.
 set(CHRONIK_SLOWDOWN 1)
