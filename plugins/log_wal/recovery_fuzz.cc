@@ -11,6 +11,7 @@
 #include <cstring>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -141,7 +142,7 @@ class Directory {
     while (in_.left() > 0) ReadFile();
     if (!mend_) return;
     for (auto& [path, content] : files_) {
-      if (path.ends_with(".rix")) MendRows(content, files_[path.substr(0, path.size() - 3) + "log"]);
+      if (path.ends_with(".rix")) MendRows(GroupOf(path), content, files_[path.substr(0, path.size() - 3) + "log"]);
       if (path.ends_with("/checkpoint")) MendCheckpoint(content);
     }
   }
@@ -149,7 +150,7 @@ class Directory {
   // The checksums in references and in packed segments are not set right.
   bool all_mended() const { return mend_ && !has_reference_ && !has_packed_; }
   // Rows that contradict each other have got valid checksums. A start believes those that it reads (FORMAT.md).
-  bool has_forged_rows() const { return has_forged_rows_; }
+  bool has_forged_rows(uint64_t group) const { return forged_groups_.contains(group); }
 
  private:
   void ReadFile() {
@@ -191,7 +192,8 @@ class Directory {
     }
     files_["journal/" + JournalFileName(header)] = content;
   }
-  void MendRows(std::string& rows, const std::string& log) {
+  static uint64_t GroupOf(const std::string& path) { return std::stoull(path.substr(path.find('/') + 1)); }
+  void MendRows(uint64_t group, std::string& rows, const std::string& log) {
     if (rows.size() >= 8 && IsPacked(Load<uint64_t>(rows, 0))) {
       has_packed_ = true;
       return;
@@ -205,8 +207,7 @@ class Directory {
       Store32(rows, at + kRowBytes - 4, Crc32c(rows.data() + at, kRowBytes - 4));
       Row row;
       CHRONIK_CHECK(DecodeRow(reinterpret_cast<const uint8_t*>(rows.data() + at), &row));
-      has_forged_rows_ =
-          has_forged_rows_ || !row.meta.IsPossible() || (at == 0 ? position != 0 : !Follows(row, previous));
+      if (!row.meta.IsPossible() || (at == 0 ? position != 0 : !Follows(row, previous))) forged_groups_.insert(group);
       previous = row;
     }
   }
@@ -225,7 +226,7 @@ class Directory {
   const bool mend_;
   bool has_reference_ = false;
   bool has_packed_ = false;
-  bool has_forged_rows_ = false;
+  std::set<uint64_t> forged_groups_;
   std::map<std::string, std::string> files_;
 };
 
@@ -254,7 +255,7 @@ std::map<uint64_t, Found> ReadAll(StoreRig& rig, const Directory& directory) {
     found.status = opened.ok() ? rig.ReadImage(id, &found.image) : opened.status;
     // Payloads in segments are checked when they are read, and so is the version of a checkpoint.
     const bool refused = found.status == CHR_E_CORRUPT || found.status == CHR_E_UNSUPPORTED;
-    CHRONIK_CHECK(found.status == CHR_OK || (refused && !directory.all_mended()) || directory.has_forged_rows())
+    CHRONIK_CHECK(found.status == CHR_OK || (refused && !directory.all_mended()) || directory.has_forged_rows(id))
         << "group " << id << ": " << found.status << " " << rig.trouble();
   }
   CHRONIK_CHECK(rig.host().fatal_reports().empty()) << rig.host().fatal_reports().front();
