@@ -175,6 +175,20 @@ TEST_F(AgingTest, LostRowsAtAChangeOfTermCostOnlyTheirGroup) {
   ExpectImage(1000);
 }
 
+TEST_F(AgingTest, AReplayedTruncationTellsTheTermOfLostRows) {
+  Append(1, 5, 100, 1);
+  Append(1, 5, 100, 2);
+  FreeJournal();
+  Truncate(7);
+  disk_->Crash();
+  rig_.reset();
+  disk_->Reboot();
+  Zero(Indexes().front(), 4 * kRowBytes, 3 * kRowBytes);
+  ASSERT_NO_FATAL_FAILURE(Reopen());
+  ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries.front()}), CHR_OK);
+  ExpectImage(1);
+}
+
 TEST_F(AgingTest, APackedSegmentDoesWithoutItsEnd) {
   Append(1, 700);
   FreeJournal();

@@ -224,17 +224,17 @@ std::vector<chr_log_term> Group::TermsOf(const Segment& segment) const {
   return out;
 }
 
-std::vector<std::pair<uint64_t, uint64_t>> Group::FinishLoading(std::vector<TermRun> runs) {
+std::vector<UnknownTerms> Group::FinishLoading(std::vector<TermRun> runs) {
   if (segments.empty()) return {};
   if (segments.back()->next_offset < 0 && segments.back()->last_index() == state.last_index)
     runs.push_back({{state.last_term, state.last_index, state.next_offset}, 0});
-  std::vector<std::pair<uint64_t, uint64_t>> unknown;
+  std::vector<UnknownTerms> unknown;
   uint64_t known_end = state.first_index;
   for (auto [begin, last_index] : runs) {
     if (last_index != 0 && last_index < state.first_index) continue;
     const uint64_t before = terms.empty() ? std::max<uint64_t>(state.prev_term, 1) : terms.back().term;
     const uint64_t first_sound = last_index == 0 ? state.last_index + 1 : begin.first_index;
-    if (begin.term != before && known_end < first_sound) unknown.emplace_back(known_end, first_sound - 1);
+    if (begin.term != before && known_end < first_sound) unknown.push_back({known_end, first_sound - 1, begin.term});
     if (terms.empty()) begin = {begin.term, state.first_index, state.first_offset};
     if (terms.empty() || begin.term != before) terms.push_back(begin);
     known_end = last_index + 1;
@@ -250,6 +250,15 @@ std::vector<std::pair<uint64_t, uint64_t>> Group::FinishLoading(std::vector<Term
     if (segment->first_offset >= 0) offset = segment->first_offset;
   }
   return unknown;
+}
+
+bool Group::ResolveTerms(const UnknownTerms& unknown) {
+  if (segments.empty() || unknown.last_index < state.first_index || unknown.first_index >= segmented_end()) return true;
+  if (terms.empty() || unknown.first_index > state.first_index || unknown.term_max != state.prev_term) return false;
+  // Terms never fall, so entries between two of the same term have that term.
+  terms.front().term = state.prev_term;
+  if (terms.size() > 1 && terms[1].term == state.prev_term) terms.erase(terms.begin() + 1);
+  return true;
 }
 
 int64_t Group::DropTail() {

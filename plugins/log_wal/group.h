@@ -23,6 +23,13 @@
 
 namespace chronik_log_wal {
 
+// Entries among which the term changes, and whose rows are damaged.
+struct UnknownTerms {
+  uint64_t first_index;
+  uint64_t last_index;
+  uint64_t term_max;  // the next term that is known
+};
+
 class Group {
  public:
   // The log begins empty, whatever end `at_start` names, so that CanApply judges a creating record by the real log.
@@ -106,9 +113,10 @@ class Group {
   void ResetSubmitted();
   // Starts over from a kState record; segments found on disk are added next, in order, up to its last_index.
   void Restore(const GroupState& to);
-  // Builds the term table, and takes the offsets that damage hides from the neighbours. Returns the ranges of indexes
-  // in which damage hides a change of term.
-  std::vector<std::pair<uint64_t, uint64_t>> FinishLoading(std::vector<TermRun> runs);
+  // Builds the term table, and takes the offsets that damage hides from the neighbours.
+  std::vector<UnknownTerms> FinishLoading(std::vector<TermRun> runs);
+  // After replay. Returns whether the log has none of those entries, or a truncation has shown their term.
+  bool ResolveTerms(const UnknownTerms& unknown);
   int64_t DropTail();  // returns its payload bytes
   // Empty, or what of [first, last] is neither in segments nor in the journal, which has all from `journaled` on.
   std::string Gap(uint64_t journaled) const;

@@ -517,9 +517,10 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
 
 // Raft cannot run with a guessed term, and a repair needs it too.
 void Recovery::CheckTerms(Group& group) {
-  for (const auto& [first, last] : unknown_terms_[group.id]) {
-    if (group.segments.empty() || last < group.state.first_index || first >= group.segmented_end()) continue;
-    group.damage = group.directory + ": the index of entries " + std::to_string(first) + " to " + std::to_string(last) +
+  for (const UnknownTerms& unknown : unknown_terms_[group.id]) {
+    if (group.ResolveTerms(unknown)) continue;
+    group.damage = group.directory + ": the index of entries " + std::to_string(unknown.first_index) + " to " +
+                   std::to_string(unknown.last_index) +
                    " is damaged where their term changes; this replica has to be replaced";
   }
 }

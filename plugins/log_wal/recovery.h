@@ -82,7 +82,7 @@ class Recovery {
   std::map<uint64_t, JournaledTail> tails_;           // by group
   std::map<uint64_t, const FoundFile*> state_files_;  // by group: the latest file with its current state
   std::map<uint64_t, uint64_t> last_residences_;      // by group; its segments are not loaded for an earlier one
-  std::map<uint64_t, std::vector<std::pair<uint64_t, uint64_t>>> unknown_terms_;  // by group: see Group::FinishLoading
+  std::map<uint64_t, std::vector<UnknownTerms>> unknown_terms_;  // by group: see Group::FinishLoading
   uint64_t record_number_ = 0;
   uint64_t number_max_ = 0;
 };
