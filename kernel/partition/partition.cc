@@ -89,7 +89,8 @@ Status Partition::RecoverFromArchive(const PartitionState& archived) {
 }
 
 void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
-  context_.metrics.OnSnapshotInstalled(context_.topic, context_.ref.partition, bytes, took);
+  context_.snapshots.Count();
+  context_.metrics.OnSnapshotInstalled(context_.installs, bytes, took);
   compaction_.StartOver();
 }
 
@@ -151,6 +152,7 @@ void Partition::OnTicked() {
 void Partition::SetTopicName(const std::string& name) {
   if (std::exchange(context_.topic, name) == name) return;
   context_.topic_traffic.reset();
+  for (PartitionSeries* series : {&context_.elections, &context_.snapshots, &context_.installs}) series->Drop();
   replicas_.OnRenamed();
 }
 

@@ -74,7 +74,7 @@ class Partition final : public replica::StateMachine {
     archive_.ReadArchived(location, from, std::move(done));
   }
   void OnSnapshotInstalled(uint64_t bytes, Duration took) override;
-  void OnSnapshotTaken() override { context_.metrics.CountSnapshot(context_.topic, context_.ref.partition); }
+  void OnSnapshotTaken() override { context_.snapshots.Count(); }
   void OnDurable(LogIndex index) override { writer_.OnDurable(index); }
   void OnRoundTrip(Duration took) override { context_.metrics.OnRoundTrip(took); }
   void OnAppendFailed(bool rejected) override { context_.metrics.OnAppendFailed(rejected); }

@@ -36,6 +36,9 @@ struct PartitionContext {
   uint64_t produced_bytes = 0;
   uint64_t fetched_bytes = 0;
   Instant frozen_until = Instant::min();  // it takes no records while it is archived for its deletion
+  PartitionSeries elections{metrics.elections(), topic, ref.partition};
+  PartitionSeries snapshots{metrics.snapshots(), topic, ref.partition};  // taken or installed
+  PartitionSeries installs{metrics.installs(), topic, ref.partition};
 };
 
 }  // namespace chronik::partition

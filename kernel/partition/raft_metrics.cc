@@ -59,13 +59,16 @@ RaftMetrics::RaftMetrics(host::MetricsRegistry* registry, NodeId self)
     : own_(registry == nullptr ? std::make_unique<host::MetricsRegistry>() : nullptr),
       registry_(registry == nullptr ? *own_ : *registry),
       node_{{"node_id", std::to_string(self.value)}},
-      elections_(registry_.Counter(kElections, "Elections that this node won", node_)),
+      elections_{registry_, node_, kElections, &registry_.Counter(kElections, "Elections that this node won", node_)},
       election_latency_(registry_.Histogram("chronik_raft_election_latency_ms", "ms",
                                             "From when this replica knew no leader until it led and could serve",
                                             node_)),
       commit_latency_(registry_.Histogram("chronik_raft_commit_latency_ms", "ms",
                                           "From a produce request's append until a majority had it on disk")),
-      snapshots_(registry_.Counter(kSnapshots, "Snapshots taken here, or pulled from other nodes and installed")),
+      snapshots_{registry_,
+                 {},
+                 kSnapshots,
+                 &registry_.Counter(kSnapshots, "Snapshots taken here, or pulled from other nodes and installed")},
       snapshot_bytes_(registry_.Histogram("chronik_raft_snapshot_size_bytes", "bytes", "Sizes of installed snapshots")),
       snapshot_latency_(registry_.Histogram("chronik_raft_snapshot_apply_latency_ms", "ms",
                                             "From when one was here until it was durable and in place")),
@@ -87,39 +90,21 @@ RaftMetrics::RaftMetrics(host::MetricsRegistry* registry, NodeId self)
       [state = state_] { return static_cast<double>(state->held.load() - state->led.load()); });
 }
 
-host::Labels RaftMetrics::LabelsOf(std::set<host::Labels>& known, const std::string& topic, PartitionId partition) {
-  host::Labels labels{{"topic", topic}, {"partition", std::to_string(partition.value)}};
-  const std::scoped_lock lock(labels_mutex_);
-  if (known.size() < kLabelledPartitionsMax) known.insert(labels);
-  return known.contains(labels) ? labels : host::Labels{};
-}
-
-void RaftMetrics::OnElected(const std::string& topic, PartitionId partition, std::optional<Duration> without_leader) {
-  if (without_leader) election_latency_.Observe(Milliseconds(*without_leader));
-  host::Labels labels = LabelsOf(elected_, topic, partition);
-  if (labels.empty()) return elections_.Increment();
-  labels.push_back(node_.front());
-  registry_.Counter(kElections, "", labels).Increment();
+void RaftMetrics::OnElected(PartitionSeries& elections, std::optional<Duration> without_leader) {
+  elections.Count();
   if (!without_leader) return;
-  registry_.Gauge("chronik_raft_last_election_latency_ms", "Duration of the last election that this node won", labels)
-      .Set(Milliseconds(*without_leader));
+  election_latency_.Observe(Milliseconds(*without_leader));
+  elections.SetGauge("chronik_raft_last_election_latency_ms", "Duration of the last election that this node won",
+                     Milliseconds(*without_leader));
 }
 
-void RaftMetrics::CountSnapshot(const std::string& topic, PartitionId partition) {
-  const host::Labels labels = LabelsOf(with_snapshot_, topic, partition);
-  (labels.empty() ? snapshots_ : registry_.Counter(kSnapshots, "", labels)).Increment();
-}
-
-void RaftMetrics::OnSnapshotInstalled(const std::string& topic, PartitionId partition, uint64_t bytes, Duration took) {
-  CountSnapshot(topic, partition);
+void RaftMetrics::OnSnapshotInstalled(PartitionSeries& installs, uint64_t bytes, Duration took) {
   snapshot_bytes_.Observe(static_cast<double>(bytes));
   snapshot_latency_.Observe(Milliseconds(took));
-  const host::Labels labels = LabelsOf(restored_, topic, partition);
-  if (labels.empty()) return;
-  registry_.Gauge("chronik_raft_last_snapshot_size_bytes", "Size of the last installed snapshot", labels)
-      .Set(static_cast<double>(bytes));
-  registry_.Gauge("chronik_raft_last_snapshot_apply_latency_ms", "Time to install the last snapshot", labels)
-      .Set(Milliseconds(took));
+  installs.SetGauge("chronik_raft_last_snapshot_size_bytes", "Size of the last installed snapshot",
+                    static_cast<double>(bytes));
+  installs.SetGauge("chronik_raft_last_snapshot_apply_latency_ms", "Time to install the last snapshot",
+                    Milliseconds(took));
 }
 
 void RaftMetrics::OnCall(cluster::Method method, Duration took, const std::optional<Error>& error) {

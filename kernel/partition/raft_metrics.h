@@ -8,9 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +18,7 @@
 #include "kernel/cluster/calls.h"
 #include "kernel/cluster/links.h"
 #include "kernel/host/metrics.h"
+#include "kernel/partition/partition_series.h"
 #include "kernel/partition/topic_traffic.h"
 #include "kernel/raft/raft.h"
 
@@ -27,10 +26,6 @@ namespace chronik::partition {
 
 class RaftMetrics {
  public:
-  // Elections, and likewise snapshots, of further partitions are counted in the series without these labels. A series
-  // is never dropped, so that sums do not fall.
-  static constexpr size_t kLabelledPartitionsMax = 1000;
-
   // registry null: counted, and exported nowhere. Else it outlives this.
   RaftMetrics(host::MetricsRegistry* registry, NodeId self);
   RaftMetrics(const RaftMetrics&) = delete;
@@ -38,10 +33,9 @@ class RaftMetrics {
 
   // Any thread.
   // This node leads the partition now.
-  void OnElected(const std::string& topic, PartitionId partition, std::optional<Duration> without_leader);
+  void OnElected(PartitionSeries& elections, std::optional<Duration> without_leader);
   void OnCommitted(Duration took) { commit_latency_.Observe(Milliseconds(took)); }
-  void CountSnapshot(const std::string& topic, PartitionId partition);
-  void OnSnapshotInstalled(const std::string& topic, PartitionId partition, uint64_t bytes, Duration took);
+  void OnSnapshotInstalled(PartitionSeries& installs, uint64_t bytes, Duration took);
   void OnAppendFailed(bool rejected) { (rejected ? appends_rejected_ : appends_lost_).Increment(); }
   void OnProducersForgotten(size_t count) {
     if (count > 0) producers_forgotten_.Add(static_cast<double>(count));
@@ -52,6 +46,9 @@ class RaftMetrics {
   std::atomic<int64_t>& held() { return state_->held; }  // partitions with a replica here
   std::atomic<int64_t>& led() { return state_->led; }    // of those: led from here
 
+  SeriesFamily& elections() { return elections_; }
+  SeriesFamily& snapshots() { return snapshots_; }
+  SeriesFamily& installs() { return installs_; }
   TopicTrafficTable& traffic() { return traffic_; }
   host::MetricsRegistry& registry() { return registry_; }
   static double Milliseconds(Duration time) { return std::chrono::duration<double, std::milli>(time).count(); }
@@ -62,17 +59,14 @@ class RaftMetrics {
     std::atomic<int64_t> led{0};
   };
 
-  // Empty if `known` is full and lacks the partition.
-  host::Labels LabelsOf(std::set<host::Labels>& known, const std::string& topic, PartitionId partition);
-
   std::unique_ptr<host::MetricsRegistry> own_;
   host::MetricsRegistry& registry_;
   const host::Labels node_;
   const std::shared_ptr<State> state_ = std::make_shared<State>();
-  host::Metric& elections_;
+  SeriesFamily elections_;
   host::Metric& election_latency_;
   host::Metric& commit_latency_;
-  host::Metric& snapshots_;
+  SeriesFamily snapshots_;
   host::Metric& snapshot_bytes_;
   host::Metric& snapshot_latency_;
   host::Metric& append_latency_;
@@ -82,10 +76,7 @@ class RaftMetrics {
       registry_.Counter("chronik_producers_evicted_total",
                         "Idle producers that a partition forgot early, to stay within the memory budget");
   TopicTrafficTable traffic_{registry_};
-  std::mutex labels_mutex_;
-  std::set<host::Labels> elected_;
-  std::set<host::Labels> with_snapshot_;
-  std::set<host::Labels> restored_;
+  SeriesFamily installs_{registry_};
   // [lane][the queue was full]: a dead peer drops every frame, so nothing is looked up then.
   std::array<std::array<host::Metric*, 2>, CHR_LANE_COUNT> dropped_{};
   host::ComputedGauge leaders_;

@@ -194,7 +194,7 @@ void ReplicaSet::OnSoftState(const raft::SoftState& state) {
 void ReplicaSet::OnReady() {
   const auto since = std::exchange(leaderless_since_, std::nullopt);
   const auto without_leader = since ? std::optional<Duration>(context_.executor.Now() - *since) : std::nullopt;
-  context_.metrics.OnElected(context_.topic, context_.ref.partition, without_leader);
+  context_.metrics.OnElected(context_.elections, without_leader);
   events_.OnElected(without_leader);
   if (!led_metrics_)
     led_metrics_ = std::make_unique<LedPartitionMetrics>(context_.metrics, context_.topic, context_.ref.partition);

@@ -11,6 +11,7 @@ from chronik_process import wait_until
 from cli.ctl_test import ctl as run_ctl
 from cluster.observed_cluster import ObservedCluster
 from cluster_nodes import await_healthy, ctl, read_all, request
+from confluent_kafka.admin import AdminClient
 
 
 class Outage(unittest.TestCase):
@@ -54,6 +55,18 @@ class Outage(unittest.TestCase):
             request(nodes[0], 2, 1, two_partitions)
             errors = total(nodes, "chronik_request_errors_total", api="ListOffsets", error="UNKNOWN_TOPIC_OR_PARTITION")
             self.assertEqual(errors, 1)
+
+    def test_a_deleted_topic_leaves_no_series(self):
+        with ObservedCluster() as cluster:
+            nodes = list(cluster.nodes.values())
+            cluster.create("t", 3)
+            cluster.fill("t", 3, 1)
+            elections = total(nodes, "chronik_raft_election_count")
+            self.assertGreaterEqual(total(nodes, "chronik_raft_election_count", topic="t"), 3)
+            client = AdminClient({"bootstrap.servers": nodes[0].address})
+            client.delete_topics(["t"], operation_timeout=60)["t"].result()
+            wait_until(lambda: not any('topic="t"' in node.http("/metrics")[1] for node in nodes), 60, "its series are gone")
+            wait_until(lambda: total(nodes, "chronik_raft_election_count") >= elections, 30, "its elections stay in the sum")
 
     def test_nodes_go_down_one_after_the_other(self):
         with ObservedCluster() as cluster:
