@@ -244,6 +244,13 @@ struct Found {
   bool operator==(const Found&) const = default;
 };
 
+// A replaced suffix may show the term of damaged rows only until it is overwritten. So one start can refuse a damaged
+// group that another opens, but then fails to read.
+bool Agree(const Found& a, const Found& b) {
+  const Found refused{CHR_E_CORRUPT, {}};
+  return a == refused || b == refused ? a.status == b.status : a == b;
+}
+
 std::map<uint64_t, Found> ReadAll(StoreRig& rig, const Directory& directory) {
   std::map<uint64_t, Found> out;
   for (const uint64_t id : rig.Groups()) {
@@ -286,7 +293,7 @@ void Recover(const Directory& directory) {
     const auto again = ReadAll(rig, directory);
     CHRONIK_CHECK(again.size() == first.size()) << again.size() << " groups instead of " << first.size();
     for (const auto& [id, found] : again) {
-      CHRONIK_CHECK(found == first[id]) << "group " << id << ": " << Difference(found.image, first[id].image);
+      CHRONIK_CHECK(Agree(found, first[id])) << "group " << id << ": " << Difference(found.image, first[id].image);
     }
   }
 }
