@@ -109,6 +109,21 @@ sink::TestSink::Fate Archive::Decide(sink::TestSink::Call call) {
   return DrawFate(faulty_ ? weather_ : Weather::kFine, call, s_.random());
 }
 
+void Archive::OnFork() {
+  forked_ = true;
+  for (const auto& [group, manifest] : committed_) ObserveBranch(group, manifest);
+}
+
+// Versions repeat in the branches, so the term tells which manifest is the newest.
+void Archive::ObserveBranch(GroupId group, const archive::Manifest& manifest) {
+  for (const archive::Chunk& chunk : manifest.chunks) {
+    BranchChunk& seen = chunks_of_branches_[archive::ChunkKey(image_->cluster_id(), group, chunk)];
+    seen = {group, chunk, std::max(seen.named_in, manifest.term)};
+  }
+  archive::Manifest& known = committed_[group];
+  if (std::pair(manifest.term, manifest.version) > std::pair(known.term, known.version)) known = manifest;
+}
+
 void Archive::Observe() {
   for (size_t slot = 0; slot < c_.size(); ++slot) {
     Node* const node = c_.node(slot);
@@ -119,10 +134,7 @@ void Archive::Observe() {
       for (const metadata::Partition& partition : topic->partitions) {
         const archive::Manifest* const manifest = node->broker().manifest(partition.group);
         if (forked_ && manifest != nullptr) {
-          for (const archive::Chunk& chunk : manifest->chunks) {
-            BranchChunk& seen = chunks_of_branches_[archive::ChunkKey(image->cluster_id(), partition.group, chunk)];
-            seen = {partition.group, chunk, std::max(seen.named_in, manifest->term)};
-          }
+          ObserveBranch(partition.group, *manifest);
           if (topic->configs.contains("retention.bytes"))
             expired_before_[partition.group] = std::max(expired_before_[partition.group], manifest->start);
           continue;

@@ -38,7 +38,7 @@ class Archive {
   void Check();
   // A failover abandons committed entries, and the manifests among them. From now on the chunks of every branch have to
   // stay unless they are merged, so the clients must have stopped deleting.
-  void OnFork() { forked_ = true; }
+  void OnFork();
   // Empty once the archive is complete and clean.
   std::string WhyNotSettled();
 
@@ -54,6 +54,7 @@ class Archive {
   void EnableTiering();
   sink::TestSink::Fate Decide(sink::TestSink::Call call);
   void Observe();
+  void ObserveBranch(GroupId group, const archive::Manifest& manifest);
   void CheckChunksExist(GroupId group, const archive::Manifest& manifest, const char* whose);
   std::string WhyIncomplete(GroupId group, std::set<std::string>& named);
 
