@@ -69,7 +69,7 @@ constexpr Mutant kMutants[] = {
     {"completes_before_fsync", "P35", "alone", 15, 1},
     {"journal_name_not_synced", "P33", "alone", 40, 3},
     {"recovered_tail_not_synced", "kill -9, then power loss", "alone", 15, 6},
-    {"torn_frame_is_believed", "P39", "alone", 15, 1},
+    {"torn_frame_is_believed", "P39", "alone", 60, 21},
     {"damage_cut_like_a_torn_tail", "CTRL", "damage", 200, 76},
     {"payload_checksum_ignored", "P39", "damage", 45, 3},
     {"journal_freed_before_segments_are_synced", "P33", "alone", 15, 2},
