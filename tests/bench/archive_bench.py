@@ -5,9 +5,11 @@ docs/benchmarks.md. Use a quiet machine. Usage: PYTHONPATH=tests tests/bench/arc
 
 One node, incompressible records, default settings. A round has a producer run with each sink and one without, and the table has
 medians. The cold reader sends bare Fetch requests, so that it costs no more than curl, which reads the same chunks.
+The bare copy is the limit for any archive: the broker has no sink, and dd or curl stores as many bytes beside the producer.
 """
 
 import argparse
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -15,6 +17,7 @@ import socket
 import statistics
 import struct
 import subprocess
+import tempfile
 import time
 
 import confluent_kafka.admin
@@ -27,6 +30,8 @@ RECORD_BYTES = 16 << 10
 PARTITIONS = 2
 CHUNK_BYTES = 256 << 20
 TIERED = {"remote.storage.enable": "true", "local.retention.bytes": "0"}
+CURL = ["curl", "-sS", "--fail", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{ACCESS_KEY}:{SECRET_KEY}",
+        "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]
 
 
 class Broker(Chronikd):
@@ -68,15 +73,46 @@ def producer_run(make_sink, mib):
         return megabytes / (seconds + behind), behind
 
 
+def copy_chunks(source, sink, count):
+    for i in range(count):
+        if isinstance(sink, Minio):
+            command = [*CURL, "-T", source, f"http://127.0.0.1:{sink.port}/chronik/{i}"]
+        else:
+            command = ["dd", f"if={source}", f"of={sink.root}/{i}", "bs=1M", "conv=fsync", "status=none"]
+        subprocess.run(command, check=True)
+
+
+def bare_copy_run(make_sink, mib):
+    """Returns MB/s, including the time that the copy needs after the producer has ended."""
+    with make_sink() as sink, Broker("") as node, tempfile.NamedTemporaryFile() as source:
+        source.write(os.urandom(CHUNK_BYTES))
+        os.sync()
+        megabytes = (mib << 20) / 1e6
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            copy = pool.submit(copy_chunks, source.name, sink, (mib << 20) // PARTITIONS // CHUNK_BYTES * PARTITIONS)
+            seconds = megabytes / produce(node, mib, PARTITIONS)
+            ended = time.monotonic()
+            copy.result()
+        return megabytes / (seconds + time.monotonic() - ended)
+
+
 def print_producer_cost(mib, rounds):
     sinks = {"none": contextlib.nullcontext, "directory in memory": lambda: DirectorySink("/dev/shm"),
              "directory on the broker's disk": DirectorySink, "MinIO on the broker's disk": Minio}
-    runs = [{name: producer_run(make_sink, mib) for name, make_sink in sinks.items()} for _ in range(rounds)]
-    print("| sink | MB/s | cost in each round | seconds to catch up |\n|---|---|---|---|")
+    runs = []
+    bare_costs = {name: [] for name in sinks}
+    for _ in range(rounds):
+        run = {}
+        for name, make_sink in sinks.items():
+            run[name] = producer_run(make_sink, mib)
+            if name != "none":
+                bare_costs[name].append(f"{1 - bare_copy_run(make_sink, mib) / run['none'][0]:.0%}")
+        runs.append(run)
+    print("| sink | MB/s | cost in each round | seconds to catch up | cost of the bare copy |\n|---|---|---|---|---|")
     for name in sinks:
         rate, behind = map(statistics.median, zip(*(run[name] for run in runs), strict=True))
         costs = ", ".join(f"{1 - run[name][0] / run['none'][0]:.0%}" for run in runs)
-        print(f"| {name} | {rate:.0f} | {costs} | {behind:.1f} |", flush=True)
+        print(f"| {name} | {rate:.0f} | {costs} | {behind:.1f} | {', '.join(bare_costs[name])} |", flush=True)
 
 
 def fetch_all(node, end):
@@ -102,8 +138,7 @@ def fetch_all(node, end):
 def curl_all(sink):
     """Downloads every chunk over one connection, and returns their bytes."""
     urls = [f"http://127.0.0.1:{sink.port}/chronik/{path.relative_to(sink.bucket)}" for path in sink.bucket.rglob("chunk-*")]
-    run = subprocess.run(["curl", "-sS", "--fail", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{ACCESS_KEY}:{SECRET_KEY}",
-                          "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-w", "%{size_download}\\n",
+    run = subprocess.run([*CURL, "-w", "%{size_download}\\n",
                           *(word for url in urls for word in ("-o", os.devnull, url))],
                          capture_output=True, text=True, check=True)
     return sum(map(int, run.stdout.split()))
