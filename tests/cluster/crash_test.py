@@ -184,7 +184,7 @@ class Crash(unittest.TestCase):
                 self.assertEqual((len(acked), failed), (10, []))
                 # A full disk is a retriable error, so only a short timeout brings it to the application.
                 producer = confluent_kafka.Producer(settings | {"message.timeout.ms": 4000 * SLOWDOWN})
-                with open(filler, "wb") as f:
+                with open(filler, "wb", buffering=0) as f:
                     try:
                         while f.write(b"x" * 65536):
                             f.flush()
