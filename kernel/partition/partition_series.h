@@ -13,7 +13,7 @@
 
 namespace chronik::partition {
 
-// What all partitions of a node share for one kind of event. It outlives their series.
+// SeriesFamily holds the counter and the series limit that all partitions share. It outlives their series.
 struct SeriesFamily {
   static constexpr size_t kPartitionsMax = 1000;
 
