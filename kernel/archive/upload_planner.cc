@@ -12,7 +12,8 @@ namespace {
 // A chunk of large batches waits for chunk_entries only up to this many times chunk_bytes. A tiered partition does not
 // wait at all, because it frees its disk by chunks.
 constexpr uint64_t kGrowthMax = 4;
-// A replica that bootstraps gets at most about this share of a chunk from the leader.
+// A bootstrap starts an upload if this share of a chunk is pending. The replica does not wait for that upload, because
+// a slow sink must not prolong the time with too few replicas.
 constexpr uint64_t kBootstrapShare = 8;
 // A long listing must not occupy the sink all the time.
 constexpr int kRestPerCheck = 5;

@@ -20,6 +20,20 @@ class ArchiveTest : public ArchiveFixture {
       return Started(3) && At(3).replica(ref_.group) != nullptr && ReplicaAt(3).high_watermark() == Offset(end_);
     });
   }
+  // Archives one chunk. Two fifths of the log stay pending, and no timer uploads them.
+  void WriteWithPendingTail() {
+    follower_reads_ = true;
+    adjust_archive_ = [](archive::Options& options) {
+      options.chunk_bytes = 40'000;
+      options.max_delay = std::chrono::hours(1);
+    };
+    StartAll();
+    Create();
+    Write(180);
+    threads_.Advance(seconds(1));
+    ASSERT_EQ(ManifestAt(1).chunks.size(), 1);
+    ASSERT_LT(ManifestAt(1).end.offset, Offset(120));
+  }
   void Put(const std::string& key, const std::optional<std::string>& value) {
     records::BatchBuilder builder;
     builder.Add(network_thread_.WallNow(), AsBytes(key), value ? std::optional(AsBytes(*value)) : std::nullopt);
@@ -229,6 +243,26 @@ TEST_F(ArchiveTest, AWipedNodeBootstrapsFromTheSink) {
   AwaitArchived();
   WipeNodeThree();
   EXPECT_GT(Counter(3, "bootstrap_bytes"), 0.99 * static_cast<double>(ReplicaAt(3).log_bytes() - 1000));
+  ExpectWhole(3);
+}
+
+TEST_F(ArchiveTest, ABootstrapUploadsThePendingTailAndReadsItFromTheSink) {
+  WriteWithPendingTail();
+  fate_ = [](Call call) {
+    return sink::TestSink::Fate{.delay = std::chrono::milliseconds(call == Call::kGet ? 20 : 0)};
+  };
+  WipeNodeThree();
+  EXPECT_GT(Counter(3, "bootstrap_bytes"), 0.99 * static_cast<double>(ReplicaAt(3).log_bytes() - 1000));
+  ExpectWhole(3);
+}
+
+TEST_F(ArchiveTest, ABootstrapDoesNotWaitForASlowUpload) {
+  WriteWithPendingTail();
+  fate_ = [](Call call) { return sink::TestSink::Fate{.delay = seconds(call == Call::kCommit ? 3 : 0)}; };
+  WipeNodeThree();
+  ASSERT_EQ(ManifestAt(1).chunks.size(), 1);
+  EXPECT_NEAR(Counter(3, "bootstrap_bytes"), static_cast<double>(ManifestAt(1).chunks[0].log_bytes), 1000);
+  EXPECT_EQ(Counter(3, "bootstrap_fallbacks"), 0);
   ExpectWhole(3);
 }
 

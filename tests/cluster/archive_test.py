@@ -128,13 +128,17 @@ def await_published(node, config, topics):
 class Bootstrap(ClusterTest):
     def test_a_fourth_node_takes_under_a_tenth_from_leaders_and_serves_fetches(self):
         partitions = 4
-        with chosen_sink(default_directory()) as sink, SteadyCluster(more=settings(sink, "15m")) as cluster:
+        with chosen_sink(default_directory()) as sink, SteadyCluster(more=settings(sink, "15m" if LONG else "1s")) as cluster:
             one = cluster.nodes[1]
             create(cluster.addresses, "t", partitions)
             create(cluster.addresses, "load")
             write(new_producer(cluster.addresses), "t", range(RECORDS), partitions)
             writer = Writer(cluster.addresses, "load")
             wait_until(lambda: all(row["chunks"] > 0 for row in replicas(one, "t")), 120, "each partition has a chunk")
+            # Half of a short partition would be pending, and its upload would race with the new replica's download.
+            # kernel/broker/archive_test.cc covers both orders on the virtual clock.
+            if not LONG:
+                await_published(one, cluster.config, ["t"])
             fourth = cluster.nodes[cluster.add_node()]
             fourth.start()
             for topic in ("t", "load"):
