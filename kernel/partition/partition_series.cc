@@ -20,7 +20,7 @@ void PartitionSeries::Drop() {
   if (!std::exchange(admitted_, false)) return;
   gauges_.clear();
   counter_.reset();
-  if (const uint64_t count = count_.exchange(0); count > 0) family_.unlabelled->Add(static_cast<double>(count));
+  count_ = 0;
   --family_.partitions;
 }
 

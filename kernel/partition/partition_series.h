@@ -38,7 +38,8 @@ class PartitionSeries {
   void Count();
   // `name` is a literal.
   void SetGauge(const char* name, const char* help, double value);
-  // Makes room for another partition. The count moves to the unlabelled series, so that the sum does not fall.
+  // Makes room for another partition. The count is discarded: in the unlabelled series, rate() would show it as new
+  // events.
   void Drop();
 
  private:

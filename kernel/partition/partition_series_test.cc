@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Goal: only the partitions that a node holds count against the limit of series, and no event is lost from the sum.
+// Goal: only the partitions that a node holds count against the limit of series, and no event is counted twice.
 #include "kernel/partition/partition_series.h"
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace chronik::partition {
 namespace {
 
-TEST(PartitionSeries, APartitionThatLeavesMakesRoomAndKeepsItsCount) {
+TEST(PartitionSeries, APartitionThatLeavesMakesRoomAndAddsToNoOtherSeries) {
   host::MetricsRegistry registry;
   host::Metric& unlabelled = registry.Counter("events", "Events");
   SeriesFamily family{registry, {}, "events", &unlabelled};
@@ -21,12 +21,13 @@ TEST(PartitionSeries, APartitionThatLeavesMakesRoomAndKeepsItsCount) {
   EXPECT_EQ(unlabelled.value(), 1);
 
   held.pop_front();
-  EXPECT_EQ(unlabelled.value(), 3);
+  EXPECT_EQ(unlabelled.value(), 1);
   held.back().Count();
-  EXPECT_EQ(unlabelled.value(), 3);
+  EXPECT_EQ(unlabelled.value(), 1);
 
   held.clear();
-  EXPECT_EQ(unlabelled.value(), SeriesFamily::kPartitionsMax + 3);
+  EXPECT_EQ(unlabelled.value(), 1);
+  EXPECT_EQ(family.partitions, 0);
 }
 
 }  // namespace

@@ -61,12 +61,11 @@ class Outage(unittest.TestCase):
             nodes = list(cluster.nodes.values())
             cluster.create("t", 3)
             cluster.fill("t", 3, 1)
-            elections = total(nodes, "chronik_raft_election_count")
             self.assertGreaterEqual(total(nodes, "chronik_raft_election_count", topic="t"), 3)
             client = AdminClient({"bootstrap.servers": nodes[0].address})
             client.delete_topics(["t"], operation_timeout=60)["t"].result()
             wait_until(lambda: not any('topic="t"' in node.http("/metrics")[1] for node in nodes), 60, "its series are gone")
-            wait_until(lambda: total(nodes, "chronik_raft_election_count") >= elections, 30, "its elections stay in the sum")
+            self.assertEqual(total(nodes, "chronik_raft_election_count"), 0, "rate() would show its elections again")
 
     def test_nodes_go_down_one_after_the_other(self):
         with ObservedCluster() as cluster:
