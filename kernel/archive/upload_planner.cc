@@ -108,6 +108,10 @@ UploadPlanner::Job UploadPlanner::Next(const Manifest& manifest, const LeaderLog
     marks_.push_back({manifest.end.offset, now});
   }
   std::erase_if(missing_, [&](LogIndex first) { return manifest.FindByIndex(first) == nullptr; });
+  const auto left_disk = [&](LogIndex first) {
+    return !missing_.contains(first) || !IsLocal(*manifest.FindByIndex(first), log);
+  };
+  if (std::erase_if(damaged_, left_disk) > 0) check_at_ = now;
   if (now < backoff_.until()) return Idle{backoff_.until()};
   if (unpublished_ && surveyed_) return Publish{};
   if (sweeps_.due() && *sweeps_.due() <= now) return SweepNow{!CHRONIK_MUTANT(orphans_are_not_swept)};
@@ -238,6 +242,13 @@ void UploadPlanner::CheckSoon(Instant now) {
   if (missing_.empty()) check_at_ = now;
 }
 
+void UploadPlanner::OnDamaged(const Chunk& chunk, const Manifest& manifest, const LeaderLog& log) {
+  const Chunk* const current = manifest.FindByIndex(chunk.first);
+  if (current == nullptr || current->nonce != chunk.nonce || !IsLocal(chunk, log)) return;
+  damaged_.insert(chunk.first);
+  missing_.insert(chunk.first);
+}
+
 void UploadPlanner::OnCommitted(const Change& change, size_t chunks_before, const Manifest& manifest, Instant now) {
   backoff_.OnSuccess();
   unpublished_ = true;
@@ -248,6 +259,7 @@ void UploadPlanner::OnCommitted(const Change& change, size_t chunks_before, cons
   const Chunk& chunk = *change.chunk;
   if (!appended) {
     missing_.erase(missing_.lower_bound(chunk.first), missing_.upper_bound(chunk.last));
+    damaged_.erase(damaged_.lower_bound(chunk.first), damaged_.upper_bound(chunk.last));
     if (rewrite_from_) rewrite_from_ = chunk.last + 1;
     return;
   }
@@ -269,6 +281,7 @@ void UploadPlanner::OnSwept(const Sweep& sweep, bool deletes, Instant begun) {
   unpublished_ = sweep.unpublished;
   outdated_ = sweep.outdated;
   missing_ = {sweep.missing.begin(), sweep.missing.end()};
+  missing_.insert(damaged_.begin(), damaged_.end());
   salvage_from_ = sweep.first_unnamed;
   check_at_ = begun + std::max(options_.check_interval, kRestPerCheck * sweep.took);
   if (sweeps_.due() && *sweeps_.due() <= begun) sweeps_.OnSwept(begun);

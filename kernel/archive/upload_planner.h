@@ -93,6 +93,8 @@ class UploadPlanner {
   bool OnCompactedChunk(const Chunk& chunk, const Manifest& manifest, const LeaderLog& log);
   // A read has not found a chunk.
   void CheckSoon(Instant now);
+  // A chunk has failed its checksum. It counts as missing while the local log can replace it.
+  void OnDamaged(const Chunk& chunk, const Manifest& manifest, const LeaderLog& log);
   void OnSweepFailed(Instant now);
   // Uploads go on, and so do merges of later chunks: these may be in cold storage.
   void OnMergeFailed(const Chunk& last, Instant now);
@@ -138,6 +140,7 @@ class UploadPlanner {
   bool mark_next_ = true;
   LogIndex end_;  // of the manifest
   std::set<LogIndex> missing_;
+  std::set<LogIndex> damaged_;  // the part of missing_ that a listing cannot find out
   LogIndex salvage_from_;
   LogIndex merge_failed_at_;
   Instant merge_retry_{};

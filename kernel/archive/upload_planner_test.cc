@@ -127,6 +127,27 @@ TEST_F(UploadPlannerTest, ABootstrapHurriesThePendingRecords) {
   EXPECT_EQ(RunUpload().last, LogIndex(2));
 }
 
+TEST_F(UploadPlannerTest, ADamagedChunkIsReplacedOnceAlthoughItIsListed) {
+  Inherit(3, false);
+  planner_->OnDamaged(manifest_.chunks[1], manifest_, log_);
+  planner_->OnSwept({}, false, now_);
+  EXPECT_EQ(RunUpload().first, LogIndex(11));
+  planner_->OnSwept({}, false, now_);
+  Chunk replaced = manifest_.chunks[1];
+  ++replaced.nonce;
+  planner_->OnDamaged(replaced, manifest_, log_);
+  EXPECT_TRUE(NextIs<UploadPlanner::Idle>());
+}
+
+// The sink may have returned wrong data only once, and no upload could end the report.
+TEST_F(UploadPlannerTest, ADamagedChunkThatLeavesTheDiskDoesNotStayMissing) {
+  Inherit(3, true);
+  planner_->OnDamaged(manifest_.chunks[0], manifest_, log_);
+  log_.local = {manifest_.chunks[1].first, manifest_.chunks[1].base_offset, 2000};
+  EXPECT_TRUE(NextIs<UploadPlanner::Idle>());
+  EXPECT_EQ(planner_->missing_chunks(), 0U);
+}
+
 TEST_F(UploadPlannerTest, AFailedDeletionHoldsNoUploadUp) {
   Inherit(1, true);
   now_ += options_.delete_delay;

@@ -45,6 +45,17 @@ TEST_F(AgedArchiveTest, SmallChunksOfTheTierAreMerged) {
   ExpectWhole(1);
 }
 
+TEST_F(AgedArchiveTest, AChunkThatAMergeFindsDamagedIsReplaced) {
+  StartAll();
+  Create();
+  Trickle(5);
+  const std::string key = KeyOf(ManifestAt(1).chunks[3]);
+  FlipBit(key, 20);
+  Trickle(17);
+  EXPECT_FALSE(bucket_.contains(key));
+  EXPECT_EQ(ObjectsOfThePartition(), ManifestAt(1).chunks.size() + 1);
+}
+
 TEST_F(AgedArchiveTest, ClusterVersion3WritesOnlyWhatItsReleaseReads) {
   highest_version_ = 3;
   StartAll();

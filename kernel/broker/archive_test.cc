@@ -266,6 +266,23 @@ TEST_F(ArchiveTest, ABootstrapDoesNotWaitForASlowUpload) {
   ExpectWhole(3);
 }
 
+TEST_F(ArchiveTest, AChunkThatABootstrapCannotReadIsReplaced) {
+  StartAll();
+  Create();
+  Write(100);
+  AwaitArchived();
+  for (const bool missing : {false, true}) {
+    threads_.Advance(5 * kDeleteDelay);  // until no sweep is due
+    const std::string key = KeyOf(ManifestAt(1).chunks[2]);
+    FlipBit(key, bucket_.at(key).size() / 2);
+    if (missing) bucket_.erase(key);
+    WipeNodeThree();
+    threads_.Advance(5 * kDeleteDelay);
+    ASSERT_NE(KeyOf(ManifestAt(1).chunks[2]), key) << missing;
+    EXPECT_EQ(ObjectsOfThePartition(), ManifestAt(1).chunks.size() + 1);
+  }
+}
+
 TEST_F(ArchiveTest, TheLeaderServesANodeThatCannotReadTheSink) {
   follower_reads_ = true;
   StartAll();

@@ -70,6 +70,11 @@ class ArchiveFixture : public ClusterTest {
   std::string KeyOf(const archive::Chunk& chunk) {
     return archive::ChunkKey(At(1).on(ShardId(0)).cluster.image()->cluster_id(), ref_.group, chunk);
   }
+  void FlipBit(const std::string& key, size_t position) {
+    std::string object(AsText(bucket_.at(key)));
+    object.at(position) ^= 1;
+    bucket_[key] = Bytes::Copy(AsBytes(object));
+  }
   size_t ObjectsOfThePartition() const {
     return std::ranges::count_if(
         bucket_, [this](const auto& object) { return archive::ParseKey(object.first)->group == ref_.group; });

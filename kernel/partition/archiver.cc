@@ -102,6 +102,20 @@ void Archiver::OnChunkNotFound() {
   Wake();
 }
 
+void Archiver::CheckBlock(LogIndex index) {
+  const archive::Chunk* const found = manifest().FindByIndex(index);
+  if (found == nullptr) return;
+  auto report = [this, chunk = *found](const Result<sink::Block>& block) {
+    if (block.ok()) return;
+    if (block.error().code == ErrorCode::kNotFound) return OnChunkNotFound();
+    if (block.error().code != ErrorCode::kCorrupt) return;
+    CHRONIK_LOG(kWarn) << context_.name() << ": a chunk in the sink is damaged: " << block.error().message;
+    planner_.OnDamaged(chunk, manifest(), DescribeLog());
+    Wake();
+  };
+  shard_.Read({shard_.Locate(group_, *found), {.index = index}, false}, Guard(report));
+}
+
 bool Archiver::Flush() {
   planner_.Hurry(Now());
   Wake();
@@ -216,11 +230,13 @@ void Archiver::PrepareNext() {
 
 // The entries come from the sink even if the log has them, because compaction may have changed them there.
 void Archiver::Merge(const std::vector<archive::Chunk>& chunks) {
-  auto read = [this, scan = std::make_shared<ChunkScan>(shard_, group_, chunks)](LogIndex, log::ReadCallback done) {
+  const auto scan = std::make_shared<ChunkScan>(shard_, group_, chunks);
+  auto read = [this, scan](LogIndex, log::ReadCallback done) {
     scan->Next(shard_.options().block_bytes / 2, std::move(done));
   };
-  auto commit = [this, last = chunks.back()](Result<archive::Chunk> merged) {
+  auto commit = [this, scan, first = chunks.front().first, last = chunks.back()](Result<archive::Chunk> merged) {
     if (!merged.ok()) {
+      if (merged.error().code == ErrorCode::kCorrupt) CheckBlock(std::max(first, scan->next_index()));
       planner_.OnMergeFailed(last, Now());
       return EndJob();
     }

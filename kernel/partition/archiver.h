@@ -25,6 +25,8 @@ class Archiver final : public Cancellable {
   void OnBatch(const raft::EntryMeta& batch);
   void OnBootstrap();
   void OnChunkNotFound();
+  // Reads the block with entry `index`, and replaces its chunk if that is damaged or missing.
+  void CheckBlock(LogIndex index);
   void OnChunkResponse(ReplicaId from, const replica::ChunkQuery& response);
   // Uploads the pending records now. Returns whether the sink has all records, with their manifest.
   bool Flush();

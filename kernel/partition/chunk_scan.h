@@ -18,6 +18,8 @@ class ChunkScan final : public Cancellable {
 
   // Reads whole blocks until it has `bytes`. Empty at the end, and only then `done` runs inside the call.
   void Next(uint64_t bytes, log::ReadCallback done);
+  // The entry behind the last block that was read; 0 before the first.
+  LogIndex next_index() const { return query_.index; }
 
  private:
   ShardArchive& shard_;

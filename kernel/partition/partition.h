@@ -73,6 +73,7 @@ class Partition final : public replica::StateMachine {
   void ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done) override {
     archive_.ReadArchived(location, from, std::move(done));
   }
+  void OnArchiveUnreadable(LogIndex index) override { archive_.OnArchiveUnreadable(index); }
   void OnSnapshotInstalled(uint64_t bytes, Duration took) override;
   void OnSnapshotTaken() override { context_.snapshots.Count(); }
   void OnDurable(LogIndex index) override { writer_.OnDurable(index); }

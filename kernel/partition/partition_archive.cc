@@ -224,6 +224,10 @@ std::optional<replica::ArchivedEntries> PartitionArchive::FindArchived(LogIndex 
                                   chunk->log_bytes / (chunk->last - chunk->first + 1)};
 }
 
+void PartitionArchive::OnArchiveUnreadable(LogIndex index) {
+  if (archiver_) archiver_->CheckBlock(index);
+}
+
 void PartitionArchive::ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done) {
   WireReader in(location);
   const archive::Chunk chunk = archive::TakeChunk(in);

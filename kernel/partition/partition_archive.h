@@ -103,6 +103,7 @@ class PartitionArchive {
 
   // See replica::StateMachine.
   std::optional<replica::ArchivedEntries> FindArchived(LogIndex index);
+  void OnArchiveUnreadable(LogIndex index);
   void ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done);
 
  private:

@@ -37,7 +37,9 @@ bool Replica::ReferToArchive(const raft::Message& append) {
 
 void Replica::OnArchiveUnreadable(ReplicaId from) {
   const auto known = referrals_.find(from);
-  if (known != referrals_.end()) known->second = {LogIndex{}, executor_.Now() + kRetryArchiveAfter};
+  if (known == referrals_.end()) return;
+  const Referral failed = std::exchange(known->second, {LogIndex{}, executor_.Now() + kRetryArchiveAfter});
+  if (failed.next != LogIndex{}) machine_.OnArchiveUnreadable(failed.next);
 }
 
 void Replica::OnArchivedAppend(ReplicaId from, const ArchivedAppend& append) {

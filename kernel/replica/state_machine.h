@@ -62,6 +62,8 @@ class StateMachine {
 
   // On a leader with a follower that is far behind: the run that holds entry `index`, if it is archived.
   virtual std::optional<ArchivedEntries> FindArchived(LogIndex /*index*/) { return std::nullopt; }
+  // On the same leader, if the follower could not read that entry.
+  virtual void OnArchiveUnreadable(LogIndex /*index*/) {}
   // On that follower: some entries of the run, beginning with `from`. `done` may run inside the call, and runs
   // before the replica is destroyed.
   virtual void ReadArchived(ByteView /*location*/, LogIndex /*from*/, Callback<Result<std::vector<log::Entry>>> done) {
