@@ -244,6 +244,7 @@ TEST_F(DamageTest, AJournalFileThatWasCutShortIsNotTakenForATornWrite) {
     disk_->Put(path, whole.substr(0, size));
     EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
     EXPECT_NE(message_.find("cut short"), std::string::npos) << message_;
+    EXPECT_TRUE(message_.ends_with("docs/recovery.md")) << message_;
   }
   disk_->Put(path, whole.substr(0, frame));
   Boot();

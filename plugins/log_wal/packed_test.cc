@@ -142,6 +142,18 @@ TEST_F(PackedTest, DamageIsSeen) {
   EXPECT_GE(seen + 2, size / 97);
 }
 
+TEST_F(PackedTest, AStartWarnsOfADamagedEnd) {
+  ASSERT_NO_FATAL_FAILURE(FillAndHollow());
+  ASSERT_NO_FATAL_FAILURE(RestartWithoutJournal());
+  EXPECT_TRUE(rig_->host().warnings().empty());
+  rig_.reset();
+  const std::string rows = disk_->Files(".rix").front();
+  disk_->FlipBit(rows, disk_->Content(rows).size() - 24);
+  Boot();
+  ASSERT_EQ(rig_->host().warnings().size(), 1U);
+  EXPECT_NE(rig_->host().warnings()[0].find(rows), std::string::npos);
+}
+
 // As another replica gives them: as many as one answer holds, from wherever the damage was met.
 TEST_F(PackedTest, ADamagedBlockIsRepairedInParts) {
   ASSERT_NO_FATAL_FAILURE(FillAndHollow());

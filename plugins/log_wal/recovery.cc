@@ -19,12 +19,9 @@ Failure Io(const std::string& what, int error) {
   return {error == ENOSPC ? CHR_E_NO_SPACE : CHR_E_IO, what + ": " + std::strerror(error), error};
 }
 
+// The advice is short, because chr_error cuts a message off at 231 bytes.
 Failure Corrupt(const std::string& what) {
-  return {CHR_E_CORRUPT,
-          what +
-              "; nothing was changed. In a cluster, move the data directory aside and keep it until the cluster is "
-              "healthy: the node joins as a new one. A node that is alone needs a backup of all of it",
-          0};
+  return {CHR_E_CORRUPT, what + "; nothing was changed. See Corrupt data in docs/recovery.md", 0};
 }
 
 }  // namespace
@@ -494,6 +491,8 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
     if (references.rows && references.rows->path == segment->path) segment->journaled = references.rows;
     SegmentLoader loader(store_.fs(), *segment, runs);
     int error = loader.Open();
+    if (loader.lacks_packed_end())
+      store_.host().Log(CHR_LOG_WARN, segment->path + ".rix: its summary is damaged; reading its blocks instead");
     at = found.upper_bound(std::max(at->first, segment->absorbed));
     // Rows behind the recorded end were written for operations that later frames repeat, if they were completed at all.
     // Those behind the next one's beginning are leftovers of a dropped suffix, even if what replaced them is damaged.

@@ -37,6 +37,8 @@ class SegmentLoader {
 
   // Reads the end of a packed segment, which tells what it has absorbed. An errno, as for Load.
   int Open();
+  // After Open: the segment is packed, and its blocks had to be found without the table at its end.
+  bool lacks_packed_end() const { return segment_.blocks && segment_.rows == 0; }
   // Takes the entries below `end`. An offset of the segment is -1 if the row at that side is damaged.
   int Load(uint64_t end);
 
