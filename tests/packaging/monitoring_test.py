@@ -67,6 +67,18 @@ class Rules(unittest.TestCase):
         self.assertEqual(re.findall(r"- alertname: (\w+)", cases.read_text()), alerts)
         self.assertEqual(re.findall(r"(?m)^### (Chronik\w+)", (SOURCE / "docs/troubleshooting.md").read_text()), alerts)
 
+    def test_the_panel_of_elections_counts_across_series_that_come_and_go(self):
+        panels = json.loads((SOURCE / "packaging/grafana/chronik_raft_dashboard.json").read_text())["panels"]
+        [query] = [panel["targets"][0]["expr"] for panel in panels if panel["title"] == "Elections won"]
+        topics = {"deleted": "5 stale", "kept": "3 7", "new": "_ 2", "recreated": "9 1", "quiet": "6 6"}
+        case = {"interval": "1m",
+                "input_series": [{"series": f'chronik_raft_election_count{{job="j",node_id="1",topic="{topic}"}}',
+                                  "values": values} for topic, values in topics.items()],
+                "promql_expr_test": [{"expr": query.replace("$job", "j").replace("$__interval", "1m"), "eval_time": "1m",
+                                      "exp_samples": [{"labels": '{node_id="1"}', "value": 4 + 2 + 1}]}]}
+        subprocess.run([program("promtool"), "test", "rules", "/dev/stdin"], input=json.dumps({"tests": [case]}), text=True,
+                       check=True)
+
 
 class Queries(unittest.TestCase):
     @staticmethod
