@@ -16,6 +16,7 @@ namespace {
 class StallMeterTest : public testing::Test, public Clock {
  protected:
   StallMeterTest() {
+    now_ = shard_.Now();  // the shard's timers are due by its own clock, which counts from the machine's start
     Lines().clear();
     SetLogLevel(LogLevel::kWarn);
     SetLogSink([](LogLevel, const char*, int, std::string_view text) { Lines().emplace_back(text); });
@@ -43,7 +44,7 @@ class StallMeterTest : public testing::Test, public Clock {
     ran.wait();
   }
 
-  Instant now_{std::chrono::hours(1)};
+  Instant now_;
   host::MetricsRegistry metrics_;
   Shard shard_{"test"};
 };
