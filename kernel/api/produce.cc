@@ -156,7 +156,7 @@ void HandleProduce(CallPtr call) {
     }
   }
   // The log caches them for long.
-  for (model::ProduceItem& item : ask.items) DetachIfSmall(item.records, call->reader.position() / ask.items.size());
+  for (model::ProduceItem& item : ask.items) DetachIfSmall(item.records, item.records.size(), call->reader.position());
   work.acks = refused ? model::Acks::kAll : static_cast<model::Acks>(request.acks);
   ask.acks = work.acks;
   ask.sender = SenderOf(*call);

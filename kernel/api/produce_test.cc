@@ -156,24 +156,26 @@ TEST_F(ProduceTest, OnePartitionsErrorLeavesTheOthersAlone) {
 }
 
 // A log keeps batches in memory for long. (A sanitizer has an allocator of its own: then this sees nothing.)
-TEST_F(ProduceTest, ASmallBatchThatIsKeptDoesNotKeepTheLargeOneOfItsRequest) {
-  constexpr size_t kLargeBytes = 100'000;
+TEST_F(ProduceTest, ABatchThatIsKeptDoesNotKeepTheOthersOfItsRequest) {
+  constexpr size_t kOtherBytes = 100'000;
   constexpr size_t kRequests = 100;
   const auto allocated = [] {
     const auto info = ::mallinfo2();
     return info.uordblks + info.hblkhd;
   };
-  Bytes refused = Batch({std::string(kLargeBytes, 'x')});
-  refused.unsafe_mutable_data()[40] ^= 0x55;
-  ProduceRequest request = ProduceTo("t", 0, refused);
-  request.topic_data[0].partition_data.push_back({1, Batch({"small"})});
-  const size_t before = allocated();
-  for (size_t i = 0; i < kRequests; ++i) {
-    const auto response = Reply(request, kProduceVersion);
-    EXPECT_EQ(response.responses[0].partition_responses[0].error_code, Code(KafkaError::kCorruptMessage));
-    EXPECT_EQ(response.responses[0].partition_responses[1].error_code, 0);
+  for (const size_t others : {1U, 10U, 100U}) {
+    Bytes refused = Batch({std::string(kOtherBytes / others, 'x')});
+    refused.unsafe_mutable_data()[40] ^= 0x55;
+    ProduceRequest request = ProduceTo("t", 1, Batch({std::string(3000, 'x')}));
+    request.topic_data[0].partition_data.resize(1 + others, {0, refused});
+    const size_t before = allocated();
+    for (size_t i = 0; i < kRequests; ++i) {
+      const auto response = Reply(request, kProduceVersion);
+      EXPECT_EQ(response.responses[0].partition_responses[0].error_code, 0);
+      EXPECT_EQ(response.responses[0].partition_responses[1].error_code, Code(KafkaError::kCorruptMessage));
+    }
+    EXPECT_LT(allocated(), before + kRequests / 4 * kOtherBytes) << others;
   }
-  EXPECT_LT(allocated(), before + kRequests / 4 * kLargeBytes);
 }
 
 TEST_F(ProduceTest, VersionThirteenNamesTopicsById) {

@@ -8,10 +8,10 @@
 
 namespace chronik {
 
-// A slice keeps its whole block in memory, with all that came in the same request or frame: one that is small beside an
-// equal `share` of the block gets memory of its own. Ordinary slices are not copied.
-inline void DetachIfSmall(Bytes& slice, size_t share) {
-  if (!slice.empty() && slice.size() < share / 4) slice = Bytes::Copy(slice.view());
+// A slice keeps its whole block in memory, but caches count only the slice, and each shard evicts at its own pace. The
+// slice is therefore copied unless its log keeps at least half of the block: `kept_bytes`, the slice included.
+inline void DetachIfSmall(Bytes& slice, size_t kept_bytes, size_t block_bytes) {
+  if (!slice.empty() && kept_bytes < block_bytes / 2) slice = Bytes::Copy(slice.view());
 }
 
 }  // namespace chronik

@@ -135,7 +135,6 @@ class Decoder {
       if (!IsHint(message)) out.push_back(std::move(message));
     }
     if (!in_.ok()) return Error{ErrorCode::kCorrupt, "a frame of messages is cut short or malformed"};
-    if (bodies_ > 0) DetachSmall(out);
     return out;
   }
 
@@ -150,15 +149,6 @@ class Decoder {
     if (!response->rejected || response->match == LogIndex{}) return false;
     hint_ = response->conflict_hint;
     return true;
-  }
-
-  // The log caches entries for long.
-  void DetachSmall(std::vector<GroupMessage>& messages) const {
-    for (GroupMessage& message : messages) {
-      auto* const raft = std::get_if<RaftMessage>(&message.message.body);
-      if (raft == nullptr) continue;
-      for (log::Entry& entry : raft->entries) DetachIfSmall(entry.body, frame_.size() / bodies_);
-    }
   }
 
   uint32_t TakeGeneration() {
@@ -275,17 +265,17 @@ class Decoder {
     if (count > in_.left() / kMinEntryBytes) in_.Fail();
     if (!in_.ok()) return {};
     out.reserve(count);
+    size_t bytes = 0;
     for (uint64_t i = 0; i < count && in_.ok(); ++i) {
       log::Entry& entry = out.emplace_back(TakeHeader(before));
       before = entry.meta;
+      bytes += entry.meta.bytes;
     }
     for (log::Entry& entry : out) {
       const ByteView body = in_.TakeRaw(entry.meta.bytes);
       if (!in_.ok()) return {};
-      if (!body.empty()) {
-        entry.body = frame_.Slice(static_cast<size_t>(body.data() - frame_.data()), body.size());
-        ++bodies_;
-      }
+      if (!body.empty()) entry.body = frame_.Slice(static_cast<size_t>(body.data() - frame_.data()), body.size());
+      DetachIfSmall(entry.body, bytes, frame_.size());  // the log caches it for long
       CHRONIK_RETURN_IF_ERROR(CheckEntry(entry));
     }
     return {};
@@ -392,7 +382,6 @@ class Decoder {
 
   const Bytes& frame_;
   WireReader in_;
-  size_t bodies_ = 0;  // of entries
   EntryId hint_;
   ReplicaId from_;
   ReplicaId to_;

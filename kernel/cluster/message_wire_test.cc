@@ -159,7 +159,7 @@ TEST(MessageWire, EntriesArriveWithTheirBodiesAndShareTheFrame) {
 }
 
 // A follower caches them for long, each with the whole frame if it is a slice.
-TEST(MessageWire, OnlyABodyThatIsSmallBesideTheOthersIsCopied) {
+TEST(MessageWire, OnlyBodiesThatFillHalfOfTheFrameTogetherAreSlicesOfIt) {
   const auto shared = [](const std::vector<PeerMessage>& messages) {
     const Bytes frame = FrameOf(messages);
     const auto decoded = DecodeMessages(frame, kFrom.node(), kTo.node());
@@ -173,7 +173,10 @@ TEST(MessageWire, OnlyABodyThatIsSmallBesideTheOthersIsCopied) {
   const PeerMessage small = Append({DataEntry(10, 100, "small", 5)});
   const PeerMessage large = Append({DataEntry(10, 100, std::string(5000, 'x'), 5)});
   EXPECT_EQ(shared({small, large}), (std::vector<bool>{false, true}));
-  EXPECT_EQ(shared(std::vector<PeerMessage>(20, small)), std::vector<bool>(20, true));
+  EXPECT_EQ(shared(std::vector<PeerMessage>(20, large)), std::vector<bool>(20, false));
+  std::vector<log::Entry> run;
+  for (int i = 0; i < 20; ++i) run.push_back(DataEntry(10 + i, 100 + i, "small", 5));
+  EXPECT_EQ(shared({Append(run)}), std::vector<bool>(20, true));
 }
 
 TEST(MessageWire, ALargeBodyIsNotCopiedByTheSender) {

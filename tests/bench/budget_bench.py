@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares a node's peak resident memory with its budget of 256 MiB, under loads that aim at it. Fails above 1.25 times.
 
-    PYTHONPATH=tests tests/bench/budget_bench.py [requests|groups|sessions|handshakes|producers|restarts|together|churn]...
+    PYTHONPATH=tests tests/bench/budget_bench.py [requests|groups|sessions|handshakes|producers|uneven|restarts|together|churn]...
 
 `churn` runs only if it is named, for CHURN_MINUTES (60).
 """
@@ -137,6 +137,21 @@ def producers():
         yield "a start after them", memory_mib(node)
 
 
+def uneven():
+    """A shard that gets little of each request keeps its batches for many more requests than the other one."""
+    request = produce_request(batch(os.urandom(10000)), 200)
+    topic = request["topic_data"][0]
+    topic["partition_data"] = topic["partition_data"][:2] + topic["partition_data"][2::2]
+    frame = encode_request("Produce", 3, request)
+    with Chronikd(config="[broker]\nshards = 2\n", **OPTIONS) as node:
+        connection = connect(node.address)
+        create(connection, 200)
+        time.sleep(1)
+        for _ in range(250):
+            pipeline(connection, [frame] * 4, 101)
+        yield "requests with 100 batches for one shard and one for the other", memory_mib(node)
+
+
 def restarts():
     frame = encode_request("Produce", 3, produce_request(batch(os.urandom(10000)), 96))
     writers = {"this build": BUILD, RELEASES[-1].name: build_of(RELEASES[-1].name)}
@@ -235,7 +250,8 @@ def churn():
 
 def main():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    loads = {load.__name__: load for load in (requests, groups, sessions, handshakes, producers, restarts, together, churn)}
+    loads = {load.__name__: load for load in (requests, groups, sessions, handshakes, producers, uneven, restarts, together,
+                                              churn)}
     worst = 0
     for name in sys.argv[1:] or list(loads)[:-1]:
         for what, mib in loads[name]():
