@@ -244,7 +244,13 @@ void UploadPlanner::CheckSoon(Instant now) {
 
 void UploadPlanner::OnDamaged(const Chunk& chunk, const Manifest& manifest, const LeaderLog& log) {
   const Chunk* const current = manifest.FindByIndex(chunk.first);
-  if (current == nullptr || current->nonce != chunk.nonce || !IsLocal(chunk, log)) return;
+  if (current == nullptr || current->nonce != chunk.nonce) return;
+  if (!IsLocal(chunk, log)) {
+    // Every merge that includes the chunk would fail again, so this leader merges only later ones.
+    const bool behind_other_damage = std::exchange(merge_retry_, Instant::max()) == Instant::max();
+    merge_failed_at_ = behind_other_damage ? std::max(merge_failed_at_, chunk.first) : chunk.first;
+    return;
+  }
   damaged_.insert(chunk.first);
   missing_.insert(chunk.first);
 }

@@ -56,6 +56,37 @@ TEST_F(AgedArchiveTest, AChunkThatAMergeFindsDamagedIsReplaced) {
   EXPECT_EQ(ObjectsOfThePartition(), ManifestAt(1).chunks.size() + 1);
 }
 
+TEST_F(AgedArchiveTest, ADamagedChunkOfTheTierHoldsUpNoLaterMerges) {
+  StartAll();
+  Create(Tiered());
+  Trickle(5);
+  FlipBit(KeyOf(ManifestAt(1).chunks[3]), 20);
+  Trickle(100);
+  EXPECT_LT(ManifestAt(1).chunks.size(), 24U);
+  EXPECT_GT(ManifestAt(1).chunks.at(4).next_offset, Offset(5)) << "the merge that failed goes on behind the damage";
+  EXPECT_THAT(Health(1), testing::HasSubstr("the chunk from offset 3 up to 4 is damaged"));
+  ExpectWhole(1, 4);
+}
+
+TEST_F(AgedArchiveTest, DamageInTheTierIsReportedUntilItIsPutBackOrDeleted) {
+  StartAll();
+  Create(Tiered());
+  Trickle(5);
+  for (const int64_t offset : {1, 3}) {
+    const std::string key = KeyOf(ManifestAt(1).chunks.at(offset));
+    FlipBit(key, 20);
+    ASSERT_TRUE(Fetch(1, ref_, Offset(offset)).error);
+    for (int i = 0; i < 20; ++i) {
+      threads_.Advance(std::chrono::seconds(3));
+      ASSERT_THAT(Health(1), testing::HasSubstr("up to " + std::to_string(offset + 1) + " is damaged"));
+    }
+    if (offset == 1) FlipBit(key, 20);
+    if (offset == 3) ASSERT_FALSE(DeleteRecords(1, ref_, Offset(4)).error);
+    threads_.Advance(std::chrono::seconds(30));
+    EXPECT_THAT(Health(1), testing::Not(testing::HasSubstr("archive"))) << offset;
+  }
+}
+
 TEST_F(AgedArchiveTest, ClusterVersion3WritesOnlyWhatItsReleaseReads) {
   highest_version_ = 3;
   StartAll();

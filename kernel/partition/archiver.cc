@@ -102,18 +102,42 @@ void Archiver::OnChunkNotFound() {
   Wake();
 }
 
-void Archiver::CheckBlock(LogIndex index) {
-  const archive::Chunk* const found = manifest().FindByIndex(index);
-  if (found == nullptr) return;
-  auto report = [this, chunk = *found](const Result<sink::Block>& block) {
-    if (block.ok()) return;
+void Archiver::CheckBlock(LogIndex index, const archive::BlockQuery& query) {
+  const archive::Chunk* const chunk = manifest().FindByIndex(index);
+  if (chunk != nullptr && !damaged_.contains(chunk->first)) Probe(*chunk, query);
+}
+
+void Archiver::Probe(const archive::Chunk& chunk, const archive::BlockQuery& query) {
+  auto report = [this, chunk, query](const Result<sink::Block>& block) {
+    if (block.ok()) return damaged_.erase(chunk.first) > 0 ? Wake() : void();
     if (block.error().code == ErrorCode::kNotFound) return OnChunkNotFound();
     if (block.error().code != ErrorCode::kCorrupt) return;
-    CHRONIK_LOG(kWarn) << context_.name() << ": a chunk in the sink is damaged: " << block.error().message;
+    const std::string message = "the chunk from offset " + std::to_string(chunk.base_offset.value) + " up to " +
+                                std::to_string(chunk.next_offset.value) + " is damaged: " + block.error().message;
+    if (damaged_.try_emplace(chunk.first, Damage{chunk.nonce, query, message}).second) {
+      CHRONIK_LOG(kWarn) << context_.name() << ": " << message;
+      damage_timer_.Start(kProbeRetry, [this] { ProbeDamage(); });
+    }
     planner_.OnDamaged(chunk, manifest(), DescribeLog());
     Wake();
   };
-  shard_.Read({shard_.Locate(group_, *found), {.index = index}, false}, Guard(report));
+  shard_.Read({shard_.Locate(group_, chunk), query, false}, Guard(report));
+}
+
+// Only the oldest damage is read, because health shows only that.
+void Archiver::ProbeDamage() {
+  ForgetRemovedDamage();
+  if (damaged_.empty()) return Wake();
+  damage_timer_.Start(kProbeRetry, [this] { ProbeDamage(); });
+  const auto& [first, damage] = *damaged_.begin();
+  Probe(*manifest().FindByIndex(first), damage.query);
+}
+
+void Archiver::ForgetRemovedDamage() {
+  std::erase_if(damaged_, [this](const auto& damaged) {
+    const archive::Chunk* const chunk = manifest().FindByIndex(damaged.first);
+    return chunk == nullptr || chunk->nonce != damaged.second.nonce;
+  });
 }
 
 bool Archiver::Flush() {
@@ -127,6 +151,7 @@ void Archiver::Stop() {
   Cancel();
   timer_.Cancel();
   probe_timer_.Cancel();
+  damage_timer_.Cancel();
   upload_.reset();
   prepared_.reset();
   shard_.SetListed(group_, nullptr);
@@ -144,6 +169,8 @@ model::ArchiveCondition Archiver::condition() const {
     error = "not archiving: this node's sink lacks chunks that the other replicas find in theirs";
   } else if (planner_.missing_chunks() > 0) {
     error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
+  } else if (error.empty() && !damaged_.empty()) {
+    error = damaged_.begin()->second.message;
   } else if (manifest().chunks.size() >= archive::kChunksMax) {
     error = "it has " + std::to_string(archive::kChunksMax) + " chunks, which is the limit; lower its retention";
   } else if (error.empty() && !probe_error_.empty()) {
@@ -163,6 +190,7 @@ archive::UploadPlanner::Job Archiver::NextJob() {
 }
 
 void Archiver::Plan() {
+  ForgetRemovedDamage();
   if (const Term floor = shard_.access().floor.For(group_); term_ < floor) return replica_.Campaign(floor);
   const archive::UploadPlanner::Job job = NextJob();
   if (const auto* idle = std::get_if<archive::UploadPlanner::Idle>(&job)) return Rest(*idle);
@@ -236,7 +264,8 @@ void Archiver::Merge(const std::vector<archive::Chunk>& chunks) {
   };
   auto commit = [this, scan, first = chunks.front().first, last = chunks.back()](Result<archive::Chunk> merged) {
     if (!merged.ok()) {
-      if (merged.error().code == ErrorCode::kCorrupt) CheckBlock(std::max(first, scan->next_index()));
+      const LogIndex unread = std::max(first, scan->next_index());
+      if (merged.error().code == ErrorCode::kCorrupt) CheckBlock(unread, {.index = unread});
       planner_.OnMergeFailed(last, Now());
       return EndJob();
     }

@@ -25,8 +25,8 @@ class Archiver final : public Cancellable {
   void OnBatch(const raft::EntryMeta& batch);
   void OnBootstrap();
   void OnChunkNotFound();
-  // Reads the block with entry `index`, and replaces its chunk if that is damaged or missing.
-  void CheckBlock(LogIndex index);
+  // Reads a block of the chunk with entry `index`. A damaged or missing chunk is replaced, or else stays reported.
+  void CheckBlock(LogIndex index, const archive::BlockQuery& query);
   void OnChunkResponse(ReplicaId from, const replica::ChunkQuery& response);
   // Uploads the pending records now. Returns whether the sink has all records, with their manifest.
   bool Flush();
@@ -43,6 +43,13 @@ class Archiver final : public Cancellable {
     Instant begun;
     uint64_t nonce;
     std::map<ReplicaId, bool> found;
+  };
+
+  // A listing cannot see damage, so its block is read again until it is sound or its chunk has gone.
+  struct Damage {
+    uint64_t nonce;
+    archive::BlockQuery query;
+    std::string message;
   };
 
   const archive::Manifest& manifest() const;
@@ -70,6 +77,9 @@ class Archiver final : public Cancellable {
   void EndPoll();
   void OnSwept(archive::Sweep sweep, bool deletes, Instant begun);
   void ProbeOldestChunk();
+  void Probe(const archive::Chunk& chunk, const archive::BlockQuery& query);
+  void ProbeDamage();
+  void ForgetRemovedDamage();
   void Remove(std::vector<std::string> keys);
   void OnSweepFailed(const Error& error);
   void Fail(const Error& error);
@@ -85,7 +95,9 @@ class Archiver final : public Cancellable {
   const Term term_;
   const LogIndex elected_at_;
   std::map<LogIndex, uint64_t>
-      replacements_;  // the nonces of verified ones, by their entries, while a member may lack those
+      replacements_;                    // the nonces of verified ones, by their entries, while a member may lack those
+  std::map<LogIndex, Damage> damaged_;  // by the first entry of the chunk
+  Timer damage_timer_{client_.executor()};
   archive::UploadPlanner planner_;
   Timer timer_;
   enum class State : uint8_t { kIdle, kQueued, kRunning } state_ = State::kIdle;

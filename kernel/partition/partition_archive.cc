@@ -193,14 +193,15 @@ void PartitionArchive::ReadBlock(const archive::Chunk& chunk, const archive::Blo
   const GroupId group = context_.ref.group;
   sink::ChunkReader::Request request{shard_->Locate(group, chunk), query, sequential};
   if (sequential) request.following = sink::LocateAhead(shard_->cluster_id(), group, RemoteChunks(chunk.next_offset));
-  shard_->Read(std::move(request),
-               [this, id, fail_after, offset = chunk.base_offset, weak = std::weak_ptr(read)](Result<Block> block) {
-                 const auto pending = weak.lock();
-                 if (!pending) return;
-                 if (block.ok()) return FinishRead(id, std::move(block));
-                 OnReadFailed(offset, block.error());
-                 fail_after(*pending, kFailurePause, {ErrorCode::kStorage, block.error().message});
-               });
+  shard_->Read(std::move(request), [this, id, fail_after, query, first = chunk.first, offset = chunk.base_offset,
+                                    weak = std::weak_ptr(read)](Result<Block> block) {
+    const auto pending = weak.lock();
+    if (!pending) return;
+    if (block.ok()) return FinishRead(id, std::move(block));
+    OnReadFailed(offset, block.error());
+    if (archiver_ && block.error().code == ErrorCode::kCorrupt) archiver_->CheckBlock(first, query);
+    fail_after(*pending, kFailurePause, {ErrorCode::kStorage, block.error().message});
+  });
 }
 
 void PartitionArchive::FinishRead(uint64_t id, Result<Block> block) {
@@ -225,7 +226,7 @@ std::optional<replica::ArchivedEntries> PartitionArchive::FindArchived(LogIndex 
 }
 
 void PartitionArchive::OnArchiveUnreadable(LogIndex index) {
-  if (archiver_) archiver_->CheckBlock(index);
+  if (archiver_) archiver_->CheckBlock(index, {.index = index});
 }
 
 void PartitionArchive::ReadArchived(ByteView location, LogIndex from, Callback<Result<std::vector<log::Entry>>> done) {
