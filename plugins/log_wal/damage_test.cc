@@ -20,6 +20,8 @@ TEST_F(DamageTest, ATornLastFrameIsDroppedAndTheRestStays) {
   rig_.reset();
   disk_->FlipBit(Journal().back(), Frames(Journal().back()).back() + kFrameHeaderBytes + 20);
   Boot();
+  ASSERT_EQ(rig_->host().warnings().size(), 1U);
+  EXPECT_NE(rig_->host().warnings()[0].find("dropping the last commit"), std::string::npos);
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());
   model_[1] = before;
   ExpectImage(1);

@@ -246,8 +246,9 @@ class ColdRead {
     if (error == 0) ReadAheadOf(entries);
     const chr_log_sink& sink = store_.sink();
     if (error == 0) return sink.on_read(sink.ctx, lane_, what_.tag, CHR_OK, MakeSlice(std::move(entries)), {"", 0});
-    const std::string message = "group " + std::to_string(group_->id) + ": reading " + reader_.path() + ": " +
-                                (error == EBADMSG ? "stored data fails its checksum" : std::strerror(error));
+    const std::string message =
+        "group " + std::to_string(group_->id) + ": reading " + reader_.path() +
+        ".log or .rix: " + (error == EBADMSG ? "stored data fails its checksum" : std::strerror(error));
     const chr_status status = error == EBADMSG ? CHR_E_CORRUPT : error == ERANGE ? CHR_E_RANGE : CHR_E_IO;
     sink.on_read(sink.ctx, lane_, what_.tag, status, {nullptr, 0, nullptr}, {message.data(), message.size()});
   }

@@ -33,6 +33,10 @@ Failure Recovery::Run() {
   if (Failure f = Replay(); !f.ok()) return f;
   if (Failure f = CheckGroups(); !f.ok()) return f;
   for (FoundFile& found : files_) {
+    if (found.unsound_frame) {
+      store_.host().Log(CHR_LOG_WARN, found.file.path + " at " + std::to_string(found.end) +
+                                          ": dropping the last commit, which is incomplete or damaged");
+    }
     if (Failure f = MakeDurable(found); !f.ok()) return f;
   }
   if (const int error = store_.fs().SyncDirectory(store_.journal_directory()))
@@ -120,7 +124,8 @@ Failure Recovery::ReadFrames(FoundFile& found) {
     if (const int error = found.file.file->ReadAt(at + kFrameHeaderBytes, body.writable(), body.size()))
       return Io(found.file.path, error);
     std::vector<Record> records;
-    if (!DecodeFrameBody(*header, body, &records)) break;
+    found.unsound_frame = !DecodeFrameBody(*header, body, &records);
+    if (found.unsound_frame) break;
     for (const Record& record : records) {
       if (record.type == RecordType::kState)
         last_residences_[record.group] = std::max(last_residences_[record.group], record.state.residence);

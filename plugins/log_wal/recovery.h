@@ -37,6 +37,7 @@ class Recovery {
     uint64_t end = 0;            // position after the last valid frame
     bool ends_in_frame = false;  // the file ends before its last frame does
     bool later_frames = false;   // frames that were written after the one at `end` was synced exist behind it
+    bool unsound_frame = false;  // the frame at `end` has a valid header, but not a valid body
     uint64_t last_frame() const { return file.header.first_frame + frames.size() - 1; }
   };
 
