@@ -454,8 +454,8 @@ Status Node::Start() {
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);
   n.server->Accept(*n.dispatcher);
   if (n.setup.apply) CHRONIK_RETURN_IF_ERROR(ApplyFile(*n.setup.apply, n.BoundListeners(), n.admin_address));
+  n.Summary();  // before /readyz answers 200, since a script may then read the addresses from the log
   n.phase.store(Impl::Phase::kServing);
-  n.Summary();
   n.NotifyReady();
   return {};
 }

@@ -4,6 +4,8 @@
 Method: the real binary, one obstacle each. What concerns plugin files is in plugins_test.py.
 """
 
+import contextlib
+import fcntl
 import os
 import pathlib
 import re
@@ -110,6 +112,25 @@ class Startup(unittest.TestCase):
         with Chronikd(config=f'[log]\ndirectory = "{self.root}/a/log"\n'):
             said = "".join(path.read_text() for path in (self.root / "a/log").iterdir())
             self.assertIn("Kafka: ", said)
+
+    def test_the_log_has_the_addresses_before_the_node_is_ready(self):
+        # This pipe holds a single write, so the node cannot log more than one line ahead of the test.
+        reader, writer = os.pipe2(os.O_DIRECT)
+        fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 1)
+        with contextlib.ExitStack() as stack:
+            stack.callback(os.close, reader)
+            node = stack.push(Chronikd())
+            node.process = subprocess.Popen(node.command(), stderr=writer, env=node.env, start_new_session=True)
+            os.close(writer)
+
+            def read_until(text):
+                while text not in (line := os.read(reader, 65536).decode()):
+                    self.assertTrue(line, f"the log ended without '{text}'")
+
+            read_until(f"process {node.process.pid}")
+            self.assertEqual(node.http("/readyz"), (503, '{"status":"starting"}\n'))
+            read_until(f"Kafka: {node.address}")
+            node.await_event(lambda: node.http("/readyz")[0] == 200, 20, "it is ready")
 
     def test_a_node_stops_when_told_while_it_waits_for_its_cluster(self):
         with Cluster() as cluster:
