@@ -109,6 +109,31 @@ TEST_F(AgingTest, RowsWithoutTimestampBoundsAreSearchedOnce) {
   EXPECT_LE(disk_->reads() - before, 8U);
 }
 
+TEST_F(AgingTest, AReadTakesRowsInProportionToItsResult) {
+  constexpr size_t kEntryBytes = 40;
+  constexpr uint32_t kEntriesMax = 10000;  // never reached; a read with such a limit starts no read-ahead
+  options_.segment_bytes = 1 << 20;
+  Reopen();
+  for (int i = 0; i < 20; ++i) Append(1, 500, kEntryBytes);
+  FlushAndStop();
+  ASSERT_EQ(Indexes().size(), 1U);
+  Reopen();
+  AwaitFlusher();
+  const uint64_t end = model_[1].last_index() + 1;
+  for (const uint32_t by : {CHR_LOG_BY_INDEX, CHR_LOG_BY_OFFSET, CHR_LOG_BY_TIMESTAMP}) {
+    for (const size_t entries : {1U, 100U, 4000U}) {
+      SCOPED_TRACE(testing::Message() << "by " << by << ", " << entries << " entries");
+      const uint64_t bytes_before = disk_->bytes_read();
+      const uint64_t reads_before = disk_->reads();
+      std::vector<LogEntry> found;
+      ASSERT_EQ(rig_->Read(1, by, 1, end, entries * kEntryBytes, kEntriesMax, &found), CHR_OK);
+      ASSERT_GE(found.size(), entries / 2);
+      EXPECT_LE(disk_->bytes_read() - bytes_before, 8192 + (found.size() * 10 * kRowBytes));
+      EXPECT_LE(disk_->reads() - reads_before, 24U) << "a bisection, a few blocks of rows and the payloads";
+    }
+  }
+}
+
 TEST_F(AgingTest, AFlippedBitInAnyRowCostsOneEntry) {
   for (uint64_t term = 1; term <= 4; ++term) Append(1, 3, 3000, term);
   FlushAndStop();

@@ -45,6 +45,7 @@ class FaultyFile final : public File {
     if (disk_->dead_ || epoch_ != disk_->epoch_) return EIO;
     if (!disk_->unreadable_.empty() && path_.find(disk_->unreadable_) != std::string::npos) return EIO;
     ++disk_->reads_;
+    disk_->bytes_read_ += size;
     if (position + size > inode_->cache.size()) return ENODATA;
     inode_->cache.copy(static_cast<char*>(out), size, position);
     return 0;
@@ -363,6 +364,11 @@ uint64_t FaultyDisk::unchecked_closes() const {
 uint64_t FaultyDisk::reads() const {
   const std::scoped_lock lock(mutex_);
   return reads_;
+}
+
+uint64_t FaultyDisk::bytes_read() const {
+  const std::scoped_lock lock(mutex_);
+  return bytes_read_;
 }
 
 void FaultyDisk::Reboot() {

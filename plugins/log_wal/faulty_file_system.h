@@ -37,6 +37,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   // How often a segment file lost its last descriptor with writes whose errors nobody had collected.
   uint64_t unchecked_closes() const;
   uint64_t reads() const;              // so far
+  uint64_t bytes_read() const;         // so far
   void Reboot();                       // a random outcome of the crash becomes the disk
   void Disconnect();                   // what is mounted fails from now on; the page cache stays (kill -9)
   void TearSectors(uint64_t percent);  // of the sectors that a crash keeps, so many are half old, half new
@@ -122,6 +123,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t descriptors_until_ = UINT64_MAX;  // operation
   int next_write_back_ = 0;
   uint64_t reads_ = 0;
+  uint64_t bytes_read_ = 0;
   uint64_t unchecked_closes_ = 0;
   bool next_sync_fails_ = false;
   bool next_sync_misdirected_ = false;

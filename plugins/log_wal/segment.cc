@@ -21,6 +21,9 @@ uint32_t EncodeTimestampBound(const Segment& segment) {
   return static_cast<uint32_t>((bound + 999) / 1000 + 1);
 }
 
+// Most reads need few rows, so a reader begins with one page of them and takes more as it goes on.
+constexpr uint64_t kRowsAtFirst = 64;
+constexpr uint64_t kRowsGrowthFactor = 8;
 constexpr uint64_t kRowsAtOnce = 4096;
 constexpr uint64_t kRowsSearchedInMemory = 512;
 
@@ -212,17 +215,24 @@ int SegmentReader::ReadPackedRow(uint64_t number, Row* out) {
   return 0;
 }
 
+int SegmentReader::LoadPlainRows(uint64_t number, uint64_t count) {
+  block_first_ = number;
+  block_.resize(count * kRowBytes);
+  int error = ReadStored(*rix_, number * kRowBytes, block_.data(), block_.size());
+  if (error == EBADMSG && count > 1) {  // the file is cut short, though perhaps not here
+    block_.resize(kRowBytes);
+    error = ReadStored(*rix_, number * kRowBytes, block_.data(), kRowBytes);
+  }
+  if (error != 0) block_.clear();
+  return error;
+}
+
 int SegmentReader::ReadPlainRow(uint64_t number, uint64_t end, Row* out) {
-  if (number < block_first_ || number - block_first_ >= block_.size() / kRowBytes) {
-    block_first_ = number;
-    block_.resize(std::min<uint64_t>(end - number, kRowsAtOnce) * kRowBytes);
-    int error = ReadStored(*rix_, number * kRowBytes, block_.data(), block_.size());
-    if (error == EBADMSG && block_.size() > kRowBytes) {  // the file is cut short, though perhaps not here
-      block_.resize(kRowBytes);
-      error = ReadStored(*rix_, number * kRowBytes, block_.data(), kRowBytes);
-    }
-    if (error != 0) block_.clear();
-    if (error != 0) return error;
+  const uint64_t loaded = block_.size() / kRowBytes;
+  if (number < block_first_ || number - block_first_ >= loaded) {
+    const bool follows = number == block_first_ + loaded;
+    const uint64_t count = follows ? std::clamp(kRowsGrowthFactor * loaded, kRowsAtFirst, kRowsAtOnce) : kRowsAtFirst;
+    if (const int error = LoadPlainRows(number, std::min(count, end - number))) return error;
   }
   return DecodeRow(&block_[(number - block_first_) * kRowBytes], out) ? 0 : EBADMSG;
 }
@@ -263,8 +273,7 @@ int BisectRows(const std::function<int(uint64_t, Row*)>& read, const std::functi
 int SegmentReader::Find(const std::function<bool(const EntryMeta&)>& is_before,
                         const std::function<bool(const EntryMeta&)>& covers, uint64_t end, uint64_t* number) {
   // One read of a few pages costs less than a read for each step.
-  if (Row first; !packed_ && *number < end && end - *number <= kRowsSearchedInMemory)
-    (void)ReadNumbered(*number, end, &first);
+  if (!packed_ && *number < end && end - *number <= kRowsSearchedInMemory) (void)LoadPlainRows(*number, end - *number);
   const auto read = [this](uint64_t at, Row* out) { return ReadNumbered(at, at + 1, out); };
   if (const int error = BisectRows(read, is_before, end, number)) return error;
   uint64_t sound = *number;

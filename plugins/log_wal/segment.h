@@ -139,6 +139,7 @@ class SegmentReader {
   int ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, uint64_t max_entries, std::vector<Entry>* out);
 
  private:
+  int LoadPlainRows(uint64_t number, uint64_t count);
   int ReadPlainRow(uint64_t number, uint64_t end, Row* out);
   int ReadPackedRow(uint64_t number, Row* out);
   int Find(const std::function<bool(const EntryMeta&)>& is_before, const std::function<bool(const EntryMeta&)>& covers,
