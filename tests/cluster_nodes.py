@@ -224,6 +224,14 @@ class ClusterTest(unittest.TestCase):
         self.assertNotIn("accepting this loss", result.stdout)
 
     @staticmethod
+    def await_warning(node, text):
+        """Waits until `cluster health` succeeds and prints the text. A replica may lag for a moment in a healthy cluster."""
+        def warns():
+            result = ctl(node, "cluster", "health")
+            return result.returncode == 0 and text in result.stdout
+        node.await_event(warns, 60, f"the cluster is healthy, with the warning '{text}'")
+
+    @staticmethod
     def await_in_sync(cluster, topic, through, nodes):
         return wait_until(lambda: all(sorted(p.isrs) == nodes for p in cluster.partitions(topic, through).values()), 60,
                           f"nodes {nodes} are in sync")

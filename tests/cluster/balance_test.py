@@ -91,7 +91,7 @@ class Leaders(ClusterTest):
             wait_until(lambda: admin(one, "GET", "/v1/cluster")[1]["metadata"]["leader"] in (1, 3), 30, "node 2 leads nothing")
             two.restart()
             await_healthy(cluster.nodes.values())
-            self.assertIn("maintenance  node 2", self.run_ctl(two, "cluster", "health"))
+            self.await_warning(two, "maintenance  node 2")
             self.assertEqual(counts(one, "leaders")[1], 0)
             self.run_ctl(one, "cluster", "maintenance", "end", 2)
             wait_until(lambda: counts(one, "leaders") == [1, 2, 3], 60, "all but the transferred partition have returned")
@@ -146,12 +146,11 @@ class Replicas(ClusterTest):
         with BalancedCluster() as cluster:
             one = cluster.nodes[1]
             cluster.create("t", 3, through=1, replicas=1)
-            await_healthy([one])
-            self.assertIn("chronikctl topic add-replicas t", self.run_ctl(one, "cluster", "health"))
+            self.await_warning(one, "chronikctl topic add-replicas t")
             self.assertIn("only 3 nodes", ctl(one, "topic", "add-replicas", "t", "--replication-factor", 4).stderr)
             self.run_ctl(one, "topic", "add-replicas", "t", "--wait")
             self.assertEqual([sorted(p["replicas"]) for p in partitions(one, "t")], [[1, 2, 3]] * 3)
-            self.assertEqual(admin(one, "GET", "/v1/cluster/health")[1]["warnings"], [])
+            wait_until(lambda: admin(one, "GET", "/v1/cluster/health")[1]["warnings"] == [], 30, "no warning is left")
 
 
 class Throttles(ClusterTest):

@@ -128,7 +128,7 @@ class Upgrade(ClusterTest):
             self.assertEqual(update_features(two, 2), INVALID_UPDATE_VERSION)
             self.assertIn("chronikctl cluster upgrade finalize", ctl(one, "balance", "pause").stderr)
             self.roll(cluster, self.install_new, (3,))
-            self.assertIn("upgrade_pending", self.run_ctl(one, "cluster", "health"))
+            self.await_warning(one, "upgrade_pending")
             self.roll(cluster, self.install_old, (3, 1, 2))
             self.roll(cluster, self.install_new, (2, 3, 1))
             self.assertEqual(update_features(two, 2), 0)
