@@ -111,9 +111,15 @@ void StoreSet::OnLabel(size_t store, const Result<Bytes>& stored) {
   member.label = *label;
   const Verdict verdict = JudgeStore(catalog_, member.name, *label, !member.logs.empty());
   if (verdict.state != kOnline) return SetState(store, verdict.state, verdict.detail);
-  Stamp(store, [this, store](const Status& stamped) {
+  const auto serve = [this, store](const Status& stamped) {
     const bool usable = stamped.ok() || (stamped.error().code == ErrorCode::kNoSpace && EntryOf(store).label.id != 0);
     usable ? SetState(store, kOnline) : Fail(store, stamped.error().message);
+  };
+  // After a crash between the two writes of a stamp, the next stamp only repeats the label that was found. A second one
+  // is then needed to tell the store from a copy that was made before this start.
+  const bool repeats = label->stamp > EntryOf(store).label.stamp;
+  Stamp(store, [this, store, repeats, serve](const Status& stamped) {
+    stamped.ok() && repeats ? Stamp(store, serve) : serve(stamped);
   });
 }
 

@@ -240,6 +240,25 @@ class OneNode(ClusterTest):
             await_replicas(node, a=1)
             self.assertEqual(read_all(node.address, "t"), early)
 
+    def test_a_copy_from_between_the_two_writes_of_a_stamp_is_old_after_the_next_start(self):
+        with give_stores(Chronikd(), a="fast") as node:
+            def expect_and_stop(state):
+                node.await_event(lambda: stores(node)["a"]["state"] == state, 30, f"the store is {state}")
+                self.assertEqual(node.terminate(), 0)
+
+            def run_and_roll_back(directory):
+                shutil.copytree(directory, node.root / "copy")
+                node.start()
+                expect_and_stop("online")
+                shutil.rmtree(directory)
+                (node.root / "copy").rename(directory)
+
+            expect_and_stop("online")
+            run_and_roll_back(node.data_dir)  # the store's label is now one ahead of the catalog, as a crash can leave it
+            run_and_roll_back(node.root / "a")
+            node.start()
+            expect_and_stop("old")
+
     def test_a_filling_disk_is_announced_and_an_added_one_relieves_it(self):
         node = Chronikd(env={"CHRONIK_PLUGINS_LOG_STORE_JOURNAL_FILE_SIZE": "2MiB"})
         for name in "a", "b":
