@@ -150,7 +150,7 @@ class Replicas(ClusterTest):
             self.assertIn("only 3 nodes", ctl(one, "topic", "add-replicas", "t", "--replication-factor", 4).stderr)
             self.run_ctl(one, "topic", "add-replicas", "t", "--wait")
             self.assertEqual([sorted(p["replicas"]) for p in partitions(one, "t")], [[1, 2, 3]] * 3)
-            wait_until(lambda: admin(one, "GET", "/v1/cluster/health")[1]["warnings"] == [], 30, "no warning is left")
+            self.assertEqual(admin(one, "GET", "/v1/cluster/health")[1]["warnings"], [])
 
 
 class Throttles(ClusterTest):

@@ -129,6 +129,7 @@ class Startup(unittest.TestCase):
 
             read_until(f"process {node.process.pid}")
             self.assertEqual(node.http("/readyz"), (503, '{"status":"starting"}\n'))
+            fcntl.fcntl(reader, fcntl.F_SETPIPE_SZ, 256 << 10)  # later lines, which nobody reads, must not block the node
             read_until(f"Kafka: {node.address}")
             node.await_event(lambda: node.http("/readyz")[0] == 200, 20, "it is ready")
 
