@@ -73,7 +73,7 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
   const char* source = std::getenv("CHRONIK_SOURCE");
   ASSERT_NE(source, nullptr) << "ctest sets it to the source tree";
   size_t loaded = 0;
-  for (const char* version : {"1_0", "1_1", "1_2"}) {
+  for (const char* version : {"1_0", "1_1", "1_2", "1_3"}) {
     const fs::path kept = fs::path(source) / "tests/fixtures/frozen" / version;
     std::ifstream sums(kept / "SHA256SUMS");
     for (std::string sum, file; sums >> sum >> file; ++loaded) {
@@ -84,6 +84,10 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
       scratch.AddFile(file, bytes.str());
       const LoadedPluginPtr plugin = Load(scratch.path(), file);
       ASSERT_NE(plugin, nullptr);
+      if (file == "validator_header.so") {
+        EXPECT_TRUE(plugin->validator().ok());
+        continue;
+      }
       EXPECT_TRUE(file == "auth_file.so" ? plugin->authenticator().ok() && plugin->authorizer().ok()
                                          : plugin->log_store().ok());
       if (file == "fixture_five.so") {
@@ -94,7 +98,7 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
       }
     }
   }
-  EXPECT_EQ(loaded, 8u);
+  EXPECT_EQ(loaded, 12u);
 }
 
 }  // namespace

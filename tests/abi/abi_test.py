@@ -22,7 +22,7 @@ sys.path.insert(0, str(FROZEN))
 import freeze  # noqa: E402
 
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror", "-fsyntax-only"]
-RELEASED = ("1_0", "1_1", "1_2")
+RELEASED = ("1_0", "1_1", "1_2", "1_3")
 NEXT_MINOR = str(len(RELEASED))
 HAVE_ABIDIFF = shutil.which("abidiff") is not None
 
@@ -144,6 +144,12 @@ class Forbidden(Gates):
         for header, slot in (("host.h", "cluster_version"), ("link_source.h", "fetch"), ("link_source.h", "records")):
             with self.subTest(slot):
                 self.expect_noticed(self.changed(header, f"(*{slot})(", f"(*{slot})(int first, "), versions=["1_2"])
+
+    def test_a_slot_of_1_3_changes(self):
+        for header, slot in (("log_store.h", "set_policy"), ("link_source.h", "share_offset"), ("client_metrics.h", "deliver"),
+                             ("validator.h", "validate"), ("topic_policy.h", "check")):
+            with self.subTest(slot):
+                self.expect_noticed(self.changed(header, f"(*{slot})(", f"(*{slot})(int first, "), versions=["1_3"])
 
 
 class Allowed(Gates):
