@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: a profile or a client config reaches the cluster that it names, or is refused. It never falls back."""
+"""Goal: a profile or a client config reaches the cluster that it names, or is refused. Where that is unknown, it warns."""
 
+import itertools
+import socket
 import unittest
 from unittest import mock
 
 from chronik_process import Chronikd
 from cli.ctl_test import ENVIRONMENT, CtlTest, ctl
 from secure_nodes import SecureNode
+
+LOGIN = "security.protocol=sasl_plaintext\nsasl.mechanism=PLAIN\nsasl.username=unknown\nsasl.password=wrong\n"
 
 
 class Profiles(CtlTest):
@@ -47,6 +51,40 @@ class Profiles(CtlTest):
             self.refused("replaces CHRONIKCTL_PROFILE", "--client-config", self.file.with_name("login"))
         self.ok("--profile", "p", "topic", "create", "t", "--config", "retention.ms=77")
         self.assertIn("77", self.ok("--profile", "p", "--data-dir", other.data_dir, "topic", "config", "get", "t").out)
+
+    def warned(self, message, *options):
+        self.assertRegex(self.ok(*options, "user", "list").err, f"warning: .*{message}")
+
+    def test_the_admin_socket_needs_neither_the_address_nor_the_login_of_a_profile(self):
+        silent, closed = self.enterContext(socket.create_server(("127.0.0.1", 0))), self.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        login = self.file.with_name("login")
+        login.write_text(LOGIN)
+        for address in (*(f"127.0.0.1:{one.getsockname()[1]}" for one in (silent, closed)), self.local.address_of("SASL_PLAINTEXT")):
+            self.file.write_text(f"bootstrap.servers={address}\n{LOGIN}")
+            for broker in (("--data-dir", self.local.data_dir), ("--admin", self.local.data_dir / "admin.sock")):
+                self.warned("may not be in the cluster of profile 'p'", "--profile", "p", *broker)
+            with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
+                self.warned("may not be in the cluster of profile 'p'", "--client-config", login)
+
+    def test_a_profile_with_only_a_login_means_the_local_broker(self):
+        self.file.write_text(LOGIN + "metadata.recovery.rebootstrap.trigger.ms=1000\n")
+        self.warned("names no cluster", "--profile", "p")
+        with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
+            self.warned("names no cluster")
+            self.ok("--client-config", self.file, "user", "list")
+        self.refused("must not be empty", "--profile", "p", "--bootstrap", "")
+
+    def test_an_empty_option_is_ignored_if_another_names_the_broker(self):
+        self.file.write_text(f"bootstrap.servers={self.local.address}\n")
+        options = {"--bootstrap": self.local.address, "--data-dir": self.local.data_dir, "--profile": "p",
+                   "--admin": self.local.data_dir / "admin.sock", "--client-config": self.file}
+        for named, empty in itertools.permutations(options, 2):
+            if {named, empty} != {"--profile", "--client-config"}:  # they exclude each other
+                self.ok(named, options[named], empty, "", "topic", "list")
+        with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
+            self.refused("must not be empty", "--bootstrap", "")
+        self.assertIn("must not be empty", ctl("--bootstrap", self.local.address, "--data-dir", "", "log", "verify").err)
 
     def test_spellings_of_a_password(self):
         self.ok("user", "create", "u", "--password-stdin", stdin="ü€😀")

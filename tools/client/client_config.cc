@@ -97,6 +97,7 @@ void RefuseIfAboutSecurity(const std::string& key, const std::string& where) {
 
 bool ResemblesServersKey(const std::string& key) {
   const std::string lower = config::ToLower(key);
+  if (lower.ends_with(".ms")) return false;  // such as metadata.recovery.rebootstrap.trigger.ms
   return lower.find("bootstrap") != std::string::npos || lower.ends_with("servers") || lower.ends_with("brokers") ||
          !config::NearestName(key, {"bootstrap.servers"}).empty() ||
          config::EditDistance(key, "metadata.broker.list") <= 3;
@@ -108,6 +109,7 @@ void SetClientProperty(const Property& property, const std::string& where, Clien
   if (ResemblesServersKey(key))
     client.servers_mistake = where + ": '" + key +
                              (property.java.empty() ? "' is empty" : "' is unknown; did you mean 'bootstrap.servers'?");
+  if (key == "security.protocol") client.names_protocol = true;
   if (key == "bootstrap.servers") {
     client.bootstrap_servers = property.java;
   } else if (const auto own = MemberNamed(kClientProperties, key)) {

@@ -2,6 +2,7 @@
 // What every command of chronikctl shares: the global options, the exit codes, and how a command fails.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ struct Globals {
   std::string bootstrap;  // empty: of the broker that data_dir or admin names, else broker.listen of the configuration
   // The listener of `chronikd --dev`. It takes all requests, because a container cannot reach its advertised address.
   std::string dev_broker;
+  std::set<std::string> empty_options;  // given with an empty value, as from an unset variable in a script
   client::ClientConfig client;
   int32_t broker = 0;   // --broker
   bool remote = false;  // the admin API is asked through `bootstrap`

@@ -55,6 +55,8 @@ inline CLI::App* LocalCommand(CLI::App* parent, const std::string& name, const s
   return PlainCommand(parent, name, what, line, [run](Line& l) {
     if (l.globals.broker != 0 || !l.profile.empty())
       throw Failure(kUsage, "this command reads local files, and takes no --broker or --profile");
+    if (l.globals.empty_options.contains("--data-dir") && l.globals.configs.empty())
+      throw Failure(kUsage, "--data-dir must not be empty, unless --config names the broker");
     if (!l.globals.bootstrap.empty()) std::cerr << "chronikctl: this command reads local files, not --bootstrap\n";
     return run(l);
   });

@@ -51,9 +51,11 @@ void AddGlobals(CLI::App* app, Globals* g, std::string* client_config, std::stri
       ->check(CLI::Range(1, 3600))
       ->default_val(15)
       ->type_name("SECONDS");
-  // An unset variable in a script must not lead to this machine's broker.
-  for (const char* name : {"--data-dir", "--admin", "--bootstrap", "--client-config", "--profile"})
-    app->get_option(name)->check([](const std::string& value) { return value.empty() ? "must not be empty" : ""; });
+  for (const char* name : {"--data-dir", "--admin", "--bootstrap", "--client-config", "--profile"}) {
+    app->get_option(name)->each([g, name](const std::string& value) {
+      if (value.empty()) g->empty_options.insert(name);
+    });
+  }
 }
 
 void AddMembership(CLI::App* cluster, const LinePtr& line) {

@@ -83,4 +83,6 @@ int PrintOutcome(const Globals& globals, const Json::Value& json, const Table& t
   return kOk;
 }
 
+void Warn(const std::string& text) { std::cerr << "chronikctl: warning: " << Printable(text) << "\n"; }
+
 }  // namespace chronik::ctl

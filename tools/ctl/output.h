@@ -32,5 +32,7 @@ std::string Text(const Json::Value& value);
 // Prints one of the two, by --format, and returns kOk.
 int PrintOutcome(const Globals& globals, const Json::Value& json, const std::string& text);
 int PrintOutcome(const Globals& globals, const Json::Value& json, const Table& table);
+// Prints one line to standard error.
+void Warn(const std::string& text);
 
 }  // namespace chronik::ctl

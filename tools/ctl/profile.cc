@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/profile.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <map>
@@ -49,47 +50,76 @@ std::string ProfilePath(const std::string& profile) {
 
 constexpr std::string_view kLocalServers = "local";
 
+bool NamesRemoteServers(const client::ClientConfig& client) {
+  return !client.bootstrap_servers.empty() && client.bootstrap_servers != kLocalServers;
+}
+
 client::ClientConfig ReadProfile(const std::string& profile) {
   const std::string path = ProfilePath(profile);
   client::ClientConfig client = client::ReadClientConfig(path);
-  if (!client.bootstrap_servers.empty() || !client.servers_mistake.empty()) return client;
-  if (path == "/etc/chronik/pod.properties") {
-    client.bootstrap_servers = kLocalServers;  // released charts write this profile without an address
-  } else {
-    client.servers_mistake =
-        path +
-        " names no cluster; add bootstrap.servers=HOST:PORT, or bootstrap.servers=local for this machine's broker";
-  }
+  // Released charts write this profile without an address.
+  if (path == "/etc/chronik/pod.properties" && client.bootstrap_servers.empty() && client.servers_mistake.empty())
+    client.bootstrap_servers = kLocalServers;
   return client;
 }
 
-void RequireSameCluster(const Globals& globals, const std::string& profile, const client::ClientConfig& client) {
+// Whether the profile is proven to name another cluster than that of this machine's broker. The admin socket has to
+// work during an outage and without a login, so the attempt is short, and its failure is only a warning.
+bool IsOfAnotherCluster(const Globals& globals, const std::string& profile) try {
+  constexpr int kTimeoutSeconds = 2;
   Globals there = globals;
-  there.client = client;
-  there.bootstrap = client.bootstrap_servers;
+  there.client = ReadProfile(profile);
+  if (!NamesRemoteServers(there.client)) return false;
+  there.bootstrap = there.client.bootstrap_servers;
+  there.timeout_s = std::min(globals.timeout_s, kTimeoutSeconds);
+  const std::string own = GetAdmin(globals, "/v1/cluster")["cluster_id"].asString();
+  if (own.empty()) throw Failure(kNotReachable, "the broker has not joined its cluster yet");
   protocol::MetadataRequest request;
   request.topics.emplace();
-  if (Ask<protocol::MetadataResponse>(there, request).cluster_id !=
-      GetAdmin(globals, "/v1/cluster")["cluster_id"].asString())
-    throw Failure(kUsage,
-                  "--profile " + profile + " names another cluster than the broker at " + AdminAddress(globals));
+  return Ask<protocol::MetadataResponse>(there, request).cluster_id != own;
+} catch (const Failure& failure) {
+  Warn("using this machine's broker, which may not be in the cluster of profile '" + profile + "': " + failure.what());
+  return false;
+}
+
+// For a command that falls back to this machine's broker, because neither an option nor `client` names one. `client` is
+// from `file`, or else from `profile`.
+void CheckFallback(const Globals& globals, const client::ClientConfig& client, const std::string& file,
+                   const std::string& profile) {
+  if (!client.servers_mistake.empty()) throw Failure(kUsage, client.servers_mistake);
+  if (profile.empty()) return;
+  if (file.empty()) {
+    const std::string problem =
+        ProfilePath(profile) +
+        " names no cluster; add bootstrap.servers=HOST:PORT, or bootstrap.servers=local for this machine's broker";
+    if (!client.names_protocol) throw Failure(kUsage, problem);  // it is no login for that broker either
+    Warn("using this machine's broker, because " + problem);
+  } else if (IsOfAnotherCluster(globals, profile)) {
+    throw Failure(kUsage, file + " has no bootstrap.servers, and replaces CHRONIKCTL_PROFILE=" + profile +
+                              ", which names another cluster; add --bootstrap or --data-dir");
+  }
 }
 
 }  // namespace
 
 client::ClientConfig ChooseClientConfig(const Globals& globals, const std::string& file, const std::string& profile) {
   const std::string name = profile.empty() ? Variable("CHRONIKCTL_PROFILE") : profile;
-  if (file.empty() && name.empty()) return {};
-  client::ClientConfig client = file.empty() ? ReadProfile(name) : client::ReadClientConfig(file);
-  if (globals.bootstrap.empty() && !NamesABroker(globals) && client.bootstrap_servers.empty()) {
-    if (!client.servers_mistake.empty()) throw Failure(kUsage, client.servers_mistake);
-    if (!name.empty() && ReadProfile(name).bootstrap_servers != kLocalServers)
-      throw Failure(kUsage, file + " has no bootstrap.servers, and replaces CHRONIKCTL_PROFILE=" + name +
-                                "; add --bootstrap or --data-dir");
+  client::ClientConfig client;
+  if (!file.empty() || !name.empty()) client = file.empty() ? ReadProfile(name) : client::ReadClientConfig(file);
+
+  if (globals.bootstrap.empty() && NamesABroker(globals)) {
+    if (!profile.empty() && IsOfAnotherCluster(globals, profile))
+      throw Failure(kUsage,
+                    "--profile " + profile + " names another cluster than the broker at " + AdminAddress(globals));
+  } else if (globals.bootstrap.empty()) {
+    // An unset variable in a script must not lead to a default broker.
+    const bool is_default = client.bootstrap_servers.empty() || (file.empty() && profile.empty());
+    if (is_default && !globals.empty_options.empty())
+      throw Failure(kUsage,
+                    *globals.empty_options.begin() + " must not be empty, unless another option names the broker");
+    if (client.bootstrap_servers.empty()) CheckFallback(globals, client, file, name);
   }
   if (client.bootstrap_servers == kLocalServers) client.bootstrap_servers.clear();
-  if (!profile.empty() && globals.bootstrap.empty() && NamesABroker(globals) && !client.bootstrap_servers.empty())
-    RequireSameCluster(globals, profile, client);
   return client;
 }
 

@@ -9,7 +9,8 @@
 namespace chronik::ctl {
 
 // The settings of --client-config, else of --profile, else of $CHRONIKCTL_PROFILE; the defaults without any.
-// Failure(kUsage) if the command might reach this machine's broker although another cluster is meant.
+// Failure(kUsage) if the command would reach this machine's broker although another cluster is meant. Warns if it
+// cannot tell.
 client::ClientConfig ChooseClientConfig(const Globals& globals, const std::string& file, const std::string& profile);
 int ProfileList(const Globals& globals);
 
