@@ -27,6 +27,7 @@ struct LinkCommand : LinkSelection {
   bool accept_loss = false;
   Waiting waiting;
   int verify_within_s = 30;
+  bool only_copied = false;
 };
 
 Json::Value PostLink(const Globals& globals, const std::string& action, const LinkCommand& command) {
@@ -176,11 +177,16 @@ void AddLinks(CLI::App* app, const LinePtr& line) {
                    "Deletes the records that the link keeps below the source's log start");
   CLI::App* verify =
       add("verify", "Reads both clusters, and compares their topics, committed records and group offsets",
-          [command](Line& l) { return VerifyLink(l.globals, *command, command->verify_within_s); });
+          [command](Line& l) {
+            return command->only_copied ? VerifyCopiedRecords(l.globals, *command)
+                                        : VerifyLink(l.globals, *command, command->verify_within_s);
+          });
   verify->add_option("--within", command->verify_within_s, "How long a running link may take to catch up")
       ->check(CLI::NonNegativeNumber)
       ->capture_default_str()
       ->type_name("SECONDS");
+  verify->add_flag("--copied", command->only_copied, "Compares only the records that are copied, as for a paused link")
+      ->excludes("--within");
   CLI::App* promote =
       add_change("promote", "Ends the copy once the source is at rest, and opens the topics to producers");
   promote->add_flag("--accept-loss", command->accept_loss,

@@ -12,6 +12,7 @@
 #include "kernel/protocol/generated/describe_share_group_offsets.h"
 #include "kernel/protocol/generated/list_groups.h"
 #include "kernel/protocol/generated/offset_fetch.h"
+#include "tools/ctl/group_client.h"
 
 namespace chronik::ctl {
 namespace {
@@ -83,6 +84,15 @@ OffsetsByGroup ReadGroups(const Globals& globals, const GroupFilter& wanted) {
   return groups;
 }
 
+// A listing leaves out the groups that the client may not describe, which then seem to have no offsets.
+void RequireAccessToGroup(const Globals& globals, const std::string& group) {
+  try {
+    CoordinatorOf(globals, group);
+  } catch (const StaleMetadata&) {
+    return;  // the broker authorizes the request before it looks for the coordinator
+  }
+}
+
 int64_t OffsetIn(const OffsetsByGroup& groups, const std::string& group, const TopicPartition& partition) {
   return groups.contains(group) && groups.at(group).contains(partition) ? groups.at(group).at(partition) : -1;
 }
@@ -134,6 +144,7 @@ Json::Value CompareGroupOffsets(const Globals& source, const Globals& here, Json
     std::erase_if(pending, [](const auto& group) { return group.second.empty(); });
     return pending.empty() || link["state"] == "paused";
   });
+  for (const auto& [group, offsets] : pending) RequireAccessToGroup(here, group);
   result["equal_offsets"] = Json::UInt64{equal};
   return result;
 }

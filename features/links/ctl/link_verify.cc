@@ -5,6 +5,7 @@
 #include <iostream>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "features/links/ctl/link_cursor.h"
 #include "features/links/ctl/link_export.h"
@@ -47,8 +48,10 @@ Json::Value AwaitEnds(const Globals& globals, const std::string& name, const std
 
 class LinkVerifier {
  public:
-  LinkVerifier(const LinkSide& source, const Globals& here, const StableEnds& source_ends)
-      : source_(source), here_(here), source_ends_(source_ends) {
+  enum class Scope : uint8_t { kAll, kCopied };
+
+  LinkVerifier(const LinkSide& source, const Globals& here, StableEnds source_ends, Scope scope)
+      : source_(source), here_(here), source_ends_(std::move(source_ends)), scope_(scope) {
     for (const char* list : {"partitions", "problems", "notes"}) answer_[list] = Json::arrayValue;
   }
 
@@ -64,7 +67,8 @@ class LinkVerifier {
     // A promoted topic may have got further partitions here.
     const int32_t ours =
         topic["cuts"].empty() ? topic["partitions"].asInt() : static_cast<int32_t>(topic["cuts"].size());
-    for (int32_t number = 0; number < std::max(theirs, ours); ++number) {
+    const int32_t count = scope_ == Scope::kCopied ? ours : std::max(theirs, ours);
+    for (int32_t number = 0; number < count; ++number) {
       Json::Value& row = answer_["partitions"].append({});
       row["topic"] = name;
       row["partition"] = number;
@@ -89,6 +93,10 @@ class LinkVerifier {
     try {
       answer_["groups"] = CompareGroupOffsets(source_.globals, here_.globals, link, copied, within_s);
       if (!answer_["groups"]["differences"].empty()) code_ = kDamaged;
+    } catch (const AccessDenied& denied) {
+      // Rights on the topics suffice for this command.
+      answer_["notes"].append(std::string("group offsets are not compared: ") + denied.what());
+      Warn("group offsets are not compared, because this client may not describe the groups");
     } catch (const Failure& failure) {
       answer_["problems"].append("group offsets are " + NoteFailure(failure));
     }
@@ -124,7 +132,7 @@ class LinkVerifier {
     try {
       CompareRecords(partition, topic, row);
       const Json::Value& cut = topic["cuts"][partition.second];
-      if (cut.isNull()) return;
+      if (cut.isNull() || scope_ == Scope::kCopied) return;
       const LeftBehind left = VisitLeftBehind(source_, here_, partition, cut.asInt64(), [](const auto&) {});
       row["left_behind"] = Json::UInt64{left.records};
       if (left.records > 0)
@@ -151,7 +159,7 @@ class LinkVerifier {
     row["end"] = Json::Int64{end};
     row["equal_records"] = Json::UInt64{result.equal};
     NoteDifference(row, result.difference);
-    if (cut.isNull() && end < goal)
+    if (scope_ == Scope::kAll && cut.isNull() && end < goal)
       NoteDifference(row, "the copy ends at offset " + std::to_string(end) + ", the source at " + std::to_string(goal));
   }
 
@@ -172,7 +180,8 @@ class LinkVerifier {
 
   const LinkSide& source_;
   const LinkSide here_;
-  const StableEnds& source_ends_;
+  const StableEnds source_ends_;
+  const Scope scope_;
   Json::Value answer_;
   ExitCode code_ = kOk;
 };
@@ -185,9 +194,21 @@ int VerifyLink(const Globals& globals, const LinkSelection& selection, int withi
   const std::set<std::string> topics = SelectedTopics(before, source.cluster, selection);
   const StableEnds ends = ReadStableEnds(source.cluster, topics);
   const Json::Value link = AwaitEnds(globals, selection.name, topics, ends, within_s);
-  LinkVerifier verifier(source, globals, ends);
+  LinkVerifier verifier(source, globals, ends, LinkVerifier::Scope::kAll);
   verifier.VerifyGroups(link, within_s);
   for (const std::string& name : topics) verifier.VerifyTopic(name, LinkedTopic(link, name), !selection.topics.empty());
+  const int code = verifier.Report();
+  if (code == kDamaged && link["state"] == "paused")
+    Warn("the link is paused, so its source may be ahead; --copied compares only the records that it has copied");
+  return code;
+}
+
+int VerifyCopiedRecords(const Globals& globals, const LinkSelection& selection) {
+  const Json::Value link = GetLink(globals, selection.name);
+  const LinkSide source(SourceOptions(globals, link, selection));
+  LinkVerifier verifier(source, globals, {}, LinkVerifier::Scope::kCopied);
+  for (const std::string& name : SelectedTopics(link, source.cluster, selection))
+    verifier.VerifyTopic(name, LinkedTopic(link, name), !selection.topics.empty());
   return verifier.Report();
 }
 

@@ -4,6 +4,7 @@
 Method: two real brokers. A pause lets the source get ahead by a known amount.
 """
 
+import contextlib
 import json
 import unittest
 
@@ -13,6 +14,7 @@ from chronik_process import deadline_for, free_ports
 from cluster_nodes import read_records
 from link_pair import EARLIEST, PairTest, bound, commit, committed, produce_json
 from links import QUICK, create, delete_records
+from secure_nodes import SecureNode, connect, set_password
 
 
 class Reports(PairTest):
@@ -26,8 +28,11 @@ class Reports(PairTest):
         self.assertIn(f"{topic}-0: 7 at the source, 1 here", self.link("verify", code=11).stdout)
         self.write(self.source, topic, 5)
         self.run_ctl(self.source, "topic", "add-partitions", topic, "--partitions", 2)
-        self.run_ctl(self.source, "topic", "delete", gone)
         new = self.topic("new")
+        copied = json.loads(self.link("verify", "--copied", "--format", "json").stdout)["partitions"]
+        self.assertEqual([(row["topic"], row["equal_records"]) for row in copied], [(gone, 10), (topic, 10)])
+        self.run_ctl(self.source, "topic", "delete", gone)
+        self.assertIn("the source lacks the topic", self.link("verify", "--copied", code=11).stdout)
         rows = json.loads(self.link("verify", "--format", "json", code=11).stdout)["partitions"]
         self.assertEqual([(row["topic"], row["equal_records"], row["difference"]) for row in rows], [
             (gone, 0, "the source lacks the topic"), (new, 0, "the link has not copied the topic"),
@@ -81,6 +86,24 @@ class Reports(PairTest):
         self.accept_loss(self.node, "link", "resume", self.name, announced=f"{topic}: ")
         self.node.await_event(lambda: bound(self.node, topic, EARLIEST) == 5, 30, "the log start follows")
         self.node.await_event(lambda: "link_keeps_records" not in self.health(), 30, "the warning ends")
+
+
+class Rights(PairTest):
+    @staticmethod
+    def make_node():
+        return SecureNode(authorization=True)
+
+    def test_verify_needs_rights_only_on_the_topics(self):
+        commit(self.source, self.group, self.topic("t"), 1)
+        self.start_link()
+        login = self.node.root / "login.properties"
+        login.write_text("security.protocol=sasl_plaintext\nsasl.mechanism=PLAIN\nsasl.username=u\nsasl.password=p\n")
+        with contextlib.closing(connect(self.node.address)) as connection:
+            set_password(connection, "u", "p")
+        # With the second right, the broker lists the group, and then denies its offsets.
+        for right in (("read", "--topic", "*"), ("describe", "--cluster")):
+            self.run_ctl(self.node, "acl", "create", "--allow-principal", "User:u", "--operation", *right)
+            self.assertIn("group offsets are not compared", self.link("verify", "--client-config", login, "--within", 0).stderr)
 
 
 class Export(PairTest):
