@@ -65,6 +65,19 @@ TEST(StorePlacementTest, CopiesReserveTheirRoomOnceForEachDisk) {
   }
 }
 
+TEST(StorePlacementTest, ANeededCopyUsesAnAlmostFullDiskWithSpaceToSpare) {
+  constexpr int64_t kMiB = 1 << 20;
+  // Each copy takes one percent of a disk that is 92 % full.
+  for (const auto& [percent_bytes, expected] : {std::pair(10 * kMiB, 0), {160 * kMiB, 1}, {10'000 * kMiB, 3}}) {
+    Candidate store = Disk("default", 8 * percent_bytes);
+    store.space.total_bytes = 100 * percent_bytes;
+    Placement placement({store}, 80);
+    int copies = 0;
+    while (copies < 10 && placement.Reserve({"default"}, percent_bytes)) ++copies;
+    EXPECT_EQ(copies, expected) << percent_bytes;
+  }
+}
+
 TEST(StorePlacementTest, AChangeOfClassStopsAtTheHighMark) {
   std::vector<Resident> residents(12, {GroupId(2), 0, {"fast"}, 100});
   const MovePlan plan = Placement({Disk("default", 500), Disk("fast", 900)}, 80).Plan(residents, true);
