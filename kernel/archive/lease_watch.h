@@ -39,7 +39,7 @@ class LeaseWatch {
   void OnListed(LeaseMark found, Term own_term, Instant begun);
   void OnListFailed() { watching_since_.reset(); }
 
-  // Whether a sink is not the cluster's if it has no marker, or only older ones than the node has seen: a bare mount
+  // Whether a sink is suspect if it has no marker, or only older ones than the node has seen: a bare mount
   // point, or an old copy. `own` is from before the listing. A sink that this process has accepted has only lost its
   // objects, and is filled again.
   bool NeedsMarker(LeaseMark own) const { return own.epoch > 0 && !listed_in_; }

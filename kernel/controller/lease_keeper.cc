@@ -17,6 +17,13 @@ constexpr std::chrono::seconds kRenewalTimeout{5};
 constexpr std::chrono::seconds kLeaseRetry{2};
 constexpr std::chrono::seconds kLeaseCheckTimeMax{12};
 
+Error WrongSink(const std::string& fault) {
+  return {ErrorCode::kNotFound,
+          "this node's sink " + fault +
+              ", so nothing is archived. Mount or configure the cluster's sink and restart the "
+              "node, or copy all its objects here; to fill this one instead, run `chronikctl archive take-over`"};
+}
+
 }  // namespace
 
 LeaseKeeper::LeaseKeeper(Context& context, NodeIdentity& identity, MetadataClient& metadata,
@@ -36,6 +43,7 @@ void LeaseKeeper::Stop() {
   Cancel();
   timer_.Cancel();
   stall_timer_.Cancel();
+  moved_sink_->Stop();
   client_->Stop();
 }
 
@@ -76,15 +84,8 @@ void LeaseKeeper::Check() {
     context_.archive_monitor.Report(sink::ArchiveMonitor::kLeaseSource,
                                     {.error = "the lease: the snapshot sink leaves a call unanswered"});
   });
-  auto on_listed = [this, term = Own().term, needs_marker = watch_.NeedsMarker(Own()), seen = ExpectedEpoch(),
-                    begun = context_.executor.Now()](Result<archive::LeaseMark> listing) {
-    if (needs_marker && listing.ok() && (markers_.empty() || listing->epoch < seen)) {
-      const std::string fault = markers_.empty() ? "lacks it" : "is an old copy";
-      listing = Error{ErrorCode::kNotFound,
-                      "this node's sink " + fault +
-                          ", so nothing is archived. Mount or configure the cluster's sink and "
-                          "restart the node; to fill this one instead, run `chronikctl archive take-over`"};
-    }
+  auto on_listed = [this, term = Own().term,
+                    begun = context_.executor.Now()](const Result<archive::LeaseMark>& listing) {
     listing.ok() ? watch_.OnListed(*listing, term, begun) : watch_.OnListFailed();
     if (listing.ok()) RememberMarker(listing->epoch);
     Wake();
@@ -97,7 +98,25 @@ void LeaseKeeper::Check() {
       EndCheck(renewed.ok() || !led_throughout || renewed.error().code == ErrorCode::kOverloaded ? Status() : renewed);
     });
   };
-  markers_.Read(metadata_.image()->cluster_id(), on_listed);
+  ReadMarkers(on_listed);
+}
+
+// Finds the newest marker. Fails for a sink that is not the cluster's, until this process has accepted it.
+void LeaseKeeper::ReadMarkers(Callback<Result<archive::LeaseMark>> done) {
+  auto judge = [this, needs_marker = watch_.NeedsMarker(Own()), expected = ExpectedEpoch(),
+                done = std::move(done)](const Result<archive::LeaseMark>& newest) mutable {
+    if (!needs_marker || !newest.ok()) return done(newest);
+    if (markers_.empty()) return done(WrongSink("lacks it"));
+    if (newest->epoch >= expected) return done(newest);
+    moved_sink_->Run(metadata_.image(), [newest, done = std::move(done)](const Status& complete) mutable {
+      if (!complete.ok()) return done(WrongSink("is an old copy (" + complete.error().message + ")"));
+      CHRONIK_LOG(kWarn) << "archive: the sink is a copy from " << FormatUtc(static_cast<int64_t>(newest->epoch))
+                         << ". It has the newest chunks of this node's replicas, so archiving continues there. Do not "
+                            "return to the original";
+      done(newest);
+    });
+  };
+  markers_.Read(metadata_.image()->cluster_id(), std::move(judge));
 }
 
 // A node that has joined a running cluster has seen no marker yet, but the others store one at each renewal.

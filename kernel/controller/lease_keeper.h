@@ -14,6 +14,7 @@
 #include "kernel/base/timer.h"
 #include "kernel/controller/lease_markers.h"
 #include "kernel/controller/metadata_client.h"
+#include "kernel/controller/moved_sink_check.h"
 #include "kernel/controller/node_identity.h"
 #include "kernel/controller/status_exchange.h"
 
@@ -38,6 +39,7 @@ class LeaseKeeper final : public Cancellable {
   bool HasRoom() const;
   bool ShouldRenew(archive::LeaseMark found) const;
   void Check();
+  void ReadMarkers(Callback<Result<archive::LeaseMark>> done);
   uint64_t ExpectedEpoch() const;
   void RememberMarker(uint64_t epoch);
   void MarkAndRenew(archive::LeaseMark found, metadata::TermFloor floor, Callback<Status> done);
@@ -52,6 +54,7 @@ class LeaseKeeper final : public Cancellable {
   Callback<const archive::Access&> on_access_;
   const std::shared_ptr<sink::SinkClient> client_;
   LeaseMarkers markers_{*client_, context_.settings.archive.lease_page_markers};
+  const std::shared_ptr<MovedSinkCheck> moved_sink_ = std::make_shared<MovedSinkCheck>(context_, *client_);
   archive::LeaseWatch watch_;
   std::optional<archive::Access> access_;
   Timer timer_;
