@@ -23,6 +23,8 @@ DEFINE_string(data_dir, "", "Where this node stores everything (broker.data_dir)
 DEFINE_string(check_plugins, "", "How plugins are held to their contract (plugins.checks): off, report or full.");
 DEFINE_string(plugin_dir, "", "Where plugins are looked for (broker.plugin_dir).");
 DEFINE_bool(dev, false, "Run a throw-away broker for tests, and print its address. Its data is deleted when it ends.");
+DEFINE_bool(trust_environment, false,
+            "For development: accept plugins that others may change, and LD_ or unknown CHRONIK_ variables.");
 DEFINE_string(apply, "", "With --dev: create the topics, users, ACLs, quotas and queues of this file first.");
 DEFINE_bool(restore, false, "Found a new cluster in an empty data directory from the archive in the snapshot sink.");
 DEFINE_string(restore_from, "", "The same, if the sink holds several clusters.");
@@ -49,7 +51,7 @@ struct FlagRow {
   bool overrides = false;  // a key of the registry
 };
 
-constexpr std::array<FlagRow, 23> kFlags = {{{"config", "FILE"},
+constexpr std::array<FlagRow, 24> kFlags = {{{"config", "FILE"},
                                              {"cluster-config", "FILE"},
                                              {"node-id", "N", Action::kServe, true},
                                              {"listen", "HOST:PORT", Action::kServe, true},
@@ -61,6 +63,7 @@ constexpr std::array<FlagRow, 23> kFlags = {{{"config", "FILE"},
                                              {"check-plugins", "LEVEL", Action::kServe, true},
                                              {"dev", ""},
                                              {"apply", "FILE"},
+                                             {"trust-environment", ""},
                                              {"restore", ""},
                                              {"restore-from", "CLUSTER_ID"},
                                              {"restore-skip-damaged", ""},
@@ -159,6 +162,7 @@ class Scanner {
     if (row.value.empty() && text != "true") return;  // --check-config=false
     if (row.overrides) out_.overrides.emplace(row.name, text);
     if (row.name == "dev") out_.dev = true;
+    if (row.name == "dev" || row.name == "trust-environment") out_.trusts_environment = true;
     if (row.name == "apply") out_.apply = text;
     if (row.name == "restore-from") out_.restore = text;
     if (row.name == "restore" && !out_.restore) out_.restore = "";

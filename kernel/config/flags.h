@@ -30,6 +30,7 @@ struct CommandLine {
   std::optional<std::string> restore;               // --restore: empty, or the cluster id of --restore-from
   bool restore_skips_damage = false;
   bool dev = false;
+  bool trusts_environment = false;               // --dev implies it
   std::optional<std::string> apply;              // the file of --apply
   std::vector<std::string> config_files;         // --config, then --cluster-config
   std::map<std::string, std::string> overrides;  // flags that override a key: "data-dir" -> value (Inputs::flags)

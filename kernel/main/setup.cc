@@ -42,8 +42,11 @@ std::string DefaultPluginDirectory() {
 config::Inputs ReadAll(const config::CommandLine& command_line) {
   config::Inputs inputs = config::ReadInputs(command_line);
   inputs.defaults["broker.plugin_dir"] = DefaultPluginDirectory();
-  if (command_line.dev) {
+  if (command_line.trusts_environment) {
     inputs.allow_unknown_variables = true;  // a CI job has its own, such as CHRONIK_VERSION
+    inputs.defaults.emplace("plugins.allow_ld_env", "true");
+  }
+  if (command_line.dev) {
     inputs.defaults.insert({
         {"admin.remote", "open"},
         {"broker.http_listen", "127.0.0.1:0"},
@@ -51,7 +54,6 @@ config::Inputs ReadAll(const config::CommandLine& command_line) {
         {"groups.initial_rebalance_delay", "0s"},
         {"groups.offsets_topic_partitions", "1"},
         {"log.level", "warn"},
-        {"plugins.allow_ld_env", "true"},
         {"plugins.allow_volatile_log_store", "true"},
         {"plugins.log_store.journal_file_size", "4MiB"},
         {"plugins.log_store.sync", "interval"},
@@ -65,7 +67,7 @@ config::Inputs ReadAll(const config::CommandLine& command_line) {
 host::LoadRules Rules(config::Loader& loader, const config::CommandLine& command_line) {
   host::LoadRules rules;
   // The workspaces and tool caches of CI systems are often writable by all, or belong to another user.
-  if (command_line.dev) rules.writers = host::Writers::kAnyone;
+  if (command_line.trusts_environment) rules.writers = host::Writers::kAnyone;
   if (const auto directory = loader.Peek("broker.plugin_dir"))
     rules.directory = fs::absolute(std::get<std::string>(*directory));
   if (const auto allowed = loader.Peek("plugins.allow_ld_env")) rules.allow_ld_env = std::get<bool>(*allowed);

@@ -66,6 +66,8 @@ class DevBroker(CtlTest):
                 production = self.start("--http-listen=127.0.0.1:0", mode="--data-dir=data", **variables)
                 self.assertIn(refusal, production.communicate(timeout=120)[1])
                 self.assertEqual(production.returncode, 78)
+                trusting = self.start("--check-config", mode="--trust-environment", **variables)
+                self.assertEqual(trusting.wait(120), 78 if refusal == "allow_volatile_log_store" else 0)
                 broker = self.start(**variables)
                 address = broker.stdout.readline().strip() or self.fail(broker.stderr.read())
                 self.ok("--timeout", 50, "--bootstrap", address, "topic", "create", "t")
