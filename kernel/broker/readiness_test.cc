@@ -30,7 +30,7 @@ class ReadinessTest : public ClusterTest, public testing::WithParamInterface<boo
                                         .directory = "other",
                                         .log = &store,
                                         .control = environment.control,
-                                        .start = [] { return Status(); }});
+                                        .start = [](const stores::Label&) { return Status(); }});
   }
 
   // Returns what the metadata said of broker 1 when it had started.

@@ -24,7 +24,7 @@ class StoreMoveTest : public ClusterTest {
                                           .log = &*second_log_,
                                           .control = &threads_.Add(),
                                           .space = [this] { return SpaceOf(second_disk_); },
-                                          .start = [] { return Status(); },
+                                          .start = [](const stores::Label&) { return Status(); },
                                           .failure = [] { return std::string(); }});
     };
   }

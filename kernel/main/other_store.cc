@@ -7,7 +7,7 @@
 #include "kernel/main/data_directory.h"
 #include "kernel/main/old_copy.h"
 #include "kernel/main/resources.h"
-#include "kernel/main/store_owner.h"
+#include "kernel/main/store_label.h"
 
 namespace chronik::main {
 
@@ -40,9 +40,10 @@ Status OtherStore::Create(std::optional<host::CheckLevel> level) {
   return CheckStore(setup_.settings, log_, &settings_);
 }
 
-Status OtherStore::Start(const model::Life& life) {
+Status OtherStore::Start(const model::Life& life, const stores::Label& known) {
   const std::string& data_dir = setup_.settings.broker.data_dir;
-  CHRONIK_RETURN_IF_ERROR(CheckStoreOwner(settings_.directory, data_dir));
+  const std::optional<StoreOwner> other = FindOtherOwner(settings_.directory, data_dir);
+  if (other && !MayReplaceOwner(*other, data_dir, known.stamp)) return StoreOfOtherOwner(*other, data_dir);
   MakeWritableIfRestored(settings_.directory, kStoreOwnerFile);
   // An established node may have filled the store under a release that does not record the owner.
   if (!life.established) CHRONIK_RETURN_IF_ERROR(SetStoreOfOldCopyAside(settings_.directory, data_dir));
@@ -51,9 +52,23 @@ Status OtherStore::Start(const model::Life& life) {
   CHRONIK_RETURN_IF_ERROR(path_.Add(logs));
   CHRONIK_RETURN_IF_ERROR(plugin_.Start(log_.sink()));
   CHRONIK_RETURN_IF_ERROR(path_.Check());
+  if (other) CHRONIK_RETURN_IF_ERROR(TakeFrom(*other, known));
+  in_use_.emplace(settings_.directory);
   // A full store has to start, so that something can be deleted.
-  const Status recorded = RecordStoreOwner(settings_.directory, data_dir, life.incarnation);
+  const Status recorded = RecordStoreOwner(settings_.directory, data_dir, life.incarnation, known.stamp + 1);
   if (!recorded.ok()) CHRONIK_LOG(kWarn) << recorded.error();
+  return {};
+}
+
+// A data directory that was copied while its node ran lacks the stamps of the later writes. The label is also one ahead
+// after a crash between the two writes of a stamp, but only `owner.stamp` can tell that from a later start.
+Status OtherStore::TakeFrom(const StoreOwner& owner, const stores::Label& known) {
+  const std::string& data_dir = setup_.settings.broker.data_dir;
+  const Result<stores::Label> found = ReadStoreLabel(log_);
+  if (!found.ok()) return found.error();
+  if (owner.stamp > 0 ? stores::IsAhead(*found, known) : *found != known) return StoreOfOtherOwner(owner, data_dir);
+  CHRONIK_LOG(kWarn) << "store '" << settings_.name << "' passes from the data directory " << owner.data_dir
+                     << " to its copy " << data_dir << ". Keep the copy: the original cannot use the store again";
   return {};
 }
 
@@ -78,7 +93,7 @@ stores::StoreOptions OtherStore::options(const model::Life& life) {
           &log_,
           &control_,
           [this, directory] { return CheckPath() ? SpaceOf(directory) : model::DiskSpace{}; },
-          [this, life] { return Start(life); },
+          [this, life](const stores::Label& known) { return Start(life, known); },
           [this] { return Failure(); }};
 }
 

@@ -6,12 +6,15 @@
 #include <future>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 
 #include "kernel/host/contract_log_store.h"
 #include "kernel/host/plugin_slot.h"
+#include "kernel/main/directory_in_use.h"
 #include "kernel/main/path_guard.h"
 #include "kernel/main/setup.h"
+#include "kernel/main/store_owner.h"
 #include "kernel/model/life.h"
 #include "kernel/server/shard.h"
 #include "kernel/stores/store.h"
@@ -34,8 +37,9 @@ class OtherStore {
   void Destroy() { plugin_.Destroy(); }
 
  private:
-  // These two run on `control_`.
-  Status Start(const model::Life& life);
+  // These three run on `control_`.
+  Status Start(const model::Life& life, const stores::Label& known);
+  Status TakeFrom(const StoreOwner& owner, const stores::Label& known);
   bool CheckPath();
   std::string Failure();
 
@@ -47,6 +51,7 @@ class OtherStore {
   host::PluginSlot<chr_log_store, host::ContractLogStore> plugin_;
   log::LogStore log_;
   PathGuard path_;
+  std::optional<DirectoryInUse> in_use_;  // a plugin need not lock its files
   std::mutex mutex_;
   std::string path_failure_;  // guarded by mutex_
   std::promise<bool> stopped_;

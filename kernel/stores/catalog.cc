@@ -86,6 +86,10 @@ Result<Catalog> DecodeCatalog(ByteView bytes) {
   return catalog;
 }
 
+Label KnownLabel(const Catalog& catalog, const std::string& name) {
+  return catalog.contains(name) ? catalog.at(name).label : Label{};
+}
+
 std::string OwnerOf(const Catalog& catalog, const Label& label) {
   for (const auto& [name, entry] : catalog) {
     if (label.id != 0 && entry.label.id == label.id) return name;
@@ -95,7 +99,7 @@ std::string OwnerOf(const Catalog& catalog, const Label& label) {
 
 Verdict JudgeStore(const Catalog& catalog, const std::string& name, const Label& found, bool has_logs) {
   using enum model::StoreState;
-  const Label known = catalog.contains(name) ? catalog.at(name).label : Label{};
+  const Label known = KnownLabel(catalog, name);
   const std::string owner = OwnerOf(catalog, found);
   if (owner.empty() && has_logs) return {kForeign, "it has logs of another node, or of an earlier data directory"};
   if (owner.empty() && (known.id == 0 || CHRONIK_MUTANT(empty_store_is_trusted))) return {kOnline};

@@ -48,6 +48,8 @@ Result<Label> DecodeLabel(ByteView bytes);
 Bytes EncodeCatalog(const Catalog& catalog);
 Result<Catalog> DecodeCatalog(ByteView bytes);
 
+// Zero for a store that is not in the catalog.
+Label KnownLabel(const Catalog& catalog, const std::string& name);
 // Whether the store has been written after the catalog's last knowledge of it.
 inline bool IsAhead(const Label& found, const Label& known) { return found.stamp > known.stamp + 1; }
 

@@ -21,10 +21,10 @@ void Store::Call(ShardId shard, Callback<T> done, Work work) {
   CallOn<T>(*options_.control, *lane.executor, finish, std::move(work));
 }
 
-void Store::Start(uint32_t cluster_version, Callback<Result<std::vector<GroupId>>> done) {
-  Call(ShardId(0), std::move(done), [this, cluster_version](auto answer) {
+void Store::Start(uint32_t cluster_version, const Label& known, Callback<Result<std::vector<GroupId>>> done) {
+  Call(ShardId(0), std::move(done), [this, cluster_version, known](auto answer) {
     log().SetClusterVersion(cluster_version);
-    const Status started = options_.start();
+    const Status started = options_.start(known);
     started.ok() ? answer(log().ListGroups()) : answer(started.error());
   });
 }

@@ -11,6 +11,7 @@
 #include "kernel/base/async.h"
 #include "kernel/log/log_store.h"
 #include "kernel/model/stores.h"
+#include "kernel/stores/catalog.h"
 #include "kernel/stores/catch_up_room.h"
 
 namespace chronik::stores {
@@ -24,8 +25,8 @@ struct StoreOptions {
   Executor* control = nullptr;
   std::function<model::DiskSpace()> space = {};  // called on `control`; may be empty
   // The default store has neither of these: it runs already, and the node ends with it.
-  std::function<Status()> start = {};         // called on `control`
-  std::function<std::string()> failure = {};  // why the plugin has given up, if it has; any thread
+  std::function<Status(const Label&)> start = {};  // called on `control`, with the label that the catalog knows
+  std::function<std::string()> failure = {};       // why the plugin has given up, if it has; any thread
 };
 
 // Calls run on the shard that they name, and call back there, never inside the call.
@@ -39,7 +40,7 @@ class Store {
   CatchUpRoom& catch_up_room() { return catch_up_room_; }
 
   // Shard 0. Answers with the groups that the store holds.
-  void Start(uint32_t cluster_version, Callback<Result<std::vector<GroupId>>> done);
+  void Start(uint32_t cluster_version, const Label& known, Callback<Result<std::vector<GroupId>>> done);
   void SetClusterVersion(uint32_t version);  // shard 0
   void Measure(Callback<Result<model::DiskSpace>> done);
   void Open(ShardId shard, GroupId group, bool create, Callback<Result<log::OpenedGroup>> done);

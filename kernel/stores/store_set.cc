@@ -76,6 +76,7 @@ void StoreSet::OnCatalog(const Result<Bytes>& stored) {
   catalog_ = *std::move(catalog);
   for (size_t i = 1; i < members_.size(); ++i)
     members_[i].store->Start(std::max<uint32_t>(default_store_->log().cluster_version(), metadata::kStoresVersion),
+                             KnownLabel(catalog_, members_[i].name),
                              [this, i](const auto& groups) { OnStarted(i, groups); });
   std::erase_if(catalog_, [this](const auto& known) {
     return known.second.logs.empty() && known.second.set_aside.empty() &&

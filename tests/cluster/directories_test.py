@@ -15,6 +15,7 @@ from cluster.storage_test import await_named, create, give_stores, write
 from cluster_nodes import ClusterTest, await_healthy, ctl, read_all
 
 DISPLACED = "does not lead to the directory that is in use"
+NOT_ITS_STORE = "belongs to the data directory"
 
 
 def contents(directory):
@@ -73,18 +74,55 @@ class Stores(ClusterTest):
         self.assertTrue(contents(self.store) == before, "the mounted disk was written to")
         self.check_serves(self.node)
 
-    def test_a_copy_of_the_data_directory_gets_the_store_only_when_the_original_is_gone(self):
+    def copy_data_directory(self):
         copy = Chronikd(self.node.args, env=self.node.env)
-        shutil.copytree(self.node.data_dir, copy.data_dir)
+        self.addCleanup(copy.__exit__, None, None, None)
+        shutil.copytree(self.node.data_dir, copy.data_dir, ignore=shutil.ignore_patterns("admin.sock"))
+        return copy
+
+    def check_is_refused(self, node):
         before = contents(self.store)
+        self.assertIn(NOT_ITS_STORE, ctl(node, "--config", self.node.root / "stores.toml", "log", "verify").stderr)
+        node.start()
+        await_named(node, NOT_ITS_STORE)
+        self.assertEqual(node.terminate(), 0)
+        self.assertTrue(contents(self.store) == before, "the store was written to")
+
+    def forget_owner_stamp(self):
+        """Leaves owner.json as release 0.4.0 writes it."""
+        owner = json.loads((self.store / "data/owner.json").read_text())
+        del owner["stamp"]
+        (self.store / "data/owner.json").write_text(json.dumps(owner))
+
+    def test_a_data_directory_that_is_moved_by_copying_takes_its_store_along(self):
+        copy = self.copy_data_directory()
         verified = ctl(copy, "--config", self.node.root / "stores.toml", "log", "verify")
-        with copy:
-            self.assertIn("belongs to the data directory", verified.stderr)
-            await_named(copy, "belongs to the data directory")
-            self.assertEqual(copy.terminate(), 0)
-            self.assertTrue(contents(self.store) == before, "the original's store was written to")
-            shutil.rmtree(self.node.data_dir)
-            self.check_serves(copy)
+        self.assertEqual((verified.returncode, "would take it over" in verified.stderr), (0, True), verified)
+        self.check_serves(copy)
+        self.assertIn("passes from the data directory", copy.log)
+        self.check_is_refused(self.node)
+        self.check_serves(copy)
+
+    def test_a_backup_leaves_the_store_to_the_original_that_has_run_since(self):
+        backup = self.copy_data_directory()
+        self.check_serves(self.node)
+        self.check_is_refused(backup)
+        self.check_serves(self.node)
+
+    def test_a_snapshot_leaves_the_store_to_the_original_that_still_runs(self):
+        self.node.start()
+        await_healthy([self.node])
+        self.node.freeze()
+        self.check_is_refused(self.copy_data_directory())
+
+    def test_the_label_exposes_a_backup_if_the_owner_file_does_not(self):
+        backup = self.copy_data_directory()
+        self.check_serves(self.node)
+        self.forget_owner_stamp()
+        backup.start()
+        await_named(backup, NOT_ITS_STORE)
+        self.assertEqual(backup.terminate(), 0)
+        self.check_serves(self.node)
 
     def test_verify_reports_a_store_that_is_absent_or_of_another_time(self):
         verify = ("--config", self.node.root / "stores.toml", "log", "verify")
@@ -135,7 +173,7 @@ class Sinks(ClusterTest):
         self.node.restart()
         self.check_tiered(acked)
 
-    def test_an_old_copy_of_the_sink_takes_no_record_until_an_operator_says_so(self):
+    def copy_sink_and_renew_lease(self):
         def seen_epoch():
             return json.loads((self.node.data_dir / "identity.json").read_text()).get("sink_epoch", 0)
 
@@ -144,6 +182,28 @@ class Sinks(ClusterTest):
         copied = max(int(path.name.split("-")[2]) for path in objects(self.sink) if path.name.startswith("lease-"))
         self.node.start()
         self.node.await_event(lambda: seen_epoch() > copied, 60, "the lease is renewed again")
+
+    def test_a_moved_sink_takes_records_once_it_has_all_chunks(self):
+        acked = write(self.node, "t")
+        self.check_tiered(acked)
+        self.copy_sink_and_renew_lease()
+        acked += write(self.node, "t")
+        self.check_tiered(acked)
+        self.node.kill()
+        mount(self.disk, self.sink.bucket)
+        self.node.start()
+        acked += write(self.node, "t")
+        await_named(self.node, "/chunk-")
+        await_named(self.node, "is an old copy (the newest chunk of t-0")
+        self.node.terminate()
+        shutil.copytree(self.sink.bucket.with_name("hidden"), self.sink.bucket, dirs_exist_ok=True,
+                        ignore=shutil.ignore_patterns("lease-*"))
+        self.node.start()
+        self.check_tiered(acked)
+        self.assertIn("the sink is a copy from", self.node.log)
+
+    def test_an_old_copy_of_the_sink_takes_no_record_until_an_operator_says_so(self):
+        self.copy_sink_and_renew_lease()
         self.node.terminate()
         mount(self.disk, self.sink.bucket)
         self.node.start()

@@ -16,6 +16,7 @@
 #include "kernel/host/plugin_instance.h"
 #include "kernel/host/tasks.h"
 #include "kernel/main/setup.h"
+#include "kernel/main/store_label.h"
 #include "kernel/main/store_owner.h"
 #include "kernel/metadata/apply.h"
 #include "kernel/metadata/command.h"
@@ -23,6 +24,7 @@
 #include "kernel/replica/checkpoint.h"
 #include "kernel/server/shard.h"
 #include "kernel/stores/catalog.h"
+#include "tools/ctl/output.h"
 #include "tools/ctl/where.h"
 
 namespace chronik::ctl {
@@ -90,12 +92,19 @@ struct OfflineStore::Impl {
   void StartOther(const main::Setup& setup, size_t index, const stores::Catalog& catalog) {
     const config::StoreSettings& settings = setup.settings.stores[index];
     const std::filesystem::path directory = main::InstanceOf(setup.settings, settings).data_dir;
-    const Status owned = main::CheckStoreOwner(settings.directory, setup.settings.broker.data_dir);
-    if (!owned.ok() || !std::filesystem::is_directory(directory)) {
-      problem = "store '" + settings.name +
-                "': " + (owned.ok() ? "there is no log in " + settings.directory : owned.error().message);
+    const std::string& data_dir = setup.settings.broker.data_dir;
+    const auto other = main::FindOtherOwner(settings.directory, data_dir);
+    if (other && !main::MayReplaceOwner(*other, data_dir, stores::KnownLabel(catalog, settings.name).stamp)) {
+      problem = "store '" + settings.name + "': " + main::StoreOfOtherOwner(*other, data_dir).message;
       return;
     }
+    if (!std::filesystem::is_directory(directory)) {
+      problem = "store '" + settings.name + "': there is no log in " + settings.directory;
+      return;
+    }
+    if (other)
+      Warn(other->store + " belongs to the data directory " + other->data_dir + ", and a broker on " + data_dir +
+           " would take it over. To check a backup, configure its own copy of each store");
     Start(setup.store_plugins[index], settings.plugin, directory);
     const stores::Verdict verdict = Judge(settings.name, catalog);
     if (verdict.state != model::StoreState::kOnline)
@@ -103,10 +112,7 @@ struct OfflineStore::Impl {
   }
 
   stores::Verdict Judge(const std::string& name, const stores::Catalog& catalog) const {
-    const auto record = store->OpenGroup(stores::kRecordGroup, ShardId(0), false);
-    if (!record.ok()) return {model::StoreState::kFailed, "its label: " + record.error().message};
-    const auto label = record->checkpoint_damage ? *record->checkpoint_damage : stores::DecodeLabel(record->checkpoint);
-    store->CloseGroup(record->handle);
+    const auto label = main::ReadStoreLabel(*store);
     if (!label.ok()) return {model::StoreState::kFailed, label.error().message};
     return stores::JudgeStore(catalog, name, *label, HasLogs());
   }

@@ -34,7 +34,7 @@ class OtherStore {
   }
 
   stores::StoreOptions options(const std::string& name, const std::string& storage_class) {
-    const auto start = [this]() -> Status {
+    const auto start = [this](const stores::Label&) -> Status {
       if (files_->MakeDirectory(directory_) != 0 || files_->SyncDirectory("/data") != 0)
         return Error{ErrorCode::kStorage, "its directory cannot be made"};
       return store_.Start(log_.sink());
