@@ -70,6 +70,11 @@ class Upgrade(unittest.TestCase):
             "phase": "Running", "conditions": [{"type": "Ready", "status": str(ready)}],
             "containerStatuses": [{"name": "chronik", "ready": ready, "state": {state: {}}}]}}, "PATCH")
 
+        def counted() -> bool:
+            statuses = [status for pod in self.objects("pods").values() for status in pod["status"].get("containerStatuses", ())]
+            return self.ask("statefulsets/chronik")["status"].get("readyReplicas", 0) == sum(status["ready"] for status in statuses)
+        wait_until(counted, 60, "the StatefulSet counts the ready pods")
+
     def await_replacement(self, ordinal: int, before: dict[str, str]) -> None:
         name = f"chronik-{ordinal}"
         wait_until(lambda: self.uids().get(name) not in (None, before[name]), 60, f"{name} is replaced")
@@ -217,11 +222,40 @@ class Upgrade(unittest.TestCase):
         self.assertNotIn("disk2", self.mounted(0)["chronik.toml"])
         self.assertLess(claims.items(), self.uids("persistentvolumeclaims").items())
 
-    def test_the_installed_tag_may_be_a_fraction(self) -> None:
-        self.install("image.tag=0.3")
+    def test_a_fraction_is_refused_as_the_tag_only_if_it_has_lost_a_zero(self) -> None:
+        self.install("image.tag=0.10")
         upgrade = ("helm", "upgrade", "chronik", CHART, "--reuse-values")
-        self.call(*upgrade, "--set-json=image.tag=0.3")
-        self.assertRaisesRegex(AssertionError, "in quotes", self.call, *upgrade, "--set-json=image.tag=0.40")
+        self.assertRaisesRegex(AssertionError, "in quotes", self.call, *upgrade, "--set-json=image.tag=0.10")
+        self.assertIn("WARNING: image.tag is the number 0.11", self.call(*upgrade, "--set-json=image.tag=0.11"))
+
+    def test_a_node_is_scaled_away_before_its_probe_has_failed(self) -> None:
+        self.install("replicas=4")
+        self.report(3)
+        self.refused("replicas=2", "chronik-2, which is ready")
+        self.report(0, False)
+        self.refused("replicas=3", "chronik-3, which is ready")
+        self.report(0)
+        self.assertIn("WARNING: pod chronik-3 was still ready", self.upgrade("replicas=3"))
+
+    def test_a_terminating_pod_is_noticed_while_it_is_ready(self) -> None:
+        self.install()
+        self.ask("pods/chronik-0", {"metadata": {"finalizers": ["example.org/test"]}}, "PATCH")
+        self.ask("pods/chronik-0", method="DELETE")
+        wait_until(lambda: self.ask("statefulsets/chronik")["status"]["updatedReplicas"] == 2, 60, "the controller has seen it")
+        self.refused(RESTART, "chronik-0 is terminating")
+
+    def test_a_ready_release_needs_only_the_rights_on_its_own_objects(self) -> None:
+        for release in RELEASES:
+            with self.subTest(release):
+                pods = self.install(release=release)
+                files = self.mounted(0)
+                self.call("kubectl", "create", "role", "deployer", "--verb=*",
+                          "--resource=configmaps,poddisruptionbudgets,secrets,services,statefulsets")
+                self.call("kubectl", "create", "rolebinding", "deployer", "--role=deployer", "--user=deployer")
+                self.assertRaisesRegex(AssertionError, "forbidden", self.call, "kubectl", "--as=deployer", "get", "pods")
+                self.call("helm", "upgrade", "chronik", CHART, "--reuse-values", "--set=config=[log]", "--kube-as-user=deployer")
+                self.await_replacement(2, pods)
+                self.assertEqual(self.mounted(0), files)
 
     def test_outside_access_is_restricted(self) -> None:
         self.install("external.addresses={a:1,b:1,c:1},external.tlsSecret=s")

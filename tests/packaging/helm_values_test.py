@@ -86,6 +86,10 @@ class Values(unittest.TestCase):
         self.assertEqual(bare, quoted)
         self.assertEqual(re.findall(r'"\w+": 20261231|e\+07', json.dumps(bare)), [])
 
+    def test_a_fraction_as_the_tag_draws_a_warning(self) -> None:
+        self.assertRegex(json.dumps(render({"image.tag": 0.4})), r'image.tag is the number 0.4.*"image": "[^"]*:0.4"')
+        self.assertNotIn("warning", json.dumps(render({"image.tag": "0.4"})))
+
     def test_each_value_refuses_another_type(self) -> None:
         for path, kind in places():
             # The command line sets image.repository, and so replaces these two.
@@ -97,7 +101,7 @@ class Values(unittest.TestCase):
     def test_refusals_name_the_value(self) -> None:
         ranges, policy = "external.loadBalancerSourceRanges", "external.externalTrafficPolicy"
         for values, message in (
-                ({"image.tag": 1.10}, "tag must be in quotes"), ({"podLabels.a": 10**17 + 1}, "a must be in quotes"),
+                ({"podLabels.a": 10**17 + 1}, "a must be in quotes"),
                 ({"replicas": -1}, "not -1"), ({"replicas": 2.5}, "not 2.5"), ({"replicas": ""}, "replicas needs a value"),
                 ({"security.authorization": ""}, "authorization needs a value"), ({"rollout.maxWaitSeconds": 0}, "not 0"),
                 ({"persistence.size": "20GB"}, 'not "20GB"'), ({"persistence.stores.a": {}}, "stores.a.size must"),

@@ -1,16 +1,42 @@
 {{/* Compares the values with the installed release. `helm template` sees no cluster, so there these templates find nothing. */}}
 
-{{/* The state of the release's pods by their ordinals, as JSON. */}}
+{{/* Takes a pod or a pod template, and gives its ConfigMap and checksum as JSON. */}}
+{{- define "chronik.podVersion" -}}
+{{- $pod := dict "configMap" "" "checksum" (dig "annotations" "checksum/pod" "" .metadata) }}
+{{- range .spec.volumes }}
+  {{- if and (eq .name "config") .configMap }}{{ $_ := set $pod "configMap" .configMap.name }}{{ end }}
+{{- end }}
+{{- toJson $pod }}
+{{- end -}}
+
+{{/*
+The state of the release's pods by their ordinals, as JSON. Helm's account may lack the right to list pods, and a template cannot catch
+that error. So they are listed only if the StatefulSet does not report all as ready and updated. A terminating pod is not "updated".
+*/}}
 {{- define "chronik.livePods" -}}
-{{- $prefix := printf "%s-" (include "chronik.name" .) }}
 {{- $pods := dict }}
 {{- if .Release.IsUpgrade }}
+  {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "chronik.name" .) }}
+  {{- $steady := and $set (eq (int $set.metadata.generation) (int $set.status.observedGeneration)) }}
+  {{- range list "replicas" "readyReplicas" "updatedReplicas" }}
+    {{- $steady = and $steady (eq (int (get $set.status .)) (int $set.spec.replicas)) }}
+  {{- end }}
+  {{- if $steady }}
+    {{- $pod := set (include "chronik.podVersion" $set.spec.template | fromJson) "state" "ready" }}
+    {{- range until (int $set.spec.replicas) }}{{ $_ := set $pods (toString .) $pod }}{{ end }}
+  {{- else }}
+    {{- $pods = include "chronik.listPods" . | fromJson }}
+  {{- end }}
+{{- end }}
+{{- toJson $pods }}
+{{- end -}}
+
+{{- define "chronik.listPods" -}}
+{{- $prefix := printf "%s-" (include "chronik.name" .) }}
+{{- $pods := dict }}
 {{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
   {{- if regexMatch (printf "^%s[0-9]+$" (regexQuoteMeta $prefix)) .metadata.name }}
-    {{- $pod := dict "configMap" "" "state" "down" "checksum" (dig "annotations" "checksum/pod" "" .metadata) }}
-    {{- range .spec.volumes }}
-      {{- if and (eq .name "config") .configMap }}{{ $_ := set $pod "configMap" .configMap.name }}{{ end }}
-    {{- end }}
+    {{- $pod := set (include "chronik.podVersion" . | fromJson) "state" "down" }}
     {{- range .status.containerStatuses }}
       {{- if and (eq .name "chronik") (hasKey .state "running") (not .ready) }}{{ $_ := set $pod "state" "not serving" }}{{ end }}
     {{- end }}
@@ -20,7 +46,6 @@
     {{- if .metadata.deletionTimestamp }}{{ $_ := set $pod "state" "terminating" }}{{ end }}
     {{- $_ := set $pods (trimPrefix $prefix .metadata.name) $pod }}
   {{- end }}
-{{- end }}
 {{- end }}
 {{- toJson $pods }}
 {{- end -}}
@@ -47,14 +72,34 @@
 {{- end }}
 {{- end -}}
 
+{{/*
+A pod counts as ready for some seconds after its node is decommissioned, so the chart cannot tell it from a member. Its removal draws only
+this warning if it is the only one, and the other pods are ready and a majority.
+*/}}
+{{- define "chronik.scaleWarning" -}}
+{{- $replicas := .Values.replicas }}
+{{- $pods := include "chronik.livePods" . | fromJson }}
+{{- $ready := list }}
+{{- range $ordinal, $pod := $pods }}
+  {{- if eq $pod.state "ready" }}{{ $ready = append $ready (atoi $ordinal) }}{{ end }}
+{{- end }}
+{{- $removed := $ready }}
+{{- range until $replicas }}{{ $removed = without $removed . }}{{ end }}
+{{- if and (ge $replicas 2) (eq (len $removed) 1) (eq (len $ready) (add1 $replicas)) -}}
+pod {{ include "chronik.name" . }}-{{ first $removed }} was still ready when this upgrade removed it. If `chronikctl cluster members` lists
+node {{ first $removed | add1 }}, raise replicas again, and decommission the node first. Its volume is kept.
+{{- end }}
+{{- end -}}
+
 {{/* A decommissioned node runs, but fails its readiness probe. Scaling to 0 only pauses the cluster. */}}
 {{- define "chronik.checkScale" -}}
 {{- $name := include "chronik.name" .root }}
 {{- $replicas := .root.Values.replicas }}
 {{- $before := (.installed.spec).replicas | default (len .pods) | int }}
+{{- $warns := include "chronik.scaleWarning" .root }}
 {{- range untilStep $replicas $before 1 }}
   {{- $pod := get $.pods (toString .) | default (dict "state" "missing") }}
-  {{- if and $replicas (ne $pod.state "not serving") }}
+  {{- if and $replicas (ne $pod.state "not serving") (not (and $warns (eq $pod.state "ready"))) }}
     {{- include "chronik.failUnlessForced" (list $.root (printf "replicas=%d would remove pod %s-%d, which is %s and may still be a member. Run `chronikctl cluster decommission %d --wait`, and wait until the pod runs without being ready." $replicas $name . $pod.state (add1 .))) }}
   {{- end }}
 {{- end }}

@@ -76,14 +76,20 @@ Pipelines pass "false", which a template takes for true, and Helm prints the num
 {{- if .value }}{{ include "chronik.convert.text" . }}{{ end }}
 {{- end -}}
 
-{{/* A fraction may have lost digits, so it passes only as the tag that the release already runs. */}}
+{{/* YAML reads 1.10 as 1.1. The installed tag may prove that a fraction has lost its zeros; otherwise it draws a warning. */}}
 {{- define "chronik.convert.tag" -}}
-{{- $unclear := and (kindIs "float64" .value) (contains "." (toJson .value)) }}
-{{- if $unclear }}
+{{- $shortened := "" }}
+{{- if and (kindIs "float64" .value) (contains "." (toJson .value)) }}
   {{- $installed := lookup "apps/v1" "StatefulSet" .root.Release.Namespace (include "chronik.name" .root) }}
   {{- range ((($installed.spec).template).spec).containers }}
-    {{- if hasSuffix (printf ":%v" $.value) .image }}{{ $unclear = false }}{{ end }}
+    {{- if eq .name "chronik" }}{{ $shortened = regexFind (printf ":%s0+$" (toJson $.value | regexQuoteMeta)) .image }}{{ end }}
   {{- end }}
+  {{- with $shortened }}in quotes, because the release runs {{ trimPrefix ":" . }}{{ end }}
+{{- else }}{{ include "chronik.convert.string" . }}{{ end }}
+{{- end -}}
+
+{{- define "chronik.tagWarning" -}}
+{{- if and .Values.image.tag (kindIs "float64" .Values.image.tag) -}}
+image.tag is the number {{ toJson .Values.image.tag }}. Put it in quotes, because YAML reads 1.10 as 1.1.
 {{- end }}
-{{- if $unclear }}in quotes, because YAML reads 1.10 as 1.1{{ else }}{{ include "chronik.convert.string" . }}{{ end }}
 {{- end -}}

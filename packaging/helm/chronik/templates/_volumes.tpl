@@ -50,13 +50,18 @@
 {{- end }}
 {{- end -}}
 
-{{/* The commands that grow existing claims to the size in the values, which by itself applies only to new ones. */}}
+{{/*
+The commands that grow existing claims to the size in the values, which by itself applies only to new ones. Only an upgrade that
+replaces the StatefulSet can change a size, so no other needs the right to read claims.
+*/}}
 {{- define "chronik.growCommands" -}}
+{{- if not (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "chronik.name" .)) }}
 {{- range $claim := include "chronik.claims" . | fromJsonArray }}
 {{- range until $.Values.replicas }}
 {{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "%s-%s-%d" $claim.name (include "chronik.name" $) .) }}
 {{- if lt (include "chronik.bytes" .spec.resources.requests.storage | int64) (include "chronik.bytes" $claim.size | int64) }}
   kubectl -n {{ $.Release.Namespace }} patch pvc {{ .metadata.name }} -p '{"spec":{"resources":{"requests":{"storage":{{ quote $claim.size }}}}}}'
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -11,6 +11,9 @@ metadata:
     {{- with include "chronik.unknownValues" . }}
     chronik/warning: {{ printf "unknown values: %s" . | quote }}
     {{- end }}
+    {{- with include "chronik.tagWarning" . }}
+    chronik/tag-warning: {{ quote . }}
+    {{- end }}
 data: {{- include "chronik.files" (list . .Values.replicas) | nindent 2 }}
 
 {{- /* Earlier ConfigMaps stay in the release, unchanged, while a pod mounts them. */}}
