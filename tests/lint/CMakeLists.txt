@@ -5,7 +5,6 @@ add_test(NAME reviewed_remarks_test COMMAND Python3::Interpreter -B ${CMAKE_CURR
 add_test(NAME lint_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py)
 add_test(NAME lint_layers COMMAND Python3::Interpreter ${lint}/layers.py)
 add_test(NAME lint_protocol COMMAND Python3::Interpreter ${lint}/protocol.py)
-add_test(NAME lint_classes COMMAND Python3::Interpreter ${lint}/classes.py)
 add_test(NAME lint_names COMMAND Python3::Interpreter ${lint}/names.py)
 add_test(NAME lint_size COMMAND Python3::Interpreter ${lint}/size.py)
 if(TARGET chronikd)

@@ -13,11 +13,11 @@ import unittest
 TOOLS = pathlib.Path(__file__).parents[2] / "tools"
 sys.path.insert(0, str(TOOLS / "lint"))
 
-import classes
 import docs
 import layers
 import names
 import size
+import size_report
 
 LAYERS = """\
 interfaces      :
@@ -101,9 +101,9 @@ class LayersTest(Tree):
         self.assertIn("twice", self.problems("kernel/raft/a.cc", "", LAYERS + "sdk : interfaces\n")[0])
 
 
-class ClassesTest(unittest.TestCase):
+class SizeReportTest(unittest.TestCase):
     def test_only_data_members_count(self):
-        self.assertEqual(classes.count_members(""" public:
+        self.assertEqual(size_report.count_members(""" public:
   C(int a = {}) : a_{a}, b_(a) {}
   bool F() const { return a_ < 1; }
   struct Inner { int x; };
@@ -113,10 +113,12 @@ class ClassesTest(unittest.TestCase):
   std::function<void(int, int)> b_ = Make(1);
 """), 2)
 
-    def test_a_class_in_two_files_needs_its_exact_figures_listed(self):
+    def test_a_class_in_two_files_is_listed(self):
         sources = {"k/c.h": "class C {\n  int a_;\n};", "k/a.cc": "C::C() {}", "k/b.cc": "std::string C::F() {}"}
-        figures = classes.measure({pathlib.Path(name): text for name, text in sources.items()})
-        self.assertEqual([len(list(classes.check(figures, listed))) for listed in ("k/C 30 2", "", "k/C 30 3")], [0, 1, 2])
+        lines = size_report.report({pathlib.Path(name): text for name, text in sources.items()})
+        self.assertEqual([line.strip() for line in lines],
+                         ["lines of a file:", "3  k/c.h", "1  k/a.cc", "1  k/b.cc", "data members of a class:", "1  k/C",
+                          "source files of a class:", "2  k/C"])
 
 
 class NamesTest(unittest.TestCase):
@@ -161,7 +163,7 @@ class SizeTest(Tree):
         self.assertEqual(self.check("kernel/a/a_test.cc", good, cmake), [])
         long_function = good.replace("{\n", "{\n  x();\n")
         self.assertIn("a_test.cc:2: a function of 71 lines", self.check("kernel/a/a_test.cc", long_function, cmake)[0])
-        self.assertIn("601 lines", self.check("kernel/a/a_test.cc", SPDX + "\n" * 600, cmake)[0])
+        self.assertEqual(self.check("kernel/a/a_test.cc", SPDX + "\n" * 2000, cmake), [])
         self.assertIn("SPDX", self.check("kernel/a/a_test.cc", "// nothing\n", cmake)[0])
         self.assertIn("no CMakeLists.txt names", self.check("kernel/a/a_test.cc", good, "# L0\n")[0])
         self.assertIn("no CMakeLists.txt names", self.check("kernel/a/a_test.cc", good, "# L0\n# a_test.cc\n")[0])

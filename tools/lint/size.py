@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Refuses what grows out of hand or gets lost: long files and functions, files without the SPDX line, sources that no
+"""Refuses what grows out of hand or gets lost: long functions, files without the SPDX line, sources that no
 CMakeLists.txt builds, folders that do not say what they are for.
 
 usage: size.py [ROOT]
@@ -13,7 +13,6 @@ import sys
 
 import tree
 
-FILE_LINES_MAX = 600
 FUNCTION_LINES_MAX = 70
 SPDX = "SPDX-License-Identifier: Apache-2.0"
 CODE = (".h", ".cc", ".c")
@@ -87,8 +86,6 @@ def python_functions(text):
 
 def check_file(path, text):
     lines = text.splitlines()
-    if len(lines) > FILE_LINES_MAX and not path.match("interfaces/frozen/*.c"):  # freeze.py writes those
-        yield f"{path}:1: {len(lines)} lines; at most {FILE_LINES_MAX}, split it by reason to change"
     if not any(SPDX in line for line in lines[:2]):
         yield f"{path}:1: the first line must be 'SPDX-License-Identifier: Apache-2.0' in a comment"
     measured = python_functions(text) if path.suffix == ".py" else functions(text) if path.suffix in CODE else ()

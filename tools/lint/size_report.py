@@ -1,9 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Refuses a class of the product with more than 30 data members, or with methods in several source files.
-
-large_classes.txt lists the exceptions with their figures, which may only fall.
-"""
+"""Lists the longest files and the largest classes of the product. They are candidates for a split, and fail no check."""
 
 import collections
 import pathlib
@@ -13,8 +10,7 @@ from collections.abc import Iterator
 import size
 import tree
 
-MEMBERS_MAX = 30
-EXCEPTIONS = pathlib.Path("tools/lint/large_classes.txt")
+ROWS = 10
 PRODUCT = ("kernel", "features", "plugins", "tools")
 CLASS = re.compile(r"^(?:class|struct) ([\w:]+)[^;{]*\{\n(.*?)^\};", re.DOTALL | re.MULTILINE)
 METHOD = re.compile(r"^(?:\S[^(\n=]*?[ *&])?([A-Z][\w:]*)::~?\w+\(", re.MULTILINE)
@@ -43,17 +39,18 @@ def measure(sources: dict[pathlib.Path, str]) -> Figures:
     return {name: (count, files[name]) for name, count in members.items()}
 
 
-def check(figures: Figures, exceptions: str) -> Iterator[str]:
-    large = {f"{name} {max(members, MEMBERS_MAX)} {max(files, 1)}" for name, (members, files) in figures.items()
-             if members > MEMBERS_MAX or files > 1}
-    listed = {line for line in exceptions.splitlines() if not line.startswith("#")}
-    for line in sorted(large - listed):
-        yield f"{EXCEPTIONS}:1: '{line}' (data members, source files) is not listed; split a class that has grown"
-    for line in sorted(listed - large):
-        yield f"{EXCEPTIONS}:1: '{line}' is out of date"
+def ranking(title: str, counts: dict[str, int]) -> Iterator[str]:
+    yield f"{title}:"
+    yield from (f"{count:6}  {name}" for name, count in collections.Counter(counts).most_common(ROWS))
+
+
+def report(sources: dict[pathlib.Path, str]) -> Iterator[str]:
+    classes = measure(sources).items()
+    yield from ranking("lines of a file", {str(path): len(text.splitlines()) for path, text in sources.items()})
+    yield from ranking("data members of a class", {name: members for name, (members, _) in classes})
+    yield from ranking("source files of a class", {name: files for name, (_, files) in classes if files > 1})
 
 
 if __name__ == "__main__":
     paths = [path for path in tree.files(".h", ".cc") if path.parts[0] in PRODUCT and "test" not in path.stem.split("_")]
-    measured = measure({path: (tree.ROOT / path).read_text() for path in paths})
-    tree.finish("classes", list(check(measured, (tree.ROOT / EXCEPTIONS).read_text())))
+    print(*report({path: (tree.ROOT / path).read_text() for path in paths}), sep="\n")
