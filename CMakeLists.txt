@@ -28,6 +28,7 @@ chronik_folders(
   features
   plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp plugins/transport_common plugins/discovery_static)
 if(NOT CHRONIK_EXTRAS)
+  include(BrokerOnly)
   return()
 endif()
 chronik_folders(

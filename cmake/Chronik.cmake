@@ -131,7 +131,7 @@ endfunction()
 # _chronik_root(target [ALONE]): the settings that all targets share. ALONE leaves the target out of the unity build.
 function(_chronik_root target)
   # -iquote, not -I: a file in the root can never shadow a system header.
-  target_compile_options(${target} PRIVATE "SHELL:-iquote ${PROJECT_SOURCE_DIR}" "SHELL:-iquote ${PROJECT_BINARY_DIR}")
+  target_compile_options(${target} PRIVATE "SHELL:-iquote \"${PROJECT_SOURCE_DIR}\"" "SHELL:-iquote \"${PROJECT_BINARY_DIR}\"")
   chronik_optimize(${target})
   if(NOT "ALONE" IN_LIST ARGN)
     chronik_unify(${target})

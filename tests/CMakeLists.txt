@@ -178,6 +178,7 @@ if(TARGET chronik-bench)
 endif()
 chronik_python_test(bench_report_test FILE bench/report_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(bench_link_copy_test FILE bench/link_copy_test.py TIMEOUT 600 LABEL clients)
+chronik_python_test(dev_script_test FILE cli/dev_script_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(service_test FILE cluster/service_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(hostile_test FILE cluster/hostile_test.py TIMEOUT 600 LABEL cluster)
 

@@ -6,7 +6,7 @@ chronik_library(chronik_raft
 
 if(CHRONIK_TESTS)
   add_library(chronik_raft_test_cluster STATIC test_cluster.cc)
-  target_compile_options(chronik_raft_test_cluster PRIVATE "SHELL:-iquote ${PROJECT_SOURCE_DIR}")
+  target_compile_options(chronik_raft_test_cluster PRIVATE "SHELL:-iquote \"${PROJECT_SOURCE_DIR}\"")
   target_link_libraries(chronik_raft_test_cluster PUBLIC chronik_raft GTest::gtest)
 endif()
 chronik_test(raft_log_view_test SOURCES log_view_test.cc LIBS chronik_raft)

@@ -28,7 +28,7 @@ chronik_library(chronik_simulation
   SOURCES disk.cc plugin_host.cc sim_store.cc ${sources}
   PUBLIC chronik_simulated_threads chronik_interfaces isal zstd)
 target_compile_definitions(chronik_simulation PUBLIC CHRONIK_SIMULATED_THREADS)
-target_compile_options(chronik_simulation PUBLIC "SHELL:-iquote ${CMAKE_CURRENT_SOURCE_DIR}")
+target_compile_options(chronik_simulation PUBLIC "SHELL:-iquote \"${CMAKE_CURRENT_SOURCE_DIR}\"")
 chronik_test(simulated_disk_test SOURCES disk_test.cc LIBS chronik_simulation)
 if(CHRONIK_TESTS)
   chronik_library(chronik_store_workload SOURCES store_workload.cc PUBLIC chronik_simulation chronik_log)
