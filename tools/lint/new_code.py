@@ -22,7 +22,7 @@ import tree
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
-BASELINE = "3b5180ea"
+BASELINE = "49a064dc"
 UNLINTED = pathlib.Path("tools/lint/unlinted.txt")
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
