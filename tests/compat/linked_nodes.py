@@ -3,7 +3,6 @@
 
 import contextlib
 import fcntl
-import shutil
 
 from chronik_process import BUILD, wait_until
 from cluster_nodes import admin
@@ -48,16 +47,6 @@ class LinkedNodes(StoredNodes):
             self.source.kill()
         super().__exit__(*exception)
         self.resources.close()
-
-    def install(self, node, programs):
-        """Gives a node these programs, with their bundled and optional plugins in one directory."""
-        plugins = self.root / "plugins" / programs.name
-        if not plugins.exists():
-            for folder in ("plugins", "optional"):
-                shutil.copytree(programs / "lib/chronik" / folder, plugins, dirs_exist_ok=True)
-            plugins.parent.chmod(0o755)
-        node.programs = programs
-        node.env["CHRONIK_BROKER_PLUGIN_DIR"] = str(plugins)
 
     def pack(self, archive, expected):
         super().pack(archive, expected | {"source_host": self.source.host}, [self.stores, self.source.data_dir])

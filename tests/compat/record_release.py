@@ -13,6 +13,7 @@ import tarfile
 import tempfile
 
 import surface
+from aged_nodes import AGED
 from linked_nodes import LINKED
 from releases import CHART_VALUES, CLUSTER_VERSIONS, FOLDER, SOURCE, build_of
 from sdk_names import list_names
@@ -20,6 +21,7 @@ from stored_nodes import SIZES, anonymous
 from stretched_nodes import STRETCHED
 from surface_offline import every_key_configs, observe_offline
 from surface_running import observe_running
+from write_aged import write_aged
 from write_data import write_archive
 from write_linked import write_linked
 from write_stretched import write_stretched
@@ -52,6 +54,8 @@ def record(commit):
             subprocess.check_output(["git", "show", f"{commit}:{CHART_VALUES}"], cwd=SOURCE))
     if CLUSTER_VERSIONS[commit] >= 3:
         writers |= {name: lambda path, plugin=plugin: write_linked(programs, plugin, path) for plugin, name in LINKED.items()}
+    if CLUSTER_VERSIONS[commit] >= 4:
+        writers[AGED] = lambda path: write_aged(programs, path)
     writers |= {
         "configs": lambda path: write_configs(programs, path),
         "surface_offline.txt": lambda path: surface.save(path, observe_offline(programs)),

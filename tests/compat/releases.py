@@ -12,7 +12,7 @@ from chronik_process import BUILD, Chronikd
 SOURCE = pathlib.Path(os.environ.get("CHRONIK_SOURCE", pathlib.Path(__file__).parents[2]))
 FOLDER = pathlib.Path(__file__).resolve().parent / "releases"
 # The commit of each release, oldest first, with the newest cluster version that it supports.
-CLUSTER_VERSIONS = {"e8fb092": 1, "6786eae": 2, "2722ea8": 3}
+CLUSTER_VERSIONS = {"e8fb092": 1, "6786eae": 2, "2722ea8": 3, "49a064dc": 4}
 RELEASES = [FOLDER / commit for commit in CLUSTER_VERSIONS]
 CHART_VALUES = "packaging/helm/chronik/values.yaml"
 SKIPPED = 77

@@ -84,6 +84,18 @@ class StoredNodes:
             if RELEASES[0].name not in node.programs.name:
                 node.env["CHRONIK_BALANCER_MODE"] = "off"
 
+    def install(self, node, programs, *more_plugins):
+        """Gives a node these programs, with their bundled and optional plugins in one directory."""
+        plugins = self.root / "plugins" / programs.name
+        if not plugins.exists():
+            for folder in ("plugins", "optional"):
+                shutil.copytree(programs / "lib/chronik" / folder, plugins, dirs_exist_ok=True)
+            for plugin in more_plugins:
+                shutil.copy(plugin, plugins)
+            plugins.parent.chmod(0o755)
+        node.programs = programs
+        node.env["CHRONIK_BROKER_PLUGIN_DIR"] = str(plugins)
+
     def start(self):
         with concurrent.futures.ThreadPoolExecutor(len(self.nodes)) as pool:
             list(pool.map(lambda node: node.start(120), self.nodes.values()))

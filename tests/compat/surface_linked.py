@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The routes, JSON fields and metrics that came with cluster version 3, observed on recorded stores, queues and links."""
+"""The routes, JSON fields and metrics of stores, queues and links, observed on recorded ones."""
 
 import shutil
 
-from chronik_process import BUILD, wait_until
+from chronik_process import wait_until
 from linked_nodes import LinkedNodes
+from releases import releases_since
 from share_members import GROUP_RESOURCE
 from write_data import Producer, sample_records
 from write_linked import await_copied
@@ -54,9 +55,27 @@ def observe_stores(observer, stored, first):
     wait_until(lambda: [store["state"] for store in stored.get("stores")].count("empty") == 2, 60, "two stores are empty")
     observer.route(first, "POST", "/v1/stores/replace", body={"name": "second"})
     observer.command(first, "store replace", "fast")
-    if observer.programs == BUILD:  # no release has these yet
-        observer.route(first, "POST", "/v1/stores/purge", body={"name": "second"})
-        observer.command(first, "store purge", "fast")
+
+
+def observe_additions_of_version_4(observer, stored, first):
+    observer.metrics(stored.nodes.values(), ["link_group_lag_seconds label"])
+    observer.route(first, "POST", "/v1/links/update", body={"name": "active-0", "rate": 1 << 21})
+    observer.command(first, "link update", "active-0", "--rate", 1 << 22)
+    observer.command(first, "link verify", "active-0", awaited=[".groups."])
+    Producer(stored.source_client, {}).send("ended-0", 0, sample_records("left behind", 0))
+    observer.command(first, "link export", "ended-0", awaited=[".value"])
+    observer.command(first, "link verify", "ended-0", status=11, awaited=[".left_behind"])
+    observer.route(first, "GET", "/v1/queues/held?group={}", "workers-0")
+    observer.command(first, "queue describe", "workers-0", awaited=[".lag: number", ".start_offset: number"])
+    for command, *arguments in (("dead-letters",), ("config set", "share.delivery.count.limit=4"), ("config get",),
+                                ("config delete", "share.delivery.count.limit"), ("redrive", "--execute")):
+        observer.command(first, f"queue {command}", "workers-0", *arguments)
+    observer.command(first, "queue create", "new", "--topic", "jobs", "--dead-letters", "letters")
+    observer.command(first, "queue list", awaited=[".lag: number"])
+    observer.command(first, "queue delete", "new")
+    observer.command(first, "store move", "default", "--topic", "plain", "--partition", 0)
+    observer.route(first, "POST", "/v1/stores/purge", body={"name": "second"})
+    observer.command(first, "store purge", "fast")
 
 
 def observe_linked(observer, archive):
@@ -74,4 +93,6 @@ def observe_linked(observer, archive):
         observer.command(first, "quota delete", "--user", "new", "producer_byte_rate")
         observer.command(first, "topic delete-records", "plain", "--before", 1, "--execute")
         observe_links(observer, stored, first)
+        if archive.parent in releases_since(4):
+            observe_additions_of_version_4(observer, stored, first)
         observe_stores(observer, stored, first)

@@ -120,6 +120,7 @@ def every_key_configs(programs):
         sections["plugins"]["allow_volatile_log_store"] = sections["cluster"]["enabled"] = "true"
         peers = ", ".join(f'{{ id = {i}, addr = "127.0.0.1:909{i + 1}", rack = "r{i}" }}' for i in (1, 2, 3))
         sections["cluster.peers"]["nodes"] = f"[{peers}]"
+        sections.pop("[validators]", None)  # no bundled plugin is a validator
         if "log_memory" in plugins:  # further stores need a durable default store
             sections.pop("[stores]", None)
         if "[stores]" in sections:

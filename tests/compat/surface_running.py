@@ -9,6 +9,7 @@ import re
 import socket
 
 import wire_client
+from aged_nodes import AGED
 from chronik_process import free_ports, wait_until
 from cluster_nodes import admin
 from linked_nodes import LINKED
@@ -17,16 +18,18 @@ from stored_content import EPOCH_MS
 from stored_nodes import StoredNodes
 from stretched_nodes import STRETCHED
 from surface import json_items, json_values
+from surface_aged import observe_aged
 from surface_linked import observe_linked
 from surface_offline import run
 from surface_stretched import observe_stretched
 from wire_client import Record, make_batch
 
-# Items that depend on timing: health reasons while an election runs, and counters of plugin misbehavior. A support
+# Items that depend on timing: health reasons while an election runs, and counters of stalls and plugin misbehavior. A support
 # bundle consists of other responses and of the machine's files, so only its outline counts.
-BY_CHANCE = re.compile(r"reasons\[\]\.kind = (?!dead_broker|offline|loses_majority)|^metric chronik_plugin_|"
+BY_CHANCE = re.compile(r"reasons\[\]\.kind = (?!dead_broker|offline|loses_majority)|^metric chronik_(plugin|shard)_|"
                        r"\.(stuck|previous|next_voters)\b|(warnings|obstacles)\[\]\.kind = (?!few_replicas|paused)|"
-                       r"warnings\[\]\.node|\.elected\[|support-bundle \.\w+\.")
+                       r"warnings\[\]\.node|\.elected\[|support-bundle \.[\w-]+\.|\.last_error|"
+                       r"queue describe \.members\[|link update \.links\[\]\.")
 USAGE_ERROR = 2
 
 OTHER_PLUGINS = """
@@ -196,6 +199,8 @@ def observe_running(programs, release, with_tools=True):
         observe_stretched(observer, release / STRETCHED)
     if release in releases_since(3):
         observe_linked(observer, release / LINKED["log_wal"])
+    if release in releases_since(4):
+        observe_aged(observer, release / AGED)
     with StoredNodes(3, programs) as stored:
         stored.stop_balancing()
         stored.start()

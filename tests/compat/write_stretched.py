@@ -68,7 +68,8 @@ def write_half(nodes, workload, half):
 def offline(nodes, command):
     """The JSON of `chronikctl archive COMMAND`."""
     node = nodes.nodes[1]
-    result = run(node.programs / "bin/chronikctl", "--config", node.root / "chronik.toml", "--format", "json", "archive", command)
+    result = run(node.programs / "bin/chronikctl", "--config", node.root / "chronik.toml", "--format", "json", "archive", command,
+                 variables=node.env)
     return json.loads(result.stdout or "{}")
 
 
