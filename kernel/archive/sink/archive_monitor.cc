@@ -41,6 +41,9 @@ model::ArchiveCondition ArchiveMonitor::condition() const {
   const std::scoped_lock lock(mutex_);
   model::ArchiveCondition all;
   for (const auto& [source, one] : conditions_) all.Merge(one);
+  // Without the lease nothing is uploaded, so its failure is the cause of the others.
+  if (const auto lease = conditions_.find(kLeaseSource); lease != conditions_.end() && !lease->second.error.empty())
+    all.error = lease->second.error;
   return all;
 }
 
