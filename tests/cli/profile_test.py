@@ -83,7 +83,7 @@ class Profiles(CtlTest):
             if {named, empty} != {"--profile", "--client-config"}:  # they exclude each other
                 self.ok(named, options[named], empty, "", "topic", "list")
         with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
-            self.refused("must not be empty", "--bootstrap", "")
+            self.assertIn("CHRONIKCTL_PROFILE=p applies", self.ok("--bootstrap", "", "topic", "list").err)
         self.assertIn("must not be empty", ctl("--bootstrap", self.local.address, "--data-dir", "", "log", "verify").err)
 
     def test_spellings_of_a_password(self):

@@ -112,11 +112,12 @@ client::ClientConfig ChooseClientConfig(const Globals& globals, const std::strin
       throw Failure(kUsage,
                     "--profile " + profile + " names another cluster than the broker at " + AdminAddress(globals));
   } else if (globals.bootstrap.empty()) {
-    // An unset variable in a script must not lead to a default broker.
-    const bool is_default = client.bootstrap_servers.empty() || (file.empty() && profile.empty());
-    if (is_default && !globals.empty_options.empty())
-      throw Failure(kUsage,
-                    *globals.empty_options.begin() + " must not be empty, unless another option names the broker");
+    for (const std::string& option : globals.empty_options) {
+      // An unset variable in a script must not lead to this machine's broker.
+      if (client.bootstrap_servers.empty())
+        throw Failure(kUsage, option + " must not be empty, unless another option or a profile names the broker");
+      if (file.empty() && profile.empty()) Warn(option + " is empty, so CHRONIKCTL_PROFILE=" + name + " applies");
+    }
     if (client.bootstrap_servers.empty()) CheckFallback(globals, client, file, name);
   }
   if (client.bootstrap_servers == kLocalServers) client.bootstrap_servers.clear();
