@@ -207,8 +207,12 @@ int VerifyCopiedRecords(const Globals& globals, const LinkSelection& selection) 
   const Json::Value link = GetLink(globals, selection.name);
   const LinkSide source(SourceOptions(globals, link, selection));
   LinkVerifier verifier(source, globals, {}, LinkVerifier::Scope::kCopied);
-  for (const std::string& name : SelectedTopics(link, source.cluster, selection))
-    verifier.VerifyTopic(name, LinkedTopic(link, name), !selection.topics.empty());
+  for (const std::string& name : SelectedTopics(link, source.cluster, selection)) {
+    const Json::Value& topic = LinkedTopic(link, name);
+    const bool named = !selection.topics.empty();
+    if (named && topic.isNull()) throw Failure(kNotFound, "the link has not copied topic '" + name + "'");
+    verifier.VerifyTopic(name, topic, named);
+  }
   return verifier.Report();
 }
 

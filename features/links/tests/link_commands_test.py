@@ -31,6 +31,7 @@ class Reports(PairTest):
         new = self.topic("new")
         copied = json.loads(self.link("verify", "--copied", "--format", "json").stdout)["partitions"]
         self.assertEqual([(row["topic"], row["equal_records"]) for row in copied], [(gone, 10), (topic, 10)])
+        self.assertIn(f"has not copied topic '{new}'", self.link("verify", "--copied", "--topic", new, code=4).stderr)
         self.run_ctl(self.source, "topic", "delete", gone)
         self.assertIn("the source lacks the topic", self.link("verify", "--copied", code=11).stdout)
         rows = json.loads(self.link("verify", "--format", "json", code=11).stdout)["partitions"]
