@@ -102,6 +102,8 @@ class Chronikd:
         self.args = list(args)
         if "--check-plugins" not in self.args:
             self.args += ["--check-plugins", "full"]  # a plugin that breaks its contract fails every test
+        if os.stat("/").st_uid not in (0, os.geteuid()):  # in the namespace of a user who is not root
+            self.args.append("--trust-environment")
         self.env = {k: v for k, v in os.environ.items() if not k.startswith("CHRONIK_")} | (env or {})
         self.prefix = list(prefix)
         self.process = None

@@ -38,6 +38,9 @@ def enter():
         ip("link set lo up")
         why_not = None
         return
+    if os.geteuid() != 0:
+        why_not = "needs root: in another user's namespace, / belongs to nobody, and chronikctl loads no plugin"
+        return
     try:
         probe = subprocess.run(["unshare", "-Urn", "sh", "-c", PROBE], capture_output=True, text=True, timeout=20)
         why_not = probe.stderr.strip() if probe.returncode else None

@@ -29,7 +29,8 @@ class OneNode(unittest.TestCase):
         if subprocess.run([*own_network, "true"], capture_output=True, check=False).returncode:
             self.skipTest("needs a network namespace, for the default port")
         node = Chronikd()
-        node.command = lambda: [*own_network, CHRONIKD, "--data-dir", node.data_dir, "--advertised-listener", "192.0.2.1:9092"]
+        node.command = lambda: [*own_network, CHRONIKD, "--data-dir", node.data_dir, "--advertised-listener", "192.0.2.1:9092",
+                                "--trust-environment"]  # in the namespace, / may belong to nobody
         with contextlib.ExitStack() as stack:
             stack.push(node)
             node.launch()

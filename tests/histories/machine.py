@@ -28,7 +28,9 @@ class Machine:
 
     def __init__(self, root, sink):
         self.data, self.state = root / "data", root / "state"
-        self.environment = {"LD_PRELOAD": str(LIBRARY), "FAULTY_DATA": str(self.data), "FAULTY_SINK": str(sink),
+        # LD_PRELOAD cannot hold a path with a space.
+        self.environment = {"LD_PRELOAD": LIBRARY.name, "LD_LIBRARY_PATH": str(LIBRARY.parent),
+                            "FAULTY_DATA": str(self.data), "FAULTY_SINK": str(sink),
                             "FAULTY_STATE": str(self.state)}
         self.data.mkdir(0o700)
         self.state.mkdir()

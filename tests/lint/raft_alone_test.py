@@ -27,8 +27,8 @@ FOREIGN_CALL = re.compile(
 
 def foreign_headers(rule):
     """Of a make rule as -M prints it: the headers of this project in other folders, and of what is not allowed at all."""
-    for path in rule.replace("\\\n", " ").split(":", 1)[1].split():
-        path = pathlib.PurePath(os.path.normpath(path))
+    for path in re.findall(r"(?:\\ |\S)+", rule.replace("\\\n", " ").split(":", 1)[1]):
+        path = pathlib.PurePath(os.path.normpath(path.replace("\\ ", " ")))
         if path.is_relative_to(ROOT):
             if not OWN_FOLDERS.match(str(path.relative_to(ROOT))):
                 yield str(path)
@@ -74,11 +74,12 @@ class Alone(unittest.TestCase):
 
 class Finds(unittest.TestCase):
     def test_what_it_is_for(self):
-        rule = f"a.o: {ROOT}/kernel/raft/raft.h {ROOT}/kernel/base/ids.h \\\n /usr/include/c++/12/vector"
+        root = str(ROOT).replace(" ", "\\ ")
+        rule = f"a.o: {root}/kernel/raft/raft.h {root}/kernel/base/ids.h \\\n /usr/include/c++/12/vector"
         self.assertEqual(list(foreign_headers(rule)), [])
         for header in (f"{ROOT}/kernel/log/log.h", "/usr/include/boost/asio.hpp", "/usr/include/glog/logging.h",
                        "/usr/include/c++/12/thread"):
-            self.assertEqual(list(foreign_headers(f"{rule} {header}")), [header])
+            self.assertEqual(list(foreign_headers(f"{rule} {header.replace(str(ROOT), root)}")), [header])
         for call in ("pthread_create@GLIBC_2.34", "clock_gettime", "std::chrono::_V2::steady_clock::now()",
                      "google::LogMessage::stream()", "boost::asio::io_context::run()", "fdatasync"):
             self.assertEqual(foreign_calls(f"operator new(unsigned long)\n{call}\nmemmove\n"), [call])

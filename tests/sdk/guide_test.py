@@ -8,6 +8,7 @@ runs in the source tree. Afterwards nothing of the out-of-tree build may know wh
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -33,8 +34,8 @@ class Guide(unittest.TestCase):
         self.assertGreaterEqual(len(blocks), 7)
         lines = ["set -e", "trap 'kill $(jobs -p) 2>/dev/null || true' EXIT"]
         for in_source, block in blocks:
-            lines.append(f"cd {SOURCE if in_source else self.home}")
-            lines.append(block.replace("build/release", str(BUILD)) if in_source else block)
+            lines.append(f"cd {shlex.quote(str(SOURCE if in_source else self.home))}")
+            lines.append(block.replace("build/release", shlex.quote(str(BUILD))) if in_source else block)
         return "\n".join(lines)
 
     def run_guide(self):
