@@ -9,6 +9,11 @@ OUTPUTS=(build chronik-data)
 ignore_foreign_variables() {
   unset PYTHONHOME PYTHONPATH PYTHONOPTIMIZE PYTHONSAFEPATH PYTHONWARNINGS
   export KCAT_CONFIG=/dev/null
+  # With `sudo -E`, root would write its caches into the user's home.
+  if [[ $EUID -eq 0 && -n ${SUDO_USER:-} && ! -O ${HOME:-} ]]; then
+    export HOME=~root
+    unset XDG_CACHE_HOME CCACHE_DIR
+  fi
 }
 
 # The tests configure their own brokers and mock servers, all on this machine.
@@ -28,10 +33,10 @@ ignore_variables_that_disturb_tests() {
 check_writable() { # folder
   local blocked=.
   [[ -e $1 ]] || [[ ! -w . ]] || return 0
-  [[ ! -e $1 ]] || blocked=$(find "$1/" ! -type l ! -uid "$EUID" ! -writable -print -quit 2>/dev/null)
+  [[ ! -e $1 ]] || blocked=$(find "$1/" ! -type l ! -uid "$EUID" ! -writable -print -quit 2>/dev/null || true)
   [[ -n $blocked ]] || return 0
   [[ $blocked != . ]] || fail "cannot create $1 in $PWD; use a clone that you may write to"
-  fail "$blocked belongs to another user, perhaps from a run with sudo. Run: sudo chown -R $EUID $(printf %q "$PWD/$1")"
+  fail "$blocked belongs to another user, perhaps from a run with sudo. Run: sudo chown -R $EUID $(printf %q "$PWD/$1/")"
 }
 
 check_free_space() { # folder, MiB, advice
@@ -77,7 +82,7 @@ enter_private_clone() { # build folder
   shared=$(shared_folder_above "$1/lib/chronik/plugins")
   [[ -n $shared ]] || return 0
   copy=${XDG_CACHE_HOME:-${HOME:-}/.cache}/chronik-tests/$(cksum <<<"$PWD" | cut -d ' ' -f 1)
-  if [[ -n $(shared_folder_above "$copy") ]] || ! mkdir -p "$copy"; then
+  if [[ -n $(shared_folder_above "$copy") ]] || ! mkdir -p "$copy" 2>/dev/null; then
     fail "the tests' brokers load no plugins from below $shared, which other users may change, and $copy is no private place
   for a copy of the clone. Set XDG_CACHE_HOME to a folder of your own."
   fi
