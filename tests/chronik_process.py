@@ -87,7 +87,7 @@ def plugins_with(plugin):
     directory = pathlib.Path(tempfile.mkdtemp(prefix="chronik-plugins-"))
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
     for path in [*(BUILD / "lib/chronik/plugins").glob("*.so"), pathlib.Path(plugin)]:
-        shutil.copy(path, directory)
+        os.chmod(shutil.copy(path, directory), 0o755)  # the files of a checkout may be writable by a group
     return directory
 
 

@@ -26,7 +26,7 @@ FAILURE = re.compile(r"^={10,}\n(?:FAIL|ERROR): (\w+)(.*?)(?=^={10,}$|^-{10,}\nR
 
 def configure(commit, folder):
     """Unpacks and configures a release, without building it. Returns its build directory."""
-    archive = subprocess.run(["git", "archive", commit], cwd=SOURCE, capture_output=True, check=False)
+    archive = subprocess.run(["git", "-c", "tar.umask=022", "archive", commit], cwd=SOURCE, capture_output=True, check=False)
     if archive.returncode:
         raise unittest.SkipTest(f"commit {commit} is not in this clone")
     shutil.rmtree(folder, ignore_errors=True)
@@ -44,6 +44,7 @@ def process_tests(build):
         if "python" in test.get("command", [""])[0] and PROCESS_LABELS.intersection(properties.get("LABELS", ())):
             command = ["timeout", str(2 * properties["TIMEOUT"]), "env", *properties["ENVIRONMENT"], *test["command"]]
             commands[test["name"]] = [word.replace(str(build), str(BUILD)) for word in command]
+    commands.pop("version_test", None)  # it expects the release's own number
     return commands
 
 
