@@ -35,7 +35,8 @@ class DevScript(unittest.TestCase):
         self.clone, self.system = self.root / "my clone", self.root / "system"
         for folder in (self.clone / "tools", self.system):
             folder.mkdir(parents=True)
-        for name in ("CMakePresets.json", "tools/dev", "tools/dev_environment.sh", "tools/refresh_build.py", "tools/count_tests.py"):
+        for name in ("CMakePresets.json", "tools/dev", "tools/dev_environment.sh", "tools/refresh_build.py",
+                     "tools/count_tests.py"):
             shutil.copy(SOURCE / name, self.clone / name)
         (self.clone / "tools/packages.txt").write_text("# [run]\n# [build]\n# [test]\n")
         (self.clone / "CMakeLists.txt").write_text(PROJECT.format(system=self.system, build=BUILD))

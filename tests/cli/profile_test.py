@@ -60,7 +60,8 @@ class Profiles(CtlTest):
         closed.bind(("127.0.0.1", 0))
         login = self.file.with_name("login")
         login.write_text(LOGIN)
-        for address in (*(f"127.0.0.1:{one.getsockname()[1]}" for one in (silent, closed)), self.local.address_of("SASL_PLAINTEXT")):
+        dead = [f"127.0.0.1:{one.getsockname()[1]}" for one in (silent, closed)]
+        for address in (*dead, self.local.address_of("SASL_PLAINTEXT")):
             self.file.write_text(f"bootstrap.servers={address}\n{LOGIN}")
             for broker in (("--data-dir", self.local.data_dir), ("--admin", self.local.data_dir / "admin.sock")):
                 self.warned("may not be in the cluster of profile 'p'", "--profile", "p", *broker)

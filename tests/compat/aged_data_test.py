@@ -39,7 +39,8 @@ class AgedChecks(Checks):
         self.assertRaisesRegex(KafkaError, f"code {POLICY_VIOLATION}", client.create_topic, "shop.large", 5)
         self.assertRaises(KafkaError, client.call, wire_client.DELETE_TOPICS, ["shop.orders"], wire_client.TIMEOUT_MS)
         without_header, with_header, *_ = sample_records("order", 0)
-        self.assertRaisesRegex(KafkaError, f"code {INVALID_RECORD}", Producer(client, {}).send, "shop.orders", 0, [without_header])
+        with self.assertRaisesRegex(KafkaError, f"code {INVALID_RECORD}"):
+            Producer(client, {}).send("shop.orders", 0, [without_header])
         Producer(client, {}).send("shop.orders", 0, [with_header])
 
     def check_all_goes_on(self, nodes, expected):

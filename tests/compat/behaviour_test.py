@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: the current programs behave as the last release did, apart from the differences in corrections.toml.
 
-Method: the release's own process tests run, unchanged, against the current build. CHRONIK_TEST_RELEASE selects another commit, and
-CHRONIK_TEST_ONLY is a regular expression for the names of its CTest tests.
+Method: the release's own process tests run, unchanged, against the current build. CHRONIK_TEST_RELEASE selects another commit,
+and CHRONIK_TEST_ONLY is a regular expression for the names of its CTest tests.
 """
 
 import concurrent.futures

@@ -72,7 +72,7 @@ class Upgrade(unittest.TestCase):
 
         def counted() -> bool:
             statuses = [status for pod in self.objects("pods").values() for status in pod["status"].get("containerStatuses", ())]
-            return self.ask("statefulsets/chronik")["status"].get("readyReplicas", 0) == sum(status["ready"] for status in statuses)
+            return self.ask("statefulsets/chronik")["status"].get("readyReplicas", 0) == sum(one["ready"] for one in statuses)
         wait_until(counted, 60, "the StatefulSet counts the ready pods")
 
     def await_replacement(self, ordinal: int, before: dict[str, str]) -> None:
