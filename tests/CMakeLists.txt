@@ -257,7 +257,7 @@ add_subdirectory(bare)
 add_subdirectory(compat)
 # `.ci/run sanitize`. These tests need only the target `broker`.
 foreach(test IN ITEMS all_features_test all_features_test_thrift client_security_test cluster_compaction_test cluster_gaps_test
-                      cold_read_test lost_partition_test undelete_test returning_node_test schema_broker_test
+                      cold_read_test lost_partition_test undelete_test returning_node_test schema_broker_test directories_test
                       groups_test large_requests_test storage_test store_moves_test transactions_test)
   if(TEST ${test})
     set_property(TEST ${test} APPEND PROPERTY LABELS sanitize)
