@@ -10,7 +10,7 @@ import pathlib
 import re
 import sys
 
-PROGRAM = re.compile(r"^\d+/\d+ Test: (?P<name>.*?)\n.*?^-{10,}\n(?P<body>.*?)<end of output>\n.*?^-{10,}\nTest (?P<verdict>\w+)", re.DOTALL | re.MULTILINE)
+PROGRAM = re.compile(r"^\d+/\d+ Test: (?P<name>.*?)\n.*?^-{10,}\n(?P<body>.*?)<end of output>\n.*?^-{10,}\nTest (?P<verdict>Pass Reason:\nSkip|\w+)", re.DOTALL | re.MULTILINE)
 GTEST = {"passed": r"\[  PASSED  \] (\d+) test", "skipped": r"\[  SKIPPED \] (\d+) test", "failed": r"\[  FAILED  \] (\d+) test"}
 UNITTEST_RAN = re.compile(r"^Ran (\d+) tests? in ", re.MULTILINE)
 UNITTEST_FAILURE = re.compile(r"^={10,}\n((?:FAIL|ERROR): .*?)(?=^={10,}$|^-{10,}\nRan |\Z)", re.DOTALL | re.MULTILINE)
@@ -25,6 +25,8 @@ def number(pattern, text):
 
 def count(body, verdict):
     """(passed, failed, skipped) of one program's output; a program without countable tests is one test."""
+    # CTest words the verdict differently if a regular expression has decided it.
+    verdict = {"Pass": "Passed", "Pass Reason:\nSkip": "Skipped"}.get(verdict, verdict)
     ran = UNITTEST_RAN.search(body)
     if "[  PASSED  ]" in body or "[  FAILED  ]" in body:
         passed, failed, skipped = (number(GTEST[kind], body) for kind in ("passed", "failed", "skipped"))

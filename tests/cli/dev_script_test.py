@@ -25,6 +25,8 @@ foreach(name IN ITEMS log_wal metrics_prometheus)
 endforeach()
 enable_testing()
 add_test(NAME plugins_load COMMAND bin/chronikd --check-config)
+add_test(NAME optional COMMAND echo skipped)
+set_tests_properties(optional PROPERTIES SKIP_REGULAR_EXPRESSION skipped)
 """
 NOBODY = 65534
 
@@ -63,7 +65,7 @@ class DevScript(unittest.TestCase):
     def check_both_commands(self, in_a_copy, **variables):
         self.assertIn("It works.", self.dev("run", "--once", "--port", str(free_ports(1)[0]), **variables))
         output = self.dev("test", **variables)
-        self.assertIn("1 passed, 0 failed", output)
+        self.assertIn("1 passed, 0 failed, 1 skipped", output)
         self.assertEqual("in a copy of the clone" in output, in_a_copy)
 
     def test_the_variables_of_a_developer(self):
