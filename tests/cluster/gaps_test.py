@@ -7,6 +7,7 @@ import unittest
 
 from age.client import TOPIC, Client, batches_in
 from age.loads import KEYS, transact
+from broker_metrics import scrape, total
 from chronik_process import plugins_with, wait_until
 from cluster_nodes import ClusterTest, SteadyCluster, admin, ctl, read_records
 
@@ -15,6 +16,7 @@ OPTIONS = ('replication_factor = 3\n[broker]\nlog_cleaner_backoff = "100ms"\n[tr
            '[raft.advanced]\nreplica_lag_max_ms = 2000\n')
 CONFIGS = {"cleanup.policy": "compact", "max.compaction.lag.ms": "200", "delete.retention.ms": "100"}
 ROUNDS = 8
+PASSES = "chronik_scrub_passes_total"
 COMPACTED_BATCHES = 2 * len(KEYS)  # a record and a marker of each producer
 
 
@@ -91,6 +93,9 @@ class Gaps(ClusterTest):
         node.env["CHRONIK_BROKER_LOG_SCRUB_INTERVAL"] = "1s"
         node.start(60)
         node.await_log("are repaired", 60)
+        # A leader that finds more damage hands over, so the scrubber has to finish first.
+        for labels, passes in scrape(node)[PASSES]:
+            node.await_event(lambda labels=labels, passes=passes: total([node], PASSES, **labels) > passes, 60, "a whole pass")
         self.check_served_by(3)
 
 
