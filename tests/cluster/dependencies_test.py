@@ -8,7 +8,6 @@ all at once.
 import contextlib
 import http.server
 import json
-import os
 import re
 import signal
 import socket
@@ -19,7 +18,7 @@ import unittest
 
 from chronik_process import free_ports
 from cluster_nodes import LONG, ClusterTest, SteadyCluster, Writer, admin, await_healthy, ctl
-from histories.machine import LIBRARY, TMPFS, Machine
+from histories.machine import TMPFS, Machine, needs_machine
 from peer_programs import SOURCE
 from secure_nodes import Authority, IdentityProvider, openssl
 
@@ -143,10 +142,9 @@ def said(node, path="/v1/cluster/health", field="reasons"):
     return "\n".join(f"{one['kind']}: {one['message']}" for one in admin(node, "GET", path)[1][field])
 
 
+@needs_machine
 class Dependencies(ClusterTest):
     def setUp(self):
-        if not LIBRARY.exists() or not os.access(TMPFS, os.W_OK):
-            self.skipTest(f"needs {TMPFS}, and a build without sanitizers")
         self.cluster = self.enterContext(DependentCluster([self.enterContext(etcd(broken)) for broken in (True, False)]))
         self.observer = self.cluster.nodes[2]
         self.cluster.create("t", 3)

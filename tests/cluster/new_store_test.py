@@ -10,11 +10,11 @@ import unittest
 
 from chronik_process import Chronikd
 from cluster_nodes import read_all
-from histories.machine import LIBRARY, TMPFS, Machine
+from histories.machine import TMPFS, Machine, needs_machine
 from storage_test import create, stores, write
 
 
-@unittest.skipUnless(LIBRARY.exists() and TMPFS.is_dir(), "this build or machine cannot simulate a power cut")
+@needs_machine
 class NewStore(unittest.TestCase):
     def test_it_survives_a_power_cut(self):
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(dir=TMPFS)))

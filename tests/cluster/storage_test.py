@@ -18,7 +18,7 @@ from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
 
 from chronik_process import BUILD, UNDER_TSAN, Chronikd, deadline_for, plugins_with, wait_until
 from cluster_nodes import Cluster, ClusterTest, SteadyCluster, Writer, admin, await_healthy, ctl, read_all
-from histories.machine import LIBRARY, TMPFS, Machine
+from histories.machine import TMPFS, Machine, needs_machine
 
 VENDOR = pathlib.Path(os.environ.get("CHRONIK_TEST_OTHER_STORE", BUILD / "lib/chronik/plugins/log_wal.so"))
 FROZEN = pathlib.Path(__file__).parents[1] / "fixtures/frozen"
@@ -351,7 +351,7 @@ class OneNode(ClusterTest):
             self.assertIn(message, checked.stderr)
 
 
-@unittest.skipUnless(LIBRARY.exists() and os.access(TMPFS, os.W_OK), "needs the library that injects faults, and a tmpfs")
+@needs_machine
 class Faults(ClusterTest):
     def test_one_store_fails_in_every_way_and_the_others_serve(self):
         cluster = SteadyCluster(directory=TMPFS)

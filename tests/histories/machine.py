@@ -7,11 +7,15 @@ import os
 import pathlib
 import shutil
 import struct
+import unittest
 
 from chronik_process import BUILD
 
 LIBRARY = BUILD / "histories/libfaulty_machine.so"
 TMPFS = pathlib.Path("/dev/shm")
+needs_machine = unittest.skipUnless(
+    LIBRARY.exists() and os.access(TMPFS, os.W_OK) and shutil.disk_usage(TMPFS).free > 1 << 30,
+    f"needs a build without sanitizers, and 1 GiB in {TMPFS} (docker run --shm-size)")
 UNDO = struct.Struct("4q")
 
 

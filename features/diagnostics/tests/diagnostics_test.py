@@ -3,7 +3,6 @@
 
 import contextlib
 import json
-import os
 import pathlib
 import re
 import subprocess
@@ -16,7 +15,7 @@ import confluent_kafka
 from broker_metrics import total
 from chronik_process import BUILD, Chronikd, deadline_for, wait_until
 from cluster_nodes import ClusterTest, SteadyCluster, admin, await_healthy
-from histories.machine import LIBRARY, TMPFS, Machine
+from histories.machine import TMPFS, Machine, needs_machine
 from secure_nodes import SecureNode, authenticate, connect, login, set_password
 from single_requests import batch_of, create, new_topic, produce, produce_request
 
@@ -115,7 +114,7 @@ class OneNode(DiagnosticsTest):
 
 
 class Faults(DiagnosticsTest):
-    @unittest.skipUnless(LIBRARY.exists() and os.access(TMPFS, os.W_OK), "needs the library that injects faults, and a tmpfs")
+    @needs_machine
     def test_a_slow_disk(self):
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(dir=TMPFS)))
         machine = Machine(root, root / "sink")
