@@ -2,9 +2,9 @@
 chronik_library(chronik_api
   SOURCES access.cc acls.cc client_quotas.cc connection_gate.cc quota_tracker.cc scram_credentials.cc throttle.cc alter_replica_log_dirs.cc
           add_offsets_to_txn.cc add_partitions_to_txn.cc alter_configs.cc alter_partition_reassignments.cc api_versions.cc config_values.cc consumer_group_describe.cc consumer_group_heartbeat.cc
-          create_partitions.cc create_topics.cc delete_groups.cc
+          create_partitions.cc create_topics.cc delegation_tokens.cc delete_groups.cc
           delete_records.cc delete_topics.cc
-          describe_cluster.cc describe_configs.cc describe_groups.cc describe_log_dirs.cc describe_producers.cc describe_quorum.cc describe_topic_partitions.cc describe_transactions.cc elect_leaders.cc end_txn.cc errors.cc fetch.cc fetch_session.cc fetch_source.cc find_coordinator.cc group_call.cc
+          describe_cluster.cc describe_configs.cc describe_groups.cc describe_log_dirs.cc describe_producers.cc describe_quorum.cc describe_topic_partitions.cc describe_transactions.cc elect_leaders.cc end_txn.cc errors.cc features.cc fetch.cc fetch_session.cc fetch_source.cc find_coordinator.cc group_call.cc
           heartbeat.cc init_producer_id.cc join_group.cc leave_group.cc list_config_resources.cc list_groups.cc list_offsets.cc list_partition_reassignments.cc list_transactions.cc metadata.cc offset_commit.cc offset_delete.cc offset_fetch.cc
           offset_for_leader_epoch.cc produce.cc sasl.cc sync_group.cc table.cc txn_offset_commit.cc unregister_broker.cc update_features.cc weight.cc write_txn_markers.cc
   PUBLIC chronik_base chronik_protocol chronik_broker chronik_groups chronik_metadata chronik_planner chronik_security)

@@ -95,6 +95,7 @@ TEST_F(AccessTest, WithoutRightsEverythingIsDeniedAndAuditedAndNothingChanges) {
   AskEverything(
       [&](const ApiEntry& api, const Answer& answer) {
         if (api.rule.open() || api.name.find("Telemetry") != std::string::npos || filtered.contains(api.name)) return;
+        if (api.name.ends_with("DelegationToken")) return;                     // they fail for every principal
         EXPECT_FALSE(answer.errors.empty() && api.name != "DescribeLogDirs");  // which has no error before version 3
         EXPECT_TRUE(std::ranges::all_of(answer.errors, IsDenial));
         ASSERT_FALSE(audit_.events.empty());

@@ -29,12 +29,11 @@ void AddFeatures(const Rows& rows, const broker::ClusterView& cluster, protocol:
   const metadata::ImagePtr image = cluster.image();
   const std::string name(metadata::kClusterVersionFeature);
   const auto version = static_cast<int16_t>(image->cluster_version());
-  response.supported_features.push_back({kTransactionFeature, 1, kTransactionFeatureLevel});
-  response.supported_features.push_back({name, 1, static_cast<int16_t>(cluster.settings().highest_cluster_version)});
-  response.finalized_features.push_back({kTransactionFeature, kTransactionFeatureLevel, kTransactionFeatureLevel});
+  const metadata::ClusterVersion highest = cluster.settings().highest_cluster_version;
+  response.supported_features.push_back({name, 1, static_cast<int16_t>(highest)});
   response.finalized_features.push_back({name, version, version});
-  for (const auto& [feature, level, since] : rows.features) {
-    if (cluster.settings().highest_cluster_version >= since) response.supported_features.push_back({feature, 1, level});
+  for (const auto& [feature, level, since, lowest_level] : KafkaFeaturesOf(rows, cluster.settings())) {
+    if (highest >= since) response.supported_features.push_back({feature, lowest_level, level});
     if (version >= since) response.finalized_features.push_back({feature, level, level});
   }
   response.finalized_features_epoch = static_cast<int64_t>(image->version());
@@ -62,11 +61,9 @@ void HandleApiVersions(CallPtr call) {
     response.error_code = protocol::ToInt16(protocol::KafkaError::kRebootstrapRequired);
     return call->Reply(response);
   }
-  // Where SASL is not advertised, clients that expect it say more clearly what is missing.
-  const bool sasl = call->session.state() != security::Session::State::kFixed;
-  for (const ApiEntry& api : call->services.rows().apis) {
-    if (sasl || !api.name.starts_with("Sasl")) response.api_keys.push_back({api.key, api.min_version, api.max_version});
-  }
+  // Every listener advertises SASL, as in Kafka: franz-go takes a broker without SaslHandshake for Kafka 0.9.
+  for (const ApiEntry& api : call->services.rows().apis)
+    response.api_keys.push_back({api.key, api.min_version, api.max_version});
   AddFeatures(call->services.rows(), cluster, response);
   call->Reply(response);
 }

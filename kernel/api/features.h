@@ -2,14 +2,14 @@
 // The features of ApiVersions and UpdateFeatures (KIP-584), apart from the cluster version.
 #pragma once
 
-#include <cstdint>
+#include <vector>
+
+#include "kernel/api/rows.h"
+#include "kernel/model/settings.h"
 
 namespace chronik::api {
 
-// Clients look for this feature to know whether they may use transactions V2 (KIP-890). Older ones, and those of other
-// libraries, use V1: the versions of their requests tell. Level 0, which Apache Kafka has, too, is another format of
-// __transaction_state.
-inline constexpr const char* kTransactionFeature = "transaction.version";
-inline constexpr int16_t kTransactionFeatureLevel = 2;
+// The kernel's features, then those of `rows`. Each has one level, which no request changes.
+std::vector<KafkaFeature> KafkaFeaturesOf(const Rows& rows, const model::Settings& settings);
 
 }  // namespace chronik::api

@@ -44,6 +44,7 @@ struct KafkaFeature {
   const char* name;
   int16_t level;
   metadata::ClusterVersion since;
+  int16_t lowest_level = 1;  // of the range that ApiVersions shows as supported
 };
 
 struct Rows {

@@ -86,6 +86,10 @@ void HandleDescribeClientQuotas(CallPtr call);
 void HandleAlterClientQuotas(CallPtr call);
 void HandleDescribeUserScramCredentials(CallPtr call);
 void HandleAlterUserScramCredentials(CallPtr call);
+void HandleCreateDelegationToken(CallPtr call);
+void HandleRenewDelegationToken(CallPtr call);
+void HandleExpireDelegationToken(CallPtr call);
+void HandleDescribeDelegationToken(CallPtr call);
 // After SaslHandshake v0 a frame is a SASL message, without a request header.
 void HandleBareSaslMessage(CallPtr call, std::string_view message);
 

@@ -32,6 +32,10 @@ KafkaError ExpectedOf(int16_t key, int16_t version) {
     case protocol::SaslAuthenticateRequest::kApiKey: return KafkaError::kIllegalSaslState;
     case protocol::DescribeAclsRequest::kApiKey: return KafkaError::kSecurityDisabled;
     case protocol::UnregisterBrokerRequest::kApiKey: return KafkaError::kBrokerIdNotRegistered;
+    case protocol::CreateDelegationTokenRequest::kApiKey:
+    case protocol::RenewDelegationTokenRequest::kApiKey:
+    case protocol::ExpireDelegationTokenRequest::kApiKey:
+    case protocol::DescribeDelegationTokenRequest::kApiKey: return KafkaError::kDelegationTokenRequestNotAllowed;
     default: return KafkaError::kNone;
   }
 }
@@ -142,7 +146,7 @@ TEST_F(TableTest, ApiVersionsRepeatsTheTable) {
   ApiVersionsRequest request;
   request.client_software_name = "librdkafka";
   request.client_software_version = "2.0.2";
-  EXPECT_EQ(Reply(request, 4).api_keys.size(), rows().apis.size() - 2) << "only SASL listeners advertise SASL";
+  EXPECT_EQ(Reply(request, 4).api_keys.size(), rows().apis.size()) << "without SASL";
   session_ = std::make_shared<security::Session>("SASL_SSL", "::1", true);
   const auto response = Reply(request, 4);
   EXPECT_EQ(response.error_code, 0);
@@ -173,10 +177,10 @@ TEST_F(TableTest, ApiVersionsOffersTransactionsV2) {
   request.client_software_version = "4.4.0";
   for (const int16_t v : {int16_t{3}, int16_t{4}}) {
     const auto response = Reply(request, v);
-    ASSERT_EQ(response.finalized_features.size(), 3u);
-    EXPECT_EQ(response.finalized_features[2].name, "share.version");
-    EXPECT_EQ(response.finalized_features[0].name, "transaction.version");
-    EXPECT_EQ(response.finalized_features[0].max_version_level, 2);
+    ASSERT_EQ(response.finalized_features.size(), 5u);
+    EXPECT_EQ(response.finalized_features[4].name, "share.version");
+    EXPECT_EQ(response.finalized_features[1].name, "transaction.version");
+    EXPECT_EQ(response.finalized_features[1].max_version_level, 2);
     EXPECT_GE(response.finalized_features_epoch, 0) << "else clients ignore it";
     // A client of version 3 refuses an answer with a lower one (KAFKA-17011).
     for (const auto& feature : response.supported_features) EXPECT_GE(feature.min_version, 1);

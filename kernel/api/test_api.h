@@ -139,6 +139,10 @@ CHRONIK_API_PAIR(DescribeUserScramCredentials);
 CHRONIK_API_PAIR(AlterUserScramCredentials);
 CHRONIK_API_PAIR(GetTelemetrySubscriptions);
 CHRONIK_API_PAIR(PushTelemetry);
+CHRONIK_API_PAIR(CreateDelegationToken);
+CHRONIK_API_PAIR(RenewDelegationToken);
+CHRONIK_API_PAIR(ExpireDelegationToken);
+CHRONIK_API_PAIR(DescribeDelegationToken);
 #undef CHRONIK_API_PAIR
 
 inline Bytes Batch(const std::vector<std::string>& values, records::BatchOptions options = {},

@@ -183,6 +183,10 @@ class Sensible {
   void Fill(protocol::DeleteAclsRequest& r) const {
     r.filters.push_back({2, "other", 1, std::nullopt, std::nullopt, 1, 1});
   }
+  void Fill(protocol::CreateDelegationTokenRequest&) const {}
+  void Fill(protocol::RenewDelegationTokenRequest&) const {}
+  void Fill(protocol::ExpireDelegationTokenRequest&) const {}
+  void Fill(protocol::DescribeDelegationTokenRequest&) const {}
   void Fill(protocol::DescribeClientQuotasRequest&) const {}
   void Fill(protocol::AlterClientQuotasRequest& r) const {
     r.entries.push_back({{{"user", "other"}}, {{"producer_byte_rate", 1000, false}}});

@@ -23,7 +23,7 @@ using protocol::UpdateFeaturesRequest;
 Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeaturesRequest& request) {
   std::optional<int16_t> version;
   std::set<std::string> names;
-  const std::vector<KafkaFeature>& rows = call.services.rows().features;
+  const std::vector<KafkaFeature> rows = KafkaFeaturesOf(call.services.rows(), call.broker.cluster.settings());
   for (const auto& update : request.feature_updates) {
     const auto refuse = [&update](const std::string& why) {
       return Error{ErrorCode::kInvalidArgument, "feature '" + update.feature + "' " + why};
@@ -31,15 +31,17 @@ Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeatu
     if (!names.insert(update.feature).second) return refuse("is named twice");
     if (update.feature == metadata::kClusterVersionFeature) {
       version = update.max_version_level;
-    } else if (const auto row = std::ranges::find(rows, update.feature, &KafkaFeature::name); row != rows.end()) {
-      if (update.max_version_level != row->level || call.broker.cluster.image()->cluster_version() < row->since)
-        return refuse("is at level " + std::to_string(row->level) + " from cluster version " +
-                      std::to_string(row->since) + " on, and off before");
-    } else if (update.feature != kTransactionFeature) {
-      return refuse("does not exist; there is " + std::string(metadata::kClusterVersionFeature));
-    } else if (update.max_version_level != kTransactionFeatureLevel) {
-      return refuse("is always at level " + std::to_string(kTransactionFeatureLevel));
+      continue;
     }
+    const auto row = std::ranges::find(rows, update.feature, &KafkaFeature::name);
+    const std::string upgradable(metadata::kClusterVersionFeature);
+    if (row == rows.end()) return refuse("does not exist; there is " + upgradable);
+    if (update.max_version_level == row->level && call.broker.cluster.image()->cluster_version() >= row->since)
+      continue;
+    const std::string level = std::to_string(row->level);
+    if (row->since == 1) return refuse("is always at level " + level + "; an upgrade raises " + upgradable);
+    return refuse("is at level " + level + " from cluster version " + std::to_string(row->since) +
+                  " on, and off before");
   }
   return version;
 }

@@ -42,6 +42,8 @@ def credential(user, mechanism):
 class SecuredTarget(target.Target):
     """A user's connection outlives the sequences, so it also shows that a deleted ACL no longer counts."""
 
+    NOT_COMPARED = ("DelegationToken",)
+
     def __init__(self, address, sasl_address, lags):
         super().__init__(address, lags)
         self.address, self.sasl_address = address, sasl_address

@@ -37,6 +37,9 @@ KAFKA_CONFIG = (
 class Target:
     """`lags`: a change of metadata takes effect some time after its response, as with Apache Kafka."""
 
+    # The ends of the names of APIs that can only fail here. cluster/tools_view_test.py has the errors for delegation tokens.
+    NOT_COMPARED = ("DelegationToken", "SaslHandshake", "SaslAuthenticate")
+
     def __init__(self, address, lags):
         self.connection = Connection(address, deadline_for(10))
         self.ask = self.connection.ask
@@ -75,7 +78,7 @@ class Target:
         return {
             name: [max(served[api.key]["min_version"], api.versions.low), min(served[api.key]["max_version"], api.versions.high)]
             for name, api in APIS.items()
-            if api.key in served
+            if api.key in served and not name.endswith(self.NOT_COMPARED)
         }
 
     def create(self, name, partitions, configs=()):

@@ -28,6 +28,8 @@ PURPOSES = {
     "Produce": "Appends record batches (magic 2). As in Kafka, versions 0 to 2 are only advertised: they close the connection.",
     "FindCoordinator": "Finds the coordinator of a group or a transactional id. The key type of Kafka's share state is rejected.",
     "ElectLeaders": "Transfers leadership to the preferred replicas (KIP-460). An unclean election never elects a leader.",
+    **{f"{verb}DelegationToken": "Always fails, as in Kafka without a secret key for tokens."
+       for verb in ("Create", "Renew", "Expire", "Describe")},
 }
 
 
