@@ -72,7 +72,7 @@ struct ConfigDescriber {
       return Error{ErrorCode::kUnknownTopic, "there is no topic '" + resource.resource_name + "'"};
     }
     for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
-      if (IsShown(image, *topic, key)) Add(key, TopicConfigValues(settings, image, *topic, key));
+      if (IsShown(image, *topic, key)) Add(key, TopicConfigValues(settings, image, *topic, key), key.chronik_only);
     }
     if (resource.configuration_keys && std::ranges::count(*resource.configuration_keys, metadata::kOriginConfig) > 0)
       AddOrigin(*topic);

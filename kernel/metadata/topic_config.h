@@ -48,6 +48,9 @@ struct ConfigKey {
   std::string_view values = {};  // for strings and lists: the allowed values, separated by '|'; empty: any
   double min = std::numeric_limits<double>::lowest();
   double max = std::numeric_limits<double>::max();
+  // Apache Kafka has no such topic config. DescribeConfigs calls it read-only, although it can be changed: MirrorMaker
+  // then leaves it out, and Kafka would reject the whole topic for it.
+  bool chronik_only = false;
 };
 
 // Both in ascending order of names.

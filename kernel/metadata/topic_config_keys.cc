@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of topic configs: names, types and defaults are those of Kafka 4.4, but for deletion.protection,
-// home.datacenter and storage.class; the texts are ours.
+// The table of topic configs: names, types and defaults are those of Kafka 4.4, but for the rows in ChronikOnly(); the
+// texts are ours.
 #include <array>
 
 #include "kernel/metadata/topic_config.h"
@@ -13,6 +13,11 @@ constexpr std::string_view kNoSynonym;
 constexpr ConfigUse kHonoured = ConfigUse::kHonoured;
 constexpr ConfigUse kNoEffect = ConfigUse::kNoEffect;
 constexpr ConfigUse kNotYet = ConfigUse::kRefused;
+
+constexpr ConfigKey ChronikOnly(ConfigKey key) {
+  key.chronik_only = true;
+  return key;
+}
 
 // name, type, default, broker synonym, use, doc [, allowed values [, minimum [, maximum]]]
 constexpr std::array kKeys = std::to_array<ConfigKey>({
@@ -60,8 +65,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "How long a compacted topic keeps the tombstone of a deleted key, in ms.",
      {},
      0},
-    {"deletion.protection", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
-     "Refuses requests to delete the topic or its records. Retention and compaction go on."},
+    ChronikOnly({"deletion.protection", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
+                 "Refuses requests to delete the topic or its records. Retention and compaction go on."}),
     {"errors.deadletterqueue.group.enable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether share groups may write records they could not deliver to this topic."},
     {"file.delete.delay.ms",
@@ -90,9 +95,9 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      0},
     {"follower.replication.throttled.replicas", ConfigType::kList, "", kNoSynonym, kHonoured,
      "Replicas whose catch-up is throttled on the follower's side, as partition:broker, or '*'."},
-    {"home.datacenter", ConfigType::kString, "", kNoSynonym, kHonoured,
-     "Datacenter that leads the topic's partitions; empty for the primary. Only a cluster that spans datacenters has "
-     "it."},
+    ChronikOnly({"home.datacenter", ConfigType::kString, "", kNoSynonym, kHonoured,
+                 "Datacenter that leads the topic's partitions; empty for the primary. Only a cluster that spans "
+                 "datacenters has it."}),
     {"index.interval.bytes",
      ConfigType::kInt,
      "4096",
@@ -254,18 +259,19 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "the end of a compacted partition may be before it is compacted.",
      {},
      1},
-    {"storage.class", ConfigType::kString, "default", kNoSynonym, kHonoured,
-     "The class of log stores that holds the topic. A change moves its replicas while they serve."},
+    ChronikOnly({"storage.class", ConfigType::kString, "default", kNoSynonym, kHonoured,
+                 "The class of log stores that holds the topic. A change moves its replicas while they serve."}),
     {"unclean.leader.election.enable", ConfigType::kBoolean, "false", "unclean.leader.election.enable", kNotYet,
      "Whether a replica that may lack records can become leader. Raft never allows it."},
-    {"validator", ConfigType::kString, "", kNoSynonym, kHonoured,
-     "The name of one of [[validators]], which checks the records of clients."},
-    {"validator.argument", ConfigType::kString, "", kNoSynonym, kHonoured,
-     "Text for the validator, whose plugin gives it a meaning."},
-    {"validator.mode", ConfigType::kString, "reject", kNoSynonym, kHonoured,
-     "Whether a batch with an invalid record is refused, or only reported. Only `strict` also drops a batch with "
-     "`acks=0` that cannot be checked for now.",
-     "reject|warn|strict"},
+    ChronikOnly({"validator", ConfigType::kString, "", kNoSynonym, kHonoured,
+                 "The name of one of [[validators]], which checks the records of clients."}),
+    ChronikOnly({"validator.argument", ConfigType::kString, "", kNoSynonym, kHonoured,
+                 "Text for the validator, whose plugin gives it a meaning."}),
+    ChronikOnly(
+        {"validator.mode", ConfigType::kString, "reject", kNoSynonym, kHonoured,
+         "Whether a batch with an invalid record is refused, or only reported. Only `strict` also drops a batch with "
+         "`acks=0` that cannot be checked for now.",
+         "reject|warn|strict"}),
 });
 
 }  // namespace
