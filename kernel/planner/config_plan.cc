@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "kernel/base/kafka_settings.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/dynamic_config.h"
@@ -59,14 +60,27 @@ Result<std::string> ScalarValue(const metadata::ConfigKey& key, const model::Con
   return std::string(metadata::TrimConfigValue(*change.value));
 }
 
+// A restart is advised only for a setting that the configuration has.
+std::string WhyNotDynamic(const std::string& name) {
+  const std::string quoted = "'" + name + "'";
+  if (const std::string_view ours = CounterpartOfKafkaSetting(name).value_or(""); !ours.empty()) {
+    return "a broker's " + quoted + " cannot be changed while it runs: set " + std::string(ours) +
+           " in its configuration, and restart it";
+  }
+  for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
+    if (key.use != metadata::ConfigUse::kHonoured || name.empty()) continue;
+    if (name == key.broker_name || name == key.name)
+      return "chronik has no broker config " + quoted + "; set the topic config " + std::string(key.name);
+  }
+  if (metadata::FindBrokerConfig(name) != nullptr)
+    return "a broker's " + quoted + " is only shown: chronik has no setting for it";
+  return "chronik has no broker config " + quoted + "; configuration.md of the manual lists its own settings";
+}
+
 Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
   const auto keys = metadata::DynamicBrokerConfigKeys();
   const auto key = std::ranges::find(keys, change.name, &metadata::ConfigKey::name);
-  if (key == keys.end()) {
-    return Error{
-        ErrorCode::kInvalidArgument,
-        "a broker's '" + change.name + "' cannot be changed while it runs: change its configuration, and restart it"};
-  }
+  if (key == keys.end()) return Error{ErrorCode::kInvalidArgument, WhyNotDynamic(change.name)};
   // Kafka answers INVALID_REQUEST to a bad value of a broker config, and INVALID_CONFIG to that of a topic or a group.
   auto value = ScalarValue(*key, change);
   if (!value.ok()) return Error{ErrorCode::kInvalidArgument, value.error().message};
