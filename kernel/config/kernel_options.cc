@@ -245,6 +245,9 @@ Specs ClusterOptions() {
        .may_be_empty = true},
       {.section = "cluster", .key = "replication_factor", .type = kInt, .default_text = "3", .range = "1..15",
        .doc = "Replicas of a new partition, unless its creator says otherwise; 1 where `cluster.enabled` is false."},
+      {.section = "cluster", .key = "raise_two_replicas", .type = kBool, .default_text = "false", .range = "",
+       .doc = "Gives three replicas to a new topic that asks for two, if three nodes can hold it. Two replicas tolerate no "
+              "failure, because a partition needs a majority. Replicas that a request names stay as they are."},
       {.section = "cluster", .key = "join_timeout", .type = kDuration, .default_text = "5m", .range = "1s..24h",
        .doc = "How long a starting node waits for a majority of [cluster.peers] before it gives up."},
       {.section = "cluster", .key = "bootstrap_grace", .type = kDuration, .default_text = "30s", .range = "0s..24h",

@@ -30,6 +30,7 @@ constexpr auto kScopesByPrefix = std::to_array<std::pair<std::string_view, Scope
     {"broker.producer_id_expiration", Scope::kCluster},
     {"security.", Scope::kCluster},
     {"cluster.replication_factor", Scope::kCluster},
+    {"cluster.raise_two_replicas", Scope::kCluster},
     {"cluster.min_insync_replicas", Scope::kCluster},
     {"cluster.datacenters.replication_mode", Scope::kCluster},
     {"cluster.datacenters.max_round_trip", Scope::kCluster},

@@ -167,6 +167,7 @@ Settings MakeSettings(const Config& config) {
   settings.raft.max_append_bytes = batches ? Whole<uint32_t>(config, "raft.advanced.max_append_entries_size") : 1;
   settings.cluster.enabled = config.Get<bool>("cluster.enabled");
   settings.cluster.replication_factor = Whole<int16_t>(config, "cluster.replication_factor");
+  settings.cluster.raise_two_replicas = config.Get<bool>("cluster.raise_two_replicas");
   settings.cluster.min_insync_replicas = Whole<int32_t>(config, "cluster.min_insync_replicas");
   settings.cluster.replica_lag_max = Milliseconds(config, "raft.advanced.replica_lag_max_ms");
   settings.cluster.replica_lag_max_entries = Whole<uint64_t>(config, "raft.advanced.replica_lag_max_entries");

@@ -69,6 +69,7 @@ struct RaftSettings {
 struct ClusterSettings {
   bool enabled = false;
   int16_t replication_factor = 3;
+  bool raise_two_replicas = false;
   int32_t min_insync_replicas = 2;
   Duration replica_lag_max{};
   uint64_t replica_lag_max_entries = 1000;

@@ -12,6 +12,7 @@
 #include "kernel/membership/bootstrap.h"
 #include "kernel/model/topic_requests.h"
 #include "kernel/planner/node_disks.h"
+#include "kernel/planner/replication_factor.h"
 
 namespace chronik::controller {
 namespace {
@@ -266,7 +267,8 @@ void Balancer::AddReplicas(const std::string& topic, size_t replicas, const std:
     const metadata::MetadataImage& image = *context_.state().image;
     const auto found = TopicNamed(image, topic);
     if (!found.ok()) return found.error();
-    const size_t wanted = replicas != 0 ? replicas : static_cast<size_t>(context_.settings.default_replication_factor);
+    const size_t asked = replicas != 0 ? replicas : static_cast<size_t>(context_.settings.default_replication_factor);
+    const size_t wanted = planner::ReplicationFactorFor(asked, planner::NodesFor(image, **found), context_.settings);
     const auto moves = planner::PlanMoreReplicas(image, Condition(), options_, **found, wanted);
     if (!moves.ok()) return moves.error();
     TopicShape after = ShapeOf(**found);

@@ -37,6 +37,7 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   to.balancer = BalancerOptionsOf(from.balancer);
   if (!from.cluster.enabled) return;
   to.default_replication_factor = from.cluster.replication_factor;
+  to.raise_two_replicas = from.cluster.raise_two_replicas;
   to.min_insync_replicas = from.cluster.min_insync_replicas;
   to.replica_lag_max = std::chrono::duration_cast<std::chrono::milliseconds>(from.cluster.replica_lag_max);
   to.replica_lag_max_entries = from.cluster.replica_lag_max_entries;

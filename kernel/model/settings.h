@@ -37,6 +37,7 @@ struct Settings {
   bool auto_create_topics = true;
   int32_t default_partitions = 1;
   int16_t default_replication_factor = 1;
+  bool raise_two_replicas = false;         // see planner/replication_factor.h
   uint32_t message_max_bytes = 1048588;    // a topic's max.message.bytes unless set
   uint32_t request_max_bytes = 100 << 20;  // the listener's limit; only shown to clients
   uint32_t fetch_max_bytes = 57671680;     // of the records of one response, unless its first batch is larger

@@ -11,6 +11,7 @@
 #include "kernel/planner/assignment.h"
 #include "kernel/planner/datacenter_rule.h"
 #include "kernel/planner/node_disks.h"
+#include "kernel/planner/replication_factor.h"
 #include "kernel/planner/storage_rule.h"
 
 namespace chronik::planner {
@@ -183,8 +184,9 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
     return Error{ErrorCode::kInvalidPartitionCount, "a topic has 1 to " + std::to_string(kPartitionsPerTopicMax) +
                                                         " partitions, not " + std::to_string(count)};
   }
-  auto replicas = AssignTopic(image, Room(image, condition, settings.balancer, count, {image, command.configs}),
-                              {count, start, 0}, factor, home);
+  const Room room(image, condition, settings.balancer, count, {image, command.configs});
+  auto replicas =
+      AssignTopic(image, room, {count, start, 0}, ReplicationFactorFor(factor, room.nodes.size(), settings), home);
   if (!replicas.ok()) return replicas.error();
   command.partitions = Number(*std::move(replicas), 0);
   return command;

@@ -18,6 +18,7 @@ x-node: &node
 x-cluster: &cluster
   CHRONIK_CLUSTER_ENABLED: "true"
   CHRONIK_CLUSTER_PEERS: chronik-1:9092,chronik-2:9092,chronik-3:9092
+  CHRONIK_CLUSTER_RAISE_TWO_REPLICAS: "true"
   CHRONIK_BROKER_RPC_LISTEN: 0.0.0.0:19092
 
 services:

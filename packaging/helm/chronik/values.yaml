@@ -104,6 +104,7 @@ security:
 
 # Further settings, as TOML. The chart's own keys cannot be repeated here; override them with `env`.
 config: ""
+# For example, three replicas for topics that ask for two: [{name: CHRONIK_CLUSTER_RAISE_TWO_REPLICAS, value: "true"}]
 env: []
 envFrom: []
 extraArgs: []

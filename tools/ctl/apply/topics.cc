@@ -119,6 +119,7 @@ void PlanCreations(std::span<const Entry> entries, Plan& plan) {
     const auto count = [](int32_t number) { return number < 0 ? "(default)" : std::to_string(number); };
     std::string detail =
         "partitions " + count(topic->num_partitions) + ", replication_factor " + count(topic->replication_factor);
+    if (topic->replication_factor == 2 && result.replication_factor == 3) detail += " (the cluster gives it 3)";
     for (const auto& config : topic->configs) detail += ", " + config.name + " " + *config.value;
     const protocol::CreateTopicsRequest creation{{*topic}, request.timeout_ms};
     plan.Add(Plan::Verb::kCreate, object, detail, [&plan, creation] {
@@ -136,9 +137,12 @@ void PlanTopicChange(const Entry& entry, const LiveTopic& live, Plan& plan) {
                                std::to_string(topic.replication_factor);
   if (topic.replication_factor > live.replicas)
     entry.Refuse("replication_factor", replicas + "; raise it with `topic add-replicas`");
-  // Datacenters and moves add replicas, so a surplus is no error.
-  if (topic.replication_factor > 0 && topic.replication_factor < live.replicas)
+  // Datacenters, moves and cluster.raise_two_replicas add replicas, so a surplus is no error.
+  if (topic.replication_factor == 2 && live.replicas == 3) {
+    plan.Note(replicas + "; two replicas would tolerate no failure");
+  } else if (topic.replication_factor > 0 && topic.replication_factor < live.replicas) {
     plan.Note(replicas + "; `partitions move` removes replicas");
+  }
   PlanConfigs(entry, ConfigOwner::kTopic, object, live.configs, plan);
 
   if (topic.num_partitions < 0 || topic.num_partitions == live.partitions) return;
