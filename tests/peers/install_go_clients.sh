@@ -15,5 +15,5 @@ if ! (cd "$source" && timeout 600 go mod download) >"$installed/log" 2>&1 </dev/
   echo "skipped: the Go clients could not be had (no network?); see $installed/log"
   exit $skipped
 fi
-(cd "$source" && nice go build -mod=readonly -o "$installed/" ./franz ./sarama ./segmentio ./shareworker)
+(cd "$source" && nice go build -mod=readonly -o "$installed/" ./franz ./kversion ./sarama ./segmentio ./shareworker)
 echo "the programs of $source are in $installed"
