@@ -225,6 +225,7 @@ chronik_python_test(interop_failing_jobs_test FILE clients/interop_failing_jobs_
                     LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_tools_test FILE clients/interop_tools_test.py TIMEOUT 600 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_consoles_test FILE clients/interop_consoles_test.py TIMEOUT 1200 LABEL interop CONFIGURATION interop)
+chronik_python_test(interop_spark_test FILE clients/interop_spark_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_security_test FILE clients/interop_security_test.py TIMEOUT 1500 LABEL interop CONFIGURATION interop)
 chronik_python_test(interop_security_tools_test FILE clients/interop_security_tools_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop)
 if(TARGET discovery_etcd AND TARGET discovery_consul AND TARGET transport_tcp)
