@@ -118,6 +118,23 @@ TEST_F(FetchTest, MinBytesThatMaxBytesForbidAreNotWaitedFor) {
   EXPECT_TRUE(Ask(request, kFetchVersion).answered()) << "the second batch will never fit";
 }
 
+TEST_F(FetchTest, ABacklogIsNotHeldUpByMinBytes) {
+  const auto batch_bytes = static_cast<int32_t>(Batch({"a"}).size());
+  for (int i = 0; i < 10; ++i) Produce("t", 0, Batch({"a"}));
+  for (const bool cached : {true, false}) {
+    if (!cached) RestartBroker();
+    for (const int32_t limit : {1, 3 * batch_bytes, (3 * batch_bytes) + 10}) {
+      for (const int32_t min_bytes : {limit, 1 << 20}) {
+        FetchRequest request = FetchFrom("t", 0, 0, 60000);
+        AddFetch(request, "t", 1, 0);
+        request.topics.at(0).partitions.at(0).partition_max_bytes = limit;
+        request.min_bytes = min_bytes;
+        EXPECT_TRUE(Ask(request, kFetchVersion).answered()) << cached << " " << limit << " " << min_bytes;
+      }
+    }
+  }
+}
+
 // (A sanitizer has an allocator of its own: then this sees nothing.)
 TEST_F(FetchTest, AWaitCostsLittleMemoryForEachPartition) {
   constexpr int32_t kPartitions = 200;

@@ -195,7 +195,8 @@ void FetchOperation::OnReadAgain(size_t item, uint64_t left, uint64_t reserved, 
 
 void FetchOperation::Count(size_t item, uint64_t left) {
   bytes_ += outcomes_[item].records.size();
-  full_ |= outcomes_[item].more && left < request_.items[item].max_bytes;
+  // Waiting for min_bytes would only hold up a partition that has more than it may send.
+  full_ |= outcomes_[item].more && (left < request_.items[item].max_bytes || !outcomes_[item].records.empty());
 }
 
 bool FetchOperation::ShouldAnswer() const {

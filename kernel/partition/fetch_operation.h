@@ -65,7 +65,7 @@ class FetchOperation : public DataWatcher, public std::enable_shared_from_this<F
   Executor::TimerId quota_timer_ = 0;
   uint64_t quota_ = 0;   // held of the home shard's ReadQuota
   bool enough_ = false;  // what comes next in this round waits for another request
-  bool full_ = false;    // max_bytes kept batches out of this round
+  bool full_ = false;    // a limit kept batches out of this round
   SinkWait sink_wait_;   // of this round
   bool reading_ = false;
   bool timed_out_ = false;
