@@ -566,7 +566,7 @@ TEST_F(TransactionalOffsetsTest, TheLogIsCutOffAlthoughOneIsAlwaysOpen) {
     const auto epoch = static_cast<int16_t>(i / 2 + 1);
     EXPECT_FALSE(Mark({GroupPartition(), ProducerId(kPid + i % 2), epoch, 1, true, true}));
   }
-  broker_->threads.Advance(std::chrono::seconds(5));
+  broker_->threads.Advance(std::chrono::seconds(15));
   EXPECT_GT(broker_->broker->replica(GroupPartition().group)->first_index(), LogIndex(20));
   RestartBroker();
   EXPECT_EQ(Fetched(false), (Found{0, 79}));

@@ -126,7 +126,8 @@ TEST_F(GroupHostTest, TheLogOfACoordinatorStaysAsShortAsWhatItSays) {
     commit.topics = {{"t", {{0, offset, -1, metadata}}, topic_->id}};
     ASSERT_EQ(Ask<groups::OffsetCommitReply>(commit).partitions.at(0).error, groups::GroupError::kNone);
   }
-  broker_.threads.Advance(seconds(5));
+  EXPECT_LT(replica->log_bytes(), 36u << 20) << "only the last cut waits";
+  broker_.threads.Advance(seconds(15));
   EXPECT_GT(replica->first_index(), LogIndex(4000));
   EXPECT_LT(replica->log_bytes(), 20u << 20) << "40 MB were written";
   Restart();
@@ -153,7 +154,7 @@ TEST_F(GroupHostTest, MoreThanRaftTakesAtOnceIsWrittenAnew) {
       ASSERT_EQ(reply.partitions.back().error, groups::GroupError::kNone) << "after " << i << " of round " << offset;
     }
   }
-  broker_.threads.Advance(seconds(5));
+  broker_.threads.Advance(seconds(15));
   EXPECT_GT(broker_.broker->replica(partition.group)->first_index(), LogIndex(20));
   Restart();
   for (int32_t i = 0; i < 50; ++i) EXPECT_EQ(Committed("t", i * 125), 2);

@@ -239,6 +239,7 @@ TEST_F(TxnHostTest, MoreThanRaftTakesAtOnceIsWrittenAnew) {
     }
   }
   const model::PartitionRef partition = *broker_.broker->on(kHome).transactions.TransactionCoordinatorOf("x");
+  broker_.threads.Advance(seconds(15));
   EXPECT_GT(broker_.broker->replica(partition.group)->first_index(), LogIndex(100));
 }
 

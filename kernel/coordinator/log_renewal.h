@@ -10,8 +10,7 @@
 #include <optional>
 #include <utility>
 
-#include "kernel/base/log.h"
-#include "kernel/coordinator/partition_log.h"
+#include "kernel/base/ids.h"
 
 namespace chronik::coordinator {
 
@@ -42,15 +41,12 @@ class LogRenewal {
     complete_ = complete;
   }
   // Transactions that were open at the beginning need their records until they end.
-  void OnCommitted(uint64_t sequence, PartitionLog partition) {
-    if (!complete_ || sequence < last_ || partition.last_stable_offset() < *begin_) return;
+  // Returns the offset before which the log is not needed any more, once for each renewal.
+  std::optional<Offset> OnCommitted(uint64_t sequence, Offset last_stable) {
+    if (!complete_ || sequence < last_ || last_stable < *begin_) return std::nullopt;
     complete_ = false;
     due_ = std::max(kBytesMin, bytes_ * kTimesLonger);
-    const Offset begin = *std::exchange(begin_, std::nullopt);
-    partition.DeleteRecords(begin, [begin](const model::DeleteRecordsOutcome& outcome) {
-      if (outcome.error)  // the next time, then
-        CHRONIK_LOG(kWarn) << "a coordinator's log is not cut off at offset " << begin << ": " << *outcome.error;
-    });
+    return std::exchange(begin_, std::nullopt);
   }
 
  private:

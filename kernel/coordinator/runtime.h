@@ -25,6 +25,7 @@
 #include "kernel/coordinator/deferred_writes.h"
 #include "kernel/coordinator/log_renewal.h"
 #include "kernel/coordinator/partition_log.h"
+#include "kernel/coordinator/prefix_cutter.h"
 
 namespace chronik::coordinator {
 
@@ -64,7 +65,11 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
  protected:
   // `partition` outlives Stop.
   CoordinatorRuntime(Executor& executor, PartitionLog partition)
-      : executor_(executor), partition_(partition), deferred_(executor, partition), timer_(executor) {}
+      : executor_(executor),
+        partition_(partition),
+        deferred_(executor, partition),
+        cutter_(executor, partition),
+        timer_(executor) {}
 
   // Sets coordinator_, and returns how to replay the log into it.
   virtual CoordinatorReplay CreateCoordinator() = 0;
@@ -197,7 +202,8 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     Release();
     if (load == load_) appends_.OnCommitted(committed_);
     if (load != load_) return;
-    renewal_.OnCommitted(committed_, *partition_);
+    if (const auto replaced = renewal_.OnCommitted(committed_, partition_->last_stable_offset()))
+      cutter_.CutLater(*replaced);
     RenewLog();
   }
 
@@ -242,6 +248,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     state_ = next;
     timer_.Cancel();
     timer_due_.reset();
+    cutter_.Cancel();
     if (loading_) std::exchange(loading_, nullptr)->Cancel();
     Output abandoned;
     if (coordinator_) Abandon(code, abandoned);
@@ -261,6 +268,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   std::multimap<uint64_t, typename Traits::Reply> held_;    // by the append that they wait for
   uint64_t committed_ = 0;                                  // the last committed append
   LogRenewal renewal_;
+  PrefixCutter cutter_;
   Timer timer_;
   std::optional<Instant> timer_due_;
 };

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "kernel/base/detach.h"
+#include "kernel/metadata/topic_name.h"
 #include "kernel/partition/timestamp_search.h"
 
 namespace chronik::partition {
@@ -45,6 +46,13 @@ void DropUnmarked(const ByteChain& batches, Offset end, std::vector<records::Abo
 // consumers must wait for their offsets instead of resetting them.
 bool IsBeingFilled(const PartitionContext& partition) {
   return IsCopied(partition.settings.link) && partition.state.copy().value_or(link::CopyState()).epoch < 0;
+}
+
+// A coordinator deletes only what its snapshot has replaced. To a reader that is compaction, which resets nobody: it
+// continues with the snapshot.
+Offset FirstToRead(const PartitionContext& partition, Offset wanted) {
+  const Offset start = partition.log_start_offset();
+  return wanted < start && wanted >= Offset(0) && metadata::IsInternalTopic(partition.topic) ? start : wanted;
 }
 
 }  // namespace
@@ -118,7 +126,7 @@ Error PartitionReader::OutOfRange(Offset offset) const {
                                             std::to_string(replica_.log_end_offset().value) + "]"};
 }
 
-bool PartitionReader::Fetch(const model::FetchItem& item, replica::DataLimit limit, model::FetchOutcome& out) {
+bool PartitionReader::Fetch(model::FetchItem item, replica::DataLimit limit, model::FetchOutcome& out) {
   out.leader = replicas_.leader();
   out.log_start_offset = context_.log_start_offset();
   if (Status readable =
@@ -142,6 +150,7 @@ bool PartitionReader::Fetch(const model::FetchItem& item, replica::DataLimit lim
       return true;
     }
   }
+  item.offset = FirstToRead(context_, item.offset);
   if (item.offset > replica_.log_end_offset() && item.offset <= out.high_watermark) {
     out.error = Error{ErrorCode::kOffsetNotAvailable, "this replica has a snapshot, and its log is still being filled"};
     return true;
@@ -181,14 +190,15 @@ void PartitionReader::FillIn(const model::FetchItem& item, Offset end, replica::
 
 // Consumers begin anew at this error. A leader that was deposed and does not know it misses what its successor has, so
 // it says only once it is proven to lead that an offset is above the end.
-void PartitionReader::FetchCold(const model::FetchItem& item, replica::DataLimit limit, SinkWait wait,
-                                model::FetchOutcome out, Callback<model::FetchOutcome> done) {
+void PartitionReader::FetchCold(model::FetchItem item, replica::DataLimit limit, SinkWait wait, model::FetchOutcome out,
+                                Callback<model::FetchOutcome> done) {
   if (out.error) {
     return replica_.ReadBarrier([out = std::move(out), done = std::move(done)](const Status& leads) mutable {
       if (!leads.ok()) out.error = Error{ErrorCode::kNotLeader, "this broker was deposed"};
       done(std::move(out));
     });
   }
+  item.offset = FirstToRead(context_, item.offset);
   limit.max_bytes = std::min<uint64_t>(item.max_bytes, limit.max_bytes);
   limit.before = item.read_committed ? out.last_stable_offset : out.high_watermark;
   const Offset known_from = std::max(item.offset, context_.state.producers().transactions().trimmed_before());
@@ -196,7 +206,9 @@ void PartitionReader::FetchCold(const model::FetchItem& item, replica::DataLimit
       item.offset, limit, wait,
       [this, item, known_from, end = limit.before, out = std::move(out),
        done = std::move(done)](Result<replica::DataRead> read) mutable {
-        if (item.offset < context_.log_start_offset()) {
+        if (item.offset < FirstToRead(context_, item.offset)) {
+          out.more = true;  // a coordinator's snapshot has overtaken the read
+        } else if (item.offset < context_.log_start_offset()) {
           // Deleted meanwhile, and with it the knowledge of which transactions there were aborted.
           out.log_start_offset = context_.log_start_offset();
           out.error = OutOfRange(item.offset);

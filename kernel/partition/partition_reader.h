@@ -24,8 +24,8 @@ class PartitionReader {
 
   // Committed batches from item.offset on. False: they are not in memory, or the offset is above the end; `out` has the
   // rest, and FetchCold, called at once, completes it.
-  bool Fetch(const model::FetchItem& item, replica::DataLimit limit, model::FetchOutcome& out);
-  void FetchCold(const model::FetchItem& item, replica::DataLimit limit, SinkWait wait, model::FetchOutcome out,
+  bool Fetch(model::FetchItem item, replica::DataLimit limit, model::FetchOutcome& out);
+  void FetchCold(model::FetchItem item, replica::DataLimit limit, SinkWait wait, model::FetchOutcome out,
                  Callback<model::FetchOutcome> done);
   void ListOffset(const model::ListOffsetItem& item, Callback<model::ListOffsetOutcome> done);
   model::EpochOutcome OffsetForLeaderEpoch(const model::EpochQuery& query) const;
