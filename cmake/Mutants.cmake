@@ -11,9 +11,10 @@ set(CHRONIK_MUTATED_SOURCES
   features/links/pure/copy.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc
   kernel/metadata/apply.cc kernel/metadata/datacenters.cc
-  kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc kernel/partition/log_move.cc
+  kernel/partition/expiry_search.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc
+  kernel/partition/log_move.cc
   kernel/partition/partition_archive.cc kernel/partition/partition_state.cc kernel/partition/partition_writer.cc
-  kernel/partition/remote_replicas.cc kernel/partition/replica_set.cc
+  kernel/partition/remote_replicas.cc kernel/partition/replica_set.cc kernel/partition/retention.cc
   kernel/planner/failover.cc kernel/planner/surviving_majority.cc
   features/queues/dead_letter_writer.cc features/queues/queue.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc

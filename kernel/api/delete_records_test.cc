@@ -135,6 +135,7 @@ TEST_F(DeleteRecordsTest, ATopicThatIsOnlyCompactedKeepsTheNewestRecordOfEachKey
   EXPECT_EQ(Delete(0, 0, "both").error_code, 0);
 }
 
+// With retention.exact; retention_steps_test.cc has the default.
 class RetentionTest : public DeleteRecordsTest {
  protected:
   // Checked every minute; the virtual clock begins at kNow.
@@ -145,7 +146,7 @@ class RetentionTest : public DeleteRecordsTest {
     settings.retention_bytes = retention_bytes;
     settings.retention_check_interval = std::chrono::minutes(1);
     StartBroker(settings);
-    CreateTopic("t", 1);
+    CreateTopic("t", 1, {{"retention.exact", "true"}});
   }
   int64_t Now() { return broker_->shards[0]->WallNow().time_since_epoch().count(); }
 };

@@ -151,6 +151,7 @@ TEST_F(TieringTest, AReadInProgressIsAnsweredWhenTheNodeStops) {
 
 TEST_F(TieringTest, RetentionByAgeKeepsTheTierUntilItsRecordsAreOld) {
   FillTheTier();
+  ASSERT_FALSE(SetConfig("segment.ms", "20000"));
   ASSERT_FALSE(SetConfig("retention.ms", "60000"));
   threads_.Advance(seconds(30));
   ExpectWhole(1);
@@ -163,8 +164,20 @@ TEST_F(TieringTest, RetentionByAgeKeepsTheTierUntilItsRecordsAreOld) {
   EXPECT_EQ(ObjectsOfThePartition(), 1U) << "a manifest without chunks";
 }
 
+TEST_F(TieringTest, ChunksStayUntilTheirWholeSegmentIsOld) {
+  FillTheTier();
+  ASSERT_FALSE(SetConfig("retention.ms", "60000"));
+  threads_.Advance(seconds(30));
+  Write(30);
+  threads_.Advance(seconds(40));
+  ExpectWhole(1);
+  threads_.Advance(seconds(30));
+  EXPECT_EQ(ListOffset(model::kEarliestTimestamp).offset, Offset(90));
+}
+
 TEST_F(TieringTest, RetentionBySizeCountsTheTier) {
   FillTheTier();
+  ASSERT_FALSE(SetConfig("retention.exact", "true"));
   ASSERT_FALSE(SetConfig("retention.bytes", "10000"));
   threads_.Advance(seconds(2));
   const int64_t start = ListOffset(model::kEarliestTimestamp).offset.value;

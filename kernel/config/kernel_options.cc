@@ -99,7 +99,7 @@ Specs BrokerLimits() {
               "with more new keys than fit is compacted in several passes. Capped by its share of `memory_budget`."},
       {.section = "broker", .key = "log_retention_bytes", .type = kInt, .default_text = "-1",
        .range = "-1..9223372036854775807",
-       .doc = "The size beyond which a partition's oldest records are deleted; -1: no limit. A topic's "
+       .doc = "The size beyond which a partition's oldest segments are deleted; -1: no limit. A topic's "
               "`retention.bytes` overrides it."},
       {.section = "broker", .key = "producer_id_expiration", .type = kDuration, .default_text = "24h", .range = "1ms..596h",
        .doc = "How long a partition remembers an idle producer; checked with retention. Keep it above the producers' "
@@ -108,7 +108,7 @@ Specs BrokerLimits() {
        .range = "100ms..24h", .doc = "How often retention by age and by size is applied."},
       {.section = "broker", .key = "log_retention_ms", .type = kInt, .default_text = "604800000",
        .range = "-1..9223372036854775807",
-       .doc = "Age at which records are deleted, by their timestamps; -1: never. A topic's `retention.ms` comes first."},
+       .doc = "Age at which segments are deleted, by their newest timestamps; -1: never. A topic's `retention.ms` comes first."},
       {.section = "broker", .key = "log_scrub_bytes_per_second", .type = kBytes, .default_text = "4MiB",
        .range = "0..1TiB",
        .doc = "How fast the node reads its logs in the background, to find and repair corrupt entries; 0: never."},

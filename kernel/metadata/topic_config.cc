@@ -32,6 +32,11 @@ void ReadInteger(const ConfigMap& configs, const char* name, T* out) {
   if (const std::string* value = ValidValue(configs, name)) *out = static_cast<T>(*ParseConfigInteger(*value));
 }
 
+void ReadBoolean(const ConfigMap& configs, const char* name, bool* out) {
+  if (const std::string* value = ValidValue(configs, name))
+    *out = SameConfigValue(*FindTopicConfig(name), *value, "true");
+}
+
 CompressionType CompressionOf(std::string_view name) {
   if (name == "uncompressed") return CompressionType::kUncompressed;
   if (name == "gzip") return CompressionType::kGzip;
@@ -146,8 +151,8 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
     settings.compact = policy->find("compact") != std::string::npos;
     if (policy->find("delete") == std::string::npos) settings.retention_ms = settings.retention_bytes = -1;
   }
-  if (const std::string* tiered = ValidValue(configs, "remote.storage.enable"))
-    settings.tiered = SameConfigValue(*FindTopicConfig("remote.storage.enable"), *tiered, "true");
+  ReadBoolean(configs, "retention.exact", &settings.retention_exact);
+  ReadBoolean(configs, "remote.storage.enable", &settings.tiered);
   ReadInteger(configs, "local.retention.ms", &settings.local_retention_ms);
   ReadInteger(configs, "local.retention.bytes", &settings.local_retention_bytes);
   ReadInteger(configs, "min.compaction.lag.ms", &settings.min_compaction_lag_ms);

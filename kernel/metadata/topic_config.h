@@ -85,6 +85,7 @@ struct TopicSettings {
   bool compact = false;                // cleanup.policy
   int64_t retention_ms = 604800000;    // -1: for ever, as without cleanup.policy=delete
   int64_t retention_bytes = -1;        // of a partition; -1: any number, likewise
+  bool retention_exact = false;        // records expire by batch, not by segment
   bool tiered = false;                 // remote.storage.enable
   int64_t local_retention_ms = -2;     // negative: only retention_ms applies
   int64_t local_retention_bytes = -2;  // likewise
@@ -92,7 +93,7 @@ struct TopicSettings {
   int64_t max_compaction_lag_ms = std::numeric_limits<int64_t>::max();
   double min_cleanable_dirty_ratio = 0.5;
   int64_t delete_retention_ms = 86400000;
-  int32_t segment_bytes = 1073741824;  // with the next one: how much at the end of a log may wait to be compacted
+  int32_t segment_bytes = 1073741824;  // with the next one: a step of retention, and what may wait to be compacted
   int64_t segment_ms = 604800000;
   CompressionType compression = CompressionType::kProducer;
   int32_t gzip_level = -1;  // zlib's own default

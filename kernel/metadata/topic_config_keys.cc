@@ -216,13 +216,16 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
     {"remote.storage.enable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether archived records leave the disks by local.retention.*, and are then read from the snapshot sink."},
     {"retention.bytes", ConfigType::kLong, "-1", "log.retention.bytes", kHonoured,
-     "Size from which on a partition's oldest records are deleted; negative: no limit."},
+     "Size from which on a partition's oldest segments are deleted; negative: no limit."},
+    ChronikOnly({"retention.exact", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
+                 "Whether each batch expires by itself, instead of with its segment. A consumer at the start of the "
+                 "log can then be reset at every retention check."}),
     {"retention.ms",
      ConfigType::kLong,
      "604800000",
      "log.retention.ms",
      kHonoured,
-     "Age at which records are deleted, in ms; -1: never.",
+     "Age of its newest record at which a segment is deleted, in ms; -1: never.",
      {},
      -1},
     {"segment.bytes",
@@ -230,8 +233,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "1073741824",
      "log.segment.bytes",
      kHonoured,
-     "The size at which a segment is closed, unless segment_size of log_wal is smaller. Also how much at the end of a "
-     "compacted partition may wait to be compacted.",
+     "The largest size of a segment, which retention deletes as a whole. Also how much at the end of a compacted "
+     "partition may wait to be compacted.",
      {},
      1048576},
     {"segment.index.bytes",
@@ -255,7 +258,7 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "604800000",
      "log.roll.ms",
      kHonoured,
-     "The age at which a segment is closed, and the time within which deleted records leave the disk. Also how old "
+     "The longest time that a segment spans, and the time within which deleted records leave the disk. Also how old "
      "the end of a compacted partition may be before it is compacted.",
      {},
      1},

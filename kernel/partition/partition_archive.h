@@ -62,6 +62,9 @@ class PartitionArchive {
   bool enabled() const;
   // Some records exist only in the archive, even if the topic is not tiered any more.
   bool has_tier() const;
+  archive::LocalLog local_log() const {
+    return {replica_.first_index(), replica_.first_offset(), replica_.log_bytes(), has_tier()};
+  }
   // This node has no sink, or has failed to read the tier for longer than all nodes need to notice an outage.
   bool tier_unreadable() const;
   bool tier_suspect() const { return tier_failure_ != nullptr; }

@@ -68,7 +68,8 @@ void PartitionManager::Start() {
 void PartitionManager::RetainLater() {
   retention_timer_.Start(with_.settings.retention_check_interval, [this] {
     NameActivity("retention");
-    for (const auto& [group, partition] : shard_.partitions) partition->retention().Retain();
+    for (const auto& [group, partition] : shard_.partitions)
+      partition->retention().Retain(slots_.at(group).store->catch_up_room().IsAlmostFull());
     RetainLater();
   });
 }

@@ -5,12 +5,11 @@
 #pragma once
 
 #include <cstdint>
-
 #include <vector>
-#include "kernel/partition/internal_bytes.h"
+
+#include "kernel/partition/expiry_search.h"
 #include "kernel/partition/partition_archive.h"
 #include "kernel/partition/replica_set.h"
-#include "kernel/partition/retention_hints.h"
 #include "kernel/records/producer_share.h"
 
 namespace chronik::partition {
@@ -24,14 +23,16 @@ class Retention {
         replicas_(replicas),
         archive_(archive),
         producer_share_(producers),
+        expiry_(context, archive),
         local_retention_timer_(context.executor),
         marker_timer_(context.executor) {}
 
   // Answers once a majority has decided it, or with what is known of it when leadership is lost. If a transaction is
   // still open before that offset after `patience`, it deletes up to the transaction and fails with kTimedOut.
   void DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done);
-  // Called every so often: drops what is older or more than is to be retained, if this replica leads.
-  void Retain();
+  // Called every so often: drops the segments that are older or more than is to be retained, if this replica leads. On
+  // a disk that is almost full it drops single batches too.
+  void Retain(bool disk_almost_full);
   // Applies the local retention of a tiered topic. With `all`, nothing that is archived stays on the disk.
   void CutOffArchived(bool all = false);
   // Truncates the log to its log start offset.
@@ -43,10 +44,10 @@ class Retention {
   void LimitProducers() {
     context_.metrics.OnProducersForgotten(producer_share_.Enforce(context_.state.mutable_producers()));
   }
-  void OnApplied(const log::Entry& entry);
+  void OnApplied(const log::Entry& entry) { expiry_.OnApplied(entry); }
   void OnSettings();
   // Call it when the log is replaced.
-  void ForgetHints() { hints_ = {}; }
+  void ForgetHints() { expiry_.Forget(); }
   void Close();
 
  private:
@@ -58,30 +59,21 @@ class Retention {
 
   void AwaitMarkers(Deletion deletion);
   void MoveLogStart(Offset to, log::DoneCallback done);
-  void RetainByAge(int64_t oldest);
-  void RetainBySize(Offset start);
-  bool NeedsCount() const;
-  void CountInternal(LogIndex next, InternalBytes counted, Offset start);
-  uint64_t RecordBytes(LogIndex next, uint64_t dropped) const;
-  void DropBySize(Offset start);
-  void DropOldest(LogIndex next, uint64_t dropped, Offset start);
-  void DropDamaged(LogIndex damaged, Offset start);
   void RetainFrom(Offset start);
+  void SetErasesAtOnce(bool at_once);
+  void SetStorePolicy();
+  void FindCut();
   void CutOffBefore(LogIndex first, Offset start);
-  archive::LocalLog local_log() const {
-    return {replica_.first_index(), replica_.first_offset(), replica_.log_bytes(), archive_.has_tier()};
-  }
 
   PartitionContext& context_;
   replica::Replica& replica_;
   const ReplicaSet& replicas_;
   PartitionArchive& archive_;
   records::ProducerShare producer_share_;
-  RetentionHints hints_;
-  InternalBytes internal_;
+  ExpirySearch expiry_;
   Offset cut_off_{0};  // the log begins as late as this allows
   bool cutting_off_ = false;
-  bool retaining_ = false;
+  bool erases_at_once_ = false;
   Timer local_retention_timer_;
   std::vector<Deletion> deletions_;  // that wait for markers
   Timer marker_timer_;

@@ -34,4 +34,9 @@ std::vector<GroupId> CatchUpRoom::paused() const {
   return {groups.begin(), groups.end()};
 }
 
+bool CatchUpRoom::IsAlmostFull() const {
+  const std::scoped_lock lock(mutex_);
+  return room_.IsAbove(kAlmostFullPercent);
+}
+
 }  // namespace chronik::stores

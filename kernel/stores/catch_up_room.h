@@ -24,11 +24,14 @@ class CatchUpRoom {
  public:
   // A leader keeps sending to a paused follower, so one that has not asked for this long is gone.
   static constexpr std::chrono::seconds kPauseLifetime{10};
+  static constexpr uint32_t kAlmostFullPercent = 95;
 
   void OnMeasured(model::DiskRoom room, uint32_t high_percent, Instant now);
   // Whether the follower may store `bytes`, after which it would lack about `rest_bytes`.
   bool Admit(GroupId group, uint64_t bytes, uint64_t rest_bytes, Instant now);
   std::vector<GroupId> paused() const;
+  // As of the last measurement. Retention then stops waiting for whole segments.
+  bool IsAlmostFull() const;
 
  private:
   mutable std::mutex mutex_;

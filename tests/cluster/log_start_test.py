@@ -46,7 +46,8 @@ class Retention(ClusterTest):
     def test_a_node_that_missed_what_was_deleted_pulls_a_snapshot_and_serves_the_rest(self):
         with SteadyCluster(more=OPTIONS) as cluster:
             client = confluent_kafka.admin.AdminClient({"bootstrap.servers": cluster.addresses, "log_level": 0})
-            new = confluent_kafka.admin.NewTopic("t", 1, 3, config={"retention.bytes": str(RETENTION_BYTES)})
+            limits = {"retention.bytes": str(RETENTION_BYTES), "retention.exact": "true"}
+            new = confluent_kafka.admin.NewTopic("t", 1, 3, config=limits)
             client.create_topics([new], operation_timeout=20)["t"].result(30)
             self.write(cluster, "t", 100)
             leader = cluster.leaders("t", 1)[0]
@@ -81,7 +82,7 @@ class Retention(ClusterTest):
     def test_writers_and_readers_go_on_while_their_log_is_cut_off(self):
         with Cluster(more=OPTIONS) as cluster:
             client = confluent_kafka.admin.AdminClient({"bootstrap.servers": cluster.addresses, "log_level": 0})
-            new = confluent_kafka.admin.NewTopic("t", 1, 3, config={"retention.bytes": "20000"})
+            new = confluent_kafka.admin.NewTopic("t", 1, 3, config={"retention.bytes": "20000", "segment.ms": "50"})
             client.create_topics([new], operation_timeout=20)["t"].result(30)
             writer = Writer(cluster.addresses, "t", size=500)
             consumer = confluent_kafka.Consumer({"bootstrap.servers": cluster.addresses, "group.id": "unused",

@@ -82,7 +82,7 @@ class Queues(ClusterTest):
         for offset in range(0, 200, 2):
             self.assertEqual(member.acknowledge((offset, offset, ACCEPT)), 0)
         for limit, start in ((3700, 50), (2700, 100), (1700, 150)):
-            self.run_ctl(self.node, "topic", "config", "set", "t", f"retention.bytes={limit}")
+            self.run_ctl(self.node, "topic", "config", "set", "t", f"retention.bytes={limit}", "retention.exact=true")
             self.node.await_event(lambda start=start: self.log_start() >= start, 30, "retention")
             self.assertEqual(self.log_start(), start)
             if start == 100:
@@ -106,7 +106,7 @@ class Queues(ClusterTest):
         self.node.args.remove("--version-compat=3")
         self.node.restart()
         self.run_ctl(self.node, "cluster", "upgrade", "finalize")
-        self.run_ctl(self.node, "topic", "config", "set", "t", "retention.bytes=6000")
+        self.run_ctl(self.node, "topic", "config", "set", "t", "retention.bytes=6000", "retention.exact=true")
         self.create("clock")
         self.run_ctl(self.node, "topic", "config", "set", "clock", "retention.ms=1")
         for checks in (1, 2):

@@ -97,7 +97,8 @@ void Workload::CreateTopic() {
   if (limits_.tiering && s_.random().OneIn(2))
     wanted.configs = {{"remote.storage.enable", "true"}, {"local.retention.bytes", "3000"}};
   topic->expires = limits_.tiering && s_.random().OneIn(3);
-  if (topic->expires) wanted.configs.emplace_back("retention.bytes", "15000");
+  if (topic->expires)
+    wanted.configs.insert(wanted.configs.end(), {{"retention.bytes", "15000"}, {"segment.ms", "1000"}});
   using Answer = Answered<model::CreateTopicOutcome>;
   admin_.Call<Answer>(
       admin_.AnySlot(), kHome, kPatience,

@@ -102,7 +102,7 @@ func (w *Workload) changeTopic(node int, call history.Op) history.Outcome {
 func (w *Workload) createTopics() error {
 	c := &connection{address: w.Brokers[0], tls: w.tls}
 	defer c.close()
-	configs := map[string][]kmsg.CreateTopicsRequestTopicConfig{"ballast": {{Name: "retention.bytes", Value: new("1")}}}
+	configs := map[string][]kmsg.CreateTopicsRequestTopicConfig{"ballast": {{Name: "retention.bytes", Value: new("0")}}}
 	if w.Tiered {
 		configs["tiered"] = []kmsg.CreateTopicsRequestTopicConfig{{Name: "remote.storage.enable", Value: new("true")},
 			{Name: "local.retention.bytes", Value: new("20000")}}

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: retention by whole segments keeps the bounds on erasing and on the disk, on every replica. Method: three nodes,
+and a segment.ms so long that only a prompt erasure meets the deadline."""
+
+import pathlib
+import time
+import unittest
+
+import confluent_kafka
+
+from chronik_process import wait_until
+from cluster_nodes import ClusterTest, SteadyCluster, admin
+
+DAY_MS = 86_400_000
+KIB = 1 << 10
+EXPIRED = b"<expired>"
+SETTINGS = """replication_factor = 3
+[broker]
+log_retention_check_interval = "100ms"
+[plugins.log_store]
+journal_file_size = "1MiB"
+erase_delay = "1s"
+"""
+
+
+def holds_expired(node):
+    try:
+        return any(EXPIRED in path.read_bytes() for path in pathlib.Path(node.data_dir).rglob("*") if path.is_file())
+    except FileNotFoundError:
+        return True  # the store has replaced a file meanwhile
+
+
+def log_start(node):
+    return admin(node, "GET", "/v1/partitions?topic=t")[1]["partitions"][0]["local"]["log_start_offset"]
+
+
+class Erasure(ClusterTest):
+    def check(self, configs, records, start):
+        """Writes one batch for each pair of value and age in days, and expects the log to begin at `start`."""
+        with SteadyCluster(more=SETTINGS) as cluster:
+            self.run_ctl(cluster.nodes[1], "topic", "create", "t", "--config", "retention.ms=-1",
+                         "--config", "segment.bytes=2097152")
+            producer = confluent_kafka.Producer({"bootstrap.servers": cluster.addresses, "enable.idempotence": True,
+                                                 "batch.num.messages": 1, "log_level": 0})
+            now = int(time.time() * 1000)
+            for value, days in records:
+                producer.produce("t", value, partition=0, timestamp=now - days * DAY_MS)
+            self.assertEqual(producer.flush(60), 0)
+            self.run_ctl(cluster.nodes[1], "topic", "config", "set", "t", *configs)
+            for node in cluster.nodes.values():
+                wait_until(lambda node=node: log_start(node) == start, 60, "the first segment is deleted")
+                wait_until(lambda node=node: not holds_expired(node), 60, "its records leave all files")
+
+    def test_a_segment_that_is_too_old_is_erased_at_once(self):
+        self.check([f"retention.ms={DAY_MS}"], [(EXPIRED, 20), (EXPIRED, 15), (b"kept", 5), (b"kept", 0)], 2)
+
+    def test_a_segment_that_is_too_much_is_erased_at_once(self):
+        records = [(EXPIRED.ljust(100 * KIB), 0)] * 20 + [(b"kept".ljust(100 * KIB), 0)] * 15
+        self.check([f"retention.bytes={100 * KIB}"], records, 20)
+
+
+if __name__ == "__main__":
+    unittest.main()
