@@ -132,7 +132,20 @@ TEST_F(CompactionTest, TheEndOfALogStaysAsItIsUntilItIsOldOrLarge) {
   Write({{"a", std::string(600'000, 'x')}});
   Write({{"a", std::string(600'000, 'y')}});
   Pass();
-  EXPECT_EQ(ReadAll().size(), 1u) << "large";
+  EXPECT_EQ(ReadAll().begin()->first, 2) << "large";
+}
+
+TEST_F(CompactionTest, APassSparesTheOpenSegment) {
+  CreateTopic("t", 1, {{"cleanup.policy", "compact"}, {"segment.ms", "3600000"}});
+  for (const int64_t hours_ago : {5, 5, 3, 3, 0, 0, 0}) {
+    const WallTime time = WallTime(std::chrono::milliseconds(Now())) - std::chrono::hours(hours_ago);
+    Produce("t", 0, records::BatchBuilder().Add(time, AsBytes("a"), AsBytes(std::to_string(hours_ago))).Build());
+  }
+  Pass();
+  EXPECT_EQ(ReadAll(), (std::map<int64_t, Keyed>{{3, {"a", "3"}}, {4, {"a", "0"}}, {5, {"a", "0"}}, {6, {"a", "0"}}}));
+  broker_->threads.Advance(std::chrono::hours(1));
+  Pass();
+  EXPECT_EQ(ReadAll().size(), 1U);
 }
 
 TEST_F(CompactionTest, BatchesThatLostAllRecordsDoNotMakeThePartThatIsNewLookSmall) {
@@ -197,6 +210,34 @@ TEST_F(CompactionTest, ATombstoneGoesThoughWhatFollowsMustWait) {
   Produce("t", 0, builder.Build());
   broker_->threads.Advance(std::chrono::minutes(12));
   EXPECT_EQ(ReadAll(), (std::map<int64_t, Keyed>{{1, {"b", "1"}}, {3, {"young", "1"}}}));
+}
+
+TEST_F(CompactionTest, ATrickleOfTombstonesCausesNoPasses) {
+  CreateCompacted({{"delete.retention.ms", "30000"}});
+  std::vector<Keyed> table{{"gone", std::nullopt}};
+  for (int i = 0; i < 1000; ++i) table.emplace_back("key" + std::to_string(i), std::string(100, 'x'));
+  Write(table);
+  Pass();
+  const size_t before = broker_->disk.rewrites();
+  for (int i = 0; i < 50; ++i) {
+    Write({{"key" + std::to_string(i), std::nullopt}});
+    Pass();
+  }
+  EXPECT_EQ(broker_->disk.rewrites() - before, 1U) << "for the tombstone that the first pass saw";
+  EXPECT_FALSE(ReadAll().contains(0));
+}
+
+TEST_F(CompactionTest, TombstonesGoWithThePassesThatWritesCause) {
+  CreateCompacted({{"delete.retention.ms", "150000"}, {"min.cleanable.dirty.ratio", "0.01"}});
+  const size_t before = broker_->disk.rewrites();
+  for (int i = 0; i < 20; ++i) {
+    Write({{"key" + std::to_string(i), std::nullopt}, {"kept", "1"}});
+    broker_->threads.Advance(std::chrono::seconds(100));
+  }
+  EXPECT_EQ(broker_->disk.rewrites() - before, 20U);
+  EXPECT_EQ(ReadAll().size(), 3U) << "the value, and the last two tombstones";
+  broker_->threads.Advance(std::chrono::minutes(5));
+  EXPECT_EQ(ReadAll().size(), 1U);
 }
 
 // Some clients fail if they are sent nothing but batches without records.
@@ -286,6 +327,34 @@ TEST_F(CompactionTest, RetentionDeletesFromACompactedTopicOnlyIfItsPolicySaysSo)
     Write({{"a", "1"}});
     broker_->threads.Advance(std::chrono::minutes(3));
     EXPECT_EQ(ReadAll().size(), policy == std::string("compact") ? 1u : 0u) << policy;
+  }
+}
+
+TEST_F(CompactionTest, OnlyAnExpiredRecordMovesTheLogStart) {
+  for (const char* const exact : {"false", "true"}) {
+    model::Settings settings;
+    settings.retention_check_interval = std::chrono::minutes(1);
+    Start(settings);
+    CreateTopic("t", 1,
+                {{"cleanup.policy", "compact,delete"},
+                 {"segment.ms", "1000"},
+                 {"min.cleanable.dirty.ratio", "0.01"},
+                 {"retention.ms", "600000"},
+                 {"retention.exact", exact}});
+    const auto start = [this] { return OnlyPartition(Reply(FetchFrom("t", 0, 0), kFetchVersion)).log_start_offset; };
+    const auto update = [this](int times) {
+      for (int i = 0; i < times; ++i) {
+        Write({{"busy", "1"}});
+        broker_->threads.Advance(std::chrono::minutes(1));
+      }
+    };
+    update(3);
+    Write({{"once", "1"}});
+    update(8);
+    EXPECT_EQ(ReadAll().size(), 2U);
+    EXPECT_EQ(start(), 0) << exact;
+    update(5);
+    EXPECT_EQ(start(), 4) << exact;
   }
 }
 

@@ -125,11 +125,13 @@ void LogCompaction::AskOthers(LogIndex wanted) {
   for (const ReplicaId other : replica_.Others()) replica_.Send(other, status);
 }
 
-// Asks the other replicas if the answer depends on them.
+// Tombstones go with the passes that new records cause, and get one of their own only when those have paused. Asks the
+// other replicas if the answer depends on them, for all tombstones at once.
 bool LogCompaction::TombstonesCanGo(WallTime now) {
   if (!progress_.tombstones || now <= progress_.tombstones->due) return false;
-  if (progress_.tombstones->index < FirstKeptTombstone()) return true;
-  AskOthers(progress_.tombstones->index + 1);
+  if (progress_.tombstones->index < FirstKeptTombstone())
+    return now < last_pass_ || (now - last_pass_).count() > settings_.delete_retention_ms;
+  AskOthers(progress_.compacted);
   return false;
 }
 
@@ -167,11 +169,11 @@ double LogCompaction::Urgency() {
   const double urgency = progress_.Urgency(settings_, log_bytes, now);
   overdue_ = urgency > 1;
   goal_ = replica_.applied().index + 1;
-  if (TombstonesCanGo(now)) return std::max(urgency, 1.0);
+  const bool tombstones_can_go = TombstonesCanGo(now);
   if (urgency > 0) return urgency;
-  // A pass that went further than it is asked to would make the others follow, and so on without end.
+  // A pass that took in new records would find new tombstones, and make the others follow, and so on without end.
   goal_ = std::max(progress_.compacted, std::min(wanted_, goal_));
-  if (progress_.compacted < goal_) return 1;
+  if (tombstones_can_go || progress_.compacted < goal_) return 1;
   constexpr double kLeastUrgent = 0.001;
   return LeftoversCanGo() ? kLeastUrgent : 0;
 }
@@ -193,6 +195,7 @@ void LogCompaction::Run(Memory memory, Task done) {
   pass_->dirty_bytes = progress_.dirty_bytes = progress_.DirtyBytes(replica_.log_bytes());
   pass_->keys.emplace(memory.map_bytes, memory.seed);
   pass_->clears = FormsGaps();
+  if (!overdue_) pass_->segment.emplace(progress_.compacted_offset, settings_);
   if (goal_ <= replica_.applied().index) pass_->left_since = progress_.dirty_since.value_or(pass_->now);
   pass_->keeps_tombstones_from = FirstKeptTombstone();
   if (pass_->clears) AskOthers(kOnlyStatus);
@@ -274,7 +277,8 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   const bool too_young = lag_ms > 0 && entry.max_timestamp > pass_->now.time_since_epoch().count() - lag_ms;
   const auto batch = records::BatchView::Parse(entry.body);
   if (entry.meta.next_offset() > stable || too_young || entry.meta.index > archive_.last_compactable() ||
-      (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_)) {
+      (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_) ||
+      BeginsOpenSegment(entry)) {
     // Producers choose the timestamp, and an old one must not make every next pass overdue.
     pass_->left_since =
         std::min(std::max(WallTime(std::chrono::milliseconds(entry.max_timestamp)), last_pass_), pass_->now);
@@ -293,6 +297,17 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   }
   pass_->new_bytes += entry.meta.bytes;
   return true;
+}
+
+// As with Kafka, the last segment stays as it is while it can grow, so a consumer in it gets every update. Urgency has
+// judged the first segment, and another replica has judged what it waits for.
+bool LogCompaction::BeginsOpenSegment(const Entry& entry) {
+  const SegmentMeter::Batch batch{entry.meta.next_offset(), entry.meta.bytes, entry.max_timestamp};
+  if (!pass_->segment || pass_->segment->Add(batch)) return false;
+  pass_->segment.emplace(entry.meta.base_offset, settings_).Add(batch);
+  const uint64_t rest = pass_->dirty_bytes - std::min(pass_->dirty_bytes, pass_->new_bytes);
+  const int64_t age_ms = pass_->now.time_since_epoch().count() - entry.max_timestamp;
+  return entry.meta.index >= wanted_ && std::cmp_less(rest, settings_.segment_bytes) && age_ms < settings_.segment_ms;
 }
 
 // --- without what is older

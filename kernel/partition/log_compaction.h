@@ -21,6 +21,7 @@
 #include "kernel/metadata/topic_config.h"
 #include "kernel/partition/compaction_progress.h"
 #include "kernel/partition/partition_archive.h"
+#include "kernel/partition/segment_meter.h"
 #include "kernel/partition/tombstone_horizon.h"
 #include "kernel/records/compaction.h"
 #include "kernel/records/producer_state.h"
@@ -73,6 +74,7 @@ class LogCompaction {
     uint64_t dirty_bytes = 0;                // when it began
     std::optional<WallTime> left_since;      // when the first entry that it leaves for the next pass came
     std::optional<records::OffsetMap> keys;  // newest offset of each
+    std::optional<SegmentMeter> segment;     // whose keys it learns
     std::optional<GapPlanner> gaps;          // once it rewrites
     bool clears = false;                     // transactional flags
     std::vector<log::Entry> rewritten;       // not handed to the log yet
@@ -101,6 +103,7 @@ class LogCompaction {
   void LearnKeys() { Read(&LogCompaction::AddKeysOf); }
   void AddKeysOf(const std::vector<log::Entry>& entries);
   bool AddKeysOf(const log::Entry& entry);
+  bool BeginsOpenSegment(const log::Entry& entry);
   bool BeginRewriting();
   void Compact() { Read(&LogCompaction::CompactAll); }
   void CompactAll(const std::vector<log::Entry>& entries);

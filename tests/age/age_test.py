@@ -13,7 +13,7 @@ import time
 import traceback
 
 from age.aged_cluster import AgedCluster
-from age.axes import AXES, COMPACTED, LIMITS
+from age.axes import AXES, COMPACTED, LIMITS, TABLE
 from age.client import TOPIC
 from age.shard_counts import COMPARISONS, FEW, MANY
 from archive_sinks import DirectorySink
@@ -56,7 +56,7 @@ class Survey:
             nonlocal last, since
             time.sleep(POLL_SECONDS)
             sizes = {path: status.st_size for path, status in self.cluster.files("topic").items()}
-            read = self.cluster.bytes_read()["topic"] if self.axis.topic is COMPACTED else 0
+            read = self.cluster.bytes_read()["topic"] if self.axis.topic in (COMPACTED, TABLE) else 0
             if last != (last := (sizes, read)):
                 since = time.monotonic()
             return time.monotonic() - since >= QUIET_SECONDS

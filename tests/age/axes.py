@@ -74,7 +74,8 @@ WHOLE_SEGMENTS = changed(STORED, allowance=3 * MIB) | {"dead values in files": N
 
 COMPACTED = {"cleanup.policy": "compact", "segment.ms": 1000, "max.compaction.lag.ms": 1000, "delete.retention.ms": 500,
              "min.cleanable.dirty.ratio": 0.01}
-RETAINED = {"retention.bytes": 4 * KIB, "segment.ms": 1000}
+TABLE = {"cleanup.policy": "compact", "segment.ms": 1000, "delete.retention.ms": 500}
+RETAINED = {"retention.bytes": 4 * KIB, "retention.exact": "true", "segment.ms": 1000}
 MANY_CHUNKS = {"CHRONIK_ARCHIVE_MAX_DELAY": "100ms"}
 
 
@@ -98,6 +99,7 @@ AXES = {
     "trickle": Axis(loads.trickle, 50, {"retention.ms": 1000, "segment.ms": 1000}, small_steps=50),
     "keys": Axis(loads.keys, 100_000, COMPACTED, more_data(100) | {"read by compaction": Growth(MIB, 15),
                                                                    "memory": Growth(128 * MIB)}),  # the cleaner's buffer
+    "deletions": Axis(loads.deletions, 30, TABLE, {"read by compaction": Growth(MIB)}),
     "updates": Axis(loads.updates, 10_000, COMPACTED),
     "updates-replicated": Axis(loads.updates, 5000, COMPACTED, LAZY_ARCHIVE, archived=True, replicated=True),
     # N gives each of the 50 producers more than the five batches that a partition remembers.

@@ -2,6 +2,7 @@
 """The loads of the axes. Each ages a cluster by a range of steps, and records in `cluster.live` what must remain."""
 
 import contextlib
+import time
 
 import share_members
 from age.aged_cluster import DEAD
@@ -11,6 +12,8 @@ from chronik_process import wait_until
 KEYS = [b"key %d" % number for number in range(50)]
 GROUP = "readers"
 LARGE_VALUE_BYTES = 64 << 10
+TABLE_KEYS = 50_000
+DELETION_SECONDS = 0.1  # apart, so that the deletions span many times delete.retention.ms
 
 
 def live_value(key, steps, size=100):
@@ -39,16 +42,31 @@ def trickle(cluster, steps):
     cluster.client.repeat(batch(None, DEAD.ljust(1000)), len(steps))
 
 
-def keys(cluster, steps):
+def write_table(cluster, steps, count, pause=0):
     """Writes every key twice. Compaction is off meanwhile, so that its reads do not depend on the speed of the load."""
     client, value = cluster.client, live_value(b"key", steps, 20)
     client.configure({"cleanup.policy": "delete"})
     for version in DEAD.ljust(len(value)), value:
-        for records in distinct_keys(steps.stop, version):
+        for records in distinct_keys(count, version):
             client.produce([records])
     [end] = client.offsets(LATEST)
-    cluster.live = [(offset, value) for offset in range(end - steps.stop, end)]
+    cluster.live = [(offset, value) for offset in range(end - count, end)]
+    time.sleep(pause)
     client.configure({"cleanup.policy": "compact"})
+
+
+def keys(cluster, steps):
+    write_table(cluster, steps, steps.stop)
+
+
+def deletions(cluster, steps):
+    """Sends a table steady deletions, far too few for its dirty ratio. Writing it again then compacts them all."""
+    cluster.client.produce([batch(b"deleted", None)])
+    write_table(cluster, steps, TABLE_KEYS)
+    for step in steps:
+        cluster.client.produce([batch(b"deleted %d" % step, None)])
+        time.sleep(DELETION_SECONDS)
+    write_table(cluster, steps, TABLE_KEYS, pause=cluster.axis.topic["segment.ms"] / 1000)  # closes the last segment
 
 
 def updates(cluster, steps):
