@@ -61,29 +61,57 @@ bool Ledger::MayBeCompacted(const Partition& partition, const Record& record, co
          (record.tombstone || std::ranges::any_of(std::views::values(partition.records), supersedes));
 }
 
-// Retention by age also takes the empty batches that compaction leaves at the start.
-bool Ledger::MayStartAt(const Partition& partition, const Scan& scan, Instant now) const {
-  const Offset start = scan.start;
-  const auto last_gone =
-      std::find_if(std::reverse_iterator(partition.log.lower_bound(start)), partition.log.rend(), [&](const auto& at) {
-        const Record& record = partition.records.at(at.second);
-        return OutcomeOf(record) == Outcome::kCommitted && !MayBeCompacted(partition, record, scan);
-      });
-  if (last_gone == partition.log.rend()) return true;
-  const auto& [offset, number] = *last_gone;
+bool Ledger::IsOld(const Record& record, Instant now) const {
+  return circumstances_.wrong_clocks || now - record.sent >= kRetentionTime;
+}
+
+// Whether the record at `offset` may have been deleted from a log that begins at `start`.
+bool Ledger::IsDue(const Partition& partition, Offset offset, Offset start, Instant now) const {
   if (offset < partition.deleted_before) return true;
-  const bool old = circumstances_.wrong_clocks || now - partition.records.at(number).sent >= kRetentionTime;
+  if (partition.expires_by_age && IsOld(partition.records.at(partition.log.at(offset)), now)) return true;
   int64_t kept_bytes = 0;
   for (const auto& [later, record] : partition.records) {
     if (record.offset.value_or(start) > offset)
       kept_bytes += std::ssize(brokers::ValueOf(later)) + kRecordOverheadBytes;
   }
-  return (partition.expires_by_age && old) || (partition.expires_by_size && kept_bytes >= kRetentionBytes);
+  return partition.expires_by_size && kept_bytes >= kRetentionBytes;
+}
+
+Status Ledger::CheckStart(const Partition& partition, const Scan& scan, Instant now) const {
+  const auto gone =
+      std::ranges::subrange(partition.log.begin(), partition.log.lower_bound(scan.start)) | std::views::reverse;
+  const auto last_live = std::ranges::find_if(gone, [&](const auto& at) {
+    const Record& record = partition.records.at(at.second);
+    return OutcomeOf(record) == Outcome::kCommitted && !MayBeCompacted(partition, record, scan);
+  });
+  if (last_live != gone.end() && !IsDue(partition, last_live->first, scan.start, now))
+    return Wrong(partition, scan.start, "the records before it are lost");
+  if (gone.empty() || IsDue(partition, gone.front().first, scan.start, now)) return {};
+  // A batch that was sent earlier and never acknowledged may follow the last known record, and have expired.
+  const auto may_follow = [&](const Record& record) { return !record.offset && IsOld(record, now); };
+  if (gone.front().first + 1 < scan.start && partition.expires_by_age &&
+      std::ranges::any_of(std::views::values(partition.records), may_follow))
+    return {};
+  return Wrong(partition, gone.front().first, "it is out of range before its retention is due");
+}
+
+// The batch that begins a segment comes more than segment.ms after the one that began the segment before.
+Status Ledger::CheckStep(const Partition& partition, Offset start) const {
+  const bool by_retention = start > partition.start && partition.start >= partition.deleted_before;
+  const bool by_segment = !partition.other_steps && !partition.compacted && !circumstances_.scarce_space;
+  const bool known = partition.log.contains(partition.start) && partition.log.contains(start);
+  if (!by_retention || !by_segment || !known || circumstances_.wrong_clocks) return {};
+  const Record& first = partition.records.at(partition.log.at(partition.start));
+  const Record& next = partition.records.at(partition.log.at(start));
+  if (!next.acked || *next.acked - first.sent > kSegmentTime) return {};
+  return Wrong(partition, start, "retention has cut the segment from " + std::to_string(partition.start.value));
 }
 
 Status Ledger::Check(GroupId group, const Scan& scan, Instant now) {
-  const Partition& partition = partitions.at(group);
-  if (!MayStartAt(partition, scan, now)) return Wrong(partition, scan.start, "the records before it are lost");
+  Partition& partition = partitions.at(group);
+  CHRONIK_RETURN_IF_ERROR(CheckStart(partition, scan, now));
+  CHRONIK_RETURN_IF_ERROR(CheckStep(partition, scan.start));
+  partition.start = scan.start;
   for (const auto& [offset, number] : scan.records) {
     CHRONIK_RETURN_IF_ERROR(Place(group, number, offset));
     CHRONIK_RETURN_IF_ERROR(Decide(partition.records.at(number).transaction, Outcome::kCommitted));

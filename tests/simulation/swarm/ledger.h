@@ -2,6 +2,8 @@
 // The swarm's oracle. It knows what clients have sent and been told, and judges every read by that:
 //   - a record has one offset, and an offset one record;
 //   - an acknowledged record is readable until retention, compaction or a deletion takes it;
+//   - an offset stays in range until its retention is due, even if compaction has taken its record;
+//   - retention deletes whole segments;
 //   - a deleted key stays deleted;
 //   - a transaction is visible as a whole or not at all, with its group offset.
 //   - a share group skips no record, gets none again that it has settled, and has a letter for each that it rejects.
@@ -23,6 +25,7 @@ namespace chronik::sim::swarm {
 
 inline constexpr int64_t kRetentionBytes = 6000;
 inline constexpr std::chrono::milliseconds kRetentionTime{4000};
+inline constexpr std::chrono::milliseconds kSegmentTime{1000};  // the least segment.ms
 
 inline bool IsRejected(uint64_t number) { return number % 7 == 0; }
 
@@ -49,6 +52,7 @@ class Ledger {
     uint64_t transaction = 0;  // 0: none
     Instant sent;
     std::optional<Offset> offset = {};  // once it was acknowledged or read
+    std::optional<Instant> acked = {};
   };
 
   struct Partition {
@@ -60,7 +64,9 @@ class Ledger {
     bool compacted = false;
     bool expires_by_size = false;
     bool expires_by_age = false;
+    bool other_steps = false;  // retention.exact, or the chunks of a tier
     Offset deleted_before{0};
+    Offset start{0};  // of the last scan
     // The share group's accepts and rejects.
     std::set<Offset> attempted = {};
     std::map<Offset, Instant> settled = {};  // when that was answered
@@ -69,6 +75,7 @@ class Ledger {
   struct Circumstances {
     bool wrong_clocks = false;    // any record may look old
     bool archive_paused = false;  // compaction has run ahead of the archive
+    bool scarce_space = false;    // retention may not wait for whole segments
   };
 
   explicit Ledger(Circumstances circumstances) : circumstances_(circumstances) {}
@@ -93,7 +100,10 @@ class Ledger {
  private:
   Outcome OutcomeOf(const Record& record) const;
   bool MayBeCompacted(const Partition& partition, const Record& record, const Scan& scan) const;
-  bool MayStartAt(const Partition& partition, const Scan& scan, Instant now) const;
+  bool IsOld(const Record& record, Instant now) const;
+  bool IsDue(const Partition& partition, Offset offset, Offset start, Instant now) const;
+  Status CheckStart(const Partition& partition, const Scan& scan, Instant now) const;
+  Status CheckStep(const Partition& partition, Offset start) const;
 
   Circumstances circumstances_;
 };

@@ -31,6 +31,7 @@ void Adopt(World& world, const std::string& name) {
     added.compacted = first.compacted;
     added.expires_by_size = first.expires_by_size;
     added.expires_by_age = first.expires_by_age;
+    added.other_steps = first.other_steps;
   }
 }
 
@@ -49,6 +50,7 @@ bool Configure(World& world, const std::string& topic, const Configs& configs) {
     partition.compacted |= configs.contains("delete.retention.ms");
     partition.expires_by_size |= configs.contains("retention.bytes");
     partition.expires_by_age |= configs.contains("retention.ms");
+    partition.other_steps |= configs.contains("retention.exact") || configs.contains("local.retention.bytes");
   }
   model::TopicConfigChange change{topic, false, {}};
   for (const auto& [name, value] : configs) change.changes.push_back({name, model::ConfigChange::How::kSet, value});
@@ -62,13 +64,16 @@ Configs Compacted() {
   return {{"cleanup.policy", "compact,delete"},
           {"delete.retention.ms", "200"},
           {"max.compaction.lag.ms", "300"},
-          {"segment.ms", "1000"},
+          {"segment.ms", std::to_string(kSegmentTime.count())},
           {"remote.storage.enable", "false"}};
 }
 
 Configs Expiring(Random& random) {
-  if (random.OneIn(2)) return {{"retention.bytes", std::to_string(kRetentionBytes)}};
-  return {{"retention.ms", std::to_string(kRetentionTime.count())}, {"segment.ms", "1000"}};
+  Configs configs = random.OneIn(2) ? Configs{{"retention.bytes", std::to_string(kRetentionBytes)}}
+                                    : Configs{{"retention.ms", std::to_string(kRetentionTime.count())}};
+  configs.emplace("segment.ms", std::to_string(kSegmentTime.count()));
+  if (random.OneIn(4)) configs.emplace("retention.exact", "true");
+  return configs;
 }
 
 bool ChangeConfigs(World& world, const Ledger::Partition& partition) {

@@ -128,6 +128,7 @@ bool Traffic::Send(const Batch& batch) {
   if (!outcome || outcome->error) return false;
   for (size_t i = 0; i < batch.numbers.size(); ++i)
     world_.Expect(world_.ledger.Place(group, batch.numbers[i], outcome->base_offset + static_cast<int64_t>(i)));
+  for (const uint64_t number : batch.numbers) world_.ledger.partitions.at(group).records[number].acked = client_.Now();
   acked_at_[group] = client_.Now();
   world_.acked += batch.numbers.size();
   return true;

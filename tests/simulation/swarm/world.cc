@@ -28,7 +28,9 @@ World::World(uint64_t seed, std::optional<Features> given, size_t nodes)
                        : Has(Feature::kDatacenters) || random().OneIn(2) ? metadata::kDatacenterVersion
                                                                          : metadata::kFirstClusterVersion),
       ledger({.wrong_clocks = Has(Feature::kClocks),
-              .archive_paused = Has(Feature::kMissingSink) || Has(Feature::kVersions)}) {
+              .archive_paused = Has(Feature::kMissingSink) || Has(Feature::kVersions),
+              .scarce_space = Has(Feature::kFullDisk) || Has(Feature::kSinkOutage) || Has(Feature::kStoreFaults) ||
+                              Has(Feature::kTightStores) || Has(Feature::kLastingFault)}) {
   if (Has(Feature::kDatacenters)) {
     using Mode = metadata::ReplicationMode;
     datacenters.emplace(cluster, shape, Has(Feature::kFailover) || random().OneIn(2) ? Mode::kAsync : Mode::kSync,
