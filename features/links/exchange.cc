@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "kernel/base/gather.h"
+#include "kernel/partition/shard_state.h"
 
 namespace chronik::link {
 namespace {
@@ -24,6 +25,15 @@ void AskForReports(cluster::Calls& calls, NodeId peer, cluster::Method method, C
                           });
 }
 
+// The offset before which this replica has only committed copies.
+Offset CopiedEnd(const partition::ShardState& shard, GroupId group) {
+  const partition::Partition* const local = shard.Find(group);
+  if (local == nullptr) return Offset(0);
+  const CopyState state = local->context().state.copy().value_or(CopyState());
+  if (state.cut) return state.cut->stable;
+  return state.sealed ? Offset(0) : local->context().last_stable_offset();
+}
+
 }  // namespace
 
 Exchange::Exchange(controller::Context& context, broker::GroupRouter& router, std::function<Reports()> own_reports)
@@ -40,6 +50,31 @@ Exchange::Exchange(controller::Context& context, broker::GroupRouter& router, st
   cluster::Serve<CopyRequest, CopyResponse>(
       context.calls, cluster::Method::kCopyOffsets,
       [this](NodeId, const CopyRequest& request, auto respond) { CopyHere(request, std::move(respond)); });
+  cluster::Serve<CopiedEndRequest, CopiedEndResponse>(
+      context.calls, cluster::Method::kCopiedEnd, [this](NodeId, CopiedEndRequest request, auto respond) {
+        CopiedEndHere(request.group,
+                      [respond = std::move(respond)](Offset end) mutable { respond(CopiedEndResponse{end}); });
+      });
+}
+
+// The balancer may have moved the partition away from this node.
+void Exchange::FindCopiedEnd(GroupId group, Callback<Offset> done) {
+  CopiedEndHere(group, [this, group, done = std::move(done)](Offset here) mutable {
+    if (here > Offset(0) || !context_.serving()) return done(here);
+    const NodeId leader = context_.state().leader(group).leader;
+    if (leader == NodeId{} || leader == context_.self()) return done(here);
+    cluster::Call<CopiedEndResponse>(context_.calls, leader, cluster::Method::kCopiedEnd, CopiedEndRequest{group},
+                                     kExchangeTimeout,
+                                     [done = std::move(done)](const Result<CopiedEndResponse>& response) mutable {
+                                       done(response.ok() ? response->end : Offset(0));
+                                     });
+  });
+}
+
+void Exchange::CopiedEndHere(GroupId group, Callback<Offset> done) const {
+  const partition::ShardState& shard = context_.shards.of(group);
+  CallOn<Offset>(shard.executor, context_.executor, std::move(done),
+                 [&shard, group](auto answer) { answer(CopiedEnd(shard, group)); });
 }
 
 void Exchange::GatherReports(Callback<Reports> done) {

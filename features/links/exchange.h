@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Carries a link's requests between nodes: for their reports, and to commit copied offsets. Shard 0 only.
+// Carries a link's requests between nodes: for their reports and positions, and to commit copied offsets. Shard 0 only.
 #pragma once
 
 #include <functional>
@@ -26,8 +26,11 @@ class Exchange {
   // Nodes that do not respond are left out.
   void GatherReports(Callback<Reports> done);
   void CopyOffsets(CopyRequest request, Callback<Result<CopyResponse>> done);
+  // The offset before which a linked partition has only committed copies; 0 if that is not known.
+  void FindCopiedEnd(GroupId group, Callback<Offset> done);
 
  private:
+  void CopiedEndHere(GroupId group, Callback<Offset> done) const;
   Status CheckCopied(const std::string& topic, std::optional<TopicId> id) const;
   void CopyHere(const CopyRequest& request, Callback<Result<CopyResponse>> done) const;
   // Before cluster version 4, an offset is committed as an operator would.

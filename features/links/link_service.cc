@@ -53,7 +53,7 @@ void LinkService::FollowImage() {
     Running& running = links_[name];
     if (!HaveSameSource(running.link, link)) {
       running.copier = std::make_shared<Copier>(context_, open_source_);
-      running.trimmer = std::make_shared<SeedTrimmer>(context_);
+      running.trimmer = std::make_shared<SeedTrimmer>(context_, exchange_);
     }
     running.link.state = link.state;
     running.link.bytes_per_second = link.bytes_per_second;

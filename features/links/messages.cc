@@ -130,4 +130,9 @@ void Read(WireReader& in, CopyResponse& message) {
   message.behind = in.Take<uint32_t>();
 }
 
+void Write(WireWriter& out, const CopiedEndRequest& message) { out.Put(message.group); }
+void Read(WireReader& in, CopiedEndRequest& message) { message.group = in.TakeId<GroupId>(); }
+void Write(WireWriter& out, const CopiedEndResponse& message) { out.Put(message.end); }
+void Read(WireReader& in, CopiedEndResponse& message) { message.end = in.TakeId<Offset>(); }
+
 }  // namespace chronik::link

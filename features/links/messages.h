@@ -25,6 +25,17 @@ struct FullReportsResponse : ReportsResponse {};
 struct CopyRequest : groups::CopyOffsets {};
 struct CopyResponse : groups::CopyOffsetsReply {};
 
+struct CopiedEndRequest {
+  GroupId group;
+};
+struct CopiedEndResponse {
+  Offset end;
+};
+
+void Write(WireWriter& out, const CopiedEndRequest& message);
+void Read(WireReader& in, CopiedEndRequest& message);
+void Write(WireWriter& out, const CopiedEndResponse& message);
+void Read(WireReader& in, CopiedEndResponse& message);
 void Write(WireWriter& out, const FullReportsResponse& message);
 void Read(WireReader& in, FullReportsResponse& message);
 void Write(WireWriter& out, const CopyRequest& message);

@@ -11,15 +11,6 @@ namespace {
 
 constexpr size_t kComparisonsMax = 16;  // at a time; each holds a batch
 
-// The offset before which this replica has only committed copies.
-Offset CopiedEnd(const partition::ShardState& shard, GroupId group) {
-  const partition::Partition* const local = shard.Find(group);
-  if (local == nullptr) return Offset(0);
-  const CopyState state = local->context().state.copy().value_or(CopyState());
-  if (state.cut) return state.cut->stable;
-  return state.sealed ? Offset(0) : local->context().last_stable_offset();
-}
-
 // Begins the deletion, and returns how many offsets the log has until then; -1 if that is not known.
 int64_t TrimOnShard(const partition::ShardState& shard, GroupId group, Offset before) {
   partition::Partition* const local = shard.Find(group);
@@ -70,10 +61,11 @@ void SeedTrimmer::Compare(const Seed& seed) {
 
 void SeedTrimmer::TrimFor(GroupId successor, const Seed& seed) {
   slots_[seed.group].busy = true;
-  const partition::ShardState& shard = context_.shards.of(successor);
-  CallOn<Offset>(shard.executor, context_.executor,
-                 Guard([this, seed](Offset copied) { Trim(seed.group, std::min(copied, seed.cut.stable)); }),
-                 [&shard, successor](auto answer) { answer(CopiedEnd(shard, successor)); });
+  if (slots_[seed.group].copied >= seed.cut.stable) return Trim(seed.group, seed.cut.stable);
+  exchange_.FindCopiedEnd(successor, Guard([this, seed](Offset copied) {
+                            slots_[seed.group].copied = copied;
+                            Trim(seed.group, std::min(copied, seed.cut.stable));
+                          }));
 }
 
 void SeedTrimmer::Trim(GroupId group, Offset before) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "features/links/exchange.h"
 #include "features/links/seed.h"
 #include "kernel/base/cancellable.h"
 #include "kernel/controller/context.h"
@@ -14,7 +15,7 @@ namespace chronik::link {
 
 class SeedTrimmer : public Cancellable {
  public:
-  explicit SeedTrimmer(controller::Context& context) : context_(context) {}
+  SeedTrimmer(controller::Context& context, Exchange& exchange) : context_(context), exchange_(exchange) {}
 
   // Call it periodically.
   void Tick(const LeftBehind& left, const Seeds& seeds);
@@ -24,6 +25,7 @@ class SeedTrimmer : public Cancellable {
   struct Slot {
     bool busy = false;
     std::optional<bool> matches;  // see CompareSeed
+    Offset copied{0};             // by the successor
     int64_t offsets_left = -1;
   };
 
@@ -32,6 +34,7 @@ class SeedTrimmer : public Cancellable {
   void Trim(GroupId group, Offset before);
 
   controller::Context& context_;
+  Exchange& exchange_;
   std::map<GroupId, Slot> slots_;
   size_t comparing_ = 0;
 };

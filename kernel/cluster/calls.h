@@ -49,6 +49,7 @@ enum class Method : uint8_t {
   kFullLinkReports = 22,   // replaces kLinkReports from cluster version 4 on
   kCopyOffsets = 23,       // replaces kLinkOffsets likewise
   kHeldRecords = 24,       // to any node, for the records of a share group that are locked or wait
+  kCopiedEnd = 25,         // to the leader of a linked partition, by that of the one which its failback left behind
 };
 
 enum class Topic : uint8_t {

@@ -38,6 +38,7 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kLinkReports: return "link_reports";
     case cluster::Method::kCopyOffsets:
     case cluster::Method::kLinkOffsets: return "link_offsets";
+    case cluster::Method::kCopiedEnd: return "copied_end";
     case cluster::Method::kReplicaSizes: return "replica_sizes";
     case cluster::Method::kUndelete: return "undelete";
   }

@@ -229,6 +229,21 @@ class ThreeNodes(FailbackTest):
         self.begin(cluster.nodes[1], cluster.addresses, 60)
         self.fail_over_and_back(cluster.nodes[1], "t.left-behind")
 
+    def test_what_is_left_behind_shrinks_although_its_successor_is_on_other_nodes(self):
+        cluster = self.enterContext(SteadyCluster(more="replication_factor = 1\nmin_insync_replicas = 1\n" + CONFIG))
+        await_healthy(cluster.nodes.values())
+        primary = cluster.nodes[1]
+        self.begin(primary, cluster.addresses, 5)
+        # The successor does not take over a placement whose partitions differ in their number of replicas.
+        for partition, replicas in enumerate(("1", "1", "1,2")):
+            self.run_ctl(primary, "partitions", "move", "--topic", "t", "--partition", partition, "--replicas", replicas,
+                         "--wait")
+        self.take_over(self.standby, "--accept-loss")
+        lost = self.write(primary, 3)
+        self.follow(primary, self.relay.address, "--failback")
+        self.assertEqual(set(cluster.leaders("t", 1).values()), {1, 2, 3})
+        wait_until(lambda: self.holds(primary, "t.left-behind", lost), 30, "only the records behind the cut are left")
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
