@@ -98,8 +98,12 @@ void HandleCreateTopics(CallPtr call) {
     if (times[topic.name] == 1 && !may_create_all && IsDenied(out, call->access.Check(kCreateTopic, topic.name)))
       continue;
     auto assignment = Assignment(topic);
-    if (metadata::IsInternalTopic(topic.name))  // made by the broker, with settings that keep what is in it
-      assignment = Error{ErrorCode::kInvalidTopicName, "'" + topic.name + "' is an internal topic"};
+    // The broker makes an internal topic, with settings that keep what is in it. Tools ignore that a topic exists.
+    if (metadata::IsInternalTopic(topic.name)) {
+      assignment = call->broker.cluster.image()->FindTopic(topic.name)
+                       ? Error{ErrorCode::kTopicExists, "topic '" + topic.name + "' already exists"}
+                       : Error{ErrorCode::kInvalidTopicName, "'" + topic.name + "' is an internal topic"};
+    }
     if (times[topic.name] > 1 || !assignment.ok()) {
       out.error_code = assignment.ok() ? ToCode(ErrorCode::kInvalidArgument) : ToCode(assignment.error().code);
       out.error_message = assignment.ok() ? "the topic is named more than once" : assignment.error().message;

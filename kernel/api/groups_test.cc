@@ -131,6 +131,8 @@ TEST_F(GroupsTest, OnlyTheBrokerWritesTheInternalTopic) {
   create.topics[0].num_partitions = 1;
   create.topics[0].replication_factor = 1;
   EXPECT_EQ(Reply(create, 7).topics.at(0).error_code, refused);
+  create.topics[0].name = "__consumer_offsets";
+  EXPECT_EQ(Reply(create, 7).topics.at(0).error_code, Code(KafkaError::kTopicAlreadyExists));
 }
 
 TEST_F(GroupsTest, AMemberJoinsLivesCommitsAndLeaves) {
