@@ -25,9 +25,11 @@ JVM = ["java", "-Xmx1G", "-Xms1G", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMil
 
 class Kafka:
     """Nodes 1 to `size`. `more`: further lines of their server.properties; `directory`: where their data is.
-    `sasl`: each node also has a SASL_PLAINTEXT listener, at its address in `sasl_clients`."""
+    `sasl`: each node also has a SASL_PLAINTEXT listener, at its address in `sasl_clients`.
+    `jvm`: the command that starts Java."""
 
-    def __init__(self, size=1, more=(), directory=None, sasl=False):
+    def __init__(self, size=1, more=(), directory=None, sasl=False, jvm=JVM):
+        self.jvm = jvm
         self.root = pathlib.Path(tempfile.mkdtemp(prefix="kafka-", dir=directory))
         self.running = {}
         ports = free_ports(2 * size)
@@ -46,11 +48,12 @@ class Kafka:
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "controller.quorum.voters=" + ",".join(f"{n}@{a}" for n, a in controllers.items()),
                 f"log.dirs={self.root / str(i) / 'data'}", f"offsets.topic.replication.factor={size}",
-                f"share.coordinator.state.topic.replication.factor={size}", f"share.coordinator.state.topic.min.isr={size // 2 + 1}",
+                f"share.coordinator.state.topic.replication.factor={size}",
+                f"share.coordinator.state.topic.min.isr={size // 2 + 1}",
                 f"transaction.state.log.replication.factor={size}", f"transaction.state.log.min.isr={size // 2 + 1}",
                 *([f"min.insync.replicas={size // 2 + 1}"] if size > 1 else []), *more, ""]))
             # Without KIP-966: it sets min.insync.replicas for all brokers, and chronik elects nobody who lacks a record.
-            subprocess.run([*JVM, "kafka.tools.StorageTool", "format", "-t", cluster, "-c", str(self.config(i)),
+            subprocess.run([*jvm, "kafka.tools.StorageTool", "format", "-t", cluster, "-c", str(self.config(i)),
                             "--feature", "eligible.leader.replicas.version=0"], check=True,
                            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
@@ -77,8 +80,8 @@ class Kafka:
 
     def launch(self, number):
         with open(self.root / str(number) / "log", "ab") as log:
-            self.running[number] = subprocess.Popen([*JVM, "kafka.Kafka", str(self.config(number))], stdout=log, stderr=log,
-                                                    stdin=subprocess.DEVNULL, start_new_session=True)
+            self.running[number] = subprocess.Popen([*self.jvm, "kafka.Kafka", str(self.config(number))], stdout=log,
+                                                    stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
 
     def kill(self, number):
         self.running[number].kill()
