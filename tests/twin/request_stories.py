@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Requests that a client library sends only after a fault, and not on demand. The story sends them, and reacts as a
+library does. A real consumer then reads the result."""
+
+from catalog import story
+from control import COORDINATOR_NOT_READY, TOPIC
+from kafka.record.default_records import DefaultRecordBatchBuilder
+from members import CLASSIC, Group
+from readers import Librdkafka, read_all, summary
+from transaction_stories import values
+from waiting import FULL_WAIT_MS, until
+from writers import Writer
+
+from single_requests import batch_of
+
+NOT_LEADER_OR_FOLLOWER = 6
+APPEND = 2  # an operation on a config
+
+
+def ask_coordinator(s, key, key_type, api, version, error_of=lambda response: response["error_code"], **request):
+    def attempt():
+        response = s.control.ask(s.control.coordinator(key, key_type), api, version, **request)
+        return error_of(response) not in COORDINATOR_NOT_READY and response
+    return until(attempt, f"a coordinator's response to {api}")
+
+
+def first_partition_error(response):
+    return next(partition["error_code"] for topic in response["topics"] for partition in topic["partitions"])
+
+
+def added_partition_error(response):
+    return response["results_by_topic_v3_and_below"][0]["results_by_partition"][0]["partition_error_code"]
+
+
+@story()
+def retrying_producer(s):
+    """An idempotent producer that the partition has forgotten goes on. One batch overtakes another, one is cut short
+    on its way, and one is sent twice. Each is stored once, in order."""
+    topic, first = s.topic("events"), s.draw("first sequence", 0, 7, 1000)
+    Writer(s).fill(topic, 1, 1)
+    producer = ask_coordinator(s, s.prefix, 1, "InitProducerId", 1, transactional_id=None)["producer_id"]
+    batches = [batch_of([[]], producer, first + i, value=b"%d" % i) for i in range(3)]
+
+    def send(batch):
+        def attempt():
+            response = s.control.produce(topic, batch)
+            result = [response["error_code"], response["base_offset"]]
+            return result[0] != NOT_LEADER_OR_FOLLOWER and result
+        return until(attempt, "a final response")
+    s.note("first batch", send(batches[0]))
+    s.note("the overtaking batch is rejected", s.control.produce(topic, batches[2])["error_code"] != 0)
+    s.note("the truncated batch is rejected", s.control.produce(topic, batches[1][:-3])["error_code"] != 0)
+    s.note("retries", [send(batches[i]) for i in (1, 1, 2)])
+    s.note("read", summary(read_all(s, topic)))
+
+
+@story()
+def abandoned_transactions(s):
+    """One transaction ends before its first record. A second commits offsets without having added the group, and its
+    producer is then replaced. Readers get the records around them, and the group has no offset."""
+    topic, name, plain = s.topic("events"), s.name("writer"), Writer(s)
+
+    def ask(api, version, error_of=lambda response: response["error_code"], **request):
+        return ask_coordinator(s, name, 1, api, version, error_of, **request)
+
+    def add_partition():
+        request = who | {"topics": [{"name": topic, "partitions": [0]}]}
+        ask("AddPartitionsToTxn", 3, added_partition_error, **{f"v3_and_below_{key}": request[key] for key in request})
+    started = ask("InitProducerId", 4, transactional_id=name, transaction_timeout_ms=FULL_WAIT_MS)
+    who = {"transactional_id": name, "producer_id": started["producer_id"], "producer_epoch": started["producer_epoch"]}
+    plain.fill(topic, 1, s.random.randint(1, 9))
+    add_partition()
+    s.note("end without records", ask("EndTxn", 3, **who, committed=s.draw("commit", True, False))["error_code"])
+    add_partition()
+    builder = DefaultRecordBatchBuilder(2, 0, True, who["producer_id"], who["producer_epoch"], 0, 1000)
+    builder.append(0, None, None, b"zombie", [])
+    batch = bytes(builder.build())
+    until(lambda: s.control.produce(topic, batch, transactional_id=name)["error_code"] == 0, "a transactional append")
+    offsets = [{"name": topic, "partitions": [{"committed_offset": 1}]}]
+    response = ask_coordinator(s, s.name("group"), 0, "TxnOffsetCommit", 4, first_partition_error, **who,
+                               group_id=s.name("group"), topics=offsets)
+    s.note("the offsets are rejected", first_partition_error(response) != 0)
+    ask("InitProducerId", 4, transactional_id=name, transaction_timeout_ms=FULL_WAIT_MS)
+    s.note("the commit of the old producer is rejected", ask("EndTxn", 5, **who, committed=True)["error_code"] != 0)
+    plain.fill(topic, 1, s.random.randint(1, 9))
+    s.note("read", values(read_all(s, topic)))
+    with Librdkafka(s, topic) as tool:
+        s.note("committed", tool.committed([0]))
+
+
+@story()
+def careless_client(s):
+    """A group's first member has no assignor, a commit names a topic without partitions, and a tool appends nothing
+    to a config. The application that follows is not affected."""
+    topic, name = s.topic("orders"), s.name("group")
+    written = Writer(s).fill(topic, 1, 20)
+    joined = ask_coordinator(s, name, 0, "JoinGroup", 3, group_id=name, session_timeout_ms=30000,
+                             rebalance_timeout_ms=30000, protocol_type="consumer", protocols=[])
+    s.note("error of the first member", joined["error_code"])
+    offsets = [{"name": s.topic("idle")}, {"name": topic, "partitions": [{"committed_offset": s.random.randrange(20)}]}]
+    response = ask_coordinator(s, name, 0, "OffsetCommit", 8, first_partition_error, group_id=name, topics=offsets)
+    s.note("error of the commit", first_partition_error(response))
+    resource = {"resource_type": TOPIC, "resource_name": topic}
+    change = {"name": "cleanup.policy", "value": "", "config_operation": APPEND}
+    s.control.ask(1, "IncrementalAlterConfigs", 1, resources=[resource | {"configs": [change]}])
+    s.note("configs", s.control.configs(1, resource, ["cleanup.policy"]))
+    group = Group(s, topic, 1, CLASSIC)
+    group.join()
+    group.await_values(written[-1:])
+    s.note("received", summary(group.received))
