@@ -56,6 +56,7 @@ chronik_python_test(new_groups_test FILE clients/new_groups_test.py TIMEOUT 600 
 chronik_python_test(client_security_test FILE clients/security_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(differential_test FILE differential/replay_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(twin_test FILE twin/quick_test.py TIMEOUT 600 LABEL clients)
+chronik_python_test(twin_rows_test FILE twin/rows_test.py TIMEOUT 300 LABEL clients)
 chronik_python_test(crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL cluster)
 
 # Every example of configs/ is accepted as it is.

@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: no difference from Apache Kafka is listed without its effect on an application.
+
+Method: the last cell of each row must name stories that exist, or say what the user must do.
+"""
+
+import pathlib
+import re
+import unittest
+
+import catalog
+
+ROOT = pathlib.Path(__file__).parents[2]
+PAGES = ("docs/compatibility.md", "tests/differential/README.md", "tests/kafka_suite/README.md")
+
+
+def rows(text):
+    """Yields the area and the last cell of each row in the tables of differences."""
+    for table in re.findall(r"^\| area \|.*\n\|---.*\n((?:\|.*\n)+)", text, re.MULTILINE):
+        for row in table.splitlines():
+            cells = row.strip("| ").split(" | ")
+            yield cells[0], cells[-1]
+
+
+def is_explained(effect):
+    if re.fullmatch(r"None: `\w+`(, `\w+`)*", effect):
+        return set(re.findall(r"`(\w+)`", effect)) <= catalog.load().keys()
+    return re.fullmatch(r"(Raft|Workaround): \w.+\.", effect) is not None
+
+
+class Rows(unittest.TestCase):
+    def test_every_difference_has_a_story_or_an_instruction(self):
+        for page in PAGES:
+            found = dict(rows((ROOT / page).read_text()))
+            self.assertTrue(found, f"{page} has no table of differences")
+            self.assertEqual({area: effect for area, effect in found.items() if not is_explained(effect)}, {}, page)
+
+    def test_a_missing_effect_and_an_unknown_story_are_noticed(self):
+        table = "| area | effect |\n|---|---|\n| a | None: `replay` |\n| b | None: `unwritten` |\n| c | Accepts it. |\n"
+        self.assertEqual([area for area, effect in rows(table) if not is_explained(effect)], ["b", "c"])
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
