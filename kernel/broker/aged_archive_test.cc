@@ -253,7 +253,7 @@ TEST_F(QuietPartitionTest, TheLastWeekCostsAsMuchAsTheSecond) {
 }
 
 TEST_F(QuietPartitionTest, RetentionCostsFewRequests) {
-  Begin({{"retention.ms", WeekMs()}});
+  Begin({{"retention.ms", WeekMs()}, {"retention.exact", "true"}});
   Week before = PassWeek();
   EXPECT_LT(PassWeek().billed(), 1.1 * before.billed());
   EXPECT_GT(ManifestAt(1).start, Offset(kUploadsAWeek / 2));

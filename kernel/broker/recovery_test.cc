@@ -222,8 +222,8 @@ TEST_F(RecoveryTest, AReaderGetsPastDamageAtTheLeader) {
 
 TEST_F(RecoveryTest, DamageInTheOldestBatchesDoesNotEndRetentionBySize) {
   StartAll();
-  const model::PartitionRef partition =
-      CreateOn("t", {NodeId(1)}, {{"min.insync.replicas", "1"}, {"retention.bytes", "50000"}});
+  const model::PartitionRef partition = CreateOn(
+      "t", {NodeId(1)}, {{"min.insync.replicas", "1"}, {"retention.bytes", "50000"}, {"retention.exact", "true"}});
   Until([&] { return Leader(1, "t", 0) == 1; });
   for (int i = 0; i < 20; ++i) ASSERT_FALSE(Produce(1, partition, std::string(10'000, 'x')).error);
   log::TestLogStore& disk = *nodes_.at(1)->disk;
