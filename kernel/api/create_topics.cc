@@ -57,7 +57,7 @@ void AddConfigs(const Call& call, const CreateTopicsRequest::CreatableTopic& ask
     if (!IsShown(*image, topic, key)) continue;
     ConfigValue value = TopicConfigValues(call.broker.cluster.settings(), *image, topic, key).front();
     out.configs->push_back(
-        {std::string(key.name), std::move(value.value), key.chronik_only, static_cast<int8_t>(value.source), false});
+        {std::string(key.name), std::move(value.value), false, static_cast<int8_t>(value.source), false});
   }
 }
 

@@ -23,6 +23,12 @@ namespace {
 using protocol::DescribeConfigsRequest;
 using protocol::DescribeConfigsResponse;
 
+// MirrorMaker is a Java client, and copies no read-only config. Other libraries, such as kafka-python, refuse to change
+// one.
+bool MayBeMirrorMaker(const security::Session& session) {
+  return session.software_name.empty() || session.software_name == "apache-kafka-java";
+}
+
 // Describes one resource.
 struct ConfigDescriber {
   // Null and empty lists ask for everything.
@@ -72,7 +78,8 @@ struct ConfigDescriber {
       return Error{ErrorCode::kUnknownTopic, "there is no topic '" + resource.resource_name + "'"};
     }
     for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
-      if (IsShown(image, *topic, key)) Add(key, TopicConfigValues(settings, image, *topic, key), key.chronik_only);
+      if (IsShown(image, *topic, key))
+        Add(key, TopicConfigValues(settings, image, *topic, key), key.chronik_only && may_be_mirror_maker);
     }
     if (resource.configuration_keys && std::ranges::count(*resource.configuration_keys, metadata::kOriginConfig) > 0)
       AddOrigin(*topic);
@@ -156,6 +163,7 @@ struct ConfigDescriber {
   const Rows& rows;
   const model::Settings& settings;
   const metadata::MetadataImage& image;
+  const bool may_be_mirror_maker;
   const DescribeConfigsRequest& request;
   const DescribeConfigsRequest::DescribeConfigsResource& resource;
   DescribeConfigsResponse::DescribeConfigsResult& out;
@@ -175,8 +183,13 @@ class ConfigScan final : public CallScan {
     out.resource_type = resource.resource_type;
     out.resource_name = resource.resource_name;
     const metadata::ImagePtr image = call().broker.cluster.image();
-    const ConfigDescriber describer{
-        call().services.rows(), call().broker.cluster.settings(), *image, request_, resource, out};
+    const ConfigDescriber describer{call().services.rows(),
+                                    call().broker.cluster.settings(),
+                                    *image,
+                                    MayBeMirrorMaker(call().session),
+                                    request_,
+                                    resource,
+                                    out};
     if (const Status described = describer.Describe(call().access); !described.ok()) SetError(out, described.error());
     return 0;
   }

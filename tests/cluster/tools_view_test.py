@@ -18,8 +18,8 @@ INVALID_REQUEST, DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, INVALID_UPDATE_VERSION = 
 BETWEEN_BROKERS = {4, 5, 6, 7}
 
 
-def api_versions(client: Connection) -> dict:
-    return client.ask("ApiVersions", 3, client_software_name="console", client_software_version="1")
+def api_versions(client: Connection, software: str = "console") -> dict:
+    return client.ask("ApiVersions", 3, client_software_name=software, client_software_version="1")
 
 
 def finalized_features(client: Connection) -> dict[str, int]:
@@ -76,11 +76,15 @@ class OneNode(unittest.TestCase):
         shown = {name: default for name, default in own.items() if name != "home.datacenter"}
         created = create(self.client, new_topic("mirrored", shown | {"cleanup.policy": "compact"}))[0]
         self.assertEqual(created["error_code"], 0, created["error_message"])
-        described = described_configs(self.client, "mirrored")
-        for configs in (created["configs"], described.values()):
-            self.assertEqual({config["name"] for config in configs if not config["read_only"]}, KAFKA_TOPIC_CONFIGS)
-            self.assertEqual({config["name"] for config in configs if config["read_only"]}, set(shown))
-        self.assertEqual({described[name]["config_source"] for name in shown}, {TOPIC_SOURCE})
+        # kafka-python would refuse to change a read-only config.
+        for software, hidden in ((None, set(shown)), ("apache-kafka-java", set(shown)), ("kafka-python", set())):
+            with self.subTest(software), contextlib.closing(Connection(self.node.address, deadline_for(60))) as client:
+                if software:
+                    api_versions(client, software)
+                described = described_configs(client, "mirrored")
+                self.assertEqual(set(described), KAFKA_TOPIC_CONFIGS | set(shown))
+                self.assertEqual({name for name, config in described.items() if config["read_only"]}, hidden)
+                self.assertEqual({described[name]["config_source"] for name in shown}, {TOPIC_SOURCE})
 
     def test_a_config_that_kafka_lacks_is_still_changed_and_exported(self) -> None:
         self.assertEqual(create(self.client, new_topic("protected"))[0]["error_code"], 0)

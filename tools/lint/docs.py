@@ -34,8 +34,9 @@ Names, types and defaults are those of Apache Kafka 4.4, but for those marked "o
 `max.decompressed.message.bytes`. Set them with any Kafka admin client or with `chronikctl topic config set TOPIC KEY=VALUE`. An unknown
 name or an invalid value fails with `INVALID_CONFIG`.
 
-DescribeConfigs calls those of only chronik read-only, so that MirrorMaker does not send them to Kafka, which would reject the topic.
-They can be changed all the same, but a console may not offer it. MirrorMaker does not copy them to another chronik either.
+Java clients, and clients that do not name their library, see chronik's own configs as read-only. MirrorMaker therefore does not send
+them to Kafka, which would reject the topic. They can be changed all the same, but a console may not offer it.
+MirrorMaker does not copy them to another chronik either.
 
 The broker's [configuration](configuration.md) overrides the defaults of `retention.ms`, `retention.bytes`, `max.message.bytes` and
 `min.insync.replicas`; the last is 2 in a cluster. `chronikctl topic config get TOPIC --all` shows the effective values.
