@@ -134,7 +134,8 @@ void Retention::CutOff() {
     return FindCut();
   }
   replica_.FindEntry(log::ReadBy::kTimestamp, 0, [this](const auto& first) {
-    if (replica_.closing()) return;
+    cutting_off_ = !replica_.closing() && NeedsCutOff();  // a snapshot may have replaced the log
+    if (!cutting_off_) return;
     SetErasesAtOnce(first.ok() && first->has_value() && (*first)->max_timestamp < expiry_.OldestRetained());
     FindCut();
   });

@@ -104,7 +104,7 @@ constexpr Mutant kMutants[] = {
     {"tombstones_forget_the_tier", "a deleted key is back", "swarm:tiering,compaction,configs", 20, 1},
     {"tombstones_forget_other_replicas", "a deleted key is back", "swarm:compaction,long-absence", 20, 1},
     {"markers_forget_other_replicas", "a transaction stays open", "swarm:compaction,transactions,long-absence", 60, 1},
-    {"retention_takes_gaps_for_old", "compaction resets a paused consumer", "swarm:one-node,compaction", 20, 1},
+    {"retention_takes_gaps_for_old", "compaction resets a paused consumer", "swarm:one-node,compaction", 40, 7},
     {"retention_ignores_segments", "a replay is reset at every check", "swarm:one-node,retention", 20, 1},
     {"archive_misses_tombstones", "a restore brings a key back", "swarm:one-node,compaction,missing-sink,restore", 20,
      1},
