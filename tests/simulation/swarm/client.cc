@@ -41,10 +41,11 @@ std::optional<std::string> Client::Inquire(size_t slot, brokers::Question questi
   std::optional<std::string> text;
   Wait([&](const std::function<void()>& wake) {
     brokers::Inquire(caller_, slot, question, [&text, wake](const brokers::Reasons* reasons) {
-      if (reasons != nullptr)
-        text = reasons->empty()
-                   ? ""
-                   : reasons->front().kind + (" " + reasons->front().topic) + ": " + reasons->front().message;
+      if (reasons != nullptr) {
+        std::string& all = text.emplace();
+        for (const admin::Reason& reason : *reasons)
+          all += std::string(all.empty() ? "" : "; ") + reason.kind + " " + reason.topic + ": " + reason.message;
+      }
       wake();
     });
   });

@@ -207,9 +207,10 @@ void StoreFaults(World& world, Traffic& traffic) {
   const std::string text = "store '" + name + "' is " + NameOf(expected);
   const auto is_named = [&] {
     const std::string reason = client.Inquire(slot, brokers::Question::kHealth).value_or("");
-    // The balancer may give up a hung store before that is the first of the reasons.
-    const bool given_up = expected == StoreState::kHung &&
-                          reason.ends_with("store '" + name + "' is failed: it was given up while it hung");
+    // The balancer may give up a hung store before health is asked.
+    const bool given_up =
+        expected == StoreState::kHung &&
+        reason.find("store '" + name + "' is failed: it was given up while it hung") != std::string::npos;
     return given_up || reason.find(text) != std::string::npos;
   };
   // A full store goes on while its journal files have room.
