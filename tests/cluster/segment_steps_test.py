@@ -31,7 +31,8 @@ def holds_expired(node):
 
 
 def log_start(node):
-    return admin(node, "GET", "/v1/partitions?topic=t")[1]["partitions"][0]["local"]["log_start_offset"]
+    status, answer = admin(node, "GET", "/v1/partitions?topic=t")
+    return answer["partitions"][0].get("local", {}).get("log_start_offset") if status == 200 else None
 
 
 class Erasure(ClusterTest):
