@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <deque>
 #include <random>
+#include <utility>
 
 #include "kernel/api/test_api.h"
 
@@ -21,6 +22,7 @@ struct StepLimits {
   int64_t segment_bytes;
   int64_t least_value_bytes;
   int64_t most_value_bytes;
+  bool disturbed = false;  // by DeleteRecords, and by changes of segment.ms and segment.bytes
 };
 
 // Rolls and deletes segments as Kafka documents it. Each batch has one record.
@@ -46,7 +48,17 @@ class KafkaLog {
       bytes_ -= first.bytes;
     }
   }
-  int64_t start() const { return segments_.empty() ? end_ : segments_.front().begin; }
+  // The open segment stays, with its size and its timestamps.
+  void DeleteRecords(int64_t before) {
+    deleted_before_ = before;
+    for (; segments_.size() > 1 && segments_[1].begin <= before; segments_.pop_front()) bytes_ -= segments_[0].bytes;
+  }
+  void SetSegmentLimits(int64_t ms, int64_t bytes) {
+    limits_.segment_ms = ms;
+    limits_.segment_bytes = bytes;
+  }
+  int64_t start() const { return std::max(deleted_before_, segments_.empty() ? end_ : segments_.front().begin); }
+  int64_t end() const { return end_; }
 
  private:
   struct Segment {
@@ -57,6 +69,7 @@ class KafkaLog {
   std::deque<Segment> segments_;
   int64_t bytes_ = 0;
   int64_t end_ = 0;
+  int64_t deleted_before_ = 0;
 };
 
 class RetentionStepsTest : public ApiTest {
@@ -77,6 +90,22 @@ class RetentionStepsTest : public ApiTest {
     const Bytes batch = Batch({std::string(static_cast<size_t>(value_bytes), 'x')}, {}, timestamp);
     EXPECT_EQ(Produce("t", 0, Bytes::Copy(batch.view())).error_code, 0);
     return static_cast<int64_t>(batch.size());
+  }
+  void DeleteRecords(int64_t before) {
+    protocol::DeleteRecordsRequest request;
+    auto& topic = request.topics.emplace_back();
+    topic.name = "t";
+    topic.partitions.push_back({0, before});
+    request.timeout_ms = 1000;
+    EXPECT_EQ(Reply(request, 2).topics.at(0).partitions.at(0).error_code, 0);
+  }
+  void SetSegmentLimits(int64_t ms, int64_t bytes) {
+    constexpr int8_t kTopic = 2;
+    constexpr int8_t kSet = 0;
+    protocol::IncrementalAlterConfigsRequest request;
+    request.resources.push_back(
+        {kTopic, "t", {{"segment.ms", kSet, std::to_string(ms)}, {"segment.bytes", kSet, std::to_string(bytes)}}});
+    EXPECT_EQ(Reply(request, 1).responses.at(0).error_code, 0);
   }
   void Check() { broker_->threads.Advance(std::chrono::minutes(1)); }
   int64_t LogStart() { return OnlyPartition(Reply(FetchFrom("t", 0, -1), kFetchVersion)).log_start_offset; }
@@ -102,6 +131,17 @@ TEST_P(KafkaStepsTest, TheLogStartsWhereKafkasDoes) {
       const int64_t timestamp = Now() - between(20'000, 40'000) - (between(0, 1) * kMinuteMs);
       kafka.Append(Write(between(limits.least_value_bytes, limits.most_value_bytes), timestamp), timestamp);
     }
+    if (limits.disturbed && minute % 7 == 3) {
+      const int64_t before = minute == 24 ? kafka.end() : between(kafka.start(), (kafka.start() + kafka.end()) / 2);
+      DeleteRecords(before);
+      kafka.DeleteRecords(before);
+    }
+    if (limits.disturbed && minute % 5 == 2) {
+      const int64_t ms = between(1, 8) * kMinuteMs;
+      const int64_t bytes = between(1, 3) * kMiB;
+      SetSegmentLimits(ms, bytes);
+      kafka.SetSegmentLimits(ms, bytes);
+    }
     Check();
     kafka.Retain(Now());
     ASSERT_EQ(LogStart(), kafka.start()) << "minute " << minute;
@@ -118,8 +158,11 @@ INSTANTIATE_TEST_SUITE_P(
                     StepLimits{"SizeInStepsOfBytes", -1, 2 * kMiB, INT64_MAX, kMiB, 1, 200'000},
                     StepLimits{"SizeInStepsOfTime", -1, 500'000, 4 * kMinuteMs, 1024 * kMiB, 1, 20'000},
                     StepLimits{"Both", 10 * kMinuteMs, 3 * kMiB, 3 * kMinuteMs, kMiB, 1, 120'000},
-                    StepLimits{"AgeInExtrapolatedSteps", 10 * kMinuteMs, -1, INT64_MAX, 8 * kMiB, 200'000, 200'000},
-                    StepLimits{"SizeInExtrapolatedSteps", -1, 3 * kMiB, INT64_MAX, 8 * kMiB, 200'000, 200'000}),
+                    StepLimits{"AgeInLargeSteps", 10 * kMinuteMs, -1, INT64_MAX, 8 * kMiB, 1, 400'000},
+                    StepLimits{"SizeInLargeSteps", -1, 3 * kMiB, INT64_MAX, 8 * kMiB, 1, 400'000},
+                    StepLimits{"DisturbedAge", 10 * kMinuteMs, -1, 4 * kMinuteMs, kMiB, 1, 120'000, true},
+                    StepLimits{"DisturbedSize", -1, 2 * kMiB, 4 * kMinuteMs, kMiB, 1, 120'000, true},
+                    StepLimits{"DisturbedBoth", 10 * kMinuteMs, 3 * kMiB, 4 * kMinuteMs, kMiB, 1, 120'000, true}),
     [](const auto& test) { return test.param.name; });
 
 TEST_F(RetentionStepsTest, ALargeSegmentIsDeletedWithoutReadingIt) {
@@ -128,11 +171,51 @@ TEST_F(RetentionStepsTest, ALargeSegmentIsDeletedWithoutReadingIt) {
   const size_t before = broker_->disk.reads();
   Check();
   EXPECT_EQ(LogStart(), 139);
-  EXPECT_LT(broker_->disk.reads() - before, 45U) << "one for each batch of two samples";
+  EXPECT_LT(broker_->disk.reads() - before, 5U);
   const size_t at_rest = broker_->disk.reads();
   Check();
   EXPECT_LE(broker_->disk.reads() - at_rest, 3U);
 }
+
+// Cluster version 4 records no segments.
+class UnrecordedStepsTest : public RetentionStepsTest, public testing::WithParamInterface<StepLimits> {
+ protected:
+  UnrecordedStepsTest() { settings_.highest_cluster_version = metadata::kSegmentsVersion - 1; }
+
+  void FinalizeUpgrade() {
+    broker_->Stop();
+    broker_->settings().highest_cluster_version = metadata::kNewestClusterVersion;
+    ServeAgain();
+    protocol::UpdateFeaturesRequest request;
+    request.feature_updates.push_back({.feature = "cluster.version", .max_version_level = metadata::kSegmentsVersion});
+    ASSERT_EQ(Reply(request, 2).error_code, 0);
+  }
+};
+
+// A segment has five batches, and retention keeps ten. The upgrade is finalized halfway.
+TEST_P(UnrecordedStepsTest, TheStepsAreAboutASegment) {
+  Start(GetParam());
+  int64_t start = 0;
+  int steps = 0;
+  for (int64_t end = 1; end <= 60; ++end) {
+    if (end == 33) FinalizeUpgrade();
+    Write(GetParam().most_value_bytes, Now() - 30'000);
+    Check();
+    const int64_t before = std::exchange(start, LogStart());
+    steps += start != before ? 1 : 0;
+    ASSERT_GE(end - start, std::min<int64_t>(end, 9)) << "after " << end << " batches";
+    ASSERT_LE(end - start, 16) << "after " << end << " batches";
+  }
+  EXPECT_LE(steps, 11);
+  EXPECT_EQ((start - 32) % 5, 0) << "the recorded segments have taken over";
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Limits, UnrecordedStepsTest,
+    testing::Values(StepLimits{"AgeInStepsOfTime", 10 * kMinuteMs, -1, (4 * kMinuteMs) + 30'000, 1024 * kMiB, 10, 10},
+                    StepLimits{"AgeInStepsOfBytes", 10 * kMinuteMs, -1, INT64_MAX, kMiB, 200'000, 200'000},
+                    StepLimits{"SizeInStepsOfBytes", -1, 2'000'000, INT64_MAX, kMiB, 200'000, 200'000}),
+    [](const auto& test) { return test.param.name; });
 
 TEST_F(RetentionStepsTest, TheBoundOnTheSizeHoldsWhenBatchesGrow) {
   Start({"", -1, kMiB, INT64_MAX, 8 * kMiB, 0, 0});

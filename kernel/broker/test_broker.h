@@ -78,6 +78,7 @@ class TestBroker {
     return created ? image().FindTopic(name) : nullptr;
   }
 
+  model::Settings& settings() { return settings_; }  // of the next start
   const metadata::MetadataImage& image() const { return *broker->on(ShardId(0)).cluster.image(); }
 
  private:

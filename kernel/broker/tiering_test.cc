@@ -195,6 +195,56 @@ TEST_F(TieringTest, TurningItOffKeepsTheRecords) {
   ExpectWhole(1);
 }
 
+TEST_F(TieringTest, AReadOnlyTierIsReadAndTakesNoMoreRecords) {
+  FillTheTier();
+  EXPECT_THAT(SetConfig("remote.log.copy.disable", "true")->message, HasSubstr("local.retention.bytes must be -2"));
+  ASSERT_FALSE(SetConfig("local.retention.bytes", "-2"));
+  ASSERT_FALSE(SetConfig("remote.log.copy.disable", "true"));
+  const Offset first = ReplicaAt(1).first_offset();
+  Write(40);
+  AwaitArchived();
+  EXPECT_EQ(ReplicaAt(1).first_offset(), first);
+  ExpectWhole(1);
+}
+
+TEST_F(TieringTest, TurningItOffDeletesTheTierIfTheTopicAsksForThat) {
+  FillTheTier();
+  ASSERT_FALSE(SetConfig("remote.log.delete.on.disable", "true"));
+  Write(3);
+  threads_.Advance(seconds(1));
+  ExpectWhole(1);
+  const size_t objects = ObjectsOfThePartition();
+  const Offset first = ReplicaAt(1).first_offset();
+  ASSERT_FALSE(SetConfig("remote.storage.enable", "false"));
+  Write(10);
+  threads_.Advance(seconds(60));
+  EXPECT_EQ(ListOffset(model::kEarliestTimestamp).offset, first);
+  ExpectWhole(1, first.value);
+  EXPECT_LT(ObjectsOfThePartition(), objects);
+}
+
+TEST_F(TieringTest, TheEndOfTheTierOutlivesARestartAndReachesANewReplica) {
+  FillTheTier();
+  ASSERT_FALSE(SetConfig("remote.storage.enable", "false"));
+  const Offset first = ReplicaAt(1).first_offset();
+  for (const uint64_t node : {1, 2, 3}) Stop(node);
+  nodes_.at(3)->NewDisk();
+  StartAll();
+  Until([&] { return Leader(1, "t", 0) != 0 && Transfer(1, "t", 0, 3).ok(); });
+  ASSERT_FALSE(SetConfig("remote.log.delete.on.disable", "true"));
+  Until([&] { return Fetch(3, ref_, Offset(end_)).log_start_offset == first; });
+  ExpectWhole(3, first.value);
+}
+
+TEST_F(TieringTest, TheTierOfAProtectedTopicIsNotDeleted) {
+  FillTheTier();
+  ASSERT_FALSE(SetConfig("deletion.protection", "true"));
+  ASSERT_FALSE(SetConfig("remote.log.delete.on.disable", "true"));
+  EXPECT_THAT(SetConfig("remote.storage.enable", "false")->message, HasSubstr("deletion.protection=true"));
+  threads_.Advance(seconds(2));
+  ExpectWhole(1);
+}
+
 TEST_F(TieringTest, ConfigsThatCannotBeKeptAreRefused) {
   without_sink_ = {2};
   StartAll();

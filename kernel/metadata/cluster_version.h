@@ -33,7 +33,8 @@ inline constexpr ClusterVersion kKeptTopicVersion = 4;        // archive.keep_de
 inline constexpr ClusterVersion kQueueReportsVersion = 4;     // held records, and whether more can be delivered
 inline constexpr ClusterVersion kResourceConfigsVersion = 4;  // ChangeResourceConfigs
 inline constexpr ClusterVersion kLinkOwnersVersion = 4;       // claims, copied offsets, cuts, updates, failback
-inline constexpr ClusterVersion kNewestClusterVersion = 4;
+inline constexpr ClusterVersion kSegmentsVersion = 5;         // segments and the tier's end in checkpoints
+inline constexpr ClusterVersion kNewestClusterVersion = 5;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).
 inline constexpr std::string_view kClusterVersionFeature = "cluster.version";

@@ -59,6 +59,7 @@ Status CheckThrottledReplicas(std::string_view name, std::string_view value, Clu
 // The cluster version from which all nodes honour a value other than the default.
 std::optional<ClusterVersion> VersionOfTopicConfig(std::string_view name) {
   if (name == "remote.storage.enable" || name.starts_with("local.retention.")) return kArchiveVersion;
+  if (name.starts_with("remote.log.")) return kSegmentsVersion;
   if (name == kDeadLetterOptIn) return kShareVersion;
   if (name == "storage.class") return kStoresVersion;
   if (name == kDeletionProtection) return kDeletionGuardVersion;
@@ -73,6 +74,14 @@ Status CheckLocalRetention(const ConfigMap& configs, const std::string& unit, in
   return Error{ErrorCode::kInvalidConfig, "local.retention." + unit + " is " + std::to_string(local) +
                                               ", which keeps more than retention." + unit + ", " +
                                               std::to_string(total)};
+}
+
+// No record leaves the disks for a read-only tier, so a shorter local retention would be an empty promise.
+Status CheckReadOnlyTier(const std::string& unit, int64_t local, int64_t total) {
+  if (local == -2 || local == total) return {};
+  return Error{ErrorCode::kInvalidConfig, "with remote.log.copy.disable=true, local.retention." + unit +
+                                              " must be -2 or equal retention." + unit + ", but it is " +
+                                              std::to_string(local)};
 }
 
 }  // namespace
@@ -122,6 +131,10 @@ Status CheckTiering(const ConfigMap& configs, bool has_sink) {
   }
   if (settings.compact)
     return Error{ErrorCode::kInvalidConfig, "remote.storage.enable=true does not go with cleanup.policy=compact"};
+  if (settings.tier_read_only) {
+    CHRONIK_RETURN_IF_ERROR(CheckReadOnlyTier("ms", settings.local_retention_ms, settings.retention_ms));
+    return CheckReadOnlyTier("bytes", settings.local_retention_bytes, settings.retention_bytes);
+  }
   CHRONIK_RETURN_IF_ERROR(CheckLocalRetention(configs, "ms", settings.local_retention_ms, settings.retention_ms));
   return CheckLocalRetention(configs, "bytes", settings.local_retention_bytes, settings.retention_bytes);
 }
@@ -153,6 +166,9 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   }
   ReadBoolean(configs, "retention.exact", &settings.retention_exact);
   ReadBoolean(configs, "remote.storage.enable", &settings.tiered);
+  ReadBoolean(configs, "remote.log.copy.disable", &settings.tier_read_only);
+  ReadBoolean(configs, "remote.log.delete.on.disable", &settings.deletes_tier);
+  settings.deletes_tier &= !settings.tiered;
   ReadInteger(configs, "local.retention.ms", &settings.local_retention_ms);
   ReadInteger(configs, "local.retention.bytes", &settings.local_retention_bytes);
   ReadInteger(configs, "min.compaction.lag.ms", &settings.min_compaction_lag_ms);
@@ -177,7 +193,10 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   settings.restoring = TopicLinkOf(configs).restores();
   settings.left_behind = configs.contains(kLeftBehindConfig);
   // The link moves the log start.
-  if (IsReadOnly(settings.link) || settings.left_behind) settings.retention_ms = settings.retention_bytes = -1;
+  if (IsReadOnly(settings.link) || settings.left_behind) {
+    settings.retention_ms = settings.retention_bytes = -1;
+    settings.deletes_tier = false;
+  }
   return settings;
 }
 

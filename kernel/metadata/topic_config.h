@@ -87,6 +87,8 @@ struct TopicSettings {
   int64_t retention_bytes = -1;        // of a partition; -1: any number, likewise
   bool retention_exact = false;        // records expire by batch, not by segment
   bool tiered = false;                 // remote.storage.enable
+  bool tier_read_only = false;         // remote.log.copy.disable
+  bool deletes_tier = false;           // remote.log.delete.on.disable, and the topic is not tiered
   int64_t local_retention_ms = -2;     // negative: only retention_ms applies
   int64_t local_retention_bytes = -2;  // likewise
   int64_t min_compaction_lag_ms = 0;

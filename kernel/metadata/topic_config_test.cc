@@ -123,7 +123,6 @@ TEST(CheckTopicConfig, AcceptsOthersAtTheirDefaultHoweverItIsWritten) {
 TEST(CheckTopicConfig, RefusesTheRestWithAReason) {
   const std::vector<std::tuple<const char*, const char*, const char*>> cases{
       {"no.such", "1", "unknown topic config 'no.such'"},
-      {"remote.log.copy.disable", "true", "has no effect in this release yet"},
       {"flush.ms", "soon", "not an integer"},
       {"compression.type", "none", "must be one of"},
       {"compression.zstd.level", "23", "must be at most 22"},
@@ -148,7 +147,7 @@ TEST(CheckTopicConfig, RefusesTheRestWithAReason) {
     EXPECT_EQ(status.error().code, ErrorCode::kInvalidConfig);
     EXPECT_THAT(status.error().message, testing::HasSubstr(reason)) << name << '=' << value;
   }
-  EXPECT_FALSE(CheckTopicConfigs({{"max.message.bytes", "5"}, {"remote.log.copy.disable", "true"}}).ok());
+  EXPECT_FALSE(CheckTopicConfigs({{"max.message.bytes", "5"}, {"unclean.leader.election.enable", "true"}}).ok());
   EXPECT_TRUE(CheckTopicConfigs({{"max.message.bytes", "5"}, {"min.insync.replicas", "2"}}).ok());
 }
 

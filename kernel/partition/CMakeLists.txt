@@ -6,10 +6,10 @@ chronik_library(chronik_partition
           partition.cc partition_archive.cc partition_manager.cc partition_reader.cc partition_state.cc partition_writer.cc
           partition_series.cc produce_operation.cc published_ends.cc raft_metrics.cc refused_batches.cc remote_replicas.cc
           replica_lifecycle.cc replica_options.cc
-          replica_set.cc retention.cc segment_meter.cc segment_search.cc
+          replica_set.cc retention.cc retention_state.cc segments.cc
           shard_archive.cc stored_batch.cc timestamp_search.cc topic_traffic.cc transaction_gate.cc
   PUBLIC chronik_entries chronik_model chronik_metadata chronik_log chronik_stores chronik_sink chronik_replica chronik_cluster chronik_host)
 chronik_test(partition_test
   SOURCES ack_queue_test.cc append_times_test.cc partition_state_test.cc partition_test.cc replica_lifecycle_test.cc
-          gap_planner_test.cc internal_bytes_test.cc partition_series_test.cc segment_meter_test.cc topic_traffic_test.cc
+          gap_planner_test.cc internal_bytes_test.cc partition_series_test.cc segments_test.cc topic_traffic_test.cc
   LIBS chronik_partition chronik_test_log_store)

@@ -34,7 +34,6 @@ void ExpirySearch::OnApplied(const log::Entry& entry) {
 
 void ExpirySearch::Forget() {
   hints_ = {};
-  segments_.Forget();
   stale_ = true;
 }
 
@@ -42,10 +41,8 @@ void ExpirySearch::Run(Step step, Callback<Offset> done) {
   step_ = step;
   end_ = replica_.high_watermark();
   by_age_ = by_size_ = context_.log_start_offset();
-  estimated_end_.reset();
   stale_ = false;
   done_ = std::move(done);
-  segments_.Rewind();
   FindByAge();
 }
 
@@ -59,6 +56,10 @@ int64_t ExpirySearch::OldestRetained() const {
 void ExpirySearch::FindByAge() {
   if (context_.settings.retention_ms < 0 || hints_.IsYoung(by_age_, OldestRetained())) return CountInternal();
   const int64_t oldest = OldestRetained();
+  if (step_ == Step::kSegment && segments_.Holding(by_age_)) {
+    by_age_ = segments_.SkipOlder(by_age_, oldest);
+    return CountInternal();
+  }
   replica_.FindEntry(log::ReadBy::kTimestamp, std::max<int64_t>(oldest, 0), [this, oldest](const auto& entry) {
     if (EndIfStale()) return;
     if (!entry.ok()) return CountInternal();  // damaged, and in the way until it is dropped
@@ -112,18 +113,22 @@ uint64_t ExpirySearch::RecordBytes(LogIndex next, uint64_t dropped) const {
   return all - std::min(all, dropped + internal_.From(next));
 }
 
+// Whether retention.bytes can be due for a whole segment. Recorded sizes are too high after compaction, so the log's
+// own size has to agree, unless DeleteRecords has taken a part of the segment.
+bool ExpirySearch::FirstSegmentMayGo() const {
+  const auto kept = static_cast<uint64_t>(context_.settings.retention_bytes);
+  const uint64_t held = RecordBytes(replica_.first_index(), 0);
+  const Offset start = context_.log_start_offset();
+  const bool rest_suffices = segments_.BytesAfter(start) >= kept;
+  const auto first = segments_.Holding(start);
+  if (!first) return rest_suffices || held >= kept + static_cast<uint64_t>(context_.settings.segment_bytes);
+  return rest_suffices && (first->begin < start || held >= kept + first->bytes);
+}
+
 // The walk may have to read all that is too much, so it waits until that is a whole segment.
 void ExpirySearch::FindBySizeIfDue() {
   if (context_.settings.retention_bytes < 0) return RoundDown();
-  const auto kept = static_cast<uint64_t>(context_.settings.retention_bytes);
-  if (step_ == Step::kBatch || archive_.has_tier() || RecordBytes(replica_.first_index(), 0) <= kept)
-    return FindBySize();
-  segments_.Advance(context_.log_start_offset(), [this, kept](const Result<Segment>& first) {
-    if (EndIfStale()) return;
-    if (first.ok() && RecordBytes(replica_.first_index(), 0) < kept + first->bytes) return RoundDown();
-    if (first.ok() && first->estimated) estimated_end_ = first->end;
-    FindBySize();
-  });
+  step_ == Step::kBatch || archive_.has_tier() || FirstSegmentMayGo() ? FindBySize() : RoundDown();
 }
 
 // Kafka keeps at least so much: the oldest entries go while what is left is no less.
@@ -189,14 +194,29 @@ Offset ExpirySearch::due() const {
 void ExpirySearch::RoundDown() {
   const Offset start = due();
   if (start == context_.log_start_offset()) return Finish(start);
-  // A segment that holds more bytes than estimated would otherwise exceed the bound on the disk.
-  const bool cuts_short = estimated_end_ && start == by_size_ && start < *estimated_end_;
   const bool takes_all = start >= (start == by_age_ ? end_ : replica_.high_watermark());
-  if (step_ == Step::kBatch || takes_all || cuts_short) return SpareGaps(start);
-  segments_.Advance(start, [this, start](const Result<Segment>& segment) {
+  if (step_ == Step::kBatch || takes_all) return SpareGaps(start);
+  if (const auto begin = segments_.RoundDown(start)) return SpareGaps(*begin);
+  archive_.has_tier() ? SpareGaps(start) : AwaitWholeStep(start);  // the chunks of a tier are steps too
+}
+
+// The records before `start` are due, and in no segment. They go once they reach segment.bytes or span segment.ms.
+void ExpirySearch::AwaitWholeStep(Offset start) {
+  const metadata::TopicSettings& settings = context_.settings;
+  const auto held = static_cast<double>(RecordBytes(replica_.first_index(), 0));
+  const auto offsets = static_cast<double>(replica_.log_end_offset() - replica_.first_offset());
+  const double due_bytes = start == by_size_
+                               ? held - static_cast<double>(settings.retention_bytes)
+                               : held * static_cast<double>(start - context_.log_start_offset()) / offsets;
+  if (due_bytes >= settings.segment_bytes) return SpareGaps(start);
+  if (settings.retention_ms < 0) return Finish(context_.log_start_offset());
+  replica_.FindEntry(log::ReadBy::kTimestamp, 0, [this, start](const auto& first) {
     if (EndIfStale()) return;
-    if (segment.ok()) return SpareGaps(segment->begin);
-    segment.error().code == ErrorCode::kCorrupt ? SpareGaps(start) : Finish(context_.log_start_offset());
+    const bool corrupt = !first.ok() && first.error().code == ErrorCode::kCorrupt;
+    // Until the log is truncated, it begins with records that are deleted already.
+    const bool spans = first.ok() && first->has_value() && (*first)->meta.next_offset() > context_.log_start_offset() &&
+                       OldestRetained() - (*first)->max_timestamp > context_.settings.segment_ms;
+    spans || corrupt ? SpareGaps(start) : Finish(context_.log_start_offset());
   });
 }
 

@@ -195,7 +195,7 @@ void LogCompaction::Run(Memory memory, Task done) {
   pass_->dirty_bytes = progress_.dirty_bytes = progress_.DirtyBytes(replica_.log_bytes());
   pass_->keys.emplace(memory.map_bytes, memory.seed);
   pass_->clears = FormsGaps();
-  if (!overdue_) pass_->segment.emplace(progress_.compacted_offset, settings_);
+  if (!overdue_) pass_->segments.emplace();
   if (goal_ <= replica_.applied().index) pass_->left_since = progress_.dirty_since.value_or(pass_->now);
   pass_->keeps_tombstones_from = FirstKeptTombstone();
   if (pass_->clears) AskOthers(kOnlyStatus);
@@ -266,6 +266,7 @@ bool LogCompaction::BeginRewriting() {
 
 // False: what is compacted ends before it.
 bool LogCompaction::AddKeysOf(const Entry& entry) {
+  const bool begins_open_segment = BeginsOpenSegment(entry);
   if (entry.meta.kind == raft::EntryKind::kShare) {
     if (entry.meta.index > archive_.last_compactable()) return false;
     pass_->new_bytes += entry.meta.bytes;
@@ -277,8 +278,7 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
   const bool too_young = lag_ms > 0 && entry.max_timestamp > pass_->now.time_since_epoch().count() - lag_ms;
   const auto batch = records::BatchView::Parse(entry.body);
   if (entry.meta.next_offset() > stable || too_young || entry.meta.index > archive_.last_compactable() ||
-      (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_) ||
-      BeginsOpenSegment(entry)) {
+      (batch.ok() && batch->is_transactional() && entry.meta.next_offset() > archived_stable_) || begins_open_segment) {
     // Producers choose the timestamp, and an old one must not make every next pass overdue.
     pass_->left_since =
         std::min(std::max(WallTime(std::chrono::milliseconds(entry.max_timestamp)), last_pass_), pass_->now);
@@ -302,9 +302,7 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
 // As with Kafka, the last segment stays as it is while it can grow, so a consumer in it gets every update. Urgency has
 // judged the first segment, and another replica has judged what it waits for.
 bool LogCompaction::BeginsOpenSegment(const Entry& entry) {
-  const SegmentMeter::Batch batch{entry.meta.next_offset(), entry.meta.bytes, entry.max_timestamp};
-  if (!pass_->segment || pass_->segment->Add(batch)) return false;
-  pass_->segment.emplace(entry.meta.base_offset, settings_).Add(batch);
+  if (!pass_->segments || !pass_->segments->Add(entry, settings_)) return false;
   const uint64_t rest = pass_->dirty_bytes - std::min(pass_->dirty_bytes, pass_->new_bytes);
   const int64_t age_ms = pass_->now.time_since_epoch().count() - entry.max_timestamp;
   return entry.meta.index >= wanted_ && std::cmp_less(rest, settings_.segment_bytes) && age_ms < settings_.segment_ms;

@@ -21,7 +21,7 @@
 #include "kernel/metadata/topic_config.h"
 #include "kernel/partition/compaction_progress.h"
 #include "kernel/partition/partition_archive.h"
-#include "kernel/partition/segment_meter.h"
+#include "kernel/partition/segments.h"
 #include "kernel/partition/tombstone_horizon.h"
 #include "kernel/records/compaction.h"
 #include "kernel/records/producer_state.h"
@@ -74,7 +74,7 @@ class LogCompaction {
     uint64_t dirty_bytes = 0;                // when it began
     std::optional<WallTime> left_since;      // when the first entry that it leaves for the next pass came
     std::optional<records::OffsetMap> keys;  // newest offset of each
-    std::optional<SegmentMeter> segment;     // whose keys it learns
+    std::optional<Segments> segments;        // of the new records; empty if the pass is overdue
     std::optional<GapPlanner> gaps;          // once it rewrites
     bool clears = false;                     // transactional flags
     std::vector<log::Entry> rewritten;       // not handed to the log yet

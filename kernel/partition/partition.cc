@@ -94,11 +94,16 @@ void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
   compaction_.StartOver();
 }
 
+Bytes Partition::EncodeCheckpoint() const { return PrependRetentionState(context_.retention, context_.state.Encode()); }
+
 Status Partition::RestoreCheckpoint(ByteView checkpoint) {
+  auto retention = TakeRetentionState(checkpoint);
+  if (!retention.ok()) return retention.error();
   auto state = PartitionState::Decode(checkpoint);
   if (!state.ok()) return state.error();
   reader_.OutdatePublished();
   context_.state = *std::move(state);
+  context_.retention = *std::move(retention);
   archive_.OnRestored();
   retention_.ForgetHints();
   retention_.LimitProducers();
@@ -119,7 +124,7 @@ void Partition::Apply(const log::Entry& entry) {
                               << changes.error().message;
   archive_.OnApplied(entry.meta, *changes);
   if (kind == raft::EntryKind::kArchive) retention_.CutOffArchived();
-  if (kind == raft::EntryKind::kLogStart) retention_.CutOff();
+  if (kind == raft::EntryKind::kLogStart) retention_.OnLogStart();
   if (kind == raft::EntryKind::kData) writer_.OnCommitted(entry.meta);
 }
 

@@ -51,7 +51,7 @@ class Partition final : public replica::StateMachine {
 
  private:
   Status RestoreCheckpoint(ByteView checkpoint) override;
-  Bytes EncodeCheckpoint() const override { return context_.state.Encode(); }
+  Bytes EncodeCheckpoint() const override;
   Bytes EncodeLocalState() const override { return compaction_.EncodeProgress(); }
   void RestoreLocalState(ByteView state) override { compaction_.RestoreProgress(state); }
   void Apply(const log::Entry& entry) override;

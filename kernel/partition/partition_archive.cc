@@ -51,7 +51,10 @@ void PartitionArchive::OnReadFailed(Offset offset, const Error& error) {
   if (archiver_ && error.code == ErrorCode::kNotFound) archiver_->OnChunkNotFound();
 }
 
-bool PartitionArchive::tiered() const { return enabled() && context_.settings.tiered && !context_.settings.compact; }
+bool PartitionArchive::tiered() const {
+  const metadata::TopicSettings& settings = context_.settings;
+  return enabled() && settings.tiered && !settings.tier_read_only && !settings.compact;
+}
 
 void PartitionArchive::OnApplied(const raft::EntryMeta& entry, const PartitionState::Changes& changes) {
   if (archiver_ && entry.kind == raft::EntryKind::kData) archiver_->OnBatch(entry);

@@ -10,6 +10,7 @@
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/partition_state.h"
 #include "kernel/partition/raft_metrics.h"
+#include "kernel/partition/retention_state.h"
 #include "kernel/replica/replica.h"
 
 namespace chronik::partition {
@@ -30,6 +31,7 @@ struct PartitionContext {
   std::string topic;
   metadata::TopicSettings settings;
   PartitionState state;
+  RetentionState retention = {};
   std::shared_ptr<TopicTraffic> topic_traffic =
       nullptr;                // from the first client on, so that idle topics have no series
   uint64_t client_bytes = 0;  // written and read at this leader since the balancer's last sample

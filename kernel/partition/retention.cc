@@ -73,10 +73,43 @@ void Retention::MoveLogStart(Offset to, log::DoneCallback done) {
   if (!proposed.ok()) (*shared)(proposed.error());
 }
 
+// A checkpoint with segments may arrive before this node has learnt of the cluster version, and they must stay whole.
+void Retention::OnApplied(const log::Entry& entry) {
+  Segments& segments = context_.retention.segments;
+  if (KeepsState() || !segments.empty()) segments.Add(entry, context_.settings);
+  expiry_.OnApplied(entry);
+}
+
+// A follower may have had no check of its own while all of the log was expired.
+void Retention::OnLogStart() {
+  if (context_.state.log_start() >= replica_.high_watermark()) CloseExpiredSegment();
+  context_.retention.segments.DropBefore(context_.state.log_start());
+  CutOff();
+}
+
+void Retention::CloseExpiredSegment() {
+  context_.retention.segments.CloseIfExpired(context_.settings, context_.executor.WallNow().time_since_epoch().count());
+}
+
+void Retention::NoteTierEnd(Offset end) {
+  if (KeepsState()) context_.retention.tier_end = std::max(context_.retention.tier_end, end);
+}
+
+// If it comes to nothing, the next check tries again.
+void Retention::DeleteDisabledTier() {
+  if (!context_.settings.deletes_tier || !replica_.is_ready() || replica_.closing()) return;
+  const Offset start = std::min(context_.retention.tier_end, context_.last_stable_offset());
+  if (start <= context_.log_start_offset()) return;
+  CHRONIK_LOG(kInfo) << "'" << context_.topic << "' partition " << context_.ref.partition << ": records before offset "
+                     << start << " are deleted with the tier, by remote.log.delete.on.disable";
+  MoveLogStart(start, [](const Status&) {});
+}
+
 void Retention::OnSettings() {
   expiry_.Forget();
   erases_at_once_ &= !context_.settings.retention_exact;
   SetStorePolicy();
+  DeleteDisabledTier();
 }
 
 void Retention::SetErasesAtOnce(bool at_once) {
@@ -101,8 +134,11 @@ void Retention::Retain(bool disk_almost_full) {
   // A restart would bring them back, and no entry may come that causes a checkpoint.
   if (expired > 0 && !replica_.closing() && !replica_.writes_refused()) replica_.SaveCheckpoint([](const Status&) {});
   LimitProducers();
+  CloseExpiredSegment();
   CutOff();
+  if (context_.settings.tiered && archive_.has_tier()) NoteTierEnd(replica_.first_offset());
   CutOffArchived();
+  DeleteDisabledTier();
   archive_.Wake();
   expiry_.DropTruncated();
   if (expiry_.running() || !replica_.is_ready() || replica_.closing()) return;
@@ -171,6 +207,7 @@ void Retention::CutOffArchived(bool all) {
     const bool droppable = found > replica_.first_index() && archive_.manifest().FindByIndex(found - 1) != nullptr;
     if (!droppable || !archive_.tiered() || std::exchange(cutting_off_, true)) return;
     archive_.OnLeavingDisk(found);
+    NoteTierEnd(archive_.manifest().FindByIndex(found - 1)->next_offset);
     CutOffBefore(found, cut_off_);
   });
 }

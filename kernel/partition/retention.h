@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes the beginning of a partition. The leader turns DeleteRecords and retention into a replicated log start; each
-// replica then truncates its log, applies the local retention of a tiered topic and forgets idle producers.
+// replica records the segments, truncates its log, applies the local retention of a tiered topic and forgets idle
+// producers.
 // Shard thread only.
 #pragma once
 
@@ -44,7 +45,8 @@ class Retention {
   void LimitProducers() {
     context_.metrics.OnProducersForgotten(producer_share_.Enforce(context_.state.mutable_producers()));
   }
-  void OnApplied(const log::Entry& entry) { expiry_.OnApplied(entry); }
+  void OnApplied(const log::Entry& entry);
+  void OnLogStart();
   void OnSettings();
   // Call it when the log is replaced.
   void ForgetHints() { expiry_.Forget(); }
@@ -59,6 +61,10 @@ class Retention {
 
   void AwaitMarkers(Deletion deletion);
   void MoveLogStart(Offset to, log::DoneCallback done);
+  bool KeepsState() const { return replica_.store().cluster_version() >= metadata::kSegmentsVersion; }
+  void CloseExpiredSegment();
+  void NoteTierEnd(Offset end);
+  void DeleteDisabledTier();
   void RetainFrom(Offset start);
   void SetErasesAtOnce(bool at_once);
   void SetStorePolicy();

@@ -146,6 +146,8 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
     for (const metadata::Partition& partition : topic->partitions)
       CHRONIK_RETURN_IF_ERROR(storage.Check(partition.replicas));
   }
+  if (metadata::SettingsOf(after).deletes_tier && !metadata::SettingsOf(topic->configs).deletes_tier)
+    CHRONIK_RETURN_IF_ERROR(metadata::CheckUnprotected(*topic));
   // A tiered topic can be changed through any broker, even one whose sink was removed.
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(after, has_sink || metadata::SettingsOf(topic->configs).tiered));
   return command;

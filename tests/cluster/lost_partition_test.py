@@ -14,7 +14,9 @@ from cluster.storage_test import await_named, create, give_stores
 from cluster_nodes import ClusterTest, await_healthy, ctl, read_records
 
 TOPICS = {"plain": {}, "tiered": {"remote.storage.enable": "true", "local.retention.bytes": "0"},
-          "compacted": {"cleanup.policy": "compact"}}
+          "compacted": {"cleanup.policy": "compact"},
+          # A recovery leaves all records in the archive alone, but they are no tier that was disabled.
+          "untiered": {"remote.log.delete.on.disable": "true"}}
 
 
 def write_transactions(node, name):
@@ -36,6 +38,7 @@ class LostPartition(ClusterTest):
     def setUp(self):
         self.sink = self.enterContext(DirectorySink())
         self.node = give_stores(Chronikd(), a="fast")
+        self.node.env["CHRONIK_BROKER_LOG_RETENTION_CHECK_INTERVAL"] = "200ms"
         self.config = self.node.root / "stores.toml"
         self.config.write_text(settings(self.sink) + self.config.read_text())
         self.enterContext(self.node)

@@ -49,7 +49,7 @@ class Undelete(ClusterTest):
             self.run_ctl(node, "topic", "delete", topic)
             create(node.address, topic)
         self.crash()
-        self.assertEqual([topic["incomplete"] for topic in self.deleted()], [[]] * 3)
+        self.assertEqual([topic["incomplete"] for topic in self.deleted()], [[]] * len(TOPICS))
         self.assert_refused("--as", "restore", "plain")
         for topic in TOPICS:
             self.run_ctl(node, "topic", "restore", topic, "--as", f"{topic}-back")

@@ -44,7 +44,7 @@ See also the [limits](compatibility.md#limits).
 """
 TOPIC_CONFIG_SECTIONS = {
     "kHonoured": "## Supported",
-    "kNoEffect": "## Accepted without effect\n\nAny valid value is accepted. These configs tune files that chronik does not have.",
+    "kNoEffect": "## Accepted without effect\n\nAny valid value is accepted. These configs tune files and uploads that chronik does not have.",
     "kNotYet": "## Not supported\n\nOnly the default is accepted.",
 }
 TROUBLESHOOTING = pathlib.Path("docs/troubleshooting.md")

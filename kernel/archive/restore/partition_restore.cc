@@ -6,6 +6,7 @@
 
 #include "kernel/partition/log_start.h"
 #include "kernel/partition/partition_state.h"
+#include "kernel/partition/retention_state.h"
 #include "kernel/records/assign.h"
 #include "kernel/records/control.h"
 
@@ -35,7 +36,8 @@ class PartitionRestore {
     const log::Entry start = NextEntry(raft::EntryKind::kLogStart, partition::EncodeLogStart(manifest_.start));
     CHRONIK_RETURN_IF_ERROR(StatusOf(state_.Apply(start, target_.now)));
     CHRONIK_RETURN_IF_ERROR(log_.Append({start}));
-    CHRONIK_RETURN_IF_ERROR(log_.Finish(ReplicaId(target_.node, 0), state_.Encode()));
+    CHRONIK_RETURN_IF_ERROR(
+        log_.Finish(ReplicaId(target_.node, 0), partition::PrependRetentionState(retention_, state_.Encode())));
     restored_.start = manifest_.start;
     restored_.end = log_.end().offset;
     return restored_;
@@ -97,8 +99,16 @@ class PartitionRestore {
         entry = {{entry.meta.index, entry.meta.term, entry.meta.base_offset}, -1, {}};
       }
     }
-    if (!source_.tiered) CHRONIK_RETURN_IF_ERROR(log_.Append(std::move(entries)));
+    if (!source_.tiered) CHRONIK_RETURN_IF_ERROR(AppendWithSegments(std::move(entries)));
     return target_.on_progress(bytes);
+  }
+
+  // The archive does not have the segments, so they follow from the configs that the topic had last.
+  Status AppendWithSegments(std::vector<log::Entry> entries) {
+    if (source_.segment_limits != nullptr) {
+      for (const log::Entry& entry : entries) retention_.segments.Add(entry, *source_.segment_limits);
+    }
+    return log_.Append(std::move(entries));
   }
 
   Status Replay(const log::Entry& entry) {
@@ -159,7 +169,7 @@ class PartitionRestore {
     entry.meta.offset_count = 1;
     entry.max_timestamp = target_.now.time_since_epoch().count();
     CHRONIK_RETURN_IF_ERROR(Replay(entry));
-    return log_.Append({std::move(entry)});
+    return AppendWithSegments({std::move(entry)});
   }
 
   log::Entry NextEntry(raft::EntryKind kind, Bytes body) const {
@@ -182,6 +192,7 @@ class PartitionRestore {
   archive::Manifest manifest_;
   LogWriter log_;
   partition::PartitionState state_{Offset(0)};
+  partition::RetentionState retention_;
   RestoredPartition restored_;
 };
 

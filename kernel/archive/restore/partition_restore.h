@@ -8,6 +8,7 @@
 #include "kernel/archive/restore/log_writer.h"
 #include "kernel/archive/restore/restore.h"
 #include "kernel/metadata/link_phase.h"
+#include "kernel/metadata/topic_config.h"
 
 namespace chronik::restore {
 
@@ -18,6 +19,7 @@ struct PartitionSource {
   bool tiered = false;              // the chunks stay where they are, and the local log begins behind them
   GroupOffsets* offsets = nullptr;  // for a partition of __consumer_offsets
   metadata::LinkPhase link = metadata::LinkPhase::kNone;
+  const metadata::TopicSettings* segment_limits = nullptr;  // null if the cluster version has no segments
 };
 
 // The result lacks the partition's name.

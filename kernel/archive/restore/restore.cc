@@ -6,6 +6,7 @@
 
 #include "kernel/archive/restore/partition_restore.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/replication_throttle.h"
@@ -58,18 +59,21 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
   return editor.Publish();
 }
 
-Status RestoreTopic(Catalog& catalog, const std::string& source_id, const metadata::Topic& topic,
+Status RestoreTopic(Catalog& catalog, const metadata::MetadataImage& archived, const metadata::Topic& topic,
                     const RestoreTarget& target, PartitionEnds& ends) {
-  const metadata::TopicSettings settings = metadata::SettingsOf(topic.configs);
+  const metadata::TopicSettings settings =
+      metadata::SettingsOf(topic.configs, metadata::SettingsOf(metadata::DynamicTopicDefaults(archived, NodeId{})));
+  const bool has_segments = archived.cluster_version() >= metadata::kSegmentsVersion;
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     const PartitionId partition(static_cast<int32_t>(i));
     GroupOffsets offsets(ends);
     const PartitionSource source{catalog,
-                                 source_id,
+                                 archived.cluster_id(),
                                  topic.partitions[i].group,
                                  settings.tiered && !settings.compact,
                                  topic.name == kOffsetsTopic ? &offsets : nullptr,
-                                 settings.link};
+                                 settings.link,
+                                 has_segments ? &settings : nullptr};
     auto restored = RestorePartition(source, target);
     if (!restored.ok()) {
       const char* const hint = IsDamage(restored.error()) ? "; --restore-skip-damaged restores what follows" : "";
@@ -94,7 +98,7 @@ Status Restore(Catalog& catalog, const metadata::MetadataImage& source, const Re
   std::ranges::stable_partition(topics, [](const metadata::TopicPtr& topic) { return topic->name != kOffsetsTopic; });
   PartitionEnds ends;
   for (const metadata::TopicPtr& topic : topics)
-    CHRONIK_RETURN_IF_ERROR(RestoreTopic(catalog, source.cluster_id(), *topic, target, ends));
+    CHRONIK_RETURN_IF_ERROR(RestoreTopic(catalog, source, *topic, target, ends));
   LogWriter metadata_log(target, Term(1));
   CHRONIK_RETURN_IF_ERROR(metadata_log.Create(kMetaGroup, {LogIndex(1), Term(1), Offset(0)}));
   return metadata_log.Finish(ReplicaId(target.node, 0), metadata::EncodeImage(*image));

@@ -105,13 +105,15 @@ std::optional<Offset> CheckReplica(World& world, Client& client, size_t slot, co
     std::optional<Scan> scan = ScanReplica(world, client, slot, ref);
     if (!scan || !world.ledger.partitions.contains(ref.group)) return std::nullopt;
     scan->archive_end = archive_end;
+    const replica::Replica* const replica = client.ReplicaAt(slot, ref.group);
+    if (replica != nullptr && replica->raft() != nullptr) scan->term = replica->raft()->term();
     scan->end = std::min(scan->end, archive_end.value_or(scan->end));
     const std::string where = (archive_end ? "the restored node" : "broker " + std::to_string(slot + 1)) + ": ";
     if (const Status checked = world.ledger.Check(ref.group, *scan, client.Now()); !checked.ok()) {
       client.cluster().Violate(where + checked.error().message);
       return std::nullopt;
     }
-    NoteEffects(world, world.ledger.partitions.at(ref.group), *scan, client.ReplicaAt(slot, ref.group));
+    NoteEffects(world, world.ledger.partitions.at(ref.group), *scan, replica);
     const std::set<Offset> resurrected = world.ledger.Resurrected(ref.group, *scan);
     if (resurrected.empty()) return scan->end;
     for (const Offset offset : resurrected) {

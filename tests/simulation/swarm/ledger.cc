@@ -67,7 +67,7 @@ bool Ledger::IsOld(const Record& record, Instant now) const {
 
 // Whether the record at `offset` may have been deleted from a log that begins at `start`.
 bool Ledger::IsDue(const Partition& partition, Offset offset, Offset start, Instant now) const {
-  if (offset < partition.deleted_before) return true;
+  if (offset < partition.deleted_before || partition.deletes_tier) return true;
   if (partition.expires_by_age && IsOld(partition.records.at(partition.log.at(offset)), now)) return true;
   int64_t kept_bytes = 0;
   for (const auto& [later, record] : partition.records) {
@@ -95,12 +95,16 @@ Status Ledger::CheckStart(const Partition& partition, const Scan& scan, Instant 
   return Wrong(partition, gone.front().first, "it is out of range before its retention is due");
 }
 
-// The batch that begins a segment comes more than segment.ms after the one that began the segment before.
-Status Ledger::CheckStep(const Partition& partition, Offset start) const {
+// The batch that begins a segment comes more than segment.ms after the one that began the segment before. As with
+// Kafka, each replica has its own bounds, so the first step of another leader may be shorter.
+Status Ledger::CheckStep(const Partition& partition, const Scan& scan) const {
+  const Offset start = scan.start;
+  const bool from_a_bound =
+      !circumstances_.upgrades && (partition.start == Offset(0) || partition.term_before_step == scan.term);
   const bool by_retention = start > partition.start && partition.start >= partition.deleted_before;
   const bool by_segment = !partition.other_steps && !partition.compacted && !circumstances_.scarce_space;
   const bool known = partition.log.contains(partition.start) && partition.log.contains(start);
-  if (!by_retention || !by_segment || !known || circumstances_.wrong_clocks) return {};
+  if (!by_retention || !by_segment || !from_a_bound || !known || circumstances_.wrong_clocks) return {};
   const Record& first = partition.records.at(partition.log.at(partition.start));
   const Record& next = partition.records.at(partition.log.at(start));
   if (!next.acked || *next.acked - first.sent > kSegmentTime) return {};
@@ -110,7 +114,9 @@ Status Ledger::CheckStep(const Partition& partition, Offset start) const {
 Status Ledger::Check(GroupId group, const Scan& scan, Instant now) {
   Partition& partition = partitions.at(group);
   CHRONIK_RETURN_IF_ERROR(CheckStart(partition, scan, now));
-  CHRONIK_RETURN_IF_ERROR(CheckStep(partition, scan.start));
+  CHRONIK_RETURN_IF_ERROR(CheckStep(partition, scan));
+  if (scan.start != partition.start) partition.term_before_step = partition.term;
+  partition.term = scan.term;
   partition.start = scan.start;
   for (const auto& [offset, number] : scan.records) {
     CHRONIK_RETURN_IF_ERROR(Place(group, number, offset));

@@ -40,6 +40,7 @@ struct Scan {
   std::map<Offset, uint64_t> records = {};  // their numbers
   std::map<Offset, Offset> aborted = {};    // the records that were skipped, with their markers
   std::optional<Offset> archive_end = {};   // of a restored partition
+  Term term = {};                           // of the replica, at the end
 };
 
 class Ledger {
@@ -64,9 +65,12 @@ class Ledger {
     bool compacted = false;
     bool expires_by_size = false;
     bool expires_by_age = false;
-    bool other_steps = false;  // retention.exact, or the chunks of a tier
+    bool deletes_tier = false;
+    bool other_steps = false;  // retention.exact, or a tier
     Offset deleted_before{0};
-    Offset start{0};  // of the last scan
+    Offset start{0};             // of the last scan
+    Term term = {};              // likewise
+    Term term_before_step = {};  // of the last scan that had another start
     // The share group's accepts and rejects.
     std::set<Offset> attempted = {};
     std::map<Offset, Instant> settled = {};  // when that was answered
@@ -76,6 +80,7 @@ class Ledger {
     bool wrong_clocks = false;    // any record may look old
     bool archive_paused = false;  // compaction has run ahead of the archive
     bool scarce_space = false;    // retention may not wait for whole segments
+    bool upgrades = false;        // the first segment may begin in the middle of the log
   };
 
   explicit Ledger(Circumstances circumstances) : circumstances_(circumstances) {}
@@ -103,7 +108,7 @@ class Ledger {
   bool IsOld(const Record& record, Instant now) const;
   bool IsDue(const Partition& partition, Offset offset, Offset start, Instant now) const;
   Status CheckStart(const Partition& partition, const Scan& scan, Instant now) const;
-  Status CheckStep(const Partition& partition, Offset start) const;
+  Status CheckStep(const Partition& partition, const Scan& scan) const;
 
   Circumstances circumstances_;
 };

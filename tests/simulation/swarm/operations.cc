@@ -31,6 +31,7 @@ void Adopt(World& world, const std::string& name) {
     added.compacted = first.compacted;
     added.expires_by_size = first.expires_by_size;
     added.expires_by_age = first.expires_by_age;
+    added.deletes_tier = first.deletes_tier;
     added.other_steps = first.other_steps;
   }
 }
@@ -50,6 +51,7 @@ bool Configure(World& world, const std::string& topic, const Configs& configs) {
     partition.compacted |= configs.contains("delete.retention.ms");
     partition.expires_by_size |= configs.contains("retention.bytes");
     partition.expires_by_age |= configs.contains("retention.ms");
+    partition.deletes_tier |= configs.contains("remote.log.delete.on.disable");
     partition.other_steps |= configs.contains("retention.exact") || configs.contains("local.retention.bytes");
   }
   model::TopicConfigChange change{topic, false, {}};
@@ -76,11 +78,19 @@ Configs Expiring(Random& random) {
   return configs;
 }
 
+// Kafka's two ways to stop tiering a topic.
+Configs WithoutFurtherTiering(Random& random) {
+  if (random.OneIn(2)) return {{"remote.log.copy.disable", "true"}, {"local.retention.bytes", "-2"}};
+  return {{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}};
+}
+
 bool ChangeConfigs(World& world, const Ledger::Partition& partition) {
   const uint64_t choice = world.random().Below(8);
   if (choice < 3 && world.Has(Feature::kCompaction)) return Configure(world, partition.topic, Compacted());
   if (choice < 6 && world.Has(Feature::kTiering)) return EnableTiering(world, partition.topic);
   if (choice < 7 && world.Has(Feature::kRetention)) return Configure(world, partition.topic, Expiring(world.random()));
+  if (world.Has(Feature::kTiering) && world.random().OneIn(3))
+    return Configure(world, partition.topic, WithoutFurtherTiering(world.random()));
   return Configure(world, partition.topic, {{"cleanup.policy", "delete"}, {"remote.storage.enable", "false"}});
 }
 
@@ -190,6 +200,7 @@ bool EnableTiering(World& world, const std::string& topic) {
   return Configure(world, topic,
                    {{"cleanup.policy", "delete"},
                     {"remote.storage.enable", "true"},
+                    {"remote.log.copy.disable", "false"},
                     {"local.retention.bytes", world.random().OneIn(2) ? "1" : "3000"}});
 }
 

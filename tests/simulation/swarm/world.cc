@@ -30,7 +30,8 @@ World::World(uint64_t seed, std::optional<Features> given, size_t nodes)
       ledger({.wrong_clocks = Has(Feature::kClocks),
               .archive_paused = Has(Feature::kMissingSink) || Has(Feature::kVersions),
               .scarce_space = Has(Feature::kFullDisk) || Has(Feature::kSinkOutage) || Has(Feature::kStoreFaults) ||
-                              Has(Feature::kTightStores) || Has(Feature::kLastingFault)}) {
+                              Has(Feature::kTightStores) || Has(Feature::kLastingFault),
+              .upgrades = Has(Feature::kVersions)}) {
   if (Has(Feature::kDatacenters)) {
     using Mode = metadata::ReplicationMode;
     datacenters.emplace(cluster, shape, Has(Feature::kFailover) || random().OneIn(2) ? Mode::kAsync : Mode::kSync,

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/retention_state.h"
+
+#include <cstdint>
+
+#include "kernel/archive/chunk.h"
+#include "kernel/base/wire.h"
+
+namespace chronik::partition {
+namespace {
+
+constexpr uint8_t kVersionWithRetention = 5;
+
+}  // namespace
+
+Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint) {
+  if (retention.segments.empty() && retention.tier_end == Offset(0)) return checkpoint;
+  WireWriter out;
+  out.Put(kVersionWithRetention);
+  out.PutVarint(static_cast<uint64_t>(retention.tier_end.value));
+  retention.segments.Encode(out);
+  out.PutRaw(checkpoint.view());
+  return Bytes::Copy(out.bytes());
+}
+
+Result<RetentionState> TakeRetentionState(ByteView& checkpoint) {
+  RetentionState retention;
+  WireReader in(checkpoint);
+  if (in.Take<uint8_t>() != kVersionWithRetention) return retention;
+  retention.tier_end = archive::TakeOffset(in);
+  retention.segments = Segments::Decode(in);
+  if (!in.ok()) return Error{ErrorCode::kCorrupt, "a checkpoint with invalid segments"};
+  checkpoint = checkpoint.last(in.left());
+  return retention;
+}
+
+}  // namespace chronik::partition

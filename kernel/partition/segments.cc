@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kernel/partition/segments.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kernel/archive/chunk.h"
+#include "kernel/records/batch.h"
+
+namespace chronik::partition {
+
+bool HasRecords(const log::Entry& entry) {
+  return entry.meta.kind == raft::EntryKind::kData && entry.meta.bytes > records::kBatchHeaderBytes;
+}
+
+bool Segments::Add(const log::Entry& entry, const metadata::TopicSettings& settings) {
+  const Offset begin = entry.meta.base_offset;
+  const Offset end = entry.meta.next_offset();
+  if (begin == end) return false;
+  if (!empty() && begin != segments_.back().end) *this = {};
+  if (!HasRecords(entry)) {
+    if (empty()) segments_.push_back({begin, end});
+    segments_.back().end = end;
+    return false;
+  }
+  const bool fits = Fits(entry, settings);
+  const bool closes = open_since_ && !fits;
+  if (!fits) {
+    // Nothing expires in a log that is only compacted, and its segments would pile up with its history.
+    if (settings.compact && settings.retention_ms < 0 && settings.retention_bytes < 0) segments_.clear();
+    if (segments_.size() == kCountMax) segments_.erase(segments_.begin());
+    segments_.push_back({begin, begin});
+    open_since_ = std::max<int64_t>(entry.max_timestamp, 0);
+  }
+  Segment& open = segments_.back();
+  open.end = end;
+  open.bytes += entry.meta.bytes;
+  open.max_timestamp = std::max(open.max_timestamp, entry.max_timestamp);
+  return closes;
+}
+
+bool Segments::Fits(const log::Entry& batch, const metadata::TopicSettings& settings) const {
+  return open_since_ && std::cmp_less_equal(segments_.back().bytes + batch.meta.bytes, settings.segment_bytes) &&
+         std::max<int64_t>(batch.max_timestamp, 0) - *open_since_ <= settings.segment_ms;
+}
+
+void Segments::CloseIfExpired(const metadata::TopicSettings& settings, int64_t now_ms) {
+  if (!open_since_) return;
+  const auto exceeds = [&](int64_t ms, int64_t bytes) {
+    return bytes == 0 || (ms >= 0 && segments_.back().max_timestamp < now_ms - ms);
+  };
+  if (exceeds(settings.retention_ms, settings.retention_bytes) ||
+      (settings.tiered && exceeds(settings.local_retention_ms, settings.local_retention_bytes)))
+    open_since_.reset();
+}
+
+void Segments::DropBefore(Offset offset) {
+  const auto open = segments_.cend() - (open_since_ ? 1 : 0);
+  segments_.erase(segments_.cbegin(), std::min(FirstEndingAfter(offset), open));
+  if (segments_.size() < segments_.capacity() / 4) segments_.shrink_to_fit();
+}
+
+std::vector<Segment>::const_iterator Segments::FirstEndingAfter(Offset offset) const {
+  return std::ranges::upper_bound(segments_, offset, {}, &Segment::end);
+}
+
+std::optional<Segment> Segments::Holding(Offset offset) const {
+  const auto segment = FirstEndingAfter(offset);
+  if (segment == segments_.end() || offset < segment->begin) return std::nullopt;
+  return *segment;
+}
+
+std::optional<Offset> Segments::RoundDown(Offset offset) const {
+  if (empty() || offset < segments_.front().begin) return std::nullopt;
+  const auto segment = FirstEndingAfter(offset);
+  return segment == segments_.end() ? segments_.back().end : segment->begin;
+}
+
+Offset Segments::SkipOlder(Offset offset, int64_t oldest) const {
+  for (auto segment = Holding(offset); segment && segment->max_timestamp < oldest; segment = Holding(offset))
+    offset = segment->end;
+  return offset;
+}
+
+uint64_t Segments::BytesAfter(Offset offset) const {
+  uint64_t bytes = 0;
+  for (const Segment& segment : segments_) {
+    if (segment.begin > offset) bytes += segment.bytes;
+  }
+  return bytes;
+}
+
+void Segments::Encode(WireWriter& out) const {
+  out.PutVarint(segments_.size());
+  if (!empty()) out.PutVarint(static_cast<uint64_t>(segments_.front().begin.value));
+  for (const Segment& segment : segments_) {
+    out.PutVarint(static_cast<uint64_t>(segment.end - segment.begin));
+    out.PutVarint(segment.bytes);
+    archive::PutTimestamp(out, segment.max_timestamp);
+  }
+  archive::PutTimestamp(out, open_since_.value_or(-1));
+}
+
+Segments Segments::Decode(WireReader& in) {
+  Segments decoded;
+  const uint64_t count = in.TakeVarint();
+  if (count > kCountMax) in.Fail();
+  Offset begin = count > 0 ? archive::TakeOffset(in) : Offset(0);
+  for (uint64_t i = 0; i < count && in.ok(); ++i) {
+    const Offset end = begin + archive::TakeOffset(in).value;
+    if (end == begin || end > Offset(INT64_MAX / 2)) in.Fail();
+    decoded.segments_.push_back({std::exchange(begin, end), end, in.TakeVarint(), archive::TakeTimestamp(in)});
+  }
+  if (const int64_t since = archive::TakeTimestamp(in); since >= 0) decoded.open_since_ = since;
+  if (decoded.open_since_ && decoded.empty()) in.Fail();
+  return decoded;
+}
+
+}  // namespace chronik::partition
