@@ -17,8 +17,7 @@ int64_t TrimOnShard(const partition::ShardState& shard, GroupId group, Offset be
   if (local == nullptr) return -1;
   const auto log = partition::DescribeLinked(local->context());
   if (!log.ok() || !log->settings.left_behind) return -1;
-  if (before > log->start)
-    local->retention().DeleteRecords(before, Duration(0), [](const model::DeleteRecordsOutcome&) {});
+  if (before > log->start) local->retention().DeleteDecided(before, [](const model::DeleteRecordsOutcome&) {});
   return log->end - log->start;
 }
 

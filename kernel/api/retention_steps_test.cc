@@ -3,6 +3,7 @@
 // coordinator's log out of range. Method: a whole broker on a virtual clock, beside a model of Kafka's log.
 #include <algorithm>
 #include <deque>
+#include <memory>
 #include <random>
 #include <utility>
 
@@ -100,11 +101,13 @@ class RetentionStepsTest : public ApiTest {
     EXPECT_EQ(Reply(request, 2).topics.at(0).partitions.at(0).error_code, 0);
   }
   void SetSegmentLimits(int64_t ms, int64_t bytes) {
-    constexpr int8_t kTopic = 2;
-    constexpr int8_t kSet = 0;
+    constexpr int8_t kOfATopic = 2;
+    constexpr int8_t kSetValue = 0;
     protocol::IncrementalAlterConfigsRequest request;
     request.resources.push_back(
-        {kTopic, "t", {{"segment.ms", kSet, std::to_string(ms)}, {"segment.bytes", kSet, std::to_string(bytes)}}});
+        {kOfATopic,
+         "t",
+         {{"segment.ms", kSetValue, std::to_string(ms)}, {"segment.bytes", kSetValue, std::to_string(bytes)}}});
     EXPECT_EQ(Reply(request, 1).responses.at(0).error_code, 0);
   }
   void Check() { broker_->threads.Advance(std::chrono::minutes(1)); }
@@ -237,6 +240,24 @@ TEST_F(RetentionStepsTest, AFullDiskGetsBackWhatHasExpired) {
   EXPECT_EQ(LogStart(), 0);
   broker_->disk.FailClientsWith(CHR_E_NO_SPACE);
   Ask(ProduceTo("t", 0, Batch({"refused"}, {}, Now())), kProduceVersion);
+  Check();
+  EXPECT_EQ(LogStart(), 1);
+}
+
+TEST_F(RetentionStepsTest, ADiskThatTheLogsHaveAlmostFilledGetsBackWhatHasExpired) {
+  const auto free_bytes = std::make_shared<int64_t>(400'000);
+  settings_.disk_space = [free_bytes] { return model::DiskSpace{10'000'000, *free_bytes}; };
+  Start({"", 10 * kMinuteMs, -1, INT64_MAX, 1024 * kMiB, 0, 0});
+  Write(10, Now() - (20 * kMinuteMs));
+  Write(10, Now());
+  Check();
+  EXPECT_EQ(LogStart(), 0) << "other files have filled the disk";
+  *free_bytes = 600'000;
+  Check();
+  Write(900'000, Now());
+  Check();
+  EXPECT_EQ(LogStart(), 0) << "6 % are free";
+  *free_bytes = 400'000;
   Check();
   EXPECT_EQ(LogStart(), 1);
 }

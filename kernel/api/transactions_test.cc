@@ -357,7 +357,31 @@ TEST_F(TransactionsTest, AMarkerWithoutATransactionKeepsLateBatchesOut) {
   EXPECT_EQ(Write(Of(kPid, 0, 0)).error_code, Code(KafkaError::kInvalidProducerEpoch));
 }
 
-TEST_F(TransactionsTest, NothingUndecidedIsDeleted) {
+TEST_F(TransactionsTest, DeleteRecordsTakesTheBeginningOfAnOpenTransaction) {
+  for (const bool commit : {true, false}) {
+    const int64_t producer = commit ? kPid : kPid + 1;
+    const int64_t first = Write(Of(producer, 0, 0)).base_offset;
+    EXPECT_EQ(Write(Of(producer, 0, 1)).base_offset, first + 1);
+    protocol::DeleteRecordsRequest request;
+    request.topics.push_back({"t", {{0, first + 1}}});
+    EXPECT_EQ(Reply(request, 2).topics[0].partitions[0].low_watermark, first + 1);
+    RestartBroker();
+    EXPECT_EQ(Latest(true), first + 1);
+    EXPECT_EQ(FetchCommitted(first + 1).last_stable_offset, first + 1);
+    EXPECT_EQ(Batches(FetchCommitted(first + 1)), 0U) << "the rest is still undecided";
+    EXPECT_FALSE(End(1, commit, 1, producer));
+    const auto read = FetchCommitted(first + 1);
+    EXPECT_EQ(Batches(read), 2U);
+    EXPECT_EQ(read.aborted_transactions->size(), commit ? 0U : 1U);
+  }
+}
+
+TEST_F(TransactionsTest, NothingUndecidedIsDeletedAtClusterVersion4) {
+  broker_->Stop();
+  model::Settings settings;
+  settings.highest_cluster_version = 4;
+  StartBroker(settings);
+  CreateTopic("t", 1);
   EXPECT_EQ(Produce("t", 0, Batch({"before"})).error_code, 0);
   EXPECT_EQ(Write(Of(kPid, 0, 0)).error_code, 0);
   protocol::DeleteRecordsRequest request;

@@ -48,7 +48,7 @@ constexpr KafkaName kKafkaNames[] = {
     {"log.retention.hours", "broker.log_retention_ms"},
     {"log.retention.minutes", "broker.log_retention_ms"},
     {"log.retention.ms", "broker.log_retention_ms"},
-    {"log.segment.bytes", "plugins.log_store.segment_size"},
+    {"log.segment.bytes", "the topic config segment.bytes"},
     {"max.connections", "broker.max_connections"},
     {"message.max.bytes", "broker.message_max_bytes"},
     {"min.insync.replicas", "cluster.min_insync_replicas"},

@@ -99,7 +99,8 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
                     .archive_monitor = p.archive_monitor,
                     .archive_memory = p.archive_memory,
                     // Half, so that a second shard can begin to read without waiting for the first.
-                    .archive_loan_bytes_max = p.settings.archive.cache_bytes / std::min<size_t>(p.shards.size(), 2)}));
+                    .archive_loan_bytes_max = p.settings.archive.cache_bytes / std::min<size_t>(p.shards.size(), 2),
+                    .shard_count = p.shards.size()}));
     p.interfaces.push_back(std::make_unique<ShardInterfaces>(p.controller, p.coordinators, shard->id));
   }
   GroupRouter& groups = p.interfaces.front()->coordinators;

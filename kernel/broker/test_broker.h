@@ -29,6 +29,7 @@ class TestBroker {
     for (TestThreads::Thread* shard : shards) environment.shards.push_back(shard);
     store = std::make_unique<log::LogStore>(environment.shards);
     CHRONIK_CHECK(store->Attach(log::TestLogStore::table(), &disk).ok()) << "attach";
+    store->SetClusterVersion(life_.cluster_version);
     disk.Start(store->sink());
     environment.control = &control;
     environment.store = store.get();

@@ -11,9 +11,11 @@ using testing::HasSubstr;
 
 class TieringTest : public ArchiveFixture {
  protected:
-  void FillTheTier() {
+  void FillTheTier(const Configs& more = {}) {
     StartAll();
-    Create(Tiered());
+    Configs configs = Tiered();
+    configs.insert(configs.end(), more.begin(), more.end());
+    Create(configs);
     Write(60);
     AwaitArchived();
     for (const uint64_t node : {1, 2, 3}) ASSERT_GT(ReplicaAt(node).first_offset(), Offset(50));
@@ -208,7 +210,7 @@ TEST_F(TieringTest, AReadOnlyTierIsReadAndTakesNoMoreRecords) {
 }
 
 TEST_F(TieringTest, TurningItOffDeletesTheTierIfTheTopicAsksForThat) {
-  FillTheTier();
+  FillTheTier({{"segment.ms", "1"}});
   ASSERT_FALSE(SetConfig("remote.log.delete.on.disable", "true"));
   Write(3);
   threads_.Advance(seconds(1));
@@ -224,9 +226,9 @@ TEST_F(TieringTest, TurningItOffDeletesTheTierIfTheTopicAsksForThat) {
 }
 
 TEST_F(TieringTest, TheEndOfTheTierOutlivesARestartAndReachesANewReplica) {
-  FillTheTier();
+  FillTheTier({{"segment.ms", "1"}});
   ASSERT_FALSE(SetConfig("remote.storage.enable", "false"));
-  const Offset first = ReplicaAt(1).first_offset();
+  const Offset first(59);  // Kafka would have the open segment on its disks
   for (const uint64_t node : {1, 2, 3}) Stop(node);
   nodes_.at(3)->NewDisk();
   StartAll();
@@ -251,6 +253,7 @@ TEST_F(TieringTest, ConfigsThatCannotBeKeptAreRefused) {
   EXPECT_THAT(CreateTopic(2, "a", 1, Tiered())->message, HasSubstr("plugins.snapshot_sink.plugin"));
   Create(Tiered());
   EXPECT_THAT(SetConfig("cleanup.policy", "compact")->message, HasSubstr("does not go with"));
+  EXPECT_THAT(SetConfig("remote.copy.lag.bytes", "2")->message, HasSubstr("exceeds the local retention, 1"));
   EXPECT_THAT(SetConfig("retention.bytes", "0")->message, HasSubstr("local.retention.bytes is 1"));
 }
 

@@ -47,7 +47,7 @@ class PartitionLog {
     partition_->writer().WriteMarker(marker, std::move(done));
   }
   void DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done) const {
-    partition_->retention().DeleteRecords(before, Duration(0), std::move(done));
+    partition_->retention().DeleteDecided(before, std::move(done));
   }
 
   // Committed batches from `from` on: at least one, if there is any.

@@ -76,6 +76,16 @@ Status CheckLocalRetention(const ConfigMap& configs, const std::string& unit, in
                                               std::to_string(total)};
 }
 
+// As in Kafka, an upload may not be put off beyond the local retention.
+Status CheckCopyLag(const ConfigMap& configs, const std::string& unit, int64_t local, int64_t total) {
+  const auto lag = configs.find("remote.copy.lag." + unit);
+  const int64_t on_disk = local == -2 ? total : local;
+  if (lag == configs.end() || on_disk < 0 || ParseConfigInteger(lag->second) <= on_disk) return {};
+  if (local == -2 && !configs.contains("retention." + unit)) return {};  // the broker's default is not known here
+  return Error{ErrorCode::kInvalidConfig,
+               lag->first + " is " + lag->second + ", which exceeds the local retention, " + std::to_string(on_disk)};
+}
+
 // No record leaves the disks for a read-only tier, so a shorter local retention would be an empty promise.
 Status CheckReadOnlyTier(const std::string& unit, int64_t local, int64_t total) {
   if (local == -2 || local == total) return {};
@@ -131,12 +141,13 @@ Status CheckTiering(const ConfigMap& configs, bool has_sink) {
   }
   if (settings.compact)
     return Error{ErrorCode::kInvalidConfig, "remote.storage.enable=true does not go with cleanup.policy=compact"};
-  if (settings.tier_read_only) {
-    CHRONIK_RETURN_IF_ERROR(CheckReadOnlyTier("ms", settings.local_retention_ms, settings.retention_ms));
-    return CheckReadOnlyTier("bytes", settings.local_retention_bytes, settings.retention_bytes);
-  }
-  CHRONIK_RETURN_IF_ERROR(CheckLocalRetention(configs, "ms", settings.local_retention_ms, settings.retention_ms));
-  return CheckLocalRetention(configs, "bytes", settings.local_retention_bytes, settings.retention_bytes);
+  const auto check = [&](const std::string& unit, int64_t local, int64_t total) -> Status {
+    CHRONIK_RETURN_IF_ERROR(CheckLocalRetention(configs, unit, local, total));
+    CHRONIK_RETURN_IF_ERROR(CheckCopyLag(configs, unit, local, total));
+    return settings.tier_read_only ? CheckReadOnlyTier(unit, local, total) : Status();
+  };
+  CHRONIK_RETURN_IF_ERROR(check("ms", settings.local_retention_ms, settings.retention_ms));
+  return check("bytes", settings.local_retention_bytes, settings.retention_bytes);
 }
 
 ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change) {

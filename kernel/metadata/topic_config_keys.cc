@@ -212,7 +212,7 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
     {"remote.log.copy.disable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether the tier is read-only, so that new records stay on disk. They are still archived."},
     {"remote.log.delete.on.disable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
-     "Whether the records that have left the disks are deleted once remote.storage.enable is false."},
+     "Whether the segments beyond the local retention are deleted once remote.storage.enable is false."},
     {"remote.storage.enable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether archived records leave the disks by local.retention.*, and are then read from the snapshot sink."},
     {"retention.bytes", ConfigType::kLong, "-1", "log.retention.bytes", kHonoured,

@@ -54,15 +54,15 @@ int64_t ExpirySearch::OldestRetained() const {
 
 // The archive is looked at last, because local retention may move records there during the search.
 void ExpirySearch::FindByAge() {
-  if (context_.settings.retention_ms < 0 || hints_.IsYoung(by_age_, OldestRetained())) return CountInternal();
+  if (context_.settings.retention_ms < 0 || hints_.IsYoung(by_age_, OldestRetained())) return FindSegmentBySize();
   const int64_t oldest = OldestRetained();
   if (step_ == Step::kSegment && segments_.Holding(by_age_)) {
     by_age_ = segments_.SkipOlder(by_age_, oldest);
-    return CountInternal();
+    return FindSegmentBySize();
   }
   replica_.FindEntry(log::ReadBy::kTimestamp, std::max<int64_t>(oldest, 0), [this, oldest](const auto& entry) {
     if (EndIfStale()) return;
-    if (!entry.ok()) return CountInternal();  // damaged, and in the way until it is dropped
+    if (!entry.ok()) return FindSegmentBySize();  // damaged, and in the way until it is dropped
     if (entry->has_value() && !context_.settings.compact) {
       const auto& found = (*entry)->meta;
       hints_.NoteBatch(found.base_offset, found.next_offset(), (*entry)->max_timestamp);
@@ -70,17 +70,26 @@ void ExpirySearch::FindByAge() {
     const auto chunks = archive_.RemoteChunks(context_.log_start_offset());
     const auto young = std::ranges::find_if(chunks, [oldest](const auto& one) { return one.max_timestamp >= oldest; });
     by_age_ = young != chunks.end() ? young->base_offset : entry->has_value() ? (*entry)->meta.base_offset : end_;
-    CountInternal();
+    FindSegmentBySize();
   });
 }
 
 // --- by size
 
+// The recorded sizes hold unless the topic is compacted. Otherwise the log has to be read.
+void ExpirySearch::FindSegmentBySize() {
+  const metadata::TopicSettings& settings = context_.settings;
+  if (settings.retention_bytes < 0) return RoundDown();
+  if (step_ == Step::kBatch || settings.compact || !segments_.Holding(by_size_)) return CountInternal();
+  by_size_ = segments_.SkipExcess(by_size_, static_cast<uint64_t>(settings.retention_bytes));
+  RoundDown();
+}
+
 // Entries before the checkpoint were not applied by this process. Only share groups write enough to justify a long
 // scan.
 void ExpirySearch::CountInternal() {
   const int64_t limit = context_.settings.retention_bytes;
-  const bool needed = limit >= 0 && internal_.begin() > replica_.first_index() &&
+  const bool needed = internal_.begin() > replica_.first_index() &&
                       (context_.state.shares().used() || replica_.log_bytes() <= kRetentionReadBytes) &&
                       (archive_.has_tier() || std::cmp_greater(replica_.log_bytes(), limit));
   needed ? CountInternalFrom(replica_.first_index(), {}) : FindBySizeIfDue();
@@ -113,21 +122,17 @@ uint64_t ExpirySearch::RecordBytes(LogIndex next, uint64_t dropped) const {
   return all - std::min(all, dropped + internal_.From(next));
 }
 
-// Whether retention.bytes can be due for a whole segment. Recorded sizes are too high after compaction, so the log's
-// own size has to agree, unless DeleteRecords has taken a part of the segment.
+// Whether retention.bytes can be due for a whole segment, or for all records that are in none.
 bool ExpirySearch::FirstSegmentMayGo() const {
   const auto kept = static_cast<uint64_t>(context_.settings.retention_bytes);
   const uint64_t held = RecordBytes(replica_.first_index(), 0);
   const Offset start = context_.log_start_offset();
-  const bool rest_suffices = segments_.BytesAfter(start) >= kept;
-  const auto first = segments_.Holding(start);
-  if (!first) return rest_suffices || held >= kept + static_cast<uint64_t>(context_.settings.segment_bytes);
-  return rest_suffices && (first->begin < start || held >= kept + first->bytes);
+  if (const auto first = segments_.Holding(start)) return held >= kept + first->bytes;
+  return held >= kept + static_cast<uint64_t>(context_.settings.segment_bytes) || segments_.BytesAfter(start) >= kept;
 }
 
 // The walk may have to read all that is too much, so it waits until that is a whole segment.
 void ExpirySearch::FindBySizeIfDue() {
-  if (context_.settings.retention_bytes < 0) return RoundDown();
   step_ == Step::kBatch || archive_.has_tier() || FirstSegmentMayGo() ? FindBySize() : RoundDown();
 }
 

@@ -2,7 +2,7 @@
 // Finds the offset at which retention lets a partition begin. A search goes through these stages:
 //
 //   1. The first segment or batch that retention.ms keeps.
-//   2. The first batch that retention.bytes keeps.
+//   2. The first segment or batch that retention.bytes keeps.
 //   3. The beginning of the segment that holds the later of the two. As with Kafka, the log start thus rests between
 //      large steps, and a consumer that begins there has time to get away from it. Records that are in no segment go
 //      once as many are due as a segment would hold.
@@ -41,6 +41,7 @@ class ExpirySearch {
 
  private:
   void FindByAge();
+  void FindSegmentBySize();
   void CountInternal();
   void CountInternalFrom(LogIndex next, InternalBytes counted);
   uint64_t RecordBytes(LogIndex next, uint64_t dropped) const;

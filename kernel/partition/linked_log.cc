@@ -57,7 +57,7 @@ Result<link::LocalLog> DescribeLinked(const PartitionContext& partition) {
   const Offset end = partition.replica.high_watermark();
   if (partition.replica.log_end_offset() != end)
     return Error{ErrorCode::kNotEnoughReplicas, "its last records are not committed"};
-  link::LocalLog log{partition.log_start_offset(), partition.last_stable_offset(), end, partition.state.copy(),
+  link::LocalLog log{partition.log_start_offset(), partition.first_undecided_offset(), end, partition.state.copy(),
                      partition.settings};
   // Listing all producers is too costly for each fetch.
   if (log.stable < end && log.state && log.state->kept) log.open_transactions = OpenTransactionsOf(partition);

@@ -105,8 +105,7 @@ Status Partition::RestoreCheckpoint(ByteView checkpoint) {
   context_.state = *std::move(state);
   context_.retention = *std::move(retention);
   archive_.OnRestored();
-  retention_.ForgetHints();
-  retention_.LimitProducers();
+  retention_.OnRestored();
   return {};
 }
 

@@ -2,6 +2,7 @@
 // What all parts of one partition share. Shard thread only.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -18,9 +19,11 @@ namespace chronik::partition {
 struct PartitionContext {
   std::string name() const { return topic + "-" + std::to_string(ref.partition.value); }
   Offset log_start_offset() const { return state.FirstReadable(replica.first_offset()); }
-  Offset last_stable_offset() const {
+  // Where the oldest open transaction begins, even if DeleteRecords has taken that; else the high watermark.
+  Offset first_undecided_offset() const {
     return state.producers().transactions().LastStableOffset(replica.high_watermark());
   }
+  Offset last_stable_offset() const { return std::max(state.log_start(), first_undecided_offset()); }
   TopicTraffic& traffic() { return *(topic_traffic ? topic_traffic : topic_traffic = metrics.traffic().Of(topic)); }
 
   Executor& executor;

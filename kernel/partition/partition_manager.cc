@@ -68,8 +68,11 @@ void PartitionManager::Start() {
 void PartitionManager::RetainLater() {
   retention_timer_.Start(with_.settings.retention_check_interval, [this] {
     NameActivity("retention");
+    uint64_t log_bytes = 0;  // of the node, if the other shards hold as much
     for (const auto& [group, partition] : shard_.partitions)
-      partition->retention().Retain(slots_.at(group).store->catch_up_room().IsAlmostFull());
+      log_bytes += partition->replica().log_bytes() * with_.shard_count;
+    for (const auto& [group, partition] : shard_.partitions)
+      partition->retention().Retain(slots_.at(group).store->catch_up_room().IsCrowdedBy(log_bytes));
     RetainLater();
   });
 }

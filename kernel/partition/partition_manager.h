@@ -52,6 +52,7 @@ class PartitionManager {
     sink::ArchiveMonitor& archive_monitor;
     SharedBudget& archive_memory;
     uint64_t archive_loan_bytes_max;
+    size_t shard_count;
   };
 
   PartitionManager(ShardState& shard, Dependencies dependencies);

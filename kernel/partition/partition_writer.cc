@@ -348,7 +348,7 @@ void PartitionWriter::WriteMarker(const model::TransactionMarker& marker, Callba
   // The transaction has no record here, and its marker would take an offset of the source. A topic that was left behind
   // also gets the markers of its successor.
   if (HasOnlyCopies(context_) ||
-      (context_.settings.left_behind && context_.last_stable_offset() == replica_.log_end_offset()))
+      (context_.settings.left_behind && context_.first_undecided_offset() == replica_.log_end_offset()))
     return replica_.ReadBarrier([this, answer = std::move(answer)](const Status& leads) mutable {
       answer(leads.ok() ? Accepted(Offset(-1), -1) : Refusal({ErrorCode::kNotLeader, "this broker was deposed"}));
     });

@@ -18,10 +18,22 @@ namespace {
 // A truncation may have to wait for another one, or for a follower.
 constexpr std::chrono::seconds kLocalRetentionRetry{1};
 constexpr std::chrono::milliseconds kMarkerCheck{20};
+// Older nodes would report a last stable offset below the log start.
+constexpr metadata::ClusterVersion kDeletesOpenTransactionsVersion = 5;
 
 }  // namespace
 
 void Retention::DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done) {
+  const bool waits = replica_.store().cluster_version() < kDeletesOpenTransactionsVersion;
+  Delete({before, waits ? std::optional(context_.executor.Now() + patience) : std::nullopt, std::move(done)});
+}
+
+void Retention::DeleteDecided(Offset before, Callback<model::DeleteRecordsOutcome> done) {
+  Delete({before, context_.executor.Now(), std::move(done)});
+}
+
+void Retention::Delete(Deletion deletion) {
+  auto& [before, deadline, done] = deletion;
   if (const Status writable = replica_.writable(); !writable.ok())
     return done(
         {writable.error().code == ErrorCode::kNotLeader ? replicas_.WhyNotServing() : writable.error(), Offset(-1)});
@@ -34,15 +46,15 @@ void Retention::DeleteRecords(Offset before, Duration patience, Callback<model::
                  Offset(-1)});
   }
   std::optional<Error> incomplete;
-  if (const Offset stable = context_.last_stable_offset(); stable < before) {
-    if (patience > Duration(0)) return AwaitMarkers({before, context_.executor.Now() + patience, std::move(done)});
+  if (const Offset stable = context_.last_stable_offset(); deadline && stable < before) {
+    if (context_.executor.Now() < *deadline) return AwaitMarkers(std::move(deletion));
     incomplete = Error{ErrorCode::kTimedOut, "a transaction is open at offset " + std::to_string(stable.value)};
-    before = stable;  // it stays whole (decision 29)
+    before = stable;
   }
   if (before <= context_.log_start_offset()) return done({incomplete, context_.log_start_offset()});
-  MoveLogStart(before, [this, incomplete, done = std::move(done)](const Status& status) mutable {
-    if (!status.ok()) return done({status.error(), Offset(-1)});
-    done({incomplete, context_.log_start_offset()});
+  MoveLogStart(before, [this, incomplete, answer = std::move(done)](const Status& status) mutable {
+    if (!status.ok()) return answer({status.error(), Offset(-1)});
+    answer({incomplete, context_.log_start_offset()});
   });
 }
 
@@ -51,8 +63,7 @@ void Retention::AwaitMarkers(Deletion deletion) {
   deletions_.push_back(std::move(deletion));
   if (marker_timer_.pending()) return;
   marker_timer_.Start(kMarkerCheck, [this] {
-    for (Deletion& each : std::exchange(deletions_, {}))
-      DeleteRecords(each.before, each.deadline - context_.executor.Now(), std::move(each.done));
+    for (Deletion& each : std::exchange(deletions_, {})) Delete(std::move(each));
   });
 }
 
@@ -82,17 +93,35 @@ void Retention::OnApplied(const log::Entry& entry) {
 
 // A follower may have had no check of its own while all of the log was expired.
 void Retention::OnLogStart() {
-  if (context_.state.log_start() >= replica_.high_watermark()) CloseExpiredSegment();
+  if (context_.state.log_start() >= replica_.high_watermark())
+    context_.retention.segments.CloseIfExpired(context_.settings, NowMs());
   context_.retention.segments.DropBefore(context_.state.log_start());
   CutOff();
 }
 
-void Retention::CloseExpiredSegment() {
-  context_.retention.segments.CloseIfExpired(context_.settings, context_.executor.WallNow().time_since_epoch().count());
+void Retention::OnRestored() {
+  context_.retention.segments.NotePolicy(context_.settings);
+  expiry_.Forget();
+  LimitProducers();
 }
 
-void Retention::NoteTierEnd(Offset end) {
-  if (KeepsState()) context_.retention.tier_end = std::max(context_.retention.tier_end, end);
+// Kafka's local retention takes whole segments. Where they are unknown, the end of the actual tier stands in.
+Offset Retention::ReleasedToTier() const {
+  const Segments& segments = context_.retention.segments;
+  const metadata::TopicSettings& settings = context_.settings;
+  Offset released = std::max(context_.retention.tier_end, context_.log_start_offset());
+  if (!segments.Holding(released)) return replica_.first_offset();
+  if (settings.local_retention_bytes >= 0)
+    released = segments.SkipExcess(released, static_cast<uint64_t>(settings.local_retention_bytes));
+  if (settings.local_retention_ms >= 0) released = segments.SkipOlder(released, NowMs() - settings.local_retention_ms);
+  return std::min(released, archive_.manifest().end.offset);
+}
+
+void Retention::NoteTierEnd() {
+  if (!context_.settings.tiered || !KeepsState()) return;
+  RetentionState& state = context_.retention;
+  const Offset released = ReleasedToTier();
+  state.tier_end = std::max(state.tier_end, state.segments.RoundDown(released).value_or(released));
 }
 
 // If it comes to nothing, the next check tries again.
@@ -106,6 +135,7 @@ void Retention::DeleteDisabledTier() {
 }
 
 void Retention::OnSettings() {
+  context_.retention.segments.NotePolicy(context_.settings);
   expiry_.Forget();
   erases_at_once_ &= !context_.settings.retention_exact;
   SetStorePolicy();
@@ -113,6 +143,7 @@ void Retention::OnSettings() {
 }
 
 void Retention::SetErasesAtOnce(bool at_once) {
+  context_.retention.erases_at_once = at_once && KeepsState();
   if (std::exchange(erases_at_once_, at_once) != at_once) SetStorePolicy();
 }
 
@@ -131,12 +162,14 @@ void Retention::SetStorePolicy() {
 void Retention::Retain(bool disk_almost_full) {
   const size_t expired =
       context_.state.mutable_producers().Expire(context_.executor.WallNow(), producer_share_.pool().expiration);
-  // A restart would bring them back, and no entry may come that causes a checkpoint.
-  if (expired > 0 && !replica_.closing() && !replica_.writes_refused()) replica_.SaveCheckpoint([](const Status&) {});
+  const Offset tier_end = context_.retention.tier_end;
+  context_.retention.segments.CloseIfExpired(context_.settings, NowMs());
+  NoteTierEnd();
+  // A restart would undo these changes, and no entry may come that causes a checkpoint.
+  const bool changed = expired > 0 || context_.retention.tier_end != tier_end;
+  if (changed && !replica_.closing() && !replica_.writes_refused()) replica_.SaveCheckpoint([](const Status&) {});
   LimitProducers();
-  CloseExpiredSegment();
   CutOff();
-  if (context_.settings.tiered && archive_.has_tier()) NoteTierEnd(replica_.first_offset());
   CutOffArchived();
   DeleteDisabledTier();
   archive_.Wake();
@@ -165,6 +198,10 @@ void Retention::CutOff() {
   const bool too_large =
       settings.retention_bytes >= 0 && std::cmp_greater(replica_.log_bytes(), settings.retention_bytes);
   if (settings.retention_exact) return FindCut();
+  if (context_.state.log_start() == replica_.first_offset()) {  // it was truncated before a restart
+    SetErasesAtOnce(context_.retention.erases_at_once);
+    return FindCut();
+  }
   if (too_large || settings.retention_ms < 0) {
     SetErasesAtOnce(too_large);
     return FindCut();
@@ -193,9 +230,8 @@ void Retention::FindCut() {
 // Each replica decides this for itself, from the manifest that it has applied and from what its own sink holds.
 void Retention::CutOffArchived(bool all) {
   if (!archive_.tiered() || replica_.closing()) return;
-  const int64_t now = context_.executor.WallNow().time_since_epoch().count();
   const int64_t oldest =
-      context_.settings.local_retention_ms < 0 ? INT64_MIN : now - context_.settings.local_retention_ms;
+      context_.settings.local_retention_ms < 0 ? INT64_MIN : NowMs() - context_.settings.local_retention_ms;
   // Local retention keeps whole chunks, which may be more than a full disk has room for. A full follower that lacks
   // a batch cannot apply the archive entries behind it, and gets past it only by a snapshot.
   const int64_t bytes =
@@ -207,7 +243,6 @@ void Retention::CutOffArchived(bool all) {
     const bool droppable = found > replica_.first_index() && archive_.manifest().FindByIndex(found - 1) != nullptr;
     if (!droppable || !archive_.tiered() || std::exchange(cutting_off_, true)) return;
     archive_.OnLeavingDisk(found);
-    NoteTierEnd(archive_.manifest().FindByIndex(found - 1)->next_offset);
     CutOffBefore(found, cut_off_);
   });
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "kernel/partition/expiry_search.h"
@@ -28,9 +29,12 @@ class Retention {
         local_retention_timer_(context.executor),
         marker_timer_(context.executor) {}
 
-  // Answers once a majority has decided it, or with what is known of it when leadership is lost. If a transaction is
-  // still open before that offset after `patience`, it deletes up to the transaction and fails with kTimedOut.
+  // Answers once a majority has decided it, or with what is known of it when leadership is lost. Like Kafka, it also
+  // deletes the records of open transactions. Before cluster version 5 it waits `patience` for them to end instead, and
+  // then does as DeleteDecided does.
   void DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done);
+  // If a transaction is open before that offset, it deletes up to the transaction and fails with kTimedOut.
+  void DeleteDecided(Offset before, Callback<model::DeleteRecordsOutcome> done);
   // Called every so often: drops the segments that are older or more than is to be retained, if this replica leads. On
   // a disk that is almost full it drops single batches too.
   void Retain(bool disk_almost_full);
@@ -49,21 +53,23 @@ class Retention {
   void OnLogStart();
   void OnSettings();
   // Call it when the log is replaced.
-  void ForgetHints() { expiry_.Forget(); }
+  void OnRestored();
   void Close();
 
  private:
   struct Deletion {
     Offset before;
-    Instant deadline;
+    std::optional<Instant> deadline;  // for open transactions; empty if their records go too
     Callback<model::DeleteRecordsOutcome> done;
   };
 
+  void Delete(Deletion deletion);
   void AwaitMarkers(Deletion deletion);
   void MoveLogStart(Offset to, log::DoneCallback done);
   bool KeepsState() const { return replica_.store().cluster_version() >= metadata::kSegmentsVersion; }
-  void CloseExpiredSegment();
-  void NoteTierEnd(Offset end);
+  int64_t NowMs() const { return context_.executor.WallNow().time_since_epoch().count(); }
+  Offset ReleasedToTier() const;
+  void NoteTierEnd();
   void DeleteDisabledTier();
   void RetainFrom(Offset start);
   void SetErasesAtOnce(bool at_once);

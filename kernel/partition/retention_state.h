@@ -9,16 +9,17 @@
 
 namespace chronik::partition {
 
-// Both fields stay empty before cluster version 5.
+// All fields stay empty before cluster version 5.
 struct RetentionState {
   Segments segments;
-  // Local retention has left the records before it to the tier. A forced recovery from the archive leaves all records
-  // there, and those are not for remote.log.delete.on.disable to delete.
+  // Local retention has released the segments before it to the tier, so remote.log.delete.on.disable may delete them.
+  // Other records can be in the archive alone too, such as all of them after a forced recovery.
   Offset tier_end{0};
+  bool erases_at_once = false;  // the last truncation was a step of retention, which the store may still have to erase
 };
 
-// A partition's checkpoint is that of its PartitionState. Unless `retention` is empty, version:u8 = 5, tier_end:varint
-// and the segments come before it.
+// A partition's checkpoint is that of its PartitionState. Unless `retention` is empty, version:u8 = 5, tier_end:varint,
+// erases_at_once:u8 and the segments come before it.
 Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint);
 // Leaves the PartitionState in `checkpoint`. kCorrupt.
 Result<RetentionState> TakeRetentionState(ByteView& checkpoint);

@@ -18,6 +18,7 @@ bool Segments::Add(const log::Entry& entry, const metadata::TopicSettings& setti
   const Offset end = entry.meta.next_offset();
   if (begin == end) return false;
   if (!empty() && begin != segments_.back().end) *this = {};
+  NotePolicy(settings);
   if (!HasRecords(entry)) {
     if (empty()) segments_.push_back({begin, end});
     segments_.back().end = end;
@@ -42,6 +43,11 @@ bool Segments::Add(const log::Entry& entry, const metadata::TopicSettings& setti
 bool Segments::Fits(const log::Entry& batch, const metadata::TopicSettings& settings) const {
   return open_since_ && std::cmp_less_equal(segments_.back().bytes + batch.meta.bytes, settings.segment_bytes) &&
          std::max<int64_t>(batch.max_timestamp, 0) - *open_since_ <= settings.segment_ms;
+}
+
+void Segments::NotePolicy(const metadata::TopicSettings& settings) {
+  if (compacted_ && !settings.compact) *this = {};
+  compacted_ = settings.compact;
 }
 
 void Segments::CloseIfExpired(const metadata::TopicSettings& settings, int64_t now_ms) {
@@ -82,6 +88,15 @@ Offset Segments::SkipOlder(Offset offset, int64_t oldest) const {
   return offset;
 }
 
+Offset Segments::SkipExcess(Offset offset, uint64_t kept) const {
+  uint64_t rest = BytesAfter(offset);
+  for (auto segment = Holding(offset); segment && rest >= kept; rest -= segment ? segment->bytes : 0) {
+    offset = segment->end;
+    segment = Holding(offset);
+  }
+  return offset;
+}
+
 uint64_t Segments::BytesAfter(Offset offset) const {
   uint64_t bytes = 0;
   for (const Segment& segment : segments_) {
@@ -99,6 +114,7 @@ void Segments::Encode(WireWriter& out) const {
     archive::PutTimestamp(out, segment.max_timestamp);
   }
   archive::PutTimestamp(out, open_since_.value_or(-1));
+  out.Put(static_cast<uint8_t>(compacted_));
 }
 
 Segments Segments::Decode(WireReader& in) {
@@ -112,6 +128,7 @@ Segments Segments::Decode(WireReader& in) {
     decoded.segments_.push_back({std::exchange(begin, end), end, in.TakeVarint(), archive::TakeTimestamp(in)});
   }
   if (const int64_t since = archive::TakeTimestamp(in); since >= 0) decoded.open_since_ = since;
+  decoded.compacted_ = in.Take<uint8_t>() != 0;
   if (decoded.open_since_ && decoded.empty()) in.Fail();
   return decoded;
 }

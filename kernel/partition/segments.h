@@ -40,6 +40,8 @@ class Segments {
   // Takes every entry in order, and returns whether it has closed a segment. One that does not follow the last
   // discards all that is known.
   bool Add(const log::Entry& entry, const metadata::TopicSettings& settings);
+  // Once a topic is no longer compacted, its segments are discarded, because their sizes are too high.
+  void NotePolicy(const metadata::TopicSettings& settings);
   // Closes the last segment if its records are due to leave the disk.
   void CloseIfExpired(const metadata::TopicSettings& settings, int64_t now_ms);
   // Forgets the closed segments that end at `offset` or before.
@@ -51,11 +53,13 @@ class Segments {
   std::optional<Offset> RoundDown(Offset offset) const;
   // Advances from `offset` past the segments whose timestamps are all below `oldest`.
   Offset SkipOlder(Offset offset, int64_t oldest) const;
+  // Advances from `offset` past the segments that are followed by at least `kept` bytes.
+  Offset SkipExcess(Offset offset, uint64_t kept) const;
   // The bytes of the segments that begin after `offset`.
   uint64_t BytesAfter(Offset offset) const;
 
   // Varints: the count, and for each segment its begin (only the first), its offsets, its bytes and its max_timestamp;
-  // then the first timestamp of the open segment, or -1. Timestamps are written plus one.
+  // then the first timestamp of the open segment, or -1. Timestamps are written plus one. Last, compacted:u8.
   void Encode(WireWriter& out) const;
   static Segments Decode(WireReader& in);
 
@@ -67,6 +71,7 @@ class Segments {
 
   std::vector<Segment> segments_;      // each begins where the one before ends
   std::optional<int64_t> open_since_;  // the timestamp of the last segment's first batch; empty if it is closed
+  bool compacted_ = false;
 };
 
 }  // namespace chronik::partition

@@ -38,6 +38,9 @@ TEST_F(SegmentsTest, ASegmentTakesBatchesUpToItsSize) {
   EXPECT_EQ(segments_.Holding(Offset(12)), (Segment{Offset(12), Offset(13), 5000, 5}));
   EXPECT_EQ(segments_.BytesAfter(Offset(9)), 6000U);
   EXPECT_EQ(segments_.BytesAfter(Offset(10)), 5000U);
+  EXPECT_EQ(segments_.SkipExcess(Offset(11), 5001), Offset(11));
+  EXPECT_EQ(segments_.SkipExcess(Offset(11), 5000), Offset(12));
+  EXPECT_EQ(segments_.SkipExcess(Offset(11), 0), Offset(13));
 }
 
 TEST_F(SegmentsTest, TheSpanCountsFromTheFirstBatch) {
@@ -91,6 +94,14 @@ TEST_F(SegmentsTest, AGapJoinsTheSegmentBeforeItAndAMissedEntryDiscardsAll) {
   EXPECT_EQ(segments_.RoundDown(Offset(13)), Offset(13));
 }
 
+TEST_F(SegmentsTest, SizesThatCompactionMayHaveOutdatedAreDiscarded) {
+  Add(100, 0);
+  segments_.NotePolicy({.compact = true});
+  EXPECT_FALSE(segments_.empty());
+  Add(100, 0);
+  EXPECT_EQ(segments_.Holding(Offset(10)), std::nullopt);
+}
+
 TEST_F(SegmentsTest, TheirNumberIsBounded) {
   for (size_t i = 0; i <= Segments::kCountMax; ++i) Add(1000, 0);
   EXPECT_EQ(segments_.RoundDown(Offset(10)), std::nullopt);
@@ -105,14 +116,15 @@ TEST_F(SegmentsTest, ACheckpointKeepsThem) {
   EXPECT_EQ(PrependRetentionState({}, state).text(), state.text());
   Add(100, 3);
   Add(1000, 4);
-  const Bytes checkpoint = PrependRetentionState({segments_, Offset(7)}, state);
-  EXPECT_EQ(checkpoint.text(), "\5\7\2\x0a\1\x64\4\1\xe8\7\5\5\1rest"s);
+  const Bytes checkpoint = PrependRetentionState({segments_, Offset(7), true}, state);
+  EXPECT_EQ(checkpoint.text(), "\5\7\1\2\x0a\1\x64\4\1\xe8\7\5\5\0\1rest"s);
 
   ByteView rest = checkpoint;
   const auto taken = TakeRetentionState(rest);
   ASSERT_TRUE(taken.ok()) << taken.error();
   EXPECT_EQ(taken->segments, segments_);
   EXPECT_EQ(taken->tier_end, Offset(7));
+  EXPECT_TRUE(taken->erases_at_once);
   EXPECT_EQ(AsText(rest), state.text());
   EXPECT_TRUE(TakeRetentionState(rest)->segments.empty());
   for (size_t size = 1; size < checkpoint.size() - state.size(); ++size) {

@@ -34,9 +34,9 @@ std::vector<GroupId> CatchUpRoom::paused() const {
   return {groups.begin(), groups.end()};
 }
 
-bool CatchUpRoom::IsAlmostFull() const {
+bool CatchUpRoom::IsCrowdedBy(uint64_t log_bytes) const {
   const std::scoped_lock lock(mutex_);
-  return room_.IsAbove(kAlmostFullPercent);
+  return room_.IsAbove(kAlmostFullPercent) && log_bytes > room_.free_bytes();
 }
 
 }  // namespace chronik::stores

@@ -30,8 +30,9 @@ class CatchUpRoom {
   // Whether the follower may store `bytes`, after which it would lack about `rest_bytes`.
   bool Admit(GroupId group, uint64_t bytes, uint64_t rest_bytes, Instant now);
   std::vector<GroupId> paused() const;
-  // As of the last measurement. Retention then stops waiting for whole segments.
-  bool IsAlmostFull() const;
+  // Whether the disk is almost full, and logs of that size take more of it than is free. Retention then stops waiting
+  // for whole segments.
+  bool IsCrowdedBy(uint64_t log_bytes) const;
 
  private:
   mutable std::mutex mutex_;

@@ -10,7 +10,7 @@ import unittest
 
 import confluent_kafka
 from chronik_process import Chronikd, deadline_for, wait_until
-from cluster_nodes import Cluster, admin
+from cluster_nodes import Cluster, admin, read_all
 from differential.wire import Connection
 
 CONFIG = """
@@ -26,7 +26,7 @@ state_topic_partitions = 1
 offsets_topic_partitions = 1
 initial_rebalance_delay = "0s"
 """
-TIMED_OUT, INVALID_CONFIG, INVALID_REQUEST, GROUP_ID_NOT_FOUND, REBOOTSTRAP_REQUIRED = 7, 40, 42, 69, 129
+INVALID_CONFIG, INVALID_REQUEST, GROUP_ID_NOT_FOUND, REBOOTSTRAP_REQUIRED = 40, 42, 69, 129
 POLICY_VIOLATION, TOPIC_DELETION_DISABLED = 44, 73
 
 
@@ -141,20 +141,15 @@ class OneNode(ParityTest):
         connection.ask("IncrementalAlterConfigs", 1, resources=[broker | change])
         wait_until(lambda: b"superseded" not in records(), 30, "compaction")
 
-    def test_delete_records_succeeds_only_when_the_transactions_before_have_ended(self):
+    def test_delete_records_takes_the_records_of_an_open_transaction(self):
         connection = self.start()
         producer = open_transaction(self.node.address)
-        request = {"topics": [{"name": "t", "partitions": [{"offset": 1}]}]}
-
-        def outcome():
-            partition = connection.receive("DeleteRecords", 2)["topics"][0]["partitions"][0]
-            return partition["error_code"], partition["low_watermark"]
-
-        connection.send("DeleteRecords", 2, request | {"timeout_ms": 50})
-        self.assertEqual(outcome(), (TIMED_OUT, 0))
+        response = connection.ask("DeleteRecords", 2, topics=[{"name": "t", "partitions": [{"offset": 1}]}], timeout_ms=60000)
+        partition = response["topics"][0]["partitions"][0]
+        self.assertEqual((partition["error_code"], partition["low_watermark"]), (0, 1))
+        producer.produce("t", b"later")
         producer.commit_transaction(deadline_for(30))
-        connection.send("DeleteRecords", 2, request | {"timeout_ms": 60000})
-        self.assertEqual(outcome(), (0, 1))
+        wait_until(lambda: read_all(self.node.address, "t") == [b"later"], 30, "the commit")
 
 
 def open_transaction(addresses):

@@ -89,7 +89,8 @@ void World::Configure(brokers::Cluster& machines, const std::function<Bucket*(si
 void World::Adjust(model::Settings& settings) const {
   using Mode = model::BalancerOptions::Mode;
   settings.highest_cluster_version = upgrade.HighestAt(settings.node_id.value - 1);
-  settings.default_replication_factor = settings.clustered() ? 3 : 1;
+  settings.raise_two_replicas = std::popcount(features) % 3 == 0;
+  settings.default_replication_factor = !settings.clustered() ? 1 : settings.raise_two_replicas ? 2 : 3;
   settings.offsets_topic_partitions = settings.transactions_topic_partitions = 1;
   settings.retention_check_interval = 700ms;
   settings.cleaner_backoff = 300ms;
