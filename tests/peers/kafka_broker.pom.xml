@@ -13,5 +13,12 @@
       <artifactId>kafka_2.13</artifactId>
       <version>4.4.0</version>
     </dependency>
+    <!-- LocalTieredStorage, the tier of the twin suite -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-storage</artifactId>
+      <version>4.4.0</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
   </dependencies>
 </project>

@@ -2,6 +2,7 @@
 """Apache Kafka and chronik with the same settings: their defaults, but for shorter periods of background work.
 
 A single node also has a SASL listener and authorization. The clients of the plain listener are super users.
+Tiered brokers share a directory as their tier.
 """
 
 import contextlib
@@ -35,6 +36,13 @@ listen = "{}"
 authorization = true
 super_users = ["User:ANONYMOUS"]
 """
+CHRONIK_TIER = """
+[plugins.snapshot_sink]
+plugin = "snapshot_local"
+directory = "{}"
+[archive]
+max_delay = "200ms"
+"""
 KAFKA = (
     "log.retention.check.interval.ms=500",
     "log.initial.task.delay.ms=0",
@@ -61,6 +69,16 @@ KAFKA_SECURITY = (
     *(f"listener.name.sasl_plaintext.scram-sha-{bits}.sasl.jaas.config="
       "org.apache.kafka.common.security.scram.ScramLoginModule required;" for bits in (256, 512)),
 )
+KAFKA_TIER = (
+    "remote.log.storage.system.enable=true",
+    "remote.log.storage.manager.class.name=org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
+    "remote.log.metadata.manager.listener.name=PLAINTEXT",
+    "remote.log.manager.task.interval.ms=300",
+    "rsm.config.dir={tier}",
+    "rlmm.config.remote.log.metadata.topic.num.partitions=1",
+    "rlmm.config.remote.log.metadata.topic.replication.factor={size}",
+    "rlmm.config.remote.log.metadata.topic.min.isr=1",
+)
 
 
 class Brokers(contextlib.ExitStack):
@@ -68,9 +86,12 @@ class Brokers(contextlib.ExitStack):
 
     secure_address = None
 
-    def __init__(self, size):
+    def __init__(self, size, tiered=False):
         super().__init__()
-        self.size = size
+        self.size, self.tiered = size, tiered
+
+    def directory(self, prefix):
+        return self.enter_context(tempfile.TemporaryDirectory(prefix=prefix, dir=default_directory()))
 
     def __enter__(self):
         with contextlib.ExitStack() as on_failure:
@@ -99,6 +120,9 @@ class KafkaBrokers(Brokers):
     def start(self):
         secure = self.size == 1
         settings = (*KAFKA, f"default.replication.factor={self.size}", *(KAFKA_SECURITY if secure else ()))
+        if self.tiered:
+            tier = self.directory("tier-")
+            settings += tuple(line.format(tier=tier, size=self.size) for line in KAFKA_TIER)
         self.kafka = Kafka(self.size, settings, default_directory(), secure, [*JAVA, "-cp", f"{JARS}/*"])
         self.callback(self.kafka.close)
         self.kafka.start()
@@ -116,13 +140,13 @@ class BalancedCluster(SteadyCluster):
 
 class ChronikBrokers(Brokers):
     def start(self):
+        config = CHRONIK + (CHRONIK_TIER.format(self.directory("tier-")) if self.tiered else "")
         if self.size == 1:
             self.secure_address = f"127.0.0.1:{free_ports(1)[0]}"
-            config = CHRONIK + CHRONIK_SECURITY.format(self.secure_address)
-            directory = self.enter_context(tempfile.TemporaryDirectory(prefix="chronik-", dir=default_directory()))
-            self.nodes = {1: self.enter_context(Chronikd(config=config, data_dir=directory))}
+            config += CHRONIK_SECURITY.format(self.secure_address)
+            self.nodes = {1: self.enter_context(Chronikd(config=config, data_dir=self.directory("chronik-")))}
         else:
-            self.nodes = self.enter_context(BalancedCluster(self.size, CHRONIK + '[balancer]\ndelay = "2s"\n')).nodes
+            self.nodes = self.enter_context(BalancedCluster(self.size, config + '[balancer]\ndelay = "2s"\n')).nodes
         self.addresses = {number: node.address for number, node in self.nodes.items()}
         self.callback(self.check_running)
 

@@ -13,7 +13,8 @@ STORIES = {}
 class Story:
     tell: Callable  # takes a Stage
     nodes: tuple  # the sizes of cluster that it suits
-    restarts: bool  # it calls Stage.restart
+    restarts: bool  # it calls Stage.restart, or needs chronik's balancer
+    tiered: bool  # it needs brokers with tiered storage
     share: int  # its seeds in each round of all stories
 
 
@@ -32,12 +33,13 @@ QUICK = [Play(1, name, seed) for name, seeds in {
     "replay": (12, 21), "batch_job": (22,), "full_topic": (15,), "quiet_topic": (16,), "paused_table_reader": (25,),
     "deleted_keys": (2,), "transactional_table": (4,), "lag_monitor": (7,), "tuned_backlog": (5, 19),
     "waiting_consumer": (9,), "tuned_producer": (9,), "rebalance": (1,), "pipeline": (12,),
+    "retuned_topic": (1,), "trimmed_topic": (12,),
 }.items() for seed in seeds]
 
 
-def story(nodes=(1, 3), restarts=False, share=1):
+def story(nodes=(1, 3), restarts=False, tiered=False, share=1):
     def register(tell):
-        STORIES[tell.__name__] = Story(tell, nodes, restarts, share)
+        STORIES[tell.__name__] = Story(tell, nodes, restarts, tiered, share)
         return tell
     return register
 

@@ -9,7 +9,7 @@ from differential.wire import Connection
 from single_requests import batch_of, produce_request
 
 TOPIC, BROKER, GROUP = 2, 4, 32  # types of config resources
-EARLIEST, LATEST = -2, -1
+EARLIEST, LATEST, EARLIEST_LOCAL, LATEST_TIERED = -2, -1, -4, -5
 REQUEST_TIMED_OUT = 7
 COORDINATOR_NOT_READY = (14, 15, 16, 51)
 
@@ -64,11 +64,15 @@ class Control:
         response = self.ask(node, "DescribeConfigs", 4, resources=[resource | {"configuration_keys": names}])
         return {config["name"]: config["value"] for config in response["results"][0]["configs"]}
 
+    def alter(self, name, configs, kind=TOPIC):
+        """Returns the result, whatever its error."""
+        resource = {"resource_type": kind, "resource_name": name, "configs": config_list(configs)}
+        return self.ask(1, "IncrementalAlterConfigs", 1, resources=[resource])["responses"][0]
+
     def configure(self, name, configs, kind=TOPIC):
         """Returns once every node describes the new values."""
-        resource = {"resource_type": kind, "resource_name": name}
-        response = self.ask(1, "IncrementalAlterConfigs", 1, resources=[resource | {"configs": config_list(configs)}])
-        assert response["responses"][0]["error_code"] == 0, response
+        resource, result = {"resource_type": kind, "resource_name": name}, self.alter(name, configs, kind)
+        assert result["error_code"] == 0, result
         wanted = {key: str(value) for key, value in configs.items()}
         for node in self.connections:
             until(lambda node=node: self.configs(node, resource, [*configs]) == wanted, "the new configs")
@@ -76,7 +80,7 @@ class Control:
     def offset(self, topic, which, partition=0):
         def attempt():
             topics = [{"name": topic, "partitions": [{"partition_index": partition, "timestamp": which}]}]
-            response = self.ask(self.leader(topic, partition), "ListOffsets", 7, replica_id=-1, topics=topics)
+            response = self.ask(self.leader(topic, partition), "ListOffsets", 9, replica_id=-1, topics=topics)
             return [found["offset"] for found in response["topics"][0]["partitions"] if found["error_code"] == 0]
         return until(attempt, "an offset")[0]
 

@@ -2,10 +2,9 @@
 """Readers near the start of a topic that is at its retention."""
 
 from catalog import story
-from control import EARLIEST, LATEST
-from readers import KafkaPython, draw_reader, read_all, reset_group, resume_group, summary
+from control import LATEST
+from readers import KafkaPython, draw_reader, reset_group, resume_group, summary
 from stage import HOUR
-from waiting import until
 from writers import BatchWriter
 
 MIB = 1 << 20
@@ -103,28 +102,3 @@ def quiet_topic(s):
     s.retain(topic, s.draw("later retention in hours", 70, 60, 40))
     s.note_log_start("later log start", topic)
     s.note("resumed", summary(resume_group(s, topic, draw_reader(s))))
-
-
-@story()
-def retuned_topic(s):
-    """An operator changes segment.ms, or deletes the first records of a segment. chronik then has other segments than
-    Kafka, so the outcome has no log start. It must still move in steps, and spare the records that have not expired."""
-    topic, ages = s.topic("events", configs={"retention.ms": -1, "segment.ms": 48 * HOUR}), range(240, 0, -3)
-    writer, deleted = BatchWriter(s, 1, 20), 0
-    for age in ages[:37]:
-        writer.batch(topic, s.hours_ago(age))
-    if span := s.draw("new hours in a segment", 12, 168, None):
-        s.control.configure(topic, {"segment.ms": span * HOUR})
-    else:
-        _, deleted = s.note("deletion", s.control.delete_records(topic, s.random.randrange(1, 10)))
-    s.await_retention_check(topic)
-    for age in ages[37:]:
-        writer.batch(topic, s.hours_ago(age))
-    first, starts = s.random.randint(50, 65), []
-    for hours in range(first, first - 12, -3):  # one more batch expires at each step
-        s.retain(topic, hours)
-        s.await_retention_check(topic)
-        until(lambda: s.control.offset(topic, EARLIEST) > deleted, "the deletion of a segment")
-        starts.append(s.control.offset(topic, EARLIEST))
-    s.note("the log start rests between its steps", len(set(starts)) < len(starts))
-    s.note("unexpired", summary([record for record in read_all(s, topic) if ages[record.offset] <= hours]))

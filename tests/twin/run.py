@@ -38,10 +38,15 @@ def parse_options():
     return parser.parse_args()
 
 
+def is_tiered(play):
+    return catalog.load()[play.story].tiered
+
+
 def play_on(kind, plays, of_kafka, options):
     """Yields each play with its outcome."""
-    name, began = kind.__name__.removesuffix("Brokers"), time.monotonic()
-    with kind(plays[0].nodes) as brokers:
+    tiered, began = is_tiered(plays[0]), time.monotonic()
+    name = kind.__name__.removesuffix("Brokers") + (" with a tier" if tiered else "")
+    with kind(plays[0].nodes, tiered) as brokers:
         for play, outcome, seconds in play_all(brokers, plays, of_kafka, options.jobs):
             if options.show:
                 print(f"{name} {play}, {seconds:.0f} s: {outcome}", flush=True)
@@ -80,7 +85,8 @@ def main():
     if not JARS.exists() and not of_kafka.keys() >= set(plays):
         print("skipped: Apache Kafka is not installed; run tests/peers/install_kafka_broker.sh")
         return 77
-    faulty = [play for each in by_size for play in compare(each, of_kafka, options)]
+    by_brokers = [[play for play in each if is_tiered(play) == tiered] for each in by_size for tiered in (False, True)]
+    faulty = [play for each in by_brokers for play in compare(each, of_kafka, options)]
     print(f"{len(plays) - len(faulty)} of {len(plays)} stories have the same outcome on both brokers")
     for story, count in collections.Counter(play.story for play in faulty).most_common():
         print(f"    {story}: {count} of {sum(play.story == story for play in plays)} do not")

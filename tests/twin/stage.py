@@ -61,6 +61,11 @@ class Stage:
             self.control.append(sentinel, self.hours_ago(10))
             until(lambda end=end: self.control.offset(sentinel, EARLIEST) >= end, "a retention check", 0.25)
 
+    def reconfigure(self, topic, configs):
+        """Changes configs between writes. Kafka describes a config before its log applies it."""
+        self.control.configure(topic, configs)
+        self.await_retention_check(topic)
+
     def note_log_start(self, name, topic):
         """Notes the log start after a retention check. chronik replicates a deletion, which can take longer than the
         sentinel's, so it also gets the time to reach Kafka's log start."""
