@@ -21,6 +21,7 @@ from chronik_process import free_ports, wait_until
 from cluster_nodes import Cluster, ClusterTest, read_all
 
 CONFIG = interop_test.GROUPS + '[transactions]\nstate_topic_partitions = 5\ntimeout_check_interval = "200ms"\n'
+RAISED = "raise_two_replicas = true\n" + CONFIG
 PARTITIONS = 3
 PATIENCE_S = 60
 
@@ -41,9 +42,10 @@ def send(addresses, topic, values, meanwhile=()):
 @unittest.skipUnless(interop_test.Java.needs.exists(), "not installed: tests/peers/install_java_clients.sh")
 class JavaApplication(ClusterTest):
     jars = interop_test.Java.command[-2]
+    config = CONFIG
 
     def setUp(self):
-        self.cluster = self.enterContext(Cluster(more=CONFIG))
+        self.cluster = self.enterContext(Cluster(more=self.config))
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="chronik-java-")))
         self.programs = []
         self.addCleanup(lambda: [program.kill() for program in self.programs if program.process.poll() is None])
@@ -67,12 +69,30 @@ class JavaApplication(ClusterTest):
         leaders = wait_until(lambda: self.settled(self.cluster.leaders(topic, 1)), 30, f"leaders of {topic}")
         self.cluster.nodes[leaders[partition]].kill()
 
+    def replica_counts(self, topic):
+        running = next(number for number, node in self.cluster.nodes.items() if node.process.poll() is None)
+        return [len(partition.replicas) for partition in self.cluster.partitions(topic, running).values()]
+
     def read(self, topic, isolation="read_committed"):
         return [value for p in range(PARTITIONS)
                 for value in read_all(self.cluster.addresses, topic, p, {"isolation.level": isolation})]
 
 
 class Streams(JavaApplication):
+    config = RAISED
+
+    def test_an_instance_that_declares_two_replicas_starts_again_on_the_three_that_it_got(self):
+        self.cluster.create("words", PARTITIONS), self.cluster.create("counts", PARTITIONS)
+        for run in (1, 2):  # a new directory makes the second run restore its counts from the changelog
+            instance = self.start("-Dreplicas=2", "WordCount", self.cluster.addresses, "words", "counts",
+                                  str(self.folder / str(run)))
+            send(self.cluster.addresses, "words", ["word"] * 30)
+            self.wait(instance, lambda run=run: len(self.read("counts")) >= 30 * run, "all are counted")
+            instance.end()
+        self.assertEqual(sorted(map(int, self.read("counts"))), list(range(1, 61)))
+        for kind in ("repartition", "changelog"):
+            self.assertEqual(self.replica_counts(f"count-KSTREAM-AGGREGATE-STATE-STORE-0000000003-{kind}"), [3] * PARTITIONS)
+
     def test_each_word_is_counted_once_though_an_instance_and_a_leader_are_killed(self):
         self.cluster.create("words", PARTITIONS), self.cluster.create("counts", PARTITIONS)
         killed, goes_on = (self.start("WordCount", self.cluster.addresses, "words", "counts", str(self.folder / name))
@@ -89,7 +109,8 @@ class Streams(JavaApplication):
 
 
 class Connect(JavaApplication):
-    """A distributed worker with Kafka's file source, exactly once, and its file sink."""
+    """A distributed worker with Kafka's file source, exactly once, and its file sink. It declares two replicas."""
+    config = RAISED
     jars = f"{interop_test.PEERS}/java/connect/*"
 
     def start_worker(self):
@@ -99,7 +120,7 @@ class Connect(JavaApplication):
             f"bootstrap.servers={self.cluster.addresses}", f"listeners=http://127.0.0.1:{port}", "group.id=connect",
             f"key.converter={strings}", f"value.converter={strings}", "exactly.once.source.support=enabled",
             *(f"{kind}.storage.topic=connect-{kind}" for kind in ("config", "offset", "status")),
-            *(f"{kind}.storage.replication.factor=-1" for kind in ("config", "offset", "status")),
+            *(f"{kind}.storage.replication.factor=2" for kind in ("config", "offset", "status")),
             "offset.storage.partitions=5", "consumer.isolation.level=read_committed", "session.timeout.ms=6000",
             "heartbeat.interval.ms=500", "scheduled.rebalance.max.delay.ms=0"]))
         worker = self.start("org.apache.kafka.connect.cli.ConnectDistributed", str(self.folder / "worker.properties"))
@@ -148,6 +169,8 @@ class Connect(JavaApplication):
         self.write(range(3000, 4000))
         self.await_written(worker, 4000)
         self.assertEqual(sorted(self.read("lines")), sorted(b"line %d" % number for number in range(4000)))
+        for kind in ("config", "offset", "status"):
+            self.assertEqual(set(self.replica_counts(f"connect-{kind}")), {3})
 
 
 class Copier(JavaApplication):

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `WordCount BROKERS FROM TO DIRECTORY` is one instance of a Kafka Streams application that counts, exactly once, the words of
 // the topic FROM and sends each new count to TO. Its state store is kept in DIRECTORY and in a changelog. It prints `state S`
-// when its state changes and runs until its input ends.
+// when its state changes and runs until its input ends. `-Dreplicas=N` declares the replication factor of its internal topics.
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
@@ -20,7 +20,7 @@ public class WordCount {
     properties.put("application.id", "count");
     properties.put("processing.guarantee", "exactly_once_v2");
     properties.put("state.dir", directory);
-    properties.put("replication.factor", "-1");
+    properties.put("replication.factor", System.getProperty("replicas", "-1"));
     properties.put("commit.interval.ms", "100");
     properties.put("statestore.cache.max.bytes", "0"); // every count goes out, not only the last before a commit
     properties.put("session.timeout.ms", "6000"); // how long a killed instance keeps its partitions,
