@@ -4,6 +4,7 @@
 import confluent_kafka
 from catalog import story
 from confluent_kafka import admin
+from control import BROKER
 from waiting import DEADLINE
 from writers import settings_of
 
@@ -51,10 +52,13 @@ def provisioning(s):
 
 @story()
 def broker_settings(s):
-    """An application reads the broker's defaults. It derives the retention as Kafka does, from the finest unit."""
+    """An application reads the broker's defaults. It derives the retention as Kafka does, from the finest unit. A
+    console prefers the defaults of the cluster, where there are any."""
     resource = admin.ConfigResource("broker", str(s.random.choice(s.nodes)))
     client = admin_client(s)
     described = {name: entry.value for name, entry in result_of(client.describe_configs([resource])).items()}
     for name in BROKER_CONFIGS:
         s.note(name, described.get(name))
     s.note("retention", int(described.get("log.retention.ms") or int(described["log.retention.hours"]) * 3_600_000))
+    of_cluster = s.control.configs(1, {"resource_type": BROKER, "resource_name": ""}, None)
+    s.note("shown by the console", {name: of_cluster.get(name, described.get(name)) for name in BROKER_CONFIGS})

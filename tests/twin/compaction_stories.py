@@ -120,6 +120,9 @@ def transactional_table(s):
         writer.begin(topic, [(key, b"commit %d" % number if commit else b"aborted") for key in changed])
         writer.end(commit)
     await_compaction(s, topic, lambda record: record.value in (OLD, b"aborted"))
+    for _ in range(3):  # chronik removes the markers some passes later, and keeps their records
+        Writer(s).write(topic, [(TICK, OLD)])
+        await_compaction(s, topic)
     writer.begin(topic, [(key, b"aborted") for key in keys])
     writer.end(commit=False)
     s.note("restored table", table_of(read_all(s, topic, settings={"isolation.level": "read_committed"})))

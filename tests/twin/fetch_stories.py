@@ -43,6 +43,16 @@ def backlog_in_closed_segments(s):
 
 
 @story()
+def backlog_in_the_open_segment(s):
+    """fetch.min.bytes exceeds max.partition.fetch.bytes, so each fetch waits on Kafka. The usual timer ends the wait."""
+    topic, _ = backlog(s, 1000 * KIB)
+    settings = {"fetch.min.bytes": s.draw("fetch.min.bytes", 512 * KIB, 5120 * KIB), "fetch.max.wait.ms": 500,
+                "max.partition.fetch.bytes": s.draw("max.partition.fetch.bytes", 128 * KIB, 256 * KIB)}
+    with draw_reader(s)(s, topic, settings).assign({0: 0}) as reader:
+        s.note("read", summary(reader.read_to_end()))
+
+
+@story()
 def wide_backlog(s):
     """fetch.min.bytes exceeds max.partition.fetch.bytes, and the partitions of one leader reach it together.
     librdkafka does not suit this story: it starts its partitions one by one."""

@@ -4,6 +4,7 @@
 import functools
 import struct
 
+import confluent_kafka
 from brokers import COORDINATOR_PARTITIONS
 from catalog import story
 from control import COORDINATOR_NOT_READY, GROUP, LATEST
@@ -69,16 +70,30 @@ def pattern_subscription(s):
 
 @story()
 def deleted_offsets(s):
-    """An operator deletes the only offset of a group that never had members. The reset policy then applies."""
+    """An operator deletes the only offset of a group that never had members, and names a topic without partitions too.
+    The reset policy then applies."""
     topic, name = s.topic("orders"), s.name("group")
     Writer(s).fill(topic, 1, 20)
     reset_group(s, topic, s.random.randint(1, 19))
     s.note("before", summary(resume_group(s, topic, Librdkafka)))
-    topics = [{"name": topic, "partitions": [{"partition_index": 0}]}]
+    topics = [{"name": s.topic("idle")}, {"name": topic, "partitions": [{"partition_index": 0}]}]
     response = s.control.ask(s.control.coordinator(name), "OffsetDelete", 0, group_id=name, topics=topics)
     s.note("error", response["error_code"])
     policy = s.draw("auto.offset.reset", "earliest", "latest")
     s.note("after", summary(resume_group(s, topic, Librdkafka, {"auto.offset.reset": policy})))
+
+
+@story()
+def eager_committer(s):
+    """A consumer commits after each record without waiting, and then rewinds. The last commit holds."""
+    topic, results, count = s.topic("orders"), [], s.random.randint(50, 200)
+    with Librdkafka(s, topic, {"on_commit": lambda error, _: results.append(error and error.name())}) as reader:
+        reader.committed([0])  # commits that wait for a coordinator would be retried in any order
+        for offset in [*range(1, count), s.random.randrange(count)]:
+            reader.consumer.commit(offsets=[confluent_kafka.TopicPartition(topic, 0, offset)], asynchronous=True)
+        reader.read_until(lambda: len(results) == count, "the results of the commits")
+        s.note("errors", sorted(set(filter(None, results))))
+        s.note("committed", reader.committed([0]))
 
 
 def offsets_partition(group):

@@ -53,10 +53,12 @@ def queue(s):
 
 @story()
 def new_queue(s):
-    """A new share group skips the jobs from before its start. It gets all later ones, also from a new leader."""
-    topic, writer = s.topic("jobs"), Writer(s)
+    """A new share group skips the jobs from before its start. It gets all later ones, also from a new leader, and
+    after another of its topics was deleted. A console then shows no lag."""
+    topic, doomed, writer = s.topic("jobs"), s.topic("doomed"), Writer(s)
     old = writer.fill(topic, 1, s.random.randint(1, 50))
     worker = Worker(s, topic, {})
+    worker.consumer.subscribe([topic, doomed])
 
     def started():
         writer.write(topic, [(None, PROBE)])
@@ -66,5 +68,15 @@ def new_queue(s):
     if len(s.nodes) > 1:
         reassign(s, topic, s.control.partitions(topic)[0]["replica_nodes"][::-1])
     worker.finish(writer.fill(topic, 1, 50))
+    s.control.delete([doomed])
+    worker.finish(writer.fill(topic, 1, 50))
+
+    def described_at_the_end():
+        worker.work()
+        name, topics = s.name("workers"), [{"topic_name": topic, "partitions": [0]}]
+        [group] = s.control.ask(s.control.coordinator(name), "DescribeShareGroupOffsets", 1,
+                                groups=[{"group_id": name, "topics": topics}])["groups"]
+        return any(each["partitions"][0]["lag"] == 0 for each in group["topics"])
+    until(described_at_the_end, "a described lag of 0", 0)
     s.note("old jobs delivered", len(worker.deliveries.keys() & old))
     s.note("new jobs done", len(worker.deliveries.keys() - {PROBE, *old}))

@@ -3,7 +3,7 @@
 library does. A real consumer then reads the result."""
 
 from catalog import story
-from control import COORDINATOR_NOT_READY, TOPIC
+from control import BROKER, COORDINATOR_NOT_READY, TOPIC
 from kafka.record.default_records import DefaultRecordBatchBuilder
 from members import CLASSIC, Group
 from readers import Librdkafka, read_all, summary
@@ -14,7 +14,7 @@ from writers import Writer
 from single_requests import batch_of
 
 NOT_LEADER_OR_FOLLOWER = 6
-APPEND = 2  # an operation on a config
+DELETE, APPEND = 1, 2  # operations on a config
 
 
 def ask_coordinator(s, key, key_type, api, version, error_of=lambda response: response["error_code"], **request):
@@ -30,6 +30,12 @@ def first_partition_error(response):
 
 def added_partition_error(response):
     return response["results_by_topic_v3_and_below"][0]["results_by_partition"][0]["partition_error_code"]
+
+
+def transactional_batch(producer, epoch, sequence):
+    builder = DefaultRecordBatchBuilder(2, 0, True, producer, epoch, sequence, 1000)
+    builder.append(0, None, None, b"zombie", [])
+    return bytes(builder.build())
 
 
 @story()
@@ -72,9 +78,7 @@ def abandoned_transactions(s):
     add_partition()
     s.note("end without records", ask("EndTxn", 3, **who, committed=s.draw("commit", True, False))["error_code"])
     add_partition()
-    builder = DefaultRecordBatchBuilder(2, 0, True, who["producer_id"], who["producer_epoch"], 0, 1000)
-    builder.append(0, None, None, b"zombie", [])
-    batch = bytes(builder.build())
+    batch, next_batch = (transactional_batch(who["producer_id"], who["producer_epoch"], i) for i in range(2))
     until(lambda: s.control.produce(topic, batch, transactional_id=name)["error_code"] == 0, "a transactional append")
     offsets = [{"name": topic, "partitions": [{"committed_offset": 1}]}]
     response = ask_coordinator(s, s.name("group"), 0, "TxnOffsetCommit", 4, first_partition_error, **who,
@@ -82,6 +86,8 @@ def abandoned_transactions(s):
     s.note("the offsets are rejected", first_partition_error(response) != 0)
     ask("InitProducerId", 4, transactional_id=name, transaction_timeout_ms=FULL_WAIT_MS)
     s.note("the commit of the old producer is rejected", ask("EndTxn", 5, **who, committed=True)["error_code"] != 0)
+    ask("EndTxn", 5, **who, committed=False)  # Kafka takes this abort for a retry, and chronik rejects it
+    s.note("its next batch is rejected", s.control.produce(topic, next_batch, transactional_id=name)["error_code"] != 0)
     plain.fill(topic, 1, s.random.randint(1, 9))
     s.note("read", values(read_all(s, topic)))
     with Librdkafka(s, topic) as tool:
@@ -91,7 +97,7 @@ def abandoned_transactions(s):
 @story()
 def careless_client(s):
     """A group's first member has no assignor, a commit names a topic without partitions, and a tool appends nothing
-    to a config. The application that follows is not affected."""
+    to a config and elects all leaders. The application that follows is not affected."""
     topic, name = s.topic("orders"), s.name("group")
     written = Writer(s).fill(topic, 1, 20)
     joined = ask_coordinator(s, name, 0, "JoinGroup", 3, group_id=name, session_timeout_ms=30000,
@@ -104,7 +110,47 @@ def careless_client(s):
     change = {"name": "cleanup.policy", "value": "", "config_operation": APPEND}
     s.control.ask(1, "IncrementalAlterConfigs", 1, resources=[resource | {"configs": [change]}])
     s.note("configs", s.control.configs(1, resource, ["cleanup.policy"]))
+    elected = s.control.ask(1, "ElectLeaders", 2, topic_partitions=None, timeout_ms=60000)["replica_election_results"]
+    s.note("elections", [result for each in elected if each["topic"] == topic for result in each["partition_result"]])
     group = Group(s, topic, 1, CLASSIC)
     group.join()
     group.await_values(written[-1:])
     s.note("received", summary(group.received))
+
+
+@story()
+def sloppy_library(s):
+    """A library sends requests that only chronik accepts, and corrects them if they are rejected. Both ways lead to the
+    same partitions, assignments and configs."""
+    topic, classic, modern = s.topic("orders"), s.name("classic"), s.name("modern")
+
+    def corrected(send, sloppy, correct):
+        response = send(**sloppy)
+        return response if response["error_code"] == 0 else send(**correct)
+
+    def grow(**fields):
+        topics = [{"name": topic, "count": 3, **fields}]
+        return s.control.ask(1, "CreatePartitions", 3, topics=topics, timeout_ms=60000)["results"][0]
+    s.note("more partitions", corrected(grow, {"assignments": []}, {"assignments": None})["error_code"])
+    until(lambda: len(s.control.partitions(topic)) == 3, "the new partitions")
+
+    joined = ask_coordinator(s, classic, 0, "JoinGroup", 3, group_id=classic, session_timeout_ms=FULL_WAIT_MS,
+                             rebalance_timeout_ms=FULL_WAIT_MS, protocol_type="jobs", protocols=[{"name": "all"}])
+
+    def sync(**fields):
+        return ask_coordinator(s, classic, 0, "SyncGroup", 5, group_id=classic, member_id=joined["member_id"],
+                               generation_id=joined["generation_id"], **fields,
+                               assignments=[{"member_id": joined["member_id"], "assignment": b"share"}])
+    s.note("assignment", corrected(sync, {}, {"protocol_type": "jobs", "protocol_name": "all"})["assignment"].decode())
+
+    def join(**fields):
+        return ask_coordinator(s, modern, 0, "ConsumerGroupHeartbeat", 1, group_id=modern, member_id="member",
+                               rebalance_timeout_ms=FULL_WAIT_MS, subscribed_topic_names=[topic], topic_partitions=[],
+                               **fields)
+    s.note("joined", corrected(join, {"rack_id": ""}, {})["error_code"])
+
+    def reset(node):
+        change = {"name": "log.cleaner.backoff.ms", "config_operation": DELETE}
+        resource = {"resource_type": BROKER, "resource_name": str(s.nodes[-1]), "configs": [change]}
+        return s.control.ask(node, "IncrementalAlterConfigs", 1, resources=[resource])["responses"][0]
+    s.note("reset of a config", corrected(reset, {"node": 1}, {"node": s.nodes[-1]})["error_code"])

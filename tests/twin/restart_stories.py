@@ -58,6 +58,22 @@ def rolling_restart(s):
         await_preferred_leaders(s, topic)
 
 
+@story(nodes=(3,), restarts=True)
+def crowded_node(s):
+    """A producer and a group use a topic whose only replicas are on one node. chronik's balancer moves some away."""
+    topic = s.place("orders", [[1]] * 24, {"min.insync.replicas": 1})
+
+    def relieved():
+        """Beside other plays of this story, the balancer may move only their replicas."""
+        topics = s.control.ask(1, "Metadata", 12, topics=None)["topics"]
+        nodes = [node for each in topics for partition in each["partitions"] for node in partition["replica_nodes"]]
+        return nodes.count(1) < len(nodes) / 3 + 8
+    with traffic(s, topic, 24):
+        if s.of_kafka:
+            until(relieved, "the moves of the balancer", 0.5)
+        await_preferred_leaders(s, topic)
+
+
 @story(restarts=True)
 def restart_at_retention(s):
     """A group waits at the log start of an aged topic, and a transaction is open, during a rolling restart."""

@@ -65,7 +65,7 @@ def locked_application(s):
 @story(nodes=(1,))
 def guest(s):
     """A client that breaks the order of SASL is not logged in. A user without rights reads nothing as a replica, and an
-    invalid ACL gives it none."""
+    invalid ACL gives it none. An invalid filter deletes no ACL."""
     topic = s.topic("private")
     Writer(s).fill(topic, 1, 3)
     add_user(admin_client(s), GUEST)
@@ -73,9 +73,21 @@ def guest(s):
                "host": "*", "operation": 2, "permission_type": 3}
     [created] = s.control.ask(1, "CreateAcls", 3, creations=[invalid])["results"]
     s.note("an empty prefix is rejected", created["error_code"] != 0)
+    own = {"resource_type_filter": 2, "resource_name_filter": topic, "pattern_type_filter": 3, "operation": 1,
+           "permission_type": 1}
+    allow(admin_client(s), "owner", admin.ResourceType.TOPIC, topic)
+    s.topic("barrier")
+    unknown = own | {"operation": s.draw("operation of the filter", 0, 99)}
+    Connection(s.bootstrap, DEADLINE).ask("DeleteAcls", 3, filters=[unknown])
+    s.topic("later-barrier")
+    s.note("ACLs left", [len(each["acls"]) for each in s.control.ask(1, "DescribeAcls", 3, **own)["resources"]])
     password = {"auth_bytes": f"\0{GUEST}\0{PASSWORD}".encode()}
     early = Connection(s.secure_address, DEADLINE).ask("SaslAuthenticate", 2, **password)
     s.note("logged in without a handshake", early is not None and early["error_code"] == 0)
+    hasty = Connection(s.secure_address, DEADLINE)
+    hasty.ask("SaslHandshake", 1, mechanism="PLAIN")
+    served = hasty.ask("ListPartitionReassignments", 0, timeout_ms=60000)
+    s.note("served during the exchange", served is not None and served["error_code"] == 0)
 
     def log_in():
         connection = Connection(s.secure_address, DEADLINE)

@@ -61,7 +61,8 @@ def zombie(s):
 @story()
 def purged_topic(s):
     """An application deletes the records that it has processed, as Kafka Streams does, while a transaction is open.
-    An operator then deletes all of them, before that transaction ends."""
+    An operator then deletes all of them, a moment or several seconds before that transaction ends. Its tool retries
+    after a timeout, as the Java client does."""
     topic, plain, writer = s.topic("repartition"), Writer(s), TransactionalWriter(s)
     for number, age in enumerate([1, *range(20, 1, -1)]):
         plain.write(topic, [(None, numbered(number))], timestamp=s.hours_ago(age))
@@ -75,7 +76,7 @@ def purged_topic(s):
     end = s.control.offset(topic, LATEST)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         deletion = pool.submit(s.control.delete_records, topic, end)
-        concurrent.futures.wait([deletion], timeout=1)
+        concurrent.futures.wait([deletion], timeout=s.draw("seconds until the commit", 1, 7))
         writer.end(commit=True)
         s.note("deletion of all records", deletion.result())
     writer.begin(topic, [(None, b"later")])
