@@ -128,13 +128,13 @@ def restart_inside_a_segment(s):
 
 @story(nodes=(3,))
 def moved_segments(s):
-    """A partition that has lost its first segments moves to a new leader, and is then retuned. A new replica of Kafka
-    ends its segments only between fetches, so it has those of the old leader only if each batch fills a fetch."""
+    """A partition that has lost its first segments moves to a new leader, and is then retuned."""
     first, second, third = s.random.sample(s.nodes, 3)
     name, before, after = s.draw("change", ["segment.ms", 25 * HOUR, 50 * HOUR], ["segment.ms", 40 * HOUR, 15 * HOUR],
                                  ["segment.bytes", 3 * MIB, 5 * MIB], ["segment.bytes", 4 * MIB, 2 * MIB])
     topic = s.place("events", [[first, second]], UNLIMITED | {"segment.ms": 1000 * HOUR, name: before})
-    history, ages = History(s, topic, 550_000), range(240, 0, -6)
+    size = s.draw("record size", 2000 if name == "segment.ms" else 300_000, 550_000)
+    history, ages = History(s, topic, size), range(240, 0, -6)
     history.write(ages[:27])
     history.expire("age", 9)
     s.note_log_start("log start", topic)

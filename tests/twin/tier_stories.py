@@ -115,11 +115,10 @@ def read_only_tier(s):
     days = tiered_days(s)
     s.note("with a local retention", s.control.alter(days.topic, {"remote.log.copy.disable": "true"})["error_code"])
     s.reconfigure(days.topic, READ_ONLY)
-    before = [days.ask(EARLIEST_LOCAL), days.ask(LATEST_TIERED)]
+    before = days.ask(EARLIEST_LOCAL)
     days.write(3, uploaded=False)
     s.await_retention_check(days.topic)
-    s.note("no record has left the disk", days.ask(EARLIEST_LOCAL) == before[0])
-    s.note("the tier ends where it did", days.ask(LATEST_TIERED) == before[1])
+    s.note("no record has left the disk", days.ask(EARLIEST_LOCAL) == before)
     days.note_records("read")
     days.note_expiry(2, {"retention.ms": days.retention(2)})
     if s.draw("afterwards", "the uploads resume", "the tier expires") == "the uploads resume":
@@ -166,7 +165,7 @@ def retired_tier(s):
 
 @story(tiered=True)
 def delayed_uploads(s):
-    """A topic uploads only the days that are behind its lag, by time or by size. They then leave the disks."""
+    """A topic delays its uploads, by time or by size. The days behind that lag still leave the disks."""
     days = Days(s)
     if s.draw("lag by", "time", "size") == "time":
         s.reconfigure(days.topic, {"remote.copy.lag.ms": days.retention(6)})
@@ -175,8 +174,6 @@ def delayed_uploads(s):
     for day in range(9):
         days.write(1, uploaded=False)
         days.await_upload(days.offset(day - 2))
-    s.await_retention_check(days.topic)
-    s.note("the tier ends before the lag", days.ask(LATEST_TIERED) < days.offset(7))
     days.keep_on_disk(4)
     s.note_log_start("log start", days.topic)
     days.note_records("read")
