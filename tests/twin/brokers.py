@@ -15,6 +15,7 @@ from cluster_nodes import SteadyCluster, await_healthy, ctl, default_directory
 from kafka_process import JARS, Kafka
 
 COORDINATOR_PARTITIONS = 6
+RACKS = {1: "a", 2: "a", 3: "b"}  # of three nodes
 # The stories are short, so the optimizing compiler would cost more than it saves.
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx600m"]
 
@@ -125,6 +126,8 @@ class KafkaBrokers(Brokers):
             settings += tuple(line.format(tier=tier, size=self.size) for line in KAFKA_TIER)
         self.kafka = Kafka(self.size, settings, default_directory(), secure, [*JAVA, "-cp", f"{JARS}/*"])
         self.callback(self.kafka.close)
+        for node, rack in RACKS.items() if self.size > 1 else ():
+            self.kafka.config(node).write_text(f"{self.kafka.config(node).read_text()}broker.rack={rack}\n")
         self.kafka.start()
         self.addresses, self.secure_address = self.kafka.clients, self.kafka.sasl_clients.get(1)
 
@@ -136,6 +139,9 @@ class KafkaBrokers(Brokers):
 
 class BalancedCluster(SteadyCluster):
     BALANCER_MODE = "full"
+
+    def peer(self, number, client, rpc):
+        return f'{{ id = {number}, addr = "{client}", rpc_addr = "{rpc}", rack = "{RACKS[number]}" }}'
 
 
 class ChronikBrokers(Brokers):

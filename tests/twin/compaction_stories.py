@@ -5,7 +5,7 @@ tables, and no offsets."""
 import collections
 
 from catalog import story
-from readers import Librdkafka, digest, draw_reader, read_all, reset_group, resume_group
+from readers import Librdkafka, digest, draw_reader, read_all, reset_group, resume_group, summary
 from stage import HOUR
 from waiting import until
 from writers import TransactionalWriter, Writer
@@ -106,6 +106,29 @@ def recent_updates(s):
     await_compaction(s, topic)
     updates = [record.value.decode() for record in read_all(s, topic) if record.offset >= 2 * len(keys)]
     s.note("updates", {value: updates.count(value) for value in ("first", "second", "third")})
+
+
+@story()
+def quiet_table(s):
+    """Nobody writes to a table any more, and its last segment is older than segment.ms. Only chronik compacts that
+    segment. A new reader and a paused one build the same table, and min.compaction.lag.ms spares every update."""
+    configs = {"segment.ms": 24 * HOUR, "retention.ms": -1}
+    plain, spared = (s.topic(suffix, configs=configs | {"min.cleanable.dirty.ratio": 0.01} | more)
+                     for suffix, more in (("plain", {}), ("spared", {"min.compaction.lag.ms": 72 * HOUR})))
+    keys, writer, kind = draw_keys(s), Writer(s), draw_reader(s)
+    deleted = s.random.sample(keys, len(keys) // 3)
+    for topic in (spared, plain):
+        writer.write(topic, [(key, OLD) for key in keys], timestamp=s.hours_ago(50))
+        writer.write(topic, [(key, b"new") for key in keys], timestamp=s.hours_ago(49))
+        writer.write(topic, [(key, None) for key in deleted], timestamp=s.hours_ago(48))
+        s.control.configure(topic, {"cleanup.policy": "compact"})
+    reset_group(s, plain, s.random.randint(0, len(keys)))
+    s.await_retention_check(plain)
+    if s.of_kafka:
+        until(lambda: all(record.value != OLD for record in read_all(s, plain)), "compaction", 0.7)
+    s.note("table of a new reader", table_of(read_all(s, plain)))
+    s.note("table of the paused reader", table_of(resume_group(s, plain, kind)))
+    s.note("spared updates", summary(read_all(s, spared)))
 
 
 @story()

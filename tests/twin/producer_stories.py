@@ -2,6 +2,7 @@
 """Producers with the settings that tuning guides advise."""
 
 import kafka
+from brokers import RACKS
 from catalog import story
 from control import LATEST
 from readers import digest, draw_reader, read_all, summary
@@ -70,3 +71,21 @@ def new_topic(s):
     until(lambda: s.control.offset(topic, LATEST) == writer.sent, "the high watermark")
     s.note("replicas", [len(set(partition["replica_nodes"])) for partition in s.control.partitions(topic)])
     s.note("read", summary(read_all(s, topic)))
+
+
+@story(nodes=(3,))
+def racked_topic(s):
+    """The brokers place a topic on racks of different sizes, and it then grows. Each partition spans both racks."""
+    topic, count = s.name("events"), s.draw("partitions", 4, 9, 18)
+    s.topics.append(topic)
+    new = {"name": topic, "num_partitions": count, "replication_factor": 2}
+    s.note("creation", s.control.ask(1, "CreateTopics", 7, topics=[new], timeout_ms=60000)["topics"][0]["error_code"])
+    s.control.await_in_sync(topic)
+    more = {"name": topic, "count": 2 * count, "assignments": None}
+    s.note("growth", s.control.ask(1, "CreatePartitions", 3, topics=[more], timeout_ms=60000)["results"][0]["error_code"])
+    for node in s.nodes:
+        until(lambda node=node: len(s.control.partitions(topic, node)) == 2 * count, "the new partitions")
+    s.control.await_in_sync(topic)
+    s.note("racks", ["".join(sorted(RACKS[node] for node in each["replica_nodes"])) for each in s.control.partitions(topic)])
+    Writer(s).fill(topic, 2 * count, 3)
+    s.note("read", digest(read_all(s, topic, 2 * count)))
