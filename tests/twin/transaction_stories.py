@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Transactional producers, and readers with read_committed."""
 
-import concurrent.futures
-
 import confluent_kafka
+from admin_stories import admin_client, result_of
 from catalog import story
 from control import LATEST
 from readers import Librdkafka, digest, read_all, summary
@@ -61,8 +60,7 @@ def zombie(s):
 @story()
 def purged_topic(s):
     """An application deletes the records that it has processed, as Kafka Streams does, while a transaction is open.
-    An operator then deletes all of them, a moment or several seconds before that transaction ends. Its tool retries
-    after a timeout, as the Java client does."""
+    An operator then deletes records of that transaction, which goes on, and commits or aborts."""
     topic, plain, writer = s.topic("repartition"), Writer(s), TransactionalWriter(s)
     for number, age in enumerate([1, *range(20, 1, -1)]):
         plain.write(topic, [(None, numbered(number))], timestamp=s.hours_ago(age))
@@ -73,12 +71,13 @@ def purged_topic(s):
         records = reader.assign({0: s.control.offset(topic, MAX_TIMESTAMP)}).read_to_end()
         s.note("the largest timestamp leads to the newest record", numbered(19) in [each.value for each in records])
     s.note("read", summary(read_all(s, topic, settings={"isolation.level": "read_uncommitted"})))
-    end = s.control.offset(topic, LATEST)
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        deletion = pool.submit(s.control.delete_records, topic, end)
-        concurrent.futures.wait([deletion], timeout=s.draw("seconds until the commit", 1, 7))
-        writer.end(commit=True)
-        s.note("deletion of all records", deletion.result())
+    offset = s.control.offset(topic, LATEST) - s.draw("records of the transaction that stay", 0, 2)
+    tool = admin_client(s)
+    deletion = result_of(tool.delete_records([confluent_kafka.TopicPartition(topic, 0, offset)],
+                                             request_timeout=DEADLINE, operation_timeout=DEADLINE / 3))
+    s.note("deletion into the transaction", getattr(deletion, "low_watermark", deletion))
+    writer.write(topic, [(None, b"still open")])
+    writer.end(s.draw("commit", True, False))
     writer.begin(topic, [(None, b"later")])
     writer.end(commit=True)
     s.note("read afterwards", values(read_all(s, topic)))
