@@ -37,7 +37,7 @@ def locked_application(s):
     own, foreign, operator = s.topic("own"), s.topic("foreign"), admin_client(s)
     user = s.name("user").ljust(s.draw("length of the name", 40, 900), "x")
     add_user(operator, user)
-    allow(operator, user, admin.ResourceType.TOPIC, foreign, host="localhost")
+    s.note("grant to a host name", allow(operator, user, admin.ResourceType.TOPIC, foreign, host="localhost"))
     s.note("grants", [allow(operator, user, admin.ResourceType.GROUP, s.name("group")),
                       allow(operator, user, admin.ResourceType.TOPIC, own, host="127.0.0.1")])
     s.topic("barrier")  # Kafka applies the earlier changes before it shows a later topic
