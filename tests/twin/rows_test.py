@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: no difference from Apache Kafka is listed without its effect on an application.
 
-Method: the last cell of each row must name stories that exist, or say what the user must do.
+Method: the last cell of each row must name stories that exist, or say what the user must do about a consequence of Raft.
 """
 
 import pathlib
@@ -25,7 +25,7 @@ def rows(text):
 def is_explained(effect):
     if re.fullmatch(r"None: `\w+`(, `\w+`)*", effect):
         return set(re.findall(r"`(\w+)`", effect)) <= catalog.load().keys()
-    return re.fullmatch(r"(Raft|Workaround): \w.+\.", effect) is not None
+    return re.fullmatch(r"Raft: \w.+\.", effect) is not None
 
 
 class Rows(unittest.TestCase):
@@ -35,9 +35,10 @@ class Rows(unittest.TestCase):
             self.assertTrue(found, f"{page} has no table of differences")
             self.assertEqual({area: effect for area, effect in found.items() if not is_explained(effect)}, {}, page)
 
-    def test_a_missing_effect_and_an_unknown_story_are_noticed(self):
+    def test_a_missing_effect_an_unknown_story_and_a_workaround_are_noticed(self):
         table = "| area | effect |\n|---|---|\n| a | None: `replay` |\n| b | None: `unwritten` |\n| c | Accepts it. |\n"
-        self.assertEqual([area for area, effect in rows(table) if not is_explained(effect)], ["b", "c"])
+        table += "| d | Workaround: avoid it. |\n| e | Raft: keep three replicas. |\n"
+        self.assertEqual([area for area, effect in rows(table) if not is_explained(effect)], ["b", "c", "d"])
 
 
 if __name__ == "__main__":
