@@ -106,7 +106,7 @@ std::optional<Offset> CheckReplica(World& world, Client& client, size_t slot, co
     if (!scan || !world.ledger.partitions.contains(ref.group)) return std::nullopt;
     scan->archive_end = archive_end;
     const replica::Replica* const replica = client.ReplicaAt(slot, ref.group);
-    if (replica != nullptr && replica->raft() != nullptr) scan->term = replica->raft()->term();
+    if (replica != nullptr) scan->term = replica->soft_state().term;
     scan->end = std::min(scan->end, archive_end.value_or(scan->end));
     const std::string where = (archive_end ? "the restored node" : "broker " + std::to_string(slot + 1)) + ": ";
     if (const Status checked = world.ledger.Check(ref.group, *scan, client.Now()); !checked.ok()) {
