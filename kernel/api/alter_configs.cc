@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // AlterConfigs (key 33) and IncrementalAlterConfigs (key 44): changes the configs of topics and groups, the dynamic
-// configs of brokers, and this broker's log level.
+// configs of brokers, and this broker's log levels.
 #include "kernel/protocol/generated/alter_configs.h"
 
 #include <algorithm>
@@ -14,7 +14,7 @@
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
 #include "kernel/base/gather.h"
-#include "kernel/base/log.h"
+#include "kernel/base/logger_levels.h"
 #include "kernel/planner/config_plan.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 
@@ -72,23 +72,25 @@ struct ConfigBatch {
   std::vector<size_t> places;
 };
 
-// As in Kafka, the level belongs to one process, and is not stored.
-Status ChangeLogLevel(const Call& call, const model::TopicConfigChange& change, bool validate_only) {
-  static const std::map<std::string, LogLevel> kLevels = {{"TRACE", LogLevel::kDebug}, {"DEBUG", LogLevel::kDebug},
-                                                          {"INFO", LogLevel::kInfo},   {"WARN", LogLevel::kWarn},
-                                                          {"ERROR", LogLevel::kError}, {"FATAL", LogLevel::kError}};
+Status CheckLoggerChange(const model::ConfigChange& change) {
+  const auto& [name, how, value] = change;
+  if (how != How::kSet && how != How::kDelete) return Refusal("the level of '" + name + "' can only be set or deleted");
+  if (std::ranges::count(LoggerLevels::Names(), name) == 0)
+    return Error{ErrorCode::kInvalidConfig, "there is no logger '" + name + "'"};
+  if (how == How::kDelete) return name != kRootLogger ? Status() : Refusal("the level of 'root' cannot be deleted");
+  if (ParseLoggerLevel(value.value_or(""))) return {};
+  return Error{ErrorCode::kInvalidConfig,
+               "'" + value.value_or("") + "' is not TRACE, DEBUG, INFO, WARN, ERROR or FATAL"};
+}
+
+// As in Kafka, the levels belong to one process, and are not stored.
+Status ChangeLogLevels(const Call& call, const model::TopicConfigChange& change, bool validate_only) {
   if (change.topic != std::to_string(call.broker.cluster.settings().node_id.value))
     return Refusal("ask broker " + change.topic + " itself");
-  if (change.changes.empty()) return {};
-  const auto& [name, how, value] = change.changes.front();
-  if (name != kRootLogger || change.changes.size() > 1)
-    return Error{ErrorCode::kInvalidConfig, "the only logger is root"};
-  if (how != How::kSet) return Refusal("the level of the root logger can only be set");
-  const auto level = kLevels.find(value.value_or(""));
-  if (level == kLevels.end())
-    return Error{ErrorCode::kInvalidConfig,
-                 "'" + value.value_or("") + "' is not TRACE, DEBUG, INFO, WARN, ERROR or FATAL"};
-  if (!validate_only) SetLogLevel(level->second);
+  for (const model::ConfigChange& one : change.changes) CHRONIK_RETURN_IF_ERROR(CheckLoggerChange(one));
+  if (validate_only) return {};
+  for (const auto& [name, how, value] : change.changes)
+    SetLoggerLevel(name, how == How::kSet ? ParseLoggerLevel(value.value_or("")) : std::nullopt);
   return {};
 }
 
@@ -113,7 +115,7 @@ std::string DescribeConfigChange(int8_t type, const metadata::ConfigResource* ro
 // The changes of a request, by the way that they take.
 struct ConfigChanges {
   Status Add(const Call& call, int8_t type, model::TopicConfigChange change, size_t place, bool validate_only) {
-    if (type == kLoggerResource) return ChangeLogLevel(call, change, validate_only);
+    if (type == kLoggerResource) return ChangeLogLevels(call, change, validate_only);
     if (type == kGroupResource) {
       auto command = planner::PlanGroupConfigs(*call.broker.cluster.image(), call.services.rows().group_configs,
                                                change.topic, change.changes, change.replace);

@@ -66,7 +66,4 @@ ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::
 ConfigValues GroupConfigValues(const metadata::MetadataImage& image, const std::string& group,
                                const metadata::ConfigKey& key);
 
-// The broker has one logger, whose level Kafka's tools set under this name (KIP-412).
-inline constexpr std::string_view kRootLogger = "root";
-
 }  // namespace chronik::api

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// DescribeConfigs (key 32): the configs of topics, of groups, and of this broker and its logger, with their origin and
+// DescribeConfigs (key 32): the configs of topics, of groups, and of this broker and its loggers, with their origin and
 // documentation.
 #include "kernel/protocol/generated/describe_configs.h"
 
@@ -10,7 +10,7 @@
 #include "kernel/api/config_values.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
-#include "kernel/base/log.h"
+#include "kernel/base/logger_levels.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/link.h"
@@ -138,13 +138,12 @@ struct ConfigDescriber {
 
   Status OfLogger() const {
     CHRONIK_RETURN_IF_ERROR(CheckOwnId());
-    const char* const level = LogEnabled(LogLevel::kDebug)  ? "DEBUG"
-                              : LogEnabled(LogLevel::kInfo) ? "INFO"
-                              : LogEnabled(LogLevel::kWarn) ? "WARN"
-                                                            : "ERROR";
-    Add({kRootLogger, metadata::ConfigType::kString, "", "", metadata::ConfigUse::kHonoured,
-         "The log level, until the broker restarts."},
-        {{"", level, ConfigSource::kDynamicLogger}});
+    const LoggerLevels levels = CurrentLoggerLevels();
+    for (const std::string_view logger : LoggerLevels::Names()) {
+      Add({logger, metadata::ConfigType::kString, "", "", metadata::ConfigUse::kHonoured,
+           "The log level, until the broker restarts."},
+          {{"", std::string(NameOf(levels.OfLogger(logger))), ConfigSource::kDynamicLogger}});
+    }
     return {};
   }
 

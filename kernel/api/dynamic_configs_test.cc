@@ -79,5 +79,26 @@ TEST_F(DynamicConfigsTest, TheLogLevelChanges) {
   EXPECT_EQ(Shown(kLoggerResource, "1", "root").first, "WARN");
 }
 
+TEST_F(DynamicConfigsTest, ALoggerOfKafkaControlsItsPartOfTheLog) {
+  static std::vector<std::string> lines;
+  const auto logged = [] {
+    lines.clear();
+    SetLogSink([](LogLevel, const char*, int, std::string_view text) { lines.emplace_back(text); });
+    CHRONIK_LOG(kDebug) << "a line of kernel/api";
+    SetLogSink(nullptr);
+    return !lines.empty();
+  };
+  ASSERT_EQ(Change(kLoggerResource, "1", "kafka.controller", "DEBUG"), 0);
+  EXPECT_FALSE(logged());
+  ASSERT_EQ(Change(kLoggerResource, "1", "kafka.server", "TRACE"), 0);
+  EXPECT_TRUE(logged());
+  EXPECT_EQ(Shown(kLoggerResource, "1", "kafka.server.KafkaApis").first, "TRACE");
+  for (const char* logger : {"kafka.controller", "kafka.server"})
+    ASSERT_EQ(Change(kLoggerResource, "1", logger, std::nullopt), 0);
+  EXPECT_FALSE(logged());
+  EXPECT_EQ(Change(kLoggerResource, "1", "kafka.nothing", "INFO"), Code(KafkaError::kInvalidConfig));
+  EXPECT_EQ(Change(kLoggerResource, "1", "root", std::nullopt), Code(KafkaError::kInvalidRequest));
+}
+
 }  // namespace
 }  // namespace chronik::api

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "kernel/base/log.h"
+#include "kernel/base/logger_levels.h"
 
 namespace chronik::host {
 namespace {
@@ -116,8 +117,9 @@ bool HostSide::PassLogLine(uint32_t* left_out) {
 
 void HostSide::WriteLog(int32_t level, std::string_view message, const char* file, int32_t line) {
   uint32_t left_out = 0;
-  if (!LogEnabled(LevelOf(level)) || !PassLogLine(&left_out)) return;
-  internal::LogLine out(LevelOf(level), file != nullptr ? file : plugin_->id.c_str(), line);
+  if (file == nullptr) file = plugin_->id.c_str();
+  if (!LogEnabledIn(file, LevelOf(level)) || !PassLogLine(&left_out)) return;
+  internal::LogLine out(LevelOf(level), file, line);
   out.stream() << '[' << (kind_.empty() ? plugin_->id : kind_) << "] ";
   if (level == CHR_LOG_HOST_MISBEHAVED) out.stream() << "the host misbehaved: ";
   if (left_out > 0) out.stream() << '(' << left_out << " lines left out before) ";

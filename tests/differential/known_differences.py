@@ -154,10 +154,11 @@ SECURITY = [
         r"IncrementalAlterConfigs .*error_code",
         lambda d: (d.kafka, d.chronik) == (42, 0) and config_of(d)[0] == 4 and d.request["resources"][0]["resource_name"] == "2",
     ),
+    # Kafka has the logger of a class only with a logging backend, and the recorded one runs without.
     Known(
         "Loggers",
         r"IncrementalAlterConfigs .*error_code",
-        lambda d: (d.kafka, d.chronik) == (0, 40) and config_of(d)[0] == 8 and config_of(d)[1] != "root",
+        lambda d: (d.kafka, d.chronik) == (40, 0) and config_of(d)[:2] == (8, "kafka.server.KafkaApis"),
     ),
     Known(
         "Group configs",
