@@ -8,6 +8,7 @@
 #include "kernel/api/table.h"
 #include "kernel/base/log.h"
 #include "kernel/base/printable.h"
+#include "kernel/metadata/long_names.h"
 #include "kernel/protocol/generated/create_acls.h"
 #include "kernel/protocol/generated/delete_acls.h"
 #include "kernel/protocol/generated/describe_acls.h"
@@ -112,6 +113,7 @@ void HandleCreateAcls(CallPtr call) {
     return call->Reply(response);
   }
   metadata::ChangeAcls change;
+  const metadata::ClusterVersion version = call->broker.cluster.image()->cluster_version();
   bool warned = false;
   for (size_t i = 0; i < request.creations.size(); ++i) {
     const auto& wire = request.creations[i];
@@ -120,7 +122,9 @@ void HandleCreateAcls(CallPtr call) {
         {static_cast<ResourceType>(wire.resource_type), static_cast<PatternType>(wire.resource_pattern_type),
          wire.resource_name},
         {wire.host, static_cast<AclOperation>(wire.operation), static_cast<AclPermission>(wire.permission_type)}};
-    if (const Status valid = security::CheckAcl(acl); !valid.ok()) {
+    Status valid = security::CheckAcl(acl);
+    if (valid.ok()) valid = metadata::CheckLongNames(metadata::ChangeAcls{{acl}, {}}, version);
+    if (!valid.ok()) {
       SetError(response.results[i], valid.error());
       continue;
     }

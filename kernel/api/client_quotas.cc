@@ -9,6 +9,7 @@
 
 #include "kernel/api/client_change.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/long_names.h"
 #include "kernel/protocol/generated/alter_client_quotas.h"
 #include "kernel/protocol/generated/describe_client_quotas.h"
 #include "kernel/security/address.h"
@@ -70,8 +71,8 @@ Result<QuotaEntity> ReadEntity(const std::vector<AlterClientQuotasRequest::Entit
     const security::EntityPart* const part = PartNamed(type);
     if (part == nullptr || !(entity.*part->member).absent())
       return InvalidQuota("the entity type '" + type + "' is unknown or repeated");
-    if (name && (name->empty() || name->size() > metadata::kMaxNameBytes))
-      return InvalidQuota("the name of an entity has 1 to " + std::to_string(metadata::kMaxNameBytes) + " bytes");
+    if (name && (name->empty() || name->size() > metadata::kMaxLongNameBytes))
+      return InvalidQuota("the name of an entity has 1 to " + std::to_string(metadata::kMaxLongNameBytes) + " bytes");
     if (type == "ip" && name && !security::CanonicalAddress(*name))
       return InvalidQuota("'" + *name + "' is no IP address");
     entity.*part->member = QuotaNameOf(type, name);
@@ -90,10 +91,12 @@ Status CheckRate(metadata::QuotaKind kind, double rate) {
                       std::to_string(rate));
 }
 
-Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryData& entry) {
+Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryData& entry,
+                                          const metadata::MetadataImage& image) {
   Result<QuotaEntity> entity = ReadEntity(entry.entity);
   if (!entity.ok()) return entity.error();
   metadata::ChangeQuotas change{*std::move(entity), {}};
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckLongNames(change, image.cluster_version()));
   for (const auto& [key, rate, remove] : entry.ops) {
     const Result<metadata::QuotaKind> kind = security::QuotaKindOf(change.entity, key);
     if (!kind.ok() && remove) continue;  // it is not set
@@ -151,7 +154,8 @@ void HandleAlterClientQuotas(CallPtr call) {
   for (const auto& entry : request.entries) {
     auto& result = response.entries.emplace_back();
     for (const auto& [type, name] : entry.entity) result.entity.push_back({type, name});
-    Result<metadata::ChangeQuotas> change = allowed.ok() ? ReadChange(entry) : allowed.error();
+    Result<metadata::ChangeQuotas> change =
+        allowed.ok() ? ReadChange(entry, *call->broker.cluster.image()) : allowed.error();
     if (change.ok() && !seen.insert(change->entity).second) change = InvalidQuota("the entity is named more than once");
     if (!change.ok()) {
       SetError(result, change.error());

@@ -5,6 +5,7 @@
 
 #include "kernel/api/client_change.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/long_names.h"
 #include "kernel/protocol/generated/alter_user_scram_credentials.h"
 #include "kernel/protocol/generated/describe_user_scram_credentials.h"
 #include "kernel/security/scram.h"
@@ -78,6 +79,8 @@ void AlterUsers(CallPtr call, const AlterUserScramCredentialsRequest& request, c
   AlterUserScramCredentialsResponse response;
   ClientCommands commands;
   for (auto& [name, change] : users) {
+    if (const Status fits = metadata::CheckLongNames(change.command, image->cluster_version()); !fits.ok())
+      change.Refuse(KafkaError::kUnacceptableCredential, fits.error().message);
     response.results.push_back({name, protocol::ToInt16(change.error), change.why});
     if (!allowed.ok() || change.error != KafkaError::kNone) continue;
     for (const auto& [mechanism, credential] : change.command.credentials) {

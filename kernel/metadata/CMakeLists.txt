@@ -3,7 +3,7 @@
 chronik_library(chronik_metadata
   SOURCES acl_table.cc apply.cc broker_config.cc client_state.cc client_wire.cc cluster_version.cc command.cc config_value.cc
           datacenters.cc dynamic_config.cc image.cc image_editor.cc kept_topic.cc link.cc link_claims.cc link_cut.cc
-          replication_throttle.cc snapshot.cc topic_config.cc topic_config_keys.cc topic_name.cc topic_restore.cc
+          long_names.cc replication_throttle.cc snapshot.cc topic_config.cc topic_config_keys.cc topic_name.cc topic_restore.cc
   PUBLIC chronik_base)
 chronik_test(metadata_test
   SOURCES apply_test.cc command_test.cc datacenters_test.cc replay_test.cc sorted_map_test.cc

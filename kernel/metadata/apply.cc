@@ -13,6 +13,7 @@
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link_claims.h"
+#include "kernel/metadata/long_names.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/metadata/topic_restore.h"
@@ -558,6 +559,7 @@ struct Applier {
     CHRONIK_RETURN_IF_ERROR(CheckAclsUnclaimed(image, c));
     ClientState state = image.clients();
     for (const ClientCommand& command : c.commands) CHRONIK_RETURN_IF_ERROR(state.Apply(command));
+    CHRONIK_RETURN_IF_ERROR(CheckRoomForLongNames(c.commands, state));
     ImageEditor editor(image);
     editor.SetClients(std::move(state));
     return Done(&editor, ClientSettingsChanged{});

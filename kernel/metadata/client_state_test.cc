@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "kernel/metadata/client_wire.h"
+#include "kernel/metadata/long_names.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/metadata/test_images.h"
 
@@ -60,9 +61,31 @@ TEST(ClientState, RemovalsLeaveNothingAndOlderImagesUnchanged) {
   EXPECT_TRUE(before->clients().AsCommands() == OneOfEach().commands);
 }
 
+TEST(ClientState, LongNamesNeedTheirVersionAndShareALimit) {
+  const auto user = [](size_t number, bool exists = true) {
+    const auto credential = exists ? std::optional(ScramCredential{"salt", 4096, "stored", "server"}) : std::nullopt;
+    std::string name = std::to_string(number);
+    name.resize(kMaxLongNameBytes, 'x');
+    return ChangeUser{name, {{ScramMechanism::kSha512, credential}}};
+  };
+  const ChangeClients acl{{ChangeAcls{{AclOn(std::string(kMaxLongNameBytes, 'x'))}, {}}}};
+  ImagePtr image = AtSecurityVersion();
+  MustApply(&image, SetClusterVersion{kLongNamesVersion - 1, {image->ReplicaOf(NodeId(1))}});
+  EXPECT_EQ(Apply(*image, acl).error().code, ErrorCode::kUnsupportedVersion);
+  MustApply(&image, SetClusterVersion{kLongNamesVersion, {image->ReplicaOf(NodeId(1))}});
+  ChangeClients users;
+  for (size_t i = 0; i < kMaxBytesOfLongNames / kMaxLongNameBytes; ++i) users.commands.emplace_back(user(i));
+  MustApply(&image, users);
+  EXPECT_EQ(Apply(*image, acl).error().code, ErrorCode::kPolicyViolation);
+  MustApply(&image, OneOfEach());
+  MustApply(&image, ChangeClients{{user(0, false)}});
+  MustApply(&image, acl);
+  EXPECT_TRUE(**DecodeImage(EncodeImage(*image)) == *image);
+}
+
 TEST(ClientState, WhatAReplicaCouldNotDecodeIsRefused) {
   for (const ClientCommand& bad : std::vector<ClientCommand>{
-           ChangeAcls{{AclOn("")}, {}}, ChangeAcls{{AclOn(std::string(kMaxNameBytes + 1, 'x'))}, {}},
+           ChangeAcls{{AclOn("")}, {}}, ChangeAcls{{AclOn(std::string(kMaxLongNameBytes + 1, 'x'))}, {}},
            ChangeGroupConfigs{std::string(kMaxNameBytes + 1, 'g'), {}},
            ChangeQuotas{{}, {{QuotaKind::kMutations, -1.0}}}}) {
     EXPECT_FALSE(CheckStorable(bad).ok());

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/metadata/command_wire.h"
+#include "kernel/metadata/long_names.h"
 
 namespace chronik::metadata {
 namespace {
@@ -83,13 +84,14 @@ Enum TakeEnum(WireReader* in, Enum first, Enum last) {
 }
 
 std::string TakeName(WireReader* in) { return in->TakeString(kMaxNameBytes); }
+std::string TakeLongName(WireReader* in) { return in->TakeString(kMaxLongNameBytes); }
 
 std::vector<Acl> TakeAcls(WireReader* in) {
   std::vector<Acl> acls(in->TakeCount(in->left(), kMinAclBytes));
   for (auto& [principal, resource, grant] : acls) {
-    principal = TakeName(in);
+    principal = TakeLongName(in);
     resource = {TakeEnum(in, ResourceType::kTopic, ResourceType::kUser),
-                TakeEnum(in, PatternType::kLiteral, PatternType::kPrefixed), TakeName(in)};
+                TakeEnum(in, PatternType::kLiteral, PatternType::kPrefixed), TakeLongName(in)};
     grant = {TakeName(in), TakeEnum(in, AclOperation::kAll, AclOperation::kTwoPhaseCommit),
              TakeEnum(in, AclPermission::kDeny, AclPermission::kAllow)};
     if (resource.name.empty()) in->Fail();
@@ -109,8 +111,8 @@ ScramCredential TakeCredential(WireReader* in) {
   return credential;
 }
 
-QuotaName TakeQuotaName(WireReader* in) {
-  QuotaName part{TakeEnum(in, QuotaName::Match::kAbsent, QuotaName::Match::kExact), TakeName(in)};
+QuotaName TakeQuotaName(WireReader* in, std::string (*take_name)(WireReader*)) {
+  QuotaName part{TakeEnum(in, QuotaName::Match::kAbsent, QuotaName::Match::kExact), take_name(in)};
   if (part.match != QuotaName::Match::kExact && !part.name.empty()) in->Fail();
   return part;
 }
@@ -153,10 +155,11 @@ void PutClientCommand(WireWriter* out, const ClientCommand& command) { std::visi
 ClientCommand TakeClientCommand(WireReader* in) {
   switch (static_cast<ClientCommandType>(in->Take<uint8_t>())) {
     case ClientCommandType::kAcls: return ChangeAcls{TakeAcls(in), TakeAcls(in)};
-    case ClientCommandType::kUser: return ChangeUser{TakeName(in), TakeChanges(in, TakeMechanism, TakeCredential)};
+    case ClientCommandType::kUser: return ChangeUser{TakeLongName(in), TakeChanges(in, TakeMechanism, TakeCredential)};
     case ClientCommandType::kQuotas:
-      return ChangeQuotas{{TakeQuotaName(in), TakeQuotaName(in), TakeQuotaName(in)},
-                          TakeChanges(in, TakeQuotaKind, TakeRate)};
+      return ChangeQuotas{
+          {TakeQuotaName(in, TakeLongName), TakeQuotaName(in, TakeLongName), TakeQuotaName(in, TakeName)},
+          TakeChanges(in, TakeQuotaKind, TakeRate)};
     case ClientCommandType::kGroupConfigs: return ChangeGroupConfigs{TakeName(in), TakeChanges(in, TakeName, TakeName)};
     case ClientCommandType::kResourceConfigs:
       return ChangeResourceConfigs{{in->Take<int8_t>(), TakeName(in)}, TakeChanges(in, TakeName, TakeName)};

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include "kernel/metadata/client_wire.h"
 #include "kernel/metadata/command_wire.h"
+#include "kernel/metadata/long_names.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::metadata {
@@ -504,8 +505,11 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
     return require("the balancer");
   if (std::holds_alternative<SetBrokerListeners>(command))
     return RequireVersion(current, kSecurityVersion, "broker.listeners");
-  if (std::holds_alternative<ChangeClients>(command))
-    return RequireVersion(current, kSecurityVersion, "a change of users, ACLs, quotas or group configs");
+  if (const auto* const clients = std::get_if<ChangeClients>(&command)) {
+    CHRONIK_RETURN_IF_ERROR(
+        RequireVersion(current, kSecurityVersion, "a change of users, ACLs, quotas or group configs"));
+    return CheckLongNames(clients->commands, current);
+  }
   if (std::holds_alternative<SetBrokerDatacenter>(command) || std::holds_alternative<StretchCluster>(command) ||
       std::holds_alternative<SetPrimaryDatacenter>(command) || std::holds_alternative<SetMetadataVoters>(command))
     return RequireVersion(current, kDatacenterVersion, "cluster.datacenters");

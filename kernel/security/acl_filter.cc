@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "kernel/metadata/long_names.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/security/acl_names.h"
 #include "kernel/security/address.h"
@@ -20,9 +21,9 @@ Status CheckPart(Enum value, Enum lowest, const char* what) {
   return InvalidAcl(std::string("the ") + what + " cannot be " + shown);
 }
 
-Status CheckLength(std::string_view text, const char* what) {
-  if (!text.empty() && text.size() <= metadata::kMaxNameBytes) return {};
-  return InvalidAcl(std::string(what) + " has 1 to " + std::to_string(metadata::kMaxNameBytes) + " bytes, not " +
+Status CheckLength(std::string_view text, const char* what, size_t most = metadata::kMaxLongNameBytes) {
+  if (!text.empty() && text.size() <= most) return {};
+  return InvalidAcl(std::string(what) + " has 1 to " + std::to_string(most) + " bytes, not " +
                     std::to_string(text.size()));
 }
 
@@ -57,7 +58,7 @@ Status CheckAcl(const metadata::Acl& acl) {
   CHRONIK_RETURN_IF_ERROR(CheckPart(grant.permission, metadata::AclPermission::kDeny, "permission"));
   CHRONIK_RETURN_IF_ERROR(CheckLength(resource.name, "a resource name"));
   CHRONIK_RETURN_IF_ERROR(CheckPrincipal(principal));
-  CHRONIK_RETURN_IF_ERROR(CheckLength(grant.host, "a host"));
+  CHRONIK_RETURN_IF_ERROR(CheckLength(grant.host, "a host", metadata::kMaxNameBytes));
   if (resource.type == metadata::ResourceType::kCluster && resource.name != metadata::kClusterResource)
     return InvalidAcl("the cluster's name in an ACL is kafka-cluster, not '" + resource.name + "'");
   // A host name would never match, and a DENY that never matches is a hole.

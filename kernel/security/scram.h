@@ -14,7 +14,7 @@ namespace chronik::security {
 inline constexpr int32_t kMinScramIterations = 4096;
 inline constexpr int32_t kMaxScramIterations = 16384;
 inline constexpr size_t kSaltBytes = 24;
-inline constexpr size_t kMaxUserBytes = 1000;  // leaves room for "User:" in a principal
+inline constexpr size_t kMaxUserBytes = 32762;  // leaves room for "User:" in a principal
 
 std::string_view ScramName(metadata::ScramMechanism mechanism);
 // The size of a salted password.

@@ -40,11 +40,6 @@ def group_is_empty(d):
     return "" in (d.request.get("key"), d.request.get("group_id"))
 
 
-def has_long_name(d):
-    """The transcript shortens a long text to its beginning and its length."""
-    return any(int(length) > 1024 for length in re.findall(r"\.\.\. \((\d+)\)", str(d.request)))
-
-
 def acl_numbers(d):
     """The values of the enumerations in the ACLs or filters of a request."""
     entries = d.request.get("creations") or d.request.get("filters") or [d.request]
@@ -100,12 +95,6 @@ SECURITY = [
         "Host of an ACL",
         r"CreateAcls results.error_code",
         lambda d: (d.kafka, d.chronik) == (0, 42) and any(acl["host"] in ("", "localhost") for acl in d.request["creations"]),
-        True,
-    ),
-    Known(
-        "Long names",
-        r"(CreateAcls|AlterClientQuotas|AlterUserScramCredentials) .*error_code",
-        lambda d: d.kafka == 0 and d.chronik in (42, 93) and has_long_name(d),
         True,
     ),
     Known("Invalid ACLs and filters", r"(Create|Describe|Delete)Acls ", lambda d: d.kafka is None and 0 in acl_numbers(d), True),

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kernel/metadata/link_claims.h"
+#include "kernel/metadata/long_names.h"
 
 namespace chronik::link {
 namespace {
@@ -36,6 +37,11 @@ bool PlanAcls(const Round& round, Plan& plan) {
   std::set<metadata::Acl> wanted = round.catalog.acls;
   if (const size_t count = std::erase_if(wanted, IsAboutCluster))
     notes.push_back(std::to_string(count) + " ACLs on the cluster itself are not copied");
+  std::erase_if(wanted, [&](const metadata::Acl& acl) {
+    const Status fits = metadata::CheckLongNames(metadata::ChangeAcls{{acl}, {}}, round.image.cluster_version());
+    if (!fits.ok()) plan.remarks.problems.push_back(SubjectOf(acl) + " is not copied: " + fits.error().message);
+    return !fits.ok();
+  });
   std::set<metadata::Acl> here;
   round.image.clients().acls.ForEach([&](const metadata::Acl& acl) {
     here.insert(acl);
