@@ -137,7 +137,7 @@ TEST_F(AlterConfigsTest, ThrottlesOfABrokerOverrideThoseOfAllAndOutliveARestart)
     return configs.empty() ? "unset"
                            : configs[0].value.value_or("") + " from " + std::to_string(configs[0].config_source);
   };
-  EXPECT_EQ(alter("1", kSet, "0"), Code(KafkaError::kInvalidRequest));
+  EXPECT_EQ(alter("1", kSet, "-1"), Code(KafkaError::kInvalidRequest));
   EXPECT_EQ(alter("7", kSet, "1"), Code(KafkaError::kInvalidRequest));
   EXPECT_EQ(described(), "unset");
   EXPECT_EQ(alter("", kSet, "100"), 0);

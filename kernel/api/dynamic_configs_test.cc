@@ -2,6 +2,7 @@
 // Goal: the configs of brokers, groups and the logger take effect while the broker runs.
 #include "kernel/api/config_values.h"
 #include "kernel/api/test_api.h"
+#include "kernel/metadata/replication_throttle.h"
 
 namespace chronik::api {
 namespace {
@@ -69,6 +70,15 @@ TEST_F(DynamicConfigsTest, AGroupHasItsOwnHeartbeatIntervalAndSessionTimeout) {
   broker_->threads.Advance(std::chrono::seconds(4));
   EXPECT_EQ(Beat("quick", quick.member_epoch).error_code, Code(KafkaError::kUnknownMemberId));
   EXPECT_EQ(Beat("usual", usual.member_epoch).error_code, 0);
+}
+
+TEST_F(DynamicConfigsTest, AThrottleOfZeroIsTheLowestRate) {
+  const auto rate = [this] {
+    return metadata::ThrottledRate(broker_->image(), NodeId(1), metadata::kLeaderThrottledRate);
+  };
+  EXPECT_EQ(rate(), 0U) << "no limit";
+  ASSERT_EQ(Change(kBrokerResource, "1", metadata::kLeaderThrottledRate, "0"), 0);
+  EXPECT_EQ(rate(), 1U);
 }
 
 TEST_F(DynamicConfigsTest, TheLogLevelChanges) {

@@ -43,8 +43,6 @@ Permission PermissionOf(int8_t key_type) {
 Coordinator Find(const Call& call, const std::string& key, int8_t key_type) {
   if (const int16_t denied = call.access.Check(PermissionOf(key_type), key))
     return Refusal(key, static_cast<KafkaError>(denied), kDeniedMessage);
-  if (key.empty() && key_type == kTransaction)
-    return Refusal(key, KafkaError::kInvalidRequest, "a transactional id is not empty");
   const auto partition = PartitionOf(call, key, key_type);
   const model::LeaderInfo leader = partition ? call.broker.cluster.leader(partition->group) : model::LeaderInfo{};
   const metadata::ImagePtr image = call.broker.cluster.image();

@@ -55,8 +55,7 @@ void AddUpsertion(const AlterUserScramCredentialsRequest::ScramCredentialUpserti
                              std::to_string(security::kMaxScramIterations) + ", not " +
                              std::to_string(wire.iterations));
   }
-  if (wire.salt.empty() || wire.salt.size() > metadata::kMaxNameBytes ||
-      wire.salted_password.size() != security::ScramKeyBytes(mechanism))
+  if (wire.salt.size() > metadata::kMaxNameBytes || wire.salted_password.size() != security::ScramKeyBytes(mechanism))
     return change.Refuse(KafkaError::kUnacceptableCredential, "the salt or the salted password has a wrong length");
   *credential = security::CredentialOfSalted(mechanism, wire.salted_password.text(), std::string(wire.salt.text()),
                                              wire.iterations);

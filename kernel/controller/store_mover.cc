@@ -149,7 +149,7 @@ void StoreMover::WatchLag(const Replicas::mapped_type& replica) {
 
 uint64_t StoreMover::Rate() const {
   const auto dynamic = metadata::DynamicInteger(*context_.state().image, context_.self(), metadata::kStoreMoveRate);
-  return dynamic ? static_cast<uint64_t>(*dynamic) : context_.settings.recovery_bytes_per_second;
+  return dynamic ? std::max<uint64_t>(static_cast<uint64_t>(*dynamic), 1) : context_.settings.recovery_bytes_per_second;
 }
 
 void StoreMover::MoveNext() {

@@ -43,8 +43,7 @@ ConsumerProtocol::Refusal ConsumerProtocol::CheckRequest(const ConsumerGroupHear
     if (!pattern) return {GroupError::kInvalidRegularExpression, pattern.error().message};
   }
   if (!Joins(request)) return {};
-  if (!request.rebalance_timeout || *request.rebalance_timeout <= Milliseconds(0))
-    return invalid("a joining member must say its rebalance timeout");
+  if (!request.rebalance_timeout) return invalid("a joining member must say its rebalance timeout");
   if (!request.topics && !request.topic_pattern) return invalid("a joining member must say its topics");
   if (!request.owned || !request.owned->empty()) return invalid("a joining member owns no partitions");
   return {};

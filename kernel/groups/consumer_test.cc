@@ -70,6 +70,17 @@ TEST_F(Consumers, TheFirstMemberGetsEverything) {
 
 TEST_F(Consumers, AMemberWithoutAnIdGetsOne) { EXPECT_EQ(Beat(JoinConsumer("")).member, "u1"); }
 
+TEST_F(Consumers, AMemberWithARebalanceTimeoutOfZeroStaysUntilItMustRevoke) {
+  HeartbeatOf hasty = JoinConsumer("a");
+  hasty.rebalance_timeout = 0s;
+  ASSERT_EQ(ErrorOf(hasty), GroupError::kNone);
+  c.Advance(1s);
+  Join("b");
+  EXPECT_EQ(ErrorOf(BeatOf("a", 1)), GroupError::kNone);
+  c.Advance(1s);
+  EXPECT_EQ(ErrorOf(BeatOf("a", 1)), GroupError::kUnknownMemberId);
+}
+
 TEST_F(Consumers, ChecksTheRequest) {
   HeartbeatOf beat = JoinConsumer("a");
   beat.group = "";

@@ -14,8 +14,12 @@ namespace {
 constexpr std::string_view kLargestLong = "9223372036854775807";
 constexpr std::string_view kLargestInt = "2147483647";
 
-constexpr ConfigKey Limit(std::string_view name, ConfigType type, std::string_view doc) {
-  return {name, type, type == ConfigType::kLong ? kLargestLong : kLargestInt, {}, ConfigUse::kHonoured, doc, {}, 1};
+constexpr ConfigKey Limit(std::string_view name, std::string_view doc) {
+  return {name, ConfigType::kInt, kLargestInt, {}, ConfigUse::kHonoured, doc, {}, 1};
+}
+
+constexpr ConfigKey Rate(std::string_view name, std::string_view doc) {
+  return {name, ConfigType::kLong, kLargestLong, {}, ConfigUse::kHonoured, doc, {}, 0};
 }
 
 // The cleanup policy and the local retention are checked against a topic's other configs, so each topic sets its own.
@@ -26,11 +30,11 @@ bool HasDynamicDefault(const ConfigKey& key) {
 
 std::vector<ConfigKey> ListDynamicBrokerConfigs() {
   std::vector<ConfigKey> keys = {
-      Limit(kFollowerThrottledRate, ConfigType::kLong,
-            "Bytes per second that this broker's throttled replicas receive while they catch up."),
-      Limit(kLeaderThrottledRate, ConfigType::kLong,
-            "Bytes per second that this broker's throttled leaders send to replicas that catch up."),
-      Limit(kStoreMoveRate, ConfigType::kLong, "Bytes per second that this broker copies between its log stores."),
+      Rate(kFollowerThrottledRate,
+           "Bytes per second that this broker's throttled replicas receive while they catch up."),
+      Rate(kLeaderThrottledRate,
+           "Bytes per second that this broker's throttled leaders send to replicas that catch up."),
+      Rate(kStoreMoveRate, "Bytes per second that this broker copies between its log stores."),
       {kCleanerBackoff,
        ConfigType::kLong,
        "15000",
@@ -41,8 +45,8 @@ std::vector<ConfigKey> ListDynamicBrokerConfigs() {
        100,
        86400000},
       *FindBrokerConfig(kDeleteTopicEnable),
-      Limit(kMaxConnections, ConfigType::kInt, "Client connections at a time; broker.max_connections applies too."),
-      Limit(kMaxConnectionsPerIp, ConfigType::kInt, "Client connections at a time from one IP address.")};
+      Limit(kMaxConnections, "Client connections at a time; broker.max_connections applies too."),
+      Limit(kMaxConnectionsPerIp, "Client connections at a time from one IP address.")};
   for (const ConfigKey& key : TopicConfigKeys()) {
     if (HasDynamicDefault(key)) keys.push_back(*FindBrokerConfig(key.broker_name));
   }

@@ -27,7 +27,9 @@ std::optional<ThrottledReplicas> ParseThrottledReplicas(std::string_view text) {
 }
 
 uint64_t ThrottledRate(const MetadataImage& image, NodeId node, const char* name) {
-  return static_cast<uint64_t>(std::max<int64_t>(0, DynamicInteger(image, node, name).value_or(0)));
+  // The result 0 stands for no limit, so a configured 0 becomes the lowest rate, which holds the copying too.
+  const std::optional<int64_t> rate = DynamicInteger(image, node, name);
+  return rate ? static_cast<uint64_t>(std::max<int64_t>(*rate, 1)) : 0;
 }
 
 }  // namespace chronik::metadata

@@ -77,13 +77,22 @@ std::string WhyNotDynamic(const std::string& name) {
   return "chronik has no broker config " + quoted + "; configuration.md of the manual lists its own settings";
 }
 
-Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change) {
+// Older nodes take a rate of 0 for no limit.
+Status CheckZeroRate(const std::string& name, const std::string& value, metadata::ClusterVersion version) {
+  constexpr metadata::ClusterVersion kZeroRateVersion = 5;
+  const bool is_rate = name.ends_with(".throttled.rate") || name == metadata::kStoreMoveRate;
+  if (!is_rate || metadata::ParseConfigInteger(value) != 0) return {};
+  return metadata::RequireVersion(version, kZeroRateVersion, name + "=0");
+}
+
+Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change, metadata::ClusterVersion version) {
   const auto keys = metadata::DynamicBrokerConfigKeys();
   const auto key = std::ranges::find(keys, change.name, &metadata::ConfigKey::name);
   if (key == keys.end()) return Error{ErrorCode::kInvalidArgument, WhyNotDynamic(change.name)};
   // Kafka answers INVALID_REQUEST to a bad value of a broker config, and INVALID_CONFIG to that of a topic or a group.
   auto value = ScalarValue(*key, change);
-  if (!value.ok()) return Error{ErrorCode::kInvalidArgument, value.error().message};
+  const Status valid = value.ok() ? CheckZeroRate(change.name, *value, version) : Status(value.error());
+  if (!valid.ok()) return Error{ErrorCode::kInvalidArgument, valid.error().message};
   return value;
 }
 
@@ -169,7 +178,7 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
       if (configured && image.broker_configs().at(node).contains(one.name)) command.remove.push_back(one.name);
       continue;
     }
-    const auto value = ValueOfBrokerConfig(one);
+    const auto value = ValueOfBrokerConfig(one, image.cluster_version());
     if (!value.ok()) return value.error();
     command.set.emplace(one.name, *value);
   }

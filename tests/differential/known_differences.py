@@ -36,10 +36,6 @@ def without_empty_topics(topics):
     return [topic for topic in topics if topic["partitions"]]
 
 
-def group_is_empty(d):
-    return "" in (d.request.get("key"), d.request.get("group_id"))
-
-
 def acl_numbers(d):
     """The values of the enumerations in the ACLs or filters of a request."""
     entries = d.request.get("creations") or d.request.get("filters") or [d.request]
@@ -118,12 +114,6 @@ SECURITY = [
     ),
     Known("Several faults in one request", r"AlterUserScramCredentials results.error_code", both_in(33, 91, 92, 93)),
     Known(
-        "Strict requests",
-        r"AlterUserScramCredentials results.error_code",
-        lambda d: (d.kafka, d.chronik) == (0, 93) and any(c["salt"] == "" for c in d.request["upsertions"]),
-        True,
-    ),
-    Known(
         "Quota entities",
         r"AlterClientQuotas entries.error_code",
         lambda d: (
@@ -186,18 +176,6 @@ KNOWN = [
         r"CreatePartitions .*error_code",
         lambda d: d.kafka == 39 and d.request["topics"][0]["assignments"] == [],
         True,
-    ),
-    Known(
-        "Strict requests",
-        r"ConsumerGroupHeartbeat error_code",
-        lambda d: d.chronik == 42 and d.request.get("rebalance_timeout_ms") == 0,
-        True,
-    ),
-    Known("Strict requests", r"FindCoordinator .*error_code", lambda d: d.chronik == 42 and group_is_empty(d)),
-    Known(
-        "Strict requests",
-        r"IncrementalAlterConfigs .*error_code",
-        lambda d: (d.kafka, d.chronik) == (0, 42) and config_of(d)[1].endswith("throttled.rate") and config_of(d)[2] == "0",
     ),
     Known(
         "Addresses of new leaders",
@@ -271,7 +249,7 @@ KNOWN = [
         True,
     ),
     Known(
-        "Strict requests",
+        "Empty transactional id",
         r"TxnOffsetCommit .*error_code",
         lambda d: (d.kafka, d.chronik) == (0, 48) and d.request["transactional_id"] == "",
         True,
