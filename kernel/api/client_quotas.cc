@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <sstream>
 #include <utility>
 
@@ -27,6 +26,10 @@ using security::kEntityParts;
 enum QuotaMatchType : int8_t { kExactName = 0, kDefaultName = 1, kAnyName = 2 };
 
 using QuotaFilter = std::map<std::string, std::optional<QuotaName>, std::less<>>;  // by type; empty: any name
+using EntityParts = std::map<std::string, std::optional<std::string>>;             // by type; empty: the default
+
+constexpr metadata::ClusterVersion kQuotaHostsVersion = 5;  // older nodes would not apply such a quota
+constexpr size_t kHostNameBytesMax = 253;
 
 Error InvalidQuota(std::string why) { return {ErrorCode::kInvalidArgument, std::move(why)}; }
 
@@ -64,17 +67,25 @@ bool MatchesFilter(const QuotaEntity& entity, const QuotaFilter& filter, bool st
   });
 }
 
-Result<QuotaEntity> ReadEntity(const std::vector<AlterClientQuotasRequest::EntityData>& parts) {
+// As in Kafka, the last name of a repeated type counts.
+EntityParts PartsOf(const AlterClientQuotasRequest::EntryData& entry) {
+  EntityParts parts;
+  for (const auto& [type, name] : entry.entity) parts[type] = name;
+  return parts;
+}
+
+bool IsHostName(const QuotaName& ip) { return !ip.name.empty() && !security::CanonicalAddress(ip.name); }
+
+Result<QuotaEntity> ReadEntity(const EntityParts& parts) {
   QuotaEntity entity;
   if (parts.empty()) return InvalidQuota("a quota needs an entity");
   for (const auto& [type, name] : parts) {
     const security::EntityPart* const part = PartNamed(type);
-    if (part == nullptr || !(entity.*part->member).absent())
-      return InvalidQuota("the entity type '" + type + "' is unknown or repeated");
+    if (part == nullptr) return InvalidQuota("the entity type '" + type + "' is unknown");
     if (name && (name->empty() || name->size() > metadata::kMaxLongNameBytes))
       return InvalidQuota("the name of an entity has 1 to " + std::to_string(metadata::kMaxLongNameBytes) + " bytes");
-    if (type == "ip" && name && !security::CanonicalAddress(*name))
-      return InvalidQuota("'" + *name + "' is no IP address");
+    if (type == "ip" && name && name->size() > kHostNameBytesMax)
+      return InvalidQuota("a name of " + std::to_string(name->size()) + " bytes is no IP address or host name");
     entity.*part->member = QuotaNameOf(type, name);
   }
   if (!entity.ip.absent() && parts.size() > 1) return InvalidQuota("ip does not go with user or client-id");
@@ -93,10 +104,14 @@ Status CheckRate(metadata::QuotaKind kind, double rate) {
 
 Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryData& entry,
                                           const metadata::MetadataImage& image) {
-  Result<QuotaEntity> entity = ReadEntity(entry.entity);
+  Result<QuotaEntity> entity = ReadEntity(PartsOf(entry));
   if (!entity.ok()) return entity.error();
   metadata::ChangeQuotas change{*std::move(entity), {}};
   CHRONIK_RETURN_IF_ERROR(metadata::CheckLongNames(change, image.cluster_version()));
+  if (IsHostName(change.entity.ip)) {
+    CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), kQuotaHostsVersion,
+                                                     "a quota for the host name '" + change.entity.ip.name + "'"));
+  }
   for (const auto& [key, rate, remove] : entry.ops) {
     const Result<metadata::QuotaKind> kind = security::QuotaKindOf(change.entity, key);
     if (!kind.ok() && remove) continue;  // it is not set
@@ -115,6 +130,45 @@ std::string DescribeChange(const AlterClientQuotasRequest::EntryData& entry) {
   for (const auto& [key, rate, remove] : entry.ops)
     remove ? text << " delete " << key : text << ' ' << key << '=' << rate;
   return text.str();
+}
+
+// A host that has a quota needs no lookup, so that the quota can be deleted after the host has gone.
+QuotaHosts::Names NewHostsOf(const AlterClientQuotasRequest& request, const metadata::MetadataImage& image) {
+  QuotaHosts::Names hosts;
+  for (const auto& entry : request.entries) {
+    const Result<metadata::ChangeQuotas> change = ReadChange(entry, image);
+    if (change.ok() && IsHostName(change->entity.ip) && image.clients().quotas.Find(change->entity) == nullptr)
+      hosts.insert(change->entity.ip.name);
+  }
+  return hosts;
+}
+
+// As in Kafka, an entity that is named again gets one result, an error, although its first change is made.
+void AlterQuotas(CallPtr call, const AlterClientQuotasRequest& request, const Status& allowed,
+                 const QuotaHosts::Names& unknown_hosts) {
+  const metadata::ImagePtr image = call->broker.cluster.image();
+  AlterClientQuotasResponse response;
+  ClientCommands commands;
+  std::map<EntityParts, size_t> places;  // in the response
+  for (const auto& entry : request.entries) {
+    const auto [place, is_new] = places.try_emplace(PartsOf(entry), response.entries.size());
+    if (!is_new && allowed.ok()) {
+      SetError(response.entries[place->second], InvalidQuota("the entity is named more than once"));
+      continue;
+    }
+    auto& result = response.entries.emplace_back();
+    for (const auto& [type, name] : place->first) result.entity.push_back({type, name});
+    Result<metadata::ChangeQuotas> change = allowed.ok() ? ReadChange(entry, *image) : allowed.error();
+    if (change.ok() && unknown_hosts.contains(change->entity.ip.name))
+      change = InvalidQuota("'" + change->entity.ip.name + "' is no IP address or known host name");
+    if (!change.ok()) {
+      SetError(result, change.error());
+    } else if (!request.validate_only) {
+      call->access.NoteChange(DescribeChange(entry));
+      commands.emplace_back(*std::move(change));
+    }
+  }
+  CommitAndReply(std::move(call), std::move(commands), std::move(response), &AlterClientQuotasResponse::entries);
 }
 
 }  // namespace
@@ -148,23 +202,14 @@ void HandleAlterClientQuotas(CallPtr call) {
   AlterClientQuotasRequest request;
   if (!call->Decode(&request)) return;
   const Status allowed = CheckCluster(*call, kAlterConfigsCluster);
-  AlterClientQuotasResponse response;
-  ClientCommands commands;
-  std::set<QuotaEntity> seen;
-  for (const auto& entry : request.entries) {
-    auto& result = response.entries.emplace_back();
-    for (const auto& [type, name] : entry.entity) result.entity.push_back({type, name});
-    Result<metadata::ChangeQuotas> change =
-        allowed.ok() ? ReadChange(entry, *call->broker.cluster.image()) : allowed.error();
-    if (change.ok() && !seen.insert(change->entity).second) change = InvalidQuota("the entity is named more than once");
-    if (!change.ok()) {
-      SetError(result, change.error());
-    } else if (!request.validate_only) {
-      call->access.NoteChange(DescribeChange(entry));
-      commands.emplace_back(*std::move(change));
-    }
-  }
-  CommitAndReply(std::move(call), std::move(commands), std::move(response), &AlterClientQuotasResponse::entries);
+  QuotaHosts::Names hosts = allowed.ok() ? NewHostsOf(request, *call->broker.cluster.image()) : QuotaHosts::Names();
+  QuotaHosts* const resolver = call->services.security().hosts;
+  if (hosts.empty() || resolver == nullptr) return AlterQuotas(std::move(call), request, allowed, hosts);
+  Executor& shard = call->services.executor(call->shard);
+  auto alter = [call = std::move(call), request = std::move(request)](const QuotaHosts::Names& unknown) mutable {
+    AlterQuotas(std::move(call), request, {}, unknown);
+  };
+  resolver->FindUnknown(std::move(hosts), AnswerOn<QuotaHosts::Names>(shard, std::move(alter)));
 }
 
 }  // namespace chronik::api

@@ -27,10 +27,10 @@ Result<std::shared_ptr<void>> ConnectionGate::TakePlace(const metadata::Metadata
 }
 
 Result<Admission> ConnectionGate::Admit(const metadata::MetadataImage& image, NodeId self, const std::string& address,
-                                        Instant now) {
+                                        Instant now, const std::vector<std::string>& hosts) {
   Result<std::shared_ptr<void>> place = TakePlace(image, self, address);
   if (!place.ok()) return place.error();
-  const std::optional<security::Quota> quota = security::QuotaOfAddress(image.clients(), address);
+  const std::optional<security::Quota> quota = security::QuotaOfAddress(image.clients(), address, hosts);
   const Duration delay = quota ? rates_.Charge(*quota, 1, now) : Duration(0);
   if (delay <= kLongestDelay) return Admission{delay, *std::move(place)};
   rates_.Charge(*quota, -1, now);  // else a client that retries would never get in

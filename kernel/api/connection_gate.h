@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "kernel/api/quota_tracker.h"
 #include "kernel/base/result.h"
@@ -24,8 +25,9 @@ class ConnectionGate {
   // As in Kafka, a connection that would have to wait longer is closed.
   static constexpr std::chrono::seconds kLongestDelay{1};
 
-  // kThrottled names the limit.
-  Result<Admission> Admit(const metadata::MetadataImage& image, NodeId self, const std::string& address, Instant now);
+  // `hosts` are names of the address. kThrottled names the limit.
+  Result<Admission> Admit(const metadata::MetadataImage& image, NodeId self, const std::string& address, Instant now,
+                          const std::vector<std::string>& hosts = {});
 
  private:
   // Connections may outlast the gate.

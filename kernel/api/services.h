@@ -13,6 +13,7 @@
 
 #include "kernel/api/connection_gate.h"
 #include "kernel/api/fetch_session.h"
+#include "kernel/api/quota_hosts.h"
 #include "kernel/api/quota_tracker.h"
 #include "kernel/api/rows.h"
 #include "kernel/base/clock.h"
@@ -34,6 +35,7 @@ struct SecurityServices {
   std::vector<security::Mechanism> mechanisms = {};       // of SASL listeners
   Duration max_session_lifetime{};                        // 0: none
   std::function<void(std::unique_ptr<Call>)> admin = {};  // serves ChronikAdmin; may be empty
+  QuotaHosts* hosts = nullptr;                            // null: no host name has an address
 };
 
 class Services {
@@ -45,12 +47,12 @@ class Services {
   Services(std::vector<broker::Broker> brokers, const std::vector<Executor*>& executors, const RandomNumber& random,
            SecurityServices security = {}, Rows rows = {})
       : brokers_(std::move(brokers)),
-        clocks_(executors.begin(), executors.end()),
+        executors_(executors),
         random_(random),
         security_(std::move(security)),
         rows_(std::move(rows)) {
     for (Executor* const executor : executors) scans_.emplace_back(*executor);
-    const size_t shards = clocks_.size();
+    const size_t shards = executors_.size();
     for (size_t i = 0; i < shards; ++i)
       sessions_.push_back(std::make_unique<FetchSessionCache>(session_limits_, random, i, shards));
   }
@@ -70,7 +72,8 @@ class Services {
     const int64_t then = now + std::chrono::nanoseconds(std::chrono::minutes(1)).count();
     return now >= next && next_complaint_ns_.compare_exchange_strong(next, then);
   }
-  Instant Now(ShardId shard) const { return clocks_[shard.value]->Now(); }
+  Instant Now(ShardId shard) const { return executors_[shard.value]->Now(); }
+  Executor& executor(ShardId shard) const { return *executors_[shard.value]; }
   uint32_t Random() const { return random_(); }
   const SecurityServices& security() const { return security_; }
   const Rows& rows() const { return rows_; }
@@ -78,12 +81,15 @@ class Services {
   // On `shard`, for a new connection.
   Result<Admission> Admit(ShardId shard, const std::string& address) {
     const broker::ClusterView& cluster = broker(shard).cluster;
-    return gate_.Admit(*cluster.image(), cluster.settings().node_id, address, Now(shard));
+    const metadata::ImagePtr image = cluster.image();
+    const auto hosts =
+        security_.hosts != nullptr ? security_.hosts->NamesOf(image, address) : std::vector<std::string>();
+    return gate_.Admit(*image, cluster.settings().node_id, address, Now(shard), hosts);
   }
 
  private:
   std::vector<broker::Broker> brokers_;
-  const std::vector<const Clock*> clocks_;
+  const std::vector<Executor*> executors_;
   const RandomNumber random_;
   const SecurityServices security_;
   const Rows rows_;

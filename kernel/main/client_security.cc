@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/main/host_lookup.h"
 #include "kernel/security/auth/download.h"
 
 namespace chronik::main {
@@ -19,6 +20,9 @@ Status ClientSecurity::Start(std::vector<Executor*> shards) {
   if (security.authorization)
     services_.authorizer = &authorizer_.emplace(security.super_users, plugins_.policy ? &*plugins_.policy : nullptr,
                                                 security.allow_everyone_if_no_acl_found);
+  services_.hosts =
+      &hosts_.emplace([this](Task task) { PostLookup(std::move(task)); },
+                      [this](const std::string& host) { return stopping_ ? std::nullopt : LookUpHost(host); });
   services_.max_session_lifetime = security.max_session_lifetime;
   return std::ranges::any_of(settings_.broker.listeners, &config::Listener::sasl) ? StartSasl(std::move(shards))
                                                                                   : Status();
@@ -57,8 +61,16 @@ Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
   return {};
 }
 
+void ClientSecurity::PostLookup(Task task) {
+  const std::scoped_lock lock(lookup_mutex_);
+  if (stopping_) return;
+  if (!lookup_thread_) lookup_thread_ = std::make_unique<server::Shard>("lookups");
+  lookup_thread_->Post(std::move(task));
+}
+
 void ClientSecurity::StopChecks() {
   stopping_.store(true);
+  if (const std::scoped_lock lock(lookup_mutex_); lookup_thread_) lookup_thread_->Stop();
   if (password_thread_) password_thread_->Stop();
   if (!keys_) return;
   token_thread_->Stop();  // first: it passes tokens on to the other

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <vector>
 
@@ -42,6 +43,7 @@ class ClientSecurity {
 
  private:
   Status StartSasl(std::vector<Executor*> shards);
+  void PostLookup(Task task);
 
   const config::Settings& settings_;
   Executor& control_;
@@ -53,6 +55,9 @@ class ClientSecurity {
   std::unique_ptr<server::Shard> token_thread_;
   std::unique_ptr<server::Shard> jwks_thread_;
   std::unique_ptr<server::Shard> audit_thread_;
+  std::mutex lookup_mutex_;
+  std::optional<api::QuotaHosts> hosts_;
+  std::unique_ptr<server::Shard> lookup_thread_;  // starts with its first task
   std::unique_ptr<auth::KeyCache> keys_;
   std::unique_ptr<auth::Authenticator> authenticator_;
   std::optional<security::Authorizer> authorizer_;

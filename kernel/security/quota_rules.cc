@@ -68,8 +68,12 @@ ClientQuotas QuotasOfClient(const metadata::ClientState& state, std::string_view
   return quotas;
 }
 
-std::optional<Quota> QuotaOfAddress(const metadata::ClientState& state, const std::string& address) {
-  for (const QuotaName& ip : MatchesOf(address)) {
+std::optional<Quota> QuotaOfAddress(const metadata::ClientState& state, const std::string& address,
+                                    const std::vector<std::string>& hosts) {
+  std::vector<QuotaName> matches = {{QuotaName::Match::kExact, address}};
+  for (const std::string& host : hosts) matches.push_back({QuotaName::Match::kExact, host});
+  matches.push_back({QuotaName::Match::kDefault});
+  for (const QuotaName& ip : matches) {
     const auto* const rates = state.quotas.Find(metadata::QuotaEntity{.ip = ip});
     if (rates != nullptr && rates->contains(QuotaKind::kConnections))
       return Quota{{rates->at(QuotaKind::kConnections)}, "ip " + address};

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "kernel/base/result.h"
 #include "kernel/metadata/client_state.h"
@@ -38,6 +39,8 @@ using ClientQuotas = std::array<std::optional<Quota>, static_cast<size_t>(metada
 // For each kind the most specific entity applies: user and client id, then user, then client id, each exact before
 // default. `principal` is "User:name".
 ClientQuotas QuotasOfClient(const metadata::ClientState& state, std::string_view principal, std::string_view client_id);
-std::optional<Quota> QuotaOfAddress(const metadata::ClientState& state, const std::string& address);
+// The quota of the address itself applies, else that of one of its `hosts`, else the default.
+std::optional<Quota> QuotaOfAddress(const metadata::ClientState& state, const std::string& address,
+                                    const std::vector<std::string>& hosts = {});
 
 }  // namespace chronik::security

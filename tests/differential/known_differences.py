@@ -46,10 +46,6 @@ def repeats(items):
     return any(items.count(item) > 1 for item in items)
 
 
-def entities(d):
-    return [entry["entity"] for entry in d.request["entries"]]
-
-
 def config_of(d):
     """The type of the first resource, and the name and value of its first config."""
     resource = d.request["resources"][0]
@@ -113,21 +109,6 @@ SECURITY = [
         True,
     ),
     Known("Several faults in one request", r"AlterUserScramCredentials results.error_code", both_in(33, 91, 92, 93)),
-    Known(
-        "Quota entities",
-        r"AlterClientQuotas entries.error_code",
-        lambda d: (
-            (d.kafka, d.chronik) == (0, 42)
-            and any(repeats(entity) or {"entity_type": "ip", "entity_name": "localhost"} in entity for entity in entities(d))
-        ),
-        True,
-    ),
-    Known(
-        "Quota entities",
-        r"AlterClientQuotas entries(.entity)?",
-        lambda d: repeats([{tuple(part.values()) for part in entity} for entity in entities(d)]),
-        True,
-    ),
     Known(
         "Lenient requests",
         r"IncrementalAlterConfigs .*error_code",
