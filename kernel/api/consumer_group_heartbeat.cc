@@ -45,6 +45,8 @@ groups::ConsumerGroupHeartbeat ToBeat(const Call& call, ConsumerGroupHeartbeatRe
     beat.session_timeout = groups::Milliseconds(*ms);
   if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupHeartbeatInterval))
     beat.heartbeat_interval = groups::Milliseconds(*ms);
+  if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupAssignmentInterval))
+    beat.assignment_interval = groups::Milliseconds(*ms);
   if (call.access.enforced()) beat.filter = DescribableTopics(call, image);
   if (!request.topic_partitions) return beat;
   beat.owned.emplace();

@@ -51,8 +51,10 @@ struct ConfigDescriber {
     if (request.include_documentation) {
       config.documentation = std::string(key.doc);
       if (key.use == metadata::ConfigUse::kNoEffect)
-        config.documentation =
-            "Accepted, has no effect: this broker's log store has no such setting. " + *config.documentation;
+        config.documentation = (resource.resource_type == kGroupResource
+                                    ? "Accepted, has no effect. "
+                                    : "Accepted, has no effect: this broker's log store has no such setting. ") +
+                               *config.documentation;
     }
     for (const ConfigValue& synonym : values) {
       if (request.include_synonyms && !synonym.name.empty())

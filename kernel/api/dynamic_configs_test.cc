@@ -72,6 +72,17 @@ TEST_F(DynamicConfigsTest, AGroupHasItsOwnHeartbeatIntervalAndSessionTimeout) {
   EXPECT_EQ(Beat("usual", usual.member_epoch).error_code, 0);
 }
 
+TEST_F(DynamicConfigsTest, TheConfigsOfStreamsGroupsAreCheckedAndStored) {
+  const int16_t invalid = Code(KafkaError::kInvalidConfig);
+  ASSERT_EQ(Change(kGroupResource, "g", "streams.num.standby.replicas", "1"), 0);
+  EXPECT_EQ(Shown(kGroupResource, "g", "streams.num.standby.replicas").first, "1");
+  EXPECT_EQ(Change(kGroupResource, "g", "streams.num.standby.replicas", "-1"), invalid);
+  EXPECT_EQ(Change(kGroupResource, "g", "streams.session.timeout.ms", "5000"), invalid);
+  EXPECT_EQ(Change(kGroupResource, "g", "streams.assignor.name", "mine"), invalid);
+  EXPECT_EQ(Change(kGroupResource, "g", "streams.rack.aware.assignment.tags", "zone, rack"), 0);
+  EXPECT_EQ(Change(kGroupResource, "g", "streams.rack.aware.assignment.tags", "zone,zone"), invalid);
+}
+
 TEST_F(DynamicConfigsTest, AThrottleOfZeroIsTheLowestRate) {
   const auto rate = [this] {
     return metadata::ThrottledRate(broker_->image(), NodeId(1), metadata::kLeaderThrottledRate);

@@ -66,6 +66,8 @@ struct ConsumerGroup {
   std::map<std::string, std::shared_ptr<const TopicFilter>> filters;  // by pattern, of its latest heartbeat
   PatternScan scan;
   std::optional<Instant> scan_goes_on;
+  Duration assignment_interval{};      // of the latest heartbeat
+  std::optional<Instant> assigned_at;  // by this coordinator
 
   void Apply(const ConsumerGroupRecord& record);
   void Apply(const ConsumerMemberRecord& record);

@@ -243,6 +243,7 @@ void ConsumerProtocol::Alive(uint64_t token, const ConsumerGroupHeartbeat& given
     if (consumer.currents.contains(request.member))
       core_.Emit(CurrentAssignmentRecord{group.name, request.member, CurrentAssignmentValue{}});
   }
+  consumer.assignment_interval = request.assignment_interval;
   const bool changed = Register(request, group);
   const std::optional<std::string>& pattern = consumer.members.at(request.member).topic_pattern;
   if (pattern && request.filter) consumer.filters[*pattern] = request.filter;

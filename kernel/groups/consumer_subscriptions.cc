@@ -144,6 +144,8 @@ std::string ConsumerProtocol::PreferredAssignor(const ConsumerGroup& group) cons
 void ConsumerProtocol::AssignTargets(Group& group) {
   ConsumerGroup& consumer = *group.consumer();
   if (consumer.epoch <= consumer.target_epoch) return;
+  if (consumer.assigned_at && core_.now.mono < *consumer.assigned_at + consumer.assignment_interval) return;
+  consumer.assigned_at = core_.now.mono;
   AssignorInput input;
   for (const auto& [id, member] : consumer.members) {
     std::set<TopicId>& wanted = input.subscriptions[id];

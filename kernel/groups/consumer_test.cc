@@ -81,6 +81,20 @@ TEST_F(Consumers, AMemberWithARebalanceTimeoutOfZeroStaysUntilItMustRevoke) {
   EXPECT_EQ(ErrorOf(BeatOf("a", 1)), GroupError::kUnknownMemberId);
 }
 
+TEST_F(Consumers, TheAssignmentIntervalGathersChanges) {
+  const auto spaced = [this](HeartbeatOf beat) {
+    beat.assignment_interval = 10s;
+    return Beat(beat);
+  };
+  EXPECT_EQ(ToSet(*spaced(JoinConsumer("a")).assignment).size(), 4U);
+  for (const char* member : {"b", "c", "d"}) EXPECT_TRUE(spaced(JoinConsumer(member)).assignment->empty());
+  c.Advance(9s);
+  EXPECT_FALSE(spaced(BeatOf("a", 1)).assignment);
+  EXPECT_EQ(State(), "Assigning");
+  c.Advance(1s);
+  EXPECT_EQ(ToSet(spaced(BeatOf("a", 1)).assignment.value()).size(), 1U);
+}
+
 TEST_F(Consumers, ChecksTheRequest) {
   HeartbeatOf beat = JoinConsumer("a");
   beat.group = "";

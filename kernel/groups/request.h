@@ -280,6 +280,7 @@ struct ConsumerGroupHeartbeat {
   std::optional<Milliseconds> session_timeout = {};
   std::optional<Milliseconds> heartbeat_interval = {};
   std::shared_ptr<const TopicFilter> filter = {};  // for its pattern, with Options::filter_patterns
+  Milliseconds assignment_interval{0};             // least time between two target assignments
 };
 struct ConsumerGroupHeartbeatReply {
   GroupError error = GroupError::kNone;
@@ -336,6 +337,7 @@ struct ShareGroupHeartbeat {
   Client client = {};
   Milliseconds session_timeout{45000};
   Milliseconds heartbeat_interval{5000};
+  Milliseconds assignment_interval{0};  // least time between two placements of the members
 };
 
 // The response is a ConsumerGroupDescribeReply.

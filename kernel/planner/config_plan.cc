@@ -96,6 +96,14 @@ Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change, metad
   return value;
 }
 
+// Turns an append to a list, or a subtraction from it, into the value to set.
+model::ConfigChange ResolveListChange(const metadata::ConfigKey& key, const metadata::ConfigMap* configs,
+                                      const model::ConfigChange& change) {
+  if (change.how == How::kSet || !change.value || key.type != metadata::ConfigType::kList) return change;
+  const std::string list = configs != nullptr && configs->contains(change.name) ? configs->at(change.name) : "";
+  return {change.name, How::kSet, metadata::ChangeConfigList(list, *change.value, change.how == How::kSubtract)};
+}
+
 const metadata::ConfigKey* FindKey(std::span<const metadata::ConfigKey> keys, std::string_view name) {
   const auto key = std::ranges::find(keys, name, &metadata::ConfigKey::name);
   return key != keys.end() ? &*key : nullptr;
@@ -214,7 +222,7 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
     const auto [entry, added] = command.configs.try_emplace(one.name);
     if (!added) return Error{ErrorCode::kInvalidArgument, "config '" + one.name + "' is named twice"};
     if (one.how == How::kDelete) continue;
-    const auto value = ScalarValue(*key, one);
+    const auto value = ScalarValue(*key, ResolveListChange(*key, image.clients().group_configs.Find(group), one));
     if (!value.ok()) return value.error();
     if (type->check != nullptr) CHRONIK_RETURN_IF_ERROR(type->check(one.name, *value, image.cluster_version()));
     entry->second = *value;
@@ -243,7 +251,7 @@ Result<metadata::ChangeResourceConfigs> PlanResourceConfigs(const metadata::Meta
   metadata::ChangeResourceConfigs command{{type.type, name}, {}};
   const metadata::ConfigMap* const before = image.clients().resource_configs.Find(command.resource);
   metadata::ConfigMap after = before != nullptr && !replace ? *before : metadata::ConfigMap();
-  for (model::ConfigChange one : changes) {
+  for (const model::ConfigChange& one : changes) {
     const metadata::ConfigKey* const key = FindKey(type.keys, one.name);
     if (key == nullptr) return Error{ErrorCode::kInvalidArgument, "a " + noun + " has no config '" + one.name + "'"};
     const auto [entry, added] = command.configs.try_emplace(one.name);
@@ -252,9 +260,7 @@ Result<metadata::ChangeResourceConfigs> PlanResourceConfigs(const metadata::Meta
       after.erase(one.name);
       continue;
     }
-    if (one.how != How::kSet && one.value && key->type == metadata::ConfigType::kList)
-      one = {one.name, How::kSet, metadata::ChangeConfigList(after[one.name], *one.value, one.how == How::kSubtract)};
-    const auto value = ScalarValue(*key, one);
+    const auto value = ScalarValue(*key, ResolveListChange(*key, &after, one));
     if (!value.ok()) return value.error();
     entry->second = after[one.name] = *value;
   }

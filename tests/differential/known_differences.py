@@ -123,12 +123,6 @@ SECURITY = [
     Known(
         "Group configs",
         r"(Incremental)?AlterConfigs .*error_code",
-        lambda d: (d.kafka, d.chronik) == (0, 40) and config_of(d)[0] == 32 and not config_of(d)[1].startswith("consumer."),
-        True,
-    ),
-    Known(
-        "Group configs",
-        r"(Incremental)?AlterConfigs .*error_code",
         lambda d: (d.kafka, d.chronik) == (40, 0) and config_of(d)[0] == 32 and config_of(d)[2] in ("1000", "70000"),
         True,
     ),

@@ -26,7 +26,8 @@ void HandleShareGroupHeartbeat(CallPtr call) {
                                    .rack = std::move(request.rack_id),
                                    .client = ClientOf(*call),
                                    .session_timeout = settings.session_timeout,
-                                   .heartbeat_interval = settings.heartbeat_interval};
+                                   .heartbeat_interval = settings.heartbeat_interval,
+                                   .assignment_interval = settings.assignment_interval};
   AskGroup<groups::ConsumerGroupHeartbeatReply>(std::move(call), request.group_id, std::move(beat),
                                                 &RespondToHeartbeat<Response>);
 }

@@ -35,6 +35,7 @@ struct SharePlacement {
   std::vector<NodeId> leaders;
   size_t rank = 0;  // among the members that have the same leader and subscription
   size_t members = 1;
+  friend bool operator==(const SharePlacement&, const SharePlacement&) = default;
 };
 
 using ShareTopics = std::map<std::string, ShareTopic>;

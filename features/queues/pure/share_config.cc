@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::metadata {
@@ -50,9 +51,17 @@ constexpr ConfigKey kBackoffMaxKey = ShareNumber("share.retry.backoff.max.ms", "
                                                  "Longest pause between two deliveries, in ms.");
 constexpr ConfigKey kDelayKey = ShareNumber("share.delivery.delay.ms", "0", 0, INT32_MAX,
                                             "Age that a record must reach before it is delivered, in ms.");
+constexpr ConfigKey kAssignmentKey = ShareNumber("share.assignment.interval.ms", "0", 0, INT32_MAX,
+                                                 "Least time between two assignments of the group's members, in ms.");
+constexpr ConfigKey kOffloadKey{"share.assignor.offload.enable",
+                                ConfigType::kBoolean,
+                                "true",
+                                "",
+                                ConfigUse::kNoEffect,
+                                "The assignor always runs on the coordinator's thread."};
 constexpr std::array kShareKeys = {kCopyKey,      kDeadLetterKey, kResetKey, kDeliveriesKey, kIntervalKey,
                                    kIsolationKey, kLocksKey,      kLockKey,  kRenewKey,      kTimeoutKey,
-                                   kBackoffKey,   kBackoffMaxKey, kDelayKey};
+                                   kBackoffKey,   kBackoffMaxKey, kDelayKey, kAssignmentKey, kOffloadKey};
 
 // "earliest", or "by_duration:" and an ISO 8601 duration as Java reads it.
 std::optional<std::chrono::milliseconds> ParseStartAge(std::string_view text) {
@@ -85,6 +94,7 @@ ShareSettings ParseShareSettings(const ConfigMap& configs) {
   };
   return {.heartbeat_interval = std::chrono::milliseconds(number(kIntervalKey)),
           .session_timeout = std::chrono::milliseconds(number(kTimeoutKey)),
+          .assignment_interval = std::chrono::milliseconds(number(kAssignmentKey)),
           .lock_duration = std::chrono::milliseconds(number(kLockKey)),
           .backoff = std::chrono::milliseconds(number(kBackoffKey)),
           .backoff_max = std::chrono::milliseconds(number(kBackoffMaxKey)),
@@ -105,6 +115,7 @@ std::span<const ConfigKey> ShareConfigKeys() { return kShareKeys; }
 bool IsShareConfig(std::string_view name) { return std::ranges::count(kShareKeys, name, &ConfigKey::name) != 0; }
 
 ClusterVersion VersionOfShareConfig(std::string_view name) {
+  if (name == kAssignmentKey.name || name == kOffloadKey.name) return kAssignorConfigsVersion;
   const bool pauses = name == kBackoffKey.name || name == kBackoffMaxKey.name || name == kDelayKey.name;
   return pauses ? kGapVersion : kShareVersion;
 }

@@ -21,6 +21,7 @@ struct ShareSettings {
 
   Milliseconds heartbeat_interval{};
   Milliseconds session_timeout{};
+  Milliseconds assignment_interval{};
   Milliseconds lock_duration{};
   Milliseconds backoff{};
   Milliseconds backoff_max{};

@@ -178,6 +178,7 @@ void ShareProtocol::Beat(uint64_t token, const ShareGroupHeartbeat& request) {
 ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& request, Group& group) {
   ShareGroup& state = *group.share();
   ShareRuntime& runtime = RuntimeOf(state);
+  runtime.assignment_interval = request.assignment_interval;
   if (state.members.empty()) orders_.SendIn(group, Duration(0));
   const ShareMemberValue before =
       state.members.contains(request.member) ? state.members.at(request.member) : ShareMemberValue();
@@ -240,11 +241,11 @@ bool ShareProtocol::Refresh(Group& group, bool members_changed) {
     hashed.push_back({topic->id, *started});
     hashed.back().partitions.push_back(topic->partitions);
   }
-  state.topics_version = complete ? std::optional(topics_.Version()) : std::nullopt;
-  PlaceMembers(state);
+  const bool placed_late = PlaceMembers(state, core_.now.mono);
+  state.topics_version = complete && !runtime.placement_due ? std::optional(topics_.Version()) : std::nullopt;
   if (state.members.size() > 1) AddPlacements(runtime, hashed);
   const int64_t hash = HashOfPartitions(hashed);
-  if (members_changed || hash != state.value.metadata_hash)
+  if (members_changed || placed_late || hash != state.value.metadata_hash)
     core_.Emit(ShareGroupRecord{group.name, ShareGroupValue{state.value.epoch % INT32_MAX + 1, hash}});
   return complete;
 }

@@ -12,19 +12,26 @@ ShareRuntime& RuntimeOf(ShareGroup& group) {
 
 // A member that has crashed stays until its session ends. Its partitions do not wait for that, unless another member
 // would get a second leader: the record that caused the crash would then fail the records of both.
-void PlaceMembers(ShareGroup& group) {
+bool PlaceMembers(ShareGroup& group, Instant now) {
   ShareRuntime& runtime = RuntimeOf(group);
   std::map<std::vector<std::string>, std::vector<std::string>> by_subscription;
   for (const auto& [id, member] : group.members) by_subscription[member.topics].push_back(id);
   const auto is_live = [&runtime](const std::string& id) {
     return !runtime.sessions.contains(id) || runtime.sessions.at(id).overdue;
   };
-  const SharePlacements before = std::exchange(runtime.placements, {});
+  SharePlacements placements;
   for (auto& [subscription, ids] : by_subscription) {
     const size_t live = ids.size() - std::ranges::stable_partition(ids, is_live).size();
     ids.resize(std::clamp(CountLeaders(runtime.topics, subscription), live, ids.size()));
-    runtime.placements.merge(PlaceShareMembers(runtime.topics, subscription, ids, before));
+    placements.merge(PlaceShareMembers(runtime.topics, subscription, ids, runtime.placements));
   }
+  const bool changes = placements != runtime.placements;
+  const bool early = runtime.placed_at && now < *runtime.placed_at + runtime.assignment_interval;
+  const bool was_due = std::exchange(runtime.placement_due, changes && early);
+  if (!changes || early) return false;
+  runtime.placements = std::move(placements);
+  if (!runtime.placements.empty()) runtime.placed_at = now;
+  return was_due;
 }
 
 Duration PauseForMove(ShareGroup& group, const std::string& member, Instant now) {

@@ -30,12 +30,16 @@ struct ShareRuntime {
   ShareTopics topics;                           // those with subscribers
   std::map<std::pair<TopicId, int32_t>, ShareLoad> loads;
   SharePlacements placements;
+  Duration assignment_interval{};    // of the latest heartbeat
+  std::optional<Instant> placed_at;  // of the last change of the placements
+  bool placement_due = false;        // the assignment interval holds a change back
 };
 
 // Creates it at the first call.
 ShareRuntime& RuntimeOf(ShareGroup& group);
-// Brings the placements up to date with the members and the topics.
-void PlaceMembers(ShareGroup& group);
+// Brings the placements up to date with the members and the topics, unless the assignment interval holds that back.
+// True if it makes a change that was held back.
+bool PlaceMembers(ShareGroup& group, Instant now);
 // Call it for each heartbeat. Returns for how long the member is to have no partitions, because it moves to another
 // leader. It finishes its records meanwhile, so that a crash does not fail those of both leaders.
 Duration PauseForMove(ShareGroup& group, const std::string& member, Instant now);

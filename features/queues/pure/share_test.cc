@@ -49,6 +49,23 @@ TEST_F(ShareGroupTest, APartitionIsAssignedOnceItHasStarted) {
   EXPECT_TRUE(c.RenewSome());
 }
 
+TEST_F(ShareGroupTest, TheAssignmentIntervalHoldsANewPlacementBack) {
+  const auto assigned = [this](const char* member) {
+    const auto reply = c.Ask<ConsumerGroupHeartbeatReply>(
+        ShareGroupHeartbeat{.group = "g", .member = member, .topics = {{"t"}}, .assignment_interval = 10s});
+    return reply.assignment.value().empty() ? 0 : reply.assignment->front().partitions.size();
+  };
+  assigned("m");
+  Report(Orders());
+  EXPECT_EQ(assigned("m"), 2U);
+  c.Advance(9s);
+  EXPECT_EQ(assigned("n"), 0U);
+  EXPECT_EQ(assigned("m"), 2U);
+  c.Advance(1s);
+  EXPECT_EQ(assigned("n"), 1U);
+  EXPECT_EQ(assigned("m"), 1U);
+}
+
 TEST_F(ShareGroupTest, AStartOffsetIsSavedOnceAMinuteAndNeverExpires) {
   Start();
   for (const int64_t saved : {7, 9}) {
@@ -155,7 +172,7 @@ ShareGroup GroupOnThreeLeaders(int members, int32_t partitions) {
   for (int i = 0; i < members; ++i) group.members[std::to_string(i)].topics = {"t"};
   for (int32_t p = 0; p < partitions; ++p)
     RuntimeOf(group).topics["t"].started.push_back({p, NodeId(static_cast<uint32_t>(p % 3))});
-  PlaceMembers(group);
+  PlaceMembers(group, Instant());
   return group;
 }
 
@@ -180,10 +197,10 @@ TEST(ShareAssignment, TheLeaderOfASilentMemberGoesOnlyToASpareOne) {
   ShareGroup group = GroupOnThreeLeaders(3, 3);
   const SharePlacements before = RuntimeOf(group).placements;
   RuntimeOf(group).sessions["0"].overdue.reset();
-  PlaceMembers(group);
+  PlaceMembers(group, Instant());
   for (const char* id : {"1", "2"}) EXPECT_EQ(RuntimeOf(group).placements.at(id).leaders, before.at(id).leaders);
   group.members["new"].topics = {"t"};
-  PlaceMembers(group);
+  PlaceMembers(group, Instant());
   EXPECT_EQ(RuntimeOf(group).placements.at("new").leaders, before.at("0").leaders);
 }
 
@@ -191,7 +208,7 @@ TEST(ShareAssignment, SpareMembersMoveToTheBacklogAndTheOthersStay) {
   ShareGroup group = GroupOnThreeLeaders(9, 3);
   const SharePlacements before = RuntimeOf(group).placements;
   RuntimeOf(group).topics["t"].started[1] = {1, NodeId(1), true, true};
-  PlaceMembers(group);
+  PlaceMembers(group, Instant());
   std::vector<int> members(3);
   int moved = 0;
   for (const auto& [id, placement] : RuntimeOf(group).placements) {
