@@ -9,6 +9,7 @@
 
 #include "features/queues/batch_read.h"
 #include "features/queues/dead_letter_channel.h"
+#include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
 #include "kernel/base/printable.h"
 #include "kernel/records/builder.h"
@@ -57,7 +58,10 @@ Status ForEachRecord(const std::vector<Bytes>& batches,
 
 }  // namespace
 
-void DeadLetterWriter::OnCommitted(const share::Progress& progress) {
+void DeadLetterWriter::OnCommitted(const share::Progress& progress, int64_t locks_max) {
+  int64_t dead = 0;
+  for (const share::Run& run : progress.runs) dead += run.is_dead() ? run.size() : 0;
+  crowded_ = 2 * dead >= locks_max;
   const auto is_written = [this](const share::Run& run) {
     return run.is_dead() && run.first <= last_written_ && last_written_ < run.end;
   };
@@ -94,9 +98,10 @@ void DeadLetterWriter::Attempt() {
 // Sends one batch of the letters before `end`. A record that `originals` lacks gets a letter of headers only.
 void DeadLetterWriter::Send(const std::vector<Bytes>& originals, Offset end) {
   const metadata::TopicPtr topic = queue_.image->FindTopic(settings_.dead_letter_topic);
-  if (!topic) return OnSent(Error{ErrorCode::kUnknownTopic, "the topic does not exist"}, {});
+  if (!topic) return OnTopicUnusable({ErrorCode::kUnknownTopic, "the topic does not exist"});
   if (!metadata::TakesDeadLetters(*topic))
-    return OnSent(Error{ErrorCode::kPolicyViolation, "the topic lacks errors.deadletterqueue.group.enable=true"}, {});
+    return OnTopicUnusable({ErrorCode::kPolicyViolation, "the topic lacks errors.deadletterqueue.group.enable=true"});
+  warned_ = false;
 
   const bool needs_key = metadata::SettingsOf(topic->configs).compact;
   records::BatchBuilder batch({.codec = form_.compressed() ? records::Codec::kZstd : records::Codec::kNone});
@@ -121,6 +126,18 @@ void DeadLetterWriter::Send(const std::vector<Bytes>& originals, Offset end) {
                       [weak = weak_from_this(), next](const Status& status) {
                         if (const auto self = weak.lock(); self && !self->stopped_) self->OnSent(status, next);
                       });
+}
+
+// Kafka gives such records up at once. Here they wait for a correction as long as they do not hinder the other records.
+void DeadLetterWriter::OnTopicUnusable(const Error& why) {
+  if (!crowded_ || settings_.waits_for_dead_letter_topic) return OnSent(why, {});
+  if (!std::exchange(warned_, true)) {
+    CHRONIK_LOG(kWarn) << "share group '" << Printable(queue_.group) << "' gives up records of "
+                       << queue_.partition.context().name() << " without dead letters in '"
+                       << Printable(settings_.dead_letter_topic) << "', from offset " << pending_.front().first.value
+                       << " on: " << why.message;
+  }
+  OnSent({}, pending_.back().end);
 }
 
 void DeadLetterWriter::OnSent(const Status& status, Offset end) {

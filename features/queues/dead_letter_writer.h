@@ -23,13 +23,14 @@ class DeadLetterWriter : public std::enable_shared_from_this<DeadLetterWriter> {
       : queue_(queue), on_written_(std::move(on_written)), timer_(queue.shard.executor) {}
 
   // Only committed progress counts, so that a record with a letter is never delivered again.
-  void OnCommitted(const share::Progress& progress);
+  void OnCommitted(const share::Progress& progress, int64_t locks_max);
   void Stop();
 
  private:
   size_t BatchBytes() const;
   void Attempt();
   void Send(const std::vector<Bytes>& originals, Offset end);
+  void OnTopicUnusable(const Error& why);
   void OnSent(const Status& status, Offset end);
   void Report(const std::string& failure) const;
 
@@ -40,7 +41,9 @@ class DeadLetterWriter : public std::enable_shared_from_this<DeadLetterWriter> {
   std::vector<share::Run> pending_;
   std::optional<Offset> last_written_;  // until the committed progress shows it
   share::LetterForm form_;
-  int failures_ = 0;  // in a row
+  int failures_ = 0;      // in a row
+  bool crowded_ = false;  // dead records take half of the locks
+  bool warned_ = false;   // of records without letters, since the topic was last usable
   bool stopped_ = false;
 };
 

@@ -17,6 +17,10 @@ namespace {
 constexpr uint64_t kQueueReadBytesMin = 16 << 10;
 constexpr int64_t kLocksWhenMemoryIsShort = 32;
 
+int64_t LocksMax(const QueueContext& context) {
+  return std::min(context.settings.locks_max, context.memory.exceeded() ? kLocksWhenMemoryIsShort : INT64_MAX);
+}
+
 }  // namespace
 
 Queue::Queue(QueueContext context, const share::ProgressTable::Row& row)
@@ -30,8 +34,10 @@ void Queue::Start() {
     delivery_.Bury(run.first, run.end);
     OnData();
   });
-  dead_letters_->OnCommitted(delivery_.progress());
-  if (Refresh()) delivery_.RestartPauses(context_.shard.executor.Now());
+  if (Refresh()) {
+    dead_letters_->OnCommitted(delivery_.progress(), LocksMax(context_));
+    delivery_.RestartPauses(context_.shard.executor.Now());
+  }
   Advance();
 }
 
@@ -52,8 +58,7 @@ bool Queue::Refresh() {
   const bool outdated = std::exchange(image_version_, context_.image->version()) != context_.image->version();
   if (outdated) settings = metadata::ShareSettingsOf(*context_.image, context_.group);
   context_.memory.Recount(std::exchange(counted_bytes_, delivery_.bytes()), delivery_.bytes());
-  const int64_t affordable = context_.memory.exceeded() ? kLocksWhenMemoryIsShort : INT64_MAX;
-  delivery_.SetRules({settings.lock_duration, settings.deliveries_max, std::min(settings.locks_max, affordable),
+  delivery_.SetRules({settings.lock_duration, settings.deliveries_max, LocksMax(context_),
                       !settings.dead_letter_topic.empty(), settings.backoff, settings.backoff_max});
   if (outdated) delivery_.ShortenPauses(context_.shard.executor.Now());
   delay_.SetDelay(settings.delay);
@@ -265,7 +270,7 @@ void Queue::OnCommitted(const Status& status, const share::Progress& progress) {
   committing_ = false;
   has_committed_ = true;
   for (Callback<Status>& done : std::exchange(in_flight_, {})) done({});
-  dead_letters_->OnCommitted(progress);
+  dead_letters_->OnCommitted(progress, LocksMax(context_));
   OnData();
 }
 

@@ -25,6 +25,11 @@ constexpr ConfigKey kCopyKey = ShareOption("errors.deadletterqueue.copy.record.e
                                            "Whether a dead letter has the key and value of its record.");
 constexpr ConfigKey kDeadLetterKey = ShareOption("errors.deadletterqueue.topic.name", ConfigType::kString, "",
                                                  "The topic that gets a dead letter for each record that is given up.");
+constexpr ConfigKey kWaitKey = ShareOption(
+    "errors.deadletterqueue.wait.enable", ConfigType::kBoolean, "false",
+    "Whether a partition stops rather than give up records while its dead-letter topic is missing or not enabled.");
+// The records always wait until the config exists that makes them do so.
+constexpr ClusterVersion kLetterWaitVersion = 5;
 constexpr ConfigKey kResetKey = ShareOption("share.auto.offset.reset", ConfigType::kString, "latest",
                                             "Where the group begins: latest, earliest or by_duration:PnDTnHnMnS.");
 constexpr ConfigKey kDeliveriesKey =
@@ -59,9 +64,9 @@ constexpr ConfigKey kOffloadKey{"share.assignor.offload.enable",
                                 "",
                                 ConfigUse::kNoEffect,
                                 "The assignor always runs on the coordinator's thread."};
-constexpr std::array kShareKeys = {kCopyKey,      kDeadLetterKey, kResetKey, kDeliveriesKey, kIntervalKey,
-                                   kIsolationKey, kLocksKey,      kLockKey,  kRenewKey,      kTimeoutKey,
-                                   kBackoffKey,   kBackoffMaxKey, kDelayKey, kAssignmentKey, kOffloadKey};
+constexpr std::array kShareKeys = {kCopyKey,  kDeadLetterKey, kResetKey,   kDeliveriesKey, kIntervalKey, kIsolationKey,
+                                   kLocksKey, kLockKey,       kRenewKey,   kTimeoutKey,    kBackoffKey,  kBackoffMaxKey,
+                                   kDelayKey, kAssignmentKey, kOffloadKey, kWaitKey};
 
 // "earliest", or "by_duration:" and an ISO 8601 duration as Java reads it.
 std::optional<std::chrono::milliseconds> ParseStartAge(std::string_view text) {
@@ -105,7 +110,8 @@ ShareSettings ParseShareSettings(const ConfigMap& configs) {
           .read_committed = text(kIsolationKey) == "read_committed",
           .renewable = SameConfigValue(kRenewKey, text(kRenewKey), "true"),
           .dead_letter_topic = std::string(text(kDeadLetterKey)),
-          .copies_dead_records = SameConfigValue(kCopyKey, text(kCopyKey), "true")};
+          .copies_dead_records = SameConfigValue(kCopyKey, text(kCopyKey), "true"),
+          .waits_for_dead_letter_topic = SameConfigValue(kWaitKey, text(kWaitKey), "true")};
 }
 
 }  // namespace
@@ -116,6 +122,7 @@ bool IsShareConfig(std::string_view name) { return std::ranges::count(kShareKeys
 
 ClusterVersion VersionOfShareConfig(std::string_view name) {
   if (name == kAssignmentKey.name || name == kOffloadKey.name) return kAssignorConfigsVersion;
+  if (name == kWaitKey.name) return kLetterWaitVersion;
   const bool pauses = name == kBackoffKey.name || name == kBackoffMaxKey.name || name == kDelayKey.name;
   return pauses ? kGapVersion : kShareVersion;
 }
@@ -135,7 +142,9 @@ Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVe
 
 ShareSettings ShareSettingsOf(const MetadataImage& image, std::string_view group) {
   const ConfigMap* const configs = image.clients().group_configs.Find(group);
-  return configs != nullptr ? ParseShareSettings(*configs) : ParseShareSettings({});
+  ShareSettings settings = configs != nullptr ? ParseShareSettings(*configs) : ParseShareSettings({});
+  if (image.cluster_version() < kLetterWaitVersion) settings.waits_for_dead_letter_topic = true;
+  return settings;
 }
 
 bool TakesDeadLetters(const Topic& topic) {

@@ -33,6 +33,7 @@ struct ShareSettings {
   bool renewable = false;
   std::string dead_letter_topic;
   bool copies_dead_records = false;
+  bool waits_for_dead_letter_topic = true;  // even if that stops the partition
 };
 
 std::span<const ConfigKey> ShareConfigKeys();

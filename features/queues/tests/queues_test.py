@@ -374,6 +374,20 @@ class Queues(ClusterTest):
         self.assertEqual([(letter.key, len(letter.value), [value for _, value in letter.headers[:6]]) for letter in letters],
                          [(b"0", 1000, b"header t 0 0 g 1".split()), (b"2", 1000, b"header t 0 2 g 2".split())])
 
+    def test_a_missing_dead_letter_topic_stops_a_partition_only_on_request(self):
+        self.start(configs={"errors.deadletterqueue.topic.name": "dlq", "errors.deadletterqueue.wait.enable": "true",
+                            "share.partition.max.record.locks": 4})
+        member = self.member().join()
+        self.produce(4)
+        self.assertEqual(member.fetch(), [(0, 3, 1)])
+        self.assertEqual(member.acknowledge((0, 3, REJECT)), 0)
+        self.produce(1)
+        self.node.await_event(lambda: "does not exist" in json.dumps(admin(self.node, "GET", "/v1/cluster/health")), 30, "health")
+        self.await_figures(lag=5, given_up=0)
+        self.queue("config", "delete", "g", "errors.deadletterqueue.wait.enable")
+        self.assertEqual(member.fetch(), [(4, 4, 1)])
+        self.await_figures(given_up=4)
+
     def test_operators_see_reset_and_delete_a_group(self):
         self.start()
         member = self.member(group="<g>").join()
