@@ -54,6 +54,7 @@ chronik_python_test(long_poll_test FILE clients/long_poll_test.py TIMEOUT 600 LA
 chronik_python_test(large_requests_test FILE clients/large_requests_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(new_groups_test FILE clients/new_groups_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(client_security_test FILE clients/security_test.py TIMEOUT 600 LABEL clients)
+chronik_python_test(quota_hosts_test FILE clients/quota_hosts_test.py TIMEOUT 300 LABEL clients)
 chronik_python_test(differential_test FILE differential/replay_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(twin_test FILE twin/quick_test.py TIMEOUT 600 LABEL clients)
 chronik_python_test(twin_rows_test FILE twin/rows_test.py TIMEOUT 300 LABEL clients)

@@ -6,6 +6,7 @@ Tiered brokers share a directory as their tier.
 """
 
 import contextlib
+import pathlib
 import tempfile
 
 from control import Control
@@ -17,7 +18,8 @@ from kafka_process import JARS, Kafka
 COORDINATOR_PARTITIONS = 6
 RACKS = {1: "a", 2: "a", 3: "b"}  # of three nodes
 # The stories are short, so the optimizing compiler would cost more than it saves.
-JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx600m"]
+JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx600m",
+        f"-Dlog4j2.configurationFile={pathlib.Path(__file__).with_name('log4j2.properties')}"]
 
 CHRONIK = f"""
 [broker]

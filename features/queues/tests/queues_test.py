@@ -388,6 +388,14 @@ class Queues(ClusterTest):
         self.assertEqual(member.fetch(), [(4, 4, 1)])
         self.await_figures(given_up=4)
 
+    def test_a_budget_of_kafkas_default_heap_holds_its_default_of_sessions(self):
+        self.start(more='[broker]\nmemory_budget = "1GiB"\n')
+        member = self.member().join()
+        for number in range(2000):
+            member.who["member_id"], member.epoch = f"m{number}", 0
+            member.fetch(max_wait_ms=0)
+            self.assertEqual(member.response["error_code"], 0, number)
+
     def test_operators_see_reset_and_delete_a_group(self):
         self.start()
         member = self.member(group="<g>").join()
