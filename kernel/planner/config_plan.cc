@@ -217,6 +217,7 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
   metadata::ChangeGroupConfigs command{group, {}};
   for (const model::ConfigChange& one : changes) {
     const auto type = std::ranges::find_if(types, [&](const auto& t) { return FindKey(t.keys, one.name) != nullptr; });
+    if (type == types.end() && one.how == How::kDelete) continue;  // as in Kafka
     if (type == types.end()) return Error{ErrorCode::kInvalidConfig, "unknown group config '" + one.name + "'"};
     const metadata::ConfigKey* const key = FindKey(type->keys, one.name);
     const auto [entry, added] = command.configs.try_emplace(one.name);

@@ -76,6 +76,15 @@ int ShowConfigs(const Globals& globals, const ConfigCommand& command) {
   return PrintOutcome(globals, out, table);
 }
 
+// Share groups belong to a feature, so only the prefixes of their configs are known here.
+bool MayBeGroupConfig(const std::string& key) {
+  const auto has_key = [&key](const metadata::GroupConfigs& type) {
+    return std::ranges::count(type.keys, key, &metadata::ConfigKey::name) != 0;
+  };
+  return has_key(metadata::ConsumerGroupConfigs()) || has_key(metadata::StreamsGroupConfigs()) ||
+         key.starts_with("share.") || key.starts_with("errors.deadletterqueue.");
+}
+
 int ChangeConfigs(const Globals& globals, const ConfigCommand& command, const ConfigChanges& changes) {
   const std::string name = command.OwnerName(globals);
   // As in Kafka, a broker deletes an unknown key without an error.
@@ -83,6 +92,8 @@ int ChangeConfigs(const Globals& globals, const ConfigCommand& command, const Co
     if (!value && command.owner == ConfigOwner::kBroker &&
         std::ranges::count(metadata::DynamicBrokerConfigKeys(), key, &metadata::ConfigKey::name) == 0)
       throw Failure(kUsage, "'" + Text(key) + "' is no broker config that changes while it runs");
+    if (!value && command.owner == ConfigOwner::kGroup && !MayBeGroupConfig(key))
+      throw Failure(kFailed, "unknown group config '" + Text(key) + "'");
   }
   AlterConfigs(globals, command.owner, name, changes, command.validate_only);
   if (name.empty()) NoteOwnValues(globals, [&changes](const std::string& key) { return changes.contains(key); });

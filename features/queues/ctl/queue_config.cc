@@ -67,6 +67,11 @@ int QueueConfigGet(const Globals& globals, const std::string& group) {
 }
 
 int QueueConfigChange(const Globals& globals, const std::string& group, const QueueConfigChanges& changes) {
+  // As in Kafka, a broker deletes an unknown key without an error.
+  for (const auto& [key, value] : changes) {
+    if (!value && !metadata::IsShareConfig(key) && !key.starts_with("consumer."))
+      throw Failure(kFailed, "unknown group config '" + Text(key) + "'");
+  }
   AlterQueueConfigs(globals, group, changes, /*validate_only=*/true);
   const std::set<std::string> topics = RequireQueue(globals, group);
   const ConfigValues configs = WithChanges(ReadQueueConfigs(globals, group), changes);
