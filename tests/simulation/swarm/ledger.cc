@@ -101,7 +101,8 @@ Status Ledger::CheckStep(const Partition& partition, const Scan& scan) const {
   const Offset start = scan.start;
   const bool from_a_bound =
       !circumstances_.upgrades && (partition.start == Offset(0) || partition.term_before_step == scan.term);
-  const bool by_retention = start > partition.start && partition.start >= partition.deleted_before;
+  const bool by_retention =
+      start > partition.start && (partition.start > partition.deleted_before || partition.deleted_before == Offset(0));
   const bool by_segment = !partition.other_steps && !partition.compacted && !circumstances_.scarce_space;
   const bool known = partition.log.contains(partition.start) && partition.log.contains(start);
   if (!by_retention || !by_segment || !from_a_bound || !known || circumstances_.wrong_clocks) return {};
