@@ -61,9 +61,8 @@ Status CheckAcl(const metadata::Acl& acl) {
   CHRONIK_RETURN_IF_ERROR(CheckLength(grant.host, "a host", metadata::kMaxNameBytes));
   if (resource.type == metadata::ResourceType::kCluster && resource.name != metadata::kClusterResource)
     return InvalidAcl("the cluster's name in an ACL is kafka-cluster, not '" + resource.name + "'");
-  // A host name would never match, and a DENY that never matches is a hole.
-  if (!IsHostPattern(grant.host))
-    return InvalidAcl("the host '" + grant.host + "' is not *, an IP address or a network such as 10.0.0.0/8");
+  if (grant.host.find('/') != std::string::npos && !IsHostPattern(grant.host))
+    return InvalidAcl("the host '" + grant.host + "' is not a network such as 10.0.0.0/8");
   return {};
 }
 
@@ -97,6 +96,9 @@ std::string WarningOf(const metadata::Acl& acl) {
     return principal + "matches only a name with that space";
   if (acl.principal != metadata::kEveryUser && acl.principal.find('*') != std::string::npos)
     return principal + "matches only that very name: only User:* is a wildcard";
+  if (!IsHostPattern(acl.grant.host))
+    return "the host '" + acl.grant.host +
+           "' matches no client: write *, an IP address or a network such as 10.0.0.0/8";
   if (!prefixed && name == metadata::kWildcard) return "";
   if (name.find('*') != std::string::npos)
     return "'" + name + "' matches only a name with an asterisk: use a prefix without it, or the literal name * alone";

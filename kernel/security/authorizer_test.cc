@@ -147,7 +147,10 @@ TEST(AclFilter, MatchFindsEveryPatternThatCoversAName) {
 
 TEST(AclFilter, AnAclThatCouldNeverMatchIsRefused) {
   EXPECT_TRUE(CheckAcl(TopicAcl(kAllow, AclOperation::kRead, "t")).ok());
-  EXPECT_FALSE(CheckAcl(TopicAcl(kDeny, AclOperation::kRead, "t", "example.org")).ok());
+  EXPECT_FALSE(CheckAcl(TopicAcl(kDeny, AclOperation::kRead, "t", "10.0.0.0/33")).ok());
+  const auto of_host_name = TopicAcl(kDeny, AclOperation::kRead, "t", "example.org");
+  EXPECT_TRUE(CheckAcl(of_host_name).ok());
+  EXPECT_NE(WarningOf(of_host_name).find("'example.org' matches no client"), std::string::npos);
   EXPECT_FALSE(CheckAcl(TopicAcl(kDeny, AclOperation::kRead, "t", "*", "alice")).ok());
   EXPECT_FALSE(CheckAcl(TopicAcl(kDeny, AclOperation::kAny, "t")).ok());
   EXPECT_FALSE(CheckAcl(TopicAcl(kDeny, AclOperation::kRead, "")).ok());

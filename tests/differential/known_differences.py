@@ -83,12 +83,6 @@ SECURITY = [
     ),
     Known("SASL out of order", r"SaslAuthenticate ", lambda d: d.kafka is None and d.chronik["error_code"] == 34),
     Known("SASL out of order", r"ListPartitionReassignments ", lambda d: d.chronik is None and d.kafka["error_code"] == 34),
-    Known(
-        "Host of an ACL",
-        r"CreateAcls results.error_code",
-        lambda d: (d.kafka, d.chronik) == (0, 42) and any(acl["host"] in ("", "localhost") for acl in d.request["creations"]),
-        True,
-    ),
     Known("Invalid ACLs and filters", r"(Create|Describe|Delete)Acls ", lambda d: d.kafka is None and 0 in acl_numbers(d), True),
     Known(
         "Invalid ACLs and filters",
