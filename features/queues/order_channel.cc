@@ -14,9 +14,19 @@ namespace {
 
 using share::ProgressTable;
 
-Error TooManyGroups() {
-  return {ErrorCode::kPolicyViolation,
-          "a partition serves at most " + std::to_string(share::kGroupsPerPartitionMax) + " share groups"};
+// That of the log store, which never goes back.
+metadata::ClusterVersion VersionAt(partition::Partition& partition) {
+  return static_cast<metadata::ClusterVersion>(partition.replica().store().cluster_version());
+}
+
+Error TooManyGroups(partition::Partition& partition) {
+  const size_t most = share::GroupsPerPartitionMax(VersionAt(partition));
+  return {ErrorCode::kPolicyViolation, "a partition serves at most " + std::to_string(most) + " share groups"};
+}
+
+void CommitStart(partition::Partition& partition, const std::string& group, uint64_t epoch,
+                 const share::Progress& progress, Callback<Status> done) {
+  CommitShareEntry(partition, ProgressTable::StartEntry(group, epoch, progress, VersionAt(partition)), std::move(done));
 }
 
 // The log may have lost its tail since the start offset was saved. Records of later epochs are then new to the group,
@@ -123,13 +133,14 @@ void OrderChannel::CarryOut(GroupId partition, const std::string& group, const s
   const ProgressTable& table = local->context().state.shares();
   const ProgressTable::Row* const row = table.Find(group);
   if (row != nullptr && row->epoch >= order.epoch) return done({});
-  if (row == nullptr && table.size() >= share::kGroupsPerPartitionMax) return done(TooManyGroups());
+  if (row == nullptr && table.size() >= share::GroupsPerPartitionMax(VersionAt(*local)))
+    return done(TooManyGroups(*local));
   const bool resumes = row != nullptr && order.kind == kJoin;
   if (!resumes && order.start < Offset(0))
     return StartAt(partition, group, order.epoch, order.timestamp, std::move(done));
   const share::Progress progress =
       resumes ? row->progress() : share::Progress{order.kind == kKeep ? SurvivingStart(*local, order) : order.start};
-  CommitShareEntry(*local, ProgressTable::StartEntry(group, order.epoch, progress), std::move(done));
+  CommitStart(*local, group, order.epoch, progress, std::move(done));
 }
 
 // Without such a record, the group starts at the end. The last stable offset keeps open transactions whole.
@@ -141,9 +152,7 @@ void OrderChannel::StartAt(GroupId partition, const std::string& group, uint64_t
                 done = std::move(done)](const model::ListOffsetOutcome& found) mutable {
     const Status usable = found.error ? *found.error : CheckLeads(shard.Find(partition));
     if (!usable.ok()) return done(usable);
-    CommitShareEntry(*shard.Find(partition),
-                     ProgressTable::StartEntry(group, epoch, {found.offset < Offset(0) ? end : found.offset}),
-                     std::move(done));
+    CommitStart(*shard.Find(partition), group, epoch, {found.offset < Offset(0) ? end : found.offset}, std::move(done));
   };
   local.reader().ListOffset({local.context().ref, timestamp, -1, true},
                             AnswerOn<model::ListOffsetOutcome>(shard.executor, std::move(start)));
@@ -153,7 +162,7 @@ share::Report OrderChannel::ReportOn(GroupId partition, const std::string& group
   partition::Partition* const local = queues_.context().shards.of(partition).Find(partition);
   if (const Status leads = CheckLeads(local); !leads.ok()) return {leads.error()};
   const ProgressTable::Row* const row = local->context().state.shares().Find(group);
-  if (row == nullptr) return {TooManyGroups()};
+  if (row == nullptr) return {TooManyGroups(*local)};
   const share::Progress progress = row->progress();
   const Offset log_start = local->context().log_start_offset();
   const Queue* const queue = queues_.Find(partition, group);

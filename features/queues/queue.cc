@@ -18,7 +18,9 @@ constexpr uint64_t kQueueReadBytesMin = 16 << 10;
 constexpr int64_t kLocksWhenMemoryIsShort = 32;
 
 int64_t LocksMax(const QueueContext& context) {
-  return std::min(context.settings.locks_max, context.memory.exceeded() ? kLocksWhenMemoryIsShort : INT64_MAX);
+  const int64_t groups = std::max<int64_t>(std::ssize(context.partition.context().state.shares()), 1);
+  return std::min(context.settings.locks_max,
+                  context.memory.exceeded() ? kLocksWhenMemoryIsShort : share::kLocksPerPartitionMax / groups);
 }
 
 }  // namespace

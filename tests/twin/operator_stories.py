@@ -126,6 +126,21 @@ def large_queue(s):
 
 
 @story()
+def many_queues(s):
+    """A topic has collected 150 share groups, as one that tests share does. The next one still gets its jobs."""
+    topic = s.topic("jobs")
+    jobs = Writer(s).fill(topic, 1, 20)
+    for group in (s.name(f"earlier{number}") for number in range(150)):
+        start = [{"topic_name": topic, "partitions": [{"partition_index": 0, "start_offset": 0}]}]
+        coordinator = s.control.coordinator(group)
+        until(lambda group=group, coordinator=coordinator, start=start: s.control.ask(
+            coordinator, "AlterShareGroupOffsets", 0, group_id=group, topics=start)["error_code"] == 0, "a start offset")
+    worker = Worker(s, topic, {"share.auto.offset.reset": "earliest"})
+    worker.finish(jobs)
+    s.note("jobs done", len(worker.deliveries))
+
+
+@story()
 def dead_letters(s):
     """A worker rejects more jobs than a partition has locks, and gets the rest even if the letters have no topic."""
     topic, letters = s.topic("jobs"), "dlq." + s.name("letters")

@@ -26,8 +26,12 @@ constexpr ConfigKey kCopyKey = ShareOption("errors.deadletterqueue.copy.record.e
 constexpr ConfigKey kDeadLetterKey = ShareOption("errors.deadletterqueue.topic.name", ConfigType::kString, "",
                                                  "The topic that gets a dead letter for each record that is given up.");
 constexpr ConfigKey kWaitKey = ShareOption(
-    "errors.deadletterqueue.wait.enable", ConfigType::kBoolean, "false",
-    "Whether a partition stops rather than give up records while its dead-letter topic is missing or not enabled.");
+    "errors.deadletterqueue.wait", ConfigType::kString, "auto",
+    "Whether a partition stops rather than give up records while its dead-letter topic is missing or not enabled. With "
+    "auto it does, unless the topic's name has the prefix that Kafka requires.",
+    "auto|true|false");
+// An application that has such a topic may come from Kafka, and rely on its queue going on.
+constexpr std::string_view kKafkaLetterPrefix = "dlq.";
 // The records always wait until the config exists that makes them do so.
 constexpr ClusterVersion kLetterWaitVersion = 5;
 constexpr ConfigKey kResetKey = ShareOption("share.auto.offset.reset", ConfigType::kString, "latest",
@@ -97,6 +101,7 @@ ShareSettings ParseShareSettings(const ConfigMap& configs) {
   const auto number = [&](const ConfigKey& key) {
     return ParseConfigInteger(text(key)).value_or(static_cast<int64_t>(key.max));
   };
+  const std::string_view waits = TrimConfigValue(text(kWaitKey));
   return {.heartbeat_interval = std::chrono::milliseconds(number(kIntervalKey)),
           .session_timeout = std::chrono::milliseconds(number(kTimeoutKey)),
           .assignment_interval = std::chrono::milliseconds(number(kAssignmentKey)),
@@ -111,7 +116,8 @@ ShareSettings ParseShareSettings(const ConfigMap& configs) {
           .renewable = SameConfigValue(kRenewKey, text(kRenewKey), "true"),
           .dead_letter_topic = std::string(text(kDeadLetterKey)),
           .copies_dead_records = SameConfigValue(kCopyKey, text(kCopyKey), "true"),
-          .waits_for_dead_letter_topic = SameConfigValue(kWaitKey, text(kWaitKey), "true")};
+          .waits_for_dead_letter_topic =
+              waits == "auto" ? !text(kDeadLetterKey).starts_with(kKafkaLetterPrefix) : waits == "true"};
 }
 
 }  // namespace

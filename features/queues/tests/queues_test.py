@@ -376,9 +376,15 @@ class Queues(ClusterTest):
         self.assertEqual([(letter.key, len(letter.value), [value for _, value in letter.headers[:6]]) for letter in letters],
                          [(b"0", 1000, b"header t 0 0 g 1".split()), (b"2", 1000, b"header t 0 2 g 2".split())])
 
-    def test_a_missing_dead_letter_topic_stops_a_partition_only_on_request(self):
-        self.start(configs={"errors.deadletterqueue.topic.name": "dlq", "errors.deadletterqueue.wait.enable": "true",
-                            "share.partition.max.record.locks": 4})
+    def test_a_missing_dead_letter_topic_stops_a_partition_until_its_records_may_be_given_up(self):
+        self.check_waits_until({"errors.deadletterqueue.topic.name": "t.dead"}, "set", "g", "errors.deadletterqueue.wait=false")
+
+    def test_one_with_kafkas_prefix_stops_it_only_on_request(self):
+        self.check_waits_until({"errors.deadletterqueue.topic.name": "dlq.t", "errors.deadletterqueue.wait": "true"},
+                               "delete", "g", "errors.deadletterqueue.wait")
+
+    def check_waits_until(self, configs, *change):
+        self.start(configs=configs | {"share.partition.max.record.locks": 4})
         member = self.member().join()
         self.produce(4)
         self.assertEqual(member.fetch(), [(0, 3, 1)])
@@ -386,7 +392,7 @@ class Queues(ClusterTest):
         self.produce(1)
         self.node.await_event(lambda: "does not exist" in json.dumps(admin(self.node, "GET", "/v1/cluster/health")), 30, "health")
         self.await_figures(lag=5, given_up=0)
-        self.queue("config", "delete", "g", "errors.deadletterqueue.wait.enable")
+        self.queue("config", *change)
         self.assertEqual(member.fetch(), [(4, 4, 1)])
         self.await_figures(given_up=4)
 
@@ -422,7 +428,7 @@ class Queues(ClusterTest):
         self.await_figures(lag=0, locks=0)
 
     def test_a_client_hears_of_each_limit(self):
-        self.start(more='[broker]\nmemory_budget = "64MiB"\n')
+        self.start("--version-compat=4", more='[broker]\nmemory_budget = "64MiB"\n')  # with a lower limit on the groups
         members = [self.member(group=str(i)).join() for i in range(100)]
         late = self.member()
         self.node.await_event(lambda: "at most 100 share groups" in str(late.beat()), 30, "the refusal")

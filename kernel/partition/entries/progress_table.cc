@@ -7,7 +7,10 @@
 namespace chronik::share {
 namespace {
 
-enum EntryType : uint8_t { kStartEntry = 1, kUpdateEntry = 2, kDeleteEntry = 3 };
+enum EntryType : uint8_t { kStartEntry = 1, kUpdateEntry = 2, kDeleteEntry = 3, kLaterStartEntry = 4 };
+
+constexpr metadata::ClusterVersion kManyGroupsVersion = 5;
+constexpr size_t kFirstGroupsMax = 100;  // for kStartEntry
 
 Bytes NamingEntry(uint8_t type, const std::string& group, uint64_t epoch, std::string_view progress) {
   WireWriter out;
@@ -20,8 +23,14 @@ Bytes NamingEntry(uint8_t type, const std::string& group, uint64_t epoch, std::s
 
 }  // namespace
 
-Bytes ProgressTable::StartEntry(const std::string& group, uint64_t epoch, const Progress& progress) {
-  return NamingEntry(kStartEntry, group, epoch, EncodeProgress(progress));
+size_t GroupsPerPartitionMax(metadata::ClusterVersion version) {
+  return version < kManyGroupsVersion ? kFirstGroupsMax : kGroupsPerPartitionMax;
+}
+
+Bytes ProgressTable::StartEntry(const std::string& group, uint64_t epoch, const Progress& progress,
+                                metadata::ClusterVersion version) {
+  return NamingEntry(version < kManyGroupsVersion ? kStartEntry : kLaterStartEntry, group, epoch,
+                     EncodeProgress(progress));
 }
 
 Bytes ProgressTable::DeleteEntry(const std::string& group, uint64_t epoch) {
@@ -39,7 +48,7 @@ Bytes ProgressTable::UpdateEntry(LogIndex id, const Progress& progress) {
 Status ProgressTable::Apply(LogIndex index, ByteView entry) {
   WireReader in(entry);
   const auto type = in.Take<uint8_t>();
-  if (type < kStartEntry || type > kDeleteEntry)
+  if (type < kStartEntry || type > kLaterStartEntry)
     return Error{ErrorCode::kUnsupportedVersion, "a share entry has the unknown type " + std::to_string(type)};
   Row row = type == kUpdateEntry ? Row{"", 0, LogIndex(in.TakeVarint()), ""}
                                  : Row{in.TakeString(in.left()), in.Take<uint64_t>(), index, ""};
@@ -56,8 +65,8 @@ Status ProgressTable::Apply(LogIndex index, ByteView entry) {
   // A row has this index only after Rewind.
   std::erase_if(rows_,
                 [&](const Row& old) { return old.id == index || (old.group == row.group && old.epoch < row.epoch); });
-  if (type == kStartEntry && Find(row.group) == nullptr && size() < kGroupsPerPartitionMax)
-    rows_.push_back(std::move(row));
+  const size_t groups_max = type == kStartEntry ? kFirstGroupsMax : kGroupsPerPartitionMax;
+  if (type != kDeleteEntry && Find(row.group) == nullptr && size() < groups_max) rows_.push_back(std::move(row));
   return {};
 }
 

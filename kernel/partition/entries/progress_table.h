@@ -7,6 +7,7 @@
 //   entry := 1 name epoch:u64 progress        start
 //          | 2 id:varint progress             update
 //          | 3 name epoch:u64                 delete
+//          | 4 name epoch:u64 progress        start, from cluster version 5 on, with the higher limit on the groups
 //   table := count:u32 (name epoch:u64 id:u64 size:u32 progress)*
 #pragma once
 
@@ -14,11 +15,16 @@
 #include <vector>
 
 #include "kernel/base/wire.h"
+#include "kernel/metadata/cluster_version.h"
 #include "kernel/partition/entries/progress.h"
 
 namespace chronik::share {
 
-inline constexpr size_t kGroupsPerPartitionMax = 100;  // with 10,000 locks each, a checkpoint stays below 16 MiB
+inline constexpr size_t kGroupsPerPartitionMax = 1000;
+inline constexpr int64_t kLocksPerPartitionMax = 1'000'000;  // of all groups, so that a checkpoint stays below 16 MiB
+
+// 100 before cluster version 5.
+size_t GroupsPerPartitionMax(metadata::ClusterVersion version);
 
 class ProgressTable {
  public:
@@ -31,8 +37,9 @@ class ProgressTable {
     Progress progress() const { return *DecodeProgress(AsBytes(encoded)); }
   };
 
-  // A start has no effect unless its epoch is higher than the group's, nor beyond kGroupsPerPartitionMax.
-  static Bytes StartEntry(const std::string& group, uint64_t epoch, const Progress& progress);
+  // A start has no effect unless its epoch is higher than the group's, nor beyond the limit of `version`.
+  static Bytes StartEntry(const std::string& group, uint64_t epoch, const Progress& progress,
+                          metadata::ClusterVersion version = metadata::kNewestClusterVersion);
   static Bytes UpdateEntry(LogIndex id, const Progress& progress);
   static Bytes DeleteEntry(const std::string& group, uint64_t epoch);
   Status Apply(LogIndex index, ByteView entry);

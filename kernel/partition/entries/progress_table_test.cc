@@ -44,9 +44,11 @@ TEST_F(ProgressTableTest, ARewoundTableFollowsOnlyTheLogThatIsLeft) {
 }
 
 TEST_F(ProgressTableTest, TheNumberOfGroupsIsLimited) {
-  for (size_t i = 0; i <= kGroupsPerPartitionMax; ++i)
-    Apply(ProgressTable::StartEntry(std::to_string(i), 1, {Offset(0)}));
-  EXPECT_EQ(table.size(), kGroupsPerPartitionMax);
+  for (const auto& [version, most] : {std::pair<metadata::ClusterVersion, size_t>(4, 100), {5, 1000}}) {
+    for (size_t i = 0; i <= most; ++i) Apply(ProgressTable::StartEntry(std::to_string(i), 1, {Offset(0)}, version));
+    EXPECT_EQ(table.size(), most);
+    EXPECT_EQ(GroupsPerPartitionMax(version), most);
+  }
 }
 
 TEST_F(ProgressTableTest, AnyChangedByteLeavesATableThatCanBeStored) {
