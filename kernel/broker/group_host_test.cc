@@ -134,6 +134,43 @@ TEST_F(GroupHostTest, TheLogOfACoordinatorStaysAsShortAsWhatItSays) {
   EXPECT_EQ(Committed("t"), 9999);
 }
 
+TEST_F(GroupHostTest, SnapshotsRepeatATombstoneAcrossRestartsUntilItsRetentionEnds) {
+  const GroupId group = broker_.broker->on(kHome).groups.CoordinatorOf("g")->group;
+  const std::string key = groups::EncodeRecord(groups::OffsetRecord{{"g", "gone", 0}, std::nullopt}).key;
+  const auto tombstones_after_a_cut = [&] {
+    const Offset end = broker_.broker->replica(group)->log_end_offset();
+    for (int i = 0; i < 40; ++i) Ask<groups::OffsetCommitReply>(Large(0, i));
+    broker_.threads.Advance(seconds(15));
+    EXPECT_GE(broker_.broker->replica(group)->first_offset(), end);
+    int found = 0;
+    coordinator::CoordinatorReplay count{[&](const records::BatchView&, const records::RecordView& record) {
+      found += AsText(*record.key) == key && !record.value ? 1 : 0;
+      return Status();
+    }};
+    model::FetchRequest fetch;
+    fetch.max_bytes = 32 << 20;
+    model::FetchItem& item = fetch.items.emplace_back();
+    item.partition = *broker_.broker->on(kHome).groups.CoordinatorOf("g");
+    item.max_bytes = 32 << 20;
+    broker_.broker->on(kHome).data.Fetch(fetch, [&](const std::vector<model::FetchOutcome>& read) {
+      Offset next;
+      EXPECT_TRUE(coordinator::ReplayBatches(read.at(0).records.Flatten(), count, &next).ok());
+    });
+    broker_.threads.Run();
+    return found;
+  };
+  const metadata::TopicPtr gone = broker_.CreateTopic("gone", 1);
+  ASSERT_EQ(Commit("gone", gone->id, 42), groups::GroupError::kNone);
+  ASSERT_TRUE(Delete(*gone));
+  EXPECT_EQ(tombstones_after_a_cut(), 1);
+  broker_.threads.Advance(std::chrono::hours(13));
+  Restart();
+  EXPECT_EQ(tombstones_after_a_cut(), 1);
+  broker_.threads.Advance(std::chrono::hours(13));
+  Restart();
+  EXPECT_EQ(tombstones_after_a_cut(), 0);
+}
+
 TEST_F(GroupHostTest, ABurstWaitsUntilRaftTakesIt) {
   int committed = 0;
   for (int i = 0; i < 60; ++i) {

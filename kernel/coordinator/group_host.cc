@@ -62,7 +62,9 @@ Error MarkerError(GroupError error) {
 
 GroupHost::GroupHost(controller::Controller& controller, const ShareDriver& shares, const partition::ShardState& shard,
                      PartitionLog partition)
-    : CoordinatorRuntime(shard.executor, partition),
+    : CoordinatorRuntime(shard.executor, partition,
+                         RecentTombstones::BytesFor(controller.context().settings.groups.max_total_bytes,
+                                                    controller.context().settings.offsets_topic_partitions)),
       controller_(controller),
       shares_(shares),
       shard_(shard.id),

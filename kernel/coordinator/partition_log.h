@@ -17,6 +17,9 @@ class PartitionLog {
 
   const model::PartitionRef& ref() const { return partition_->context().ref; }
   int32_t max_message_bytes() const { return partition_->context().settings.max_message_bytes; }
+  std::chrono::milliseconds delete_retention() const {
+    return std::chrono::milliseconds(partition_->context().settings.delete_retention_ms);
+  }
   bool is_ready() const { return partition_->replica().is_ready(); }
   bool writes_refused() const { return partition_->replica().writes_refused(); }
   Term term() const { return partition_->replica().soft_state().term; }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Deletes the part of a coordinator's log that a snapshot (log_renewal.h) has replaced. It waits first, because lag
-// monitors read that log, and the snapshot does not repeat the tombstones that they may have yet to see.
+// Deletes the part of a coordinator's log that a snapshot (log_renewal.h) has replaced. It waits first, so that a lag
+// monitor that is a little behind gets every record.
 //
 // Shard thread only.
 #pragma once

@@ -26,6 +26,7 @@
 #include "kernel/coordinator/log_renewal.h"
 #include "kernel/coordinator/partition_log.h"
 #include "kernel/coordinator/prefix_cutter.h"
+#include "kernel/coordinator/recent_tombstones.h"
 
 namespace chronik::coordinator {
 
@@ -64,10 +65,11 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
 
  protected:
   // `partition` outlives Stop.
-  CoordinatorRuntime(Executor& executor, PartitionLog partition)
+  CoordinatorRuntime(Executor& executor, PartitionLog partition, size_t tombstone_bytes)
       : executor_(executor),
         partition_(partition),
         deferred_(executor, partition),
+        tombstones_(tombstone_bytes),
         cutter_(executor, partition),
         timer_(executor) {}
 
@@ -137,6 +139,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   template <class Write>
   void Enqueue(uint64_t sequence, size_t bytes, Write write) {
     renewal_.Appended(bytes);
+    enqueued_ = sequence;
     auto done = [this, loaded = StillLoaded(), sequence](const std::optional<Error>& error) {
       if (loaded()) OnAppended(sequence, error);
     };
@@ -145,6 +148,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   }
 
   void EnqueueBatch(uint64_t sequence, Bytes batch, bool transactional) {
+    NoteTombstones(batch);
     const size_t bytes = batch.size();
     Enqueue(sequence, bytes, [this, batch = std::move(batch), transactional](auto done) mutable {
       auto on_produced = [done = std::move(done)](const model::ProduceOutcome& outcome) { done(outcome.error); };
@@ -168,8 +172,14 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   void Load(bool after_failure) {
     state_ = State::kLoading;
     ++load_;
-    committed_ = 0;
-    loading_ = std::make_shared<CoordinatorLog>(executor_, *partition_, CreateCoordinator(),
+    committed_ = enqueued_ = 0;
+    CoordinatorReplay replay = CreateCoordinator();
+    replay.on_record = [this, apply = std::move(replay.on_record)](const records::BatchView& batch,
+                                                                   const records::RecordView& record) mutable {
+      tombstones_.OnRecord(batch, record);
+      return apply(batch, record);
+    };
+    loading_ = std::make_shared<CoordinatorLog>(executor_, *partition_, std::move(replay),
                                                 [weak = this->weak_from_this()](const Status& loaded) {
                                                   if (const auto self = weak.lock()) self->OnLoaded(loaded);
                                                 });
@@ -201,7 +211,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     committed_ = std::max(committed_, sequence);
     Release();
     if (load == load_) appends_.OnCommitted(committed_);
-    if (load != load_) return;
+    if (load != load_ || repeating_ > 0) return;
     if (const auto replaced = renewal_.OnCommitted(committed_, partition_->last_stable_offset()))
       cutter_.CutLater(*replaced);
     RenewLog();
@@ -224,9 +234,38 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     if (!serving() || !renewal_.IsDue(committed_)) return;
     Output output;
     const bool begins = renewal_.BeginPortion(partition_->log_end_offset());
+    if (begins) RepeatTombstones();
+    if (!serving()) return;
     coordinator_->Step(0, typename Traits::Renew{begins}, Now(), &output);
     renewal_.EndPortion(output.appends.empty() ? committed_ : output.appends.back().sequence, output.renewed);
     CarryOut(std::move(output));
+  }
+
+  void NoteTombstones(ByteView appended) {
+    CoordinatorReplay note{[this](const records::BatchView& batch, const records::RecordView& record) {
+      tombstones_.OnRecord(batch, record);
+      return Status();
+    }};
+    Offset next;
+    CHRONIK_CHECK(ReplayBatches(appended, note, &next).ok()) << "a coordinator's own batch cannot be read";
+  }
+
+  // The coordinator has no sequences for these appends, so they take that of the append before them.
+  void RepeatTombstones() {
+    constexpr int32_t kRepeatedBatchBytes = 256 << 10;
+    const auto batch_bytes = static_cast<size_t>(std::min(kRepeatedBatchBytes, partition_->max_message_bytes()));
+    for (Bytes& batch : tombstones_.Repeat(executor_.WallNow(), partition_->delete_retention(), batch_bytes)) {
+      if (!serving()) return;
+      ++repeating_;
+      const size_t bytes = batch.size();
+      Enqueue(enqueued_, bytes, [this, batch = std::move(batch)](auto done) mutable {
+        partition_->Append(std::move(batch), [this, loaded = StillLoaded(),
+                                              done = std::move(done)](const model::ProduceOutcome& outcome) {
+          if (loaded()) --repeating_;
+          done(outcome.error);
+        });
+      });
+    }
   }
 
   void SetTimer() {
@@ -249,6 +288,8 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     timer_.Cancel();
     timer_due_.reset();
     cutter_.Cancel();
+    tombstones_.Clear();
+    repeating_ = 0;
     if (loading_) std::exchange(loading_, nullptr)->Cancel();
     Output abandoned;
     if (coordinator_) Abandon(code, abandoned);
@@ -267,7 +308,10 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   std::unordered_map<uint64_t, Callback<Response>> asked_;  // by token
   std::multimap<uint64_t, typename Traits::Reply> held_;    // by the append that they wait for
   uint64_t committed_ = 0;                                  // the last committed append
+  uint64_t enqueued_ = 0;                                   // the last append
   LogRenewal renewal_;
+  RecentTombstones tombstones_;
+  size_t repeating_ = 0;  // the uncommitted batches of repeated tombstones, for which the snapshot waits
   PrefixCutter cutter_;
   Timer timer_;
   std::optional<Instant> timer_due_;

@@ -29,6 +29,15 @@ bool IsFinalRefusal(const txn::Response& response) {
 
 }  // namespace
 
+TxnHost::TxnHost(controller::Controller& controller, MarkerChannel& markers, const partition::ShardState& shard,
+                 PartitionLog partition)
+    : CoordinatorRuntime(shard.executor, partition,
+                         RecentTombstones::BytesFor(controller.context().settings.groups.max_total_bytes,
+                                                    controller.context().settings.transactions_topic_partitions)),
+      controller_(controller),
+      markers_(markers),
+      shard_(shard.id) {}
+
 CoordinatorReplay TxnHost::CreateCoordinator() {
   epoch_ = static_cast<int32_t>(partition_->term().value);
   coordinator_ = std::make_unique<txn::Coordinator>(controller_.context().settings.transactions);

@@ -33,8 +33,7 @@ struct TxnTraits {
 class TxnHost final : public CoordinatorRuntime<TxnTraits> {
  public:
   TxnHost(controller::Controller& controller, MarkerChannel& markers, const partition::ShardState& shard,
-          PartitionLog partition)
-      : CoordinatorRuntime(shard.executor, partition), controller_(controller), markers_(markers), shard_(shard.id) {}
+          PartitionLog partition);
 
  private:
   CoordinatorReplay CreateCoordinator() override;
