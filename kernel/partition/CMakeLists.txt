@@ -7,7 +7,7 @@ chronik_library(chronik_partition
           partition_series.cc produce_operation.cc published_ends.cc raft_metrics.cc refused_batches.cc remote_replicas.cc
           replica_lifecycle.cc replica_options.cc
           replica_set.cc retention.cc retention_state.cc segments.cc
-          shard_archive.cc stored_batch.cc timestamp_search.cc topic_traffic.cc transaction_gate.cc
+          shard_archive.cc stored_batch.cc timestamp_search.cc topic_traffic.cc transaction_gate.cc write_pause.cc
   PUBLIC chronik_entries chronik_model chronik_metadata chronik_log chronik_stores chronik_sink chronik_replica chronik_cluster chronik_host)
 chronik_test(partition_test
   SOURCES ack_queue_test.cc append_times_test.cc partition_state_test.cc partition_test.cc replica_lifecycle_test.cc

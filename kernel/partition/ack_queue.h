@@ -22,6 +22,7 @@ class AckQueue {
     Done done;
   };
 
+  bool empty() const { return retries_.empty() && committed_.empty(); }
   void AwaitCommit(Retry retry) {
     const auto at = std::ranges::upper_bound(retries_, retry.base_offset, {}, &Retry::base_offset);
     retries_.insert(at, std::move(retry));

@@ -33,6 +33,7 @@ class HeldBatches {
   HeldBatches(Executor& executor, Attempt attempt)
       : executor_(executor), attempt_(std::move(attempt)), timer_(executor) {}
 
+  bool empty() const { return by_peer_.empty(); }
   bool Holds(const model::Sender& sender) const { return by_peer_.contains(sender.peer); }
 
   void Push(ClientBatch batch) {

@@ -2,6 +2,7 @@
 #include "kernel/partition/log_move.h"
 
 #include "kernel/base/mutation.h"
+#include "kernel/partition/write_pause.h"
 
 namespace chronik::partition {
 namespace {
@@ -67,13 +68,17 @@ void LogMove::CopyCommitted() {
   const std::chrono::duration<double> paid = shard_.executor.Now() - read_at_;
   const bool throttled = rate > 0 && paid.count() * rate < static_cast<double>(read_bytes_);
   if (throttled && paid > 5 * kMovePause) caught_up_ = false;
-  if (throttled || partition->compaction().running() || replica.raft() == nullptr)
+  const bool pausing = WritePause::Find(shard_, group()) != nullptr;  // for an earlier attempt
+  if (throttled || pausing || partition->compaction().running() || replica.raft() == nullptr)
     return Later(&LogMove::CopyCommitted);
   if (std::exchange(caught_up_, false)) {
+    if (replica.writable().ok() && !replica.writes_refused()) {
+      WritePause::Begin(shard_, group());
+      return Drain();
+    }
     if (++hand_overs_ <= kHandOversMax && partition->replicas().HandOver("it moves to another store"))
       return Later(&LogMove::CopyCommitted);
-    awaits_close_ = true;
-    return reopen_();
+    return CloseReplica();
   }
   if (last_.index < replica.log_begin().index)
     return BeginAt(replica.log_begin(), replica.first_offset(), &LogMove::CopyCommitted);
@@ -88,6 +93,19 @@ void LogMove::CopyCommitted() {
     entries.ok() && !entries->empty() ? Write(*std::move(entries), &LogMove::CopyCommitted)
                                       : Later(&LogMove::CopyCommitted);
   });
+}
+
+void LogMove::Drain() {
+  WritePause* const pause = WritePause::Find(shard_, group());
+  if (pause != nullptr && shard_.Find(group())->replica().writable().ok())
+    return pause->IsDrained() ? CloseReplica() : Later(&LogMove::Drain);
+  if (pause != nullptr) pause->End();
+  Later(&LogMove::CopyCommitted);
+}
+
+void LogMove::CloseReplica() {
+  awaits_close_ = true;
+  reopen_();
 }
 
 void LogMove::BeginAt(raft::EntryId previous, Offset offset, Step next) {
@@ -165,6 +183,7 @@ void LogMove::Cancel() {
 }
 
 void LogMove::Resume() {
+  if (WritePause* const pause = WritePause::Find(shard_, group())) pause->AwaitLeader();
   Task resume = std::exchange(resume_, nullptr);
   if (!resume) return;
   if (source_.handle == nullptr) return resume();

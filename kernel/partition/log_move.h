@@ -3,7 +3,7 @@
 //
 //   1. It copies the committed entries while the replica serves. Compaction rests, so that no copied value loses its
 //      tombstone.
-//   2. The replica hands over its leadership and closes.
+//   2. The replica closes. A leader first pauses its producers (write_pause.h), and leads again after step 4.
 //   3. It copies the rest, the checkpoint and the hard state, and has the catalog name the copy.
 //   4. The replica opens again, from whichever log the catalog names. A sweep deletes the other one.
 //
@@ -50,6 +50,8 @@ class LogMove {
   void Later(Step next);
   void OpenCopy();
   void CopyCommitted();
+  void Drain();
+  void CloseReplica();
   void BeginAt(raft::EntryId previous, Offset offset, Step next);
   void Write(std::vector<log::Entry> entries, Step next);
   void CopyRest();

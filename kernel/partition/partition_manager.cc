@@ -11,6 +11,7 @@
 #include "kernel/partition/linked_log.h"
 #include "kernel/partition/replica_options.h"
 #include "kernel/partition/stale_log_check.h"
+#include "kernel/partition/write_pause.h"
 
 namespace chronik::partition {
 namespace {
@@ -236,8 +237,11 @@ bool PartitionManager::FailedToOpen(GroupId group) const {
 
 void PartitionManager::Step(GroupId group, Input input) {
   using Action = ReplicaLifecycle::Action;
+  const bool ends = input == Input::kRemove || input == Input::kShutdown;
+  if (ends && move_ && move_->group() == group) move_->Cancel();
+  WritePause* const pause = WritePause::Find(shard_, group);
+  if (pause != nullptr && (ends || input == Input::kFailed)) pause->End();
   Slot& slot = slots_[group];
-  if (move_ && move_->group() == group && (input == Input::kRemove || input == Input::kShutdown)) move_->Cancel();
   switch (slot.lifecycle.Step(input)) {
     case Action::kOpenLog: return OpenLog(group);
     case Action::kStart: return StartReplica(group, slot);

@@ -98,6 +98,10 @@ model::ProduceOutcome PartitionWriter::Accepted(Offset base_offset, int64_t log_
 
 bool PartitionWriter::MemoryIsShort() const { return cache_.excess_bytes() > kCacheExcessBytesMax; }
 
+bool PartitionWriter::HasWaitingBatches() const {
+  return !writes_.empty() || !acks_.empty() || (gate_ && !gate_->empty()) || (held_ && !held_->empty());
+}
+
 // The writes run in a task of their own, not inside the replica's step that made room.
 void PartitionWriter::ResumeWrites() {
   if (writes_.empty() || resume_timer_.pending()) return;

@@ -36,6 +36,8 @@ class PartitionWriter {
   // Back-pressure: a client's batch for which MustWait is true goes to WaitForRoom, and is produced from there.
   bool MustWait(size_t bytes) const { return !replica_.closing() && writes_.MustWait(bytes, MemoryIsShort()); }
   void WaitForRoom(size_t bytes, WriteQueue::Write write) { writes_.Push(bytes, std::move(write)); }
+  // Whether a batch waits for anything else than its own commit.
+  bool HasWaitingBatches() const;
   // `done` runs once, possibly inside the call.
   void Produce(Bytes records, model::Acks acks, bool zstd_allowed, const model::ProduceTransaction& transaction,
                Callback<model::ProduceOutcome> done, const std::shared_ptr<const model::Sender>& sender = nullptr);

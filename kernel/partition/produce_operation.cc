@@ -5,6 +5,8 @@
 #include <chrono>
 #include <utility>
 
+#include "kernel/partition/write_pause.h"
+
 namespace chronik::partition {
 namespace {
 
@@ -72,19 +74,33 @@ bool ProduceOperation::IsOverdue(Instant now) const {
 // Only an item's own shard touches it from here on.
 void ProduceOperation::AppendOn(ShardState& shard, const std::vector<size_t>& items) {
   for (const size_t i : items) {
-    const size_t bytes = request_.items[i].records.size();
-    Partition* const partition = shard.Find(request_.items[i].partition.group);
-    if (partition == nullptr || !partition->writer().MustWait(bytes)) {
-      Append(shard, partition, i);
+    WritePause* const pause = WritePause::Find(shard, request_.items[i].partition.group);
+    if (pause == nullptr) {
+      Admit(shard, i);
       continue;
     }
     ++queued_;
-    partition->writer().WaitForRoom(bytes, [self = shared_from_this(), &shard, partition, i](bool open) {
-      self->deadline_ = self->DeadlineFrom(shard.executor.Now());
-      --self->queued_;
-      self->Append(shard, open ? partition : nullptr, i);
+    pause->Hold([self = shared_from_this(), &shard, i] {
+      self->OnWaited(shard);
+      self->Admit(shard, i);
     });
   }
+}
+
+void ProduceOperation::Admit(ShardState& shard, size_t item) {
+  const size_t bytes = request_.items[item].records.size();
+  Partition* const partition = shard.Find(request_.items[item].partition.group);
+  if (partition == nullptr || !partition->writer().MustWait(bytes)) return Append(shard, partition, item);
+  ++queued_;
+  partition->writer().WaitForRoom(bytes, [self = shared_from_this(), &shard, partition, item](bool open) {
+    self->OnWaited(shard);
+    self->Append(shard, open ? partition : nullptr, item);
+  });
+}
+
+void ProduceOperation::OnWaited(const ShardState& shard) {
+  deadline_ = DeadlineFrom(shard.executor.Now());
+  --queued_;
 }
 
 void ProduceOperation::Append(ShardState& shard, Partition* partition, size_t i) {

@@ -26,6 +26,8 @@ class ProduceOperation : public std::enable_shared_from_this<ProduceOperation> {
 
  private:
   void AppendOn(ShardState& shard, const std::vector<size_t>& items);
+  void Admit(ShardState& shard, size_t item);
+  void OnWaited(const ShardState& shard);
   void Append(ShardState& shard, Partition* partition, size_t item);
   Instant DeadlineFrom(Instant now) const;
   void BoundBadRecords(std::vector<records::BadRecord>& bad);
@@ -37,7 +39,7 @@ class ProduceOperation : public std::enable_shared_from_this<ProduceOperation> {
   model::ProduceRequest request_;
   Callback<std::vector<model::ProduceOutcome>> done_;
   std::atomic<Instant> deadline_;   // any shard
-  std::atomic<size_t> queued_ = 0;  // items that wait for room in their partitions; any shard
+  std::atomic<size_t> queued_ = 0;  // items that wait for room, or for the end of a pause; any shard
   std::vector<std::optional<model::ProduceOutcome>> outcomes_;
   size_t missing_;
   std::atomic<size_t> bad_records_ = 0;  // of all items; any shard

@@ -22,6 +22,7 @@
 namespace chronik::partition {
 
 class ProduceOperation;
+class WritePause;
 
 struct ShardState {
   ShardState(ShardId shard_id, Executor& shard_executor, const model::Settings& settings,
@@ -76,6 +77,7 @@ struct ShardState {
   std::list<std::shared_ptr<ProduceOperation>> produces;  // begun on this shard and not answered yet
   Timer produce_timer{executor};
   RefusedBatches refused;
+  std::map<GroupId, std::shared_ptr<WritePause>> pauses;
 };
 
 }  // namespace chronik::partition

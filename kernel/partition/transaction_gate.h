@@ -22,6 +22,7 @@ class TransactionGate : public std::enable_shared_from_this<TransactionGate> {
   TransactionGate(Executor& executor, ShardId here, TransactionCoordinators& coordinators)
       : executor_(executor), here_(here), coordinators_(coordinators) {}
 
+  bool empty() const { return asked_.empty(); }
   bool Waits(ProducerId producer) const { return !asked_.empty() && asked_.contains(producer); }
   // Of a producer that does not wait yet.
   void Ask(model::TransactionQuestion question, Waiter waiter);

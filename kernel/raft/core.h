@@ -74,6 +74,8 @@ class RaftGroup::Impl {
   void OnPeerLost(ReplicaId peer);
   void OnVoteRequest(const Message& message, const VoteRequest& request);
   void OnVoteResponse(const Message& message, const VoteResponse& response);
+  void OnResume();
+  void RequestVotes(bool transfer);
   void OnTimeoutNow();
   void OnCampaign(Term from);
   bool InLease() const;  // it leads, or has heard its leader within an election timeout

@@ -183,6 +183,10 @@ void Impl::StartElection(bool transfer) {
   leader_ = ReplicaId{};
   ResetElectionTimer();
   own_vote_sequence_ = last_sequence_;
+  RequestVotes(transfer);
+}
+
+void Impl::RequestVotes(bool transfer) {
   for (const ReplicaId voter : Voters(configuration())) {
     if (voter != options_.self) SendAfter(voter, VoteRequest{.pre = false, .transfer = transfer, .last = log_.last()});
   }
@@ -228,6 +232,8 @@ void Impl::OnCampaign(Term from) {
   AdoptTerm(from, ReplicaId{});
   OnTimeoutNow();
 }
+
+void Impl::OnResume() { role_ == Role::kCandidate ? RequestVotes(true) : OnTimeoutNow(); }
 
 void Impl::OnTimeoutNow() {
   if ((role_ == Role::kFollower || role_ == Role::kPreCandidate) && CanCampaign()) StartElection(true);

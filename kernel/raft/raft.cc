@@ -88,7 +88,7 @@ void Impl::Dispatch(Input& input) {
   } else if (const auto* wake = std::get_if<Wake>(&input)) {
     OnWake(*wake);
   } else if (const auto* campaign = std::get_if<CampaignNow>(&input)) {
-    OnCampaign(campaign->from);
+    campaign->resumes ? OnResume() : OnCampaign(campaign->from);
   } else if (std::holds_alternative<StorageFailed>(input)) {
     OnStorageFailed();
   }

@@ -171,6 +171,9 @@ struct ReadBarrier {
 struct CampaignNow {
   // A leader of a lower term skips to this one, and stands for election again. A replica with an empty log only skips.
   Term from = {};
+  // The replica led in its present term until its driver closed it. The others need not wait for that leader's silence.
+  // A candidate asks for the votes again, because the others may have been closed too.
+  bool resumes = false;
 };
 
 // An operator's word that the voters which this one misses are lost for good, and whatever only they had with them. It

@@ -398,6 +398,10 @@ void Replica::Campaign(Term from) {
   if (raft_ && !failed_ && !refused_ && !closing_) Step(raft::CampaignNow{from});
 }
 
+void Replica::ResumeLeadership() {
+  if (raft_ && !failed_ && !refused_ && !closing_) Step(raft::CampaignNow{.resumes = true});
+}
+
 void Replica::PeerLost(NodeId node) {
   if (!raft_ || failed_ || refused_ || closing_) return;
   for (const ReplicaId member : raft::Members(raft_->configuration())) {

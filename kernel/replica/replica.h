@@ -147,6 +147,7 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
   void SetFloor(const raft::Floor& floor);
   // See raft::CampaignNow.
   void Campaign(Term from = {});
+  void ResumeLeadership();
   // Calls back once this replica is proven to lead and has applied all that was committed when it was asked; with
   // kNotLeader if it does not.
   void ReadBarrier(log::DoneCallback done);

@@ -123,6 +123,36 @@ class Moves(ClusterTest):
             await_healthy(nodes)
             self.assertEqual([node.terminate() for node in nodes], [0, 0, 0])
 
+    def check_producers_without_retries(self, address, nodes):
+        topics = {f"acks_{acks}": acks for acks in ("all", "1", "0")}
+        for topic in topics:
+            create(address, topic, "default")
+        await_healthy(nodes)
+        writers = [Writer(address, topic, more={"enable.idempotence": False, "retries": 0, "acks": acks})
+                   for topic, acks in topics.items()]
+        for storage_class, store in (("fast", "a"), ("default", "default")) * 2:
+            await_acks(*writers)
+            for topic in topics:
+                set_class(address, topic, storage_class)
+            for node in nodes:
+                await_replicas(node, **{store: len(topics)})
+        await_acks(*writers)
+        for writer in writers:
+            writer.stop()
+            self.assertEqual(writer.failed, [], writer.topic)
+            wait_until(lambda writer=writer: read_all(address, writer.topic) == writer.acked, 60, f"{writer.topic} is complete")
+
+    def test_a_producer_without_retries_notices_no_move(self):
+        with give_stores(Chronikd(), a="fast") as node:
+            self.check_producers_without_retries(node.address, [node])
+
+    def test_a_producer_without_retries_notices_no_move_of_all_three_replicas(self):
+        cluster = SteadyCluster(more='[balancer]\nmode = "off"\n')
+        nodes = [give_stores(node, a="fast") for node in cluster.nodes.values()]
+        with cluster:
+            await_healthy(nodes)
+            self.check_producers_without_retries(cluster.addresses, nodes)
+
     def test_a_move_that_cannot_catch_up_is_in_health(self):
         with give_stores(Chronikd(), a="fast") as node:
             client = AdminClient({"bootstrap.servers": node.address, "log_level": 0})
