@@ -14,6 +14,7 @@
 #include "kernel/base/printable.h"
 #include "kernel/records/builder.h"
 #include "kernel/records/compression.h"
+#include "kernel/records/record_scanner.h"
 
 namespace chronik::queues {
 namespace {
@@ -42,15 +43,23 @@ void AddLetter(records::BatchBuilder& batch, const QueueContext& queue, const sh
             headers);
 }
 
-// Calls `visit(offset, record)` for the records of these batches, in order.
-Status ForEachRecord(const std::vector<Bytes>& batches,
+// A letter is built in memory, so it copies a very large record only if the topic's own limit allows for that.
+size_t CopiedBytesMax(const metadata::TopicSettings& source) {
+  const bool is_default = source.max_decompressed_bytes == metadata::TopicSettings().max_decompressed_bytes;
+  return std::max(records::kHeldBytesMax, is_default ? 0 : static_cast<size_t>(source.max_decompressed_bytes));
+}
+
+// Calls `visit(offset, record)` for the records of these batches, in order, but not for compressed ones above
+// `max_bytes`.
+Status ForEachRecord(const std::vector<Bytes>& batches, size_t max_bytes,
                      const std::function<void(Offset, const records::RecordView&)>& visit) {
   for (const Bytes& batch : batches) {
-    auto records =
-        records::RecordIterator::Open(*records::BatchView::Parse(batch), records::kStoredDecompressedBytesMax);
+    auto records = records::RecordScanner::Open(*records::BatchView::Parse(batch), {.held_bytes = max_bytes});
     if (!records.ok()) return records.error();
     Result<bool> more = records->Next();
-    for (; more.ok() && *more; more = records->Next()) visit(records->offset(), records->record());
+    for (; more.ok() && *more; more = records->Next()) {
+      if (!records->is_abridged()) visit(records->offset(), records->record());
+    }
     if (!more.ok()) return more.error();
   }
   return {};
@@ -114,7 +123,8 @@ void DeadLetterWriter::Send(const std::vector<Bytes>& originals, Offset end) {
       if (++run != pending_.end()) next = run->first;
     }
   };
-  const Status parsed = ForEachRecord(originals, [&](Offset offset, const records::RecordView& record) {
+  const size_t copied_max = CopiedBytesMax(queue_.partition.context().settings);
+  const Status parsed = ForEachRecord(originals, copied_max, [&](Offset offset, const records::RecordView& record) {
     add_before(offset, {});
     add_before(offset + 1, record);
   });

@@ -91,12 +91,12 @@ Verdict ValidatorService::Check(const Write& write) {
   Instance& instance = found->second;
 
   const size_t bytes_max = std::max(kValidatedBytesMax, static_cast<size_t>(partition.settings.max_message_bytes));
-  if (write.records.bytes_left() > bytes_max) {
+  if (write.records == nullptr || write.records->bytes_left() > bytes_max) {
     ++instance.invalid;
     return Object(write, choice, choice.only_warns ? "warned" : "refused",
                   {ErrorCode::kRecordTooLarge, "a decompressed batch may have " + SizeText(bytes_max)});
   }
-  Judgement judgement = instance.validator->Judge(topic->name, choice.argument, write.records);
+  Judgement judgement = instance.validator->Judge(topic->name, choice.argument, *write.records);
   if (judgement.undecided) {
     const bool lost_if_refused = write.acks == model::Acks::kNone && choice.strict;
     if (patience_[shard].Waits(topic->id, write.waited, lost_if_refused, partition.executor.Now()))

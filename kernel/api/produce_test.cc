@@ -56,15 +56,16 @@ TEST_F(ProduceTest, AcksDecideWhatIsWaitedFor) {
   EXPECT_EQ(HighWatermark(0), 3);
 }
 
-TEST_F(ProduceTest, TheTopicDecidesHowLargeABatchMayBeOnceDecompressed) {
+TEST_F(ProduceTest, TheTopicDecidesHowLargeARecordMayBeOnceDecompressed) {
   CreateTopic("small", 1, {{"max.decompressed.message.bytes", "1000"}});
   records::BatchOptions zstd;
   zstd.codec = records::Codec::kZstd;
-  EXPECT_EQ(Produce("t", 0, Batch({std::string(20 << 20, 'x')}, zstd)).error_code, 0);
+  EXPECT_EQ(Produce("t", 0, Batch({std::string(70 << 20, 'x')}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x')}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("small", 0, Batch({std::string(1001, 'x')}, zstd)).error_code, Code(KafkaError::kInvalidRecord));
-  EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x'), std::string(900, 'x')}, zstd)).error_code,
-            Code(KafkaError::kMessageTooLarge));
+  EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x'), std::string(900, 'x')}, zstd)).error_code, 0);
+  EXPECT_EQ(Produce("small", 0, Batch({"x", std::string(1001, 'x')}, zstd)).error_code,
+            Code(KafkaError::kInvalidRecord));
 }
 
 TEST_F(ProduceTest, AFailureWithoutAcksClosesTheConnection) {

@@ -134,10 +134,11 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      1},
     {"max.decompressed.message.bytes",
      ConfigType::kInt,
-     "67108864",
+     "2147483639",
      "max.decompressed.message.bytes",
      kHonoured,
-     "Largest size of a compressed batch once decompressed. Its shard waits while it is unpacked in memory.",
+     "Largest record of a compressed batch, once decompressed. The whole batch may have 1024 times that, at least 64 "
+     "MiB and at most 2 GiB; its shard waits while it is decompressed.",
      {},
      0},
     {"max.message.bytes",

@@ -144,7 +144,7 @@ bool PartitionWriter::TryProduce(ClientBatch& batch, Duration waited) {
   } else if (ruled && rule_ == nullptr) {
     verdict.refusal = {ErrorCode::kPolicyViolation, "the topic names a validator, and this program has none"};
   } else if (ruled) {
-    verdict = rule_->Check({context_, *batch.sender, batch.acks, waited, *unpacked});
+    verdict = rule_->Check({context_, *batch.sender, batch.acks, waited, unpacked ? &*unpacked : nullptr});
   }
   if (verdict.wait) return false;
   if (verdict.refusal) {
@@ -377,8 +377,7 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
                              Callback<model::ProduceOutcome> done) {
   // Markers stay as they are: followers read them.
   if (context_.settings.compression != metadata::CompressionType::kProducer && !info.marker) {
-    auto stored =
-        AsStored(std::move(records), context_.settings, static_cast<size_t>(context_.settings.max_decompressed_bytes));
+    auto stored = AsStored(std::move(records), context_.settings);
     if (!stored.ok()) return done(Refusal(stored.error()));
     records = *std::move(stored);
   }

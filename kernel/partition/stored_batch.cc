@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/partition/stored_batch.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -39,12 +40,13 @@ std::optional<int> LevelOf(const metadata::TopicSettings& settings, Codec codec)
 
 }  // namespace
 
-Result<Bytes> AsStored(Bytes batch, const metadata::TopicSettings& settings, size_t max_decompressed_bytes) {
+Result<Bytes> AsStored(Bytes batch, const metadata::TopicSettings& settings) {
   const auto view = records::BatchView::Parse(batch);
   if (!view.ok()) return view.error();
   const Codec codec = CodecOf(settings, view->codec());
   if (codec == view->codec()) return batch;
-  auto stored = records::Recompress(*view, codec, LevelOf(settings, codec), max_decompressed_bytes);
+  const size_t max_bytes = std::max(records::kHeldBytesMax, static_cast<size_t>(settings.max_message_bytes));
+  auto stored = records::Recompress(*view, codec, LevelOf(settings, codec), max_bytes);
   if (stored.ok() && stored->size() > static_cast<size_t>(settings.max_message_bytes)) {
     return Error{ErrorCode::kRecordTooLarge, "record batch of " + std::to_string(stored->size()) +
                                                  " bytes as compression.type stores it, max.message.bytes is " +

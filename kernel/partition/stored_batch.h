@@ -2,8 +2,6 @@
 // A produced batch as its topic stores it (compression.type and the levels).
 #pragma once
 
-#include <cstddef>
-
 #include "kernel/base/bytes.h"
 #include "kernel/base/result.h"
 #include "kernel/metadata/topic_config.h"
@@ -11,7 +9,7 @@
 namespace chronik::partition {
 
 // `batch` is one whole, validated batch; it is given back as it is if it has the right codec. kRecordTooLarge: beyond
-// max.message.bytes then, or beyond `max_decompressed_bytes` in between.
-Result<Bytes> AsStored(Bytes batch, const metadata::TopicSettings& settings, size_t max_decompressed_bytes);
+// max.message.bytes then.
+Result<Bytes> AsStored(Bytes batch, const metadata::TopicSettings& settings);
 
 }  // namespace chronik::partition

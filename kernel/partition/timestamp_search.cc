@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "kernel/records/batch.h"
-#include "kernel/records/record.h"
+#include "kernel/records/record_scanner.h"
 
 namespace chronik::partition {
 namespace {
@@ -25,7 +25,7 @@ struct FoundRecord {
 Result<FoundRecord> FindRecord(ByteView bytes, int64_t timestamp_ms, Offset from, bool newest) {
   auto batch = records::BatchView::Parse(bytes);
   if (!batch.ok()) return batch.error();
-  auto it = records::RecordIterator::Open(*batch, records::kStoredDecompressedBytesMax);
+  auto it = records::RecordScanner::Open(*batch);
   if (!it.ok()) return it.error();
   FoundRecord found;
   for (;;) {

@@ -18,8 +18,8 @@ class WriteRule {
     const PartitionContext& partition;
     const model::Sender& sender;
     model::Acks acks;
-    Duration waited;  // since the batch was held; zero at first
-    records::RecordIterator& records;
+    Duration waited;                   // since the batch was held; zero at first
+    records::RecordIterator* records;  // null if they are too large to be held in memory
   };
   // The default accepts.
   struct Verdict {

@@ -20,13 +20,12 @@ class CappedOutput {
     Grow(std::max(kUsualBytes, compressed_bytes * 4));
   }
 
-  // For the next bytes: `at_least` as many, as far as the cap allows. Never empty unless over().
-  MutableByteView Room(size_t at_least = 1) {
-    if (block_.size() - used_ < at_least) Grow(std::max(used_ + at_least, block_.size() * 2));
+  // For the next bytes. Never empty unless over().
+  MutableByteView Room() {
+    if (used_ == block_.size()) Grow(block_.size() * 2);
     return {block_.unsafe_mutable_data() + used_, block_.size() - used_};
   }
   void Use(size_t bytes) { used_ += bytes; }
-  size_t used() const { return used_; }
   bool over() const { return used_ > max_bytes_; }
   Bytes Take() && { return block_.Slice(0, used_); }
 

@@ -10,7 +10,8 @@
 #include "kernel/base/endian.h"
 #include "kernel/base/invariant.h"
 #include "kernel/records/compression.h"
-#include "kernel/records/record.h"
+#include "kernel/records/encoder.h"
+#include "kernel/records/record_scanner.h"
 #include "kernel/records/varint.h"
 
 namespace chronik::records {
@@ -62,36 +63,29 @@ class SipState {
   uint64_t v3_;
 };
 
-// The records that stay, with deltas from another base timestamp.
-class KeptRecords {
- public:
-  explicit KeptRecords(int64_t base_shift_ms) : base_shift_ms_(base_shift_ms) {}
+// Takes the next record, which has been scanned before. Writes it to `kept`, if given, with its timestamp as a delta
+// from a base that is `base_shift_ms` later.
+Status PassRecord(PayloadReader& payload, Encoder* kept, int64_t base_shift_ms, std::vector<uint8_t>& scratch) {
+  CHRONIK_RETURN_IF_ERROR(payload.Fill(2 * kVarlongBytesMax + 1));
+  ByteView body = payload.window();
+  int64_t length = 0;
+  int64_t delta = 0;
+  CHRONIK_CHECK(TakeVarlong(&body, &length) && !body.empty()) << "a scanned record has no length";
+  ByteView tail = body.subspan(1);  // record attributes: unused in v2
+  CHRONIK_CHECK(TakeVarlong(&tail, &delta)) << "a scanned record has no timestamp";
+  const size_t tail_bytes = static_cast<size_t>(length) - (body.size() - tail.size());
+  payload.Consume(payload.window().size() - tail.size());
+  if (kept == nullptr) return payload.Skip(tail_bytes);
 
-  void Add(const RecordView& record) {
-    body_.assign(1, 0);  // record attributes: unused in v2
-    // Wraps as the sum that a reader computes does.
-    PutVarlong(&body_, static_cast<int64_t>(static_cast<uint64_t>(record.timestamp_delta) -
-                                            static_cast<uint64_t>(base_shift_ms_)));
-    PutVarlong(&body_, record.offset_delta);
-    PutNullable(record.key);
-    PutNullable(record.value);
-    PutVarlong(&body_, record.header_count);
-    body_.insert(body_.end(), record.raw_headers.begin(), record.raw_headers.end());
-    PutVarlong(&out_, static_cast<int64_t>(body_.size()));
-    out_.insert(out_.end(), body_.begin(), body_.end());
-  }
-  const std::vector<uint8_t>& bytes() const { return out_; }
-
- private:
-  void PutNullable(const std::optional<ByteView>& bytes) {
-    PutVarlong(&body_, bytes ? static_cast<int64_t>(bytes->size()) : -1);
-    if (bytes) body_.insert(body_.end(), bytes->begin(), bytes->end());
-  }
-
-  const int64_t base_shift_ms_;
-  std::vector<uint8_t> body_;
-  std::vector<uint8_t> out_;
-};
+  scratch.assign(1, 0);
+  // Wraps as the sum that a reader computes does.
+  PutVarlong(&scratch, static_cast<int64_t>(static_cast<uint64_t>(delta) - static_cast<uint64_t>(base_shift_ms)));
+  const size_t head_bytes = scratch.size();
+  PutVarlong(&scratch, static_cast<int64_t>(head_bytes + tail_bytes));
+  CHRONIK_RETURN_IF_ERROR(kept->Write(ByteView(scratch).subspan(head_bytes)));
+  CHRONIK_RETURN_IF_ERROR(kept->Write(ByteView(scratch).first(head_bytes)));
+  return payload.Pass(tail_bytes, [kept](ByteView piece) { return kept->Write(piece); });
+}
 
 bool HasHorizon(const BatchView& batch) { return (batch.attributes() & kDeleteHorizonBit) != 0; }
 
@@ -108,12 +102,13 @@ struct KeyedRecord {
   Offset offset;
   WallTime timestamp;
   bool tombstone = false;
+  bool key_too_large = false;  // to be hashed, so the record stays
 };
 
 // Visits the records in order. It hashes several keys ahead, so that their cache misses in the map overlap.
 template <class Visit>
 Status ForEachKey(const BatchView& batch, size_t max_decompressed_bytes, const OffsetMap& map, Visit visit) {
-  auto it = RecordIterator::Open(batch, max_decompressed_bytes);
+  auto it = RecordScanner::Open(batch, {.batch_bytes = max_decompressed_bytes, .held_bytes = kHeldBytesMax});
   if (!it.ok()) return it.error();
   std::array<KeyedRecord, 16> ahead;
   for (size_t count = ahead.size(); count == ahead.size();) {
@@ -122,8 +117,8 @@ Status ForEachKey(const BatchView& batch, size_t max_decompressed_bytes, const O
       if (!more.ok()) return more.error();
       if (!*more) break;
       const RecordView& record = it->record();
-      ahead[count] = {std::nullopt, it->offset(), it->timestamp(), !record.value};
-      if (record.key) ahead[count].key = map.Prepare(*record.key);
+      ahead[count] = {std::nullopt, it->offset(), it->timestamp(), !record.value && !it->lacks_key(), it->lacks_key()};
+      if (record.key && !it->lacks_key()) ahead[count].key = map.Prepare(*record.key);
     }
     std::for_each_n(ahead.begin(), count, visit);
   }
@@ -134,8 +129,9 @@ Result<Verdict> Judge(const BatchView& batch, const CompactionRules& rules) {
   const bool tombstones_go = !rules.keeps_tombstones && HasHorizon(batch) && batch.base_timestamp() < rules.now;
   Verdict out;
   const auto judge = [&](const KeyedRecord& record) {
-    const bool keeps = record.key && !(record.tombstone && tombstones_go) &&
-                       rules.newest.Find(*record.key).value_or(record.offset) <= record.offset;
+    const bool keeps =
+        record.key_too_large || (record.key && !(record.tombstone && tombstones_go) &&
+                                 rules.newest.Find(*record.key).value_or(record.offset) <= record.offset);
     out.keeps.push_back(keeps);
     if (!keeps) return;
     ++out.kept;
@@ -169,15 +165,15 @@ Result<Bytes> Remake(const BatchView& batch, const Verdict& verdict, std::option
   if (verdict.kept == 0)
     return Rewrite(batch, verdict, static_cast<uint16_t>(attributes & ~kCodecMask), batch.base_timestamp(), {});
   const WallTime base = horizon.value_or(batch.base_timestamp());
-  auto it = RecordIterator::Open(batch, rules.max_decompressed_bytes);
-  if (!it.ok()) return it.error();
-  KeptRecords kept(base.time_since_epoch().count() - batch.base_timestamp().time_since_epoch().count());
-  for (const bool keeps : verdict.keeps) {
-    const auto more = it->Next();
-    if (!more.ok()) return more.error();
-    if (keeps) kept.Add(it->record());
-  }
-  const auto payload = Compress(batch.codec(), kept.bytes());
+  auto plain = PayloadReader::Open(batch, rules.max_decompressed_bytes);
+  if (!plain.ok()) return plain.error();
+  const int64_t base_shift_ms = base.time_since_epoch().count() - batch.base_timestamp().time_since_epoch().count();
+  // The producer may have compressed far better than the default level does.
+  Encoder kept(batch.codec(), std::nullopt, 2 * std::max(kHeldBytesMax, batch.size()));
+  std::vector<uint8_t> scratch;
+  for (const bool keeps : verdict.keeps)
+    CHRONIK_RETURN_IF_ERROR(PassRecord(*plain, keeps ? &kept : nullptr, base_shift_ms, scratch));
+  const auto payload = std::move(kept).Finish();
   if (!payload.ok()) return payload.error();
   return Rewrite(batch, verdict, attributes, base, *payload);
 }

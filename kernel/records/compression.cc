@@ -13,93 +13,14 @@
 
 #include "kernel/base/endian.h"
 #include "kernel/records/capped_output.h"
+#include "kernel/records/decoder.h"
 #include "kernel/records/snappy_framing.h"
 
 namespace chronik::records {
 namespace {
 
-Error Malformed(Codec codec) {
-  return Error{ErrorCode::kInvalidRecord, "malformed " + std::string(CodecName(codec)) + " data"};
-}
-
 Error CompressionFailed(Codec codec) {
   return Error{ErrorCode::kInternal, std::string(CodecName(codec)) + " compression failed"};
-}
-
-Error TooLarge(size_t max_bytes) {
-  return Error{ErrorCode::kRecordTooLarge, "more than " + std::to_string(max_bytes) + " bytes once decompressed"};
-}
-
-constexpr int kGzipWindow = 15 + 16;  // largest window; +16: gzip wrapper
-
-Result<Bytes> GzipDecompress(ByteView in, size_t max_bytes) {
-  z_stream stream{};
-  if (inflateInit2(&stream, kGzipWindow) != Z_OK) return Error{ErrorCode::kInternal, "zlib did not start"};
-  const std::unique_ptr<z_stream, int (*)(z_stream*)> closer(&stream, &inflateEnd);
-  CappedOutput out(in.size(), max_bytes);
-  stream.next_in = const_cast<Bytef*>(in.data());  // zlib reads only
-  stream.avail_in = static_cast<uInt>(in.size());
-  while (true) {
-    const MutableByteView room = out.Room();
-    const auto offered = static_cast<uInt>(std::min<size_t>(room.size(), std::numeric_limits<uInt>::max()));
-    stream.next_out = room.data();
-    stream.avail_out = offered;
-    const int result = inflate(&stream, Z_NO_FLUSH);
-    out.Use(offered - stream.avail_out);
-    if (out.over()) return TooLarge(max_bytes);
-    if (result == Z_STREAM_END) {
-      if (stream.avail_in == 0) return std::move(out).Take();
-      if (inflateReset(&stream) != Z_OK) return Malformed(Codec::kGzip);
-      continue;
-    }
-    // Room was offered, so no progress (Z_BUF_ERROR) means that the input ended too early.
-    if (result != Z_OK) return Malformed(Codec::kGzip);
-  }
-}
-
-Result<Bytes> Lz4Decompress(ByteView in, size_t max_bytes) {
-  LZ4F_dctx* raw = nullptr;
-  if (LZ4F_isError(LZ4F_createDecompressionContext(&raw, LZ4F_VERSION)) != 0) {
-    return Error{ErrorCode::kInternal, "lz4 did not start"};
-  }
-  const std::unique_ptr<LZ4F_dctx, LZ4F_errorCode_t (*)(LZ4F_dctx*)> context(raw, &LZ4F_freeDecompressionContext);
-  CappedOutput out(in.size(), max_bytes);
-  size_t hint = 1;  // 0: a frame has just ended
-  while (true) {
-    const MutableByteView room = out.Room();
-    size_t produced = room.size();
-    size_t consumed = in.size();
-    hint = LZ4F_decompress(context.get(), room.data(), &produced, in.data(), &consumed, nullptr);
-    if (LZ4F_isError(hint) != 0) return Malformed(Codec::kLz4);
-    out.Use(produced);
-    in = in.subspan(consumed);
-    if (out.over()) return TooLarge(max_bytes);
-    if (in.empty() && hint == 0) return std::move(out).Take();
-    if (produced == 0 && consumed == 0) return Malformed(Codec::kLz4);  // wants more input, and there is none
-  }
-}
-
-// Frames that ask for a larger window are refused. zstd's own default, which every client's encoder stays within.
-constexpr int kZstdMaxWindowLog = 27;
-
-Result<Bytes> ZstdDecompress(ByteView in, size_t max_bytes) {
-  const std::unique_ptr<ZSTD_DCtx, size_t (*)(ZSTD_DCtx*)> context(ZSTD_createDCtx(), &ZSTD_freeDCtx);
-  if (!context || ZSTD_isError(ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, kZstdMaxWindowLog)) != 0) {
-    return Error{ErrorCode::kInternal, "zstd did not start"};
-  }
-  CappedOutput out(in.size(), max_bytes);
-  ZSTD_inBuffer input{in.data(), in.size(), 0};
-  while (true) {
-    const MutableByteView room = out.Room();
-    ZSTD_outBuffer output{room.data(), room.size(), 0};
-    const size_t consumed_before = input.pos;
-    const size_t hint = ZSTD_decompressStream(context.get(), &output, &input);
-    if (ZSTD_isError(hint) != 0) return Malformed(Codec::kZstd);
-    out.Use(output.pos);
-    if (out.over()) return TooLarge(max_bytes);
-    if (hint == 0 && input.pos == input.size) return std::move(out).Take();
-    if (output.pos == 0 && input.pos == consumed_before) return Malformed(Codec::kZstd);  // cut short
-  }
 }
 
 Result<std::vector<uint8_t>> GzipCompress(ByteView plain, int level) {
@@ -140,18 +61,20 @@ Result<std::vector<uint8_t>> ZstdCompress(ByteView plain, int level) {
 }  // namespace
 
 Result<Bytes> Decompress(Codec codec, ByteView compressed, size_t max_bytes) {
-  // A batch length is an int32, and zlib counts in 32 bits.
-  if (compressed.size() > static_cast<size_t>(std::numeric_limits<int32_t>::max())) return Malformed(codec);
-  switch (codec) {
-    case Codec::kNone:
-      if (compressed.size() > max_bytes) return TooLarge(max_bytes);
-      return Bytes::Copy(compressed);
-    case Codec::kGzip: return GzipDecompress(compressed, max_bytes);
-    case Codec::kSnappy: return SnappyDecompress(compressed, max_bytes);
-    case Codec::kLz4: return Lz4Decompress(compressed, max_bytes);
-    case Codec::kZstd: return ZstdDecompress(compressed, max_bytes);
+  if (codec == Codec::kNone) {
+    if (compressed.size() > max_bytes) return TooLargeOnceDecompressed(max_bytes);
+    return Bytes::Copy(compressed);
   }
-  return Error{ErrorCode::kUnsupportedCompression, "unknown compression codec"};
+  const auto decoder = Decoder::Open(codec, compressed, max_bytes);
+  if (!decoder.ok()) return decoder.error();
+  CappedOutput out(compressed.size(), max_bytes);
+  while (!(*decoder)->ended()) {
+    const Result<size_t> read = (*decoder)->Read(out.Room());
+    if (!read.ok()) return read.error();
+    out.Use(*read);
+    if (out.over()) return TooLargeOnceDecompressed(max_bytes);
+  }
+  return std::move(out).Take();
 }
 
 // https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md

@@ -12,6 +12,10 @@
 
 namespace chronik::records {
 
+// The most that a node holds in memory of one decompressed batch. It streams a larger one (record_scanner.h).
+inline constexpr size_t kHeldBytesMax = 64 << 20;
+inline constexpr int kGzipWindow = 15 + 16;  // zlib's largest window; +16: gzip wrapper
+
 // Decompresses a whole batch payload. gzip members, lz4 frames and zstd frames may follow one another; snappy may be
 // raw or in xerial framing (what Java clients write). Memory grows from a MiB with what is produced, never beyond
 // `max_bytes` plus the codec's own window. Errors: kRecordTooLarge if the output would exceed `max_bytes`;

@@ -7,6 +7,9 @@
 
 #include "kernel/base/crc32c.h"
 #include "kernel/base/endian.h"
+#include "kernel/records/encoder.h"
+#include "kernel/records/payload_reader.h"
+#include "kernel/records/validate.h"
 
 namespace chronik::records {
 namespace {
@@ -30,13 +33,23 @@ std::optional<int> QuickLevel(Codec codec, std::optional<int> level, size_t byte
   return std::min(*level, codec == Codec::kGzip ? highest.gzip : codec == Codec::kLz4 ? highest.lz4 : highest.zstd);
 }
 
+Result<std::vector<uint8_t>> Reencode(BatchView batch, Codec codec, std::optional<int> level, size_t max_bytes) {
+  auto plain = PayloadReader::Open(batch, kStoredDecompressedBytesMax);
+  if (!plain.ok()) return plain.error();
+  CHRONIK_RETURN_IF_ERROR(plain->Fill(std::rbegin(kQuickLevels)->bytes + 1));
+  Encoder encoder(codec, QuickLevel(codec, level, plain->window().size()), max_bytes);
+  while (!plain->window().empty()) {
+    CHRONIK_RETURN_IF_ERROR(encoder.Write(plain->window()));
+    plain->Consume(plain->window().size());
+    CHRONIK_RETURN_IF_ERROR(plain->Fill(1));
+  }
+  return std::move(encoder).Finish();
+}
+
 }  // namespace
 
-Result<Bytes> Recompress(BatchView batch, Codec codec, std::optional<int> level, size_t max_decompressed_bytes) {
-  if (!batch.codec_known()) return Error{ErrorCode::kUnsupportedCompression, "unknown compression codec"};
-  const auto plain = Decompress(batch.codec(), batch.payload(), max_decompressed_bytes);
-  if (!plain.ok()) return plain.error();
-  const auto payload = Compress(codec, *plain, SnappyFraming::kXerial, QuickLevel(codec, level, plain->size()));
+Result<Bytes> Recompress(BatchView batch, Codec codec, std::optional<int> level, size_t max_bytes) {
+  const auto payload = Reencode(batch, codec, level, max_bytes);
   if (!payload.ok()) return payload.error();
   if (payload->size() > std::numeric_limits<int32_t>::max() - kBatchHeaderBytes)
     return Error{ErrorCode::kRecordTooLarge, "too large for a batch once its codec is changed"};

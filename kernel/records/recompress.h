@@ -13,7 +13,8 @@
 namespace chronik::records {
 
 // The same batch, its records unchanged, with `codec`; a copy with a right CRC. `level` is lowered for large batches,
-// so that one takes 50 ms at most, about: others wait meanwhile. Errors as Decompress.
-Result<Bytes> Recompress(BatchView batch, Codec codec, std::optional<int> level, size_t max_decompressed_bytes);
+// so that one takes 50 ms at most, about: others wait meanwhile. Errors as Decompress; kRecordTooLarge also if the
+// new payload exceeds `max_bytes`.
+Result<Bytes> Recompress(BatchView batch, Codec codec, std::optional<int> level, size_t max_bytes);
 
 }  // namespace chronik::records

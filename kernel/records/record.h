@@ -72,12 +72,15 @@ class RecordIterator {
   int32_t left_;
 };
 
+// Both come from outside: a sum that overflows wraps, as it does for Java clients.
+inline WallTime AddTimestampDelta(WallTime base, int64_t delta_ms) {
+  const auto base_ms = static_cast<uint64_t>(base.time_since_epoch().count());
+  return WallTime(std::chrono::milliseconds(static_cast<int64_t>(base_ms + static_cast<uint64_t>(delta_ms))));
+}
+
 inline WallTime RecordIterator::timestamp() const {
   if (timestamp_type_ == TimestampType::kLogAppendTime) return max_timestamp_;
-  // Both come from outside: a sum that overflows wraps, as it does for Java clients.
-  const auto base = static_cast<uint64_t>(base_timestamp_.time_since_epoch().count());
-  return WallTime(
-      std::chrono::milliseconds(static_cast<int64_t>(base + static_cast<uint64_t>(record_.timestamp_delta))));
+  return AddTimestampDelta(base_timestamp_, record_.timestamp_delta);
 }
 
 }  // namespace chronik::records

@@ -11,6 +11,7 @@
 #include "kernel/records/compression.h"
 #include "kernel/records/producer_state.h"
 #include "kernel/records/record.h"
+#include "kernel/records/record_scanner.h"
 #include "kernel/records/validate.h"
 
 namespace chronik::records {
@@ -20,13 +21,19 @@ constexpr size_t kCap = 1 << 20;
 
 void Walk(BatchView batch, bool must_hold) {
   Result<RecordIterator> records = RecordIterator::Open(batch, kCap);
-  CHRONIK_CHECK(records.ok() || !must_hold) << records.error();
+  CHRONIK_CHECK(records.ok() || !must_hold || records.error().code == ErrorCode::kRecordTooLarge) << records.error();
   if (!records) return;
+  // The scanner must agree, also where it abridges a record.
+  Result<RecordScanner> scanner = RecordScanner::Open(batch, {.held_bytes = 16});
+  CHRONIK_CHECK(scanner.ok()) << scanner.error();
   int32_t count = 0;
   while (true) {
     Result<bool> next = records->Next();
     CHRONIK_CHECK(next.ok() || !must_hold) << next.error();
+    const Result<bool> scanned = scanner->Next();
+    CHRONIK_CHECK(scanned.ok() == next.ok() && (!next || *scanned == *next)) << count;
     if (!next || !*next) break;
+    CHRONIK_CHECK(scanner->timestamp() == records->timestamp()) << count;
     CHRONIK_CHECK(records->record().Headers().size() == static_cast<size_t>(records->record().header_count)) << count;
     ++count;
   }

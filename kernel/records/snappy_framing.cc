@@ -8,7 +8,6 @@
 #include <string>
 
 #include "kernel/base/endian.h"
-#include "kernel/records/capped_output.h"
 
 namespace chronik::records {
 namespace {
@@ -24,18 +23,53 @@ const char* Chars(ByteView bytes) { return reinterpret_cast<const char*>(bytes.d
 
 Error Malformed() { return Error{ErrorCode::kInvalidRecord, "malformed snappy data"}; }
 
-Status AppendBlock(ByteView block, size_t max_bytes, CappedOutput* out) {
-  size_t length = 0;
-  if (!snappy::GetUncompressedLength(Chars(block), block.size(), &length)) return Malformed();
-  if (length > max_bytes - out->used()) {
-    return Error{ErrorCode::kRecordTooLarge, "more than " + std::to_string(max_bytes) + " bytes once decompressed"};
+class SnappyDecoder final : public Decoder {
+ public:
+  SnappyDecoder(ByteView blocks, bool framed, size_t max_block_bytes)
+      : rest_(blocks), framed_(framed), max_block_bytes_(max_block_bytes) {
+    ended_ = framed && blocks.empty();
   }
-  if (length > block.size() * kMaxRatio) return Malformed();
-  auto* const room = reinterpret_cast<char*>(out->Room(length).data());
-  if (!snappy::RawUncompress(Chars(block), block.size(), room)) return Malformed();
-  out->Use(length);
-  return {};
-}
+
+  Result<size_t> Read(MutableByteView room) override {
+    const Result<size_t> read = unread_.empty() ? ReadBlock(room) : ReadBuffered(room);
+    ended_ = unread_.empty() && rest_.empty();
+    return read;
+  }
+
+ private:
+  // A block that does not fit into `room` is buffered.
+  Result<size_t> ReadBlock(MutableByteView room) {
+    size_t size = rest_.size();
+    if (framed_) {
+      if (rest_.size() < sizeof(int32_t)) return Malformed();
+      size = LoadBig<uint32_t>(rest_.data());
+      rest_ = rest_.subspan(sizeof(int32_t));
+      if (size > rest_.size()) return Malformed();
+    }
+    const ByteView block = rest_.first(size);
+    rest_ = rest_.subspan(size);
+    size_t length = 0;
+    if (!snappy::GetUncompressedLength(Chars(block), block.size(), &length)) return Malformed();
+    if (length > max_block_bytes_) return TooLargeOnceDecompressed(max_block_bytes_);
+    if (length > block.size() * kMaxRatio) return Malformed();
+    uint8_t* target = room.data();
+    if (length > room.size()) unread_ = Bytes::Allocate(length, &target);
+    if (!snappy::RawUncompress(Chars(block), block.size(), reinterpret_cast<char*>(target))) return Malformed();
+    return unread_.empty() ? length : ReadBuffered(room);
+  }
+
+  size_t ReadBuffered(MutableByteView room) {
+    const size_t bytes = std::min(room.size(), unread_.size());
+    std::copy_n(unread_.data(), bytes, room.data());
+    unread_ = bytes == unread_.size() ? Bytes() : unread_.Slice(bytes, unread_.size() - bytes);
+    return bytes;
+  }
+
+  ByteView rest_;
+  const bool framed_;
+  const size_t max_block_bytes_;
+  Bytes unread_;
+};
 
 bool HasXerialMagic(ByteView bytes) {
   return bytes.size() >= kXerialHeaderBytes && std::equal(kXerialMagic.begin(), kXerialMagic.end(), bytes.begin());
@@ -43,24 +77,13 @@ bool HasXerialMagic(ByteView bytes) {
 
 }  // namespace
 
-Result<Bytes> SnappyDecompress(ByteView compressed, size_t max_bytes) {
-  CappedOutput out(compressed.size(), max_bytes);
-  if (!HasXerialMagic(compressed)) {
-    CHRONIK_RETURN_IF_ERROR(AppendBlock(compressed, max_bytes, &out));
-    return std::move(out).Take();
-  }
+Result<std::unique_ptr<Decoder>> OpenSnappyDecoder(ByteView compressed, size_t max_block_bytes) {
+  const bool framed = HasXerialMagic(compressed);
   // Versions above 1 do not exist; snappy-java itself only looks at the oldest compatible one.
-  if (LoadBig<int32_t>(compressed.data() + kXerialMagic.size() + sizeof(int32_t)) > kXerialVersion) return Malformed();
-  ByteView rest = compressed.subspan(kXerialHeaderBytes);
-  while (!rest.empty()) {
-    if (rest.size() < sizeof(int32_t)) return Malformed();
-    const auto length = LoadBig<uint32_t>(rest.data());
-    rest = rest.subspan(sizeof(int32_t));
-    if (length > rest.size()) return Malformed();
-    CHRONIK_RETURN_IF_ERROR(AppendBlock(rest.first(length), max_bytes, &out));
-    rest = rest.subspan(length);
-  }
-  return std::move(out).Take();
+  if (framed && LoadBig<int32_t>(compressed.data() + kXerialMagic.size() + sizeof(int32_t)) > kXerialVersion)
+    return Malformed();
+  const ByteView blocks = compressed.subspan(framed ? kXerialHeaderBytes : 0);
+  return std::unique_ptr<Decoder>(std::make_unique<SnappyDecoder>(blocks, framed, max_block_bytes));
 }
 
 std::vector<uint8_t> SnappyCompressRaw(ByteView plain) {
@@ -72,10 +95,18 @@ std::vector<uint8_t> SnappyCompressRaw(ByteView plain) {
 }
 
 std::vector<uint8_t> SnappyCompressXerial(ByteView plain) {
-  std::vector<uint8_t> out(kXerialHeaderBytes);
-  std::copy(kXerialMagic.begin(), kXerialMagic.end(), out.begin());
-  StoreBig<int32_t>(out.data() + kXerialMagic.size(), kXerialVersion);
-  StoreBig<int32_t>(out.data() + kXerialMagic.size() + sizeof(int32_t), kXerialVersion);
+  std::vector<uint8_t> out;
+  AppendSnappyXerial(plain, out);
+  return out;
+}
+
+void AppendSnappyXerial(ByteView plain, std::vector<uint8_t>& out) {
+  if (out.empty()) {
+    out.resize(kXerialHeaderBytes);
+    std::copy(kXerialMagic.begin(), kXerialMagic.end(), out.begin());
+    StoreBig<int32_t>(out.data() + kXerialMagic.size(), kXerialVersion);
+    StoreBig<int32_t>(out.data() + kXerialMagic.size() + sizeof(int32_t), kXerialVersion);
+  }
   for (size_t at = 0; at < plain.size(); at += kXerialBlockBytes) {
     const std::vector<uint8_t> block =
         SnappyCompressRaw(plain.subspan(at, std::min(kXerialBlockBytes, plain.size() - at)));
@@ -84,7 +115,6 @@ std::vector<uint8_t> SnappyCompressXerial(ByteView plain) {
     StoreBig<uint32_t>(out.data() + length_at, static_cast<uint32_t>(block.size()));
     out.insert(out.end(), block.begin(), block.end());
   }
-  return out;
 }
 
 }  // namespace chronik::records

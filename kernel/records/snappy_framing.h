@@ -5,16 +5,20 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "kernel/base/bytes.h"
 #include "kernel/base/result.h"
+#include "kernel/records/decoder.h"
 
 namespace chronik::records {
 
-// Errors as Decompress (compression.h).
-Result<Bytes> SnappyDecompress(ByteView compressed, size_t max_bytes);
+// See Decoder::Open.
+Result<std::unique_ptr<Decoder>> OpenSnappyDecoder(ByteView compressed, size_t max_block_bytes);
 std::vector<uint8_t> SnappyCompressRaw(ByteView plain);
 std::vector<uint8_t> SnappyCompressXerial(ByteView plain);
+// Appends blocks, and the header before them if `out` is empty.
+void AppendSnappyXerial(ByteView plain, std::vector<uint8_t>& out);
 
 }  // namespace chronik::records

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "kernel/records/compression.h"
-#include "kernel/records/record.h"
+#include "kernel/records/record_scanner.h"
 
 namespace chronik::records {
 namespace {
@@ -110,20 +110,14 @@ class Refused {
 };
 
 // Looks at every record; gives the largest timestamp. Flattened, or clang calls Result's accessors for each.
-[[gnu::flatten]] Result<WallTime> WalkRecords(BatchView batch, const ValidationLimits& limits,
-                                              std::vector<BadRecord>* bad_records,
-                                              std::optional<RecordIterator>* unpacked) {
-  Result<RecordIterator> records = RecordIterator::Open(batch, limits.max_decompressed_bytes);
-  // At kRecordTooLarge producers split the batch, which cannot help a single record.
-  if (!records && records.error().code == ErrorCode::kRecordTooLarge && batch.record_count() == 1)
-    return Error{ErrorCode::kInvalidRecord, "a record of " + records.error().message};
-  if (!records) return records.error();
-  if (unpacked != nullptr) unpacked->emplace(*records);
+template <class Records>
+[[gnu::flatten]] Result<WallTime> WalkRecords(BatchView batch, Records* records, const ValidationLimits& limits,
+                                              std::vector<BadRecord>* bad_records) {
   WallTime max_timestamp = kNoTimestamp;
   Refused refused(bad_records);
   for (int32_t index = 0; index < batch.record_count() && !refused.full(); ++index) {
     Result<bool> next = records->Next();
-    if (!next) return refused.Add(index, next.error());
+    if (!next) return next.error().code == ErrorCode::kRecordTooLarge ? next.error() : refused.Add(index, next.error());
     if (records->record().offset_delta != index) {
       return refused.Add(index, Invalid("offset delta " + std::to_string(records->record().offset_delta) + " where " +
                                         std::to_string(index) + " must follow"));
@@ -140,6 +134,30 @@ class Refused {
   Result<bool> end = records->Next();
   if (!end) return end.error();
   return max_timestamp;
+}
+
+// A usual batch is decompressed whole, which is faster, and then no record in it can be too large.
+Result<WallTime> CheckRecords(BatchView batch, const ValidationLimits& limits, std::vector<BadRecord>* bad_records,
+                              std::optional<RecordIterator>* unpacked) {
+  constexpr size_t kUsualBytesMax = 8 << 20;
+  auto whole = RecordIterator::Open(batch, std::min(kUsualBytesMax, limits.max_decompressed_bytes));
+  if (whole) {
+    if (unpacked != nullptr) unpacked->emplace(*whole);
+    return WalkRecords(batch, &*whole, limits, bad_records);
+  }
+  if (whole.error().code != ErrorCode::kRecordTooLarge) return whole.error();
+  auto scanner = RecordScanner::Open(batch, ScanLimits::ForTopic(limits.max_decompressed_bytes));
+  if (!scanner) return scanner.error();
+  Result<WallTime> walked = WalkRecords(batch, &*scanner, limits, bad_records);
+  // At kRecordTooLarge producers split the batch, which cannot help a single record.
+  if (!walked && walked.error().code == ErrorCode::kRecordTooLarge &&
+      (scanner->met_large_record() || batch.record_count() == 1))
+    return Invalid(walked.error().message);
+  if (walked && unpacked != nullptr) {
+    if (auto held = RecordIterator::Open(batch, std::max(kHeldBytesMax, limits.max_message_bytes)))
+      unpacked->emplace(*std::move(held));
+  }
+  return walked;
 }
 
 }  // namespace
@@ -168,7 +186,7 @@ Result<BatchInfo> ValidateForProduce(ByteView records, const ValidationLimits& l
     info.base_sequence = batch.base_sequence();
     info.last_sequence = batch.last_sequence();
   }
-  Result<WallTime> max_timestamp = WalkRecords(batch, limits, bad_records, unpacked);
+  Result<WallTime> max_timestamp = CheckRecords(batch, limits, bad_records, unpacked);
   if (!max_timestamp) return max_timestamp.error();
   info.max_timestamp = *max_timestamp;
   return info;

@@ -21,10 +21,10 @@ namespace chronik::records {
 inline constexpr size_t kStoredDecompressedBytesMax = std::numeric_limits<int32_t>::max();
 
 struct ValidationLimits {
-  size_t max_message_bytes = 1048588;  // whole batch as sent; topic config max.message.bytes
-  bool allow_zstd = true;              // Produce version >= 7 (KIP-110)
-  size_t max_decompressed_bytes = 64 << 20;
-  bool require_keys = false;  // compacted topic: every record has a key
+  size_t max_message_bytes = 1048588;                           // whole batch as sent; topic config max.message.bytes
+  bool allow_zstd = true;                                       // Produce version >= 7 (KIP-110)
+  size_t max_decompressed_bytes = kStoredDecompressedBytesMax;  // of a record; see ScanLimits::ForTopic
+  bool require_keys = false;                                    // compacted topic: every record has a key
   // Absent: timestamps are not checked (the topic stamps log append time). Present: a record more than `before_max_ms`
   // older or `after_max_ms` newer is refused.
   std::optional<WallTime> now;
@@ -62,13 +62,14 @@ inline constexpr size_t kBadRecordsMax = 1000;  // more are not told
 //   kUnsupportedFormat      magic 0 or 1
 //   kCorruptMessage         cut short, impossible length, or the CRC does not match: retriable for the client
 //   kInvalidRecord          none or several batches, control batch, counts or offsets that disagree, malformed records,
-//                           incoherent producer fields, a missing key, lz4 data that Java clients cannot read; not
-//                           retriable, as the sender built it so
-//   kRecordTooLarge         larger than max_message_bytes, or than max_decompressed_bytes once decompressed
+//                           incoherent producer fields, a missing key, lz4 data that Java clients cannot read, a
+//                           record above max_decompressed_bytes; not retriable, as the sender built it so
+//   kRecordTooLarge         larger than max_message_bytes, or several records that are too large once decompressed
 //   kUnsupportedCompression codec 5 to 7, or zstd where it is not allowed
 //   kInvalidTimestamp       out of bounds, or the client set the log-append-time bit
 // `bad_records`, if given, is set to those that the error is about: none, if it is about the batch as a whole.
-// `unpacked`, if given, is set to an iterator before the first record, which saves decompressing them again.
+// `unpacked`, if given, is set to an iterator before the first record, which saves decompressing them again. It
+// stays empty if they take more than kHeldBytesMax and max_message_bytes.
 Result<BatchInfo> ValidateForProduce(ByteView records, const ValidationLimits& limits,
                                      std::vector<BadRecord>* bad_records = nullptr,
                                      std::optional<RecordIterator>* unpacked = nullptr);

@@ -133,9 +133,9 @@ TEST(ValidateForProduce, LooksInsideCompressedBatches) {
   // Not gzip at all, but with the bit set.
   EXPECT_EQ(CodeOf(With<uint16_t>(kJavaNone, kAttributesAt, 1)), ErrorCode::kInvalidRecord);
   ValidationLimits limits;
-  limits.max_decompressed_bytes = 43;  // the three records take 44
-  EXPECT_EQ(CodeOf(FromHex(kJavaGzip), limits), ErrorCode::kRecordTooLarge);
-  limits.max_decompressed_bytes = 44;
+  limits.max_decompressed_bytes = 26;  // the three records take 44, and the body of the largest 27
+  EXPECT_EQ(CodeOf(FromHex(kJavaGzip), limits), ErrorCode::kInvalidRecord);
+  limits.max_decompressed_bytes = 27;
   EXPECT_TRUE(ValidateForProduce(FromHex(kJavaGzip), limits).ok());
 }
 

@@ -10,6 +10,8 @@
 
 namespace chronik::records {
 
+inline constexpr size_t kVarlongBytesMax = 10;
+
 // Takes one value from the front of `*rest`. False if it is cut short or does not fit 64 bits. (Not an optional: gcc
 // keeps those on the stack, and each record has six.)
 [[gnu::always_inline]] inline bool TakeVarlong(ByteView* rest, int64_t* out) {

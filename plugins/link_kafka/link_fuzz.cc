@@ -29,7 +29,7 @@ void TryCopy(const Outcome& outcome) {
     CHRONIK_CHECK(batch.record_count() == 0 || batch.base_offset() == end) << "a batch would move";
     const raft::EntryMeta meta{
         {}, {}, end, static_cast<uint32_t>(batch.last_offset_delta()) + 1, 0, raft::EntryKind::kData};
-    CHRONIK_CHECK(state.Apply({meta, -1, *bytes}, {}).ok() && records::AddKeys(batch, 1 << 20, &keys).ok());
+    CHRONIK_CHECK(state.Apply({meta, -1, *bytes}, {}).ok() && records::AddKeys(batch, INT32_MAX, &keys).ok());
     state.Commit(end = meta.next_offset());
   }
   CHRONIK_CHECK(partition::PartitionState::Decode(state.Encode()).ok()) << "a checkpoint that cannot be read";

@@ -10,13 +10,11 @@
 #include "kernel/partition/entries/copy_state.h"
 #include "kernel/partition/entries/progress_table.h"
 #include "kernel/raft/configuration.h"
-#include "kernel/records/record.h"
+#include "kernel/records/record_scanner.h"
 #include "tools/ctl/bytes_text.h"
 
 namespace chronik::ctl {
 namespace {
-
-constexpr size_t kDecompressedMax = 1 << 30;
 
 const char* KindName(raft::EntryKind kind) {
   switch (kind) {
@@ -76,7 +74,7 @@ int64_t Milliseconds(WallTime time) { return time.time_since_epoch().count(); }
 
 Json::Value Records(const records::BatchView& batch) {
   Json::Value out(Json::arrayValue);
-  auto at = records::RecordIterator::Open(batch, kDecompressedMax);
+  auto at = records::RecordScanner::Open(batch, {.held_bytes = SIZE_MAX});
   if (!at.ok()) return out;
   for (auto next = at->Next(); next.ok() && *next; next = at->Next()) {
     Json::Value& one = out.append(Json::Value());
@@ -131,7 +129,7 @@ std::optional<std::string> DamagedBatch(const log::Entry& entry) {
     return "the batch's offsets are not the entry's";
   if (batch->partition_leader_epoch() != static_cast<int32_t>(entry.meta.term.value))
     return "the batch's leader epoch is not the entry's term";
-  auto at = records::RecordIterator::Open(*batch, kDecompressedMax);
+  auto at = records::RecordScanner::Open(*batch);
   if (!at.ok()) return at.error().message;
   for (;;) {
     const auto next = at->Next();

@@ -7,6 +7,7 @@
 #include "kernel/protocol/generated/fetch.h"
 #include "kernel/protocol/generated/produce.h"
 #include "kernel/records/builder.h"
+#include "kernel/records/record_scanner.h"
 #include "kernel/records/validate.h"
 
 namespace chronik::ctl {
@@ -32,13 +33,15 @@ std::optional<ByteView> ViewOfText(const std::optional<std::string>& text) {
   return text ? std::optional(AsBytes(*text)) : std::nullopt;
 }
 
+// A page ends with the record that fills it, which may be inside a batch.
 RecordPage DecodePage(ByteView bytes, int64_t from) {
   RecordPage page{{}, from};
+  size_t page_bytes = 0;
   while (!bytes.empty()) {
     const records::BatchView batch = Decoded(records::BatchView::Parse(bytes));
     bytes = bytes.subspan(batch.size());
     page.next = batch.next_offset().value;
-    auto at = Decoded(records::RecordIterator::Open(batch, records::kStoredDecompressedBytesMax));
+    auto at = Decoded(records::RecordScanner::Open(batch, {.held_bytes = SIZE_MAX}));
     while (!batch.is_control() && Decoded(at.Next())) {
       if (at.offset().value < from) continue;
       page.records.push_back({at.offset().value,
@@ -49,6 +52,12 @@ RecordPage DecodePage(ByteView bytes, int64_t from) {
                               batch.timestamp_type() == records::TimestampType::kLogAppendTime});
       for (const auto& [name, value] : at.record().Headers())
         page.records.back().headers.emplace_back(name, CopyOfBytes(value));
+      const records::RecordView& record = at.record();
+      page_bytes += sizeof(OwnedRecord) + record.key.value_or(ByteView()).size() +
+                    record.value.value_or(ByteView()).size() + record.raw_headers.size();
+      if (page_bytes < records::kHeldBytesMax) continue;
+      page.next = at.offset().value + 1;
+      return page;
     }
   }
   return page;

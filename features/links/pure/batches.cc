@@ -6,7 +6,7 @@
 #include "kernel/base/async.h"
 #include "kernel/base/endian.h"
 #include "kernel/records/control.h"
-#include "kernel/records/record.h"
+#include "kernel/records/record_scanner.h"
 
 namespace chronik::link {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 Error Damaged(std::string why) { return {ErrorCode::kCorruptMessage, std::move(why)}; }
 
 Status CheckRecords(const records::BatchView& batch, size_t decompressed_bytes_max) {
-  auto all = records::RecordIterator::Open(batch, decompressed_bytes_max);
+  auto all = records::RecordScanner::Open(batch, records::ScanLimits::ForTopic(decompressed_bytes_max));
   if (!all.ok()) return all.error();
   for (int32_t last = -1;; last = all->record().offset_delta) {
     const Result<bool> more = all->Next();

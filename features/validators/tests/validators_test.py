@@ -52,7 +52,7 @@ class Validators(ClusterTest):
         self.start()
         changes = ((TRACED, INVALID_RECORD), ({"cleanup.policy": "compact"}, INVALID_RECORD),
                    ({"max.message.bytes": "70"}, MESSAGE_TOO_LARGE),
-                   ({"max.decompressed.message.bytes": "2000"}, MESSAGE_TOO_LARGE),
+                   ({"max.decompressed.message.bytes": "2000"}, INVALID_RECORD),
                    ({"message.timestamp.before.max.ms": "1"}, INVALID_TIMESTAMP))
         producer = self.client.ask("InitProducerId", 0)["producer_id"]
         stored, later = (batch_of([BAD, BAD], producer, sequence, GZIP, bytes(5000), timestamp=1) for sequence in (0, 2))
