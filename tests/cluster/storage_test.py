@@ -14,6 +14,7 @@ import threading
 import unittest
 
 import confluent_kafka
+import kafka
 from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
 
 from chronik_process import BUILD, UNDER_TSAN, Chronikd, deadline_for, plugins_with, wait_until
@@ -99,6 +100,30 @@ class Transactions(threading.Thread):
                 self.acked.append(b"%d" % number)
 
 
+class StrictWriter(threading.Thread):
+    """A Writer that never retries. librdkafka repeats a batch after NOT_LEADER_OR_FOLLOWER even with retries=0."""
+
+    def __init__(self, addresses, topic, acks):
+        super().__init__(daemon=True)
+        self.producer = kafka.KafkaProducer(bootstrap_servers=addresses, acks=acks, retries=0, api_version=(2, 5, 0),
+                                            request_timeout_ms=180_000, max_block_ms=180_000)
+        self.topic, self.acked, self.failed, self.stopping = topic, [], [], threading.Event()
+        self.start()
+
+    def run(self):
+        number = 0
+        while not self.stopping.wait(0.002):
+            number += 1
+            sent = self.producer.send(self.topic, b"%d" % number)
+            sent.add_callback(lambda _, number=number: self.acked.append(b"%d" % number)).add_errback(self.failed.append)
+        self.producer.flush(180)
+        self.producer.close()
+
+    def stop(self):
+        self.stopping.set()
+        self.join()
+
+
 class Moves(ClusterTest):
     def test_a_compacted_transactional_topic_visits_another_store(self):
         cluster = SteadyCluster(more="[transactions]\nstate_topic_partitions = 1\n")
@@ -124,12 +149,12 @@ class Moves(ClusterTest):
             self.assertEqual([node.terminate() for node in nodes], [0, 0, 0])
 
     def check_producers_without_retries(self, address, nodes):
-        topics = {f"acks_{acks}": acks for acks in ("all", "1", "0")}
+        topics = ("acks_all", "acks_1", "acks_0")
         for topic in topics:
             create(address, topic, "default")
         await_healthy(nodes)
-        writers = [Writer(address, topic, more={"enable.idempotence": False, "retries": 0, "acks": acks})
-                   for topic, acks in topics.items()]
+        writers = [StrictWriter(address, "acks_all", "all"), StrictWriter(address, "acks_1", 1),
+                   Writer(address, "acks_0", more={"enable.idempotence": False, "retries": 0, "acks": 0})]
         for storage_class, store in (("fast", "a"), ("default", "default")) * 2:
             await_acks(*writers)
             for topic in topics:
@@ -140,7 +165,7 @@ class Moves(ClusterTest):
         for writer in writers:
             writer.stop()
             self.assertEqual(writer.failed, [], writer.topic)
-            wait_until(lambda writer=writer: read_all(address, writer.topic) == writer.acked, 60, f"{writer.topic} is complete")
+            wait_until(lambda w=writer: read_all(address, w.topic) == sorted(w.acked, key=int), 60, f"all of {writer.topic}")
 
     def test_a_producer_without_retries_notices_no_move(self):
         with give_stores(Chronikd(), a="fast") as node:
