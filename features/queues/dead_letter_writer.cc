@@ -45,8 +45,7 @@ void AddLetter(records::BatchBuilder& batch, const QueueContext& queue, const sh
 
 // A letter is built in memory, so it copies a very large record only if the topic's own limit allows for that.
 size_t CopiedBytesMax(const metadata::TopicSettings& source) {
-  const bool is_default = source.max_decompressed_bytes == metadata::TopicSettings().max_decompressed_bytes;
-  return std::max(records::kHeldBytesMax, is_default ? 0 : static_cast<size_t>(source.max_decompressed_bytes));
+  return std::max(records::kHeldBytesMax, static_cast<size_t>(source.max_decompressed_bytes));
 }
 
 // Calls `visit(offset, record)` for the records of these batches, in order, but not for compressed ones above

@@ -206,9 +206,8 @@ TEST_F(AlterConfigsTest, ABatchThatGrowsBeyondAllBoundsIsRefused) {
   options.codec = records::Codec::kGzip;
   EXPECT_EQ(Produce("t", 0, Batch({std::string(2 << 20, 'x')}, options)).error_code, Code(KafkaError::kMessageTooLarge))
       << "more than max.message.bytes once it is stored";
-  EXPECT_EQ(Produce("t", 0, Batch({std::string(65 << 20, 'x')}, options)).error_code,
-            Code(KafkaError::kMessageTooLarge))
-      << "more than the broker holds in memory";
+  EXPECT_EQ(Produce("t", 0, Batch({std::string(65 << 20, 'x')}, options)).error_code, Code(KafkaError::kInvalidRecord))
+      << "more than the broker decompresses";
   EXPECT_EQ(Produce("t", 0, Batch({"x"}, options)).error_code, 0);
 }
 

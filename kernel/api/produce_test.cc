@@ -60,7 +60,12 @@ TEST_F(ProduceTest, TheTopicDecidesHowLargeARecordMayBeOnceDecompressed) {
   CreateTopic("small", 1, {{"max.decompressed.message.bytes", "1000"}});
   records::BatchOptions zstd;
   zstd.codec = records::Codec::kZstd;
-  EXPECT_EQ(Produce("t", 0, Batch({std::string(70 << 20, 'x')}, zstd)).error_code, 0);
+  const std::string large(40 << 20, 'x');
+  EXPECT_EQ(Produce("t", 0, Batch({large}, zstd)).error_code, 0);
+  EXPECT_EQ(Produce("t", 0, Batch({large, large}, zstd)).error_code, Code(KafkaError::kMessageTooLarge))
+      << "the default bounds the time for which a shard is blocked";
+  CreateTopic("large", 1, {{"max.decompressed.message.bytes", std::to_string(80 << 20)}});
+  EXPECT_EQ(Produce("large", 0, Batch({large + large}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x')}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("small", 0, Batch({std::string(1001, 'x')}, zstd)).error_code, Code(KafkaError::kInvalidRecord));
   EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x'), std::string(900, 'x')}, zstd)).error_code, 0);

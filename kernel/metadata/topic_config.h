@@ -77,7 +77,7 @@ enum class CompressionType : uint8_t { kProducer, kUncompressed, kGzip, kSnappy,
 // The honoured configs, ready to use.
 struct TopicSettings {
   int32_t max_message_bytes = 1048588;
-  int32_t max_decompressed_bytes = 2147483639;  // of one record
+  int32_t max_decompressed_bytes = 64 << 20;  // of one record
   int32_t min_insync_replicas = 1;
   bool log_append_time = false;  // message.timestamp.type
   int64_t timestamp_before_max_ms = std::numeric_limits<int64_t>::max();

@@ -134,11 +134,11 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      1},
     {"max.decompressed.message.bytes",
      ConfigType::kInt,
-     "2147483639",
+     "67108864",
      "max.decompressed.message.bytes",
      kHonoured,
-     "Largest record of a compressed batch, once decompressed. The whole batch may have 1024 times that, at least 64 "
-     "MiB and at most 2 GiB; its shard waits while it is decompressed.",
+     "Largest record of a compressed batch, once decompressed. The whole batch may have that much, and at least 64 "
+     "MiB. Its shard waits while it is decompressed, recompressed or compacted.",
      {},
      0},
     {"max.message.bytes",
@@ -213,7 +213,7 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
     {"remote.log.copy.disable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether the tier is read-only, so that new records stay on disk. They are still archived."},
     {"remote.log.delete.on.disable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
-     "Whether the segments beyond the local retention are deleted once remote.storage.enable is false."},
+     "Whether the segments that have exceeded the local retention are deleted once remote.storage.enable is false."},
     {"remote.storage.enable", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
      "Whether archived records leave the disks by local.retention.*, and are then read from the snapshot sink."},
     {"retention.bytes", ConfigType::kLong, "-1", "log.retention.bytes", kHonoured,

@@ -16,10 +16,9 @@ namespace {
 }  // namespace
 
 ScanLimits ScanLimits::ForTopic(size_t max_decompressed_bytes) {
-  constexpr size_t kLargestRecordsPerBatch = 1024;
   ScanLimits limits;
   limits.record_bytes = std::min(limits.record_bytes, max_decompressed_bytes);
-  limits.batch_bytes = std::clamp(limits.record_bytes * kLargestRecordsPerBatch, kHeldBytesMax, limits.batch_bytes);
+  limits.batch_bytes = std::clamp(limits.record_bytes + kVarlongBytesMax, kHeldBytesMax, limits.batch_bytes);
   return limits;
 }
 

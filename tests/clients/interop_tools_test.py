@@ -28,6 +28,7 @@ VOLATILE = [  # What no two runs have in common, and what stands for it
 OWN = [  # What each broker says in its own way
     (r"(topic command :|common\.errors\.\w+:).*", r"\1 WHY"), ("CONTROLLER://", "PLAINTEXT://"),
     (r"(copier +\t\d+ +\t)\d+", r"\1EPOCH"), (r"( Empty +)\d+ +\d+", r"\1EPOCHS"), (r"^\t\w+\(\d+\): .*", "AN API"),
+    (r"(max\.decompressed\.message\.bytes=)\d+", r"\1DEFAULT"),
     # Both report the size on disk, and log_wal adds 64 bytes to each of the two entries.
     (f'"size":{103 + 2 * 64},', '"size":103,'),
     # Kafka has these defaults in other units, too, and then names none.

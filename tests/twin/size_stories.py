@@ -25,9 +25,11 @@ def limited_records(s):
 
 @story()
 def huge_batch(s):
-    """A batch of 70 MB fits into max.message.bytes once it is compressed. A replay then begins at its last timestamp."""
+    """A topic allows records of 100 MB. A batch of 70 MB fits into max.message.bytes once it is compressed. A replay
+    then begins at its last timestamp."""
     stored = s.draw("compression.type of the topic", "producer", "producer", "zstd")
-    topic, count = s.topic("documents", configs={"compression.type": stored}), s.draw("records", 1, 70)
+    topic = s.topic("documents", configs={"compression.type": stored, "max.decompressed.message.bytes": 100_000_000})
+    count = s.draw("records", 1, 70)
     writer = Writer(s, {"compression.type": s.draw("compression", "gzip", "lz4", "zstd"), "message.max.bytes": 100_000_000,
                         "batch.size": 100_000_000, "linger.ms": FULL_WAIT_MS - 1000})
     for number in range(count):
