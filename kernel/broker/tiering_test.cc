@@ -177,6 +177,17 @@ TEST_F(TieringTest, ChunksStayUntilTheirWholeSegmentIsOld) {
   EXPECT_EQ(ListOffset(model::kEarliestTimestamp).offset, Offset(90));
 }
 
+TEST_F(TieringTest, ChunksWithoutSegmentsStayUntilTheySpanOne) {
+  highest_version_ = metadata::kSegmentsVersion - 1;
+  FillTheTier({{"segment.ms", "25000"}, {"retention.ms", "60000"}});
+  threads_.Advance(seconds(40));
+  Write(30);
+  threads_.Advance(seconds(25));
+  ExpectWhole(1);
+  threads_.Advance(seconds(20));
+  EXPECT_EQ(ListOffset(model::kEarliestTimestamp).offset, Offset(60));
+}
+
 TEST_F(TieringTest, RetentionBySizeCountsTheTier) {
   FillTheTier();
   ASSERT_FALSE(SetConfig("retention.exact", "true"));

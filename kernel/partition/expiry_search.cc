@@ -2,6 +2,7 @@
 #include "kernel/partition/expiry_search.h"
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -21,6 +22,24 @@ std::vector<archive::Chunk> WithoutUnmeasured(std::span<const archive::Chunk> ch
     if (chunk.internal_bytes == 0) chunk.log_bytes = 0;
   }
   return counted;
+}
+
+struct DueChunks {
+  Offset end{0};  // of the last one
+  uint64_t bytes = 0;
+  std::optional<int64_t> first_timestamp;  // the newest of the first one
+};
+
+// Leaves out the chunks without records, whose age is unknown.
+DueChunks SumChunksBefore(std::span<const archive::Chunk> chunks, Offset start) {
+  DueChunks due;
+  for (const archive::Chunk& chunk : chunks) {
+    if (chunk.next_offset > start || chunk.max_timestamp < 0) continue;
+    due.end = chunk.next_offset;
+    due.bytes += chunk.log_bytes - chunk.internal_bytes;
+    if (!due.first_timestamp) due.first_timestamp = chunk.max_timestamp;
+  }
+  return due;
 }
 
 }  // namespace
@@ -202,19 +221,29 @@ void ExpirySearch::RoundDown() {
   const bool takes_all = start >= (start == by_age_ ? end_ : replica_.high_watermark());
   if (step_ == Step::kBatch || takes_all) return SpareGaps(start);
   if (const auto begin = segments_.RoundDown(start)) return SpareGaps(*begin);
-  archive_.has_tier() ? SpareGaps(start) : AwaitWholeStep(start);  // the chunks of a tier are steps too
+  AwaitWholeStep(start);
 }
 
 // The records before `start` are due, and in no segment. They go once they reach segment.bytes or span segment.ms.
 void ExpirySearch::AwaitWholeStep(Offset start) {
   const metadata::TopicSettings& settings = context_.settings;
-  const auto held = static_cast<double>(RecordBytes(replica_.first_index(), 0));
-  const auto offsets = static_cast<double>(replica_.log_end_offset() - replica_.first_offset());
-  const double due_bytes = start == by_size_
-                               ? held - static_cast<double>(settings.retention_bytes)
-                               : held * static_cast<double>(start - context_.log_start_offset()) / offsets;
+  const DueChunks tier = SumChunksBefore(archive_.RemoteChunks(context_.log_start_offset()), start);
+  const Offset first_local = std::max(context_.log_start_offset(), replica_.first_offset());
+  auto due_bytes = static_cast<double>(tier.bytes);
+  if (start > first_local) {
+    const auto held = static_cast<double>(RecordBytes(replica_.first_index(), 0));
+    const auto offsets = static_cast<double>(replica_.log_end_offset() - replica_.first_offset());
+    due_bytes += start == by_size_ ? held - static_cast<double>(settings.retention_bytes)
+                                   : held * static_cast<double>(start - first_local) / offsets;
+  } else {
+    start = tier.end;
+  }
   if (due_bytes >= settings.segment_bytes) return SpareGaps(start);
   if (settings.retention_ms < 0) return Finish(context_.log_start_offset());
+  if (tier.first_timestamp) {
+    const bool spans = OldestRetained() - *tier.first_timestamp > settings.segment_ms;
+    return spans ? SpareGaps(start) : Finish(context_.log_start_offset());
+  }
   replica_.FindEntry(log::ReadBy::kTimestamp, 0, [this, start](const auto& first) {
     if (EndIfStale()) return;
     const bool corrupt = !first.ok() && first.error().code == ErrorCode::kCorrupt;

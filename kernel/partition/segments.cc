@@ -20,6 +20,10 @@ bool Segments::Add(const log::Entry& entry, const metadata::TopicSettings& setti
   if (!empty() && begin != segments_.back().end) *this = {};
   NotePolicy(settings);
   if (!HasRecords(entry)) {
+    if (!settings.compact) {  // the log is from a time when the topic was compacted
+      *this = {};
+      return false;
+    }
     if (empty()) segments_.push_back({begin, end});
     segments_.back().end = end;
     return false;

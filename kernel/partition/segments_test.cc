@@ -85,6 +85,7 @@ TEST_F(SegmentsTest, LocalRetentionClosesTheOpenSegmentOfATieredTopic) {
 }
 
 TEST_F(SegmentsTest, AGapJoinsTheSegmentBeforeItAndAMissedEntryDiscardsAll) {
+  settings_.compact = true;
   Add(100, 0);
   EXPECT_FALSE(Add(5000, -1, raft::EntryKind::kGap));
   EXPECT_EQ(segments_.Holding(Offset(11)), (Segment{Offset(10), Offset(12), 100, 0}));
@@ -100,6 +101,8 @@ TEST_F(SegmentsTest, SizesThatCompactionMayHaveOutdatedAreDiscarded) {
   EXPECT_FALSE(segments_.empty());
   Add(100, 0);
   EXPECT_EQ(segments_.Holding(Offset(10)), std::nullopt);
+  Add(100, -1, raft::EntryKind::kGap);
+  EXPECT_TRUE(segments_.empty());
 }
 
 TEST_F(SegmentsTest, TheirNumberIsBounded) {

@@ -100,7 +100,7 @@ Status Ledger::CheckStart(const Partition& partition, const Scan& scan, Instant 
 Status Ledger::CheckStep(const Partition& partition, const Scan& scan) const {
   const Offset start = scan.start;
   const bool from_a_bound =
-      !circumstances_.upgrades && (partition.start == Offset(0) || partition.term_before_step == scan.term);
+      !circumstances_.late_segments && (partition.start == Offset(0) || partition.term_before_step == scan.term);
   const bool by_retention =
       start > partition.start && (partition.start > partition.deleted_before || partition.deleted_before == Offset(0));
   const bool by_segment = !partition.other_steps && !partition.compacted && !circumstances_.scarce_space;

@@ -80,7 +80,7 @@ class Ledger {
     bool wrong_clocks = false;    // any record may look old
     bool archive_paused = false;  // compaction has run ahead of the archive
     bool scarce_space = false;    // retention may not wait for whole segments
-    bool upgrades = false;        // the first segment may begin in the middle of the log
+    bool late_segments = false;   // the first segment may begin in the middle of the log
   };
 
   explicit Ledger(Circumstances circumstances) : circumstances_(circumstances) {}

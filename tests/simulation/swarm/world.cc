@@ -31,7 +31,7 @@ World::World(uint64_t seed, std::optional<Features> given, size_t nodes)
               .archive_paused = Has(Feature::kMissingSink) || Has(Feature::kVersions),
               .scarce_space = Has(Feature::kFullDisk) || Has(Feature::kSinkOutage) || Has(Feature::kStoreFaults) ||
                               Has(Feature::kTightStores) || Has(Feature::kLastingFault),
-              .upgrades = Has(Feature::kVersions)}) {
+              .late_segments = Has(Feature::kVersions) || Has(Feature::kLostPartition)}) {
   if (Has(Feature::kDatacenters)) {
     using Mode = metadata::ReplicationMode;
     datacenters.emplace(cluster, shape, Has(Feature::kFailover) || random().OneIn(2) ? Mode::kAsync : Mode::kSync,
