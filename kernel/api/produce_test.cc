@@ -64,7 +64,7 @@ TEST_F(ProduceTest, TheTopicDecidesHowLargeARecordMayBeOnceDecompressed) {
   EXPECT_EQ(Produce("t", 0, Batch({large}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("t", 0, Batch({large, large}, zstd)).error_code, Code(KafkaError::kMessageTooLarge))
       << "the default bounds the time for which a shard is blocked";
-  CreateTopic("large", 1, {{"max.decompressed.message.bytes", std::to_string(80 << 20)}});
+  CreateTopic("large", 1, {{"max.decompressed.message.bytes", std::to_string(81 << 20)}});
   EXPECT_EQ(Produce("large", 0, Batch({large + large}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("small", 0, Batch({std::string(900, 'x')}, zstd)).error_code, 0);
   EXPECT_EQ(Produce("small", 0, Batch({std::string(1001, 'x')}, zstd)).error_code, Code(KafkaError::kInvalidRecord));

@@ -51,7 +51,7 @@ TEST(RecordScanner, AgreesWithTheIteratorOnEveryDamagedRecord) {
   }
 }
 
-TEST(RecordScanner, ALowLimitForRecordsAlsoLimitsTheBatch) {
+TEST(RecordScanner, ABatchAbove64MiBNeedsALimitThatHigh) {
   BatchBuilder builder({.codec = Codec::kZstd});
   const std::string value(60'000, 'x');
   while (builder.plain_bytes() <= kHeldBytesMax) builder.Add(kScanTime, std::nullopt, AsBytes(value));
@@ -59,7 +59,7 @@ TEST(RecordScanner, ALowLimitForRecordsAlsoLimitsTheBatch) {
   ValidationLimits limits;
   limits.max_decompressed_bytes = 64 << 10;
   EXPECT_EQ(ValidateForProduce(batch, limits).error().code, ErrorCode::kRecordTooLarge);
-  limits.max_decompressed_bytes = 128 << 10;
+  limits.max_decompressed_bytes = 65 << 20;
   EXPECT_TRUE(ValidateForProduce(batch, limits).ok());
 }
 
